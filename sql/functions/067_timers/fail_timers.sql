@@ -1,9 +1,9 @@
 /*
  * Records a failed attempt for timers of one partition. They are retried with exponential backoff, and the last
  * attempt moves them to the dead letters. If that fails too, they stay and are retried. Returns the number of dead
- * letters.
+ * letters. Each belongs to the partition that its timer would have been pushed to, so that a redrive is spread too.
  *
- * Locks:     the caller holds the timer rows. Then as _provision, and the partition FOR KEY SHARE.
+ * Locks:     the caller holds the timer rows. Then as _provision, and the partitions FOR KEY SHARE.
  */
 CREATE OR REPLACE FUNCTION queen._fail_timers(
     r queen.timer_fire_row,
@@ -17,6 +17,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_exhausted tid[];
     v_partition uuid;
+    r_target record;
 BEGIN
     WITH failed AS (
         UPDATE queen.log_timers t
@@ -30,18 +31,29 @@ BEGIN
         RETURN 0;
     END IF;
     BEGIN
-        PERFORM queen._provision(ARRAY[r.queue], ARRAY[r.partition], r.tenant_id);
-        v_partition := (queen._partition_ids(ARRAY[r.queue], ARRAY[r.partition], r.tenant_id))[1];
-        SELECT p.id INTO STRICT v_partition FROM queen.log_partitions p WHERE p.id = v_partition FOR KEY SHARE;
-        WITH dead AS (
-            DELETE FROM queen.log_timers t WHERE t.ctid = ANY (v_exhausted) RETURNING t.*
-        )
-        INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload, error,
-            retry_count, producer_sub, headers)
-        SELECT v_partition, '__timer__', -1, d.message_id, d.transaction_id, d.payload, d.last_error, d.attempts,
-               d.producer_sub, d.headers
-        FROM dead d
-        ORDER BY d.message_id;
+        -- A loop, because the timers of a spread queue have several partitions.
+        FOR r_target IN
+            SELECT queen._spread_target(r.partition, t.transaction_id, q.spread_partitions) AS name,
+                   array_agg(t.ctid) AS timers
+            FROM queen.log_timers t
+            LEFT JOIN queen._named_queue(r.tenant_id, r.queue) q ON true
+            WHERE t.ctid = ANY (v_exhausted)
+            GROUP BY 1
+            ORDER BY 1
+        LOOP
+            PERFORM queen._provision(ARRAY[r.queue], ARRAY[r_target.name], r.tenant_id);
+            v_partition := (queen._partition_ids(ARRAY[r.queue], ARRAY[r_target.name], r.tenant_id))[1];
+            SELECT p.id INTO STRICT v_partition FROM queen.log_partitions p WHERE p.id = v_partition FOR KEY SHARE;
+            WITH dead AS (
+                DELETE FROM queen.log_timers t WHERE t.ctid = ANY (r_target.timers) RETURNING t.*
+            )
+            INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload,
+                error, retry_count, producer_sub, headers)
+            SELECT v_partition, '__timer__', -1, d.message_id, d.transaction_id, d.payload, d.last_error, d.attempts,
+                   d.producer_sub, d.headers
+            FROM dead d
+            ORDER BY d.message_id;
+        END LOOP;
     EXCEPTION WHEN OTHERS THEN
         RAISE WARNING 'timers of queue % could not be moved to the dead letters: %', to_json(r.queue), sqlerrm;
         RETURN 0;

@@ -39,7 +39,7 @@ BEGIN
     END IF;
     SELECT d.* INTO r_from FROM queen._dead_letters(v_tenant) d WHERE d.id = p_id;
     IF r_from.id IS NOT NULL THEN
-        r_to := queen._replay_destination(r_from.partition_id, p_queue, p_partition, v_tenant);
+        r_to := queen._replay_destination(p_id, r_from.partition_id, p_queue, p_partition, v_tenant);
         SELECT p.* INTO r_part FROM queen.log_partitions p WHERE p.id = r_to.partition_id FOR NO KEY UPDATE;
     END IF;
     IF r_part.id IS NOT NULL THEN
@@ -70,7 +70,8 @@ REVOKE ALL ON FUNCTION queen.replay_dead_letter_v1(uuid, text, text, uuid, text,
 
 /*
  * Returns the destination partition of a replay and its queue's options. The default is the source partition. A named
- * queue or partition is created if it is missing.
+ * queue or partition is created if it is missing, and Default is spread as in a push. In another queue, a message that
+ * was spread counts as one for Default.
  *
  * Locks:     a missing queue and partition by name.
  * Isolation: READ COMMITTED.
@@ -78,6 +79,7 @@ REVOKE ALL ON FUNCTION queen.replay_dead_letter_v1(uuid, text, text, uuid, text,
  * Raises:    QN400, 40001.
  */
 CREATE OR REPLACE FUNCTION queen._replay_destination(
+    p_id uuid,
     p_from_partition_id uuid,
     p_queue text,
     p_partition text,
@@ -91,11 +93,22 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_queue_id uuid;
     v_name text;
+    r_from record;
 BEGIN
-    SELECT l.queue_id, l.name INTO v_queue_id, v_name FROM queen.log_partitions l WHERE l.id = p_from_partition_id;
-    v_name := coalesce(p_partition, v_name);
+    SELECT l.queue_id, l.name, q.ever_spread AND queen._is_default_or_spread(l.name) AS was_spread INTO r_from
+    FROM queen.log_partitions l
+    JOIN queen.queues q ON q.id = l.queue_id
+    WHERE l.id = p_from_partition_id;
+    v_queue_id := r_from.queue_id;
     IF p_queue IS NOT NULL THEN
         v_queue_id := queen._ensure_queue(p_queue, p_tenant_id);
+    END IF;
+    v_name := coalesce(p_partition,
+        CASE WHEN r_from.was_spread AND v_queue_id <> r_from.queue_id THEN 'Default' ELSE r_from.name END);
+    IF p_partition IS NOT NULL OR v_queue_id <> r_from.queue_id THEN
+        v_name := queen._spread_target(v_name,
+            coalesce((SELECT d.key FROM queen.log_dlq d WHERE d.id = p_id), 'dlq:' || p_id),
+            (SELECT q.spread_partitions FROM queen.queues q WHERE q.id = v_queue_id));
     END IF;
     IF p_queue IS NOT NULL OR p_partition IS NOT NULL THEN
         PERFORM queen._check_name(v_name, 'partition');
@@ -109,7 +122,7 @@ BEGIN
     JOIN queen.log_partitions l ON l.queue_id = q.id AND l.name = v_name COLLATE "C"
     WHERE q.id = v_queue_id AND q.deleted_at IS NULL;
 END $$;
-REVOKE ALL ON FUNCTION queen._replay_destination(uuid, text, text, uuid) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._replay_destination(uuid, uuid, text, text, uuid) FROM PUBLIC;
 
 /*
  * Adds a partition by queue id, so that a concurrently deleted queue is not recreated by name.
