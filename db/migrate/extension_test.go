@@ -275,6 +275,13 @@ func testDumpExtension(t *testing.T, o *extensionServer, b testDB, newer source)
 	promised := scalar[string](t, b.conn, `SELECT message_id::text FROM queen.schedule_v1('later', '1', '2020-01-01')`)
 	execSQL(t, b.conn, `SELECT queen.kv_put_v1('app', 'old', '1', 3600), queen.set_kv_quota_v1(p_max_rows => 10)`)
 	execSQL(t, b.conn, `SELECT queen.set_schedule_v1('later', 'new-year', '@yearly', '1', 'Asia/Tokyo')`)
+	execSQL(t, b.conn, `
+		SELECT queen.push_v2('mail', '1', p_headers => '{"trace": "é"}');
+		SELECT queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, g, 'dlq')
+		FROM unnest('{failed,other}'::text[]) g, queen.pop_v1('mail', 1, g, p_subscription_mode => 'all') m;
+		SELECT queen.push_v1('mail', '2');
+		SELECT queen.redrive_dead_letters_step_v1('mail', 'failed', p_only_group => true);
+		SELECT queen.set_group_controls_v1('mail', 'failed', '{"paused": true}')`)
 	copied, migrated := o.database(t, "restored"), o.database(t, "restored_up")
 	require.NoError(t, up(t.Context(), migrated.dsn, nil, newer))
 	name := filepath.Join(t.TempDir(), "dump")
@@ -300,5 +307,10 @@ func testDumpExtension(t *testing.T, o *extensionServer, b testDB, newer source)
 		require.True(t, scalar[bool](t, db.conn, `SELECT next = queen.cron_times_v1(cron, 'Asia/Tokyo') FROM queen.list_schedules_v1()`))
 		execSQL(t, db.conn, `SELECT queen.log_fire_timers_step_v1()`)
 		require.Equal(t, promised, scalar[string](t, db.conn, `SELECT id::text FROM queen.pop_v1('later')`))
+		const mail = `SELECT concat(payload, headers ->> 'trace') FROM queen.pop_v2('mail', 9, '%s')`
+		require.Equal(t, []string{"2"}, lines(t, db.conn, fmt.Sprintf(mail, "other")), "the replay is for one group")
+		require.Empty(t, lines(t, db.conn, fmt.Sprintf(mail, "failed")), "which is paused")
+		execSQL(t, db.conn, `SELECT queen.set_group_controls_v1('mail', 'failed', '{"paused": null}')`)
+		require.Equal(t, []string{"2", "1é"}, lines(t, db.conn, fmt.Sprintf(mail, "failed")))
 	}
 }

@@ -42,6 +42,15 @@ BEGIN
     PERFORM queen.log_fire_timers_step_v1();
     ASSERT (SELECT bool_and(m.status = 'duplicate') FROM queen.push_many_v1('timed', v_payloads, NULL, v_ids) m);
 
+    -- So do the outputs of a stream and the messages of a spool.
+    PERFORM queen.configure_queue_v1(q, '{"spreadPartitions": 4}') FROM unnest('{output,spooled}'::text[]) q;
+    PERFORM queen.log_stream_cycle_v1(s.query_id, m.partition_id, p_queues => '{output}', p_partitions => '{Default}',
+        p_counts => '{40}', p_payloads => v_payloads::text[], p_transaction_ids => v_ids)
+    FROM queen.register_stream_query_v1('s', 'ids', 'v1') s, queen.read_v1('ids', 'Default-0', 0, 1) m;
+    PERFORM queen.log_replay_spool_v1(gen_random_uuid(), 1, 0, 50, '{spooled}', '{Default}', '{40}', v_payloads::text[], v_ids);
+    ASSERT (SELECT count(*) FROM unnest('{output,spooled}'::text[]) q, queen.push_many_v1(q, v_payloads, NULL, v_ids) m
+        WHERE m.status = 'duplicate' AND m.partition = v_first[m.item + 1].partition) = 80;
+
     -- In a transaction, a repeat within the call is a duplicate, and an id that was stored before aborts it.
     ASSERT (SELECT count(*) FILTER (WHERE t.duplicate) = 1 AND count(*) = 41 FROM queen.log_transaction_v1('{txn}',
         '{Default}', '{41}', v_payloads::text[] || '1'::text, v_ids || 'id3'::text, '{}', '{}', '{}', '{}', '{}', '{}') t);

@@ -163,6 +163,8 @@ func TestConfigureRejectsInvalidRequests(t *testing.T) {
 		{`{"queue":"q","options":{"cleanupPolicy":"delete,compact"}}`, "cleanupPolicy must be", "cleanupPolicy"},
 		{`{"queue":"q","options":{"retentionBytes":-1}}`, "retentionBytes must be", "retentionBytes"},
 		{`{"queue":"q","options":{"retentionMessages":9223372036854775808}}`, "retentionMessages must be", "retentionMessages"},
+		{`{"queue":"q","options":{"spreadPartitions":-1}}`, "spreadPartitions must be", "spreadPartitions"},
+		{`{"queue":"q","options":{"spreadPartitions":1025}}`, "spreadPartitions must be", "spreadPartitions"},
 		{`{"queue":"q","namespace":5}`, "namespace must be", "namespace"},
 		{`{"queue":"q","options":{"task":"\u0000"}}`, "task holds a NUL character", "task"},
 		{`{"queue":"never","options":{"ttl":1.5}}`, "ttl must be", "ttl"},
