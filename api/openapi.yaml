@@ -1744,7 +1744,7 @@ components:
           minimum: 0
           type: integer
         partition:
-          description: Partition name; Default if omitted. A number is read as text.
+          description: Partition name. Required if the queue has spreadPartitions; otherwise Default if omitted. A number is read as text.
           examples:
             - customer-17
           maxLength: 255
@@ -15980,6 +15980,15 @@ paths:
             description: As delivered, percent-encoded.
             examples:
               - order-4711
+            type: string
+        - description: "Whether to deliver the message only to the group that failed: true or false (the default)."
+          explode: false
+          in: query
+          name: onlyGroup
+          schema:
+            description: "Whether to deliver the message only to the group that failed: true or false (the default)."
+            examples:
+              - "false"
             type: string
       responses:
         "200":

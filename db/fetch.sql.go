@@ -71,7 +71,7 @@ func (q *Queries) Fetch(ctx context.Context, arg FetchParams) ([]FetchRow, error
 const fetchV2 = `-- name: FetchV2 :many
 SELECT entry, high_watermark, log_start, error, created_at, id_base, segment_base, first_offset, payloads, transaction_ids, offsets, keys, headers FROM queen.log_fetch_v2(
     p_queues => $1::text[],
-    p_partitions => $2::text[],
+    p_partitions => ($2::queen.opt_text[])::text[],
     p_offsets => $3::bigint[],
     p_max_bytes => $4::integer[],
     p_tenant_id => $5::uuid)
@@ -79,13 +79,13 @@ SELECT entry, high_watermark, log_start, error, created_at, id_base, segment_bas
 
 type FetchV2Params struct {
 	Queues     []string
-	Partitions []string
+	Partitions []*string
 	Offsets    []int64
 	MaxBytes   []int32
 	TenantID   uuid.UUID
 }
 
-// FetchV2 is Fetch with the headers of each message.
+// FetchV2 is Fetch with the headers of each message. A nil partition means Default, unless the queue is spread.
 func (q *Queries) FetchV2(ctx context.Context, arg FetchV2Params) ([]FetchRowV2, error) {
 	rows, err := q.db.Query(ctx, fetchV2,
 		arg.Queues,

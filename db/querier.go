@@ -100,7 +100,7 @@ type Querier interface {
 	ExtendLeases(ctx context.Context, arg ExtendLeasesParams) ([]ExtensionRow, error)
 	// Fetch reads messages by offset. The first row of each entry has the bounds of its log.
 	Fetch(ctx context.Context, arg FetchParams) ([]FetchRow, error)
-	// FetchV2 is Fetch with the headers of each message.
+	// FetchV2 is Fetch with the headers of each message. A nil partition means Default, unless the queue is spread.
 	FetchV2(ctx context.Context, arg FetchV2Params) ([]FetchRowV2, error)
 	// FindPush returns the segments stored by the push with this nonce, or none if it did not commit.
 	FindPush(ctx context.Context, arg FindPushParams) ([]PushRow, error)

@@ -8,10 +8,10 @@ SELECT * FROM queen.log_fetch_v1(
     p_tenant_id => @tenant_id::uuid);
 
 -- name: FetchV2 :many
--- FetchV2 is Fetch with the headers of each message.
+-- FetchV2 is Fetch with the headers of each message. A nil partition means Default, unless the queue is spread.
 SELECT * FROM queen.log_fetch_v2(
     p_queues => @queues::text[],
-    p_partitions => @partitions::text[],
+    p_partitions => (@partitions::queen.opt_text[])::text[],
     p_offsets => @offsets::bigint[],
     p_max_bytes => @max_bytes::integer[],
     p_tenant_id => @tenant_id::uuid);

@@ -67,6 +67,12 @@ func TestOperatorDeadLettersAMessageAndRedrivesItToItsGroup(t *testing.T) {
 		func() apitest.Response {
 			return ts.Post("/api/v1/dlq/"+ts.DeadLetters("").Messages[0].ID+"/replay", `{"onlyGroup":true}`)
 		},
+		func() apitest.Response {
+			letter := ts.DeadLetters("").Messages[0]
+			retry := fmt.Sprintf("/api/v1/messages/%s/%s/retry?onlyGroup=", letter.PartitionID, letter.TransactionID)
+			require.Contains(t, ts.Post(retry+"g", "").Failure(t).Text, "onlyGroup must be true or false")
+			return ts.Post(retry+"true", "")
+		},
 	} {
 		require.Equal(t, http.StatusOK, redrive().Status)
 		require.Empty(t, ts.Pop("q", "consumerGroup=other").Messages)

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"strconv"
@@ -147,7 +148,7 @@ func appendTimeline(out []byte, timeline int64) []byte {
 // appendEntry appends one entry. Its first row holds the bounds and the others hold messages.
 func (r *fetchRequest) appendEntry(out []byte, entry int, rows []db.FetchRowV2) []byte {
 	out = codec.AppendText(append(out, `{"queue":`...), r.args.Queues[entry])
-	out = codec.AppendText(append(out, `,"partition":`...), r.args.Partitions[entry])
+	out = codec.AppendText(append(out, `,"partition":`...), *cmp.Or(r.args.Partitions[entry], new("Default")))
 	out = append(out, `,"records":[`...)
 	for i := 1; i < len(rows); i++ {
 		out = appendRecords(out, &rows[i], i > 1)
@@ -179,7 +180,7 @@ func appendRecords(out []byte, row *db.FetchRowV2, comma bool) []byte {
 
 func scanFetch(body []byte) (*fetchRequest, error) {
 	s := codec.NewScanner(body)
-	r := &fetchRequest{minBytes: 1, args: db.FetchV2Params{Queues: []string{}, Partitions: []string{}, Offsets: []int64{}, MaxBytes: []int32{}}}
+	r := &fetchRequest{minBytes: 1, args: db.FetchV2Params{Queues: []string{}, Partitions: []*string{}, Offsets: []int64{}, MaxBytes: []int32{}}}
 	var entries bool
 	var wait, least codec.OptionalInteger
 	err := s.Document(func(name string) error {
@@ -214,7 +215,7 @@ func (r *fetchRequest) scanEntry(s *codec.Scanner, index int) error {
 	if index >= maxFetchEntries {
 		return wire.BadRequest("bad body: entries has more than 1024 elements")
 	}
-	queue, partition := codec.OptionalText{}, codec.OptionalText{Text: "Default"}
+	var queue, partition codec.OptionalText
 	var offset, size codec.OptionalInteger
 	err := s.Object(func(name string) error {
 		switch name {
@@ -240,7 +241,7 @@ func (r *fetchRequest) scanEntry(s *codec.Scanner, index int) error {
 		s.At("offset")
 		return s.Bad("must not be negative")
 	}
-	r.args.Queues, r.args.Partitions = append(r.args.Queues, queue.Text), append(r.args.Partitions, partition.Text)
+	r.args.Queues, r.args.Partitions = append(r.args.Queues, queue.Text), append(r.args.Partitions, partition.Pointer())
 	r.args.Offsets = append(r.args.Offsets, offset.N)
 	r.args.MaxBytes = append(r.args.MaxBytes, int32(size.Clamp(fetchBytes, 1, maxFetchBytes)))
 	return nil

@@ -62,6 +62,24 @@ func TestFetchRejectsInvalidRequests(t *testing.T) {
 	require.Len(t, many.Entries, 1024)
 }
 
+func TestFetchFromASpreadQueueNeedsAPartition(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.Push(`{"items":[{"queue":"q","payload":1}]}`)
+	ts.Configure(`{"queue":"q","options":{"spreadPartitions":1}}`)
+	ts.Push(`{"items":[{"queue":"q","payload":2}]}`)
+	for _, entry := range []string{`{"queue":"q","offset":0}`, `{"queue":"q","partition":null,"offset":1}`} {
+		r := ts.Post("/api/v1/fetch", `{"entries":[`+entry+`]}`)
+		require.Equal(t, http.StatusBadRequest, r.Status, entry)
+		require.Contains(t, r.Failure(t).Text, `partition is required: queue "q" has spreadPartitions`)
+		require.Contains(t, string(r.Body), `"invalid":"partition"`)
+	}
+	for partition, payload := range map[string]string{"Default": "1", "Default-0": "2"} {
+		r := ts.Post("/api/v1/fetch", `{"entries":[{"queue":"q","partition":"`+partition+`","offset":0}]}`)
+		require.Contains(t, string(r.Body), `"payload":`+payload)
+	}
+}
+
 func btoi(b bool) int {
 	if b {
 		return 1

@@ -16,9 +16,15 @@ import (
 
 type messageHandler struct{ *replayer }
 
-type messageInput struct {
+// MessagePath identifies a message. It is exported because Huma ignores embedded types that are not.
+type MessagePath struct {
 	PartitionID   string `path:"partitionId" doc:"The value from the popped message." example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
 	TransactionID string `path:"transactionId" doc:"As delivered, percent-encoded." example:"order-4711"`
+}
+
+type retryInput struct {
+	MessagePath
+	OnlyGroup boolParam `query:"onlyGroup" doc:"Whether to deliver the message only to the group that failed: true or false (the default)." example:"false"`
 }
 
 func (h *messageHandler) register(api *router) {
@@ -56,13 +62,13 @@ func (h *messageHandler) register(api *router) {
 const noLetter = "The message has no dead letter, or there is no such message."
 
 // address returns the partition id and whether the path can identify a message.
-func (in *messageInput) address() (partition uuid.UUID, ok bool) {
+func (in *MessagePath) address() (partition uuid.UUID, ok bool) {
 	partition, err := uuid.Parse(in.PartitionID)
 	return partition, err == nil && len(in.PartitionID) == 36 && codec.CheckID(in.TransactionID) == ""
 }
 
 // missing returns the 404 response. It does not echo an invalid transaction id.
-func (in *messageInput) missing() *statusReply {
+func (in *MessagePath) missing() *statusReply {
 	transaction := in.TransactionID
 	if codec.CheckID(transaction) != "" {
 		transaction = ""
@@ -70,7 +76,7 @@ func (in *messageInput) missing() *statusReply {
 	return missingMessage(in.PartitionID, transaction, noLetter)
 }
 
-func (h *messageHandler) deleteMessage(ctx context.Context, in *messageInput) (*statusReply, error) {
+func (h *messageHandler) deleteMessage(ctx context.Context, in *MessagePath) (*statusReply, error) {
 	partition, ok := in.address()
 	if !ok {
 		return in.missing(), nil
@@ -93,15 +99,19 @@ func (h *messageHandler) deleteMessage(ctx context.Context, in *messageInput) (*
 	return &statusReply{Status: http.StatusOK, ContentType: "application/json", Body: out}, nil
 }
 
-func (h *messageHandler) retryMessage(ctx context.Context, in *messageInput) (*statusReply, error) {
+func (h *messageHandler) retryMessage(ctx context.Context, in *retryInput) (*statusReply, error) {
+	onlyGroup, invalid := in.OnlyGroup.parse("onlyGroup", false)
+	if invalid != nil {
+		return nil, invalid
+	}
 	partition, ok := in.address()
 	if !ok {
 		return in.missing(), nil
 	}
-	args := db.RetryMessageParams{PartitionID: partition, TransactionID: in.TransactionID, TenantID: auth.Tenant(ctx)}
+	args := db.RetryMessageParams{PartitionID: partition, TransactionID: in.TransactionID, OnlyGroup: onlyGroup, TenantID: auth.Tenant(ctx)}
 	rows, failed := h.replay(ctx, func(ctx context.Context, q db.Querier) ([]db.ReplayRow, error) { return q.RetryMessage(ctx, args) })
 	if failed == nil && len(rows) > 0 {
-		rows, failed = h.replayEncrypted(ctx, rows, db.ReplayDeadLetterParams{TenantID: args.TenantID})
+		rows, failed = h.replayEncrypted(ctx, rows, db.ReplayDeadLetterParams{OnlyGroup: onlyGroup, TenantID: args.TenantID})
 	}
 	switch {
 	case failed != nil:

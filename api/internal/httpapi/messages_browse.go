@@ -76,7 +76,7 @@ func (in *listMessagesInput) args() (args db.ListMessagesParams, invalid *wire.E
 	return args, invalid
 }
 
-func (h *messageHandler) getMessage(ctx context.Context, in *messageInput) (*rawReply, error) {
+func (h *messageHandler) getMessage(ctx context.Context, in *MessagePath) (*rawReply, error) {
 	partition, ok := in.address()
 	if !ok {
 		return nil, wire.NewError(http.StatusNotFound, "", "Message not found")

@@ -55,7 +55,7 @@ func FuzzScanFetch(f *testing.F) {
 		require.True(t, got.wait >= 0 && got.wait <= maxFetchWait && got.minBytes >= 0)
 		for i := range n {
 			require.True(t, got.args.Offsets[i] >= 0 && got.args.MaxBytes[i] >= 1 && got.args.MaxBytes[i] <= maxFetchBytes)
-			require.Equal(t, "", codec.CheckName(got.args.Queues[i])+codec.CheckName(got.args.Partitions[i]))
+			require.Equal(t, "", codec.CheckName(got.args.Queues[i])+codec.CheckName(codec.Deref(got.args.Partitions[i])))
 		}
 	})
 }

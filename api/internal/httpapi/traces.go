@@ -143,7 +143,7 @@ func traceNames(raw jsontext.Value) []string {
 	return names
 }
 
-func (h *traceHandler) listTraces(ctx context.Context, in *messageInput) (*rawReply, error) {
+func (h *traceHandler) listTraces(ctx context.Context, in *MessagePath) (*rawReply, error) {
 	partition, ok := in.address()
 	if !ok {
 		return &rawReply{ContentType: "application/json", Body: []byte(`{"traces":[]}`)}, nil

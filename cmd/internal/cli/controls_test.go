@@ -133,6 +133,8 @@ func TestDeadLetterABlockingMessageAndRedriveItToItsGroup(t *testing.T) {
 		s.run(0, "group dead-letter G Q --partition b --offset 1 --yes")
 
 		s.run(0, "dlq replay --only-group", letter[len(`{"id":"`):][:36])
+		_, partitionID, _ := strings.Cut(s.run(0, "dlq list Q -o ndjson"), `"partitionId":"`)
+		s.run(0, "message retry --only-group", partitionID[:36], "first")
 		s.run(0, "dlq redrive Q --only-group --yes")
 		s.run(4, other)
 		again := s.run(0, "pop Q --group G --batch 10 --partitions 0 -o ndjson")

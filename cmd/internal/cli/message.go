@@ -64,11 +64,12 @@ func messageDetailTable(m client.BrowsedMessage) term.Table {
 func newMessageRetryCmd() *cobra.Command {
 	var remote target.Flags
 	var format term.Format
+	var onlyGroup bool
 	cmd := &cobra.Command{
 		Use:   "retry PARTITION-ID TRANSACTION-ID",
 		Short: "Move the newest dead letter of a message back to its queue",
 		Long: `Retry replays the newest dead letter of a message, like "regent dlq replay".
-Every group receives it.
+Every group receives it, or with --only-group the one that failed.
 ` + messageAddressText,
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -77,7 +78,7 @@ Every group receives it.
 				return err
 			}
 			defer c.Close()
-			o, err := c.RetryMessage(cmd.Context(), client.MessageAddress{PartitionID: args[0], TransactionID: args[1]})
+			o, err := c.RetryMessage(cmd.Context(), client.MessageAddress{PartitionID: args[0], TransactionID: args[1]}, onlyGroup)
 			if err != nil {
 				return err
 			}
@@ -90,6 +91,7 @@ Every group receives it.
 			return (&tally{}).add([]client.ReplayResult{o}).err()
 		},
 	}
+	cmd.Flags().BoolVar(&onlyGroup, "only-group", false, onlyGroupUsage)
 	remote.AddFlags(cmd, queryRetryFor)
 	format.AddFlag(cmd)
 	return cmd

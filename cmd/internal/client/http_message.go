@@ -82,12 +82,22 @@ func (c *HTTP) DeleteMessage(ctx context.Context, a MessageAddress) (int, error)
 }
 
 // RetryMessage implements Client.
-func (c *HTTP) RetryMessage(ctx context.Context, a MessageAddress) (ReplayResult, error) {
+func (c *HTTP) RetryMessage(ctx context.Context, a MessageAddress, onlyGroup bool) (ReplayResult, error) {
 	if CheckPathNames(a.PartitionID, a.TransactionID) != nil {
 		return ReplayResult{Result: "gone"}, nil
 	}
+	if onlyGroup {
+		if err := c.requireCurrent(ctx, "--only-group"); err != nil {
+			return ReplayResult{}, err
+		}
+	}
 	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
-		return c.Client.RetryMessage(ctx, a.PartitionID, a.TransactionID)
+		return c.Client.RetryMessage(ctx, a.PartitionID, a.TransactionID, func(_ context.Context, r *http.Request) error {
+			if onlyGroup {
+				r.URL.RawQuery = "onlyGroup=true"
+			}
+			return nil
+		})
 	})
 	return parseReplay("", "retry message", body, err)
 }

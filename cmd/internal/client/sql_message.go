@@ -95,14 +95,14 @@ func (c *SQL) DeleteMessage(ctx context.Context, a MessageAddress) (int, error) 
 }
 
 // RetryMessage implements Client.
-func (c *SQL) RetryMessage(ctx context.Context, a MessageAddress) (ReplayResult, error) {
+func (c *SQL) RetryMessage(ctx context.Context, a MessageAddress, onlyGroup bool) (ReplayResult, error) {
 	partition, err := uuid.Parse(a.PartitionID)
 	if err != nil {
 		return ReplayResult{Result: "gone"}, nil
 	}
 	var rows []db.ReplayRow
 	err = c.write(ctx, RetryUnsent, func() (err error) {
-		rows, err = c.Queries.RetryMessage(ctx, db.RetryMessageParams{PartitionID: partition, TransactionID: a.TransactionID, TenantID: OwnTenant()})
+		rows, err = c.Queries.RetryMessage(ctx, db.RetryMessageParams{PartitionID: partition, TransactionID: a.TransactionID, OnlyGroup: onlyGroup, TenantID: OwnTenant()})
 		return err
 	})
 	switch {

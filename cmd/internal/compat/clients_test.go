@@ -50,7 +50,7 @@ func (in *installation) requireNewerFeaturesFail() {
 	for _, args := range []string{
 		"push refused --header a=b", "timer schedule refused 1 --in 1s --header a=b", "dlq redrive --all --only-group --yes",
 		"dlq replay 0198c0de-0000-7000-8000-000000000001 --only-group", "group pause g refused", "queue pause refused",
-		"group dead-letter g refused --yes",
+		"group dead-letter g refused --yes", "message retry 0198c0de-0000-7000-8000-000000000001 t --only-group",
 	} {
 		cmd := in.command(current, append(strings.Fields(args), "--url", in.url())...)
 		cmd.Env, cmd.Stdin = append(cmd.Env, "REGENT_TOKEN="+in.token), strings.NewReader("1\n")

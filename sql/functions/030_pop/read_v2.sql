@@ -3,11 +3,11 @@
  *
  * Bounds:    p_max_rows messages, at most 10,000.
  * Raises:    QN404 for an unknown queue or partition, or QN503 if a standby cannot tell; QN400 if p_max_rows is
- *            below 1.
+ *            below 1, or if p_partition is NULL and the queue has spreadPartitions.
  */
 CREATE OR REPLACE FUNCTION queen.read_v2(
     p_queue text,
-    p_partition text DEFAULT 'Default',
+    p_partition text DEFAULT NULL,
     p_from_offset bigint DEFAULT NULL,
     p_max_rows integer DEFAULT 100,
     p_since timestamptz DEFAULT NULL
@@ -17,19 +17,29 @@ SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
     r_head queen.partition_head;
+    v_partition text := coalesce(p_partition, 'Default');
+    v_spread integer;
     v_from bigint;
     v_max integer := least(p_max_rows, 10000);
 BEGIN
     IF coalesce(v_max, 0) < 1 THEN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
     END IF;
+    IF v_partition = 'Default' THEN
+        SELECT q.spread_partitions INTO v_spread FROM queen._named_queue(queen._current_tenant(), p_queue) q;
+    END IF;
+    IF v_spread > 0 AND p_partition IS NULL THEN
+        PERFORM queen._raise_spread_read('QN400', p_queue, v_spread);
+    END IF;
     SELECT h.* INTO r_head
     FROM queen.queues q
-    JOIN queen.partition_head h ON h.queue_id = q.id AND h.name = p_partition
+    JOIN queen.partition_head h ON h.queue_id = q.id AND h.name = v_partition
     WHERE q.tenant_id = queen._current_tenant() AND q.name = p_queue AND q.deleted_at IS NULL;
     IF r_head.id IS NULL THEN
-        IF queen._may_exist_elsewhere(queen._current_tenant(), p_queue, p_partition) THEN
+        IF queen._may_exist_elsewhere(queen._current_tenant(), p_queue, v_partition) THEN
             PERFORM queen._raise('QN503', 'the partition has not reached this standby, or does not exist');
+        ELSIF v_spread > 0 THEN
+            PERFORM queen._raise_spread_read('QN404', p_queue, v_spread);
         END IF;
         PERFORM queen._raise('QN404', 'Queue or partition not found', 'p_queue');
     END IF;
@@ -53,7 +63,7 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.read_v2(text, text, bigint, integer, timestamptz) IS
 'Reads messages of a partition from an offset or a time, or the last ones if neither is given. Takes no lease and '
-'moves no cursor.';
+'moves no cursor. p_partition is required if the queue has spreadPartitions, and is otherwise Default if omitted.';
 REVOKE ALL ON FUNCTION queen.read_v2(text, text, bigint, integer, timestamptz) FROM PUBLIC;
 
 -- Returns the offset where the last p_count messages of a compacted partition start.

@@ -1,4 +1,4 @@
--- Calls log_fetch_v2 and leaves out the headers.
+-- Calls log_fetch_v2 and leaves out the headers. A NULL partition is invalid here.
 CREATE OR REPLACE FUNCTION queen.log_fetch_v1(
     p_queues text[],
     p_partitions text[],
@@ -11,6 +11,7 @@ SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_generic_plan
 AS $$
 BEGIN
+    PERFORM queen._check_name(u.name, 'partition') FROM unnest(p_partitions) u (name) WHERE u.name IS NULL;
     RETURN QUERY
     SELECT r.entry, r.high_watermark, r.log_start, r.error, r.created_at, r.id_base, r.segment_base, r.first_offset,
            r.payloads, r.transaction_ids, r.offsets, r.keys

@@ -6,8 +6,9 @@
  * Bounds:    1024 entries. Per entry, 10000 frames and p_max_bytes of stored payload (default 1 MiB, at most 8 MiB).
  *            Per call, 64 MiB as stored and 64 MiB as returned. Only the first segment of a call may exceed the byte
  *            limits.
- * Raises:    QN400 for more than 1024 entries, arrays of unequal length, an invalid name or a negative offset. An
- *            unknown queue or an offset out of range is returned as the entry's error.
+ * Raises:    QN400 for more than 1024 entries, arrays of unequal length, an invalid name or a negative offset, or a
+ *            NULL partition of a queue with spreadPartitions. An unknown queue or an offset out of range is returned
+ *            as the entry's error.
  */
 CREATE OR REPLACE FUNCTION queen.log_fetch_v2(
     p_queues text[],
@@ -27,6 +28,7 @@ DECLARE
     r_seg queen.log_segments;
     r_slice queen.slice_row;
     r_out queen.fetch_row_v2;
+    v_partition text;
     v_max integer;
     v_left integer;
     v_stored bigint;
@@ -38,15 +40,19 @@ BEGIN
     -- Loops, because the remaining limits depend on the segments already read.
     FOR v_i IN 1 .. coalesce(cardinality(p_queues), 0)
     LOOP
-        SELECT q.id AS queue_id, h.id, h.log_start, h.head_offset INTO r_head
+        v_partition := coalesce(p_partitions[v_i], 'Default');
+        SELECT q.id AS queue_id, q.spread_partitions, h.id, h.log_start, h.head_offset INTO r_head
         FROM queen.queues q
-        LEFT JOIN queen.partition_head h ON h.queue_id = q.id AND h.name = p_partitions[v_i]
+        LEFT JOIN queen.partition_head h ON h.queue_id = q.id AND h.name = v_partition
         WHERE q.tenant_id = queen._tenant(p_tenant_id) AND q.name = p_queues[v_i] AND q.deleted_at IS NULL;
+        IF p_partitions[v_i] IS NULL AND r_head.spread_partitions > 0 THEN
+            PERFORM queen._raise_spread_read('QN400', p_queues[v_i], r_head.spread_partitions);
+        END IF;
         r_out := queen._fetch_bounds(v_i - 1, r_head.queue_id IS NOT NULL, r_head.log_start, r_head.head_offset,
             p_offsets[v_i]);
         IF (CASE WHEN r_head.queue_id IS NULL THEN queen._may_exist_elsewhere(queen._tenant(p_tenant_id), p_queues[v_i])
             WHEN p_offsets[v_i] > r_out.high_watermark THEN queen._may_exist_elsewhere(queen._tenant(p_tenant_id),
-                p_queues[v_i], p_partitions[v_i], p_offsets[v_i]) END) THEN
+                p_queues[v_i], v_partition, p_offsets[v_i]) END) THEN
             r_out.error := 'REPLICA_LAG';
         END IF;
         RETURN NEXT r_out;
@@ -97,7 +103,8 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_fetch_v2(text[], text[], bigint[], integer[], uuid) IS
 'Reads messages from given offsets in several partitions, without taking a lease or moving a cursor. The first row '
-'for each entry has the bounds of its log. From psql, read_v2 is more convenient.';
+'for each entry has the bounds of its log. A NULL partition means Default, and is an error if the queue has '
+'spreadPartitions. From psql, read_v2 is more convenient.';
 REVOKE ALL ON FUNCTION queen.log_fetch_v2(text[], text[], bigint[], integer[], uuid) FROM PUBLIC;
 
 -- Builds the first row of an entry: the log bounds and the error, if any.
@@ -154,7 +161,8 @@ BEGIN
         PERFORM queen._raise('QN400', 'every array must have one element an entry', 'entries');
     END IF;
     FOR r_entry IN
-        SELECT e.* FROM unnest(p_queues, p_partitions, p_offsets) e (queue, part, "offset")
+        SELECT e.* FROM unnest(p_queues, array_replace(p_partitions, NULL, 'Default'), p_offsets)
+            e (queue, part, "offset")
         WHERE queen._is_bad_name(e.queue) OR queen._is_bad_name(e.part) OR e."offset" IS NULL OR e."offset" < 0
         LIMIT 1
     LOOP

@@ -1745,7 +1745,7 @@ type FetchEntry struct {
 	// Example: 1400
 	Offset int64 `json:"offset"`
 
-	// Partition Partition name; Default if omitted. A number is read as text.
+	// Partition Partition name. Required if the queue has spreadPartitions; otherwise Default if omitted. A number is read as text.
 	//
 	// Example: customer-17
 	Partition *string `json:"partition,omitempty"`

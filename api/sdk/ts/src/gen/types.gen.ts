@@ -968,7 +968,7 @@ export type FetchEntry = {
      */
     offset: number;
     /**
-     * Partition name; Default if omitted. A number is read as text.
+     * Partition name. Required if the queue has spreadPartitions; otherwise Default if omitted. A number is read as text.
      */
     partition?: string | null;
     queue: string;
@@ -8203,7 +8203,12 @@ export type RetryMessageData = {
          */
         transactionId: string;
     };
-    query?: never;
+    query?: {
+        /**
+         * Whether to deliver the message only to the group that failed: true or false (the default).
+         */
+        onlyGroup?: string;
+    };
     url: '/api/v1/messages/{partitionId}/{transactionId}/retry';
 };
 

@@ -10,19 +10,28 @@ from ...models.error import Error
 from ...models.missing_message import MissingMessage
 from ...models.replay_failure import ReplayFailure
 from ...models.replay_response import ReplayResponse
-from ...types import Response
+from ...types import UNSET, Response, Unset
 
 
 def _get_kwargs(
     partition_id: str,
     transaction_id: str,
+    *,
+    only_group: str | Unset = UNSET,
 ) -> dict[str, Any]:
+    params: dict[str, Any] = {}
+
+    params["onlyGroup"] = only_group
+
+    params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
+
     _kwargs: dict[str, Any] = {
         "method": "post",
         "url": "/api/v1/messages/{partition_id}/{transaction_id}/retry".format(
             partition_id=quote(str(partition_id), safe=""),
             transaction_id=quote(str(transaction_id), safe=""),
         ),
+        "params": params,
     }
 
     return _kwargs
@@ -135,6 +144,7 @@ def sync_detailed(
     transaction_id: str,
     *,
     client: AuthenticatedClient,
+    only_group: str | Unset = UNSET,
 ) -> Response[Error | Error | ReplayFailure | MissingMessage | ReplayResponse]:
     """Move the newest dead letter of a message back to its queue
 
@@ -143,6 +153,8 @@ def sync_detailed(
     Args:
         partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
+        only_group (str | Unset): Whether to deliver the message only to the group that failed:
+            true or false (the default).
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -155,6 +167,7 @@ def sync_detailed(
     kwargs = _get_kwargs(
         partition_id=partition_id,
         transaction_id=transaction_id,
+        only_group=only_group,
     )
 
     response = client.get_httpx_client().request(
@@ -169,6 +182,7 @@ def sync(
     transaction_id: str,
     *,
     client: AuthenticatedClient,
+    only_group: str | Unset = UNSET,
 ) -> Error | Error | ReplayFailure | MissingMessage | ReplayResponse | None:
     """Move the newest dead letter of a message back to its queue
 
@@ -177,6 +191,8 @@ def sync(
     Args:
         partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
+        only_group (str | Unset): Whether to deliver the message only to the group that failed:
+            true or false (the default).
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -190,6 +206,7 @@ def sync(
         partition_id=partition_id,
         transaction_id=transaction_id,
         client=client,
+        only_group=only_group,
     ).parsed
 
 
@@ -198,6 +215,7 @@ async def asyncio_detailed(
     transaction_id: str,
     *,
     client: AuthenticatedClient,
+    only_group: str | Unset = UNSET,
 ) -> Response[Error | Error | ReplayFailure | MissingMessage | ReplayResponse]:
     """Move the newest dead letter of a message back to its queue
 
@@ -206,6 +224,8 @@ async def asyncio_detailed(
     Args:
         partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
+        only_group (str | Unset): Whether to deliver the message only to the group that failed:
+            true or false (the default).
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -218,6 +238,7 @@ async def asyncio_detailed(
     kwargs = _get_kwargs(
         partition_id=partition_id,
         transaction_id=transaction_id,
+        only_group=only_group,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -230,6 +251,7 @@ async def asyncio(
     transaction_id: str,
     *,
     client: AuthenticatedClient,
+    only_group: str | Unset = UNSET,
 ) -> Error | Error | ReplayFailure | MissingMessage | ReplayResponse | None:
     """Move the newest dead letter of a message back to its queue
 
@@ -238,6 +260,8 @@ async def asyncio(
     Args:
         partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
+        only_group (str | Unset): Whether to deliver the message only to the group that failed:
+            true or false (the default).
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -252,5 +276,6 @@ async def asyncio(
             partition_id=partition_id,
             transaction_id=transaction_id,
             client=client,
+            only_group=only_group,
         )
     ).parsed
