@@ -2,17 +2,17 @@
 -- records the lease and is free again when that has ended, so acks do no work for the limit. Pops lock single slots,
 -- and an open transaction therefore withholds only those that it uses.
 
--- Returns a group's slots whose lease has not been completed or replaced. The function is inlined.
+-- Returns a group's slots. expires_at is NULL if the lease has been completed or replaced. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._slot_leases(p_queue_id uuid, p_group text)
 RETURNS TABLE (slot integer, partition_id uuid, expires_at timestamptz)
 LANGUAGE sql STABLE AS $$
     SELECT s.slot, s.partition_id, c.lease_expires_at
     FROM queen.group_slots s
-    CROSS JOIN LATERAL (
+    LEFT JOIN LATERAL (
         SELECT x.lease_expires_at FROM queen.log_consumers x
         WHERE x.partition_id = s.partition_id AND x.consumer_group = p_group AND x.worker_id = s.lease_id
         OFFSET 0 -- one key lookup per slot
-    ) c
+    ) c ON true
     WHERE s.queue_id = p_queue_id AND s.consumer_group = p_group
 $$;
 REVOKE ALL ON FUNCTION queen._slot_leases(uuid, text) FROM PUBLIC;
@@ -23,7 +23,7 @@ REVOKE ALL ON FUNCTION queen._slot_leases(uuid, text) FROM PUBLIC;
  * After the limit has been lowered, leases may still hold slots above it. As many of the lowest free slots then stay
  * unused. All pops leave out the same ones, so together they keep to the limit.
  *
- * Bounds:    two index lookups for each slot that is in use.
+ * Bounds:    one index lookup for each slot up to the last that it returns.
  */
 CREATE OR REPLACE FUNCTION queen._free_slots(r_controls queen.group_controls, p_wanted integer, p_lock boolean)
 RETURNS integer[]
@@ -34,9 +34,15 @@ BEGIN
     RETURN ARRAY(
         SELECT f.slot
         FROM (
-            SELECT n.slot FROM (SELECT generate_series(1, r_controls.max_concurrency) AS slot) n
-            WHERE ((SELECT l.expires_at FROM queen._slot_leases(r_controls.queue_id, r_controls.consumer_group) l
-                    WHERE l.slot = n.slot) > v_now) IS NOT TRUE
+            -- A slot without a row is free, so each row also stands for the numbers since the previous one.
+            SELECT generate_series(lag(r.slot, 1, 0) OVER (ROWS CURRENT ROW) + 1, r.slot - r.in_use::integer) AS slot
+            FROM (
+                (SELECT l.slot, (l.expires_at > v_now) IS TRUE AS in_use
+                 FROM queen._slot_leases(r_controls.queue_id, r_controls.consumer_group) l
+                 WHERE l.slot <= r_controls.max_concurrency ORDER BY l.slot)
+                UNION ALL
+                SELECT r_controls.max_concurrency + 1, true
+            ) r
             OFFSET (
                 SELECT count(*) FROM queen._slot_leases(r_controls.queue_id, r_controls.consumer_group) l
                 WHERE l.slot > r_controls.max_concurrency AND l.expires_at > v_now)
@@ -65,7 +71,9 @@ BEGIN
         -- extension that began in time; its cursor is then locked, or has the new expiry.
         v_taken := ARRAY(
             SELECT l.slot FROM queen._slot_leases(r_controls.queue_id, r_controls.consumer_group) l
-            WHERE l.slot = ANY (v_slots) AND CASE WHEN l.expires_at > clock_timestamp() THEN true ELSE (
+            WHERE l.slot BETWEEN v_slots[1] AND v_slots[cardinality(v_slots)]
+              AND l.slot = v_slots[width_bucket(l.slot, v_slots)] -- a binary search
+              AND CASE WHEN l.expires_at IS NULL THEN false WHEN l.expires_at > clock_timestamp() THEN true ELSE (
                 SELECT c.lease_expires_at > clock_timestamp() FROM queen.log_consumers c
                 WHERE c.partition_id = l.partition_id AND c.consumer_group = r_controls.consumer_group
                 FOR UPDATE SKIP LOCKED) IS NOT FALSE END);

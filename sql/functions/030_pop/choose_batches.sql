@@ -16,21 +16,21 @@ CREATE OR REPLACE FUNCTION queen._choose_batches(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_batch queen._batch;
-    v_ids uuid[];
+    v_earlier uuid[];
     v_limit integer := queen._partition_limit(r_pop.max_partitions, r_pop.conflates, r_pop.batch);
     v_left integer := least(r_pop.max_messages,
         CASE WHEN r_pop.separate_leases THEN greatest(r_pop.batch, 10000) ELSE r_pop.batch END);
     v_has_options boolean := r_pop.conflates OR greatest(r_pop.delay_seconds, r_pop.max_deliveries) > 0;
 BEGIN
     IF batches IS NOT NULL THEN
-        SELECT array_agg(b.partition_id), v_left - sum(b.messages) INTO v_ids, v_left FROM unnest(batches) b;
+        SELECT array_agg(b.partition_id), v_left - sum(b.messages) INTO v_earlier, v_left FROM unnest(batches) b;
     END IF;
     FOR v_try IN 1..1024 LOOP
         FETCH p_scan INTO r_batch;
         is_full := FOUND;
         EXIT WHEN NOT FOUND;
         -- A transaction can lock a cursor again, so a second scan may return a partition that is already chosen.
-        CONTINUE WHEN r_batch.partition_id = ANY (v_ids);
+        CONTINUE WHEN r_batch.partition_id = ANY (v_earlier);
         -- The last condition finds a missing cursor, and one that retention has passed.
         IF v_has_options OR r_batch.has_gaps OR (r_batch.committed + 1 >= r_batch.log_start) IS NOT TRUE THEN
             r_batch := queen._prepare_batch(r_pop, r_batch, least(r_pop.batch, v_left));
@@ -47,9 +47,8 @@ BEGIN
             EXIT;
         END IF;
         batches := array_append(batches, r_batch);
-        v_ids := array_append(v_ids, r_batch.partition_id);
         v_left := v_left - r_batch.messages;
-        EXIT WHEN v_left = 0 OR cardinality(v_ids) = v_limit;
+        EXIT WHEN v_left = 0 OR cardinality(batches) = v_limit;
     END LOOP;
     CLOSE p_scan;
 END $$;

@@ -37,7 +37,7 @@ DECLARE
         p_max_partitions, p_lease_seconds, p_lease_mode = 'none'), p_queue);
     v_now timestamptz := clock_timestamp();
     v_listed_at timestamptz[];
-    v_slices queen.slice_row[];
+    r_slice queen.slice_row;
 BEGIN
     IF (p_lease_mode IN ('shared', 'separate', 'ahead', 'none')) IS NOT TRUE THEN
         PERFORM queen._raise('QN400', 'p_lease_mode must be shared, separate, ahead or none', 'p_lease_mode');
@@ -50,13 +50,20 @@ BEGIN
     ELSIF p_may_wait AND r_pop.min_pop_wait_time > 0 THEN
         RETURN;
     END IF;
+    IF cardinality(p_partition_ids) > 1 THEN
+        -- A repeated partition becomes NULL, so that the others keep their positions.
+        p_partition_ids := ARRAY(
+            SELECT CASE WHEN row_number() OVER (PARTITION BY u.id ORDER BY u.ord) = 1 THEN u.id END
+            FROM unnest(p_partition_ids) WITH ORDINALITY u (id, ord) ORDER BY u.ord);
+    END IF;
     FOR i IN 1..coalesce(cardinality(p_ready_seconds), 0) LOOP
         v_listed_at[i] := v_now - make_interval(secs => p_ready_seconds[i]);
     END LOOP;
     r_pop.separate_leases := p_lease_mode IN ('separate', 'ahead');
     r_pop.lease_ahead := p_lease_mode = 'ahead';
-    v_slices := queen._pop(r_pop, nullif(p_partition_ids, '{}'), v_listed_at);
-    RETURN QUERY SELECT * FROM unnest(v_slices);
+    FOREACH r_slice IN ARRAY coalesce(queen._pop(r_pop, nullif(p_partition_ids, '{}'), v_listed_at), '{}') LOOP
+        RETURN NEXT r_slice;
+    END LOOP;
 END $$;
 COMMENT ON FUNCTION queen.log_claim_v1(text, text, uuid[], double precision[], integer, integer, text, integer,
     boolean, uuid) IS

@@ -5,7 +5,7 @@
 -- Each scan looks at the group's cursor twice. The first look takes no lock, and passes over the partitions that are
 -- not ready. The second locks the cursor and checks it again, because another pop may have leased it in between.
 
--- Scans the given partitions in order. If p_listed_at is given, a partition is left out if it has been served since
+-- Scans the given distinct partitions in order. If p_listed_at is given, one is left out if it has been served since
 -- its element of that array. One without a cursor is included even if it is empty, so that the group starts there now.
 CREATE OR REPLACE FUNCTION queen._scan_list(
     r_pop queen._pop_request,

@@ -13,7 +13,9 @@ CREATE OR REPLACE FUNCTION queen._advance_cursors(
     p_lease_ids text[],
     p_offsets bigint[]
 ) RETURNS queen.completion_row[]
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE
+SET enable_memoize = off -- each cursor is read once, so a cache would only cost time
+AS $$
 DECLARE
     r_done record;
     v_rows queen.completion_row[] := '{}';

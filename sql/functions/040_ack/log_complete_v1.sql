@@ -24,12 +24,14 @@ SET enable_sort = off
 SET jit = off
 AS $$
 DECLARE
-    v_rows queen.completion_row[];
+    r_row queen.completion_row;
 BEGIN
     PERFORM queen._check_positions(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
-    v_rows := queen._complete_leases(queen._tenant(p_tenant_id), coalesce(p_partition_ids, '{}'), p_consumer_groups,
-        p_lease_ids, p_offsets, p_skip_locked IS TRUE);
-    RETURN QUERY SELECT * FROM unnest(v_rows);
+    FOREACH r_row IN ARRAY queen._complete_leases(queen._tenant(p_tenant_id), coalesce(p_partition_ids, '{}'),
+        p_consumer_groups, p_lease_ids, p_offsets, p_skip_locked IS TRUE)
+    LOOP
+        RETURN NEXT r_row;
+    END LOOP;
 END $$;
 COMMENT ON FUNCTION queen.log_complete_v1(uuid[], text[], text[], bigint[], boolean, uuid) IS
 'Completes the messages of each lease up to an offset, without their transaction ids. An offset below the end of the '
