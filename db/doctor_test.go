@@ -101,7 +101,7 @@ func problems(role string) []problem {
 		{name: "no settler", check: "settler", object: "log_settle", severity: "error", says: "never run",
 			violation: []string{`DELETE FROM queen.clock_marks`, `INSERT INTO queen.clock_marks VALUES (clock_timestamp(), '3', true)`}},
 		{name: "heads that stay unsettled", check: "settler", object: "1 partition", severity: "warning", says: "not settled",
-			violation: []string{`SELECT queen.push_v1('busy', '1')`, `UPDATE queen.log_partitions SET last_write_at = last_write_at - interval '2 minutes' WHERE ` + ofBusy,
+			violation: []string{`SELECT queen.push_v1('busy', '1')`, `UPDATE queen.log_partitions SET settled = false, last_write_at = last_write_at - interval '2 minutes' WHERE ` + ofBusy,
 				`UPDATE queen.log_segments SET created_at = created_at - interval '2 minutes' WHERE partition_id IN (SELECT id FROM queen.log_partitions WHERE ` + ofBusy + `)`}},
 		{name: "a paused task", check: "maintenance", object: "task nightly", severity: "warning", says: "paused",
 			violation: []string{`INSERT INTO queen.maintenance_leases (task, period_ms, enabled) VALUES ('nightly', 1000, false)`}},

@@ -75,7 +75,7 @@ func TestSettleLoop(t *testing.T) {
 	ctx := t.Context()
 	_, err := q.PushMany(ctx, db.PushManyParams{Queue: "q", Payloads: [][]byte{[]byte("1"), []byte("2")}, Partitions: []string{"p"}})
 	require.NoError(t, err)
-	_, err = d.Pool.Exec(ctx, `UPDATE queen.log_partitions SET last_write_at = last_write_at - interval '1 minute'`)
+	_, err = d.Pool.Exec(ctx, `UPDATE queen.log_partitions SET settled = false, last_offset = -1, last_write_at = last_write_at - interval '1 minute'`)
 	require.NoError(t, err)
 
 	stop := workers.Start(ctx, workers.Settle(q, quiet))

@@ -19,6 +19,7 @@ BEGIN
     v_id := pg_temp.partition_id('ahead');
     UPDATE queen.log_segments SET created_at = v_future WHERE partition_id = v_id;
     UPDATE queen.log_txns SET created_at = v_future WHERE partition_id = v_id;
+    UPDATE queen.log_partitions SET settled = false WHERE id = v_id;
     ASSERT pg_temp.push('ahead') = v_future + interval '1 us', 'last + 1 us, unsettled';
     ASSERT pg_temp.push('ahead') = v_future + interval '2 us', 'a frozen clock still rises';
     ASSERT pg_temp.push('ahead', 1500) = v_future + interval '3 us' AND pg_temp.push('ahead') = v_future + interval '5 us', 'slices count too';

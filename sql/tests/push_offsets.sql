@@ -199,7 +199,7 @@ DECLARE
     r record;
 BEGIN
     SELECT x.partition_id INTO v_id FROM queen.log_push_v1('{rule2}', '{p}', '{2}', '{12345,1}') x;
-    UPDATE queen.log_partitions SET last_write_at = date_trunc('second', clock_timestamp()) + interval '10 s' WHERE id = v_id RETURNING ctid INTO v_row;
+    UPDATE queen.log_partitions SET settled = false, last_write_at = date_trunc('second', clock_timestamp()) + interval '10 s' WHERE id = v_id RETURNING ctid INTO v_row;
     FOR i IN 1..20 LOOP
         PERFORM queen.log_push_v1('{rule2}', '{p}', '{1}', '{123}');
     END LOOP;

@@ -12,11 +12,12 @@ CREATE FUNCTION pg_temp.settle() RETURNS integer LANGUAGE sql AS $$
     SELECT s.worked FROM queen.log_settle_heads_step_v1(500, 3, clock_timestamp() + interval '1 minute') s
 $$;
 
--- An occasional second push leaves nothing to settle, and one call settles many partitions.
+-- A first push and an occasional later one leave nothing to settle, and one call settles many partitions.
 SAVEPOINT many;
 DO $$
 BEGIN
     PERFORM pg_temp.push('many', n, n::text) FROM generate_series(1, 3) n;
+    ASSERT pg_temp.settle() = 0, 'a first push leaves the row current';
     PERFORM pg_temp.push('many', n, n::text) FROM generate_series(1, 3) n;
     PERFORM pg_temp.settle();
     ASSERT (SELECT array_agg(p.last_offset ORDER BY p.name) FROM queen.log_partitions p WHERE p.settled) = '{1,3,5}';
@@ -36,7 +37,7 @@ DECLARE
 BEGIN
     PERFORM pg_temp.push('s', 2500);
     v_id := pg_temp.partition_id('s');
-    UPDATE queen.log_partitions SET last_write_at = clock_timestamp() + interval '1 minute' WHERE id = v_id;
+    UPDATE queen.log_partitions SET settled = false, last_write_at = clock_timestamp() + interval '1 minute' WHERE id = v_id;
     FOR i IN 1..10 LOOP PERFORM pg_temp.push('s', 3); END LOOP;
     ASSERT (SELECT NOT p.settled AND p.last_offset = 2499 FROM queen.log_partitions p WHERE p.id = v_id), 'ten pushes left the row alone';
     SELECT * INTO v_head FROM queen.partition_head h WHERE h.id = v_id;
@@ -76,6 +77,7 @@ DECLARE
 BEGIN
     PERFORM pg_temp.settle();
     PERFORM queen.log_push_v1(array_fill('many'::text, '{620}'), ARRAY(SELECT i::text FROM generate_series(1, 620) i), array_fill(1, '{620}'), array_fill('1'::text, '{620}'));
+    UPDATE queen.log_partitions SET settled = false, last_offset = -1 WHERE name ~ '^[0-9]+$';
     SELECT * INTO r FROM queen.log_settle_heads_step_v1(20, 3, clock_timestamp() + interval '1 minute');
     ASSERT (r.worked, r.done) = (20, false), 'as many as asked';
     SELECT * INTO r FROM queen.log_settle_heads_step_v1(100000, 3, clock_timestamp() + interval '1 minute');
@@ -121,7 +123,7 @@ BEGIN
     -- A full deletion while the partition row is far behind the tail.
     PERFORM pg_temp.settle();
     PERFORM pg_temp.push('pre');
-    UPDATE queen.log_partitions SET last_write_at = clock_timestamp() + interval '1 minute' WHERE id = v_id;
+    UPDATE queen.log_partitions SET settled = false, last_write_at = clock_timestamp() + interval '1 minute' WHERE id = v_id;
     FOR i IN 1..5 LOOP PERFORM pg_temp.push('pre'); END LOOP;
     ASSERT (SELECT p.last_offset = 104 FROM queen.log_partitions p WHERE p.id = v_id), 'five pushes left the row alone';
     ASSERT queen._move_log_start(v_id, 9223372036854775807) = 110, 'a start past the head is the head + 1';

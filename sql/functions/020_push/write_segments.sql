@@ -69,7 +69,8 @@ BEGIN
         UPDATE queen.log_partitions p
         SET last_write_at = greatest(p.last_write_at, date_trunc('second', h.last_stamp)),
             last_offset = h.last_offset, last_stamp = h.last_stamp, last_cum = h.cum_bytes,
-            settled = (p.last_stamp < h.last_stamp - CASE WHEN p.settled THEN interval '0.2 s' ELSE '2 s' END) IS TRUE,
+            settled = coalesce(p.last_stamp, '-infinity')
+                < h.last_stamp - CASE WHEN p.settled THEN interval '0.2 s' ELSE '2 s' END,
             oldest_live_at = coalesce(p.oldest_live_at, h.first_stamp),
             oldest_txn_at = coalesce(p.oldest_txn_at, h.first_stamp)
         FROM unnest(v_heads) h
