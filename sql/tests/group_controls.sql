@@ -93,6 +93,17 @@ BEGIN
     ASSERT pg_temp.pop('b.slots', 10) = 10;
 END $$;
 
+-- A pop that rolls back leaves its slots without rows, below those of a concurrent pop. They stay available.
+DO $$
+BEGIN
+    PERFORM pg_temp.fill('gaps', 10, 1);
+    PERFORM queen.set_group_controls_v1('gaps', 'g', '{"maxConcurrency": 6}');
+    ASSERT pg_temp.pop('gaps', 2) = 2;
+    UPDATE queen.group_slots s SET slot = s.slot * 2 + 1 FROM queen.queues q WHERE q.id = s.queue_id AND q.name = 'gaps';
+    ASSERT pg_temp.pop('gaps', 10) = 4, 'slots 1, 2, 4 and 6';
+    ASSERT pg_temp.pop('gaps', 10) = 0;
+END $$;
+
 DO $$
 BEGIN
     PERFORM pg_temp.fill('c.rate', 30, 4);

@@ -91,6 +91,17 @@ BEGIN
     ASSERT pg_temp.take('q', '{b}', 5, 1) = 'b:4#5 b:5#5', 'and otherwise it is there';
 END $$;
 
+-- A partition that is named twice is delivered once.
+DO $$
+DECLARE
+    v_id uuid;
+BEGIN
+    PERFORM queen.log_subscribe_v1('repeated', 'g', 'all');
+    PERFORM queen.push_v1('repeated', '1', 'a');
+    v_id := pg_temp.partition_id('repeated', 'a');
+    ASSERT (SELECT count(*) FROM queen.log_pop_lanes_v1('repeated', ARRAY[v_id, v_id], 'g', 1, 5)) = 1, 'one lease';
+END $$;
+
 ROLLBACK;
 BEGIN ISOLATION LEVEL REPEATABLE READ;
 DO $$

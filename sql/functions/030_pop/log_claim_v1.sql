@@ -50,12 +50,6 @@ BEGIN
     ELSIF p_may_wait AND r_pop.min_pop_wait_time > 0 THEN
         RETURN;
     END IF;
-    IF cardinality(p_partition_ids) > 1 THEN
-        -- A repeated partition becomes NULL, so that the others keep their positions.
-        p_partition_ids := ARRAY(
-            SELECT CASE WHEN row_number() OVER (PARTITION BY u.id ORDER BY u.ord) = 1 THEN u.id END
-            FROM unnest(p_partition_ids) WITH ORDINALITY u (id, ord) ORDER BY u.ord);
-    END IF;
     FOR i IN 1..coalesce(cardinality(p_ready_seconds), 0) LOOP
         v_listed_at[i] := v_now - make_interval(secs => p_ready_seconds[i]);
     END LOOP;

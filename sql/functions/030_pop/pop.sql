@@ -14,6 +14,11 @@ BEGIN
     -- Only a pop of named partitions that says where to start can do without a registration.
     IF r_pop.queue_id IS NULL OR r_pop.conflates IS NULL AND (p_ids IS NULL OR r_pop.subscription_mode IS NULL) THEN
         RETURN NULL;
+    ELSIF cardinality(p_ids) > 1 THEN
+        -- A repeated partition becomes NULL, so that the others keep their positions.
+        p_ids := ARRAY(
+            SELECT CASE WHEN row_number() OVER (PARTITION BY u.id ORDER BY u.ord) = 1 THEN u.id END
+            FROM unnest(p_ids) WITH ORDINALITY u (id, ord) ORDER BY u.ord);
     END IF;
     PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group,
         CASE WHEN r_pop.auto_ack IS NOT TRUE THEN r_pop.lease_seconds END);
