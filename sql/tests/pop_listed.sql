@@ -96,8 +96,8 @@ DO $$
 DECLARE
     v_id uuid;
 BEGIN
-    PERFORM queen.log_subscribe_v1('repeated', 'g', 'all');
     PERFORM queen.push_v1('repeated', '1', 'a');
+    PERFORM queen.log_subscribe_v1('repeated', 'g', 'all');
     v_id := pg_temp.partition_id('repeated', 'a');
     ASSERT (SELECT count(*) FROM queen.log_pop_lanes_v1('repeated', ARRAY[v_id, v_id], 'g', 1, 5)) = 1, 'one lease';
 END $$;
