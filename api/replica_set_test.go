@@ -91,6 +91,11 @@ func newReplicaSet(t *testing.T) *replicaSet {
 	require.NoError(t, os.WriteFile(hbaPath, append([]byte("local replication all trust\n"), hba...), 0o600))
 	rs.Exec(`ALTER SYSTEM SET synchronous_standby_names = '*'`)
 	rs.Exec(`SELECT pg_reload_conf()`)
+	// A test may leave the primary without a standby. A background write would then keep its server from stopping.
+	context.AfterFunc(t.Context(), func() {
+		_, _ = admin.Exec(context.Background(), `ALTER SYSTEM RESET synchronous_standby_names`)
+		_, _ = admin.Exec(context.Background(), `SELECT pg_reload_conf()`)
+	})
 	rs.options = embedded.Options{DataDir: root + "/standby", Durable: true, Settings: map[string]string{"primary_conninfo": primary.DSN()}}
 	rs.startStandby()
 	return rs

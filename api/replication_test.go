@@ -71,9 +71,6 @@ func TestNoSuccessBeforeReplication(t *testing.T) {
 	defer promoted.Close()
 	after := apitest.NewServerOn(t, &dbtest.Database{DSN: rs.standby.DSN(), Pool: promoted})
 	after.Exec(`SELECT pg_promote()`)
-	// The old primary has no standby now. Background writes would wait for one, and keep its servers from stopping.
-	rs.Exec(`ALTER SYSTEM RESET synchronous_standby_names`)
-	rs.Exec(`SELECT pg_reload_conf()`)
 	require.Equal(t, http.StatusNotFound, after.Get("/api/v1/resources/queues/deleted").Status)
 	for queue, want := range map[string][]string{"q": {"1"}, "t": {"2"}, "spooled": {"3", "4"}} {
 		require.Equal(t, want, after.StoredByPartition(queue), queue)
