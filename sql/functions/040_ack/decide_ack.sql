@@ -36,6 +36,7 @@ BEGIN
     WHERE u.status = 'completed' AND (stop_offset IS NULL OR u.at < stop_offset);
 
     IF r_cursor.batch_end IS NULL THEN
+        stop_status := NULL; -- the item is rejected, so it must not change the attempts or the last error
         RETURN;
     ELSIF stop_offset IS NULL THEN
         finished := committed >= r_cursor.batch_end;
