@@ -40,7 +40,8 @@ const (
 		BEGIN
 			ASSERT strpos(v_source, v_limits) > 0;
 			EXECUTE replace(v_source, v_limits, $q$interval '1 h' ELSE '1 h'$q$);
-			UPDATE queen.log_partitions SET last_write_at = date_trunc('second', clock_timestamp()) + interval '1 minute';
+			UPDATE queen.log_partitions
+			SET settled = false, last_write_at = date_trunc('second', clock_timestamp()) + interval '1 minute';
 		END $$`
 	endLeases = `UPDATE queen.log_consumers SET lease_expires_at = clock_timestamp() - interval '1 s' WHERE worker_id IS NOT NULL`
 )

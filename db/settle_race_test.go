@@ -76,7 +76,7 @@ func TestSettleAgainstASkippingPush(t *testing.T) {
 		r.wants(r.a, heads, int64(2))
 	})
 	t.Run("two settlers", func(t *testing.T) {
-		r := newRace(t, pushNext, "SELECT queen.push_v1('q', '1', 'r')")
+		r := newRace(t, pushNext, "SELECT queen.push_v1('q', '1', 'r')", keepFresh)
 		r.a.Exec(t, begin)
 		r.wants(r.a, "SELECT worked FROM queen.log_settle_heads_step_v1(1, 3, clock_timestamp() + interval '1 hour')", int32(1))
 		r.wants(r.b, settleNow, int32(1))
@@ -86,7 +86,7 @@ func TestSettleAgainstASkippingPush(t *testing.T) {
 		r.check()
 	})
 	t.Run("a delete", func(t *testing.T) {
-		r := newRace(t, pushNext)
+		r := newRace(t, pushNext, keepFresh)
 		r.a.Exec(t, begin)
 		r.a.Exec(t, deleteQ)
 		r.wants(r.b, settleNow, int32(0))

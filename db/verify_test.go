@@ -96,7 +96,7 @@ func TestVerifyReportsEveryViolation(t *testing.T) {
 		{"total", `UPDATE queen.log_partitions SET removed_frames = 1 WHERE name = 'A'`},
 		{"total", `UPDATE queen.log_partitions SET removed_frames = 2 WHERE removed_frames > 0`},
 		{"size", `UPDATE queen.log_partitions SET removed_bytes = 1 WHERE name = 'A'`},
-		{"head", `UPDATE queen.log_partitions SET settled = true WHERE name = 'A'`},
+		{"head", `UPDATE queen.log_partitions SET settled = true, last_offset = 1 WHERE name = 'A'`},
 		{"head", `UPDATE queen.log_partitions SET last_offset = 9 WHERE name = 'B'`},
 		{"head", `DELETE FROM queen.log_segments WHERE base_offset = 3` + ofA + `; UPDATE queen.log_partitions SET last_offset = 3 WHERE name = 'A'`},
 		{"last write", `UPDATE queen.log_partitions SET last_write_at = last_write_at - interval '2 s'`},

@@ -11,7 +11,7 @@ BEGIN
     PERFORM queen._register_unless_busy(queen._new_pop(NULL, 'g', p_subscription_mode => 'all'), p_queue, false);
     SELECT q.id INTO v_queue FROM queen.queues q WHERE q.name = p_queue;
     UPDATE queen.log_consumers c SET committed = 0 FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.queue_id = v_queue;
-    UPDATE queen.log_partitions p SET last_write_at = date_trunc('second', now()) - p_age WHERE p.queue_id = v_queue;
+    UPDATE queen.log_partitions p SET settled = false, last_write_at = date_trunc('second', now()) - p_age WHERE p.queue_id = v_queue;
     RETURN v_queue;
 END $$;
 -- Pushes one message to each partition and backdates its last write by p_age.

@@ -44,7 +44,7 @@ BEGIN
     ASSERT pg_temp.push('marks') < clock_timestamp(), 'no mark, the clock';
     v_id := pg_temp.partition_id('marks');
     INSERT INTO queen.clock_marks (marked_at, xid) VALUES (v_mark - interval '1 hour', '1'), (v_mark, '2'), (v_mark - interval '2 hours', '3');
-    UPDATE queen.log_partitions SET last_write_at = v_mark WHERE id = v_id;
+    UPDATE queen.log_partitions SET settled = false, last_write_at = v_mark WHERE id = v_id;
     ASSERT pg_temp.push('marks') = v_mark, 'a row that is left alone';
     ASSERT (SELECT count(*) = 1 AND max(c.last_offset) = 1 FROM queen.log_partitions_changed_v1('{marks}', ARRAY[v_mark - interval '5 s']) c WHERE c.name = 'p'),
         'a safe time told before the clock stepped back, asked from next, covers it';
@@ -56,12 +56,12 @@ BEGIN
     -- Unsettled, rounded timestamp old.
     v_id := pg_temp.partition_id('marks2');
     UPDATE queen.log_segments SET created_at = clock_timestamp() - interval '1 minute' WHERE partition_id = v_id;
-    UPDATE queen.log_partitions SET last_stamp = NULL, last_write_at = clock_timestamp() - interval '1 minute' WHERE id = v_id;
+    UPDATE queen.log_partitions SET settled = false, last_stamp = NULL, last_write_at = clock_timestamp() - interval '1 minute' WHERE id = v_id;
     ASSERT pg_temp.push('marks2') = v_mark, 'a stale rounded timestamp writes the head';
     -- Unsettled and fresh, an oldest timestamp missing.
     v_id := pg_temp.partition_id('marks3');
     UPDATE queen.log_segments SET created_at = clock_timestamp() - interval '1 minute' WHERE partition_id = v_id;
-    UPDATE queen.log_partitions SET last_stamp = NULL, last_write_at = clock_timestamp(), oldest_live_at = NULL WHERE id = v_id;
+    UPDATE queen.log_partitions SET settled = false, last_stamp = NULL, last_write_at = clock_timestamp(), oldest_live_at = NULL WHERE id = v_id;
     ASSERT pg_temp.push('marks3') = v_mark, 'a missing oldest timestamp writes the head';
     -- Settled and fresh.
     UPDATE queen.log_segments SET created_at = clock_timestamp() - interval '1 minute' WHERE partition_id = v_id;
