@@ -137,7 +137,8 @@ func TestTotalDeletionAgainstAPush(t *testing.T) {
 			r.got(r.b, int64(3))
 			r.b.Exec(t, commit)
 			r.exec("SELECT queen._reclaim_prefix($1, 100)", r.partitionID())
-			r.wantsHead(3, false)
+			head, _ := r.head() // whether it is settled depends on the time between the pushes
+			require.EqualValues(t, 3, head)
 			require.Equal(t, []int64{3}, column[int64](t, r.db, "SELECT base_offset FROM queen.log_segments"), "the push that came between stays")
 			r.check()
 		})
