@@ -55,6 +55,8 @@ func runModel(t *testing.T, seed uint64) {
 	}()
 	_, err := r.conn.Exec(r.ctx, "SELECT setseed($1)", float64(seed%1000)/1000) // the order of candidates
 	require.NoError(t, err)
+	// A crash step must see a blocked pop. Otherwise the pop gives up registering its group, which the model does not expect.
+	r.exec(longRegistrationWait)
 	for n := range modelSteps {
 		r.step()
 		r.compare()
