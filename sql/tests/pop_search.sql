@@ -131,7 +131,7 @@ BEGIN
     PERFORM pg_temp.write('stops', '10 s', VARIADIC ARRAY(SELECT i::text FROM generate_series(1, 40, 7) i));
     INSERT INTO queen.clock_marks (marked_at, xid) VALUES (now(), '3') ON CONFLICT DO NOTHING;
     LOOP
-        PERFORM queen._advance_watermark(v_queue, 'g', 6);
+        PERFORM queen._advance_watermark(v_queue, 'g', 7);
         v_steps := v_steps + 1;
         SELECT * INTO r_mark FROM queen.consumer_watermarks w WHERE w.queue_id = v_queue;
         SELECT string_agg(s.name, ' ') INTO v_lost FROM queen._group_partitions('g') s
@@ -149,7 +149,7 @@ BEGIN
     -- Consumed partitions leave the held list.
     UPDATE queen.log_consumers c SET committed = 1 FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.queue_id = v_queue AND p.name <> '8';
     UPDATE queen.consumer_watermarks w SET updated_at = 'epoch' WHERE w.queue_id = v_queue;
-    PERFORM queen._advance_watermark(v_queue, 'g', 6);
+    PERFORM queen._advance_watermark(v_queue, 'g', 7);
     ASSERT (SELECT w.held = ARRAY[p.id] FROM queen.consumer_watermarks w JOIN queen.log_partitions p ON p.queue_id = w.queue_id WHERE w.queue_id = v_queue AND p.name = '8'), 'pruned';
     ASSERT pg_temp.pop('stops', 50) = '8';
 END $$;

@@ -23,13 +23,10 @@ BEGIN
     IF NOT FOUND AND r_pop.subscription_mode IS NULL THEN
         RETURN r_batch;
     ELSIF NOT FOUND THEN
-        SELECT CASE
-            WHEN queen._is_returning(r_pop.queue_id, v_group, s.mode) THEN -1
-            WHEN s.mode = 'new' AND r_pop.new_since IS NOT NULL
-                THEN queen._seed_cursor(r_batch.partition_id, 'timestamp', r_pop.new_since)
-            ELSE queen._seed_cursor(r_batch.partition_id, s.mode, s.since) END
-        INTO v_position
-        FROM queen._subscription(v_group, r_pop.subscription_mode, r_pop.subscription_from) s;
+        SELECT p.committed INTO v_position
+        FROM queen._subscription(r_pop) s
+        CROSS JOIN LATERAL queen._position_before(r_batch.partition_id, r_batch.log_start, r_batch.head_offset,
+            s.start_at, CASE WHEN s.is_returning THEN 0 WHEN s.mode = 'all' THEN r_batch.log_start END) p;
     END IF;
     -- SKIP LOCKED avoids waiting for a deletion of the partition, which may need cursors that this call holds. ON
     -- CONFLICT would wait for a transaction that is updating a cursor created since the scan began.

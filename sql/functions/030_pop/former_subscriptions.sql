@@ -46,15 +46,3 @@ LANGUAGE sql STABLE AS $$
         LIMIT 1) IS NULL
 $$;
 REVOKE ALL ON FUNCTION queen._returning_groups(uuid, timestamptz) FROM PUBLIC;
-
--- Reports whether a group that subscribes in the given mode must receive a queue from its first message, because it is
--- one of _returning_groups. A time that the consumer names takes precedence.
-CREATE OR REPLACE FUNCTION queen._is_returning(p_queue_id uuid, p_group text, p_mode text) RETURNS boolean
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_now timestamptz := clock_timestamp();
-BEGIN
-    RETURN p_mode <> 'timestamp'
-        AND EXISTS (SELECT FROM queen._returning_groups(p_queue_id, v_now) g WHERE g.consumer_group = p_group);
-END $$;
-REVOKE ALL ON FUNCTION queen._is_returning(uuid, text, text) FROM PUBLIC;

@@ -13,6 +13,7 @@ CREATE OR REPLACE FUNCTION queen._register_label_groups(r_queue queen.queues, p_
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r queen.label_subscriptions;
+    r_pop queen._pop_request;
 BEGIN
     -- If a group has several matching subscriptions, the oldest decides.
     FOR r IN
@@ -29,8 +30,11 @@ BEGIN
                 r.conflation)
             ON CONFLICT DO NOTHING;
         ELSE
-            PERFORM queen._register_group(r_queue.id, r.tenant_id, r.consumer_group, r.subscription_mode,
-                CASE r.subscription_mode WHEN 'timestamp' THEN queen._utc(r.subscription_timestamp) END, r.conflation);
+            r_pop := queen._new_pop(r.tenant_id, r.consumer_group, p_subscription_mode => r.subscription_mode,
+                p_subscription_from => CASE r.subscription_mode
+                    WHEN 'timestamp' THEN queen._utc(r.subscription_timestamp) END);
+            r_pop.queue_id := r_queue.id;
+            PERFORM queen._register_group(r_pop, r.conflation);
         END IF;
         -- Without any recorded activity, the group could never become idle.
         PERFORM queen._touch_group(r_queue.id, r.consumer_group)

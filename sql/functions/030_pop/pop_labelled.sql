@@ -48,7 +48,7 @@ BEGIN
         INSERT INTO queen.label_subscriptions (tenant_id, consumer_group, namespace, task, subscription_mode,
             subscription_timestamp, conflation)
         SELECT r_pop.tenant_id, r_pop.consumer_group, v_namespace, v_task, s.mode, s.since, p_conflation IS TRUE
-        FROM queen._subscription(r_pop.consumer_group, r_pop.subscription_mode, r_pop.subscription_from) s;
+        FROM queen._subscription(r_pop) s;
     END IF;
     FOREACH v_name IN ARRAY v_names LOOP
         r_queue := queen._subscribe(r_pop, v_name, false, p_conflation, coalesce(p_waited_ms, 0));

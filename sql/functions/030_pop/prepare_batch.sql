@@ -10,7 +10,8 @@ RETURNS queen._batch
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_cursor queen.log_consumers;
-    v_visible timestamptz := CASE WHEN r_pop.delay_seconds > 0 THEN queen._seconds_ago(r_pop.delay_seconds) END;
+    v_visible timestamptz := CASE WHEN r_pop.delay_seconds > 0
+        THEN clock_timestamp() - make_interval(secs => r_pop.delay_seconds) END;
 BEGIN
     IF r_batch.committed IS NULL THEN
         r_batch := queen._create_cursor(r_pop, r_batch);
@@ -40,8 +41,7 @@ BEGIN
         r_batch.last_offset := r_batch.head_offset;
         PERFORM queen._skip_unreadable(r_pop, r_batch);
     ELSIF r_pop.conflates THEN
-        r_batch.last_offset := queen._latest_offset(r_batch.partition_id, r_batch.first_offset, v_visible,
-            r_pop.consumer_group);
+        r_batch.last_offset := queen._latest_offset(r_batch, v_visible, r_pop.consumer_group);
         r_batch.first_offset := r_batch.last_offset;
         r_batch.messages := num_nonnulls(r_batch.last_offset);
     ELSIF r_batch.has_gaps OR v_visible IS NOT NULL THEN

@@ -19,7 +19,7 @@ DECLARE
     r_head queen.partition_head;
     v_partition text := coalesce(p_partition, 'Default');
     v_spread integer;
-    v_from bigint;
+    v_from bigint := p_from_offset;
     v_max integer := least(p_max_rows, 10000);
 BEGIN
     IF coalesce(v_max, 0) < 1 THEN
@@ -43,10 +43,20 @@ BEGIN
         END IF;
         PERFORM queen._raise('QN404', 'Queue or partition not found', 'p_queue');
     END IF;
-    v_from := coalesce(p_from_offset,
-        CASE WHEN p_since IS NOT NULL THEN queen._seed_cursor(r_head.id, 'timestamp', p_since) + 1
-             WHEN r_head.removed_frames > 0 THEN queen._last_from(r_head.id, r_head.log_start, v_max)
-             ELSE r_head.head_offset - v_max + 1 END);
+    IF v_from IS NULL AND p_since IS NOT NULL THEN
+        v_from := coalesce(queen._first_base_since(r_head.id, r_head.log_start, r_head.head_offset, p_since),
+            r_head.head_offset + 1);
+    ELSIF v_from IS NULL AND r_head.removed_frames = 0 THEN
+        v_from := r_head.head_offset - v_max + 1;
+    ELSIF v_from IS NULL THEN
+        SELECT coalesce(s.offsets[s.total - v_max + 1], s.base_offset + s.total - v_max) INTO v_from
+        FROM (
+            SELECT x.base_offset, x.offsets, sum(x.frames) OVER (ORDER BY x.base_offset DESC) AS total
+            FROM queen.log_segments x WHERE x.partition_id = r_head.id AND x.base_offset >= r_head.log_start
+        ) s
+        WHERE s.total >= v_max
+        LIMIT 1;
+    END IF;
     v_from := greatest(v_from, r_head.log_start);
     RETURN QUERY
     SELECT m.id, m.transaction_id, r_head.name, r_head.id, m.at, m.payload, m.key, s.created_at,
@@ -65,29 +75,3 @@ COMMENT ON FUNCTION queen.read_v2(text, text, bigint, integer, timestamptz) IS
 'Reads messages of a partition from an offset or a time, or the last ones if neither is given. Takes no lease and '
 'moves no cursor. p_partition is required if the queue has spreadPartitions, and is otherwise Default if omitted.';
 REVOKE ALL ON FUNCTION queen.read_v2(text, text, bigint, integer, timestamptz) FROM PUBLIC;
-
--- Returns the offset where the last p_count messages of a compacted partition start.
-CREATE OR REPLACE FUNCTION queen._last_from(
-    p_partition_id uuid,
-    p_log_start bigint,
-    p_count integer
-) RETURNS bigint
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    r_segment queen.log_segments;
-    v_left integer := p_count;
-BEGIN
-    -- A loop, so that it can stop when it has enough.
-    FOR r_segment IN
-        SELECT s.* FROM queen.log_segments s
-        WHERE s.partition_id = p_partition_id AND s.base_offset >= p_log_start AND s.frames > 0
-        ORDER BY s.base_offset DESC
-    LOOP
-        IF r_segment.frames >= v_left THEN
-            RETURN coalesce(r_segment.offsets[r_segment.frames - v_left + 1], r_segment.end_offset - v_left + 1);
-        END IF;
-        v_left := v_left - r_segment.frames;
-    END LOOP;
-    RETURN p_log_start;
-END $$;
-REVOKE ALL ON FUNCTION queen._last_from(uuid, bigint, integer) FROM PUBLIC;

@@ -49,19 +49,9 @@ RETURNS timestamptz
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     RETURN (
-        SELECT s.created_at FROM queen.log_segments s
-        WHERE s.partition_id = p_partition_id
-          AND s.base_offset BETWEEN p_log_start AND greatest(p_committed + 1, p_log_start)
-        ORDER BY s.base_offset DESC LIMIT 1);
+        SELECT o.at FROM queen._oldest_pending_at(p_partition_id, p_log_start, greatest(p_committed + 1, p_log_start)) o);
 END $$;
 REVOKE ALL ON FUNCTION queen._first_unread_at(uuid, bigint, bigint) FROM PUBLIC;
-
--- Returns the time p_seconds before now.
-CREATE OR REPLACE FUNCTION queen._seconds_ago(p_seconds integer) RETURNS timestamptz
-LANGUAGE sql VOLATILE AS $$
-    SELECT clock_timestamp() - make_interval(secs => p_seconds)
-$$;
-REVOKE ALL ON FUNCTION queen._seconds_ago(integer) FROM PUBLIC;
 
 /*
  * Returns when delayedProcessing and windowBuffer allow delivery from a partition, or NULL if they do not hold it back.
@@ -80,20 +70,15 @@ CREATE OR REPLACE FUNCTION queen._due_at(
 ) RETURNS timestamptz
 LANGUAGE plpgsql VOLATILE STRICT COST 1000 AS $$
 DECLARE
-    v_oldest timestamptz;
+    v_oldest timestamptz := queen._first_unread_at(p_partition_id, p_log_start, p_committed);
     v_newest timestamptz;
 BEGIN
-    -- No segment spans more than 1000 offsets.
-    SELECT s.created_at INTO v_oldest FROM queen.log_segments s
-    WHERE s.partition_id = p_partition_id AND s.base_offset >= greatest(p_log_start, p_committed - 999)
-      AND s.end_offset > p_committed AND queen._last_offset(s) > p_committed
-    ORDER BY s.base_offset LIMIT 1;
     IF p_window > 0 AND v_oldest IS NOT NULL THEN
         SELECT h.head_stamp INTO v_newest FROM queen.partition_head h WHERE h.id = p_partition_id;
     END IF;
     RETURN greatest(
         CASE WHEN p_delay > 0 THEN v_oldest + make_interval(secs => p_delay) END,
-        CASE WHEN v_newest IS NOT NULL AND greatest(v_oldest, v_newest) <= queen._seconds_ago(-5)
+        CASE WHEN v_newest IS NOT NULL AND greatest(v_oldest, v_newest) <= clock_timestamp() + interval '5 seconds'
             THEN least(v_oldest, v_newest) + make_interval(secs => p_window) END);
 END $$;
 REVOKE ALL ON FUNCTION queen._due_at(integer, integer, uuid, bigint, bigint) FROM PUBLIC;

@@ -1,57 +1,33 @@
--- Resolves subscription arguments to a mode (all, new or timestamp) and a time. Queue mode is always all. An unparsable
--- time raises QN400.
+/*
+ * Resolves a request's subscription arguments to the mode (all, new or timestamp) and time that a registration stores.
+ * Queue mode is always all. If start_at is set, new cursors start at that time. is_returning means that the group is
+ * one of _returning_groups and must receive the queue from its first message; a time that it names takes precedence.
+ *
+ * Raises:    QN400 for an unparsable time.
+ */
 CREATE OR REPLACE FUNCTION queen._subscription(
-    p_group text,
-    p_mode text,
-    p_from text,
+    r_pop queen._pop_request,
     OUT mode text,
-    OUT since timestamptz
+    OUT since timestamptz,
+    OUT start_at timestamptz,
+    OUT is_returning boolean
 )
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    mode := 'all';
-    since := 'epoch';
-    IF p_group COLLATE "C" = '__QUEUE_MODE__' THEN
-        RETURN;
-    END IF;
-    IF coalesce(btrim(p_from), '') <> '' AND lower(btrim(p_from)) <> 'now' THEN
-        BEGIN
-            since := p_from::timestamptz;
-            mode := 'timestamp';
-            RETURN;
-        EXCEPTION WHEN data_exception THEN
-            PERFORM queen._raise('QN400', 'subscriptionFrom is not a valid time', 'subscriptionFrom');
-        END;
-    ELSIF lower(btrim(p_from)) = 'now' OR lower(btrim(p_mode)) IN ('new', 'new-only', 'new_only', 'newonly') THEN
-        mode := 'new';
-    END IF;
-    IF mode = 'new' THEN
-        since := clock_timestamp();
-    END IF;
-END $$;
-REVOKE ALL ON FUNCTION queen._subscription(text, text, text) FROM PUBLIC;
-
--- Returns the initial cursor of a partition: before the log start (all), at the head (new), or before the first segment
--- written at or after p_since (timestamp). Returns NULL if the partition does not exist.
-CREATE OR REPLACE FUNCTION queen._seed_cursor(
-    p_partition_id uuid,
-    p_mode text,
-    p_since timestamptz
-) RETURNS bigint
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_head queen.partition_head;
+    v_from text := lower(btrim(r_pop.subscription_from));
+    v_now timestamptz := clock_timestamp();
 BEGIN
-    SELECT * INTO r_head FROM queen.partition_head h WHERE h.id = p_partition_id;
-    RETURN CASE p_mode
-        WHEN 'all' THEN greatest(r_head.log_start - 1, -1)
-        WHEN 'new' THEN r_head.head_offset
-        ELSE coalesce((
-            SELECT s.base_offset - 1
-            FROM queen.log_segments s
-            WHERE s.partition_id = p_partition_id AND s.base_offset >= r_head.log_start AND s.created_at >= p_since
-            ORDER BY s.base_offset
-            LIMIT 1), r_head.head_offset)
-    END;
+    mode := CASE
+        WHEN r_pop.consumer_group COLLATE "C" = '__QUEUE_MODE__' THEN 'all'
+        WHEN v_from NOT IN ('', 'now') THEN 'timestamp'
+        WHEN v_from = 'now' OR lower(btrim(r_pop.subscription_mode)) IN ('new', 'new-only', 'new_only', 'newonly')
+            THEN 'new'
+        ELSE 'all' END;
+    start_at := CASE mode WHEN 'timestamp' THEN r_pop.subscription_from::timestamptz WHEN 'new' THEN r_pop.new_since END;
+    since := coalesce(start_at, CASE mode WHEN 'new' THEN v_now ELSE 'epoch' END);
+    is_returning := mode <> 'timestamp' AND r_pop.consumer_group IN (
+        SELECT g.consumer_group FROM queen._returning_groups(r_pop.queue_id, v_now) g);
+EXCEPTION WHEN data_exception THEN
+    PERFORM queen._raise('QN400', 'subscriptionFrom is not a valid time', 'subscriptionFrom');
 END $$;
-REVOKE ALL ON FUNCTION queen._seed_cursor(uuid, text, timestamptz) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._subscription(queen._pop_request) FROM PUBLIC;

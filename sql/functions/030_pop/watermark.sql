@@ -9,84 +9,68 @@
  * Isolation: READ COMMITTED: the mark is chosen first, and everything else is read after the lock.
  * Bounds:    runs at most five times a second per group, unless it stopped after p_rows.
  */
-CREATE OR REPLACE FUNCTION queen._advance_watermark(
-    p_queue_id uuid,
-    p_group text,
-    p_rows integer DEFAULT NULL
-) RETURNS void
+CREATE OR REPLACE FUNCTION queen._advance_watermark(p_queue_id uuid, p_group text, p_rows integer DEFAULT NULL)
+RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_mark queen.consumer_watermarks;
     c_first CONSTANT uuid := '00000000-0000-0000-0000-000000000000';
-    v_low timestamptz;
-    v_low_id uuid;
-    v_high timestamptz;
-    v_high_id uuid := c_first;
-    v_still_pending uuid[] := '{}'::uuid[];
-    v_stopped boolean;
+    r_old queen.consumer_watermarks;
+    r_partition record;
     v_mark timestamptz := queen._quiet_mark(); -- first, while this transaction may still have no id
-    r record;
+    v_at timestamptz;
+    v_id uuid;
+    v_still_pending uuid[];
+    v_is_full boolean := false;
+    v_has_more boolean := false;
 BEGIN
     IF NOT pg_try_advisory_xact_lock_shared(queen._group_lock(p_queue_id, p_group))
        OR NOT pg_try_advisory_xact_lock(queen._floor_lock(p_queue_id, p_group)) THEN
         RETURN;
     END IF;
     -- An uncommitted queue deletion holds the watermark row, or else the queue row.
-    PERFORM FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id
-        AND w.consumer_group = p_group FOR NO KEY UPDATE SKIP LOCKED;
+    SELECT * INTO r_old FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group
+    FOR NO KEY UPDATE SKIP LOCKED;
     IF NOT FOUND THEN
         PERFORM FROM queen.queues q WHERE q.id = p_queue_id FOR KEY SHARE SKIP LOCKED;
-        IF NOT FOUND THEN
-            RETURN;
-        END IF;
     END IF;
-    SELECT * INTO r_mark FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
-    IF NOT queen._watermark_is_due(r_mark.updated_at) THEN
+    IF NOT FOUND OR NOT queen._watermark_is_due(r_old.updated_at) THEN
         RETURN;
     END IF;
-    v_low := queen._watermark_bound(r_mark.last_empty_scan_at);
-    v_low_id := coalesce(r_mark.last_empty_scan_id, c_first);
-    v_high := queen._watermark_bound(greatest(r_mark.last_empty_scan_at, v_mark, 'epoch'));
-    IF r_mark.held <> '{}' THEN
-        v_still_pending := ARRAY(
-            SELECT u.id FROM unnest(r_mark.held) u (id)
-            WHERE (SELECT s.head_offset > coalesce(s.committed, -1) FROM queen._group_partitions(p_group) s
-                   WHERE s.id = u.id));
-    END IF;
-    SELECT p.last_write_at, p.id INTO r FROM queen.log_partitions p
-    WHERE p_rows IS NOT NULL
-      AND p.queue_id = p_queue_id AND (p.last_write_at, p.id) > (v_low, v_low_id)
-      AND (p.last_write_at, p.id) <= (v_high, v_high_id)
-    ORDER BY p.last_write_at, p.id
-    OFFSET p_rows LIMIT 1;
-    v_stopped := FOUND;
-    IF v_stopped THEN
-        v_high := r.last_write_at;
-        v_high_id := r.id;
-    END IF;
+    v_at := queen._watermark_bound(r_old.last_empty_scan_at);
+    v_id := coalesce(r_old.last_empty_scan_id, c_first);
+    v_mark := queen._watermark_bound(greatest(r_old.last_empty_scan_at, v_mark, 'epoch'));
+    v_still_pending := ARRAY(
+        SELECT u.id FROM unnest(r_old.held) u (id)
+        WHERE (SELECT s.head_offset > coalesce(s.committed, -1) FROM queen._group_partitions(p_group) s
+               WHERE s.id = u.id));
     -- A loop, so that it can stop when the list is full.
-    FOR r IN
-        SELECT s.id, s.last_write_at
-        FROM queen._group_partitions(p_group) s
-        WHERE s.queue_id = p_queue_id AND (s.last_write_at, s.id) > (v_low, v_low_id)
-            AND (s.last_write_at, s.id) <= (v_high, v_high_id) AND s.head_offset > coalesce(s.committed, -1)
-        ORDER BY s.last_write_at, s.id
+    FOR r_partition IN
+        SELECT * FROM (
+            SELECT s.id, s.last_write_at, s.head_offset > coalesce(s.committed, -1) AS is_pending,
+                   (row_number() OVER (ORDER BY s.last_write_at, s.id ROWS CURRENT ROW) = p_rows) IS TRUE AS is_last
+            FROM queen._group_partitions(p_group) s
+            WHERE s.queue_id = p_queue_id AND (s.last_write_at, s.id) > (v_at, v_id) AND s.last_write_at < v_mark
+            ORDER BY s.last_write_at, s.id LIMIT p_rows
+        ) x
+        WHERE x.is_pending OR x.is_last
     LOOP
-        CONTINUE WHEN r.id = ANY (v_still_pending);
-        IF cardinality(v_still_pending) >= 1000 THEN
-            v_high := v_low; -- stop after the last listed partition
-            v_high_id := v_low_id;
-            v_stopped := false;
-            EXIT;
+        IF r_partition.is_pending AND r_partition.id <> ALL (v_still_pending) THEN
+            v_is_full := cardinality(v_still_pending) >= 1000;
+            EXIT WHEN v_is_full;
+            v_still_pending := v_still_pending || r_partition.id;
         END IF;
-        v_still_pending := v_still_pending || r.id;
-        v_low := r.last_write_at;
-        v_low_id := r.id;
+        v_at := r_partition.last_write_at;
+        v_id := r_partition.id;
+        v_has_more := r_partition.is_last;
     END LOOP;
+    IF NOT (v_is_full OR v_has_more) THEN
+        v_at := v_mark;
+        v_id := c_first;
+    END IF;
     INSERT INTO queen.consumer_watermarks AS w (queue_id, consumer_group, last_empty_scan_at, last_empty_scan_id, held,
         updated_at)
-    VALUES (p_queue_id, p_group, v_high + interval '1 second', v_high_id, v_still_pending,
-        clock_timestamp() - make_interval(secs => v_stopped::integer))
+    VALUES (p_queue_id, p_group, v_at + interval '1 second', v_id, v_still_pending,
+        clock_timestamp() - make_interval(secs => v_has_more::integer))
     ON CONFLICT (queue_id, consumer_group) DO UPDATE
     SET last_empty_scan_at = excluded.last_empty_scan_at, last_empty_scan_id = excluded.last_empty_scan_id,
         held = CASE WHEN w.held = excluded.held THEN w.held ELSE excluded.held END, -- avoids a TOAST rewrite

@@ -47,7 +47,7 @@ BEGIN
     UPDATE queen.log_consumers c
     SET (committed, sought_past) = (
             SELECT t.committed, queen._sought_past(c.sought_past, h.log_start, c.committed, t.committed)
-            FROM queen._seek_target(h.id, h.log_start, h.head_offset, p_since, p_offset) t),
+            FROM queen._position_before(h.id, h.log_start, h.head_offset, p_since, p_offset) t),
         batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, lease_acquired_at = NULL, lease_conflated = false,
         batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0, retry_at = NULL, completed_lease_id = NULL,
         isolated_to = NULL, expired_offset = NULL, skipped = NULL, last_error = NULL
@@ -70,25 +70,6 @@ BEGIN
     RETURN v_count;
 END $$;
 REVOKE ALL ON FUNCTION queen._seek(uuid, text, timestamptz, text, bigint, bigint) FROM PUBLIC;
-
--- Returns the cursor that a seek sets in one partition: before p_offset, before p_since, or at the head.
-CREATE OR REPLACE FUNCTION queen._seek_target(
-    p_partition_id uuid,
-    p_log_start bigint,
-    p_head bigint,
-    p_since timestamptz,
-    p_offset bigint
-) RETURNS TABLE (committed bigint)
-LANGUAGE sql STABLE AS $$
-    SELECT coalesce(p_offset - 1, CASE WHEN p_since IS NOT NULL THEN (
-        SELECT s.base_offset - 1
-        FROM queen.log_segments s
-        WHERE s.partition_id = p_partition_id AND s.base_offset >= p_log_start AND s.created_at >= p_since
-        ORDER BY s.base_offset
-        LIMIT 1) END, p_head)
-    OFFSET 0 -- compute it once
-$$;
-REVOKE ALL ON FUNCTION queen._seek_target(uuid, bigint, bigint, timestamptz, bigint) FROM PUBLIC;
 
 -- Returns a cursor's sought_past after a seek from p_from to p_to, without the offsets that are deleted or pending again.
 CREATE OR REPLACE FUNCTION queen._sought_past(p_before int8multirange, p_log_start bigint, p_from bigint, p_to bigint)
@@ -152,7 +133,7 @@ BEGIN
                 WHERE k.partition_id = h.id AND k.consumer_group = p_group
                 OFFSET 0 -- one key lookup per partition
             ) c ON true
-            CROSS JOIN LATERAL queen._seek_target(h.id, h.log_start, h.head_offset, p_since, p_offset) t
+            CROSS JOIN LATERAL queen._position_before(h.id, h.log_start, h.head_offset, p_since, p_offset) t
             WHERE h.queue_id = p_queue_id AND (p_partition IS NULL OR h.name = p_partition)
             OFFSET 0
         ) x
