@@ -53,7 +53,7 @@ REVOKE ALL ON FUNCTION queen._draw_id_base(timestamptz) FROM PUBLIC;
 -- Returns the hash seed of a partition, so that equal transaction ids in different partitions hash differently.
 CREATE OR REPLACE FUNCTION queen._id_seed(p_partition_id uuid) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT ('x' || left(p_partition_id::text, 8) || right(p_partition_id::text, 8))::bit(64)::bigint
+    SELECT ('x' || encode(overlay(uuid_send(p_partition_id) PLACING '' FROM 5 FOR 8), 'hex'))::bit(64)::bigint
 $$;
 REVOKE ALL ON FUNCTION queen._id_seed(uuid) FROM PUBLIC;
 

@@ -16,11 +16,10 @@ DECLARE
     v_now timestamptz := clock_timestamp();
     v_until timestamptz := v_now + make_interval(secs => greatest(p_lease_seconds, 0));
 BEGIN
-    IF EXISTS (
-        SELECT FROM queen.group_activity a
-        WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group AND a.last_active_at > v_now - interval '1 second'
-          AND (a.leased_until > v_until - interval '1 second' OR p_lease_seconds IS NULL)
-    ) THEN
+    PERFORM FROM queen.group_activity a
+    WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group AND a.last_active_at > v_now - interval '1 second'
+      AND (a.leased_until > v_until - interval '1 second' OR p_lease_seconds IS NULL);
+    IF FOUND THEN
         RETURN;
     END IF;
     UPDATE queen.group_activity a

@@ -18,6 +18,7 @@ DECLARE
     v_headers text[];
     v_bytes bigint;
     v_hashes bigint[];
+    v_id text;
     v_lowest text;
     v_highest text;
 BEGIN
@@ -39,13 +40,14 @@ BEGIN
     -- One frame needs no aggregates.
     v_bytes := octet_length(p_payloads[v_first])
         + octet_length(concat(p_ids[v_first], p_keys[v_first], p_headers[v_first]));
-    v_lowest := coalesce(p_ids[v_first], v_id_base::text);
+    v_id := coalesce(p_ids[v_first], v_id_base::text);
+    v_lowest := CASE WHEN octet_length(v_id) > 64 THEN left(v_id, 64) ELSE v_id END;
     RETURN ROW(r_group.partition_id, r_group.next_offset, 1, r_group.next_stamp, v_id_base,
         v_bytes, r_group.cum_bytes + v_bytes, v_first, v_first, ARRAY[p_payloads[v_first]],
-        CASE WHEN p_ids[v_first] IS NOT NULL THEN ARRAY[v_lowest] END,
+        CASE WHEN p_ids[v_first] IS NOT NULL THEN ARRAY[v_id] END,
         CASE WHEN p_keys[v_first] IS NOT NULL THEN ARRAY[p_keys[v_first]] END,
-        ARRAY[hashtextextended(v_lowest COLLATE "C", queen._id_seed(r_group.partition_id))], left(v_lowest, 64),
-        left(v_lowest, 64), r_group.highest_id,
+        ARRAY[hashtextextended(v_id COLLATE "C", queen._id_seed(r_group.partition_id))], v_lowest, v_lowest,
+        r_group.highest_id,
         CASE WHEN p_headers[v_first] IS NOT NULL THEN ARRAY[p_headers[v_first]] END)::queen._new_segment;
 END $$;
 REVOKE ALL ON FUNCTION queen._build_segment(queen._placed_group, text[], text[], text[], text[]) FROM PUBLIC;

@@ -119,16 +119,20 @@ BEGIN
     ) b
     CROSS JOIN LATERAL (
         -- The elements lo to hi of a segment's arrays belong to the batch.
-        SELECT x.*, queen._frames_up_to(x.base_offset, x.offsets, b.first_offset - 1) + 1 AS lo,
+        SELECT x.base_offset, x.created_at, x.id_base, x.frames, x.payloads, x.transaction_ids, x.keys, x.trace_ids,
+               x.producer_subs, x.offsets, x.message_ids, x.headers,
+               queen._frames_up_to(x.base_offset, x.offsets, b.first_offset - 1) + 1 AS lo,
                queen._frames_up_to(x.base_offset, x.offsets, least(b.last_offset, x.end_offset)) AS hi
         FROM queen.log_segments x
         WHERE x.partition_id = b.partition_id AND x.base_offset <= b.last_offset AND x.base_offset >= coalesce((
             SELECT y.base_offset FROM queen.log_segments y
             WHERE y.partition_id = b.partition_id AND y.base_offset BETWEEN b.log_start AND b.first_offset
             ORDER BY y.base_offset DESC LIMIT 1), b.first_offset)
+          AND (x.only_group <> r_pop.consumer_group) IS NOT TRUE
         ORDER BY x.base_offset
+        OFFSET 0 -- computes lo and hi once
     ) s
-    WHERE s.lo <= s.hi AND (s.only_group <> r_pop.consumer_group) IS NOT TRUE;
+    WHERE s.lo <= s.hi;
     RETURN v_read;
 END $$;
 REVOKE ALL ON FUNCTION queen._read_batches(queen._pop_request, queen._batch[], timestamptz) FROM PUBLIC;
