@@ -41,3 +41,29 @@ BEGIN
     END IF;
 END $$;
 REVOKE ALL ON FUNCTION queen._require_read_committed() FROM PUBLIC;
+
+-- Reports whether an array is NULL, empty, or one-dimensional with lower bound 1, as subscripting code assumes.
+CREATE OR REPLACE FUNCTION queen._is_list(p_list anyarray) RETURNS boolean
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT coalesce(array_lower(p_list, 1) = 1 AND array_ndims(p_list) = 1, true)
+$$;
+REVOKE ALL ON FUNCTION queen._is_list(anyarray) FROM PUBLIC;
+
+-- Returns the length of an array for _check_lengths: NULL for NULL, and -1 unless it has one dimension and begins at 1.
+CREATE OR REPLACE FUNCTION queen._list_length(p_list anyarray) RETURNS integer
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT CASE WHEN queen._is_list(p_list) THEN cardinality(p_list) ELSE -1 END
+$$;
+REVOKE ALL ON FUNCTION queen._list_length(anyarray) FROM PUBLIC;
+
+-- Raises QN400 for p_field unless the arrays with the given _list_length are NULL or lists as long as the first.
+CREATE OR REPLACE FUNCTION queen._check_lengths(p_field text, VARIADIC p_lengths integer[]) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF -1 = ANY (p_lengths) THEN
+        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', p_field);
+    ELSIF p_lengths[1] <> ANY (p_lengths) THEN
+        PERFORM queen._raise('QN400', 'the arrays must be equally long', p_field);
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._check_lengths(text, integer[]) FROM PUBLIC;

@@ -118,6 +118,11 @@ SELECT
     NULL::timestamptz AS last_stamp
 WHERE false;
 
+-- The batches that a pop has chosen so far. is_full means that it has reached one of its limits.
+CREATE OR REPLACE VIEW queen._choice AS
+SELECT NULL::queen._batch[] AS batches, NULL::boolean AS is_full
+WHERE false;
+
 -- What remains of a group's round; see _search. A round first visits the pending partitions below the scan watermark,
 -- and then the others in the order of (last_write_at, last_stamp).
 CREATE OR REPLACE VIEW queen._round AS

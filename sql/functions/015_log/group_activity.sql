@@ -1,8 +1,29 @@
 /*
+ * Locks an activity row of a group and returns its slot. If other transactions hold them all, it adds one.
+ *
+ * Locks:     that row. Never waits.
+ */
+CREATE OR REPLACE FUNCTION queen._lock_activity(p_queue_id uuid, p_group text) RETURNS bigint
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_slot bigint;
+BEGIN
+    SELECT a.slot INTO v_slot FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group
+    LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED;
+    IF NOT FOUND THEN
+        INSERT INTO queen.group_activity (queue_id, consumer_group, slot, last_active_at, leased_until)
+        VALUES (p_queue_id, p_group, queen._draw_nonce(), now(), now())
+        RETURNING slot INTO v_slot;
+    END IF;
+    RETURN v_slot;
+END $$;
+REVOKE ALL ON FUNCTION queen._lock_activity(uuid, text) FROM PUBLIC;
+
+/*
  * Records a group's activity on a queue, at most once a second. p_lease_seconds also records how long the group may
  * hold a lease.
  *
- * Locks:     one unlocked activity row of the group, or a new row if there is none. Never waits.
+ * Locks:     as _lock_activity.
  * Isolation: READ COMMITTED.
  * Bounds:    one index lookup; writes one row per second.
  */
@@ -15,6 +36,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();
     v_until timestamptz := v_now + make_interval(secs => greatest(p_lease_seconds, 0));
+    v_slot bigint;
 BEGIN
     PERFORM FROM queen.group_activity a
     WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group AND a.last_active_at > v_now - interval '1 second'
@@ -22,18 +44,10 @@ BEGIN
     IF FOUND THEN
         RETURN;
     END IF;
+    v_slot := queen._lock_activity(p_queue_id, p_group);
     UPDATE queen.group_activity a
     SET last_active_at = greatest(a.last_active_at, v_now), leased_until = greatest(a.leased_until, v_until)
-    WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group AND a.slot = (
-        -- A scalar subquery, because a join might run it once per row of the group and lock them all.
-        SELECT x.slot FROM queen.group_activity x
-        WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group
-        LIMIT 1
-        FOR NO KEY UPDATE SKIP LOCKED);
-    IF NOT FOUND THEN
-        INSERT INTO queen.group_activity (queue_id, consumer_group, slot, last_active_at, leased_until)
-        VALUES (p_queue_id, p_group, queen._draw_nonce(), v_now, coalesce(v_until, v_now));
-    END IF;
+    WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group AND a.slot = v_slot;
 END $$;
 REVOKE ALL ON FUNCTION queen._touch_group(uuid, text, integer) FROM PUBLIC;
 

@@ -19,22 +19,18 @@ REVOKE ALL ON FUNCTION queen._is_damaged(text[], bigint[], bigint) FROM PUBLIC;
 CREATE OR REPLACE FUNCTION queen._without_lost(r_slice queen.slice_row) RETURNS queen.slice_row
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_lost bigint[];
+    v_offsets bigint[] := coalesce(r_slice.offsets,
+        ARRAY(SELECT generate_series(r_slice.first_offset, r_slice.last_offset)));
 BEGIN
-    SELECT array_agg(f.at) FILTER (WHERE f.payload IS NULL),
-           array_agg(f.payload) FILTER (WHERE f.payload IS NOT NULL),
-           array_agg(f.id) FILTER (WHERE f.payload IS NOT NULL),
-           array_agg(f.key) FILTER (WHERE f.payload IS NOT NULL),
-           array_agg(f.trace_id) FILTER (WHERE f.payload IS NOT NULL),
-           array_agg(f.producer_sub) FILTER (WHERE f.payload IS NOT NULL),
-           array_agg(f.headers) FILTER (WHERE f.payload IS NOT NULL),
-           array_agg(f.at) FILTER (WHERE f.payload IS NOT NULL)
-    INTO v_lost, r_slice.payloads, r_slice.transaction_ids, r_slice.keys, r_slice.trace_ids, r_slice.producer_subs,
+    SELECT array_agg(f.payload), array_agg(f.id), array_agg(f.key), array_agg(f.trace_id), array_agg(f.producer_sub),
+           array_agg(f.headers), array_agg(f.at)
+    INTO r_slice.payloads, r_slice.transaction_ids, r_slice.keys, r_slice.trace_ids, r_slice.producer_subs,
         r_slice.headers, r_slice.offsets
     FROM unnest(r_slice.payloads, r_slice.transaction_ids, r_slice.keys, r_slice.trace_ids, r_slice.producer_subs,
-        r_slice.headers, coalesce(r_slice.offsets, ARRAY(SELECT generate_series(r_slice.first_offset, r_slice.last_offset))))
-        f (payload, id, key, trace_id, producer_sub, headers, at);
-    RAISE WARNING 'messages at offsets % of partition % are lost and passed over', v_lost, r_slice.partition_id;
+        r_slice.headers, v_offsets) f (payload, id, key, trace_id, producer_sub, headers, at)
+    WHERE f.payload IS NOT NULL;
+    RAISE WARNING 'messages at offsets % of partition % are lost and passed over',
+        ARRAY(SELECT unnest(v_offsets) EXCEPT SELECT unnest(r_slice.offsets) ORDER BY 1), r_slice.partition_id;
     r_slice.first_offset := r_slice.offsets[1];
     r_slice.last_offset := r_slice.offsets[cardinality(r_slice.offsets)];
     RETURN r_slice;

@@ -33,10 +33,3 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN array_remove(p_array, NULL) <> '{}' THEN p_array END
 $$;
 REVOKE ALL ON FUNCTION queen._unless_all_null(text[]) FROM PUBLIC;
-
--- Reports whether an array is NULL, empty, or one-dimensional with lower bound 1, as subscripting code assumes.
-CREATE OR REPLACE FUNCTION queen._is_list(p_list anyarray) RETURNS boolean
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT coalesce(array_lower(p_list, 1) = 1 AND array_ndims(p_list) = 1, true)
-$$;
-REVOKE ALL ON FUNCTION queen._is_list(anyarray) FROM PUBLIC;

@@ -1,7 +1,7 @@
 /*
  * Fetches partitions from a scan and appends a batch for each, until the pop is full or the scan ends. Closes the scan.
  * This is a loop so that the scan locks no more cursors than the pop needs. It runs no statement for an ordinary
- * partition. is_full is false if the scan ended first.
+ * partition.
  *
  * Locks:     as the scan and _prepare_batch.
  * Bounds:    1024 partitions, which limits the advisory locks for new cursors. With separate leases, stops at 10,000
@@ -10,9 +10,8 @@
 CREATE OR REPLACE FUNCTION queen._choose_batches(
     r_pop queen._pop_request,
     p_scan refcursor,
-    INOUT batches queen._batch[] DEFAULT NULL,
-    OUT is_full boolean
-)
+    p_batches queen._batch[] DEFAULT NULL
+) RETURNS queen._choice
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_batch queen._batch;
@@ -22,12 +21,11 @@ DECLARE
         CASE WHEN r_pop.separate_leases THEN greatest(r_pop.batch, 10000) ELSE r_pop.batch END);
     v_has_options boolean := r_pop.conflates OR greatest(r_pop.delay_seconds, r_pop.max_deliveries) > 0;
 BEGIN
-    IF batches IS NOT NULL THEN
-        SELECT array_agg(b.partition_id), v_left - sum(b.messages) INTO v_earlier, v_left FROM unnest(batches) b;
+    IF p_batches IS NOT NULL THEN
+        SELECT array_agg(b.partition_id), v_left - sum(b.messages) INTO v_earlier, v_left FROM unnest(p_batches) b;
     END IF;
     FOR v_try IN 1..1024 LOOP
         FETCH p_scan INTO r_batch;
-        is_full := FOUND;
         EXIT WHEN NOT FOUND;
         -- A transaction can lock a cursor again, so a second scan may return a partition that is already chosen.
         CONTINUE WHEN r_batch.partition_id = ANY (v_earlier);
@@ -41,15 +39,16 @@ BEGIN
         CONTINUE WHEN (r_batch.messages > 0) IS NOT TRUE;
         IF r_batch.isolated AND r_pop.separate_leases IS NOT TRUE THEN
             -- If the lease already has other messages, the next pop begins with this one.
-            IF batches IS NULL AND r_pop.lease_id IS NULL THEN
-                batches := ARRAY[r_batch];
+            IF p_batches IS NULL AND r_pop.lease_id IS NULL THEN
+                p_batches := ARRAY[r_batch];
             END IF;
             EXIT;
         END IF;
-        batches := array_append(batches, r_batch);
+        p_batches := array_append(p_batches, r_batch);
         v_left := v_left - r_batch.messages;
-        EXIT WHEN v_left = 0 OR cardinality(batches) = v_limit;
+        EXIT WHEN v_left = 0 OR cardinality(p_batches) = v_limit;
     END LOOP;
     CLOSE p_scan;
+    RETURN ROW(p_batches, r_batch.partition_id IS NOT NULL)::queen._choice; -- r_batch is NULL if the scan ended
 END $$;
 REVOKE ALL ON FUNCTION queen._choose_batches(queen._pop_request, refcursor, queen._batch[]) FROM PUBLIC;

@@ -1,6 +1,7 @@
 -- Returns the offset of the newest readable message of a partition from the batch's first offset on, or NULL. If
 -- p_visible is given, later messages are ignored.
-CREATE OR REPLACE FUNCTION queen._latest_offset(r_batch queen._batch, p_visible timestamptz, p_group text) RETURNS bigint
+CREATE OR REPLACE FUNCTION queen._latest_offset(r_batch queen._batch, p_visible timestamptz, p_group text)
+RETURNS bigint
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_segment record;

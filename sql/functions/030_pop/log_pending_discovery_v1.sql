@@ -14,14 +14,8 @@ SET enable_bitmapscan = off
 SET jit = off
 AS $$
 BEGIN
-    IF NOT (queen._is_list(p_namespaces) AND queen._is_list(p_tasks) AND queen._is_list(p_consumer_groups)
-        AND queen._is_list(p_tenant_ids)) THEN
-        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_namespaces');
-    ELSIF cardinality(p_tasks) <> cardinality(p_namespaces)
-       OR cardinality(p_consumer_groups) <> cardinality(p_namespaces)
-       OR cardinality(p_tenant_ids) <> cardinality(p_namespaces) THEN
-        PERFORM queen._raise('QN400', 'the arrays must be equally long', 'p_namespaces');
-    END IF;
+    PERFORM queen._check_lengths('p_namespaces', queen._list_length(p_namespaces), queen._list_length(p_tasks),
+        queen._list_length(p_consumer_groups), queen._list_length(p_tenant_ids));
     RETURN QUERY
     SELECT (w.ord - 1)::integer
     FROM unnest(p_namespaces, p_tasks, p_consumer_groups, p_tenant_ids)

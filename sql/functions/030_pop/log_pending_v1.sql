@@ -20,13 +20,8 @@ SET enable_sort = off
 SET jit = off
 AS $$
 BEGIN
-    IF NOT (queen._is_list(p_queues) AND queen._is_list(p_partitions) AND queen._is_list(p_consumer_groups)
-        AND queen._is_list(p_tenant_ids)) THEN
-        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_queues');
-    ELSIF cardinality(p_partitions) <> cardinality(p_queues) OR cardinality(p_consumer_groups) <> cardinality(p_queues)
-       OR cardinality(p_tenant_ids) <> cardinality(p_queues) THEN
-        PERFORM queen._raise('QN400', 'the arrays must be equally long', 'p_queues');
-    END IF;
+    PERFORM queen._check_lengths('p_queues', queen._list_length(p_queues), queen._list_length(p_partitions),
+        queen._list_length(p_consumer_groups), queen._list_length(p_tenant_ids));
     RETURN QUERY
     SELECT (w.ord - 1)::integer
     FROM unnest(p_queues, p_partitions, p_consumer_groups, p_tenant_ids)

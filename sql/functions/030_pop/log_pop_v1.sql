@@ -36,10 +36,10 @@ DECLARE
 BEGIN
     -- Only a registered group may wait: otherwise messages pushed meanwhile would not count as new.
     IF p_hold AND r_pop.min_pop_wait_time > 0 AND r_pop.conflates IS NOT NULL THEN
-        RETURN NEXT queen._settings_row(NULL, NULL);
+        RETURN QUERY SELECT * FROM queen._settings_row(NULL, NULL);
         RETURN;
     ELSIF r_pop.conflates OR p_conflation THEN
-        RETURN NEXT queen._settings_row(r_pop.conflates IS NOT FALSE,
+        RETURN QUERY SELECT * FROM queen._settings_row(r_pop.conflates IS NOT FALSE,
             (r_pop.conflates <> (p_conflation IS TRUE)) IS TRUE);
     END IF;
     r_pop.separate_leases := p_apart;

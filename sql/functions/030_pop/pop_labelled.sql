@@ -76,8 +76,9 @@ BEGIN
             CONTINUE WHEN r_queue.max_messages = 0;
         END IF;
         r_found := queen._search(r_queue);
+        CONTINUE WHEN coalesce(cardinality(r_found.slices), 0) = 0;
         slices := slices || r_found.slices;
-        EXIT WHEN r_found.is_full AND slices IS NOT NULL;
+        EXIT WHEN r_found.is_full;
     END LOOP;
     IF slices IS NOT NULL THEN
         PERFORM queen._record_lease_members(slices);

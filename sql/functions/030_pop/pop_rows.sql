@@ -10,24 +10,14 @@ LANGUAGE sql IMMUTABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._pop_rows(queen.slice_row[]) FROM PUBLIC;
 
--- Returns the row without payloads with which log_pop_v1 reports a group's conflation setting.
-CREATE OR REPLACE FUNCTION queen._settings_row(p_conflates boolean, p_conflict boolean) RETURNS queen.pop_row
-LANGUAGE plpgsql IMMUTABLE AS $$
-DECLARE
-    r_out queen.pop_row;
-BEGIN
-    r_out.partition_id := '00000000-0000-0000-0000-000000000000';
-    r_out.partition := '';
-    r_out.lease_id := '';
-    r_out.delivery_attempt := 0;
-    r_out.created_at := 'epoch';
-    r_out.id_base := r_out.partition_id;
-    r_out.segment_base := 0;
-    r_out.first_offset := 0;
-    r_out.last_offset := 0;
-    r_out.payloads := '{}'::text[];
-    r_out.conflation := p_conflates;
-    r_out.conflation_conflict := p_conflict;
-    RETURN r_out;
-END $$;
+-- Returns the row without payloads with which log_pop_v1 reports a group's conflation setting. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._settings_row(p_conflates boolean, p_conflict boolean) RETURNS SETOF queen.pop_row
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT nil AS partition_id, '' AS partition, '' AS lease_id, NULL::timestamptz AS lease_expires_at,
+           0 AS delivery_attempt, 'epoch'::timestamptz AS created_at, nil AS id_base, 0 AS segment_base,
+           0 AS first_offset, 0 AS last_offset, '{}'::text[] AS payloads, NULL::text[] AS transaction_ids,
+           NULL::text[] AS keys, NULL::text[] AS trace_ids, NULL::text[] AS producer_subs, NULL::bigint[] AS offsets,
+           p_conflates AS conflation, p_conflict AS conflation_conflict, NULL::bigint AS skipped
+    FROM (VALUES ('00000000-0000-0000-0000-000000000000'::uuid)) v (nil)
+$$;
 REVOKE ALL ON FUNCTION queen._settings_row(boolean, boolean) FROM PUBLIC;

@@ -49,7 +49,8 @@ RETURNS timestamptz
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     RETURN (
-        SELECT o.at FROM queen._oldest_pending_at(p_partition_id, p_log_start, greatest(p_committed + 1, p_log_start)) o);
+        SELECT o.at
+        FROM queen._oldest_pending_at(p_partition_id, p_log_start, greatest(p_committed + 1, p_log_start)) o);
 END $$;
 REVOKE ALL ON FUNCTION queen._first_unread_at(uuid, bigint, bigint) FROM PUBLIC;
 

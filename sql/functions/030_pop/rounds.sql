@@ -49,7 +49,7 @@ REVOKE ALL ON FUNCTION queen._load_round(queen._pop_request, boolean) FROM PUBLI
  * Saves that the next pop continues at r_last, which this pop found after loading r_saved. A NULL r_last ends the
  * round. The position affects only the order of delivery among partitions.
  *
- * Locks:     one unlocked activity row of the group, or a new row if there is none. Never waits.
+ * Locks:     as _lock_activity.
  */
 CREATE OR REPLACE FUNCTION queen._save_round(
     r_pop queen._pop_request,
@@ -59,25 +59,15 @@ CREATE OR REPLACE FUNCTION queen._save_round(
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_version bigint := coalesce(r_saved.version, 0) + 1;
-    v_list_position integer := CASE
-        WHEN r_last.last_write_at IS NOT NULL THEN NULL -- the round has passed the partitions below the watermark
-        WHEN r_last.round_started_at IS NULL THEN r_last.visited - 1
-        ELSE r_saved.list_position + r_last.visited - 1 END;
+    v_slot bigint := queen._lock_activity(r_pop.queue_id, r_pop.consumer_group);
 BEGIN
     UPDATE queen.group_activity a
-    SET scan_version = v_version, round_started_at = p_started_at, scan_held = v_list_position,
-        scan_write_at = r_last.last_write_at, scan_stamp = r_last.last_stamp
-    WHERE a.queue_id = r_pop.queue_id AND a.consumer_group = r_pop.consumer_group AND a.slot = (
-        SELECT x.slot FROM queen.group_activity x
-        WHERE x.queue_id = r_pop.queue_id AND x.consumer_group = r_pop.consumer_group
-        LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED);
-    IF NOT FOUND THEN
-        INSERT INTO queen.group_activity (
-            queue_id, consumer_group, slot, last_active_at, leased_until,
-            scan_version, round_started_at, scan_held, scan_write_at, scan_stamp)
-        VALUES (r_pop.queue_id, r_pop.consumer_group, queen._draw_nonce(), now(), now(),
-            v_version, p_started_at, v_list_position, r_last.last_write_at, r_last.last_stamp);
-    END IF;
+    SET scan_version = coalesce(r_saved.version, 0) + 1, round_started_at = p_started_at,
+        scan_write_at = r_last.last_write_at, scan_stamp = r_last.last_stamp,
+        scan_held = CASE
+            WHEN r_last.last_write_at IS NOT NULL THEN NULL -- the round has passed the partitions below the watermark
+            WHEN r_last.round_started_at IS NULL THEN r_last.visited - 1
+            ELSE r_saved.list_position + r_last.visited - 1 END
+    WHERE a.queue_id = r_pop.queue_id AND a.consumer_group = r_pop.consumer_group AND a.slot = v_slot;
 END $$;
 REVOKE ALL ON FUNCTION queen._save_round(queen._pop_request, queen._round, queen._batch, timestamptz) FROM PUBLIC;

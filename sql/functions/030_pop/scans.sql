@@ -47,14 +47,9 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._scan_list(queen._pop_request, uuid[], timestamptz[]) FROM PUBLIC;
 
--- Scans the partitions of a queue in the order of their last write, from (p_write_at, p_stamp) on. A partition is left
--- out if it has been served since p_round_started_at, or if all its pending messages are newer.
-CREATE OR REPLACE FUNCTION queen._scan_queue(
-    r_pop queen._pop_request,
-    p_round_started_at timestamptz,
-    p_write_at timestamptz,
-    p_stamp timestamptz
-) RETURNS refcursor
+-- Scans the partitions of a queue in the order of their last write, from the round's position on. A partition is left
+-- out if it has been served since the round started, or if all its pending messages are newer.
+CREATE OR REPLACE FUNCTION queen._scan_queue(r_pop queen._pop_request, r_round queen._round) RETURNS refcursor
 LANGUAGE plpgsql VOLATILE
 SET enable_incremental_sort = off
 AS $$
@@ -67,11 +62,11 @@ BEGIN
            greatest(c.committed + 1, s.log_start) AS first_offset, NULL::bigint AS last_offset,
            NULL::integer AS messages, false AS isolated,
            c.ctid, c.committed, c.skipped, c.attempt_offset, c.attempt_end, c.attempt_count, s.locker,
-           p_round_started_at, s.visited::integer, s.last_write_at, s.last_stamp
+           r_round.started_at, s.visited::integer, s.last_write_at, s.last_stamp
     FROM (
         SELECT o.*, row_number() OVER (ORDER BY o.last_write_at, o.last_stamp ROWS CURRENT ROW) AS visited
         FROM queen._group_partitions(r_pop.consumer_group) o
-        WHERE o.queue_id = r_pop.queue_id AND (o.last_write_at, o.last_stamp) >= (p_write_at, p_stamp)
+        WHERE o.queue_id = r_pop.queue_id AND (o.last_write_at, o.last_stamp) >= (r_round.write_at, r_round.stamp)
     ) s
     LEFT JOIN LATERAL (
         SELECT x.ctid, x.committed, x.skipped, x.attempt_offset, x.attempt_end, x.attempt_count
@@ -81,13 +76,13 @@ BEGIN
         FOR UPDATE SKIP LOCKED
     ) c ON true
     WHERE s.head_offset > coalesce(s.committed, -1)
-      AND (s.blocked_until > v_now OR s.claimed_at BETWEEN p_round_started_at AND v_now) IS NOT TRUE
+      AND (s.blocked_until > v_now OR s.claimed_at BETWEEN r_round.started_at AND v_now) IS NOT TRUE
       -- Only a partition written since the round began can be too new, so the others need no lookup.
-      AND CASE WHEN s.last_write_at >= queen._watermark_bound(p_round_started_at) AND p_round_started_at <= v_now
-          THEN queen._first_unread_at(s.id, s.log_start, s.committed) <@ tstzrange(p_round_started_at, v_now)
+      AND CASE WHEN s.last_write_at >= queen._watermark_bound(r_round.started_at) AND r_round.started_at <= v_now
+          THEN queen._first_unread_at(s.id, s.log_start, s.committed) <@ tstzrange(r_round.started_at, v_now)
           END IS NOT TRUE
       AND queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, s.id, s.log_start, s.committed)
       AND (c.committed IS NOT NULL OR s.committed IS NULL);
     RETURN v_scan;
 END $$;
-REVOKE ALL ON FUNCTION queen._scan_queue(queen._pop_request, timestamptz, timestamptz, timestamptz) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._scan_queue(queen._pop_request, queen._round) FROM PUBLIC;

@@ -1,5 +1,5 @@
 /*
- * Delivers from any ready partitions of a queue. is_full tells whether the pop reached one of its limits.
+ * Delivers from any ready partitions of a queue. is_full is true if the pop delivered up to one of its limits.
  *
  * Partitions are served in rounds, oldest write first, and at most once per round. A write only moves a partition later
  * in that order, so a round misses none that was ready at its start. With P ready partitions and one consumer, each is
@@ -13,55 +13,48 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_saved queen._round := queen._load_round(r_pop, p_restart => false);
     r_round queen._round := r_saved;
-    r_chosen record;
+    r_chosen queen._choice;
     r_last queen._batch;
-    v_batches queen._batch[];
     v_started_at timestamptz;
+    v_shuffle boolean;
 BEGIN
     LOOP
         v_started_at := coalesce(r_round.started_at, clock_timestamp());
         IF r_round.still_pending <> '{}' THEN
             r_chosen := queen._choose_batches(r_pop, queen._scan_list(r_pop, r_round.still_pending,
-                array_fill(r_round.started_at, ARRAY[cardinality(r_round.still_pending)])), v_batches);
-            v_batches := r_chosen.batches;
-            is_full := r_chosen.is_full;
+                array_fill(r_round.started_at, ARRAY[cardinality(r_round.still_pending)])), r_chosen.batches);
         END IF;
-        IF is_full IS NOT TRUE THEN
-            r_chosen := queen._choose_batches(r_pop,
-                queen._scan_queue(r_pop, r_round.started_at, r_round.write_at, r_round.stamp), v_batches);
-            v_batches := r_chosen.batches;
-            is_full := r_chosen.is_full;
+        IF r_chosen.is_full IS NOT TRUE THEN
+            r_chosen := queen._choose_batches(r_pop, queen._scan_queue(r_pop, r_round), r_chosen.batches);
         END IF;
-        EXIT WHEN is_full OR r_round.started_at IS NULL;
+        EXIT WHEN r_chosen.is_full OR r_round.started_at IS NULL;
         r_round := queen._load_round(r_pop, p_restart => true);
     END LOOP;
 
     -- The pop before this one may have failed on the first partition, so another gets a chance.
-    IF v_batches IS NOT NULL AND (r_pop.random_order OR queen._rolled_back(v_batches[1].previous_locker)) THEN
+    v_shuffle := r_chosen.batches IS NOT NULL
+        AND (r_pop.random_order OR queen._rolled_back(r_chosen.batches[1].previous_locker));
+    IF v_shuffle THEN
         r_chosen := queen._choose_batches(r_pop,
-            queen._scan_list(r_pop, queen._shuffled_partitions(r_pop, v_batches[1].partition_id)));
-        slices := nullif(queen._deliver_within_limits(r_pop, r_chosen.batches), '{}');
-        is_full := r_chosen.is_full;
-        RETURN;
+            queen._scan_list(r_pop, queen._shuffled_partitions(r_pop, r_chosen.batches[1].partition_id)));
     END IF;
-    slices := CASE WHEN r_pop.has_controls THEN queen._deliver_within_limits(r_pop, v_batches)
-        ELSE queen._deliver(r_pop, v_batches) END;
-    IF cardinality(slices) = 0 THEN
-        slices := NULL; -- other pops have used up the group's limits
-        is_full := false;
-        RETURN;
-    ELSIF slices IS NULL AND v_batches IS NOT NULL THEN
+    slices := CASE WHEN r_pop.has_controls THEN queen._deliver_within_limits(r_pop, r_chosen.batches)
+        ELSE queen._deliver(r_pop, r_chosen.batches) END;
+    is_full := r_chosen.is_full AND cardinality(slices) > 0;
+    IF slices IS NULL AND r_chosen.batches IS NOT NULL THEN
         SELECT s.slices, s.is_full INTO slices, is_full FROM queen._search(r_pop) s; -- the batches were unreadable
         RETURN;
+    ELSIF v_shuffle OR cardinality(slices) = 0 THEN
+        RETURN; -- the round stays where it is; the array is empty if other pops have used up the group's limits
     END IF;
 
     -- The size limit or the group's limits may have ended the pop before its last batch.
-    FOR i IN REVERSE coalesce(cardinality(v_batches), 0)..1 LOOP
-        r_last := v_batches[i];
+    FOR i IN REVERSE coalesce(cardinality(r_chosen.batches), 0)..1 LOOP
+        r_last := r_chosen.batches[i];
         EXIT WHEN r_last.partition_id = slices[cardinality(slices)].partition_id;
         is_full := true;
     END LOOP;
-    IF is_full AND slices IS NOT NULL THEN
+    IF is_full THEN
         -- Within a round, passing a few served partitions again is cheaper than saving the position on every pop.
         IF r_last.round_started_at IS NULL OR r_last.visited > 8
            OR r_saved.still_pending <> '{}' AND r_last.last_write_at IS NOT NULL THEN

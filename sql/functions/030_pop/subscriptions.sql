@@ -23,7 +23,8 @@ BEGIN
         WHEN v_from = 'now' OR lower(btrim(r_pop.subscription_mode)) IN ('new', 'new-only', 'new_only', 'newonly')
             THEN 'new'
         ELSE 'all' END;
-    start_at := CASE mode WHEN 'timestamp' THEN r_pop.subscription_from::timestamptz WHEN 'new' THEN r_pop.new_since END;
+    start_at := CASE mode WHEN 'timestamp' THEN r_pop.subscription_from::timestamptz
+        WHEN 'new' THEN r_pop.new_since END;
     since := coalesce(start_at, CASE mode WHEN 'new' THEN v_now ELSE 'epoch' END);
     is_returning := mode <> 'timestamp' AND r_pop.consumer_group IN (
         SELECT g.consumer_group FROM queen._returning_groups(r_pop.queue_id, v_now) g);

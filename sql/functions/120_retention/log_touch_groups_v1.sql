@@ -22,14 +22,8 @@ SET enable_seqscan = off
 SET jit = off
 AS $$
 BEGIN
-    IF NOT (queen._is_list(p_queues) AND queen._is_list(p_namespaces) AND queen._is_list(p_tasks)
-        AND queen._is_list(p_consumer_groups)
-        AND queen._is_list(p_tenant_ids)) THEN
-        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_queues');
-    ELSIF cardinality(p_consumer_groups) <> cardinality(p_queues) OR cardinality(p_namespaces) <> cardinality(p_queues)
-       OR cardinality(p_tasks) <> cardinality(p_queues) OR cardinality(p_tenant_ids) <> cardinality(p_queues) THEN
-        PERFORM queen._raise('QN400', 'the arrays must be equally long', 'p_queues');
-    END IF;
+    PERFORM queen._check_lengths('p_queues', queen._list_length(p_queues), queen._list_length(p_namespaces),
+        queen._list_length(p_tasks), queen._list_length(p_consumer_groups), queen._list_length(p_tenant_ids));
     PERFORM queen._touch_group(x.id, x.grp)
     FROM (
         SELECT q.id, w.grp
