@@ -113,7 +113,8 @@ BEGIN
     PERFORM pg_temp.pass(2500);
     ASSERT (SELECT count(*) FROM queen.pop_discovery_v1('c', NULL, 100, 'g', p_auto_ack => true)) = 2;
     PERFORM pg_temp.pass(500);
-    ASSERT (SELECT count(*) FROM queen.pop_v1('c.rate', 100, 'g', 'p30')) = 1, 'fractions of a token are kept';
+    PERFORM queen.push_many_v1('c.rate', '{1,2}', '{unleased}'); -- the pops above may have taken any other partition
+    ASSERT (SELECT count(*) FROM queen.pop_v1('c.rate', 100, 'g', 'unleased')) = 1, 'fractions of a token are kept';
     PERFORM pg_temp.pass(1000000);
     ASSERT (SELECT sum(cardinality(s.payloads))
         FROM queen.log_claim_v1('c.rate', 'g', p_max_partitions => 9, p_lease_mode => 'separate') s) = 10;

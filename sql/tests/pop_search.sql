@@ -154,6 +154,35 @@ BEGIN
     ASSERT pg_temp.pop('stops', 50) = '8';
 END $$;
 
+-- A step of the watermark reads only its share of the partitions, even if none of them is pending.
+DO $$
+DECLARE
+    v_queue uuid := pg_temp.make('drained', 500, '10 s');
+    v_read bigint := pg_stat_get_xact_tuples_fetched('queen.log_consumers_pkey'::regclass);
+BEGIN
+    SET LOCAL enable_seqscan = off;
+    SET LOCAL enable_sort = off;
+    PERFORM queen._advance_watermark(v_queue, 'g', 10);
+    v_read := pg_stat_get_xact_tuples_fetched('queen.log_consumers_pkey'::regclass) - v_read;
+    ASSERT v_read BETWEEN 10 AND 20, format('%s cursors were read', v_read);
+    RESET enable_seqscan;
+    RESET enable_sort;
+END $$;
+
+-- A pop of a queue with a delay does not read the segments that the group has completed.
+DO $$
+DECLARE
+    v_read bigint;
+BEGIN
+    PERFORM queen.push_v1('delayed.long', '1', 'p') FROM generate_series(1, 300);
+    ASSERT (SELECT count(*) FROM queen.pop_v1('delayed.long', 299, 'g', p_auto_ack => true)) = 299;
+    PERFORM queen.configure_queue_v1('delayed.long', '{"delayedProcessing": 3600}');
+    v_read := pg_stat_get_xact_tuples_fetched('queen.log_segments_pkey'::regclass);
+    ASSERT NOT EXISTS (SELECT FROM queen.pop_v1('delayed.long', 1, 'g'));
+    v_read := pg_stat_get_xact_tuples_fetched('queen.log_segments_pkey'::regclass) - v_read;
+    ASSERT v_read BETWEEN 1 AND 20, format('%s segments were read', v_read);
+END $$;
+
 -- When the held list is full, the watermark stops before the next pending partition.
 DO $$
 DECLARE
