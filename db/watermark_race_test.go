@@ -28,6 +28,17 @@ func (r race) held() []uuid.UUID {
 	return column[uuid.UUID](r.t, r.db, "SELECT unnest(held) FROM queen.consumer_watermarks WHERE consumer_group = 'g'")
 }
 
+// A pop does not wait for a transaction that is deleting the watermark, as a repair of the clock does.
+func TestWatermarkDoesNotWaitForItsDeletion(t *testing.T) {
+	r := newRace(t, pushNext, popWide, advanceWatermark, `UPDATE queen.consumer_watermarks SET updated_at = 'epoch'`)
+	r.a.Exec(t, begin)
+	r.a.Exec(t, `DELETE FROM queen.consumer_watermarks`)
+	r.b.Exec(t, `SET lock_timeout = '1ms'`)
+	r.b.Exec(t, advanceWatermark)
+	r.a.Exec(t, commit)
+	require.Zero(t, r.watermark().Unix(), "the deletion stands")
+}
+
 // The watermark does not pass the push of an open or prepared transaction.
 func TestWatermarkWaitsForOpenPushes(t *testing.T) {
 	t.Parallel()

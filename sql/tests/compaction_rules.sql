@@ -220,4 +220,21 @@ BEGIN
     ASSERT NOT EXISTS (SELECT FROM queen.get_latest_v1('latest', 'c', 'p')), 'deleted by retention';
     ASSERT (SELECT l.payload::text FROM queen.get_latest_v1('latest', 'd', 'p') l) = '1', 'not this one';
 END $$;
+-- A partition gets its turn beside a backlog, even if compaction keeps replacing its unread message with a newer one.
+DO $$
+DECLARE
+    v_served text[];
+BEGIN
+    PERFORM pg_temp.queue('turns');
+    PERFORM queen.push_many_v1('turns', array_fill('1'::json, '{20}'), '{backlog}');
+    PERFORM pg_temp.segment('turns', 'other=1');
+    ASSERT (SELECT count(*) FROM queen.pop_v1('turns', 1, 'g', 'p', p_auto_ack => true)) = 1;
+    FOR i IN 1..4 LOOP
+        PERFORM pg_temp.segment('turns', 'changing=' || i);
+        PERFORM pg_temp.compact('turns');
+        v_served := v_served || ARRAY(SELECT m.partition FROM queen.pop_v1('turns', 1, 'g', p_auto_ack => true) m);
+    END LOOP;
+    ASSERT 'p' = ANY (v_served), format('two partitions are served within four pops: %s', v_served);
+END $$;
+
 ROLLBACK;

@@ -169,6 +169,28 @@ BEGIN
     RESET enable_sort;
 END $$;
 
+-- A partition gets its turn beside a backlog, even if retention keeps deleting all but its newest message. The group
+-- may or may not have a cursor there.
+DO $$
+DECLARE
+    v_queue text;
+    v_served text[];
+BEGIN
+    FOREACH v_queue IN ARRAY '{with_cursor,without_cursor}'::text[] LOOP
+        v_served := '{}';
+        PERFORM queen.push_many_v1(v_queue, array_fill('1'::json, '{20}'), '{backlog}');
+        PERFORM queen.push_v1(v_queue, '0', 'p') WHERE v_queue = 'with_cursor';
+        ASSERT (SELECT m.partition FROM queen.pop_v1(v_queue, 1, 'g', p_auto_ack => true) m) IS NOT NULL;
+        FOR i IN 1..4 LOOP
+            PERFORM queen.push_v1(v_queue, '1', 'p') FROM generate_series(1, 2);
+            PERFORM queen._move_log_start(h.id, h.head_offset)
+            FROM queen.partition_head h JOIN queen.queues q ON q.id = h.queue_id WHERE q.name = v_queue AND h.name = 'p';
+            v_served := v_served || ARRAY(SELECT m.partition FROM queen.pop_v1(v_queue, 1, 'g', p_auto_ack => true) m);
+        END LOOP;
+        ASSERT 'p' = ANY (v_served), format('%s: two partitions are served within four pops: %s', v_queue, v_served);
+    END LOOP;
+END $$;
+
 -- A pop of a queue with a delay does not read the segments that the group has completed.
 DO $$
 DECLARE

@@ -11,6 +11,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._lock_id(text) FROM PUBLIC;
 
+-- Guards the creation of a group's cursor in a partition. It is only tried.
 CREATE OR REPLACE FUNCTION queen._first_contact_lock(p_partition_id uuid, p_group text) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_partition_id::text || ':' || p_group COLLATE "C", 42)
@@ -19,11 +20,11 @@ REVOKE ALL ON FUNCTION queen._first_contact_lock(uuid, text) FROM PUBLIC;
 
 -- Guards a group's scan watermark. Advancing the watermark only tries this lock; registering the group and moving or
 -- deleting its cursors wait for it.
-CREATE OR REPLACE FUNCTION queen._floor_lock(p_queue_id uuid, p_group text) RETURNS bigint
+CREATE OR REPLACE FUNCTION queen._watermark_lock(p_queue_id uuid, p_group text) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_queue_id::text || ':' || p_group COLLATE "C", 43)
 $$;
-REVOKE ALL ON FUNCTION queen._floor_lock(uuid, text) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._watermark_lock(uuid, text) FROM PUBLIC;
 
 -- Guards a group's set of cursors. Moving or deleting cursors waits for this lock; a pop that creates a cursor tries
 -- it in shared mode.

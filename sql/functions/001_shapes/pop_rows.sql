@@ -62,7 +62,8 @@ COMMENT ON VIEW queen.changes_row IS
 'What was committed since an earlier position: new segments in the first three arrays, and queues whose options or '
 'groups changed in the last two. If complete is false, anything may have changed.';
 
--- The arguments of a pop, with the settings of its queue and group. NULL in a boolean means false.
+-- The arguments of a pop, with the settings of its queue and group. Except in conflates, NULL in a
+-- boolean means false.
 CREATE OR REPLACE VIEW queen._pop_request AS
 SELECT
     NULL::uuid AS tenant_id,
@@ -83,9 +84,10 @@ SELECT
     NULL::integer AS window_seconds,
     NULL::integer AS min_pop_wait_time,
     NULL::integer AS max_deliveries,
-    NULL::boolean AS random_order,     -- the previous pop rolled back; see _shuffled_partitions
+    NULL::boolean AS has_controls,     -- the queue or one of its groups is paused or has a limit
+    -- _subscribe and _pop_labelled set these.
+    NULL::boolean AS random_order,     -- an earlier first pop rolled back; see _shuffled_partitions
     NULL::timestamptz AS new_since,    -- if set, mode new starts at this time instead of at the head
-    NULL::boolean AS has_controls,
     -- _load_controls sets these.
     NULL::integer AS max_messages,     -- in total, even with separate_leases; NULL means no limit
     NULL::queen.group_controls AS controls
@@ -112,13 +114,13 @@ SELECT
     NULL::integer AS attempt_count,
     NULL::xid AS previous_locker,     -- see _group_partitions and _rolled_back
     -- Where the scan found the partition. last_write_at and last_stamp are NULL in a scan of a list.
-    NULL::timestamptz AS round_started_at, -- NULL in a new round
+    NULL::timestamptz AS round_started_at, -- NULL in a new round; for a server's list, when the partition became ready
     NULL::integer AS visited,              -- partitions read so far, including this one
-    NULL::timestamptz AS last_write_at,
-    NULL::timestamptz AS last_stamp
+    NULL::timestamptz AS last_write_at,    -- the second of the last push that updated the partition row
+    NULL::timestamptz AS last_stamp        -- the exact time of a recent push, which orders those of one second
 WHERE false;
 
--- The batches that a pop has chosen so far. is_full means that it has reached one of its limits.
+-- The batches that a pop has chosen so far. is_full means that it stopped choosing before the scan ended.
 CREATE OR REPLACE VIEW queen._choice AS
 SELECT NULL::queen._batch[] AS batches, NULL::boolean AS is_full
 WHERE false;

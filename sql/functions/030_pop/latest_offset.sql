@@ -6,9 +6,12 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_segment record;
     v_frames text[];
-    v_offset bigint := coalesce(CASE WHEN p_visible IS NOT NULL THEN queen._first_base_since(r_batch.partition_id,
-        r_batch.log_start, r_batch.head_offset, p_visible + interval '1 microsecond') - 1 END, r_batch.head_offset);
+    v_offset bigint := r_batch.head_offset;
 BEGIN
+    IF (SELECT h.head_stamp > p_visible FROM queen.partition_head h WHERE h.id = r_batch.partition_id) THEN
+        v_offset := coalesce(queen._first_base_since(r_batch.partition_id, r_batch.log_start, v_offset,
+            p_visible + interval '1 microsecond') - 1, v_offset);
+    END IF;
     FOR r_segment IN
         SELECT s.base_offset, s.offsets, s.payloads FROM queen.log_segments s
         WHERE s.partition_id = r_batch.partition_id AND s.base_offset BETWEEN r_batch.log_start AND v_offset

@@ -11,23 +11,28 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
-    v_tenant uuid := queen._tenant(p_tenant_id);
+    r_queue queen.queues;
 BEGIN
+    SELECT * INTO r_queue FROM queen.queues q
+    WHERE q.tenant_id = queen._tenant(p_tenant_id) AND q.name = p_queue AND q.deleted_at IS NULL;
+    IF coalesce(r_queue.min_pop_wait_time, 0) <= 0 THEN
+        RETURN QUERY SELECT 0, 0::bigint;
+        RETURN;
+    END IF;
     RETURN QUERY
-    SELECT coalesce(max(q.min_pop_wait_time), 0), coalesce(sum(o.pending), 0)::bigint
-    FROM queen.queues q
-    LEFT JOIN LATERAL (
+    SELECT r_queue.min_pop_wait_time, coalesce(sum(o.pending), 0)::bigint
+    FROM (
         SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames,
             greatest(coalesce(c.committed, -1), h.log_start - 1)) AS pending
         FROM queen.partition_head h
         LEFT JOIN queen.log_consumers c
                ON c.partition_id = h.id AND c.consumer_group = coalesce(p_consumer_group, '__QUEUE_MODE__')
-        WHERE h.queue_id = q.id AND (p_partition IS NULL OR h.name = p_partition)
+        WHERE h.queue_id = r_queue.id AND (p_partition IS NULL OR h.name = p_partition)
           AND queen._is_free(c.worker_id, c.lease_expires_at, c.retry_at, clock_timestamp())
         ORDER BY 1 DESC
         LIMIT CASE WHEN p_partition IS NULL AND p_max_partitions > 0 THEN p_max_partitions END
-    ) o ON o.pending > 0
-    WHERE q.tenant_id = v_tenant AND q.name = p_queue AND q.deleted_at IS NULL AND q.min_pop_wait_time > 0;
+    ) o
+    WHERE o.pending > 0;
 END $$;
 COMMENT ON FUNCTION queen.log_pop_fill_v1(text, text, text, integer, uuid) IS
 'Returns the number of messages that a pop could lease now, and the queue''s minPopWaitTime in milliseconds.';

@@ -2,7 +2,8 @@
  * Delivers to a group from the given partitions in order, or from any ready partitions if p_ids is NULL. For
  * p_listed_at, see _scan_list. The request must have passed _load_queue.
  *
- * Locks:     as _touch_group, _search, _choose_batches and _deliver_within_limits. Waits only as _lock_bucket.
+ * Locks:     as _touch_group, _search, _choose_batches and _deliver_within_limits. Waits only as _lock_bucket and
+ *            _create_cursor.
  */
 CREATE OR REPLACE FUNCTION queen._pop(r_pop queen._pop_request, p_ids uuid[], p_listed_at timestamptz[] DEFAULT NULL)
 RETURNS queen.slice_row[]

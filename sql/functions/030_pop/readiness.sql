@@ -43,14 +43,16 @@ LANGUAGE sql STABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._group_partitions(text) FROM PUBLIC;
 
--- Returns when the first message after a cursor was written, or NULL.
+-- Returns when the first message after a cursor was written, even if compaction has removed it, or NULL if retention
+-- has. Taking the next message instead would make a partition that keeps losing messages too new for every round.
 CREATE OR REPLACE FUNCTION queen._first_unread_at(p_partition_id uuid, p_log_start bigint, p_committed bigint)
 RETURNS timestamptz
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     RETURN (
-        SELECT o.at
-        FROM queen._oldest_pending_at(p_partition_id, p_log_start, greatest(p_committed + 1, p_log_start)) o);
+        SELECT s.created_at FROM queen.log_segments s
+        WHERE s.partition_id = p_partition_id AND s.base_offset BETWEEN p_log_start AND coalesce(p_committed + 1, 0)
+        ORDER BY s.base_offset DESC LIMIT 1);
 END $$;
 REVOKE ALL ON FUNCTION queen._first_unread_at(uuid, bigint, bigint) FROM PUBLIC;
 
@@ -71,7 +73,8 @@ CREATE OR REPLACE FUNCTION queen._due_at(
 ) RETURNS timestamptz
 LANGUAGE plpgsql VOLATILE STRICT COST 1000 AS $$
 DECLARE
-    v_oldest timestamptz := queen._first_unread_at(p_partition_id, p_log_start, p_committed);
+    v_oldest timestamptz := (SELECT o.at FROM queen._oldest_pending_at(p_partition_id, p_log_start,
+        greatest(p_committed + 1, p_log_start)) o);
     v_newest timestamptz;
 BEGIN
     IF p_window > 0 AND v_oldest IS NOT NULL THEN
@@ -84,7 +87,7 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._due_at(integer, integer, uuid, bigint, bigint) FROM PUBLIC;
 
--- Reports whether the time of _due_at has come. The function is inlined, and reads nothing for other queues.
+-- Reports whether the time of _due_at has come. The function is inlined. It reads nothing without a delay or window.
 CREATE OR REPLACE FUNCTION queen._is_due(
     p_window integer,
     p_delay integer,

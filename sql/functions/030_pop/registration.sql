@@ -15,7 +15,7 @@ DECLARE
     v_created bigint;
 BEGIN
     PERFORM pg_advisory_xact_lock_shared(queen._tenant_group_lock(r_pop.tenant_id, v_group));
-    PERFORM pg_advisory_xact_lock(queen._floor_lock(r_pop.queue_id, v_group));
+    PERFORM pg_advisory_xact_lock(queen._watermark_lock(r_pop.queue_id, v_group));
     r_start := queen._subscription(r_pop);
     INSERT INTO queen.consumer_groups_metadata (tenant_id, consumer_group, queue_id, subscription_mode,
         subscription_timestamp, conflation)
@@ -56,7 +56,7 @@ DECLARE
 BEGIN
     IF r_pop.queue_id IS NOT NULL
         AND NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = r_pop.queue_id AND q.deleted_at IS NULL) THEN
-        RETURN; -- a waiting pop must not recreate a deleted queue
+        RETURN; -- the queue has been deleted since _load_queue
     END IF;
     v_timeout := queen._limit_lock_wait('50ms');
     r_pop.queue_id := coalesce(r_pop.queue_id, queen._ensure_queue(p_queue, r_pop.tenant_id));

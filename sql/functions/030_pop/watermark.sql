@@ -24,14 +24,16 @@ DECLARE
     v_has_more boolean := false;
 BEGIN
     IF NOT pg_try_advisory_xact_lock_shared(queen._group_lock(p_queue_id, p_group))
-       OR NOT pg_try_advisory_xact_lock(queen._floor_lock(p_queue_id, p_group)) THEN
+       OR NOT pg_try_advisory_xact_lock(queen._watermark_lock(p_queue_id, p_group)) THEN
         RETURN;
     END IF;
-    -- An uncommitted queue deletion holds the watermark row, or else the queue row.
+    -- Another transaction may be deleting the watermark or, if there is none yet, the queue.
     SELECT * INTO r_old FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group
     FOR NO KEY UPDATE SKIP LOCKED;
     IF NOT FOUND THEN
-        PERFORM FROM queen.queues q WHERE q.id = p_queue_id FOR KEY SHARE SKIP LOCKED;
+        PERFORM FROM queen.queues q WHERE q.id = p_queue_id AND NOT EXISTS (
+            SELECT FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group)
+        FOR KEY SHARE SKIP LOCKED;
     END IF;
     IF NOT FOUND OR NOT queen._watermark_is_due(r_old.updated_at) THEN
         RETURN;

@@ -48,7 +48,7 @@ BEGIN
                 JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = p_group
                 WHERE p.queue_id = q.id))
         ORDER BY q.id);
-    PERFORM pg_advisory_xact_lock(queen._floor_lock(u.id, p_group)),
+    PERFORM pg_advisory_xact_lock(queen._watermark_lock(u.id, p_group)),
         pg_advisory_xact_lock(queen._cursors_lock(u.id, p_group))
     FROM unnest(v_queue_ids) u (id)
     WHERE p_queue IS NOT NULL;

@@ -21,7 +21,7 @@ DECLARE
     v_count integer;
 BEGIN
     PERFORM pg_advisory_xact_lock_shared(queen._group_lock(p_queue_id, p_group));
-    PERFORM pg_advisory_xact_lock(queen._floor_lock(p_queue_id, p_group));
+    PERFORM pg_advisory_xact_lock(queen._watermark_lock(p_queue_id, p_group));
     PERFORM pg_advisory_xact_lock(queen._cursors_lock(p_queue_id, p_group));
     PERFORM FROM queen.queues q WHERE q.id = p_queue_id FOR KEY SHARE;
     v_ids := ARRAY(

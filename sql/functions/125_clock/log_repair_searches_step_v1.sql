@@ -97,7 +97,7 @@ CREATE OR REPLACE FUNCTION queen._reset_watermark(p_queue_id uuid, p_group text)
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     IF NOT (pg_try_advisory_xact_lock_shared(queen._group_lock(p_queue_id, p_group))
-            AND pg_try_advisory_xact_lock(queen._floor_lock(p_queue_id, p_group))) THEN
+            AND pg_try_advisory_xact_lock(queen._watermark_lock(p_queue_id, p_group))) THEN
         RETURN false;
     END IF;
     DELETE FROM queen.consumer_watermarks w WHERE w.ctid = (
