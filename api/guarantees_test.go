@@ -310,7 +310,7 @@ func TestZeroSQLArgumentsMeanTheDefaults(t *testing.T) {
 	require.Len(t, rows, 1)
 	require.InDelta(t, 7700, time.Until(*rows[0].LeaseExpiresAt).Seconds(), 600, "not zero: the queue's own")
 	require.Equal(t, 1, ts.QueryInt(`SELECT count(*) FROM queen.log_consumers WHERE consumer_group = '__QUEUE_MODE__'`), "not the empty name")
-	verdicts, err := db.New(ts.DB.Pool).Ack(t.Context(), db.AckParams{PartitionIds: []uuid.UUID{rows[0].PartitionID}, ConsumerGroups: []string{ident.QueueMode},
+	verdicts, err := db.New(ts.DB.Pool).Ack(t.Context(), db.AckParams{PartitionIds: []uuid.UUID{*rows[0].PartitionID}, ConsumerGroups: []string{ident.QueueMode},
 		LeaseIds: []*string{nil}, Counts: []int32{1}, TransactionIds: []string{consume.TransactionID(new(consume.SliceOf(&rows[0])), 0)}, Statuses: []string{"completed"}, Errors: []*string{nil}, TenantID: ident.DefaultTenant})
 	require.NoError(t, err)
 	require.True(t, verdicts[0].Success, "no lease id is no lease id")

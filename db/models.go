@@ -346,27 +346,29 @@ type PopRow struct {
 	Skipped            *int64
 }
 
-// A pop_row with the headers of each message as JSON text.
+// A slice_row, with whether the group conflates and whether the pop asked for the opposite. As in an outer join, a pop that delivers nothing returns one row in which the columns of the slice are NULL.
 type PopRowV2 struct {
-	PartitionID        uuid.UUID
-	Partition          string
-	LeaseID            string
+	Conflation         bool
+	ConflationConflict bool
+	PartitionID        *uuid.UUID
+	Partition          *string
+	HeadOffset         *int64
+	Skipped            *int64
+	LeaseID            *string
 	LeaseExpiresAt     *time.Time
-	DeliveryAttempt    int32
-	CreatedAt          time.Time
-	IDBase             uuid.UUID
-	SegmentBase        int64
-	FirstOffset        int64
-	LastOffset         int64
+	DeliveryAttempt    *int32
+	CreatedAt          *time.Time
+	IDBase             *uuid.UUID
+	SegmentBase        *int64
+	MessageIds         []uuid.UUID
+	FirstOffset        *int64
+	LastOffset         *int64
 	Payloads           []string
 	TransactionIds     []*string
 	Keys               []*string
 	TraceIds           []*string
 	ProducerSubs       []*string
 	Offsets            []int64
-	Conflation         *bool
-	ConflationConflict *bool
-	Skipped            *int64
 	Headers            []*string
 }
 

@@ -353,7 +353,7 @@ func (q *Queries) PopDiscovery(ctx context.Context, arg PopDiscoveryParams) ([]P
 }
 
 const popDiscoveryV2 = `-- name: PopDiscoveryV2 :many
-SELECT partition_id, partition, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, conflation, conflation_conflict, skipped, headers FROM queen.log_pop_discovery_v2(
+SELECT conflation, conflation_conflict, partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, headers FROM queen.log_pop_discovery_v2(
     p_namespace => $1::text,
     p_task => $2::text,
     p_consumer_group => $3::text,
@@ -383,7 +383,7 @@ type PopDiscoveryV2Params struct {
 	WaitedMs         *int32
 }
 
-// PopDiscoveryV2 is PopDiscovery with the headers of each message.
+// PopDiscoveryV2 is PopDiscovery with the rows of PopV2.
 func (q *Queries) PopDiscoveryV2(ctx context.Context, arg PopDiscoveryV2Params) ([]PopRowV2, error) {
 	rows, err := q.db.Query(ctx, popDiscoveryV2,
 		arg.Namespace,
@@ -407,14 +407,19 @@ func (q *Queries) PopDiscoveryV2(ctx context.Context, arg PopDiscoveryV2Params) 
 	for rows.Next() {
 		var i PopRowV2
 		if err := rows.Scan(
+			&i.Conflation,
+			&i.ConflationConflict,
 			&i.PartitionID,
 			&i.Partition,
+			&i.HeadOffset,
+			&i.Skipped,
 			&i.LeaseID,
 			&i.LeaseExpiresAt,
 			&i.DeliveryAttempt,
 			&i.CreatedAt,
 			&i.IDBase,
 			&i.SegmentBase,
+			&i.MessageIds,
 			&i.FirstOffset,
 			&i.LastOffset,
 			&i.Payloads,
@@ -423,9 +428,6 @@ func (q *Queries) PopDiscoveryV2(ctx context.Context, arg PopDiscoveryV2Params) 
 			&i.TraceIds,
 			&i.ProducerSubs,
 			&i.Offsets,
-			&i.Conflation,
-			&i.ConflationConflict,
-			&i.Skipped,
 			&i.Headers,
 		); err != nil {
 			return nil, err
@@ -685,7 +687,7 @@ func (q *Queries) PopMessagesV2(ctx context.Context, arg PopMessagesV2Params) ([
 }
 
 const popV2 = `-- name: PopV2 :many
-SELECT partition_id, partition, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, conflation, conflation_conflict, skipped, headers FROM queen.log_pop_v2(
+SELECT conflation, conflation_conflict, partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, headers FROM queen.log_pop_v2(
     p_queue => $1::text,
     p_partition => $2::text,
     p_consumer_group => $3::text,
@@ -715,7 +717,7 @@ type PopV2Params struct {
 	WaitedMs         *int32
 }
 
-// PopV2 is Pop with the headers of each message.
+// PopV2 is Pop with the headers of each message. It returns at least one row.
 func (q *Queries) PopV2(ctx context.Context, arg PopV2Params) ([]PopRowV2, error) {
 	rows, err := q.db.Query(ctx, popV2,
 		arg.Queue,
@@ -739,14 +741,19 @@ func (q *Queries) PopV2(ctx context.Context, arg PopV2Params) ([]PopRowV2, error
 	for rows.Next() {
 		var i PopRowV2
 		if err := rows.Scan(
+			&i.Conflation,
+			&i.ConflationConflict,
 			&i.PartitionID,
 			&i.Partition,
+			&i.HeadOffset,
+			&i.Skipped,
 			&i.LeaseID,
 			&i.LeaseExpiresAt,
 			&i.DeliveryAttempt,
 			&i.CreatedAt,
 			&i.IDBase,
 			&i.SegmentBase,
+			&i.MessageIds,
 			&i.FirstOffset,
 			&i.LastOffset,
 			&i.Payloads,
@@ -755,9 +762,6 @@ func (q *Queries) PopV2(ctx context.Context, arg PopV2Params) ([]PopRowV2, error
 			&i.TraceIds,
 			&i.ProducerSubs,
 			&i.Offsets,
-			&i.Conflation,
-			&i.ConflationConflict,
-			&i.Skipped,
 			&i.Headers,
 		); err != nil {
 			return nil, err

@@ -314,7 +314,7 @@ type Querier interface {
 	// PopDiscovery leases the next messages of all queues with the given labels. MaxPartitions -1 selects the
 	// default.
 	PopDiscovery(ctx context.Context, arg PopDiscoveryParams) ([]PopRow, error)
-	// PopDiscoveryV2 is PopDiscovery with the headers of each message.
+	// PopDiscoveryV2 is PopDiscovery with the rows of PopV2.
 	PopDiscoveryV2(ctx context.Context, arg PopDiscoveryV2Params) ([]PopRowV2, error)
 	// PopFill returns the number of messages available to a pop and the queue's minPopWaitTime.
 	PopFill(ctx context.Context, arg PopFillParams) (PopFillRow, error)
@@ -324,7 +324,7 @@ type Querier interface {
 	PopMessages(ctx context.Context, arg PopMessagesParams) ([]PoppedMessage, error)
 	// PopMessagesV2 is PopMessages with the headers of each message.
 	PopMessagesV2(ctx context.Context, arg PopMessagesV2Params) ([]PoppedMessageV2, error)
-	// PopV2 is Pop with the headers of each message.
+	// PopV2 is Pop with the headers of each message. It returns at least one row.
 	PopV2(ctx context.Context, arg PopV2Params) ([]PopRowV2, error)
 	// PurgeDeadLettersStep deletes dead letters older than their queue's deadLetterRetentionSeconds.
 	PurgeDeadLettersStep(ctx context.Context, maxRows int32) (StepRow, error)

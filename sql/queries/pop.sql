@@ -66,7 +66,7 @@ SELECT * FROM queen.log_pop_discovery_v1(
     p_waited_ms => sqlc.narg('waited_ms')::integer);
 
 -- name: PopDiscoveryV2 :many
--- PopDiscoveryV2 is PopDiscovery with the headers of each message.
+-- PopDiscoveryV2 is PopDiscovery with the rows of PopV2.
 SELECT * FROM queen.log_pop_discovery_v2(
     p_namespace => @namespace::text,
     p_task => @task::text,
@@ -109,7 +109,7 @@ SELECT * FROM queen.log_pop_v1(
     p_apart => @apart::boolean);
 
 -- name: PopV2 :many
--- PopV2 is Pop with the headers of each message.
+-- PopV2 is Pop with the headers of each message. It returns at least one row.
 SELECT * FROM queen.log_pop_v2(
     p_queue => @queue::text,
     p_partition => sqlc.narg('partition')::text,

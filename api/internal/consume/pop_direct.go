@@ -33,11 +33,10 @@ func (c *Consumer) popDirectly(ctx context.Context, r *PopRequest) (result PopRe
 	if err != nil {
 		return result, err
 	}
+	result.conflation, result.conflict = rows[0].Conflation, rows[0].ConflationConflict
 	for i := range rows {
-		if row := &rows[i]; row.Conflation != nil {
-			result.conflation, result.conflict = *row.Conflation, *row.ConflationConflict
-		} else {
-			result.Rows = append(result.Rows, SliceOf(row))
+		if rows[i].PartitionID != nil {
+			result.Rows = append(result.Rows, SliceOf(&rows[i]))
 		}
 	}
 	c.counters.ObserveCall(metrics.PopCall, began, ready.Messages(result.Rows))
@@ -47,9 +46,10 @@ func (c *Consumer) popDirectly(ctx context.Context, r *PopRequest) (result PopRe
 // SliceOf converts a row of log_pop_v2 that has messages.
 func SliceOf(row *db.PopRowV2) db.SliceRow {
 	return db.SliceRow{
-		PartitionID: row.PartitionID, Partition: row.Partition, Skipped: row.Skipped, LeaseID: row.LeaseID,
-		DeliveryAttempt: row.DeliveryAttempt, CreatedAt: row.CreatedAt, IDBase: row.IDBase, SegmentBase: row.SegmentBase,
-		FirstOffset: row.FirstOffset, LastOffset: row.LastOffset, Payloads: row.Payloads, TransactionIds: row.TransactionIds,
+		PartitionID: *row.PartitionID, Partition: *row.Partition, HeadOffset: *row.HeadOffset, Skipped: row.Skipped,
+		LeaseID: *row.LeaseID, LeaseExpiresAt: row.LeaseExpiresAt, DeliveryAttempt: *row.DeliveryAttempt,
+		CreatedAt: *row.CreatedAt, IDBase: *row.IDBase, SegmentBase: *row.SegmentBase, MessageIds: row.MessageIds,
+		FirstOffset: *row.FirstOffset, LastOffset: *row.LastOffset, Payloads: row.Payloads, TransactionIds: row.TransactionIds,
 		Keys: row.Keys, TraceIds: row.TraceIds, ProducerSubs: row.ProducerSubs, Offsets: row.Offsets, Headers: row.Headers,
 	}
 }

@@ -138,29 +138,13 @@ SELECT
 WHERE false;
 
 CREATE OR REPLACE VIEW queen.pop_row_v2 AS
-SELECT
-    '00000000-0000-0000-0000-000000000000'::uuid AS partition_id,
-    ''::text AS partition,
-    ''::text AS lease_id,
-    NULL::timestamptz AS lease_expires_at,
-    0::integer AS delivery_attempt,
-    'epoch'::timestamptz AS created_at,
-    '00000000-0000-0000-0000-000000000000'::uuid AS id_base,
-    0::bigint AS segment_base,
-    0::bigint AS first_offset,
-    0::bigint AS last_offset,
-    ARRAY[]::text[] AS payloads,
-    NULL::text[] AS transaction_ids,
-    NULL::text[] AS keys,
-    NULL::text[] AS trace_ids,
-    NULL::text[] AS producer_subs,
-    NULL::bigint[] AS offsets,
-    NULL::boolean AS conflation,
-    NULL::boolean AS conflation_conflict,
-    NULL::bigint AS skipped,
-    NULL::text[] AS headers
+SELECT false AS conflation, false AS conflation_conflict, s.*
+FROM (SELECT 1) AS one
+LEFT JOIN queen.slice_row s ON true
 WHERE false;
-COMMENT ON VIEW queen.pop_row_v2 IS 'A pop_row with the headers of each message as JSON text.';
+COMMENT ON VIEW queen.pop_row_v2 IS
+'A slice_row, with whether the group conflates and whether the pop asked for the opposite. As in an outer join, a pop '
+'that delivers nothing returns one row in which the columns of the slice are NULL.';
 
 CREATE OR REPLACE VIEW queen.popped_message_v2 AS
 SELECT

@@ -1,4 +1,4 @@
--- Calls log_pop_discovery_v2 and leaves out the headers.
+-- Calls _pop_labelled and returns its result in the form of log_pop_v1.
 CREATE OR REPLACE FUNCTION queen.log_pop_discovery_v1(
     p_namespace text,
     p_task text,
@@ -16,17 +16,24 @@ CREATE OR REPLACE FUNCTION queen.log_pop_discovery_v1(
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+SET enable_sort = off
+SET jit = off
 AS $$
+DECLARE
+    r_found record := queen._pop_labelled(
+        queen._new_pop(p_tenant_id, p_consumer_group, p_batch, p_max_partitions, p_lease_seconds, p_auto_ack,
+            p_subscription_mode, p_subscription_from),
+        p_namespace, p_task, p_conflation, p_waited_ms);
 BEGIN
-    RETURN QUERY
-    SELECT r.partition_id, r.partition, r.lease_id, r.lease_expires_at, r.delivery_attempt, r.created_at, r.id_base,
-           r.segment_base, r.first_offset, r.last_offset, r.payloads, r.transaction_ids, r.keys, r.trace_ids,
-           r.producer_subs, r.offsets, r.conflation, r.conflation_conflict, r.skipped
-    FROM queen.log_pop_discovery_v2(p_namespace, p_task, p_consumer_group, p_batch, p_max_partitions, p_lease_seconds,
-        p_auto_ack, p_subscription_mode, p_subscription_from, p_tenant_id, p_conflation, p_waited_ms) r;
+    IF r_found.conflates OR p_conflation THEN
+        RETURN QUERY SELECT * FROM queen._settings_row(r_found.conflates, r_found.conflict);
+    END IF;
+    RETURN QUERY SELECT * FROM queen._pop_rows(r_found.slices);
 END $$;
 COMMENT ON FUNCTION queen.log_pop_discovery_v1(text, text, text, integer, integer, integer, boolean, text, text, uuid,
     boolean, integer) IS
-'Like log_pop_discovery_v2, without the headers.';
+'Like log_pop_discovery_v2, with the rows of log_pop_v1.';
 REVOKE ALL ON FUNCTION queen.log_pop_discovery_v1(text, text, text, integer, integer, integer, boolean, text, text,
     uuid, boolean, integer) FROM PUBLIC;

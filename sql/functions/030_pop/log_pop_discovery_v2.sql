@@ -28,11 +28,8 @@ DECLARE
             p_subscription_mode, p_subscription_from),
         p_namespace, p_task, p_conflation, p_waited_ms);
 BEGIN
-    IF r_found.conflates OR p_conflation THEN
-        RETURN QUERY SELECT s.*, NULL::text[] AS headers
-        FROM queen._settings_row(r_found.conflates, r_found.conflict) s;
-    END IF;
-    RETURN QUERY SELECT * FROM queen._pop_rows(r_found.slices);
+    RETURN QUERY
+    SELECT r_found.conflates, r_found.conflict, s.* FROM (SELECT) one LEFT JOIN unnest(r_found.slices) s ON true;
 END $$;
 COMMENT ON FUNCTION queen.log_pop_discovery_v2(text, text, text, integer, integer, integer, boolean, text, text, uuid,
     boolean, integer) IS

@@ -35,11 +35,7 @@ BEGIN
     IF NOT r_pop.conflates AND greatest(r_pop.window_seconds, r_pop.delay_seconds, r_pop.min_pop_wait_time) <= 0 THEN
         r_pop.separate_leases := true;
         v_slices := queen._pop(r_pop, coalesce(p_partition_ids[: 1024], '{}'));
-        RETURN QUERY
-        SELECT r.partition_id, r.partition, r.lease_id, r.lease_expires_at, r.delivery_attempt, r.created_at, r.id_base,
-               r.segment_base, r.first_offset, r.last_offset, r.payloads, r.transaction_ids, r.keys, r.trace_ids,
-               r.producer_subs, r.offsets, r.conflation, r.conflation_conflict, r.skipped
-        FROM queen._pop_rows(v_slices) r;
+        RETURN QUERY SELECT * FROM queen._pop_rows(v_slices);
     END IF;
 END $$;
 COMMENT ON FUNCTION queen.log_pop_lanes_v1(text, uuid[], text, integer, integer, integer, uuid) IS

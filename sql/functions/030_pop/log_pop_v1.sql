@@ -1,7 +1,7 @@
 /*
- * Works like log_pop_v2 without the headers, and has two more arguments for the servers of earlier releases. With
- * p_apart, each partition gets its own lease and p_batch messages. With p_hold, a queue with minPopWaitTime returns
- * only a row without payloads, whose conflation is NULL.
+ * Works like log_pop_v2, in the form that the servers of earlier releases expect. A first row without payloads reports
+ * that the group conflates, or that p_conflation disagrees. With p_apart, each partition gets its own lease and p_batch
+ * messages. With p_hold, a queue with minPopWaitTime returns only a row without payloads, whose conflation is NULL.
  */
 CREATE OR REPLACE FUNCTION queen.log_pop_v1(
     p_queue text,
@@ -44,14 +44,10 @@ BEGIN
     END IF;
     r_pop.separate_leases := p_apart;
     v_slices := queen._pop(r_pop, queen._partition_list(r_pop.queue_id, p_partition));
-    RETURN QUERY
-    SELECT r.partition_id, r.partition, r.lease_id, r.lease_expires_at, r.delivery_attempt, r.created_at, r.id_base,
-           r.segment_base, r.first_offset, r.last_offset, r.payloads, r.transaction_ids, r.keys, r.trace_ids,
-           r.producer_subs, r.offsets, r.conflation, r.conflation_conflict, r.skipped
-    FROM queen._pop_rows(v_slices) r;
+    RETURN QUERY SELECT * FROM queen._pop_rows(v_slices);
 END $$;
 COMMENT ON FUNCTION queen.log_pop_v1(text, text, text, integer, integer, integer, boolean, text, text, uuid, boolean,
     integer, boolean, boolean) IS
-'Like log_pop_v2, without the headers.';
+'Like log_pop_v2, without the headers. An empty pop returns no row, and conflation is reported in a row of its own.';
 REVOKE ALL ON FUNCTION queen.log_pop_v1(text, text, text, integer, integer, integer, boolean, text, text, uuid, boolean,
     integer, boolean, boolean) FROM PUBLIC;

@@ -1,7 +1,6 @@
 /*
  * Leases the next messages of a queue: from one named partition, or from up to p_max_partitions that share p_batch. For
- * p_waited_ms, see _subscribe. A first row without payloads reports that the group conflates, or that p_conflation
- * disagrees.
+ * p_waited_ms, see _subscribe.
  *
  * Locks:     as _subscribe and _pop.
  * Isolation: READ COMMITTED only.
@@ -35,14 +34,11 @@ DECLARE
         queen._new_pop(p_tenant_id, p_consumer_group, p_batch, p_max_partitions, p_lease_seconds, p_auto_ack,
             p_subscription_mode, p_subscription_from),
         p_queue, p_partition IS NOT NULL, p_conflation, p_waited_ms);
-    v_slices queen.slice_row[];
+    v_slices queen.slice_row[] := queen._pop(r_pop, queen._partition_list(r_pop.queue_id, p_partition));
 BEGIN
-    IF r_pop.conflates OR p_conflation THEN
-        RETURN QUERY SELECT s.*, NULL::text[] AS headers
-        FROM queen._settings_row(r_pop.conflates IS NOT FALSE, (r_pop.conflates <> (p_conflation IS TRUE)) IS TRUE) s;
-    END IF;
-    v_slices := queen._pop(r_pop, queen._partition_list(r_pop.queue_id, p_partition));
-    RETURN QUERY SELECT * FROM queen._pop_rows(v_slices);
+    RETURN QUERY
+    SELECT coalesce(r_pop.conflates, p_conflation, false), (r_pop.conflates <> (p_conflation IS TRUE)) IS TRUE, s.*
+    FROM (SELECT) one LEFT JOIN unnest(v_slices) s ON true;
 END $$;
 COMMENT ON FUNCTION queen.log_pop_v2(text, text, text, integer, integer, integer, boolean, text, text, uuid, boolean,
     integer) IS

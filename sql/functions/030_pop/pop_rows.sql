@@ -1,9 +1,9 @@
--- Converts slices to the rows of log_pop_v2. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._pop_rows(p_slices queen.slice_row[]) RETURNS SETOF queen.pop_row_v2
+-- Converts slices to the rows of log_pop_v1. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._pop_rows(p_slices queen.slice_row[]) RETURNS SETOF queen.pop_row
 LANGUAGE sql IMMUTABLE AS $$
     SELECT s.partition_id, s.partition, s.lease_id, s.lease_expires_at, s.delivery_attempt, s.created_at, s.id_base,
            s.segment_base, s.first_offset, s.last_offset, s.payloads, s.transaction_ids, s.keys, s.trace_ids,
-           s.producer_subs, s.offsets, NULL::boolean, NULL::boolean, s.skipped, s.headers
+           s.producer_subs, s.offsets, NULL::boolean, NULL::boolean, s.skipped
     FROM unnest(p_slices) whole
     CROSS JOIN LATERAL unnest(
         CASE WHEN whole.message_ids IS NULL THEN ARRAY[whole] ELSE queen._split_slice(whole) END) s
