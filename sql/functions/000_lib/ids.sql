@@ -73,3 +73,11 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._utc(timestamptz) FROM PUBLIC;
 COMMENT ON FUNCTION queen._utc(timestamptz) IS 'Formats a timestamp as UTC text with microseconds and a Z suffix.';
+
+-- Returns the first 64 characters of a transaction id, which is what the id ranges of log_txns store. Counting
+-- characters is slow, so it is avoided for short ids. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._id_prefix(p_id text) RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT CASE WHEN octet_length(p_id) > 64 THEN left(p_id, 64) ELSE p_id END
+$$;
+REVOKE ALL ON FUNCTION queen._id_prefix(text) FROM PUBLIC;

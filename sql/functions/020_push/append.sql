@@ -59,7 +59,7 @@ BEGIN
         -- An id above the highest of its partition cannot have been stored. Time-ordered ids therefore need no lookup.
         FOREACH r_group IN ARRAY v_groups LOOP
             CONTINUE WHEN r_group.first_item = r_group.last_item
-                AND (left(p_ids[r_group.first_item], 64) <= r_group.highest_id COLLATE "C") IS NOT TRUE;
+                AND (queen._id_prefix(p_ids[r_group.first_item]) <= r_group.highest_id COLLATE "C") IS NOT TRUE;
             v_stored := queen._find_stored(v_groups, p_ids);
             EXIT;
         END LOOP;

@@ -28,12 +28,12 @@ BEGIN
                     FROM unnest(p_groups) z WHERE z.dedup_window_seconds > 0
                 ) y
             ) x
-            WHERE left(x.id, 64) <= x.highest_id
+            WHERE queen._id_prefix(x.id) <= x.highest_id
             OFFSET 0
         ) g
         CROSS JOIN LATERAL (
             (SELECT t.partition_id, t.base_offset, t.created_at, t.hashes FROM queen.log_txns t
-             WHERE t.partition_id = g.partition_id AND NOT t.out_of_order AND t.hi >= left(g.id, 64)
+             WHERE t.partition_id = g.partition_id AND NOT t.out_of_order AND t.hi >= queen._id_prefix(g.id)
                AND t.base_offset >= g.txns_start
              ORDER BY t.hi LIMIT 1)
             UNION ALL

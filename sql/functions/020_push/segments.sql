@@ -41,7 +41,7 @@ BEGIN
     v_bytes := octet_length(p_payloads[v_first])
         + octet_length(concat(p_ids[v_first], p_keys[v_first], p_headers[v_first]));
     v_id := coalesce(p_ids[v_first], v_id_base::text);
-    v_lowest := CASE WHEN octet_length(v_id) > 64 THEN left(v_id, 64) ELSE v_id END;
+    v_lowest := queen._id_prefix(v_id);
     RETURN ROW(r_group.partition_id, r_group.next_offset, 1, r_group.next_stamp, v_id_base,
         v_bytes, r_group.cum_bytes + v_bytes, v_first, v_first, ARRAY[p_payloads[v_first]],
         CASE WHEN p_ids[v_first] IS NOT NULL THEN ARRAY[v_id] END,
