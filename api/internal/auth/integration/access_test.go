@@ -3,8 +3,11 @@ package integration
 import (
 	"encoding/json"
 	"fmt"
+	"math"
+	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/golang-jwt/jwt/v5"
 	"github.com/stretchr/testify/require"
@@ -198,13 +201,19 @@ func TestRateLimitAppliesToEachKey(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t, func(cfg *api.Config) { cfg.APIKeys, cfg.RateLimit, cfg.RateBurst = true, 0.02, 3 })
 	one, other := ts.WithToken(ts.CreateAPIKey("one", "read-only", "")), ts.WithToken(ts.CreateAPIKey("other", "read-only", ""))
+	began := time.Now()
 	for range 3 {
 		require.Equal(t, 200, one.Get("/api/v1/messages").Status)
 	}
 	r := one.Get("/api/v1/messages")
+	elapsed := time.Since(began)
 	require.Equal(t, 429, r.Status)
 	require.JSONEq(t, `{"error":"too many calls, slow down","code":"QN429","retryable":true}`, string(r.Body))
-	require.Contains(t, []string{"49", "50"}, r.Header.Get("Retry-After"))
+	// The next call is allowed 50 s after the first.
+	retryAfter, err := strconv.Atoi(r.Header.Get("Retry-After"))
+	require.NoError(t, err)
+	require.GreaterOrEqual(t, retryAfter, int(math.Ceil(50-elapsed.Seconds())))
+	require.LessOrEqual(t, retryAfter, 50)
 	require.Equal(t, 429, one.Post("/api/v1/push", "{").Status, "refused calls count, whatever they are")
 	require.Equal(t, 200, other.Get("/api/v1/messages").Status)
 	require.Equal(t, 200, one.Get("/health").Status)
