@@ -68,32 +68,42 @@ BEGIN
 END $$;
 
 -- Extending never shortens a lease, revives it or affects another tenant.
-CREATE FUNCTION pg_temp.left(p_queue text) RETURNS numeric LANGUAGE sql AS $$
-    SELECT extract(epoch FROM c.lease_expires_at - clock_timestamp()) FROM queen.log_consumers c WHERE c.partition_id = pg_temp.partition_id(p_queue) AND c.consumer_group = 'g'
+CREATE FUNCTION pg_temp.lease_end(p_queue text) RETURNS timestamptz LANGUAGE sql AS $$
+    SELECT c.lease_expires_at FROM queen.log_consumers c WHERE c.partition_id = pg_temp.partition_id(p_queue) AND c.consumer_group = 'g'
 $$;
 DO $$
 DECLARE
     v text;
     r queen.lease_row;
+    v_before timestamptz;
+    v_end timestamptz;
 BEGIN
     PERFORM pg_temp.push('ext', 3);
     v := pg_temp.lease('ext', 2);
+    v_before := clock_timestamp();
     SELECT * INTO r FROM queen.log_extend_lease_v1(v, 300);
-    ASSERT r.renewed = 1 AND pg_temp.left('ext') BETWEEN 299 AND 300 AND r.expires_at = (SELECT c.lease_expires_at FROM queen.log_consumers c WHERE c.worker_id = v), 'grows: ' || r::text;
+    v_end := pg_temp.lease_end('ext');
+    ASSERT r.renewed = 1 AND v_end - interval '300 s' BETWEEN v_before AND clock_timestamp() AND r.expires_at = v_end, 'grows: ' || r::text;
     SELECT * INTO r FROM queen.log_extend_lease_v1(v, 10);
-    ASSERT r.renewed = 1 AND pg_temp.left('ext') BETWEEN 299 AND 300, 'never shortens';
+    ASSERT r.renewed = 1 AND pg_temp.lease_end('ext') = v_end, 'never shortens';
     SELECT * INTO r FROM queen.log_extend_lease_v1(v, NULL);
-    ASSERT r.renewed = 1 AND pg_temp.left('ext') BETWEEN 298 AND 300, 'no length is one second';
-    UPDATE queen.log_consumers SET lease_expires_at = clock_timestamp() + interval '0.5 s' WHERE worker_id = v;
-    SELECT * INTO r FROM queen.log_extend_lease_v1(v, -5);
-    ASSERT r.renewed = 1 AND pg_temp.left('ext') BETWEEN 0.9 AND 1, 'at least one second';
+    ASSERT r.renewed = 1 AND pg_temp.lease_end('ext') = v_end, 'no length is one second';
+    -- The minimum shows only on a lease with less than a second left. Try again if that lease ends during the call.
+    FOR i IN 1..20 LOOP
+        v_before := clock_timestamp();
+        UPDATE queen.log_consumers SET lease_expires_at = v_before + interval '0.5 s' WHERE worker_id = v;
+        SELECT * INTO r FROM queen.log_extend_lease_v1(v, -5);
+        EXIT WHEN clock_timestamp() < v_before + interval '0.5 s';
+    END LOOP;
+    ASSERT r.renewed = 1 AND pg_temp.lease_end('ext') - interval '1 s' BETWEEN v_before AND clock_timestamp(), 'at least one second';
+    UPDATE queen.log_consumers SET lease_expires_at = v_end WHERE worker_id = v;
     SELECT * INTO r FROM queen.log_extend_lease_v1(v, 2147483647);
     ASSERT r.renewed = 1, 'an absurd length does not fail';
     SELECT * INTO r FROM queen.log_extend_lease_v1(v, 300, '00000000-0000-0000-0000-0000000000aa');
     ASSERT r.renewed = 0 AND r.expires_at IS NULL, 'another tenant';
     PERFORM pg_temp.expire('ext');
     SELECT * INTO r FROM queen.log_extend_lease_v1(v, 300);
-    ASSERT r.renewed = 0 AND pg_temp.left('ext') < 0, 'an expired one is not revived';
+    ASSERT r.renewed = 0 AND pg_temp.lease_end('ext') < clock_timestamp(), 'an expired one is not revived';
     ASSERT (SELECT bool_and(x.renewed = 0) FROM unnest(ARRAY['', 'x', gen_random_uuid()::text, upper(v), v || ' ', NULL]) w, LATERAL queen.log_extend_lease_v1(w, 300) x), 'unknown ids are no error';
     v := pg_temp.lease('ext', 2);
     PERFORM pg_temp.ack('ext', v, '0c 1c');
@@ -105,12 +115,14 @@ DO $$
 DECLARE
     v text;
     r queen.lease_row;
+    v_before timestamptz;
 BEGIN
     PERFORM queen.log_push_v1(array_fill('wide'::text, '{5}'), ARRAY(SELECT i::text FROM generate_series(1, 5) i), '{1,1,1,1,1}', '{1,2,3,4,5}', '{a,a,a,a,a}');
     SELECT max(x.lease_id) INTO v FROM queen.log_pop_v1('wide', NULL, 'g', 100, 0) x;
+    v_before := clock_timestamp();
     SELECT * INTO r FROM queen.log_extend_lease_v1(v, 100);
-    ASSERT r.renewed = 5 AND r.expires_at > clock_timestamp() + interval '99 s', 'five: ' || r::text;
-    ASSERT (SELECT m.expires_at >= max(c.lease_expires_at) - interval '1 s' FROM queen.log_lease_members m JOIN queen.log_consumers c ON c.worker_id = m.lease_id WHERE m.lease_id = v GROUP BY m.expires_at), 'the member row lives as long';
+    ASSERT r.renewed = 5 AND r.expires_at >= v_before + interval '100 s', 'five: ' || r::text;
+    ASSERT (SELECT m.expires_at >= max(c.lease_expires_at) - (clock_timestamp() - v_before) FROM queen.log_lease_members m JOIN queen.log_consumers c ON c.worker_id = m.lease_id WHERE m.lease_id = v GROUP BY m.expires_at), 'the member row lives as long';
     PERFORM queen.log_ack_v1(ARRAY[pg_temp.partition_id('wide', '1')], '{g}', ARRAY[v], '{1}', '{a}', '{completed}');
     UPDATE queen.log_consumers SET lease_expires_at = clock_timestamp() WHERE partition_id = pg_temp.partition_id('wide', '2') AND worker_id = v;
     SELECT * INTO r FROM queen.log_extend_lease_v1(v, 200);

@@ -151,7 +151,7 @@ DECLARE
 BEGIN
     PERFORM pg_temp.push('gate', 40, 2);
     PERFORM queen.configure_queue_v1('gate', '{"delayedProcessing": 100}');
-    FOREACH v_late IN ARRAY '{1 s, 37 s, 150 s, 395 s}'::interval[] LOOP
+    FOREACH v_late IN ARRAY '{1 s, 27 s, 150 s, 395 s}'::interval[] LOOP
         -- Segment k (offsets 2k, 2k + 1) is 20 (20 - k) seconds old, and then v_late more.
         UPDATE queen.log_segments SET created_at = clock_timestamp() - v_late - make_interval(secs => 20 * (20 - base_offset / 2)) WHERE partition_id = pg_temp.partition_id('gate');
         UPDATE queen.log_consumers SET worker_id = NULL, lease_expires_at = NULL, batch_end = NULL, attempt_offset = NULL, committed = -1 WHERE partition_id = pg_temp.partition_id('gate');

@@ -121,18 +121,21 @@ END $$;
 DO $$
 DECLARE
     r record;
-    v_left numeric;
+    v_before timestamptz;
+    v_end timestamptz;
 BEGIN
     PERFORM queen.configure_queue_v1('len', '{"leaseTime": 7}');
     PERFORM pg_temp.push('len');
     FOR r IN SELECT * FROM (VALUES (NULL, 7), (0, 7), (-5, 7), (1, 1), (3600, 3600), (2147483647, 2147483647)) v (asked, got) LOOP
-        v_left := extract(epoch FROM (pg_temp.pop('len', 1, p_lease => r.asked))[1].lease_expires_at - clock_timestamp());
-        ASSERT v_left BETWEEN r.got - 1 AND r.got, format('lease %s gives %s', r.asked, v_left);
+        v_before := clock_timestamp();
+        v_end := (pg_temp.pop('len', 1, p_lease => r.asked))[1].lease_expires_at;
+        ASSERT v_end - make_interval(secs => r.got) BETWEEN v_before AND clock_timestamp(), format('lease %s gives %s', r.asked, v_end - v_before);
         PERFORM pg_temp.expire('len');
     END LOOP;
     UPDATE queen.queues SET lease_time = 0 WHERE name = 'len';
-    v_left := extract(epoch FROM (pg_temp.pop('len', 1))[1].lease_expires_at - clock_timestamp());
-    ASSERT v_left BETWEEN 59 AND 60, 'no usable queue lease, 60 s';
+    v_before := clock_timestamp();
+    v_end := (pg_temp.pop('len', 1))[1].lease_expires_at;
+    ASSERT v_end - interval '60 s' BETWEEN v_before AND clock_timestamp(), 'no usable queue lease, 60 s';
 END $$;
 
 -- Several partitions share one budget and one lease id; caps; members of the lease.
@@ -171,15 +174,18 @@ END $$;
 DO $$
 DECLARE
     v_id uuid;
+    v_before timestamptz;
 BEGIN
-    PERFORM queen.configure_queue_v1('delay', '{"delayedProcessing": 10}');
+    PERFORM queen.configure_queue_v1('delay', '{"delayedProcessing": 100}');
     PERFORM pg_temp.push('delay', 3, 2);
     v_id := pg_temp.partition_id('delay');
     ASSERT pg_temp.pop('delay', 10) = '{}', 'too young';
     ASSERT (SELECT c.committed = -1 AND c.batch_end IS NULL AND c.worker_id IS NULL FROM pg_temp.cursor('delay') c), 'no lease, no seal';
-    UPDATE queen.log_segments SET created_at = clock_timestamp() - interval '9.5 s' WHERE partition_id = v_id AND base_offset <= 2;
-    ASSERT pg_temp.pop('delay', 10) = '{}', '9.5 s are not 10';
-    UPDATE queen.log_segments SET created_at = clock_timestamp() - interval '10 s' WHERE partition_id = v_id AND base_offset <= 2;
+    v_before := clock_timestamp();
+    UPDATE queen.log_segments SET created_at = v_before - interval '99.5 s' WHERE partition_id = v_id AND base_offset <= 2;
+    ASSERT pg_temp.pop('delay', 10) = '{}' OR clock_timestamp() >= v_before + interval '0.5 s', '99.5 s are not 100';
+    PERFORM pg_temp.expire('delay');
+    UPDATE queen.log_segments SET created_at = clock_timestamp() - interval '100 s' WHERE partition_id = v_id AND base_offset <= 2;
     ASSERT pg_temp.shape(pg_temp.pop('delay', 10)) = 'p:0-1 p:2-3', 'what is old enough';
     PERFORM pg_temp.expire('delay');
     ASSERT pg_temp.shape(pg_temp.pop('delay', 10, p_auto => true)) = 'p:0-1 p:2-3' AND pg_temp.pop('delay', 10, p_auto => true) = '{}', 'never bypassed';
@@ -200,21 +206,29 @@ DO $$
 DECLARE
     v_id uuid;
     r record;
+    v_before timestamptz;
 BEGIN
     PERFORM queen.configure_queue_v1('window', '{"windowBuffer": 30}');
     PERFORM pg_temp.push('window', 3);
     v_id := pg_temp.partition_id('window');
-    FOR r IN SELECT * FROM (VALUES ('29 s ago', false), ('30 s ago', true), ('1 day ago', true), ('-4 s ago', false), ('-6 s ago', true), ('-1 day ago', true)) v (age, open) LOOP
-        UPDATE queen.log_segments SET created_at = clock_timestamp() - replace(r.age, ' ago', '')::interval - make_interval(secs => 0.1 * (2 - base_offset))
+    -- Each result holds until the clock carries a timestamp across a limit.
+    FOR r IN SELECT * FROM (VALUES
+        ('29 s ago', false, interval '0.8 s'), ('30 s ago', true, '1 h'), ('1 day ago', true, '1 h'),
+        ('-4 s ago', false, '33.8 s'), ('-6 s ago', true, '1 s'), ('-1 day ago', true, '1 h')) v (age, open, holds_for)
+    LOOP
+        v_before := clock_timestamp();
+        UPDATE queen.log_segments SET created_at = v_before - replace(r.age, ' ago', '')::interval - make_interval(secs => 0.1 * (2 - base_offset))
         WHERE partition_id = v_id;
-        UPDATE queen.log_partitions SET last_stamp = NULL WHERE id = v_id;
-        ASSERT (pg_temp.pop('window', 10) <> '{}') = r.open, 'newest timestamp ' || r.age;
+        UPDATE queen.log_partitions SET settled = false, last_stamp = NULL WHERE id = v_id;
+        ASSERT (pg_temp.pop('window', 10) <> '{}') = r.open OR clock_timestamp() >= v_before + r.holds_for, 'newest timestamp ' || r.age;
         PERFORM pg_temp.expire('window');
     END LOOP;
     -- Continuous writes: the oldest unread message is older than the window.
     UPDATE queen.log_segments SET created_at = clock_timestamp() - interval '1 s' WHERE partition_id = v_id;
-    UPDATE queen.log_segments SET created_at = clock_timestamp() - interval '29 s' WHERE partition_id = v_id AND base_offset = 0;
-    ASSERT pg_temp.pop('window', 10) = '{}', 'not yet';
+    v_before := clock_timestamp();
+    UPDATE queen.log_segments SET created_at = v_before - interval '29 s' WHERE partition_id = v_id AND base_offset = 0;
+    ASSERT pg_temp.pop('window', 10) = '{}' OR clock_timestamp() >= v_before + interval '1 s', 'not yet';
+    PERFORM pg_temp.expire('window');
     UPDATE queen.log_segments SET created_at = clock_timestamp() - interval '31 s' WHERE partition_id = v_id AND base_offset = 0;
     ASSERT EXISTS (SELECT FROM queen.log_pending_v1('{window}', '{p}', '{g}', ARRAY[NULL::uuid])), 'the watcher sees it';
     ASSERT pg_temp.shape(pg_temp.pop('window', 1)) = 'p:0-0', 'it does not starve';
@@ -457,6 +471,7 @@ DECLARE
     c queen.log_consumers;
     v_part uuid;
     v_queue uuid;
+    v_before timestamptz;
 BEGIN
     PERFORM queen.log_push_v1('{again}', '{p}', '{4}', '{0,1,2,3}', '{t0,NULL,t2,t3}', '{k0,k1,NULL,k3}', NULL, false, NULL,
         ARRAY[NULL, NULL, '0192f3a4-0000-7000-8000-000000000002', NULL], '{s0,s1,s2,s3}');
@@ -469,6 +484,7 @@ BEGIN
     ASSERT r IS NULL, 'leased; and not again';
     ASSERT pg_temp.ack('again', 0, first.lease_id);
 
+    v_before := clock_timestamp();
     r := pg_temp.again('again', 2);
     c := pg_temp.cursor('again');
     ASSERT (r.partition_id, r.partition, r.created_at, r.id_base, r.segment_base, r.first_offset, r.last_offset, r.delivery_attempt)
@@ -478,7 +494,7 @@ BEGIN
     ASSERT (c.committed, c.batch_end, c.worker_id, c.lease_expires_at, c.attempt_offset, c.attempt_count, c.total_consumed, c.lease_conflated)
          = (0, 2, r.lease_id, r.lease_expires_at, 1, 1, 1, false), 'got ' || c::text;
     ASSERT c.lease_acquired_at BETWEEN now() AND clock_timestamp() AND c.lease_expires_at BETWEEN c.lease_acquired_at + interval '59 s' AND clock_timestamp() + interval '60 s', 'queue lease, 60 s';
-    ASSERT EXISTS (SELECT FROM queen.group_activity a WHERE a.queue_id = v_queue AND a.consumer_group = 'g' AND a.leased_until >= r.lease_expires_at - interval '2 s'), 'active';
+    ASSERT EXISTS (SELECT FROM queen.group_activity a WHERE a.queue_id = v_queue AND a.consumer_group = 'g' AND a.leased_until >= v_before + interval '59 s'), 'active';
     PERFORM pg_temp.expire('again');
     ASSERT (pg_temp.again('again', 3)).delivery_attempt = 2, 'the same start, again';
     PERFORM pg_temp.expire('again');

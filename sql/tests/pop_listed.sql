@@ -21,6 +21,7 @@ DO $$
 DECLARE
     r queen.pop_row[];
     v_part uuid;
+    v_before timestamptz;
 BEGIN
     PERFORM pg_temp.push('q', 'a', '{1,2,3}'), pg_temp.push('q', 'b', '{4}'), pg_temp.push('q', 'b', '{5}'), pg_temp.push('other', 'a', '{9}');
     ASSERT pg_temp.take('q', '{a}', 5, 1) = '' AND pg_temp.take('q', '{a,b}', 5, 2) = '', 'a group that is not registered is left to log_pop_v1';
@@ -32,9 +33,10 @@ BEGIN
     UPDATE queen.group_activity SET last_active_at = clock_timestamp() - interval '1 hour', leased_until = clock_timestamp() - interval '1 hour';
 
     -- One: a slice of a segment, then what is left of the last one, then nothing; a lease keeps others out.
+    v_before := clock_timestamp();
     ASSERT pg_temp.take('q', '{a}', 2, 1) = 'a:1,2#1';
     ASSERT pg_temp.take('q', '{a}', 2, 1) = '' AND pg_temp.take('q', '{a,a}', 2, 2) = '', 'a live lease';
-    ASSERT (SELECT max(x.leased_until) > clock_timestamp() + interval '25 seconds' FROM queen.group_activity x JOIN queen.queues q ON q.id = x.queue_id WHERE q.name = 'q'),
+    ASSERT (SELECT max(x.leased_until) >= v_before + interval '30 seconds' FROM queen.group_activity x JOIN queen.queues q ON q.id = x.queue_id WHERE q.name = 'q'),
         'the group is active while the lease lasts';
     PERFORM pg_temp.free();
     ASSERT pg_temp.take('q', '{a}', 2, 1) = 'a:1,2#2', 'delivered again';
@@ -51,10 +53,11 @@ BEGIN
     PERFORM pg_temp.push('q', 'a', '{6}');
     ASSERT pg_temp.take('q', '{b,a}', 5, 1) = 'b:4#2 b:5#2', 'the cap';
     PERFORM pg_temp.free();
+    v_before := clock_timestamp();
     SELECT array_agg(v ORDER BY v.partition) INTO r
     FROM queen.log_pop_lanes_v1('q', ARRAY[pg_temp.partition_id('other', 'a'), pg_temp.partition_id('q', 'b'), NULL, gen_random_uuid(), pg_temp.partition_id('q', 'a')], 'g', 1, 9, 30) v;
     ASSERT (SELECT string_agg(v.partition || v.payloads[1], ' ' ORDER BY v.partition) = 'a6 b4' FROM unnest(r) v), 'its own partitions: ' || r::text;
-    ASSERT r[1].lease_id <> r[2].lease_id AND r[2].delivery_attempt = 3 AND r[1].lease_expires_at > clock_timestamp() + interval '25 seconds';
+    ASSERT r[1].lease_id <> r[2].lease_id AND r[2].delivery_attempt = 3 AND r[1].lease_expires_at >= v_before + interval '30 seconds';
     ASSERT (SELECT bool_and((c.worker_id, c.batch_end, c.attempt_offset) = (v.lease_id, v.last_offset, v.first_offset))
             FROM unnest(r) v JOIN queen.log_consumers c ON c.partition_id = v.partition_id AND c.consumer_group = 'g'), 'the cursor says the same';
     ASSERT (SELECT a.success FROM queen.log_ack_v1(ARRAY[r[1].partition_id], '{g}', ARRAY[r[1].lease_id], '{1}', ARRAY[r[1].id_base::text], '{completed}') a), 'acked under it';

@@ -20,6 +20,7 @@ DO $$
 DECLARE
     v_state text;
     v_id uuid;
+    v_before timestamptz;
 BEGIN
     ASSERT NOT pg_temp.maybe('probe', NULL, 'g'), 'a queue that is missing was deleted, and a repeated pop makes none';
     ASSERT NOT pg_temp.maybe('probe', 'p', 'g'), 'a pinned pop makes nothing, so nothing is to be done';
@@ -51,9 +52,11 @@ BEGIN
     ASSERT pg_temp.maybe('probe', 'p', 'g'), 'a young suffix hides nothing else';
     UPDATE queen.queues SET delayed_processing = 0, window_buffer = 60 WHERE name = 'probe';
     ASSERT pg_temp.maybe('probe', 'p', 'g'), 'the first is older than the window';
-    UPDATE queen.log_segments SET created_at = clock_timestamp() - interval '59 s' WHERE partition_id = v_id AND base_offset = 6;
-    ASSERT NOT pg_temp.maybe('probe', 'p', 'g'), 'the window';
+    v_before := clock_timestamp();
+    UPDATE queen.log_segments SET created_at = v_before - interval '59 s' WHERE partition_id = v_id AND base_offset = 6;
+    ASSERT NOT pg_temp.maybe('probe', 'p', 'g') OR clock_timestamp() >= v_before + interval '1 s', 'the window';
     UPDATE queen.log_segments SET created_at = clock_timestamp() + interval '1 minute' WHERE partition_id = v_id AND base_offset = 7;
+    UPDATE queen.log_partitions SET settled = false, last_stamp = NULL WHERE id = v_id; -- the newest segment decides
     ASSERT pg_temp.maybe('probe', 'p', 'g'), 'a timestamp far ahead is old';
     UPDATE queen.queues SET delayed_processing = 2147483647, window_buffer = -1 WHERE name = 'probe';
     ASSERT NOT pg_temp.maybe('probe', 'p', 'g'), 'an absurd delay does not fail';

@@ -195,22 +195,23 @@ DO $$
 DECLARE
     v_id uuid;
     v_row tid;
+    v_stamp timestamptz;
     v_now text;
     r record;
 BEGIN
     SELECT x.partition_id INTO v_id FROM queen.log_push_v1('{rule2}', '{p}', '{2}', '{12345,1}') x;
-    UPDATE queen.log_partitions SET settled = false, last_write_at = date_trunc('second', clock_timestamp()) + interval '10 s' WHERE id = v_id RETURNING ctid INTO v_row;
+    UPDATE queen.log_partitions SET settled = false, last_write_at = date_trunc('second', clock_timestamp()) + interval '1 minute' WHERE id = v_id RETURNING ctid INTO v_row;
     FOR i IN 1..20 LOOP
         PERFORM queen.log_push_v1('{rule2}', '{p}', '{1}', '{123}');
     END LOOP;
     ASSERT (SELECT p.ctid FROM queen.log_partitions p WHERE p.id = v_id) = v_row, 'twenty pushes, no update';
     ASSERT (SELECT h.head_offset = 21 FROM queen.partition_head h WHERE h.id = v_id), 'the head is the tail';
 
-    UPDATE queen.log_partitions SET last_write_at = date_trunc('second', clock_timestamp()) - interval '2 s' WHERE id = v_id;
+    UPDATE queen.log_partitions SET last_write_at = date_trunc('second', clock_timestamp()) - interval '2 s' WHERE id = v_id RETURNING last_stamp INTO v_stamp;
     PERFORM queen.log_push_v1('{rule2}', '{p}', '{1}', '{123}');
-    ASSERT (SELECT p.last_offset = 22 AND NOT p.settled AND p.last_write_at = date_trunc('second', h.head_stamp) AND p.last_stamp = h.head_stamp AND p.last_cum = h.head_cum
+    ASSERT (SELECT p.last_offset = 22 AND p.settled = (h.head_stamp > v_stamp + interval '2 s') AND p.last_write_at = date_trunc('second', h.head_stamp) AND p.last_stamp = h.head_stamp AND p.last_cum = h.head_cum
             FROM queen.log_partitions p JOIN queen.partition_head h USING (id) WHERE p.id = v_id), 'a stale timestamp is written';
-    UPDATE queen.log_partitions SET oldest_txn_at = NULL, last_write_at = last_write_at + interval '10 s' WHERE id = v_id;
+    UPDATE queen.log_partitions SET oldest_txn_at = NULL, last_write_at = last_write_at + interval '1 minute' WHERE id = v_id;
     PERFORM queen.log_push_v1('{rule2}', '{p}', '{1}', '{123}');
     ASSERT (SELECT p.last_offset = 23 AND p.oldest_txn_at IS NOT NULL FROM queen.log_partitions p WHERE p.id = v_id), 'a missing oldest timestamp is written';
     ASSERT (SELECT p.last_write_at > clock_timestamp() FROM queen.log_partitions p WHERE p.id = v_id), 'last_write_at only moves up';

@@ -83,11 +83,17 @@ BEGIN
     ASSERT (SELECT count(*) = 1 FROM queen.group_status g WHERE g.consumer_group = '__QUEUE_MODE__'), 'the stray cursor is listed';
 END $$;
 
+-- Whether p_age is right for something that was p_was seconds old at p_at.
+CREATE FUNCTION pg_temp.has_aged(p_age bigint, p_was integer, p_at timestamptz) RETURNS boolean LANGUAGE sql AS $$
+    SELECT p_age BETWEEN p_was AND p_was + extract(epoch FROM clock_timestamp() - p_at)
+$$;
+
 -- The active retention rule, or why there is none.
 DO $$
 DECLARE
     r record;
     v queen.retention_status;
+    v_before timestamptz;
 BEGIN
     FOR r IN SELECT * FROM (VALUES
         (1, '{}', false, 'nothing is set'),
@@ -101,23 +107,30 @@ BEGIN
         ASSERT (v.active, v.inactive_because) IS NOT DISTINCT FROM (r.active, r.why), format('%s: %s', r.options, v);
     END LOOP;
     PERFORM queen.configure_queue_v1('shop.cart', '{"retentionEnabled": true}', 'merge');
-    UPDATE queen.log_partitions SET oldest_live_at = clock_timestamp() - interval '100 s', reclaimed_to = -1 WHERE name = 'a';
+    v_before := clock_timestamp();
+    UPDATE queen.log_partitions SET oldest_live_at = v_before - interval '100 s', reclaimed_to = -1 WHERE name = 'a';
     INSERT INTO queen.retention_history (tenant_id, queue_id, partition_id, retention_type, messages_deleted, bytes_deleted, executed_at)
     SELECT s.tenant_id, s.id, gen_random_uuid(), 'retention', n, 10 * n, now() - n * interval '13 h' FROM queen.queues s, generate_series(1, 2) n WHERE s.name = 'shop.cart';
     SELECT s.* INTO v FROM queen.retention_status s WHERE s.queue = 'shop.cart';
-    ASSERT (v.retention_seconds, v.max_wait_time_seconds, v.messages, v.oldest_age_seconds, v.overdue_seconds, v.unreclaimed_partitions, v.deleted_last_day, v.deleted_bytes_last_day, v.last_deleted_at)
-        = (60, 60, 12, 100, 40, 1, 1, 10, now() - interval '13 h'), v::text;
+    ASSERT (v.retention_seconds, v.max_wait_time_seconds, v.messages, v.unreclaimed_partitions, v.deleted_last_day, v.deleted_bytes_last_day, v.last_deleted_at)
+        = (60, 60, 12, 1, 1, 10, now() - interval '13 h'), v::text;
+    ASSERT pg_temp.has_aged(v.oldest_age_seconds, 100, v_before) AND pg_temp.has_aged(v.overdue_seconds, 40, v_before), v::text;
 END $$;
 
 -- Tasks, paused, running, late; and the settler.
 DO $$
+DECLARE
+    v_before timestamptz;
 BEGIN
     ASSERT (SELECT (m.overdue_seconds, m.last_end_at IS NULL) = (0, true) FROM queen.maintenance_status m WHERE m.task = 'settle'), 'the settler never ran';
+    v_before := clock_timestamp();
     INSERT INTO queen.clock_marks VALUES (clock_timestamp() - interval '32 s', '5');
     INSERT INTO queen.maintenance_leases (task, period_ms, next_due_at, lease_until, holder, enabled)
     VALUES ('late', 10000, clock_timestamp() - interval '50 s', NULL, NULL, true), ('paused', 10000, clock_timestamp() - interval '50 s', NULL, NULL, false),
         ('running', 10000, clock_timestamp() - interval '50 s', clock_timestamp() + interval '50 s', 'me', true), ('dead', 500, clock_timestamp() - interval '50 s', clock_timestamp() - interval '1 s', 'it', true);
-    ASSERT (SELECT array_agg(concat_ws(' ', m.task, m.enabled, m.period_seconds, m.overdue_seconds, m.running, m.holder)) = '{dead t 0.5 50 f it,late t 10 50 f,paused f 10 0 f,running t 10 0 t me,settle t 2 30 f}'
+    ASSERT (SELECT array_agg(concat_ws(' ', m.task, m.enabled, m.period_seconds, m.running, m.holder)) = '{dead t 0.5 f it,late t 10 f,paused f 10 f,running t 10 t me,settle t 2 f}'
+            AND bool_and(CASE WHEN m.task IN ('paused', 'running') THEN m.overdue_seconds = 0
+                ELSE pg_temp.has_aged(m.overdue_seconds, CASE m.task WHEN 'settle' THEN 30 ELSE 50 END, v_before) END IS TRUE)
         FROM queen.maintenance_status m), 'got ' || (SELECT string_agg(m::text, ' ') FROM queen.maintenance_status m);
 END $$;
 

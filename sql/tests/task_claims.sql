@@ -17,9 +17,9 @@ DECLARE
     v_period bigint;
 BEGIN
     ASSERT pg_temp.claim('t') IS NULL, 'an unregistered task cannot be claimed';
-    PERFORM queen.log_register_task_v1('t', 5000);
+    PERFORM queen.log_register_task_v1('t', 20000);
     r := pg_temp.row_of('t');
-    ASSERT (r.period_ms, r.enabled, r.fence, r.runs) = (5000, true, 0, 0) AND r.next_due_at <= clock_timestamp(), 'known and due at once: ' || r::text;
+    ASSERT (r.period_ms, r.enabled, r.fence, r.runs) = (20000, true, 0, 0) AND r.next_due_at <= clock_timestamp(), 'known and due at once: ' || r::text;
 
     SELECT * INTO c FROM queen.log_claim_task_v1('t', 'me');
     ASSERT (c.fence, c.lease_ms) = (1, 60000), 'claimed for at least a minute: ' || c::text;
@@ -33,13 +33,13 @@ BEGIN
     ASSERT queen.log_renew_task_v1('t', 1), 'the holder goes on';
     ASSERT queen.log_release_task_v1('t', 1, true);
     r := pg_temp.row_of('t');
-    ASSERT r.next_due_at = v_due + interval '5 s' AND r.lease_until IS NULL AND r.holder IS NULL AND r.runs = 1 AND r.last_duration_ms >= 0 AND r.last_end_at IS NOT NULL,
+    ASSERT r.next_due_at = v_due + interval '20 s' AND r.lease_until IS NULL AND r.holder IS NULL AND r.runs = 1 AND r.last_duration_ms >= 0 AND r.last_end_at IS NOT NULL,
         'due one period after it was due, not after it ended: ' || r::text;
     ASSERT NOT queen.log_release_task_v1('t', 1, true) AND (pg_temp.row_of('t')).runs = 1, 'once';
     ASSERT pg_temp.claim('t') IS NULL, 'not due';
     ASSERT pg_temp.claim('t', true) = 2, 'by force before it is due';
     ASSERT queen.log_release_task_v1('t', 2, false);
-    ASSERT (pg_temp.row_of('t')).next_due_at = v_due + interval '5 s' AND (pg_temp.row_of('t')).runs = 1, 'a failed run does not change the due time';
+    ASSERT (pg_temp.row_of('t')).next_due_at = v_due + interval '20 s' AND (pg_temp.row_of('t')).runs = 1, 'a failed run does not change the due time';
 
     UPDATE queen.maintenance_leases SET next_due_at = clock_timestamp() - interval '1 h' WHERE task = 't';
     ASSERT pg_temp.claim('t') = 3 AND queen.log_release_task_v1('t', 3, true), 'overdue';
@@ -61,9 +61,9 @@ BEGIN
     ASSERT queen._task_lease_ms(1, true) = 3000, 'a minimum lease tolerates a slow renewal';
     UPDATE queen.maintenance_leases SET lease_until = clock_timestamp() WHERE task = 't';
     SELECT * INTO c FROM queen.log_claim_task_v1('t', 'me', p_renews => true);
-    ASSERT (c.fence, c.lease_ms) = (6, 7500), 'got ' || c::text;
-    ASSERT (pg_temp.row_of('t')).lease_until < clock_timestamp() + interval '7.5 s', 'the lease has the reported length';
-    ASSERT queen.log_renew_task_v1('t', 6, true) AND (pg_temp.row_of('t')).lease_until < clock_timestamp() + interval '7.5 s', 'and so when renewed';
+    ASSERT (c.fence, c.lease_ms) = (6, 30000), 'got ' || c::text;
+    ASSERT (pg_temp.row_of('t')).lease_until < clock_timestamp() + interval '30 s', 'the lease has the reported length';
+    ASSERT queen.log_renew_task_v1('t', 6, true) AND (pg_temp.row_of('t')).lease_until < clock_timestamp() + interval '30 s', 'and so when renewed';
     ASSERT queen.log_renew_task_v1('t', 6) AND (pg_temp.row_of('t')).lease_until > now() + interval '60 s', 'the default renewal lasts a minute';
     UPDATE queen.maintenance_leases SET fence = 5 WHERE task = 't';
 
