@@ -111,8 +111,8 @@ func problems(role string) []problem {
 			violation: []string{`SELECT queen.push_v1('gone', '1')`, `SELECT queen.delete_queue_v1('gone')`, `UPDATE queen.queues SET deleted_at = deleted_at - interval '2 hours' WHERE name = 'gone'`}},
 		{name: "a late reconciler", check: "reconciler", object: "task stats_refresh", severity: "warning", says: "no server runs it",
 			violation: []string{`UPDATE queen.maintenance_leases SET next_due_at = now() - interval '61 seconds' WHERE task = 'stats_refresh'`}},
-		{name: "a clock that went back", check: "clock", object: "database", severity: "error", says: "2 s ahead",
-			violation: []string{`INSERT INTO queen.clock_marks VALUES (clock_timestamp() + interval '1.5 s', '3')`}},
+		{name: "a clock that went back", check: "clock", object: "database", severity: "error", says: "the clock stepped back",
+			violation: []string{`INSERT INTO queen.clock_marks VALUES (clock_timestamp() + interval '1 hour', '3')`}},
 		{name: "an old transaction", check: "xmin", object: "session", severity: "warning", says: "patient", limits: `p_old_seconds => 0`},
 		{name: "a prepared transaction", check: "prepared", object: "transaction 'it''s'", severity: "error", says: "neither committed nor rolled back", limits: `p_old_seconds => 0`,
 			violation: []string{`BEGIN`, `SELECT queen.push_v1('held', '1')`, `PREPARE TRANSACTION 'it''s'`}},
@@ -151,6 +151,18 @@ func problems(role string) []problem {
 	}
 }
 
+// smallClockStep checks the finding for a step of 1.5 s, which is due only while more than a second of it is left.
+const smallClockStep = `DO $$
+	DECLARE
+		v_at timestamptz := clock_timestamp() + interval '1.5 s';
+		v_finding text;
+	BEGIN
+		INSERT INTO queen.clock_marks VALUES (v_at, '3');
+		SELECT d.finding INTO v_finding FROM queen._doctor_clock() d;
+		ASSERT v_finding LIKE '% 2 s ahead%' OR clock_timestamp() >= v_at - interval '1 s', format('found %L', v_finding);
+		DELETE FROM queen.clock_marks WHERE marked_at = v_at;
+	END $$`
+
 // Each problem is reported once and is resolved by the suggested fix. A healthy database has no findings.
 func TestDoctor(t *testing.T) {
 	t.Parallel()
@@ -167,6 +179,7 @@ func TestDoctor(t *testing.T) {
 		require.NoError(t, err)
 	})
 	require.Empty(t, runDoctor(t, conn, ""), "a healthy database")
+	runScript(t, db, smallClockStep)
 	for _, i := range problems(role) {
 		look := func() []finding {
 			_, err := conn.Exec(ctx, i.settle)
