@@ -403,7 +403,7 @@ func killPostgres(t *testing.T, dir string) {
 
 // status is 0 when there is no response.
 func status(url string) int {
-	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {

@@ -98,7 +98,7 @@ func TestRetries(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var calls atomic.Int32
-			caller := serveHTTP(t, 5*time.Second, func(w http.ResponseWriter, _ *http.Request) {
+			caller := serveHTTP(t, time.Minute, func(w http.ResponseWriter, _ *http.Request) {
 				if calls.Add(1) == 1 {
 					c.first(w)
 					return

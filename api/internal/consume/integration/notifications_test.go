@@ -149,7 +149,7 @@ func TestWaitingPopGetsThePushThatCreatesItsPartition(t *testing.T) {
 	one, two := apitest.TwoServers(t)
 	one.Configure(`{"queue":"q"}`)
 	for _, c := range []struct{ partition, query string }{{"a", "subscriptionMode=new"}, {"b", "subscriptionFrom=now"}, {"c", ""}} {
-		waiting := one.PopLater("/api/v1/pop/queue/q/partition/" + c.partition + "?wait=true&timeout=5000&consumerGroup=g&" + c.query)
+		waiting := one.PopLater("/api/v1/pop/queue/q/partition/" + c.partition + "?wait=true&" + beforeListing + "&consumerGroup=g&" + c.query)
 		one.WaitForWaiters(1)
 		two.PushOne("q", c.partition, `"made it"`)
 		got := <-waiting

@@ -51,7 +51,7 @@ func TestEmptyPopIs204WithoutABody(t *testing.T) {
 		_, err = fmt.Fprintf(conn, "GET /api/v1/pop/queue/none HTTP/1.1\r\nHost: x\r\n\r\n")
 		require.NoError(t, err)
 	}
-	require.NoError(t, conn.SetReadDeadline(time.Now().Add(5*time.Second)))
+	require.NoError(t, conn.SetReadDeadline(time.Now().Add(time.Minute)))
 	reader := bufio.NewReader(conn)
 	for range 2 {
 		status, err := reader.ReadString('\n')

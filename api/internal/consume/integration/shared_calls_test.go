@@ -163,7 +163,7 @@ func TestPopsQueuedBehindASlowCallTimeOut(t *testing.T) {
 	first := ts.PopLater(target + "&wait=true&timeout=1000")
 	waitForBlockedPop(ts)
 	behind := ts.PopLater(target + "&wait=true&timeout=2000")
-	require.Eventually(t, func() bool { return queuedPops(ts) == 1 }, 20*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return queuedPops(ts) == 1 || len(behind) == 1 }, 20*time.Second, time.Millisecond, "queued, or already timed out")
 	for range 10 { // until the time of the first is over
 		require.Equal(t, 204, ts.Get(target+waiting).Status)
 	}

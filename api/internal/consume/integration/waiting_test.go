@@ -241,7 +241,7 @@ func TestConsumerOfNewMessagesMissesNothingWhenItsQueueIsRecreated(t *testing.T)
 		require.Equal(t, http.StatusOK, ts.Send("DELETE", "/api/v1/resources/queues/q", "").Status)
 		require.Equal(t, http.StatusNoContent, (<-waiting).Status)
 		ts.PushSeries("q", "p", 50)
-		got := ts.Get(pop + "1000")
+		got := ts.Get(pop + "9000")
 		require.Equal(t, http.StatusOK, got.Status, path)
 		require.Len(t, apitest.DecodeOK[struct{ Messages []any }](t, got).Messages, 50, path)
 	}

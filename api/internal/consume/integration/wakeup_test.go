@@ -14,6 +14,9 @@ import (
 	"regent.local/regent/api/internal/metrics"
 )
 
+// beforeListing is a long timeout that still ends before the periodic listing, which would hide a missing wake-up.
+const beforeListing = "timeout=9000"
+
 func TestPushWakesAWaitingPop(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t)
@@ -126,7 +129,7 @@ func TestAckThatFreesAPartitionWakesAWaitingPop(t *testing.T) {
 			queue += "+"
 			ts.Push(fmt.Sprintf(`{"items":[{"queue":%[1]q,"payload":1},{"queue":%[1]q,"payload":2}]}`, queue))
 			got := ts.Pop(queue, "batch=1")
-			waiting := ts.PopLater("/api/v1/pop/queue/" + queue + "?wait=true&timeout=5000")
+			waiting := ts.PopLater("/api/v1/pop/queue/" + queue + "?wait=true&" + beforeListing)
 			ts.WaitForWaiters(1)
 			ts.AckAll(got, status)
 			acked := time.Now()
@@ -143,7 +146,7 @@ func TestExpiredLeaseWakesAWaitingPop(t *testing.T) {
 	ts.PushOne("q", "p", `1`)
 	first := ts.Pop("q", "leaseSeconds=1")
 	require.Equal(t, 1, first.Messages[0].DeliveryAttempt)
-	second := ts.Pop("q", "wait=true&timeout=5000")
+	second := ts.Pop("q", "wait=true&"+beforeListing)
 	require.Len(t, second.Messages, 1)
 	require.Equal(t, 2, second.Messages[0].DeliveryAttempt)
 }
@@ -153,8 +156,8 @@ func TestDelayedMessageWakesAWaitingPop(t *testing.T) {
 	ts := apitest.NewServer(t)
 	require.Equal(t, http.StatusOK, ts.Post("/api/v1/configure", `{"queue":"q","options":{"delayedProcessing":2}}`).Status)
 	apitest.CheckLatency(t, 2750*time.Millisecond, func() time.Duration {
-		ts.PushOne("q", "p", `1`)
 		began := time.Now()
+		ts.PushOne("q", "p", `1`)
 		before := popCalls(ts)
 		require.Len(t, ts.Pop("q", "wait=true&timeout=10000&autoAck=true").Messages, 1)
 		took := time.Since(began)

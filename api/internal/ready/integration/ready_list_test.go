@@ -131,7 +131,8 @@ func TestWaitingPopGetsALateCommit(t *testing.T) {
 	require.Equal(t, "early", ts.Pop("q", apitest.GroupG+"autoAck=true").Partition)
 	require.Empty(t, ts.Pop("q", apitest.GroupG).Messages)
 	require.NoError(t, late.Commit(t.Context()))
-	require.Equal(t, "late", ts.Pop("q", apitest.GroupG+"wait=true&timeout=5000").Partition)
+	// The timeout ends before the periodic listing, which would also find the message.
+	require.Equal(t, "late", ts.Pop("q", apitest.GroupG+"wait=true&timeout=9000").Partition)
 }
 
 // Nothing reports a cursor that is moved by hand. The periodic listing finds it.
@@ -206,7 +207,7 @@ func TestListOverflowLosesNoMessage(t *testing.T) {
 	startListing(ts, "q")
 	ts.Fill("q", 40, 1)
 	for received := 0; received < 40; {
-		r := ts.Get("/api/v1/pop/queue/q?" + apitest.GroupG + "partitions=3&autoAck=true&wait=true&timeout=5000")
+		r := ts.Get("/api/v1/pop/queue/q?" + apitest.GroupG + "partitions=3&autoAck=true&wait=true&timeout=9000")
 		require.Equal(t, http.StatusOK, r.Status)
 		var got wire.PopResponse
 		r.Decode(t, &got)
