@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -20,13 +21,19 @@ import (
 func TestSaturatedPoolResponds503AndRecovers(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t, func(c *api.Config) { c.PoolSize, c.AcquireTimeout = 2, 300*time.Millisecond })
-	ts.PushOne("q", "p", `1`)
-	var held []interface{ Release() }
-	for range 2 {
-		conn, err := ts.Pool.Pgx().Acquire(context.Background())
-		require.NoError(t, err)
-		held = append(held, conn)
+	// On a slow machine even an idle pool can miss so short a timeout, so calls that must succeed are repeated.
+	pushes := func() bool {
+		r := ts.Post("/api/v1/push", `{"items":[{"queue":"q","partition":"p","payload":1}]}`)
+		return r.Status == http.StatusCreated && strings.Contains(string(r.Body), `"queued"`)
 	}
+	ts.Await("the idle pool serves a push", pushes)
+	var held []interface{ Release() }
+	ts.Await("both connections are held", func() bool {
+		if conn, err := ts.Pool.Pgx().Acquire(t.Context()); err == nil {
+			held = append(held, conn)
+		}
+		return len(held) == 2
+	})
 	for _, call := range []func() apitest.Response{
 		func() apitest.Response { return ts.Post("/api/v1/push", `{"items":[{"queue":"q","payload":1}]}`) },
 		func() apitest.Response { return ts.Get("/api/v1/pop/queue/q") },
@@ -50,7 +57,7 @@ func TestSaturatedPoolResponds503AndRecovers(t *testing.T) {
 	for _, conn := range held {
 		conn.Release()
 	}
-	require.Equal(t, "queued", ts.PushOne("q", "p", `2`).Status)
+	ts.Await("the pool recovers", pushes)
 }
 
 // countUnexpected sends a request, and increments unexpected unless its status is one of want.
@@ -210,7 +217,7 @@ func TestDeadConnectionsAreReplacedWithoutErrors(t *testing.T) {
 // not retried.
 func TestTerminatedSessionRetriesOnlySafeCalls(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t, apitest.WithoutListener)
+	ts := apitest.NewServer(t, apitest.WithoutListener, apitest.WithLongLockWait)
 	ts.PushOne("q", "p", `1`)
 	for _, c := range []struct {
 		method, target, body string

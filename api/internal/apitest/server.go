@@ -78,6 +78,9 @@ func TwoServers(t testing.TB, change ...func(*api.Config)) (one, two *Server) {
 	return one, two
 }
 
+// WithLongLockWait is for tests that hold a lock while a request waits for it: the request does not time out first.
+func WithLongLockWait(c *api.Config) { c.LockTimeout = time.Minute }
+
 // StartServer starts a server on an open pool, which it closes when the test ends. The field DB stays nil.
 func StartServer(t testing.TB, cfg api.Config, pool *pgxpool.Pool) *Server {
 	t.Helper()

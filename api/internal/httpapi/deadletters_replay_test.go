@@ -150,7 +150,7 @@ func TestReplayIntoALockedPartitionIs503(t *testing.T) {
 // If the connection fails, the response says that the outcome is unknown, and the request can be repeated.
 func TestReplayReportsAnUnknownOutcome(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServerOn(t, dbtest.New(t))
+	ts := apitest.NewServerOn(t, dbtest.New(t), apitest.WithLongLockWait)
 	letter := ts.PushDeadLetter("q", "p", "t1", `1`, "g", "boom")
 	release := ts.LockPartition("q", "p")
 	response := make(chan apitest.Response, 1)

@@ -222,34 +222,35 @@ func TestConcurrentAcksGetTheirOwnResults(t *testing.T) {
 
 func TestLockedCursorDoesNotDelayAcksOfOtherQueues(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t, func(c *api.Config) { c.LockTimeout = 2 * time.Second })
+	ts := apitest.NewServer(t, apitest.WithLongLockWait)
+	impatient := apitest.NewServerOn(t, ts.DB, func(c *api.Config) { c.LockTimeout = 200 * time.Millisecond })
 	held, free := ts.PushAndPop("held", 1), ts.PushAndPop("free", 1)
 	tx, err := ts.DB.Pool.Begin(t.Context())
 	require.NoError(t, err)
 	_, err = tx.Exec(t.Context(), `SELECT FROM queen.log_consumers WHERE partition_id = $1 FOR UPDATE`, held.PartitionID)
 	require.NoError(t, err)
-	var calls sync.WaitGroup
-	var ended time.Time
-	calls.Go(func() {
-		m := held.Messages[0]
-		r := ts.Post("/api/v1/ack", fmt.Sprintf(`{"transactionId":"m0","partitionId":%q,"leaseId":%q}`, m.PartitionID, m.LeaseID))
-		ended = time.Now()
-		if r.Status != http.StatusServiceUnavailable || r.Header.Get("Retry-After") == "" {
-			t.Errorf("%d %s", r.Status, r.Body)
-		}
-	})
+	m := held.Messages[0]
+	ackHeld := fmt.Sprintf(`{"transactionId":"m0","partitionId":%q,"leaseId":%q}`, m.PartitionID, m.LeaseID)
+	blocked := make(chan apitest.Response, 1)
+	go func() {
+		r, _ := ts.Try(t.Context(), "POST", "/api/v1/ack", ackHeld)
+		blocked <- r
+	}()
 	require.True(t, ts.AckAll(free, "completed")[0].Success)
-	acked := time.Now()
-	calls.Wait()
-	require.True(t, acked.Before(ended), "the ack of the other queue was delayed")
+	r := impatient.Post("/api/v1/ack", ackHeld)
+	require.Equal(t, http.StatusServiceUnavailable, r.Status, "%s", r.Body)
+	require.NotEmpty(t, r.Header.Get("Retry-After"))
+	require.Empty(t, blocked, "the ack of the other queue was delayed")
 	require.NoError(t, tx.Rollback(t.Context()))
-	require.True(t, ts.AckAll(held, "completed")[0].Success)
+	r = <-blocked
+	require.Equal(t, http.StatusOK, r.Status, "%s", r.Body)
+	require.Contains(t, string(r.Body), `"success":true`)
 }
 
 // A locked cursor delays only its own acks, not those of other groups.
 func TestLockedCursorDoesNotDelayAcksOfOtherGroups(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t)
+	ts := apitest.NewServer(t, apitest.WithLongLockWait)
 	ts.PushOne("q", "p", `1`)
 	taken := map[string]wire.PopResponse{}
 	for _, group := range []string{"g1", "g2", "g3", "g4"} {

@@ -126,7 +126,7 @@ func waitForQuery(ts *apitest.Server, query string) {
 
 func TestLockedCursorDelaysNoOtherLease(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t)
+	ts := apitest.NewServer(t, apitest.WithLongLockWait)
 	ts.Fill("q", 3, 1)
 	m := ts.Pop("q", apitest.GroupG+"leases=3").Messages
 	tx, err := ts.DB.Pool.Begin(t.Context())

@@ -18,7 +18,8 @@ import (
 
 func TestLockedPartitionDelaysOnlyItsOwnPushes(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t, func(c *api.Config) { c.LockTimeout = 2 * time.Second })
+	ts := apitest.NewServer(t, apitest.WithLongLockWait)
+	impatient := apitest.NewServerOn(t, ts.DB, func(c *api.Config) { c.LockTimeout = 2 * time.Second })
 	ts.PushOne("q", "held", `0`)
 	ts.PushOne("q", "free", `0`)
 	release := ts.LockPartition("q", "held")
@@ -40,23 +41,25 @@ func TestLockedPartitionDelaysOnlyItsOwnPushes(t *testing.T) {
 	}
 	calls.Wait()
 	require.Empty(t, blocked, "pushes to the other partition were delayed")
-	r := <-blocked
+
+	r := impatient.Post("/api/v1/push", `{"items":[{"queue":"q","partition":"held","payload":1}]}`)
 	require.Equal(t, http.StatusServiceUnavailable, r.Status)
 	require.Equal(t, "1", r.Header.Get("Retry-After"))
 	require.Equal(t, "55P03", r.Failure(t).Code)
 	require.True(t, r.Failure(t).Retryable)
 
-	mixed := ts.Push(`{"items":[{"queue":"q","partition":"held","payload":1},{"queue":"q","partition":"free","payload":1}]}`)
+	mixed := impatient.Push(`{"items":[{"queue":"q","partition":"held","payload":1},{"queue":"q","partition":"free","payload":1}]}`)
 	require.Equal(t, "failed", mixed[0].Status, "others of the call were stored")
 	require.Equal(t, "queued", mixed[1].Status)
 
 	release()
-	require.Equal(t, "queued", ts.PushOne("q", "held", `2`).Status)
+	require.Equal(t, http.StatusCreated, (<-blocked).Status)
+	require.Equal(t, "queued", impatient.PushOne("q", "held", `2`).Status)
 }
 
 func TestBlockedPushSucceedsWhenTheLockIsReleased(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t)
+	ts := apitest.NewServer(t, apitest.WithLongLockWait)
 	ts.PushOne("q", "held", `0`)
 	release := ts.LockPartition("q", "held")
 	done := make(chan string)
@@ -134,7 +137,7 @@ func TestLargePushIsSplitIntoCalls(t *testing.T) {
 
 func TestCancelledPushDoesNotCancelOthers(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t)
+	ts := apitest.NewServer(t, apitest.WithLongLockWait)
 	ts.PushOne("q", "p", `0`)
 	release := ts.LockPartition("q", "p")
 	ctx, cancel := context.WithCancel(context.Background())

@@ -49,7 +49,7 @@ func TestSpreadPushWithLostResponseIsStoredOnce(t *testing.T) {
 
 func TestSpreadPushWaitsForALockedPartitionAndStoresNothingTwice(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t)
+	ts := apitest.NewServer(t, apitest.WithLongLockWait)
 	ts.Configure(`{"queue":"q","options":{"spreadPartitions":4}}`)
 	ts.PushOne("q", "Default-2", "0")
 	ts.Pop("q", "autoAck=true")

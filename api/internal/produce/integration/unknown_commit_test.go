@@ -97,7 +97,7 @@ func TestRunningPushIsTerminatedBeforeItIsRetried(t *testing.T) {
 // While the outcome cannot be determined, the response is 503.
 func TestPushWithUnknownOutcomeIs503WhileTheDatabaseIsUnavailable(t *testing.T) {
 	t.Parallel()
-	ts, link := apitest.NewServerWithLink(t)
+	ts, link := apitest.NewServerWithLink(t, apitest.WithLongLockWait)
 	ts.PushOne("q", "p", "0")
 	release := ts.LockPartition("q", "p")
 	response := make(chan apitest.Response)

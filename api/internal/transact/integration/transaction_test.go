@@ -188,7 +188,7 @@ func TestTransactionEncryptsForEncryptedQueues(t *testing.T) {
 // A transaction whose session is terminated gets a retryable 503. If its pushes have ids, retries commit it once.
 func TestInterruptedTransactionCanBeRetried(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t)
+	ts := apitest.NewServer(t, apitest.WithLongLockWait)
 	ts.PushOne("q", "p", `0`)
 	release := ts.LockPartition("q", "p")
 	defer release()
