@@ -156,9 +156,9 @@ func TestLeaseIsRenewedWhileAHandlerWorks(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	var times atomic.Int32
 	consume := func() error {
-		return regent.Consume(ctx, c, "q", regent.Consumer{Group: "g", Wait: 200 * time.Millisecond, Lease: time.Second}, func(ctx context.Context, _ regent.Message[order]) error {
+		return regent.Consume(ctx, c, "q", regent.Consumer{Group: "g", Wait: 200 * time.Millisecond, Lease: 3 * time.Second}, func(ctx context.Context, _ regent.Message[order]) error {
 			times.Add(1)
-			time.Sleep(2500 * time.Millisecond) // longer than the lease: this is what the test is about
+			time.Sleep(7 * time.Second) // longer than the lease: this is what the test is about
 			stop()
 			return nil
 		})

@@ -56,11 +56,11 @@ class Smoke(unittest.TestCase):
 
         def handle(_):
             times.append(1)
-            time.sleep(2.5)
+            time.sleep(7)
             stop.set()
 
         threads = [
-            threading.Thread(target=regent.consume, args=(q, handle), kwargs={"group": "g", "wait": 0.2, "lease": 1, "stop": stop})
+            threading.Thread(target=regent.consume, args=(q, handle), kwargs={"group": "g", "wait": 0.2, "lease": 3, "stop": stop})
             for _ in range(2)
         ]
         for t in threads:

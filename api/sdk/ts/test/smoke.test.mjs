@@ -45,9 +45,9 @@ test('a lease is renewed while a handler works', async () => {
   const stop = new AbortController();
   let times = 0;
   const consume = () =>
-    regent.consume(q, { group: 'g', waitMs: 200, leaseMs: 1000, signal: stop.signal }, async () => {
+    regent.consume(q, { group: 'g', waitMs: 200, leaseMs: 3000, signal: stop.signal }, async () => {
       times++;
-      await new Promise((r) => setTimeout(r, 2500));
+      await new Promise((r) => setTimeout(r, 7000));
       stop.abort();
     });
   await Promise.all([consume(), consume()]);
