@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/internal/apitest"
+	"regent.local/regent/api/wire"
 )
 
 func TestConflationIsReportedInPopAndAckResponses(t *testing.T) {
@@ -58,6 +59,47 @@ func TestConflationIsReportedInPopAndAckResponses(t *testing.T) {
 	require.Equal(t, &yes, got.Conflict)
 }
 
+func TestEveryKindOfPopReportsConflation(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.Configure(`{"queue":"q","namespace":"shop"}`)
+	type answer struct {
+		Messages                       []any
+		Conflation, ConflationConflict bool
+	}
+	routes := []string{"/queue/q?", "/queue/q/partition/p?", "?namespace=shop&"}
+	pop := func(route string, conflates, asks bool) apitest.Response {
+		return ts.Get(fmt.Sprintf("/api/v1/pop%sconsumerGroup=%t&conflation=%t&subscriptionMode=all", route, conflates, asks))
+	}
+	for _, conflates := range []bool{false, true} {
+		pop(routes[0], conflates, conflates) // the first pop decides
+	}
+	for _, route := range routes {
+		for _, asks := range []bool{false, true} {
+			for messages := range 2 {
+				if messages > 0 {
+					ts.PushOne("q", "p", "1")
+				}
+				for _, conflates := range []bool{false, true} {
+					where := fmt.Sprintf("%s conflates=%t asks=%t messages=%d", route, conflates, asks, messages)
+					r := pop(route, conflates, asks)
+					if messages == 0 && !conflates && !asks {
+						require.Equal(t, http.StatusNoContent, r.Status, where)
+						continue
+					}
+					got := apitest.DecodeOK[answer](t, r)
+					require.Len(t, got.Messages, messages, where)
+					require.Equal(t, conflates, got.Conflation, where)
+					require.Equal(t, conflates != asks, got.ConflationConflict, where)
+					if messages > 0 {
+						require.Equal(t, "completed", ts.CompleteAll(apitest.DecodeOK[wire.PopResponse](t, r)), where)
+					}
+				}
+			}
+		}
+	}
+}
+
 // A waiting pop of a conflating group returns when a message arrives, or reports the policy on timeout.
 func TestConflatingPopWaits(t *testing.T) {
 	t.Parallel()
@@ -66,7 +108,7 @@ func TestConflatingPopWaits(t *testing.T) {
 	r := ts.Get("/api/v1/pop/queue/q?consumerGroup=g&conflation=true&wait=true&timeout=300")
 	require.Equal(t, http.StatusOK, r.Status)
 	require.Contains(t, string(r.Body), `"messages":[]`)
-	require.GreaterOrEqual(t, time.Since(started), 300*time.Millisecond, "the policy row is no message")
+	require.GreaterOrEqual(t, time.Since(started), 300*time.Millisecond, "the policy does not end the wait")
 	later := ts.PopLater("/api/v1/pop/queue/q?consumerGroup=g&conflation=true&wait=true&timeout=20000")
 	ts.WaitForWaiters(1)
 	require.Equal(t, http.StatusCreated, ts.Post("/api/v1/push", `{"items":[{"queue":"q","payload":1},{"queue":"q","payload":2}]}`).Status)

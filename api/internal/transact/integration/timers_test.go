@@ -54,6 +54,22 @@ func TestTimersFireInOrderAndKeepTheirIDs(t *testing.T) {
 	require.Contains(t, string(ts.Get("/metrics/prometheus").Body), `queen_timers_fired_total{result="fired"} 2`)
 }
 
+func TestPopsByPartitionAndByLabelsDeliverTheIDsOfTimers(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.Configure(`{"queue":"q","namespace":"shop"}`)
+	results := applyTimers(ts, timerOp("a", 0, "1", ""), timerOp("b", 0, "2", ""))
+	ts.FireTimers()
+	for _, target := range []string{"/queue/q/partition/Default?consumerGroup=one", "?namespace=shop&consumerGroup=labels"} {
+		for _, timer := range results { // the second pop begins in the middle of the segment
+			got := apitest.DecodeOK[wire.PopResponse](t, ts.Get("/api/v1/pop"+target+"&subscriptionMode=all&batch=1&autoAck=true"))
+			require.Len(t, got.Messages, 1, target)
+			require.Equal(t, timer.MessageID, got.Messages[0].ID, target)
+			require.Equal(t, *timer.Txn, got.Messages[0].TransactionID, target)
+		}
+	}
+}
+
 func TestFiringWakesAWaitingPop(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t, apitest.WithoutListener, func(c *api.Config) { c.PopWaitInitial, c.PopWaitMax = time.Hour, time.Hour })
