@@ -36,7 +36,7 @@ BEGIN
     ASSERT queen.get_timer_headers_v1('timed', 'k') = '{"h": "new"}';
     PERFORM queen.log_fire_timers_step_v1();
     ASSERT pg_temp.log('timed') = '1=new 2=-', pg_temp.log('timed');
-    ASSERT (SELECT array_agg(x.headers[1]::jsonb ->> 'h') FROM queen.log_pop_v2('timed', 'p') x) = ARRAY['new', NULL];
+    ASSERT (SELECT array_agg(h::jsonb ->> 'h') FROM queen.log_pop_v2('timed', 'p') x, unnest(x.headers) h) = ARRAY['new', NULL];
     ASSERT (SELECT array_agg(x.headers[1]::jsonb ->> 'h') FROM queen.log_fetch_v2('{timed}', '{p}', '{0}') x
         WHERE x.payloads <> '{}') = ARRAY['new', NULL];
 
