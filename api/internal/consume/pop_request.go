@@ -11,6 +11,10 @@ import (
 // DefaultPartitions as Partitions means 1, or for a group with conflation the batch size, up to 64.
 const DefaultPartitions = -1
 
+// shortWait is the time that a waiting pop always has for its first attempt. A pop with a shorter
+// timeout would otherwise miss messages that it would have received without waiting.
+const shortWait = time.Second
+
 // PopOptions are the options that pops must have in common to share a database call.
 type PopOptions struct {
 	Queue            ident.QueueKey // Queue is ident.DiscoveryQueue for a pop by labels
@@ -59,8 +63,19 @@ func (r *PopRequest) byLabels() bool { return r.Labels != ident.Labels{} }
 // wholeQueue reports whether the pop takes any partition of one queue.
 func (r *PopRequest) wholeQueue() bool { return r.Partition == nil && !r.byLabels() }
 
-// immediate reports whether the pop makes only one attempt.
-func (r *PopRequest) immediate() bool { return !r.Wait || r.Timeout == 0 }
+// immediate reports whether the attempt must find every available message, because the pop cannot
+// rely on being woken for another.
+func (r *PopRequest) immediate() bool {
+	return !r.Wait || r.Timeout == 0 || r.Timeout < shortWait && !r.repeated
+}
+
+// deadline returns when a waiting pop stops waiting for its database call.
+func (r *PopRequest) deadline() time.Time {
+	if r.repeated {
+		return r.began.Add(r.Timeout)
+	}
+	return r.began.Add(max(r.Timeout, shortWait))
+}
 
 // mayWaitForBatch reports whether the pop would wait for a fuller batch on a queue with minPopWaitTime.
 func (r *PopRequest) mayWaitForBatch() bool { return r.Wait && r.Batch > 1 && !r.waitedForBatch }

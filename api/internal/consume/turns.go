@@ -76,7 +76,7 @@ func (c *Consumer) awaitTurn(ctx context.Context, r *PopRequest, entry *turnEntr
 	arrived := time.Now()
 	state, end := &entry.Work.state, arrived.Add(c.cfg.AcquireTimeout)
 	if r.mayExpire() {
-		end = r.began.Add(r.Timeout)
+		end = r.deadline()
 	}
 	timer := time.NewTimer(time.Until(end))
 	defer timer.Stop()

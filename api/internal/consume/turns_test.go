@@ -204,3 +204,25 @@ func TestWhenAPopLeavesTheQueue(t *testing.T) {
 		}
 	})
 }
+
+// However short its timeout, a pop waits a second for its first call. For a later call it waits only until the timeout.
+func TestShortTimeoutAllowsAFirstCall(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := &Consumer{cfg: Config{AcquireTimeout: time.Minute}}
+		for _, tc := range []struct {
+			timeout  time.Duration
+			repeated bool
+			want     time.Duration
+		}{
+			{time.Millisecond, false, time.Second},
+			{time.Millisecond, true, time.Millisecond},
+			{3 * time.Second, false, 3 * time.Second},
+		} {
+			r := new(request(ident.QueueMode, 1))
+			r.Wait, r.began, r.Timeout, r.repeated = true, time.Now(), tc.timeout, tc.repeated
+			require.ErrorIs(t, c.awaitTurn(t.Context(), r, newTurn(*r, turnOpen)), errLate)
+			require.Equal(t, tc.want, time.Since(r.began), "%+v", tc)
+		}
+	})
+}

@@ -155,16 +155,16 @@ func waitForBlockedPop(ts *apitest.Server) {
 func TestPopsQueuedBehindASlowCallTimeOut(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t, func(c *api.Config) { c.AcquireTimeout, c.LockTimeout = 20*time.Second, 20*time.Second })
-	const target, waiting = "/api/v1/pop/queue/q?batch=10&partitions=5", "&wait=true&timeout=100"
+	const target, waiting = "/api/v1/pop/queue/q?batch=10&partitions=5", "&wait=true&timeout=1000"
 	ts.Pop("q", "batch=10&partitions=5") // at its first contact a pop waits for no lock
 	ts.PushOne("q", "a", `1`)
 	ts.PushOne("q", "b", `2`)
 	release := blockPops(ts)
-	first := ts.PopLater(target + "&wait=true&timeout=1000")
+	first := ts.PopLater(target + waiting)
 	waitForBlockedPop(ts)
 	behind := ts.PopLater(target + "&wait=true&timeout=2000")
 	require.Eventually(t, func() bool { return queuedPops(ts) == 1 || len(behind) == 1 }, 20*time.Second, time.Millisecond, "queued, or already timed out")
-	for range 10 { // until the time of the first is over
+	for range 3 { // until the time of both is over
 		require.Equal(t, 204, ts.Get(target+waiting).Status)
 	}
 	require.LessOrEqual(t, queuedPops(ts), 1, "pops that timed out have left the queue")

@@ -88,7 +88,7 @@ func TestPopCostDoesNotDependOnRecentWrites(t *testing.T) {
 	require.Less(t, rowsRead(ts)-before, 10*partitions)
 }
 
-// A pop that does not wait sees whatever was committed before it, by any route.
+// A pop that does not wait, or waits only briefly, sees whatever was committed before it, by any route.
 func TestPopSeesChangesMadeInSQL(t *testing.T) {
 	t.Parallel()
 	const push = `SELECT queen.push_v1('q', '1', 'p');`
@@ -105,15 +105,17 @@ func TestPopSeesChangesMadeInSQL(t *testing.T) {
 		"shortened delay":  {`SELECT queen.configure_queue_v1('q', '{"delayedProcessing": 3600}');` + push, `SELECT queen.configure_queue_v1('q', '{"delayedProcessing": 0}')`},
 		"savepoint's push": {`SELECT`, `BEGIN; SAVEPOINT s;` + push + `RELEASE s; COMMIT`},
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			ts := apitest.NewServer(t)
-			startListing(ts, "q")
-			ts.Exec(c.before)
-			startListing(ts, "q")
-			ts.Exec(c.change)
-			require.Len(t, ts.Pop("q", apitest.GroupG).Messages, 1)
-		})
+		for _, wait := range []string{"wait=false", "wait=true&timeout=1"} {
+			t.Run(name+"/"+wait, func(t *testing.T) {
+				t.Parallel()
+				ts := apitest.NewServer(t)
+				startListing(ts, "q")
+				ts.Exec(c.before)
+				startListing(ts, "q")
+				ts.Exec(c.change)
+				require.Len(t, ts.Pop("q", apitest.GroupG+"&"+wait).Messages, 1)
+			})
+		}
 	}
 }
 
