@@ -211,7 +211,10 @@ func TestQueuedPopThatTimesOutWakesTheNext(t *testing.T) {
 	var waiting []<-chan apitest.PopResult
 	for i, timeout := range []string{"500", "60000"} {
 		waiting = append(waiting, ts.PopUntil(ctx, "/api/v1/pop/queue/q?consumerGroup=g&subscriptionMode=all&partitions=5&wait=true&timeout="+timeout))
-		require.Eventually(t, func() bool { return popCalls(ts) > int64(i) }, 20*time.Second, time.Millisecond)
+		require.Eventually(t, func() bool {
+			_, idle := ts.WaitingPops()
+			return idle+len(waiting[0]) > i
+		}, 20*time.Second, time.Millisecond, "waiting, or already timed out")
 	}
 	release := ts.Consumer.SuspendPops()
 	defer release()
