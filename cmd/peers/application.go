@@ -19,7 +19,8 @@ type application struct {
 	applicationFlags
 	options benchkit.Options
 	system  system
-	server  *server // nil for a peer
+	server  *server      // nil for a peer
+	pops    *waitingPops // nil for a peer
 	process *process
 
 	steps       int   // progress reports so far
@@ -41,6 +42,7 @@ func (a *application) start(ctx context.Context, dsn string, o benchkit.Options)
 			return nil, err
 		}
 		cfg.URL = a.server.url
+		a.pops = startWaitingPops(ctx, cfg.URL, emptyQueues(a.waiting))
 	}
 	if a.process, err = startProcess(ctx, a.command(), cfg); err != nil {
 		a.Close()
@@ -52,6 +54,9 @@ func (a *application) start(ctx context.Context, dsn string, o benchkit.Options)
 func (a *application) Close() {
 	if a.process != nil {
 		a.process.kill()
+	}
+	if a.pops != nil {
+		a.pops.Close()
 	}
 	if a.server != nil {
 		a.server.Close()
@@ -157,6 +162,9 @@ func (a *application) count(ctx context.Context, conn *pgx.Conn, query string) (
 
 func (a *application) Finish(ctx context.Context, conn *pgx.Conn) (benchkit.Measurement, error) {
 	r, err := a.process.stop(ctx)
+	if err == nil && a.pops != nil {
+		err = a.pops.check()
+	}
 	if err != nil {
 		return benchkit.Measurement{}, err
 	}

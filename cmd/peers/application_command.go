@@ -48,8 +48,8 @@ func (s system) history(partitions int) int64 {
 
 type applicationFlags struct {
 	tree, systemName, client, via string
-	partitions, handlers          int
-	headers, limits               bool
+	partitions, handlers, waiting int
+	headers, limits, batches      bool
 }
 
 func newApplicationCmd() *cobra.Command {
@@ -70,6 +70,8 @@ both run at once. --size adds pending timers to Regent's database.`
 	f.IntVar(&a.handlers, "handlers", 100, "handlers that run at once; 0 for the default of Regent's Go client")
 	f.BoolVar(&a.headers, "headers", false, "give each message a header of 55 bytes")
 	f.BoolVar(&a.limits, "limits", false, "give the group a concurrency limit and a rate limit that it does not reach")
+	f.BoolVar(&a.batches, "batches", false, "consume through consumeBatch of the TypeScript client")
+	f.IntVar(&a.waiting, "waiting", 0, "further queues, each empty and with a waiting pop")
 	m.complete = a.complete
 	return m.Command
 }
@@ -90,10 +92,12 @@ func (a *application) complete(o *benchkit.Options) error {
 		return errors.New("--client must be go, typescript, python or asyncio")
 	case !slices.Contains([]string{"client", "transaction", "timer"}, a.via):
 		return errors.New("--via must be client, transaction or timer")
-	case !a.system.isRegent() && (a.via == "timer" || o.Size > 0 || a.headers || a.limits):
-		return errors.New("--via timer, --size, --headers and --limits need --system regent")
+	case !a.system.isRegent() && (a.via == "timer" || o.Size > 0 || a.headers || a.limits || a.waiting > 0):
+		return errors.New("--via timer, --size, --headers, --limits and --waiting need --system regent")
 	case a.headers && a.via != "client":
 		return errors.New("--headers needs --via client")
+	case a.batches && a.client != "typescript":
+		return errors.New("--batches needs --client typescript")
 	case a.client != "go" && o.Op != "drain":
 		return errors.New("only the Go application pushes: use --op drain")
 	case a.partitions < 1 || o.Batch != 1:
@@ -110,7 +114,10 @@ func (a *application) complete(o *benchkit.Options) error {
 func (a *application) fixture(name string, o benchkit.Options) *benchkit.Fixture {
 	switch name {
 	case "regent":
-		return queueContents{tree: a.tree, partitions: a.partitions, backlog: o.Preload, timers: o.Size, headers: a.headers, limits: a.limits}.fixture(o)
+		return queueContents{
+			tree: a.tree, partitions: a.partitions, backlog: o.Preload, timers: o.Size, headers: a.headers, limits: a.limits,
+			emptyQueues: a.waiting,
+		}.fixture(o)
 	case "river":
 		return riverFixture(a.partitions, o)
 	}
@@ -130,7 +137,7 @@ func (f applicationFlags) processConfig(dsn string, o benchkit.Options) processC
 	cfg := processConfig{
 		System: f.systemName, Client: f.client, DSN: dsn, SDK: filepath.Join(f.tree, "bin/bench/sdk/index.js"),
 		Consume: o.Op != "push", Handlers: f.handlers, ReportEvery: o.Preload / progressSteps,
-		Rate: o.Rate, Partitions: f.partitions, Via: f.via,
+		Rate: o.Rate, Partitions: f.partitions, Via: f.via, Batches: f.batches,
 	}
 	if f.headers {
 		cfg.Headers = json.RawMessage(traceHeaders)

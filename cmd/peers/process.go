@@ -44,6 +44,7 @@ type processConfig struct {
 	Fill        int               `json:"fill"` // jobs that a peer stores before it is ready
 	Consume     bool              `json:"consume"`
 	Handlers    int               `json:"handlers"`
+	Batches     bool              `json:"batches"`
 	ReportEvery int               `json:"reportEvery"`
 	Callers     int               `json:"callers"`
 	Rate        int               `json:"rate"`

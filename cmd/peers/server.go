@@ -74,11 +74,22 @@ type queueContents struct {
 	randomIDs bool
 	headers   bool // each message has traceHeaders
 	limits    bool // the group has unreachedLimits
+	// backingOff means that the first message of each partition has failed instead, and is retried tomorrow.
+	backingOff  bool
+	emptyQueues int // further queues
 }
 
 const (
 	traceHeaders    = `{"traceparent": "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"}`
 	unreachedLimits = `{"maxConcurrency": 10000, "rateLimit": {"messages": 1000000, "perSeconds": 1}}`
+)
+
+// These statements consume the first message of up to 1,000 partitions, and return a row for each.
+const (
+	completeFirst = `SELECT FROM queen.pop_v1($1, 1000, $2, p_auto_ack => true, p_max_partitions => 1000)`
+	failFirst     = `SELECT queen.log_ack_v2(array_agg(partition_id), array_agg($2::text), array_agg(lease_id), array_agg(1),
+			array_agg(transaction_id), array_agg('failed'::text), p_retry_after_ms => array_agg(86400000))
+		FROM queen.pop_v1($1, 1000, $2, p_max_partitions => 1000)`
 )
 
 func (q queueContents) fixture(o benchkit.Options) *benchkit.Fixture {
@@ -105,11 +116,21 @@ func (q queueContents) fixture(o benchkit.Options) *benchkit.Fixture {
 }
 
 func (q queueContents) fill(ctx context.Context, conn *pgx.Conn, o benchkit.Options) error {
+	if _, err := conn.Exec(ctx, `SET synchronous_commit = off`); err != nil {
+		return err
+	}
+	if err := createEmptyQueues(ctx, conn, q.emptyQueues); err != nil {
+		return err
+	}
 	if err := q.push(ctx, conn, q.partitions, 1, payloads(o, 1000)); err != nil {
 		return err
 	}
+	consume := completeFirst
+	if q.backingOff {
+		consume = failFirst
+	}
 	for left := q.partitions; left > 0; {
-		tag, err := conn.Exec(ctx, `SELECT FROM queen.pop_v1($1, 1000, $2, p_auto_ack => true, p_max_partitions => 1000)`, queue, consumerGroup)
+		tag, err := conn.Exec(ctx, consume, queue, consumerGroup)
 		if err != nil {
 			return err
 		}

@@ -119,7 +119,7 @@ func (s *suite) selected() ([]workload, error) {
 				continue
 			}
 			w.runs = slices.DeleteFunc(slices.Clone(w.runs), func(r run) bool {
-				return r.system == released && s.releasedTree == "" || len(s.systems) > 0 && !matches("--systems", s.systems, r.system)
+				return r.isReleased() && s.releasedTree == "" || len(s.systems) > 0 && !matches("--systems", s.systems, r.system)
 			})
 			if len(w.runs) > 0 {
 				workloads = append(workloads, w)
@@ -145,7 +145,7 @@ func (s *suite) printList() error {
 	for _, t := range topics {
 		for _, workload := range t.workloads {
 			for _, r := range workload.runs {
-				if r.system != released || s.releasedTree != "" {
+				if !r.isReleased() || s.releasedTree != "" {
 					fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", t.name, workload.name, r.system, strings.Join(s.commandLine(r), " "))
 				}
 			}
@@ -181,13 +181,13 @@ func (s *suite) measure(ctx context.Context, w workload) (results map[string][]*
 // commandLine returns the program and arguments of a run.
 func (s *suite) commandLine(r run) []string {
 	tree, args := ".", strings.Fields(r.command)
-	if r.system == released {
+	if r.isReleased() {
 		tree = s.releasedTree
 	}
 	line := slices.Concat([]string{os.Args[0]}, args)
 	if args[0] == "bench" {
 		line[0] = regentBinary(tree)
-	} else if r.system == released {
+	} else if r.isReleased() {
 		line = append(line, "--tree", tree)
 	}
 	if s.seconds != "" || !slices.Contains(args, "--seconds") {

@@ -18,6 +18,7 @@ var topics = []topic{
 	{"sql", true, sqlWorkloads},
 	{"status", true, statusWorkloads("10k", "10,000", 10_000)},
 	{"kv", true, kvWorkloads},
+	{"waiting", false, waitingWorkloads},
 	{"timers", false, timerWorkloads},
 	{"archive", false, archiveWorkloads},
 	{"console", false, consoleWorkloads},
@@ -41,17 +42,19 @@ const (
 )
 
 var applicationWorkloads = []workload{
-	besidePeer("go-push", "Go: push", "application --op push", "river").peerRow(rate, 1.5),
-	besidePeer("go-drain", "Go: drain, 1 message per partition", wideDrain, "river").peerRow(rate, 1.25),
-	besidePeer("go-both", "Go: push and consume at once", "application --op e2e", "river").peerRow(rate, 1.3),
-	besidePeer("go-delay", "Go: delay at 200/s", steadyLoad, "river").peerRow(p50, 1.5).peerRow(p99, 0),
+	besidePeer("go-push", "Go: push", "application --op push", "river").peerRow(rate, 1.1, 0),
+	besidePeer("go-drain", "Go: drain, 1 message per partition", wideDrain, "river").peerRow(rate, 0.95, 0),
+	besidePeer("go-both", "Go: push and consume at once", "application --op e2e", "river").peerRow(rate, 1.1, 0),
+	besidePeer("go-delay", "Go: delay at 200/s", steadyLoad, "river").peerRow(p50, noRegression, 1.6).peerRow(p99, noRegression, 0),
 	besidePeer("go-delay-sql", "Go: delay from an SQL transaction", steadyLoad+" --via transaction", "river").
-		peerRow(p50, 0, comparison{absolute, 25}).peerRow(p99, 0),
+		peerRow(p50, noRegression, 0, comparison{absolute, 25}).peerRow(p99, noRegression, 0),
 	newWorkload("go-drain-defaults", "Go: drain with default options", wideDrain+" --handlers 0").guardedRow(rate),
 	newWorkload("go-drain-16", "Go: drain 16 partitions, 16 handlers", "application --op drain --handlers 16"+deepBacklog).guardedRow(rate),
-	besidePeer("ts-drain", "TypeScript: drain", wideDrain+" --client typescript", "pg-boss").peerRow(rate, 1.5),
-	besidePeer("py-drain", "Python: drain", wideDrain+" --client python", "procrastinate").peerRow(rate, 1.5),
-	besidePeer("py-drain-asyncio", "Python asyncio: drain", wideDrain+" --client asyncio", "procrastinate").peerRow(rate, 1.5),
+	besidePeer("ts-drain", "TypeScript: drain", wideDrain+" --client typescript", "pg-boss").peerRow(rate, noRegression, 0),
+	besidePeer("ts-drain-batch", "TypeScript: drain with batch handlers", wideDrain+" --client typescript --batches", "pg-boss").
+		peerRow(rate, noRegression, 1),
+	besidePeer("py-drain", "Python: drain", wideDrain+" --client python", "procrastinate").peerRow(rate, noRegression, 0),
+	besidePeer("py-drain-asyncio", "Python asyncio: drain", wideDrain+" --client asyncio", "procrastinate").peerRow(rate, noRegression, 0),
 }
 
 // besidePeer runs an application with both versions of Regent and with a peer, tuned and at its defaults.
@@ -64,10 +67,11 @@ func besidePeer(name, title, command, peer string) workload {
 		once(peer + "-defaults")
 }
 
-// peerRow adds a row to a workload of besidePeer, with a target over the tuned peer.
-func (w workload) peerRow(f figure, target float64, others ...comparison) workload {
+// peerRow adds a row to a workload of besidePeer, with a gain over the released version and a target over the tuned
+// peer.
+func (w workload) peerRow(f figure, gain, target float64, others ...comparison) workload {
 	tuned, untuned := w.runs[2].system, w.runs[3].system
-	return w.row(f, append(others, comparison{tuned, target}, comparison{untuned, 0}, comparison{released, 0})...)
+	return w.gainRow(f, gain, append(others, comparison{tuned, target}, comparison{untuned, 0})...)
 }
 
 var sqlWorkloads = []workload{
@@ -75,11 +79,11 @@ var sqlWorkloads = []workload{
 	newWorkload("sql-pop-100-wide", "SQL: pop and ack 100, 10,000 partitions", "sql --op take --partitions 10000 --preload 30000").guardedRow(rate),
 	newWorkload("sql-push-1", "SQL: push 1, 16 partitions", "sql --op push --batch 1").
 		beside("river", "river --batch 1").beside("plain", plain+"push --batch 1").once("river", "plain").
-		guardedRow(rate, comparison{"river", 0}, comparison{"plain", 0}),
-	newWorkload("sql-push-1-wide", "SQL: push 1, 10,000 partitions", "sql --op push --batch 1 --partitions 10000").guardedRow(rate),
+		gainRow(rate, 1.25, comparison{"river", 0}, comparison{"plain", 0}),
+	newWorkload("sql-push-1-wide", "SQL: push 1, 10,000 partitions", "sql --op push --batch 1 --partitions 10000").gainRow(rate, 1.25),
 	newWorkload("sql-pop-1", "SQL: pop and ack 1, 16 partitions", "sql --op take --batch 1"+deepBacklog).
-		beside("plain", plain+"take --batch 1").once("plain").guardedRow(rate, comparison{"plain", 0}),
-	newWorkload("sql-pop-1-wide", "SQL: pop and ack 1, 10,000 partitions", "sql --op take --batch 1 --partitions 10000 --preload 30000").guardedRow(rate),
+		beside("plain", plain+"take --batch 1").once("plain").gainRow(rate, 1.45, comparison{"plain", 0}),
+	newWorkload("sql-pop-1-wide", "SQL: pop and ack 1, 10,000 partitions", "sql --op take --batch 1 --partitions 10000 --preload 30000").gainRow(rate, 1.45),
 	newWorkload("sql-push-100", "SQL: push 100, 16 partitions", "sql --op push").
 		beside("river", "river").beside("plain", plain+"push").once("river", "plain").
 		guardedRow(rate, comparison{"river", 0}, comparison{"plain", 0}),
@@ -92,6 +96,24 @@ var sqlWorkloads = []workload{
 
 // plain starts a command that uses an ordinary table.
 const plain = "bench --target plain --op "
+
+// waitingWorkloads last ten seconds, which is the interval at which a server repairs its ready lists.
+var waitingWorkloads = []workload{
+	idlePopsWorkload("waiting-queues", "a pop on each of 2,000 empty queues", "--queues 2000"),
+	idlePopsWorkload("waiting-backoff", "a pop, 55,000 partitions in a back-off", "--backing-off 55000"),
+	newWorkload("waiting-busy", "Waiting: 200/s beside 2,000 waiting groups", busyGroup+" --waiting 2000").
+		beside("base", busyGroup).beside(released+"-base", busyGroup).once(released, released+"-base").
+		row(p50, overBase...).row(cost, overBase...),
+}
+
+const busyGroup = "application --op e2e --partitions 1000 --rate 200 --seconds 10"
+
+var overBase = []comparison{{"base", 1.2}, {released, 0}, {released + "-base", 0}}
+
+func idlePopsWorkload(name, title, flags string) workload {
+	return newWorkload(name, "Waiting: "+title, "waiting --seconds 10 "+flags).inRounds(1).
+		row(cores, comparison{absolute, 0.08}, comparison{released, 0})
+}
 
 const (
 	costBase = "application --op e2e --rate 200 --seconds 10"

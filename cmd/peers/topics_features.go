@@ -104,7 +104,7 @@ var upkeepWorkloads = []workload{
 // idleWorkload lasts longer than the ten minutes between measurements of the retained bytes.
 func idleWorkload(name, title, flags string) workload {
 	return newWorkload(name, "Idle, "+title, "idle --seconds 620 "+flags).inRounds(1).
-		row(load, comparison{absolute, 5}, comparison{released, 0})
+		guardedRow(load, comparison{absolute, 5})
 }
 
 var counterWorkloads = []workload{

@@ -2,6 +2,7 @@ package main
 
 import (
 	"slices"
+	"strings"
 
 	"regent.local/regent/cmd/benchkit"
 )
@@ -37,6 +38,9 @@ type run struct {
 	// once is set for a system that no target refers to. It runs only in the first round, to save time.
 	once bool
 }
+
+// isReleased reports whether the run is one of the released version, such as "released" or "released-base".
+func (r run) isReleased() bool { return strings.HasPrefix(r.system, released) }
 
 // row compares one of Regent's figures with those of other systems.
 type row struct {
@@ -83,11 +87,15 @@ func (w workload) row(f figure, comparisons ...comparison) workload {
 
 // guardedRow adds a row that, besides the comparisons, must not fall behind the released version.
 func (w workload) guardedRow(f figure, comparisons ...comparison) workload {
-	guard := comparison{released, noRegression}
+	return w.gainRow(f, noRegression, comparisons...)
+}
+
+// gainRow adds a row that, besides the comparisons, must be gain times as good as the released version.
+func (w workload) gainRow(f figure, gain float64, comparisons ...comparison) workload {
 	if f.lowerIsBetter {
-		guard.target = 1 / noRegression
+		gain = 1 / gain
 	}
-	return w.row(f, append([]comparison{guard}, comparisons...)...)
+	return w.row(f, append([]comparison{{released, gain}}, comparisons...)...)
 }
 
 // figure is one number of a result.
@@ -116,7 +124,8 @@ var (
 	// cost is the CPU time of PostgreSQL and the server.
 	cost = figure{"CPU µs/message", true, func(r *benchkit.Result) float64 { return orZero(r.PostgresCPUus) + orZero(r.ServerCPUus) }}
 	// load is the same time as a share of the elapsed time.
-	load = figure{"% of a core", true, func(r *benchkit.Result) float64 { return cost.read(r) * r.MessagesPerS / 1e4 }}
+	load  = figure{"% of a core", true, func(r *benchkit.Result) float64 { return cost.read(r) * r.MessagesPerS / 1e4 }}
+	cores = figure{"cores", true, func(r *benchkit.Result) float64 { return load.read(r) / 100 }}
 )
 
 func orZero(v *float64) float64 {

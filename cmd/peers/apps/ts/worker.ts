@@ -17,6 +17,7 @@ interface Config {
   /** The path of the compiled Regent client to measure. */
   sdk: string;
   handlers: number;
+  batches: boolean;
   reportEvery: number;
   fill: number;
   payloads: object[];
@@ -38,6 +39,10 @@ async function openRegent(config: Config): Promise<Consume> {
   const { Regent } = (await import(pathToFileURL(config.sdk).href)) as typeof SDK;
   const regent = new Regent(config.url);
   const options = { group: 'workers', concurrency: config.handlers };
+  if (config.batches) {
+    return (handle, signal) =>
+      regent.consumeBatch(QUEUE, { ...options, signal }, (batch) => batch.forEach((m) => handle(m.transactionId)));
+  }
   return (handle, signal) => regent.consume(QUEUE, { ...options, signal }, (m) => handle(m.transactionId));
 }
 
