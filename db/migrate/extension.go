@@ -45,18 +45,11 @@ const (
 \echo Use "CREATE EXTENSION regent" to load this file. \quit
 
 `
-	// A script runs in the caller's transaction. What tells functions of this
-	// update from older ones is their transaction id, so it must be its own.
 	extensionUpdateHeader = `-- Regent from %[1]s to %[2]s. Indexes of new migrations are built under a lock on their table.
 \echo Use "ALTER EXTENSION regent UPDATE TO '%[2]s'" to load this file. \quit
 
 DO $regent$
 BEGIN
-    IF EXISTS (
-        SELECT FROM pg_catalog.pg_proc
-        WHERE pronamespace = 'queen'::regnamespace AND xmin = pg_catalog.pg_current_xact_id()::xid) THEN
-        RAISE EXCEPTION 'run ALTER EXTENSION regent UPDATE in a transaction of its own';
-    END IF;
     IF (SELECT max(version_id) FROM queen.schema_migrations WHERE is_applied) IS DISTINCT FROM %[3]d THEN
         RAISE EXCEPTION 'queen.schema_migrations does not end with %[3]d, from which this script updates';
     END IF;
@@ -64,19 +57,6 @@ END
 $regent$;
 
 `
-	extensionTimezone = `SET LOCAL timezone = 'UTC';
-
-`
-	// Inside a savepoint every row carries another id than the transaction's.
-	extensionRefuseSavepoint = `DO $regent$
-BEGIN
-    IF NOT EXISTS (
-        SELECT FROM pg_catalog.pg_proc
-        WHERE pronamespace = 'queen'::regnamespace AND xmin = pg_catalog.pg_current_xact_id()::xid) THEN
-        RAISE EXCEPTION 'run ALTER EXTENSION regent UPDATE in a transaction of its own, outside of a savepoint';
-    END IF;
-END
-$regent$;`
 
 	// pg_dump leaves out the rows of an extension's tables unless they are
 	// marked. The two tables that the script itself fills must stay unmarked:
@@ -155,20 +135,11 @@ func writeFile(name string, print func(*bufio.Writer)) error {
 func printExtension(b *bufio.Writer, t target) {
 	fmt.Fprintf(b, extensionCreateHeader, t.extension())
 	fmt.Fprintf(b, refuseServer, MinServerVersion, LockID)
-	fmt.Fprint(b, refuseUsedSchema, extensionTimezone, printMigrations)
-	printTables(b, t, 0)
-	printFunctions(b, t)
-	fmt.Fprintf(b, "%s\n\n%s\n\n%s\n", sqlValidate, sqlRecord(t), extensionMarkTables)
+	printStatements(b, append(t.installation(), extensionMarkTables))
 }
 
 func printExtensionUpdate(b *bufio.Writer, t target, old extensionVersion) {
 	fmt.Fprintf(b, extensionUpdateHeader, old, t.extension(), old.migration)
 	fmt.Fprintf(b, refuseServer, MinServerVersion, LockID)
-	fmt.Fprint(b, extensionTimezone)
-	printTables(b, t, old.migration)
-	// A script cannot try first whether a helper has changed its result type, as the loader does.
-	fmt.Fprintf(b, "%s\n\n", sqlDropPrivate)
-	printFunctions(b, t)
-	fmt.Fprintf(b, "%s\n\n%s\n\n%s\n\n%s\n\n%s\n",
-		sqlValidate, extensionRefuseSavepoint, sqlDropLeftovers, sqlRecord(t), extensionMarkTables)
+	printStatements(b, append(t.upgrade(old.migration), extensionMarkTables))
 }

@@ -242,18 +242,14 @@ func testUpdateExtension(t *testing.T, o *extensionServer, b testDB, older, newe
 	st, err := report(t.Context(), b.dsn, newer)
 	require.NoError(t, err)
 	require.Equal(t, []any{"behind", true}, []any{st.State, st.Extension})
-	for _, wrap := range []string{
-		`BEGIN; SAVEPOINT s; ALTER EXTENSION regent UPDATE`,
-		`BEGIN; CREATE OR REPLACE FUNCTION queen.gone_v1() RETURNS int LANGUAGE sql AS 'SELECT 1'; ALTER EXTENSION regent UPDATE`,
-	} {
-		_, err := b.conn.Exec(t.Context(), wrap)
-		require.ErrorContains(t, err, "in a transaction of its own")
-		execSQL(t, b.conn, `ROLLBACK`)
-	}
 	require.Equal(t, before, lines(t, b.conn, catalogue), "nothing changed so far")
 	require.Equal(t, rows, contents(t, b))
 
+	execSQL(t, b.conn, `BEGIN; SET LOCAL timezone = 'Asia/Tokyo'; SAVEPOINT s`)
+	settings := lines(t, b.conn, allSettings)
 	execSQL(t, b.conn, `ALTER EXTENSION regent UPDATE`)
+	require.Equal(t, settings, lines(t, b.conn, allSettings))
+	execSQL(t, b.conn, `COMMIT`)
 	require.Equal(t, "9999.2", scalar[string](t, b.conn, `SELECT extversion FROM pg_extension WHERE extname = 'regent'`))
 	requireSameCatalogue(t, migrated, b)
 	require.True(t, scalar[bool](t, b.conn, `SELECT to_regproc('queen.gone_v1') IS NULL`), "a removed function is dropped although it was granted")

@@ -2,90 +2,40 @@ package migrate
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"strings"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// file is one function file.
-type file struct {
-	path string
-	text string
+// sqlBeforeFiles prepares the transaction that applies the function files. It takes the locks that other sessions may
+// hold, and runs the given changes of tables in the same attempts, so that a failed attempt releases everything.
+// Bodies are not checked at this point, so that the order of the files does not matter; sqlValidate checks them afterwards.
+func sqlBeforeFiles(changes string) string {
+	return withLockAttempts(sqlLockViews+"\n"+changes+"\n"+sqlCreateReleases, lockAttempts) + "\n" + do(sqlNoteOldRows+`
+SET LOCAL check_function_bodies = off;
+SET LOCAL lock_timeout = '5s';`)
 }
 
-// target is the schema that a source describes.
-type target struct {
-	migrations []migration // by version, ascending
-	files      []file      // function files in path order
-	hash       string      // of paths and contents of the function files
-	release    int
-}
-
-// version is the newest migration, 0 for none.
-func (t target) version() int64 {
-	if len(t.migrations) == 0 {
-		return 0
-	}
-	return t.migrations[len(t.migrations)-1].version
-}
-
-// read loads a source. Its hash covers the paths too: moving a file changes the
-// order in which views replace each other.
-func (src source) read() (target, error) {
-	migrations, err := src.migrationFiles()
-	if err != nil {
-		return target{}, err
-	}
-	t := target{migrations: migrations, release: src.release}
-	t.files, err = readFiles(src.functions)
-	if err != nil {
-		return target{}, fmt.Errorf("read function files: %w", err)
-	}
-	sum := sha256.New()
-	for _, f := range t.files {
-		fmt.Fprintf(sum, "%s\n%d\n%s", f.path, len(f.text), f.text)
-	}
-	t.hash = hex.EncodeToString(sum.Sum(nil))
-	return t, nil
-}
-
-// readFiles returns every .sql file below fsys in path order.
-func readFiles(fsys fs.FS) ([]file, error) {
-	var files []file
-	err := fs.WalkDir(fsys, ".", func(path string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || !strings.HasSuffix(path, ".sql") {
-			return err
-		}
-		text, err := fs.ReadFile(fsys, path)
-		files = append(files, file{path: path, text: string(text)})
-		return err
-	})
-	return files, err
-}
-
-// sqlBeforeFiles prepares the transaction that applies the function files. Bodies are not checked at this point,
-// so that the order of the files does not matter; sqlValidate checks them afterwards.
-var sqlBeforeFiles = `SET LOCAL check_function_bodies = off;
-` + withLockAttempts(sqlLockViews, lockAttempts) + `
-SET LOCAL lock_timeout = '30s';
-CREATE TABLE IF NOT EXISTS queen.schema_functions (
+// Statements shared by the loader and the generated scripts. They must run in the transaction that applies the files.
+const (
+	sqlCreateReleases = `CREATE TABLE IF NOT EXISTS queen.schema_functions (
     release int PRIMARY KEY,
     hash text NOT NULL,
     catalogue text NOT NULL,
     applied_at timestamptz NOT NULL DEFAULT now()
 );
-COMMENT ON TABLE queen.schema_functions IS 'Which function files are in the database: one row per release.';
-COMMENT ON TABLE queen.schema_migrations IS 'Which migrations have made the tables: one row per migration, as goose keeps it.';`
+IF NOT EXISTS (
+    SELECT FROM pg_catalog.pg_attribute WHERE attrelid = 'queen.schema_functions'::regclass AND attname = 'leftovers'
+) THEN
+    ALTER TABLE queen.schema_functions ADD COLUMN leftovers text[] NOT NULL DEFAULT '{}';
+    COMMENT ON TABLE queen.schema_functions IS 'Which function files are in the database: one row per release.';
+    COMMENT ON TABLE queen.schema_migrations IS
+        'Which migrations have made the tables: one row per migration, as goose keeps it.';
+END IF;`
 
-// Statements shared by the loader and the generated scripts. They must run in the transaction that applied the files.
-const (
 	// The files replace every view. Locking the views one at a time would deadlock with their readers, so all are
 	// locked first, newest first because newer views read older ones. ALTER VIEW ... OWNER locks only the view,
 	// whereas LOCK would also lock its tables.
@@ -101,18 +51,18 @@ BEGIN
     END LOOP;
 END;`
 
-	sqlValidate = `SET LOCAL check_function_bodies = on;
-DO $regent$
+	sqlValidate = `DO $regent$
 DECLARE
     r record;
 BEGIN
+    SET LOCAL check_function_bodies = on;
     FOR r IN
         SELECT p.oid, l.lanname
         FROM pg_catalog.pg_proc p
         JOIN pg_catalog.pg_language l ON l.oid = p.prolang
         WHERE p.pronamespace = 'queen'::regnamespace
             AND l.lanname IN ('plpgsql', 'sql')
-            AND p.xmin = pg_catalog.pg_current_xact_id()::xid
+            AND p.ctid <> ALL (` + sqlOldRoutines + `)
             AND NOT ` + sqlIsRetired + `
         ORDER BY p.proname
     LOOP
@@ -143,71 +93,37 @@ $regent$;`
 )`
 )
 
-// sqlRecord stores which files are in the database now.
+// sqlRecord stores which files are in the database now, and the statements that drop the remaining leftovers.
 func sqlRecord(t target) string {
-	return fmt.Sprintf(`INSERT INTO queen.schema_functions AS f (release, hash, catalogue)
-VALUES (%d, '%s', %s)
+	return fmt.Sprintf(`INSERT INTO queen.schema_functions AS f (release, hash, catalogue, leftovers)
+VALUES (%d, '%s', %s, ARRAY(%s))
 ON CONFLICT (release) DO UPDATE
-SET hash = excluded.hash, catalogue = excluded.catalogue, applied_at = now();`, t.release, t.hash, catalogueExpr)
+SET hash = excluded.hash, catalogue = excluded.catalogue, leftovers = excluded.leftovers, applied_at = now();`,
+		t.release, t.hash, catalogueExpr, sqlLeftovers)
 }
 
-// applyFunctions replaces the functions and views in one transaction, and drops the leftovers in a second one.
-func (s *session) applyFunctions(ctx context.Context, log *slog.Logger, t target) error {
-	leftovers, err := s.runFiles(ctx, t, nil)
-	if isRedefinition(err) {
-		var changed []string
-		if changed, err = s.findChangedHelpers(ctx, t); err == nil {
-			leftovers, err = s.runFiles(ctx, t, changed)
-		}
+// applyFunctions replaces the functions and views, and makes the given changes of tables, in one transaction.
+//
+// Pushes and pops wait while the views are locked. The transaction is therefore a single message, which the server
+// runs and commits without waiting for this process or the network.
+func (s *session) applyFunctions(ctx context.Context, log *slog.Logger, t target, changes string) error {
+	const before = 2 // the statements of sqlBeforeFiles
+	statements := []string{sqlBeforeFiles(changes)}
+	for _, f := range t.files {
+		statements = append(statements, f.replacement())
 	}
-	if err != nil {
-		return err
-	}
-	log.InfoContext(ctx, "functions applied", "files", len(t.files), "release", t.release, "hash", t.hash[:12])
-	return s.dropLeftovers(ctx, t, leftovers)
-}
-
-// runFiles retires the named helpers and applies the files, in one transaction. It returns the statements that drop the
-// leftovers. There must be no savepoint around the files: their rows would carry the id of a subtransaction, and would
-// be taken for leftovers.
-func (s *session) runFiles(ctx context.Context, t target, changed []string) (leftovers []string, err error) {
-	err = pgx.BeginTxFunc(ctx, s.conn, pgx.TxOptions{IsoLevel: pgx.ReadCommitted}, func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, sqlBeforeFiles); err != nil {
-			return fmt.Errorf("prepare function transaction: %w", err)
-		}
-		if err := retireHelpers(ctx, tx, changed); err != nil {
-			return err
-		}
-		if err := applyFiles(ctx, tx, t.files, func(file) string { return "" }); err != nil {
-			return err
-		}
-		if leftovers, err = checkLeftovers(ctx, tx); err != nil {
-			return fmt.Errorf("drop functions and views that no file defines: %w", err)
-		}
-		if _, err := tx.Exec(ctx, sqlValidate); err != nil {
-			return fmt.Errorf("validate functions: %w", err)
-		}
-		if _, err := tx.Exec(ctx, sqlRecord(t)); err != nil {
-			return fmt.Errorf("record function release: %w", err)
-		}
+	statements = append(statements, sqlCheckLeftovers, sqlValidate, sqlRecord(t))
+	results, err := s.conn.PgConn().Exec(ctx, strings.Join(statements, "\n")).ReadAll()
+	switch i := len(results) - before; {
+	case err == nil:
+		log.InfoContext(ctx, "functions applied", "files", len(t.files), "release", t.release, "hash", t.hash[:12])
 		return nil
-	})
-	return leftovers, err
-}
-
-// applyFiles runs each file in a block, to which handler adds an EXCEPTION clause or nothing. All files are sent at once,
-// because pushes and pops wait while the views are locked, and a round trip for each file would add seconds to that.
-func applyFiles(ctx context.Context, tx pgx.Tx, files []file, handler func(file) string) error {
-	var batch pgconn.Batch
-	for _, f := range files {
-		batch.ExecParams("DO $file$ DECLARE v_text text := $text$"+f.text+"$text$; BEGIN EXECUTE v_text; "+handler(f)+" END $file$",
-			nil, nil, nil, nil)
+	case i >= 0 && i < len(t.files):
+		return fmt.Errorf("apply functions/%s: %w", locate(t.files[i], err), err)
+	case i == len(t.files):
+		return fmt.Errorf("drop functions and views that no file defines: %w", err)
 	}
-	results, err := tx.Conn().PgConn().ExecBatch(ctx, &batch).ReadAll()
-	if err != nil {
-		return fmt.Errorf("apply functions/%s: %w", locate(files[min(len(results), len(files)-1)], err), err)
-	}
-	return nil
+	return fmt.Errorf("apply functions: %w", err)
 }
 
 // locate names a file with the line that PostgreSQL complains about.

@@ -1,9 +1,25 @@
 package migrate
 
+import "fmt"
+
+// sqlActAsOwner returns a statement that switches to the role that owns the installation, for the session or, if
+// local is set, for the transaction. The functions run as that role, and could not use the tables that an
+// administrator's upgrade created as itself. If there are several owners, there is no role to choose.
+func sqlActAsOwner(local bool) string {
+	return do(fmt.Sprintf(`PERFORM pg_catalog.set_config('role', min(o.name), %t)
+FROM (
+    SELECT pg_catalog.pg_get_userbyid(relowner)::text FROM pg_catalog.pg_class
+    WHERE relnamespace IN (pg_catalog.to_regnamespace('queen'), pg_catalog.to_regnamespace('queen_streams'))
+    UNION
+    SELECT pg_catalog.pg_get_userbyid(proowner)::text FROM pg_catalog.pg_proc
+    WHERE pronamespace = pg_catalog.to_regnamespace('queen')
+) o (name)
+HAVING count(*) = 1 AND min(o.name) <> current_user;`, local))
+}
+
 // sqlCopyGrants gives a public routine whose signature has changed the grants of the routine that it replaces. The
 // function files restore only those of Regent's own roles. It must run in the transaction that applied the files.
-const sqlCopyGrants = `DO $regent$
-DECLARE
+const sqlCopyGrants = `DECLARE
     v_grant text;
 BEGIN
     FOR v_grant IN
@@ -13,10 +29,9 @@ BEGIN
         FROM (SELECT p.* ` + sqlLeftoverRoutines + ` AND NOT starts_with(p.proname, '_')) o
         CROSS JOIN LATERAL pg_catalog.aclexplode(o.proacl) g
         JOIN pg_catalog.pg_proc n ON n.pronamespace = o.pronamespace AND n.proname = o.proname
-            AND n.xmin = pg_catalog.pg_current_xact_id()::xid
+            AND n.ctid <> ALL (` + sqlOldRoutines + `)
         WHERE g.grantee <> o.proowner
     LOOP
         EXECUTE v_grant;
     END LOOP;
-END
-$regent$;`
+END;`

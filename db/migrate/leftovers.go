@@ -2,14 +2,13 @@ package migrate
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"log/slog"
 	"regexp"
 	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 )
 
 // This file removes the routines and views of an earlier release. A running call keeps the body that it started
@@ -19,6 +18,17 @@ import (
 const callGrace = 10 * time.Second
 
 const (
+	// sqlNoteOldRows notes where the catalog stores the routines and views. Replacing one moves its row, so a row that
+	// is still in its place after the files belongs to none of them. Transaction ids would not tell, because an
+	// application's migration tool may use savepoints, and apply several releases in one transaction.
+	sqlNoteOldRows = `PERFORM pg_catalog.set_config('regent.old_routines', ARRAY(
+    SELECT ctid FROM pg_catalog.pg_proc WHERE pronamespace = 'queen'::regnamespace)::text, true);
+PERFORM pg_catalog.set_config('regent.old_views', ARRAY(
+    SELECT w.ctid FROM pg_catalog.pg_rewrite w JOIN pg_catalog.pg_class c ON c.oid = w.ev_class
+    WHERE c.relnamespace = 'queen'::regnamespace)::text, true);`
+	sqlOldRoutines = `SELECT unnest(pg_catalog.current_setting('regent.old_routines')::tid[])`
+	sqlOldViews    = `SELECT unnest(pg_catalog.current_setting('regent.old_views')::tid[])`
+
 	// sqlOwnRoutines selects the routines that function files manage. Trigger functions belong to the migrations, and
 	// members of another extension to that extension.
 	sqlOwnRoutines = `
@@ -30,26 +40,24 @@ const (
                 WHERE e.classid = 'pg_proc'::regclass AND e.objid = p.oid AND e.deptype = 'e'
                     AND e.refobjid IS DISTINCT FROM (SELECT x.oid FROM pg_catalog.pg_extension x WHERE x.extname = 'regent'))`
 
-	sqlSelectDrop = `SELECT format('DROP ROUTINE %s', p.oid::regprocedure)`
-
 	// A routine that is in the way of a new one is renamed instead of dropped, because a running statement may
 	// already have resolved its oid.
 	sqlSelectRetire = `SELECT format('ALTER ROUTINE %s RENAME TO %I', p.oid::regprocedure, '_retired_' || p.oid)`
 	sqlIsRetired    = `p.proname ~ '^_retired_[0-9]+$'`
 
 	sqlLeftoverRoutines = sqlOwnRoutines + `
-            AND (p.xmin <> pg_catalog.pg_current_xact_id()::xid OR ` + sqlIsRetired + `)`
+            AND (p.ctid IN (` + sqlOldRoutines + `) OR ` + sqlIsRetired + `)`
 
-	// Leftovers are routines and views that no file wrote in this transaction: renamed ones, and overloads with an
+	// Leftovers are routines and views that no file wrote: renamed ones, and overloads with an
 	// old signature.
-	sqlLeftovers = sqlSelectDrop + sqlLeftoverRoutines + `
+	sqlLeftovers = `SELECT format('DROP ROUTINE IF EXISTS %s', p.oid::regprocedure)` + sqlLeftoverRoutines + `
         UNION ALL
-        SELECT format('DROP VIEW %s', c.oid::regclass)
+        SELECT format('DROP VIEW IF EXISTS %s', c.oid::regclass)
         FROM pg_catalog.pg_class c
         JOIN pg_catalog.pg_rewrite w ON w.ev_class = c.oid AND w.rulename = '_RETURN'
         WHERE c.relnamespace = 'queen'::regnamespace
             AND c.relkind = 'v'
-            AND w.xmin <> pg_catalog.pg_current_xact_id()::xid
+            AND w.ctid IN (` + sqlOldViews + `)
             AND NOT EXISTS (
                 SELECT FROM pg_catalog.pg_depend e
                 WHERE e.classid = 'pg_class'::regclass AND e.objid = c.oid AND e.deptype = 'e'
@@ -62,7 +70,7 @@ const (
             AND EXISTS (
                 SELECT FROM pg_catalog.pg_proc n
                 WHERE n.pronamespace = p.pronamespace AND n.proname = p.proname
-                    AND n.xmin = pg_catalog.pg_current_xact_id()::xid
+                    AND n.ctid <> ALL (` + sqlOldRoutines + `)
                     AND n.pronargs - n.pronargdefaults <= p.pronargs AND p.pronargs - p.pronargdefaults <= n.pronargs)`
 
 	sqlOpenTransactions = `SELECT l.virtualxid
@@ -72,18 +80,24 @@ const (
             AND a.pid <> pg_catalog.pg_backend_pid()`
 )
 
-// The extension's update script is one transaction, so it drops everything at once.
 var (
-	sqlDropLeftovers = sqlCopyGrants + "\n" + sqlDrop(sqlLeftovers)
-	sqlDropPrivate   = sqlDrop(sqlSelectDrop + sqlOwnRoutines + ` AND p.proname LIKE '\_%'`)
+	// A script is one transaction, so it drops the leftovers at once.
+	sqlDropLeftovers = do(sqlCopyGrants + "\n" + sqlDrop(sqlLeftovers))
+
+	// Up only renames the ambiguous leftovers, and drops them all later. It tries that now, so that a leftover which is
+	// in use stops the upgrade before the functions are committed.
+	sqlCheckLeftovers = do(sqlCopyGrants + "\n" + sqlDrop(sqlAmbiguousLeftovers) + "\nBEGIN\n" + sqlDrop(sqlLeftovers) + `
+    RAISE SQLSTATE 'QNTRY';
+EXCEPTION WHEN SQLSTATE 'QNTRY' THEN
+    NULL;
+END;`)
 )
 
 // sqlDrop returns a block that runs the DROP or RENAME statements selected by a query. The objects may depend on each other, so
 // it makes rounds while one of them drops something. What then remains is in use from outside, and raises
 // PostgreSQL's error.
 func sqlDrop(query string) string {
-	return `DO $regent$
-DECLARE
+	return `DECLARE
     v_drop text;
     v_left text[];
     v_kept text[];
@@ -106,55 +120,26 @@ BEGIN
         END IF;
         v_left := v_kept;
     END LOOP;
-END
-$regent$;`
+END;`
 }
 
-// dropWith runs sqlDrop with a list, which the query reads as sqlList because a DO block takes no parameters.
-func dropWith(ctx context.Context, tx pgx.Tx, query string, list []string) error {
-	if _, err := tx.Exec(ctx, `SELECT pg_catalog.set_config('regent.list', $1::text[]::text, true)`, list); err != nil {
+// dropLeftovers drops the leftovers that sqlRecord has listed, once the calls that may need them have ended.
+func (s *session) dropLeftovers(ctx context.Context, log *slog.Logger) error {
+	const newest = ` WHERE release = (SELECT max(release) FROM queen.schema_functions)`
+	const listed = `SELECT unnest(leftovers) FROM queen.schema_functions` + newest
+	statements, err := texts(ctx, s.conn, listed)
+	if err != nil || len(statements) == 0 {
 		return err
-	}
-	_, err := tx.Exec(ctx, sqlDrop(query))
-	return err
-}
-
-const sqlList = `pg_catalog.current_setting('regent.list')::text[]`
-
-// checkLeftovers passes on the grants of the leftovers, renames the ambiguous ones, and returns the statements that drop
-// them all. It tries those, so that a leftover which is in use stops the migration before anything is committed.
-func checkLeftovers(ctx context.Context, tx pgx.Tx) ([]string, error) {
-	if _, err := tx.Exec(ctx, sqlCopyGrants+sqlDrop(sqlAmbiguousLeftovers)); err != nil {
-		return nil, err
-	}
-	if _, err := tx.Exec(ctx, "SAVEPOINT trial; "+sqlDropLeftovers+" ROLLBACK TO trial; RELEASE trial"); err != nil {
-		return nil, err
-	}
-	return texts(ctx, tx, sqlLeftovers)
-}
-
-// dropLeftovers runs the statements of checkLeftovers once the calls that may need the leftovers have ended. If it is
-// interrupted, they stay until the next upgrade and do no harm.
-func (s *session) dropLeftovers(ctx context.Context, t target, statements []string) error {
-	if len(statements) == 0 {
-		return nil
 	}
 	if err := s.awaitOpenTransactions(ctx); err != nil {
 		return fmt.Errorf("wait for running calls: %w", err)
 	}
-	err := pgx.BeginFunc(ctx, s.conn, func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, `SET LOCAL lock_timeout = '30s'`); err != nil {
-			return err
-		}
-		if err := dropWith(ctx, tx, `SELECT unnest(`+sqlList+`)`, statements); err != nil {
-			return err
-		}
-		_, err := tx.Exec(ctx, sqlRecord(t))
-		return err
-	})
+	_, err = s.conn.Exec(ctx, withLockAttempts(sqlDrop(listed), lockAttempts)+`
+		UPDATE queen.schema_functions SET leftovers = '{}', catalogue = `+catalogueExpr+newest)
 	if err != nil {
 		return fmt.Errorf("drop functions and views that no file defines: %w", err)
 	}
+	log.InfoContext(ctx, "obsolete functions and views dropped", "count", len(statements))
 	return nil
 }
 
@@ -171,13 +156,6 @@ func (s *session) awaitOpenTransactions(ctx context.Context) error {
 	return err
 }
 
-// isRedefinition reports the error of CREATE OR REPLACE when the result type or the name of a parameter would change.
-// A private helper may change in this way, but the old one must make way first.
-func isRedefinition(err error) bool {
-	var pg *pgconn.PgError
-	return errors.As(err, &pg) && pg.Code == "42P13"
-}
-
 var helperDefinition = regexp.MustCompile(`CREATE OR REPLACE (?:FUNCTION|PROCEDURE) queen\.(_\w+)`)
 
 // helpers returns the names of the private routines that the file defines.
@@ -188,42 +166,20 @@ func (f file) helpers() (names []string) {
 	return names
 }
 
-// findChangedHelpers applies the files in a transaction that it rolls back, and returns the private helpers of each
-// file that fails with a redefinition.
-func (s *session) findChangedHelpers(ctx context.Context, t target) (changed []string, err error) {
-	tx, err := s.conn.BeginTx(ctx, pgx.TxOptions{IsoLevel: pgx.ReadCommitted})
-	if err != nil {
-		return nil, fmt.Errorf("look for changed helpers: %w", err)
+// replacement returns a statement that applies the file over an earlier release. A private helper may change its
+// result type or the names of its parameters, which CREATE OR REPLACE refuses. The file's old helpers then make way.
+func (f file) replacement() string {
+	var handler string
+	if names := f.helpers(); len(names) > 0 {
+		handler = "EXCEPTION WHEN invalid_function_definition THEN\n" +
+			`FOR v_rename IN ` + sqlSelectRetire + ` FROM pg_catalog.pg_proc p
+    WHERE p.pronamespace = 'queen'::regnamespace AND p.proname = ANY ('{` + strings.Join(names, ",") + `}')
+LOOP EXECUTE v_rename; END LOOP;
+EXECUTE v_text;
+`
 	}
-	defer func() { err = errors.Join(err, tx.Rollback(ctx)) }()
-	if _, err := tx.Exec(ctx, sqlBeforeFiles); err != nil {
-		return nil, fmt.Errorf("prepare function transaction: %w", err)
-	}
-	if err := applyFiles(ctx, tx, t.files, onRedefinition); err != nil {
-		return nil, err
-	}
-	return texts(ctx, tx, `SELECT pg_catalog.string_to_table(pg_catalog.current_setting('regent.changed', true), ',')`)
-}
-
-// onRedefinition returns the EXCEPTION clause that retires the file's helpers, notes their names and tries again.
-func onRedefinition(f file) string {
-	return fmt.Sprintf(`EXCEPTION WHEN invalid_function_definition THEN
-    PERFORM pg_catalog.set_config('regent.list', '{%[1]s}', true), pg_catalog.set_config('regent.changed',
-        concat_ws(',', pg_catalog.current_setting('regent.changed', true), '%[1]s'), true);
-    %[2]s
-    EXECUTE v_text;`, strings.Join(f.helpers(), ","), sqlDrop(sqlRetireListed))
-}
-
-const sqlRetireListed = sqlSelectRetire + sqlOwnRoutines + ` AND p.proname = ANY (` + sqlList + `)`
-
-func retireHelpers(ctx context.Context, tx pgx.Tx, names []string) error {
-	if len(names) == 0 {
-		return nil
-	}
-	if err := dropWith(ctx, tx, sqlRetireListed, names); err != nil {
-		return fmt.Errorf("rename private functions: %w", err)
-	}
-	return nil
+	return "-- functions/" + f.path + "\nDO $file$\nDECLARE v_rename text; v_text text := $text$" + f.text + "$text$;\nBEGIN\nEXECUTE v_text;\n" +
+		handler + "END\n$file$;"
 }
 
 func texts(ctx context.Context, q Querier, query string, args ...any) ([]string, error) {

@@ -1,19 +1,12 @@
 package migrate
 
-import (
-	"context"
-	stdsql "database/sql"
-	"fmt"
+import "fmt"
 
-	"github.com/pressly/goose/v3"
-)
+// lockAttempts gives a schema change about 45 seconds to acquire its locks.
+const lockAttempts = 18
 
-const (
-	// lockAttempts gives a schema change about 45 seconds to acquire its locks.
-	lockAttempts = 18
-	// lastSelfLockingMigration is the newest migration that handles lock waits itself.
-	lastSelfLockingMigration = 14
-)
+// do returns a statement that runs a PL/pgSQL body.
+func do(body string) string { return "DO $regent$\nBEGIN\n" + body + "\nEND\n$regent$;" }
 
 // withLockAttempts returns a statement that runs a PL/pgSQL body under a short lock timeout, retrying on a timeout.
 //
@@ -39,26 +32,4 @@ BEGIN
         MESSAGE = 'open transactions hold locks in schema queen; migrate again when they have ended';
 END
 $regent$;`, attempts, body)
-}
-
-// usesLockAttempts reports whether the migrator retries m under a short lock timeout.
-// A migration that runs outside a transaction cannot be rolled back, so it is not retried.
-func (m migration) usesLockAttempts() bool {
-	return m.version > lastSelfLockingMigration && !m.noTransaction
-}
-
-// script returns the SQL that applies m inside a transaction.
-func (m migration) script() string {
-	if !m.usesLockAttempts() {
-		return m.file.text
-	}
-	return withLockAttempts("EXECUTE $migration$\n"+m.file.text+"$migration$;", lockAttempts) + "\n"
-}
-
-// forGoose returns a goose migration that runs the script of m.
-func (m migration) forGoose() *goose.Migration {
-	return goose.NewGoMigration(m.version, &goose.GoFunc{RunTx: func(ctx context.Context, tx *stdsql.Tx) error {
-		_, err := tx.ExecContext(ctx, m.script())
-		return err
-	}}, nil)
 }

@@ -12,14 +12,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 
-	"github.com/jackc/pgx/v5"
-	"github.com/pressly/goose/v3"
-
 	"regent.local/regent/db/connect"
-	"regent.local/regent/sql"
 )
 
 // Release numbers the set of stored functions in this binary. It rises with
@@ -33,8 +28,6 @@ const (
 	LockID = 778120010
 	// MinServerVersion is the oldest PostgreSQL that runs the functions.
 	MinServerVersion = 150000
-
-	migrationsTable = "queen.schema_migrations"
 )
 
 // stateError is a state of the database that the caller can act on. The command
@@ -70,29 +63,12 @@ var (
 	ErrLockTimeout = errors.New("another migration still holds the migration lock")
 )
 
-// source is what a migration applies. Tests replace it.
-type source struct {
-	migrations fs.FS // goose files at the top level
-	functions  fs.FS // function files, at any depth
-	release    int
-}
-
-func builtin() (source, error) {
-	migrations, err := fs.Sub(sql.Migrations, "migrations")
-	if err != nil {
-		return source{}, fmt.Errorf("open embedded migrations: %w", err)
-	}
-	functions, err := fs.Sub(sql.Functions, "functions")
-	if err != nil {
-		return source{}, fmt.Errorf("open embedded functions: %w", err)
-	}
-	return source{migrations: migrations, functions: functions, release: Release}, nil
-}
-
 // Up brings the database at dsn to this binary's schema and functions. It is
 // safe to call from many processes at once: one works, the others wait, at most
 // until ctx ends or, when ctx has no deadline, for five minutes. A database that
 // is current is left untouched. A nil log discards the progress lines.
+//
+// After an interruption, servers of the installed release still run and start, and calling Up again finishes the work.
 //
 // It returns ErrAhead, ErrEncoding, ErrExtension, ErrNoHistory, ErrPooler, ErrServerVersion,
 // ErrStreamsSchema or ErrLockTimeout, possibly wrapped, when it refuses; nothing has changed then.
@@ -132,6 +108,8 @@ func (s *session) apply(ctx context.Context, log *slog.Logger, src source) error
 	}
 	err = have.compare(want)
 	switch {
+	case err == nil && have.leftovers:
+		return s.dropLeftovers(ctx, log)
 	case err == nil:
 		log.InfoContext(ctx, "schema is current", "version", have.version, "release", have.release)
 		return nil
@@ -141,94 +119,20 @@ func (s *session) apply(ctx context.Context, log *slog.Logger, src source) error
 		return fmt.Errorf("%w but %s: use a database created with ENCODING 'UTF8', or add client_encoding=UTF8 to "+
 			"every connection string that Regent uses", ErrEncoding, connect.ForeignEncoding(s.conn.PgConn()))
 	}
-	if err := s.createSchema(ctx, have); err != nil {
-		return err
+	if _, err := s.conn.Exec(ctx, sqlActAsOwner(false)); err != nil {
+		return fmt.Errorf("switch to the owner of schema queen: %w", err)
+	}
+	if _, err := s.conn.Exec(ctx, do(sqlCreateSchema)); err != nil {
+		return fmt.Errorf("create schema queen: %w", err)
 	}
 	if err := s.prepareStreams(ctx, log, have, want); err != nil {
 		return err
 	}
-	if err := s.dropInvalidIndexes(ctx, log); err != nil {
+	if err := s.applyMigrations(ctx, log, src, have, want); err != nil {
 		return err
 	}
-	if err := s.advanceHistorySequence(ctx, have); err != nil {
+	if err := s.applyFunctions(ctx, log, want, sqlFinishMigrations(have, want)); err != nil {
 		return err
 	}
-	if err := s.applyMigrations(ctx, log, src, want); err != nil {
-		return err
-	}
-	return s.applyFunctions(ctx, log, want)
-}
-
-func (s *session) createSchema(ctx context.Context, have state) error {
-	if have.schema {
-		return nil
-	}
-	if _, err := s.conn.Exec(ctx, `CREATE SCHEMA IF NOT EXISTS queen`); err != nil {
-		return fmt.Errorf("create schema queen: %w", err)
-	}
-	return nil
-}
-
-// advanceHistorySequence lets goose record migrations in a history that was copied without its sequence.
-func (s *session) advanceHistorySequence(ctx context.Context, have state) error {
-	if len(have.applied) == 0 {
-		return nil
-	}
-	_, err := s.conn.Exec(ctx, `SELECT pg_catalog.setval(pg_catalog.pg_get_serial_sequence($1, 'id'), max(id)) FROM `+migrationsTable, migrationsTable)
-	if err != nil {
-		return fmt.Errorf("advance the sequence of %s: %w", migrationsTable, err)
-	}
-	return nil
-}
-
-// dropInvalidIndexes removes what a CREATE INDEX CONCURRENTLY that failed or was
-// killed left behind: IF NOT EXISTS would take it for the index, and no plan would
-// ever use it. What REINDEX CONCURRENTLY builds is left alone.
-func (s *session) dropInvalidIndexes(ctx context.Context, log *slog.Logger) error {
-	rows, err := s.conn.Query(ctx, `SELECT format('%I.%I', c.relnamespace::regnamespace, c.relname)
-		FROM pg_catalog.pg_index i JOIN pg_catalog.pg_class c ON c.oid = i.indexrelid
-		WHERE c.relnamespace IN (to_regnamespace('queen'), to_regnamespace('queen_streams'))
-			AND NOT i.indisvalid AND c.relname !~ '_cc(new|old)[0-9]*$'`)
-	if err != nil {
-		return fmt.Errorf("look for invalid indexes: %w", err)
-	}
-	names, err := pgx.CollectRows(rows, pgx.RowTo[string])
-	if err != nil {
-		return fmt.Errorf("look for invalid indexes: %w", err)
-	}
-	for _, name := range names {
-		log.WarnContext(ctx, "dropping a partially built index", "index", name)
-		if _, err := s.conn.Exec(ctx, "DROP INDEX IF EXISTS "+name); err != nil {
-			return fmt.Errorf("drop invalid index %s: %w", name, err)
-		}
-	}
-	return nil
-}
-
-func (s *session) applyMigrations(ctx context.Context, log *slog.Logger, src source, want target) error {
-	// Goose runs the other migrations from their files.
-	var replaced []string
-	var wrapped []*goose.Migration
-	for _, m := range want.migrations {
-		if m.usesLockAttempts() {
-			replaced, wrapped = append(replaced, m.file.path), append(wrapped, m.forGoose())
-		}
-	}
-	p, err := goose.NewProvider(goose.DialectPostgres, s.db, src.migrations,
-		goose.WithExcludeNames(replaced),
-		goose.WithGoMigrations(wrapped...),
-		goose.WithTableName(migrationsTable),
-		goose.WithDisableGlobalRegistry(true),
-		goose.WithLogger(goose.NopLogger()))
-	if err != nil {
-		return fmt.Errorf("read migrations: %w", err)
-	}
-	results, err := p.Up(ctx)
-	for _, r := range results {
-		log.InfoContext(ctx, "migration applied", "version", r.Source.Version, "duration", r.Duration)
-	}
-	if err != nil {
-		return fmt.Errorf("apply migrations: %w", err)
-	}
-	return nil
+	return s.dropLeftovers(ctx, log)
 }

@@ -55,10 +55,8 @@ func TestSixStartersAtOnce(t *testing.T) {
 func TestConcurrentIndexWithWaiters(t *testing.T) {
 	t.Parallel()
 	b := setup(t)
-	src := newSource(1, map[string]string{
-		"00001_a.sql": "-- +goose Up\nCREATE TABLE queen.a (id int);\n",
-		"00002_b.sql": "-- +goose NO TRANSACTION\n-- +goose Up\nCREATE INDEX CONCURRENTLY IF NOT EXISTS a_id_idx ON queen.a (id);\n",
-	})
+	require.NoError(t, up(t.Context(), b.dsn, nil, small(1, 1)))
+	src := indexed()
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
 	for _, err := range together(6, func() error { return up(ctx, b.dsn, nil, src) }) {

@@ -99,6 +99,19 @@ func TestPrintedFileEqualsMigration(t *testing.T) {
 	require.Equal(t, before, scalar[string](t, fromFile.conn, `SELECT string_agg(xmin::text, ',') FROM queen.schema_functions`))
 }
 
+// allSettings lists the session's settings. The view omits the role.
+const allSettings = `SELECT name || '=' || setting FROM pg_settings WHERE name NOT LIKE 'plpgsql.%' UNION ALL SELECT current_user`
+
+func TestPrintedFileRestoresSettings(t *testing.T) {
+	t.Parallel()
+	b := setup(t)
+	execSQL(t, b.conn, `SET lock_timeout = '7s'; BEGIN; SET LOCAL timezone = 'Asia/Tokyo'`)
+	settings := lines(t, b.conn, allSettings)
+	execSQL(t, b.conn, strings.Replace(printed(t, small(1, 1)), `\set ON_ERROR_STOP on`, "", 1))
+	require.Equal(t, settings, lines(t, b.conn, allSettings))
+	execSQL(t, b.conn, `CREATE TABLE my_orders (); COMMIT; SELECT FROM public.my_orders`)
+}
+
 // A file that was printed earlier is a starting point for a later binary.
 func TestUpgradeAfterPrintedFile(t *testing.T) {
 	t.Parallel()

@@ -88,6 +88,9 @@ func (s *session) prepare(ctx context.Context) error {
 	// is the one that the functions pin. A Citus coordinator must not copy the
 	// schema to its workers: with grants to the roles, that fails on circular
 	// dependencies. PostgreSQL without Citus accepts and ignores the setting.
+	//
+	// No timeout of the role may end an upgrade, which limits its own waits for locks. The other timeouts end the
+	// session of a migrator that has hung or lost its network, because it may hold locks on tables or the migration lock.
 	_, err := s.conn.Exec(ctx, `
 		SET search_path = queen, pg_catalog, pg_temp;
 		SET default_transaction_isolation = 'read committed';
@@ -95,7 +98,15 @@ func (s *session) prepare(ctx context.Context) error {
 		SET client_min_messages = 'warning';
 		SET citus.enable_ddl_propagation = off;
 		SET statement_timeout = 0;
-		SET idle_in_transaction_session_timeout = 0`)
+		SET lock_timeout = 0;
+		SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'transaction_timeout';
+		SET idle_in_transaction_session_timeout = '9s';
+		SET idle_session_timeout = '1min';
+		DO $$ BEGIN
+			SET client_connection_check_interval = '1s';
+		EXCEPTION WHEN invalid_parameter_value THEN
+			NULL; -- the server's operating system lacks this check
+		END $$`)
 	if err != nil {
 		return fmt.Errorf("prepare migration session: %w", err)
 	}

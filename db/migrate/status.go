@@ -37,13 +37,14 @@ type Status struct {
 	Extension bool `json:"extension"`
 	// NoHistory reports the condition of ErrNoHistory.
 	NoHistory bool `json:"noHistory,omitempty"`
+	// Leftovers reports that an interrupted upgrade has yet to drop obsolete functions or views. Servers can run.
+	Leftovers bool `json:"leftovers,omitempty"`
 	// State is "current", "behind" or "ahead".
 	State string `json:"state"`
 }
 
 // state is the schema state recorded in a database.
 type state struct {
-	schema    bool
 	streams   bool // the tables of queen_streams exist
 	noHistory bool
 	extension bool
@@ -52,6 +53,7 @@ type state struct {
 	release   int
 	hash      string
 	edited    bool
+	leftovers bool
 }
 
 // Check reports whether a server of this binary can run on the database: nil,
@@ -120,6 +122,7 @@ func (have state) status(want target) Status {
 		FunctionsEdited:  have.edited,
 		Extension:        have.extension,
 		NoHistory:        have.noHistory,
+		Leftovers:        have.leftovers,
 		State:            "current",
 	}
 	switch {
@@ -176,13 +179,12 @@ func readState(ctx context.Context, q Querier) (state, error) {
 	var st state
 	var migrations, functions, queues bool
 	err := q.QueryRow(ctx, `
-		SELECT to_regnamespace('queen') IS NOT NULL,
-			EXISTS (SELECT FROM pg_catalog.pg_extension WHERE extname = 'regent'),
+		SELECT EXISTS (SELECT FROM pg_catalog.pg_extension WHERE extname = 'regent'),
 			EXISTS (SELECT FROM pg_catalog.pg_tables WHERE schemaname = 'queen' AND tablename = 'schema_migrations'),
 			EXISTS (SELECT FROM pg_catalog.pg_tables WHERE schemaname = 'queen' AND tablename = 'schema_functions'),
 			EXISTS (SELECT FROM pg_catalog.pg_tables WHERE schemaname = 'queen' AND tablename = 'queues'),
 			EXISTS (SELECT FROM pg_catalog.pg_tables WHERE schemaname = 'queen_streams' AND tablename = 'state')`).
-		Scan(&st.schema, &st.extension, &migrations, &functions, &queues, &st.streams)
+		Scan(&st.extension, &migrations, &functions, &queues, &st.streams)
 	if err != nil {
 		return state{}, fmt.Errorf("look for schema queen: %w", err)
 	}
@@ -221,9 +223,10 @@ func readApplied(ctx context.Context, q Querier) ([]Migration, error) {
 }
 
 func (have *state) readFunctions(ctx context.Context, q Querier) error {
+	// Through JSON, a column that earlier releases lack reads as null.
 	rows, err := q.Query(ctx, `
-		SELECT release, hash, catalogue <> `+catalogueExpr+`
-		FROM queen.schema_functions
+		SELECT release, hash, catalogue <> `+catalogueExpr+`, to_jsonb(f) -> 'leftovers' -> 0 IS NOT NULL
+		FROM queen.schema_functions f
 		ORDER BY release DESC
 		LIMIT 1`)
 	if err != nil {
@@ -231,7 +234,7 @@ func (have *state) readFunctions(ctx context.Context, q Querier) error {
 	}
 	defer rows.Close()
 	if rows.Next() {
-		if err := rows.Scan(&have.release, &have.hash, &have.edited); err != nil {
+		if err := rows.Scan(&have.release, &have.hash, &have.edited, &have.leftovers); err != nil {
 			return fmt.Errorf("read function release: %w", err)
 		}
 	}

@@ -54,8 +54,8 @@ func (s *session) prepareStreams(ctx context.Context, log *slog.Logger, have sta
 	log.WarnContext(ctx, "the tables of schema queen_streams are missing; creating them without any stream state")
 	var script strings.Builder // one transaction, so that an interruption cannot leave the tables without an index
 	for _, m := range want.migrations {
-		if changesStreams(m) && m.version <= have.version {
-			script.WriteString(m.script())
+		if changesStreams(m) {
+			script.WriteString(m.file.text)
 		}
 	}
 	if _, err := s.conn.Exec(ctx, script.String()); err != nil {

@@ -24,7 +24,7 @@ func newMigrateCmd() *cobra.Command {
 queen_server if they are missing, and grants them their functions. Grant them to
 your login roles: GRANT queen_server TO app. It requires a superuser, or the
 schema owner with CREATEROLE, and is safe to repeat.`
-	cmd.Example = `  regent migrate up
+	cmd.Example = `  regent migrate up --if-needed
   regent migrate --roles`
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if !roles {
@@ -50,6 +50,7 @@ func dsnFlag(cmd *cobra.Command, dsn *string) {
 
 func newMigrateUpCmd() *cobra.Command {
 	var dsn string
+	var ifNeeded bool
 	cmd := &cobra.Command{
 		Use:   "up",
 		Short: "Upgrade the tables and functions to this version",
@@ -61,15 +62,18 @@ that uses the regent extension (run ALTER EXTENSION regent UPDATE there). The
 role needs only CREATE on the database, the first time. Do not connect through a
 transaction pooler.
 
-Exits with code 4 if the schema is already current.`,
-		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return migrateUp(cmd, dsn) },
+If it is interrupted, the servers keep working, and running it again finishes
+the upgrade. Without --if-needed, it exits with code 4 if there is nothing to do.`,
+		Example: `  regent migrate up --if-needed`,
+		Args:    cobra.NoArgs,
+		RunE:    func(cmd *cobra.Command, _ []string) error { return migrateUp(cmd, dsn, ifNeeded) },
 	}
+	cmd.Flags().BoolVar(&ifNeeded, "if-needed", false, "exit with code 0 if there is nothing to do, for deployment scripts")
 	dsnFlag(cmd, &dsn)
 	return cmd
 }
 
-func migrateUp(cmd *cobra.Command, flag string) error {
+func migrateUp(cmd *cobra.Command, flag string, ifNeeded bool) error {
 	dsn, err := target.ResolveDatabase(cmd, flag)
 	if err != nil {
 		return err
@@ -82,7 +86,7 @@ func migrateUp(cmd *cobra.Command, flag string) error {
 	if err := migrate.Up(cmd.Context(), dsn, log); err != nil {
 		return daemon.MigrationError(err)
 	}
-	if before.State == "current" {
+	if before.State == "current" && !before.Leftovers && !ifNeeded {
 		return term.NothingToDo("nothing to do: the schema is current")
 	}
 	return nil
@@ -132,6 +136,8 @@ func functionsState(st migrate.Status) string {
 		return "absent"
 	case st.FunctionsEdited:
 		return fmt.Sprintf("release %d, edited by hand", st.Release)
+	case st.FunctionsCurrent && st.Leftovers:
+		return fmt.Sprintf("release %d, current; regent migrate up has yet to drop obsolete ones", st.Release)
 	case st.FunctionsCurrent:
 		return fmt.Sprintf("release %d, current", st.Release)
 	}

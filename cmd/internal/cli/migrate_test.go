@@ -29,6 +29,7 @@ func TestMigrateOnAnExtensionDatabase(t *testing.T) {
 	up := func() clitest.Result { return clitest.Call(t, "", "migrate", "up", "--dsn", dsn) }
 	status := func() clitest.Result { return clitest.Call(t, "", "migrate", "status", "-o", "table", "--dsn", dsn) }
 	require.Equal(t, 0, up().Code)
+	require.Equal(t, 0, clitest.Call(t, "", "migrate", "up", "--if-needed", "--dsn", dsn).Code)
 	require.NotContains(t, status().Out, "extension")
 
 	exec(dsn, `BEGIN; SET LOCAL allow_system_table_mods = on;
@@ -39,6 +40,7 @@ func TestMigrateOnAnExtensionDatabase(t *testing.T) {
 	exec(dsn, `UPDATE queen.schema_functions SET hash = 'of an older release'`)
 	behind := up()
 	require.Equal(t, term.ExitUser, behind.Code)
+	require.Equal(t, term.ExitUser, clitest.Call(t, "", "migrate", "up", "--if-needed", "--dsn", dsn).Code)
 	require.Contains(t, behind.Err, "run ALTER EXTENSION regent UPDATE")
 	require.NotContains(t, behind.Err, "migrate up")
 	require.Regexp(t, `(?m)^schema +behind\s+owner +extension regent`, status().Out)

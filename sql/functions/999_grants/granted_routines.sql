@@ -97,14 +97,13 @@ DO $$
 DECLARE
     r record;
 BEGIN
-    -- The loader drops routines that its transaction did not write, and a GRANT counts as a write. So while it runs,
-    -- which _raise shows, obsolete routines are skipped.
+    -- The loader drops the routines whose catalog rows have not moved since it listed them in regent.old_routines.
+    -- A GRANT would move the row, so these obsolete routines are skipped.
     FOR r IN
         SELECT g.grantee, g.routine
         FROM queen._granted_routines() g
         JOIN pg_catalog.pg_proc p ON p.oid = g.routine
-        JOIN pg_catalog.pg_proc marker ON marker.oid = 'queen._raise'::regproc
-        WHERE p.xmin = marker.xmin OR marker.xmin <> pg_catalog.pg_current_xact_id()::xid
+        WHERE p.ctid NOT IN (SELECT unnest(nullif(current_setting('regent.old_routines', true), '')::tid[]))
     LOOP
         IF EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = r.grantee) THEN
             EXECUTE format('GRANT USAGE ON SCHEMA queen TO %I', r.grantee);

@@ -1,0 +1,66 @@
+package compat
+
+import (
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// interrupter ends a session at its first schema change after the migration that its setting test.stop_after names.
+// That change has been made, but not committed or recorded.
+const interrupter = `
+CREATE FUNCTION public.reached() RETURNS bigint LANGUAGE plpgsql AS $$
+BEGIN
+    IF to_regclass('queen.schema_upgrade') IS NULL THEN
+        RETURN (SELECT max(version_id) FROM queen.schema_migrations);
+    END IF;
+    RETURN (SELECT max(version_id) FROM queen.schema_upgrade);
+END $$;
+CREATE FUNCTION public.interrupt() RETURNS event_trigger LANGUAGE plpgsql AS $$
+BEGIN
+    IF public.reached() >= current_setting('test.stop_after', true)::int THEN
+        PERFORM pg_terminate_backend(pg_backend_pid()), pg_sleep(60);
+    END IF;
+END $$;
+CREATE EVENT TRIGGER interrupt ON ddl_command_end EXECUTE FUNCTION public.interrupt()`
+
+// Each run of migrate up completes one migration and is then interrupted. The released server must keep working, and
+// another one must be able to start. Like the rolling upgrade, this does not share the processors with other tests.
+func TestUpgradeInterruptedAfterEachStep(t *testing.T) {
+	for _, released := range releases {
+		t.Run(released.name, func(t *testing.T) {
+			in := install(t, released)
+			in.runFixtures(released, "before.sql")
+			in.exec(interrupter)
+			in.serve(released, "LOG_LEVEL=debug", "STATS_INTERVAL_MS=1000")
+			traffic := in.startTraffic()
+			var status struct{ Pending []int }
+			require.NoError(t, json.Unmarshal([]byte(in.run(current, "", "migrate", "status")), &status))
+
+			for _, version := range status.Pending {
+				cmd := in.command(current, "migrate", "up")
+				cmd.Env = append(cmd.Env, fmt.Sprint("PGOPTIONS=-c test.stop_after=", version))
+				out, err := cmd.CombinedOutput()
+				require.Error(t, err, "%s", out)
+				require.Contains(t, string(out), "57P01")
+				require.NotEmpty(t, in.query(`SELECT '' WHERE public.reached() >= $1`, version), "%s", out)
+
+				logged := len(readFile(t, in.logPath()))
+				newInstallation(t, in.dsn).serve(released)()
+				traffic.awaitProgress()
+				stats := regexp.MustCompile(`maintenance ran\W+loop\W+stats\W+worked|\b(WARN|ERROR)\b`)
+				await(t, "the statistics", func() bool { return stats.MatchString(readFile(t, in.logPath())[logged:]) })
+				require.Empty(t, warnings(readFile(t, in.logPath())[logged:]), "after migration %d", version)
+			}
+
+			in.run(current, "", "migrate", "up")
+			in.run(current, "", "migrate", "up", "--if-needed")
+			newInstallation(t, in.dsn).serve(current)()
+			traffic.finish()
+			in.run(current, "", "verify")
+		})
+	}
+}
