@@ -28,9 +28,11 @@ const (
     applied_at timestamptz NOT NULL DEFAULT now()
 );
 IF NOT EXISTS (
-    SELECT FROM pg_catalog.pg_attribute WHERE attrelid = 'queen.schema_functions'::regclass AND attname = 'leftovers'
+    SELECT FROM pg_catalog.pg_attribute WHERE attrelid = 'queen.schema_functions'::regclass AND attname = 'oldest_server'
 ) THEN
-    ALTER TABLE queen.schema_functions ADD COLUMN leftovers text[] NOT NULL DEFAULT '{}';
+    ALTER TABLE queen.schema_functions
+        ADD COLUMN IF NOT EXISTS leftovers text[] NOT NULL DEFAULT '{}',
+        ADD COLUMN oldest_server int NOT NULL DEFAULT 0;
     COMMENT ON TABLE queen.schema_functions IS 'Which function files are in the database: one row per release.';
     COMMENT ON TABLE queen.schema_migrations IS
         'Which migrations have made the tables: one row per migration, as goose keeps it.';
@@ -95,11 +97,12 @@ $regent$;`
 
 // sqlRecord stores which files are in the database now, and the statements that drop the remaining leftovers.
 func sqlRecord(t target) string {
-	return fmt.Sprintf(`INSERT INTO queen.schema_functions AS f (release, hash, catalogue, leftovers)
-VALUES (%d, '%s', %s, ARRAY(%s))
+	return fmt.Sprintf(`INSERT INTO queen.schema_functions AS f (release, oldest_server, hash, catalogue, leftovers)
+VALUES (%d, %d, '%s', %s, ARRAY(%s))
 ON CONFLICT (release) DO UPDATE
-SET hash = excluded.hash, catalogue = excluded.catalogue, leftovers = excluded.leftovers, applied_at = now();`,
-		t.release, t.hash, catalogueExpr, sqlLeftovers)
+SET oldest_server = excluded.oldest_server, hash = excluded.hash, catalogue = excluded.catalogue,
+    leftovers = excluded.leftovers, applied_at = now();`,
+		t.release, t.oldestServer, t.hash, catalogueExpr, sqlLeftovers)
 }
 
 // applyFunctions replaces the functions and views, and makes the given changes of tables, in one transaction.

@@ -22,6 +22,10 @@ import (
 // the functions in the database are not its own.
 const Release = 4
 
+// oldestServer is the oldest release whose servers may start on the schema of this one. It is stored in the database,
+// where they read it. Servers before release 4 do not, and refuse every later schema.
+const oldestServer = 4
+
 // Numbers of the schema that are never changed.
 const (
 	// LockID is the advisory lock that whoever changes the schema holds.
@@ -41,7 +45,7 @@ func (e stateError) ExitCode() int { return 1 }
 
 // States of a database that stop a migration or a server.
 var (
-	// ErrAhead means that a newer release has migrated the database. Nothing was changed.
+	// ErrAhead means that a newer release has migrated the database, and that this one cannot use it. Nothing was changed.
 	ErrAhead error = stateError("schema is newer than this binary")
 	// ErrBehind means that the database waits for a migration.
 	ErrBehind error = stateError("schema is older than this binary: run regent migrate up")
@@ -66,7 +70,8 @@ var (
 // Up brings the database at dsn to this binary's schema and functions. It is
 // safe to call from many processes at once: one works, the others wait, at most
 // until ctx ends or, when ctx has no deadline, for five minutes. A database that
-// is current is left untouched. A nil log discards the progress lines.
+// is current, or has a later schema that Check accepts, is left untouched without
+// waiting. A nil log discards the progress lines.
 //
 // After an interruption, servers of the installed release still run and start, and calling Up again finishes the work.
 //
@@ -89,30 +94,46 @@ func up(ctx context.Context, dsn string, log *slog.Logger, src source) (err erro
 		return err
 	}
 	defer s.close()
-	if err := s.lock(ctx, log); err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, s.unlock(ctx)) }()
-	return s.apply(ctx, log, src)
-}
-
-// apply does the work of Up under the lock.
-func (s *session) apply(ctx context.Context, log *slog.Logger, src source) error {
 	want, err := src.read()
 	if err != nil {
 		return err
 	}
+	// A server that restarts must not wait for the lock while a later release upgrades the schema.
+	if have, err := readState(ctx, s.conn); err != nil || have.needsNothing(ctx, log, want) {
+		return err
+	}
+	if err := s.lock(ctx, log); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, s.unlock(ctx)) }()
+	return s.apply(ctx, log, src, want)
+}
+
+// needsNothing reports whether Up has nothing to do, and if so logs why.
+func (have state) needsNothing(ctx context.Context, log *slog.Logger, want target) bool {
+	switch {
+	case have.compare(want) != nil:
+		return false
+	case have.ahead(want):
+		log.InfoContext(ctx, "schema is newer than this binary, which can use it", "version", have.version, "release", have.release)
+	case have.leftovers:
+		return false
+	default:
+		log.InfoContext(ctx, "schema is current", "version", have.version, "release", have.release)
+	}
+	return true
+}
+
+// apply does the work of Up under the lock.
+func (s *session) apply(ctx context.Context, log *slog.Logger, src source, want target) error {
 	have, err := readState(ctx, s.conn)
-	if err != nil {
+	if err != nil || have.needsNothing(ctx, log, want) {
 		return err
 	}
 	err = have.compare(want)
 	switch {
-	case err == nil && have.leftovers:
-		return s.dropLeftovers(ctx, log)
 	case err == nil:
-		log.InfoContext(ctx, "schema is current", "version", have.version, "release", have.release)
-		return nil
+		return s.dropLeftovers(ctx, log)
 	case errors.Is(err, ErrAhead), errors.Is(err, ErrNoHistory), have.extension:
 		return err
 	case len(have.applied) == 0 && connect.ForeignEncoding(s.conn.PgConn()) != "":

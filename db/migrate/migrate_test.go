@@ -163,6 +163,30 @@ func TestNewerSchemaIsLeftAlone(t *testing.T) {
 	require.Equal(t, 2, scalar[int](t, b.conn, `SELECT queen.f()`))
 }
 
+// An application restarts during a rollout, or is rolled back.
+func TestLaterSchemaAdmitsEarlierReleases(t *testing.T) {
+	t.Parallel()
+	b := setup(t)
+	later := indexed()
+	later.release, later.oldestServer = 6, 5
+	require.NoError(t, up(t.Context(), b.dsn, nil, later))
+	execSQL(t, b.conn, `SELECT pg_advisory_lock(778120010)`) // the next upgrade is running
+
+	require.NoError(t, check(t.Context(), b.conn, small(5, 1)))
+	require.NoError(t, up(t.Context(), b.dsn, nil, small(5, 1)))
+	require.Equal(t, 2, scalar[int](t, b.conn, `SELECT queen.f()`))
+	st, err := report(t.Context(), b.dsn, small(5, 1))
+	require.NoError(t, err)
+	require.Equal(t, []any{"ahead", true}, []any{st.State, st.Compatible})
+
+	execSQL(t, b.conn, `SELECT pg_advisory_unlock_all()`)
+	for _, err := range []error{check(t.Context(), b.conn, small(4, 1)), up(t.Context(), b.dsn, nil, small(4, 1))} {
+		require.ErrorIs(t, err, ErrAhead)
+		require.ErrorContains(t, err, "run release 5 of regent or a later one")
+	}
+	require.ErrorIs(t, check(t.Context(), b.conn, small(7, 1)), ErrAhead, "its functions are not installed")
+}
+
 func TestCheckAndReport(t *testing.T) {
 	t.Parallel()
 	b := setup(t)

@@ -63,6 +63,9 @@ func (s *session) applyRoles(ctx context.Context, log *slog.Logger, src source) 
 	if err != nil {
 		return err
 	}
+	if have.ahead(want) { // The grants of this release would miss the functions of a later one.
+		return fmt.Errorf("%w: run regent migrate --roles with release %d", ErrAhead, have.release)
+	}
 	if have.release > 0 {
 		if err := have.compare(want); err != nil {
 			return err

@@ -19,6 +19,8 @@ type source struct {
 	migrations fs.FS // goose files at the top level
 	functions  fs.FS // function files, at any depth
 	release    int
+	// oldestServer is the oldest release that can use the schema. Zero admits no other release.
+	oldestServer int
 }
 
 func builtin() (source, error) {
@@ -30,7 +32,7 @@ func builtin() (source, error) {
 	if err != nil {
 		return source{}, fmt.Errorf("open embedded functions: %w", err)
 	}
-	return source{migrations: migrations, functions: functions, release: Release}, nil
+	return source{migrations: migrations, functions: functions, release: Release, oldestServer: oldestServer}, nil
 }
 
 // file is one function file.
@@ -41,10 +43,11 @@ type file struct {
 
 // target is the schema that a source describes.
 type target struct {
-	migrations []migration // by version, ascending
-	files      []file      // function files in path order
-	hash       string      // of paths and contents of the function files
-	release    int
+	migrations   []migration // by version, ascending
+	files        []file      // function files in path order
+	hash         string      // of paths and contents of the function files
+	release      int
+	oldestServer int
 }
 
 // version is the newest migration, 0 for none.
@@ -62,7 +65,7 @@ func (src source) read() (target, error) {
 	if err != nil {
 		return target{}, err
 	}
-	t := target{migrations: migrations, release: src.release}
+	t := target{migrations: migrations, release: src.release, oldestServer: src.oldestServer}
 	t.files, err = readFiles(src.functions)
 	if err != nil {
 		return target{}, fmt.Errorf("read function files: %w", err)

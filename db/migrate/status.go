@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -39,6 +40,8 @@ type Status struct {
 	NoHistory bool `json:"noHistory,omitempty"`
 	// Leftovers reports that an interrupted upgrade has yet to drop obsolete functions or views. Servers can run.
 	Leftovers bool `json:"leftovers,omitempty"`
+	// Compatible reports that the schema is ahead, but that a server of this binary can run on it.
+	Compatible bool `json:"compatible,omitempty"`
 	// State is "current", "behind" or "ahead".
 	State string `json:"state"`
 }
@@ -54,11 +57,14 @@ type state struct {
 	hash      string
 	edited    bool
 	leftovers bool
+	// oldestServer is the oldest release that may use the schema, or zero if the schema does not say.
+	oldestServer int
 }
 
 // Check reports whether a server of this binary can run on the database: nil,
 // ErrBehind (never migrated included), ErrExtension, ErrNoHistory or ErrAhead, possibly
-// wrapped. It changes nothing and takes no lock.
+// wrapped. A later schema is accepted unless it declares this release too old.
+// Check changes nothing and takes no lock.
 func Check(ctx context.Context, conn Querier) error {
 	src, err := builtin()
 	if err != nil {
@@ -127,7 +133,7 @@ func (have state) status(want target) Status {
 	}
 	switch {
 	case have.ahead(want):
-		st.State = "ahead"
+		st.State, st.Compatible = "ahead", have.compare(want) == nil
 	case have.compare(want) != nil:
 		st.State = "behind"
 	}
@@ -157,11 +163,10 @@ func (have state) compare(want target) error {
 		behind = ErrExtension
 	}
 	switch {
-	case have.ahead(want):
-		return fmt.Errorf("%w: database version %d release %d, binary version %d release %d",
-			ErrAhead, have.version, have.release, want.version(), want.release)
 	case have.noHistory:
 		return ErrNoHistory
+	case have.ahead(want):
+		return have.compareLater(want)
 	case len(have.pending(want)) > 0:
 		return fmt.Errorf("%w: pending migrations: %v", behind, have.pending(want))
 	case have.release != want.release || have.hash != want.hash:
@@ -172,6 +177,21 @@ func (have state) compare(want target) error {
 		return fmt.Errorf("%w: functions were edited in the database", behind)
 	}
 	return nil
+}
+
+// compareLater returns nil or ErrAhead for the schema of a later release. Only that release can check its functions.
+func (have state) compareLater(want target) error {
+	var remedy string
+	switch {
+	case have.oldestServer == 0 || have.oldestServer > want.release:
+		remedy = fmt.Sprintf("run release %d of regent or a later one", cmp.Or(have.oldestServer, have.release))
+	case len(have.pending(want)) > 0 || have.release < want.release || have.lostStreams(want):
+		remedy = "the schema is incomplete: run regent migrate up with the newest release in use"
+	default:
+		return nil
+	}
+	return fmt.Errorf("%w: database version %d release %d, binary version %d release %d: %s",
+		ErrAhead, have.version, have.release, want.version(), want.release, remedy)
 }
 
 // readState asks first what exists, so that it works on an empty database.
@@ -225,7 +245,8 @@ func readApplied(ctx context.Context, q Querier) ([]Migration, error) {
 func (have *state) readFunctions(ctx context.Context, q Querier) error {
 	// Through JSON, a column that earlier releases lack reads as null.
 	rows, err := q.Query(ctx, `
-		SELECT release, hash, catalogue <> `+catalogueExpr+`, to_jsonb(f) -> 'leftovers' -> 0 IS NOT NULL
+		SELECT release, hash, catalogue <> `+catalogueExpr+`, to_jsonb(f) -> 'leftovers' -> 0 IS NOT NULL,
+			coalesce((to_jsonb(f) ->> 'oldest_server')::int, 0)
 		FROM queen.schema_functions f
 		ORDER BY release DESC
 		LIMIT 1`)
@@ -234,7 +255,7 @@ func (have *state) readFunctions(ctx context.Context, q Querier) error {
 	}
 	defer rows.Close()
 	if rows.Next() {
-		if err := rows.Scan(&have.release, &have.hash, &have.edited, &have.leftovers); err != nil {
+		if err := rows.Scan(&have.release, &have.hash, &have.edited, &have.leftovers, &have.oldestServer); err != nil {
 			return fmt.Errorf("read function release: %w", err)
 		}
 	}

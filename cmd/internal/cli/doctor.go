@@ -195,6 +195,9 @@ func schemaFindings(st migrate.Status) []finding {
 	switch {
 	case st.NoHistory:
 		return []finding{{"functions", "error", "schema queen", migrate.ErrNoHistory.Error(), ""}}
+	case st.Compatible:
+		return []finding{{"functions", "note", fmt.Sprintf("release %d", st.Release),
+			fmt.Sprintf("a newer version has migrated this database, and servers of release %d can still use it", st.BinaryRelease), ""}}
 	case st.State == "ahead":
 		return []finding{{"functions", "warning", fmt.Sprintf("release %d", st.Release),
 			fmt.Sprintf("a newer version has migrated this database: this program has release %d", st.BinaryRelease), ""}}

@@ -86,7 +86,11 @@ func migrateUp(cmd *cobra.Command, flag string, ifNeeded bool) error {
 	if err := migrate.Up(cmd.Context(), dsn, log); err != nil {
 		return daemon.MigrationError(err)
 	}
-	if before.State == "current" && !before.Leftovers && !ifNeeded {
+	switch {
+	case ifNeeded:
+	case before.Compatible:
+		return term.NothingToDo("nothing to do: this version can use the newer schema")
+	case before.State == "current" && !before.Leftovers:
 		return term.NothingToDo("nothing to do: the schema is current")
 	}
 	return nil
@@ -118,6 +122,9 @@ func newMigrateStatusCmd() *cobra.Command {
 
 func statusTable(st migrate.Status) term.Table {
 	t := term.Table{Rows: [][]string{{"schema", st.State}}}
+	if st.Compatible {
+		t.Rows[0][1] += ", and usable by this version"
+	}
 	if st.Extension {
 		t.Rows = append(t.Rows, []string{"owner", "extension regent, upgraded by ALTER EXTENSION regent UPDATE"})
 	}

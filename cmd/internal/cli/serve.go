@@ -109,9 +109,9 @@ func newServeCmd() *cobra.Command {
 Any number of servers can share a database.
 
 It exits if the schema is out of date, unless --migrate or
-QUEEN_APPLY_SCHEMA=true is set. It listens on 127.0.0.1 by default. On SIGINT or
-SIGTERM it stops accepting requests, ends waiting pops and finishes running
-requests.
+QUEEN_APPLY_SCHEMA=true is set. It runs on a newer schema unless that declares
+it too old. It listens on 127.0.0.1 by default. On SIGINT or SIGTERM it stops
+accepting requests, ends waiting pops and finishes running requests.
 
 With several hosts in the connection string, it follows the primary through a
 failover. With --read-only it prefers a standby, rejects writes and pops, and

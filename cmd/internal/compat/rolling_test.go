@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"sync"
@@ -66,4 +67,25 @@ func TestReleasedServerSurvivesMigration(t *testing.T) {
 		require.Empty(t, warnings(readFile(t, in.logPath())[migrated:]))
 		in.run(current, "", "verify")
 	})
+}
+
+// The next release is imitated by a migration, a changed function and its rows in the history.
+func TestServerStartsOnLaterSchema(t *testing.T) {
+	t.Parallel()
+	in := install(t, current)
+	in.exec(`ALTER TABLE queen.queues ADD COLUMN later int;
+		CREATE FUNCTION queen.later_v1() RETURNS int LANGUAGE sql AS 'SELECT 1';
+		INSERT INTO queen.schema_migrations (version_id, is_applied) SELECT max(version_id) + 1, true FROM queen.schema_migrations;
+		INSERT INTO queen.schema_functions (release, oldest_server, hash, catalogue)
+		SELECT release + 1, oldest_server, 'later', queen._functions_checksum() FROM queen.schema_functions`)
+	in.run(current, "", "migrate", "up", "--if-needed")
+	for _, migrate := range []string{"false", "true"} {
+		stop := in.serve(current, "QUEEN_APPLY_SCHEMA="+migrate)
+		in.useCLI(current, "migrate-"+migrate)
+		stop()
+	}
+	in.exec(`SELECT queen.later_v1(); UPDATE queen.schema_functions SET oldest_server = release`)
+	out, err := in.command(current, "serve", "--migrate").CombinedOutput()
+	require.Error(t, err)
+	require.Contains(t, string(out), fmt.Sprintf("run release %d of regent", current.release+1))
 }
