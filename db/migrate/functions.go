@@ -11,10 +11,12 @@ import (
 )
 
 // sqlBeforeFiles prepares the transaction that applies the function files. It takes the locks that other sessions may
-// hold, and runs the given changes of tables in the same attempts, so that a failed attempt releases everything.
+// hold, including those of the tables that a query selects. It runs the changes of these in the same attempts, so
+// that a failed attempt releases everything.
 // Bodies are not checked at this point, so that the order of the files does not matter; sqlValidate checks them afterwards.
-func sqlBeforeFiles(changes string) string {
-	return withLockAttempts(sqlLockViews+"\n"+changes+"\n"+sqlCreateReleases, lockAttempts) + "\n" + do(sqlNoteOldRows+`
+func sqlBeforeFiles(tables, changes string) string {
+	relations := "SELECT oid FROM (" + tables + "\nUNION " + sqlViews + ") r (oid) ORDER BY oid DESC"
+	return withLockAttempts(relations, changes+"\n"+sqlCreateReleases, lockAttempts) + "\n" + do(sqlNoteOldRows+`
 SET LOCAL check_function_bodies = off;
 SET LOCAL lock_timeout = '5s';`)
 }
@@ -38,20 +40,9 @@ IF NOT EXISTS (
         'Which migrations have made the tables: one row per migration, as goose keeps it.';
 END IF;`
 
-	// The files replace every view. Locking the views one at a time would deadlock with their readers, so all are
-	// locked first, newest first because newer views read older ones. ALTER VIEW ... OWNER locks only the view,
-	// whereas LOCK would also lock its tables.
-	sqlLockViews = `DECLARE
-    r record;
-BEGIN
-    FOR r IN
-        SELECT c.oid, c.relowner FROM pg_catalog.pg_class c
-        WHERE c.relnamespace = 'queen'::regnamespace AND c.relkind = 'v' AND pg_has_role(c.relowner, 'USAGE')
-        ORDER BY c.oid DESC
-    LOOP
-        EXECUTE format('ALTER VIEW %s OWNER TO %s', r.oid::regclass, r.relowner::regrole);
-    END LOOP;
-END;`
+	// The files replace every view, so all are locked first. Newer views read older ones.
+	sqlViews = `SELECT oid FROM pg_catalog.pg_class
+    WHERE relnamespace = 'queen'::regnamespace AND relkind = 'v' AND pg_has_role(relowner, 'USAGE')`
 
 	sqlValidate = `DO $regent$
 DECLARE
@@ -111,7 +102,7 @@ SET oldest_server = excluded.oldest_server, hash = excluded.hash, catalogue = ex
 // runs and commits without waiting for this process or the network.
 func (s *session) applyFunctions(ctx context.Context, log *slog.Logger, t target, changes string) error {
 	const before = 2 // the statements of sqlBeforeFiles
-	statements := []string{sqlBeforeFiles(changes)}
+	statements := []string{sqlBeforeFiles(sqlChangedTables(changes), changes)}
 	for _, f := range t.files {
 		statements = append(statements, f.replacement())
 	}

@@ -134,7 +134,7 @@ func (s *session) dropLeftovers(ctx context.Context, log *slog.Logger) error {
 	if err := s.awaitOpenTransactions(ctx); err != nil {
 		return fmt.Errorf("wait for running calls: %w", err)
 	}
-	_, err = s.conn.Exec(ctx, withLockAttempts(sqlDrop(listed), lockAttempts)+`
+	_, err = s.conn.Exec(ctx, withLockAttempts(sqlNoRelations, sqlDrop(listed), lockAttempts)+`
 		UPDATE queen.schema_functions SET leftovers = '{}', catalogue = `+catalogueExpr+newest)
 	if err != nil {
 		return fmt.Errorf("drop functions and views that no file defines: %w", err)

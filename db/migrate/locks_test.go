@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"log/slog"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgproto3"
 	"github.com/stretchr/testify/require"
+	"golang.org/x/sync/errgroup"
 )
 
 func TestWaitingMigrationDoesNotBlockReaders(t *testing.T) {
@@ -35,7 +37,7 @@ func TestLockAttemptsGiveUp(t *testing.T) {
 	b := setup(t)
 	execSQL(t, b.conn, `CREATE TABLE a (id int)`)
 	execSQL(t, openConn(t, b.dsn), `BEGIN; SELECT FROM a`)
-	_, err := b.conn.Exec(t.Context(), withLockAttempts(`ALTER TABLE a ADD n int;`, 2))
+	_, err := b.conn.Exec(t.Context(), withLockAttempts(sqlNoRelations, `ALTER TABLE a ADD n int;`, 2))
 	require.ErrorContains(t, err, "migrate again when they have ended (SQLSTATE 55P03)")
 }
 
@@ -61,4 +63,28 @@ func TestFunctionFilesShareOneRoundTrip(t *testing.T) {
 	require.NoError(t, (&session{conn: conn}).applyFunctions(t.Context(), slog.New(slog.DiscardHandler), changed, ""))
 	require.Less(t, strings.Count(trace.String(), "ReadyForQuery"), count)
 	require.Equal(t, "bigint", scalar[string](t, b.conn, `SELECT pg_typeof(queen._f199())::text`))
+}
+
+// Each call reads the tables in the opposite order to the migration's, and so holds the one that it needs next.
+func TestMigrationGetsItsLocksUnderLoad(t *testing.T) {
+	t.Parallel()
+	b := setup(t)
+	files := map[string]string{"00001_a.sql": tableA + "CREATE TABLE queen.b ();\n"}
+	require.NoError(t, up(t.Context(), b.dsn, nil, newSource(1, files)))
+	files["00015_b.sql"] = "-- +goose Up\nALTER TABLE queen.a ADD n int;\nALTER TABLE queen.b ADD n int;\n"
+	var calls errgroup.Group
+	var upgraded atomic.Bool
+	for range 4 {
+		conn := openConn(t, b.dsn)
+		calls.Go(func() (err error) {
+			for err == nil && !upgraded.Load() {
+				_, err = conn.Exec(t.Context(), `SELECT FROM queen.b; SELECT pg_sleep(0.01); SELECT FROM queen.a`)
+			}
+			return err
+		})
+	}
+	err := up(t.Context(), b.dsn, nil, newSource(1, files))
+	upgraded.Store(true)
+	require.NoError(t, calls.Wait())
+	require.NoError(t, err)
 }

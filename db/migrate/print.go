@@ -14,7 +14,8 @@ const printHeader = `-- Regent, function release %d: schemas queen and queen_str
 -- Needs PostgreSQL 15 or newer and a role with CREATE on the database, no superuser.
 -- It is for a database without Regent: on any other it stops at its first
 -- statement and changes nothing. Upgrade with "regent migrate up", which finds
--- nothing to do after this file of the same release.
+-- nothing to do after this file of the same release. For a driver or a migration
+-- tool, use "regent migrate print --plain".
 
 \set ON_ERROR_STOP on
 

@@ -65,7 +65,7 @@ func (t target) installation() []string {
 	for _, m := range t.migrations {
 		script = append(script, "-- migrations/"+m.file.path+"\n\n"+m.file.text+sqlApplied(m.version))
 	}
-	script = append(script, sqlBeforeFiles(""))
+	script = append(script, sqlBeforeFiles(sqlNoRelations, ""))
 	for _, f := range t.files {
 		script = append(script, "-- functions/"+f.path+"\n\n"+f.text)
 	}
@@ -73,16 +73,21 @@ func (t target) installation() []string {
 }
 
 // upgrade returns the script for a database that has the migrations up to the given version, and perhaps later ones.
+// They share their attempts to lock, because a failed attempt must also release the locks of the earlier migrations.
 func (t target) upgrade(after int64) []string {
 	var changes strings.Builder
-	changes.WriteString(sqlAdvanceHistory + "\n")
+	fmt.Fprintf(&changes, "%s\nIF NOT EXISTS (SELECT FROM %s) THEN\n%s\nEND IF;\n", sqlAdvanceHistory, historyTable, sqlApplied(0))
+	tables := sqlNoRelations
 	for _, m := range t.migrations {
 		if m.version > after {
-			fmt.Fprintf(&changes, "-- migrations/%s\nIF NOT EXISTS (SELECT FROM %s WHERE version_id = %d AND is_applied) THEN\n%s\n%s\nEND IF;\n",
-				m.file.path, historyTable, m.version, execute(m.file.text), sqlApplied(m.version))
+			pending := fmt.Sprintf("NOT EXISTS (SELECT FROM %s WHERE version_id = %d AND is_applied)", historyTable, m.version)
+			tables += "\nUNION " + sqlChangedTables(m.file.text) + " AND " + pending
+			fmt.Fprintf(&changes, "-- migrations/%s\nIF %s THEN\n%s\n%s\nEND IF;\n",
+				m.file.path, pending, execute(m.file.text), sqlApplied(m.version))
 		}
 	}
-	script := []string{sqlSaveSettings, sqlActAsOwner(true), sqlBeforeFiles(changes.String())}
+	script := []string{sqlSaveSettings, sqlActAsOwner(true), do(sqlCreateSchema), sqlCreateHistory(historyTable),
+		sqlBeforeFiles(tables, changes.String())}
 	for _, f := range t.files {
 		script = append(script, f.replacement())
 	}

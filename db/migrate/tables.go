@@ -146,7 +146,7 @@ func (m migration) forGoose(have state) *goose.GoFunc {
 		text = strings.NewReplacer(sqlScanIndex, "", sqlDropPins, "").Replace(text)
 	}
 	return &goose.GoFunc{RunTx: func(ctx context.Context, tx *stdsql.Tx) error {
-		_, err := tx.ExecContext(ctx, withLockAttempts(execute(text), lockAttempts))
+		_, err := tx.ExecContext(ctx, withLockAttempts(sqlChangedTables(text), execute(text), lockAttempts))
 		return err
 	}}
 }

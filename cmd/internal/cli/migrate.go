@@ -152,16 +152,32 @@ func functionsState(st migrate.Status) string {
 }
 
 func newMigratePrintCmd() *cobra.Command {
-	return &cobra.Command{
+	var plain bool
+	var from int
+	cmd := &cobra.Command{
 		Use:   "print",
-		Short: "Print the whole schema as one SQL file for psql",
+		Short: "Print the schema as SQL, for psql or a migration tool",
 		Long: `Print writes the whole schema as one SQL file, for a database that regent cannot
 reach. The header lists the requirements. Run it on a database that does not
 have Regent yet:
 
     regent migrate print > regent.sql
-    psql --single-transaction -v ON_ERROR_STOP=1 -f regent.sql`,
+    psql --single-transaction -v ON_ERROR_STOP=1 -f regent.sql
+
+--plain writes a single statement that any driver or migration tool can run. It
+installs the schema or upgrades any earlier release, and does nothing if the
+database has this release or a later one.`,
+		Example: `  regent migrate print --plain > migrations/0002_regent.sql
+  regent migrate print --from 3 > migrations/0017_upgrade_regent.sql`,
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return migrate.Print(cmd.OutOrStdout()) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if plain || cmd.Flags().Changed("from") {
+				return migrate.PrintPlain(cmd.OutOrStdout(), from)
+			}
+			return migrate.Print(cmd.OutOrStdout())
+		},
 	}
+	cmd.Flags().BoolVar(&plain, "plain", false, "write one statement without psql commands, for any driver")
+	cmd.Flags().IntVar(&from, "from", 0, "leave out the table changes that this `release` has; implies --plain")
+	return cmd
 }

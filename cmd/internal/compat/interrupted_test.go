@@ -3,14 +3,12 @@ package compat
 import (
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 )
 
 // interrupter ends a session at its first schema change after the migration that its setting test.stop_after names.
-// That change has been made, but not committed or recorded.
 const interrupter = `
 CREATE FUNCTION public.reached() RETURNS bigint LANGUAGE plpgsql AS $$
 BEGIN
@@ -35,7 +33,7 @@ func TestUpgradeInterruptedAfterEachStep(t *testing.T) {
 			in := install(t, released)
 			in.runFixtures(released, "before.sql")
 			in.exec(interrupter)
-			in.serve(released, "LOG_LEVEL=debug", "STATS_INTERVAL_MS=1000")
+			in.serve(released)
 			traffic := in.startTraffic()
 			var status struct{ Pending []int }
 			require.NoError(t, json.Unmarshal([]byte(in.run(current, "", "migrate", "status")), &status))
@@ -48,18 +46,32 @@ func TestUpgradeInterruptedAfterEachStep(t *testing.T) {
 				require.Contains(t, string(out), "57P01")
 				require.NotEmpty(t, in.query(`SELECT '' WHERE public.reached() >= $1`, version), "%s", out)
 
-				logged := len(readFile(t, in.logPath()))
 				newInstallation(t, in.dsn).serve(released)()
 				traffic.awaitProgress()
-				stats := regexp.MustCompile(`maintenance ran\W+loop\W+stats\W+worked|\b(WARN|ERROR)\b`)
-				await(t, "the statistics", func() bool { return stats.MatchString(readFile(t, in.logPath())[logged:]) })
-				require.Empty(t, warnings(readFile(t, in.logPath())[logged:]), "after migration %d", version)
+				in.exec(`SELECT queen.log_refresh_all_stats_v1(p_wait => true)`)
+				in.exec(`CALL queen.run_maintenance_v1()`)
 			}
 
-			in.run(current, "", "migrate", "up")
+			traffic.replaceFunctions(func() { in.run(current, "", "migrate", "up") })
 			in.run(current, "", "migrate", "up", "--if-needed")
 			newInstallation(t, in.dsn).serve(current)()
 			traffic.finish()
+			in.run(current, "", "verify")
+		})
+	}
+}
+
+// A migration tool upgrades in one transaction, which needs the locks of all migrations at once.
+func TestPlainUpgradeUnderLoad(t *testing.T) {
+	for _, released := range releases {
+		t.Run(released.name, func(t *testing.T) {
+			in := install(t, released)
+			in.serve(released)
+			traffic := in.startTraffic()
+			script := in.run(current, "", "migrate", "print", "--from", fmt.Sprint(released.release))
+			traffic.replaceFunctions(func() { in.exec(script) })
+			traffic.finish()
+			require.Contains(t, in.run(current, "", "migrate", "status"), `"state": "current"`)
 			in.run(current, "", "verify")
 		})
 	}

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -18,6 +19,7 @@ import (
 type traffic struct {
 	*installation
 	stopPushing func()
+	replacing   atomic.Bool
 
 	mu                 sync.Mutex
 	pushed, handled    map[string]bool
@@ -90,7 +92,7 @@ func (tr *traffic) call(method, path, body string, result any) bool {
 		text, _ := io.ReadAll(res.Body)
 		_ = res.Body.Close()
 		switch {
-		case res.StatusCode == http.StatusServiceUnavailable:
+		case res.StatusCode == http.StatusServiceUnavailable, res.StatusCode == http.StatusInternalServerError && tr.replacing.Load():
 			tr.locked(func() { tr.repeated = append(tr.repeated, path+" "+string(text)) })
 		case res.StatusCode >= 300 || result != nil && len(text) > 0 && json.Unmarshal(text, result) != nil:
 			tr.locked(func() { tr.failures = append(tr.failures, fmt.Sprint(path, " ", res.Status, " ", string(text))) })
@@ -126,6 +128,16 @@ func (tr *traffic) awaitProgress() {
 	var pushed int
 	tr.locked(func() { pushed = len(tr.pushed) })
 	tr.awaitHandled(pushed + 10)
+}
+
+// replaceFunctions runs the last step of an upgrade. The manual says that a call which is running then may fail, and
+// can be repeated.
+func (tr *traffic) replaceFunctions(upgrade func()) {
+	tr.t.Helper()
+	tr.replacing.Store(true)
+	upgrade()
+	tr.awaitProgress()
+	tr.replacing.Store(false)
 }
 
 // finish requires that the traffic still flows, stops it, and requires that every message has arrived.
