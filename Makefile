@@ -97,7 +97,7 @@ test-long: ## Run all tests at full size, including soaks and latency checks
 	REGENT_TEST_LONG=1 $(MAKE) test-cluster test-sink
 
 test-model: ## Run only the model tests at full size
-	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 40m -count=1 -p 1 -run TestModel ./db ./api/sdk
+	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 40m -count=1 -p 1 -run TestModel ./api/internal/waiting ./db ./api/sdk
 
 test-matrix: ## Run all tests on PostgreSQL 16, 17 and 18 (needs micromamba)
 	.tools/with-postgresql '$(MATRIX)' $(TEST) -count=1 -timeout 30m ./...

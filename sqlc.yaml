@@ -61,6 +61,8 @@ sql:
           - {column: queen.found_push_row_v2.keys, go_type: {type: string, pointer: true, slice: true}}
         rename:
           queen_found_push_row: FoundPushRow
+          queen_changes_row_v2: ChangesRowV2
+          queen_refusal_row: RefusalRow
           queen_found_push_row_v2: FoundPushRowV2
           queen_maintenance_row: MaintenanceRow
           queen_encrypted_queue_row: EncryptedQueueRow

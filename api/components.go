@@ -4,20 +4,20 @@ import (
 	"context"
 	"fmt"
 	"runtime"
+	"time"
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/httpapi"
-	"regent.local/regent/api/internal/longpoll"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/notify"
 	"regent.local/regent/api/internal/pause"
 	"regent.local/regent/api/internal/produce"
-	"regent.local/regent/api/internal/ready"
 	"regent.local/regent/api/internal/spool"
 	"regent.local/regent/api/internal/transact"
+	"regent.local/regent/api/internal/waiting"
 )
 
 // openResources creates the components that can fail or must be closed.
@@ -62,18 +62,16 @@ func (s *Server) observeCall(err error) {
 // buildMessagePath creates the components that push, pop and ack.
 func (s *Server) buildMessagePath() {
 	c, p := s.cfg, &s.parts
-	p.Waiters, p.Notifier = longpoll.NewRegistry(), notify.New(p.Pool, s.log)
+	p.Notifier = notify.New(p.Pool, s.log)
 	p.Pause = pause.New(pause.Hooks{
 		BeforeRead:          p.Keyring.Queues.Load,
 		ReadFailed:          p.Keyring.Queues.LoadFailed,
 		DatabaseUnavailable: func() bool { return p.Producer.DatabaseUnavailable() },
-		PopChanged:          func() { p.Waiters.Notified("") },
+		PopChanged:          func() { p.Waiting.WakeAll() },
 	}, p.Pool, s.log)
-	p.Ready = ready.New(ready.Deps{Pool: p.Pool, Waiters: p.Waiters, Counters: p.Counters, Log: s.log, Tasks: &s.tasks})
-	p.Watcher = longpoll.NewWatcher(longpoll.WatcherConfig{
-		Initial: c.PopWaitInitial, Max: c.PopWaitMax, Threshold: c.PopWaitThreshold, Factor: c.PopWaitFactor,
-		BeforePoll: p.Pause.Refresh, Skip: p.Ready.IsListed,
-	}, p.Waiters, p.Pool, s.log)
+	p.Waiting = waiting.New(waiting.Config{
+		Repair: 10 * time.Second, ProbeInitial: c.PopWaitInitial, ProbeMax: c.PopWaitMax, ProbeThreshold: c.PopWaitThreshold, ProbeFactor: c.PopWaitFactor,
+	}, waiting.Deps{Database: p.Pool, Counters: p.Counters, Log: s.log, Tasks: &s.tasks, Stopping: s.stopping, WhileWaiting: p.Pause.Refresh})
 	batching := batch.Config{
 		Flushers: c.Flushers, WaitSlots: p.Pool.WaitSlots(), Timeout: c.AcquireTimeout,
 		Traffic: batch.NewTraffic(max(c.Flushers, runtime.GOMAXPROCS(0))), Tasks: &s.tasks,
@@ -81,8 +79,8 @@ func (s *Server) buildMessagePath() {
 	p.Producer = produce.New(produce.Config{
 		AcquireTimeout: c.AcquireTimeout, ReplayBatch: c.BufferBatch, BehindPooler: c.ExecMode != "cache_statement",
 	}, produce.Deps{
-		Pool: p.Pool, Batch: batching, Keyring: p.Keyring, Spool: p.Spool, Pause: p.Pause, Waiters: p.Waiters,
-		Ready: p.Ready, Notifier: p.Notifier, Counters: p.Counters, Log: s.log, Tasks: &s.tasks, Stopping: s.stopping,
+		Pool: p.Pool, Batch: batching, Keyring: p.Keyring, Spool: p.Spool, Pause: p.Pause, Waiting: p.Waiting,
+		Notifier: p.Notifier, Counters: p.Counters, Log: s.log, Tasks: &s.tasks, Stopping: s.stopping,
 	})
 	p.Committer = transact.New(transact.Config{
 		AckRequireLease: c.AckRequireLease,
@@ -90,19 +88,19 @@ func (s *Server) buildMessagePath() {
 			MaxOperations: c.TimerMaxOps, MaxPayloadBytes: c.TimerMaxPayloadBytes, MaxTotalBytes: c.MaxBodyBytes, Horizon: c.TimerHorizon,
 		},
 	}, transact.Deps{
-		Pool: p.Pool, Producer: p.Producer, Keyring: p.Keyring, KV: p.KV, Quota: p.Quota, Waiters: p.Waiters,
-		Ready: p.Ready, Counters: p.Counters,
+		Pool: p.Pool, Producer: p.Producer, Keyring: p.Keyring, KV: p.KV, Quota: p.Quota, Waiting: p.Waiting,
+		Counters: p.Counters,
 	})
 	p.Consumer = consume.New(consume.Config{AcquireTimeout: c.AcquireTimeout, AckRequireLease: c.AckRequireLease}, consume.Deps{
-		Pool: p.Pool, Batch: batching, Keyring: p.Keyring, Pause: p.Pause, Waiters: p.Waiters,
-		Ready: p.Ready, Counters: p.Counters, Log: s.log, Stopping: s.stopping,
+		Pool: p.Pool, Batch: batching, Keyring: p.Keyring, Pause: p.Pause, Waiting: p.Waiting,
+		Counters: p.Counters, Log: s.log,
 	})
 }
 
 func (s *Server) buildMetrics() {
 	p := &s.parts
 	p.Collector = metrics.NewCollector(metrics.CollectorConfig{
-		Port: s.cfg.Port, Waiting: p.Waiters.Waiting, PoolStat: p.Pool.Pgx().Stat,
+		Port: s.cfg.Port, Waiting: p.Waiting.Waiting, PoolStat: p.Pool.Pgx().Stat,
 	}, p.Counters)
 	p.Exporter = metrics.NewExporter(metrics.ExporterConfig{
 		MaxLagSeries: s.cfg.MetricsLimit, PushPaused: p.Pause.PushPaused, AdmissionStats: p.Budget.Stats,
@@ -119,7 +117,7 @@ func (s *Server) buildHandler() (err error) {
 	}, httpapi.Deps{
 		KV: p.KV, Quota: p.Quota,
 		Pool: p.Pool, Auth: p.Auth, Producer: p.Producer, Committer: p.Committer, Consumer: p.Consumer, Keyring: p.Keyring, Spool: p.Spool,
-		Pause: p.Pause, Waiters: p.Waiters, Notifier: p.Notifier, Collector: p.Collector, Exporter: p.Exporter,
+		Pause: p.Pause, Waiting: p.Waiting, Notifier: p.Notifier, Collector: p.Collector, Exporter: p.Exporter,
 		Budget: p.Budget, Counters: p.Counters, Log: s.log, Stopping: s.stopping,
 	})
 	return err
@@ -130,15 +128,11 @@ func (s *Server) listen(ctx context.Context) {
 	p := &s.parts
 	p.Notifier.Listen(ctx, s.cfg.ListenURL, notify.Handlers{
 		Connected: func() {
-			p.Waiters.Notified("")
 			p.Pause.Invalidate()
 			p.Producer.ListenerConnected()
 		},
-		Pushed: func(hash string) {
-			p.Ready.Poke()
-			p.Waiters.Notified(hash)
-		},
-		Deleted:   p.Waiters.Deleted,
+		Pushed:    p.Waiting.Poke,
+		Deleted:   p.Waiting.Deleted,
 		Encrypted: func(hash string) { p.Producer.QueueEncrypted(ctx, hash) },
 	})
 }

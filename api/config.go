@@ -102,7 +102,7 @@ type Config struct {
 	RetainedEvery time.Duration // RETAINED_BYTES_INTERVAL_MS: time between two measurements of what they keep on disk
 
 	Flushers  int    // REGENT_FLUSHERS: most calls that carry pushes (and as many that carry acks) at a time
-	Listen    bool   // REGENT_LISTEN: exchange push notifications with other servers; without it pops poll
+	Listen    bool   // REGENT_LISTEN: exchange notifications with other servers; without it their pushes take up to 20 ms longer
 	ListenURL string // REGENT_LISTEN: the connection to listen on, where DatabaseURL leads to a transaction-mode pooler
 
 	KV KVConfig

@@ -13,12 +13,12 @@ import (
 // wire and the components listed for it. The test server may import anything.
 func TestImportRules(t *testing.T) {
 	t.Parallel()
-	const services = "codec pool batch encryption longpoll notify pause metrics quota kv ready"
+	const services = "codec pool batch encryption notify pause metrics quota kv waiting"
 	const all = services + " spool auth admission produce transact consume"
 	layers := map[string]string{"cmd": "cmd api workers db sql", "api": "api db", "workers": "workers db", "db": "db sql", "sql": "sql"}
 	components := map[string]string{
-		"quota": "pool", "ready": "pool metrics", "kv": "codec pool quota",
-		"longpoll": "pool", "notify": "pool", "pause": "pool", "metrics": "pool", "auth": "codec pool",
+		"quota": "pool", "waiting": "metrics", "kv": "codec pool quota",
+		"notify": "pool", "pause": "pool", "metrics": "pool", "auth": "codec pool",
 		"consume": services, "produce": services + " spool", "transact": services + " produce",
 		"httpapi": all, "components": all,
 	}

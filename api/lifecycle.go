@@ -15,8 +15,7 @@ import (
 func (s *Server) Start(ctx context.Context) {
 	ctx, s.cancel = context.WithCancel(ctx)
 	s.tasks.Go(func() { s.parts.Collector.Run(ctx) })
-	s.tasks.Go(func() { s.parts.Ready.Run(ctx) })
-	s.tasks.Go(func() { s.parts.Watcher.Run(ctx) })
+	context.AfterFunc(ctx, s.parts.Waiting.Close)
 	if s.cfg.Listen && !s.cfg.ReadOnly { // a standby does not support LISTEN
 		s.tasks.Go(func() { s.listen(ctx) })
 		s.tasks.Go(func() { s.parts.Notifier.Send(ctx) })
@@ -27,6 +26,7 @@ func (s *Server) Start(ctx context.Context) {
 // database calls, or for ctx. Run shows how to combine it with stopping an http.Server.
 func (s *Server) Stop(ctx context.Context) error {
 	s.parts.Drain()
+	s.parts.Waiting.Close()
 	if s.cancel != nil {
 		s.cancel()
 	}

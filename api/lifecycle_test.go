@@ -55,7 +55,7 @@ func TestRunStopsGracefully(t *testing.T) {
 			t.Error(response.Status)
 		}
 	})
-	require.Eventually(t, func() bool { return len(components.Of(s).Waiters.Keys()) > 0 }, 20*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return len(components.Of(s).Waiting.Waiting()) > 0 }, 20*time.Second, time.Millisecond)
 	cancel()
 	calls.Wait()
 	require.NoError(t, <-ended)

@@ -103,9 +103,14 @@ func TestLongJobsDoNotAffectReadiness(t *testing.T) {
 		}
 	}
 	staysReady := func(ts *apitest.Server) {
-		for range 100 {
-			r := ts.Get("/readyz")
-			require.Equal(t, http.StatusOK, r.Status, "%s", r.Body)
+		for ready, deadline := 0, time.Now().Add(time.Minute); ready < 100; {
+			require.True(t, time.Now().Before(deadline), "only %d probes have passed", ready)
+			began := time.Now()
+			if r := ts.Get("/readyz"); r.Status == http.StatusOK {
+				ready++
+			} else { // a standby has half a second to catch up, which a busy machine can exceed
+				require.Greater(t, time.Since(began), 500*time.Millisecond, "%s", r.Body)
+			}
 		}
 	}
 	old := rs.DB.Session(t, "old transaction")

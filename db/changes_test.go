@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/uuid"
 	"github.com/stretchr/testify/require"
@@ -12,18 +13,24 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// changeReader follows the changes of queue q as a server does.
+// changeReader follows the changes as a server does, with both versions of the function.
 type changeReader struct {
 	t        *testing.T
 	db       *dbtest.Database
 	queries  *Queries
 	queue    uuid.UUID
 	position string
+
+	positionV2 string
 }
 
 func newChangeReader(t *testing.T) *changeReader {
 	t.Helper()
-	db := dbtest.New(t)
+	return newChangeReaderOn(t, dbtest.New(t))
+}
+
+func newChangeReaderOn(t *testing.T, db *dbtest.Database) *changeReader {
+	t.Helper()
 	scalar[string](t, db, `SELECT queen.configure_queue_v1('q')::text`)
 	r := &changeReader{t: t, db: db, queries: New(db.Conn(t)), queue: scalar[uuid.UUID](t, db, `SELECT id FROM queen.queues`)}
 	require.False(t, r.next(100).Complete, "without a position, anything may have changed")
@@ -35,6 +42,29 @@ func (r *changeReader) next(limit int32) ChangesRow {
 	row, err := r.queries.ListChanges(r.t.Context(), ListChangesParams{Position: r.position, QueueIds: []uuid.UUID{r.queue}, MaxRows: limit})
 	require.NoError(r.t, err)
 	r.position = row.Position
+	v2 := r.nextV2(limit)
+	require.Equal(r.t, row.Complete, v2.Complete)
+	var written []uuid.UUID
+	var changed []string
+	for i, kind := range v2.Kinds {
+		if kind == "write" && v2.Queues[i] == "q" {
+			written = append(written, v2.PartitionIds[i])
+		} else if kind == "queue" {
+			changed = append(changed, v2.Queues[i])
+		}
+	}
+	if row.Complete {
+		require.ElementsMatch(r.t, row.PartitionIds, written)
+		require.ElementsMatch(r.t, row.ChangedQueues, changed)
+	}
+	return row
+}
+
+func (r *changeReader) nextV2(limit int32) ChangesRowV2 {
+	r.t.Helper()
+	row, err := r.queries.ListChangesV2(r.t.Context(), r.positionV2, limit)
+	require.NoError(r.t, err)
+	r.positionV2 = row.Position
 	return row
 }
 
@@ -100,7 +130,7 @@ func TestChangesAreIncompleteIfAnyMayBeMissing(t *testing.T) {
 	})
 	t.Run("a position from another server", func(t *testing.T) {
 		r := newChangeReader(t)
-		r.position = "9" + r.position
+		r.position, r.positionV2 = "9"+r.position, "9"+r.positionV2
 		require.False(t, r.next(100).Complete)
 		require.True(t, r.next(100).Complete)
 	})
@@ -108,7 +138,16 @@ func TestChangesAreIncompleteIfAnyMayBeMissing(t *testing.T) {
 		r := newChangeReader(t)
 		server, _, _ := strings.Cut(r.position, " ")
 		r.position = server + " 4000000000:4000000000:"
+		r.positionV2 = r.positionV2[:strings.LastIndex(r.positionV2, " ")] + " 4000000000:4000000000:"
 		require.False(t, r.next(100).Complete)
+	})
+	t.Run("a position whose changes may have been deleted", func(t *testing.T) {
+		db := dbtest.New(t)
+		clock := db.Clock(t)
+		r := newChangeReaderOn(t, db)
+		clock.Step(t, 4*time.Minute)
+		require.False(t, r.nextV2(100).Complete)
+		require.True(t, r.nextV2(100).Complete)
 	})
 }
 

@@ -58,6 +58,21 @@ type ChangesRow struct {
 	ChangedQueues    []string
 }
 
+// What was committed since an earlier position, with one element for each change. Its kind is write (a partition has messages up to an end offset), lease (a group's lease on a partition has ended or returned tokens) or queue (options, controls or groups have changed). If complete is false, anything may have changed.
+type ChangesRowV2 struct {
+	Position       string
+	Complete       bool
+	Kinds          []string
+	TenantIds      []uuid.UUID
+	Queues         []string
+	Namespaces     []string
+	Tasks          []string
+	PartitionIds   []uuid.UUID
+	Partitions     []string
+	EndOffsets     []int64
+	ConsumerGroups []string
+}
+
 // Lifetime totals of all servers, with the dead letter count and retained bytes as last refreshed. updated_at is the time of the latest metrics flush, or null before the first. stats_age is the age of the oldest stored counts in seconds, or -1 before the first statistics refresh.
 type ClusterMetricsRow struct {
 	PushRequests  int64
@@ -308,13 +323,14 @@ type MessageRow struct {
 	State          string
 }
 
-// A partition with messages that a group has not completed. ready_in_seconds is the time until its lease, back-off or delay ends. If it is ready now, the value is negative and gives the time of its last delivery or, without one, write.
+// A partition with messages that a group has not completed. ready_in_seconds is the time until its lease, back-off or delay ends. If it is ready now, the value is negative and gives the time of its last delivery or, without one, write. due_in_seconds is the same, but at most 0.2 for a lease whose end log_list_changes_v2 may not report.
 type PendingPartitionRow struct {
 	Item           int32
 	PartitionID    uuid.UUID
 	HeadOffset     int64
 	Leased         bool
 	ReadyInSeconds float64
+	DueInSeconds   float64
 }
 
 // Milliseconds a queue asks a pop to wait for a full batch, and the messages it could take now.
@@ -514,6 +530,12 @@ type QueueStatusRow struct {
 	QueueID            uuid.UUID
 	HeldBy             *string
 	HeldMessages       int64
+}
+
+// How long the controls of a group refuse its pops. With leases_only, a pop with autoAck may still succeed.
+type RefusalRow struct {
+	Seconds    float64
+	LeasesOnly bool
 }
 
 // The result of replaying a dead letter: moved (message_id and offset identify the new message); duplicate, failed or busy (the dead letter is kept and error gives the reason); gone; or movable in a dry run. queue and partition name the destination; transaction_id is that of the original message.

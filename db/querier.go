@@ -35,6 +35,8 @@ type Querier interface {
 	// CheckControls returns the seconds until the controls of a group allow a delivery: 0 if they do now, infinity while it
 	// is paused, and -1 if it must wait for other consumers.
 	CheckControls(ctx context.Context, arg CheckControlsParams) (float64, error)
+	// CheckControlsV2 returns how long the controls of a group refuse its pops.
+	CheckControlsV2(ctx context.Context, arg CheckControlsV2Params) (RefusalRow, error)
 	// CheckPartitions returns the (partition, group) pairs that have pending messages, and when each will be ready.
 	CheckPartitions(ctx context.Context, partitionIds []uuid.UUID, consumerGroups []string) ([]PendingPartitionRow, error)
 	// Claim leases messages for a registered group from the given partitions, or from any if there are none.
@@ -209,6 +211,8 @@ type Querier interface {
 	ListAPIKeys(ctx context.Context, tenantID *uuid.UUID) ([]APIKeyRow, error)
 	// ListChanges returns the segments and queue changes that were committed since the position of an earlier call.
 	ListChanges(ctx context.Context, arg ListChangesParams) (ChangesRow, error)
+	// ListChangesV2 returns the writes, ends of long leases and queue changes since the position of an earlier call.
+	ListChangesV2(ctx context.Context, position string, maxRows int32) (ChangesRowV2, error)
 	// ListConsumerGroups returns the consumer groups as JSON, one entry per group and queue.
 	ListConsumerGroups(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
 	// ListDeadLetters returns dead letters, newest first, optionally for one queue or group.
@@ -240,6 +244,8 @@ type Querier interface {
 	ListPartitions(ctx context.Context, arg ListPartitionsParams) ([]byte, error)
 	// ListPending returns the partitions in which a group has pending messages.
 	ListPending(ctx context.Context, arg ListPendingParams) ([]PendingPartitionRow, error)
+	// ListPendingV2 returns the partitions in which several groups have pending messages. Item is the index of the group.
+	ListPendingV2(ctx context.Context, arg ListPendingV2Params) ([]PendingPartitionRow, error)
 	// ListQueueMetrics returns the most recent minute of metrics for each recently active queue.
 	ListQueueMetrics(ctx context.Context) ([]QueueMetricsRow, error)
 	// ListQueueStats returns a page of queues with their stored counts.
@@ -415,6 +421,8 @@ type Querier interface {
 	SearchDeadLetters(ctx context.Context, arg SearchDeadLettersParams) ([]DeadLetterRow, error)
 	// SearchMessages performs one step of a search through the log.
 	SearchMessages(ctx context.Context, arg SearchMessagesParams) ([]byte, error)
+	// SecondsUntilReady returns, for each entry in order, the seconds until it may have messages without a further push.
+	SecondsUntilReady(ctx context.Context, arg SecondsUntilReadyParams) ([]float64, error)
 	// SeekConsumerGroup moves a consumer group to the end of a queue or partition, or to the first message stored
 	// at or after a timestamp.
 	SeekConsumerGroup(ctx context.Context, arg SeekConsumerGroupParams) ([]byte, error)

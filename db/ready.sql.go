@@ -40,8 +40,36 @@ func (q *Queries) CheckControls(ctx context.Context, arg CheckControlsParams) (f
 	return seconds, err
 }
 
+const checkControlsV2 = `-- name: CheckControlsV2 :one
+SELECT seconds, leases_only FROM queen.log_check_controls_v2(
+    p_queue => $1::text,
+    p_consumer_group => $2::text,
+    p_leases => $3::boolean,
+    p_tenant_id => $4::uuid)
+`
+
+type CheckControlsV2Params struct {
+	Queue         string
+	ConsumerGroup string
+	Leases        bool
+	TenantID      uuid.UUID
+}
+
+// CheckControlsV2 returns how long the controls of a group refuse its pops.
+func (q *Queries) CheckControlsV2(ctx context.Context, arg CheckControlsV2Params) (RefusalRow, error) {
+	row := q.db.QueryRow(ctx, checkControlsV2,
+		arg.Queue,
+		arg.ConsumerGroup,
+		arg.Leases,
+		arg.TenantID,
+	)
+	var i RefusalRow
+	err := row.Scan(&i.Seconds, &i.LeasesOnly)
+	return i, err
+}
+
 const checkPartitions = `-- name: CheckPartitions :many
-SELECT item, partition_id, head_offset, leased, ready_in_seconds FROM queen.log_check_partitions_v1(
+SELECT item, partition_id, head_offset, leased, ready_in_seconds, due_in_seconds FROM queen.log_check_partitions_v1(
     p_partition_ids => $1::uuid[],
     p_consumer_groups => $2::text[])
 `
@@ -62,6 +90,7 @@ func (q *Queries) CheckPartitions(ctx context.Context, partitionIds []uuid.UUID,
 			&i.HeadOffset,
 			&i.Leased,
 			&i.ReadyInSeconds,
+			&i.DueInSeconds,
 		); err != nil {
 			return nil, err
 		}
@@ -102,8 +131,34 @@ func (q *Queries) ListChanges(ctx context.Context, arg ListChangesParams) (Chang
 	return i, err
 }
 
+const listChangesV2 = `-- name: ListChangesV2 :one
+SELECT position, complete, kinds, tenant_ids, queues, namespaces, tasks, partition_ids, partitions, end_offsets, consumer_groups FROM queen.log_list_changes_v2(
+    p_position => $1::text,
+    p_max_rows => $2::integer)
+`
+
+// ListChangesV2 returns the writes, ends of long leases and queue changes since the position of an earlier call.
+func (q *Queries) ListChangesV2(ctx context.Context, position string, maxRows int32) (ChangesRowV2, error) {
+	row := q.db.QueryRow(ctx, listChangesV2, position, maxRows)
+	var i ChangesRowV2
+	err := row.Scan(
+		&i.Position,
+		&i.Complete,
+		&i.Kinds,
+		&i.TenantIds,
+		&i.Queues,
+		&i.Namespaces,
+		&i.Tasks,
+		&i.PartitionIds,
+		&i.Partitions,
+		&i.EndOffsets,
+		&i.ConsumerGroups,
+	)
+	return i, err
+}
+
 const listPending = `-- name: ListPending :many
-SELECT item, partition_id, head_offset, leased, ready_in_seconds FROM queen.log_list_pending_v1(
+SELECT item, partition_id, head_offset, leased, ready_in_seconds, due_in_seconds FROM queen.log_list_pending_v1(
     p_queue => $1::text,
     p_consumer_group => $2::text,
     p_max_rows => $3::integer,
@@ -138,10 +193,109 @@ func (q *Queries) ListPending(ctx context.Context, arg ListPendingParams) ([]Pen
 			&i.HeadOffset,
 			&i.Leased,
 			&i.ReadyInSeconds,
+			&i.DueInSeconds,
 		); err != nil {
 			return nil, err
 		}
 		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
+const listPendingV2 = `-- name: ListPendingV2 :many
+SELECT item, partition_id, head_offset, leased, ready_in_seconds, due_in_seconds FROM queen.log_list_pending_v2(
+    p_queues => $1::text[],
+    p_consumer_groups => $2::text[],
+    p_scan_all => $3::boolean[],
+    p_max_rows => $4::integer,
+    p_tenant_ids => $5::uuid[])
+`
+
+type ListPendingV2Params struct {
+	Queues         []string
+	ConsumerGroups []string
+	ScanAll        []bool
+	MaxRows        int32
+	TenantIds      []uuid.UUID
+}
+
+// ListPendingV2 returns the partitions in which several groups have pending messages. Item is the index of the group.
+func (q *Queries) ListPendingV2(ctx context.Context, arg ListPendingV2Params) ([]PendingPartitionRow, error) {
+	rows, err := q.db.Query(ctx, listPendingV2,
+		arg.Queues,
+		arg.ConsumerGroups,
+		arg.ScanAll,
+		arg.MaxRows,
+		arg.TenantIds,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []PendingPartitionRow
+	for rows.Next() {
+		var i PendingPartitionRow
+		if err := rows.Scan(
+			&i.Item,
+			&i.PartitionID,
+			&i.HeadOffset,
+			&i.Leased,
+			&i.ReadyInSeconds,
+			&i.DueInSeconds,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
+const secondsUntilReady = `-- name: SecondsUntilReady :many
+SELECT s.seconds::double precision AS seconds FROM queen.log_seconds_until_ready_v1(
+    p_queues => ($1::queen.opt_text[])::text[],
+    p_partitions => ($2::queen.opt_text[])::text[],
+    p_namespaces => $3::text[],
+    p_tasks => $4::text[],
+    p_consumer_groups => $5::text[],
+    p_tenant_ids => $6::uuid[]) AS s (seconds)
+`
+
+type SecondsUntilReadyParams struct {
+	Queues         []*string
+	Partitions     []*string
+	Namespaces     []string
+	Tasks          []string
+	ConsumerGroups []string
+	TenantIds      []uuid.UUID
+}
+
+// SecondsUntilReady returns, for each entry in order, the seconds until it may have messages without a further push.
+func (q *Queries) SecondsUntilReady(ctx context.Context, arg SecondsUntilReadyParams) ([]float64, error) {
+	rows, err := q.db.Query(ctx, secondsUntilReady,
+		arg.Queues,
+		arg.Partitions,
+		arg.Namespaces,
+		arg.Tasks,
+		arg.ConsumerGroups,
+		arg.TenantIds,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []float64
+	for rows.Next() {
+		var seconds float64
+		if err := rows.Scan(&seconds); err != nil {
+			return nil, err
+		}
+		items = append(items, seconds)
 	}
 	if err := rows.Err(); err != nil {
 		return nil, err

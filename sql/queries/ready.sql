@@ -27,3 +27,36 @@ SELECT queen.log_check_controls_v1(
     p_consumer_group => @consumer_group::text,
     p_leases => @leases::boolean,
     p_tenant_id => @tenant_id::uuid)::double precision AS seconds;
+
+-- name: ListChangesV2 :one
+-- ListChangesV2 returns the writes, ends of long leases and queue changes since the position of an earlier call.
+SELECT * FROM queen.log_list_changes_v2(
+    p_position => @position::text,
+    p_max_rows => @max_rows::integer);
+
+-- name: ListPendingV2 :many
+-- ListPendingV2 returns the partitions in which several groups have pending messages. Item is the index of the group.
+SELECT * FROM queen.log_list_pending_v2(
+    p_queues => @queues::text[],
+    p_consumer_groups => @consumer_groups::text[],
+    p_scan_all => @scan_all::boolean[],
+    p_max_rows => @max_rows::integer,
+    p_tenant_ids => @tenant_ids::uuid[]);
+
+-- name: SecondsUntilReady :many
+-- SecondsUntilReady returns, for each entry in order, the seconds until it may have messages without a further push.
+SELECT s.seconds::double precision AS seconds FROM queen.log_seconds_until_ready_v1(
+    p_queues => (@queues::queen.opt_text[])::text[],
+    p_partitions => (@partitions::queen.opt_text[])::text[],
+    p_namespaces => @namespaces::text[],
+    p_tasks => @tasks::text[],
+    p_consumer_groups => @consumer_groups::text[],
+    p_tenant_ids => @tenant_ids::uuid[]) AS s (seconds);
+
+-- name: CheckControlsV2 :one
+-- CheckControlsV2 returns how long the controls of a group refuse its pops.
+SELECT * FROM queen.log_check_controls_v2(
+    p_queue => @queue::text,
+    p_consumer_group => @consumer_group::text,
+    p_leases => @leases::boolean,
+    p_tenant_id => @tenant_id::uuid);

@@ -17,10 +17,10 @@ func (ts *Server) Await(what string, condition func() bool) {
 
 // WaitingPops returns the number of waiting pops, and of those that found nothing and were not woken since.
 func (ts *Server) WaitingPops() (all, idle int) {
-	for _, n := range ts.Waiters.Waiting() {
+	for _, n := range ts.Waiting.Waiting() {
 		all += n
 	}
-	return all, ts.Waiters.Idle()
+	return all, ts.Waiting.Idle()
 }
 
 // WaitForWaiters waits until exactly n pops are waiting, and all have found nothing.
@@ -35,7 +35,7 @@ func (ts *Server) WaitForWaiters(n int) {
 // WaitUntilListed waits until the server has a ready list for the group.
 func (ts *Server) WaitUntilListed(queue, group string) {
 	ts.T.Helper()
-	require.Eventually(ts.T, func() bool { return ts.Ready.IsListed(QueueKey(queue), group) }, time.Minute, time.Millisecond)
+	require.Eventually(ts.T, func() bool { return ts.Waiting.IsListed(QueueKey(queue), group) }, time.Minute, time.Millisecond)
 }
 
 // WaitForCalls waits until the server has made n more database calls.

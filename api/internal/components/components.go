@@ -10,16 +10,15 @@ import (
 	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/kv"
-	"regent.local/regent/api/internal/longpoll"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/notify"
 	"regent.local/regent/api/internal/pause"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/internal/produce"
 	"regent.local/regent/api/internal/quota"
-	"regent.local/regent/api/internal/ready"
 	"regent.local/regent/api/internal/spool"
 	"regent.local/regent/api/internal/transact"
+	"regent.local/regent/api/internal/waiting"
 )
 
 // Set holds the components of one server.
@@ -30,9 +29,7 @@ type Set struct {
 	Keyring   *encryption.Keyring
 	Spool     *spool.Spool // nil without FILE_BUFFER_DIR
 	Pause     *pause.Flags
-	Waiters   *longpoll.Registry
-	Ready     *ready.Tracker
-	Watcher   *longpoll.Watcher
+	Waiting   *waiting.Tracker
 	Notifier  *notify.Notifier
 	Producer  *produce.Producer
 	Committer *transact.Committer

@@ -10,7 +10,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"regent.local/regent/api/internal/batch"
-	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/wire"
@@ -150,17 +149,9 @@ func ackArguments(groups []*ackGroup) (args db.AckParams) {
 // finishAck counts the results of a batch and reports the leases that it ended.
 func (c *Consumer) finishAck(b *ackBatch) {
 	c.countAcked(b)
-	queue, known := c.waiters.Owner(b.Key.Partition)
 	for _, entry := range b.Entries {
-		if g := entry.Work; known && len(g.rows) > 0 && g.rows[0].LeaseReleased {
-			c.released(queue, b.Key.Name, b.Key.Partition, g.lease, g.allCompleted)
+		if g := entry.Work; len(g.rows) > 0 && g.rows[0].LeaseReleased {
+			c.waiting.Released(b.Key.Name, b.Key.Partition, g.lease, g.allCompleted)
 		}
-	}
-}
-
-// released wakes the pops that can now have a partition whose lease has ended.
-func (c *Consumer) released(queue ident.QueueKey, group string, partition uuid.UUID, lease string, completed bool) {
-	if c.ready.Released(queue, group, partition, lease, completed) {
-		c.waiters.Released(queue, group)
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"regent.local/regent/api/internal/codec"
-	"regent.local/regent/api/internal/ready"
+	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/db"
 )
 
@@ -18,46 +18,42 @@ const (
 
 // claim leases messages from any partitions of a queue. full reports that there may be more.
 //
-// What this server remembers can be a few milliseconds old. Before a pop's first attempt comes back
-// short, it therefore catches up with the database, and so sees everything committed before it began.
+// What this server remembers can be a few milliseconds old. A waiting pop is woken for the rest. Any other catches up
+// with the database before it comes back short, and so sees everything committed before it began.
 func (c *Consumer) claim(r *PopRequest) (result PopResult, full bool, err error) {
 	ctx := context.Background() // the pop's own timeout applies only while it is in line
-	upToDate := r.repeated      // a waiting pop is woken for whatever this server has not seen yet
+	upToDate := r.repeated || !r.immediate() && c.waiting.IsFollowing()
 	for {
-		group, fresh, err := c.ready.Subscribe(ctx, db.SubscribeParams{
+		group, err := c.waiting.Subscribe(ctx, db.SubscribeParams{
 			Queue: r.Queue.Queue, ConsumerGroup: r.Group, SubscriptionMode: r.SubscriptionMode, Conflation: r.Conflation,
 			SubscriptionFrom: codec.NilIfEmpty(r.SubscriptionFrom), WaitedMs: r.waitedMs(), TenantID: r.Queue.Tenant,
 		})
 		if group == nil {
 			return PopResult{conflation: r.Conflation}, false, err
 		}
-		settings := group.Subscription()
-		result = PopResult{conflation: settings.Conflation, conflict: settings.Conflation != r.Conflation}
-		if settings.MinPopWaitTime > 0 && r.mayWaitForBatch() {
+		result = PopResult{conflation: group.Conflation, conflict: group.Conflation != r.Conflation}
+		if group.MinPopWaitTime > 0 && r.mayWaitForBatch() {
 			result.waitForBatch = true
 			return result, false, nil
 		}
-		if r.repeated && !r.immediate() && !r.AutoAck && group.IsRefused() {
-			return result, false, nil // the pop is woken when the group's controls allow it
-		}
-		args, wanted := c.claimArguments(r, group)
-		if r.Autopilot && !settings.Conflation {
+		args, wanted := claimArguments(r, group)
+		if r.Autopilot && !group.Conflation {
 			result.partitions = args.MaxPartitions
 		}
 		// A waiting pop can take what there is, and get the rest later.
-		immediate, enough := r.immediate(), 1
-		if immediate {
+		enough := 1
+		if r.immediate() {
 			enough, wanted = wanted, wanted+spareCandidates
 		}
 		n, listed := group.Ready(enough)
-		upToDate = upToDate || fresh
+		upToDate = upToDate || group.Fresh
 		if upToDate || !listed || n >= enough {
 			result.Rows, err = group.Claim(ctx, args, wanted)
 			if err != nil || len(result.Rows) > 0 || upToDate {
-				return result, ready.IsFull(args, result.Rows), err
+				return result, waiting.IsFull(args, result.Rows), err
 			}
 		}
-		valid, err := group.CatchUp(ctx, immediate)
+		valid, err := group.CatchUp(ctx)
 		if _, nowListed := group.Ready(0); err != nil || valid && !listed && !nowListed {
 			return result, false, err // the search was already up to date
 		}
@@ -66,9 +62,9 @@ func (c *Consumer) claim(r *PopRequest) (result PopResult, full bool, err error)
 }
 
 // claimArguments returns the arguments of a claim, and how many partitions it can use.
-func (c *Consumer) claimArguments(r *PopRequest, group *ready.Group) (args db.ClaimParams, wanted int) {
+func claimArguments(r *PopRequest, group *waiting.Subscription) (args db.ClaimParams, wanted int) {
 	args = db.ClaimParams{
-		Queue: r.Queue.Queue, ConsumerGroup: r.Group, Batch: r.Batch, MaxPartitions: r.Partitions, LeaseMode: ready.SharedLease,
+		Queue: r.Queue.Queue, ConsumerGroup: r.Group, Batch: r.Batch, MaxPartitions: r.Partitions, LeaseMode: waiting.SharedLease,
 		LeaseSeconds: r.leaseSeconds(), MayWait: r.mayWaitForBatch(), TenantID: r.Queue.Tenant,
 		Workers: r.workers, IsolateCrashes: r.IsolateCrashes,
 	}
@@ -77,21 +73,21 @@ func (c *Consumer) claimArguments(r *PopRequest, group *ready.Group) (args db.Cl
 	}
 	switch {
 	case r.Leases > 0:
-		args.MaxPartitions, args.LeaseMode = r.Leases, ready.SeparateLeases
+		args.MaxPartitions, args.LeaseMode = r.Leases, waiting.SeparateLeases
 		if r.LeaseAhead {
-			args.LeaseMode = ready.LeasesAhead
+			args.LeaseMode = waiting.LeasesAhead
 		}
 		return args, int(r.Leases)
 	case r.Partitions != DefaultPartitions:
-	case group.Subscription().Conflation:
+	case group.Conflation:
 		args.MaxPartitions = min(r.Batch, maxAutopilot)
 	case r.Autopilot:
-		args.MaxPartitions = c.autopilotPartitions(r, group)
+		args.MaxPartitions = autopilotPartitions(group)
 	default:
 		args.MaxPartitions = 1
 	}
 	if r.AutoAck {
-		args.LeaseMode = ready.NoLease
+		args.LeaseMode = waiting.NoLease
 	}
 	if args.MaxPartitions == 0 {
 		return args, int(r.Batch)
@@ -100,8 +96,8 @@ func (c *Consumer) claimArguments(r *PopRequest, group *ready.Group) (args db.Cl
 }
 
 // autopilotPartitions divides the ready partitions among the pops that wait for them.
-func (c *Consumer) autopilotPartitions(r *PopRequest, group *ready.Group) int32 {
-	pops := c.waiters.Count(r.Queue, r.Group)
+func autopilotPartitions(group *waiting.Subscription) int32 {
+	pops := group.Waiters()
 	n, listed := group.Ready(maxAutopilot * pops)
 	if !listed || pops <= 1 {
 		return maxAutopilot

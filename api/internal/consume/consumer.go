@@ -10,11 +10,10 @@ import (
 
 	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/encryption"
-	"regent.local/regent/api/internal/longpoll"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/pause"
 	"regent.local/regent/api/internal/pool"
-	"regent.local/regent/api/internal/ready"
+	"regent.local/regent/api/internal/waiting"
 )
 
 // Config configures a Consumer.
@@ -29,11 +28,9 @@ type Deps struct {
 	Batch    batch.Config
 	Keyring  *encryption.Keyring
 	Pause    *pause.Flags
-	Waiters  *longpoll.Registry
-	Ready    *ready.Tracker
+	Waiting  *waiting.Tracker
 	Counters *metrics.Counters
 	Log      *slog.Logger
-	Stopping <-chan struct{} // closing it ends the waiting pops
 }
 
 // Consumer runs pops and acks. It is safe for concurrent use.
@@ -42,11 +39,9 @@ type Consumer struct {
 	pool     *pool.Pool
 	keyring  *encryption.Keyring
 	pause    *pause.Flags
-	waiters  *longpoll.Registry
-	ready    *ready.Tracker
+	waiting  *waiting.Tracker
 	counters *metrics.Counters
 	log      *slog.Logger
-	stopping <-chan struct{}
 
 	acks    *batch.Dispatcher[*ackGroup]
 	pops    *batch.Batcher[*turn]
@@ -56,8 +51,8 @@ type Consumer struct {
 // New returns a Consumer.
 func New(cfg Config, deps Deps) *Consumer {
 	c := &Consumer{
-		cfg: cfg, pool: deps.Pool, keyring: deps.Keyring, pause: deps.Pause, waiters: deps.Waiters, ready: deps.Ready,
-		counters: deps.Counters, log: deps.Log, stopping: deps.Stopping,
+		cfg: cfg, pool: deps.Pool, keyring: deps.Keyring, pause: deps.Pause, waiting: deps.Waiting,
+		counters: deps.Counters, log: deps.Log,
 	}
 	c.acks = batch.NewDispatcher(deps.Batch, batch.Handler[*ackGroup]{Send: c.sendAck, CanJoin: sameKind, Finished: c.finishAck})
 	// Pops may use the whole pool, and each enforces its own timeout.

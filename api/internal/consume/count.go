@@ -4,7 +4,7 @@ import (
 	"github.com/google/uuid"
 
 	"regent.local/regent/api/internal/metrics"
-	"regent.local/regent/api/internal/ready"
+	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/db"
 )
 
@@ -25,7 +25,7 @@ func (c *Consumer) countPop(r *PopRequest, rows []db.SliceRow) {
 		return
 	}
 	c.eachQueue(r, rows, func(key metrics.Key, rows []db.SliceRow) {
-		c.counters.AddAcks(key, metrics.AckTotals{Success: ready.Messages(rows)})
+		c.counters.AddAcks(key, metrics.AckTotals{Success: waiting.Messages(rows)})
 	})
 }
 
@@ -39,8 +39,8 @@ func (c *Consumer) eachQueue(r *PopRequest, rows []db.SliceRow, do func(metrics.
 		return
 	}
 	for len(rows) > 0 {
-		n := ready.SamePartition(rows)
-		do(metrics.ByPartition(c.waiters.Owner, r.Queue.Tenant, rows[0].PartitionID), rows[:n])
+		n := waiting.SamePartition(rows)
+		do(metrics.ByPartition(c.waiting.Owner, r.Queue.Tenant, rows[0].PartitionID), rows[:n])
 		rows = rows[n:]
 	}
 }
@@ -52,7 +52,7 @@ func (c *Consumer) countAck(tenant uuid.UUID, r *AckRequest) {
 	var seen metrics.Distinct[metrics.Key]
 	for _, g := range r.groups {
 		grouped += len(g.items)
-		if key := metrics.ByPartition(c.waiters.Owner, tenant, g.partition); seen.IsNew(key) {
+		if key := metrics.ByPartition(c.waiting.Owner, tenant, g.partition); seen.IsNew(key) {
 			c.counters.Queue(key).Add(metrics.QueueAckRequests, 1)
 		}
 	}
@@ -79,5 +79,5 @@ func (c *Consumer) countAcked(b *ackBatch) {
 			}
 		}
 	}
-	c.counters.AddAcks(metrics.ByPartition(c.waiters.Owner, b.Key.Tenant, b.Key.Partition), totals)
+	c.counters.AddAcks(metrics.ByPartition(c.waiting.Owner, b.Key.Tenant, b.Key.Partition), totals)
 }

@@ -5,9 +5,8 @@ import (
 	"errors"
 	"time"
 
-	"regent.local/regent/api/internal/longpoll"
 	"regent.local/regent/api/internal/metrics"
-	"regent.local/regent/api/internal/ready"
+	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
@@ -32,43 +31,30 @@ func (c *Consumer) Pop(ctx context.Context, r *PopRequest) (result PopResult, er
 
 // wait makes an attempt whenever the pop is woken, until one finds messages or the timeout ends.
 func (c *Consumer) wait(ctx context.Context, r *PopRequest) (last PopResult, err error) {
-	waiting, cancel := context.WithTimeout(ctx, r.Timeout)
+	timeout, cancel := context.WithTimeout(ctx, r.Timeout)
 	defer cancel()
-	w := c.waiters.Enter(r.waitKey())
-	defer func() { c.waiters.Leave(w, len(last.Rows) > 0) }()
-	for {
-		mark, deleted := c.waiters.BeginClaim(w)
-		if deleted || c.pause.PopPaused() {
-			return last, nil
-		}
+	w := c.waiting.Enter(waiting.Key{Source: r.source(), Group: r.Group}, r.AutoAck)
+	defer w.Leave()
+	for !c.pause.PopPaused() {
 		result, err := c.attempt(ctx, r)
-		late := errors.Is(err, errLate)
-		if r.repeated && (late || ctx.Err() != nil) {
-			w.Notify() // this pop did not use its signal, so Leave passes it on
-		}
-		if late {
-			return last, nil
+		if errors.Is(err, errLate) {
+			break
 		}
 		if last = result; err != nil || len(result.Rows) > 0 {
 			return result, err
 		}
-		r.waitedForBatch = result.waitForBatch
-		if result.waitForBatch {
-			if err := c.waitForBatch(ctx, waiting, r, w); err != nil {
+		if r.waitedForBatch = result.waitForBatch; result.waitForBatch {
+			if err := c.waitForBatch(ctx, timeout, r, w); err != nil {
 				return last, err
 			}
 			continue
 		}
-		r.repeated = true
-		c.waiters.FoundNothing(w, mark)
-		select {
-		case <-w.Signal():
-		case <-c.stopping:
-			return last, nil
-		case <-waiting.Done():
+		if !w.Wait(timeout) {
 			return last, ctx.Err()
 		}
+		r.repeated, r.restarted = true, w.Restarted()
 	}
+	return last, nil
 }
 
 // attempt claims once.
@@ -82,7 +68,7 @@ func (c *Consumer) attempt(ctx context.Context, r *PopRequest) (result PopResult
 	} else {
 		result, err = c.popDirectly(ctx, r)
 	}
-	c.waiters.RecordOwner(result.Rows, r.Queue)
+	c.waiting.RecordOwner(result.Rows, r.source())
 	return result, err
 }
 
@@ -93,7 +79,7 @@ func (c *Consumer) Release(r *PopRequest, rows []db.SliceRow) {
 		return
 	}
 	args := db.AckParams{TenantID: r.Queue.Tenant}
-	for ; len(rows) > 0; rows = rows[ready.SamePartition(rows):] {
+	for ; len(rows) > 0; rows = rows[waiting.SamePartition(rows):] {
 		args.PartitionIds = append(args.PartitionIds, rows[0].PartitionID)
 		args.ConsumerGroups = append(args.ConsumerGroups, r.Group)
 		args.LeaseIds = append(args.LeaseIds, &rows[0].LeaseID)
@@ -110,13 +96,13 @@ func (c *Consumer) Release(r *PopRequest, rows []db.SliceRow) {
 		c.log.Warn("cannot release the lease of a disconnected client", "error", wire.Clip(err.Error(), 300))
 	}
 	for i, partition := range args.PartitionIds {
-		c.released(r.Queue, r.Group, partition, *args.LeaseIds[i], false)
+		c.waiting.Released(r.Group, partition, *args.LeaseIds[i], false)
 	}
 }
 
 // waitForBatch waits for a fuller batch, without a lease or a connection. It ends when the batch is
 // full, when no message is available, after minPopWaitTime, or at the pop's timeout.
-func (c *Consumer) waitForBatch(ctx, waiting context.Context, r *PopRequest, w *longpoll.Waiter) error {
+func (c *Consumer) waitForBatch(ctx, timeout context.Context, r *PopRequest, w *waiting.Waiter) error {
 	began := time.Now()
 	defer func() {
 		c.counters.Add(metrics.FillWaits, 1)
@@ -126,7 +112,7 @@ func (c *Consumer) waitForBatch(ctx, waiting context.Context, r *PopRequest, w *
 	if r.Leases > 0 || r.Partitions == DefaultPartitions {
 		args.MaxPartitions = 1
 	}
-	var window <-chan time.Time
+	var end time.Time
 	for {
 		var fill db.PopFillRow
 		err := c.pool.Read(ctx, func(ctx context.Context, q db.Querier) (err error) {
@@ -136,16 +122,13 @@ func (c *Consumer) waitForBatch(ctx, waiting context.Context, r *PopRequest, w *
 		if err != nil || fill.MinPopWaitTime <= 0 || fill.Available <= 0 || fill.Available >= int64(r.Batch) {
 			return err
 		}
-		if window == nil {
-			window = time.After(time.Duration(fill.MinPopWaitTime) * time.Millisecond)
+		if end.IsZero() {
+			end = time.Now().Add(time.Duration(fill.MinPopWaitTime) * time.Millisecond)
 		}
-		select {
-		case <-w.Signal():
-			continue
-		case <-window:
-		case <-c.stopping:
-		case <-waiting.Done():
+		window, cancel := context.WithDeadline(timeout, end)
+		again := w.Wait(window)
+		if cancel(); !again {
+			return nil
 		}
-		return nil
 	}
 }

@@ -6,7 +6,7 @@ import (
 
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/metrics"
-	"regent.local/regent/api/internal/ready"
+	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/db"
 )
 
@@ -39,7 +39,7 @@ func (c *Consumer) popDirectly(ctx context.Context, r *PopRequest) (result PopRe
 			result.Rows = append(result.Rows, SliceOf(&rows[i]))
 		}
 	}
-	c.counters.ObserveCall(metrics.PopCall, began, ready.Messages(result.Rows))
+	c.counters.ObserveCall(metrics.PopCall, began, waiting.Messages(result.Rows))
 	return result, nil
 }
 

@@ -3,8 +3,9 @@ package consume
 import (
 	"time"
 
+	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/ident"
-	"regent.local/regent/api/internal/longpoll"
+	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/db"
 )
 
@@ -45,6 +46,7 @@ type PopRequest struct {
 	began          time.Time // start of the pop
 	workers        []string  // for a call that serves several pops, the Worker of each lease
 	repeated       bool      // an earlier attempt succeeded and found nothing
+	restarted      bool      // that attempt does not count; see waiting.Waiter.Restarted
 	waitedForBatch bool      // it has waited for a fuller batch
 }
 
@@ -83,19 +85,16 @@ func (r *PopRequest) deadline() time.Time {
 // mayWaitForBatch reports whether the pop would wait for a fuller batch on a queue with minPopWaitTime.
 func (r *PopRequest) mayWaitForBatch() bool { return r.Wait && r.Batch > 1 && !r.waitedForBatch }
 
-// waitKey returns what the pop waits for.
-func (r *PopRequest) waitKey() longpoll.Key {
-	key := longpoll.Key{QueueKey: r.Queue, Labels: r.Labels, Group: r.Group}
-	if r.Partition != nil {
-		key.Pinned, key.Partition = true, *r.Partition
-	}
-	return key
+// source returns what the pop reads.
+func (r *PopRequest) source() waiting.Source {
+	return waiting.Source{QueueKey: r.Queue, Labels: r.Labels, Pinned: r.Partition != nil, Partition: codec.Deref(r.Partition)}
 }
 
 // waitedMs returns nil for a pop's first attempt. Later attempts pass the time since it began, which
 // keeps them from creating a deleted queue again and makes messages since then count as new.
 func (r *PopRequest) waitedMs() *int32 {
 	switch {
+	case r.restarted:
 	case r.repeated:
 		return new(int32(time.Since(r.began).Milliseconds() + 1))
 	case r.waitedForBatch:

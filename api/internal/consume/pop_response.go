@@ -7,7 +7,7 @@ import (
 
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/ident"
-	"regent.local/regent/api/internal/ready"
+	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/db"
 )
 
@@ -62,7 +62,7 @@ func renderPop(r *PopRequest, result *PopResult) []byte {
 		}
 	}
 	out = append(out, `],"partitionsClaimed":`...)
-	out = strconv.AppendInt(out, int64(ready.Partitions(rows)), 10)
+	out = strconv.AppendInt(out, int64(waiting.Partitions(rows)), 10)
 	if skipped > 0 {
 		out = strconv.AppendInt(append(out, `,"skipped":`...), skipped, 10)
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sync"
 
-	"regent.local/regent/api/internal/ready"
+	"regent.local/regent/api/internal/waiting"
 )
 
 // maxLeasesPerCall limits the leases of a call that serves several pops. The database would stop near this number anyway.
@@ -91,9 +91,9 @@ func deal(result PopResult, n int, recipients []int) (shares []PopResult) {
 	}
 	rows := result.Rows
 	result.Rows = nil
-	shares = slices.Repeat([]PopResult{result}, min(n, ready.Partitions(rows)))
+	shares = slices.Repeat([]PopResult{result}, min(n, waiting.Partitions(rows)))
 	for k := 0; len(rows) > 0; k++ {
-		share, length := &shares[recipients[k]], ready.SamePartition(rows)
+		share, length := &shares[recipients[k]], waiting.SamePartition(rows)
 		share.Rows, rows = append(share.Rows, rows[:length]...), rows[length:]
 	}
 	return shares

@@ -21,8 +21,7 @@ const (
 	expiryPoll = 10 * time.Millisecond
 )
 
-// errLate reports that a pop timed out before its call. The response is empty, and its signal is
-// unused.
+// errLate reports that a pop timed out before its call. The response is empty.
 var errLate = errors.New("the turn of the pop did not come in time")
 
 type (
@@ -55,7 +54,7 @@ func (c *Consumer) line(r *PopRequest) ident.PartitionKey {
 	}
 	o := &r.PopOptions
 	name := fmt.Sprint(line, o.Batch, o.Partitions, o.LeaseSeconds, o.Conflation, o.AutoAck, o.LeaseAhead, o.IsolateCrashes,
-		o.Autopilot, o.Wait, r.sharesCalls(), r.immediate(), r.repeated, r.waitedForBatch)
+		o.Autopilot, o.Wait, r.sharesCalls(), r.immediate(), r.repeated, r.restarted, r.waitedForBatch)
 	return ident.PartitionKey{Tenant: o.Queue.Tenant, Queue: o.Queue.Queue, Name: name + o.SubscriptionMode + o.SubscriptionFrom + "\x00" + o.Group}
 }
 
@@ -111,7 +110,7 @@ func (r *PopRequest) mayExpire() bool {
 // acquire timeout and then fails as busy.
 func (c *Consumer) expiryError(r *PopRequest, arrived time.Time) error {
 	switch {
-	case r.mayExpire() && (r.repeated || r.Group == ident.QueueMode || c.ready.IsSubscribed(r.Queue, r.Group)):
+	case r.mayExpire() && (r.repeated || r.Group == ident.QueueMode || c.waiting.IsSubscribed(r.Queue, r.Group)):
 		return errLate
 	case time.Since(arrived) >= c.cfg.AcquireTimeout:
 		return batch.ErrBusy

@@ -15,10 +15,9 @@ import (
 
 	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/ident"
-	"regent.local/regent/api/internal/longpoll"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/pool"
-	"regent.local/regent/api/internal/ready"
+	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/db/dbtest"
 )
 
@@ -37,11 +36,12 @@ func newTestConsumer(t *testing.T) *testConsumer {
 	var tasks sync.WaitGroup
 	t.Cleanup(func() { tasks.Wait(); conns.Close() })
 	deps := Deps{
-		Pool:    pool.New(cfg, conns, func(error) {}),
-		Batch:   batch.Config{Flushers: 1, WaitSlots: 1, Timeout: time.Minute, Traffic: batch.NewTraffic(2), Tasks: &tasks},
-		Waiters: longpoll.NewRegistry(), Counters: metrics.NewCounters(false), Log: slog.New(slog.DiscardHandler),
+		Pool:     pool.New(cfg, conns, func(error) {}),
+		Batch:    batch.Config{Flushers: 1, WaitSlots: 1, Timeout: time.Minute, Traffic: batch.NewTraffic(2), Tasks: &tasks},
+		Counters: metrics.NewCounters(false), Log: slog.New(slog.DiscardHandler),
 	}
-	deps.Ready = ready.New(ready.Deps{Pool: deps.Pool, Waiters: deps.Waiters, Counters: deps.Counters, Log: deps.Log, Tasks: &tasks})
+	deps.Waiting = waiting.New(waiting.Config{}, waiting.Deps{Database: deps.Pool, Counters: deps.Counters, Log: deps.Log, Tasks: &tasks})
+	t.Cleanup(deps.Waiting.Close)
 	return &testConsumer{t: t, Consumer: New(Config{AcquireTimeout: time.Minute}, deps)}
 }
 
@@ -158,7 +158,7 @@ func TestWhenAPopLeavesTheQueue(t *testing.T) {
 	_, _, err := ts.claim(new(request("subscribed", 1)))
 	require.NoError(t, err)
 	synctest.Test(t, func(t *testing.T) {
-		c := &Consumer{cfg: Config{AcquireTimeout: 50 * time.Millisecond}, ready: ts.ready}
+		c := &Consumer{cfg: Config{AcquireTimeout: 50 * time.Millisecond}, waiting: ts.waiting}
 		await := func(ctx context.Context, state int32, change func(*PopRequest)) (int32, error) {
 			r := new(request("g", 1))
 			r.Wait, r.began, r.Timeout = true, time.Now(), 10*time.Millisecond

@@ -10,7 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"regent.local/regent/api/internal/auth"
-	"regent.local/regent/api/internal/longpoll"
+	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
@@ -18,7 +18,7 @@ import (
 // controlHandler pauses and limits groups, and removes the message that blocks one.
 type controlHandler struct {
 	*base
-	waiters *longpoll.Registry
+	waiting *waiting.Tracker
 }
 
 // GroupQueuePath holds the path parameters that name a group on a queue. Huma reads only exported embedded types.
@@ -141,7 +141,7 @@ func (h *controlHandler) deadLetter(ctx context.Context, in *deadLetterMessageIn
 	if err != nil {
 		return nil, h.fail(ctx, "dead-letter a message", err)
 	}
-	h.waiters.Moved(tenant, &in.Queue, in.Group)
+	h.waiting.Poke()
 	return &typedReply[wire.DeadLetterMessageResponse]{
 		wire.DeadLetterMessageResponse{Queue: in.Queue, ConsumerGroup: in.Group, Partition: in.Partition, Offset: in.Body.Offset}}, nil
 }

@@ -72,7 +72,7 @@ func (h *letterBulkHandler) redrive(ctx context.Context, in *letterBatchInput) (
 	for _, row := range rows {
 		counts[row.Result]++
 		if row.Result == "moved" {
-			h.waiters.Pushed(l.TenantID, row.Queue, row.Partition)
+			h.waiting.Poke()
 			h.notifier.Pushed(l.TenantID, row.Queue)
 		} else if row.Result != "gone" {
 			kept = append(kept, wire.KeptDeadLetter{ID: row.DlqID.String(), Result: row.Result, Error: codec.Deref(row.Error)})

@@ -14,9 +14,9 @@ import (
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/encryption"
-	"regent.local/regent/api/internal/longpoll"
 	"regent.local/regent/api/internal/notify"
 	"regent.local/regent/api/internal/pool"
+	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 	"regent.local/regent/db/dberr"
@@ -26,7 +26,7 @@ import (
 type replayer struct {
 	*base
 	keyring  *encryption.Keyring
-	waiters  *longpoll.Registry
+	waiting  *waiting.Tracker
 	notifier *notify.Notifier
 }
 
@@ -101,7 +101,7 @@ func (h *replayer) replayed(ctx context.Context, row *db.ReplayRow) *statusReply
 		return &statusReply{Status: refused.GetStatus(), ContentType: "application/json", Body: append(appendFailure(append(out, '"'), refused), '}')}
 	}
 	if row.Result == "moved" {
-		h.waiters.Pushed(auth.Tenant(ctx), row.Queue, row.Partition)
+		h.waiting.Poke()
 		h.notifier.Pushed(auth.Tenant(ctx), row.Queue)
 	}
 	return &statusReply{Status: http.StatusOK, ContentType: "application/json", Body: renderReplay(row)}

@@ -11,15 +11,15 @@ import (
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
-	"regent.local/regent/api/internal/longpoll"
 	"regent.local/regent/api/internal/notify"
+	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
 
 type groupHandler struct {
 	*base
-	waiters  *longpoll.Registry
+	waiting  *waiting.Tracker
 	notifier *notify.Notifier
 }
 
@@ -210,7 +210,7 @@ func (h *groupHandler) seek(ctx context.Context, in *seekInput, partition *strin
 	})
 	if err == nil {
 		if !args.DryRun {
-			h.waiters.Moved(args.TenantID, &in.Queue, in.Group)
+			h.waiting.Poke()
 			h.notifier.Pushed(args.TenantID, in.Queue)
 		}
 		return reply, nil
@@ -271,7 +271,7 @@ func (h *groupHandler) remove(ctx context.Context, in *deleteGroupInput, queue *
 		return q.DeleteConsumerGroup(ctx, args)
 	})
 	if err == nil {
-		h.waiters.Moved(args.TenantID, queue, in.Group)
+		h.waiting.Poke()
 	}
 	return reply, err
 }

@@ -20,7 +20,6 @@ import (
 	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/kv"
-	"regent.local/regent/api/internal/longpoll"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/notify"
 	"regent.local/regent/api/internal/pause"
@@ -29,6 +28,7 @@ import (
 	"regent.local/regent/api/internal/quota"
 	"regent.local/regent/api/internal/spool"
 	"regent.local/regent/api/internal/transact"
+	"regent.local/regent/api/internal/waiting"
 )
 
 // Config configures the handlers.
@@ -60,7 +60,7 @@ type Deps struct {
 	Keyring   *encryption.Keyring
 	Spool     *spool.Spool
 	Pause     *pause.Flags
-	Waiters   *longpoll.Registry
+	Waiting   *waiting.Tracker
 	Notifier  *notify.Notifier
 	Counters  *metrics.Counters
 	Collector *metrics.Collector
@@ -90,7 +90,7 @@ func New(cfg Config, deps Deps) (http.Handler, *huma.OpenAPI, error) {
 type resource interface{ register(*router) }
 
 func resources(b *base, d Deps) []resource {
-	replays := &replayer{b, d.Keyring, d.Waiters, d.Notifier}
+	replays := &replayer{b, d.Keyring, d.Waiting, d.Notifier}
 	return []resource{
 		&pushHandler{b, d.Producer},
 		&popHandler{b, d.Consumer},
@@ -104,7 +104,7 @@ func resources(b *base, d Deps) []resource {
 		&analyticsHandler{b},
 		&storedStatsHandler{b},
 		&systemHandler{b},
-		&queueHandler{b, d.Keyring, d.Waiters, d.Notifier},
+		&queueHandler{b, d.Keyring, d.Waiting, d.Notifier},
 		&inspectHandler{b},
 		&retentionHandler{b},
 		&sinkHandler{b},
@@ -120,8 +120,8 @@ func resources(b *base, d Deps) []resource {
 		&changedHandler{b},
 		&streamQueryHandler{b},
 		&streamHandler{b, d.Committer},
-		&groupHandler{b, d.Waiters, d.Notifier},
-		&controlHandler{b, d.Waiters},
+		&groupHandler{b, d.Waiting, d.Notifier},
+		&controlHandler{b, d.Waiting},
 		&traceHandler{b},
 		&maintenanceHandler{b, d.Pause, d.Spool, d.Producer},
 		&statsHandler{b, semaphore.NewWeighted(1)},

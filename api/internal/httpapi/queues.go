@@ -13,8 +13,8 @@ import (
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/ident"
-	"regent.local/regent/api/internal/longpoll"
 	"regent.local/regent/api/internal/notify"
+	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
@@ -22,7 +22,7 @@ import (
 type queueHandler struct {
 	*base
 	keyring  *encryption.Keyring
-	waiters  *longpoll.Registry
+	waiting  *waiting.Tracker
 	notifier *notify.Notifier
 }
 
@@ -172,7 +172,7 @@ func (h *queueHandler) deleteQueue(ctx context.Context, in *queueInput) (*rawRep
 	})
 	if err == nil {
 		gone := ident.QueueKey{Tenant: auth.Tenant(ctx), Queue: in.Queue}
-		h.waiters.Deleted(gone.Hash())
+		h.waiting.Deleted(gone.Hash())
 		h.notifier.Deleted(gone)
 	}
 	return reply, err

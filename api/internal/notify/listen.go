@@ -21,7 +21,7 @@ const echoTimeout = 5 * time.Second
 // Handlers receives the events of Listen. All fields are required.
 type Handlers struct {
 	Connected func() // after each connect; earlier notifications are lost
-	Pushed    func(hash string)
+	Pushed    func()
 	Deleted   func(hash string)
 	Encrypted func(hash string)
 }
@@ -45,14 +45,14 @@ func (n *Notifier) Listen(ctx context.Context, url string, on Handlers) {
 			n.greet()
 			checks.Go(func() {
 				if pool.Sleep(ctx, echoTimeout) && n.Echoes() == before {
-					n.log.WarnContext(ctx, "the listening connection receives nothing; if it goes through a pooler, set REGENT_LISTEN to a direct one; waiting pops are polled every 250 ms")
+					n.log.WarnContext(ctx, "the listening connection receives nothing; if it goes through a pooler, set REGENT_LISTEN to a direct one; until then, pushes through other servers are found up to 20 ms later")
 				}
 			})
 		},
 		Heard: func(payload string) {
 			switch event, hash := n.receive(payload); event {
 			case eventPush:
-				on.Pushed(hash)
+				on.Pushed()
 			case eventDeleted:
 				on.Deleted(hash)
 			case eventEncrypted:

@@ -29,7 +29,7 @@ func (p *Producer) applyFound(batches []*pushBatch, slots [][]*result, rows []db
 			}
 			matched = matched[row.Frames:]
 		}
-		p.Wake(queueOf(b.Key), b.Key.Name)
+		p.Wake(queueOf(b.Key))
 		rows = rows[n:]
 	}
 	return nil

@@ -12,13 +12,12 @@ import (
 	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/ident"
-	"regent.local/regent/api/internal/longpoll"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/notify"
 	"regent.local/regent/api/internal/pause"
 	"regent.local/regent/api/internal/pool"
-	"regent.local/regent/api/internal/ready"
 	"regent.local/regent/api/internal/spool"
+	"regent.local/regent/api/internal/waiting"
 )
 
 // Config configures a Producer.
@@ -35,8 +34,7 @@ type Deps struct {
 	Keyring  *encryption.Keyring
 	Spool    *spool.Spool
 	Pause    *pause.Flags
-	Waiters  *longpoll.Registry
-	Ready    *ready.Tracker
+	Waiting  *waiting.Tracker
 	Notifier *notify.Notifier
 	Counters *metrics.Counters
 	Log      *slog.Logger
@@ -51,8 +49,7 @@ type Producer struct {
 	keyring  *encryption.Keyring
 	spool    *spool.Spool
 	pause    *pause.Flags
-	waiters  *longpoll.Registry
-	ready    *ready.Tracker
+	waiting  *waiting.Tracker
 	notifier *notify.Notifier
 	counters *metrics.Counters
 	log      *slog.Logger
@@ -70,9 +67,8 @@ type Producer struct {
 // New returns a Producer.
 func New(cfg Config, deps Deps) *Producer {
 	p := &Producer{
-		cfg: cfg, pool: deps.Pool, keyring: deps.Keyring, spool: deps.Spool, pause: deps.Pause, waiters: deps.Waiters,
+		cfg: cfg, pool: deps.Pool, keyring: deps.Keyring, spool: deps.Spool, pause: deps.Pause, waiting: deps.Waiting,
 		notifier: deps.Notifier, counters: deps.Counters, log: deps.Log, tasks: deps.Tasks, stopping: deps.Stopping,
-		ready: deps.Ready,
 	}
 	p.pushes = batch.NewDispatcher(deps.Batch, batch.Handler[*pushGroup]{
 		Send: p.sendPush, CanJoin: canJoin, Divert: p.divertPushes, Fail: p.failPushes, Finished: p.countPushed,
@@ -124,14 +120,8 @@ func (p *Producer) QueueEncrypted(ctx context.Context, hash string) {
 	p.tasks.Go(func() { p.pause.Refresh(ctx) })
 }
 
-// Wake wakes the pops that wait for a partition whose id and new offset are not known here.
-func (p *Producer) Wake(queue ident.QueueKey, partition string) {
-	p.ready.Poke()
-	p.announce(queue, partition)
-}
-
-// announce wakes the pops that wait for a partition, on this server and on others.
-func (p *Producer) announce(queue ident.QueueKey, partition string) {
-	p.waiters.Pushed(queue.Tenant, queue.Queue, partition)
+// Wake wakes the pops that wait for messages whose partition ids and offsets are not known here.
+func (p *Producer) Wake(queue ident.QueueKey) {
+	p.waiting.Poke()
 	p.notifier.Pushed(queue.Tenant, queue.Queue)
 }

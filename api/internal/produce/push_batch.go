@@ -84,14 +84,9 @@ func nothingPending(batches []*pushBatch) bool {
 func (p *Producer) wakePushed(batches []*pushBatch, rows []db.PushRow) {
 	for i := range rows {
 		if row := &rows[i]; row.Status == "queued" && row.PartitionID != nil {
-			p.ready.Written(queueOf(batches[row.Grp].Key), *row.PartitionID, row.BaseOffset+int64(row.Frames)-1)
-		}
-	}
-	last := int32(-1)
-	for i := range rows {
-		if rows[i].Status == "queued" && rows[i].Grp != last {
-			last = rows[i].Grp
-			p.announce(queueOf(batches[last].Key), batches[last].Key.Name)
+			key := batches[row.Grp].Key
+			p.waiting.Written(queueOf(key), key.Name, *row.PartitionID, row.BaseOffset+int64(row.Frames)-1)
+			p.notifier.Pushed(key.Tenant, key.Queue)
 		}
 	}
 }

@@ -154,7 +154,7 @@ func (p *Producer) storeAndAdvance(ctx context.Context, c *spool.Chunk, records 
 	p.countReplayed(records, &row)
 	for _, at := range row.Groups {
 		if int(at) < len(records) {
-			p.Wake(records[at].Key().QueueKey, records[at].Partition)
+			p.Wake(records[at].Key().QueueKey)
 		}
 	}
 	if !row.Replayed && row.Position < c.From {

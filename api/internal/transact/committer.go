@@ -3,17 +3,13 @@
 package transact
 
 import (
-	"github.com/google/uuid"
-
 	"regent.local/regent/api/internal/encryption"
-	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/kv"
-	"regent.local/regent/api/internal/longpoll"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/internal/produce"
 	"regent.local/regent/api/internal/quota"
-	"regent.local/regent/api/internal/ready"
+	"regent.local/regent/api/internal/waiting"
 )
 
 // Config configures a Committer.
@@ -29,8 +25,7 @@ type Deps struct {
 	Keyring  *encryption.Keyring
 	KV       *kv.Store
 	Quota    *quota.Gate
-	Waiters  *longpoll.Registry
-	Ready    *ready.Tracker
+	Waiting  *waiting.Tracker
 	Counters *metrics.Counters
 }
 
@@ -42,8 +37,7 @@ type Committer struct {
 	keyring  *encryption.Keyring
 	kv       *kv.Store
 	quota    *quota.Gate
-	waiters  *longpoll.Registry
-	ready    *ready.Tracker
+	waiting  *waiting.Tracker
 	counters *metrics.Counters
 }
 
@@ -51,12 +45,6 @@ type Committer struct {
 func New(cfg Config, deps Deps) *Committer {
 	return &Committer{
 		cfg: cfg, pool: deps.Pool, producer: deps.Producer, keyring: deps.Keyring, kv: deps.KV, quota: deps.Quota,
-		waiters: deps.Waiters, ready: deps.Ready, counters: deps.Counters,
+		waiting: deps.Waiting, counters: deps.Counters,
 	}
-}
-
-// released wakes the pops that wait for a partition whose lease has ended.
-func (c *Committer) released(queue ident.QueueKey, group string, partition uuid.UUID) {
-	c.ready.Released(queue, group, partition, "", false)
-	c.waiters.Released(queue, group)
 }

@@ -69,7 +69,7 @@ func (c *Committer) finishCycle(args *db.StreamCycleParams, result *wire.StreamC
 	for _, pushed := range result.PushResults {
 		if pushed.Count > 0 {
 			sink := ident.QueueKey{Tenant: args.TenantID, Queue: pushed.Queue}
-			c.producer.Wake(sink, pushed.Partition)
+			c.producer.Wake(sink)
 			c.counters.AddPushed(metrics.ByName(sink), pushed.Count)
 		}
 	}
@@ -86,6 +86,6 @@ func (c *Committer) finishCycle(args *db.StreamCycleParams, result *wire.StreamC
 	}
 	c.counters.AddAcks(metrics.ByName(source), acks)
 	if result.AckResult.LeaseReleased {
-		c.released(source, args.ConsumerGroup, args.PartitionID)
+		c.waiting.Released(args.ConsumerGroup, args.PartitionID, "", false)
 	}
 }

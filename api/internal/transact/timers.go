@@ -114,7 +114,7 @@ func (c *Committer) TimersFired(rows []db.TimerFireRow) {
 	for _, row := range rows {
 		c.counters.AddFired(row)
 		if row.Result == "fired" {
-			c.producer.Wake(ident.QueueKey{Tenant: row.TenantID, Queue: row.Queue}, row.Partition)
+			c.producer.Wake(ident.QueueKey{Tenant: row.TenantID, Queue: row.Queue})
 		}
 	}
 }

@@ -112,15 +112,11 @@ func (t *Transaction) arguments(keyring *encryption.Keyring) (db.TransactionV2Pa
 // wakeTransaction wakes the pops that wait for the pushed messages or a released lease.
 func (c *Committer) wakeTransaction(t *Transaction) {
 	for _, g := range t.partitions {
-		c.producer.Wake(ident.QueueKey{Tenant: t.tenant, Queue: g.queue}, g.partition)
+		c.producer.Wake(ident.QueueKey{Tenant: t.tenant, Queue: g.queue})
 	}
 	for i := range t.operations {
-		r := &t.operations[i]
-		if r.ack == nil || !r.row.LeaseReleased {
-			continue
-		}
-		if queue, known := c.waiters.Owner(r.ack.partition); known {
-			c.released(queue, r.ack.name, r.ack.partition)
+		if r := &t.operations[i]; r.ack != nil && r.row.LeaseReleased {
+			c.waiting.Released(r.ack.name, r.ack.partition, "", false)
 		}
 	}
 }
@@ -135,7 +131,7 @@ func (c *Committer) countTransaction(t *Transaction) {
 		case r.ack == nil && !r.row.Duplicate:
 			stored[metrics.ByName(ident.QueueKey{Tenant: t.tenant, Queue: r.push.queue})]++
 		case r.ack != nil:
-			key := metrics.ByPartition(c.waiters.Owner, t.tenant, r.ack.partition)
+			key := metrics.ByPartition(c.waiting.Owner, t.tenant, r.ack.partition)
 			if acked[key] == nil {
 				acked[key] = &metrics.AckTotals{}
 			}

@@ -39,32 +39,6 @@ SELECT
 WHERE false;
 COMMENT ON VIEW queen.subscription_row IS 'The settings that apply to the pops of a consumer group on a queue.';
 
-CREATE OR REPLACE VIEW queen.pending_partition_row AS
-SELECT
-    0::integer AS item,
-    '00000000-0000-0000-0000-000000000000'::uuid AS partition_id,
-    0::bigint AS head_offset,
-    false AS leased,
-    0::double precision AS ready_in_seconds
-WHERE false;
-COMMENT ON VIEW queen.pending_partition_row IS
-'A partition with messages that a group has not completed. ready_in_seconds is the time until its lease, back-off or '
-'delay ends. If it is ready now, the value is negative and gives the time of its last delivery or, without one, write.';
-
-CREATE OR REPLACE VIEW queen.changes_row AS
-SELECT
-    ''::text AS position,
-    false AS complete,
-    ARRAY[]::uuid[] AS queue_ids,
-    ARRAY[]::uuid[] AS partition_ids,
-    ARRAY[]::bigint[] AS end_offsets,
-    ARRAY[]::uuid[] AS changed_tenant_ids,
-    ARRAY[]::text[] AS changed_queues
-WHERE false;
-COMMENT ON VIEW queen.changes_row IS
-'What was committed since an earlier position: new segments in the first three arrays, and queues whose options or '
-'groups changed in the last two. If complete is false, anything may have changed.';
-
 -- The arguments of a pop, with the settings of its queue and group. Except in conflates, NULL in a
 -- boolean means false.
 CREATE OR REPLACE VIEW queen._pop_request AS

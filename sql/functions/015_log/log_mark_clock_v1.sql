@@ -1,11 +1,11 @@
 /*
  * Records a clock mark (see _mark_clock). Marks are a lower bound for new timestamps if the clock steps back, and
  * provide the safe time when session activity is not visible. Also deletes marks older than a day, the member rows
- * of leases that expired over an hour ago, and queue_changes older than an hour.
+ * of leases that expired over an hour ago, queue_changes older than an hour and lease_changes older than five minutes.
  *
  * Locks:     the deleted rows, SKIP LOCKED.
  * Isolation: READ COMMITTED.
- * Bounds:    one row written; at most 1000 old rows of each kind removed.
+ * Bounds:    one row written; at most 1000 old rows of each kind removed, or 20,000 lease_changes.
  */
 CREATE OR REPLACE FUNCTION queen.log_mark_clock_v1() RETURNS SETOF queen.step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
@@ -29,6 +29,9 @@ BEGIN
     DELETE FROM queen.queue_changes c WHERE c.ctid = ANY (ARRAY(
         SELECT x.ctid FROM queen.queue_changes x WHERE x.changed_at < v_at - interval '1 hour'
         ORDER BY x.changed_at LIMIT 1000 FOR UPDATE SKIP LOCKED));
+    DELETE FROM queen.lease_changes c WHERE c.ctid = ANY (ARRAY(
+        SELECT x.ctid FROM queen.lease_changes x WHERE x.changed_at < v_at - interval '5 minutes'
+        ORDER BY x.changed_at LIMIT 20000 FOR UPDATE SKIP LOCKED));
     r_out.worked := 1;
     r_out.done := true;
     RETURN NEXT r_out;

@@ -1,4 +1,4 @@
--- Tells servers, through log_list_changes_v1, that cursors of these queues were moved back or deleted, or that a
+-- Tells servers, through log_list_changes_v2, that cursors of these queues were moved back or deleted, or that a
 -- back-off has ended early. A trigger does the same for changes to the queue row.
 CREATE OR REPLACE FUNCTION queen._record_queue_changes(p_queue_ids uuid[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$

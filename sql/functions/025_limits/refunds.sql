@@ -36,6 +36,7 @@ BEGIN
     FROM queen._owner(r_cursor.partition_id) o
     JOIN queen.group_buckets b ON b.queue_id = o.queue_id AND b.consumer_group = r_cursor.consumer_group
     ON CONFLICT DO NOTHING; -- positions repeat if the limit has been removed and set again
+    PERFORM queen._record_lease_changes(ARRAY[r_cursor.partition_id], ARRAY[r_cursor.consumer_group]);
 END $$;
 REVOKE ALL ON FUNCTION queen._refund_tokens(queen.log_consumers, bigint[], text[], integer[]) FROM PUBLIC;
 
@@ -61,7 +62,7 @@ BEGIN
     ON CONFLICT DO NOTHING;
     UPDATE queen.log_consumers c SET token_position = NULL
     WHERE c.partition_id = r_cursor.partition_id AND c.consumer_group = r_cursor.consumer_group;
-    PERFORM queen._record_queue_changes(ARRAY[p_queue_id]); -- wakes the pops that wait for tokens
+    PERFORM queen._record_lease_changes(ARRAY[r_cursor.partition_id], ARRAY[r_cursor.consumer_group]);
 END $$;
 REVOKE ALL ON FUNCTION queen._refund_waiting(queen.log_consumers, uuid, integer) FROM PUBLIC;
 

@@ -34,17 +34,8 @@ BEGIN
     PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group);
     v_now := clock_timestamp();
     RETURN QUERY
-    SELECT (row_number() OVER () - 1)::integer, c.id, s.*
-    FROM (
-        SELECT u.id FROM unnest(r_round.still_pending) u (id)
-        UNION ALL
-        (SELECT o.id FROM queen._group_partitions(r_pop.consumer_group) o
-         WHERE o.queue_id = r_pop.queue_id AND o.last_write_at > r_round.write_at
-           AND o.head_offset > coalesce(o.committed, -1)
-           AND (o.id = ANY (r_round.still_pending)) IS NOT TRUE
-         ORDER BY o.last_write_at)
-    ) c
-    CROSS JOIN LATERAL queen._pending_state(c.id, r_pop.consumer_group, v_now) s
+    SELECT (row_number() OVER () - 1)::integer, s.*
+    FROM queen._pending_in_round(r_pop.queue_id, r_pop.consumer_group, r_round, v_now) s
     LIMIT greatest(p_max_rows, 0);
 END $$;
 COMMENT ON FUNCTION queen.log_list_pending_v1(text, text, integer, uuid) IS

@@ -1,11 +1,13 @@
 -- Returns the state of a partition for a group, or no row if the group has completed all its messages. The function is
--- inlined, and uses the clock reading p_now.
+-- inlined, and uses the clock reading p_now. pending_partition_row describes the columns.
 CREATE OR REPLACE FUNCTION queen._pending_state(p_partition_id uuid, p_group text, p_now timestamptz)
-RETURNS TABLE (head_offset bigint, leased boolean, ready_in_seconds double precision)
+RETURNS TABLE (head_offset bigint, leased boolean, ready_in_seconds double precision, due_in_seconds double precision)
 LANGUAGE sql STABLE AS $$
-    SELECT o.head_offset, (o.leased AND o.blocked_until > p_now) IS TRUE,
-           date_part('epoch', CASE WHEN b.until > p_now THEN b.until
-               ELSE least(coalesce(o.claimed_at, o.last_stamp), p_now) END - p_now)
+    SELECT o.head_offset, s.leased, s.ready_in_seconds,
+           least(s.ready_in_seconds, CASE WHEN s.leased THEN (
+               SELECT 0.2 FROM queen.log_consumers c
+               WHERE c.partition_id = o.id AND c.consumer_group = p_group
+                 AND NOT queen._end_is_recorded(c.lease_acquired_at, o.locker, p_now)) END)
     FROM (SELECT * FROM queen._group_partitions(p_group) x WHERE x.id = p_partition_id OFFSET 0) o
     CROSS JOIN LATERAL (
         SELECT greatest(o.blocked_until, CASE WHEN q.window_buffer > 0 OR q.delayed_processing > 0
@@ -14,6 +16,36 @@ LANGUAGE sql STABLE AS $$
         FROM queen.queues q WHERE q.id = o.queue_id
         OFFSET 0
     ) b
+    CROSS JOIN LATERAL (
+        SELECT (o.leased AND o.blocked_until > p_now) IS TRUE AS leased,
+               date_part('epoch', CASE WHEN b.until > p_now THEN b.until
+                   ELSE least(coalesce(o.claimed_at, o.last_stamp), p_now) END - p_now) AS ready_in_seconds
+    ) s
     WHERE o.head_offset > coalesce(o.committed, -1) AND b.deleted_at IS NULL
 $$;
 REVOKE ALL ON FUNCTION queen._pending_state(uuid, text, timestamptz) FROM PUBLIC;
+
+-- Returns _pending_state for the partitions that a new round of _search visits. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._pending_in_round(
+    p_queue_id uuid,
+    p_group text,
+    r_round queen._round,
+    p_now timestamptz
+) RETURNS TABLE (
+    partition_id uuid, head_offset bigint, leased boolean, ready_in_seconds double precision,
+    due_in_seconds double precision
+)
+LANGUAGE sql STABLE AS $$
+    SELECT c.id, s.*
+    FROM (
+        SELECT u.id FROM unnest(r_round.still_pending) u (id)
+        UNION ALL
+        (SELECT o.id FROM queen._group_partitions(p_group) o
+         WHERE o.queue_id = p_queue_id AND o.last_write_at > r_round.write_at
+           AND o.head_offset > coalesce(o.committed, -1)
+           AND (o.id = ANY (r_round.still_pending)) IS NOT TRUE
+         ORDER BY o.last_write_at)
+    ) c
+    CROSS JOIN LATERAL queen._pending_state(c.id, p_group, p_now) s
+$$;
+REVOKE ALL ON FUNCTION queen._pending_in_round(uuid, text, queen._round, timestamptz) FROM PUBLIC;

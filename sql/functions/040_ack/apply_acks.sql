@@ -119,6 +119,8 @@ BEGIN
             -- This ack has ended a back-off, and servers would otherwise not look at the partition before that time.
             PERFORM queen._record_queue_changes(ARRAY[p.queue_id])
             FROM queen.log_partitions p WHERE p.id = r_ack.partition_id;
+        ELSIF r_decision.released AND queen._is_long_lease(r_cursor.lease_acquired_at, clock_timestamp()) THEN
+            PERFORM queen._record_lease_changes(ARRAY[r_ack.partition_id], ARRAY[r_ack.consumer_group]);
         END IF;
     END IF;
 

@@ -21,6 +21,8 @@ DECLARE
     v_rows queen.completion_row[] := '{}';
     v_queue_id uuid;
     v_group text;
+    v_long_ids uuid[];
+    v_long_groups text[];
     v_now timestamptz := clock_timestamp();
 BEGIN
     FOR r_done IN
@@ -58,14 +60,22 @@ BEGIN
                 WHEN o.compacted THEN queen._count_messages(u.id, l.first_offset, l.upto)
                 ELSE greatest(l.upto - l.first_offset + 1, 0) END,
             p_conflated => CASE WHEN c.lease_conflated AND l.partial IS NOT TRUE THEN l.upto - l.committed - 1 END
-        ) AS result
+        ) AS result, c.partition_id,
+            l.partial IS NOT TRUE AND queen._is_long_lease(c.lease_acquired_at, clock_timestamp()) AS was_long
     LOOP
         v_rows := array_append(v_rows, r_done.result);
+        IF r_done.was_long THEN
+            v_long_ids := array_append(v_long_ids, r_done.partition_id);
+            v_long_groups := array_append(v_long_groups, r_done.consumer_group);
+        END IF;
         CONTINUE WHEN r_done.queue_id = v_queue_id AND r_done.consumer_group = v_group;
         v_queue_id := r_done.queue_id;
         v_group := r_done.consumer_group;
         PERFORM queen._touch_group(v_queue_id, v_group);
     END LOOP;
+    IF v_long_ids IS NOT NULL THEN
+        PERFORM queen._record_lease_changes(v_long_ids, v_long_groups);
+    END IF;
     RETURN v_rows;
 END $$;
 REVOKE ALL ON FUNCTION queen._advance_cursors(uuid, uuid[], text[], text[], bigint[]) FROM PUBLIC;

@@ -67,7 +67,8 @@ BEGIN
         v_rows := array_append(v_rows, queen._completion_result(i - 1, v_error, p_lease_released => FOUND,
             p_noop => NOT FOUND AND v_error IS NULL));
     END LOOP;
-    PERFORM queen._touch_partition_groups(p_partition_ids, p_groups);
+    PERFORM queen._touch_partition_groups(p_partition_ids, p_groups),
+        queen._record_lease_changes(coalesce(p_partition_ids, '{}'), coalesce(p_groups, '{}'));
     RETURN v_rows;
 END $$;
 REVOKE ALL ON FUNCTION queen._release_leases(uuid[], text[], text[], bigint[]) FROM PUBLIC;

@@ -76,6 +76,7 @@ BEGIN
         FOR NO KEY UPDATE SKIP LOCKED));
     -- Maintenance would take these rows for recent changes until the clock has reached them.
     UPDATE queen.queue_changes c SET changed_at = p_now WHERE c.changed_at > p_now;
+    DELETE FROM queen.lease_changes c WHERE c.changed_at > p_now + interval '1 minute';
     UPDATE queen.retention_history h SET executed_at = p_now WHERE h.executed_at > p_now;
     DELETE FROM queen.maintenance_scans s WHERE s.ctid = ANY (ARRAY(
         SELECT x.ctid FROM queen.maintenance_scans x WHERE greatest(x.scanned_to, x.started_at) > p_now

@@ -43,7 +43,7 @@ func TestPushNotifiesAnotherServer(t *testing.T) {
 	require.Eventually(t, func() bool { return ts.Notifier.Peers() == 1 && other.Notifier.Peers() == 1 }, 20*time.Second, 10*time.Millisecond)
 	name := strings.Repeat("ü", 255) // never in the payload, which is limited
 	for range 3 {
-		apitest.CheckLatency(t, 200*time.Millisecond, func() time.Duration { // faster than the watcher
+		apitest.CheckLatency(t, 200*time.Millisecond, func() time.Duration {
 			waiting := ts.PopLater("/api/v1/pop/queue/" + strings.Repeat("%C3%BC", 255) + "?wait=true&timeout=10000&autoAck=true")
 			ts.WaitForWaiters(1)
 			time.Sleep(120 * time.Millisecond) // past the throttle
@@ -135,7 +135,7 @@ func TestPopsOnAnotherServerDoNotRecreateADeletedQueue(t *testing.T) {
 		two.WaitForWaiters(1)
 		require.Equal(t, http.StatusOK, one.Send("DELETE", "/api/v1/resources/queues/q", "").Status)
 		two.WaitForCalls(3)
-		two.Waiters.Notified("") // as after a notification
+		two.Waiting.WakeAll()
 		two.WaitForCalls(2)
 		require.Zero(t, one.QueryInt(`SELECT count(*) FROM queen.queues WHERE deleted_at IS NULL`), "a recheck does not create the queue")
 		one.PushOne("q", "p", `1`)

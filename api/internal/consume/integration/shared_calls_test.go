@@ -13,7 +13,6 @@ import (
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/internal/codec"
-	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/wire"
 )
@@ -244,7 +243,7 @@ func TestQueuedPopThatTimesOutWakesTheNext(t *testing.T) {
 	}
 	release := ts.Consumer.SuspendPops()
 	defer release()
-	ts.Waiters.Pushed(ident.DefaultTenant, "q", "p")
+	ts.PushOne("q", "p", `1`)
 	require.Equal(t, 204, (<-waiting[0]).Status)
 	require.Eventually(t, func() bool { return activeQueuedPops(ts) == 1 }, 20*time.Second, time.Millisecond)
 }

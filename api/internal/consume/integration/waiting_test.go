@@ -11,9 +11,6 @@ import (
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
-	"regent.local/regent/api/internal/ident"
-	"regent.local/regent/api/internal/longpoll"
-	"regent.local/regent/api/internal/ready"
 	"regent.local/regent/api/wire"
 )
 
@@ -58,7 +55,7 @@ func TestDisconnectIsDetectedForAPopWithABody(t *testing.T) {
 			ended <- err
 		}()
 		waits := func() bool {
-			return len(ts.Waiters.Keys()) == 1
+			return len(ts.Waiting.Waiting()) == 1
 		}
 		require.Eventually(t, waits, 20*time.Second, time.Millisecond)
 		leave()
@@ -110,7 +107,7 @@ func TestIdleWaitingPopsShareOnePoll(t *testing.T) {
 	began, before := time.Now(), ts.Pool.Pgx().Stat().AcquireCount()
 	time.Sleep(2 * time.Second)
 	cost := ts.Pool.Pgx().Stat().AcquireCount() - before
-	require.LessOrEqual(t, cost, int64(30+time.Since(began)/ready.PollInterval), "one query every 20 ms for all of them")
+	require.LessOrEqual(t, cost, int64(30+time.Since(began)/(20*time.Millisecond)), "one query every 20 ms for all of them")
 	leave()
 	for _, w := range waiting {
 		require.ErrorIs(t, (<-w).Err, context.Canceled)
@@ -118,8 +115,8 @@ func TestIdleWaitingPopsShareOnePoll(t *testing.T) {
 	ts.WaitForWaiters(0)
 	require.Eventually(t, func() bool { // until the server has forgotten the groups
 		before = ts.Pool.Pgx().Stat().AcquireCount()
-		time.Sleep(4 * longpoll.PollInterval)
-		return !ts.Ready.IsSubscribed(apitest.QueueKey("idle0"), "g") && ts.Pool.Pgx().Stat().AcquireCount() == before
+		time.Sleep(time.Second)
+		return !ts.Waiting.IsSubscribed(apitest.QueueKey("idle0"), "g") && ts.Pool.Pgx().Stat().AcquireCount() == before
 	}, time.Minute, time.Millisecond)
 	time.Sleep(600 * time.Millisecond)
 	require.Equal(t, before, ts.Pool.Pgx().Stat().AcquireCount(), "no queries while no pop waits")
@@ -183,29 +180,6 @@ func TestGroupIsSubscribedDuringMinPopWaitTime(t *testing.T) {
 	require.NotContains(t, string(r.Body), `"old"`)
 }
 
-func waiterKey(group string) longpoll.Key {
-	return longpoll.Key{QueueKey: apitest.QueueKey("q"), Group: group}
-}
-
-// A waiting pop makes no database calls, so the server reports its group as active.
-func TestWaitingPopsKeepTheirGroupsActive(t *testing.T) {
-	t.Parallel()
-	ts := apitest.NewServer(t)
-	ts.Configure(`{"queue":"q","options":{"namespace":"n"}}`)
-	ts.Get("/api/v1/pop/queue/q?consumerGroup=named&wait=false")
-	ts.Get("/api/v1/pop?namespace=n&consumerGroup=found&wait=false")
-	active := func() int {
-		return ts.QueryInt(`SELECT count(*) FROM queen.group_activity WHERE last_active_at > now() - interval '30 minutes'`)
-	}
-	require.EqualValues(t, 2, active(), "an empty pop is activity")
-	ts.Exec(`UPDATE queen.group_activity SET last_active_at = last_active_at - interval '1 hour'`)
-	require.Zero(t, active())
-	discovery := longpoll.Key{QueueKey: apitest.QueueKey(ident.DiscoveryQueue), Labels: ident.Labels{Namespace: "n"}, Group: "found"}
-	require.NoError(t, ts.Watcher.TouchGroups(t.Context(), []longpoll.Key{waiterKey("named"), discovery, waiterKey("named")}))
-	require.EqualValues(t, 2, active(), "waiting pops by queue and by labels are activity")
-	require.NoError(t, ts.Watcher.TouchGroups(t.Context(), nil))
-}
-
 func TestDeletingAQueueEndsWaitingPops(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t)
@@ -221,7 +195,7 @@ func TestDeletingAQueueEndsWaitingPops(t *testing.T) {
 		require.Equal(t, http.StatusNoContent, got.Status)
 		require.Less(t, got.Duration, 30*time.Second)
 	}
-	time.Sleep(2 * longpoll.PollInterval)
+	ts.WaitForCalls(2)
 	require.Zero(t, ts.QueryInt(`SELECT count(*) FROM queen.queues WHERE deleted_at IS NULL`), "nobody made it again")
 	got := ts.PushAndPop("q", 1)
 	require.Equal(t, 1, got.Messages[0].DeliveryAttempt)

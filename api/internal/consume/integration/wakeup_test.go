@@ -176,12 +176,12 @@ func TestLabelPushSeekAndGroupDeletionWakeWaitingPops(t *testing.T) {
 	ts.Post("/api/v1/consumer-groups/g/queues/q/seek", `{"toEnd":true}`)
 	waiting := func(target string) <-chan apitest.Response {
 		out := make(chan apitest.Response, 1)
-		before := len(ts.Waiters.Keys())
+		before, _ := ts.WaitingPops()
 		go func() {
 			r, _ := ts.Try(context.Background(), "GET", target, "")
 			out <- r
 		}()
-		require.Eventually(t, func() bool { return len(ts.Waiters.Keys()) > before }, 10*time.Second, time.Millisecond)
+		ts.WaitForWaiters(before + 1)
 		return out
 	}
 	delivered := func(c <-chan apitest.Response, id string) {
@@ -218,7 +218,7 @@ func TestLabelPushSeekAndGroupDeletionWakeWaitingPops(t *testing.T) {
 	registered(2)
 	apitest.PushIDs(ts, "fresh.made", "p", "first")
 	delivered(fresh, "first")
-	// The watcher finds messages for which there was no notification.
+	// The feed finds messages for which there was no notification.
 	psql := waiting("/api/v1/pop?namespace=shop&wait=true&timeout=60000&consumerGroup=d")
 	ts.Exec(`SELECT queen.push_v1('one', '1', 'other', 'y')`)
 	delivered(psql, "y")

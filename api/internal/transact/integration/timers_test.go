@@ -79,7 +79,7 @@ func TestFiringWakesAWaitingPop(t *testing.T) {
 		r, _ := ts.Try(t.Context(), "GET", "/api/v1/pop/queue/q?subscriptionMode=all&wait=true&timeout=60000", "")
 		status <- r.Status
 	}()
-	require.Eventually(t, func() bool { return len(ts.Waiters.Waiting()) > 0 }, time.Minute, time.Millisecond)
+	require.Eventually(t, func() bool { return len(ts.Waiting.Waiting()) > 0 }, time.Minute, time.Millisecond)
 	ts.FireTimers()
 	require.Equal(t, 200, <-status)
 }

@@ -1,4 +1,4 @@
-package ready
+package waiting
 
 import "regent.local/regent/db"
 

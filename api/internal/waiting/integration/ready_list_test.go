@@ -88,7 +88,7 @@ func TestPopCostDoesNotDependOnRecentWrites(t *testing.T) {
 	require.Less(t, rowsRead(ts)-before, 10*partitions)
 }
 
-// A pop that does not wait, or waits only briefly, sees whatever was committed before it, by any route.
+// A pop sees whatever was committed before it, by any route. The longer timeout ends before the periodic listing.
 func TestPopSeesChangesMadeInSQL(t *testing.T) {
 	t.Parallel()
 	const push = `SELECT queen.push_v1('q', '1', 'p');`
@@ -105,7 +105,7 @@ func TestPopSeesChangesMadeInSQL(t *testing.T) {
 		"shortened delay":  {`SELECT queen.configure_queue_v1('q', '{"delayedProcessing": 3600}');` + push, `SELECT queen.configure_queue_v1('q', '{"delayedProcessing": 0}')`},
 		"savepoint's push": {`SELECT`, `BEGIN; SAVEPOINT s;` + push + `RELEASE s; COMMIT`},
 	} {
-		for _, wait := range []string{"wait=false", "wait=true&timeout=1"} {
+		for _, wait := range []string{"wait=false", "wait=true&timeout=1", "wait=true&timeout=9000"} {
 			t.Run(name+"/"+wait, func(t *testing.T) {
 				t.Parallel()
 				ts := apitest.NewServer(t)
@@ -156,7 +156,7 @@ func TestEveryReadyPartitionIsServedInTurn(t *testing.T) {
 	one := apitest.NewServer(t, apitest.WithoutListener)
 	all := []*apitest.Server{one, apitest.NewServerOn(t, one.DB, apitest.WithoutListener), apitest.NewServerOn(t, one.DB, apitest.WithoutListener)}
 	for name, c := range map[string]struct {
-		capacity   int32
+		capacity   int
 		pops, acks string // the servers that they go to, in turns
 	}{
 		"one server":                {100, "0", "0"},
@@ -177,9 +177,9 @@ func TestEveryReadyPartitionIsServedInTurn(t *testing.T) {
 				}
 				capacity := c.capacity
 				if capacity == 0 { // only the first server's list is too small
-					capacity = []int32{5, 50_000}[i]
+					capacity = []int{5, 50_000}[i]
 				}
-				ts.Ready.SetCapacity(capacity)
+				ts.Waiting.SetCapacity(capacity)
 				servers = append(servers, ts.For(t))
 				startListing(servers[i], queue)
 			}
@@ -196,7 +196,7 @@ func TestEveryReadyPartitionIsServedInTurn(t *testing.T) {
 				servedAt[got.Partition] = i
 				first.PushOne(queue, fmt.Sprint("p", i%3), "1")
 			}
-			require.Equal(t, c.capacity == 100, first.Ready.IsListed(apitest.QueueKey(queue), "g"))
+			require.Equal(t, c.capacity == 100, first.Waiting.IsListed(apitest.QueueKey(queue), "g"))
 		})
 	}
 }
@@ -205,7 +205,7 @@ func TestEveryReadyPartitionIsServedInTurn(t *testing.T) {
 func TestListOverflowLosesNoMessage(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t)
-	ts.Ready.SetCapacity(5)
+	ts.Waiting.SetCapacity(5)
 	startListing(ts, "q")
 	ts.Fill("q", 40, 1)
 	for received := 0; received < 40; {

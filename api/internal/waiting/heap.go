@@ -1,4 +1,4 @@
-package ready
+package waiting
 
 import "time"
 
@@ -34,4 +34,12 @@ func (h entryHeap) countUntil(i int, end time.Time, limit int) int {
 	}
 	n := 1 + h.countUntil(2*i+1, end, limit-1)
 	return n + h.countUntil(2*i+2, end, limit-n)
+}
+
+// first returns the earliest time, or never.
+func (h entryHeap) first() time.Time {
+	if len(h) == 0 {
+		return never
+	}
+	return h[0].at
 }

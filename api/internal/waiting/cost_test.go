@@ -1,0 +1,186 @@
+package waiting
+
+import (
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// cost returns the calls that the server makes during f, and the rows that they read.
+func (s *testServer) cost(f func()) (calls map[string]int, rowsRead int) {
+	s.db.locked(func() { s.db.calls, s.db.rowsRead = map[string]int{}, 0 })
+	f()
+	s.db.locked(func() { calls, rowsRead, s.db.calls = s.db.calls, s.db.rowsRead, map[string]int{} })
+	return calls, rowsRead
+}
+
+// consumeTrickle pushes ten messages to a new partition of queue a, here and elsewhere, and consumes each.
+func (s *testServer) consumeTrickle(t *testing.T) {
+	var p *fakePartition
+	s.db.locked(func() { p = s.db.addPartition("a") })
+	for i := range int64(10) {
+		received := s.waitLater(wholeQueue("a", "g"))
+		time.Sleep(time.Second)
+		if s.db.locked(func() { s.db.push(p) }); i%2 == 0 {
+			s.Written(queueKey("a"), p.name, p.id, i)
+		}
+		rows := <-received
+		require.Len(t, rows, 1)
+		s.db.locked(func() { *p.cursor("g") = fakeCursor{committed: i} })
+		s.Released("g", p.id, rows[0].LeaseID, true)
+	}
+}
+
+// Whatever else waits or is blocked, a message costs one claim of one partition, and the only other call is the feed's.
+func TestCostDependsOnlyOnTraffic(t *testing.T) {
+	t.Parallel()
+	block := func(s *testServer, lease string) {
+		for range DefaultCapacity + 5000 {
+			p := s.db.addPartition("a")
+			p.head, p.cursors["g"] = 0, &fakeCursor{committed: -1, lease: lease, blockedUntil: time.Now().Add(time.Hour)}
+		}
+	}
+	wait := func(s *testServer, pop func(name string) testPop) {
+		for i := range 2000 {
+			s.waitLater(pop(fmt.Sprint("other", i)))
+		}
+	}
+	restrict := func(s *testServer, controls fakeControls) {
+		for i := range 2000 {
+			queue := fmt.Sprint("other", i)
+			s.db.addPartition(queue).head, s.db.addPartition(queue).head = 0, 0
+			s.db.queues[queue][0].cursors["g"] = &fakeCursor{committed: -1, lease: "long", blockedUntil: time.Now().Add(time.Hour)}
+			s.db.controls[[2]string{queue, "g"}] = &controls
+		}
+		wait(s, func(name string) testPop { return wholeQueue(name, "g") })
+	}
+	for name, prepare := range map[string]func(*testServer){
+		"nothing":                   func(*testServer) {},
+		"pops of other queues":      func(s *testServer) { wait(s, func(name string) testPop { return wholeQueue(name, "g") }) },
+		"pops of other partitions":  func(s *testServer) { wait(s, func(name string) testPop { return onePartition("a", name, "g") }) },
+		"pops by other labels":      func(s *testServer) { wait(s, func(name string) testPop { return byLabels(name, "", "g") }) },
+		"partitions in a back-off":  func(s *testServer) { block(s, "") },
+		"leased partitions":         func(s *testServer) { block(s, "long") },
+		"paused groups":             func(s *testServer) { restrict(s, fakeControls{paused: true}) },
+		"groups without a slot":     func(s *testServer) { restrict(s, fakeControls{slots: 1}) },
+		"groups without any tokens": func(s *testServer) { restrict(s, fakeControls{nextTokenAt: time.Now().Add(time.Hour)}) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newTestServer(newFakeDatabase(1), 0)
+				defer s.stop()
+				s.db.locked(func() { prepare(s) })
+				_, err := s.wait(wholeQueue("a", "g"), 3*time.Second)
+				require.NoError(t, err)
+
+				calls, rowsRead := s.cost(func() { s.consumeTrickle(t) })
+
+				require.InDelta(t, 10*time.Second/PollInterval, calls["feed"], 15)
+				delete(calls, "feed")
+				require.Equal(t, map[string]int{"claim": 10}, calls)
+				require.Equal(t, 10, rowsRead)
+			})
+		})
+	}
+}
+
+func TestRepairsShareCalls(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 10*time.Second)
+		defer s.stop()
+		for i := range 1000 {
+			s.waitLater(wholeQueue(fmt.Sprint(i), "g"))
+			s.waitLater(onePartition("a", fmt.Sprint(i), "g"))
+		}
+		time.Sleep(5 * time.Second)
+		calls, rowsRead := s.cost(func() { time.Sleep(10 * time.Second) })
+		require.Equal(t, 2000, rowsRead, "each is looked at once")
+		require.Less(t, calls["list"]+calls["probe"], 100)
+	})
+}
+
+func TestFailedReadsKeepTheLists(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 0)
+		defer s.stop()
+		p := s.db.addPartition("a")
+		received := s.waitLater(wholeQueue("a", "g"))
+		time.Sleep(time.Second)
+		calls, _ := s.cost(func() {
+			s.db.locked(func() {
+				s.db.push(p)
+				s.db.downUntil = time.Now().Add(5 * time.Second)
+			})
+			time.Sleep(time.Second)
+			require.False(t, s.IsFollowing())
+			require.True(t, s.IsListed(queueKey("a"), "g"))
+			require.Len(t, <-received, 1)
+		})
+		require.Equal(t, map[string]int{"feed": 1, "claim": 1}, calls)
+	})
+}
+
+func TestNoCallsAfterTheLastPop(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 10*time.Second)
+		defer s.stop()
+		s.waitLater(wholeQueue("a", "g"))
+		s.waitLater(byLabels("n", "", "g"))
+		time.Sleep(time.Hour + 2*idleTimeout)
+		calls, _ := s.cost(func() { time.Sleep(time.Hour) })
+		require.Empty(t, calls)
+		require.Empty(t, s.groups)
+		require.Empty(t, s.bySource)
+		require.Empty(t, s.byQueue)
+	})
+}
+
+// Retention passes a group that has been inactive for groupIdleSeconds, and these pops make no database call.
+func TestGroupsStayActiveWithoutClaims(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 0)
+		defer s.stop()
+		calls, _ := s.cost(func() {
+			for range 6 {
+				_, err := s.attempt(wholeQueue("a", "g"), true)
+				require.NoError(t, err)
+				time.Sleep(5 * time.Second)
+			}
+			time.Sleep(idleTimeout)
+		})
+		require.Equal(t, 1, calls["touched groups"], "after its last pop")
+
+		s.waitLater(wholeQueue("a", "g"))
+		s.waitLater(onePartition("a", "p", "g"))
+		s.waitLater(byLabels("n", "", "g"))
+		for range 5 {
+			calls, _ = s.cost(func() { time.Sleep(time.Minute + time.Second) })
+			require.GreaterOrEqual(t, calls["touched groups"], 3)
+		}
+	})
+}
+
+// A partition that an open transaction has locked looks ready to every probe.
+func TestProbesThatWakeInVainSlowDown(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 0)
+		defer s.stop()
+		p := s.db.addPartition("a")
+		s.db.push(p)
+		p.cursor("g").lockedUntil = never
+		s.waitLater(onePartition("a", p.name, "g"))
+		early, _ := s.cost(func() { time.Sleep(1100 * time.Millisecond) })
+		time.Sleep(10 * time.Second)
+		late, _ := s.cost(func() { time.Sleep(10 * time.Second) })
+		require.Equal(t, 4, early["probe"])
+		require.InDelta(t, 10, late["claim"], 1)
+	})
+}

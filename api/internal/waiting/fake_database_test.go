@@ -1,0 +1,321 @@
+package waiting
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/db"
+)
+
+// fakeDatabase answers as the stored functions promise to, on the clock of a synctest bubble. The tests of package db
+// hold the real functions to the same promises. All its queues have the namespace n.
+type fakeDatabase struct {
+	db.Querier
+
+	mu         sync.Mutex // held during a call, and by a test that changes or reads the fields below
+	random     *rand.Rand
+	latency    time.Duration // the longest time that a call spends before, and again after, it takes effect
+	stalls     bool          // one call in four takes up to ten times as long
+	afterCall  func()        // runs before the answer to a call other than the feed's is on its way
+	downUntil  time.Time
+	crashes    int
+	partitions map[uuid.UUID]*fakePartition
+	queues     map[string][]*fakePartition
+	controls   map[[2]string]*fakeControls // by queue and group
+	changes    []fakeChange
+	calls      map[string]int
+	rowsRead   int // partitions and groups that the calls have looked at
+	writes     int // counts every change to the data
+}
+
+type fakePartition struct {
+	id          uuid.UUID
+	queue, name string
+	head        int64
+	writtenAt   time.Time
+	cursors     map[string]*fakeCursor
+}
+
+type fakeCursor struct {
+	committed, leasedTo int64
+	lease               string
+	claimedAt           time.Time
+	blockedUntil        time.Time // end of the lease or back-off
+	lockedUntil         time.Time // end of an open transaction
+}
+
+type fakeControls struct {
+	paused      bool
+	slots       int
+	tokenEvery  time.Duration
+	nextTokenAt time.Time
+}
+
+type fakeChange struct {
+	kind, queue, group string
+	partition          fakePartition
+}
+
+var errDown = errors.New("the database is down")
+
+func newFakeDatabase(seed uint64) *fakeDatabase {
+	return &fakeDatabase{
+		random: rand.New(rand.NewPCG(seed, 1)), partitions: map[uuid.UUID]*fakePartition{}, queues: map[string][]*fakePartition{},
+		controls: map[[2]string]*fakeControls{}, calls: map[string]int{},
+	}
+}
+
+func (d *fakeDatabase) locked(f func()) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	f()
+}
+
+func (d *fakeDatabase) travel() {
+	var took time.Duration
+	d.locked(func() {
+		if took = time.Duration(1 + d.random.Int64N(int64(d.latency)+1000)); d.stalls && d.random.IntN(4) == 0 {
+			took *= 10
+		}
+	})
+	time.Sleep(took)
+}
+
+func (d *fakeDatabase) Call(ctx context.Context, call func(context.Context, db.Querier) error) (err error) {
+	d.travel()
+	d.locked(func() {
+		if err = errDown; !time.Now().Before(d.downUntil) {
+			reads := d.calls["feed"]
+			if err = call(ctx, d); d.afterCall != nil && d.calls["feed"] == reads {
+				d.afterCall()
+			}
+		}
+	})
+	d.travel()
+	return err
+}
+
+func (d *fakeDatabase) Read(ctx context.Context, call func(context.Context, db.Querier) error) error {
+	return d.Call(ctx, call)
+}
+
+func (d *fakeDatabase) addPartition(queue string) *fakePartition {
+	n := len(d.partitions) + 1
+	p := &fakePartition{
+		id: uuid.UUID{byte(n), byte(n >> 8), byte(n >> 16)}, queue: queue, name: fmt.Sprint("p", len(d.queues[queue])), head: -1,
+		cursors: map[string]*fakeCursor{},
+	}
+	d.partitions[p.id], d.queues[queue] = p, append(d.queues[queue], p)
+	return p
+}
+
+func (d *fakeDatabase) push(p *fakePartition) {
+	p.head, p.writtenAt = p.head+1, time.Now()
+	d.record("write", p, "")
+}
+
+func (d *fakeDatabase) record(kind string, p *fakePartition, group string) {
+	d.writes++
+	d.changes = append(d.changes, fakeChange{kind, p.queue, group, *p})
+}
+
+func (p *fakePartition) cursor(group string) *fakeCursor {
+	if p.cursors[group] == nil {
+		p.cursors[group] = &fakeCursor{committed: -1}
+	}
+	return p.cursors[group]
+}
+
+func (c *fakeCursor) isLeased() bool { return c.lease != "" && c.blockedUntil.After(time.Now()) }
+func (c *fakeCursor) isLocked() bool { return !c.lockedUntil.IsZero() }
+func (c *fakeCursor) isLong() bool   { return time.Since(c.claimedAt) > 200*time.Millisecond }
+
+// state is _pending_state.
+func (p *fakePartition) state(group string, item int) []db.PendingPartitionRow {
+	c := p.cursor(group)
+	if p.head == c.committed {
+		return nil
+	}
+	at := cmp.Or(c.claimedAt, p.writtenAt)
+	if c.blockedUntil.After(time.Now()) {
+		at = c.blockedUntil
+	}
+	row := db.PendingPartitionRow{Item: int32(item), PartitionID: p.id, HeadOffset: p.head, Leased: c.isLeased(), ReadyInSeconds: time.Until(at).Seconds()}
+	if row.DueInSeconds = row.ReadyInSeconds; row.Leased && (!c.isLong() || c.isLocked()) {
+		row.DueInSeconds = min(row.DueInSeconds, 0.2)
+	}
+	return []db.PendingPartitionRow{row}
+}
+
+// refusal is log_check_controls_v2.
+func (d *fakeDatabase) refusal(queue, group string, leases bool) db.RefusalRow {
+	controls := d.controls[[2]string{queue, group}]
+	switch {
+	case controls == nil:
+		return db.RefusalRow{}
+	case controls.paused:
+		return db.RefusalRow{Seconds: math.Inf(1)}
+	case controls.nextTokenAt.After(time.Now()):
+		return db.RefusalRow{Seconds: time.Until(controls.nextTokenAt).Seconds()}
+	}
+	held, recorded, seconds := 0, 0, math.Inf(1)
+	for _, p := range d.queues[queue] {
+		if c := p.cursor(group); c.isLeased() {
+			if held++; c.isLong() && !c.isLocked() {
+				recorded, seconds = recorded+1, min(seconds, time.Until(c.blockedUntil).Seconds())
+			}
+		}
+	}
+	if !leases || controls.slots == 0 || held < controls.slots {
+		return db.RefusalRow{}
+	} else if recorded < controls.slots {
+		seconds = 0.05
+	}
+	return db.RefusalRow{Seconds: seconds, LeasesOnly: true}
+}
+
+func (d *fakeDatabase) isDeliverable(p *fakePartition, group string, leases bool) bool {
+	c := p.cursor(group)
+	return p.head > c.committed && !c.blockedUntil.After(time.Now()) && !c.isLocked() && d.refusal(p.queue, group, leases).Seconds == 0
+}
+
+// deliver takes one message of each of up to limit partitions.
+func (d *fakeDatabase) deliver(from []*fakePartition, group string, leases bool, limit int) (rows []db.SliceRow) {
+	for _, p := range from {
+		if len(rows) == limit {
+			break
+		}
+		if d.rowsRead++; !d.isDeliverable(p, group, leases) {
+			continue
+		}
+		d.writes++
+		c := p.cursor(group)
+		c.claimedAt, c.leasedTo, c.lease = time.Now(), c.committed+1, ""
+		if leases {
+			c.lease, c.blockedUntil = fmt.Sprint(d.writes), time.Now().Add(4*time.Second)
+		} else {
+			c.committed++
+		}
+		if controls := d.controls[[2]string{p.queue, group}]; controls != nil {
+			controls.nextTokenAt = time.Now().Add(controls.tokenEvery)
+		}
+		rows = append(rows, db.SliceRow{PartitionID: p.id, Partition: p.name, HeadOffset: p.head, LastOffset: c.leasedTo, LeaseID: c.lease})
+	}
+	return rows
+}
+
+// partitionsOf returns the partitions that a pop from a source can receive.
+func (d *fakeDatabase) partitionsOf(s Source) []*fakePartition {
+	if s.Queue == ident.DiscoveryQueue {
+		return slices.Concat(d.queues["a"], d.queues["b"])
+	}
+	return slices.DeleteFunc(slices.Clone(d.queues[s.Queue]), func(p *fakePartition) bool { return s.Pinned && p.name != s.Partition })
+}
+
+func (d *fakeDatabase) Subscribe(_ context.Context, args db.SubscribeParams) ([]db.SubscriptionRow, error) {
+	d.calls["subscribe"]++
+	return []db.SubscriptionRow{{HasControls: d.controls[[2]string{args.Queue, args.ConsumerGroup}] != nil}}, nil
+}
+
+func (d *fakeDatabase) Claim(_ context.Context, args db.ClaimParams) ([]db.SliceRow, error) {
+	d.calls["claim"]++
+	from := d.queues[args.Queue]
+	if len(args.PartitionIds) > 0 {
+		from = nil
+		for i, id := range args.PartitionIds {
+			// A partition that has been served since the server saw it ready waits for its next turn.
+			if p := d.partitions[id]; time.Since(p.cursor(args.ConsumerGroup).claimedAt).Seconds() > args.ReadySeconds[i] {
+				from = append(from, p)
+			}
+		}
+	}
+	return d.deliver(from, args.ConsumerGroup, args.LeaseMode != NoLease, int(args.MaxPartitions)), nil
+}
+
+func (d *fakeDatabase) CheckControlsV2(_ context.Context, args db.CheckControlsV2Params) (db.RefusalRow, error) {
+	d.calls["controls"]++
+	return d.refusal(args.Queue, args.ConsumerGroup, args.Leases), nil
+}
+
+func (d *fakeDatabase) CheckPartitions(_ context.Context, ids []uuid.UUID, groups []string) (rows []db.PendingPartitionRow, _ error) {
+	d.calls["check"]++
+	d.rowsRead += len(ids)
+	for i, id := range ids {
+		rows = append(rows, d.partitions[id].state(groups[i], i)...)
+	}
+	return rows, nil
+}
+
+func (d *fakeDatabase) ListPendingV2(_ context.Context, args db.ListPendingV2Params) (rows []db.PendingPartitionRow, _ error) {
+	d.calls["list"]++
+	for i, queue := range args.Queues {
+		var own []db.PendingPartitionRow
+		d.rowsRead++
+		for _, p := range d.queues[queue] {
+			if args.ScanAll[i] || len(own) < int(args.MaxRows) {
+				d.rowsRead++
+				own = append(own, p.state(args.ConsumerGroups[i], i)...)
+			}
+		}
+		slices.SortStableFunc(own, func(a, b db.PendingPartitionRow) int { return cmp.Compare(a.DueInSeconds, b.DueInSeconds) })
+		rows = append(rows, own[:min(len(own), int(args.MaxRows))]...)
+	}
+	return rows, nil
+}
+
+func (d *fakeDatabase) SecondsUntilReady(_ context.Context, args db.SecondsUntilReadyParams) (all []float64, _ error) {
+	d.calls["probe"]++
+	for i, group := range args.ConsumerGroups {
+		source, seconds := Source{QueueKey: ident.QueueKey{Queue: ident.DiscoveryQueue}}, math.Inf(1)
+		if args.Queues[i] != nil {
+			source.Queue = *args.Queues[i]
+		}
+		if source.Pinned = args.Partitions[i] != nil; source.Pinned {
+			source.Partition = *args.Partitions[i]
+		}
+		d.rowsRead++
+		for _, p := range d.partitionsOf(source) {
+			d.rowsRead++
+			if refused := d.refusal(p.queue, group, false).Seconds; refused > 0 && !math.IsInf(refused, 1) {
+				seconds = min(seconds, refused, 0.75)
+			} else if rows := p.state(group, 0); refused == 0 && rows != nil {
+				seconds = min(seconds, rows[0].DueInSeconds)
+			}
+		}
+		all = append(all, seconds)
+	}
+	return all, nil
+}
+
+func (d *fakeDatabase) TouchGroups(_ context.Context, args db.TouchGroupsParams) error {
+	d.calls["touch"]++
+	d.calls["touched groups"] += len(args.ConsumerGroups)
+	return nil
+}
+
+func (d *fakeDatabase) ListChangesV2(_ context.Context, position string, _ int32) (row db.ChangesRowV2, _ error) {
+	d.calls["feed"]++
+	var crashes, seen int
+	_, err := fmt.Sscan(position, &crashes, &seen)
+	row.Position, row.Complete = fmt.Sprint(d.crashes, len(d.changes)), err == nil && crashes == d.crashes
+	for _, c := range d.changes[seen:] {
+		row.Kinds, row.TenantIds, row.Queues = append(row.Kinds, c.kind), append(row.TenantIds, uuid.Nil), append(row.Queues, c.queue)
+		row.Namespaces, row.Tasks, row.ConsumerGroups = append(row.Namespaces, "n"), append(row.Tasks, "t"), append(row.ConsumerGroups, c.group)
+		row.PartitionIds, row.Partitions = append(row.PartitionIds, c.partition.id), append(row.Partitions, c.partition.name)
+		row.EndOffsets = append(row.EndOffsets, c.partition.head)
+	}
+	if !row.Complete {
+		row = db.ChangesRowV2{Position: row.Position}
+	}
+	return row, nil
+}

@@ -1,0 +1,185 @@
+package waiting
+
+import (
+	"context"
+	"time"
+
+	"github.com/google/uuid"
+
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/db"
+)
+
+const (
+	// PollInterval is how often the feed is read while a pop waits.
+	PollInterval = 20 * time.Millisecond
+	// slowInterval is how often it is read otherwise, and after a failure.
+	slowInterval = 250 * time.Millisecond
+	// pokeInterval is the least time between the reads that Poke asks for.
+	pokeInterval = 4 * time.Millisecond
+	// maxChanges limits the segments of one read. If there are more, all groups start again.
+	maxChanges = 100_000
+)
+
+// feed is the Tracker's position in the changes of the database.
+type feed struct {
+	position  string
+	following bool          // the goroutine of follow is running
+	signal    chan struct{} // makes that goroutine work out its next read again
+	poked     bool
+
+	running           chan struct{} // closed at the end of the read that is running, or nil
+	started, finished int           // count the reads
+	startedAt         time.Time     // start of the last read
+	readAt            time.Time     // start of the last read that succeeded
+	err               error         // result of the last read
+
+	// own has this server's pushes since the last read, and since the one before. They have been applied already, and
+	// are often consumed by the time that the feed reports them.
+	own [2]map[ownPartition]int64
+}
+
+type ownPartition struct {
+	id   uuid.UUID
+	name string
+}
+
+// Poke makes the Tracker read the feed now if a pop waits, because something has been committed.
+func (t *Tracker) Poke() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.feed.poke()
+}
+
+func (f *feed) poke() {
+	if !f.poked {
+		f.poked = true
+		f.reschedule()
+	}
+}
+
+func (f *feed) reschedule() {
+	select {
+	case f.signal <- struct{}{}:
+	default:
+	}
+}
+
+// IsFollowing reports whether the last read of the feed succeeded, so that a pop can expect to be woken.
+func (t *Tracker) IsFollowing() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.feed.err == nil
+}
+
+func (t *Tracker) startFeed() {
+	if !t.feed.following && t.ctx.Err() == nil {
+		t.feed.following = true
+		t.Tasks.Go(t.follow)
+	}
+}
+
+// follow reads the feed for as long as there are groups.
+func (t *Tracker) follow() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	f := &t.feed
+	for calledAt := time.Now(); len(t.groups) > 0 && t.ctx.Err() == nil; {
+		interval := slowInterval
+		if t.waiters > 0 && f.err == nil {
+			if interval = PollInterval; f.poked {
+				interval = pokeInterval
+			}
+		}
+		if wait := interval - time.Since(f.startedAt); wait > 0 {
+			t.unlocked(func() {
+				select {
+				case <-time.After(wait):
+				case <-f.signal:
+				case <-t.ctx.Done():
+				}
+			})
+			continue
+		}
+		if t.waiters > 0 && time.Since(calledAt) >= slowInterval {
+			calledAt = time.Now()
+			t.Tasks.Go(func() { t.WhileWaiting(t.ctx) })
+		}
+		_ = t.sync(t.ctx) // the error has been logged, and the next read covers the same changes
+	}
+	// Without a position, the next read does not have to cover the time in between.
+	f.following, f.position, f.err = false, "", nil
+}
+
+// sync returns after a read of the feed that began during the call. Concurrent callers share one.
+func (t *Tracker) sync(ctx context.Context) error {
+	f := &t.feed
+	for before := f.started; f.finished <= before; {
+		if running := f.running; running != nil {
+			t.unlocked(func() { <-running })
+			continue
+		}
+		f.running, f.started, f.startedAt, f.poked = make(chan struct{}), f.started+1, time.Now(), false
+		position, changes := f.position, db.ChangesRowV2{}
+		err := t.read(ctx, func(ctx context.Context, q db.Querier) (err error) {
+			changes, err = q.ListChangesV2(ctx, position, maxChanges)
+			return err
+		})
+		// After a failure the position and the lists stay. The database says whether the position is still valid.
+		if t.logFirst(err, f.err); err == nil {
+			t.apply(&changes)
+			f.position, f.readAt, f.own = changes.Position, f.startedAt, [2]map[ownPartition]int64{nil, f.own[0]}
+		}
+		close(f.running)
+		f.running, f.finished, f.err = nil, f.started, err
+	}
+	return f.err
+}
+
+// apply passes each change to the groups that read its queue, partition or labels.
+func (t *Tracker) apply(c *db.ChangesRowV2) {
+	if !c.Complete {
+		for _, g := range t.groups {
+			g.reset(t.feed.readAt)
+		}
+		return
+	}
+	for i, kind := range c.Kinds {
+		queue := ident.QueueKey{Tenant: c.TenantIds[i], Queue: c.Queues[i]}
+		id, name, end := c.PartitionIds[i], c.Partitions[i], c.EndOffsets[i]
+		named, labelled := namedSources(queue, name), labelSources(queue, c.Namespaces[i], c.Tasks[i])
+		switch kind {
+		case "write":
+			if !t.feed.isOwn(ownPartition{id, name}, end) {
+				t.written(named[:], id, end)
+			}
+			t.written(labelled[:], id, end)
+		case "lease":
+			for _, source := range append(named[:], labelled[:]...) {
+				if g := t.groups[Key{source, c.ConsumerGroups[i]}]; g != nil {
+					g.leaseEnded(func(l *list) { l.leaseChanged(id, time.Now()) })
+				}
+			}
+		case "queue":
+			t.resetAll(t.byQueue[queue])
+			for _, source := range labelled {
+				t.resetAll(t.bySource[source])
+			}
+		}
+	}
+}
+
+func (t *Tracker) resetAll(groups map[*Group]struct{}) {
+	for g := range groups {
+		g.reset(t.feed.readAt)
+	}
+}
+
+func (f *feed) isOwn(partition ownPartition, end int64) bool {
+	for _, pushes := range f.own {
+		if last, ok := pushes[partition]; ok && end <= last {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,385 @@
+package waiting
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"strconv"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/db"
+	"regent.local/regent/db/dbtest"
+)
+
+// The longest waits that the manual promises.
+const (
+	afterLocalChange = 0
+	afterPush        = 20 * time.Millisecond
+	afterOtherChange = 250 * time.Millisecond
+	// withoutList replaces afterOtherChange. It is the longest probe interval.
+	withoutList = time.Second
+	// afterOutage allows for a feed read and a listing that have failed and are repeated.
+	afterOutage = 2 * time.Second
+)
+
+// model runs random pops, pushes, acks and faults against a Tracker whose periodic repair is off. It fails if a pop
+// still waits although a message has been available to it for longer than promised. The fields are guarded by db.mu.
+type model struct {
+	*testServer
+	t          *testing.T
+	smallLists bool
+	pops       map[*testPop]time.Time // the waiting pops, and when each began
+	events     map[subject]*lastEvents
+	history    []string
+
+	// Each run uses only some of the possibilities, so that the others do not hide a lost wake-up.
+	queues, groups, pushes, statuses []string
+	kinds                            []func(queue, group string) testPop
+	autoAck                          []bool
+	steps                            []func(p *fakePartition, group string)
+	acks                             []func() // of the last leases
+}
+
+// subject is a group on a partition, or on a queue if partition is nil.
+type subject struct {
+	queue, group string
+	partition    *fakePartition
+}
+
+// lastEvents says until when the server may still be unaware that a subject has become ready.
+type lastEvents struct {
+	knownBy time.Time // for the events that are reported at once or by the next read of the feed
+	otherAt time.Time // the time of the last of the others
+}
+
+func pick[T any](m *model, values ...T) T { return values[m.db.random.IntN(len(values))] }
+
+// some returns a random part of values, with at least one of them.
+func some[T any](m *model, values ...T) []T {
+	m.db.random.Shuffle(len(values), func(i, j int) { values[i], values[j] = values[j], values[i] })
+	return values[:1+m.db.random.IntN(1+m.db.random.IntN(len(values)))]
+}
+
+// pause returns a time of any order of magnitude. Long ones leave the server nothing that could hide a lost wake-up.
+func (m *model) pause() time.Duration {
+	return time.Duration(m.db.random.Int64N(int64(pick(m, 3*time.Millisecond, 30*time.Millisecond, 300*time.Millisecond, 3*time.Second))))
+}
+
+func (m *model) log(format string, args ...any) {
+	m.history = append(m.history, time.Now().Format("04:05.000000 ")+fmt.Sprintf(format, args...))
+}
+
+func (m *model) eventsOf(s subject) *lastEvents {
+	if m.events[s] == nil {
+		m.events[s] = &lastEvents{}
+	}
+	return m.events[s]
+}
+
+// happened records an event after which a pop must be woken within the given time.
+func (m *model) happened(s subject, within time.Duration) {
+	if e := m.eventsOf(s); within == afterOtherChange {
+		e.otherAt = time.Now()
+	} else {
+		e.knownBy = later(e.knownBy, time.Now().Add(within))
+	}
+}
+
+// later runs f with the lock after a while.
+func (m *model) later(wait time.Duration, f func()) {
+	m.tasks.Go(func() {
+		select {
+		case <-time.After(wait):
+			m.db.locked(f)
+		case <-m.ctx.Done():
+		}
+	})
+}
+
+// report tells the Tracker about a change, after the response of the database has arrived.
+func (m *model) report(f func()) {
+	m.tasks.Go(func() {
+		m.db.travel()
+		f()
+	})
+}
+
+func (m *model) push(p *fakePartition, _ string) {
+	m.db.push(p)
+	end, how := p.head, pick(m, m.pushes...)
+	m.log("push %s/%s %s", p.queue, p.name, how)
+	within := afterPush
+	switch how {
+	case "here":
+		within = afterLocalChange
+		m.report(func() { m.Written(queueKey(p.queue), p.name, p.id, end) })
+	case "in a transaction":
+		within = pokeInterval
+		m.report(m.Poke)
+	}
+	for _, group := range m.groups {
+		m.happened(subject{p.queue, group, p}, within)
+	}
+}
+
+// consume ends the leases of a pop in any way, or lets them expire.
+func (m *model) consume(pop testPop, rows []db.SliceRow, here bool) {
+	for _, row := range rows {
+		p := m.db.partitions[row.PartitionID]
+		m.log("deliver %s/%s to %s, lease %q, here %t", p.queue, p.name, pop.Group, row.LeaseID, here)
+		if row.LeaseID == "" || m.db.random.IntN(8) == 0 {
+			continue
+		}
+		if c := p.cursor(pop.Group); m.db.random.IntN(6) == 0 {
+			m.later(m.pause(), func() {
+				if c.lease == row.LeaseID && c.isLeased() {
+					c.blockedUntil = time.Now().Add(4 * time.Second)
+				}
+			})
+		}
+		ack := func() { m.ack(p, pop, row.LeaseID, here && m.db.random.IntN(3) > 0) }
+		m.acks = append(m.acks[max(len(m.acks)-2, 0):], ack)
+		m.later(m.pause(), ack)
+	}
+}
+
+func (m *model) ack(p *fakePartition, pop testPop, lease string, here bool) {
+	c, controls := p.cursor(pop.Group), m.db.controls[[2]string{p.queue, pop.Group}]
+	if c.lease != lease || !c.isLeased() || c.isLocked() {
+		return
+	}
+	// As in the database, whether the feed reports the ack is decided now, and not when its transaction commits.
+	status, recorded := pick(m, m.statuses...), c.isLong()
+	commit := func() {
+		m.log("ack %s/%s of %s as %s, here %t", p.queue, p.name, pop.Group, status, here)
+		m.db.writes++
+		c.lease, c.blockedUntil, c.lockedUntil = "", time.Time{}, time.Time{}
+		switch {
+		case status == "completed":
+			c.committed = c.leasedTo
+		case status == "back-off":
+			c.blockedUntil = time.Now().Add(m.pause())
+		case status == "unstarted" && controls != nil && controls.tokenEvery > 0:
+			controls.nextTokenAt, recorded = time.Now(), true
+		}
+		if recorded {
+			m.db.record("lease", p, pop.Group)
+		}
+		within := afterOtherChange
+		if here {
+			m.report(func() { m.Released(pop.Group, p.id, lease, status == "completed") })
+		}
+		if here && len(m.kinds) == 1 && !(pop.Pinned && controls != nil) {
+			within = afterLocalChange // the server knows which pops can have the partition
+		}
+		m.happened(subject{p.queue, pop.Group, p}, within)
+		m.happened(subject{p.queue, pop.Group, nil}, within)
+	}
+	if here || m.db.random.IntN(3) > 0 {
+		commit()
+		return
+	}
+	open := m.pause()
+	c.lockedUntil = time.Now().Add(open)
+	m.later(open, commit)
+}
+
+func (m *model) randomPop(p *fakePartition, group string) testPop {
+	pop := pick(m, m.kinds...)(p.queue, group)
+	pop.autoAck = pick(m, m.autoAck...)
+	return pop
+}
+
+func (m *model) startWaiting(p *fakePartition, group string) {
+	pop, timeout := m.randomPop(p, group), pick(m, time.Hour, time.Hour, m.pause())
+	m.log("wait for %+v", pop)
+	m.pops[&pop] = time.Now()
+	m.tasks.Go(func() {
+		rows, _ := m.wait(pop, timeout)
+		m.db.locked(func() {
+			delete(m.pops, &pop)
+			m.consume(pop, rows, true)
+		})
+	})
+}
+
+// popWithoutWaiting must receive a message that was available from before it began until it ended.
+func (m *model) popWithoutWaiting(p *fakePartition, group string) {
+	pop, began, writes, available := m.randomPop(p, group), time.Now(), m.db.writes, false
+	for _, p := range m.db.partitionsOf(pop.Source) {
+		available = available || m.db.isDeliverable(p, pop.Group, !pop.autoAck)
+	}
+	m.tasks.Go(func() {
+		rows, err := m.attempt(pop, true)
+		m.db.locked(func() {
+			if available && err == nil && len(rows) == 0 && m.db.writes == writes && len(m.pops) == 0 {
+				m.fail("%+v began at %s and found nothing", pop, began.Format("04:05.000000"))
+			}
+			m.consume(pop, rows, true)
+		})
+	})
+}
+
+func (m *model) seek(p *fakePartition, group string) {
+	if c := p.cursor(group); !c.isLocked() {
+		m.log("seek %s/%s of %s", p.queue, p.name, group)
+		*c = fakeCursor{committed: -1}
+		m.db.record("queue", p, "")
+		m.happened(subject{p.queue, "", nil}, afterPush)
+	}
+}
+
+func (m *model) setControls(p *fakePartition, group string) {
+	controls := pick(m, nil, &fakeControls{paused: true}, &fakeControls{slots: 1}, &fakeControls{slots: 2}, &fakeControls{tokenEvery: 2 * time.Second})
+	m.log("controls of %s on %s: %+v", group, p.queue, controls)
+	m.db.controls[[2]string{p.queue, group}] = controls
+	m.db.record("queue", p, "")
+	m.happened(subject{p.queue, "", nil}, afterPush)
+}
+
+func (m *model) pushEverywhere(p *fakePartition, _ string) {
+	for _, p := range m.db.queues[p.queue] {
+		m.push(p, "")
+	}
+}
+
+func (m *model) popElsewhere(p *fakePartition, group string) {
+	m.consume(wholeQueue(p.queue, group), m.db.deliver(m.db.queues[p.queue], group, !pick(m, m.autoAck...), pick(m, 1, 8)), false)
+	m.happened(subject{p.queue, group, nil}, afterOtherChange)
+}
+
+// popAndRollBack locks a cursor for a while.
+func (m *model) popAndRollBack(p *fakePartition, group string) {
+	if c, open := p.cursor(group), m.pause(); !c.isLocked() && !c.isLeased() {
+		m.log("lock %s/%s of %s for %s", p.queue, p.name, group, open)
+		c.lockedUntil = time.Now().Add(open)
+		m.db.writes++
+		m.later(open, func() {
+			c.lockedUntil = time.Time{}
+			m.happened(subject{p.queue, group, p}, afterOtherChange)
+		})
+	}
+}
+
+func (m *model) outage(*fakePartition, string) {
+	if m.db.random.IntN(4) == 0 {
+		m.db.downUntil = time.Now().Add(m.pause())
+		m.db.crashes += m.db.random.IntN(2)
+		m.log("outage until %s", m.db.downUntil.Format("04:05.000000"))
+	}
+}
+
+func (m *model) step() {
+	pick(m, m.steps...)(pick(m, m.db.queues[pick(m, m.queues...)]...), pick(m, m.groups...))
+}
+
+// overtake sometimes makes a change that the answer to a call is too early for.
+func (m *model) overtake() {
+	switch n := m.db.random.IntN(16); {
+	case n == 0:
+		m.step()
+	case n == 1:
+		m.push(pick(m, m.db.queues[pick(m, m.queues...)]...), "")
+	case n < 5 && len(m.acks) > 0:
+		pick(m, m.acks...)()
+	}
+}
+
+// deadline returns by when a pop must have been served, given that a partition is available to it.
+func (m *model) deadline(pop testPop, p *fakePartition) time.Time {
+	subjects, times := []subject{{p.queue, pop.Group, p}, {p.queue, "", nil}}, []time.Time{p.cursor(pop.Group).blockedUntil}
+	if controls := m.db.controls[[2]string{p.queue, pop.Group}]; controls != nil {
+		subjects, times = append(subjects, subject{p.queue, pop.Group, nil}), append(times, controls.nextTokenAt)
+		for _, other := range m.db.queues[p.queue] {
+			times = append(times, other.cursor(pop.Group).blockedUntil)
+		}
+	}
+	other, deadline := afterOtherChange, m.db.downUntil.Add(afterOutage)
+	if pop.isDirect() || m.smallLists {
+		other = withoutList
+	}
+	for _, s := range subjects {
+		deadline, times = later(deadline, m.eventsOf(s).knownBy), append(times, m.eventsOf(s).otherAt)
+	}
+	for _, at := range times {
+		if !at.After(time.Now()) {
+			deadline = later(deadline, at.Add(other))
+		}
+	}
+	if pop.Queue == ident.DiscoveryQueue { // even the server's own pushes reach it through the feed
+		deadline = deadline.Add(pokeInterval)
+	}
+	return deadline
+}
+
+func (m *model) checkWaitingPops() {
+	// Waking a pop can take a few calls in a row, and another pop may be ahead of it.
+	slack := 24*m.db.latency + time.Millisecond
+	for pop, began := range m.pops {
+		for _, p := range m.db.partitionsOf(pop.Source) {
+			if m.db.isDeliverable(p, pop.Group, !pop.autoAck) && time.Since(later(began, m.deadline(*pop, p))) > slack {
+				m.fail("%+v has waited since %s, although %s/%s is available", *pop, began.Format("04:05.000000"), p.queue, p.name)
+				return
+			}
+		}
+	}
+}
+
+func (m *model) fail(format string, args ...any) {
+	if !m.t.Failed() {
+		m.log(format, args...)
+		for _, line := range m.history[max(len(m.history)-40, 0):] {
+			m.t.Log(line)
+		}
+		m.t.Fail()
+	}
+}
+
+func runModel(t *testing.T, seed uint64) {
+	m := &model{testServer: newTestServer(newFakeDatabase(seed), 0), t: t, pops: map[*testPop]time.Time{}, events: map[subject]*lastEvents{}}
+	defer m.stop()
+	m.db.latency, m.db.afterCall = pick(m, 0, 0, time.Millisecond, 10*time.Millisecond), m.overtake
+	if m.smallLists = m.db.random.IntN(3) == 0; m.smallLists {
+		m.SetCapacity(pick(m, 2, 4))
+	}
+	m.queues, m.groups, m.autoAck = some(m, "a", "b"), some(m, "g", "h"), some(m, false, false, true)
+	m.pushes, m.statuses = some(m, "here", "in a transaction", "elsewhere"), some(m, "completed", "completed", "retry", "back-off", "unstarted")
+	m.kinds = some(m, wholeQueue, wholeQueue, wholeQueue, func(queue, group string) testPop { return onePartition(queue, "p0", group) },
+		func(_, group string) testPop { return byLabels("n", "", group) }, func(_, group string) testPop { return byLabels("n", "t", group) })
+	m.steps = append(some(m, m.pushEverywhere, m.popWithoutWaiting, m.popElsewhere, m.popElsewhere, m.popAndRollBack, m.seek, m.setControls,
+		m.setControls, m.outage, m.startWaiting), m.push, m.startWaiting, m.startWaiting)
+	for _, queue := range m.queues {
+		for range pick(m, 1, 3, 8) {
+			m.db.addPartition(queue)
+		}
+	}
+	for steps, next := 0, time.Now(); steps < 30 && !t.Failed(); time.Sleep(min(13*time.Millisecond, time.Until(next))) {
+		m.db.locked(func() {
+			if m.checkWaitingPops(); !time.Now().Before(next) {
+				m.step()
+				steps, next = steps+1, time.Now().Add(m.pause())
+			}
+		})
+	}
+}
+
+func TestModelLosesNoWakeUp(t *testing.T) {
+	t.Parallel()
+	first, seeds := uint64(0), uint64(500)
+	if dbtest.IsLong() {
+		first, seeds = rand.Uint64()>>1, 30_000
+	}
+	if seed, err := strconv.ParseUint(os.Getenv("REGENT_MODEL_SEED"), 10, 64); err == nil {
+		first, seeds = seed, 1
+	}
+	for seed := first; seed < first+seeds; seed++ {
+		synctest.Test(t, func(t *testing.T) {
+			if runModel(t, seed); t.Failed() {
+				t.Logf("replay with REGENT_MODEL_SEED=%d", seed)
+			}
+		})
+	}
+}

@@ -1,0 +1,99 @@
+package waiting
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// These tests cover sequences that the model draws too rarely for a quick run.
+
+func TestBackOffsBeyondTheListEndOnTime(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 0)
+		defer s.stop()
+		s.SetCapacity(2)
+		const step = 7 * time.Second
+		began, pop := time.Now(), testPop{Key: wholeQueue("a", "g").Key, autoAck: true}
+		for i := range time.Duration(8) {
+			p := s.db.addPartition("a")
+			p.head, p.cursor("g").blockedUntil = 0, began.Add((i+1)*step)
+		}
+		for i := range time.Duration(8) {
+			require.Len(t, <-s.waitLater(pop), 1)
+			require.WithinDuration(t, began.Add((i+1)*step), time.Now(), afterOtherChange)
+		}
+	})
+}
+
+func TestARefusalThatAnAckOvertookIsIgnored(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 0)
+		defer s.stop()
+		p, other := s.db.addPartition("a"), s.db.addPartition("a")
+		s.db.controls[[2]string{"a", "g"}], p.head = &fakeControls{slots: 1}, 0
+		lease := (<-s.waitLater(wholeQueue("a", "g")))[0].LeaseID
+		time.Sleep(time.Second)
+		s.db.locked(func() {
+			s.db.push(other)
+			s.db.calls["controls"] = 0
+			s.db.afterCall = func() {
+				if s.db.calls["controls"] == 1 && p.cursor("g").isLeased() {
+					*p.cursor("g") = fakeCursor{}
+					s.Released("g", p.id, lease, true)
+				}
+			}
+		})
+		rows, err := s.wait(wholeQueue("a", "g"), afterOtherChange)
+		require.NoError(t, err)
+		require.Len(t, rows, 1)
+	})
+}
+
+func TestAGroupWithoutAListIsWokenForEachToken(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 0)
+		defer s.stop()
+		s.SetCapacity(2)
+		const every = 30 * time.Millisecond
+		s.db.controls[[2]string{"a", "g"}] = &fakeControls{tokenEvery: every}
+		for range 20 {
+			s.db.addPartition("a").head = 0
+		}
+		for range 10 {
+			rows, err := s.wait(wholeQueue("a", "g"), every+time.Millisecond)
+			require.NoError(t, err)
+			require.Len(t, rows, 1)
+		}
+	})
+}
+
+// Its calls overlap with the listings and checks in the background, whose answers are older than its own.
+func TestAPopThatDoesNotWaitSeesTheLastPush(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(300) {
+		synctest.Test(t, func(t *testing.T) {
+			s := newTestServer(newFakeDatabase(seed), 0)
+			defer s.stop()
+			s.db.latency, s.db.stalls = time.Millisecond, true
+			p := s.db.addPartition("a")
+			for offset := range int64(10) {
+				s.db.locked(func() { s.db.push(p) })
+				s.db.travel()
+				s.Written(queueKey("a"), p.name, p.id, offset)
+				rows, err := s.attempt(wholeQueue("a", "g"), true)
+				require.NoError(t, err)
+				require.Len(t, rows, 1, "seed %d", seed)
+				s.db.travel()
+				s.db.locked(func() { p.cursor("g").committed, p.cursor("g").blockedUntil = offset, time.Time{} })
+				s.db.travel()
+				s.Released("g", p.id, rows[0].LeaseID, offset%2 == 0)
+			}
+		})
+	}
+}

@@ -1,0 +1,110 @@
+package waiting
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"time"
+
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/metrics"
+	"regent.local/regent/db"
+)
+
+// testServer uses a Tracker as package consume does, in a synctest bubble.
+type testServer struct {
+	*Tracker
+	db    *fakeDatabase
+	ctx   context.Context
+	leave context.CancelFunc // ends the pops
+	tasks sync.WaitGroup
+}
+
+// testPop is a pop of up to two partitions.
+type testPop struct {
+	Key
+	autoAck bool
+}
+
+func newTestServer(d *fakeDatabase, repair time.Duration) *testServer {
+	s := &testServer{db: d}
+	s.ctx, s.leave = context.WithCancel(context.Background())
+	s.Tracker = New(
+		Config{Repair: repair, ProbeInitial: 100 * time.Millisecond, ProbeMax: time.Second, ProbeThreshold: 3, ProbeFactor: 2},
+		Deps{Database: d, Counters: metrics.NewCounters(false), Log: slog.New(slog.DiscardHandler), Tasks: &s.tasks, WhileWaiting: func(context.Context) {}})
+	return s
+}
+
+func (s *testServer) stop() {
+	s.leave()
+	s.Close()
+	s.tasks.Wait()
+}
+
+func queueKey(queue string) ident.QueueKey { return ident.QueueKey{Queue: queue} }
+
+func wholeQueue(queue, group string) testPop {
+	return testPop{Key: Key{Source{QueueKey: queueKey(queue)}, group}}
+}
+
+func onePartition(queue, partition, group string) testPop {
+	return testPop{Key: Key{namedSources(queueKey(queue), partition)[1], group}}
+}
+
+func byLabels(namespace, task, group string) testPop {
+	return testPop{Key: Key{Source{QueueKey: queueKey(ident.DiscoveryQueue), Labels: ident.Labels{Namespace: namespace, Task: task}}, group}}
+}
+
+func (p testPop) isDirect() bool { return p.Pinned || p.Queue == ident.DiscoveryQueue }
+
+// attempt claims once. With catchUp, it is a pop that does not wait.
+func (s *testServer) attempt(p testPop, catchUp bool) (rows []db.SliceRow, err error) {
+	defer func() { s.RecordOwner(rows, p.Source) }()
+	if p.isDirect() {
+		err = s.db.Call(s.ctx, func(context.Context, db.Querier) error {
+			s.db.calls["claim"]++
+			rows = s.db.deliver(s.db.partitionsOf(p.Source), p.Group, !p.autoAck, 2)
+			return nil
+		})
+		return rows, err
+	}
+	args := db.ClaimParams{Queue: p.Queue, ConsumerGroup: p.Group, Batch: 9, MaxPartitions: 2, LeaseMode: SeparateLeases}
+	if p.autoAck {
+		args.LeaseMode = NoLease
+	}
+	for ; ; catchUp = false {
+		group, err := s.Subscribe(s.ctx, db.SubscribeParams{Queue: p.Queue, ConsumerGroup: p.Group})
+		if err != nil {
+			return nil, err
+		}
+		if !catchUp {
+			return group.Claim(s.ctx, args, 3)
+		}
+		if _, err := group.CatchUp(s.ctx); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// wait is a waiting pop.
+func (s *testServer) wait(p testPop, timeout time.Duration) (rows []db.SliceRow, err error) {
+	ctx, cancel := context.WithTimeout(s.ctx, timeout)
+	defer cancel()
+	w := s.Enter(p.Key, p.autoAck)
+	defer w.Leave()
+	for {
+		if rows, err = s.attempt(p, false); err != nil || len(rows) > 0 || !w.Wait(ctx) {
+			return rows, err
+		}
+	}
+}
+
+// waitLater starts a pop that waits for an hour.
+func (s *testServer) waitLater(p testPop) <-chan []db.SliceRow {
+	result := make(chan []db.SliceRow, 1)
+	s.tasks.Go(func() {
+		rows, _ := s.wait(p, time.Hour)
+		result <- rows
+	})
+	return result
+}

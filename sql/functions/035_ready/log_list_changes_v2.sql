@@ -1,0 +1,94 @@
+/*
+ * Returns what the transactions that were not visible at p_position have committed in any queue. A position holds a
+ * snapshot, so the result does not depend on clocks or on the order of commits, and each change is reported once.
+ *
+ * The result is incomplete if there are more than p_max_rows segments, if the position is so old that changes may have
+ * been deleted, or if transaction ids may have been used again. That happens after a failover, a restart or a crash.
+ * Only the reset of the statistics shows a crash that the postmaster has survived.
+ *
+ * Isolation: READ COMMITTED.
+ * Bounds:    the new rows, and three index lookups for each transaction that was open at p_position.
+ * Raises:    QN403 unless the session may act for the default tenant.
+ */
+CREATE OR REPLACE FUNCTION queen.log_list_changes_v2(p_position text, p_max_rows integer)
+RETURNS SETOF queen.changes_row_v2
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+SET enable_memoize = off
+SET jit = off
+AS $$
+DECLARE
+    v_second bigint := date_part('epoch', clock_timestamp());
+    v_server text := concat_ws('/', queen.get_timeline_v1(), date_part('epoch', pg_postmaster_start_time()),
+        date_part('epoch', pg_stat_get_bgwriter_stat_reset_time()));
+    v_seen pg_snapshot := CASE WHEN split_part(p_position, ' ', 1) = v_server THEN
+        CASE WHEN split_part(p_position, ' ', 2)::bigint > v_second - 60 THEN split_part(p_position, ' ', 3) END END;
+    v_prefix text := v_server || ' ' || v_second || ' ';
+    v_from xid8 := pg_snapshot_xmax(v_seen);
+    v_open xid8[];
+BEGIN
+    PERFORM queen._require_whole_server();
+    -- If no transaction has ended, the statement below need not be started.
+    RETURN QUERY
+    SELECT v_prefix || v_seen, true, '{}'::text[], '{}'::uuid[], '{}'::text[], '{}'::text[], '{}'::text[], '{}'::uuid[],
+           '{}'::text[], '{}'::bigint[], '{}'::text[]
+    WHERE v_seen::text = pg_current_snapshot()::text;
+    IF FOUND THEN
+        RETURN;
+    END IF;
+    v_open := ARRAY(SELECT pg_snapshot_xip(v_seen));
+    -- One statement, so that the new position is the snapshot that reads the rows. The upper bound on the ids keeps out
+    -- rows that a restored dump has brought from another cluster.
+    RETURN QUERY
+    WITH segments AS (
+        SELECT x.partition_id, x.end_offset FROM queen.log_txns x WHERE x.xid = ANY (v_open)
+        UNION ALL
+        SELECT x.partition_id, x.end_offset FROM queen.log_txns x
+        WHERE x.xid >= v_from AND x.xid < pg_snapshot_xmax(pg_current_snapshot())
+        LIMIT greatest(p_max_rows, 0) + 1::bigint
+    ), changes AS (
+        SELECT c.kind, q.tenant_id, q.name AS queue, q.namespace, q.task, c.id, p.name, c.end_offset, c.consumer_group
+        FROM (
+            SELECT 'write' AS kind, s.partition_id AS id, max(s.end_offset) AS end_offset, '' AS consumer_group
+            FROM segments s GROUP BY s.partition_id
+            UNION ALL
+            SELECT 'lease', unnest(l.partition_ids), 0, unnest(l.consumer_groups)
+            FROM (
+                SELECT * FROM queen.lease_changes x WHERE x.xid = ANY (v_open)
+                UNION ALL
+                SELECT * FROM queen.lease_changes x
+                WHERE x.xid >= v_from AND x.xid < pg_snapshot_xmax(pg_current_snapshot())
+            ) l
+        ) c
+        CROSS JOIN LATERAL (SELECT x.queue_id, x.name FROM queen.log_partitions x WHERE x.id = c.id OFFSET 0) p
+        CROSS JOIN LATERAL (SELECT * FROM queen.queues x WHERE x.id = p.queue_id OFFSET 0) q
+        WHERE q.deleted_at IS NULL
+        UNION ALL
+        SELECT 'queue', c.tenant_id, c.queue, q.namespace, q.task, '00000000-0000-0000-0000-000000000000', '', 0, ''
+        FROM (
+            SELECT x.tenant_id, x.queue FROM queen.queue_changes x WHERE x.xid = ANY (v_open)
+            UNION ALL
+            SELECT x.tenant_id, x.queue FROM queen.queue_changes x
+            WHERE x.xid >= v_from AND x.xid < pg_snapshot_xmax(pg_current_snapshot())
+        ) c
+        LEFT JOIN LATERAL (
+            SELECT * FROM queen.queues x WHERE x.tenant_id = c.tenant_id AND x.name = c.queue AND x.deleted_at IS NULL
+            OFFSET 0
+        ) q ON true
+    )
+    SELECT v_prefix || pg_current_snapshot(),
+           (v_from <= pg_snapshot_xmax(pg_current_snapshot()) AND (SELECT count(*) FROM segments) <= p_max_rows) IS TRUE,
+           coalesce(array_agg(c.kind), '{}'), coalesce(array_agg(c.tenant_id), '{}'),
+           coalesce(array_agg(c.queue), '{}'), coalesce(array_agg(coalesce(c.namespace, '')), '{}'),
+           coalesce(array_agg(coalesce(c.task, '')), '{}'), coalesce(array_agg(c.id), '{}'),
+           coalesce(array_agg(c.name), '{}'), coalesce(array_agg(c.end_offset), '{}'),
+           coalesce(array_agg(c.consumer_group), '{}')
+    FROM changes c;
+END $$;
+COMMENT ON FUNCTION queen.log_list_changes_v2(text, integer) IS
+'Returns the writes, ends of long leases and changes to queues that were committed since an earlier call. Pass the '
+'position that the earlier call returned, or an empty string at first.';
+REVOKE ALL ON FUNCTION queen.log_list_changes_v2(text, integer) FROM PUBLIC;

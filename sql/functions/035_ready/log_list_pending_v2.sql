@@ -1,0 +1,53 @@
+/*
+ * Lists the pending partitions of several groups for a server, which then follows log_list_changes_v2 instead of
+ * searching. Each group has up to p_max_rows, in the order of due_in_seconds. They are its earliest ones if its element
+ * of p_scan_all is true, and otherwise any. Because the server's pops no longer do so, this also advances the scan
+ * watermarks.
+ *
+ * Locks:     as _advance_watermark. Never waits.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    per group, the partitions that a round of _search visits; without p_scan_all, until it has found enough.
+ * Raises:    QN400 for mismatched arrays or at another isolation level; QN403 as _tenant.
+ */
+CREATE OR REPLACE FUNCTION queen.log_list_pending_v2(
+    p_queues text[],
+    p_consumer_groups text[],
+    p_scan_all boolean[],
+    p_max_rows integer,
+    p_tenant_ids uuid[]
+) RETURNS SETOF queen.pending_partition_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+SET enable_sort = off
+SET jit = off
+AS $$
+DECLARE
+    r_pop queen._pop_request;
+    r_round queen._round;
+    v_now timestamptz;
+BEGIN
+    PERFORM queen._require_read_committed(), queen._check_lengths('p_queues', queen._list_length(p_queues),
+        queen._list_length(p_consumer_groups), queen._list_length(p_scan_all), queen._list_length(p_tenant_ids));
+    -- A loop, because each group's scan must see the watermark that _load_round has just advanced.
+    FOR i IN 1..coalesce(cardinality(p_queues), 0) LOOP
+        r_pop := queen._load_queue(queen._new_pop(p_tenant_ids[i], p_consumer_groups[i]), p_queues[i]);
+        CONTINUE WHEN r_pop.conflates IS NULL;
+        r_round := queen._load_round(r_pop, p_restart => true);
+        v_now := clock_timestamp();
+        RETURN QUERY
+        SELECT i - 1, n.*
+        FROM (
+            SELECT * FROM queen._pending_in_round(r_pop.queue_id, r_pop.consumer_group, r_round, v_now)
+            LIMIT CASE WHEN p_scan_all[i] IS NOT TRUE THEN greatest(p_max_rows, 0) END
+        ) n
+        ORDER BY n.due_in_seconds
+        LIMIT greatest(p_max_rows, 0);
+    END LOOP;
+END $$;
+COMMENT ON FUNCTION queen.log_list_pending_v2(text[], text[], boolean[], integer, uuid[]) IS
+'Returns up to p_max_rows partitions for each of the given registered groups in which it has pending messages, and when '
+'each will be ready.';
+REVOKE ALL ON FUNCTION queen.log_list_pending_v2(text[], text[], boolean[], integer, uuid[]) FROM PUBLIC;
