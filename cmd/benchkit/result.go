@@ -39,6 +39,9 @@ type Result struct {
 	PageBytes     int      `json:"pageBytes,omitempty"` // of the largest console page
 	Version       string   `json:"serverVersion"`
 	Bare          *Result  `json:"bare,omitempty"` // the baseline of the same work, or the same calls undisturbed
+
+	// Instructions has the mean instructions that PostgreSQL executed for a call, by function. Such a run has no times.
+	Instructions map[string]float64 `json:"instructions,omitempty"`
 }
 
 // Line is the result for a person.

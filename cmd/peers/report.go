@@ -62,13 +62,13 @@ func printReport(out io.Writer, outcomes []outcome) {
 	}
 	_ = w.Flush()
 
-	fmt.Fprintln(w, "\nCPU µs per message\tSystem\tPostgreSQL\tServer\tClient")
+	header := "\nCPU µs per message\tSystem\tPostgreSQL\tServer\tClient\n"
 	for _, o := range outcomes {
 		label := o.name
 		for _, r := range o.runs {
 			if results := o.results[r.system]; len(results) > 0 && movesMessages(results[0]) {
-				fmt.Fprintf(w, "%s\t%s\t%s\n", label, r.system, strings.Join(cpuColumns(results), "\t"))
-				label = ""
+				fmt.Fprintf(w, "%s%s\t%s\t%s\n", header, label, r.system, strings.Join(cpuColumns(results), "\t"))
+				header, label = "", ""
 			}
 		}
 	}
@@ -130,6 +130,9 @@ func cpuColumns(results []*benchkit.Result) []string {
 
 // summary describes one run in the progress output.
 func summary(r *benchkit.Result) string {
+	if r.Instructions != nil {
+		return fmt.Sprintf("counted %d functions", len(r.Instructions))
+	}
 	text := fmt.Sprintf("%s/s for %.2f s", number(r.MessagesPerS), r.Seconds)
 	if r.P50ms > 0 {
 		text += fmt.Sprintf(", median %s ms, p99 %s ms", number(r.P50ms), number(r.P99ms))

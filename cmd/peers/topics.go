@@ -28,6 +28,7 @@ var topics = []topic{
 	{"messages", false, messageWorkloads},
 	{"upkeep", false, upkeepWorkloads},
 	{"counters", false, counterWorkloads},
+	{"instructions", false, instructionWorkloads},
 }
 
 // everydayTopics are also selected by the name everyday, which they had together in release 2.
