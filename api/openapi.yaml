@@ -8449,11 +8449,15 @@ components:
     TimerOperation:
       properties:
         delayMs:
-          description: Required to schedule. Milliseconds from the database's current time; zero or less is due immediately.
+          description: To schedule, give this or deliverAt. Milliseconds from the database's current time; zero or less is due immediately.
           examples:
             - 60000
           format: double
           type: number
+        deliverAt:
+          description: The time to fire, by the database's clock, instead of delayMs. A past time is due immediately.
+          format: date-time
+          type: string
         encrypted:
           description: Records that the caller encrypted the payload. Not allowed for an encrypted queue.
           type: boolean

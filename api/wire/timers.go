@@ -10,13 +10,14 @@ type TimerOperation struct {
 	Op          string   `json:"op" enum:"schedule,reschedule,cancel" doc:"schedule and reschedule both create the timer or replace it." example:"schedule"`
 	Queue       string   `json:"queue" minLength:"1" maxLength:"255" doc:"Created with defaults when the timer fires." example:"reminders"`
 	TimerKey    string   `json:"timerKey" minLength:"1" maxLength:"1024" doc:"Identifies the timer within its queue." example:"cart-17"`
-	DelayMs     *float64 `json:"delayMs,omitempty" doc:"Required to schedule. Milliseconds from the database's current time; zero or less is due immediately." example:"60000"`
+	DelayMs     *float64 `json:"delayMs,omitempty" doc:"To schedule, give this or deliverAt. Milliseconds from the database's current time; zero or less is due immediately." example:"60000"`
 	Payload     *string  `json:"payload,omitempty" doc:"Required to schedule. JSON text in padded standard base64." example:"eyJjYXJ0IjoxN30="`
 	Partition   *string  `json:"partition,omitempty" nullable:"true" minLength:"1" maxLength:"255" doc:"Defaults to Default."`
 	Txn         *string  `json:"txn,omitempty" nullable:"true" minLength:"1" maxLength:"65535" doc:"The transactionId of the message; defaults to its id. A cancel does not compare it."`
 	PayloadZstd bool     `json:"payloadZstd,omitempty" doc:"The JSON text was compressed with Zstandard before base64."`
 	Encrypted   bool     `json:"encrypted,omitempty" doc:"Records that the caller encrypted the payload. Not allowed for an encrypted queue."`
 	Headers     *Headers `json:"headers,omitempty" maxProperties:"128" doc:"Text that travels with the message and is never encrypted. At most 16384 bytes of names and values."`
+	DeliverAt   *string  `json:"deliverAt,omitempty" format:"date-time" doc:"The time to fire, by the database's clock, instead of delayMs. A past time is due immediately."`
 }
 
 // TimersResponse has one result per operation, in request order.

@@ -39,17 +39,18 @@ type Timers struct {
 
 // timerOperation is an element of the argument of log_apply_timers_v1.
 type timerOperation struct {
-	Queue         string  `json:"queue"`
-	Key           string  `json:"timer_key"`
-	TransactionID *string `json:"transaction_id"`
-	Cancel        bool    `json:"cancel"`
-	Partition     string  `json:"partition"`
-	Payload       string  `json:"payload"`
-	Headers       *string `json:"headers"`
-	DelayMs       float64 `json:"delay_ms"`
-	Encrypted     bool    `json:"encrypted"`
-	Sealed        bool    `json:"sealed"`
-	Group         int     `json:"grp"` // names the operation in an encryption error
+	Queue         string     `json:"queue"`
+	Key           string     `json:"timer_key"`
+	TransactionID *string    `json:"transaction_id"`
+	Cancel        bool       `json:"cancel"`
+	Partition     string     `json:"partition"`
+	Payload       string     `json:"payload"`
+	Headers       *string    `json:"headers"`
+	DelayMs       float64    `json:"delay_ms"`
+	DeliverAt     *time.Time `json:"deliver_at"` // replaces DelayMs
+	Encrypted     bool       `json:"encrypted"`
+	Sealed        bool       `json:"sealed"`
+	Group         int        `json:"grp"` // names the operation in an encryption error
 }
 
 // TimerMembers are the member names of a timer operation.
@@ -58,7 +59,7 @@ var TimerMembers = codec.MemberNames(wire.TimerOperation{})
 // reservedTimerMembers are rejected, because ignoring one would give the timer another time or identity than the caller
 // expects.
 var reservedTimerMembers = []string{
-	"deliverAt", "delaySeconds", "messageId", "producerSub", "tenant", "tenantId", "attempts", "claimToken", "claimedUntil",
+	"delaySeconds", "messageId", "producerSub", "tenant", "tenantId", "attempts", "claimToken", "claimedUntil",
 }
 
 // BadTimer returns the 400 error of the timer routes for an invalid field.
@@ -185,8 +186,10 @@ func checkTimerOperation(sent wire.TimerOperation, where string, maxBytes int) (
 	switch {
 	case err != nil || op.Cancel:
 		return op, err
-	case sent.DelayMs == nil:
-		return op, BadTimer(where+".delayMs", "is required")
+	case sent.DelayMs == nil && sent.DeliverAt == nil:
+		return op, BadTimer(where+".delayMs", "is required, or else deliverAt")
+	case sent.DelayMs != nil && sent.DeliverAt != nil:
+		return op, BadTimer(where+".deliverAt", "cannot be combined with delayMs")
 	case sent.Payload == nil:
 		return op, BadTimer(where+".payload", "is required")
 	case sent.Partition != nil:
@@ -198,9 +201,23 @@ func checkTimerOperation(sent wire.TimerOperation, where string, maxBytes int) (
 			return op, BadTimer(where+".headers", invalid)
 		}
 	}
-	op.DelayMs, op.Encrypted = *sent.DelayMs, sent.Encrypted
+	if sent.DelayMs != nil {
+		op.DelayMs = *sent.DelayMs
+	} else if op.DeliverAt, err = parseDeliverAt(where+".deliverAt", *sent.DeliverAt); err != nil {
+		return op, err
+	}
+	op.Encrypted = sent.Encrypted
 	op.Payload, err = decodeTimerPayload(where+".payload", *sent.Payload, sent.PayloadZstd, maxBytes)
 	return op, err
+}
+
+// parseDeliverAt accepts the range of times that the database does.
+func parseDeliverAt(field, text string) (*time.Time, error) {
+	at, err := time.Parse(time.RFC3339, text)
+	if at = at.UTC(); err != nil || at.Year() < 1970 || at.Year() > 2199 {
+		return nil, BadTimer(field, "must be an RFC 3339 time with a zone, in the years 1970 to 2199")
+	}
+	return &at, nil
 }
 
 // decodeTimerPayload returns the JSON text of a payload. It is validated now, when the caller can still be told.
@@ -241,12 +258,17 @@ func payloadTooLarge(field string, limit int64) error {
 	return timerError(http.StatusRequestEntityTooLarge, "payload_too_large", field, fmt.Sprintf("is larger than %d bytes after decoding", limit))
 }
 
-// checkHorizon rejects a delay longer than horizon, unless that is 0.
+// checkHorizon rejects a timer that is due later than horizon from now, unless that is 0.
 func (t *Timers) checkHorizon(horizon time.Duration) error {
 	for i, op := range t.operations {
-		if horizon > 0 && op.DelayMs > float64(horizon.Milliseconds()) {
+		switch {
+		case horizon <= 0:
+		case op.DelayMs > float64(horizon.Milliseconds()):
 			return timerError(http.StatusForbidden, "timer_horizon_exceeded", t.where(i)+".delayMs",
 				fmt.Sprintf("must be at most %d", horizon.Milliseconds()))
+		case op.DeliverAt != nil && time.Until(*op.DeliverAt) > horizon:
+			return timerError(http.StatusForbidden, "timer_horizon_exceeded", t.where(i)+".deliverAt",
+				fmt.Sprintf("must be at most %d ms from now", horizon.Milliseconds()))
 		}
 	}
 	return nil

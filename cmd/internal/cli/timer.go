@@ -26,8 +26,7 @@ func newTimerScheduleCmd() *cobra.Command {
 		Use:   "schedule QUEUE PAYLOAD",
 		Short: "Push a message after a delay or at a time",
 		Long: `Schedule creates a timer that pushes PAYLOAD, which is JSON, to the queue. It
-replaces a pending timer with the same --key. Over HTTP, --at is converted to a
-delay using this machine's clock.`,
+replaces a pending timer with the same --key.`,
 		Example: `  regent timer schedule reminders '{"cart": 17}' --in 30m --key cart-17
   regent timer schedule reports '"monthly"' --at 2027-02-01T06:00:00+01:00`,
 		Args: cobra.ExactArgs(2),

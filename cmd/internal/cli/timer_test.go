@@ -24,7 +24,7 @@ func TestTimerCommands(t *testing.T) {
 			return got
 		}
 		at := time.Now().AddDate(0, 0, 9).UTC().Format(time.DateOnly)
-		require.Contains(t, run(0, "schedule", queue, `{"n":1.50}`, "--at", at, "--key", key).Out, `"deliverAt": "`+at+"T00:")
+		require.Contains(t, run(0, "schedule", queue, `{"n":1.50}`, "--at", at, "--key", key).Out, `"deliverAt": "`+at+"T00:00:00.000000Z")
 		run(0, "schedule", queue, "2", "--in", "7d", "--key", "other")
 		require.Contains(t, run(0, "show", queue, key).Out, `"n": 1.50`)
 		for _, other := range backends {

@@ -7,26 +7,37 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
 	"regent.local/regent/api/wire"
 )
 
-// ScheduleTimer implements Client. The API takes only delays, so a time is converted with the local clock.
+// ScheduleTimer implements Client.
 func (c *HTTP) ScheduleTimer(ctx context.Context, t NewTimer) (TimerResult, error) {
 	var headers *wire.Headers
 	if len(t.Headers) > 0 {
 		headers = &t.Headers
 	}
+	op := wire.TimerOperation{
+		Op: "schedule", Queue: t.Queue, TimerKey: t.Key, Partition: Optional(t.Partition), Txn: Optional(t.TransactionID),
+		Payload: new(base64.StdEncoding.EncodeToString(t.Payload)), Headers: headers,
+	}
+	if t.At != nil {
+		op.DeliverAt = new(t.At.UTC().Format(time.RFC3339Nano))
+		result, err := c.applyTimer(ctx, func() wire.TimerOperation { return op })
+		if err == nil || !strings.Contains(err.Error(), ".deliverAt cannot be set") {
+			return result, err
+		}
+		op.DeliverAt = nil // An older server takes only delays, so the local clock must convert the time.
+	}
 	return c.applyTimer(ctx, func() wire.TimerOperation {
 		if t.At != nil {
 			t.Delay = time.Until(*t.At)
 		}
-		return wire.TimerOperation{
-			Op: "schedule", Queue: t.Queue, TimerKey: t.Key, Partition: Optional(t.Partition), Txn: Optional(t.TransactionID),
-			DelayMs: new(t.Delay.Seconds() * 1000), Payload: new(base64.StdEncoding.EncodeToString(t.Payload)), Headers: headers,
-		}
+		op.DelayMs = new(t.Delay.Seconds() * 1000)
+		return op
 	})
 }
 

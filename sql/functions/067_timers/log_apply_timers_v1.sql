@@ -1,7 +1,8 @@
 /*
  * Applies timer operations for a server. Each element of p_operations has queue, timer_key, transaction_id and either
- * cancel: true or partition, payload and headers (JSON text in strings, which the caller has validated), delay_ms,
- * encrypted, sealed and grp. sealed tells whether the server encrypted the payload, and must match the queue's setting.
+ * cancel: true or partition, payload and headers (JSON text in strings, which the caller has validated), delay_ms or
+ * deliver_at, encrypted, sealed and grp. sealed tells whether the server encrypted the payload, and must match the
+ * queue's setting.
  *
  * Locks:     timer rows in (queue, timer_key) order. p_lock_timeout_ms limits each wait until the transaction ends.
  * Isolation: as schedule_v1.
@@ -40,7 +41,7 @@ BEGIN
             SELECT o.*, nextval('queen.log_timers_id_seq') AS sequence
             FROM ROWS FROM (json_to_recordset(p_operations) AS (queue text, timer_key text, transaction_id text,
                 cancel boolean, partition text, payload text, delay_ms float8, encrypted boolean, sealed boolean,
-                grp integer, headers text)) WITH ORDINALITY o
+                grp integer, headers text, deliver_at timestamptz)) WITH ORDINALITY o
         )
         SELECT o.*, (SELECT q.encryption_enabled FROM queen._named_queue(r.tenant_id, o.queue) q) IS TRUE AS must_seal
         FROM ops o
@@ -61,7 +62,8 @@ BEGIN
             r.headers := r_op.headers;
             r.encrypted := r_op.encrypted OR r_op.sealed;
             -- The limits prevent an overflow. Any negative delay is due immediately.
-            r.deliver_at := v_now + least(greatest(r_op.delay_ms, -1e12), 1e14) * interval '1 ms';
+            r.deliver_at := coalesce(r_op.deliver_at,
+                v_now + least(greatest(r_op.delay_ms, -1e12), 1e14) * interval '1 ms');
             r_result := queen._store_timer(r, r_op.sequence);
         END IF;
         v_results[r_op.ordinality] := r_result;

@@ -21,6 +21,10 @@ func timerOp(key string, delayMs int, payload, more string) string {
 		key, delayMs, base64.StdEncoding.EncodeToString([]byte(payload)), more)
 }
 
+func timerAt(key, at string) string {
+	return fmt.Sprintf(`{"op":"schedule","queue":"q","timerKey":%q,"deliverAt":%q,"payload":"MQ=="}`, key, at)
+}
+
 func applyTimers(ts *apitest.Server, operations ...string) []wire.TimerResult {
 	ts.T.Helper()
 	r := ts.Post("/api/v1/timers", `{"operations":[`+strings.Join(operations, ",")+`]}`)
@@ -52,6 +56,18 @@ func TestTimersFireInOrderAndKeepTheirIDs(t *testing.T) {
 	require.Equal(t, "packed", got.Messages[1].Data)
 	require.Equal(t, "completed", ts.CompleteAll(got))
 	require.Contains(t, string(ts.Get("/metrics/prometheus").Body), `queen_timers_fired_total{result="fired"} 2`)
+}
+
+func TestTimersAtATimeKeepItExactly(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, func(c *api.Config) { c.TimerHorizon = 0 })
+	results := applyTimers(ts, timerAt("future", "2100-01-01T01:00:00.123456+01:00"), timerAt("second", "2002-01-01T00:00:00Z"),
+		timerAt("first", "2001-01-01T00:00:00Z"))
+	require.Equal(t, "2100-01-01T00:00:00.123456Z", results[0].DeliverAt)
+	ts.FireTimers()
+	got := apitest.DecodeOK[wire.PopResponse](t, ts.Get("/api/v1/pop/queue/q?subscriptionMode=all&batch=10"))
+	require.Len(t, got.Messages, 2)
+	require.Equal(t, []string{results[2].MessageID, results[1].MessageID}, []string{got.Messages[0].ID, got.Messages[1].ID})
 }
 
 func TestPopsByPartitionAndByLabelsDeliverTheIDsOfTimers(t *testing.T) {
@@ -132,7 +148,9 @@ func TestInvalidTimersWriteNothing(t *testing.T) {
 		{timerOp("k", 0, "text", ""), 400, "[1].payload"}, {timerOp("k", 0, "\"\xff\"", ""), 400, "[1].payload"},
 		{timerOp("k", 0, `"\ud800"`, ""), 400, "[1].payload"}, {timerOp("k", 0, "1", `,"payloadZstd":true`), 400, "[1].payload"},
 		{timerOp("k", 0, "1", `,"txn":""`), 400, "[1].txn"}, {timerOp("k", 0, "1", `,"partition":"\u0000"`), 400, "[1].partition"},
-		{timerOp("k", 0, "1", `,"deliverAt":"2030-01-01"`), 400, "[1].deliverAt"}, {timerOp("k", 0, "1", `,"_tenant":1`), 400, "[1]._tenant"},
+		{timerOp("k", 0, "1", `,"deliverAt":"2020-01-01T00:00:00Z"`), 400, "[1].deliverAt"}, {timerOp("k", 0, "1", `,"_tenant":1`), 400, "[1]._tenant"},
+		{timerAt("k", "2030-01-01T00:00:00"), 400, "[1].deliverAt"}, {timerAt("k", "1970-01-01T00:00:00+01:00"), 400, "[1].deliverAt"},
+		{timerAt("k", "2200-01-01T00:00:00Z"), 400, "[1].deliverAt"}, {timerAt("k", "2199-01-01T00:00:00Z"), 403, "[1].deliverAt"},
 		{timerOp("k", 3_600_001, "1", ""), 403, "[1].delayMs"},
 		{timerOp("k", 0, large, ""), 413, "[1].payload"}, {timerOp("k", 0, zstdOf(large), `,"payloadZstd":true`), 413, "[1].payload"},
 	} {

@@ -5779,10 +5779,13 @@ type TimerLookup struct {
 
 // TimerOperation defines model for TimerOperation.
 type TimerOperation struct {
-	// DelayMs Required to schedule. Milliseconds from the database's current time; zero or less is due immediately.
+	// DelayMs To schedule, give this or deliverAt. Milliseconds from the database's current time; zero or less is due immediately.
 	//
 	// Example: 60000
 	DelayMs *float64 `json:"delayMs,omitempty"`
+
+	// DeliverAt The time to fire, by the database's clock, instead of delayMs. A past time is due immediately.
+	DeliverAt *time.Time `json:"deliverAt,omitempty"`
 
 	// Encrypted Records that the caller encrypted the payload. Not allowed for an encrypted queue.
 	Encrypted *bool `json:"encrypted,omitempty"`

@@ -4663,9 +4663,13 @@ export type TimerLookup = {
 
 export type TimerOperation = {
     /**
-     * Required to schedule. Milliseconds from the database's current time; zero or less is due immediately.
+     * To schedule, give this or deliverAt. Milliseconds from the database's current time; zero or less is due immediately.
      */
     delayMs?: number;
+    /**
+     * The time to fire, by the database's clock, instead of delayMs. A past time is due immediately.
+     */
+    deliverAt?: string;
     /**
      * Records that the caller encrypted the payload. Not allowed for an encrypted queue.
      */

@@ -1,5 +1,6 @@
 from __future__ import annotations
 
+import datetime
 from collections.abc import Mapping
 from typing import Any, TypeVar, cast
 
@@ -19,8 +20,8 @@ class TimerOperation:
         op (TimerOperationOp): schedule and reschedule both create the timer or replace it.
         queue (str): Created with defaults when the timer fires.
         timer_key (str): Identifies the timer within its queue.
-        delay_ms (float | Unset): Required to schedule. Milliseconds from the database's current time; zero or less is
-            due immediately.
+        delay_ms (float | Unset): To schedule, give this or deliverAt. Milliseconds from the database's current time;
+            zero or less is due immediately.
         encrypted (bool | Unset): Records that the caller encrypted the payload. Not allowed for an encrypted queue.
         partition (None | str | Unset): Defaults to Default.
         payload (str | Unset): Required to schedule. JSON text in padded standard base64.
@@ -28,6 +29,8 @@ class TimerOperation:
         txn (None | str | Unset): The transactionId of the message; defaults to its id. A cancel does not compare it.
         headers (Any | Unset): Text that travels with the message and is never encrypted. At most 16384 bytes of names
             and values.
+        deliver_at (datetime.datetime | Unset): The time to fire, by the database's clock, instead of delayMs. A past
+            time is due immediately.
     """
 
     op: TimerOperationOp
@@ -40,6 +43,7 @@ class TimerOperation:
     payload_zstd: bool | Unset = UNSET
     txn: None | str | Unset = UNSET
     headers: Any | Unset = UNSET
+    deliver_at: datetime.datetime | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -71,6 +75,10 @@ class TimerOperation:
 
         headers = self.headers
 
+        deliver_at: str | Unset = UNSET
+        if not isinstance(self.deliver_at, Unset):
+            deliver_at = self.deliver_at.isoformat()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -94,6 +102,8 @@ class TimerOperation:
             field_dict["txn"] = txn
         if headers is not UNSET:
             field_dict["headers"] = headers
+        if deliver_at is not UNSET:
+            field_dict["deliverAt"] = deliver_at
 
         return field_dict
 
@@ -134,6 +144,13 @@ class TimerOperation:
 
         headers = d.pop("headers", UNSET)
 
+        _deliver_at = d.pop("deliverAt", UNSET)
+        deliver_at: datetime.datetime | Unset
+        if isinstance(_deliver_at, Unset):
+            deliver_at = UNSET
+        else:
+            deliver_at = datetime.datetime.fromisoformat(_deliver_at)
+
         timer_operation = cls(
             op=op,
             queue=queue,
@@ -145,6 +162,7 @@ class TimerOperation:
             payload_zstd=payload_zstd,
             txn=txn,
             headers=headers,
+            deliver_at=deliver_at,
         )
 
         timer_operation.additional_properties = d
