@@ -104,3 +104,19 @@ func (p program) noAnswer() {
 	say(outcome(batcher.Push(p, regent.Item[int]{})), outcome(second(regent.NewKV[int](c, "n").Put(p, "k", 1))))
 	batcher.Close()
 }
+
+// timersAt sets timers for a time in each way, and then one with a delay too.
+func (p program) timersAt() {
+	at := time.Date(2001, 2, 3, 9, 35, 6, 789e6, time.FixedZone("", 19800))
+	timers := regent.NewTimers(p.c, "later")
+	var tx regent.Transaction
+	tx.Schedule("later", regent.Timer{Key: "transaction", At: at})
+	conn := must(pgx.Connect(p, p.DSN))
+	defer conn.Close(p)
+	say(outcome(second(timers.Schedule(p, regent.Timer{Key: "timer", At: at}))), outcome(second(p.c.Commit(p, &tx))))
+	check(pgx.BeginFunc(p, conn, func(tx pgx.Tx) error {
+		within, both := regent.WithinPgx(p.c, tx), regent.Timer{Key: "both", At: at, Delay: time.Second}
+		say(outcome(second(timers.Schedule(p, both))), outcome(second(within.Schedule(p, "later", both))))
+		return second(within.Schedule(p, "later", regent.Timer{Key: "within", At: at}))
+	}))
+}

@@ -1,6 +1,7 @@
 package sdk
 
 import (
+	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -27,6 +28,19 @@ var inputScenarios = []scenario{
 			require.ElementsMatch(f, []string{"1 Default 36", "1 Default 36", "2 17 1"},
 				f.query(`SELECT concat_ws(' ', payload, partition, length(transaction_id)) FROM queen.pop_v1($1, 100, p_max_partitions => 9)`, queue))
 		}
+	}},
+	{name: "a timer keeps its time exactly, or says that the server is too old", run: func(f *fixture) {
+		f.onRequest(func(w http.ResponseWriter, r *request) bool {
+			w.Header().Set("Content-Type", "application/json")
+			w.WriteHeader(http.StatusBadRequest)
+			_, _ = io.WriteString(w, `{"error":"timers_bad_request","detail":"operations[0].deliverAt cannot be set; the members are op"}`)
+			return true
+		})
+		require.Equal(f, []string{"501 501", "error error"}, f.runProgram("timersAt"))
+		f.intercept.Store(nil)
+		require.Equal(f, []string{"ok ok", "error error"}, f.runProgram("timersAt"))
+		require.Equal(f, []string{"timer true", "transaction true", "within true"},
+			f.query(`SELECT timer_key || ' ' || (deliver_at = '2001-02-03 04:05:06.789Z') FROM queen.list_timers_v1('later')`))
 	}},
 	{name: "a counter is exact above 2^53", run: func(f *fixture) {
 		require.Equal(f, []string{"9007199254740995"}, f.runProgram("bigCounter"))

@@ -53,7 +53,7 @@ func (p nodeProject) run(program string) string {
 
 func TestTypeScriptIntegration(t *testing.T) {
 	t.Parallel()
-	examples := codeBlocks(t, "ts/README.md", "ts")
+	examples := append(codeBlocks(t, "ts/README.md", "ts"), codeBlocks(t, outboxPage, "ts")...)
 	stale, err := filepath.Glob(filepath.Join(nodeLibraries.dir, "example-*.ts"))
 	require.NoError(t, err)
 	for _, file := range stale {
@@ -67,7 +67,7 @@ func TestTypeScriptIntegration(t *testing.T) {
 			prerequisite.Missing(t, "%s", missing)
 		}
 	}
-	// examplesWith returns the programs of the README that contain a text.
+	// examplesWith returns the programs of the guides that contain a text.
 	examplesWith := func(t *testing.T, text string) (programs []string) {
 		for i, example := range examples {
 			if strings.Contains(example, text) {
@@ -97,6 +97,14 @@ func TestTypeScriptIntegration(t *testing.T) {
 			out := p.run(program)
 			require.Contains(t, out, "name: 'send emails'")
 			require.Contains(t, out, "name: 'process emails'")
+		}
+	})
+
+	t.Run("Schemas", func(t *testing.T) {
+		p := newNodeProject(t)
+		p.run("schema.test")
+		for _, program := range examplesWith(t, "'zod'") {
+			require.Contains(t, p.run(program), "welcome, ada@example.com")
 		}
 	})
 

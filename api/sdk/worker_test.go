@@ -49,8 +49,11 @@ type workerConfig struct {
 	Name             string `json:"name,omitempty"`
 	ReleaseAbandoned bool   `json:"releaseAbandoned,omitempty"`
 	MaxAbandoned     int    `json:"maxAbandoned,omitempty"`
-	// Loop is "batch" or "stream" for a worker whose handler takes batches.
+	// Loop is "batch" or "stream" for a worker whose handler takes batches, or "several" for runSeveral.
 	Loop string `json:"loop,omitempty"`
+	// Cron is that of runSeveral's schedule. Linger makes it sleep afterwards, as a program whose clean-up is blocked.
+	Cron   string `json:"cron,omitempty"`
+	Linger bool   `json:"linger,omitempty"`
 	// Middleware gives the client that of middlewareOptions.
 	Middleware bool `json:"middleware,omitempty"`
 }
@@ -65,6 +68,10 @@ func runGoWorker(config string) error {
 	var cfg workerConfig
 	if err := json.Unmarshal([]byte(config), &cfg); err != nil {
 		return err
+	}
+	if cfg.Loop == "several" {
+		cfg.runSeveral()
+		return nil
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()

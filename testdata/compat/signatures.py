@@ -29,7 +29,7 @@ def describe_function(name: str, function: Callable[..., object]) -> Iterator[st
             continue
         if p.kind is not Parameter.KEYWORD_ONLY:
             yield f"{name} argument {position}: {p.name}"
-        if p.kind is not Parameter.POSITIONAL_ONLY:
+        if p.kind is not Parameter.POSITIONAL_ONLY and p.name != "self":
             yield f"{name} keyword {p.name}"
         if p.default is Parameter.empty:
             required += 1

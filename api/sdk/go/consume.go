@@ -96,7 +96,11 @@ var ErrLeaseLost = errors.New("lease lost")
 // It returns an error if the server rejects a request, for example for an invalid token, and an
 // *AbandonedError if it leaves handlers running; see Consumer.Timeout.
 func Consume[T any](ctx context.Context, c *Client, queue string, o Consumer, handle func(context.Context, Message[T]) error) error {
-	return consume(ctx, c, queue, o, false, func(w *worker) handler {
+	return consume(ctx, c, queue, o, false, singleHandler(handle))
+}
+
+func singleHandler[T any](handle func(context.Context, Message[T]) error) func(*worker) handler {
+	return func(w *worker) handler {
 		return w.surround(func(ctx context.Context, d delivery) error {
 			message, err := decode[T](&d.lease.messages[d.from], d.attempt)
 			if err != nil {
@@ -104,7 +108,7 @@ func Consume[T any](ctx context.Context, c *Client, queue string, o Consumer, ha
 			}
 			return handle(ctx, message)
 		})
-	})
+	}
 }
 
 // ConsumeBatch is Consume with a handler that receives up to Batch messages of one partition at once.
@@ -112,7 +116,11 @@ func Consume[T any](ctx context.Context, c *Client, queue string, o Consumer, ha
 // If it fails, it is called again for each of the messages alone, so that only the responsible one counts a failure.
 // A batch that is redelivered is also handled one message at a time. RetryAfter and Postpone apply to the first message.
 func ConsumeBatch[T any](ctx context.Context, c *Client, queue string, o Consumer, handle func(context.Context, []Message[T]) error) error {
-	return consume(ctx, c, queue, o, true, func(w *worker) handler {
+	return consume(ctx, c, queue, o, true, batchHandler(handle))
+}
+
+func batchHandler[T any](handle func(context.Context, []Message[T]) error) func(*worker) handler {
+	return func(w *worker) handler {
 		return w.surround(func(ctx context.Context, d delivery) error {
 			messages, err := decodeAll[T](d.messages(), d.attempt)
 			if err != nil {
@@ -120,18 +128,23 @@ func ConsumeBatch[T any](ctx context.Context, c *Client, queue string, o Consume
 			}
 			return handle(ctx, messages)
 		})
-	})
+	}
 }
 
 func consume(ctx context.Context, c *Client, queue string, o Consumer, batches bool, newHandler func(*worker) handler) (err error) {
 	if o.From, err = subscriptionMode(o.From); err != nil {
 		return err
 	}
-	o = o.withDefaults()
-	o.Logger = o.Logger.With("queue", queue, "group", o.Group)
-	w := newWorker(ctx, c, queue, o)
-	w.handle, w.batches = newHandler(w), batches
-	return w.run()
+	return newLoop(ctx, c, registration{o, queue, batches, newHandler}).run()
+}
+
+// newLoop returns the loop for a handler whose option From has been checked.
+func newLoop(ctx context.Context, c *Client, r registration) *worker {
+	o := r.withDefaults()
+	o.Logger = o.Logger.With("queue", r.queue, "group", o.Group)
+	w := newWorker(ctx, c, r.queue, o)
+	w.handle, w.batches = r.newHandler(w), r.batches
+	return w
 }
 
 // subscriptionMode returns the server's word for a value of From. The server would take an unknown one as "all".

@@ -13,7 +13,7 @@ import (
 // are comparable: &regent.Headers{"tenant": "acme"}.
 type Headers = map[string]string
 
-// CodeUnsupported is the Code of an *Error for headers or OnlyGroup on a server that would ignore them.
+// CodeUnsupported is the Code of an *Error for headers, OnlyGroup or Timer.At on a server that is too old for them.
 const CodeUnsupported = "unsupported"
 
 // copyHeaders returns a copy that the caller cannot change, or nil if there are no headers.
@@ -59,6 +59,14 @@ func ignoredHeaders(r *http.Response) error {
 		return unsupported("the server does not support headers and has applied the request without them; upgrade all servers")
 	}
 	return nil
+}
+
+// explainRefusedTime replaces the error with which an older server refuses a timer's deliverAt.
+func explainRefusedTime(err error) error {
+	if hasStatus(err, http.StatusBadRequest) && strings.Contains(err.Error(), ".deliverAt cannot be set") {
+		return unsupported("the server does not support timers at a given time, so nothing was stored; upgrade it")
+	}
+	return err
 }
 
 func unsupported(text string) *Error {

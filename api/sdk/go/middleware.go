@@ -63,7 +63,7 @@ func (c *Client) sending(ctx context.Context, messages []outgoing, send func(con
 				return err
 			}
 		}
-		return send(ctx)
+		return explainRefusedTime(send(ctx))
 	})
 }
 

@@ -28,6 +28,20 @@ type Schedule struct {
 	Paused *bool
 }
 
+func (s Schedule) request(queue string) (rest.ScheduleRequest, error) {
+	payload, err := encodeJSON(s.Value)
+	if err == nil {
+		err = Item[any]{Partition: s.Partition, Headers: &s.Headers}.checkText(queue)
+	}
+	if err != nil {
+		return rest.ScheduleRequest{}, fmt.Errorf("encode schedule %q: %w", s.Name, err)
+	}
+	return rest.ScheduleRequest{
+		Cron: s.Cron, Timezone: optional(s.Timezone), Payload: payload, Partition: optional(s.Partition),
+		CatchUp: (*rest.ScheduleRequestCatchUp)(optional(s.CatchUp)), Paused: s.Paused, Headers: copyHeaders(&s.Headers),
+	}, nil
+}
+
 // Schedules manages the periodic schedules of one queue. It is safe for concurrent use.
 type Schedules struct {
 	client *Client
@@ -39,19 +53,9 @@ func NewSchedules(c *Client, queue string) *Schedules { return &Schedules{c, que
 
 // Set creates or replaces a schedule. The same definition changes nothing, so every worker can call Set when it starts.
 func (s *Schedules) Set(ctx context.Context, schedule Schedule) (rest.PeriodicSchedule, error) {
-	payload, err := encodeJSON(schedule.Value)
-	if err == nil {
-		err = Item[any]{Partition: schedule.Partition, Headers: &schedule.Headers}.checkText(s.queue)
-	}
+	body, err := schedule.request(s.queue)
 	if err != nil {
-		return rest.PeriodicSchedule{}, fmt.Errorf("encode schedule %q: %w", schedule.Name, err)
-	}
-	body := rest.ScheduleRequest{
-		Cron: schedule.Cron, Timezone: optional(schedule.Timezone), Payload: payload, Partition: optional(schedule.Partition),
-		CatchUp: (*rest.ScheduleRequestCatchUp)(optional(schedule.CatchUp)), Paused: schedule.Paused,
-	}
-	if len(schedule.Headers) > 0 {
-		body.Headers = &schedule.Headers
+		return rest.PeriodicSchedule{}, err
 	}
 	return s.repeat(ctx, func(ctx context.Context) (*http.Response, error) {
 		return s.client.SetSchedule(ctx, s.queue, schedule.Name, body)

@@ -14,7 +14,8 @@ import (
 // Timer is a message to push later.
 type Timer struct {
 	// Key identifies the timer within its queue.
-	Key   string
+	Key string
+	// Delay counts from the database's current time.
 	Delay time.Duration
 	// Value is the payload; it is encoded as JSON.
 	Value any
@@ -24,15 +25,34 @@ type Timer struct {
 	ID string
 	// Headers travel with the message.
 	Headers *Headers
+	// At, unless it is zero, is the time to fire by the database's clock. Delay must then be 0. A past time is due at once.
+	At time.Time
+}
+
+// encode returns the payload, and At unless the timer has a delay instead.
+func (t Timer) encode() (payload []byte, at *time.Time, err error) {
+	if !t.At.IsZero() {
+		if at = new(t.At.UTC()); t.Delay != 0 {
+			return nil, nil, fmt.Errorf("timer %q must have either Delay or At", t.Key)
+		}
+	}
+	if payload, err = encodeJSON(t.Value); err != nil {
+		return nil, nil, fmt.Errorf("encode timer %q: %w", t.Key, err)
+	}
+	return payload, at, nil
 }
 
 func (t Timer) operation(queue string) (rest.TimerOperation, error) {
-	payload, err := encodeJSON(t.Value)
+	payload, at, err := t.encode()
 	if err != nil {
-		return rest.TimerOperation{}, fmt.Errorf("encode timer %q: %w", t.Key, err)
+		return rest.TimerOperation{}, err
+	}
+	var delayMs *float64
+	if at == nil {
+		delayMs = new(float64(t.Delay) / float64(time.Millisecond))
 	}
 	return rest.TimerOperation{
-		Op: "schedule", Queue: queue, TimerKey: t.Key, DelayMs: new(float64(t.Delay) / float64(time.Millisecond)),
+		Op: "schedule", Queue: queue, TimerKey: t.Key, DelayMs: delayMs, DeliverAt: at,
 		Payload: new(base64.StdEncoding.EncodeToString(payload)), Partition: optional(t.Partition), Txn: optional(t.ID), Headers: copyHeaders(t.Headers),
 	}, nil
 }

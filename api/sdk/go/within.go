@@ -3,7 +3,6 @@ package regent
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -12,10 +11,11 @@ import (
 const (
 	scheduleFrom = `
 SELECT row_to_json(scheduled)::text
-FROM json_to_record($2::text::json) AS t (payload text, seconds float8, key text, partition text, id text, headers jsonb),
+FROM json_to_record($2::text::json) AS t (payload text, at timestamptz, seconds float8, key text, partition text, id text, headers jsonb),
      queen.`
 	// The delay counts from the call, because now() would be the start of the transaction.
-	scheduleArguments = `$1, t.payload::json, clock_timestamp() + make_interval(secs => t.seconds), t.key, coalesce(t.partition, 'Default'), t.id`
+	scheduleArguments = `$1, t.payload::json, coalesce(t.at, clock_timestamp() + make_interval(secs => t.seconds)),
+		t.key, coalesce(t.partition, 'Default'), t.id`
 	scheduleStatement = scheduleFrom + `schedule_v1(` + scheduleArguments + `) AS scheduled`
 	// scheduleHeadersStatement is used only for a timer with headers, because an older database does not have its function.
 	scheduleHeadersStatement = scheduleFrom + `schedule_v2(` + scheduleArguments + `, t.headers) AS scheduled`
@@ -79,9 +79,9 @@ type Scheduled struct {
 
 // Schedule creates a timer, or replaces the pending one with its key.
 func (t *DatabaseTransaction) Schedule(ctx context.Context, queue string, timer Timer) (result Scheduled, err error) {
-	payload, err := encodeJSON(timer.Value)
+	payload, at, err := timer.encode()
 	if err != nil {
-		return result, fmt.Errorf("encode timer %q: %w", timer.Key, err)
+		return result, err
 	}
 	partition, id, headers := optional(timer.Partition), optional(timer.ID), copyHeaders(timer.Headers)
 	err = t.client.throughMiddleware(ctx, []outgoing{{&queue, partition, id, &headers}}, func(ctx context.Context) error {
@@ -90,7 +90,8 @@ func (t *DatabaseTransaction) Schedule(ctx context.Context, queue string, timer 
 			statement = scheduleHeadersStatement
 		}
 		return t.query.call(ctx, statement, queue, map[string]any{
-			"payload": string(payload), "seconds": timer.Delay.Seconds(), "key": timer.Key, "partition": partition, "id": id, "headers": headers,
+			"payload": string(payload), "at": at, "seconds": timer.Delay.Seconds(),
+			"key": timer.Key, "partition": partition, "id": id, "headers": headers,
 		}, &result)
 	})
 	return result, err

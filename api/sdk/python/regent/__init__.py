@@ -22,9 +22,11 @@ from ._outbox import push_in_transaction, push_in_transaction_async
 from ._outcome import HandlerTimeout, Postpone, RetryAfter
 from ._periodic import AsyncSchedules, Schedules
 from ._queues import AsyncGroup, AsyncQueue, Group, Queue
+from ._registry import AsyncWorker, Worker
 from ._statements import Pushed, Scheduled
 from ._stream_loop import AsyncStream, Stream
 from ._streams import Cycle
+from ._supervisor import StopForced
 from ._threads import BlockingWorker
 from ._timers import AsyncTimers, Timers
 from ._transaction import Transaction
@@ -42,6 +44,7 @@ __all__ = [
     "RolledBack", "Schedules", "AsyncSchedules",
     "Queue", "AsyncQueue", "Group", "AsyncGroup", "ConfigureOptions", "Delivery", "Outgoing", "HandlerTimeout",
     "Postpone", "RetryAfter", "DatabaseTransaction", "AsyncDatabaseTransaction", "Scheduled", "HandlersAbandoned",
+    "Worker", "AsyncWorker", "StopForced",
 ]
 
 
@@ -135,6 +138,10 @@ class Regent:
         settings = Options(queue=queue, handle=handle, tries=self._tries, middleware=middleware, **options)
         calls = Calls(settings, batches=True)
         BlockingWorker(settings, self.rest.get_httpx_client(), calls).run_blocking()
+
+    def worker(self) -> Worker:
+        """Return a worker for several queues. Register handlers and schedules with it, and then call its run."""
+        return Worker(self)
 
     def within(self, handle: object) -> DatabaseTransaction:
         """Return operations that run in the application's transaction on Regent's database, without HTTP requests.

@@ -13,6 +13,7 @@ from ._middleware import HandlerMiddleware, Middleware, PushMiddleware
 from ._options import ConsumeOptions, Options
 from ._periodic import AsyncSchedules
 from ._queues import AsyncQueue
+from ._registry import AsyncWorker
 from ._stream_loop import AsyncStream
 from ._timers import AsyncTimers
 from ._types import ErrorHook, Handler, Item, Message
@@ -138,6 +139,10 @@ class AsyncRegent:
         settings = Options(queue=queue, handle=handle, tries=self._tries, middleware=middleware, **options)
         calls = Calls(settings, batches=True)
         await Worker(settings, self.rest.get_async_httpx_client().request, calls).run()
+
+    def worker(self) -> AsyncWorker:
+        """Return a worker for several queues. Register handlers and schedules with it, and then await its run."""
+        return AsyncWorker(self)
 
     def within(self, handle: object) -> AsyncDatabaseTransaction:
         """Return operations that run in the application's transaction on Regent's database, without HTTP requests.

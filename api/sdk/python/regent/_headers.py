@@ -16,7 +16,13 @@ def sending(caller: Caller, messages: list[Encoded], send: Steps[T]) -> Steps[T]
     def check_and_send() -> Steps[T]:
         if not caller._checks.headers and any("headers" in message for message in messages):
             yield from require_support(caller, "headers")
-        return (yield from send)
+        try:
+            return (yield from send)
+        except RegentError as error:
+            if error.status != 400 or ".deliverAt cannot be set" not in error.text:
+                raise
+            text = "the server does not support timers at a given time, so nothing was stored; upgrade it"
+            raise RegentError(text, 501, "unsupported") from None
 
     return with_middleware(caller, messages, check_and_send())
 

@@ -27,13 +27,10 @@ def default_name() -> str:
     return f"{socket.gethostname()}:{os.getpid()}"
 
 
-class LoopOptions(TypedDict, total=False):
-    """The options of a stream's loop; see AsyncRegent.consume."""
-
+class _CommonOptions(TypedDict, total=False):
     batch: int
     wait: float
     lease: float
-    stop: threading.Event | asyncio.Event | None
     concurrency: int
     backoff: float
     grace: float
@@ -45,11 +42,21 @@ class LoopOptions(TypedDict, total=False):
     max_abandoned: int | None
 
 
-class ConsumeOptions(LoopOptions, total=False):
-    """The options of consume_batch; see AsyncRegent.consume."""
+class LoopOptions(_CommonOptions, total=False):
+    """The options of a stream's loop; see AsyncRegent.consume."""
+
+    stop: threading.Event | asyncio.Event | None
+
+
+class HandleOptions(_CommonOptions, total=False):
+    """The options of a worker's handler; see AsyncRegent.consume."""
 
     group: str | None
     start: str
+
+
+class ConsumeOptions(LoopOptions, HandleOptions):
+    """The options of consume_batch; see AsyncRegent.consume."""
 
 
 @dataclass(kw_only=True)

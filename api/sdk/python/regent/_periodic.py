@@ -11,13 +11,34 @@ from .rest.models.schedule_firing import ScheduleFiring
 _PATH = "/api/v1/schedules"
 
 
+def _path(queue: str, name: str) -> str:
+    return f"{_PATH}/{segment(queue)}/{segment(name)}"
+
+
+def set_request(
+    queue: str,
+    name: str,
+    cron: str,
+    value: Any,
+    timezone: str | None,
+    partition: str | None,
+    headers: Mapping[str, str] | None,
+    catch_up: str | None,
+    paused: bool | None,
+) -> Request:
+    """Return the request that sets a schedule."""
+    body = members(cron=cron, timezone=timezone, partition=partition, catchUp=catch_up, paused=paused)
+    body |= {"payload": value, "headers": copy_headers(headers) or {}}
+    return Request(_path(queue, name), body, repeatable=True, method="PUT")
+
+
 class _QueueSchedules(Resource):
     def __init__(self, client: Caller, queue: str):
         super().__init__(client)
         self.queue = queue
 
     def _path(self, name: str) -> str:
-        return f"{_PATH}/{segment(self.queue)}/{segment(name)}"
+        return _path(self.queue, name)
 
 
 def _set(
@@ -36,9 +57,8 @@ def _set(
 
     If paused is None, a new schedule is active and an existing one keeps its state.
     """
-    body = members(cron=cron, timezone=timezone, partition=partition, catchUp=catch_up, paused=paused)
-    body |= {"payload": value, "headers": copy_headers(headers) or {}}
-    return PeriodicSchedule.from_dict((yield Request(self._path(name), body, repeatable=True, method="PUT")))
+    request = set_request(self.queue, name, cron, value, timezone, partition, headers, catch_up, paused)
+    return PeriodicSchedule.from_dict((yield request))
 
 
 def _get(self: _QueueSchedules, name: str) -> Steps[PeriodicSchedule | None]:

@@ -84,12 +84,15 @@ class _Queue(Resource):
         self._path = f"/api/v1/resources/queues/{segment(name)}"
 
 
-def _configure(self: _Queue, options: ConfigureOptions | None = None) -> Steps[ConfigureResponse]:
+def _configure(self: _Queue, /, options: ConfigureOptions | None = None, **keywords: Any) -> Steps[ConfigureResponse]:
     """Create the queue or change its options. An absent option keeps its value, and None resets it.
 
-    The result's warnings name the options that have no effect.
+    Give the options as keywords, such as retry_limit=2; ConfigureOptions lists them. The result's warnings name the
+    options that have no effect.
     """
-    values = options.to_dict() if options else {}
+    if options and not hasattr(options, "to_dict"):
+        raise TypeError("give the options as keywords, such as retry_limit=2")
+    values = (options.to_dict() if options else {}) | ConfigureOptions(**keywords).to_dict()
     # The server knows which options are numbers, and rejects text for them.
     check_numbers(unlimited=False, **{name: value for name, value in values.items() if isinstance(value, float)})
     body = {"queue": self.name, "options": values}

@@ -26,8 +26,10 @@ FROM json_to_record(CAST($1 AS text)::json)
 _SCHEDULE = """
 SELECT json_build_array(s.status, s.timer_key, s.message_id, s.transaction_id, s.deliver_at)::text
 FROM json_to_record(CAST($1 AS text)::json)
-         AS i (queue text, key text, payload text, delay float8, partition text, id text, headers jsonb),
-     queen.schedule_{version}(i.queue, i.payload::json, clock_timestamp() + make_interval(secs => i.delay), i.key,
+         AS i (queue text, key text, payload text, at timestamptz, delay float8, partition text, id text,
+               headers jsonb),
+     queen.schedule_{version}(i.queue, i.payload::json,
+                              coalesce(i.at, clock_timestamp() + make_interval(secs => i.delay)), i.key,
                               i.partition, i.id{headers}) AS s"""
 
 _CANCEL = """
@@ -106,13 +108,14 @@ def push(queue: str, messages: list[Encoded]) -> Operation[list[Pushed]]:
     return [Pushed(*row) for row in rows]
 
 
-def schedule(key: str, message: Encoded, delay: float) -> Operation[Scheduled]:
+def schedule(key: str, message: Encoded, delay: float | None, at: str | None) -> Operation[Scheduled]:
     status, key, message_id, transaction_id, deliver_at = yield from _query(
         _versioned(_SCHEDULE, ", i.headers" if message.get("headers") else ""),
         queue=message["queue"],
         key=to_text("key", key) or "",  # for NULL, the function would invent a key instead of rejecting it
         payload=message["payload"],
         delay=delay,
+        at=at,
         partition=_partition(message),
         id=message["transactionId"],
         headers=message.get("headers"),

@@ -77,5 +77,9 @@ class BlockingWorker(Worker):
         if self._error and isinstance(error, KeyboardInterrupt):
             raise error
         self._error = self._error or error
+        self.interrupt()
+
+    def interrupt(self) -> None:
+        """Do the same as cancel from any thread."""
         with contextlib.suppress(RuntimeError):  # the loop has already ended
             self._event_loop.call_soon_threadsafe(self.cancel)

@@ -2,6 +2,7 @@
 
 import base64
 from collections.abc import Mapping
+from datetime import UTC, datetime
 from typing import Any
 
 from ._encoding import encode_json, to_text
@@ -16,18 +17,34 @@ from .rest.models.timer_result import TimerResult
 _PATH = "/api/v1/timers"
 
 
+def deliver_at(delay: float | None, at: datetime | None) -> str | None:
+    """Check that a timer has either a delay or a time, and return the latter as text."""
+    if (delay is None) == (at is None):
+        raise TypeError("a timer must have either delay or at")
+    if at is None:
+        return None
+    if not isinstance(at, datetime):
+        raise TypeError(f"at must be a datetime, not {type(at).__name__}")
+    if at.utcoffset() is None:
+        raise ValueError("at must have a time zone: set its tzinfo, or call astimezone() if it is local time")
+    return at.astimezone(UTC).isoformat()
+
+
 def schedule_operation(
     queue: str,
     key: str,
     value: Any,
-    delay: float,
+    delay: float | None,
+    at: datetime | None,
     partition: str | None,
     id: str | None,
     headers: Mapping[str, str] | None,
 ) -> dict[str, Any]:
     """Return the operation that schedules a timer."""
     check_numbers(delay=delay)
-    operation = members(op="schedule", queue=queue, timerKey=to_text("key", key), delayMs=delay * 1000)
+    operation = members(op="schedule", queue=queue, timerKey=to_text("key", key), deliverAt=deliver_at(delay, at))
+    if delay is not None:
+        operation["delayMs"] = delay * 1000
     message = members(
         partition=to_text("partition", partition), txn=to_text("id", id) or None, headers=copy_headers(headers)
     )
@@ -45,13 +62,17 @@ def _schedule(
     key: str,
     value: Any,
     *,
-    delay: float,
+    delay: float | None = None,
+    at: datetime | None = None,
     partition: str | None = None,
     id: str | None = None,
     headers: Mapping[str, str] | None = None,
 ) -> Steps[TimerResult]:
-    """Push value after delay seconds, with id as its transaction id. Replaces a pending timer with this key."""
-    operations = [schedule_operation(self.queue, key, value, delay, partition, id, headers)]
+    """Push value after delay seconds or at a time, with id as its transaction id. Replaces a timer with this key.
+
+    at must have a time zone, and refers to the database's clock. A past time is due at once.
+    """
+    operations = [schedule_operation(self.queue, key, value, delay, at, partition, id, headers)]
     response = yield from sending(self, operations, single(Request(_PATH, {"operations": operations})))
     return TimerResult.from_dict(response["results"][0])
 

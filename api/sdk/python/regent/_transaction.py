@@ -1,6 +1,7 @@
 """Transactions over messages, keys and timers."""
 
 from collections.abc import Mapping
+from datetime import datetime
 from typing import Any, Self
 
 from ._encoding import to_text
@@ -66,13 +67,14 @@ class Transaction:
         key: str,
         value: Any,
         *,
-        delay: float,
+        delay: float | None = None,
+        at: datetime | None = None,
         partition: str | None = None,
         id: str | None = None,
         headers: Mapping[str, str] | None = None,
     ) -> Self:
         """Schedule or replace a timer."""
-        return self._add("timers", schedule_operation(queue, key, value, delay, partition, id, headers))
+        return self._add("timers", schedule_operation(queue, key, value, delay, at, partition, id, headers))
 
     def cancel(self, queue: str, key: str) -> Self:
         """Cancel a timer, which need not exist."""

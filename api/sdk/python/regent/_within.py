@@ -3,6 +3,7 @@
 import functools
 import math
 from collections.abc import Callable, Coroutine, Mapping
+from datetime import datetime
 from typing import Any, Concatenate
 
 from . import _drivers, _statements
@@ -10,6 +11,7 @@ from ._headers import with_middleware
 from ._own_ack import note_own_ack
 from ._statements import Operation, Pushed, Scheduled, Statement
 from ._steps import Caller, P, T, drive, drive_async
+from ._timers import deliver_at
 from ._types import Item, Message
 
 
@@ -30,18 +32,20 @@ def _schedule(
     key: str,
     value: Any,
     *,
-    delay: float,
+    delay: float | None = None,
+    at: datetime | None = None,
     partition: str | None = None,
     id: str | None = None,
     headers: Mapping[str, str] | None = None,
 ) -> Operation[Scheduled]:
-    """Push value delay seconds after this call, with id as its transaction id. Replaces a timer with this key."""
-    if not isinstance(delay, int | float):
+    """Push value delay seconds after this call, or at a time; see Timers.schedule."""
+    due = deliver_at(delay, at)
+    if not isinstance(delay, int | float | None):
         raise TypeError(f"delay must be a number of seconds, not {type(delay).__name__}")
-    if not math.isfinite(delay):
+    if not math.isfinite(delay or 0):
         raise ValueError("delay must be finite")
     messages = _statements.encode_messages(queue, [Item(value, partition, id, headers=headers)])
-    return with_middleware(self._client, messages, _statements.schedule(key, messages[0], delay))
+    return with_middleware(self._client, messages, _statements.schedule(key, messages[0], delay, due))
 
 
 def _cancel(self: _Within, queue: str, key: str) -> Operation[bool]:

@@ -3,13 +3,15 @@
 import asyncio
 import math
 import threading
+import unittest
 from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime
 from typing import Any
 
 from programs import Config, done, outcome, say
 
 import regent
-from regent import Batcher, Item, Message, Regent, RegentError
+from regent import Batcher, Item, Message, Regent, RegentError, Transaction
 
 BROKEN = "caf\ud83d"
 
@@ -90,7 +92,26 @@ async def no_answer(client: Any, config: Config) -> None:
     batching.close()
 
 
+async def timers_at(client: Any, config: Config) -> None:
+    import psycopg
+
+    at, timers = datetime.fromisoformat("2001-02-03T09:35:06.789+05:30"), client.timers("later")
+    transaction = Transaction().schedule("later", "transaction", 1, at=at)
+    say(await outcome(timers.schedule, "timer", 1, at=at), await outcome(client.commit, transaction))
+    with psycopg.connect(config["dsn"]) as connection:
+        within = Regent(config["url"]).within(connection)
+        say(
+            await outcome(timers.schedule, "both", 1, at=at, delay=1),
+            await outcome(within.schedule, "later", "both", 1, at=at, delay=1),
+        )
+        for invalid in (at.replace(tzinfo=None), at.date(), at.timestamp()):
+            with unittest.TestCase().assertRaisesRegex((TypeError, ValueError), "^at must"):
+                await done(timers.schedule("invalid", 1, at=invalid))
+        within.schedule("later", "within", 1, at=at)
+
+
 INPUT_PROGRAMS = {
+    "timersAt": timers_at,
     "bigCounter": big_counter,
     "noAnswer": no_answer,
     "batcher": batcher,

@@ -75,8 +75,8 @@ async def controls(client: Any, _: Config) -> None:
     queue = client.queue("a/b")
     group = queue.group("g")
     say(await outcome(group.controls))
-    await done(queue.configure(ConfigureOptions(retry_limit=7, lease_time=9)))
-    options = (await done(queue.configure(ConfigureOptions(retry_limit=None)))).options
+    await done(queue.configure(ConfigureOptions(retry_limit=7), lease_time=9))
+    options = (await done(queue.configure(retry_limit=None))).options
     say(options.retry_limit, options.lease_time)
     await show(group.set_controls(paused=True, max_concurrency=4, rate_limit=(10, 2)))
     await show(group.set_controls(max_concurrency=None))

@@ -17,6 +17,7 @@ from typing import Any
 from input_programs import INPUT_PROGRAMS
 from middleware import client_options
 from programs import PROGRAMS
+from several import registrations, run_several
 
 import regent
 from regent import AsyncRegent, Cycle, Item, Message, Regent, Transaction
@@ -157,9 +158,13 @@ def options(stop: threading.Event | asyncio.Event) -> dict[str, Any]:
         emit("stopping")
 
     signal.signal(signal.SIGTERM, on_signal)
+    return dict(loop_options(), stop=stop, on_error=on_error)
+
+
+def loop_options() -> dict[str, Any]:
     times = {name.removesuffix("Ms"): value / 1000 for name, value in CONFIG.items() if name.endswith("Ms")}
     others = {option: CONFIG[name] for name, option in OPTIONS.items() if name in CONFIG}
-    return dict(times | others, wait=3600, stop=stop, on_error=on_error)
+    return dict(times | others, wait=3600)
 
 
 def show(results: list[regent.Pushed]) -> None:
@@ -168,7 +173,7 @@ def show(results: list[regent.Pushed]) -> None:
 
 
 async def run_program(client: Regent | AsyncRegent) -> None:
-    await (PROGRAMS | INPUT_PROGRAMS)[CONFIG["program"]](client, CONFIG)
+    await (PROGRAMS | INPUT_PROGRAMS | {"registrations": registrations})[CONFIG["program"]](client, CONFIG)
 
 
 def main() -> None:
@@ -181,6 +186,8 @@ def main() -> None:
         with ThreadPoolExecutor(CONFIG["callers"]) as callers:
             for _ in range(CONFIG["rounds"]):
                 list(callers.map(lambda n: client.push("q", Item(n)), range(CONFIG["callers"])))
+    elif CONFIG.get("loop") == "several":
+        asyncio.run(run_several(client, CONFIG, loop_options(), partial(handle, client), partial(handle_all, client)))
     elif CONFIG.get("loop") == "stream":
         client.stream("s", "q").run(partial(handle_all, client), **options(threading.Event()))
     elif CONFIG.get("loop") == "batch":
@@ -208,6 +215,9 @@ async def main_async() -> None:
         elif "callers" in CONFIG:
             for _ in range(CONFIG["rounds"]):
                 await asyncio.gather(*(client.push("q", Item(n)) for n in range(CONFIG["callers"])))
+        elif CONFIG.get("loop") == "several":
+            handlers = partial(handle_async, client), partial(handle_all_async, client)
+            await run_several(client, CONFIG, loop_options(), *handlers)
         elif CONFIG.get("loop") == "stream":
             await client.stream("s", "q").run(partial(handle_all_async, client), **options(asyncio.Event()))
         elif CONFIG.get("loop") == "batch":

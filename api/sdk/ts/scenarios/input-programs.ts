@@ -1,5 +1,6 @@
 // The programs of ../../input_programs_test.go.
-import { Batcher, pushInTransaction, Regent, type Item, type WorkerOptions } from '../src/index.js';
+import assert from 'node:assert/strict';
+import { Batcher, pushInTransaction, Regent, Transaction, type Item, type WorkerOptions } from '../src/index.js';
 import { outcome, say, type Program } from './programs.js';
 
 const BROKEN = 'caf\ud83d';
@@ -49,6 +50,27 @@ export const inputPrograms: Record<string, Program> = {
     const batcher = new Batcher(regent, 'q');
     say(await outcome(batcher.push({ value: 0 })), await outcome(regent.kv('n').put('k', 1)));
     await batcher.close();
+  },
+
+  async timersAt(regent, { dsn }) {
+    const at = '2001-02-03T09:35:06.789+05:30';
+    const timers = regent.timers('later');
+    const transaction = new Transaction().schedule('later', 'transaction', 1, { at });
+    say(await outcome(timers.schedule('timer', 1, { at: new Date(at) })), await outcome(regent.commit(transaction)));
+    const { Client } = await import('pg');
+    const client = new Client(dsn);
+    await client.connect();
+    await client.query('BEGIN');
+    const within = regent.within(client);
+    const both = { at, delayMs: 1000 } as never;
+    say(await outcome(timers.schedule('both', 1, both)), await outcome(within.schedule('later', 'both', 1, both)));
+    for (const invalid of [new Date(NaN), '2001-02-03T09:35:06', 981173106 as never]) {
+      await assert.rejects(timers.schedule('invalid', 1, { at: invalid }), /^TypeError: at must be/);
+      await assert.rejects(within.schedule('later', 'invalid', 1, { at: invalid }), /^TypeError: at must be/);
+    }
+    await within.schedule('later', 'within', 1, { at });
+    await client.query('COMMIT');
+    await client.end();
   },
 
   async slashes(regent) {

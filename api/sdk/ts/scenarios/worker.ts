@@ -7,6 +7,7 @@ import {
 } from '../src/index.js';
 import { inputPrograms } from './input-programs.js';
 import { outcome, programs, say } from './programs.js';
+import { registrations, runSeveral } from './several.js';
 
 type Job = { n?: number; do: string };
 type Config = ConsumeOptions & { loop?: string; middleware?: boolean; database?: string } & { url: string; gate: string; program?: string; dsn?: string; tries?: number; callers?: number; rounds?: number };
@@ -116,8 +117,9 @@ async function pushInTransactions(dsn: string): Promise<void> {
   await client.end();
 }
 
-const allPrograms = { ...programs, ...inputPrograms };
+const allPrograms: typeof programs = { ...programs, ...inputPrograms, registrations };
 if (config.program) await allPrograms[config.program](regent, config);
 else if (config.dsn) await pushInTransactions(config.dsn);
 else if (config.callers) await pushConcurrently(config.callers, config.rounds);
+else if (config.loop === 'several') await runSeveral(regent, config, handle, handleAll);
 else await consume();

@@ -1,13 +1,14 @@
 import { chainHandler } from './chain.js';
-import type { BatchHandler, ConsumeHandler } from './consumer.js';
+import { requireFunction, type BatchHandler, type ConsumeHandler } from './consumer.js';
 import type { PoppedMessage } from './gen/types.gen.js';
 import type { Message } from './index.js';
 import type { Lease } from './lease.js';
+import { validating, validatingAll, type SchemaOptions } from './schema.js';
 import { withTimeout } from './timeout.js';
 import type { Worker } from './worker.js';
 
 /** A message as a handler receives it. */
-export type Delivered<T> = Message<T> & { readonly attempt: number; readonly signal: AbortSignal };
+export type Delivered<T> = Omit<Message<T>, 'attempt' | 'signal'> & { readonly attempt: number; readonly signal: AbortSignal };
 
 /** The messages of a lease from start to before end. */
 export interface Span {
@@ -27,7 +28,8 @@ export interface Calls<P = unknown> {
 }
 
 /** Returns the calls of a handler of single messages. */
-export function singleCalls(handle: ConsumeHandler<unknown>): Calls {
+export function singleCalls<T>(handler: ConsumeHandler<T>, options?: SchemaOptions<T>): Calls {
+  const handle = validating(options?.schema, requireFunction(handler) as ConsumeHandler<unknown>);
   return {
     batches: false,
     handle: (worker, span) =>
@@ -38,7 +40,8 @@ export function singleCalls(handle: ConsumeHandler<unknown>): Calls {
 }
 
 /** Returns the calls of a batch handler. */
-export function batchCalls(handle: BatchHandler<unknown>): Calls {
+export function batchCalls<T>(handler: BatchHandler<T>, options?: SchemaOptions<T>): Calls {
+  const handle = validatingAll(options?.schema, requireFunction(handler) as BatchHandler<unknown>);
   return { batches: true, handle: (worker, span) => surround(worker, span, handle) };
 }
 

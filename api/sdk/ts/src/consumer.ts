@@ -13,7 +13,7 @@ export type Handler<T> = (message: Message<T> & { readonly signal: AbortSignal }
  * A handler that can also read the message's attempt, which is 1 the first time and rises with each retry.
  * deliveryAttempt is that number for the first message of the batch.
  */
-export type ConsumeHandler<T> = (message: Message<T> & { readonly attempt: number; readonly signal: AbortSignal }) => Promise<void> | void;
+export type ConsumeHandler<T> = (message: Delivered<T>) => Promise<void> | void;
 
 /** Processes some messages of one partition, in their order. */
 export type BatchHandler<T> = (messages: Delivered<T>[]) => Promise<void> | void;

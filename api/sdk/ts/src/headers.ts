@@ -35,7 +35,7 @@ export interface Unsent {
 export function sending<R>(caller: Caller, messages: Unsent[], send: () => Promise<R>): Promise<R> {
   return throughMiddleware(caller, messages, async () => {
     if (!caller.checks.headers && messages.some((m) => m.headers)) await requireSupport(caller, 'headers');
-    return send();
+    return send().catch(explainRefusedTime);
   });
 }
 
@@ -77,6 +77,12 @@ export function rejectIgnoredHeaders(response?: Response): void {
   if (response?.ok && response.headers.get('Regent-Warning')?.includes('unknown member "headers"')) {
     throw unsupported('the server does not support headers and has applied the request without them; upgrade all servers');
   }
+}
+
+/** Replaces the error with which an older server refuses a timer's deliverAt. */
+function explainRefusedTime(error: unknown): never {
+  if (!hasStatus(error, 400) || !(error as RegentError).message.includes('.deliverAt cannot be set')) throw error;
+  throw unsupported('the server does not support timers at a given time, so nothing was stored; upgrade it');
 }
 
 function unsupported(text: string): RegentError {

@@ -8,7 +8,7 @@ import { createClient, createConfig, type Client } from './gen/client/index.js';
 import type { PoppedMessage, PushResult, TransactionResult } from './gen/types.gen.js';
 import type { TransactionHandle } from './adapters.js';
 import { batchCalls, singleCalls } from './calls.js';
-import { requireFunction, type BatchHandler, type ConsumeHandler, type WorkerOptions } from './consumer.js';
+import type { BatchHandler, ConsumeHandler, WorkerOptions } from './consumer.js';
 import { Caller } from './caller.js';
 import { sending, type MessageHeaders } from './headers.js';
 import { KV } from './kv.js';
@@ -17,17 +17,20 @@ import { checkNumbers, fromText } from './numbers.js';
 import { Schedules } from './periodic.js';
 import { encodeItems, pushEncoded } from './push.js';
 import { Queue } from './queue.js';
+import { Worker } from './registry.js';
+import type { SchemaOptions } from './schema.js';
 import { Stream, type StreamOptions } from './stream.js';
 import { Timers } from './timers.js';
 import { commit, type Transaction } from './transaction.js';
 import { DatabaseTransaction } from './within.js';
-import { Worker } from './worker.js';
+import { Worker as Loop } from './worker.js';
 
 export * as api from './gen/sdk.gen.js';
 export type * from './gen/types.gen.js';
 export { HandlersAbandoned } from './abandon.js';
 export type { TransactionHandle } from './adapters.js';
 export { Batcher } from './batcher.js';
+export type { Delivered } from './calls.js';
 export type { BatchHandler, ConsumeHandler, ConsumeOptions, Handler, WorkerOptions } from './consumer.js';
 export { check, DeadLetter, LeaseLost, RegentError, RolledBack } from './errors.js';
 export type { Delivery, HandlerMiddleware, Outgoing, PushMiddleware } from './middleware.js';
@@ -38,8 +41,11 @@ export type { Group, Queue, RedriveOptions } from './queue.js';
 export { pushInTransaction, type Pushed, type Queryable } from './outbox.js';
 export type { DeleteOptions, Entry, IncrementOptions, KV, PutOptions, WriteResult } from './kv.js';
 export type { Schedules, SetScheduleOptions } from './periodic.js';
+export type { HandleOptions, Worker } from './registry.js';
+export type { SchemaOptions, StandardSchema } from './schema.js';
+export { StopForced, type RunOptions } from './supervisor.js';
 export type { Cycle, Stream, StreamOptions } from './stream.js';
-export type { ScheduleOptions, Timers } from './timers.js';
+export type { ScheduleAtOptions, ScheduleOptions, TimerOptions, Timers } from './timers.js';
 export { Transaction } from './transaction.js';
 export type { DatabaseTransaction, Scheduled } from './within.js';
 
@@ -68,7 +74,16 @@ export interface Item<T> {
 }
 
 /** A delivered message with its payload. */
-export type Message<T> = Omit<PoppedMessage, 'data'> & { value: T };
+export type Message<T> = Omit<PoppedMessage, 'data'> & {
+  value: T;
+  /**
+   * A number: 1 in the first call of a handler, and one more with each retry. It is optional so that a program can build
+   * a Message without it, and of type any so that a handler can still compute with it. Delivered has the exact type.
+   */
+  readonly attempt?: any;
+  /** Aborted when the handler must end. The messages of a stream have none. */
+  readonly signal?: AbortSignal;
+};
 
 /** Calls one Regent server. */
 export class Regent {
@@ -105,8 +120,8 @@ export class Regent {
    * Each call starts from the AsyncLocalStorage context in which consume was called. consume throws HandlersAbandoned
    * if it leaves handlers running; see timeoutMs.
    */
-  async consume<T>(queue: string, options: WorkerOptions, handle: ConsumeHandler<T>): Promise<void> {
-    await new Worker(this.caller, queue, { ...options }, singleCalls(requireFunction(handle) as ConsumeHandler<unknown>)).run();
+  async consume<T>(queue: string, options: WorkerOptions & SchemaOptions<T>, handle: ConsumeHandler<T>): Promise<void> {
+    await new Loop(this.caller, queue, { ...options }, singleCalls(handle, options)).run();
   }
 
   /**
@@ -114,8 +129,13 @@ export class Regent {
    * again for each of the messages alone, so that only the responsible one counts a failure. A batch that is
    * redelivered is also handled one message at a time. RetryAfter and Postpone apply to the first message.
    */
-  async consumeBatch<T>(queue: string, options: WorkerOptions, handle: BatchHandler<T>): Promise<void> {
-    await new Worker(this.caller, queue, { ...options }, batchCalls(requireFunction(handle) as BatchHandler<unknown>)).run();
+  async consumeBatch<T>(queue: string, options: WorkerOptions & SchemaOptions<T>, handle: BatchHandler<T>): Promise<void> {
+    await new Loop(this.caller, queue, { ...options }, batchCalls(handle, options)).run();
+  }
+
+  /** Returns a worker for several queues. Register handlers and schedules with it, and then call its run. */
+  worker(): Worker {
+    return new Worker(this.caller);
   }
 
   /** Returns the administration of one queue and its groups. It makes no request. */

@@ -8,6 +8,11 @@ import { copyHeaders } from './headers.js';
 /** The optional parts of a schedule's definition. */
 export type SetScheduleOptions = Omit<ScheduleRequest, 'cron' | 'payload'>;
 
+/** Checks a definition and returns its request. */
+export function scheduleRequest(cron: string, value: unknown, options: SetScheduleOptions): ScheduleRequest {
+  return { ...options, cron, payload: checked(value), headers: copyHeaders(options.headers) };
+}
+
 /** The periodic schedules of one queue; see Regent.schedules. */
 export class Schedules<T> {
   constructor(
@@ -17,7 +22,7 @@ export class Schedules<T> {
 
   /** Pushes value at the times of cron. The same definition changes nothing, so every worker can call this when it starts. */
   async set(name: string, cron: string, value: T, options: SetScheduleOptions = {}): Promise<PeriodicSchedule> {
-    const body = { ...options, cron, payload: checked(value), headers: copyHeaders(options.headers) };
+    const body = scheduleRequest(cron, value, options);
     return this.caller.read((client) => setSchedule({ client, path: this.path(name), body }));
   }
 

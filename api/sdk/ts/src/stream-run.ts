@@ -4,6 +4,7 @@ import { Repeat } from './failure.js';
 import type { StreamCycleRequest } from './gen/types.gen.js';
 import type { Message } from './index.js';
 import { hasStatus, rejected, sleep } from './retry.js';
+import { validator, type StandardSchema } from './schema.js';
 import type { Cycle } from './stream.js';
 import type { Worker } from './worker.js';
 
@@ -20,9 +21,12 @@ export interface CycleRequests<T, S> {
 }
 
 /** Returns the calls of a worker that commits a cycle for each span. */
-export function cycleCalls<T, S>(requests: CycleRequests<T, S>, handle: CycleHandler<T, S>): Calls<Cycle<T, S>> {
-  function prepare(worker: Worker, { lease, start, end }: Span): Promise<Cycle<T, S>> {
-    const messages = lease.messages.slice(start, end).map(({ data, ...message }) => ({ ...message, value: data as T }));
+export function cycleCalls<T, S>(requests: CycleRequests<T, S>, handle: CycleHandler<T, S>, schema?: StandardSchema<T>): Calls<Cycle<T, S>> {
+  const validate = validator(schema);
+
+  async function prepare(worker: Worker, { lease, start, end, attempt }: Span): Promise<Cycle<T, S>> {
+    let messages = lease.messages.slice(start, end).map(({ data, ...message }) => ({ ...message, value: data as T, attempt }));
+    if (validate) messages = await Promise.all(messages.map(validate));
     return requests.open(lease.partition, messages).catch((error: unknown) => repeatCycle(worker, error));
   }
 

@@ -8,6 +8,7 @@ import { sending } from './headers.js';
 import type { Item, Message } from './index.js';
 import { pushItems } from './items.js';
 import { checkNumbers, fromText } from './numbers.js';
+import type { SchemaOptions } from './schema.js';
 import { cycleCalls, type CycleHandler } from './stream-run.js';
 import { Worker } from './worker.js';
 
@@ -98,9 +99,9 @@ export class Stream<T, S> {
    * errors as Regent.consumeBatch does, so handle must have no effects outside the cycle. A cycle that cannot be
    * committed because of an outage or a conflict is repeated without counting a failure.
    */
-  async run(options: Omit<ConsumeOptions, 'group' | 'from'>, handle: CycleHandler<T, S>): Promise<void> {
+  async run(options: Omit<ConsumeOptions, 'group' | 'from'> & SchemaOptions<T>, handle: CycleHandler<T, S>): Promise<void> {
     const requests = { open: this.readCycle.bind(this), commit: this.send.bind(this) };
-    const calls = cycleCalls(requests, requireFunction(handle));
+    const calls = cycleCalls(requests, requireFunction(handle), options?.schema);
     const worker = new Worker(this.caller, this.source, { ...options, group: this.group, from: 'all' }, calls);
     await this.queryId();
     await worker.run();
@@ -116,7 +117,7 @@ export class Stream<T, S> {
     };
     const popped = await this.caller.read((client) => popQueue({ client, path: { queue: this.source }, query }), fromText(waitMs));
     if (!popped || !popped.messages?.length) return undefined;
-    const messages = popped.messages.map(({ data, ...message }) => ({ ...message, value: data as T }));
+    const messages = popped.messages.map(({ data, ...message }, i) => ({ ...message, value: data as T, attempt: i === 0 ? message.deliveryAttempt : 1 }));
     return this.readCycle(messages[0].partitionId, messages);
   }
 

@@ -1,3 +1,4 @@
+import { inspect, types } from 'node:util';
 import type { Caller } from './caller.js';
 import { encodeValue, toText } from './encoding.js';
 import { applyTimers, getTimer, listTimers } from './gen/sdk.gen.js';
@@ -16,12 +17,35 @@ export interface ScheduleOptions {
   headers?: MessageHeaders;
 }
 
+/** ScheduleOptions with a time instead of the delay. */
+export interface ScheduleAtOptions extends Omit<ScheduleOptions, 'delayMs'> {
+  /** When to fire, by the database's clock. Text must be RFC 3339, with a zone. A past time is due at once. */
+  at: Date | string;
+  delayMs?: undefined;
+}
+
+/** The options of a timer, with either delayMs or at. */
+export type TimerOptions = ScheduleOptions | ScheduleAtOptions;
+
+const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/;
+
+/** Returns the option at as text, or undefined if there is none. */
+export function deliverAt(options: TimerOptions): string | undefined {
+  const { at, delayMs } = (options ?? {}) as { at?: unknown; delayMs?: unknown };
+  if (at === undefined || at === null) return undefined;
+  if (delayMs !== undefined && delayMs !== null) throw new TypeError('a timer must have either delayMs or at');
+  const text: unknown = types.isDate(at) ? at.toJSON() : at; // toJSON returns null for an invalid date
+  if (typeof text === 'string' && RFC_3339.test(text)) return text;
+  throw new TypeError(`at must be a valid Date or an RFC 3339 time with a zone, not ${inspect(at)}`);
+}
+
 /** Returns the operation that schedules a timer. */
-export function scheduleOperation(queue: string, timerKey: string, value: unknown, options: ScheduleOptions): TimerOperation {
+export function scheduleOperation(queue: string, timerKey: string, value: unknown, options: TimerOptions): TimerOperation {
   checkNumbers({ delayMs: options.delayMs });
+  const due = { delayMs: options.delayMs, deliverAt: deliverAt(options) };
   const payload = Buffer.from(encodeValue(value)).toString('base64');
   const { partition, id, headers } = members(options);
-  return { op: 'schedule', queue, timerKey: toText('key', timerKey), payload, delayMs: options.delayMs, partition, txn: id, headers };
+  return { op: 'schedule', queue, timerKey: toText('key', timerKey), payload, ...due, partition, txn: id, headers };
 }
 
 /** The timers of one queue; see Regent.timers. */
@@ -31,8 +55,8 @@ export class Timers<T> {
     private readonly queue: string,
   ) {}
 
-  /** Pushes value after a delay. Replaces a pending timer with this key. */
-  async schedule(key: string, value: T, options: ScheduleOptions): Promise<TimerResult> {
+  /** Pushes value after a delay or at a time. Replaces a pending timer with this key. */
+  async schedule(key: string, value: T, options: TimerOptions): Promise<TimerResult> {
     const operation = scheduleOperation(this.queue, key, value, options);
     return sending(this.caller, [operation], () => this.apply(operation));
   }

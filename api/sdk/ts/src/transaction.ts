@@ -8,7 +8,7 @@ import { pushItems } from './items.js';
 import { withExpiry, type DeleteOptions, type IncrementOptions, type PutOptions } from './kv.js';
 import { checkNumbers } from './numbers.js';
 import { noteOwnAck } from './own-ack.js';
-import { scheduleOperation, type ScheduleOptions } from './timers.js';
+import { scheduleOperation, type TimerOptions } from './timers.js';
 
 /** The message of each ack operation, whose offset is not part of the request. */
 const acknowledged = new WeakMap<TransactionOperation, Message<unknown>>();
@@ -56,7 +56,7 @@ export class Transaction {
   }
 
   /** Schedules or replaces a timer. */
-  schedule(queue: string, key: string, value: unknown, options: ScheduleOptions): this {
+  schedule(queue: string, key: string, value: unknown, options: TimerOptions): this {
     this.body.timers.push(scheduleOperation(queue, key, value, options));
     return this;
   }

@@ -6,7 +6,7 @@ import type { Item, Message } from './index.js';
 import { members } from './items.js';
 import { pushStatement, toRows, type Pushed, type Statement } from './outbox.js';
 import { noteOwnAck } from './own-ack.js';
-import type { ScheduleOptions } from './timers.js';
+import { deliverAt, type TimerOptions } from './timers.js';
 
 /** The result of DatabaseTransaction.schedule. */
 export interface Scheduled {
@@ -44,21 +44,24 @@ export class DatabaseTransaction {
   }
 
   /** Schedules or replaces a timer. The delay counts from this call, not from the start of the transaction. */
-  async schedule(queue: string, key: string, value: unknown, options: ScheduleOptions): Promise<Scheduled> {
-    if (!Number.isFinite(options?.delayMs)) throw new TypeError('delayMs must be a finite number');
+  async schedule(queue: string, key: string, value: unknown, options: TimerOptions): Promise<Scheduled> {
+    const at = deliverAt(options);
+    if (!at && !Number.isFinite(options?.delayMs)) throw new TypeError('delayMs must be a finite number, unless at is given');
     const { partition, id, headers } = members(options);
     const timer = {
       queue: required('queue', queue), key: required('key', key), payload: encodeValue(value), delay: options.delayMs,
-      partition, txn: id, headers,
+      at, partition, txn: id, headers,
     };
     const [scheduled] = await throughMiddleware(this.caller, [timer], () => {
-      const common = `i.queue, i.payload::json, clock_timestamp() + i.delay * interval '1 millisecond', i.key, coalesce(i.partition, 'Default'), i.txn`;
+      const due = `coalesce(i.at, clock_timestamp() + i.delay * interval '1 millisecond')`;
+      const common = `i.queue, i.payload::json, ${due}, i.key, coalesce(i.partition, 'Default'), i.txn`;
       // An older database does not have the function that takes headers.
       const call = timer.headers ? `schedule_v2(${common}, i.headers)` : `schedule_v1(${common})`;
       return this.run<Scheduled>({
         text: `SELECT t.status, t.timer_key AS key, t.message_id AS "messageId", t.transaction_id AS "transactionId",
             to_char(t.deliver_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') AS "deliverAt"
-          FROM json_to_record($1::text::json) AS i (queue text, key text, payload text, delay float8, partition text, txn text, headers jsonb),
+          FROM json_to_record($1::text::json)
+              AS i (queue text, key text, payload text, at timestamptz, delay float8, partition text, txn text, headers jsonb),
             queen.${call} AS t`,
         argument: JSON.stringify(timer),
       });

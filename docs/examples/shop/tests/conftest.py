@@ -24,7 +24,6 @@ def server() -> Iterator[Server]:
 @pytest.fixture
 def regent(server: Server) -> Regent:
     regent = server.client
-    regent.schedules(events.REPORTS).delete("daily")
     for timer in regent.timers(events.DEADLINES).list():
         regent.timers(events.DEADLINES).cancel(timer.timer_key)
     for queue in (events.ORDERS, events.DEADLINES, events.REPORTS):

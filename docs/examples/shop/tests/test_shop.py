@@ -5,11 +5,10 @@ from flask.testing import FlaskClient
 from shop.events import DEADLINES, ORDERS, REPORTS, OrderChanged
 from shop.handlers import Handlers
 from shop.web import create_app
-from shop.worker import set_schedules
 from sqlalchemy import Engine, event
 from sqlalchemy.exc import DBAPIError
 
-from regent import Message, Regent
+from regent import Item, Message, Regent
 from regent.testing import assert_not_pushed, assert_pushed, drain, message, pushed
 
 Mails = list[tuple[str, str]]
@@ -95,8 +94,6 @@ def test_the_report_counts_paid_orders(web: FlaskClient, regent: Regent, handler
     web.post("/orders", data=KETTLE)
     web.post("/orders", data=KETTLE)
     web.post("/orders/2/payment")
-    set_schedules(regent)
-    regent.schedules(REPORTS).fire("daily")
-    wait_for_timers(regent, REPORTS)
+    regent.push(REPORTS, Item(None))
     drain(regent, REPORTS, handlers.report_sales)
     assert mails[0] == ("owner", "Paid orders in 24 hours: 1, for $49.00.")

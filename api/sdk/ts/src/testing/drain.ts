@@ -1,11 +1,12 @@
 import { batchCalls, singleCalls, type Calls } from '../calls.js';
-import { requireFunction, type BatchHandler, type ConsumeHandler, type WorkerOptions } from '../consumer.js';
+import type { BatchHandler, ConsumeHandler, WorkerOptions } from '../consumer.js';
 import { getQueueDepth } from '../gen/sdk.gen.js';
 import type { PartitionDepth } from '../gen/types.gen.js';
 import type { Regent } from '../index.js';
 import { toNumber } from '../numbers.js';
 import { QUEUE_MODE } from '../queue.js';
 import { sleep } from '../retry.js';
+import type { SchemaOptions } from '../schema.js';
 import { settlesWithin } from '../waiting.js';
 import { Worker } from '../worker.js';
 import { ignoreMissing } from './missing.js';
@@ -27,13 +28,13 @@ const MAX_LISTED = 10;
  * Consumes a queue until the group has nothing pending, including what the handler pushes to it, and returns the number
  * of messages that were handled successfully. It throws the handler's first error, unless there is an onError.
  */
-export async function drain<T>(regent: Regent, queue: string, handle: ConsumeHandler<T>, options: DrainOptions = {}): Promise<number> {
-  return new Drain(regent, queue, singleCalls(requireFunction(handle) as ConsumeHandler<unknown>), options).run();
+export async function drain<T>(regent: Regent, queue: string, handle: ConsumeHandler<T>, options: DrainOptions & SchemaOptions<T> = {}): Promise<number> {
+  return new Drain(regent, queue, singleCalls(handle, options), options).run();
 }
 
 /** Is drain for a handler of consumeBatch. */
-export async function drainBatch<T>(regent: Regent, queue: string, handle: BatchHandler<T>, options: DrainOptions = {}): Promise<number> {
-  return new Drain(regent, queue, batchCalls(requireFunction(handle) as BatchHandler<unknown>), options).run();
+export async function drainBatch<T>(regent: Regent, queue: string, handle: BatchHandler<T>, options: DrainOptions & SchemaOptions<T> = {}): Promise<number> {
+  return new Drain(regent, queue, batchCalls(handle, options), options).run();
 }
 
 class Drain {

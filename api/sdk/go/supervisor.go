@@ -1,0 +1,120 @@
+package regent
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+)
+
+// forcedStopTime is how long canceled handlers have to return, so that their messages are released, after a second signal.
+const forcedStopTime = 2 * time.Second
+
+// supervisor is one call of Worker.Run. It runs the loop of Consume for each handler, and stops them together.
+type supervisor struct {
+	*Worker
+	logger *slog.Logger
+
+	// stopping is done when all loops must stop, and forced when they must also cancel their handlers.
+	stopping, forced context.Context
+	stop, force      context.CancelFunc
+
+	errorsMu sync.Mutex
+	errors   []error
+}
+
+func (s *supervisor) run() error {
+	s.forced, s.force = context.WithCancel(context.Background())
+	defer s.force()
+	if !s.NoSignals {
+		defer watchSignals(s.logger, s.stop, s.force)()
+	}
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		s.runAll()
+	}()
+	select {
+	case <-ended:
+	case <-s.forced.Done():
+		closesWithin(ended, forcedStopTime)
+	}
+	s.errorsMu.Lock()
+	defer s.errorsMu.Unlock()
+	err := errors.Join(s.errors...)
+	if s.forced.Err() != nil {
+		return errors.Join(ErrStopForced, err)
+	}
+	if _, abandoned := errors.AsType[*AbandonedError](err); abandoned && !s.NoSignals {
+		exitSoon(s.logger)
+	}
+	return err
+}
+
+// runAll sets the schedules before it starts the consumers, so that an invalid one ends the worker before any handler
+// has run. If they must be retried, the consumers do not wait: timers can be switched off while pops work.
+func (s *supervisor) runAll() {
+	var loops sync.WaitGroup
+	start := sync.OnceFunc(func() {
+		for _, r := range s.consumers {
+			if s.stopping.Err() == nil {
+				loops.Go(func() { s.consume(r) })
+			}
+		}
+	})
+	for _, d := range s.schedules {
+		if err := s.setSchedule(d, start); err != nil && s.stopping.Err() == nil {
+			s.fail(fmt.Errorf("schedule %q of queue %q: %w", d.Name, d.queue, err))
+		}
+	}
+	start()
+	loops.Wait()
+}
+
+// setSchedule retries as Consume does, and calls onRetry before each delay.
+func (s *supervisor) setSchedule(d declaration, onRetry func()) error {
+	once := *s.client
+	once.tries = 1
+	logger := s.logger.With("queue", d.queue, "schedule", d.Name)
+	for attempt := 1; s.stopping.Err() == nil; attempt++ {
+		schedule, err := NewSchedules(&once, d.queue).Set(s.stopping, d.Schedule)
+		if err == nil || s.stopping.Err() != nil || attempt == s.client.tries || rejected(err) {
+			for _, warning := range orZero(schedule.Warnings) {
+				logger.Warn("regent: schedule has a warning", "warning", warning)
+			}
+			return err
+		}
+		logger.Warn("regent: request failed, retrying", "error", err)
+		onRetry()
+		sleep(s.stopping, retryDelay(attempt, err))
+	}
+	return nil
+}
+
+func (s *supervisor) consume(r registration) {
+	r.Logger = cmp.Or(r.Logger, s.logger)
+	loop := newLoop(s.stopping, s.client, r)
+	// A loop that has failed waits for its handlers before it returns. The others stop meanwhile.
+	context.AfterFunc(loop.stopping, s.stop)
+	context.AfterFunc(s.forced, loop.cancel)
+	err := errGoexit
+	defer func() {
+		<-loop.canceled.Done() // after runtime.Goexit, the loop is still sending its acks
+		if err != nil {
+			s.fail(fmt.Errorf("%s: %w", r.describe(), err))
+		}
+	}()
+	err = loop.run()
+}
+
+// fail logs the error at once, because another queue's handler can delay the end of Run.
+func (s *supervisor) fail(err error) {
+	s.logger.Warn("regent: worker failed", "error", err)
+	s.errorsMu.Lock()
+	defer s.errorsMu.Unlock()
+	s.errors = append(s.errors, err)
+	s.stop()
+}

@@ -1,0 +1,141 @@
+"""A worker for several queues: its handlers and schedules."""
+
+import asyncio
+import contextlib
+import json
+import threading
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any, Literal, TypeVar, Unpack, overload
+
+from ._calls import Calls
+from ._encoding import encode_json
+from ._options import HandleOptions, Options
+from ._periodic import set_request
+from ._steps import Caller, Request
+from ._supervisor import AsyncSupervisor, BlockingSupervisor, Consumer
+from ._types import Message
+
+H = TypeVar("H", bound=Callable[[Message[Any]], object])
+B = TypeVar("B", bound=Callable[[list[Message[Any]]], object])
+
+
+class _Registry:
+    def __init__(self, client: Caller):
+        self._client = client
+        # The keys are the names that errors use.
+        self._handlers: dict[str, tuple[dict[str, Any], bool]] = {}
+        self._schedules: dict[str, Request] = {}
+        self._running = threading.Lock()
+
+    @overload
+    def handle(self, queue: str, handle: H, **options: Unpack[HandleOptions]) -> H: ...
+    @overload
+    def handle(self, queue: str, **options: Unpack[HandleOptions]) -> Callable[[H], H]: ...
+    def handle(self, queue: str, handle: Any = None, **options: Unpack[HandleOptions]) -> Any:
+        """Register the handler of a queue and group, or without one return a decorator that does.
+
+        The options are those of consume, except stop.
+        """
+        return self._add(queue, handle, options, batches=False)
+
+    @overload
+    def handle_batch(self, queue: str, handle: B, **options: Unpack[HandleOptions]) -> B: ...
+    @overload
+    def handle_batch(self, queue: str, **options: Unpack[HandleOptions]) -> Callable[[B], B]: ...
+    def handle_batch(self, queue: str, handle: Any = None, **options: Unpack[HandleOptions]) -> Any:
+        """Do the same as handle with the arguments of consume_batch."""
+        return self._add(queue, handle, options, batches=True)
+
+    def schedule(
+        self,
+        queue: str,
+        name: str,
+        cron: str,
+        value: Any,
+        *,
+        timezone: str | None = None,
+        partition: str | None = None,
+        headers: Mapping[str, str] | None = None,
+        catch_up: Literal["latest", "all", "none"] | None = None,
+        paused: bool | None = None,
+    ) -> None:
+        """Register a schedule, which run sets as Schedules.set does.
+
+        The server fires it, once for each time, however many workers are running. It stays until it is deleted, even if
+        no worker registers it any more.
+        """
+        self._require_idle()
+        request = set_request(queue, name, cron, value, timezone, partition, headers, catch_up, paused)
+        request.body = encode_json(request.body)
+        if (key := f"schedule {_quote(name)} of queue {_quote(queue)}") in self._schedules:
+            raise ValueError(f"queue {_quote(queue)} already has a schedule {_quote(name)}")
+        self._schedules[key] = request
+
+    def _add(self, queue: str, handle: Any, options: HandleOptions, batches: bool) -> Any:
+        if not isinstance(queue, str):
+            raise TypeError(f"queue must be a string, not {type(queue).__name__}")
+        if handle is None:
+            return lambda handle: self._add(queue, handle, options, batches)
+        self._require_idle()
+        if "stop" in options:
+            raise TypeError("stop is an option of run, not of a handler")
+        client = self._client
+        arguments: dict[str, Any] = {**options, "queue": queue, "handle": handle}
+        arguments |= {"tries": client._tries, "middleware": client._middleware.handler}
+        group, name = Options(**arguments).group, f"queue {_quote(queue)}"
+        if group and group != "__QUEUE_MODE__":
+            name = f"group {_quote(group)} of {name}"
+        if name in self._handlers:
+            raise ValueError(f"{name} already has a handler")
+        self._handlers[name] = arguments, batches
+        return handle
+
+    def _require_idle(self) -> None:
+        if self._running.locked():
+            raise RuntimeError("nothing can be registered while the worker is running")
+
+    @contextlib.contextmanager
+    def _run(self) -> Iterator[list[Consumer]]:
+        """Complete the options only now: the process may have forked, and annotations can name later definitions."""
+        if not self._handlers:
+            raise ValueError("the worker has no handlers")
+        consumers = []
+        for name, (arguments, batches) in self._handlers.items():
+            options = Options(**arguments)
+            consumers.append(Consumer(name, options, Calls(options, batches=batches)))
+        if not self._running.acquire(blocking=False):
+            raise RuntimeError("the worker is already running")
+        try:
+            yield consumers
+        finally:
+            self._running.release()
+
+
+class Worker(_Registry):
+    """Runs the handlers of several queues in one call, and declares their schedules; see Regent.worker."""
+
+    def run(self, *, stop: threading.Event | None = None, no_signals: bool = False) -> None:
+        """Set the schedules and consume all queues until stop is set or the process receives SIGINT or SIGTERM.
+
+        It then stops as consume does. An error that ends one consumer also stops the others, and is raised. Handlers
+        never run in the calling thread.
+
+        A second signal cancels the handlers, and run raises StopForced within two seconds. The process exits with
+        status 1 if it is still running five seconds after a second signal or HandlersAbandoned. no_signals leaves
+        signals and the end of the process to the application, as a call outside the main thread does.
+        """
+        with self._run() as consumers:
+            BlockingSupervisor(self._client, stop, self._schedules).run(consumers, no_signals)
+
+
+class AsyncWorker(_Registry):
+    """Runs the handlers of several queues in one call, and declares their schedules; see AsyncRegent.worker."""
+
+    async def run(self, *, stop: asyncio.Event | None = None, no_signals: bool = False) -> None:
+        """Do the same as Worker.run on this event loop. Canceling the task stops the worker without a grace period."""
+        with self._run() as consumers:
+            await AsyncSupervisor(self._client, stop, self._schedules).run(consumers, no_signals)
+
+
+def _quote(name: str) -> str:
+    return json.dumps(name, ensure_ascii=False)

@@ -1,0 +1,224 @@
+"""One run of a worker for several queues. It runs the loop of consume for each handler, and stops them together."""
+
+import asyncio
+import contextlib
+import contextvars
+import logging
+import threading
+import time
+from collections.abc import Callable, Coroutine, Iterator
+from dataclasses import dataclass
+from typing import Any
+
+import httpx
+
+from . import _django, _http, _steps
+from ._abandon import HandlersAbandoned
+from ._calls import Calls
+from ._exits import ends_consume
+from ._options import Options
+from ._signals import Signals, exit_soon
+from ._steps import Caller, Request, Resource, single
+from ._threads import BlockingWorker
+from ._types import RegentError
+from ._worker import Worker as Loop
+
+_POLL_INTERVAL = 0.05  # neither a threading.Event nor a signal can be awaited
+_FORCED_STOP_TIME = 2  # how long canceled handlers have to end after a second signal, so that messages are released
+
+_log = logging.getLogger("regent")
+
+
+class StopForced(Exception):
+    """Raised by a worker's run after a second signal. If an error had already stopped it, that is the cause."""
+
+    __module__ = "regent"
+
+
+@dataclass
+class Consumer:
+    """A handler with its options. name is how errors refer to it."""
+
+    name: str
+    options: Options
+    calls: Calls
+
+
+class _Supervisor:
+    """The decisions that both clients share. schedules has the request for each schedule, by its name in errors."""
+
+    def __init__(self, client: Caller, stop: threading.Event | asyncio.Event | None, schedules: dict[str, Request]):
+        self._client, self._stop, self._schedules = client, stop, schedules
+        self._once = Resource(client)
+        self._once._tries = 1
+        self._signals = Signals()
+        self._signal_logged = False
+        self._loops: list[Loop] = []
+        self._errors: list[BaseException] = []
+        self._stopping = threading.Event()
+        # The consumers wait for the schedules, so that an invalid one ends the worker before any handler has run. They
+        # do not wait for retries: timers can be switched off while pops work.
+        self._may_consume = False
+
+    @contextlib.contextmanager
+    def _supervising(self, no_signals: bool) -> Iterator[None]:
+        with contextlib.nullcontext() if no_signals else self._signals.handle():
+            yield
+        self._raise_error()
+
+    def _poll(self) -> bool:
+        """Pass on every reason to stop, and report whether the worker may wait any longer."""
+        first, second = self._signals.first, self._signals.second
+        # A loop that has failed waits for its handlers before it raises. The others stop meanwhile.
+        if first or (self._stop and self._stop.is_set()) or any(loop.is_stopping() for loop in self._loops):
+            self._stopping.set()
+        if first and not self._signal_logged:
+            self._signal_logged = True
+            _log.warning("regent: stopping; a second signal cancels the running handlers")
+        if second:
+            self._cancel()
+        return not second or time.monotonic() < second + _FORCED_STOP_TIME
+
+    def _cancel(self) -> None:
+        """Stop without a grace period."""
+        self._stopping.set()
+        for loop in self._loops:
+            loop.interrupt() if isinstance(loop, BlockingWorker) else loop.cancel()
+
+    @contextlib.contextmanager
+    def _reporting(self, name: str) -> Iterator[None]:
+        """Stop after an error. It is logged at once, because another queue's handler can delay the end of the run."""
+        try:
+            yield
+        except (asyncio.CancelledError, GeneratorExit):
+            raise
+        except BaseException as error:
+            error.add_note(f"in {name}")
+            self._errors.append(error)
+            self._stopping.set()
+            _log.warning("regent: worker failed (%s): %r", name, error)
+
+    def _log_warnings(self, name: str, schedule: dict[str, Any]) -> None:
+        for warning in schedule.get("warnings", ()):
+            _log.warning("regent: schedule has a warning (%s): %s", name, warning)
+
+    def _retry_delay(self, name: str, attempt: int, error: Exception) -> float:
+        """Return the delay after a failed attempt to set a schedule, or raise the error if consume would."""
+        server_error = isinstance(error, RegentError) and error.status >= 500
+        if not (_http.transient(error) or server_error) or attempt == self._client._tries:
+            raise error
+        _log.warning("regent: request failed, retrying (%s): %r", name, error)
+        self._may_consume = True
+        return _http.retry_delay(attempt, error)
+
+    def _raise_error(self) -> None:
+        errors = list(self._errors)
+        abandoned = [error for error in errors if isinstance(error, HandlersAbandoned)]
+        if self._signals.handled and any(loop.abandoned.running() for loop in self._loops):
+            exit_soon()
+        for error in filter(ends_consume, errors):
+            raise error
+        if self._signals.second:
+            raise StopForced("a second signal has forced the worker to stop") from next(iter(errors), None)
+        if abandoned:
+            causes = (error.__cause__ if error in abandoned else error for error in errors)
+            raise HandlersAbandoned([m for e in abandoned for m in e.messages]) from next(filter(None, causes), None)
+        if errors:
+            raise errors[0]
+
+
+class BlockingSupervisor(_Supervisor):
+    """Gives each loop a thread."""
+
+    def run(self, consumers: list[Consumer], no_signals: bool) -> None:
+        threads: list[threading.Thread] = []
+        with self._supervising(no_signals):
+            try:
+                self._poll()
+                self._start("the schedules", self._set_schedules)
+                while not (self._may_consume or self._stopping.wait(0.005)):
+                    self._poll()
+                for consumer in [] if self._stopping.is_set() else consumers:
+                    consumer.options.stop = self._stopping
+                    loop = BlockingWorker(consumer.options, self._client.rest.get_httpx_client(), consumer.calls)
+                    self._loops.append(loop)
+                    threads.append(self._start(consumer.name, loop.run_blocking))
+                self._join(threads)
+            except BaseException:  # from a signal handler of the application; a second one does not wait
+                self._cancel()
+                self._join(threads)
+                raise
+
+    def _start(self, name: str, work: Callable[[], None]) -> threading.Thread:
+        def main() -> None:
+            with self._reporting(name):
+                work()
+            _django.end_thread()
+
+        thread = threading.Thread(target=contextvars.copy_context().run, args=(main,), name="regent", daemon=True)
+        thread.start()
+        return thread
+
+    def _join(self, threads: list[threading.Thread]) -> None:
+        while any(thread.is_alive() for thread in threads) and self._poll():
+            time.sleep(_POLL_INTERVAL)
+
+    def _set_schedules(self) -> None:
+        """Nothing waits for this after a stop, because a blocking request cannot be canceled."""
+        for name, request in self._schedules.items():
+            with self._reporting(name):
+                attempt = 0
+                while not self._stopping.is_set():
+                    try:
+                        self._log_warnings(name, _steps.run(self._once, single(request)))
+                        break
+                    except (RegentError, httpx.TransportError) as error:
+                        if not self._stopping.is_set():
+                            self._stopping.wait(self._retry_delay(name, attempt := attempt + 1, error))
+        self._may_consume = True
+
+
+class AsyncSupervisor(_Supervisor):
+    """Gives each loop a task."""
+
+    async def run(self, consumers: list[Consumer], no_signals: bool) -> None:
+        tasks: list[asyncio.Task[None]] = []
+        with self._supervising(no_signals):
+            self._poll()
+            setting = asyncio.create_task(self._set_schedules())
+            try:
+                while not (self._may_consume or self._stopping.is_set()):
+                    await asyncio.wait([setting], timeout=_POLL_INTERVAL)
+                    self._poll()
+                for consumer in [] if self._stopping.is_set() else consumers:
+                    consumer.options.stop = self._stopping
+                    loop = Loop(consumer.options, self._client.rest.get_async_httpx_client().request, consumer.calls)
+                    self._loops.append(loop)
+                    tasks.append(asyncio.create_task(self._report(consumer.name, loop.run)))
+                await self._join(tasks)
+            except asyncio.CancelledError:
+                self._cancel()
+                await self._join(tasks)
+                raise
+            finally:
+                setting.cancel()
+
+    async def _report(self, name: str, work: Callable[[], Coroutine[Any, Any, None]]) -> None:
+        with self._reporting(name):
+            await work()
+
+    async def _join(self, tasks: list[asyncio.Task[None]]) -> None:
+        while not all(task.done() for task in tasks) and self._poll():
+            await asyncio.wait(tasks, timeout=_POLL_INTERVAL)
+
+    async def _set_schedules(self) -> None:
+        for name, request in self._schedules.items():
+            with self._reporting(name):
+                attempt = 0
+                while not self._stopping.is_set():
+                    try:
+                        self._log_warnings(name, await _steps.run_async(self._once, single(request)))
+                        break
+                    except (RegentError, httpx.TransportError) as error:
+                        await asyncio.sleep(self._retry_delay(name, attempt := attempt + 1, error))
+        self._may_consume = True

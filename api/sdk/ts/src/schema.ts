@@ -1,0 +1,58 @@
+import type { Delivered } from './calls.js';
+import { DeadLetter } from './errors.js';
+
+/** The part of the Standard Schema interface (standardschema.dev) that the client uses. zod, Valibot and ArkType have it. */
+export interface StandardSchema<T> {
+  readonly '~standard': {
+    readonly validate: (value: unknown) => Result<T> | Promise<Result<T>>;
+  };
+}
+
+type Result<T> = { readonly value: T; readonly issues?: undefined } | { readonly issues: readonly Issue[] };
+
+interface Issue {
+  readonly message: string;
+  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+}
+
+/** The option that gives a handler's payloads their type. */
+export interface SchemaOptions<T> {
+  /** Validates each payload before the handler receives the schema's output. A mismatch is dead-lettered. */
+  schema?: StandardSchema<T>;
+}
+
+type Handle<A> = (argument: A) => Promise<void> | void;
+
+/** Returns a handler that validates its message and then calls handle. */
+export function validating(schema: StandardSchema<unknown> | undefined, handle: Handle<Delivered<unknown>>): typeof handle {
+  const validate = validator(schema);
+  return validate ? async (message) => handle(await validate(message)) : handle;
+}
+
+/** Is validating for a batch handler. */
+export function validatingAll(schema: StandardSchema<unknown> | undefined, handle: Handle<Delivered<unknown>[]>): typeof handle {
+  const validate = validator(schema);
+  return validate ? async (messages) => handle(await Promise.all(messages.map(validate))) : handle;
+}
+
+/**
+ * Returns a function that copies a message with the schema's output as its value. The original keeps its payload,
+ * because middleware can repeat a call.
+ */
+export function validator(schema: StandardSchema<unknown> | undefined) {
+  if (schema === undefined) return undefined;
+  const standard = schema?.['~standard'];
+  if (typeof standard?.validate !== 'function') throw new TypeError('schema must be a Standard Schema, such as one of zod');
+  return async <M extends { value: unknown }>(message: M): Promise<M> => {
+    const result = await standard.validate(message.value);
+    if (result.issues) throw new DeadLetter(`the payload cannot be decoded: ${Array.from(result.issues, describe).join('; ')}`);
+    // A spread would leave out the signal.
+    const copy = Object.defineProperties({}, Object.getOwnPropertyDescriptors(message)) as M;
+    return Object.assign(copy, { value: result.value });
+  };
+}
+
+function describe({ message, path = [] }: Issue): string {
+  const keys = Array.from(path, (step) => String(typeof step === 'object' ? step.key : step));
+  return keys.length > 0 ? `${keys.join('.')}: ${message}` : message;
+}

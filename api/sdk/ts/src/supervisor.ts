@@ -1,0 +1,154 @@
+import { once, setMaxListeners } from 'node:events';
+import { HandlersAbandoned } from './abandon.js';
+import type { Caller } from './caller.js';
+import type { Calls } from './calls.js';
+import type { ConsumeOptions, WorkerOptions } from './consumer.js';
+import { check } from './errors.js';
+import { setSchedule } from './gen/sdk.gen.js';
+import type { ScheduleRequest } from './gen/types.gen.js';
+import { QUEUE_MODE } from './queue.js';
+import { bounded, forwardAbort, rejected, RESPONSE_TIMEOUT_MS, retryDelayMs, sleep } from './retry.js';
+import { exitSoon, watchSignals } from './signals.js';
+import { settlesWithin } from './waiting.js';
+import { Worker as Loop } from './worker.js';
+
+/** How long canceled handlers have to end, so that their messages are released, after a second signal. */
+const FORCED_STOP_MS = 2000;
+
+/** The options of Worker.run. */
+export interface RunOptions {
+  /** Stops the worker, as the first SIGINT or SIGTERM does. */
+  signal?: AbortSignal;
+  /** Leaves SIGINT, SIGTERM and the end of the process to the application. */
+  noSignals?: boolean;
+  /** Also the logger of each handler without one. Default console. */
+  logger?: ConsumeOptions['logger'];
+}
+
+/** Thrown by Worker.run after a second signal. If an error had already stopped the worker, that is the cause. */
+export class StopForced extends Error {
+  override name = 'StopForced';
+}
+
+/** A handler with its options. */
+export interface Registration {
+  queue: string;
+  options: WorkerOptions;
+  calls: Calls;
+}
+
+/** A schedule of a queue. */
+export interface Declaration {
+  path: { queue: string; name: string };
+  body: ScheduleRequest;
+}
+
+/** Names a handler in an error. */
+export function describe({ queue, options: { group } }: Registration): string {
+  return `${group && group !== QUEUE_MODE ? `group ${JSON.stringify(group)} of ` : ''}queue ${JSON.stringify(queue)}`;
+}
+
+/** One call of Worker.run. It runs the loop of consume for each handler, and stops them together. */
+export class Supervisor {
+  /** Aborted when all loops must stop. */
+  private readonly stopping = new AbortController();
+  /** Aborted when they must also cancel their handlers. */
+  private readonly forced = new AbortController();
+  private readonly errors: unknown[] = [];
+
+  constructor(
+    private readonly caller: Caller,
+    private readonly consumers: readonly Registration[],
+    private readonly schedules: readonly Declaration[],
+    private readonly options: RunOptions,
+  ) {
+    setMaxListeners(0, this.stopping.signal, this.forced.signal);
+  }
+
+  async run(): Promise<void> {
+    const { stopping, forced, errors, options, warn } = this;
+    const unlink = forwardAbort(options.signal, stopping);
+    const restore = options.noSignals ? undefined : watchSignals(warn, () => stopping.abort(), () => forced.abort());
+    try {
+      const ended = this.runAll();
+      await Promise.race([ended, once(forced.signal, 'abort').then(() => settlesWithin(ended, FORCED_STOP_MS))]);
+    } finally {
+      restore?.();
+      unlink();
+    }
+    if (forced.signal.aborted) throw new StopForced('a second signal has forced the worker to stop', causedBy(errors));
+    const abandoned = errors.filter((error) => error instanceof HandlersAbandoned);
+    if (abandoned.length > 0) {
+      if (!options.noSignals) exitSoon(warn);
+      const others = errors.map((error) => (error instanceof HandlersAbandoned ? error.cause : error));
+      throw new HandlersAbandoned(abandoned.flatMap((error) => error.messages), causedBy(others));
+    }
+    if (errors.length > 0) throw errors[0];
+  }
+
+  /**
+   * Sets the schedules before it starts the consumers, so that an invalid one ends the worker before any handler has run.
+   * If they must be retried, the consumers do not wait: timers can be switched off while pops work.
+   */
+  private async runAll(): Promise<void> {
+    const { signal } = this.stopping;
+    let loops: Promise<void>[] | undefined;
+    const start = () => (loops ??= signal.aborted ? [] : this.consumers.map((r) => this.consume(r).catch((error) => this.fail(describe(r), error))));
+    for (const schedule of this.schedules) {
+      const what = `schedule ${JSON.stringify(schedule.path.name)} of queue ${JSON.stringify(schedule.path.queue)}`;
+      await this.setSchedule(what, schedule, start).catch((error) => signal.aborted || this.fail(what, error));
+    }
+    await Promise.all(start());
+  }
+
+  /** Retries as consume does, and calls onRetry before each delay. */
+  private async setSchedule(what: string, { path, body }: Declaration, onRetry: () => unknown): Promise<void> {
+    const { caller, stopping } = this;
+    for (let attempt = 1; !stopping.signal.aborted; attempt++) {
+      try {
+        const response = await bounded({ timeoutMs: RESPONSE_TIMEOUT_MS, signal: stopping.signal }, async (signal) => {
+          await caller.guardSlashes(path, signal);
+          return setSchedule({ client: caller.client, path, body, signal });
+        });
+        return check(response)?.warnings?.forEach((warning) => this.warn(`schedule has a warning (${what})`, warning));
+      } catch (error) {
+        if (rejected(error) || stopping.signal.aborted || attempt >= (caller.tries ?? Infinity)) throw error;
+        this.warn(`request failed, retrying (${what})`, error);
+        onRetry();
+        await sleep(retryDelayMs(attempt, error), stopping.signal);
+      }
+    }
+  }
+
+  private async consume({ queue, options, calls }: Registration): Promise<void> {
+    const logger = options.logger ?? this.options.logger;
+    const loop = new Loop(this.caller, queue, { ...options, logger, signal: this.stopping.signal }, calls);
+    // A loop that has failed waits for its handlers before it throws. The others stop meanwhile.
+    forwardAbort(loop.stopping.signal, this.stopping);
+    forwardAbort(this.forced.signal, loop.canceled);
+    await loop.run();
+  }
+
+  /** Logs the error at once, because another queue's handler can delay the end of run. */
+  private fail(what: string, error: unknown): void {
+    this.errors.push(error);
+    this.stopping.abort();
+    this.warn(`worker failed (${what})`, error);
+  }
+
+  private readonly warn = (text: string, ...detail: [unknown?]): void => {
+    try {
+      // Loggers treat % in their first argument as a format.
+      (this.options.logger ?? console).warn(`regent: ${text.replaceAll('%', '\\u0025')}`, ...detail);
+    } catch (loggerError) {
+      this.errors.push(loggerError);
+      this.stopping.abort();
+    }
+  };
+}
+
+/** Returns the options of an Error whose cause is the first of errors, if there is one. */
+function causedBy(errors: unknown[]): ErrorOptions | undefined {
+  const cause = errors.find((error) => error !== undefined);
+  return cause === undefined ? undefined : { cause };
+}
