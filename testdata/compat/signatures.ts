@@ -31,9 +31,10 @@ function isPublic(member: ts.Symbol): boolean {
 /** Describes a type that the caller supplies if input is true, and otherwise one that it receives. */
 function describe(path: string, type: ts.Type, input: boolean): void {
   const isClass = ((type.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class) !== 0;
+  const isDerived = type.isIntersection() || type.aliasSymbol?.name === 'Omit';
   if (type.isUnion() && input) {
     for (const member of type.types) describe(path, member, input); // an input may accept more
-  } else if (type.isIntersection() || (type.flags & ts.TypeFlags.Object && !isClass && isHandWritten(type.getSymbol()))) {
+  } else if (isDerived || (type.flags & ts.TypeFlags.Object && !isClass && isHandWritten(type.getSymbol()))) {
     describeMembers(path, type, input);
   } else {
     console.log(`${path}: ${checker.typeToString(type, undefined, ts.TypeFormatFlags.NoTruncation)}`);

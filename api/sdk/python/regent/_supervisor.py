@@ -114,7 +114,7 @@ class _Supervisor:
     def _raise_error(self) -> None:
         errors = list(self._errors)
         abandoned = [error for error in errors if isinstance(error, HandlersAbandoned)]
-        if self._signals.handled and any(loop.abandoned.running() for loop in self._loops):
+        if self._signals.handled and (abandoned or any(loop.abandoned.running() for loop in self._loops)):
             exit_soon()
         for error in filter(ends_consume, errors):
             raise error
