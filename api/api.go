@@ -1,5 +1,6 @@
 // Package api is Regent's HTTP server. It reads the configuration, connects the components in
 // api/internal and runs their goroutines. The request and response types are in package wire.
+// It does not fire timers or run other maintenance: an application embeds Regent with package regentserver.
 //
 // The server contains no SQL, leaves every decision about the log to the stored functions and
 // never re-encodes a payload.
@@ -31,6 +32,7 @@ type Server struct {
 	cfg         Config
 	log         *slog.Logger
 	handler     http.Handler
+	web         *http.Server // for Serve
 	certificate *certificate // nil without REGENT_TLS_CERT
 
 	stopping chan struct{} // closed by parts.Drain
@@ -68,6 +70,7 @@ func New(cfg Config, conns *pgxpool.Pool, log *slog.Logger) (*Server, error) {
 		return nil, errors.Join(err, s.closeResources())
 	}
 	s.handler = s.withConsole(s.handler)
+	s.web = s.httpServer()
 	if s.parts.Spool != nil {
 		if err := s.parts.Pause.Read(context.Background()); err != nil {
 			log.Warn("cannot read the pause flags", "error", wire.Clip(err.Error(), 300))

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/encryption"
@@ -58,14 +59,15 @@ type Config struct {
 	Uncounted        bool          // no variable: count nothing, to measure what counting costs
 	AllowWithoutAuth bool          // no variable: listen beyond this machine although nobody has to log in
 
-	DatabaseURL      string        // DATABASE_URL, else built from PG_*
-	PoolSize         int           // DB_POOL_SIZE: 0 is the smaller of 160 and half of max_connections
-	ExecMode         string        // REGENT_EXEC_MODE: cache_statement, or cache_describe behind a transaction-mode pooler
-	StatementTimeout time.Duration // QUEEN_STMT_TIMEOUT_MS: 0 is none
-	LockTimeout      time.Duration // REGENT_LOCK_TIMEOUT_MS: 0 is none; also limits retries after lock conflicts
-	IdleTxTimeout    time.Duration // REGENT_IDLE_TX_TIMEOUT_MS: 0 is none
-	AcquireTimeout   time.Duration // REGENT_ACQUIRE_TIMEOUT_MS: wait for a free connection
-	StopTimeout      time.Duration // REGENT_STOP_TIMEOUT_MS: grace for running requests
+	DatabaseURL      string          // DATABASE_URL, else built from PG_*
+	Database         *pgxpool.Config // no variable: the configuration of an application's pool, which replaces DatabaseURL
+	PoolSize         int             // DB_POOL_SIZE: 0 is the smaller of 20 and a quarter of max_connections
+	ExecMode         string          // REGENT_EXEC_MODE: cache_statement, or cache_describe behind a transaction-mode pooler
+	StatementTimeout time.Duration   // QUEEN_STMT_TIMEOUT_MS: 0 is none
+	LockTimeout      time.Duration   // REGENT_LOCK_TIMEOUT_MS: 0 is none; also limits retries after lock conflicts
+	IdleTxTimeout    time.Duration   // REGENT_IDLE_TX_TIMEOUT_MS: 0 is none
+	AcquireTimeout   time.Duration   // REGENT_ACQUIRE_TIMEOUT_MS: wait for a free connection
+	StopTimeout      time.Duration   // REGENT_STOP_TIMEOUT_MS: grace for running requests
 
 	ReadOnly      bool          // REGENT_READ_ONLY: prefer a standby and reject writes
 	MaxReplicaLag time.Duration // REGENT_MAX_REPLICA_LAG_MS: a read-only server is not ready above it; 0 is no limit

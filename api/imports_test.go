@@ -9,13 +9,16 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Imports run one way: cmd → api, workers → db → sql. Inside api, a component may import db, ident,
-// wire and the components listed for it. The test server may import anything.
+// Imports run one way: cmd → api/regentserver → api, workers → db → sql. Inside api, a component may import db,
+// ident, wire and the components listed for it. The test server may import anything.
 func TestImportRules(t *testing.T) {
 	t.Parallel()
 	const services = "codec pool batch encryption notify pause metrics quota kv waiting"
 	const all = services + " spool auth admission produce transact consume"
-	layers := map[string]string{"cmd": "cmd api workers db sql", "api": "api db", "workers": "workers db", "db": "db sql", "sql": "sql"}
+	layers := map[string]string{
+		"cmd": "cmd server api workers db sql", "server": "api workers db",
+		"api": "api db", "workers": "workers db", "db": "db sql", "sql": "sql",
+	}
 	components := map[string]string{
 		"quota": "pool", "waiting": "metrics", "kv": "codec pool quota",
 		"notify": "pool", "pause": "pool", "metrics": "pool", "auth": "codec pool",
@@ -27,7 +30,12 @@ func TestImportRules(t *testing.T) {
 	require.NoError(t, err)
 	const module, testServer = "regent.local/regent/", "api/internal/apitest"
 	require.Contains(t, string(out), module+"api/internal/produce")
-	layer := func(pkg string) string { return strings.Split(pkg, "/")[0] }
+	layer := func(pkg string) string {
+		if pkg == "api/regentserver" {
+			return "server"
+		}
+		return strings.Split(pkg, "/")[0]
+	}
 	for line := range strings.Lines(string(out)) {
 		names := strings.Fields(line)
 		pkg := strings.TrimPrefix(names[0], module)

@@ -22,10 +22,14 @@ func (s *Server) Start(ctx context.Context) {
 	}
 }
 
-// Stop ends waiting pops, fails the readiness probe and waits for the server's goroutines and
-// database calls, or for ctx. Run shows how to combine it with stopping an http.Server.
-func (s *Server) Stop(ctx context.Context) error {
+// Stop ends waiting pops, fails the readiness probe and closes the listeners of Serve. It waits for their requests
+// and for the server's goroutines and database calls, or for ctx. If ctx ends first, call it again to release the spool.
+func (s *Server) Stop(ctx context.Context) (err error) {
 	s.parts.Drain()
+	if err = s.web.Shutdown(ctx); err != nil {
+		s.web.Close()
+		err = fmt.Errorf("finish running requests: %w", err)
+	}
 	s.parts.Waiting.Close()
 	if s.cancel != nil {
 		s.cancel()
@@ -38,53 +42,59 @@ func (s *Server) Stop(ctx context.Context) error {
 	select {
 	case <-ended:
 	case <-ctx.Done():
-		return fmt.Errorf("stop the server: %w", ctx.Err())
+		return errors.Join(err, fmt.Errorf("stop the server: %w", ctx.Err()))
 	}
-	return s.closeResources()
+	return errors.Join(err, s.closeResources())
 }
 
-// Run serves on listener until ctx ends, then stops gracefully: waiting pops return immediately,
-// and other requests get Config.StopTimeout to finish.
+// Run starts the server and serves on listener until ctx ends, then stops gracefully: waiting pops return
+// immediately, and other requests get Config.StopTimeout to finish.
+//
+// It runs no maintenance, and logs a warning about that. Package regentserver runs a whole server.
 func (s *Server) Run(ctx context.Context, listener net.Listener) error {
-	if at, ok := listener.Addr().(*net.TCPAddr); ok {
-		s.parts.Collector.SetPort(at.Port)
+	if !s.cfg.ReadOnly {
+		s.log.WarnContext(ctx, "this server runs no maintenance: timers, schedules and retention need another server, "+
+			"or regentserver.Start in place of api.Server.Run")
 	}
 	s.Start(context.WithoutCancel(ctx))
-	web := s.httpServer()
 	failed := make(chan error, 1)
-	go func() { failed <- s.serve(web, listener) }()
+	go func() { failed <- s.Serve(listener) }()
 	var err error
 	select {
 	case err = <-failed:
 	case <-ctx.Done():
 	}
-	s.parts.Drain()
 	grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.cfg.StopTimeout)
 	defer cancel()
-	if shut := web.Shutdown(grace); shut != nil {
-		web.Close()
-		err = errors.Join(err, fmt.Errorf("finish running requests: %w", shut))
-	}
-	if errors.Is(err, http.ErrServerClosed) {
-		err = nil
-	}
 	return errors.Join(err, s.Stop(grace))
 }
 
-func (s *Server) serve(web *http.Server, listener net.Listener) error {
-	if s.certificate == nil {
-		return web.Serve(listener)
+// Serve answers requests on listener, over TLS if Config has a certificate. It returns nil when Stop is called.
+func (s *Server) Serve(listener net.Listener) (err error) {
+	if at, ok := listener.Addr().(*net.TCPAddr); ok {
+		s.parts.Collector.SetPort(at.Port)
 	}
-	web.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: s.certificate.get}
-	return web.ServeTLS(listener, "", "")
+	if s.certificate == nil {
+		err = s.web.Serve(listener)
+	} else {
+		err = s.web.ServeTLS(listener, "", "")
+	}
+	if errors.Is(err, http.ErrServerClosed) {
+		return nil
+	}
+	return err
 }
 
 func (s *Server) httpServer() *http.Server {
-	return &http.Server{
+	web := &http.Server{
 		Handler:           s.handler,
 		ReadHeaderTimeout: s.cfg.HeaderTimeout,
 		IdleTimeout:       2 * time.Minute,
 		MaxHeaderBytes:    64 << 10,
 		ErrorLog:          slog.NewLogLogger(s.log.Handler(), slog.LevelDebug),
 	}
+	if s.certificate != nil {
+		web.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: s.certificate.get}
+	}
+	return web
 }

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"io"
+	"log/slog"
 	"net"
 	"net/http"
 	"strings"
@@ -33,7 +34,8 @@ func TestStopEndsWaitingPops(t *testing.T) {
 func TestRunStopsGracefully(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t)
-	s, err := api.New(ts.Config, ts.Pool.Pgx(), apitest.Log())
+	var log apitest.LogBuffer
+	s, err := api.New(ts.Config, ts.Pool.Pgx(), slog.New(slog.NewTextHandler(&log, nil)))
 	require.NoError(t, err)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
@@ -59,6 +61,7 @@ func TestRunStopsGracefully(t *testing.T) {
 	cancel()
 	calls.Wait()
 	require.NoError(t, <-ended)
+	require.Regexp(t, `WARN.*runs no maintenance.*regentserver.Start`, log.String())
 }
 
 // A client that sends its headers or its body slowly is disconnected, and delays no other client.
@@ -69,10 +72,7 @@ func TestSlowClientsAreDisconnected(t *testing.T) {
 	})
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
-	web := ts.HTTPServer()
-	served := make(chan error, 1)
-	go func() { served <- web.Serve(listener) }()
-	t.Cleanup(func() { web.Close(); <-served })
+	go ts.Serve(listener) // until the server stops
 	dial := func(text string) net.Conn {
 		conn, err := net.Dial("tcp", listener.Addr().String())
 		require.NoError(t, err)

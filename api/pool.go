@@ -8,8 +8,8 @@ import (
 	"regent.local/regent/api/internal/pool"
 )
 
-// OpenPool opens the server's connection pool on cfg.DatabaseURL. Without a pool size it uses half
-// of max_connections, up to 160. The caller closes the pool.
+// OpenPool opens the server's connection pool on cfg.DatabaseURL. Without a pool size it uses 20, or a
+// quarter of max_connections if that is less. The caller closes the pool.
 func OpenPool(ctx context.Context, cfg Config) (*pgxpool.Pool, error) {
 	return pool.Open(ctx, cfg.pool())
 }
@@ -21,7 +21,7 @@ func PoolConfig(cfg Config) (*pgxpool.Config, error) { return pool.PgxConfig(cfg
 
 func (c Config) pool() pool.Config {
 	return pool.Config{
-		URL: c.DatabaseURL, Size: c.PoolSize, ExecMode: c.ExecMode, AcquireTimeout: c.AcquireTimeout,
+		URL: c.DatabaseURL, Application: c.Database, Size: c.PoolSize, ExecMode: c.ExecMode, AcquireTimeout: c.AcquireTimeout,
 		StatementTimeout: c.StatementTimeout, LockTimeout: c.LockTimeout, IdleTxTimeout: c.IdleTxTimeout, ReadOnly: c.ReadOnly,
 	}
 }

@@ -47,10 +47,7 @@ func TestTLSServesAndReloadsTheCertificate(t *testing.T) {
 	ts := apitest.NewServer(t, func(cfg *api.Config) { cfg.TLSCert, cfg.TLSKey = certFile, keyFile })
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
-	web := ts.HTTPServer()
-	served := make(chan error, 1)
-	go func() { served <- ts.Serve(web, listener) }()
-	t.Cleanup(func() { web.Close(); <-served })
+	go ts.Serve(listener) // until the server stops
 	get := func(config *tls.Config) (*http.Response, error) {
 		transport := &http.Transport{TLSClientConfig: config, ForceAttemptHTTP2: true}
 		defer transport.CloseIdleConnections()

@@ -48,11 +48,20 @@ func Parse(dsn string, o Options) (*pgxpool.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	config := &pool.ConnConfig.Config
-	if err := applyLibpqKeywords(config); err != nil {
+	if _, err := configure(pool, o); err != nil {
 		return nil, err
 	}
-	chosen := config.ValidateConnect != nil || strings.Contains(dsn, "target_session_attrs") || os.Getenv("PGTARGETSESSIONATTRS") != ""
+	return pool, nil
+}
+
+// configure does the work of Parse after the driver's, and returns the setup that it has given each session.
+func configure(pool *pgxpool.Config, o Options) (setup, error) {
+	config := &pool.ConnConfig.Config
+	if err := applyLibpqKeywords(config); err != nil {
+		return setup{}, err
+	}
+	chosen := config.ValidateConnect != nil || strings.Contains(pool.ConnString(), "target_session_attrs") ||
+		os.Getenv("PGTARGETSESSIONATTRS") != ""
 	if !chosen && severalHosts(config) {
 		config.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsReadWrite
 		if o.PreferStandby {
@@ -70,8 +79,8 @@ func Parse(dsn string, o Options) (*pgxpool.Config, error) {
 		s.settings["synchronous_commit"], s.explicitCommit = level, true
 	}
 	config.AfterConnect = s.run
-	follow(config)
-	return pool, nil
+	follow(config, pool.BeforeConnect)
+	return s, nil
 }
 
 const (

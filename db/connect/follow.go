@@ -10,6 +10,7 @@ import (
 	"sync"
 	"syscall"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
@@ -18,6 +19,8 @@ import (
 // It takes no part in electing or fencing a primary.
 type follower struct {
 	base *pgconn.Config // without the follower's hooks
+	// beforeConnect is the pool's hook, or nil. The checks of the hosts need the credentials that it may supply.
+	beforeConnect func(context.Context, *pgx.ConnConfig) error
 
 	mu      sync.Mutex
 	newest  map[string]uint64 // the highest timeline seen, by system
@@ -26,8 +29,8 @@ type follower struct {
 }
 
 // follow installs a follower in config.
-func follow(config *pgconn.Config) {
-	f := &follower{base: config.Copy(), newest: map[string]uint64{}, sockets: map[*socket]struct{}{}}
+func follow(config *pgconn.Config, beforeConnect func(context.Context, *pgx.ConnConfig) error) {
+	f := &follower{base: config.Copy(), beforeConnect: beforeConnect, newest: map[string]uint64{}, sockets: map[*socket]struct{}{}}
 	if severalHosts(config) {
 		f.hosts = splitHosts(config)
 	}

@@ -8,7 +8,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
 )
 
 const (
@@ -77,8 +79,8 @@ func (f *follower) avoids(address string) bool {
 // watch checks a host, on a connection of its own, for as long as the follower has sockets. A frozen
 // or isolated primary reports no error, so only the promoted host can show that it was replaced.
 func (f *follower) watch(h *host) {
-	c := &checker{config: h.config.Copy()}
-	c.config.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
+	c := &checker{config: &pgxpool.Config{ConnConfig: &pgx.ConnConfig{Config: *h.config.Copy()}, BeforeConnect: f.beforeConnect}}
+	c.config.ConnConfig.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
 		c.address.Store(address)
 		return f.base.DialFunc(ctx, network, address)
 	}
@@ -104,7 +106,7 @@ func (f *follower) watch(h *host) {
 
 // checker keeps the connection that checks one host.
 type checker struct {
-	config  *pgconn.Config
+	config  *pgxpool.Config
 	conn    *pgconn.PgConn
 	address atomic.Value // string; the driver also dials in the background, to cancel a query
 }
@@ -114,7 +116,11 @@ func (c *checker) check(validate pgconn.ValidateConnectFunc) (at timeline, err e
 	ctx, cancel := context.WithTimeout(context.Background(), checkTimeout)
 	defer cancel()
 	if c.conn == nil || c.conn.IsClosed() {
-		if c.conn, err = pgconn.ConnectConfig(ctx, c.config); err != nil {
+		config, err := Single(ctx, c.config)
+		if err != nil {
+			return at, err
+		}
+		if c.conn, err = pgconn.ConnectConfig(ctx, &config.Config); err != nil {
 			return at, err
 		}
 	}

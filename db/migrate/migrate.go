@@ -14,6 +14,8 @@ import (
 	"fmt"
 	"log/slog"
 
+	"github.com/jackc/pgx/v5/pgxpool"
+
 	"regent.local/regent/db/connect"
 )
 
@@ -85,15 +87,38 @@ func Up(ctx context.Context, dsn string, log *slog.Logger) error {
 	return up(ctx, dsn, log, src)
 }
 
-func up(ctx context.Context, dsn string, log *slog.Logger, src source) (err error) {
-	if log == nil {
-		log = slog.New(slog.DiscardHandler)
+// UpWithConfig is Up for the configuration of an application's pool. It opens a connection of its own, with the
+// hooks that connect.Adopt keeps.
+func UpWithConfig(ctx context.Context, config *pgxpool.Config, log *slog.Logger) error {
+	src, err := builtin()
+	if err != nil {
+		return err
 	}
+	if config, err = connect.Adopt(config, connect.Options{Settings: map[string]string{"datestyle": "ISO"}}); err != nil {
+		return fmt.Errorf("read the pool configuration: %w", err)
+	}
+	useUnnamedStatements(config.ConnConfig)
+	s, err := connectSession(ctx, config)
+	if err != nil {
+		return err
+	}
+	defer s.close()
+	return s.up(ctx, log, src)
+}
+
+func up(ctx context.Context, dsn string, log *slog.Logger, src source) error {
 	s, err := openSession(ctx, dsn)
 	if err != nil {
 		return err
 	}
 	defer s.close()
+	return s.up(ctx, log, src)
+}
+
+func (s *session) up(ctx context.Context, log *slog.Logger, src source) (err error) {
+	if log == nil {
+		log = slog.New(slog.DiscardHandler)
+	}
 	want, err := src.read()
 	if err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
 
 	"regent.local/regent/db/connect"
@@ -31,6 +32,7 @@ type session struct {
 	db     *stdsql.DB
 	conn   *pgx.Conn
 	config *pgx.ConnConfig
+	pool   *pgxpool.Config // for its hooks
 }
 
 // readDSN parses a connection string and removes the pool settings, which the server would reject.
@@ -39,20 +41,33 @@ func readDSN(dsn string) (*pgx.ConnConfig, error) {
 	if err != nil {
 		return nil, fmt.Errorf("parse connection string: %w", err)
 	}
-	// No named statements: a pooler may sit in between, and nothing here repeats.
-	pool.ConnConfig.DefaultQueryExecMode = pgx.QueryExecModeExec
-	pool.ConnConfig.RuntimeParams["datestyle"] = "ISO" // that mode reads times as text
+	useUnnamedStatements(pool.ConnConfig)
 	return pool.ConnConfig, nil
+}
+
+// useUnnamedStatements is needed because a pooler may sit in between. No statement here repeats.
+func useUnnamedStatements(config *pgx.ConnConfig) {
+	config.DefaultQueryExecMode = pgx.QueryExecModeExec
+	config.RuntimeParams["datestyle"] = "ISO" // that mode reads times as text
 }
 
 // openSession connects and refuses servers and poolers that cannot be migrated.
 func openSession(ctx context.Context, dsn string) (*session, error) {
-	cfg, err := readDSN(dsn)
+	config, err := readDSN(dsn)
 	if err != nil {
 		return nil, err
 	}
-	s := &session{config: cfg}
-	s.db = stdlib.OpenDB(*cfg, stdlib.OptionAfterConnect(s.adopt))
+	return connectSession(ctx, &pgxpool.Config{ConnConfig: config})
+}
+
+// connectSession is openSession for a configuration with hooks.
+func connectSession(ctx context.Context, pool *pgxpool.Config) (*session, error) {
+	config, err := connect.Single(ctx, pool)
+	if err != nil {
+		return nil, fmt.Errorf("connect for migration: %w", err)
+	}
+	s := &session{config: config, pool: pool}
+	s.db = stdlib.OpenDB(*config, stdlib.OptionAfterConnect(s.adopt))
 	s.db.SetMaxOpenConns(1)
 	if err := s.prepare(ctx); err != nil {
 		s.close()
@@ -61,16 +76,25 @@ func openSession(ctx context.Context, dsn string) (*session, error) {
 	return s, nil
 }
 
-// adopt keeps the first connection and refuses any later one.
-func (s *session) adopt(_ context.Context, c *pgx.Conn) error {
+// adopt keeps the first connection and refuses any later one. The driver does not close one that it refuses.
+func (s *session) adopt(ctx context.Context, c *pgx.Conn) (err error) {
 	if s.conn != nil {
-		return errConnectionLost
+		err = errConnectionLost
+	} else if s.pool.AfterConnect != nil {
+		err = s.pool.AfterConnect(ctx, c)
+	}
+	if err != nil {
+		_ = c.Close(ctx)
+		return err
 	}
 	s.conn = c
 	return nil
 }
 
 func (s *session) close() {
+	if s.conn != nil && s.pool.BeforeClose != nil {
+		s.pool.BeforeClose(s.conn)
+	}
 	_ = s.db.Close()
 }
 

@@ -101,6 +101,8 @@ func poll(ctx context.Context, conn *pgx.Conn, query string, args ...any) error 
 // Listener receives notifications on a dedicated connection.
 type Listener struct {
 	Config *pgx.ConnConfig
+	// BeforeConnect, if set, may change a copy of Config for each connection, as in pgxpool.
+	BeforeConnect func(context.Context, *pgx.ConnConfig) error
 	// Connected is called each time listening starts or resumes. Earlier notifications may have been missed. Its ctx
 	// ends with the connection.
 	Connected func(ctx context.Context)
@@ -133,7 +135,7 @@ func (l Listener) Run(ctx context.Context) {
 }
 
 func (l Listener) once(ctx context.Context) error {
-	conn, err := connect(ctx, l.Config)
+	conn, err := l.connect(ctx)
 	if err != nil {
 		return err
 	}
@@ -175,8 +177,13 @@ func (l Listener) next(ctx context.Context, conn *pgx.Conn) error {
 	return nil
 }
 
-func connect(ctx context.Context, config *pgx.ConnConfig) (*pgx.Conn, error) {
-	config = config.Copy()
+func (l Listener) connect(ctx context.Context) (*pgx.Conn, error) {
+	config := l.Config.Copy()
+	if l.BeforeConnect != nil {
+		if err := l.BeforeConnect(ctx, config); err != nil {
+			return nil, fmt.Errorf("connect to listen: %w", err)
+		}
+	}
 	config.OnNotice = func(*pgconn.PgConn, *pgconn.Notice) {}
 	if config.ConnectTimeout == 0 {
 		config.ConnectTimeout = 5 * time.Second

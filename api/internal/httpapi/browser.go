@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"net"
@@ -93,6 +94,11 @@ func (h *base) crossOrigin(r *http.Request) bool {
 	return true
 }
 
+type mountedKey struct{}
+
+// Mounted marks a request that came through an application's router. Its host name is the application's to check.
+func Mounted(ctx context.Context) context.Context { return context.WithValue(ctx, mountedKey{}, true) }
+
 // privateNames are the suffixes of host names that cannot be registered publicly.
 var privateNames = []string{".localhost", ".local", ".internal", ".test", ".home.arpa"}
 
@@ -100,7 +106,7 @@ var privateNames = []string{".localhost", ".local", ".internal", ".test", ".home
 // authentication. The name's owner can point it at this machine, which makes their page and the
 // server one origin.
 func (h *base) dnsRebinding(r *http.Request) bool {
-	if h.cfg.AuthRequired || !h.cfg.Loopback || !isDataPath(r.URL.Path) {
+	if h.cfg.AuthRequired || !h.cfg.Loopback || !isDataPath(r.URL.Path) || r.Context().Value(mountedKey{}) != nil {
 		return false
 	}
 	host := r.Host

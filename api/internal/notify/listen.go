@@ -1,13 +1,14 @@
 package notify
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
 	"sync"
 	"time"
 
-	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/wire"
@@ -37,7 +38,7 @@ func (n *Notifier) Listen(ctx context.Context, url string, on Handlers) {
 	var checks sync.WaitGroup
 	defer checks.Wait()
 	session.Listener{
-		Config: config,
+		Config: config.ConnConfig, BeforeConnect: config.BeforeConnect,
 		Connected: func(ctx context.Context) {
 			n.log.DebugContext(ctx, "listening for other servers")
 			on.Connected()
@@ -102,18 +103,13 @@ func (n *Notifier) receive(payload string) (event, hash string) {
 	return "", ""
 }
 
-func (n *Notifier) listenConfig(url string) (*pgx.ConnConfig, error) {
-	config := n.pool.Pgx().Config().ConnConfig.Copy()
-	if url != "" {
-		direct, err := connect.Parse(url, connect.Options{})
-		if err != nil {
-			return nil, fmt.Errorf("read REGENT_LISTEN: %w", err)
-		}
-		config = direct.ConnConfig
-		if config.RuntimeParams["application_name"] == "" {
-			config.RuntimeParams["application_name"] = "regent"
-		}
+func (n *Notifier) listenConfig(url string) (config *pgxpool.Config, err error) {
+	if url == "" {
+		config = n.pool.Pgx().Config()
+	} else if config, err = connect.Parse(url, connect.Options{}); err != nil {
+		return nil, fmt.Errorf("read REGENT_LISTEN: %w", err)
 	}
-	config.RuntimeParams["application_name"] += " listen"
+	params := config.ConnConfig.RuntimeParams
+	params["application_name"] = cmp.Or(params["application_name"], "regent") + " listen"
 	return config, nil
 }

@@ -16,15 +16,17 @@ import (
 	"regent.local/regent/db/session"
 )
 
-// maxAutoSize limits the automatically chosen pool size.
-const maxAutoSize = 160
+// DefaultSize is the size of a pool, unless that is more than a quarter of max_connections. Two servers then leave
+// at least half of the connections to the application.
+const DefaultSize = 20
 
 // Config configures the connections and the calls on them. A zero statement, lock or idle timeout
 // disables that timeout.
 type Config struct {
 	URL              string
-	Size             int    // 0 selects half of max_connections
-	ExecMode         string // cache_statement, or cache_describe behind a transaction pooler
+	Application      *pgxpool.Config // replaces URL
+	Size             int             // 0 selects the default
+	ExecMode         string          // cache_statement, or cache_describe behind a transaction pooler
 	AcquireTimeout   time.Duration
 	StatementTimeout time.Duration
 	LockTimeout      time.Duration
@@ -59,17 +61,24 @@ func Open(ctx context.Context, cfg Config) (*pgxpool.Pool, error) {
 		return nil, err
 	}
 	if cfg.Size == 0 {
-		limit, err := session.MaxConnections(ctx, pool.ConnConfig)
-		if err != nil {
+		if pool.MaxConns, err = defaultSize(ctx, pool); err != nil {
 			return nil, fmt.Errorf("connect to the database: %w", err)
 		}
-		pool.MaxConns = int32(max(2, min(maxAutoSize, limit/2)))
 	}
 	opened, err := pgxpool.NewWithConfig(ctx, pool)
 	if err != nil {
 		return nil, fmt.Errorf("open the connection pool: %w", err)
 	}
 	return opened, nil
+}
+
+func defaultSize(ctx context.Context, pool *pgxpool.Config) (int32, error) {
+	config, err := connect.Single(ctx, pool)
+	if err != nil {
+		return 0, err
+	}
+	limit, err := session.MaxConnections(ctx, config)
+	return int32(max(2, min(DefaultSize, limit/4))), err
 }
 
 // PgxConfig returns the driver configuration. Sessions use READ COMMITTED, UTC and the timeouts of
@@ -79,7 +88,7 @@ func PgxConfig(cfg Config) (*pgxpool.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	pool, err := connect.Parse(cfg.URL, connect.Options{
+	pool, err := cfg.parse(connect.Options{
 		Settings: cfg.settings(), Dedicated: mode == pgx.QueryExecModeCacheStatement, PreferStandby: cfg.ReadOnly,
 	})
 	if err != nil {
@@ -99,13 +108,26 @@ func PgxConfig(cfg Config) (*pgxpool.Config, error) {
 	}
 	params := pool.ConnConfig.RuntimeParams // poolers accept these two
 	params["application_name"], params["timezone"] = cmp.Or(params["application_name"], "regent"), "UTC"
-	pool.AfterConnect = func(_ context.Context, conn *pgx.Conn) error {
+	adopted := pool.AfterConnect
+	pool.AfterConnect = func(ctx context.Context, conn *pgx.Conn) error {
+		if adopted != nil {
+			if err := adopted(ctx, conn); err != nil {
+				return err
+			}
+		}
 		keepRawJSON(conn.TypeMap())
 		session.HoldTimes(conn.TypeMap())
 		session.PlainIDs(conn.TypeMap())
 		return nil
 	}
 	return pool, nil
+}
+
+func (c Config) parse(o connect.Options) (*pgxpool.Config, error) {
+	if c.Application != nil {
+		return connect.Adopt(c.Application, o)
+	}
+	return connect.Parse(c.URL, o)
 }
 
 func (c Config) settings() map[string]string {

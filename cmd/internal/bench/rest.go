@@ -17,6 +17,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"regent.local/regent/api"
+	"regent.local/regent/api/regentserver"
 	"regent.local/regent/cmd/benchkit"
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/daemon"
@@ -44,15 +45,12 @@ func newRESTTarget(ctx context.Context, dsn string, o benchkit.Options) (benchki
 		return nil, err
 	}
 	cfg := api.DefaultConfig()
-	cfg.DatabaseURL, cfg.Port, cfg.StopTimeout = dsn, 0, restStop
-	pool, err := api.OpenPool(ctx, cfg)
-	if err != nil {
-		return nil, err
-	}
+	cfg.Port, cfg.StopTimeout = 0, restStop
+	options := regentserver.Options{DSN: dsn, Logger: slog.New(slog.DiscardHandler)}
 	ctx, cancel := context.WithCancel(ctx)
 	ready, ended := make(chan string, 1), make(chan error, 1)
 	go func() {
-		ended <- daemon.ServeAPI(ctx, cfg, pool, slog.New(slog.DiscardHandler), func(address string) error {
+		ended <- daemon.ServeAPI(ctx, cfg, options, func(address string) error {
 			ready <- address
 			return nil
 		})
@@ -60,7 +58,6 @@ func newRESTTarget(ctx context.Context, dsn string, o benchkit.Options) (benchki
 	stop := func() {
 		cancel()
 		<-ended
-		pool.Close()
 	}
 	select {
 	case address := <-ready:

@@ -1,17 +1,12 @@
 package daemon
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"log/slog"
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
-
-	"regent.local/regent/api"
-	"regent.local/regent/db/dbtest"
 )
 
 func TestShortCauseLeavesOutTheLog(t *testing.T) {
@@ -30,27 +25,9 @@ func TestPoolerErrorNamesTheSetting(t *testing.T) {
 	require.NotContains(t, MigrationError(&pgconn.PgError{Code: "08P01", Message: "no such user"}).Error(), "REGENT")
 }
 
-func TestLargePoolLogsWarning(t *testing.T) {
-	t.Parallel()
-	cfg := api.DefaultConfig()
-	cfg.DatabaseURL = dbtest.NewEmpty(t).DSN
-	for size, want := range map[int]string{0: "", 10_000: "DB_POOL_SIZE=10000"} {
-		cfg.PoolSize = size
-		pool, err := api.OpenPool(t.Context(), cfg)
-		require.NoError(t, err)
-		var text bytes.Buffer
-		warnIfPoolTooLarge(t.Context(), pool, slog.New(slog.NewTextHandler(&text, nil)))
-		pool.Close()
-		require.Contains(t, text.String(), want)
-		require.Equal(t, want == "", text.Len() == 0)
-	}
-}
-
 func TestShellWord(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{"/a/b.c": "/a/b.c", "/a b": "'/a b'", "it's": `'it'\''s'`, "$x": "'$x'", "": "''"} {
 		require.Equal(t, want, shellQuote(text))
 	}
 }
-
-func TestMain(m *testing.M) { dbtest.Main(m) }

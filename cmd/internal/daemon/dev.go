@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"regent.local/regent/api"
+	"regent.local/regent/api/regentserver"
 	"regent.local/regent/cmd/internal/term"
 	"regent.local/regent/db/embedded"
 	"regent.local/regent/db/migrate"
@@ -117,18 +118,14 @@ func startFailed(ctx context.Context, err error) error {
 }
 
 func (d *database) migrateAndServe(ctx context.Context, cfg api.Config, ready readyFunc) error {
-	ctx, cancel := context.WithCancel(ctx)
-	cfg.DatabaseURL = d.current().DSN()
-	if err := migrate.Up(ctx, cfg.DatabaseURL, d.log); err != nil {
-		cancel()
+	if err := migrate.Up(ctx, d.current().DSN(), d.log); err != nil {
 		return MigrationError(err)
 	}
-	pool, err := d.openPool(ctx, cfg)
+	config, err := d.poolConfig()
 	if err != nil {
-		cancel()
 		return err
 	}
-	defer pool.Close()
+	ctx, cancel := context.WithCancel(ctx)
 	watched := make(chan struct{})
 	go func() {
 		defer close(watched)
@@ -138,7 +135,8 @@ func (d *database) migrateAndServe(ctx context.Context, cfg api.Config, ready re
 		cancel()
 		<-watched
 	}()
-	return ServeAPI(ctx, cfg, pool, d.log, func(address string) error { return ready(ctx, address) })
+	options := regentserver.Options{Pool: config, Logger: d.log}
+	return ServeAPI(ctx, cfg, options, func(address string) error { return ready(ctx, address) })
 }
 
 func (d *database) banner() string {
@@ -221,12 +219,9 @@ func (d *database) restart(ctx context.Context) {
 	})
 }
 
-// openPool opens a pool that uses PostgreSQL's current port after a restart.
-func (d *database) openPool(ctx context.Context, cfg api.Config) (*pgxpool.Pool, error) {
-	if cfg.PoolSize == 0 {
-		cfg.PoolSize = poolShare
-	}
-	config, err := api.PoolConfig(cfg)
+// poolConfig returns a configuration that uses PostgreSQL's current port after a restart.
+func (d *database) poolConfig() (*pgxpool.Config, error) {
+	config, err := pgxpool.ParseConfig(d.current().DSN())
 	if err != nil {
 		return nil, err
 	}
@@ -234,12 +229,5 @@ func (d *database) openPool(ctx context.Context, cfg api.Config) (*pgxpool.Pool,
 		c.Port = uint16(d.current().Port())
 		return nil
 	}
-	pool, err := pgxpool.NewWithConfig(ctx, config)
-	if err != nil {
-		return nil, fmt.Errorf("open the connection pool: %w", err)
-	}
-	return pool, nil
+	return config, nil
 }
-
-// poolShare is half of the private server's max_connections, as in Serve.
-const poolShare = 50

@@ -1,4 +1,4 @@
-// Package daemon runs the HTTP server and the background workers, on an existing
+// Package daemon runs a server of package regentserver as a process, on an existing
 // database (Serve) or on a private PostgreSQL (Dev).
 package daemon
 
@@ -17,16 +17,14 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
-	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/spf13/cobra"
 
 	"regent.local/regent/api"
+	"regent.local/regent/api/regentserver"
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
-	"regent.local/regent/db/connect"
 	"regent.local/regent/db/dberr"
-	"regent.local/regent/db/migrate"
-	"regent.local/regent/db/session"
+	"regent.local/regent/workers/s3sink"
 )
 
 // Serve runs the server until cmd's context ends. If apply is set, it migrates first.
@@ -41,106 +39,50 @@ func Serve(cmd *cobra.Command, cfg api.Config, apply bool) error {
 			return err
 		}
 	}
-	if apply && cfg.ReadOnly {
-		return errors.New("a read-only server cannot migrate: remove --migrate or QUEEN_APPLY_SCHEMA")
-	}
-	ready := func(address string) error {
+	options := regentserver.Options{DSN: cfg.DatabaseURL, Migrate: apply, Logger: log}
+	return ServeAPI(ctx, cfg, options, func(address string) error {
 		return term.WriteAll(cmd.OutOrStdout(), []byte(readyBanner(cfg, address)))
-	}
-	pool, err := openDatabase(ctx, cfg, apply, log)
-	if isOutage(err) && ctx.Err() == nil && canStartWithoutDatabase(cfg) {
-		log.WarnContext(ctx, "the database is unavailable; pushes are spooled until it is back", "error", err)
-		return serveDuringOutage(ctx, cfg, apply, log, ready)
-	}
-	if err != nil {
-		return err
-	}
-	defer pool.Close()
-	return ServeAPI(ctx, cfg, pool, log, ready)
+	})
 }
 
-// openDatabase migrates if apply is set, opens the pool, and checks the schema and the settings.
-func openDatabase(ctx context.Context, cfg api.Config, apply bool, log *slog.Logger) (*pgxpool.Pool, error) {
-	if apply {
-		if err := migrate.Up(ctx, cfg.DatabaseURL, log); err != nil {
-			return nil, MigrationError(err)
+// ServeAPI starts a server with the settings cfg and the archive of the environment. It listens, calls ready with the
+// API's address, and serves until ctx ends.
+func ServeAPI(ctx context.Context, cfg api.Config, o regentserver.Options, ready func(address string) error) (err error) {
+	o.Configure = func(c *api.Config) { *c = cfg }
+	if !cfg.ReadOnly {
+		if o.Archive, err = archiveFromEnv(o.Logger); err != nil {
+			return err
 		}
 	}
-	pool, err := api.OpenPool(ctx, cfg)
-	if err != nil {
-		return nil, MigrationError(err)
-	}
-	if err := migrate.Check(ctx, pool); err != nil {
-		pool.Close()
-		return nil, MigrationError(err)
-	}
-	if err := checkSettings(ctx, pool, log); err != nil {
-		pool.Close()
-		return nil, err
-	}
-	warnIfPoolTooLarge(ctx, pool, log)
-	return pool, nil
-}
-
-// checkSettings logs risky database settings and fails for those that the server cannot run with.
-func checkSettings(ctx context.Context, pool *pgxpool.Pool, log *slog.Logger) error {
-	problems, err := connect.Check(ctx, pool)
+	server, err := regentserver.Start(ctx, o)
 	if err != nil {
 		return MigrationError(err)
 	}
-	for _, p := range problems {
-		switch p.Severity {
-		case connect.Error:
-			err = errors.Join(err, fmt.Errorf("%s: run %s then make the pooler reconnect", p.Message, p.Fix))
-		case connect.Warning:
-			log.WarnContext(ctx, "risky database setting", "setting", p.Setting, "problem", p.Message)
-		}
-	}
-	return err
-}
-
-// warnIfPoolTooLarge warns if two pools of this size would exceed max_connections.
-func warnIfPoolTooLarge(ctx context.Context, pool *pgxpool.Pool, log *slog.Logger) {
-	size := int(pool.Config().MaxConns)
-	limit, err := session.MaxConnections(ctx, pool.Config().ConnConfig)
-	if err != nil || 2*size <= limit {
-		return
-	}
-	log.WarnContext(ctx, "the pool is too large for a second server to share the database",
-		"DB_POOL_SIZE", size, "max_connections", limit, "servers_that_fit", limit/size)
-}
-
-// ServeAPI listens, calls ready with the API's address, and serves until ctx
-// ends. The loops of the workers run meanwhile, unless the server is read-only.
-func ServeAPI(ctx context.Context, cfg api.Config, pool *pgxpool.Pool, log *slog.Logger, ready func(address string) error) error {
-	server, err := api.New(cfg, pool, log)
-	if err != nil {
-		return err
-	}
 	listener, err := listenOn(ctx, cfg)
 	if err != nil {
-		return err
-	}
-	if !cfg.ReadOnly {
-		stopSink, err := startSink(ctx, pool, server, log)
-		if err != nil {
-			return errors.Join(err, listener.Close())
-		}
-		defer stopSink()
-		stopLoops := startLoops(ctx, pool, server, cfg, log)
-		defer stopLoops()
+		return errors.Join(err, server.Close())
 	}
 	address := apiAddress(listener.Addr())
 	if cfg.TLSCert != "" {
 		address = "https" + strings.TrimPrefix(address, "http")
 	}
 	if err := ready(address); err != nil {
-		return errors.Join(err, listener.Close())
+		return errors.Join(err, listener.Close(), server.Close())
 	}
-	if err := server.Run(ctx, listener); err != nil {
-		return term.WithCode(term.ExitServer, fmt.Errorf("serve: %w", err))
+	if err := server.Serve(ctx, listener); err != nil {
+		// A server that started during an outage reports its checks of the database here.
+		return MigrationError(fmt.Errorf("serve: %w", err))
 	}
 	return nil
+}
+
+// archiveFromEnv returns the settings of the archive, or nil if there is none.
+func archiveFromEnv(log *slog.Logger) (*s3sink.Config, error) {
+	cfg, err := s3sink.ConfigFromEnv(os.Getenv)
+	if cfg == nil && (os.Getenv("REGENT_SINK_DIR") != "" || os.Getenv("QUEEN_S3_BUCKET") != "") {
+		log.Warn("an archive destination is set, but nothing is archived without QUEEN_S3_QUEUES")
+	}
+	return cfg, err
 }
 
 func listenOn(ctx context.Context, cfg api.Config) (net.Listener, error) {

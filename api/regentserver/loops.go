@@ -1,4 +1,4 @@
-package daemon
+package regentserver
 
 import (
 	"context"
