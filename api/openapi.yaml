@@ -621,6 +621,14 @@ components:
           type:
             - string
             - "null"
+        numberedPartitions:
+          description: Number of fixed partitions, Default-0 and up, among which a key selects as in Kafka's Java client. It can only grow, and excludes spreadPartitions. Default 0, off.
+          format: int32
+          maximum: 1024
+          minimum: 0
+          type:
+            - integer
+            - "null"
         priority:
           format: int32
           type:
@@ -1786,7 +1794,7 @@ components:
           minimum: 0
           type: integer
         partition:
-          description: Partition name. Required if the queue has spreadPartitions; otherwise Default if omitted. A number is read as text.
+          description: Partition name. Required if the queue has spreadPartitions or numberedPartitions; otherwise Default if omitted. A number is read as text.
           examples:
             - customer-17
           maxLength: 255
@@ -5086,6 +5094,10 @@ components:
           examples:
             - billing
           type: string
+        numberedPartitions:
+          description: "Number of fixed partitions, among which a key selects as in Kafka's Java client; 0 if the queue has none. Absent: 0."
+          format: int32
+          type: integer
         priority:
           description: Stored but not enforced.
           examples:
@@ -5365,6 +5377,10 @@ components:
           description: Time that a pop waits for a fuller batch, at most one minute. In milliseconds.
           examples:
             - 0
+          format: int32
+          type: integer
+        numberedPartitions:
+          description: "Number of fixed partitions, among which a key selects as in Kafka's Java client; 0 if the queue has none. Absent: 0."
           format: int32
           type: integer
         priority:

@@ -35,6 +35,7 @@ type QueueSettings struct {
 	RetryBackoffMaxMs           *int32 `json:"retryBackoffMaxMs,omitempty" doc:"Upper limit of the back-off; 0 means no limit. In milliseconds. Absent: 60000."`
 	MaxDeliveries               int32  `json:"maxDeliveries,omitempty" doc:"Deliveries ending in an expired lease after which a message is dead-lettered; 0 means no limit. Absent: 0."`
 	SpreadPartitions            int32  `json:"spreadPartitions,omitempty" doc:"Number of partitions over which messages for the default partition are spread; 0 turns that off. Absent: 0."`
+	NumberedPartitions          int32  `json:"numberedPartitions,omitempty" doc:"Number of fixed partitions, among which a key selects as in Kafka's Java client; 0 if the queue has none. Absent: 0."`
 }
 
 // QueueOptions are all options of a queue, in the words that configure takes.
@@ -79,6 +80,7 @@ type ConfigureOptions struct {
 	RetryBackoffMaxMs           *int32  `json:"retryBackoffMaxMs,omitempty" nullable:"true" minimum:"0" doc:"Upper limit of the back-off in milliseconds; 0 means no limit. Default 60000."`
 	MaxDeliveries               *int32  `json:"maxDeliveries,omitempty" nullable:"true" minimum:"0" doc:"Deliveries ending in an expired lease after which a message is dead-lettered. Default 0, no limit."`
 	SpreadPartitions            *int32  `json:"spreadPartitions,omitempty" nullable:"true" minimum:"0" maximum:"1024" doc:"Number of partitions over which messages for the default partition are spread, so that they run in parallel and in no particular order. Default 0, off."`
+	NumberedPartitions          *int32  `json:"numberedPartitions,omitempty" nullable:"true" minimum:"0" maximum:"1024" doc:"Number of fixed partitions, Default-0 and up, among which a key selects as in Kafka's Java client. It can only grow, and excludes spreadPartitions. Default 0, off."`
 }
 
 // ConfigureRequest is the body of configure.

@@ -165,6 +165,8 @@ func TestConfigureRejectsInvalidRequests(t *testing.T) {
 		{`{"queue":"q","options":{"retentionMessages":9223372036854775808}}`, "retentionMessages must be", "retentionMessages"},
 		{`{"queue":"q","options":{"spreadPartitions":-1}}`, "spreadPartitions must be", "spreadPartitions"},
 		{`{"queue":"q","options":{"spreadPartitions":1025}}`, "spreadPartitions must be", "spreadPartitions"},
+		{`{"queue":"q","options":{"numberedPartitions":1025}}`, "numberedPartitions must be", "numberedPartitions"},
+		{`{"queue":"q","options":{"numberedPartitions":2,"spreadPartitions":2}}`, "numberedPartitions and spreadPartitions exclude", "numberedPartitions"},
 		{`{"queue":"q","namespace":5}`, "namespace must be", "namespace"},
 		{`{"queue":"q","options":{"task":"\u0000"}}`, "task holds a NUL character", "task"},
 		{`{"queue":"never","options":{"ttl":1.5}}`, "ttl must be", "ttl"},

@@ -53,7 +53,7 @@ With --dsn, an encrypted queue rejects plaintext: only a server has the key.`,
 	fl.StringVar(&f.Partition, "partition", "", "partition for all messages (default "+ingest.DefaultPartName+")")
 	fl.StringVar(&f.PartitionKey, "partition-key", "", "JSON path of the partition name (default: --partition)")
 	fl.StringVar(&f.IDKey, "id-key", "", "JSON path of the transactionId (default: derived from the file's content and the position)")
-	fl.StringVar(&f.Key, "key", "", "JSON path of the message key, for compacted queues")
+	fl.StringVar(&f.Key, "key", "", "JSON path of the message key, for compacted, spread and numbered queues")
 	fl.StringVar(&f.HeadersKey, "headers-key", "", "JSON path of the message's headers, an object of strings that a record may lack")
 	fl.StringVar(&f.PayloadKey, "payload-key", "", "JSON path of the payload (default: the whole record)")
 	addHeaderFlag(cmd, &f.Headers)

@@ -4,9 +4,9 @@
  * prepared.
  *
  * Locks:     the queue row FOR NO KEY UPDATE. This serializes changes without blocking pushes that create a partition
- *            (FOR KEY SHARE).
+ *            (FOR KEY SHARE). Setting numberedPartitions does block them; see _adopt_partitions.
  * Isolation: READ COMMITTED only: the row must be read after the lock, or a concurrent change would be lost.
- * Bounds:    one queue row; creates no partition.
+ * Bounds:    one queue row, and the partitions of numberedPartitions.
  * Raises:    QN400 with the option name, queue, options or mode as detail; 55P03 if the row stays locked for 5 s;
  *            40001 if the queue is deleted concurrently on every attempt.
  */
@@ -65,7 +65,7 @@ REVOKE ALL ON FUNCTION queen.configure_queue_v1(text, jsonb, text, uuid, boolean
  * Locks:     as configure_queue_v1; if the labels change, then as _register_label_groups.
  * Isolation: READ COMMITTED.
  * Bounds:    one row, and as _register_label_groups.
- * Raises:    40001, 55P03.
+ * Raises:    QN400 for options that conflict with each other or with the queue; 40001, 55P03.
  */
 CREATE OR REPLACE FUNCTION queen._configure_queue(
     p_queue text,
@@ -104,6 +104,7 @@ BEGIN
 
     r_before := r_queue;
     r_queue := queen._store_options(r_queue, v_columns);
+    PERFORM queen._number_partitions(r_before, r_queue);
     IF r_queue.spread_partitions > 0 AND NOT r_queue.ever_spread THEN
         UPDATE queen.queues q SET ever_spread = true WHERE q.id = r_queue.id;
     END IF;

@@ -58,7 +58,8 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         (29, 'retryBackoffMs', 'retry_backoff_ms', 'count', '0', NULL, NULL),
         (30, 'retryBackoffMaxMs', 'retry_backoff_max_ms', 'count', '60000', NULL, NULL),
         (31, 'maxDeliveries', 'max_deliveries', 'count', '0', NULL, NULL),
-        (32, 'spreadPartitions', 'spread_partitions', 'spread', '0', NULL, NULL)
+        (32, 'spreadPartitions', 'spread_partitions', 'spread', '0', NULL, NULL),
+        (33, 'numberedPartitions', 'numbered_partitions', 'spread', '0', NULL, NULL)
     ) AS o (pos, key, column_name, kind, default_value, clamp_below, clamp_above)
     JOIN kind k ON k.name = o.kind
 $$;

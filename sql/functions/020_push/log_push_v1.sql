@@ -5,15 +5,15 @@
  * commit outcome. With a random p_call_id, log_abandon_push_v1 can stop the call; this needs READ COMMITTED.
  *
  * Payloads and headers are JSON text that the server has validated. A group for the default partition of a queue with
- * spreadPartitions has rows for several partitions.
+ * spreadPartitions or numberedPartitions has rows for several partitions.
  *
  * A group fails with QN409 if it has plaintext for an encrypted queue, or if p_sealed disagrees with the queue. Without
  * p_sealed, any payload shaped like an envelope counts as one.
  *
  * Locks:     missing queues in name order, missing partitions, then partitions in id order, FOR NO KEY UPDATE.
  * Isolation: any; above READ COMMITTED, a concurrent push causes 40001.
- * Raises:    QN400 for mismatched arrays or invalid names; 40001 if a partition is deleted concurrently; QN503 if
- *            the call has been abandoned.
+ * Raises:    QN400 for mismatched arrays, invalid names or a partition that a numbered queue does not have; 40001 if a
+ *            partition is deleted concurrently; QN503 if the call has been abandoned.
  */
 CREATE OR REPLACE FUNCTION queen.log_push_v1(
     p_queues text[],

@@ -2,7 +2,7 @@
  * Creates the missing queues and partitions of a push.
  *
  * Locks:     new queues in name order, then new partitions in (queue, name) order; waits for concurrent inserts.
- * Raises:    QN400 for an invalid name; 40001 if a queue is deleted concurrently.
+ * Raises:    QN400 for an invalid name; 40001 if a queue is deleted concurrently; as _check_new_partition.
  */
 CREATE OR REPLACE FUNCTION queen._provision(
     p_queues text[],
@@ -12,6 +12,7 @@ CREATE OR REPLACE FUNCTION queen._provision(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_queue text;
+    r_new record;
 BEGIN
     -- Names are checked only here: those that exist were checked when they were created.
     PERFORM queen._check_name(n, 'queue') FROM unnest(p_queues) n WHERE queen._is_bad_name(n);
@@ -20,12 +21,21 @@ BEGIN
     LOOP
         PERFORM queen._ensure_queue(v_queue, p_tenant_id);
     END LOOP;
-    INSERT INTO queen.log_partitions (queue_id, name)
-    SELECT DISTINCT q.id, g.part COLLATE "C"
-    FROM unnest(p_queues, p_partitions) g (queue, part)
-    CROSS JOIN LATERAL queen._named_queue(p_tenant_id, g.queue) q
-    ORDER BY 1, 2
-    ON CONFLICT (queue_id, name) DO NOTHING;
+    -- One name is enough for each queue, because no new partition is valid in a numbered one.
+    FOR r_new IN
+        WITH inserted AS (
+            INSERT INTO queen.log_partitions (queue_id, name)
+            SELECT DISTINCT q.id, g.part COLLATE "C"
+            FROM unnest(p_queues, p_partitions) g (queue, part)
+            CROSS JOIN LATERAL queen._named_queue(p_tenant_id, g.queue) q
+            ORDER BY 1, 2
+            ON CONFLICT (queue_id, name) DO NOTHING
+            RETURNING queue_id, name
+        )
+        SELECT i.queue_id, max(i.name) AS name FROM inserted i GROUP BY 1
+    LOOP
+        PERFORM queen._check_new_partition(r_new.queue_id, r_new.name);
+    END LOOP;
 EXCEPTION WHEN foreign_key_violation THEN
     PERFORM queen._raise('40001', 'a queue was deleted meanwhile; retry the call');
 END $$;

@@ -33,9 +33,11 @@ BEGIN
         RETURN NULL;
     END IF;
     IF p_spread THEN
-        r_spread := queen._spread(p_tenant_id, p_queues, p_partitions, p_counts, p_ids, p_keys, p_nonces);
+        r_spread := queen._spread(p_tenant_id, p_queues, p_partitions, p_counts, p_ids, p_keys, p_nonces, p_headers);
     END IF;
-    IF r_spread.origins IS NOT NULL THEN
+    IF r_spread.origins = '{}' THEN
+        RETURN '{}';
+    ELSIF r_spread.origins IS NOT NULL THEN
         RETURN queen._push_spread(r_spread, p_counts, p_payloads, p_ids, p_keys, p_skip_locked, p_tenant_id,
             p_trace_ids, p_producer_subs, p_sealed, p_headers);
     ELSIF current_setting('transaction_isolation') = 'read committed' THEN

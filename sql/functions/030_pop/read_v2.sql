@@ -3,7 +3,7 @@
  *
  * Bounds:    p_max_rows messages, at most 10,000.
  * Raises:    QN404 for an unknown queue or partition, or QN503 if a standby cannot tell; QN400 if p_max_rows is
- *            below 1, or if p_partition is NULL and the queue has spreadPartitions.
+ *            below 1, or if p_partition is NULL and the queue has spreadPartitions or numberedPartitions.
  */
 CREATE OR REPLACE FUNCTION queen.read_v2(
     p_queue text,
@@ -19,6 +19,7 @@ DECLARE
     r_head queen.partition_head;
     v_partition text := coalesce(p_partition, 'Default');
     v_spread integer;
+    v_numbered integer;
     v_from bigint := p_from_offset;
     v_max integer := least(p_max_rows, 10000);
 BEGIN
@@ -26,10 +27,11 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
     END IF;
     IF v_partition = 'Default' THEN
-        SELECT q.spread_partitions INTO v_spread FROM queen._named_queue(queen._current_tenant(), p_queue) q;
+        SELECT q.spread_partitions, q.numbered_partitions INTO v_spread, v_numbered
+        FROM queen._named_queue(queen._current_tenant(), p_queue) q;
     END IF;
-    IF v_spread > 0 AND p_partition IS NULL THEN
-        PERFORM queen._raise_spread_read('QN400', p_queue, v_spread);
+    IF v_spread + v_numbered > 0 AND p_partition IS NULL THEN
+        PERFORM queen._raise_spread_read('QN400', p_queue, v_spread, v_numbered);
     END IF;
     SELECT h.* INTO r_head
     FROM queen.queues q
@@ -38,8 +40,8 @@ BEGIN
     IF r_head.id IS NULL THEN
         IF queen._may_exist_elsewhere(queen._current_tenant(), p_queue, v_partition) THEN
             PERFORM queen._raise('QN503', 'the partition has not reached this standby, or does not exist');
-        ELSIF v_spread > 0 THEN
-            PERFORM queen._raise_spread_read('QN404', p_queue, v_spread);
+        ELSIF v_spread + v_numbered > 0 THEN
+            PERFORM queen._raise_spread_read('QN404', p_queue, v_spread, v_numbered);
         END IF;
         PERFORM queen._raise('QN404', 'Queue or partition not found', 'p_queue');
     END IF;
@@ -73,5 +75,6 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.read_v2(text, text, bigint, integer, timestamptz) IS
 'Reads messages of a partition from an offset or a time, or the last ones if neither is given. Takes no lease and '
-'moves no cursor. p_partition is required if the queue has spreadPartitions, and is otherwise Default if omitted.';
+'moves no cursor. p_partition is required if the queue has spreadPartitions or numberedPartitions, and is otherwise '
+'Default if omitted.';
 REVOKE ALL ON FUNCTION queen.read_v2(text, text, bigint, integer, timestamptz) FROM PUBLIC;

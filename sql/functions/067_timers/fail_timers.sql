@@ -2,6 +2,7 @@
  * Records a failed attempt for timers of one partition. They are retried with exponential backoff, and the last
  * attempt moves them to the dead letters. If that fails too, they stay and are retried. Returns the number of dead
  * letters. Each belongs to the partition that its timer would have been pushed to, so that a redrive is spread too.
+ * If the queue has become numbered and has no such partition, the timer counts as one for Default.
  *
  * Locks:     the caller holds the timer rows. Then as _provision, and the partitions FOR KEY SHARE.
  */
@@ -33,7 +34,10 @@ BEGIN
     BEGIN
         -- A loop, because the timers of a spread queue have several partitions.
         FOR r_target IN
-            SELECT queen._spread_target(r.partition, t.transaction_id, q.spread_partitions) AS name,
+            SELECT queen._spread_target(
+                       CASE WHEN queen._rejects_partition(q.numbered_partitions, r.partition) THEN 'Default'
+                           ELSE r.partition END,
+                       t.transaction_id, q.spread_partitions, q.numbered_partitions, NULL, t.headers) AS name,
                    array_agg(t.ctid) AS timers
             FROM queen.log_timers t
             LEFT JOIN queen._named_queue(r.tenant_id, r.queue) q ON true

@@ -30,6 +30,10 @@ BEGIN
     ELSIF r.transaction_id IS NOT NULL THEN
         PERFORM queen._check_items(ARRAY[r.transaction_id], NULL);
     END IF;
+    IF r.partition <> 'Default' THEN
+        PERFORM queen._check_numbered(r.queue, q.numbered_partitions, r.partition)
+        FROM queen._named_queue(r.tenant_id, r.queue) q WHERE q.numbered_partitions > 0;
+    END IF;
     IF strpos(r.payload, E'\\u') > 0 THEN
         PERFORM queen._check_surrogates(ARRAY[r.payload::json]);
     END IF;

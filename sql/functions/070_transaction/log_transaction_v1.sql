@@ -63,7 +63,8 @@ BEGIN
     IF p_lock_timeout_ms IS NOT NULL THEN
         PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true);
     END IF;
-    r_targets := queen._spread(v_tenant, p_queues, p_partitions, p_counts, p_transaction_ids, p_keys, p_nonces);
+    r_targets := queen._spread(v_tenant, p_queues, p_partitions, p_counts, p_transaction_ids, p_keys, p_nonces,
+        p_headers);
     PERFORM queen._lock_transaction(r_targets.queues, r_targets.partitions,
         ARRAY(SELECT u FROM unnest(p_ack_partition_ids) u WHERE queen._owns_partition(v_tenant, u)), v_tenant);
     IF cardinality(p_queues) > 0 THEN

@@ -106,9 +106,11 @@ BEGIN
     v_name := coalesce(p_partition,
         CASE WHEN r_from.was_spread AND v_queue_id <> r_from.queue_id THEN 'Default' ELSE r_from.name END);
     IF p_partition IS NOT NULL OR v_queue_id <> r_from.queue_id THEN
-        v_name := queen._spread_target(v_name,
-            coalesce((SELECT d.key FROM queen.log_dlq d WHERE d.id = p_id), 'dlq:' || p_id),
-            (SELECT q.spread_partitions FROM queen.queues q WHERE q.id = v_queue_id));
+        v_name := coalesce((
+            SELECT queen._spread_target(v_name, 'dlq:' || p_id, q.spread_partitions, q.numbered_partitions, d.key,
+                d.headers)
+            FROM queen.queues q LEFT JOIN queen.log_dlq d ON d.id = p_id
+            WHERE q.id = v_queue_id), v_name);
     END IF;
     IF p_queue IS NOT NULL OR p_partition IS NOT NULL THEN
         PERFORM queen._check_name(v_name, 'partition');
@@ -130,7 +132,7 @@ REVOKE ALL ON FUNCTION queen._replay_destination(uuid, uuid, text, text, uuid) F
  * Locks:     the new row's key; the queue FOR KEY SHARE.
  * Isolation: READ COMMITTED.
  * Bounds:    one row.
- * Raises:    40001 if the queue is deleted concurrently.
+ * Raises:    40001 if the queue is deleted concurrently; as _check_new_partition.
  */
 CREATE OR REPLACE FUNCTION queen._add_partition(
     p_queue_id uuid,
@@ -140,6 +142,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     INSERT INTO queen.log_partitions (queue_id, name) VALUES (p_queue_id, p_name)
     ON CONFLICT (queue_id, name) DO NOTHING;
+    PERFORM queen._check_new_partition(p_queue_id, p_name);
 EXCEPTION WHEN foreign_key_violation THEN
     PERFORM queen._raise('40001', 'the queue was deleted meanwhile; retry the call');
 END $$;

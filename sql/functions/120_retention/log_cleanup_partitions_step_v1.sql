@@ -116,7 +116,8 @@ REVOKE ALL ON FUNCTION queen._take_empty_partitions(timestamptz, integer) FROM P
 
 /*
  * Reports whether a partition is empty and unused since p_before; traces do not count. Returns false for a deleted
- * queue, which log_reclaim_step_v1 handles. VOLATILE, so that the recheck gets a new snapshot.
+ * queue, which log_reclaim_step_v1 handles, and for a numbered one, whose offsets must not restart. VOLATILE, so that
+ * the recheck gets a new snapshot.
  *
  * Isolation: READ COMMITTED.
  * Bounds:    a few index lookups and the cursors of the partition.
@@ -130,7 +131,8 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     RETURN EXISTS (
             SELECT FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL
-            WHERE p.id = p_partition_id AND p.created_at < p_before AND p.last_write_at < p_before)
+            WHERE p.id = p_partition_id AND p.created_at < p_before AND p.last_write_at < p_before
+              AND q.numbered_partitions = 0)
         AND NOT EXISTS (SELECT FROM queen.log_segments s WHERE s.partition_id = p_partition_id)
         AND NOT EXISTS (SELECT FROM queen.log_dlq d WHERE d.partition_id = p_partition_id)
         AND NOT EXISTS (SELECT FROM queen_streams.state s WHERE s.partition_id = p_partition_id)

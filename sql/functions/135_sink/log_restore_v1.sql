@@ -1,7 +1,7 @@
 /*
  * Stores a batch of archived messages exactly once, by moving the source's position from p_from to p_to in the same
  * transaction. If the position is not p_from, nothing is stored. Returns the position. The messages are grouped as
- * for log_push_v1 and are not deduplicated.
+ * for log_push_v1 and are not deduplicated. A numbered queue places them as _restored_numbers describes.
  *
  * Locks:     a missing queue, the position's row, then as log_push_v1.
  * Isolation: READ COMMITTED only.
@@ -31,7 +31,8 @@ AS $$
 DECLARE
     v_tenant uuid := queen._current_tenant();
     v_queues text[] := array_fill(p_queue, ARRAY[coalesce(cardinality(p_partitions), 0)]);
-    v_queue_id uuid;
+    r_queue queen.queues;
+    v_rows queen.push_row[];
     v_position bigint;
 BEGIN
     PERFORM queen._require_read_committed();
@@ -48,22 +49,26 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_to must be above p_from', 'p_to');
     END IF;
     PERFORM queen._ensure_queue(p_queue, v_tenant);
-    v_queue_id := (queen._find_queue(p_queue, v_tenant)).id;
-    INSERT INTO queen.sink_restores (queue_id, source, position) VALUES (v_queue_id, p_source, 0)
+    r_queue := queen._find_queue(p_queue, v_tenant);
+    INSERT INTO queen.sink_restores (queue_id, source, position) VALUES (r_queue.id, p_source, 0)
     ON CONFLICT DO NOTHING;
     SELECT r.position INTO v_position FROM queen.sink_restores r
-    WHERE r.queue_id = v_queue_id AND r.source = p_source
+    WHERE r.queue_id = r_queue.id AND r.source = p_source
     FOR UPDATE;
     IF v_position <> p_from THEN
         RETURN v_position;
     END IF;
-    IF cardinality(p_payloads) > 0 THEN
-        PERFORM queen._raise('QN409', format('queue "%s" is encrypted, but the archive holds plaintext', p_queue))
-        FROM unnest(queen._push_groups(v_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, NULL,
-            false, v_tenant, p_trace_ids, p_producer_subs, NULL, p_message_ids => '{}', p_headers => p_headers)) r
-        WHERE r.status = 'failed';
+    IF cardinality(p_payloads) > 0 AND r_queue.numbered_partitions > 0 THEN
+        v_rows := queen._push_numbered(v_tenant, p_queue,
+            queen._restored_numbers(r_queue, p_partitions, p_counts, p_keys, p_headers), p_payloads, p_transaction_ids,
+            p_keys, p_trace_ids, p_producer_subs, p_headers);
+    ELSIF cardinality(p_payloads) > 0 THEN
+        v_rows := queen._push_groups(v_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, NULL,
+            false, v_tenant, p_trace_ids, p_producer_subs, NULL, p_message_ids => '{}', p_headers => p_headers);
     END IF;
-    UPDATE queen.sink_restores r SET position = p_to WHERE r.queue_id = v_queue_id AND r.source = p_source;
+    PERFORM queen._raise('QN409', format('queue "%s" is encrypted, but the archive holds plaintext', p_queue))
+    FROM unnest(v_rows) r WHERE r.status = 'failed';
+    UPDATE queen.sink_restores r SET position = p_to WHERE r.queue_id = r_queue.id AND r.source = p_source;
     RETURN p_to;
 END $$;
 COMMENT ON FUNCTION queen.log_restore_v1(text, text, bigint, bigint, text[], integer[], text[], text[], text[], text[],
@@ -71,3 +76,30 @@ COMMENT ON FUNCTION queen.log_restore_v1(text, text, bigint, bigint, text[], int
 'Stores a batch of archived messages exactly once and returns the restore''s position in their source.';
 REVOKE ALL ON FUNCTION queen.log_restore_v1(text, text, bigint, bigint, text[], integer[], text[], text[], text[],
     text[], text[], text[]) FROM PUBLIC;
+
+/*
+ * Returns the partition number of each message that is restored into a numbered queue. The archived queue may have had
+ * another hash or another number of partitions, so a key decides as in a push. Messages without one stay together in
+ * the order of their archived partition.
+ *
+ * Raises:    QN400 for a partition that is neither Default nor a spread one.
+ */
+CREATE OR REPLACE FUNCTION queen._restored_numbers(
+    r_queue queen.queues,
+    p_partitions text[],
+    p_counts integer[],
+    p_keys text[],
+    p_headers text[]
+) RETURNS integer[]
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    PERFORM queen._check_name(n, 'partition'), queen._check_numbered(r_queue.name, r_queue.numbered_partitions, n)
+    FROM unnest(p_partitions) n WHERE queen._partition_number(n) IS NULL;
+    RETURN ARRAY(
+        SELECT coalesce(queen._key_number(p_keys[i], p_headers[i], r_queue.numbered_partitions),
+            queen._partition_number(g.name) % r_queue.numbered_partitions, 0)
+        FROM unnest(p_partitions, p_counts, queen._running_sums(p_counts)) g (name, size, last)
+        CROSS JOIN LATERAL generate_series(g.last - g.size + 1, g.last) i
+        ORDER BY i);
+END $$;
+REVOKE ALL ON FUNCTION queen._restored_numbers(queen.queues, text[], integer[], text[], text[]) FROM PUBLIC;

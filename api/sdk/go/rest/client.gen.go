@@ -1068,7 +1068,10 @@ type ConfigureOptions struct {
 	//
 	// Example: billing
 	Namespace *string `json:"namespace,omitempty"`
-	Priority  *int32  `json:"priority,omitempty"`
+
+	// NumberedPartitions Number of fixed partitions, Default-0 and up, among which a key selects as in Kafka's Java client. It can only grow, and excludes spreadPartitions. Default 0, off.
+	NumberedPartitions *int32 `json:"numberedPartitions,omitempty"`
+	Priority           *int32 `json:"priority,omitempty"`
 
 	// RetentionBytes Bytes a partition may keep; default 0: no limit.
 	//
@@ -1779,7 +1782,7 @@ type FetchEntry struct {
 	// Example: 1400
 	Offset int64 `json:"offset"`
 
-	// Partition Partition name. Required if the queue has spreadPartitions; otherwise Default if omitted. A number is read as text.
+	// Partition Partition name. Required if the queue has spreadPartitions or numberedPartitions; otherwise Default if omitted. A number is read as text.
 	//
 	// Example: customer-17
 	Partition *string `json:"partition,omitempty"`
@@ -3731,6 +3734,9 @@ type QueueOptions struct {
 	// Example: billing
 	Namespace string `json:"namespace"`
 
+	// NumberedPartitions Number of fixed partitions, among which a key selects as in Kafka's Java client; 0 if the queue has none. Absent: 0.
+	NumberedPartitions *int32 `json:"numberedPartitions,omitempty"`
+
 	// Priority Stored but not enforced.
 	//
 	// Example: 0
@@ -3928,6 +3934,9 @@ type QueueSettings struct {
 	//
 	// Example: 0
 	MinPopWaitTime int32 `json:"minPopWaitTime"`
+
+	// NumberedPartitions Number of fixed partitions, among which a key selects as in Kafka's Java client; 0 if the queue has none. Absent: 0.
+	NumberedPartitions *int32 `json:"numberedPartitions,omitempty"`
 
 	// Priority Stored but not enforced.
 	//

@@ -372,6 +372,10 @@ export type ConfigureOptions = {
      * Label to find queues by.
      */
     namespace?: string | null;
+    /**
+     * Number of fixed partitions, Default-0 and up, among which a key selects as in Kafka's Java client. It can only grow, and excludes spreadPartitions. Default 0, off.
+     */
+    numberedPartitions?: number | null;
     priority?: number | null;
     /**
      * Bytes a partition may keep; default 0: no limit.
@@ -1008,7 +1012,7 @@ export type FetchEntry = {
      */
     offset: number;
     /**
-     * Partition name. Required if the queue has spreadPartitions; otherwise Default if omitted. A number is read as text.
+     * Partition name. Required if the queue has spreadPartitions or numberedPartitions; otherwise Default if omitted. A number is read as text.
      */
     partition?: string | null;
     queue: string;
@@ -2876,6 +2880,10 @@ export type QueueOptions = {
      */
     namespace: string;
     /**
+     * Number of fixed partitions, among which a key selects as in Kafka's Java client; 0 if the queue has none. Absent: 0.
+     */
+    numberedPartitions?: number;
+    /**
      * Stored but not enforced.
      */
     priority: number;
@@ -3038,6 +3046,10 @@ export type QueueSettings = {
      * Time that a pop waits for a fuller batch, at most one minute. In milliseconds.
      */
     minPopWaitTime: number;
+    /**
+     * Number of fixed partitions, among which a key selects as in Kafka's Java client; 0 if the queue has none. Absent: 0.
+     */
+    numberedPartitions?: number;
     /**
      * Stored but not enforced.
      */

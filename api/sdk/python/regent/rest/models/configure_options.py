@@ -52,6 +52,8 @@ class ConfigureOptions:
             failure. Default 0, no back-off.
         spread_partitions (int | None | Unset): Number of partitions over which messages for the default partition are
             spread, so that they run in parallel and in no particular order. Default 0, off.
+        numbered_partitions (int | None | Unset): Number of fixed partitions, Default-0 and up, among which a key
+            selects as in Kafka's Java client. It can only grow, and excludes spreadPartitions. Default 0, off.
     """
 
     cleanup_policy: None | str | Unset = UNSET
@@ -86,6 +88,7 @@ class ConfigureOptions:
     retry_backoff_max_ms: int | None | Unset = UNSET
     retry_backoff_ms: int | None | Unset = UNSET
     spread_partitions: int | None | Unset = UNSET
+    numbered_partitions: int | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -281,6 +284,12 @@ class ConfigureOptions:
         else:
             spread_partitions = self.spread_partitions
 
+        numbered_partitions: int | None | Unset
+        if isinstance(self.numbered_partitions, Unset):
+            numbered_partitions = UNSET
+        else:
+            numbered_partitions = self.numbered_partitions
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
@@ -348,6 +357,8 @@ class ConfigureOptions:
             field_dict["retryBackoffMs"] = retry_backoff_ms
         if spread_partitions is not UNSET:
             field_dict["spreadPartitions"] = spread_partitions
+        if numbered_partitions is not UNSET:
+            field_dict["numberedPartitions"] = numbered_partitions
 
         return field_dict
 
@@ -669,6 +680,17 @@ class ConfigureOptions:
 
         spread_partitions = _parse_spread_partitions(d.pop("spreadPartitions", UNSET))
 
+        def _parse_numbered_partitions(data: object) -> int | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(int | None | Unset, data)
+
+        numbered_partitions = _parse_numbered_partitions(
+            d.pop("numberedPartitions", UNSET)
+        )
+
         configure_options = cls(
             cleanup_policy=cleanup_policy,
             completed_retention_seconds=completed_retention_seconds,
@@ -702,6 +724,7 @@ class ConfigureOptions:
             retry_backoff_max_ms=retry_backoff_max_ms,
             retry_backoff_ms=retry_backoff_ms,
             spread_partitions=spread_partitions,
+            numbered_partitions=numbered_partitions,
         )
 
         configure_options.additional_properties = d

@@ -66,6 +66,8 @@ class QueueOptions:
             milliseconds. Absent: 0, no back-off.
         spread_partitions (int | Unset): Number of partitions over which messages for the default partition are spread;
             0 turns that off. Absent: 0.
+        numbered_partitions (int | Unset): Number of fixed partitions, among which a key selects as in Kafka's Java
+            client; 0 if the queue has none. Absent: 0.
     """
 
     completed_retention_seconds: int
@@ -100,6 +102,7 @@ class QueueOptions:
     retry_backoff_max_ms: int | Unset = UNSET
     retry_backoff_ms: int | Unset = UNSET
     spread_partitions: int | Unset = UNSET
+    numbered_partitions: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -167,6 +170,8 @@ class QueueOptions:
 
         spread_partitions = self.spread_partitions
 
+        numbered_partitions = self.numbered_partitions
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -216,6 +221,8 @@ class QueueOptions:
             field_dict["retryBackoffMs"] = retry_backoff_ms
         if spread_partitions is not UNSET:
             field_dict["spreadPartitions"] = spread_partitions
+        if numbered_partitions is not UNSET:
+            field_dict["numberedPartitions"] = numbered_partitions
 
         return field_dict
 
@@ -286,6 +293,8 @@ class QueueOptions:
 
         spread_partitions = d.pop("spreadPartitions", UNSET)
 
+        numbered_partitions = d.pop("numberedPartitions", UNSET)
+
         queue_options = cls(
             completed_retention_seconds=completed_retention_seconds,
             dead_letter_queue=dead_letter_queue,
@@ -319,6 +328,7 @@ class QueueOptions:
             retry_backoff_max_ms=retry_backoff_max_ms,
             retry_backoff_ms=retry_backoff_ms,
             spread_partitions=spread_partitions,
+            numbered_partitions=numbered_partitions,
         )
 
         queue_options.additional_properties = d

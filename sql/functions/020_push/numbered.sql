@@ -1,0 +1,131 @@
+-- A queue with the option numberedPartitions is spread like one with spreadPartitions, but it hashes keys as Kafka's
+-- Java client does, and it has exactly the partitions Default-0 to Default-(N-1).
+
+-- Returns the 32-bit MurmurHash2 of p_bytes with Kafka's seed, as an unsigned number. Stored data depends on this
+-- function never changing. The multiplier has 31 bits, so no product overflows.
+CREATE OR REPLACE FUNCTION queen._murmur2(p_bytes bytea) RETURNS bigint
+LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE AS $$
+DECLARE
+    v_multiplier CONSTANT bigint := 1540483477;
+    v_mask CONSTANT bigint := 4294967295;
+    v_length integer := length(p_bytes);
+    v_hash bigint := 2538058380 # v_length;
+    v_word bigint;
+BEGIN
+    -- With this padding, the last one to three bytes are read as a word too.
+    p_bytes := p_bytes || decode('000000', 'hex');
+    FOR i IN 0 .. v_length - 1 BY 4 LOOP
+        v_word := get_byte(p_bytes, i) + get_byte(p_bytes, i + 1) * 256 + get_byte(p_bytes, i + 2) * 65536
+            + get_byte(p_bytes, i + 3) * 16777216::bigint;
+        IF i + 4 <= v_length THEN
+            v_word := (v_word * v_multiplier) & v_mask;
+            v_hash := ((v_hash * v_multiplier) # ((v_word # (v_word >> 24)) * v_multiplier)) & v_mask;
+        ELSE
+            v_hash := ((v_hash # v_word) * v_multiplier) & v_mask;
+        END IF;
+    END LOOP;
+    v_hash := ((v_hash # (v_hash >> 13)) * v_multiplier) & v_mask;
+    RETURN v_hash # (v_hash >> 15);
+END $$;
+REVOKE ALL ON FUNCTION queen._murmur2(bytea) FROM PUBLIC;
+
+-- Returns the bytes in the header regent-kafka-key, or NULL if it is missing or is not padded base64. Line breaks are
+-- allowed, because PostgreSQL's encode function writes them.
+CREATE OR REPLACE FUNCTION queen._header_key(p_headers text) RETURNS bytea
+LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE AS $$
+DECLARE
+    v_text text COLLATE "C" := translate(p_headers::jsonb ->> 'regent-kafka-key', E'\r\n', '');
+BEGIN
+    RETURN CASE WHEN length(v_text) % 4 = 0 AND v_text ~ '^[A-Za-z0-9+/]*={0,2}$' THEN decode(v_text, 'base64') END;
+END $$;
+REVOKE ALL ON FUNCTION queen._header_key(text) FROM PUBLIC;
+
+-- Returns the partition number of a message in a numbered queue, or NULL if it has no key.
+CREATE OR REPLACE FUNCTION queen._key_number(p_key text, p_headers text, p_partitions integer) RETURNS integer
+LANGUAGE sql STABLE PARALLEL SAFE AS $$
+    SELECT ((queen._murmur2(coalesce(queen._header_key(p_headers), convert_to(p_key, 'UTF8'))) & 2147483647)
+        % p_partitions)::integer
+$$;
+REVOKE ALL ON FUNCTION queen._key_number(text, text, integer) FROM PUBLIC;
+
+-- Returns n for the name Default-n, and NULL for any other name, including Default-01.
+CREATE OR REPLACE FUNCTION queen._partition_number(p_partition text) RETURNS integer
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT substring(p_partition COLLATE "C" FROM '^Default-(0|[1-9][0-9]{0,3})$')::integer
+$$;
+REVOKE ALL ON FUNCTION queen._partition_number(text) FROM PUBLIC;
+
+-- Reports whether a queue with p_numbered as its option numberedPartitions rejects messages for a partition.
+CREATE OR REPLACE FUNCTION queen._rejects_partition(p_numbered integer, p_partition text) RETURNS boolean
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT p_numbered > 0 AND p_partition <> 'Default'
+        AND (queen._partition_number(p_partition) < p_numbered) IS NOT TRUE
+$$;
+REVOKE ALL ON FUNCTION queen._rejects_partition(integer, text) FROM PUBLIC;
+
+-- Raises QN400 if a queue with p_numbered as its option numberedPartitions rejects messages for a partition.
+CREATE OR REPLACE FUNCTION queen._check_numbered(p_queue text, p_numbered integer, p_partition text) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF queen._rejects_partition(p_numbered, p_partition) THEN
+        PERFORM queen._raise('QN400', format('partition %s does not exist: queue %s has numberedPartitions, %s to %s; '
+            'omit the partition and pass its name as the key', to_json(p_partition), to_json(p_queue),
+            queen._spread_name(0), queen._spread_name(p_numbered - 1)), 'partition');
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._check_numbered(text, integer, text) FROM PUBLIC;
+
+/*
+ * Rejects a partition that the caller has just inserted if its queue is numbered. All valid partitions of such a queue
+ * exist, so pushes need no other check. The insert has waited for any transaction that was setting the option, which
+ * is why this must be a later statement.
+ *
+ * Raises:    QN400; 40001 for Default, which means that the option was set after the caller had read it.
+ */
+CREATE OR REPLACE FUNCTION queen._check_new_partition(p_queue_id uuid, p_partition text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_queue record;
+BEGIN
+    SELECT q.name, q.numbered_partitions INTO r_queue FROM queen.queues q
+    WHERE q.id = p_queue_id AND q.numbered_partitions > 0;
+    IF FOUND AND p_partition = 'Default' THEN
+        PERFORM queen._raise('40001', 'numberedPartitions was set meanwhile; retry the call');
+    ELSIF FOUND THEN
+        PERFORM queen._check_numbered(r_queue.name, r_queue.numbered_partitions, p_partition);
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._check_new_partition(uuid, text) FROM PUBLIC;
+
+/*
+ * Stores messages in a numbered queue without deduplication. p_numbers has the partition number of each message, and
+ * the messages of one partition keep their order. Locks and errors are those of log_push_v1.
+ */
+CREATE OR REPLACE FUNCTION queen._push_numbered(
+    p_tenant_id uuid,
+    p_queue text,
+    p_numbers integer[],
+    p_payloads text[],
+    p_ids text[],
+    p_keys text[],
+    p_trace_ids text[],
+    p_producer_subs text[],
+    p_headers text[]
+) RETURNS queen.push_row[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_items integer[] := ARRAY(
+        SELECT u.ord - 1 FROM unnest(p_numbers) WITH ORDINALITY u (number, ord) ORDER BY u.number, u.ord);
+    r_groups record;
+BEGIN
+    SELECT array_agg(p_queue) AS queues, array_agg(queen._spread_name(g.number)) AS partitions,
+           array_agg(g.size) AS counts
+    INTO r_groups
+    FROM (SELECT u.number, count(*)::integer AS size FROM unnest(p_numbers) u (number) GROUP BY 1 ORDER BY 1) g;
+    RETURN queen._push_groups(r_groups.queues, r_groups.partitions, r_groups.counts, queen._pick(p_payloads, v_items),
+        queen._pick(p_ids, v_items), queen._pick(p_keys, v_items), NULL, false, p_tenant_id,
+        queen._pick(p_trace_ids, v_items), queen._pick(p_producer_subs, v_items), NULL, p_message_ids => '{}',
+        p_headers => queen._pick(p_headers, v_items));
+END $$;
+REVOKE ALL ON FUNCTION queen._push_numbered(uuid, text, integer[], text[], text[], text[], text[], text[], text[])
+    FROM PUBLIC;
