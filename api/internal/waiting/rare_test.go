@@ -97,3 +97,22 @@ func TestAPopThatDoesNotWaitSeesTheLastPush(t *testing.T) {
 		})
 	}
 }
+
+func TestAPopWithoutASlotPassesItsWakeUpOn(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 0)
+		defer s.stop()
+		p, other, pop := s.db.addPartition("a"), s.db.addPartition("a"), onePartition("a", "p0", "g")
+		s.db.controls[[2]string{"a", "g"}] = &fakeControls{slots: 1}
+		other.head, other.cursors["g"] = 0, &fakeCursor{committed: -1, lease: "long", blockedUntil: never}
+		s.waitLater(pop)
+		time.Sleep(time.Second)
+		received := s.waitLater(testPop{Key: pop.Key, autoAck: true})
+		time.Sleep(time.Second)
+		s.db.locked(func() { s.db.push(p) })
+		pushedAt := time.Now()
+		require.Len(t, <-received, 1)
+		require.WithinDuration(t, pushedAt, time.Now(), afterPush+time.Millisecond)
+	})
+}

@@ -40,6 +40,9 @@ func (w *Waiter) Wait(ctx context.Context) (again bool) {
 	g, t := w.group, w.group.tracker
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if w.woken && !w.autoAck && g.state == direct {
+		g.wakeAutoAck()
+	}
 	if len(w.signal) == 0 {
 		w.woken, w.restarted, w.element = false, false, g.idle.PushBack(w)
 		g.probeAfterAttempt()
@@ -78,6 +81,17 @@ func (w *Waiter) Leave() {
 		g.changes, g.misses = g.changes+1, 0
 	}
 	g.advance()
+}
+
+// wakeAutoAck passes a wake-up on to a pop that maxConcurrency cannot refuse. A direct pop does not learn whether that is
+// why it found nothing.
+func (g *Group) wakeAutoAck() {
+	for e := g.idle.Front(); e != nil; e = e.Next() {
+		if w := e.Value.(*Waiter); w.autoAck {
+			w.wake()
+			return
+		}
+	}
 }
 
 func (w *Waiter) wake() {
