@@ -304,6 +304,9 @@ func (m *model) deadline(pop testPop, p *fakePartition) time.Time {
 	for _, s := range subjects {
 		deadline, times = later(deadline, m.eventsOf(s).knownBy), append(times, m.eventsOf(s).otherAt)
 	}
+	if len(subjects) > 2 { // if a slot is freed just after it has refused a claim, the partitions seem to be locked
+		deadline = deadline.Add(firstRetry)
+	}
 	for _, at := range times {
 		if !at.After(time.Now()) {
 			deadline = later(deadline, at.Add(other))
