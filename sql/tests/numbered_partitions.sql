@@ -14,6 +14,8 @@ BEGIN
     PERFORM queen.configure_queue_v1('q', '{"numberedPartitions": 2}');
     PERFORM queen.configure_queue_v1('q', '{"numberedPartitions": 9}', p_dry_run => true);
     ASSERT pg_temp.partitions('q') = '{Default-0,Default-1}';
+    ASSERT pg_temp.refusal($c$SELECT queen.configure_queue_v1('q', '{"numberedPartitions": 1}', p_dry_run => true)$c$)
+        LIKE 'QN400 numberedPartitions %can only grow%', 'a dry run is refused as the change would be';
     ASSERT pg_temp.configure('q', '{"numberedPartitions": 3}') = 'accepted';
     ASSERT pg_temp.configure('q', '{"numberedPartitions": 3, "leaseTime": 5}', 'replace') = 'accepted';
     ASSERT pg_temp.configure('q', '{"numberedPartitions": 2}') LIKE 'QN400 numberedPartitions %can only grow%';

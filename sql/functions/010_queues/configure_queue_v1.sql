@@ -47,8 +47,8 @@ BEGIN
             'dryRun', true,
             'queueId', CASE WHEN v_known THEN v_result ->> 'queueId' ELSE '00000000-0000-0000-0000-000000000000' END,
             'retention', queen.get_retention_preview_v1(p_queue, p_tenant_id => p_tenant_id));
-        PERFORM queen._raise('QN000', 'dry run'); -- rolls back the change; variables keep their values
-    EXCEPTION WHEN SQLSTATE 'QN000' THEN
+        PERFORM queen._raise('QN001', 'dry run'); -- rolls back the change; variables keep their values
+    EXCEPTION WHEN SQLSTATE 'QN001' THEN -- a code that ends in 000 would match every error of its class
         v_timeout := set_config('lock_timeout', v_timeout, true);
         RETURN v_result;
     END;
