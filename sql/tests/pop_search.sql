@@ -169,6 +169,31 @@ BEGIN
     RESET enable_sort;
 END $$;
 
+-- To resume by id, the watermark and its repair sort only the seconds in which they start and stop.
+DO $$
+DECLARE
+    v_queue uuid := pg_temp.make('seconds', 500, '10 s');
+    v_read bigint;
+BEGIN
+    UPDATE queen.log_partitions p SET last_write_at = p.last_write_at - p.name::integer / 5 * interval '1 s' WHERE p.queue_id = v_queue;
+    INSERT INTO queen.consumer_watermarks (queue_id, consumer_group, last_empty_scan_at, updated_at) VALUES (v_queue, 'g', now() - interval '1 minute', 'epoch');
+    SET LOCAL enable_seqscan = off;
+    SET LOCAL enable_sort = off;
+    v_read := pg_stat_get_xact_tuples_fetched('queen.log_partitions_scan_idx'::regclass);
+    PERFORM queen._advance_watermark(v_queue, 'g', 10);
+    v_read := pg_stat_get_xact_tuples_fetched('queen.log_partitions_scan_idx'::regclass) - v_read;
+    ASSERT v_read BETWEEN 10 AND 100, format('the watermark read %s partitions', v_read);
+    RESET enable_seqscan;
+    RESET enable_sort;
+    DELETE FROM queen.consumer_watermarks w WHERE w.queue_id <> v_queue;
+    FOR i IN 1..3 LOOP
+        v_read := pg_stat_get_xact_tuples_fetched('queen.log_partitions_scan_idx'::regclass);
+        PERFORM queen.log_repair_searches_step_v1(120);
+        v_read := pg_stat_get_xact_tuples_fetched('queen.log_partitions_scan_idx'::regclass) - v_read;
+        ASSERT v_read BETWEEN 120 AND 200, format('step %s of the repair read %s partitions', i, v_read);
+    END LOOP;
+END $$;
+
 -- A partition gets its turn beside a backlog, even if retention keeps deleting all but its newest message. The group
 -- may or may not have a cursor there.
 DO $$

@@ -7,7 +7,8 @@
  * Locks:     as _mark_clock; the group's watermark lock, which a seek also takes; then the watermark row, or the queue
  *            row if there is none. Never waits.
  * Isolation: READ COMMITTED: the mark is chosen first, and everything else is read after the lock.
- * Bounds:    runs at most five times a second per group, unless it stopped after p_rows.
+ * Bounds:    runs at most five times a second per group, unless it stopped after p_rows. Also reads the other
+ *            partitions that were last written in the seconds in which it starts and stops.
  */
 CREATE OR REPLACE FUNCTION queen._advance_watermark(p_queue_id uuid, p_group text, p_rows integer DEFAULT NULL)
 RETURNS void
@@ -48,11 +49,14 @@ BEGIN
     -- A loop, so that it can stop when the list is full.
     FOR r_partition IN
         SELECT * FROM (
-            SELECT s.id, s.last_write_at, s.head_offset > coalesce(s.committed, -1) AS is_pending,
-                   (row_number() OVER (ORDER BY s.last_write_at, s.id ROWS CURRENT ROW) = p_rows) IS TRUE AS is_last
-            FROM queen._group_partitions(p_group) s
-            WHERE s.queue_id = p_queue_id AND (s.last_write_at, s.id) > (v_at, v_id) AND s.last_write_at < v_mark
-            ORDER BY s.last_write_at, s.id LIMIT p_rows
+            -- The partitions of each second must be sorted, so the cursors are read afterwards.
+            SELECT p.id, p.last_write_at,
+                   (SELECT s.head_offset > coalesce(s.committed, -1) FROM queen._group_partitions(p_group) s
+                    WHERE s.id = p.id) AS is_pending,
+                   (row_number() OVER (ORDER BY p.last_write_at, p.id ROWS CURRENT ROW) = p_rows) IS TRUE AS is_last
+            FROM queen.log_partitions p
+            WHERE p.queue_id = p_queue_id AND (p.last_write_at, p.id) > (v_at, v_id) AND p.last_write_at < v_mark
+            ORDER BY p.last_write_at, p.id LIMIT p_rows
         ) x
         WHERE x.is_pending OR x.is_last
     LOOP

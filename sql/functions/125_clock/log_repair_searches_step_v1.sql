@@ -8,7 +8,8 @@
  *
  * Locks:     the positions of the queues, and as _reset_watermark.
  * Isolation: READ COMMITTED only.
- * Bounds:    one scan of the watermarks; 15 queues, and about p_max_rows pairs of a partition and a group.
+ * Bounds:    one scan of the watermarks; 15 queues, and about p_max_rows pairs of a partition and a group. Also
+ *            reads the other partitions that were last written in the seconds in which it starts and stops.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level.
  */
 CREATE OR REPLACE FUNCTION queen.log_repair_searches_step_v1(p_max_rows integer DEFAULT 1500)
@@ -18,6 +19,7 @@ SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off
 SET enable_bitmapscan = off
+SET enable_sort = off
 SET jit = off
 AS $$
 DECLARE
