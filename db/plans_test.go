@@ -155,6 +155,7 @@ func TestCostIsLinear(t *testing.T) {
 	)
 	steps := []string{
 		`SELECT queen.push_v1('q', '1', 'p', md5(i::text))` + each,
+		`SELECT queen.push_v1('repeats', '1', 'p', 'same')` + each + `, queen.configure_queue_v1('repeats', '{"dedupWindowSeconds": 0}')`,
 		spread,
 		`SELECT queen.push_many_v1('q', '{1,2}', ARRAY['p', 'w' || i], ARRAY[md5('w' || i), 'a'])` + each,
 		`SELECT queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id)` + each + `, queen.pop_v1('q', i / i) m`,

@@ -35,7 +35,7 @@ const (
 	// slowly the test runs.
 	keepFresh = `DO $$
 		DECLARE
-			v_source text := pg_get_functiondef('queen._write_segments'::regproc);
+			v_source text := pg_get_functiondef('queen._stays_settled'::regproc);
 			v_limits text := $q$interval '0.2 s' ELSE '2 s'$q$;
 		BEGIN
 			ASSERT strpos(v_source, v_limits) > 0;

@@ -33,3 +33,10 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN array_remove(p_array, NULL) <> '{}' THEN p_array END
 $$;
 REVOKE ALL ON FUNCTION queen._unless_all_null(text[]) FROM PUBLIC;
+
+-- Returns an array of one element, or NULL for NULL. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._array_of(p_element anyelement) RETURNS anyarray
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT CASE WHEN p_element IS NOT NULL THEN ARRAY[p_element] END
+$$;
+REVOKE ALL ON FUNCTION queen._array_of(anyelement) FROM PUBLIC;

@@ -48,6 +48,24 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._find_stored(queen._placed_group[], text[]) FROM PUBLIC;
 
+-- Makes the two lookups of _find_stored for one id. If the result is false, that function would find nothing.
+CREATE OR REPLACE FUNCTION queen._has_hash(p_partition_id uuid, p_txns_start bigint, p_prefix text, p_hash bigint)
+RETURNS boolean
+LANGUAGE plpgsql VOLATILE
+SET enable_bitmapscan = on
+SET gin_fuzzy_search_limit = 0
+AS $$
+DECLARE
+    v_hashes bigint[];
+BEGIN
+    SELECT t.hashes INTO v_hashes FROM queen.log_txns t
+    WHERE t.partition_id = p_partition_id AND NOT t.out_of_order AND t.hi >= p_prefix AND t.base_offset >= p_txns_start
+    ORDER BY t.hi LIMIT 1;
+    PERFORM FROM queen.log_txns t WHERE t.out_of_order AND t.hashes @> ARRAY[p_hash];
+    RETURN FOUND OR (p_hash = ANY (v_hashes)) IS TRUE;
+END $$;
+REVOKE ALL ON FUNCTION queen._has_hash(uuid, bigint, text, bigint) FROM PUBLIC;
+
 -- Compares ids with the stored ones that have the same hash, and returns the result of _find_stored.
 CREATE OR REPLACE FUNCTION queen._confirm_matches(p_matches queen._hash_match[], p_ids text[]) RETURNS bigint[]
 LANGUAGE plpgsql VOLATILE AS $$

@@ -23,8 +23,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'a payload must not be null; write the JSON null', 'p_payloads');
     END IF;
     r_row := (queen._push_partition(queen._current_tenant(), p_queue, p_partition, ARRAY[p_payload::text],
-        CASE WHEN p_transaction_id IS NOT NULL THEN ARRAY[p_transaction_id] END,
-        CASE WHEN p_key IS NOT NULL THEN ARRAY[p_key] END,
+        queen._array_of(p_transaction_id), queen._array_of(p_key),
         p_headers => CASE WHEN p_headers IS NOT NULL THEN ARRAY[queen._headers_text(p_headers)] END))[1];
     IF r_row.code IS NOT NULL THEN
         PERFORM queen._raise(r_row.code, r_row.error);

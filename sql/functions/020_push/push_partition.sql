@@ -19,26 +19,34 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_queue_id uuid;
     v_window integer;
-    v_id uuid;
-    v_tid tid;
+    r_locked record;
+    v_rows queen.push_row[];
 BEGIN
     SELECT q.id, q.dedup_window_seconds INTO v_queue_id, v_window FROM queen.queues q
     WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled
       AND (q.spread_partitions = 0 OR p_partition <> 'Default');
     -- An ordered range forces the name index.
     IF p_skip_locked THEN
-        SELECT p.id, p.ctid INTO v_id, v_tid FROM queen.log_partitions p
+        SELECT p AS partition, p.ctid INTO r_locked FROM queen.log_partitions p
         WHERE p.queue_id = v_queue_id AND p.name BETWEEN p_partition AND p_partition
         ORDER BY p.name FOR NO KEY UPDATE SKIP LOCKED;
     ELSE
-        SELECT p.id, p.ctid INTO v_id, v_tid FROM queen.log_partitions p
+        SELECT p AS partition, p.ctid INTO r_locked FROM queen.log_partitions p
         WHERE p.queue_id = v_queue_id AND p.name BETWEEN p_partition AND p_partition
         ORDER BY p.name FOR NO KEY UPDATE;
     END IF;
     IF FOUND AND current_setting('transaction_isolation') = 'read committed' THEN
+        IF cardinality(p_payloads) = 1 THEN
+            v_rows := queen._append_one(r_locked.partition, r_locked.ctid, p_payloads, p_ids[1], p_keys[1],
+                p_headers[1], p_nonce, p_trace_ids[1]::uuid, p_producer_subs[1], v_window > 0);
+            IF v_rows IS NOT NULL THEN
+                RETURN v_rows;
+            END IF;
+        END IF;
         RETURN queen._append(
-            ARRAY[ROW(0, v_id, 1, cardinality(p_payloads), v_window, false, p_nonce)::queen._push_group], ARRAY[v_tid],
-            p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs, NULL, p_headers);
+            ARRAY[ROW(0, (r_locked.partition).id, 1, cardinality(p_payloads), v_window, false,
+                p_nonce)::queen._push_group],
+            ARRAY[r_locked.ctid], p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs, NULL, p_headers);
     END IF;
     RETURN queen._push(ARRAY[p_queue], ARRAY[p_partition], ARRAY[cardinality(p_payloads)], p_payloads, p_ids, p_keys,
         ARRAY[p_nonce], p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, ARRAY[p_sealed], p_headers);

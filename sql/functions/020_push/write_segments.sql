@@ -69,8 +69,7 @@ BEGIN
         UPDATE queen.log_partitions p
         SET last_write_at = greatest(p.last_write_at, date_trunc('second', h.last_stamp)),
             last_offset = h.last_offset, last_stamp = h.last_stamp, last_cum = h.cum_bytes,
-            settled = coalesce(p.last_stamp, '-infinity')
-                < h.last_stamp - CASE WHEN p.settled THEN interval '0.2 s' ELSE '2 s' END,
+            settled = queen._stays_settled(p.settled, p.last_stamp, h.last_stamp),
             oldest_live_at = coalesce(p.oldest_live_at, h.first_stamp),
             oldest_txn_at = coalesce(p.oldest_txn_at, h.first_stamp)
         FROM unnest(v_heads) h
@@ -80,3 +79,11 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._write_segments(queen._placed_group[], text[], text[], text[], text[], text[], uuid[],
     text[]) FROM PUBLIC;
+
+-- Reports whether a partition row is settled after a push at p_stamp has updated it. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._stays_settled(p_settled boolean, p_last_stamp timestamptz, p_stamp timestamptz)
+RETURNS boolean
+LANGUAGE sql STABLE PARALLEL SAFE AS $$
+    SELECT coalesce(p_last_stamp, '-infinity') < p_stamp - CASE WHEN p_settled THEN interval '0.2 s' ELSE '2 s' END
+$$;
+REVOKE ALL ON FUNCTION queen._stays_settled(boolean, timestamptz, timestamptz) FROM PUBLIC;

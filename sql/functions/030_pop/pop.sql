@@ -9,6 +9,7 @@ CREATE OR REPLACE FUNCTION queen._pop(r_pop queen._pop_request, p_ids uuid[], p_
 RETURNS queen.slice_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    r_one queen._batch;
     v_batches queen._batch[];
     v_slices queen.slice_row[];
 BEGIN
@@ -33,6 +34,14 @@ BEGIN
     ELSIF p_ids IS NULL THEN
         v_slices := (queen._search(r_pop)).slices;
     ELSE
+        IF cardinality(p_ids) = 1 AND queen._is_plain(r_pop) THEN
+            r_one := queen._claim_one(r_pop, p_ids[1], p_listed_at[1]);
+            v_slices := CASE WHEN r_one.last_offset = r_one.first_offset THEN queen._lease_one(r_pop, r_one)
+                WHEN r_one.last_offset IS NOT NULL THEN queen._deliver(r_pop, ARRAY[r_one]) END;
+            IF v_slices IS NOT NULL THEN
+                RETURN v_slices;
+            END IF;
+        END IF;
         -- If no batch was readable, _deliver has moved the cursors past them.
         LOOP
             v_batches := (queen._choose_batches(r_pop, queen._scan_list(r_pop, p_ids, p_listed_at))).batches;

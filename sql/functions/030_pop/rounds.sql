@@ -46,6 +46,15 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._load_round(queen._pop_request, boolean) FROM PUBLIC;
 
+-- Reports whether a pop that ended at r_last should call _save_round. Within a round, passing a few served partitions
+-- again is cheaper than saving the position on every pop. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._is_worth_saving(r_saved queen._round, r_last queen._batch) RETURNS boolean
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT r_last.round_started_at IS NULL OR r_last.visited > 8
+        OR r_saved.still_pending <> '{}' AND r_last.last_write_at IS NOT NULL
+$$;
+REVOKE ALL ON FUNCTION queen._is_worth_saving(queen._round, queen._batch) FROM PUBLIC;
+
 /*
  * Saves that the next pop continues at r_last, which this pop found after loading r_saved. A NULL r_last ends the
  * round. The position affects only the order of delivery among partitions.

@@ -4,6 +4,7 @@
 --
 -- Each scan looks at the group's cursor twice. The first look takes no lock, and passes over the partitions that are
 -- not ready. The second locks the cursor and checks it again, because another pop may have leased it in between.
+-- _first_ready and _claim_one repeat the conditions of the scans, and must change with them.
 
 -- Scans the given distinct partitions in order. If p_listed_at is given, one is left out if it has been served since
 -- its element of that array. One without a cursor is included even if it is empty, so that the group starts there now.
@@ -51,9 +52,7 @@ REVOKE ALL ON FUNCTION queen._scan_list(queen._pop_request, uuid[], timestamptz[
 -- Scans the partitions of a queue in the order of their last write, from the round's position on. A partition is left
 -- out if it has been served since the round started, or if all its pending messages are newer.
 CREATE OR REPLACE FUNCTION queen._scan_queue(r_pop queen._pop_request, r_round queen._round) RETURNS refcursor
-LANGUAGE plpgsql VOLATILE
-SET enable_incremental_sort = off
-AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_scan refcursor;
     v_now timestamptz := clock_timestamp();

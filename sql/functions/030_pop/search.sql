@@ -17,14 +17,33 @@ DECLARE
     r_last queen._batch;
     v_started_at timestamptz;
     v_shuffle boolean;
+    v_rolled_back uuid;
+    v_short boolean := r_pop.batch = 1 AND (r_pop.separate_leases OR r_pop.random_order) IS NOT TRUE
+        AND queen._is_plain(r_pop);
 BEGIN
     LOOP
         v_started_at := coalesce(r_round.started_at, clock_timestamp());
-        IF r_round.still_pending <> '{}' THEN
+        IF v_short THEN
+            r_last := queen._first_ready(r_pop, r_round);
+            IF queen._rolled_back(r_last.previous_locker) THEN
+                v_rolled_back := r_last.partition_id; -- the lock has replaced the trace, so the scans will not find it
+            ELSIF r_last.cursor_tid IS NOT NULL THEN
+                slices := queen._lease_one(r_pop, r_last);
+            END IF;
+            IF slices IS NOT NULL THEN
+                IF queen._is_worth_saving(r_saved, r_last) THEN
+                    PERFORM queen._save_round(r_pop, r_saved, r_last, v_started_at);
+                END IF;
+                is_full := true;
+                RETURN;
+            END IF;
+            v_short := r_last.partition_id IS NULL; -- the scans would find nothing either
+        END IF;
+        IF r_round.still_pending <> '{}' AND NOT v_short THEN
             r_chosen := queen._choose_batches(r_pop, queen._scan_list(r_pop, r_round.still_pending,
                 array_fill(r_round.started_at, ARRAY[cardinality(r_round.still_pending)])), r_chosen.batches);
         END IF;
-        IF r_chosen.is_full IS NOT TRUE THEN
+        IF r_chosen.is_full IS NOT TRUE AND NOT v_short THEN
             r_chosen := queen._choose_batches(r_pop, queen._scan_queue(r_pop, r_round), r_chosen.batches);
         END IF;
         EXIT WHEN r_chosen.is_full OR r_round.started_at IS NULL;
@@ -32,15 +51,15 @@ BEGIN
     END LOOP;
 
     -- The pop before this one may have failed on the first partition, so another gets a chance.
-    v_shuffle := r_chosen.batches IS NOT NULL
-        AND (r_pop.random_order OR queen._rolled_back(r_chosen.batches[1].previous_locker));
+    v_shuffle := r_chosen.batches IS NOT NULL AND (r_pop.random_order
+        OR r_chosen.batches[1].partition_id = v_rolled_back OR queen._rolled_back(r_chosen.batches[1].previous_locker));
     IF v_shuffle THEN
         r_chosen := queen._choose_batches(r_pop,
             queen._scan_list(r_pop, queen._shuffled_partitions(r_pop, r_chosen.batches[1].partition_id)));
     END IF;
     slices := CASE WHEN r_pop.has_controls THEN queen._deliver_within_limits(r_pop, r_chosen.batches)
         ELSE queen._deliver(r_pop, r_chosen.batches) END;
-    is_full := r_chosen.is_full AND cardinality(slices) > 0;
+    is_full := r_chosen.is_full IS TRUE AND cardinality(slices) > 0;
     IF slices IS NULL AND r_chosen.batches IS NOT NULL THEN
         SELECT s.slices, s.is_full INTO slices, is_full FROM queen._search(r_pop) s; -- the batches were unreadable
         RETURN;
@@ -55,9 +74,7 @@ BEGIN
         is_full := true;
     END LOOP;
     IF is_full THEN
-        -- Within a round, passing a few served partitions again is cheaper than saving the position on every pop.
-        IF r_last.round_started_at IS NULL OR r_last.visited > 8
-           OR r_saved.still_pending <> '{}' AND r_last.last_write_at IS NOT NULL THEN
+        IF queen._is_worth_saving(r_saved, r_last) THEN
             PERFORM queen._save_round(r_pop, r_saved, r_last, coalesce(r_last.round_started_at, v_started_at));
         END IF;
     ELSIF r_saved.started_at < v_started_at - interval '1 second' THEN

@@ -17,16 +17,20 @@ DECLARE
     r_row queen.completion_row;
     v_timeout text := queen._limit_lock_wait();
     v_ids uuid[] := queen._lease_partitions(p_lease_id);
-    v_size integer[] := ARRAY[cardinality(v_ids)];
+    v_group text := coalesce(left(p_group, 256), '__QUEUE_MODE__'); -- a longer name matches no group either
     v_tenant uuid := queen._current_tenant();
     v_item integer := 0;
 BEGIN
     IF current_setting('transaction_isolation') <> 'read committed' THEN
         PERFORM queen._require_read_committed();
+    ELSIF cardinality(v_ids) = 1
+       AND queen._complete_one(v_tenant, v_ids[1], v_group, p_lease_id, NULL, NULL) IS NOT NULL THEN
+        v_timeout := set_config('lock_timeout', v_timeout, true);
+        RETURN NEXT queen._ack_result(0, p_lease_released => true);
+        RETURN;
     END IF;
-    FOREACH r_row IN ARRAY queen._complete_leases(v_tenant, v_ids,
-        array_fill(coalesce(left(p_group, 256), '__QUEUE_MODE__'), v_size), -- a longer name matches no group either
-        array_fill(p_lease_id, v_size), p_offsets => NULL, p_skip_locked => false)
+    FOREACH r_row IN ARRAY queen._complete_leases(v_tenant, v_ids, array_fill(v_group, ARRAY[cardinality(v_ids)]),
+        array_fill(p_lease_id, ARRAY[cardinality(v_ids)]), p_offsets => NULL, p_skip_locked => false)
     LOOP
         IF r_row.error IS NOT NULL THEN
             -- _lease_partitions may return the partitions of other tenants, which must not show in the result.

@@ -56,6 +56,11 @@ BEGIN
     ELSIF NOT queen._is_list(p_stacks) THEN
         PERFORM queen._raise('QN400', 'p_stacks must have one dimension and begin at 1', 'p_stacks');
     END IF;
+    IF p_counts = '{1}' AND p_statuses[1] = 'completed' AND queen._complete_one(v_tenant, p_partition_ids[1],
+        p_consumer_groups[1], p_lease_ids[1], NULL, p_transaction_ids[1]) IS NOT NULL THEN
+        RETURN NEXT queen._ack_result(0, p_lease_released => true);
+        RETURN;
+    END IF;
     v_ends := queen._running_sums(p_counts);
     -- Whole batches are completed together. Without p_skip_locked, that could lock cursors out of order. Only the first
     -- group of a partition takes part, so that a later one cannot overtake it.

@@ -25,8 +25,15 @@ SET jit = off
 AS $$
 DECLARE
     r_row queen.completion_row;
+    v_completed bigint;
 BEGIN
     PERFORM queen._check_positions(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
+    v_completed := CASE WHEN cardinality(p_partition_ids) = 1 THEN queen._complete_one(queen._tenant(p_tenant_id),
+        p_partition_ids[1], p_consumer_groups[1], p_lease_ids[1], p_offsets[1], NULL) END;
+    IF v_completed IS NOT NULL THEN
+        RETURN NEXT queen._completion_result(0, p_lease_released => true, p_completed => v_completed);
+        RETURN;
+    END IF;
     FOREACH r_row IN ARRAY queen._complete_leases(queen._tenant(p_tenant_id), coalesce(p_partition_ids, '{}'),
         p_consumer_groups, p_lease_ids, p_offsets, p_skip_locked IS TRUE)
     LOOP

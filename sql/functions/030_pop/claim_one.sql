@@ -1,0 +1,53 @@
+-- Reports whether a request takes a lease, and no option or control affects what it may take. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._is_plain(r_pop queen._pop_request) RETURNS boolean
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT (r_pop.auto_ack OR r_pop.conflates OR r_pop.has_controls
+        OR greatest(r_pop.delay_seconds, r_pop.window_seconds) > 0) IS NOT TRUE
+$$;
+REVOKE ALL ON FUNCTION queen._is_plain(queen._pop_request) FROM PUBLIC;
+
+-- Reports whether a cursor is free, and nothing is recorded about the messages after it. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._is_clean(r_cursor queen.log_consumers) RETURNS boolean
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT r_cursor.worker_id IS NULL AND r_cursor.retry_at IS NULL AND r_cursor.attempt_offset IS NULL
+       AND r_cursor.skipped IS NULL
+       AND (greatest(r_cursor.isolated_to, r_cursor.handling_to) > r_cursor.committed) IS NOT TRUE
+$$;
+REVOKE ALL ON FUNCTION queen._is_clean(queen.log_consumers) FROM PUBLIC;
+
+/*
+ * The short path of _scan_list and _choose_batches for one partition of a plain request. Returns its batch, or NULL
+ * fields unless the partition is ready, its cursor is clean, and the batch is simply the offsets after the cursor.
+ *
+ * Locks:     the cursor, FOR UPDATE SKIP LOCKED, if it returns a batch.
+ */
+CREATE OR REPLACE FUNCTION queen._claim_one(r_pop queen._pop_request, p_id uuid, p_listed_at timestamptz)
+RETURNS queen._batch
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r queen._batch;
+BEGIN
+    SELECT p_id, p.name, p.log_start, p.head_offset, c.ctid, c.committed, c.committed + 1,
+           least(p.head_offset, c.committed + r_pop.batch)
+    INTO r.partition_id, r.partition, r.log_start, r.head_offset, r.cursor_tid, r.committed, r.first_offset,
+        r.last_offset
+    FROM (
+        SELECT x.name, x.log_start, x.restricted_to, CASE WHEN x.settled THEN x.last_offset ELSE coalesce((
+            SELECT s.end_offset FROM queen.log_segments s
+            WHERE s.partition_id = p_id AND s.base_offset >= greatest(x.last_offset + 1, x.log_start)
+            ORDER BY s.base_offset DESC LIMIT 1), x.last_offset) END AS head_offset
+        FROM queen.log_partitions x
+        -- IS TRUE rules out the indexes on queue_id.
+        WHERE x.id = p_id AND (x.queue_id = r_pop.queue_id) IS TRUE AND x.removed_frames = 0
+        OFFSET 0
+    ) p
+    CROSS JOIN LATERAL (
+        SELECT x.ctid, x.committed FROM queen.log_consumers x
+        WHERE x.partition_id = p_id AND x.consumer_group = r_pop.consumer_group AND queen._is_clean(x)
+          AND x.committed >= greatest(p.log_start - 1, p.restricted_to) AND x.committed < p.head_offset
+          AND (x.claimed_at BETWEEN p_listed_at AND clock_timestamp()) IS NOT TRUE
+        FOR UPDATE SKIP LOCKED
+    ) c;
+    RETURN r;
+END $$;
+REVOKE ALL ON FUNCTION queen._claim_one(queen._pop_request, uuid, timestamptz) FROM PUBLIC;

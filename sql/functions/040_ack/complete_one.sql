@@ -1,0 +1,63 @@
+/*
+ * The short path of _advance_cursors for one whole lease. Returns the number of offsets that it covered. p_offset, if
+ * given, must be its end, and p_transaction_id must identify its only message. Returns NULL, having written nothing, if
+ * the cursor is locked, the lease is conflated, partly completed or not active, or the partition is not the tenant's.
+ * With p_offset it also declines a compacted partition, where the result would not be the number of messages.
+ *
+ * Locks:     the cursor, FOR UPDATE SKIP LOCKED; see also _touch_group. Never waits.
+ * Isolation: READ COMMITTED.
+ */
+CREATE OR REPLACE FUNCTION queen._complete_one(
+    p_tenant_id uuid, p_partition_id uuid, p_group text, p_lease_id text, p_offset bigint, p_transaction_id text
+) RETURNS bigint
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_queue_id uuid;
+    v_touched boolean; -- _touch_group would do nothing
+    v_tid tid;
+    v_end bigint;
+    v_offsets bigint;
+    v_hash bigint;
+    v_was_long boolean;
+BEGIN
+    SELECT p.queue_id, EXISTS (
+        SELECT FROM queen.group_activity a
+        WHERE a.queue_id = p.queue_id AND a.consumer_group = p_group
+          AND a.last_active_at > clock_timestamp() - interval '1 second')
+    INTO v_queue_id, v_touched
+    FROM queen.log_partitions p
+    WHERE p.id = p_partition_id AND (p.removed_frames = 0 OR p_offset IS NULL)
+      AND (SELECT q.tenant_id = p_tenant_id AND q.deleted_at IS NULL FROM queen.queues q WHERE q.id = p.queue_id);
+    IF NOT FOUND THEN
+        RETURN NULL;
+    END IF;
+    SELECT c.ctid, c.batch_end, c.batch_end - c.committed INTO v_tid, v_end, v_offsets FROM queen.log_consumers c
+    WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group AND c.worker_id = p_lease_id COLLATE "C"
+      AND c.lease_expires_at > clock_timestamp() AND c.attempt_offset = c.committed + 1 AND NOT c.lease_conflated
+      AND c.batch_end = coalesce(p_offset, CASE WHEN p_transaction_id IS NULL THEN c.batch_end END, c.attempt_offset)
+    FOR UPDATE SKIP LOCKED;
+    IF NOT FOUND THEN
+        RETURN NULL;
+    ELSIF p_transaction_id IS NOT NULL THEN
+        SELECT t.hashes[v_end - t.base_offset + 1] INTO v_hash FROM queen.log_txns t
+        WHERE t.partition_id = p_partition_id AND t.base_offset BETWEEN v_end - 999 AND v_end
+        ORDER BY t.base_offset DESC LIMIT 1;
+        IF v_hash IS DISTINCT FROM hashtextextended(p_transaction_id COLLATE "C", queen._id_seed(p_partition_id)) THEN
+            RETURN NULL;
+        END IF;
+    END IF;
+    UPDATE queen.log_consumers c
+    SET committed = v_end, total_consumed = c.total_consumed + v_offsets, batch_end = NULL, worker_id = NULL,
+        lease_expires_at = NULL, completed_lease_id = c.worker_id, batch_retry_count = 0, last_error = NULL,
+        last_stack = NULL, stalled_since = NULL, attempt_offset = NULL, attempt_count = 0
+    WHERE c.ctid = v_tid
+    RETURNING queen._is_long_lease(c.lease_acquired_at, clock_timestamp()) INTO v_was_long;
+    IF NOT v_touched THEN
+        PERFORM queen._touch_group(v_queue_id, p_group);
+    END IF;
+    IF v_was_long THEN
+        PERFORM queen._record_lease_changes(ARRAY[p_partition_id], ARRAY[p_group]);
+    END IF;
+    RETURN v_offsets;
+END $$;
+REVOKE ALL ON FUNCTION queen._complete_one(uuid, uuid, text, text, bigint, text) FROM PUBLIC;
