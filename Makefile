@@ -51,7 +51,7 @@ install: build ## Install regent into PREFIX/bin (default ~/.local/bin)
 	install -m 755 bin/regent '$(DESTDIR)$(PREFIX)/bin/regent'
 	@case ":$$PATH:" in *':$(PREFIX)/bin:'*) ;; *) echo 'Add $(PREFIX)/bin to your PATH.' ;; esac
 
-dist: build extension ## Write archives, the wheel and the npm tarball, with checksums, to bin/dist (needs npm and python3)
+dist: build extension ## Write archives, wheels and npm packages, with checksums, to bin/dist (needs npm and python3)
 	GO='$(GO)' VERSION='$(VERSION)' GO_LDFLAGS='$(LDFLAGS)' .tools/dist $(PLATFORMS)
 
 image: ## Write a container image to bin/image.tar, without Docker; ARCH=arm64 chooses the processor
@@ -77,7 +77,7 @@ test-cluster: build ## Fail over a Patroni cluster under load and account for ev
 	.tools/install-cluster
 	dir=$$(GO='$(GO)' .tools/released) && REGENT_RELEASED_DIR=$$dir $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/cluster
 
-test-dist: ## Check make install, this platform's archive and the clients' packages (needs npm and python3)
+test-dist: ## Check make install, this platform's archive, and the wheels and npm packages (needs npm and python3)
 	GO='$(GO)' .tools/test-dist
 
 test-deploy: image ## Run the image, and check the files in docs/deploy (Linux; needs root, python3 and micromamba)

@@ -56,7 +56,7 @@ func openDatabase(ctx context.Context, cfg api.Config, apply bool, log *slog.Log
 	if err = migrate.Check(ctx, conns); err == nil {
 		err = checkSettings(ctx, conns, log)
 	} else if errors.Is(err, migrate.ErrBehind) && !cfg.ReadOnly {
-		err = fmt.Errorf("%w; or let the server migrate, with Options.Migrate or --migrate", err)
+		err = fmt.Errorf("%w; or let the server migrate, with the option migrate or the flag --migrate", err)
 	}
 	if err != nil {
 		conns.Close()

@@ -17,7 +17,7 @@ import (
 	"regent.local/regent/db/dbtest/prerequisite"
 )
 
-const outboxPage = "../../docs/outbox.md"
+const outboxPage, embeddingPage = "../../docs/outbox.md", "../../docs/embedding.md"
 
 // packages lists, as shell commands, how a user of each language creates a project, adds a
 // database driver, and builds and runs a program. The README says how to install the client.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -53,7 +54,7 @@ func (p nodeProject) run(program string) string {
 
 func TestTypeScriptIntegration(t *testing.T) {
 	t.Parallel()
-	examples := append(codeBlocks(t, "ts/README.md", "ts"), codeBlocks(t, outboxPage, "ts")...)
+	examples := slices.Concat(codeBlocks(t, "ts/README.md", "ts"), codeBlocks(t, outboxPage, "ts"), codeBlocks(t, embeddingPage, "ts"))
 	stale, err := filepath.Glob(filepath.Join(nodeLibraries.dir, "example-*.ts"))
 	require.NoError(t, err)
 	for _, file := range stale {

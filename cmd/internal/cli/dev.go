@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -66,10 +67,15 @@ input is closed, it stops and deletes its data.
 	cmd.Flags().IntVar(&options.DatabasePort, "pg-port", 0, "PostgreSQL's port on 127.0.0.1 (default: a free one at each start)")
 	cmd.Flags().BoolVar(&options.Demo, "demo", false, "run a sample workload to explore in the console")
 	cmd.Flags().BoolVar(&temporary, "temporary", false, "run a disposable server for tests until standard input is closed")
+	excludeOtherFlags(cmd, "temporary", "pg-bin")
+	return cmd
+}
+
+// excludeOtherFlags makes it an error to combine a flag with any but the allowed ones.
+func excludeOtherFlags(cmd *cobra.Command, name string, allowed ...string) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		if f.Name != "temporary" && f.Name != "pg-bin" {
-			cmd.MarkFlagsMutuallyExclusive("temporary", f.Name)
+		if f.Name != name && !slices.Contains(allowed, f.Name) {
+			cmd.MarkFlagsMutuallyExclusive(name, f.Name)
 		}
 	})
-	return cmd
 }

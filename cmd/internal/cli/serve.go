@@ -101,7 +101,7 @@ Messages that the database permanently rejects move to the subdirectory
 func newServeCmd() *cobra.Command {
 	var listen listenFlags
 	var dsn string
-	var apply, readOnly bool
+	var apply, readOnly, child bool
 	cmd := &cobra.Command{
 		Use:   "serve",
 		Short: "Run the server on an existing PostgreSQL",
@@ -121,6 +121,9 @@ runs no workers.
 		Example: `  regent serve --dsn postgres://app@db.example/app --migrate`,
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if child {
+				return daemon.Child(cmd, build().Version)
+			}
 			cfg, err := listen.config(cmd)
 			if err != nil {
 				return err
@@ -138,5 +141,7 @@ runs no workers.
 	cmd.Flags().StringVar(&dsn, "dsn", "", "PostgreSQL connection string (default: DATABASE_URL, else PG_HOST, PG_PORT, ...)")
 	cmd.Flags().BoolVar(&apply, "migrate", false, "upgrade the schema before starting (default: QUEEN_APPLY_SCHEMA)")
 	cmd.Flags().BoolVar(&readOnly, "read-only", false, "serve only reads, usually from a standby (default: REGENT_READ_ONLY)")
+	cmd.Flags().BoolVar(&child, "child", false, "used by the Python and TypeScript clients to start their own server")
+	excludeOtherFlags(cmd, "child")
 	return cmd
 }

@@ -5,6 +5,7 @@ route. This module adds what one writes around it: a consume loop that renews it
 leases, batching, retries, and a stop that gives back what was not worked on.
 """
 
+import os
 import threading
 from collections.abc import Callable, Sequence
 from typing import Any, Self, Unpack
@@ -15,6 +16,7 @@ from ._async_client import AsyncRegent
 from ._batcher import Batcher
 from ._http import check
 from ._calls import Calls
+from ._embed import URL, ChildTransport, ClientOptions
 from ._kv import KV, AsyncKV, Entry, WriteResult
 from ._middleware import Delivery, HandlerMiddleware, Middleware, Outgoing, PushMiddleware
 from ._options import ConsumeOptions, Options
@@ -72,6 +74,29 @@ class Regent:
         self._checks = _steps.Checks()
         self._middleware = Middleware(tuple(push_middleware), tuple(handler_middleware))
 
+    @classmethod
+    def start(
+        cls,
+        dsn: str,
+        *,
+        migrate: bool = False,
+        pool_size: int | None = None,
+        program: str | os.PathLike[str] | None = None,
+        **options: Unpack[ClientOptions],
+    ) -> Self:
+        """Start a server for a database as a child process, and return its client when it is ready.
+
+        The server is restarted if it dies, and runs until close or the end of this process. A fork starts its own at
+        its first call. migrate installs or upgrades the schema, and pool_size limits the server's pool (default 4).
+        The program is the first of: the argument, REGENT_BIN, the package regent-server, and regent in PATH.
+
+        If the server cannot start, RuntimeError says why.
+        """
+        transport, client = ChildTransport(dsn, migrate, pool_size, program), cls(URL, **options)
+        transport.attach(client.rest)
+        transport.start()
+        return client
+
     def __enter__(self) -> Self:
         return self
 
@@ -79,7 +104,7 @@ class Regent:
         self.close()
 
     def close(self) -> None:
-        """Close the connections."""
+        """Close the connections, and stop the server if this client has started it."""
         self.rest.get_httpx_client().close()
 
     def push(self, queue: str, *items: Item) -> list[PushResult]:

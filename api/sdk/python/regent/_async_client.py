@@ -1,6 +1,7 @@
 """The asyncio client."""
 
 import asyncio
+import os
 from collections.abc import Callable, Sequence
 from typing import Any, Self, Unpack
 
@@ -8,6 +9,7 @@ import httpx
 
 from . import _fork, _http, _push, _steps, _transaction
 from ._calls import Calls
+from ._embed import URL, ChildTransport, ClientOptions
 from ._kv import AsyncKV
 from ._middleware import HandlerMiddleware, Middleware, PushMiddleware
 from ._options import ConsumeOptions, Options
@@ -46,6 +48,22 @@ class AsyncRegent:
         self._checks = _steps.Checks()
         self._middleware = Middleware(tuple(push_middleware), tuple(handler_middleware))
 
+    @classmethod
+    async def start(
+        cls,
+        dsn: str,
+        *,
+        migrate: bool = False,
+        pool_size: int | None = None,
+        program: str | os.PathLike[str] | None = None,
+        **options: Unpack[ClientOptions],
+    ) -> Self:
+        """Do the same as Regent.start without blocking the event loop."""
+        transport, client = ChildTransport(dsn, migrate, pool_size, program), cls(URL, **options)
+        transport.attach(client.rest)
+        await transport.start_async()
+        return client
+
     async def __aenter__(self) -> Self:
         return self
 
@@ -53,7 +71,7 @@ class AsyncRegent:
         await self.aclose()
 
     async def aclose(self) -> None:
-        """Close the connections."""
+        """Close the connections, and stop the server if this client has started it."""
         await self.rest.get_async_httpx_client().aclose()
 
     async def push(self, queue: str, *items: Item) -> list[PushResult]:

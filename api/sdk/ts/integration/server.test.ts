@@ -37,7 +37,7 @@ await test('a process that does not close its server ends and leaves nothing', a
 
 await test('a program that does not start is explained', async () => {
   const program = join(scratch, 'regent');
-  await assert.rejects(Server.start({ program }), /could not be run \(.*ENOENT\); install regent on the PATH, or set REGENT_BIN/);
+  await assert.rejects(Server.start({ program }), /could not be run \(.*ENOENT\); install the package regent-server-.*REGENT_BIN/);
   for (const [script, expected, startTimeoutMs] of [
     ['echo no PostgreSQL >&2; exit 2', /ended with status 2\nno PostgreSQL$/],
     ['true', /ended before it was ready/],

@@ -59,6 +59,24 @@ export interface RegentOptions extends MiddlewareOptions {
   fetch?: typeof fetch;
 }
 
+/** The options of Regent.start. */
+export interface StartOptions extends Omit<RegentOptions, 'token' | 'fetch'> {
+  /** Installs or upgrades the schema first. */
+  migrate?: boolean;
+  /** Limits the server's pool of connections. Default 4. */
+  poolSize?: number;
+  /** The regent program. The default is $REGENT_BIN, the package regent-server-PLATFORM-ARCH, or else regent on the PATH. */
+  program?: string;
+  /** Is told of restarts. Default console. */
+  logger?: { warn(text: string): void };
+}
+
+/** A client with its own server; see Regent.start. */
+export interface EmbeddedRegent extends Regent {
+  /** Stops the server, and resolves when it has ended. */
+  close(): Promise<void>;
+}
+
 /** One message to be pushed. */
 export interface Item<T> {
   /** The payload; it is encoded as JSON. */
@@ -101,6 +119,17 @@ export class Regent {
       }),
     );
     this.caller = new Caller(this.client, fromText(options.tries), fromText(options.timeoutMs), { ...options });
+  }
+
+  /**
+   * Starts a server for a database as a child process, and resolves to its client when it is ready. The server is
+   * restarted if it dies, and runs until close or the end of this process, which it does not delay.
+   */
+  static async start(dsn: string, options: StartOptions = {}): Promise<EmbeddedRegent> {
+    const { ChildTransport } = await import('./embed.js'); // other clients do not need its modules
+    const regent = new this('http://localhost', { ...options, fetch: (...request) => transport.fetch(...request) });
+    const transport = await ChildTransport.start(dsn, options);
+    return Object.assign(regent, { close: () => transport.close() });
   }
 
   /**

@@ -10,6 +10,7 @@ from typing import IO, Self, cast
 
 from .. import Regent
 from .._numbers import check_numbers
+from .._program import ADVICE, find_program
 
 _STOP_TIMEOUT = 60
 
@@ -17,7 +18,7 @@ _STOP_TIMEOUT = 60
 class Server:
     """Runs "regent dev --temporary", which has its own PostgreSQL, and waits at most timeout seconds for it.
 
-    The program is the first of: the argument, the environment variable REGENT_BIN, and regent in PATH. The server
+    The program is the first of: the argument, REGENT_BIN, the package regent-server, and regent in PATH. The server
     stops and deletes its data when it is closed, or when this process ends in any way.
     """
 
@@ -30,7 +31,7 @@ class Server:
 
     def __init__(self, program: str | os.PathLike[str] | None = None, *, timeout: float = 120):
         check_numbers(timeout=timeout)
-        program = os.fspath(program or os.environ.get("REGENT_BIN") or "regent")
+        program = find_program(program)
         self._log = tempfile.TemporaryFile()  # noqa: SIM115 - a pipe that nobody reads would block the server
         try:
             self._process = subprocess.Popen(
@@ -38,8 +39,7 @@ class Server:
             )
         except OSError as error:
             self._log.close()
-            advice = "put the program regent in PATH, or set REGENT_BIN to its path"
-            raise RuntimeError(f"cannot run {program!r} ({error.strerror}): {advice}") from error
+            raise RuntimeError(f"cannot run {program!r} ({error.strerror}): {ADVICE}") from error
         try:
             self.url, self.dsn = self._addresses(timeout)
         except ValueError as error:

@@ -4,10 +4,11 @@ import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { Regent, type RegentOptions } from '../index.js';
 import { checkNumbers, toNumber } from '../numbers.js';
+import { ADVICE, findProgram } from '../program.js';
 
 /** The options of Server.start. Those of a client apply to Server.client. */
 export interface ServerOptions extends RegentOptions {
-  /** The regent program. The default is $REGENT_BIN, or else regent on the PATH. */
+  /** The regent program. The default is that of Regent.start. */
   program?: string;
   /** How long the server may take to start. Default 120000. */
   startTimeoutMs?: number;
@@ -31,7 +32,7 @@ export class Server {
   static async start({ program, startTimeoutMs = 120_000, ...options }: ServerOptions = {}): Promise<Server> {
     checkNumbers({ tries: options.tries, timeoutMs: options.timeoutMs }, { unlimited: true });
     const timeoutMs = toNumber('startTimeoutMs', startTimeoutMs);
-    const child = new Child(program || process.env.REGENT_BIN || 'regent');
+    const child = new Child(findProgram(program));
     const { url, dsn } = await child.addresses(timeoutMs);
     child.keepAlive(false);
     return new Server(url, dsn, new Regent(url, options), child);
@@ -58,7 +59,7 @@ class Child {
     this.process = spawn(program, ['dev', '--temporary']);
     this.process.stderr.setEncoding('utf8').on('data', (text: string) => (this.log = (this.log + text).slice(-MAX_LOG_LENGTH)));
     this.ended = new Promise((resolve) => {
-      this.process.on('error', (error) => resolve(`could not be run (${error.message}); install regent on the PATH, or set REGENT_BIN`));
+      this.process.on('error', (error) => resolve(`could not be run (${error.message}); ${ADVICE}`));
       this.process.on('close', (status, signal) => resolve(status === 0 ? undefined : `ended with ${signal ?? `status ${status}`}`));
     });
   }

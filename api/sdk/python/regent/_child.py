@@ -1,0 +1,141 @@
+"""Runs "regent serve --child", and starts it again if it ends.
+
+The server reads its settings as a line of JSON, and prints one with its socket or an error. It stops at the next input,
+at the end of its input, or when this process is gone.
+"""
+
+import contextlib
+import json
+import logging
+import os
+import subprocess
+import threading
+import time
+from typing import IO, Any, cast
+
+from ._program import ADVICE
+
+_FIRST_DELAY = 0.1
+_MAX_DELAY = 10  # of a restart; a server that has run for as long is restarted after the first delay again
+_STOP_TIMEOUT = 20
+
+_log = logging.getLogger("regent")
+
+# A fork during the creation of a process would inherit a pipe whose end subprocess waits for.
+_spawning = threading.RLock()
+_generation = 0
+
+
+def _enter_fork() -> None:
+    global _spawning, _generation
+    _spawning, _generation = threading.RLock(), _generation + 1
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(
+        before=lambda: _spawning.acquire(), after_in_parent=lambda: _spawning.release(), after_in_child=_enter_fork
+    )
+
+
+def this_process() -> tuple[int, int]:
+    """Identify the process. It may have the id of a dead ancestor, and some servers fork without Python's hooks."""
+    return os.getpid(), _generation
+
+
+class Child:
+    """The server of one process. It is starting while it has neither a socket nor a failure."""
+
+    socket: str | None = None
+    failure: str | None = None
+    """Why the latest start has failed."""
+
+    def __init__(self, program: str, settings: dict[str, Any], environment: dict[str, str]):
+        self._program, self._environment, self._pid = program, environment, os.getpid()
+        self._settings = json.dumps(settings | {"parent": self._pid}).encode() + b"\n"
+        self._process: subprocess.Popen[bytes] | None = None
+        self._stopping = threading.Event()
+        self._thread = threading.Thread(target=self._supervise, name="regent", daemon=True)
+
+    def start(self) -> None:
+        self._thread.start()
+
+    def request_stop(self) -> None:
+        """Make the server stop, without waiting for it."""
+        self._stopping.set()
+        with _spawning:
+            self._send(b"\n")  # closing the pipe would not be enough, because forks inherit it
+
+    def stop(self) -> None:
+        """Return when the server has ended."""
+        self.request_stop()
+        self._thread.join(_STOP_TIMEOUT)
+        if self._thread.is_alive() and self._process:
+            self._process.kill()
+            self._thread.join()
+
+    def _supervise(self) -> None:
+        delay = _FIRST_DELAY
+        while True:
+            began = time.monotonic()
+            reason = self._run()
+            if time.monotonic() - began > _MAX_DELAY:
+                delay = _FIRST_DELAY
+            # The delay comes first, so that a failed first start, which stops the server, is not also logged.
+            if self._stopping.wait(delay) or self._inherited():
+                break
+            _log.warning("regent: restarting the server: %s", reason)
+            delay = min(2 * delay, _MAX_DELAY)
+        self.failure = self.failure or "the client is closed"
+
+    def _inherited(self) -> bool:
+        """Under gevent, this thread is a greenlet, which continues in a fork."""
+        return os.getpid() != self._pid
+
+    def _run(self) -> str:
+        """Run one process until it ends, and return the reason."""
+        try:
+            with _spawning:
+                if self._stopping.is_set():
+                    return ""
+                # In a session of its own, it does not receive the signals of the terminal.
+                process = self._process = subprocess.Popen(
+                    [self._program, "serve", "--child"],
+                    stdin=subprocess.PIPE,
+                    stdout=subprocess.PIPE,
+                    bufsize=0,
+                    env=self._environment,
+                    start_new_session=True,
+                )
+                self._send(self._settings)
+        except OSError as error:
+            self.failure = f"cannot run {self._program!r} ({error.strerror}): {ADVICE}"
+            return self.failure
+        with process:
+            report = _parse(cast(IO[bytes], process.stdout).readline())
+            if socket := report.get("socket"):
+                self.socket, self.failure = socket, None
+            else:
+                self._send(b"\n")
+            status = process.wait()
+        ended = f"{self._program} ended with {f'signal {-status}' if status < 0 else f'status {status}'}"
+        if not socket:
+            self.failure = report.get("error") or f"{ended} before it was ready; see the standard error stream"
+            return self.failure
+        self.socket = None
+        if not self._inherited():  # a server that was killed has left these
+            with contextlib.suppress(OSError):
+                os.remove(socket)
+                os.rmdir(os.path.dirname(socket))
+        return ended
+
+    def _send(self, data: bytes) -> None:
+        if self._process:
+            with contextlib.suppress(OSError, ValueError):  # it has ended
+                cast(IO[bytes], self._process.stdin).write(data)
+
+
+def _parse(line: bytes) -> dict[str, str]:
+    try:
+        return dict(json.loads(line))
+    except (ValueError, TypeError):
+        return {}

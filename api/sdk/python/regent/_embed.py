@@ -1,0 +1,182 @@
+"""Sends a client's requests to a server that is a child of the calling process."""
+
+import asyncio
+import contextlib
+import os
+import sys
+import time
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from typing import Any, TypedDict, cast
+
+import httpx
+
+from ._child import Child, this_process
+from ._fork import LIMITS
+from ._middleware import HandlerMiddleware, PushMiddleware
+from ._program import find_program
+from ._types import RegentError
+from .rest.client import AuthenticatedClient
+
+URL = "http://localhost"  # only for the Host header
+
+_POLL_INTERVAL = 0.005  # polling works in every thread, event loop and fork
+_NOTICE_TIME = 1  # how long a refused request waits for the end of its server to be noticed
+_PIECE_SIZE = 1 << 18
+
+
+class ClientOptions(TypedDict, total=False):
+    """The options of a client that also apply to one with its own server."""
+
+    tries: int | None
+    timeout: float
+    push_middleware: Sequence[PushMiddleware]
+    handler_middleware: Sequence[HandlerMiddleware]
+
+
+@dataclass
+class _Connections:
+    """The connections of one process to one socket."""
+
+    socket: str
+    blocking: httpx.HTTPTransport
+    awaitable: httpx.AsyncHTTPTransport
+
+
+class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
+    """Gives each process its own server. A request waits while that starts, and fails if the latest start has."""
+
+    def __init__(self, dsn: str, migrate: bool, pool_size: int | None, program: str | os.PathLike[str] | None):
+        if sys.platform == "win32":
+            raise RuntimeError("the server does not run on Windows: use WSL, or connect to a server by its URL")
+        for name, value, kind in (("dsn", dsn, str), ("migrate", migrate, bool), ("pool_size", pool_size or 0, int)):
+            if not isinstance(value, kind):
+                raise TypeError(f"{name} must be of type {kind.__name__}, not {type(value).__name__}")
+        if pool_size is not None and pool_size < 1:
+            raise ValueError(f"pool_size must be at least 1, not {pool_size}")
+        settings = {"dsn": dsn, "migrate": migrate, "poolSize": int(pool_size or 0)}
+        self._arguments = find_program(program), settings, dict(os.environ)
+        # A fork leaves alone what it has inherited, because its parent still uses that.
+        self._children: dict[tuple[int, int], Child] = {}
+        self._connections: dict[tuple[int, int], _Connections] = {}
+
+    def attach(self, rest: AuthenticatedClient) -> None:
+        """Send all requests of a client here, including those of both kinds of generated functions."""
+        settings = {"base_url": URL, "timeout": rest._timeout, "transport": self}
+        rest.set_httpx_client(httpx.Client(**cast(Any, settings)))
+        rest.set_async_httpx_client(httpx.AsyncClient(**cast(Any, settings)))
+
+    def start(self) -> None:
+        """Return when the server is ready."""
+        with self._starting() as child:
+            while not (child.socket or child.failure):
+                time.sleep(_POLL_INTERVAL)
+
+    async def start_async(self) -> None:
+        with self._starting() as child:
+            while not (child.socket or child.failure):
+                await asyncio.sleep(_POLL_INTERVAL)
+
+    @contextlib.contextmanager
+    def _starting(self) -> Iterator[Child]:
+        child = self._child()
+        try:
+            yield child
+            if child.failure:
+                raise RuntimeError(f"the server cannot start: {child.failure}")
+        except BaseException:
+            child.request_stop()
+            raise
+
+    def _child(self) -> Child:
+        if (process := this_process()) not in self._children:
+            child = Child(*self._arguments)
+            if self._children.setdefault(process, child) is child:  # another thread may have been first
+                child.start()
+        return self._children[process]
+
+    def handle_request(self, request: httpx.Request) -> httpx.Response:
+        wait = _Wait(self._child(), request)
+        if int(request.headers.get("Content-Length", 0)) > _PIECE_SIZE:
+            request.stream = _Pieces(request.read())
+        while True:
+            if socket := wait.socket():
+                current, stale = self._connect(socket)
+                if stale:
+                    stale.blocking.close()
+                with wait.unless_refused(socket):
+                    return current.blocking.handle_request(request)
+            time.sleep(_POLL_INTERVAL)
+
+    async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
+        wait = _Wait(self._child(), request)
+        while True:
+            if socket := wait.socket():
+                current, stale = self._connect(socket)
+                if stale:
+                    await stale.awaitable.aclose()
+                with wait.unless_refused(socket):
+                    return await current.awaitable.handle_async_request(request)
+            await asyncio.sleep(_POLL_INTERVAL)
+
+    def _connect(self, socket: str) -> tuple[_Connections, _Connections | None]:
+        """Return the connections to a socket, and those that they replace."""
+        previous = self._connections.get(this_process())
+        if previous and previous.socket == socket:
+            return previous, None
+        options: dict[str, Any] = {"uds": socket, "limits": LIMITS, "verify": False}  # no TLS, so load no certificates
+        current = _Connections(socket, httpx.HTTPTransport(**options), httpx.AsyncHTTPTransport(**options))
+        self._connections[this_process()] = current
+        return current, previous
+
+    def close(self) -> None:
+        if connections := self._connections.get(this_process()):
+            connections.blocking.close()
+        if child := self._children.get(this_process()):
+            child.stop()
+
+    async def aclose(self) -> None:
+        if child := self._children.get(this_process()):
+            child.request_stop()  # also if this task is canceled
+            if connections := self._connections.get(this_process()):
+                await connections.awaitable.aclose()
+            await asyncio.to_thread(child.stop)
+
+
+class _Pieces(httpx.ByteStream):
+    """A large body. httpx copies what remains of a piece after each write, and a Unix socket takes little at once."""
+
+    def __iter__(self) -> Iterator[bytes]:
+        for body in super().__iter__():
+            for start in range(0, len(body), _PIECE_SIZE):
+                yield body[start : start + _PIECE_SIZE]
+
+
+class _Wait:
+    """The wait of one request for a server that accepts it."""
+
+    def __init__(self, child: Child, request: httpx.Request):
+        self._child, self._began = child, time.monotonic()
+        self._timeout: float | None = request.extensions.get("timeout", {}).get("connect")
+        self._refusals: dict[str, float] = {}
+
+    def socket(self) -> str | None:
+        """Return the socket to try, or None to wait."""
+        socket, failure = self._child.socket, self._child.failure
+        if socket:
+            return socket
+        if failure or (self._timeout is not None and time.monotonic() - self._began > self._timeout):
+            raise RegentError(f"the server is not running: {failure or 'it is still starting'}", 503, "QN503", True)
+        return None
+
+    @contextlib.contextmanager
+    def unless_refused(self, socket: str) -> Iterator[None]:
+        """Suppress the refusal of a server that has just ended. Nothing was sent, so any request can be repeated."""
+        try:
+            yield
+        except httpx.ConnectError:
+            if time.monotonic() - self._refusals.setdefault(socket, time.monotonic()) > _NOTICE_TIME:
+                raise
+        except (httpx.NetworkError, httpx.RemoteProtocolError) as error:
+            text = f"lost the connection to the server, which may have applied the request: {error}"
+            raise type(error)(text) from error

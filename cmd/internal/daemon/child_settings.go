@@ -1,0 +1,88 @@
+package daemon
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"io"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"regent.local/regent/api"
+	"regent.local/regent/api/regentserver"
+	"regent.local/regent/cmd/internal/target"
+)
+
+// childPoolSize is below the default of Go, because these applications usually run a process for each processor.
+const childPoolSize = 4
+
+// childSettings are what the Python and TypeScript clients send. Arguments would show the password to other users.
+type childSettings struct {
+	DSN      string `json:"dsn"`
+	Migrate  bool   `json:"migrate"`
+	PoolSize int    `json:"poolSize"`
+	Parent   int    `json:"parent"` // the application's process id
+}
+
+// notInherited matches the variables that a child ignores. They belong to the application, or to another server: its
+// listener, authentication, spool, role and database.
+var notInherited = regexp.MustCompile(`^(PORT|QUEEN_BIND_ADDR|REGENT_(TLS|RATE|CORS)_.*|REGENT_CONSOLE|` +
+	`JWT_.*|REGENT_API_KEYS|QUEEN_TENANCY_HEADER|(REGENT_)?FILE_BUFFER_.*|REGENT_READ_ONLY|DB_POOL_SIZE|DATABASE_URL|PG_.*)$`)
+
+// driverInScheme matches the start of a SQLAlchemy URL, such as postgresql+psycopg://.
+var driverInScheme = regexp.MustCompile(`^(postgres(?:ql)?)\+\w+://`)
+
+// prismaParameter matches a parameter of a URL that only Prisma knows, and that does not concern the server.
+var prismaParameter = regexp.MustCompile(`^(schema|connection_limit|pool_timeout)=`)
+
+// plainURL converts the URL of an application's ORM. It leaves any other connection string unchanged.
+func plainURL(dsn string) string {
+	dsn = driverInScheme.ReplaceAllString(dsn, "$1://")
+	base, query, found := strings.Cut(dsn, "?")
+	if !found || !strings.HasPrefix(dsn, "postgres") {
+		return dsn
+	}
+	return base + "?" + strings.Join(slices.DeleteFunc(strings.Split(query, "&"), prismaParameter.MatchString), "&")
+}
+
+func readChildSettings(input *bufio.Reader) (s childSettings, err error) {
+	line, _ := input.ReadBytes('\n')
+	if json.Unmarshal(line, &s) != nil || s.Parent <= 0 || s.PoolSize < 0 {
+		return s, errors.New("--child expects the settings of a client library on standard input")
+	}
+	if strings.TrimSpace(s.DSN) == "" {
+		return s, errors.New("dsn is empty")
+	}
+	s.DSN = plainURL(s.DSN)
+	return s, target.CheckDSN("dsn", s.DSN)
+}
+
+// options completes the settings from the environment.
+func (s childSettings) options(logTo io.Writer, version string) (o regentserver.Options, err error) {
+	cfg, err := api.ConfigFromEnv(func(name string) (string, bool) {
+		if notInherited.MatchString(name) {
+			return "", false
+		}
+		return os.LookupEnv(name)
+	})
+	if err != nil {
+		return o, err
+	}
+	o = regentserver.Options{DSN: s.DSN, Migrate: s.Migrate, Configure: func(c *api.Config) {
+		cfg.Port, cfg.PoolSize = c.Port, cmp.Or(s.PoolSize, childPoolSize)
+		cfg.Console, cfg.Version, cfg.StopTimeout = api.ConsoleOff, version, childStop
+		*c = cfg
+	}}
+	// The log shares the application's standard error, so it has only problems unless more is asked for.
+	if _, known := logLevel(os.Getenv("LOG_LEVEL")); !known || os.Getenv("LOG_LEVEL") == "" {
+		_ = os.Setenv("LOG_LEVEL", "warn")
+	}
+	if o.Logger, err = newLogger(logTo, cfg.Ignored); err != nil {
+		return o, err
+	}
+	o.Archive, err = archiveFromEnv(o.Logger)
+	return o, err
+}
