@@ -60,6 +60,8 @@ sql:
           - {column: queen.found_push_row_v2.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.found_push_row_v2.keys, go_type: {type: string, pointer: true, slice: true}}
         rename:
+          queen_feed_row: FeedRow
+          queen_feed_step_row: FeedStepRow
           queen_found_push_row: FoundPushRow
           queen_changes_row_v2: ChangesRowV2
           queen_refusal_row: RefusalRow

@@ -17,8 +17,10 @@ import (
 
 	"regent.local/regent/api/internal/admission"
 	"regent.local/regent/api/internal/components"
+	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/pool"
+	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
@@ -92,6 +94,18 @@ func (s *Server) DrainSpool(ctx context.Context) (worked int, done bool, err err
 
 // TimersFired counts the results of a step of workers.Timers and wakes the pops that wait for its messages.
 func (s *Server) TimersFired(rows []db.TimerFireRow) { s.parts.Committer.TimersFired(rows) }
+
+// WatchFeed is the workers.FeedWatcher of this server. The feed waits as a pop of its group does.
+func (s *Server) WatchFeed(ctx context.Context, feed db.FeedRow, drain func(context.Context) error) error {
+	source := waiting.Source{QueueKey: ident.QueueKey{Tenant: feed.TenantID, Queue: feed.Queue}}
+	w := s.parts.Waiting.Enter(waiting.Key{Source: source, Group: feed.ConsumerGroup}, true)
+	defer w.Leave()
+	for {
+		if err := drain(ctx); err != nil || !w.Wait(ctx) {
+			return err
+		}
+	}
+}
 
 // TakeMetrics returns what the server counted since the previous flush. Until MetricsStored is
 // called, it returns the same flush with again set, so that a retry counts once. Calls must not overlap.

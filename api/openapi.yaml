@@ -567,6 +567,12 @@ components:
           type:
             - boolean
             - "null"
+        feedQueue:
+          description: Queue with numberedPartitions that receives a copy of every message, with the name of its partition as the key. Default empty, off.
+          maxLength: 250
+          type:
+            - string
+            - "null"
         groupIdleSeconds:
           description: "Seconds; default 0: a group never counts as idle. 1 to 299 are rejected."
           format: int32
@@ -5049,6 +5055,9 @@ components:
           examples:
             - false
           type: boolean
+        feedQueue:
+          description: "Queue with numberedPartitions that receives a copy of every message. Absent: none."
+          type: string
         groupIdleSeconds:
           description: "Time without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds; 0 means never. In seconds. Absent: 0."
           examples:
@@ -5339,6 +5348,9 @@ components:
           examples:
             - false
           type: boolean
+        feedQueue:
+          description: "Queue with numberedPartitions that receives a copy of every message. Absent: none."
+          type: string
         groupIdleSeconds:
           description: "Time without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds; 0 means never. In seconds. Absent: 0."
           examples:
@@ -11784,7 +11796,7 @@ paths:
       x-access-level: read-only
   /api/v1/consumer-groups/{group}:
     delete:
-      description: Returns 200 even if the group does not exist. Its next pop starts a new group.
+      description: Returns 200 even if the group does not exist. Its next pop starts a new group. Returns 409 for the group of a feedQueue.
       operationId: delete-consumer-group
       parameters:
         - description: Name of the consumer group, percent-encoded.
@@ -11844,6 +11856,15 @@ paths:
               schema:
                 $ref: "#/components/schemas/Error"
           description: The token's role may not do this, or a page of another origin calls.
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
         "429":
           content:
             application/json:
@@ -11992,7 +12013,7 @@ paths:
       x-access-level: read-only
   /api/v1/consumer-groups/{group}/queues/{queue}:
     delete:
-      description: Returns 200 even if the group or queue does not exist.
+      description: Returns 200 even if the group or queue does not exist. Returns 409 for the group of a feedQueue.
       operationId: delete-consumer-group-on-queue
       parameters:
         - description: Name of the consumer group, percent-encoded.
@@ -12062,6 +12083,15 @@ paths:
               schema:
                 $ref: "#/components/schemas/Error"
           description: The token's role may not do this, or a page of another origin calls.
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
         "429":
           content:
             application/json:
@@ -17699,7 +17729,7 @@ paths:
       x-access-level: read-only
   /api/v1/resources/queues/{queue}:
     delete:
-      description: Returns 200 even if the queue does not exist; check the field deleted.
+      description: Returns 200 even if the queue does not exist; check the field deleted. Returns 409 for the feedQueue of another queue.
       operationId: delete-queue
       parameters:
         - description: Name of the queue, percent-encoded.
@@ -17749,6 +17779,15 @@ paths:
               schema:
                 $ref: "#/components/schemas/Error"
           description: The token's role may not do this, or a page of another origin calls.
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
         "429":
           content:
             application/json:

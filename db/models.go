@@ -149,6 +149,21 @@ type ExtensionRow struct {
 	Locked    bool
 }
 
+// A queue with the option feedQueue, and the consumer group that copies its messages.
+type FeedRow struct {
+	QueueID       uuid.UUID
+	TenantID      uuid.UUID
+	Queue         string
+	ConsumerGroup string
+}
+
+// The result of one step of a feed. warnings names the messages that could not be copied, and those that retention deleted first.
+type FeedStepRow struct {
+	Copied   int32
+	Done     bool
+	Warnings []string
+}
+
 // A slice of one segment for the request entry with the zero-based index entry. The first row of each entry has no payloads, only the log bounds or an error. Message i has offset first_offset + i (offsets[i] after compaction) and id id_base + (offset - segment_base).
 type FetchRow struct {
 	Entry          int32

@@ -102,6 +102,8 @@ type Querier interface {
 	ExtendLease(ctx context.Context, arg ExtendLeaseParams) (LeaseRow, error)
 	// ExtendLeases extends the given leases without waiting for locks.
 	ExtendLeases(ctx context.Context, arg ExtendLeasesParams) ([]ExtensionRow, error)
+	// FeedStep copies the next messages of a queue to its feedQueue.
+	FeedStep(ctx context.Context, queueID uuid.UUID) (FeedStepRow, error)
 	// Fetch reads messages by offset. The first row of each entry has the bounds of its log.
 	Fetch(ctx context.Context, arg FetchParams) ([]FetchRow, error)
 	// FetchV2 is Fetch with the headers of each message. A nil partition means Default, unless the queue is spread.
@@ -219,6 +221,8 @@ type Querier interface {
 	ListDeadLetters(ctx context.Context, arg ListDeadLettersParams) ([]DeadLetterRow, error)
 	// ListEncryptedQueues returns the encrypted queues of all tenants.
 	ListEncryptedQueues(ctx context.Context) ([]EncryptedQueueRow, error)
+	// ListFeeds returns the queues of all tenants that have the option feedQueue.
+	ListFeeds(ctx context.Context) ([]FeedRow, error)
 	// ListGroupPins returns a page of the groups that completedRetentionSeconds waits for.
 	ListGroupPins(ctx context.Context, arg ListGroupPinsParams) ([]byte, error)
 	// ListGroupStats returns a page of consumer groups with their stored lag.

@@ -100,3 +100,13 @@ func TestRunMaintenanceRepairsWatermarks(t *testing.T) {
 		require.Equal(t, c.wrong, value(wrong), c.name)
 	}
 }
+
+func TestRunMaintenanceRunsFeeds(t *testing.T) {
+	t.Parallel()
+	d := dbtest.New(t)
+	conn := d.Conn(t)
+	execScript(t, conn, withOptions("topic", `{"numberedPartitions": 1}`)+withOptions("q", `{"feedQueue": "topic"}`)+
+		`SELECT count(*) FROM queen.push_many_v1('q', array_fill('1'::json, '{1500}'))`)
+	execScript(t, conn, `CALL queen.run_maintenance_v1()`)
+	poll(t, d, `SELECT count(*) = 1500 FROM queen.read_v2('topic', 'Default-0', 0, 5000)`)
+}

@@ -85,6 +85,20 @@ func TestIdleMaintenanceReadsNoPartitions(t *testing.T) {
 	}
 }
 
+// The scan watermark of a feed's group advances once no older transaction is open, including those of other tests.
+func TestIdleFeedReadsNoPartitions(t *testing.T) {
+	t.Parallel()
+	conn := dbtest.New(t).Conn(t)
+	execScript(t, conn, idleQueue+withOptions("topic", `{"numberedPartitions": 2}`)+withOptions("big", `{"feedQueue": "topic"}`)+
+		`UPDATE queen.log_consumers SET committed = 0; SELECT queen.log_mark_clock_v1()`)
+	step := func() {
+		execScript(t, conn, `SELECT FROM queen.log_list_feeds_v1() f, queen.log_feed_step_v1(f.queue_id)`)
+	}
+	for deadline := time.Now().Add(2 * time.Minute); partitionRowsRead(t, conn, step) >= 200; time.Sleep(100 * time.Millisecond) {
+		require.True(t, time.Now().Before(deadline), "the step keeps reading the partitions")
+	}
+}
+
 // Empty partitions that must be kept, here for their dead letters, are examined a batch at a time. The search still
 // reaches the one behind them.
 func TestCleanupReadsABatchOfKeptPartitions(t *testing.T) {

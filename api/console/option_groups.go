@@ -13,7 +13,7 @@ var optionTopics = []struct {
 }{
 	{"Delivery", []string{"leaseTime", "delayedProcessing", "windowBuffer", "minPopWaitTime"}},
 	{"Retries and dead letters", []string{"retryLimit", "retryBackoffMs", "retryBackoffMaxMs", "maxDeliveries", "deadLetterQueue", "dlqAfterMaxRetries", "deadLetterRetentionSeconds"}},
-	{"Pushes", []string{"dedupWindowSeconds", "spreadPartitions", "numberedPartitions", "encryptionEnabled"}},
+	{"Pushes", []string{"dedupWindowSeconds", "spreadPartitions", "numberedPartitions", "feedQueue", "encryptionEnabled"}},
 	{"Retention", []string{"retentionEnabled", "completedRetentionSeconds", "retentionSeconds", "retentionBytes", "retentionMessages", "groupIdleSeconds",
 		"maxWaitTimeSeconds", "retentionSinkHold", "retentionSinkHoldMaxSeconds"}},
 	{"Compaction", []string{"cleanupPolicy", "minCompactionLagSeconds", "deleteRetentionSeconds"}},

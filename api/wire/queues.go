@@ -36,6 +36,7 @@ type QueueSettings struct {
 	MaxDeliveries               int32  `json:"maxDeliveries,omitempty" doc:"Deliveries ending in an expired lease after which a message is dead-lettered; 0 means no limit. Absent: 0."`
 	SpreadPartitions            int32  `json:"spreadPartitions,omitempty" doc:"Number of partitions over which messages for the default partition are spread; 0 turns that off. Absent: 0."`
 	NumberedPartitions          int32  `json:"numberedPartitions,omitempty" doc:"Number of fixed partitions, among which a key selects as in Kafka's Java client; 0 if the queue has none. Absent: 0."`
+	FeedQueue                   string `json:"feedQueue,omitempty" doc:"Queue with numberedPartitions that receives a copy of every message. Absent: none."`
 }
 
 // QueueOptions are all options of a queue, in the words that configure takes.
@@ -81,6 +82,7 @@ type ConfigureOptions struct {
 	MaxDeliveries               *int32  `json:"maxDeliveries,omitempty" nullable:"true" minimum:"0" doc:"Deliveries ending in an expired lease after which a message is dead-lettered. Default 0, no limit."`
 	SpreadPartitions            *int32  `json:"spreadPartitions,omitempty" nullable:"true" minimum:"0" maximum:"1024" doc:"Number of partitions over which messages for the default partition are spread, so that they run in parallel and in no particular order. Default 0, off."`
 	NumberedPartitions          *int32  `json:"numberedPartitions,omitempty" nullable:"true" minimum:"0" maximum:"1024" doc:"Number of fixed partitions, Default-0 and up, among which a key selects as in Kafka's Java client. It can only grow, and excludes spreadPartitions. Default 0, off."`
+	FeedQueue                   *string `json:"feedQueue,omitempty" nullable:"true" maxLength:"250" doc:"Queue with numberedPartitions that receives a copy of every message, with the name of its partition as the key. Default empty, off."`
 }
 
 // ConfigureRequest is the body of configure.

@@ -66,6 +66,12 @@ BEGIN
     ASSERT (SELECT bool_and(p.partition = 'Default-' || v.hash % 1023)
         FROM vector v, queen.push_v2('widest', '1', p_key => v.key, p_headers => v.headers) p);
 
+    -- Other implementations have differed from the Java client for these keys.
+    PERFORM queen.configure_queue_v1('ten', '{"numberedPartitions": 10}');
+    ASSERT ARRAY(SELECT p.partition FROM queen.push_many_v1('ten', '{1,2}', p_keys => '{wu,thingäöüÄÖÜ}') p)
+        = '{Default-0,Default-2}';
+    ASSERT (SELECT p.partition FROM queen.push_v1('one', '1', p_key => '100:48069') p) = 'Default-9';
+
     ASSERT (SELECT bool_and(p.partition = 'Default-4')
         FROM unnest('{"not base64",AA,A===,====,AA==AA==,é===}'::text[]) h,
             queen.push_v2('one', '1', p_key => 'a', p_headers => jsonb_build_object('regent-kafka-key', h)) p),

@@ -113,13 +113,15 @@ func (h *groupHandler) register(api *router) {
 	route(api, auth.Admin, huma.Operation{
 		OperationID: "delete-consumer-group", Method: http.MethodDelete, Path: root + "/{group}", Tags: []string{"groups"},
 		Summary:     "Delete a consumer group from every queue",
-		Description: "Returns 200 even if the group does not exist. Its next pop starts a new group.",
+		Description: "Returns 200 even if the group does not exist. Its next pop starts a new group. Returns 409 for the group of a feedQueue.",
+		Errors:      []int{http.StatusConflict},
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeleteGroupResponse](api, "What was forgotten.", nil)},
 	}, h.deleteGroup)
 	route(api, auth.Admin, huma.Operation{
 		OperationID: "delete-consumer-group-on-queue", Method: http.MethodDelete, Path: root + "/{group}/queues/{queue}", Tags: []string{"groups"},
 		Summary:     "Delete a consumer group from one queue",
-		Description: "Returns 200 even if the group or queue does not exist.",
+		Description: "Returns 200 even if the group or queue does not exist. Returns 409 for the group of a feedQueue.",
+		Errors:      []int{http.StatusConflict},
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeleteGroupResponse](api, "What was forgotten.", nil)},
 	}, h.deleteGroupOnQueue)
 }

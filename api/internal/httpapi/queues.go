@@ -78,7 +78,8 @@ func (h *queueHandler) register(api *router) {
 	route(api, auth.Admin, huma.Operation{
 		OperationID: "delete-queue", Method: http.MethodDelete, Path: "/api/v1/resources/queues/{queue}", Tags: []string{"queues"},
 		Summary:     "Delete a queue with its messages, cursors and dead letters",
-		Description: "Returns 200 even if the queue does not exist; check the field deleted.",
+		Description: "Returns 200 even if the queue does not exist; check the field deleted. Returns 409 for the feedQueue of another queue.",
+		Errors:      []int{http.StatusConflict},
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeleteQueueResponse](api, "What was done.", wire.DeleteQueueResponse{Deleted: true, Queue: "orders", Existed: true})},
 	}, h.deleteQueue)
 }

@@ -165,6 +165,17 @@ func TestSpreadPartitionsInAManifest(t *testing.T) {
 	})
 }
 
+func TestManifestCreatesAFeedAndItsTarget(t *testing.T) {
+	eachBackend(t, func(s session) {
+		manifest := fmt.Sprintf("queue: %[1]s\noptions: {feedQueue: %[1]s-topic}\n---\nqueue: %[1]s-topic\noptions: {numberedPartitions: 2}\n", s.name)
+		require.Contains(s.t, s.pipe(0, manifest, "queue apply -f - --dry-run"), "feedQueue")
+		s.pipe(0, manifest, "queue apply -f -")
+		s.pipe(4, manifest, "queue apply -f -")
+		require.Contains(s.t, s.run(0, "queue export Q"), s.name+"-topic")
+		require.Contains(s.t, s.run(1, "queue delete --yes", s.name+"-topic"), "is the feedQueue of")
+	})
+}
+
 // During an upgrade, a load balancer can send the check for support and the push to different servers.
 func TestPushReportsHeadersThatAServerIgnored(t *testing.T) {
 	t.Parallel()

@@ -231,7 +231,7 @@ func configureQueue(cmd *cobra.Command, remote *target.Flags, format term.Format
 	}
 	defer c.Close()
 	if !req.DryRun && !yes {
-		plan, err := planQueue(cmd, c, manifestQueue{req: req}, false)
+		plan, err := planQueue(cmd, c, manifestQueue{req: req}, nil, false)
 		if err == nil {
 			err = plan.checkDataLoss()
 		}

@@ -126,9 +126,11 @@ func runApply(cmd *cobra.Command, f *applyFlags) error {
 		return err
 	}
 	defer c.Close()
+	// The target of a feed must be configured before its source, and has no feed itself.
+	slices.SortStableFunc(queues, func(a, b manifestQueue) int { return min(len(a.feedQueue()), 1) - min(len(b.feedQueue()), 1) })
 	plan := make([]applied, len(queues))
 	for i, q := range queues {
-		if plan[i], err = planQueue(cmd, c, q, f.dryRun); err != nil {
+		if plan[i], err = planQueue(cmd, c, q, plan[:i], f.dryRun); err != nil {
 			return fmt.Errorf("%s:%d: %w; nothing was changed", name, q.line, err)
 		}
 		printWarnings(cmd, q.req.Queue, plan[i].warnings)
@@ -176,10 +178,36 @@ func tryQueue(cmd *cobra.Command, c client.Client, req client.ConfigureRequest) 
 	return response, nil
 }
 
+// feedQueue returns the option of that name, or an empty string.
+func (q manifestQueue) feedQueue() (name string) {
+	_ = json.Unmarshal(q.req.Options["feedQueue"], &name) // the server reports a value of another type
+	return name
+}
+
+// tryAfter calls tryQueue for a queue that will be configured after the earlier ones. If one of those changes in a way
+// that decides whether it can be this queue's feedQueue, the server cannot validate that option yet.
+func tryAfter(cmd *cobra.Command, c client.Client, q manifestQueue, earlier []applied) (configured, error) {
+	if !slices.ContainsFunc(earlier, func(a applied) bool {
+		return a.Queue == q.feedQueue() && slices.ContainsFunc(a.Changes, func(change optionChange) bool {
+			return change.Option == "numberedPartitions" || change.Option == "encryptionEnabled"
+		})
+	}) {
+		return tryQueue(cmd, c, q.req)
+	}
+	req := q.req
+	req.Options = maps.Clone(req.Options)
+	delete(req.Options, "feedQueue")
+	after, err := tryQueue(cmd, c, req)
+	if err == nil {
+		after.Options["feedQueue"] = client.JSONText(q.feedQueue())
+	}
+	return after, err
+}
+
 // planQueue compares the requested configuration with the current one. It reads the current one
 // last, so that messages expiring between the two calls are not attributed to the change.
-func planQueue(cmd *cobra.Command, c client.Client, q manifestQueue, dryRun bool) (applied, error) {
-	after, err := tryQueue(cmd, c, q.req)
+func planQueue(cmd *cobra.Command, c client.Client, q manifestQueue, earlier []applied, dryRun bool) (applied, error) {
+	after, err := tryAfter(cmd, c, q, earlier)
 	if err != nil {
 		return applied{}, err
 	}

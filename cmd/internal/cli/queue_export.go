@@ -48,7 +48,7 @@ output is YAML on a terminal or with -o yaml, and otherwise JSON.`,
 func exportQueue(cmd *cobra.Command, c client.Client, name string) (exportedQueue, error) {
 	q := exportedQueue{Queue: name, Options: map[string]json.RawMessage{}}
 	// What an empty manifest would reset is what differs from the defaults.
-	reset, err := planQueue(cmd, c, manifestQueue{req: client.ConfigureRequest{Queue: name, Mode: "replace", Options: q.Options}}, true)
+	reset, err := planQueue(cmd, c, manifestQueue{req: client.ConfigureRequest{Queue: name, Mode: "replace", Options: q.Options}}, nil, true)
 	if err != nil {
 		return q, err
 	}

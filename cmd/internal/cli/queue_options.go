@@ -44,6 +44,7 @@ func optionFlags() []optionFlag {
 		{"max-deliveries", "maxDeliveries", "expired leases after which a message is dead-lettered; 0: unlimited", optInt, "0"},
 		{"spread-partitions", "spreadPartitions", "partitions over which messages without one are spread; 0: off", optInt, "0"},
 		{"numbered-partitions", "numberedPartitions", "fixed partitions, selected by key as in Kafka's Java client; can only grow", optInt, "0"},
+		{"feed-queue", "feedQueue", "queue with numbered partitions that receives a copy of every message", optText, ""},
 		{"dead-letter-queue", "deadLetterQueue", "keep messages that failed too often; to disable it, set --dlq-after-max-retries=false too", optBool, "true"},
 		{"dlq-after-max-retries", "dlqAfterMaxRetries", "the same as --dead-letter-queue; both must be false to disable dead letters", optBool, "true"},
 		{"delayed-processing", "delayedProcessing", "minimum age of a message before delivery", optSeconds, "0s"},

@@ -58,6 +58,13 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._timers_lock(uuid) FROM PUBLIC;
 
+-- Lets one session at a time run the feed of a queue. A step only tries it, and ending the feed waits for it.
+CREATE OR REPLACE FUNCTION queen._feed_lock(p_queue_id uuid) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT hashtextextended(p_queue_id::text COLLATE "C", 75)
+$$;
+REVOKE ALL ON FUNCTION queen._feed_lock(uuid) FROM PUBLIC;
+
 -- Serializes the writers of a stream query's state in one partition.
 CREATE OR REPLACE FUNCTION queen._stream_state_lock(p_query_id uuid, p_partition_id uuid) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$

@@ -4,9 +4,10 @@
  * counts as preceding the delete.
  *
  * Locks:     the queue row FOR NO KEY UPDATE; waits for a configuration change, but not for a push, pop or ack.
+ *            Then as _end_feed.
  * Isolation: READ COMMITTED only.
  * Bounds:    one row of queues, and the queue's groups.
- * Raises:    55P03 if the row stays locked for 5 s.
+ * Raises:    QN409 if the queue is the target of a feed; 55P03 if the row stays locked for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.delete_queue_v1(
     p_queue text,
@@ -23,7 +24,7 @@ BEGIN
     UPDATE queen.queues q SET deleted_at = clock_timestamp()
     WHERE q.tenant_id = v_tenant AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
     RETURNING * INTO r_queue;
-    PERFORM queen._remember_subscriptions(r_queue);
+    PERFORM queen._end_feed(r_queue), queen._remember_subscriptions(r_queue);
     v_timeout := set_config('lock_timeout', v_timeout, true);
     IF r_queue.id IS NULL THEN
         RETURN json_build_object(

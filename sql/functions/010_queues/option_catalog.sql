@@ -17,6 +17,9 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
             ('bool', 'boolean', NULL, NULL, NULL, 'true or false'),
             ('label', 'string', NULL, NULL, E'^[^\\x01-\\x1f\\x7f]{0,255}$',
                 'text of at most 255 characters, none of them a control character'),
+            -- With the prefix feed:, the name must fit into that of a consumer group.
+            ('feed', 'string', NULL, NULL, E'^[^\\x01-\\x1f\\x7f]{0,250}$',
+                'the name of a queue, of at most 250 characters'),
             ('policy', 'string', NULL, NULL, '^(delete|compact|compact,delete)$',
                 '"delete", "compact" or "compact,delete"'),
             ('sink', 'string', NULL, NULL, '^[A-Za-z0-9._-]{0,64}$',
@@ -59,7 +62,8 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         (30, 'retryBackoffMaxMs', 'retry_backoff_max_ms', 'count', '60000', NULL, NULL),
         (31, 'maxDeliveries', 'max_deliveries', 'count', '0', NULL, NULL),
         (32, 'spreadPartitions', 'spread_partitions', 'spread', '0', NULL, NULL),
-        (33, 'numberedPartitions', 'numbered_partitions', 'spread', '0', NULL, NULL)
+        (33, 'numberedPartitions', 'numbered_partitions', 'spread', '0', NULL, NULL),
+        (34, 'feedQueue', 'feed_queue', 'feed', '""', NULL, NULL)
     ) AS o (pos, key, column_name, kind, default_value, clamp_below, clamp_above)
     JOIN kind k ON k.name = o.kind
 $$;

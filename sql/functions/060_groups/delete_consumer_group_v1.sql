@@ -6,7 +6,8 @@
  *            for each.
  * Isolation: READ COMMITTED only.
  * Bounds:    one row per partition; without p_queue, one index lookup per partition of the tenant.
- * Raises:    QN400 for an invalid name or another isolation level; 55P03 if a cursor stays locked for 5 s.
+ * Raises:    QN400 for an invalid name or another isolation level; QN409 for the group of a feed; 55P03 if a cursor
+ *            stays locked for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.delete_consumer_group_v1(
     p_group text,
@@ -48,6 +49,7 @@ BEGIN
                 JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = p_group
                 WHERE p.queue_id = q.id))
         ORDER BY q.id);
+    PERFORM queen._require_no_feed(v_queue_ids, p_group);
     PERFORM pg_advisory_xact_lock(queen._watermark_lock(u.id, p_group)),
         pg_advisory_xact_lock(queen._cursors_lock(u.id, p_group))
     FROM unnest(v_queue_ids) u (id)

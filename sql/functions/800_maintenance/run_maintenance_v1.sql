@@ -17,24 +17,39 @@ DECLARE
     v_fence bigint;
     r_due queen.retention_due_row;
     r_walk queen.walk_row;
+    r_feed queen.feed_row;
+    v_warning text;
+    v_warnings text[];
     -- Use a qualified function instead of ||, which the caller's search_path could resolve to another user's
     -- operator.
     v_holder text := pg_catalog.concat('run_maintenance_v1/', pg_catalog.pg_backend_pid());
 BEGIN
     PERFORM queen.log_mark_clock_v1();
     COMMIT;
-    FOR v_step IN 1 .. p_max_steps
-    LOOP
+    FOR v_step IN 1 .. p_max_steps LOOP
         SELECT pg_catalog.bool_or(s.more) IS NOT TRUE INTO v_done FROM queen.log_fire_timers_step_v1() s;
         COMMIT;
         EXIT WHEN v_done;
     END LOOP;
+    FOR r_feed IN SELECT f.* FROM queen.log_list_feeds_v1() f LOOP
+        FOR v_step IN 1 .. p_max_steps LOOP
+            BEGIN
+                SELECT s.done, s.warnings INTO v_done, v_warnings FROM queen.log_feed_step_v1(r_feed.queue_id) s;
+            EXCEPTION WHEN OTHERS THEN
+                v_done := true; -- continue with the other tasks
+                v_warnings := ARRAY[sqlerrm];
+            END;
+            FOREACH v_warning IN ARRAY v_warnings LOOP
+                RAISE WARNING 'feed of queue %: %', r_feed.queue, v_warning;
+            END LOOP;
+            COMMIT;
+            EXIT WHEN v_done;
+        END LOOP;
+    END LOOP;
     FOREACH v_function IN ARRAY ARRAY['log_settle_heads_step_v1', 'log_fold_partition_events_step_v1',
         'log_purge_dead_letters_step_v1', 'log_expire_kv_step_v1', 'log_refresh_kv_usage_step_v1',
-        'log_reclaim_step_v1', 'log_expire_stream_state_step_v1', 'log_advance_compaction_step_v1']
-    LOOP
-        FOR v_step IN 1 .. p_max_steps
-        LOOP
+        'log_reclaim_step_v1', 'log_expire_stream_state_step_v1', 'log_advance_compaction_step_v1'] LOOP
+        FOR v_step IN 1 .. p_max_steps LOOP
             -- Dynamic SQL, because these steps differ only in their names.
             EXECUTE pg_catalog.format('SELECT s.done FROM queen.%I() s', v_function) INTO v_done;
             COMMIT;
@@ -66,10 +81,8 @@ BEGIN
         PERFORM queen.log_release_task_v1('retained_bytes', v_fence, true);
         COMMIT;
     END IF;
-    FOR v_id IN SELECT d.partition_id FROM queen.log_compact_due_v1(10000) d
-    LOOP
-        FOR v_step IN 1 .. p_max_steps
-        LOOP
+    FOR v_id IN SELECT d.partition_id FROM queen.log_compact_due_v1(10000) d LOOP
+        FOR v_step IN 1 .. p_max_steps LOOP
             -- A locked or corrupt partition must not stop other partitions or retention.
             BEGIN
                 SELECT s.done INTO v_done FROM queen.log_compact_step_v1(v_id) s;
@@ -83,7 +96,6 @@ BEGIN
             EXIT WHEN v_done;
         END LOOP;
     END LOOP;
-
     -- Retention finds due partitions by their watermarks, so these are repaired first.
     PERFORM queen.log_register_task_v1('retention_watermark', 86400000, true);
     SELECT c.fence INTO v_fence FROM queen.log_claim_task_v1('retention_watermark', v_holder) c;
@@ -113,10 +125,8 @@ BEGIN
         RAISE NOTICE 'retention is running elsewhere, or paused: see queen.maintenance_leases';
         RETURN;
     END IF;
-    FOR r_due IN SELECT d.* FROM queen.log_retention_due_v1(100000, p_resume => true) d
-    LOOP
-        FOR v_step IN 1 .. p_max_steps
-        LOOP
+    FOR r_due IN SELECT d.* FROM queen.log_retention_due_v1(100000, p_resume => true) d LOOP
+        FOR v_step IN 1 .. p_max_steps LOOP
             BEGIN
                 IF r_due.phase = 1 THEN
                     SELECT s.done INTO v_done
@@ -144,20 +154,17 @@ BEGIN
         EXIT WHEN NOT queen.log_renew_task_v1('retention', v_fence);
         COMMIT;
     END LOOP;
-    FOR v_step IN 1 .. p_max_steps
-    LOOP
+    FOR v_step IN 1 .. p_max_steps LOOP
         SELECT s.done INTO v_done FROM queen.log_cleanup_partitions_step_v1(p_resume => true) s;
         COMMIT;
         EXIT WHEN v_done;
     END LOOP;
-    FOR v_step IN 1 .. p_max_steps
-    LOOP
+    FOR v_step IN 1 .. p_max_steps LOOP
         SELECT s.done INTO v_done FROM queen.log_forget_groups_step_v1() s;
         COMMIT;
         EXIT WHEN v_done;
     END LOOP;
-    FOR v_step IN 1 .. p_max_steps
-    LOOP
+    FOR v_step IN 1 .. p_max_steps LOOP
         SELECT s.done INTO v_done FROM queen.log_purge_metrics_step_v1() s;
         COMMIT;
         EXIT WHEN v_done;

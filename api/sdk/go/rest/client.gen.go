@@ -1043,6 +1043,9 @@ type ConfigureOptions struct {
 	// EncryptionEnabled Default false.
 	EncryptionEnabled *bool `json:"encryptionEnabled,omitempty"`
 
+	// FeedQueue Queue with numberedPartitions that receives a copy of every message, with the name of its partition as the key. Default empty, off.
+	FeedQueue *string `json:"feedQueue,omitempty"`
+
 	// GroupIdleSeconds Seconds; default 0: a group never counts as idle. 1 to 299 are rejected.
 	GroupIdleSeconds *int32 `json:"groupIdleSeconds,omitempty"`
 
@@ -3696,6 +3699,9 @@ type QueueOptions struct {
 	// Example: false
 	EncryptionEnabled bool `json:"encryptionEnabled"`
 
+	// FeedQueue Queue with numberedPartitions that receives a copy of every message. Absent: none.
+	FeedQueue *string `json:"feedQueue,omitempty"`
+
 	// GroupIdleSeconds Time without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds; 0 means never. In seconds. Absent: 0.
 	//
 	// Example: 604800
@@ -3901,6 +3907,9 @@ type QueueSettings struct {
 	//
 	// Example: false
 	EncryptionEnabled bool `json:"encryptionEnabled"`
+
+	// FeedQueue Queue with numberedPartitions that receives a copy of every message. Absent: none.
+	FeedQueue *string `json:"feedQueue,omitempty"`
 
 	// GroupIdleSeconds Time without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds; 0 means never. In seconds. Absent: 0.
 	//
@@ -7850,7 +7859,7 @@ type ClientInterface interface {
 
 	// DeleteConsumerGroup Delete a consumer group from every queue
 	//
-	// Returns 200 even if the group does not exist. Its next pop starts a new group.
+	// Returns 200 even if the group does not exist. Its next pop starts a new group. Returns 409 for the group of a feedQueue.
 	//
 	// Corresponds with DELETE /api/v1/consumer-groups/{group} (the `DeleteConsumerGroup` operationId).
 	DeleteConsumerGroup(ctx context.Context, group string, params *DeleteConsumerGroupParams, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -7864,7 +7873,7 @@ type ClientInterface interface {
 
 	// DeleteConsumerGroupOnQueue Delete a consumer group from one queue
 	//
-	// Returns 200 even if the group or queue does not exist.
+	// Returns 200 even if the group or queue does not exist. Returns 409 for the group of a feedQueue.
 	//
 	// Corresponds with DELETE /api/v1/consumer-groups/{group}/queues/{queue} (the `DeleteConsumerGroupOnQueue` operationId).
 	DeleteConsumerGroupOnQueue(ctx context.Context, group string, queue string, params *DeleteConsumerGroupOnQueueParams, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -8345,7 +8354,7 @@ type ClientInterface interface {
 
 	// DeleteQueue Delete a queue with its messages, cursors and dead letters
 	//
-	// Returns 200 even if the queue does not exist; check the field deleted.
+	// Returns 200 even if the queue does not exist; check the field deleted. Returns 409 for the feedQueue of another queue.
 	//
 	// Corresponds with DELETE /api/v1/resources/queues/{queue} (the `DeleteQueue` operationId).
 	DeleteQueue(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -9222,7 +9231,7 @@ func (c *Client) ListLaggingPartitions(ctx context.Context, params *ListLaggingP
 
 // DeleteConsumerGroup Delete a consumer group from every queue
 //
-// Returns 200 even if the group does not exist. Its next pop starts a new group.
+// Returns 200 even if the group does not exist. Its next pop starts a new group. Returns 409 for the group of a feedQueue.
 //
 // Corresponds with DELETE /api/v1/consumer-groups/{group} (the `DeleteConsumerGroup` operationId).
 func (c *Client) DeleteConsumerGroup(ctx context.Context, group string, params *DeleteConsumerGroupParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -9256,7 +9265,7 @@ func (c *Client) GetConsumerGroup(ctx context.Context, group string, reqEditors 
 
 // DeleteConsumerGroupOnQueue Delete a consumer group from one queue
 //
-// Returns 200 even if the group or queue does not exist.
+// Returns 200 even if the group or queue does not exist. Returns 409 for the group of a feedQueue.
 //
 // Corresponds with DELETE /api/v1/consumer-groups/{group}/queues/{queue} (the `DeleteConsumerGroupOnQueue` operationId).
 func (c *Client) DeleteConsumerGroupOnQueue(ctx context.Context, group string, queue string, params *DeleteConsumerGroupOnQueueParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -10327,7 +10336,7 @@ func (c *Client) ListQueues(ctx context.Context, params *ListQueuesParams, reqEd
 
 // DeleteQueue Delete a queue with its messages, cursors and dead letters
 //
-// Returns 200 even if the queue does not exist; check the field deleted.
+// Returns 200 even if the queue does not exist; check the field deleted. Returns 409 for the feedQueue of another queue.
 //
 // Corresponds with DELETE /api/v1/resources/queues/{queue} (the `DeleteQueue` operationId).
 func (c *Client) DeleteQueue(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -19023,7 +19032,7 @@ type ClientWithResponsesInterface interface {
 
 	// DeleteConsumerGroupWithResponse Delete a consumer group from every queue
 	//
-	// Returns 200 even if the group does not exist. Its next pop starts a new group.
+	// Returns 200 even if the group does not exist. Its next pop starts a new group. Returns 409 for the group of a feedQueue.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -19041,7 +19050,7 @@ type ClientWithResponsesInterface interface {
 
 	// DeleteConsumerGroupOnQueueWithResponse Delete a consumer group from one queue
 	//
-	// Returns 200 even if the group or queue does not exist.
+	// Returns 200 even if the group or queue does not exist. Returns 409 for the group of a feedQueue.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -19572,7 +19581,7 @@ type ClientWithResponsesInterface interface {
 
 	// DeleteQueueWithResponse Delete a queue with its messages, cursors and dead letters
 	//
-	// Returns 200 even if the queue does not exist; check the field deleted.
+	// Returns 200 even if the queue does not exist; check the field deleted. Returns 409 for the feedQueue of another queue.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -21755,6 +21764,8 @@ type DeleteConsumerGroupReply struct {
 	JSON401 *Error
 	// JSON403 the response for an HTTP 403 `application/json` response
 	JSON403 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
 	// JSON429 the response for an HTTP 429 `application/json` response
 	JSON429 *Error
 	// JSON500 the response for an HTTP 500 `application/json` response
@@ -21785,6 +21796,11 @@ func (r DeleteConsumerGroupReply) GetJSON401() *Error {
 // GetJSON403 returns the response for an HTTP 403 `application/json` response
 func (r DeleteConsumerGroupReply) GetJSON403() *Error {
 	return r.JSON403
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r DeleteConsumerGroupReply) GetJSON409() *Error {
+	return r.JSON409
 }
 
 // GetJSON429 returns the response for an HTTP 429 `application/json` response
@@ -21949,6 +21965,8 @@ type DeleteConsumerGroupOnQueueReply struct {
 	JSON401 *Error
 	// JSON403 the response for an HTTP 403 `application/json` response
 	JSON403 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
 	// JSON429 the response for an HTTP 429 `application/json` response
 	JSON429 *Error
 	// JSON500 the response for an HTTP 500 `application/json` response
@@ -21979,6 +21997,11 @@ func (r DeleteConsumerGroupOnQueueReply) GetJSON401() *Error {
 // GetJSON403 returns the response for an HTTP 403 `application/json` response
 func (r DeleteConsumerGroupOnQueueReply) GetJSON403() *Error {
 	return r.JSON403
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r DeleteConsumerGroupOnQueueReply) GetJSON409() *Error {
+	return r.JSON409
 }
 
 // GetJSON429 returns the response for an HTTP 429 `application/json` response
@@ -26408,6 +26431,8 @@ type DeleteQueueReply struct {
 	JSON401 *Error
 	// JSON403 the response for an HTTP 403 `application/json` response
 	JSON403 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
 	// JSON429 the response for an HTTP 429 `application/json` response
 	JSON429 *Error
 	// JSON500 the response for an HTTP 500 `application/json` response
@@ -26438,6 +26463,11 @@ func (r DeleteQueueReply) GetJSON401() *Error {
 // GetJSON403 returns the response for an HTTP 403 `application/json` response
 func (r DeleteQueueReply) GetJSON403() *Error {
 	return r.JSON403
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r DeleteQueueReply) GetJSON409() *Error {
+	return r.JSON409
 }
 
 // GetJSON429 returns the response for an HTTP 429 `application/json` response
@@ -32769,7 +32799,7 @@ func (c *ClientWithResponses) ListLaggingPartitionsWithResponse(ctx context.Cont
 
 // DeleteConsumerGroupWithResponse Delete a consumer group from every queue
 //
-// Returns 200 even if the group does not exist. Its next pop starts a new group.
+// Returns 200 even if the group does not exist. Its next pop starts a new group. Returns 409 for the group of a feedQueue.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -32799,7 +32829,7 @@ func (c *ClientWithResponses) GetConsumerGroupWithResponse(ctx context.Context, 
 
 // DeleteConsumerGroupOnQueueWithResponse Delete a consumer group from one queue
 //
-// Returns 200 even if the group or queue does not exist.
+// Returns 200 even if the group or queue does not exist. Returns 409 for the group of a feedQueue.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -33684,7 +33714,7 @@ func (c *ClientWithResponses) ListQueuesWithResponse(ctx context.Context, params
 
 // DeleteQueueWithResponse Delete a queue with its messages, cursors and dead letters
 //
-// Returns 200 even if the queue does not exist; check the field deleted.
+// Returns 200 even if the queue does not exist; check the field deleted. Returns 409 for the feedQueue of another queue.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -36241,6 +36271,13 @@ func ParseDeleteConsumerGroupReply(rsp *http.Response) (*DeleteConsumerGroupRepl
 		}
 		response.JSON403 = &dest
 
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
 	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
 		var dest Error
 		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
@@ -36422,6 +36459,13 @@ func ParseDeleteConsumerGroupOnQueueReply(rsp *http.Response) (*DeleteConsumerGr
 			return nil, err
 		}
 		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
 
 	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
 		var dest Error
@@ -40641,6 +40685,13 @@ func ParseDeleteQueueReply(rsp *http.Response) (*DeleteQueueReply, error) {
 			return nil, err
 		}
 		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
 
 	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
 		var dest Error

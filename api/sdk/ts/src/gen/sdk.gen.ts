@@ -198,7 +198,7 @@ export const listLaggingPartitions = <ThrowOnError extends boolean = false>(opti
 /**
  * Delete a consumer group from every queue
  *
- * Returns 200 even if the group does not exist. Its next pop starts a new group.
+ * Returns 200 even if the group does not exist. Its next pop starts a new group. Returns 409 for the group of a feedQueue.
  */
 export const deleteConsumerGroup = <ThrowOnError extends boolean = false>(options: Options<DeleteConsumerGroupData, ThrowOnError>): RequestResult<DeleteConsumerGroupResponses, DeleteConsumerGroupErrors, ThrowOnError> => (options.client ?? client).delete<DeleteConsumerGroupResponses, DeleteConsumerGroupErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -220,7 +220,7 @@ export const getConsumerGroup = <ThrowOnError extends boolean = false>(options: 
 /**
  * Delete a consumer group from one queue
  *
- * Returns 200 even if the group or queue does not exist.
+ * Returns 200 even if the group or queue does not exist. Returns 409 for the group of a feedQueue.
  */
 export const deleteConsumerGroupOnQueue = <ThrowOnError extends boolean = false>(options: Options<DeleteConsumerGroupOnQueueData, ThrowOnError>): RequestResult<DeleteConsumerGroupOnQueueResponses, DeleteConsumerGroupOnQueueErrors, ThrowOnError> => (options.client ?? client).delete<DeleteConsumerGroupOnQueueResponses, DeleteConsumerGroupOnQueueErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -750,7 +750,7 @@ export const listQueues = <ThrowOnError extends boolean = false>(options?: Optio
 /**
  * Delete a queue with its messages, cursors and dead letters
  *
- * Returns 200 even if the queue does not exist; check the field deleted.
+ * Returns 200 even if the queue does not exist; check the field deleted. Returns 409 for the feedQueue of another queue.
  */
 export const deleteQueue = <ThrowOnError extends boolean = false>(options: Options<DeleteQueueData, ThrowOnError>): RequestResult<DeleteQueueResponses, DeleteQueueErrors, ThrowOnError> => (options.client ?? client).delete<DeleteQueueResponses, DeleteQueueErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

@@ -344,6 +344,10 @@ export type ConfigureOptions = {
      */
     encryptionEnabled?: boolean | null;
     /**
+     * Queue with numberedPartitions that receives a copy of every message, with the name of its partition as the key. Default empty, off.
+     */
+    feedQueue?: string | null;
+    /**
      * Seconds; default 0: a group never counts as idle. 1 to 299 are rejected.
      */
     groupIdleSeconds?: number | null;
@@ -2848,6 +2852,10 @@ export type QueueOptions = {
      */
     encryptionEnabled: boolean;
     /**
+     * Queue with numberedPartitions that receives a copy of every message. Absent: none.
+     */
+    feedQueue?: string;
+    /**
      * Time without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds; 0 means never. In seconds. Absent: 0.
      */
     groupIdleSeconds?: number;
@@ -3018,6 +3026,10 @@ export type QueueSettings = {
      * Payloads are stored encrypted from now on.
      */
     encryptionEnabled: boolean;
+    /**
+     * Queue with numberedPartitions that receives a copy of every message. Absent: none.
+     */
+    feedQueue?: string;
     /**
      * Time without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds; 0 means never. In seconds. Absent: 0.
      */
@@ -6265,6 +6277,10 @@ export type DeleteConsumerGroupErrors = {
      */
     403: Error;
     /**
+     * Conflict
+     */
+    409: Error;
+    /**
      * Too many calls of this key, subject or address.
      */
     429: Error;
@@ -6375,6 +6391,10 @@ export type DeleteConsumerGroupOnQueueErrors = {
      * The token's role may not do this, or a page of another origin calls.
      */
     403: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
     /**
      * Too many calls of this key, subject or address.
      */
@@ -9118,6 +9138,10 @@ export type DeleteQueueErrors = {
      * The token's role may not do this, or a page of another origin calls.
      */
     403: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
     /**
      * Too many calls of this key, subject or address.
      */

@@ -54,6 +54,8 @@ class ConfigureOptions:
             spread, so that they run in parallel and in no particular order. Default 0, off.
         numbered_partitions (int | None | Unset): Number of fixed partitions, Default-0 and up, among which a key
             selects as in Kafka's Java client. It can only grow, and excludes spreadPartitions. Default 0, off.
+        feed_queue (None | str | Unset): Queue with numberedPartitions that receives a copy of every message, with the
+            name of its partition as the key. Default empty, off.
     """
 
     cleanup_policy: None | str | Unset = UNSET
@@ -89,6 +91,7 @@ class ConfigureOptions:
     retry_backoff_ms: int | None | Unset = UNSET
     spread_partitions: int | None | Unset = UNSET
     numbered_partitions: int | None | Unset = UNSET
+    feed_queue: None | str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -290,6 +293,12 @@ class ConfigureOptions:
         else:
             numbered_partitions = self.numbered_partitions
 
+        feed_queue: None | str | Unset
+        if isinstance(self.feed_queue, Unset):
+            feed_queue = UNSET
+        else:
+            feed_queue = self.feed_queue
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
@@ -359,6 +368,8 @@ class ConfigureOptions:
             field_dict["spreadPartitions"] = spread_partitions
         if numbered_partitions is not UNSET:
             field_dict["numberedPartitions"] = numbered_partitions
+        if feed_queue is not UNSET:
+            field_dict["feedQueue"] = feed_queue
 
         return field_dict
 
@@ -691,6 +702,15 @@ class ConfigureOptions:
             d.pop("numberedPartitions", UNSET)
         )
 
+        def _parse_feed_queue(data: object) -> None | str | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(None | str | Unset, data)
+
+        feed_queue = _parse_feed_queue(d.pop("feedQueue", UNSET))
+
         configure_options = cls(
             cleanup_policy=cleanup_policy,
             completed_retention_seconds=completed_retention_seconds,
@@ -725,6 +745,7 @@ class ConfigureOptions:
             retry_backoff_ms=retry_backoff_ms,
             spread_partitions=spread_partitions,
             numbered_partitions=numbered_partitions,
+            feed_queue=feed_queue,
         )
 
         configure_options.additional_properties = d

@@ -68,6 +68,7 @@ class QueueOptions:
             0 turns that off. Absent: 0.
         numbered_partitions (int | Unset): Number of fixed partitions, among which a key selects as in Kafka's Java
             client; 0 if the queue has none. Absent: 0.
+        feed_queue (str | Unset): Queue with numberedPartitions that receives a copy of every message. Absent: none.
     """
 
     completed_retention_seconds: int
@@ -103,6 +104,7 @@ class QueueOptions:
     retry_backoff_ms: int | Unset = UNSET
     spread_partitions: int | Unset = UNSET
     numbered_partitions: int | Unset = UNSET
+    feed_queue: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -172,6 +174,8 @@ class QueueOptions:
 
         numbered_partitions = self.numbered_partitions
 
+        feed_queue = self.feed_queue
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -223,6 +227,8 @@ class QueueOptions:
             field_dict["spreadPartitions"] = spread_partitions
         if numbered_partitions is not UNSET:
             field_dict["numberedPartitions"] = numbered_partitions
+        if feed_queue is not UNSET:
+            field_dict["feedQueue"] = feed_queue
 
         return field_dict
 
@@ -295,6 +301,8 @@ class QueueOptions:
 
         numbered_partitions = d.pop("numberedPartitions", UNSET)
 
+        feed_queue = d.pop("feedQueue", UNSET)
+
         queue_options = cls(
             completed_retention_seconds=completed_retention_seconds,
             dead_letter_queue=dead_letter_queue,
@@ -329,6 +337,7 @@ class QueueOptions:
             retry_backoff_ms=retry_backoff_ms,
             spread_partitions=spread_partitions,
             numbered_partitions=numbered_partitions,
+            feed_queue=feed_queue,
         )
 
         queue_options.additional_properties = d

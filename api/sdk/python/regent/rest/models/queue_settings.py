@@ -66,6 +66,7 @@ class QueueSettings:
             0 turns that off. Absent: 0.
         numbered_partitions (int | Unset): Number of fixed partitions, among which a key selects as in Kafka's Java
             client; 0 if the queue has none. Absent: 0.
+        feed_queue (str | Unset): Queue with numberedPartitions that receives a copy of every message. Absent: none.
     """
 
     completed_retention_seconds: int
@@ -99,6 +100,7 @@ class QueueSettings:
     retry_backoff_ms: int | Unset = UNSET
     spread_partitions: int | Unset = UNSET
     numbered_partitions: int | Unset = UNSET
+    feed_queue: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -164,6 +166,8 @@ class QueueSettings:
 
         numbered_partitions = self.numbered_partitions
 
+        feed_queue = self.feed_queue
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -213,6 +217,8 @@ class QueueSettings:
             field_dict["spreadPartitions"] = spread_partitions
         if numbered_partitions is not UNSET:
             field_dict["numberedPartitions"] = numbered_partitions
+        if feed_queue is not UNSET:
+            field_dict["feedQueue"] = feed_queue
 
         return field_dict
 
@@ -281,6 +287,8 @@ class QueueSettings:
 
         numbered_partitions = d.pop("numberedPartitions", UNSET)
 
+        feed_queue = d.pop("feedQueue", UNSET)
+
         queue_settings = cls(
             completed_retention_seconds=completed_retention_seconds,
             dead_letter_queue=dead_letter_queue,
@@ -313,6 +321,7 @@ class QueueSettings:
             retry_backoff_ms=retry_backoff_ms,
             spread_partitions=spread_partitions,
             numbered_partitions=numbered_partitions,
+            feed_queue=feed_queue,
         )
 
         queue_settings.additional_properties = d

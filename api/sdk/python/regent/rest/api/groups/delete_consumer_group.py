@@ -56,6 +56,11 @@ def _parse_response(
 
         return response_403
 
+    if response.status_code == 409:
+        response_409 = Error.from_dict(response.json())
+
+        return response_409
+
     if response.status_code == 429:
         response_429 = Error.from_dict(response.json())
 
@@ -96,7 +101,8 @@ def sync_detailed(
 ) -> Response[DeleteGroupResponse | Error]:
     """Delete a consumer group from every queue
 
-     Returns 200 even if the group does not exist. Its next pop starts a new group.
+     Returns 200 even if the group does not exist. Its next pop starts a new group. Returns 409 for the
+    group of a feedQueue.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -131,7 +137,8 @@ def sync(
 ) -> DeleteGroupResponse | Error | None:
     """Delete a consumer group from every queue
 
-     Returns 200 even if the group does not exist. Its next pop starts a new group.
+     Returns 200 even if the group does not exist. Its next pop starts a new group. Returns 409 for the
+    group of a feedQueue.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -161,7 +168,8 @@ async def asyncio_detailed(
 ) -> Response[DeleteGroupResponse | Error]:
     """Delete a consumer group from every queue
 
-     Returns 200 even if the group does not exist. Its next pop starts a new group.
+     Returns 200 even if the group does not exist. Its next pop starts a new group. Returns 409 for the
+    group of a feedQueue.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -194,7 +202,8 @@ async def asyncio(
 ) -> DeleteGroupResponse | Error | None:
     """Delete a consumer group from every queue
 
-     Returns 200 even if the group does not exist. Its next pop starts a new group.
+     Returns 200 even if the group does not exist. Its next pop starts a new group. Returns 409 for the
+    group of a feedQueue.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.

@@ -58,6 +58,11 @@ def _parse_response(
 
         return response_403
 
+    if response.status_code == 409:
+        response_409 = Error.from_dict(response.json())
+
+        return response_409
+
     if response.status_code == 429:
         response_429 = Error.from_dict(response.json())
 
@@ -99,7 +104,7 @@ def sync_detailed(
 ) -> Response[DeleteGroupResponse | Error]:
     """Delete a consumer group from one queue
 
-     Returns 200 even if the group or queue does not exist.
+     Returns 200 even if the group or queue does not exist. Returns 409 for the group of a feedQueue.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -137,7 +142,7 @@ def sync(
 ) -> DeleteGroupResponse | Error | None:
     """Delete a consumer group from one queue
 
-     Returns 200 even if the group or queue does not exist.
+     Returns 200 even if the group or queue does not exist. Returns 409 for the group of a feedQueue.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -170,7 +175,7 @@ async def asyncio_detailed(
 ) -> Response[DeleteGroupResponse | Error]:
     """Delete a consumer group from one queue
 
-     Returns 200 even if the group or queue does not exist.
+     Returns 200 even if the group or queue does not exist. Returns 409 for the group of a feedQueue.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -206,7 +211,7 @@ async def asyncio(
 ) -> DeleteGroupResponse | Error | None:
     """Delete a consumer group from one queue
 
-     Returns 200 even if the group or queue does not exist.
+     Returns 200 even if the group or queue does not exist. Returns 409 for the group of a feedQueue.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.

@@ -47,6 +47,11 @@ def _parse_response(
 
         return response_403
 
+    if response.status_code == 409:
+        response_409 = Error.from_dict(response.json())
+
+        return response_409
+
     if response.status_code == 429:
         response_429 = Error.from_dict(response.json())
 
@@ -86,7 +91,8 @@ def sync_detailed(
 ) -> Response[DeleteQueueResponse | Error]:
     """Delete a queue with its messages, cursors and dead letters
 
-     Returns 200 even if the queue does not exist; check the field deleted.
+     Returns 200 even if the queue does not exist; check the field deleted. Returns 409 for the feedQueue
+    of another queue.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -117,7 +123,8 @@ def sync(
 ) -> DeleteQueueResponse | Error | None:
     """Delete a queue with its messages, cursors and dead letters
 
-     Returns 200 even if the queue does not exist; check the field deleted.
+     Returns 200 even if the queue does not exist; check the field deleted. Returns 409 for the feedQueue
+    of another queue.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -143,7 +150,8 @@ async def asyncio_detailed(
 ) -> Response[DeleteQueueResponse | Error]:
     """Delete a queue with its messages, cursors and dead letters
 
-     Returns 200 even if the queue does not exist; check the field deleted.
+     Returns 200 even if the queue does not exist; check the field deleted. Returns 409 for the feedQueue
+    of another queue.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -172,7 +180,8 @@ async def asyncio(
 ) -> DeleteQueueResponse | Error | None:
     """Delete a queue with its messages, cursors and dead letters
 
-     Returns 200 even if the queue does not exist; check the field deleted.
+     Returns 200 even if the queue does not exist; check the field deleted. Returns 409 for the feedQueue
+    of another queue.
 
     Args:
         queue (str): Name of the queue, percent-encoded.

@@ -1,0 +1,136 @@
+-- A queue with the option feedQueue is the source of a feed, and the queue that it names is the target. The checks in
+-- this file keep every target in existence, numbered, of a fixed size and encrypted like its sources, so that a step
+-- of the feed can rely on that.
+
+CREATE OR REPLACE FUNCTION queen._feed_group(p_target text) RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT 'feed:' || p_target
+$$;
+REVOKE ALL ON FUNCTION queen._feed_group(text) FROM PUBLIC;
+
+-- Returns the name of the first queue that feeds a queue, or NULL. VOLATILE, so that it sees a feed whose configuration
+-- the caller has waited for.
+CREATE OR REPLACE FUNCTION queen._feed_source(r_target queen.queues) RETURNS text
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN (
+        SELECT min(q.name) FROM queen.queues q
+        WHERE q.tenant_id = r_target.tenant_id AND q.feed_queue = r_target.name AND q.feed_queue <> ''
+          AND q.deleted_at IS NULL);
+END $$;
+REVOKE ALL ON FUNCTION queen._feed_source(queen.queues) FROM PUBLIC;
+
+-- Returns the request with which a source is popped. Conflation would drop messages, so it is off whatever the group's
+-- registration says.
+CREATE OR REPLACE FUNCTION queen._feed_pop(r_source queen.queues, p_batch integer) RETURNS queen._pop_request
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_pop queen._pop_request := queen._new_pop(NULL, queen._feed_group(r_source.feed_queue), p_batch,
+        p_max_partitions => 0, p_auto_ack => true, p_subscription_mode => 'all');
+BEGIN
+    r_pop.tenant_id := r_source.tenant_id;
+    r_pop := queen._load_queue(r_pop, r_source.name);
+    r_pop.conflates := false;
+    RETURN r_pop;
+END $$;
+REVOKE ALL ON FUNCTION queen._feed_pop(queen.queues, integer) FROM PUBLIC;
+
+/*
+ * Validates a change of options against the feeds from and to a queue. A new feed's group is registered at once, so
+ * that it holds retention before its first step.
+ *
+ * Locks:     the caller holds the queue row. The target FOR SHARE, which waits for a change or deletion of it. If
+ *            feedQueue changes, the feed's lock, and as _register_group.
+ * Isolation: READ COMMITTED.
+ * Raises:    QN400 with the option name as detail.
+ */
+CREATE OR REPLACE FUNCTION queen._configure_feed(r_before queen.queues, r_queue queen.queues) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_target queen.queues;
+    v_source text := queen._feed_source(r_queue);
+    v_option text := CASE
+        WHEN r_queue.feed_queue <> r_before.feed_queue THEN 'feedQueue'
+        WHEN r_queue.encryption_enabled <> r_before.encryption_enabled THEN 'encryptionEnabled'
+        WHEN r_queue.numbered_partitions <> r_before.numbered_partitions THEN 'numberedPartitions' END;
+    v_problem text;
+BEGIN
+    IF v_option IS NULL THEN
+        RETURN;
+    ELSIF v_source IS NOT NULL AND r_queue.feed_queue <> r_queue.name THEN
+        PERFORM queen._raise('QN400', format('%s cannot change while queue %s has this queue as its feedQueue',
+            v_option, to_json(v_source)), v_option);
+    ELSIF r_queue.feed_queue <> '' THEN
+        SELECT * INTO r_target FROM queen.queues q
+        WHERE q.tenant_id = r_queue.tenant_id AND q.name = r_queue.feed_queue AND q.deleted_at IS NULL
+        FOR SHARE;
+        v_problem := CASE
+            WHEN r_target.id IS NULL THEN 'does not exist; create it with numberedPartitions first'
+            WHEN r_target.id = r_queue.id THEN 'is this queue itself'
+            WHEN r_target.numbered_partitions = 0 THEN 'does not have numberedPartitions'
+            WHEN r_target.feed_queue <> '' THEN 'has a feedQueue of its own'
+            WHEN r_target.encryption_enabled <> r_queue.encryption_enabled
+                THEN 'must have the same encryptionEnabled as this queue' END;
+    END IF;
+    IF v_problem IS NOT NULL THEN
+        PERFORM queen._raise('QN400', format('feedQueue %s %s', to_json(r_queue.feed_queue), v_problem), v_option);
+    ELSIF v_option = 'feedQueue' THEN
+        PERFORM pg_advisory_xact_lock(queen._feed_lock(r_queue.id));
+        PERFORM queen._register_group(queen._feed_pop(r_queue, 1), false) WHERE r_queue.feed_queue <> '';
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._configure_feed(queen.queues, queen.queues) FROM PUBLIC;
+
+-- Returns the warnings about feeds for a request with p_options, which has changed a queue from r_before to r_queue.
+CREATE OR REPLACE FUNCTION queen._feed_warnings(p_options jsonb, r_before queen.queues, r_queue queen.queues)
+RETURNS jsonb
+LANGUAGE sql VOLATILE AS $$
+    SELECT coalesce(jsonb_agg(w.text), '[]')
+    FROM (
+        SELECT format('cleanupPolicy %s of queue %s keeps only the newest message of each partition of queue %s, '
+            'because the feed uses partition names as keys', t.cleanup_policy, to_json(t.name), to_json(f.source))
+        FROM (VALUES
+            (r_queue.name, r_queue.feed_queue, p_options ? 'feedQueue'),
+            (queen._feed_source(r_queue), r_queue.name, p_options ? 'cleanupPolicy')
+        ) f (source, target, is_named)
+        JOIN queen.queues t ON t.tenant_id = r_queue.tenant_id AND t.name = f.target AND t.deleted_at IS NULL
+        WHERE f.is_named AND f.source IS NOT NULL AND t.numbered_partitions > 0 AND t.cleanup_policy <> 'delete'
+        UNION ALL
+        SELECT format('group %s keeps its position, and holds retention until it is deleted',
+            to_json(queen._feed_group(r_before.feed_queue)))
+        WHERE r_before.feed_queue NOT IN ('', r_queue.feed_queue)
+    ) w (text)
+$$;
+REVOKE ALL ON FUNCTION queen._feed_warnings(jsonb, queen.queues, queen.queues) FROM PUBLIC;
+
+/*
+ * Ends the feed of a queue that is being deleted.
+ *
+ * Locks:     the caller holds the queue row. The feed's lock, so that no step outlasts its source.
+ * Raises:    QN409 if the queue is a target.
+ */
+CREATE OR REPLACE FUNCTION queen._end_feed(r_queue queen.queues) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_source text := queen._feed_source(r_queue);
+BEGIN
+    IF v_source IS NOT NULL THEN
+        PERFORM queen._raise('QN409', format('queue %s is the feedQueue of queue %s; remove that option first',
+            to_json(r_queue.name), to_json(v_source)), 'queue');
+    ELSIF r_queue.feed_queue <> '' THEN
+        PERFORM pg_advisory_xact_lock(queen._feed_lock(r_queue.id));
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._end_feed(queen.queues) FROM PUBLIC;
+
+-- Raises QN409 if a group is that of a feed from one of the queues. Without its cursors, the feed would copy every
+-- stored message again.
+CREATE OR REPLACE FUNCTION queen._require_no_feed(p_queue_ids uuid[], p_group text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._raise('QN409', format('group %s belongs to the feedQueue of queue %s; remove that option first, or '
+        'seek the group instead', to_json(p_group), to_json(q.name)), 'consumerGroup')
+    FROM queen.queues q
+    WHERE q.id = ANY (p_queue_ids) AND q.feed_queue <> '' AND queen._feed_group(q.feed_queue) = p_group;
+END $$;
+REVOKE ALL ON FUNCTION queen._require_no_feed(uuid[], text) FROM PUBLIC;
