@@ -64,6 +64,8 @@ BEGIN
     PERFORM queen.schedule_v2('single', '3', now(), p_partition => 'anna');
     ASSERT pg_temp.configure('single', '{"numberedPartitions": 4}') = 'accepted';
     ASSERT pg_temp.partitions('single') = '{Default-0,Default-1,Default-2,Default-3}';
+    ASSERT NOT EXISTS (SELECT FROM queen.log_sink_read_v2('single', 'epoch', now() + interval '1 day', 'Default', 2)),
+        'an archive that was reading Default continues at its offset';
     ASSERT (SELECT (m.partition, m."offset") = ('Default-0', 1::bigint) FROM queen.pop_v1('single', 9) m), 'the cursor is kept';
     ASSERT (SELECT l.payload::text FROM queen.get_latest_v1('single', 'abc') l) = '2';
     PERFORM queen.push_v1('single', '4', p_key => 'abc');

@@ -31,6 +31,10 @@ DECLARE
     v_upto bigint;
 BEGIN
     PERFORM queen._require_whole_server();
+    IF p_partition = 'Default'
+       AND EXISTS (SELECT FROM queen.queues q WHERE q.id = v_queue_id AND q.numbered_partitions > 0) THEN
+        p_partition := queen._spread_name(0); -- numberedPartitions has renamed it since the previous page
+    END IF;
     -- A loop, because the scan must stop as soon as the page is full.
     FOR r_part IN
         SELECT h.id, h.name, h.head_offset, h.head_cum, f.base_offset, f.created_at, f.cum_before
