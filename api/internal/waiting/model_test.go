@@ -210,7 +210,9 @@ func (m *model) startWaiting(p *fakePartition, group string) {
 func (m *model) popWithoutWaiting(p *fakePartition, group string) {
 	pop, began, writes, available := m.randomPop(p, group), time.Now(), m.db.writes, false
 	for _, p := range m.db.partitionsOf(pop.Source) {
-		available = available || m.db.isDeliverable(p, pop.Group, !pop.autoAck)
+		// The manual makes an exception for a group with many leases, one of which has just ended elsewhere.
+		excepted := m.smallLists && time.Since(m.eventsOf(subject{p.queue, pop.Group, p}).otherAt) < afterOtherChange
+		available = available || m.db.isDeliverable(p, pop.Group, !pop.autoAck) && !excepted
 	}
 	m.tasks.Go(func() {
 		rows, err := m.attempt(pop, true)
