@@ -24,9 +24,10 @@ func (s *Server) Start(ctx context.Context) {
 
 // Stop ends waiting pops, fails the readiness probe and closes the listeners of Serve. It waits for their requests
 // and for the server's goroutines and database calls, or for ctx. If ctx ends first, call it again to release the spool.
-func (s *Server) Stop(ctx context.Context) (err error) {
+func (s *Server) Stop(ctx context.Context) error {
 	s.parts.Drain()
-	if err = s.web.Shutdown(ctx); err != nil {
+	err := s.web.Shutdown(ctx)
+	if err != nil {
 		s.web.Close()
 		err = fmt.Errorf("finish running requests: %w", err)
 	}

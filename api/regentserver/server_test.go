@@ -226,7 +226,7 @@ func TestSchemaIsMigratedOnlyOnRequest(t *testing.T) {
 	_, err := Start(t.Context(), Options{DSN: db.DSN})
 	require.ErrorIs(t, err, migrate.ErrBehind)
 	require.ErrorContains(t, err, "regent migrate up")
-	require.ErrorContains(t, err, "Options.Migrate")
+	require.ErrorContains(t, err, "the option migrate")
 	awaitTrue(t, db, `SELECT to_regnamespace('queen') IS NULL`)
 	awaitTrue(t, db, noServerConnections)
 	expectWork(t, start(t, Options{DSN: db.DSN, Migrate: true}), "q")

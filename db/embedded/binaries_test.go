@@ -55,8 +55,8 @@ func TestNewestFolderWins(t *testing.T) {
 	require.Empty(t, newest([]string{filepath.Join(root, "nothing/*")}))
 }
 
+// The test is not parallel: if another test forks while a script is being written, running the script fails as busy.
 func TestOldProgramsAreRefused(t *testing.T) {
-	t.Parallel()
 	_, err := majorVersion(context.Background(), fakePrograms(t, t.TempDir()))
 	require.ErrorIs(t, err, ErrVersion)
 	require.ErrorContains(t, err, "version 14, Regent needs 15 or newer")

@@ -135,6 +135,8 @@ func TestNoCallsAfterTheLastPop(t *testing.T) {
 		time.Sleep(time.Hour + 2*idleTimeout)
 		calls, _ := s.cost(func() { time.Sleep(time.Hour) })
 		require.Empty(t, calls)
+		s.mu.Lock()
+		defer s.mu.Unlock()
 		require.Empty(t, s.groups)
 		require.Empty(t, s.bySource)
 		require.Empty(t, s.byQueue)
