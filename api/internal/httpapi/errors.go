@@ -3,10 +3,8 @@ package httpapi
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -21,22 +19,6 @@ import (
 
 // failure lets a response embed an error without hiding its Error method.
 type failure = wire.Error
-
-// init sets Huma's global error constructor, messages and array nullability before any document is built.
-func init() {
-	huma.NewError = func(status int, text string, causes ...error) huma.StatusError {
-		return fromHuma(status, text, causes)
-	}
-	huma.NewErrorWithContext = func(ctx huma.Context, status int, text string, causes ...error) huma.StatusError {
-		e := fromHuma(status, text, causes)
-		if ctx == nil || ctx.Operation() == nil || e.GetStatus() != http.StatusBadRequest {
-			return e
-		}
-		return inRouteFormat(ctx.Operation(), e)
-	}
-	huma.ErrorFormatter = formatValidationError
-	huma.DefaultArrayNullable = false
-}
 
 // inRouteFormat converts a 400 error for the routes that have an error format of their own.
 func inRouteFormat(op *huma.Operation, e *wire.Error) huma.StatusError {
@@ -85,7 +67,7 @@ func describe(cause error) (text, field string) {
 		return wire.Clip(cause.Error(), 200), ""
 	}
 	detail := detailer.ErrorDetail()
-	reason := wire.Clip(strings.TrimPrefix(detail.Message, "jsontext: "), 200)
+	reason := wire.Clip(strings.TrimPrefix(withoutExponent(detail.Message), "jsontext: "), 200)
 	if detail.Location == "body" || detail.Location == "" {
 		return "bad body: " + reason, ""
 	}
@@ -139,14 +121,4 @@ func writeError(w http.ResponseWriter, e *wire.Error) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(e.GetStatus())
 	_ = writeJSON(w, e)
-}
-
-// formatValidationError prints limits without an exponent. Huma passes all of them as float64.
-func formatValidationError(format string, args ...any) string {
-	for i, arg := range args {
-		if limit, ok := arg.(float64); ok {
-			args[i] = strconv.FormatFloat(limit, 'f', -1, 64)
-		}
-	}
-	return fmt.Sprintf(format, args...)
 }

@@ -155,6 +155,7 @@ func newAPI(cfg Config, mux humago.Mux) huma.API {
 	config.Formats = map[string]huma.Format{"application/json": {Marshal: writeJSON, Unmarshal: readTypedBody}}
 	config.DefaultFormat = "application/json"
 	api := humago.New(mux, config)
+	documentErrors(api.OpenAPI())
 	api.UseMiddleware(rejectKeyQuery, requireValidQuery, discardGetBody)
 	return api
 }

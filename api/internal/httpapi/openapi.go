@@ -82,6 +82,7 @@ func jsonContent[T any](api huma.API, example any) map[string]*huma.MediaType {
 
 // finish removes what Huma adds to the document but the API does not do.
 func finish(document *huma.OpenAPI) {
+	forbidNullArrays(document)
 	for _, item := range document.Paths {
 		for _, op := range Operations(item) {
 			finishOperation(op)

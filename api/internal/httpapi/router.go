@@ -52,6 +52,10 @@ func route[I, O any](api *router, rule auth.Rule, op huma.Operation, handler fun
 			delete(body.Content, "application/octet-stream")
 		}(body.Required)
 	}
+	if op.Responses == nil {
+		op.Responses = map[string]*huma.Response{} // Huma fills it
+	}
+	defer describeErrorsAsJSON(op.Responses)
 	huma.Register(api.API, op, func(ctx context.Context, in *I) (*O, error) {
 		restoreNames(reflect.ValueOf(in).Elem())
 		return handler(ctx, in)
