@@ -36,6 +36,9 @@ services:
       POSTGRES_USER: regent
       POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:?set POSTGRES_PASSWORD in .env}
       POSTGRES_DB: regent
+    ports:
+      # For an application on the host that pushes in its own transactions.
+      - 127.0.0.1:${POSTGRES_PORT:-5432}:5432
     volumes:
       - postgres:/var/lib/postgresql
     shm_size: 256mb

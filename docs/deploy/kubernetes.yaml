@@ -1,19 +1,11 @@
 # Two Regent servers for an existing PostgreSQL, on Kubernetes 1.30 or newer.
-# The secret "regent" must contain DATABASE_URL and QUEEN_ENCRYPTION_KEY.
-#
-# A StatefulSet, because a spool holds accepted messages that are not in the database yet. Each pod must get its
-# own volume back after it is replaced.
+# The secret "regent" must contain DATABASE_URL.
 apiVersion: apps/v1
-kind: StatefulSet
+kind: Deployment
 metadata:
   name: regent
 spec:
   replicas: 2
-  serviceName: regent-pods
-  podManagementPolicy: Parallel
-  persistentVolumeClaimRetentionPolicy:
-    whenDeleted: Retain
-    whenScaled: Retain
   selector:
     matchLabels:
       app.kubernetes.io/name: regent
@@ -31,8 +23,6 @@ spec:
         runAsNonRoot: true
         runAsUser: 65532
         runAsGroup: 65532
-        fsGroup: 65532
-        fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
       topologySpreadConstraints:
@@ -53,11 +43,6 @@ spec:
           env:
             - name: REGENT_API_KEYS
               value: "true"
-            - name: FILE_BUFFER_DIR
-              value: /var/lib/regent/spool
-            # The default, half of max_connections for each pod, would leave none for other clients.
-            - name: DB_POOL_SIZE
-              value: "20"
             - name: REGENT_STOP_TIMEOUT_MS
               value: "20000"
             - name: QUEEN_LOG_JSON
@@ -77,10 +62,9 @@ spec:
               path: /livez
               port: http
             timeoutSeconds: 5
-          # /readyz would remove every pod from the service during a database outage, and no push would reach a spool.
           readinessProbe:
             httpGet:
-              path: /readyz/push
+              path: /readyz
               port: http
             periodSeconds: 5
             timeoutSeconds: 5
@@ -101,43 +85,17 @@ spec:
             capabilities:
               drop: [ALL]
           volumeMounts:
-            - name: spool
-              mountPath: /var/lib/regent
             - name: tmp
               mountPath: /tmp
       volumes:
         - name: tmp
           emptyDir: {}
-  volumeClaimTemplates:
-    - metadata:
-        name: spool
-      spec:
-        accessModes: [ReadWriteOnce]
-        resources:
-          requests:
-            # More than REGENT_FILE_BUFFER_MAX_BYTES.
-            storage: 2Gi
 ---
 apiVersion: v1
 kind: Service
 metadata:
   name: regent
 spec:
-  selector:
-    app.kubernetes.io/name: regent
-  ports:
-    - name: http
-      port: 6632
-      targetPort: http
----
-# Gives each pod a name, such as regent-0.regent-pods, for looking at its own spool and metrics.
-apiVersion: v1
-kind: Service
-metadata:
-  name: regent-pods
-spec:
-  clusterIP: None
-  publishNotReadyAddresses: true
   selector:
     app.kubernetes.io/name: regent
   ports:

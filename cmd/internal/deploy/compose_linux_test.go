@@ -15,10 +15,16 @@ type composeService struct {
 	Build       struct{ Context, Dockerfile string }
 	Command     []string
 	Environment map[string]string
-	Ports       []struct{ Target int }
+	Ports       []composePort
 	Volumes     []struct{ Type, Source, Target string }
 	Healthcheck struct{ Test []string }
 	Grace       string `json:"stop_grace_period"`
+}
+
+type composePort struct {
+	HostIP    string `json:"host_ip"`
+	Published string
+	Target    int
 }
 
 func TestCompose(t *testing.T) {
@@ -29,6 +35,7 @@ func TestCompose(t *testing.T) {
 	out := tool(t, secrets, "docker-compose", "--file", files+"compose.yaml", "config", "--format", "json")
 	require.NoError(t, json.Unmarshal([]byte(out), &project))
 	regent, postgres := project.Services["regent"], project.Services["postgres"]
+	require.Equal(t, []composePort{{"127.0.0.1", "5432", 5432}}, postgres.Ports)
 	require.FileExists(t, filepath.Join(regent.Build.Context, regent.Build.Dockerfile))
 	require.FileExists(t, filepath.Join(regent.Build.Context, "go.mod"))
 

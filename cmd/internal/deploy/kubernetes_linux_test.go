@@ -91,25 +91,31 @@ func readManifests(t *testing.T, path string) map[string]manifest {
 	}
 }
 
-func TestKubernetes(t *testing.T) {
-	m := newMachine(t)
-	const path = files + "kubernetes.yaml"
+func TestKubernetes(t *testing.T) { runManifests(t, "kubernetes.yaml", "Deployment") }
+
+func TestKubernetesWithSpools(t *testing.T) { runManifests(t, "kubernetes-spool.yaml", "StatefulSet") }
+
+func runManifests(t *testing.T, name, kind string) {
+	m, path := newMachine(t), files+name
 	objects := readManifests(t, path)
 	// The validator only warns about a kind that it does not know, so count what it accepted.
 	report := tool(t, nil, "kubernetes-validate", "--strict", path)
 	require.Equal(t, len(objects), strings.Count(report, "INFO"), report)
 
-	set := objects["StatefulSet/regent"].Spec
+	set := objects[kind+"/regent"].Spec
 	pod := set.Template.Spec
 	require.Len(t, pod.Containers, 1)
 	spec, labels := pod.Containers[0], set.Template.Metadata.Labels
 	require.Equal(t, labels, set.Selector["matchLabels"])
 	require.Equal(t, labels, objects["PodDisruptionBudget/regent"].Spec.Selector["matchLabels"])
-	require.Equal(t, labels, objects["Service/"+set.ServiceName].Spec.Selector)
 	service := objects["Service/regent"].Spec
 	require.Equal(t, labels, service.Selector)
 
-	env := map[string]string{"DATABASE_URL": m.createDatabase("app", "app", "secret"), "QUEEN_ENCRYPTION_KEY": encryptionKey}
+	env := map[string]string{"DATABASE_URL": m.createDatabase("app", "app", "secret")}
+	if kind == "StatefulSet" {
+		require.Equal(t, labels, objects["Service/"+set.ServiceName].Spec.Selector)
+		env["QUEEN_ENCRYPTION_KEY"] = encryptionKey
+	}
 	for _, e := range spec.Env {
 		env[e.Name] = e.Value
 	}
@@ -119,8 +125,9 @@ func TestKubernetes(t *testing.T) {
 		claims[claim.Metadata.Name] = newVolume(t, 0, pod.SecurityContext.FSGroup, 0o2775)
 	}
 	d := deployment{
-		url:   spec.url(t, service.Ports[0].TargetPort),
-		grace: time.Duration(pod.TerminationGracePeriodSeconds-spec.Lifecycle.PreStop.Sleep.Seconds) * time.Second,
+		withoutSpool: len(claims) == 0,
+		url:          spec.url(t, service.Ports[0].TargetPort),
+		grace:        time.Duration(pod.TerminationGracePeriodSeconds-spec.Lifecycle.PreStop.Sleep.Seconds) * time.Second,
 		create: func() *container {
 			c := m.newContainer(env, spec.Args...)
 			c.uid, c.gid = pod.SecurityContext.RunAsUser, pod.SecurityContext.RunAsGroup

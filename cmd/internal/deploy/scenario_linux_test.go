@@ -25,6 +25,8 @@ type deployment struct {
 	probes []string
 	// grace is the time between SIGTERM and SIGKILL.
 	grace time.Duration
+	// withoutSpool means that pushes fail during an outage.
+	withoutSpool bool
 }
 
 func (d deployment) start() (*container, *process) {
@@ -36,7 +38,7 @@ func (d deployment) start() (*container, *process) {
 	return c, server
 }
 
-// run starts a server on an empty database and uses it. It then has the server accept a message during a database
+// run starts a server on an empty database and uses it. It then has a server with a spool accept a message during an
 // outage, kills it, and expects its replacement to deliver the message.
 func (d deployment) run(m *machine) {
 	t := m.t
@@ -52,6 +54,13 @@ func (d deployment) run(m *machine) {
 
 	m.stopPostgres()
 	status, body := request(t, plain, "POST", d.url+"/api/v1/push", key, pushBody("orders", `{"order":2}`))
+	if d.withoutSpool {
+		require.Equal(t, http.StatusServiceUnavailable, status, body)
+		m.startPostgres()
+		server.await("the database", func() bool { return responds(d.url + "/readyz") })
+		require.Zero(t, server.stop(syscall.SIGTERM), "exit code of %v", c.argv)
+		return
+	}
 	require.Equal(t, http.StatusCreated, status, body)
 	require.Contains(t, body, `"buffered"`)
 	for _, url := range d.probes {
