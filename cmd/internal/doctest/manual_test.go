@@ -113,8 +113,20 @@ func TestReadmeListsEveryPage(t *testing.T) {
 	}
 }
 
+// TestLinks checks the manual, or every page of the unpacked release archive that REGENT_TEST_ARCHIVE names.
 func TestLinks(t *testing.T) {
-	for _, path := range pages(t) {
+	paths := pages(t)
+	if archive := os.Getenv("REGENT_TEST_ARCHIVE"); archive != "" {
+		paths = nil
+		require.NoError(t, filepath.WalkDir(archive, func(path string, _ os.DirEntry, err error) error {
+			if filepath.Ext(path) == ".md" {
+				paths = append(paths, path)
+			}
+			return err
+		}))
+		require.Greater(t, len(paths), len(pages(t)))
+	}
+	for _, path := range paths {
 		for _, link := range regexp.MustCompile(`\]\(([\w./-]*)(?:#([\w-]+))?\)`).FindAllStringSubmatch(read(t, path), -1) {
 			target := path
 			if link[1] != "" {
