@@ -59,12 +59,19 @@ sql:
           - {column: queen.fetch_row_v2.headers, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.found_push_row_v2.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.found_push_row_v2.keys, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.fetch_row_v3.keys, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.fetch_row_v3.headers, go_type: {type: string, pointer: true, slice: true}}
         rename:
           queen_feed_row: FeedRow
           queen_feed_step_row: FeedStepRow
           queen_found_push_row: FoundPushRow
           queen_changes_row_v2: ChangesRowV2
           queen_refusal_row: RefusalRow
+          queen_topic_row: TopicRow
+          queen_topic_offset_row: TopicOffsetRow
+          queen_topic_size_row: TopicSizeRow
+          queen_produce_row: ProduceRow
+          queen_fetch_row_v3: FetchRowV3
           queen_found_push_row_v2: FoundPushRowV2
           queen_maintenance_row: MaintenanceRow
           queen_encrypted_queue_row: EncryptedQueueRow

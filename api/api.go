@@ -68,6 +68,7 @@ func New(cfg Config, conns *pgxpool.Pool, log *slog.Logger) (*Server, error) {
 	s.buildMessagePath()
 	s.buildMetrics()
 	s.parts.Exporter.Register(s.parts.KV.Collectors()...)
+	s.parts.Exporter.Register(s.parts.Kafka.Collectors()...)
 	if err := s.buildHandler(); err != nil {
 		return nil, errors.Join(err, s.closeResources())
 	}

@@ -95,6 +95,7 @@ func (s *Server) buildMessagePath() {
 		Pool: p.Pool, Batch: batching, Keyring: p.Keyring, Pause: p.Pause, Waiting: p.Waiting,
 		Counters: p.Counters, Log: s.log,
 	})
+	s.buildKafka(batching)
 }
 
 func (s *Server) buildMetrics() {

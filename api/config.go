@@ -32,6 +32,10 @@ type Config struct {
 	Console      string // REGENT_CONSOLE: on, read-only or off
 	Version      string // build version, shown by /health and in the document
 
+	Kafka           bool   // set by REGENT_KAFKA_PORT: the server process also listens for Kafka clients
+	KafkaPort       int    // REGENT_KAFKA_PORT: 0 picks a free one
+	KafkaAdvertised string // REGENT_KAFKA_ADVERTISED: host:port for Kafka clients; empty is the address that they connected to
+
 	MaxItems         int   // REGENT_MAX_ITEMS: messages or acknowledgments per request; 0 is no limit
 	MaxInflightBytes int64 // REGENT_MAX_INFLIGHT_BYTES: total size of the large requests in progress; 0 is no limit
 
@@ -197,7 +201,7 @@ func (c Config) check() error {
 	if c.RateLimit < 0 || c.RateBurst < 0 {
 		return errors.New("REGENT_RATE_LIMIT and REGENT_RATE_BURST must not be negative")
 	}
-	if err := errors.Join(c.JWT.Check(), c.checkTLS(), c.checkConsole(), httpapi.CheckOrigins(c.CORSOrigins)); err != nil {
+	if err := errors.Join(c.JWT.Check(), c.checkTLS(), c.checkConsole(), c.checkKafka(), httpapi.CheckOrigins(c.CORSOrigins)); err != nil {
 		return err
 	}
 	if c.Flushers < 1 || c.AcquireTimeout <= 0 {

@@ -64,6 +64,7 @@ func ConfigFromEnv(lookup func(string) (string, bool)) (Config, error) {
 	env.number("REGENT_FLUSHERS", &cfg.Flushers, 1)
 	env.listen(&cfg)
 	readTimers(&env, &cfg)
+	readKafka(&env, &cfg)
 	env.text("REGENT_TLS_CERT", &cfg.TLSCert)
 	env.text("REGENT_TLS_KEY", &cfg.TLSKey)
 	env.text("REGENT_CONSOLE", &cfg.Console)

@@ -14,7 +14,7 @@ import (
 func TestImportRules(t *testing.T) {
 	t.Parallel()
 	const services = "codec pool batch encryption notify pause metrics quota kv waiting"
-	const all = services + " spool auth admission produce transact consume"
+	const all = services + " spool auth admission produce transact consume kafka"
 	layers := map[string]string{
 		"cmd": "cmd server api workers db sql", "server": "api workers db",
 		"api": "api db", "workers": "workers db", "db": "db sql", "sql": "sql",
@@ -23,7 +23,7 @@ func TestImportRules(t *testing.T) {
 		"quota": "pool", "waiting": "metrics", "kv": "codec pool quota",
 		"notify": "pool", "pause": "pool", "metrics": "pool", "auth": "codec pool",
 		"consume": services, "produce": services + " spool", "transact": services + " produce",
-		"httpapi": all, "components": all,
+		"kafka": services + " auth admission", "httpapi": all, "components": all,
 	}
 	list := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "../...")
 	out, err := list.Output()

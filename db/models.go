@@ -197,6 +197,23 @@ type FetchRowV2 struct {
 	Headers        []*string
 }
 
+// The messages from first_offset to last_offset for the request entry with the zero-based index entry. Message i has offset first_offset + i, or offsets[i] after compaction. An entry without messages has one row, whose range is empty or covers offsets that have nothing to deliver.
+type FetchRowV3 struct {
+	Entry         int32
+	HighWatermark int64
+	LogStart      int64
+	Error         *string
+	Message       *string
+	CreatedAt     time.Time
+	FirstOffset   int64
+	LastOffset    int64
+	Bytes         int64
+	Payloads      []string
+	Offsets       []int64
+	Keys          []*string
+	Headers       []*string
+}
+
 // A segment stored by a push whose commit outcome was unknown. Message k has id id_base + k and transaction id transaction_ids[k + 1], or its message id if that is null.
 type FoundPushRow struct {
 	Grp            int32
@@ -433,6 +450,16 @@ type PoppedMessageV2 struct {
 	LeaseExpiresAt  *time.Time
 	DeliveryAttempt int32
 	Headers         json.RawMessage
+}
+
+// The result of a Kafka record batch: stored, duplicate (with its original offset) or refused. All batches of a partition are busy if it is locked, or have the status encryption if p_sealed disagrees with its queue.
+type ProduceRow struct {
+	Status      string
+	PartitionID *uuid.UUID
+	BaseOffset  int64
+	LogStart    int64
+	Error       *string
+	Message     *string
 }
 
 // The result of one step of a purge, and the position from which to continue; null if the purge is complete.
@@ -891,6 +918,30 @@ type TimerRow struct {
 	LastError     *string
 	CreatedAt     time.Time
 	UpdatedAt     time.Time
+}
+
+// An offset in a partition of a topic, and its time in milliseconds. -1 is none.
+type TopicOffsetRow struct {
+	Offset    int64
+	Timestamp int64
+	Error     *string
+	Message   *string
+}
+
+// A queue with numberedPartitions as a Kafka topic. settings is an array of objects with name, value, type and isDefault.
+type TopicRow struct {
+	Topic      string
+	TopicID    uuid.UUID
+	Partitions int32
+	Settings   []byte
+	Error      *string
+	Message    *string
+}
+
+// The size of the messages in each partition of a topic.
+type TopicSizeRow struct {
+	Topic string
+	Bytes []int64
 }
 
 // A transaction_row, or the result of one timer operation (kind timer), or of all key-value operations (kind kv).

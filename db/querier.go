@@ -56,6 +56,8 @@ type Querier interface {
 	Complete(ctx context.Context, arg CompleteParams) ([]CompletionRow, error)
 	// ConfigureQueue creates a queue or changes its options, and returns the full configuration.
 	ConfigureQueue(ctx context.Context, arg ConfigureQueueParams) (json.RawMessage, error)
+	// ConfigureTopic creates a topic, or changes its number of partitions or its settings.
+	ConfigureTopic(ctx context.Context, arg ConfigureTopicParams) (TopicRow, error)
 	// CountPushed pushes messages like PushMany and returns only the number stored.
 	CountPushed(ctx context.Context, arg CountPushedParams) (int64, error)
 	// CountTimers counts the timers of a queue whose key has a prefix.
@@ -84,10 +86,16 @@ type Querier interface {
 	DeleteMessage(ctx context.Context, arg DeleteMessageParams) (int32, error)
 	// DeleteQueue deletes a queue with its messages, cursors and dead letters.
 	DeleteQueue(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error)
+	// DeleteRecords deletes the whole segments below an offset, and returns the new start of the log.
+	DeleteRecords(ctx context.Context, arg DeleteRecordsParams) (TopicOffsetRow, error)
 	// DeleteSchedule deletes a schedule and reports whether it existed.
 	DeleteSchedule(ctx context.Context, arg DeleteScheduleParams) (bool, error)
 	// DeleteStreamQuery deletes a stream query and its state, and reports whether it existed.
 	DeleteStreamQuery(ctx context.Context, name string, tenantID uuid.UUID) (bool, error)
+	// DeleteTopic deletes a queue if it is a topic.
+	DeleteTopic(ctx context.Context, topic string, tenantID uuid.UUID) (TopicRow, error)
+	// DescribeTopic returns a topic with its settings.
+	DescribeTopic(ctx context.Context, topic string, tenantID uuid.UUID) (TopicRow, error)
 	// Doctor checks the installation and returns one row per finding, most severe first, with statements that fix
 	// it.
 	Doctor(ctx context.Context, sizeBytes int64) ([]DoctorRow, error)
@@ -108,6 +116,8 @@ type Querier interface {
 	Fetch(ctx context.Context, arg FetchParams) ([]FetchRow, error)
 	// FetchV2 is Fetch with the headers of each message. A nil partition means Default, unless the queue is spread.
 	FetchV2(ctx context.Context, arg FetchV2Params) ([]FetchRowV2, error)
+	// FetchV3 reads partitions of topics by offset, up to a number of bytes. Each entry has at least one row.
+	FetchV3(ctx context.Context, arg FetchV3Params) ([]FetchRowV3, error)
 	// FindPush returns the segments stored by the push with this nonce, or none if it did not commit.
 	FindPush(ctx context.Context, arg FindPushParams) ([]PushRow, error)
 	// FindPushes returns the segments stored by a push with an unknown commit outcome. A group without a row did
@@ -283,6 +293,12 @@ type Querier interface {
 	ListTimerQueues(ctx context.Context, arg ListTimerQueuesParams) ([]byte, error)
 	// ListTimers returns a page of a queue's timers in key order, without payloads.
 	ListTimers(ctx context.Context, arg ListTimersParams) ([]TimerRow, error)
+	// ListTopicOffsets returns, for each partition in order, its end (-1), its start (-2) or its offset at a time.
+	ListTopicOffsets(ctx context.Context, arg ListTopicOffsetsParams) ([]TopicOffsetRow, error)
+	// ListTopicSizes returns the sizes of the partitions of the given topics, or of all if topics is nil.
+	ListTopicSizes(ctx context.Context, topics []string, tenantID uuid.UUID) ([]TopicSizeRow, error)
+	// ListTopics returns the given Kafka topics in order, or all if Topics is nil. A nil name stands for its id.
+	ListTopics(ctx context.Context, arg ListTopicsParams) ([]TopicRow, error)
 	// ListTraceNames returns trace names with their trace and message counts, most recently used first.
 	ListTraceNames(ctx context.Context, arg ListTraceNamesParams) ([]byte, error)
 	// ListTraces returns the first 1000 traces of a message, oldest first.
@@ -304,6 +320,8 @@ type Querier interface {
 	MessageMode(ctx context.Context, arg MessageModeParams) (MessageModeRow, error)
 	// NackMessages returns messages of one partition for another attempt after a delay.
 	NackMessages(ctx context.Context, arg NackMessagesParams) ([]AckRow, error)
+	// NewProducerID returns an id for an idempotent producer.
+	NewProducerID(ctx context.Context) (int64, error)
 	// NextCleanupPartitionsStep is CleanupPartitionsStep for a periodic caller: it continues after the partitions that the
 	// previous call examined.
 	NextCleanupPartitionsStep(ctx context.Context, days int32, maxRows int32) (StepRow, error)
@@ -338,6 +356,8 @@ type Querier interface {
 	PopMessagesV2(ctx context.Context, arg PopMessagesV2Params) ([]PoppedMessageV2, error)
 	// PopV2 is Pop with the headers of each message. It returns at least one row.
 	PopV2(ctx context.Context, arg PopV2Params) ([]PopRowV2, error)
+	// Produce stores record batches, and returns the result of each in order.
+	Produce(ctx context.Context, arg ProduceParams) ([]ProduceRow, error)
 	// PurgeDeadLettersStep deletes dead letters older than their queue's deadLetterRetentionSeconds.
 	PurgeDeadLettersStep(ctx context.Context, maxRows int32) (StepRow, error)
 	// PurgeHashesStep removes a batch of old transaction ids from a partition's deduplication index.

@@ -80,7 +80,7 @@ type RetentionDeleted struct {
 	EvictionMsgs           int64                        `json:"evictionMsgs" doc:"By maxWaitTimeSeconds." example:"0"`
 	TotalMsgs              int64                        `json:"totalMsgs" doc:"By all rules, limits of size and compaction included." example:"300"`
 	EventCount             int64                        `json:"eventCount" doc:"Steps that deleted." example:"3"`
-	Rules                  map[string]RetentionRuleDone `json:"rules" doc:"The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction."`
+	Rules                  map[string]RetentionRuleDone `json:"rules" doc:"The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records."`
 }
 
 // RetentionRuleDone is what one rule deleted.

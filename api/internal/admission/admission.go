@@ -65,12 +65,20 @@ func (b *Budget) Reader(body io.Reader) *Reader { return &Reader{budget: b, body
 // alone always fits.
 func (r *Reader) Read(p []byte) (int, error) {
 	n, err := r.body.Read(p)
-	r.bytes += int64(n)
 	r.objects = min(r.objects+bytes.Count(p[:n], []byte{'{'}), r.budget.maxObjects)
-	if cost := r.bytes + int64(r.objects)*objectCost; r.rejected || cost > smallRequest && !r.charge(cost) {
-		return 0, ErrOverBudget
+	if over := r.Reserve(n); over != nil {
+		return 0, over
 	}
 	return n, err
+}
+
+// Reserve charges memory that the request is about to use beside its body. It fails as Read does.
+func (r *Reader) Reserve(bytes int) error {
+	r.bytes += int64(bytes)
+	if cost := r.bytes + int64(r.objects)*objectCost; r.rejected || cost > smallRequest && !r.charge(cost) {
+		return ErrOverBudget
+	}
+	return nil
 }
 
 // charge sets the cost of the request. If that does not fit, it frees the request's share in the

@@ -76,7 +76,7 @@ type faultyConn struct {
 	pushing atomic.Bool // the last request executes one of them, and is not a ping or a background query
 }
 
-var preparedPush = regexp.MustCompile(`(stmtcache_\w+)\x00[^\x00]*queen\.log_(push|replay_spool)_v\d`)
+var preparedPush = regexp.MustCompile(`(stmtcache_\w+)\x00[^\x00]*queen\.log_(push|produce|replay_spool)_v\d`)
 
 func (c *faultyConn) Write(p []byte) (int, error) {
 	c.pushing.Store(slices.ContainsFunc(c.pushes, func(name []byte) bool { return bytes.Contains(p, name) }))

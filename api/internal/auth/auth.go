@@ -3,6 +3,7 @@
 package auth
 
 import (
+	"context"
 	"log/slog"
 	"net/http"
 	"strings"
@@ -61,16 +62,22 @@ func (a *Authenticator) Identify(r *http.Request, rule Rule) (*Caller, error) {
 	who := &Caller{tenant: ident.DefaultTenant}
 	required := a.Required() && rule.roles != 0 && !skipped(a.cfg.SkipPaths, r.URL.EscapedPath())
 	if required {
-		known, err := a.authenticate(r)
+		given := r.Header.Values("Authorization")
+		if len(given) != 1 {
+			return nil, ErrNoToken
+		}
+		known, err := a.authenticate(r.Context(), given[0], r.RemoteAddr)
 		if err != nil {
-			return nil, a.countFailure(r, err)
+			return nil, a.countFailure(r.RemoteAddr, err)
 		}
 		*who = *known
 	}
-	if err := a.limit(r, who, rule); err != nil {
-		return nil, err
+	if a.throttle != nil && rule.roles != 0 {
+		if err := a.throttle.admit(limitName(who, r.RemoteAddr)); err != nil {
+			return nil, err
+		}
 	}
-	if required && (who.roles&rule.roles == 0 || rule.server && who.bound && who.tenant != ident.DefaultTenant) {
+	if required && (!who.Satisfies(rule) || rule.server && who.bound && who.tenant != ident.DefaultTenant) {
 		return nil, ErrForbidden
 	}
 	if a.cfg.TenancyHeader && !rule.server && rule.roles != 0 {
@@ -79,13 +86,29 @@ func (a *Authenticator) Identify(r *http.Request, rule Rule) (*Caller, error) {
 	return who, nil
 }
 
-// authenticate verifies the credentials in the Authorization header.
-func (a *Authenticator) authenticate(r *http.Request) (*Caller, error) {
-	given := r.Header.Values("Authorization")
-	if len(given) != 1 {
-		return nil, ErrNoToken
+var errNoTenant = unauthorized("With QUEEN_TENANCY_HEADER, only an API key can name the tenant here")
+
+// Verify returns the caller for a credential that has not come over HTTP, and so without a tenant header. If none is
+// required, every caller is an administrator.
+func (a *Authenticator) Verify(ctx context.Context, credential, remoteAddr string) (*Caller, error) {
+	if !a.Required() {
+		return &Caller{tenant: ident.DefaultTenant, roles: roleAdmin}, nil
 	}
-	token := strings.TrimSpace(given[0])
+	who, err := a.authenticate(ctx, credential, remoteAddr)
+	switch {
+	case err != nil:
+		return nil, a.countFailure(remoteAddr, err)
+	case a.cfg.TenancyHeader && !who.bound:
+		return nil, errNoTenant
+	case !who.Satisfies(AnyRole):
+		return nil, ErrForbidden
+	}
+	return who, nil
+}
+
+// authenticate verifies an API key or a token, which may follow the word Bearer.
+func (a *Authenticator) authenticate(ctx context.Context, credential, remoteAddr string) (*Caller, error) {
+	token := strings.TrimSpace(credential)
 	if scheme, rest, found := strings.Cut(token, " "); found && strings.EqualFold(scheme, "Bearer") {
 		token = strings.TrimSpace(rest)
 	}
@@ -93,14 +116,14 @@ func (a *Authenticator) authenticate(r *http.Request) (*Caller, error) {
 	case token == "" || strings.EqualFold(token, "Bearer"):
 		return nil, ErrNoToken
 	case strings.HasPrefix(token, KeyPrefix):
-		if a.failures.exhausted(address(r)) && !a.keys.has(token) {
+		if a.failures.exhausted(address(remoteAddr)) && !a.keys.has(token) {
 			return nil, ErrTooMany.WithRetryAfter(1)
 		}
-		return a.keys.find(r.Context(), token)
+		return a.keys.find(ctx, token)
 	case a.verifier == nil:
 		return nil, errHeader
 	}
-	return a.verifier.verify(r.Context(), token)
+	return a.verifier.verify(ctx, token)
 }
 
 // skipped reports whether path needs no credentials.

@@ -19,6 +19,20 @@ type Caller struct {
 	bound   bool // an API key fixes the tenant
 }
 
+// Tenant returns the tenant that the caller works for.
+func (c *Caller) Tenant() uuid.UUID { return c.tenant }
+
+// Subject returns the name to store with the caller's messages, or nil.
+func (c *Caller) Subject() *string {
+	if c == nil || c.subject == "" {
+		return nil
+	}
+	return &c.subject
+}
+
+// Satisfies reports whether the caller has one of a rule's roles.
+func (c *Caller) Satisfies(rule Rule) bool { return c.roles&rule.roles != 0 }
+
 type callerKey struct{}
 
 // WithCaller returns a context for the requests of c.
@@ -41,12 +55,7 @@ func Tenant(ctx context.Context) uuid.UUID {
 
 // Subject returns the name to store with pushed messages, or nil. It comes from the token or API
 // key, never from the body.
-func Subject(ctx context.Context) *string {
-	if c := callerOf(ctx); c != nil && c.subject != "" {
-		return &c.subject
-	}
-	return nil
-}
+func Subject(ctx context.Context) *string { return callerOf(ctx).Subject() }
 
 // TenantHeader names the tenant if Config.TenancyHeader is set.
 const TenantHeader = "X-Queen-Tenant"

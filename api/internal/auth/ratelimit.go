@@ -2,6 +2,7 @@ package auth
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"math"
 	"net"
@@ -11,6 +12,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/wire"
 )
 
@@ -86,30 +88,35 @@ func (t *throttle) forget(now time.Time) {
 // ErrTooMany rejects a request over the rate limit.
 var ErrTooMany = wire.NewError(http.StatusTooManyRequests, "", "too many calls, slow down")
 
-// limit applies the rate limit. Anonymous callers are identified by their address.
-func (a *Authenticator) limit(r *http.Request, who *Caller, rule Rule) error {
-	if a.throttle == nil || rule.roles == 0 {
-		return nil
-	}
-	name := who.tenant.String() + "/" + who.subject
+// limitName identifies a caller for the rate limit. Anonymous callers are identified by their address.
+func limitName(who *Caller, remoteAddr string) string {
 	if who.subject == "" {
-		name = address(r)
+		return address(remoteAddr)
 	}
-	return a.throttle.admit(name)
+	return who.tenant.String() + "/" + who.subject
+}
+
+// AwaitTurn applies the rate limit by waiting, for a protocol that cannot reject a request for it.
+func (a *Authenticator) AwaitTurn(ctx context.Context, who *Caller, remoteAddr string) {
+	for a.throttle != nil {
+		if wait := a.throttle.take(limitName(who, remoteAddr), time.Now()); wait == 0 || !pool.Sleep(ctx, wait) {
+			return
+		}
+	}
 }
 
 // countFailure counts rejected credentials against the sender's address. It returns err, or ErrTooMany over the limit.
-func (a *Authenticator) countFailure(r *http.Request, err error) error {
+func (a *Authenticator) countFailure(remoteAddr string, err error) error {
 	var rejected *wire.Error
 	if !errors.As(err, &rejected) || rejected == ErrNoToken || rejected.GetStatus() != http.StatusUnauthorized {
 		return err
 	}
-	return cmp.Or(a.failures.admit(address(r)), err)
+	return cmp.Or(a.failures.admit(address(remoteAddr)), err)
 }
 
-func address(r *http.Request) string {
-	host, _, _ := net.SplitHostPort(r.RemoteAddr)
-	return cmp.Or(host, r.RemoteAddr)
+func address(remoteAddr string) string {
+	host, _, _ := net.SplitHostPort(remoteAddr)
+	return cmp.Or(host, remoteAddr)
 }
 
 // admit counts a request and returns ErrTooMany if it is over the limit.

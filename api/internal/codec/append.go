@@ -52,6 +52,11 @@ var storedJSON = jsonv2.JoinOptions(jsontext.AllowDuplicateNames(true), jsontext
 // IsJSON reports whether a stored payload is intact.
 func IsJSON(payload string) bool { return jsontext.Value(payload).IsValid(storedJSON) }
 
+// IsPayload reports whether a push over HTTP would accept text as a payload, and a pop return it as JSON.
+func IsPayload(text []byte) bool {
+	return jsontext.Value(text).IsValid(jsontext.AllowDuplicateNames(true)) && (len(text) < 10_000 || !tooDeep(string(text)))
+}
+
 // AppendData appends a payload unchanged. One that is corrupted or nested too deeply is appended as
 // a string, so that the other messages of the response stay readable.
 func AppendData(out []byte, payload string) []byte {

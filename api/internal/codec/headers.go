@@ -20,15 +20,15 @@ const (
 // NotStrings is the reason why headers of another JSON type are invalid.
 const NotStrings = "must be an object of strings with distinct names"
 
-// headerWriter validates headers one by one and builds the text that is stored.
-type headerWriter struct {
+// HeaderWriter validates headers one by one and builds the text that is stored.
+type HeaderWriter struct {
 	text  []byte
 	names []string
 	bytes int
 }
 
-// add returns the reason why a header is invalid, or "".
-func (w *headerWriter) add(name, value string) string {
+// Add returns the reason why a header is invalid, or "".
+func (w *HeaderWriter) Add(name, value string) string {
 	w.bytes += len(name) + len(value)
 	switch {
 	case len(w.names) == MaxHeaders:
@@ -51,8 +51,8 @@ func (w *headerWriter) add(name, value string) string {
 	return ""
 }
 
-// finish returns the JSON text, or nil if there are no headers.
-func (w *headerWriter) finish() *string {
+// Finish returns the JSON text, or nil if there are no headers.
+func (w *HeaderWriter) Finish() *string {
 	if len(w.names) == 0 {
 		return nil
 	}
@@ -61,13 +61,13 @@ func (w *headerWriter) finish() *string {
 
 // EncodeHeaders returns the text that is stored for headers, or nil if there are none. reason tells why they are invalid.
 func EncodeHeaders(headers wire.Headers) (text *string, reason string) {
-	var w headerWriter
+	var w HeaderWriter
 	for _, name := range slices.Sorted(maps.Keys(headers)) {
-		if reason := w.add(name, headers[name]); reason != "" {
+		if reason := w.Add(name, headers[name]); reason != "" {
 			return nil, reason
 		}
 	}
-	return w.finish(), ""
+	return w.Finish(), ""
 }
 
 // OptionalHeaders is the member headers of a message.
@@ -87,7 +87,7 @@ func (h *OptionalHeaders) Scan(s *Scanner) error {
 	if err := s.open('{', "an object of strings"); err != nil {
 		return err
 	}
-	w := headerWriter{text: make([]byte, 0, 128)}
+	w := HeaderWriter{text: make([]byte, 0, 128)}
 	for s.Peek() != '}' {
 		name, _, err := s.TextOrNull()
 		if err != nil {
@@ -100,11 +100,11 @@ func (h *OptionalHeaders) Scan(s *Scanner) error {
 		if err != nil {
 			return err
 		}
-		if reason := w.add(name, value); reason != "" {
+		if reason := w.Add(name, value); reason != "" {
 			return s.Bad(reason)
 		}
 	}
-	h.Text = w.finish()
+	h.Text = w.Finish()
 	return s.next()
 }
 

@@ -9,6 +9,7 @@ import (
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/kafka"
 	"regent.local/regent/api/internal/kv"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/notify"
@@ -34,6 +35,7 @@ type Set struct {
 	Producer  *produce.Producer
 	Committer *transact.Committer
 	Consumer  *consume.Consumer
+	Kafka     *kafka.Listener
 	Quota     *quota.Gate
 	KV        *kv.Store
 	Counters  *metrics.Counters

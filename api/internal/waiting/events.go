@@ -36,14 +36,14 @@ func (t *Tracker) Written(queue ident.QueueKey, partition string, id uuid.UUID, 
 	if t.byQueue[ident.QueueKey{Tenant: queue.Tenant, Queue: ident.DiscoveryQueue}] != nil {
 		t.feed.poke() // only the database knows the labels of the queue
 	}
-	if t.byQueue[queue] == nil {
+	sources := namedSources(queue, partition)
+	if t.wakeReaders(sources[1], endOffset); t.byQueue[queue] == nil {
 		return
 	}
 	if t.feed.own[0] == nil || len(t.feed.own[0]) >= maxChanges {
 		t.feed.own[0] = map[ownPartition]int64{}
 	}
 	t.feed.own[0][ownPartition{id, partition}] = endOffset
-	sources := namedSources(queue, partition)
 	t.written(sources[:], id, endOffset)
 }
 

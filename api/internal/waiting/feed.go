@@ -79,12 +79,12 @@ func (t *Tracker) startFeed() {
 	}
 }
 
-// follow reads the feed for as long as there are groups.
+// follow reads the feed for as long as there are groups or readers.
 func (t *Tracker) follow() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	f := &t.feed
-	for calledAt := time.Now(); len(t.groups) > 0 && t.ctx.Err() == nil; {
+	for calledAt := time.Now(); len(t.groups)+len(t.readers) > 0 && t.ctx.Err() == nil; {
 		interval := slowInterval
 		if t.waiters > 0 && f.err == nil {
 			if interval = PollInterval; f.poked {
@@ -142,6 +142,9 @@ func (t *Tracker) apply(c *db.ChangesRowV2) {
 		for _, g := range t.groups {
 			g.reset(t.feed.readAt)
 		}
+		for queue := range t.readers {
+			t.resetReaders(queue)
+		}
 		return
 	}
 	for i, kind := range c.Kinds {
@@ -154,6 +157,7 @@ func (t *Tracker) apply(c *db.ChangesRowV2) {
 				t.written(named[:], id, end)
 			}
 			t.written(labelled[:], id, end)
+			t.wakeReaders(named[1], end)
 		case "lease":
 			for _, source := range append(named[:], labelled[:]...) {
 				if g := t.groups[Key{source, c.ConsumerGroups[i]}]; g != nil {
@@ -161,6 +165,7 @@ func (t *Tracker) apply(c *db.ChangesRowV2) {
 				}
 			}
 		case "queue":
+			t.resetReaders(queue)
 			t.resetAll(t.byQueue[queue])
 			for _, source := range labelled {
 				t.resetAll(t.bySource[source])

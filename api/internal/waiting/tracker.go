@@ -79,9 +79,10 @@ type Tracker struct {
 	mu           sync.Mutex
 	capacity     int
 	groups       map[Key]*Group
-	bySource     index[Source]
-	byQueue      index[ident.QueueKey]
-	waiters      int
+	bySource     index[Source, *Group]
+	byQueue      index[ident.QueueKey, *Group]
+	readers      index[ident.QueueKey, *Reader]
+	waiters      int // pops and readers
 	feed         feed
 	jobs         [jobKinds]job
 	repairsUntil time.Time // the slow listings so far have used up their share of the time until then
@@ -91,7 +92,8 @@ type Tracker struct {
 func New(cfg Config, deps Deps) *Tracker {
 	t := &Tracker{
 		Deps: deps, cfg: cfg, capacity: DefaultCapacity, feed: feed{signal: make(chan struct{}, 1)},
-		groups: map[Key]*Group{}, bySource: index[Source]{}, byQueue: index[ident.QueueKey]{},
+		groups: map[Key]*Group{}, bySource: index[Source, *Group]{}, byQueue: index[ident.QueueKey, *Group]{},
+		readers: index[ident.QueueKey, *Reader]{},
 	}
 	t.ctx, t.cancel = context.WithCancel(context.Background())
 	t.jobs = t.newJobs()
@@ -208,18 +210,18 @@ func later(a, b time.Time) time.Time {
 	return a
 }
 
-// index finds groups by a part of their key.
-type index[K comparable] map[K]map[*Group]struct{}
+// index holds a set for each key.
+type index[K, V comparable] map[K]map[V]struct{}
 
-func (x index[K]) add(key K, g *Group) {
+func (x index[K, V]) add(key K, value V) {
 	if x[key] == nil {
-		x[key] = map[*Group]struct{}{}
+		x[key] = map[V]struct{}{}
 	}
-	x[key][g] = struct{}{}
+	x[key][value] = struct{}{}
 }
 
-func (x index[K]) remove(key K, g *Group) {
-	if delete(x[key], g); len(x[key]) == 0 {
+func (x index[K, V]) remove(key K, value V) {
+	if delete(x[key], value); len(x[key]) == 0 {
 		delete(x, key)
 	}
 }

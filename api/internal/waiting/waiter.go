@@ -28,10 +28,14 @@ func (t *Tracker) Enter(key Key, autoAck bool) *Waiter {
 	defer t.mu.Unlock()
 	w := &Waiter{group: t.open(key), autoAck: autoAck, enteredAt: time.Now(), signal: make(chan struct{}, 1)}
 	w.group.waiters[w] = struct{}{}
+	t.addWaiter()
+	return w
+}
+
+func (t *Tracker) addWaiter() {
 	if t.waiters++; t.waiters == 1 {
 		t.feed.reschedule()
 	}
-	return w
 }
 
 // Wait records that an attempt found nothing, and waits until the pop should make another. It returns false if ctx

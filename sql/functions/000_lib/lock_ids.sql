@@ -92,3 +92,10 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_queue_id::text || ':' || p_group COLLATE "C", 1000 + p_slot)
 $$;
 REVOKE ALL ON FUNCTION queen._slot_lock(uuid, text, integer) FROM PUBLIC;
+
+-- Lets one session at a time create or configure a Kafka topic.
+CREATE OR REPLACE FUNCTION queen._topic_lock(p_tenant_id uuid, p_topic text) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT hashtextextended(p_tenant_id::text || ':' || p_topic COLLATE "C", 68)
+$$;
+REVOKE ALL ON FUNCTION queen._topic_lock(uuid, text) FROM PUBLIC;

@@ -1,6 +1,6 @@
 /*
  * Deletes the group activity records of removed queues, and superseded records older than an hour. Also deletes the
- * expired former_subscriptions and deleted_groups, of which there are few.
+ * expired former_subscriptions and deleted_groups, of which there are few, and the unused rows of kafka_producers.
  *
  * Locks:     rows of group_activity, SKIP LOCKED.
  * Isolation: READ COMMITTED only.
@@ -38,7 +38,7 @@ BEGIN
     WHERE d.ctid = ANY (ARRAY(
         SELECT x.ctid FROM queen.deleted_groups x WHERE x.deleted_at < now() - interval '1 hour'
         FOR UPDATE SKIP LOCKED));
-    r_out.done := r_out.worked < v_rows;
+    r_out.done := queen._forget_producers(v_rows) < v_rows AND r_out.worked < v_rows;
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_forget_groups_step_v1(integer) IS

@@ -50,11 +50,7 @@ BEGIN
         SELECT * FROM queen._retention_cut(p_partition_id, p_age_before, p_completed_before, p_max_bytes,
             p_max_messages, p_idle_groups, p_idle_before, v_rows, p_age_rule)
     LOOP
-        INSERT INTO queen.retention_history (tenant_id, queue_id, partition_id, retention_type, messages_deleted,
-            unread_deleted, bytes_deleted, rows_deleted, first_offset, last_offset)
-        SELECT q.tenant_id, q.id, p_partition_id, r_cut.rule, r_cut.frames, r_cut.unread,
-            r_cut.bytes, r_cut.segments, r_cut.first_offset, r_cut.boundary - 1
-        FROM queen.queues q WHERE q.id = r_part.queue_id;
+        PERFORM queen._record_cut(r_part.queue_id, p_partition_id, r_cut);
         r_out.segments := r_out.segments + r_cut.segments;
         r_out.frames := r_out.frames + r_cut.frames;
         r_out.bytes := r_out.bytes + r_cut.bytes;
@@ -62,12 +58,33 @@ BEGIN
     END LOOP;
     r_out.log_start := r_part.log_start;
     IF r_out.segments > 0 THEN
-        PERFORM queen._record_sink_losses(p_partition_id, r_cut.boundary);
-        r_out.log_start := queen._move_log_start(p_partition_id, r_cut.boundary);
-        PERFORM queen._schedule_pruning(p_partition_id);
+        r_out.log_start := queen._apply_cut(p_partition_id, r_cut.boundary);
     END IF;
     r_out.done := r_out.segments = 0 AND r_out.reclaimed < v_rows;
     RETURN r_out;
 END $$;
 REVOKE ALL ON FUNCTION queen._retention_step(uuid, timestamptz, timestamptz, bigint, bigint, text[], timestamptz,
     integer, text) FROM PUBLIC;
+
+CREATE OR REPLACE FUNCTION queen._record_cut(p_queue_id uuid, p_partition_id uuid, r_cut queen.retention_cut_row)
+RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    INSERT INTO queen.retention_history (tenant_id, queue_id, partition_id, retention_type, messages_deleted,
+        unread_deleted, bytes_deleted, rows_deleted, first_offset, last_offset)
+    SELECT q.tenant_id, q.id, p_partition_id, r_cut.rule, r_cut.frames, r_cut.unread,
+        r_cut.bytes, r_cut.segments, r_cut.first_offset, r_cut.boundary - 1
+    FROM queen.queues q WHERE q.id = p_queue_id;
+END $$;
+REVOKE ALL ON FUNCTION queen._record_cut(uuid, uuid, queen.retention_cut_row) FROM PUBLIC;
+
+-- Hides the segments below p_boundary in a partition that the caller has locked, and returns the new log start.
+CREATE OR REPLACE FUNCTION queen._apply_cut(p_partition_id uuid, p_boundary bigint) RETURNS bigint
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._record_sink_losses(p_partition_id, p_boundary);
+    p_boundary := queen._move_log_start(p_partition_id, p_boundary);
+    PERFORM queen._schedule_pruning(p_partition_id);
+    RETURN p_boundary;
+END $$;
+REVOKE ALL ON FUNCTION queen._apply_cut(uuid, bigint) FROM PUBLIC;

@@ -1,0 +1,147 @@
+package kafka
+
+import (
+	"encoding/binary"
+	"hash/crc32"
+
+	"github.com/twmb/franz-go/pkg/kbin"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"regent.local/regent/api/internal/admission"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/ident"
+)
+
+const (
+	// A batch may expand to these sizes.
+	maxBatchBytes   = 16 << 20
+	maxBatchRecords = 10_000
+	// recordCost is the memory that a record needs until it is stored, apart from its content.
+	recordCost = 256
+
+	// Positions in the header of a batch.
+	lengthEnd   = 12 // the length counts the bytes from here
+	magicAt     = 16
+	checkedFrom = 21 // the CRC covers the bytes from here
+	headerBytes = 61
+
+	// Bits of a batch's attributes.
+	codecMask     = 0x07
+	transactional = 0x10
+	control       = 0x20
+)
+
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+// recordBatch is the batch of one partition in a Produce request.
+type recordBatch struct {
+	messages   []message
+	bytes      int // of the messages
+	wireBytes  int32
+	producerID int64
+	epoch      int16
+	sequence   int32
+	partition  int32
+	producer   *string // the authenticated subject
+
+	baseOffset, logStart int64 // set when it has been stored
+}
+
+// decodeBatch checks a batch and converts its records.
+func decodeBatch(raw []byte, charge *admission.Reader) (*recordBatch, error) {
+	var head kmsg.RecordBatch
+	switch {
+	case len(raw) == 0 || len(raw) > magicAt && raw[magicAt] < 2:
+		return nil, refuse(kerr.InvalidRecord, "each partition needs one record batch of format 2")
+	case head.ReadFrom(raw) != nil || head.Magic != 2:
+		return nil, refuse(kerr.CorruptMessage, "the record batch is cut short or has an unknown format")
+	case int(head.Length) != len(raw)-lengthEnd:
+		return nil, refuse(kerr.InvalidRecord, "each partition needs exactly one record batch")
+	case uint32(head.CRC) != crc32.Checksum(raw[checkedFrom:], castagnoli):
+		return nil, refuse(kerr.CorruptMessage, "the record batch does not match its checksum")
+	case head.Attributes&(transactional|control) != 0:
+		return nil, refuse(kerr.InvalidRecord, "transactions and control records are not supported; remove transactional.id")
+	case head.NumRecords < 1 || head.LastOffsetDelta != head.NumRecords-1 || head.FirstOffset != 0:
+		return nil, refuse(kerr.InvalidRecord, "the offsets of the record batch do not match its number of records")
+	case head.ProducerID >= 0 && (head.FirstSequence < 0 || head.ProducerEpoch < 0):
+		return nil, refuse(kerr.InvalidRecord, "a batch with a producer id needs an epoch and a sequence number")
+	case head.NumRecords > maxBatchRecords:
+		return nil, refuse(kerr.MessageTooLarge, "a batch has more than %d records; lower batch.size or batch.num.messages", maxBatchRecords)
+	}
+	records, err := decompress(head.Attributes&codecMask, head.Records, charge)
+	if err == nil {
+		// The converted text, and the call that carries it, each take about as much memory again.
+		err = charge.Reserve(2*len(records) + recordCost*int(head.NumRecords))
+	}
+	if err != nil {
+		return nil, err
+	}
+	b := &recordBatch{
+		messages: make([]message, head.NumRecords), wireBytes: int32(len(raw)),
+		producerID: head.ProducerID, epoch: head.ProducerEpoch, sequence: head.FirstSequence,
+	}
+	in := kbin.Reader{Src: records}
+	for i := range b.messages {
+		r, ok := readRecord(in.VarintBytes(), int32(i), head.FirstTimestamp)
+		if !ok {
+			return nil, refuse(kerr.InvalidRecord, "record %d of the batch is malformed", i)
+		}
+		m := &b.messages[i]
+		if *m, err = toMessage(r); err != nil {
+			return nil, refuse(kerr.InvalidRecord, "record %d of the batch: %s", i, err)
+		}
+		b.bytes += len(m.payload) + len(codec.Deref(m.key)) + len(codec.Deref(m.headers)) + ident.ItemOverhead
+	}
+	if len(in.Src) > 0 {
+		return nil, refuse(kerr.InvalidRecord, "the batch has more records than it announces")
+	}
+	return b, nil
+}
+
+// readRecord reads the record at a position in its batch, without allocating.
+func readRecord(raw []byte, position int32, firstTimestamp int64) (r record, ok bool) {
+	b := kbin.Reader{Src: raw}
+	b.Int8() // no attribute is defined
+	r.timestamp = firstTimestamp + b.Varlong()
+	delta := b.Varint()
+	r.key, r.value, r.headers = b.VarintBytes(), b.VarintBytes(), b.Src
+	return r, b.Ok() && delta == position && eachHeader(r.headers, func(_, _ []byte) {})
+}
+
+// batchWriter appends one uncompressed batch to the records of a Fetch response.
+type batchWriter struct {
+	out   []byte
+	start int
+	head  kmsg.RecordBatch
+}
+
+// newBatchWriter begins a batch that covers the given offsets, whether or not it has records for them.
+func newBatchWriter(out []byte, first, last int64) batchWriter {
+	return batchWriter{append(out, make([]byte, headerBytes)...), len(out), kmsg.RecordBatch{
+		FirstOffset: first, LastOffsetDelta: int32(last - first), Magic: 2, PartitionLeaderEpoch: -1,
+		FirstTimestamp: -1, MaxTimestamp: -1, ProducerID: -1, ProducerEpoch: -1, FirstSequence: -1,
+	}}
+}
+
+func (w *batchWriter) add(offset int64, r record) {
+	if w.head.NumRecords++; w.head.NumRecords == 1 {
+		w.head.FirstTimestamp = r.timestamp
+	}
+	w.head.MaxTimestamp = max(w.head.MaxTimestamp, r.timestamp)
+	time, delta := r.timestamp-w.head.FirstTimestamp, int32(offset-w.head.FirstOffset)
+	size := 1 + kbin.VarlongLen(time) + kbin.VarintLen(delta) + varintBytesLen(r.key) + varintBytesLen(r.value) + len(r.headers)
+	w.out = append(kbin.AppendVarint(w.out, int32(size)), 0)
+	w.out = kbin.AppendVarint(kbin.AppendVarlong(w.out, time), delta)
+	w.out = append(kbin.AppendVarintBytes(kbin.AppendVarintBytes(w.out, r.key), r.value), r.headers...)
+}
+
+func varintBytesLen(b []byte) int { return kbin.VarintLen(int32(len(b))) + len(b) }
+
+func (w *batchWriter) finish() []byte {
+	batch := w.out[w.start:]
+	w.head.Length = int32(len(batch) - lengthEnd)
+	w.head.AppendTo(batch[:0])
+	binary.BigEndian.PutUint32(batch[magicAt+1:], crc32.Checksum(batch[checkedFrom:], castagnoli))
+	return w.out
+}

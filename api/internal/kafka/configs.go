@@ -1,0 +1,110 @@
+package kafka
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"regent.local/regent/db"
+)
+
+// setting is an element of db.TopicRow.Settings.
+type setting struct {
+	Name      string
+	Value     *string
+	Type      string
+	IsDefault bool
+}
+
+var settingTypes = map[string]kmsg.ConfigType{
+	"boolean": kmsg.ConfigTypeBoolean, "string": kmsg.ConfigTypeString, "int": kmsg.ConfigTypeInt,
+	"long": kmsg.ConfigTypeLong, "double": kmsg.ConfigTypeDouble, "list": kmsg.ConfigTypeList,
+}
+
+func settingsOf(row db.TopicRow) (settings []setting) {
+	_ = json.Unmarshal(row.Settings, &settings) // they are NULL for a topic with an error
+	return settings
+}
+
+func (s setting) source() kmsg.ConfigSource {
+	if s.IsDefault {
+		return kmsg.ConfigSourceDefaultConfig
+	}
+	return kmsg.ConfigSourceDynamicTopicConfig
+}
+
+// brokerSettings are those that tools read from the broker. None can be changed.
+var brokerSettings = []setting{
+	{"auto.create.topics.enable", new("true"), "boolean", true},
+	{"default.replication.factor", new("1"), "int", true},
+	{"log.cleanup.policy", new("delete"), "list", true},
+	{"log.message.timestamp.type", new("CreateTime"), "string", true},
+	{"log.retention.ms", new("-1"), "long", true},
+	{"num.partitions", new("4"), "int", true},
+}
+
+func (r *request) describeConfigs(in *kmsg.DescribeConfigsRequest, out *kmsg.DescribeConfigsResponse) error {
+	for _, resource := range in.Resources {
+		result := kmsg.DescribeConfigsResponseResource{ResourceType: resource.ResourceType, ResourceName: resource.ResourceName}
+		settings, err := r.settings(resource)
+		result.ErrorCode, result.ErrorMessage = r.describe(err, resource.ResourceName)
+		for _, s := range settings {
+			if len(resource.ConfigNames) > 0 && !slices.Contains(resource.ConfigNames, s.Name) {
+				continue
+			}
+			config := kmsg.DescribeConfigsResponseResourceConfig{
+				Name: s.Name, Value: s.Value, Source: s.source(), ConfigType: settingTypes[s.Type],
+				ReadOnly: resource.ResourceType == kmsg.ConfigResourceTypeBroker,
+			}
+			if in.IncludeSynonyms {
+				config.ConfigSynonyms = []kmsg.DescribeConfigsResponseResourceConfigConfigSynonym{{Name: s.Name, Value: s.Value, Source: s.source()}}
+			}
+			result.Configs = append(result.Configs, config)
+		}
+		out.Resources = append(out.Resources, result)
+	}
+	return nil
+}
+
+func (r *request) settings(resource kmsg.DescribeConfigsRequestResource) ([]setting, error) {
+	switch err := r.authorize(); {
+	case err != nil:
+		return nil, err
+	case resource.ResourceType == kmsg.ConfigResourceTypeBroker && resource.ResourceName == "":
+		return nil, nil // the settings that have been changed for all brokers
+	case resource.ResourceType == kmsg.ConfigResourceTypeBroker:
+		return brokerSettings, nil
+	case resource.ResourceType != kmsg.ConfigResourceTypeTopic:
+		return nil, refuse(kerr.InvalidRequest, "only topics and the broker have settings")
+	}
+	var row db.TopicRow
+	err := r.read(func(ctx context.Context, q db.Querier) (err error) {
+		row, err = q.DescribeTopic(ctx, lookupName(resource.ResourceName), r.tenant())
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return settingsOf(row), refusalOf(row.Error, row.Message)
+}
+
+func (r *request) alterConfigs(in *kmsg.IncrementalAlterConfigsRequest, out *kmsg.IncrementalAlterConfigsResponse) error {
+	for _, resource := range in.Resources {
+		var changes []settingChange
+		for _, config := range resource.Configs {
+			changes = append(changes, settingChange{config.Name, config.Value, int8(config.Op)})
+		}
+		err := refuse(kerr.InvalidRequest, "only the settings of topics can be changed")
+		if resource.ResourceType == kmsg.ConfigResourceTypeTopic {
+			_, err = r.configure(db.ConfigureTopicParams{Topic: resource.ResourceName, DryRun: in.ValidateOnly}, changes)
+		}
+		code, message := r.describe(err, resource.ResourceName)
+		out.Resources = append(out.Resources, kmsg.IncrementalAlterConfigsResponseResource{
+			ResourceType: resource.ResourceType, ResourceName: resource.ResourceName, ErrorCode: code, ErrorMessage: message,
+		})
+	}
+	return nil
+}

@@ -1,0 +1,149 @@
+package kafka
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"crypto/tls"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"runtime/debug"
+	"time"
+
+	"regent.local/regent/api/internal/admission"
+)
+
+const (
+	// maxPipelined limits the requests of a connection that have been read and wait for their turn.
+	maxPipelined = 16
+	// maxAnonymousBytes limits a request before authentication.
+	maxAnonymousBytes = 64 << 10
+	// idleTimeout is Kafka's connections.max.idle.ms. Clients close their idle connections a minute earlier.
+	idleTimeout = 10 * time.Minute
+)
+
+// connection is one client. One goroutine reads its requests, and another answers them in order. Because reading goes
+// on meanwhile, pipelined Produce requests share a commit, and a waiting request notices that its client has gone.
+type connection struct {
+	*Listener
+	socket net.Conn
+	ctx    context.Context // ends when no further request will be read
+	cancel context.CancelFunc
+	login  login // used only by the reading goroutine
+}
+
+// reply produces the response to a request, or nil if there is none. An error closes the connection, after the response.
+type reply func() (frame []byte, err error)
+
+func (l *Listener) serveConnection(ctx context.Context, socket net.Conn) {
+	if l.cfg.TLS != nil {
+		socket = tls.Server(socket, l.cfg.TLS)
+	}
+	defer socket.Close()
+	l.stats.connections.Inc()
+	defer l.stats.connections.Dec()
+	c := &connection{Listener: l, socket: socket, login: login{deadline: time.Now().Add(l.cfg.LoginTimeout)}}
+	c.ctx, c.cancel = context.WithCancel(ctx)
+	context.AfterFunc(c.ctx, func() { _ = socket.SetReadDeadline(time.Unix(1, 0)) })
+	_ = socket.SetWriteDeadline(c.login.deadline) // for the TLS handshake
+	replies := make(chan reply, maxPipelined)
+	go func() {
+		defer close(replies)
+		defer c.cancel()
+		c.closeOn(func() error { return c.readRequests(replies) })
+	}()
+	for next := range replies {
+		c.closeOn(func() error { return c.send(next) })
+	}
+}
+
+// closeOn runs f and ends the connection if it fails. A panic ends only this connection, as it would over HTTP.
+func (c *connection) closeOn(f func() error) {
+	defer func() {
+		if failure := recover(); failure != nil {
+			c.Log.Error("a Kafka request failed unexpectedly", "panic", failure, "stack", string(debug.Stack()))
+			c.socket.Close()
+		}
+	}()
+	err := f()
+	if err == nil {
+		return
+	}
+	if !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) && !errors.As(err, new(*net.OpError)) {
+		c.logRefusal("closed a Kafka connection", err)
+	}
+	c.cancel()
+}
+
+// send answers one request. After a failure the remaining requests still run, because the client may not expect an
+// answer, but none is sent: the client would take it for that of the failed request.
+func (c *connection) send(next reply) error {
+	frame, err := next()
+	if frame != nil {
+		_ = c.socket.SetWriteDeadline(time.Now().Add(c.cfg.BodyTimeout))
+		if _, failure := c.socket.Write(frame); failure != nil {
+			err = failure
+		}
+	}
+	if err != nil {
+		c.socket.Close()
+	}
+	return err
+}
+
+func (c *connection) readRequests(replies chan<- reply) error {
+	in := bufio.NewReader(c.socket)
+	for {
+		frame, charge, err := c.readFrame(in)
+		var next reply
+		if err == nil {
+			next, err = c.begin(frame, charge)
+		}
+		if err != nil {
+			charge.Release()
+			return err
+		}
+		replies <- func() ([]byte, error) {
+			defer charge.Release()
+			return next()
+		}
+	}
+}
+
+// readFrame reads one request. Memory is allocated, and charged to the budget, only as the bytes arrive.
+func (c *connection) readFrame(in *bufio.Reader) (frame []byte, charge *admission.Reader, err error) {
+	charge = c.Budget.Reader(in)
+	limit, deadline, bodyDeadline := c.cfg.MaxBytes, time.Now().Add(idleTimeout), never
+	if c.isAnonymous() {
+		limit, deadline, bodyDeadline = maxAnonymousBytes, c.login.deadline, c.login.deadline
+	}
+	var prefix [4]byte
+	c.readUntil(deadline)
+	if _, err := io.ReadFull(in, prefix[:]); err != nil {
+		return nil, charge, err
+	}
+	size := int64(binary.BigEndian.Uint32(prefix[:]))
+	if size > limit {
+		return nil, charge, fmt.Errorf("a request of %d bytes exceeds the limit of %d; check that the client speaks "+
+			"Kafka's protocol with the right security.protocol, or lower max.request.size", size, limit)
+	}
+	if end := time.Now().Add(c.cfg.BodyTimeout); end.Before(bodyDeadline) {
+		bodyDeadline = end
+	}
+	c.readUntil(bodyDeadline)
+	body := bytes.NewBuffer(make([]byte, 0, min(size, 256<<10)+bytes.MinRead))
+	_, err = io.CopyN(body, charge, size)
+	return body.Bytes(), charge, err
+}
+
+var never = time.Unix(1<<40, 0)
+
+// readUntil sets the deadline for reading, unless that would undo the one that the end of the connection has set.
+func (c *connection) readUntil(deadline time.Time) {
+	if _ = c.socket.SetReadDeadline(deadline); c.ctx.Err() != nil {
+		_ = c.socket.SetReadDeadline(time.Unix(1, 0))
+	}
+}

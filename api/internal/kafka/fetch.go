@@ -1,0 +1,177 @@
+package kafka
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/waiting"
+	"regent.local/regent/db"
+)
+
+const (
+	// maxFetchBytes limits a response, apart from its first batch.
+	maxFetchBytes = 16 << 20
+	// maxFetchWait limits a wait, so that the credential is checked again in time.
+	maxFetchWait = 10 * time.Second
+)
+
+// fetchedPartition is a partition of a Fetch request and its part of the response.
+type fetchedPartition struct {
+	*kmsg.FetchResponseTopicPartition
+	source   waiting.Source
+	next     int64 // the first offset that the response does not cover
+	maxBytes int32
+}
+
+// fetch reads all partitions once. While the response is too small, it waits without a database connection, and reads
+// only the partitions that have been written since.
+func (r *request) fetch(in *kmsg.FetchRequest, out *kmsg.FetchResponse) error {
+	if in.SessionID != 0 && in.SessionEpoch > 0 {
+		out.ErrorCode = kerr.FetchSessionIDNotFound.Code
+		return nil
+	}
+	partitions, bySource := r.fetchedPartitions(in, out), map[waiting.Source][]*fetchedPartition{}
+	if len(partitions) > maxPartitions {
+		return fmt.Errorf("a Fetch request names more than %d partitions", maxPartitions)
+	}
+	wait, cancel := context.WithTimeout(r.ctx, min(time.Duration(in.MaxWaitMillis)*time.Millisecond, maxFetchWait))
+	defer cancel()
+	reader := r.Waiting.NewReader()
+	defer reader.Close()
+	for _, p := range partitions {
+		bySource[p.source] = append(bySource[p.source], p)
+		reader.Await(p.source, p.next)
+	}
+	for size := 0; len(partitions) > 0; {
+		added, final := r.readPartitions(partitions, min(int(in.MaxBytes), maxFetchBytes)-size, size == 0)
+		if size += added; final || size >= int(in.MinBytes) {
+			break
+		}
+		for _, p := range partitions {
+			reader.Await(p.source, p.next)
+		}
+		partitions = nil
+		for _, source := range reader.Wait(wait) {
+			partitions = append(partitions, bySource[source]...)
+		}
+	}
+	return nil
+}
+
+// fetchedPartitions lays out the response. The result starts at a random partition, because only the first with
+// messages is certain to deliver any.
+func (r *request) fetchedPartitions(in *kmsg.FetchRequest, out *kmsg.FetchResponse) (all []*fetchedPartition) {
+	out.Topics = make([]kmsg.FetchResponseTopic, len(in.Topics))
+	for i, topic := range in.Topics {
+		results := make([]kmsg.FetchResponseTopicPartition, len(topic.Partitions))
+		out.Topics[i].Topic, out.Topics[i].Partitions = topic.Topic, results
+		queue := ident.QueueKey{Tenant: r.tenant(), Queue: lookupName(topic.Topic)}
+		for k, p := range topic.Partitions {
+			results[k].Default()
+			results[k].Partition, results[k].HighWatermark, results[k].RecordBatches = p.Partition, -1, []byte{}
+			source := waiting.Source{QueueKey: queue, Partition: partitionName(p.Partition), Pinned: true}
+			all = append(all, &fetchedPartition{&results[k], source, p.FetchOffset, p.PartitionMaxBytes})
+		}
+	}
+	first := rand.IntN(len(all) + 1)
+	return slices.Concat(all[first:], all[:first])
+}
+
+// readPartitions adds to the response. final reports that waiting is useless, because of an error or a limit.
+func (r *request) readPartitions(partitions []*fetchedPartition, maxBytes int, isEmpty bool) (added int, final bool) {
+	args := db.FetchV3Params{CallBytes: int32(maxBytes), WholeFirst: isEmpty, TenantID: r.tenant()}
+	for _, p := range partitions {
+		args.Topics, args.Partitions = append(args.Topics, p.source.Queue), append(args.Partitions, p.Partition)
+		args.Offsets, args.MaxBytes = append(args.Offsets, p.next), append(args.MaxBytes, p.maxBytes-int32(len(p.RecordBatches)))
+	}
+	var rows []db.FetchRowV3
+	err := r.read(func(ctx context.Context, q db.Querier) (err error) {
+		rows, err = q.FetchV3(ctx, args)
+		return err
+	})
+	if err != nil {
+		for _, p := range partitions {
+			if len(p.RecordBatches) == 0 {
+				p.ErrorCode = r.code(err, p.source.Queue)
+			}
+		}
+		return 0, true
+	}
+	var reader recordReader
+	for i := range rows {
+		row, p := &rows[i], partitions[rows[i].Entry]
+		if row.Error != nil {
+			p.ErrorCode, p.RecordBatches, final = r.code(refusalOf(row.Error, row.Message), p.source.Queue), []byte{}, true
+			continue
+		}
+		p.HighWatermark, p.LastStableOffset, p.LogStartOffset = row.HighWatermark, row.HighWatermark, row.LogStart
+		if before := len(p.RecordBatches); row.LastOffset >= p.next {
+			p.RecordBatches, p.next = r.appendSlice(p.RecordBatches, row, &reader), row.LastOffset+1
+			added += len(p.RecordBatches) - before
+		}
+	}
+	return added, final || slices.ContainsFunc(partitions, func(p *fetchedPartition) bool { return p.next < p.HighWatermark })
+}
+
+func (r *request) appendSlice(out []byte, row *db.FetchRowV3, reader *recordReader) []byte {
+	r.Keyring.For(r.tenant()).DecryptAll(row.Payloads)
+	w := newBatchWriter(slices.Grow(out, int(row.Bytes)), row.FirstOffset, row.LastOffset)
+	for i, payload := range row.Payloads {
+		offset := row.FirstOffset + int64(i)
+		if row.Offsets != nil {
+			offset = row.Offsets[i]
+		}
+		w.add(offset, reader.toRecord(message{payload, codec.At(row.Keys, i), codec.At(row.Headers, i)}, row.CreatedAt))
+	}
+	return w.finish()
+}
+
+// fetchedBytes returns about the size of an encoded response.
+func fetchedBytes(out *kmsg.FetchResponse) (size int) {
+	for _, topic := range out.Topics {
+		for i := range topic.Partitions {
+			size += len(topic.Partitions[i].RecordBatches) + len(topic.Topic) + 64
+		}
+	}
+	return size
+}
+
+func (r *request) listOffsets(in *kmsg.ListOffsetsRequest, out *kmsg.ListOffsetsResponse) error {
+	args := db.ListTopicOffsetsParams{TenantID: r.tenant()}
+	for _, topic := range in.Topics {
+		for _, p := range topic.Partitions {
+			args.Topics, args.Partitions = append(args.Topics, lookupName(topic.Topic)), append(args.Partitions, p.Partition)
+			args.Timestamps = append(args.Timestamps, p.Timestamp)
+		}
+	}
+	if len(args.Topics) > maxPartitions {
+		return fmt.Errorf("a ListOffsets request names more than %d partitions", maxPartitions)
+	}
+	var rows []db.TopicOffsetRow
+	failure := r.read(func(ctx context.Context, q db.Querier) (err error) {
+		rows, err = q.ListTopicOffsets(ctx, args)
+		return err
+	})
+	for _, topic := range in.Topics {
+		result := kmsg.ListOffsetsResponseTopic{Topic: topic.Topic}
+		for _, p := range topic.Partitions {
+			partition, err := kmsg.NewListOffsetsResponseTopicPartition(), failure
+			if err == nil {
+				partition.Offset, partition.Timestamp = rows[0].Offset, rows[0].Timestamp
+				err, rows = refusalOf(rows[0].Error, rows[0].Message), rows[1:]
+			}
+			partition.Partition, partition.ErrorCode = p.Partition, r.code(err, topic.Topic)
+			result.Partitions = append(result.Partitions, partition)
+		}
+		out.Topics = append(out.Topics, result)
+	}
+	return nil
+}

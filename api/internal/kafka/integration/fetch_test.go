@@ -1,0 +1,166 @@
+package integration
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"regent.local/regent/api/internal/apitest"
+)
+
+func TestNativeMessagesBecomeRecords(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	b.createTopic("t", 1)
+	for _, c := range []struct {
+		payload, headers string
+		value            []byte
+		ordinary         int
+	}{
+		{`null`, `{}`, nil, 0},
+		{`"text"`, `{"a": "1", "b": "\"\n"}`, []byte(`"text"`), 2},
+		{`"text"`, `{"regent-encoding": "text"}`, []byte(`text`), 0},
+		{`"AP8="`, `{"regent-encoding": "base64"}`, []byte{0, 0xff}, 0},
+		{`""`, `{"regent-encoding": "base64"}`, []byte{}, 0},
+		{`"not base64"`, `{"regent-encoding": "base64"}`, []byte(`"not base64"`), 1},
+		{`{}`, `{"regent-encoding": "text"}`, []byte(`{}`), 1},
+		{`"text"`, `{"regent-encoding": "other", "regent-timestamp": "soon", "regent-kafka-key": "?", "regent-kafka-headers": "Ag=="}`, []byte(`"text"`), 4},
+	} {
+		offset := int64(b.QueryInt(`SELECT "offset" FROM queen.push_v2('t', $1::text::json, p_headers => $2::text::jsonb)`, c.payload, c.headers))
+		partition, _ := fetched(ask[*kmsg.FetchResponse](b.dial(), fetchRequest("t", offset)), 0, offset)
+		require.Len(t, partition.Records, 1)
+		r := partition.Records[0]
+		require.Equal(t, []any{c.value, []byte(nil), c.ordinary}, []any{r.Value, r.Key, len(r.Headers)}, "%+v", c)
+	}
+}
+
+func TestAWaitingFetchIsWokenByEveryKindOfPush(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	other := listen(apitest.NewServerOn(t, b.DB), "127.0.0.1:0")
+	b.createTopic("t", 2)
+	s := b.dial()
+	for offset, push := range []func(){
+		func() { b.Exec(`SELECT queen.push_v1('t', '0', 'Default-0')`) },
+		func() { b.PushOne("t", "Default-0", "1") },
+		func() { b.dial().produce("t", notIdempotent, "2") },
+		func() { other.dial().produce("t", notIdempotent, "3") },
+	} {
+		request := fetchRequest("t", int64(offset), 0)
+		request.MaxWaitMillis = 10_000
+		s.send(request)
+		time.Sleep(100 * time.Millisecond) // makes it likely that the fetch waits; it must succeed either way
+		push()
+		partition, _ := fetched(s.receive(request), 0, int64(offset))
+		require.Equal(t, []string{fmt.Sprint(offset)}, values(partition.Records))
+	}
+
+	request := fetchRequest("t", 3, 0)
+	request.MaxWaitMillis, request.MinBytes = 10_000, 1000
+	s.send(request)
+	b.PushOne("t", "Default-0", "4")
+	b.PushOne("t", "Default-1", `"`+strings.Repeat("x", 1000)+`"`)
+	response := s.receive(request)
+	first, _ := fetched(response, 0, 3)
+	second, _ := fetched(response, 1, 0)
+	require.Equal(t, []string{"3", "4"}, values(first.Records))
+	require.Len(t, second.Records, 1)
+
+	request = fetchRequest("t", 5, 1)
+	request.MaxWaitMillis = 10_000
+	s.send(request)
+	b.Exec(`SELECT queen.delete_queue_v1('t')`)
+	require.Equal(t, "UNKNOWN_TOPIC_OR_PARTITION", named(s.receive(request).(*kmsg.FetchResponse).Topics[0].Partitions[0].ErrorCode))
+}
+
+func TestFetchKeepsItsLimitsButAlwaysMakesProgress(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	b.createTopic("t", 3)
+	b.Exec(`SELECT queen.push_v1('t', to_json(repeat('x', 1000)), 'Default-' || i % 3) FROM generate_series(0, 14) i`)
+	s := b.dial()
+	count := func(maxBytes, perPartition int32) (counts []int) {
+		request := fetchRequest("t", 0, 0, 0)
+		request.MaxBytes = maxBytes
+		for i := range request.Topics[0].Partitions {
+			request.Topics[0].Partitions[i].PartitionMaxBytes = perPartition
+		}
+		response := ask[*kmsg.FetchResponse](s, request)
+		for i := range 3 {
+			partition, _ := fetched(response, i, 0)
+			require.EqualValues(t, 5, partition.HighWatermark)
+			counts = append(counts, len(partition.Records))
+		}
+		return counts
+	}
+	require.Equal(t, []int{2, 2, 2}, count(1<<20, 2500))
+	require.ElementsMatch(t, []int{5, 1, 0}, count(7000, 1<<20))
+	served := map[string]bool{}
+	for len(served) < 3 {
+		counts := count(1, 1)
+		require.ElementsMatch(t, []int{1, 0, 0}, counts)
+		served[fmt.Sprint(counts)] = true
+	}
+}
+
+func TestFetchPassesOverWhatIsNotForIt(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	b.createTopic("t", 1)
+	b.Exec(`SELECT queen.configure_queue_v1('t', '{"cleanupPolicy": "compact"}')`)
+	b.Exec(`SELECT queen.push_many_v1('t', '{0,1,2,3}', p_keys => '{a,b,a,c}')`)
+	b.Exec(`SELECT queen.push_v1('t', '4', p_key => 'c')`)
+	b.DeadLetterNext("t", "g", "failed")
+	b.Exec(`SELECT queen.push_v1('t', '5', p_key => 'd')`)
+	b.Await("the log is compacted", func() bool {
+		b.Exec(`SELECT queen.log_compact_step_v1(id) FROM queen.log_partitions`)
+		return b.StoredCount() == 4
+	})
+	b.Exec(`SELECT queen.replay_dead_letter_v1(id, p_only_group => true) FROM queen.log_dlq`)
+	s := b.dial()
+	for from, want := range [][]string{{"1", "2", "4", "5"}, {"1", "2", "4", "5"}, {"2", "4", "5"}, {"4", "5"}, {"4", "5"}, {"5"}, nil} {
+		partition, next := fetched(ask[*kmsg.FetchResponse](s, fetchRequest("t", int64(from))), 0, int64(from))
+		require.Equal(t, want, values(partition.Records), "from %d", from)
+		for _, r := range partition.Records {
+			require.Equal(t, fmt.Sprint(r.Offset), string(r.Value))
+		}
+		if want == nil {
+			require.Equal(t, []int64{7, 7}, []int64{partition.HighWatermark, next})
+		}
+	}
+	for _, from := range []int64{-1, 8} {
+		require.Equal(t, "OFFSET_OUT_OF_RANGE", named(ask[*kmsg.FetchResponse](s, fetchRequest("t", from)).Topics[0].Partitions[0].ErrorCode))
+	}
+}
+
+func TestAnOutageDoesNotResetAConsumer(t *testing.T) {
+	t.Parallel()
+	ts, link := apitest.NewServerWithLink(t)
+	b := listen(ts, "127.0.0.1:0")
+	b.createTopic("t", 1)
+	client := b.client(kgo.DefaultProduceTopic("t"), kgo.ConsumeTopics("t"), kgo.FetchMaxWait(50*time.Millisecond))
+	require.NoError(t, client.ProduceSync(b.ctx(), kgo.StringRecord("0")).FirstErr())
+	require.Equal(t, []string{"0"}, values(b.poll(client, 1)))
+
+	link.SetDown(true)
+	s := b.dial()
+	require.Equal(t, "REQUEST_TIMED_OUT", s.produce("t", notIdempotent, "9").error)
+	require.Equal(t, "NOT_LEADER_FOR_PARTITION", named(ask[*kmsg.FetchResponse](s, fetchRequest("t", 1)).Topics[0].Partitions[0].ErrorCode))
+	offsets := ask[*kmsg.ListOffsetsResponse](s, &kmsg.ListOffsetsRequest{Version: 6, Topics: []kmsg.ListOffsetsRequestTopic{
+		{Topic: "t", Partitions: []kmsg.ListOffsetsRequestTopicPartition{{Timestamp: -1}}},
+	}})
+	require.Equal(t, "NOT_LEADER_FOR_PARTITION", named(offsets.Topics[0].Partitions[0].ErrorCode))
+	metadata := &kmsg.MetadataRequest{Version: 12}
+	s.send(metadata)
+	require.Nil(t, s.receive(metadata), "a list without the topic would look like its deletion")
+	client.Produce(b.ctx(), kgo.StringRecord("1"), nil)
+	b.Exec(`SELECT pg_sleep(0.3)`)
+
+	link.SetDown(false)
+	require.Equal(t, []string{"1"}, values(b.poll(client, 1)))
+}

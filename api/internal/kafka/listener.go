@@ -1,0 +1,96 @@
+// Package kafka serves Kafka clients. It only translates their requests into calls of stored functions, and keeps
+// nothing that a restart would lose, so any server can answer any request.
+package kafka
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"sync"
+	"time"
+
+	"regent.local/regent/api/internal/admission"
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/batch"
+	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/metrics"
+	"regent.local/regent/api/internal/notify"
+	"regent.local/regent/api/internal/pause"
+	"regent.local/regent/api/internal/pool"
+	"regent.local/regent/api/internal/waiting"
+)
+
+// Config configures a Listener.
+type Config struct {
+	Host         string      // advertised to clients; empty means the address that the client connected to
+	Port         int         // advertised with Host
+	TLS          *tls.Config // nil for plain connections
+	MaxBytes     int64       // of a Produce request
+	LoginTimeout time.Duration
+	BodyTimeout  time.Duration // to receive the rest of a request, or to send a response
+}
+
+// Deps holds the components that a Listener uses.
+type Deps struct {
+	Pool     *pool.Pool
+	Auth     *auth.Authenticator
+	Budget   *admission.Budget
+	Batch    batch.Config
+	Keyring  *encryption.Keyring
+	Pause    *pause.Flags
+	Waiting  *waiting.Tracker
+	Notifier *notify.Notifier
+	Counters *metrics.Counters
+	Log      *slog.Logger
+	Tasks    *sync.WaitGroup // tracks the connections
+	Stopping <-chan struct{} // closing it ends Serve, and each connection after its running requests
+}
+
+// Listener answers the requests of Kafka clients. It is safe for concurrent use.
+type Listener struct {
+	Deps
+	cfg      Config
+	batches  *batch.Dispatcher[*recordBatch]
+	stats    stats
+	refusals refusalLog
+}
+
+// New returns a Listener. It does nothing until Serve is called.
+func New(cfg Config, deps Deps) *Listener {
+	l := &Listener{Deps: deps, cfg: cfg, stats: newStats()}
+	l.batches = batch.NewDispatcher(deps.Batch, batch.Handler[*recordBatch]{
+		Send: l.store, CanJoin: func(*batch.Batch[*recordBatch], *produceEntry) bool { return true },
+	})
+	return l
+}
+
+// Serve accepts connections until the server stops, and then returns nil. It closes listener.
+func (l *Listener) Serve(listener net.Listener) error {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	go func() {
+		select {
+		case <-l.Stopping:
+			cancel()
+		case <-ctx.Done():
+		}
+		listener.Close()
+	}()
+	for {
+		socket, err := listener.Accept()
+		switch {
+		case err == nil:
+			l.Tasks.Go(func() { l.serveConnection(ctx, socket) })
+		case ctx.Err() != nil:
+			return nil
+		case errors.Is(err, net.ErrClosed):
+			return fmt.Errorf("accept a Kafka connection: %w", err)
+		default: // usually too many open files
+			l.Log.WarnContext(ctx, "cannot accept a Kafka connection", "error", err)
+			pool.Sleep(ctx, time.Second)
+		}
+	}
+}

@@ -1,0 +1,149 @@
+package kafka
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"strconv"
+
+	"github.com/google/uuid"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/db"
+)
+
+const (
+	// nodeID is the only broker that clients see. It leads every partition and coordinates every group.
+	nodeID = 0
+	// clusterID is the same everywhere, so that all servers of a database agree on it.
+	clusterID = "cmVnZW50LWNsdXN0ZXItMQ"
+)
+
+var onlyNode = []int32{nodeID}
+
+// broker returns the address at which clients find the broker.
+func (c *connection) broker() (host string, port int32) {
+	if c.cfg.Host != "" {
+		return c.cfg.Host, int32(c.cfg.Port)
+	}
+	host, digits, _ := net.SplitHostPort(c.socket.LocalAddr().String())
+	number, _ := strconv.Atoi(digits)
+	return host, int32(number)
+}
+
+// lookupName returns the name under which a topic is looked up. No queue can have a name that is not valid text, and
+// PostgreSQL would reject the whole call for it.
+func lookupName(topic string) string {
+	if codec.CheckName(topic) != "" {
+		return "\x01"
+	}
+	return topic
+}
+
+// metadata closes the connection if the database cannot answer. A response without a topic would tell clients that it
+// has been deleted.
+func (r *request) metadata(in *kmsg.MetadataRequest, out *kmsg.MetadataResponse) error {
+	host, port := r.broker()
+	out.Brokers = []kmsg.MetadataResponseBroker{{NodeID: nodeID, Host: host, Port: port}}
+	out.ClusterID, out.ControllerID = new(clusterID), nodeID
+	if len(in.Topics) > maxPartitions {
+		return fmt.Errorf("a Metadata request names more than %d topics", maxPartitions)
+	}
+	args := db.ListTopicsParams{TenantID: r.tenant()}
+	args.CreateMissing = (in.AllowAutoTopicCreation || in.Version < 4) && r.caller.Satisfies(auth.WriteOnly)
+	if all := in.Topics == nil || in.Version == 0 && len(in.Topics) == 0; !all {
+		args.Topics = []*string{}
+	}
+	var asked []kmsg.MetadataRequestTopic
+	seen := map[string]bool{}
+	for _, topic := range in.Topics {
+		name, key := topic.Topic, string(topic.TopicID[:])
+		if name != nil && topic.TopicID == uuid.Nil {
+			name, key = new(lookupName(*name)), "/"+*name
+		} else {
+			name = nil
+		}
+		if !seen[key] {
+			seen[key], asked = true, append(asked, topic)
+			args.Topics, args.TopicIds = append(args.Topics, name), append(args.TopicIds, topic.TopicID)
+		}
+	}
+	var rows []db.TopicRow
+	err := r.read(func(ctx context.Context, q db.Querier) (err error) {
+		rows, err = q.ListTopics(ctx, args)
+		return err
+	})
+	for i, row := range rows {
+		topic := kmsg.NewMetadataResponseTopic()
+		if topic.Topic, topic.TopicID = &row.Topic, row.TopicID; row.Error != nil {
+			topic.Topic, topic.TopicID = asked[i].Topic, asked[i].TopicID
+			topic.ErrorCode = r.code(refusalOf(row.Error, row.Message), codec.Deref(topic.Topic))
+		}
+		for n := range row.Partitions {
+			topic.Partitions = append(topic.Partitions, kmsg.MetadataResponseTopicPartition{
+				Partition: n, Leader: nodeID, LeaderEpoch: -1, Replicas: onlyNode, ISR: onlyNode,
+			})
+		}
+		out.Topics = append(out.Topics, topic)
+	}
+	return err
+}
+
+func (r *request) describeCluster(in *kmsg.DescribeClusterRequest, out *kmsg.DescribeClusterResponse) error {
+	if in.EndpointType != 1 {
+		out.ErrorCode, out.ErrorMessage = r.describe(refuse(kerr.MismatchedEndpointType, "connect with bootstrap.servers"), "")
+		return nil
+	}
+	host, port := r.broker()
+	out.Brokers = []kmsg.DescribeClusterResponseBroker{{NodeID: nodeID, Host: host, Port: port}}
+	out.ClusterID, out.ControllerID = clusterID, nodeID
+	return nil
+}
+
+func (r *request) describeLogDirs(in *kmsg.DescribeLogDirsRequest, out *kmsg.DescribeLogDirsResponse) error {
+	var names []string
+	if in.Topics != nil {
+		names = []string{}
+	}
+	wanted := map[topicPartition]bool{}
+	for _, topic := range in.Topics {
+		names = append(names, lookupName(topic.Topic))
+		for _, n := range topic.Partitions {
+			wanted[topicPartition{topic.Topic, n}] = true
+		}
+	}
+	var rows []db.TopicSizeRow
+	err := r.read(func(ctx context.Context, q db.Querier) (err error) {
+		rows, err = q.ListTopicSizes(ctx, names, r.tenant())
+		return err
+	})
+	if out.ErrorCode = r.code(err, ""); err != nil {
+		return nil
+	}
+	dir := kmsg.NewDescribeLogDirsResponseDir()
+	dir.Dir = "/queen"
+	for _, row := range rows {
+		topic := kmsg.DescribeLogDirsResponseDirTopic{Topic: row.Topic}
+		for n, size := range row.Bytes {
+			if in.Topics == nil || wanted[topicPartition{row.Topic, int32(n)}] {
+				topic.Partitions = append(topic.Partitions, kmsg.DescribeLogDirsResponseDirTopicPartition{Partition: int32(n), Size: size})
+			}
+		}
+		if len(topic.Partitions) > 0 {
+			dir.Topics = append(dir.Topics, topic)
+		}
+	}
+	out.Dirs = append(out.Dirs, dir)
+	return nil
+}
+
+type topicPartition struct {
+	topic     string
+	partition int32
+}
+
+// partitionName returns the name of a topic's partition in Regent.
+func partitionName(n int32) string { return "Default-" + strconv.Itoa(int(n)) }

@@ -1,0 +1,214 @@
+package kafka
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kbin"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"regent.local/regent/api/internal/admission"
+	"regent.local/regent/api/internal/batch"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/metrics"
+	"regent.local/regent/db"
+)
+
+type produceEntry = batch.Entry[*recordBatch]
+
+// initProducerID gives every call a new id. A producer that asks for a higher epoch starts its sequences again anyway.
+func (r *request) initProducerID(in *kmsg.InitProducerIDRequest, out *kmsg.InitProducerIDResponse) error {
+	err := refuse(kerr.TransactionalIDAuthorizationFailed, "transactions are not supported; remove transactional.id")
+	if in.TransactionalID == nil {
+		err = r.read(func(ctx context.Context, q db.Querier) (err error) {
+			out.ProducerID, err = q.NewProducerID(ctx)
+			return err
+		})
+	}
+	if out.ErrorCode = r.code(err, ""); err != nil {
+		out.ProducerID, out.ProducerEpoch = -1, -1
+	}
+	return nil
+}
+
+// checkProduceCounts walks through a Produce request before it is decoded, because a few bytes can announce an element
+// that needs far more memory.
+func checkProduceCounts(b kbin.Reader, flexible bool, charge *admission.Reader) error {
+	const elementBytes = 512
+	elements := 0
+	length := func(fixed int) int {
+		switch {
+		case flexible:
+			return max(int(b.Uvarint())-1, 0)
+		case fixed == 2:
+			return max(int(b.Int16()), 0)
+		}
+		return max(int(b.Int32()), 0)
+	}
+	repeat := func(n int, element func()) {
+		for elements += n; n > 0 && elements <= maxPartitions && b.Ok(); n-- {
+			element()
+		}
+	}
+	skipTags := func() {
+		if flexible {
+			repeat(int(b.Uvarint()), func() {
+				b.Uvarint()
+				b.Span(int(b.Uvarint()))
+			})
+		}
+	}
+	b.Span(length(2) + 6) // the transactional id, acks and the timeout
+	repeat(length(4), func() {
+		b.Span(length(2))
+		repeat(length(4), func() {
+			b.Int32()
+			b.Span(length(4))
+			skipTags()
+		})
+		skipTags()
+	})
+	if skipTags(); elements > maxPartitions {
+		return fmt.Errorf("it has more than %d topics and partitions", maxPartitions)
+	}
+	return cmp.Or(b.Complete(), charge.Reserve(elements*elementBytes))
+}
+
+// beginProduce hands the batches to the batcher, in the order of the connection's requests.
+func (r *request) beginProduce(message kmsg.Request) func() (kmsg.Response, error) {
+	in := message.(*kmsg.ProduceRequest)
+	refused := r.checkProduce(in)
+	var all, valid []*produceEntry
+	for _, topic := range in.Topics {
+		for _, p := range topic.Partitions {
+			entry := &produceEntry{Key: ident.PartitionKey{Tenant: r.tenant(), Queue: lookupName(topic.Topic), Name: partitionName(p.Partition)}}
+			if entry.Err = refused; refused == nil {
+				entry.Work, entry.Err = decodeBatch(p.Records, r.charge)
+			}
+			if all = append(all, entry); entry.Err == nil {
+				entry.Work.partition, entry.Work.producer = p.Partition, r.caller.Subject()
+				entry.Items, entry.Bytes = len(entry.Work.messages), r.Keyring.MaxSize(entry.Work.bytes)
+				valid = append(valid, entry)
+			}
+		}
+	}
+	stored := batch.NewCompletion(len(valid))
+	for _, entry := range valid {
+		entry.Completion = stored
+	}
+	r.batches.Submit(valid)
+	return func() (kmsg.Response, error) {
+		if len(valid) > 0 {
+			<-stored.Done()
+		}
+		return r.produceResponse(in, all)
+	}
+}
+
+func (r *request) checkProduce(in *kmsg.ProduceRequest) error {
+	switch r.Pause.Refresh(r.ctx); {
+	case in.Acks < -1 || in.Acks > 1:
+		return refuse(kerr.InvalidRequiredAcks, "acks must be 0, 1 or all")
+	case r.authorize() == nil && r.Pause.PushPaused():
+		return refuse(kerr.RequestTimedOut, "pushes are paused")
+	}
+	return r.authorize()
+}
+
+var errUnacknowledged = errors.New("a Produce request with acks=0 failed, which only a closed connection can tell its client")
+
+func (r *request) produceResponse(in *kmsg.ProduceRequest, entries []*produceEntry) (kmsg.Response, error) {
+	r.Counters.Add(metrics.PushRequests, 1)
+	out := in.ResponseKind().(*kmsg.ProduceResponse)
+	var failure error
+	for _, topic := range in.Topics {
+		result := kmsg.ProduceResponseTopic{Topic: topic.Topic}
+		for i, p := range topic.Partitions {
+			partition := kmsg.NewProduceResponseTopicPartition()
+			partition.Partition, partition.BaseOffset = p.Partition, -1
+			if partition.ErrorCode, partition.ErrorMessage = r.describe(entries[i].Err, topic.Topic); partition.ErrorCode != 0 {
+				failure = errUnacknowledged
+			} else {
+				partition.BaseOffset, partition.LogStartOffset = entries[i].Work.baseOffset, entries[i].Work.logStart
+			}
+			result.Partitions = append(result.Partitions, partition)
+		}
+		out.Topics, entries = append(out.Topics, result), entries[len(topic.Partitions):]
+	}
+	if in.Acks == 0 {
+		return nil, failure
+	}
+	return out, nil
+}
+
+// store makes one call for the batches of several partitions. It does not repeat a call whose outcome is unknown. The
+// client does, and the sequence numbers of an idempotent one then prevent duplicates.
+func (l *Listener) store(partitions []*batch.Batch[*recordBatch], wait bool) (map[*batch.Batch[*recordBatch]]batch.Retry, error) {
+	args, began := l.produceArguments(partitions, !wait), time.Now()
+	var rows []db.ProduceRow
+	err := l.Pool.Call(context.Background(), func(ctx context.Context, q db.Querier) (err error) {
+		rows, err = q.Produce(ctx, args)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	l.Counters.ObserveCall(metrics.PushCall, began, len(args.Payloads))
+	retry, sealed := map[*batch.Batch[*recordBatch]]batch.Retry{}, args.Sealed
+	for _, p := range partitions {
+		queue := ident.QueueKey{Tenant: p.Key.Tenant, Queue: p.Key.Queue}
+		switch rows[0].Status {
+		case "busy":
+			retry[p] = batch.RetryWaiting
+		case "encryption":
+			if l.Keyring.Queues.Correct(queue, sealed[0]); sealed[0] || l.Keyring.RequireKey() == nil {
+				retry[p] = batch.RetryWaiting
+			} else {
+				p.Fail(refuse(kerr.RequestTimedOut, "the topic is encrypted, and this server has no QUEEN_ENCRYPTION_KEY"))
+			}
+		default:
+			l.applyRows(queue, p, rows)
+		}
+		rows, sealed = rows[len(p.Entries):], sealed[len(p.Entries):]
+	}
+	return retry, nil
+}
+
+func (l *Listener) applyRows(queue ident.QueueKey, p *batch.Batch[*recordBatch], rows []db.ProduceRow) {
+	for i, entry := range p.Entries {
+		row := &rows[i]
+		entry.Err, entry.Work.baseOffset, entry.Work.logStart = refusalOf(row.Error, row.Message), row.BaseOffset, row.LogStart
+		if row.Status == "stored" {
+			l.Counters.AddPushed(metrics.ByName(queue), entry.Items)
+			l.Waiting.Written(queue, p.Key.Name, *row.PartitionID, row.BaseOffset+int64(entry.Items)-1)
+			l.Notifier.Pushed(queue.Tenant, queue.Queue)
+		}
+	}
+}
+
+func (l *Listener) produceArguments(partitions []*batch.Batch[*recordBatch], skipLocked bool) db.ProduceParams {
+	args := db.ProduceParams{SkipLocked: skipLocked, TenantID: partitions[0].Key.Tenant}
+	cipher := l.Keyring.For(args.TenantID)
+	for _, p := range partitions {
+		sealed := l.Keyring.ShouldEncrypt(ident.QueueKey{Tenant: p.Key.Tenant, Queue: p.Key.Queue})
+		for _, entry := range p.Entries {
+			b := entry.Work
+			args.Topics, args.Partitions = append(args.Topics, p.Key.Queue), append(args.Partitions, b.partition)
+			args.Counts, args.Sizes = append(args.Counts, int32(len(b.messages))), append(args.Sizes, b.wireBytes)
+			args.ProducerIds, args.Epochs = append(args.ProducerIds, b.producerID), append(args.Epochs, int32(b.epoch))
+			args.Sequences, args.Sealed = append(args.Sequences, b.sequence), append(args.Sealed, sealed)
+			for i := range b.messages {
+				m := &b.messages[i]
+				args.Payloads, args.Keys = append(args.Payloads, cipher.Prepare(m.payload, sealed)), append(args.Keys, m.key)
+				args.Headers, args.ProducerSubs = append(args.Headers, m.headers), append(args.ProducerSubs, b.producer)
+			}
+		}
+	}
+	args.Keys, args.ProducerSubs = codec.NilIfAllNil(args.Keys), codec.NilIfAllNil(args.ProducerSubs)
+	return args
+}

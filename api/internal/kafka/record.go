@@ -1,0 +1,206 @@
+package kafka
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/hex"
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/go-json-experiment/json/jsontext"
+	"github.com/twmb/franz-go/pkg/kbin"
+
+	"regent.local/regent/api/internal/codec"
+)
+
+// These headers hold the parts of a record that a message has no place for. Stored data depends on them.
+const (
+	encodingHeader  = "regent-encoding"      // text or base64, if the payload is a JSON string that stands for other bytes
+	keyHeader       = "regent-kafka-key"     // a key that is not a valid message key
+	listHeader      = "regent-kafka-headers" // all headers in wire format, if any of them is not a valid message header
+	timestampHeader = "regent-timestamp"     // milliseconds
+	digestPrefix    = "sha256:"              // begins the message key that stands for keyHeader
+)
+
+var reservedHeaders = []string{encodingHeader, keyHeader, listHeader, timestampHeader}
+
+// record is a Kafka record. A nil key or value is null.
+type record struct {
+	key, value []byte
+	timestamp  int64
+	headers    []byte // in wire format, beginning with their number
+}
+
+// message is a record as it is stored.
+type message struct {
+	payload      string
+	key, headers *string
+}
+
+var errHeadersTooLarge = errors.New("its headers, with those that Regent adds, exceed 128 members or 16384 bytes")
+
+// toMessage converts a record so that toRecord returns the same bytes.
+func toMessage(r record) (m message, err error) {
+	var headers codec.HeaderWriter
+	if len(r.headers) > 2*codec.MaxHeaderBytes || len(r.key) > codec.MaxHeaderBytes {
+		return m, errHeadersTooLarge
+	}
+	fits := addHeaders(&headers, r.headers)
+	add := func(name, value string) { fits = fits && headers.Add(name, value) == "" }
+	switch {
+	case r.value == nil:
+		m.payload = "null"
+	case codec.IsPayload(r.value) && !isNull(r.value):
+		m.payload = string(r.value)
+	case isText(r.value):
+		m.payload = string(codec.AppendText(nil, string(r.value)))
+		add(encodingHeader, "text")
+	default:
+		m.payload = `"` + base64.StdEncoding.EncodeToString(r.value) + `"`
+		add(encodingHeader, "base64")
+	}
+	if key := string(r.key); key != "" && codec.CheckKey(key) == "" && !strings.HasPrefix(key, digestPrefix) {
+		m.key = &key
+	} else if r.key != nil {
+		digest := sha256.Sum256(r.key)
+		m.key = new(digestPrefix + hex.EncodeToString(digest[:]))
+		add(keyHeader, base64.StdEncoding.EncodeToString(r.key))
+	}
+	if add(timestampHeader, strconv.FormatInt(r.timestamp, 10)); !fits {
+		return m, errHeadersTooLarge
+	}
+	m.headers = headers.Finish()
+	return m, nil
+}
+
+func isNull(payload []byte) bool { return string(bytes.TrimSpace(payload)) == "null" }
+
+func isText(b []byte) bool { return utf8.Valid(b) && bytes.IndexByte(b, 0) < 0 }
+
+// addHeaders adds the last acceptable value of each header, and the whole list if that has left anything out. It
+// reports whether they fit.
+func addHeaders(w *codec.HeaderWriter, list []byte) (fits bool) {
+	var kept [][2]string
+	complete := true
+	eachHeader(list, func(key, value []byte) {
+		name := string(key)
+		if value == nil || !isText(value) || name == "" || codec.CheckText(name) != "" || slices.Contains(reservedHeaders, name) {
+			complete = false
+		} else if i := slices.IndexFunc(kept, func(h [2]string) bool { return h[0] == name }); i >= 0 {
+			complete, kept[i][1] = false, string(value)
+		} else if len(kept) <= codec.MaxHeaders {
+			kept = append(kept, [2]string{name, string(value)})
+		}
+	})
+	if !complete {
+		kept = append(kept, [2]string{listHeader, base64.StdEncoding.EncodeToString(list)})
+	}
+	return !slices.ContainsFunc(kept, func(h [2]string) bool { return w.Add(h[0], h[1]) != "" })
+}
+
+// eachHeader visits the headers of a list in wire format, and reports whether that is well formed.
+func eachHeader(list []byte, visit func(name, value []byte)) bool {
+	b := kbin.Reader{Src: list}
+	n := b.VarintArrayLen()
+	for i := int32(0); i < n && b.Ok(); i++ {
+		name, value := b.VarintBytes(), b.VarintBytes()
+		if name == nil {
+			return false
+		}
+		visit(name, value)
+	}
+	return n >= 0 && b.Ok() && len(b.Src) == 0
+}
+
+// recordReader converts messages. It reuses its buffers, so a record is valid only until the next is read.
+type recordReader struct {
+	text    bytes.Buffer
+	decoder jsontext.Decoder
+	value   []byte
+	list    []byte
+	headers []byte
+}
+
+// toRecord returns the record for a message that was stored at the given time. The message may come from any producer,
+// so a reserved header that is malformed is delivered as an ordinary one.
+func (rr *recordReader) toRecord(m message, stored time.Time) record {
+	rr.value, rr.list = append(rr.value[:0], m.payload...), rr.list[:0]
+	r := record{value: rr.value, timestamp: stored.UnixMilli()}
+	if isNull(r.value) {
+		r.value = nil
+	}
+	if m.key != nil {
+		r.key = []byte(*m.key)
+	}
+	ordinary := int32(0)
+	rr.eachMember(m.headers, func(name, value string) {
+		if !restore(&r, name, value) {
+			ordinary, rr.list = ordinary+1, kbin.AppendVarintString(kbin.AppendVarintString(rr.list, name), value)
+		}
+	})
+	if r.headers == nil {
+		rr.headers = append(kbin.AppendVarint(rr.headers[:0], ordinary), rr.list...)
+		r.headers = rr.headers
+	}
+	return r
+}
+
+// eachMember visits the stored headers of a message in order.
+func (rr *recordReader) eachMember(object *string, visit func(name, value string)) {
+	if object == nil {
+		return
+	}
+	rr.text.Reset()
+	rr.text.WriteString(*object)
+	rr.decoder.Reset(&rr.text, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	token, err := rr.decoder.ReadToken()
+	for err == nil && rr.decoder.PeekKind() == '"' {
+		if token, err = rr.decoder.ReadToken(); err == nil {
+			name := token.String()
+			if token, err = rr.decoder.ReadToken(); err == nil {
+				visit(name, token.String())
+			}
+		}
+	}
+}
+
+// restore applies a header to a record, and reports whether it is a reserved one that is well formed.
+func restore(r *record, name, value string) bool {
+	switch name {
+	case timestampHeader:
+		ms, err := strconv.ParseInt(value, 10, 64)
+		if err == nil {
+			r.timestamp = ms
+		}
+		return err == nil
+	case keyHeader:
+		key, err := base64.StdEncoding.DecodeString(value)
+		if err == nil {
+			r.key = key
+		}
+		return err == nil
+	case listHeader:
+		list, err := base64.StdEncoding.DecodeString(value)
+		ok := err == nil && eachHeader(list, func(_, _ []byte) {})
+		if ok {
+			r.headers = list
+		}
+		return ok
+	case encodingHeader:
+		decoded, err := jsontext.AppendUnquote([]byte{}, bytes.TrimSpace(r.value))
+		if value == "base64" && err == nil {
+			decoded, err = base64.StdEncoding.AppendDecode([]byte{}, decoded)
+		}
+		ok := err == nil && (value == "text" || value == "base64")
+		if ok {
+			r.value = decoded
+		}
+		return ok
+	}
+	return false
+}

@@ -1,0 +1,227 @@
+package kafka
+
+import (
+	"context"
+	"encoding/binary"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/google/uuid"
+	"github.com/twmb/franz-go/pkg/kbin"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"regent.local/regent/api/internal/admission"
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/db"
+)
+
+const (
+	// maxRequestBytes limits every request but Produce.
+	maxRequestBytes = 2 << 20
+	// decodingFactor is the most memory that decoding such a request takes, per byte.
+	decodingFactor = 64
+	// maxPartitions limits the topics and partitions that one request names.
+	maxPartitions = 10_000
+)
+
+// api describes one kind of request.
+type api struct {
+	minVersion, maxVersion int16
+	rule                   auth.Rule
+	errors                 errorCodes
+	// begin is called as soon as the request has been read. Its result is called when all earlier requests have been
+	// answered. An error closes the connection, which is how a Kafka broker fails a request as a whole.
+	begin func(*request, kmsg.Request) func() (kmsg.Response, error)
+}
+
+// errorCodes are the errors with which a request reports an insufficient role, and a database that cannot answer.
+type errorCodes struct{ denied, unavailable *kerr.Error }
+
+var (
+	writeErrors = errorCodes{kerr.TopicAuthorizationFailed, kerr.RequestTimedOut}
+	readErrors  = errorCodes{kerr.TopicAuthorizationFailed, kerr.NotLeaderForPartition}
+	groupErrors = errorCodes{kerr.GroupAuthorizationFailed, kerr.CoordinatorNotAvailable}
+)
+
+var apis map[kmsg.Key]api
+
+// The table is filled here because apiVersions reads it. Produce is advertised from version 0, although versions below
+// 3 are refused, because older releases of librdkafka would otherwise not compress.
+func init() {
+	apis = map[kmsg.Key]api{
+		kmsg.ApiVersions:             {0, 4, auth.Public, errorCodes{}, inTurn((*request).apiVersions)},
+		kmsg.SASLHandshake:           {0, 1, auth.Public, errorCodes{}, atOnce((*request).saslHandshake)},
+		kmsg.SASLAuthenticate:        {0, 2, auth.Public, errorCodes{}, atOnce((*request).saslAuthenticate)},
+		kmsg.Metadata:                {0, 12, auth.AnyRole, readErrors, inTurn((*request).metadata)},
+		kmsg.DescribeCluster:         {0, 1, auth.AnyRole, readErrors, inTurn((*request).describeCluster)},
+		kmsg.InitProducerID:          {0, 4, auth.WriteOnly, errorCodes{kerr.ClusterAuthorizationFailed, kerr.CoordinatorLoadInProgress}, inTurn((*request).initProducerID)},
+		kmsg.Produce:                 {0, 9, auth.WriteOnly, writeErrors, (*request).beginProduce},
+		kmsg.Fetch:                   {4, 12, auth.ReadOnly, readErrors, inTurn((*request).fetch)},
+		kmsg.ListOffsets:             {1, 6, auth.ReadOnly, readErrors, inTurn((*request).listOffsets)},
+		kmsg.DescribeLogDirs:         {1, 4, auth.ReadOnly, errorCodes{kerr.ClusterAuthorizationFailed, kerr.KafkaStorageError}, inTurn((*request).describeLogDirs)},
+		kmsg.DescribeConfigs:         {1, 4, auth.ReadOnly, writeErrors, inTurn((*request).describeConfigs)},
+		kmsg.IncrementalAlterConfigs: {0, 1, auth.ReadWrite, writeErrors, inTurn((*request).alterConfigs)},
+		kmsg.CreateTopics:            {2, 7, auth.ReadWrite, writeErrors, inTurn((*request).createTopics)},
+		kmsg.CreatePartitions:        {0, 3, auth.ReadWrite, writeErrors, inTurn((*request).createPartitions)},
+		kmsg.DeleteTopics:            {1, 5, auth.Admin, writeErrors, inTurn((*request).deleteTopics)},
+		kmsg.DeleteRecords:           {0, 2, auth.Admin, writeErrors, inTurn((*request).deleteRecords)},
+	}
+}
+
+// inTurn adapts a handler that runs after the earlier requests of its connection. It fills in the response.
+func inTurn[In kmsg.Request, Out kmsg.Response](handle func(*request, In, Out) error) func(*request, kmsg.Request) func() (kmsg.Response, error) {
+	return func(r *request, in kmsg.Request) func() (kmsg.Response, error) {
+		return func() (kmsg.Response, error) {
+			out := in.ResponseKind().(Out)
+			if err := handle(r, in.(In), out); err != nil {
+				return nil, err
+			}
+			return out, nil
+		}
+	}
+}
+
+// atOnce adapts a handler that decides how the next request is read. Its response is sent even if it fails.
+func atOnce[In kmsg.Request, Out kmsg.Response](handle func(*request, In, Out) error) func(*request, kmsg.Request) func() (kmsg.Response, error) {
+	return func(r *request, in kmsg.Request) func() (kmsg.Response, error) {
+		out := in.ResponseKind().(Out)
+		err := handle(r, in.(In), out)
+		return func() (kmsg.Response, error) { return out, err }
+	}
+}
+
+// request is one request of a connection.
+type request struct {
+	*connection
+	api      api
+	key      kmsg.Key
+	clientID string
+	caller   *auth.Caller // nil before authentication
+	charge   *admission.Reader
+}
+
+// begin decodes a request and starts its handler.
+func (c *connection) begin(frame []byte, charge *admission.Reader) (reply, error) {
+	if c.login.state == awaitingRawToken {
+		return c.authenticateRaw(frame), nil
+	}
+	in, head, err := decodeRequest(frame, charge)
+	if err != nil {
+		return nil, err
+	}
+	r := &request{connection: c, api: apis[kmsg.Key(in.Key())], key: kmsg.Key(in.Key()), clientID: head.clientID, charge: charge}
+	if r.api.rule != auth.Public {
+		if r.caller, err = c.identify(); err != nil {
+			return nil, err
+		}
+	}
+	c.stats.requests.WithLabelValues(r.key.Name()).Inc()
+	respond := r.api.begin(r, in)
+	return func() (frame []byte, err error) {
+		out, err := respond()
+		if out != nil {
+			frame = encodeResponse(head.correlationID, out)
+		}
+		return frame, err
+	}, nil
+}
+
+type requestHeader struct {
+	correlationID int32
+	clientID      string
+}
+
+// decodeRequest returns the request in a frame. An ApiVersions request that is too new has only its version.
+func decodeRequest(frame []byte, charge *admission.Reader) (kmsg.Request, requestHeader, error) {
+	b := kbin.Reader{Src: frame}
+	key, version := kmsg.Key(b.Int16()), b.Int16()
+	head := requestHeader{correlationID: b.Int32()}
+	kind, known := apis[key]
+	supported := known && version >= kind.minVersion && version <= kind.maxVersion && (key != kmsg.Produce || version >= 3)
+	if !supported && key != kmsg.ApiVersions {
+		return nil, head, fmt.Errorf("request %d (%s) of version %d is not supported; use a client for Kafka 2.1 or "+
+			"later, and group.protocol=classic", key, key.Name(), version)
+	}
+	in := key.Request()
+	if in.SetVersion(version); !supported {
+		return in, head, nil
+	}
+	if id := b.NullableString(); id != nil {
+		head.clientID = *id
+	}
+	if in.IsFlexible() {
+		kmsg.SkipTags(&b)
+	}
+	err := b.Complete()
+	switch {
+	case err != nil:
+	case key == kmsg.Produce:
+		err = checkProduceCounts(b, in.IsFlexible(), charge)
+	case len(frame) > maxRequestBytes:
+		err = fmt.Errorf("it has more than %d bytes", maxRequestBytes)
+	default:
+		err = charge.Reserve(decodingFactor * len(frame))
+	}
+	if err == nil {
+		err = in.ReadFrom(b.Src)
+	}
+	if err != nil {
+		return nil, head, fmt.Errorf("cannot read a %s request: %w", key.Name(), err)
+	}
+	return in, head, nil
+}
+
+func encodeResponse(correlationID int32, out kmsg.Response) []byte {
+	size := 256
+	if fetched, ok := out.(*kmsg.FetchResponse); ok {
+		size += fetchedBytes(fetched)
+	}
+	frame := kbin.AppendInt32(make([]byte, 4, size), correlationID)
+	if out.IsFlexible() && out.Key() != kmsg.ApiVersions.Int16() {
+		frame = append(frame, 0) // no tagged fields
+	}
+	frame = out.AppendTo(frame)
+	binary.BigEndian.PutUint32(frame, uint32(len(frame)-4))
+	return frame
+}
+
+func (r *request) apiVersions(in *kmsg.ApiVersionsRequest, out *kmsg.ApiVersionsResponse) error {
+	if in.Version < 0 || in.Version > r.api.maxVersion {
+		out.Version, out.ErrorCode = 0, kerr.UnsupportedVersion.Code
+	}
+	for _, key := range slices.Sorted(maps.Keys(apis)) {
+		out.ApiKeys = append(out.ApiKeys, kmsg.ApiVersionsResponseApiKey{
+			ApiKey: key.Int16(), MinVersion: apis[key].minVersion, MaxVersion: apis[key].maxVersion,
+		})
+	}
+	return nil
+}
+
+func (r *request) tenant() uuid.UUID { return r.caller.Tenant() }
+
+// authorize returns an error unless the caller's role allows this kind of request.
+func (r *request) authorize() error {
+	if r.caller.Satisfies(r.api.rule) {
+		return nil
+	}
+	return refuse(r.api.errors.denied, "%s needs the access level %s", r.key.Name(), r.api.rule.Name())
+}
+
+// read is pool.Read if the caller is authorized. Like call, it goes on when the client has gone, because some clients
+// send their last request and close the connection at once.
+func (r *request) read(fn func(context.Context, db.Querier) error) error {
+	if err := r.authorize(); err != nil {
+		return err
+	}
+	return r.Pool.Read(context.Background(), fn)
+}
+
+// call is pool.Write if the caller is authorized.
+func (r *request) call(fn func(context.Context, db.Querier) error) error {
+	if err := r.authorize(); err != nil {
+		return err
+	}
+	return r.Pool.Write(context.Background(), fn)
+}

@@ -1,0 +1,117 @@
+package kafka
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/wire"
+)
+
+var mechanisms = []string{"PLAIN", "OAUTHBEARER"}
+
+// loginState is how far a connection has come with SASL.
+//
+//	awaitingHandshake → awaitingToken, awaitingRawToken  SaslHandshake of version 1 or 0 names a known mechanism
+//	awaitingToken     → loggedIn                         SaslAuthenticate has a valid credential
+//	awaitingRawToken  → loggedIn                         the next frame, which has no header, is a valid credential
+//	all               → failed                           anything else is wrong; the connection is closed
+type loginState uint8
+
+const (
+	awaitingHandshake loginState = iota
+	awaitingToken
+	awaitingRawToken
+	loggedIn
+	failed
+)
+
+type login struct {
+	state      loginState
+	deadline   time.Time // for reaching loggedIn, if credentials are required
+	mechanism  string
+	credential string
+}
+
+func (c *connection) isAnonymous() bool { return c.Auth.Required() && c.login.state != loggedIn }
+
+// identify returns the caller of a request. The credential is checked again each time, so that a revoked key or an
+// expired token ends the connection. It waits while the caller is over the rate limit.
+func (c *connection) identify() (*auth.Caller, error) {
+	if c.isAnonymous() {
+		return nil, errors.New("the client has not logged in; set security.protocol to SASL_PLAINTEXT or SASL_SSL, " +
+			"sasl.mechanism to PLAIN, and an API key or token as the password")
+	}
+	address := c.socket.RemoteAddr().String()
+	caller, err := c.Auth.Verify(context.Background(), c.login.credential, address)
+	if err != nil {
+		return nil, fmt.Errorf("check the credential again: %w", err)
+	}
+	c.Auth.AwaitTurn(c.ctx, caller, address)
+	return caller, nil
+}
+
+func (r *request) saslHandshake(in *kmsg.SASLHandshakeRequest, out *kmsg.SASLHandshakeResponse) (err error) {
+	out.SupportedMechanisms = mechanisms
+	next := awaitingToken
+	switch {
+	case r.login.state != awaitingHandshake:
+		next, err = failed, refuse(kerr.IllegalSaslState, "the connection has already made a SASL handshake")
+	case !slices.Contains(mechanisms, in.Mechanism):
+		next, err = failed, refuse(kerr.UnsupportedSaslMechanism, "set sasl.mechanism to PLAIN or OAUTHBEARER")
+	case in.Version == 0:
+		next = awaitingRawToken
+	}
+	r.login.state, r.login.mechanism, out.ErrorCode = next, in.Mechanism, r.code(err, in.Mechanism)
+	return err
+}
+
+func (r *request) saslAuthenticate(in *kmsg.SASLAuthenticateRequest, out *kmsg.SASLAuthenticateResponse) error {
+	err := refuse(kerr.IllegalSaslState, "SaslAuthenticate must directly follow SaslHandshake")
+	if r.login.state == awaitingToken {
+		err = r.authenticate(string(in.SASLAuthBytes))
+	}
+	if err != nil && !errors.As(err, new(*refusal)) {
+		r.socket.Close() // clients give up after any error in this response, but reconnect after a lost connection
+		return err
+	}
+	out.ErrorCode, out.ErrorMessage = r.describe(err, r.login.mechanism)
+	return err
+}
+
+func (c *connection) authenticateRaw(token []byte) reply {
+	err := c.authenticate(string(token))
+	return func() ([]byte, error) {
+		if err != nil {
+			return nil, err
+		}
+		return make([]byte, 4), nil
+	}
+}
+
+// authenticate checks the first message of PLAIN (RFC 4616) or OAUTHBEARER (RFC 7628). The user name is ignored.
+func (c *connection) authenticate(message string) error {
+	var credential string
+	if parts := strings.Split(message, "\x00"); c.login.mechanism == "PLAIN" && len(parts) == 3 {
+		credential = parts[2]
+	} else if _, rest, found := strings.Cut(message, "\x01auth="); c.login.mechanism == "OAUTHBEARER" && found {
+		credential, _, _ = strings.Cut(rest, "\x01")
+	}
+	c.login.state = failed
+	_, err := c.Auth.Verify(context.Background(), credential, c.socket.RemoteAddr().String())
+	if rejected, ok := errors.AsType[*wire.Error](err); ok && slices.Contains([]int{http.StatusUnauthorized, http.StatusForbidden}, rejected.GetStatus()) {
+		return refuse(kerr.SaslAuthenticationFailed, "%s; the password must be an API key or a token", rejected.Error())
+	} else if err != nil {
+		return err
+	}
+	c.login.state, c.login.credential = loggedIn, credential
+	return nil
+}

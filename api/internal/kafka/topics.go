@@ -1,0 +1,123 @@
+package kafka
+
+import (
+	"context"
+	"encoding/json"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/db"
+)
+
+// settingChange is an element of the argument p_settings of log_configure_topic_v1.
+type settingChange struct {
+	Name      string  `json:"name"`
+	Value     *string `json:"value"`
+	Operation int8    `json:"operation"`
+}
+
+// configure creates or changes a topic.
+func (r *request) configure(args db.ConfigureTopicParams, changes []settingChange) (row db.TopicRow, err error) {
+	for _, change := range changes {
+		if codec.CheckName(change.Name) != "" || codec.CheckKey(codec.Deref(change.Value)) != "" {
+			return row, refuse(kerr.InvalidConfig, "a setting has a name or value that is too long or is not plain text")
+		}
+	}
+	args.Topic, args.TenantID = lookupName(args.Topic), r.tenant()
+	if args.Settings, err = json.Marshal(append([]settingChange{}, changes...)); err != nil {
+		return row, err
+	}
+	err = r.call(func(ctx context.Context, q db.Querier) (err error) {
+		row, err = q.ConfigureTopic(ctx, args)
+		return err
+	})
+	if err != nil {
+		return row, err
+	}
+	return row, refusalOf(row.Error, row.Message)
+}
+
+// createTopics accepts any replication factor, because PostgreSQL replicates the data.
+func (r *request) createTopics(in *kmsg.CreateTopicsRequest, out *kmsg.CreateTopicsResponse) error {
+	for _, topic := range in.Topics {
+		args := db.ConfigureTopicParams{Topic: topic.Topic, CreateNew: true, DryRun: in.ValidateOnly}
+		if len(topic.ReplicaAssignment) > 0 {
+			args.Partitions = new(int32(len(topic.ReplicaAssignment)))
+		} else if topic.NumPartitions != -1 {
+			args.Partitions = &topic.NumPartitions
+		}
+		var changes []settingChange
+		for _, config := range topic.Configs {
+			changes = append(changes, settingChange{Name: config.Name, Value: config.Value})
+		}
+		result := kmsg.NewCreateTopicsResponseTopic()
+		row, err := r.configure(args, changes)
+		result.Topic = topic.Topic
+		if result.ErrorCode, result.ErrorMessage = r.describe(err, topic.Topic); err == nil {
+			result.TopicID, result.NumPartitions, result.ReplicationFactor = row.TopicID, row.Partitions, 1
+			for _, s := range settingsOf(row) {
+				result.Configs = append(result.Configs, kmsg.CreateTopicsResponseTopicConfig{Name: s.Name, Value: s.Value, Source: int8(s.source())})
+			}
+		}
+		out.Topics = append(out.Topics, result)
+	}
+	return nil
+}
+
+func (r *request) createPartitions(in *kmsg.CreatePartitionsRequest, out *kmsg.CreatePartitionsResponse) error {
+	for _, topic := range in.Topics {
+		_, err := r.configure(db.ConfigureTopicParams{Topic: topic.Topic, Partitions: &topic.Count, DryRun: in.ValidateOnly}, nil)
+		code, message := r.describe(err, topic.Topic)
+		out.Topics = append(out.Topics, kmsg.CreatePartitionsResponseTopic{Topic: topic.Topic, ErrorCode: code, ErrorMessage: message})
+	}
+	return nil
+}
+
+func (r *request) deleteTopics(in *kmsg.DeleteTopicsRequest, out *kmsg.DeleteTopicsResponse) error {
+	for _, topic := range in.TopicNames {
+		var row db.TopicRow
+		err := r.call(func(ctx context.Context, q db.Querier) (err error) {
+			row, err = q.DeleteTopic(ctx, lookupName(topic), r.tenant())
+			return err
+		})
+		if err == nil {
+			err = refusalOf(row.Error, row.Message)
+		}
+		if gone := (ident.QueueKey{Tenant: r.tenant(), Queue: topic}); err == nil {
+			r.Waiting.Deleted(gone.Hash())
+			r.Notifier.Deleted(gone)
+		}
+		code, message := r.describe(err, topic)
+		out.Topics = append(out.Topics, kmsg.DeleteTopicsResponseTopic{Topic: &topic, ErrorCode: code, ErrorMessage: message})
+	}
+	return nil
+}
+
+func (r *request) deleteRecords(in *kmsg.DeleteRecordsRequest, out *kmsg.DeleteRecordsResponse) error {
+	for _, topic := range in.Topics {
+		result := kmsg.DeleteRecordsResponseTopic{Topic: topic.Topic}
+		for _, p := range topic.Partitions {
+			var row db.TopicOffsetRow
+			err := r.call(func(ctx context.Context, q db.Querier) (err error) {
+				row, err = q.DeleteRecords(ctx, db.DeleteRecordsParams{
+					Topic: lookupName(topic.Topic), Partition: p.Partition, Before: p.Offset, TenantID: r.tenant(),
+				})
+				return err
+			})
+			if err == nil {
+				err = refusalOf(row.Error, row.Message)
+			}
+			if err != nil {
+				row.Offset = -1
+			}
+			result.Partitions = append(result.Partitions, kmsg.DeleteRecordsResponseTopicPartition{
+				Partition: p.Partition, LowWatermark: row.Offset, ErrorCode: r.code(err, topic.Topic),
+			})
+		}
+		out.Topics = append(out.Topics, result)
+	}
+	return nil
+}

@@ -1,0 +1,78 @@
+package api
+
+import (
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"strconv"
+
+	"regent.local/regent/api/internal/batch"
+	"regent.local/regent/api/internal/kafka"
+)
+
+// ServeKafka answers Kafka clients on listener, with the TLS and authentication of the HTTP API. It returns nil when
+// the server stops. Without authentication, anyone who can connect has full access.
+func (s *Server) ServeKafka(listener net.Listener) error {
+	if err := s.cfg.checkKafkaAccess(); err != nil {
+		return errors.Join(err, listener.Close())
+	}
+	s.tasks.Add(1) // so that Stop waits for the connections that are being accepted
+	defer s.tasks.Done()
+	return s.parts.Kafka.Serve(listener)
+}
+
+func (s *Server) buildKafka(batching batch.Config) {
+	c, p := s.cfg, &s.parts
+	cfg := kafka.Config{MaxBytes: c.MaxBodyBytes, LoginTimeout: c.HeaderTimeout, BodyTimeout: c.BodyTimeout}
+	cfg.Host, cfg.Port, _ = c.kafkaAdvertised()
+	if s.certificate != nil {
+		cfg.TLS = &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: s.certificate.get}
+	}
+	p.Kafka = kafka.New(cfg, kafka.Deps{
+		Pool: p.Pool, Auth: p.Auth, Budget: p.Budget, Batch: batching, Keyring: p.Keyring, Pause: p.Pause, Waiting: p.Waiting,
+		Notifier: p.Notifier, Counters: p.Counters, Log: s.log, Tasks: &s.tasks, Stopping: s.stopping,
+	})
+}
+
+// KafkaAddr returns the listen address for Kafka clients.
+func (c Config) KafkaAddr() string { return net.JoinHostPort(c.BindAddr, strconv.Itoa(c.KafkaPort)) }
+
+func readKafka(env *environment, c *Config) {
+	var port string
+	env.text("REGENT_KAFKA_ADVERTISED", &c.KafkaAdvertised)
+	if env.text("REGENT_KAFKA_PORT", &port); port != "" {
+		number, err := strconv.ParseUint(port, 10, 16)
+		if c.Kafka, c.KafkaPort = true, int(number); err != nil {
+			env.errs = append(env.errs, fmt.Errorf("REGENT_KAFKA_PORT must be between 0 and 65535, got %q", port))
+		}
+	}
+}
+
+func (c Config) kafkaAdvertised() (host string, port int, err error) {
+	if c.KafkaAdvertised == "" {
+		return "", 0, nil
+	}
+	host, digits, _ := net.SplitHostPort(c.KafkaAdvertised)
+	if port, _ = strconv.Atoi(digits); host == "" || net.ParseIP(host).IsUnspecified() || port < 1 || port > 65535 {
+		return "", 0, fmt.Errorf("REGENT_KAFKA_ADVERTISED must be the host:port at which clients reach the server, got %q", c.KafkaAdvertised)
+	}
+	return host, port, nil
+}
+
+func (c Config) checkKafka() error {
+	if _, _, err := c.kafkaAdvertised(); err != nil || !c.Kafka || c.ReadOnly {
+		return err
+	}
+	return c.checkKafkaAccess()
+}
+
+func (c Config) checkKafkaAccess() error {
+	switch {
+	case c.ReadOnly:
+		return errors.New("a read-only server cannot serve Kafka clients")
+	case c.TenancyHeader && !c.Guarded():
+		return errors.New("REGENT_KAFKA_PORT with QUEEN_TENANCY_HEADER needs REGENT_API_KEYS=true, because Kafka clients send no tenant header")
+	}
+	return nil
+}

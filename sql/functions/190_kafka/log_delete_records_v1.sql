@@ -1,0 +1,58 @@
+/*
+ * Deletes the whole segments below an offset, or all if it is -1, and returns the new log start. Like retention, it
+ * hides them and leaves their rows to maintenance.
+ *
+ * Locks:     the partition row.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    reads the deleted segments.
+ */
+CREATE OR REPLACE FUNCTION queen.log_delete_records_v1(
+    p_topic text,
+    p_partition integer,
+    p_before bigint,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS SETOF queen.topic_offset_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET jit = off
+AS $$
+DECLARE
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    r_topic record;
+    r_head queen.partition_head;
+    r_cut queen.retention_cut_row;
+    v_before bigint;
+BEGIN
+    PERFORM queen._require_read_committed();
+    SELECT * INTO r_topic FROM queen._find_topic_partition(v_tenant, p_topic, p_partition);
+    PERFORM FROM queen.log_partitions p WHERE p.id = r_topic.partition_id FOR NO KEY UPDATE;
+    SELECT * INTO r_head FROM queen.partition_head h WHERE h.id = r_topic.partition_id;
+    v_before := CASE WHEN p_before = -1 THEN r_head.head_offset + 1 ELSE p_before END;
+    RETURN QUERY
+    SELECT -1::bigint, -1::bigint, r.error, r.message
+    FROM (VALUES
+        (r_topic.error IS NOT NULL, r_topic.error, r_topic.message),
+        ((SELECT q.cleanup_policy = 'compact' FROM queen.queues q WHERE q.id = r_topic.queue_id),
+            'POLICY_VIOLATION', 'the cleanup.policy of the topic does not include delete'),
+        ((v_before BETWEEN 0 AND r_head.head_offset + 1) IS NOT TRUE, 'OFFSET_OUT_OF_RANGE',
+            'the offset is beyond the end of the log')
+    ) r (applies, error, message)
+    WHERE r.applies
+    LIMIT 1;
+    IF FOUND THEN
+        RETURN;
+    END IF;
+    r_cut := queen._measure_cut(r_head.id, 'delete_records', r_head.log_start, coalesce((
+        SELECT s.base_offset FROM queen.log_segments s
+        WHERE s.partition_id = r_head.id AND s.base_offset >= greatest(r_head.log_start, v_before - 999)
+          AND s.end_offset >= v_before
+        ORDER BY s.base_offset LIMIT 1), r_head.head_offset + 1));
+    IF r_cut.segments > 0 THEN
+        PERFORM queen._record_cut(r_head.queue_id, r_head.id, r_cut);
+        r_head.log_start := queen._apply_cut(r_head.id, r_cut.boundary);
+    END IF;
+    RETURN QUERY SELECT r_head.log_start, -1::bigint, NULL::text, NULL::text;
+END $$;
+COMMENT ON FUNCTION queen.log_delete_records_v1(text, integer, bigint, uuid) IS
+'Deletes the whole segments below an offset in a partition of a Kafka topic, and returns the new start of its log.';
+REVOKE ALL ON FUNCTION queen.log_delete_records_v1(text, integer, bigint, uuid) FROM PUBLIC;

@@ -1,0 +1,19 @@
+-- Bounds: one queue row.
+CREATE OR REPLACE FUNCTION queen.log_describe_topic_v1(p_topic text, p_tenant_id uuid DEFAULT NULL)
+RETURNS SETOF queen.topic_row
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET jit = off
+AS $$
+BEGIN
+    RETURN QUERY
+    SELECT t.topic, t.topic_id, t.partitions, (
+        SELECT json_agg(json_build_object('name', s.name, 'value', s.value, 'type', s.type,
+            'isDefault', s.value = s.default_value AND (q.kafka_settings ? s.name) IS NOT TRUE) ORDER BY s.name)
+        FROM queen.queues q CROSS JOIN LATERAL queen._topic_settings(q) s
+        WHERE q.id = t.topic_id AND t.error IS NULL
+    ), t.error, t.message
+    FROM queen._topic_row(queen._tenant(p_tenant_id), p_topic) t;
+END $$;
+COMMENT ON FUNCTION queen.log_describe_topic_v1(text, uuid) IS 'Returns a Kafka topic with its settings.';
+REVOKE ALL ON FUNCTION queen.log_describe_topic_v1(text, uuid) FROM PUBLIC;

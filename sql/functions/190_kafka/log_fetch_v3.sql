@@ -1,0 +1,115 @@
+/*
+ * Reads partitions of Kafka topics by offset, in the order of the entries. Unlike log_fetch_v2, it limits uncompressed
+ * bytes, per entry and per call, and omits the messages that are replayed for one group. With p_whole_first, the first
+ * slice is returned even if it exceeds the limits, so that a consumer always makes progress.
+ *
+ * Isolation: any; STABLE, so bounds and messages come from one snapshot.
+ * Bounds:    the byte limits, and 2,000 segments per entry.
+ */
+CREATE OR REPLACE FUNCTION queen.log_fetch_v3(
+    p_topics text[],
+    p_partitions integer[],
+    p_offsets bigint[],
+    p_max_bytes integer[],
+    p_call_bytes integer,
+    p_whole_first boolean DEFAULT true,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS SETOF queen.fetch_row_v3
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+SET jit = off
+AS $$
+DECLARE
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    v_call_left bigint := p_call_bytes;
+    v_whole boolean := p_whole_first;
+    r_entry record;
+    r_out queen.fetch_row_v3;
+    r_slice queen.fetch_row_v3;
+BEGIN
+    -- A loop, because the remaining limit depends on the entries already read.
+    FOR r_entry IN
+        SELECT u.*, t.partition_id, t.error, t.message, h.log_start, h.head_offset
+        FROM unnest(p_topics, p_partitions, p_offsets, p_max_bytes)
+            WITH ORDINALITY u (topic, partition, first_offset, max_bytes, ord)
+        CROSS JOIN LATERAL queen._find_topic_partition(v_tenant, u.topic, u.partition) t
+        LEFT JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = t.partition_id OFFSET 0) h ON true
+        ORDER BY u.ord
+    LOOP
+        r_out := ROW(r_entry.ord - 1, coalesce(r_entry.head_offset + 1, -1), coalesce(r_entry.log_start, -1),
+            r_entry.error, r_entry.message, 'epoch', 0, -1, 0, '{}', NULL, NULL, NULL);
+        IF r_out.error IS NULL
+           AND (r_entry.first_offset BETWEEN r_out.log_start AND r_out.high_watermark) IS NOT TRUE THEN
+            r_out.error := 'OFFSET_OUT_OF_RANGE';
+            r_out.message := 'the offset is outside the log, so auto.offset.reset decides where the consumer continues';
+        END IF;
+        IF r_out.error IS NOT NULL OR r_entry.first_offset = r_out.high_watermark THEN
+            RETURN NEXT r_out;
+            CONTINUE;
+        END IF;
+        FOR r_slice IN
+            SELECT * FROM queen._fetch_slices(r_out, r_entry.partition_id, r_entry.first_offset,
+                least(r_entry.max_bytes, v_call_left), v_whole)
+        LOOP
+            v_call_left := v_call_left - r_slice.bytes;
+            v_whole := v_whole AND r_slice.bytes = 0;
+            RETURN NEXT r_slice;
+        END LOOP;
+    END LOOP;
+END $$;
+COMMENT ON FUNCTION queen.log_fetch_v3(text[], integer[], bigint[], integer[], integer, boolean, uuid) IS
+'Reads messages from given offsets in partitions of Kafka topics, up to a number of bytes.';
+REVOKE ALL ON FUNCTION queen.log_fetch_v3(text[], integer[], bigint[], integer[], integer, boolean, uuid) FROM PUBLIC;
+
+-- Returns the rows of one entry, whose bounds are in r_out. If it finds no message, one row covers the offsets that it
+-- has passed over. A consumer would otherwise never reach the end of a log whose last messages are omitted.
+CREATE OR REPLACE FUNCTION queen._fetch_slices(
+    r_out queen.fetch_row_v3,
+    p_partition_id uuid,
+    p_from bigint,
+    p_max_bytes bigint,
+    p_whole_first boolean
+) RETURNS SETOF queen.fetch_row_v3
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    c_overhead CONSTANT integer := 12; -- about the bytes that a record has beside its content
+    r_segment queen.log_segments;
+    r_slice queen.slice_row;
+    v_passed bigint := p_from - 1;
+    v_frames integer;
+    v_bytes bigint;
+BEGIN
+    FOR r_segment IN
+        SELECT s.* FROM queen.log_segments s
+        WHERE s.partition_id = p_partition_id AND s.base_offset >= coalesce((
+            SELECT c.base_offset FROM queen.log_segments c
+            WHERE c.partition_id = p_partition_id AND c.base_offset BETWEEN r_out.log_start AND p_from
+            ORDER BY c.base_offset DESC LIMIT 1), p_from)
+        ORDER BY s.base_offset
+        LIMIT 2000
+    LOOP
+        v_frames := r_segment.frames - queen._frames_up_to(r_segment.base_offset, r_segment.offsets, p_from - 1);
+        IF v_frames > 0 AND r_segment.only_group IS NULL THEN
+            v_bytes := 61 + v_frames * (c_overhead + r_segment.bytes / r_segment.frames);
+            EXIT WHEN v_bytes > p_max_bytes AND NOT (p_whole_first AND r_out.bytes = 0);
+            r_slice := queen._slice(r_segment, p_from, v_frames + 1);
+            IF r_slice.payloads IS NOT NULL THEN
+                r_out := ROW(r_out.entry, r_out.high_watermark, r_out.log_start, NULL, NULL, r_slice.created_at,
+                    r_slice.first_offset, r_slice.last_offset, v_bytes, r_slice.payloads, r_slice.offsets, r_slice.keys,
+                    r_slice.headers);
+                p_max_bytes := p_max_bytes - v_bytes;
+                RETURN NEXT r_out;
+            END IF;
+        END IF;
+        v_passed := r_segment.end_offset;
+    END LOOP;
+    IF r_out.bytes = 0 THEN
+        r_out.first_offset := p_from;
+        r_out.last_offset := least(v_passed, p_from + 2147483646); -- a batch has 31 bits for its range
+        RETURN NEXT r_out;
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._fetch_slices(queen.fetch_row_v3, uuid, bigint, bigint, boolean) FROM PUBLIC;

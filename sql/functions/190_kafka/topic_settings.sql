@@ -1,0 +1,125 @@
+-- Returns the settings of a topic, with Kafka's names and types. The first five are queue options, and
+-- max.message.bytes limits a batch. The others are only stored, because Kafka Connect and Kafka Streams send them.
+CREATE OR REPLACE FUNCTION queen._topic_settings(r_queue queen.queues)
+RETURNS TABLE (name text, type text, default_value text, value text, is_option boolean, pattern text)
+LANGUAGE sql STABLE AS $$
+    SELECT s.name, s.type, s.default_value, coalesce(s.option, r_queue.kafka_settings ->> s.name, s.default_value),
+           s.option IS NOT NULL,
+           coalesce(s.pattern, CASE s.type WHEN 'boolean' THEN 'true|false' WHEN 'double' THEN '[01]?[.]?[0-9]+'
+               WHEN 'list' THEN '.*' ELSE '-?[0-9]{1,19}' END)
+    FROM (VALUES
+        ('cleanup.policy', 'list', 'delete', 'delete|compact|compact,delete|delete,compact', r_queue.cleanup_policy),
+        ('delete.retention.ms', 'long', '86400000', '[0-9]{1,19}',
+            (r_queue.delete_retention_seconds * 1000::bigint)::text),
+        ('min.compaction.lag.ms', 'long', '0', '[0-9]{1,19}',
+            (r_queue.min_compaction_lag_seconds * 1000::bigint)::text),
+        ('retention.bytes', 'long', '-1', NULL, CASE WHEN r_queue.retention_enabled AND r_queue.retention_bytes > 0
+            THEN r_queue.retention_bytes ELSE -1 END::text),
+        ('retention.ms', 'long', '-1', '-1|[0-9]{1,19}', CASE WHEN r_queue.retention_enabled
+            AND r_queue.retention_seconds > 0 THEN r_queue.retention_seconds * 1000::bigint ELSE -1 END::text),
+        ('max.message.bytes', 'int', '1048588', '[0-9]{1,10}', NULL),
+        ('compression.gzip.level', 'int', '-1', NULL, NULL),
+        ('compression.lz4.level', 'int', '9', NULL, NULL),
+        ('compression.type', 'string', 'producer', 'producer|uncompressed|gzip|snappy|lz4|zstd', NULL),
+        ('compression.zstd.level', 'int', '3', NULL, NULL),
+        ('file.delete.delay.ms', 'long', '60000', NULL, NULL),
+        ('flush.messages', 'long', '9223372036854775807', NULL, NULL),
+        ('flush.ms', 'long', '9223372036854775807', NULL, NULL),
+        ('follower.replication.throttled.replicas', 'list', '', NULL, NULL),
+        ('index.interval.bytes', 'int', '4096', NULL, NULL),
+        ('leader.replication.throttled.replicas', 'list', '', NULL, NULL),
+        ('local.retention.bytes', 'long', '-2', NULL, NULL),
+        ('local.retention.ms', 'long', '-2', NULL, NULL),
+        ('max.compaction.lag.ms', 'long', '9223372036854775807', NULL, NULL),
+        ('message.timestamp.after.max.ms', 'long', '9223372036854775807', NULL, NULL),
+        ('message.timestamp.before.max.ms', 'long', '9223372036854775807', NULL, NULL),
+        ('message.timestamp.type', 'string', 'CreateTime', 'CreateTime|LogAppendTime', NULL),
+        ('min.cleanable.dirty.ratio', 'double', '0.5', NULL, NULL),
+        ('min.insync.replicas', 'int', '1', NULL, NULL),
+        ('preallocate', 'boolean', 'false', NULL, NULL),
+        ('remote.log.copy.disable', 'boolean', 'false', NULL, NULL),
+        ('remote.log.delete.on.disable', 'boolean', 'false', NULL, NULL),
+        ('remote.storage.enable', 'boolean', 'false', NULL, NULL),
+        ('segment.bytes', 'int', '1073741824', NULL, NULL),
+        ('segment.index.bytes', 'int', '10485760', NULL, NULL),
+        ('segment.jitter.ms', 'long', '0', NULL, NULL),
+        ('segment.ms', 'long', '604800000', NULL, NULL),
+        ('unclean.leader.election.enable', 'boolean', 'false', NULL, NULL)
+    ) s (name, type, default_value, pattern, option)
+$$;
+REVOKE ALL ON FUNCTION queen._topic_settings(queen.queues) FROM PUBLIC;
+
+/*
+ * Applies an array of objects with name, value and operation: 0 sets, 1 restores the default, and 2 and 3 add to and
+ * remove from a list.
+ *
+ * Locks:     as configure_queue_v1.
+ * Raises:    QN400 for an unknown setting or an invalid value.
+ */
+CREATE OR REPLACE FUNCTION queen._change_topic_settings(p_tenant_id uuid, p_topic text, p_changes jsonb) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_change record;
+    r_setting record;
+    r_queue queen.queues;
+    v_value text;
+BEGIN
+    FOR r_change IN SELECT * FROM jsonb_to_recordset(p_changes) c (name text, value text, operation integer) LOOP
+        SELECT * INTO r_queue FROM queen.queues q
+        WHERE q.tenant_id = p_tenant_id AND q.name = p_topic AND q.deleted_at IS NULL FOR NO KEY UPDATE;
+        IF NOT FOUND THEN
+            PERFORM queen._raise('40001', 'the topic was deleted meanwhile; retry the call');
+        END IF;
+        SELECT * INTO r_setting FROM queen._topic_settings(r_queue) s WHERE s.name = r_change.name;
+        IF NOT FOUND THEN
+            PERFORM queen._raise('QN400', format('%s is not a setting of a topic', to_json(r_change.name)), 'settings');
+        END IF;
+        v_value := CASE
+            WHEN r_change.operation = 1 THEN r_setting.default_value
+            WHEN r_change.operation = 0 THEN replace(r_change.value, ' ', '')
+            WHEN r_change.operation IN (2, 3) AND r_setting.type = 'list' THEN array_to_string(ARRAY(
+                SELECT DISTINCT e
+                FROM string_to_table(r_setting.value || ',' || replace(r_change.value, ' ', ''), ',') e
+                WHERE e <> ''
+                  AND (r_change.operation = 2 OR e <> ALL (string_to_array(replace(r_change.value, ' ', ''), ',')))
+                ORDER BY e), ',')
+        END;
+        IF (CASE WHEN (v_value ~ ('^(' || r_setting.pattern || ')$')) IS NOT TRUE THEN true
+            WHEN r_setting.type = 'int' THEN abs(v_value::numeric) > 2147483647
+            WHEN r_setting.type = 'long' THEN abs(v_value::numeric) > 9223372036854775807 END) THEN
+            PERFORM queen._raise('QN400', format('%s is not a valid value for %s', coalesce(to_json(v_value), 'null'),
+                r_change.name), 'settings');
+        ELSIF r_setting.is_option THEN
+            PERFORM queen.configure_queue_v1(p_topic, queen._topic_options(r_queue, r_change.name, v_value),
+                p_tenant_id => p_tenant_id);
+        ELSE
+            UPDATE queen.queues q
+            SET kafka_settings = jsonb_strip_nulls(coalesce(q.kafka_settings, '{}')
+                || jsonb_build_object(r_change.name, CASE WHEN r_change.operation <> 1 THEN v_value END))
+            WHERE q.id = r_queue.id;
+        END IF;
+    END LOOP;
+END $$;
+REVOKE ALL ON FUNCTION queen._change_topic_settings(uuid, text, jsonb) FROM PUBLIC;
+
+-- Returns the queue options for a valid setting. Times are rounded up to seconds. A limit of 0 becomes the smallest
+-- limit, because as an option it means none. Turning retention on must not activate limits that had no effect.
+CREATE OR REPLACE FUNCTION queen._topic_options(r_queue queen.queues, p_name text, p_value text) RETURNS jsonb
+LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+    v_number numeric := CASE WHEN p_name <> 'cleanup.policy' THEN p_value::numeric END;
+    v_seconds numeric := least(ceil(v_number / 1000), 2147483647);
+BEGIN
+    RETURN CASE WHEN p_name LIKE 'retention.%' AND v_number >= 0 AND NOT r_queue.retention_enabled
+        THEN '{"retentionEnabled": true, "retentionSeconds": 0, "completedRetentionSeconds": 0, "retentionBytes": 0,
+            "retentionMessages": 0}' ELSE '{}' END::jsonb || CASE p_name
+        WHEN 'cleanup.policy'
+            THEN jsonb_build_object('cleanupPolicy', replace(p_value, 'delete,compact', 'compact,delete'))
+        WHEN 'delete.retention.ms' THEN jsonb_build_object('deleteRetentionSeconds', v_seconds)
+        WHEN 'min.compaction.lag.ms' THEN jsonb_build_object('minCompactionLagSeconds', v_seconds)
+        WHEN 'retention.ms' THEN jsonb_build_object('retentionSeconds', CASE WHEN v_number >= 0
+            THEN greatest(v_seconds, 1) ELSE 0 END)
+        ELSE jsonb_build_object('retentionBytes', CASE WHEN v_number >= 0 THEN greatest(v_number, 1) ELSE 0 END)
+    END;
+END $$;
+REVOKE ALL ON FUNCTION queen._topic_options(queen.queues, text, text) FROM PUBLIC;

@@ -1,0 +1,78 @@
+-- name: ListTopics :many
+-- ListTopics returns the given Kafka topics in order, or all if Topics is nil. A nil name stands for its id.
+SELECT * FROM queen.log_list_topics_v1(
+    p_topics => (@topics::queen.opt_text[])::text[],
+    p_topic_ids => @topic_ids::uuid[],
+    p_create => @create_missing::boolean,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: DescribeTopic :one
+-- DescribeTopic returns a topic with its settings.
+SELECT * FROM queen.log_describe_topic_v1(p_topic => @topic::text, p_tenant_id => @tenant_id::uuid);
+
+-- name: ConfigureTopic :one
+-- ConfigureTopic creates a topic, or changes its number of partitions or its settings.
+SELECT * FROM queen.log_configure_topic_v1(
+    p_topic => @topic::text,
+    p_create => @create_new::boolean,
+    p_partitions => sqlc.narg('partitions')::integer,
+    p_settings => @settings::jsonb,
+    p_dry_run => @dry_run::boolean,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: DeleteTopic :one
+-- DeleteTopic deletes a queue if it is a topic.
+SELECT * FROM queen.log_delete_topic_v1(p_topic => @topic::text, p_tenant_id => @tenant_id::uuid);
+
+-- name: DeleteRecords :one
+-- DeleteRecords deletes the whole segments below an offset, and returns the new start of the log.
+SELECT * FROM queen.log_delete_records_v1(
+    p_topic => @topic::text,
+    p_partition => @partition::integer,
+    p_before => @before::bigint,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: ListTopicOffsets :many
+-- ListTopicOffsets returns, for each partition in order, its end (-1), its start (-2) or its offset at a time.
+SELECT * FROM queen.log_list_topic_offsets_v1(
+    p_topics => @topics::text[],
+    p_partitions => @partitions::integer[],
+    p_timestamps => @timestamps::bigint[],
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: ListTopicSizes :many
+-- ListTopicSizes returns the sizes of the partitions of the given topics, or of all if topics is nil.
+SELECT * FROM queen.log_list_topic_sizes_v1(p_topics => @topics::text[], p_tenant_id => @tenant_id::uuid);
+
+-- name: NewProducerID :one
+-- NewProducerID returns an id for an idempotent producer.
+SELECT queen.log_new_producer_id_v1()::bigint AS id;
+
+-- name: Produce :many
+-- Produce stores record batches, and returns the result of each in order.
+SELECT * FROM queen.log_produce_v1(
+    p_topics => @topics::text[],
+    p_partitions => @partitions::integer[],
+    p_counts => @counts::integer[],
+    p_sizes => @sizes::integer[],
+    p_producer_ids => @producer_ids::bigint[],
+    p_epochs => @epochs::integer[],
+    p_sequences => @sequences::integer[],
+    p_sealed => @sealed::boolean[],
+    p_payloads => @payloads::text[],
+    p_keys => (@keys::queen.opt_text[])::text[],
+    p_headers => (@headers::queen.opt_text[])::text[],
+    p_producer_subs => (@producer_subs::queen.opt_text[])::text[],
+    p_skip_locked => @skip_locked::boolean,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: FetchV3 :many
+-- FetchV3 reads partitions of topics by offset, up to a number of bytes. Each entry has at least one row.
+SELECT * FROM queen.log_fetch_v3(
+    p_topics => @topics::text[],
+    p_partitions => @partitions::integer[],
+    p_offsets => @offsets::bigint[],
+    p_max_bytes => @max_bytes::integer[],
+    p_call_bytes => @call_bytes::integer,
+    p_whole_first => @whole_first::boolean,
+    p_tenant_id => @tenant_id::uuid);
