@@ -41,7 +41,7 @@ help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 run: build ## Build and start Regent with its own PostgreSQL in ./.regent
-	bin/regent dev
+	REGENT_KAFKA_PORT="$${REGENT_KAFKA_PORT-9092}" bin/regent dev
 
 build: ## Build bin/regent
 	$(GO) build -ldflags '$(LDFLAGS)' -o bin/regent ./cmd/regent

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
@@ -85,4 +86,21 @@ func TestTLSServesAndReloadsTheCertificate(t *testing.T) {
 		change(&cfg)
 		require.ErrorContains(t, cfg.Check(), "REGENT_TLS_", name)
 	}
+}
+
+func TestKafkaClientsUseTheSameCertificate(t *testing.T) {
+	t.Parallel()
+	certFile, keyFile, pool := writeKeyPair(t, t.TempDir())
+	ts := apitest.NewServer(t, func(cfg *api.Config) { cfg.TLSCert, cfg.TLSKey = certFile, keyFile })
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	go ts.ServeKafka(listener) // until the server stops
+	ping := func(options ...kgo.Opt) error {
+		client, err := kgo.NewClient(append(options, kgo.SeedBrokers(listener.Addr().String()))...)
+		require.NoError(t, err)
+		defer client.Close()
+		return client.Ping(t.Context())
+	}
+	require.NoError(t, ping(kgo.DialTLSConfig(&tls.Config{RootCAs: pool})))
+	require.Error(t, ping())
 }

@@ -143,6 +143,10 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 	return errors.Join(s.Close(), <-served)
 }
 
+// ServeKafka answers Kafka clients on listener, with the TLS and authentication of the server's settings. It returns nil
+// when the server is closed.
+func (s *Server) ServeKafka(listener net.Listener) error { return s.api.ServeKafka(listener) }
+
 // Close refuses new requests, ends waiting pops, gives other requests Config.StopTimeout to finish, stops the
 // maintenance and closes the connections. Call it after the consumers have returned: a message that is not
 // acknowledged by then is delivered again when its lease ends. Further calls return the same result.

@@ -81,6 +81,13 @@ func (r *Reader) Reserve(bytes int) error {
 	return nil
 }
 
+// Refund returns a part of what Reserve has charged.
+func (r *Reader) Refund(bytes int) {
+	if r.bytes -= int64(bytes); r.charged > 0 {
+		r.charge(max(r.charged-int64(bytes), 0))
+	}
+}
+
 // charge sets the cost of the request. If that does not fit, it frees the request's share in the
 // same step, so that competing requests cannot all be rejected.
 func (r *Reader) charge(cost int64) bool {

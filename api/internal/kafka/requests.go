@@ -20,8 +20,9 @@ import (
 const (
 	// maxRequestBytes limits every request but Produce.
 	maxRequestBytes = 2 << 20
-	// decodingFactor is the most memory that decoding such a request takes, per byte.
-	decodingFactor = 64
+	// decodingFactor is the most memory that decoding such a request can take per byte, because of the lengths that it
+	// announces. decodedFactor is what stays charged afterwards, so that waiting requests do not use up the budget.
+	decodingFactor, decodedFactor = 128, 16
 	// maxPartitions limits the topics and partitions that one request names.
 	maxPartitions = 10_000
 )
@@ -116,6 +117,9 @@ func (c *connection) begin(frame []byte, charge *admission.Reader) (reply, error
 		if r.caller, err = c.identify(); err != nil {
 			return nil, err
 		}
+	}
+	if r.key != kmsg.Produce {
+		charge.Refund((decodingFactor - decodedFactor) * len(frame))
 	}
 	c.stats.requests.WithLabelValues(r.key.Name()).Inc()
 	respond := r.api.begin(r, in)

@@ -50,8 +50,8 @@ func newRESTTarget(ctx context.Context, dsn string, o benchkit.Options) (benchki
 	ctx, cancel := context.WithCancel(ctx)
 	ready, ended := make(chan string, 1), make(chan error, 1)
 	go func() {
-		ended <- daemon.ServeAPI(ctx, cfg, options, func(address string) error {
-			ready <- address
+		ended <- daemon.ServeAPI(ctx, cfg, options, func(at daemon.Addresses) error {
+			ready <- at.API
 			return nil
 		})
 	}()

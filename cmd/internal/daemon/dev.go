@@ -72,17 +72,18 @@ func Dev(cmd *cobra.Command, cfg api.Config, o DevOptions) error {
 		return err
 	}
 	_ = probe.Close()
+	cfg.Kafka = cfg.Kafka && kafkaPortIsFree(cmd.Context(), cfg, log)
 	dataDir, err := filepath.Abs(o.DataDir)
 	if err != nil {
 		return fmt.Errorf("resolve --data-dir: %w", err)
 	}
 	d := newDatabase(embedded.Options{
 		DataDir: dataDir, BinDir: o.BinDir, Port: o.DatabasePort, Durable: true, Install: true, TCP: true, Log: log})
-	err = d.serve(cmd.Context(), cfg, func(ctx context.Context, address string) error {
+	err = d.serve(cmd.Context(), cfg, func(ctx context.Context, at Addresses) error {
 		if o.Demo {
-			go runDemo(ctx, address, log) // Shutdown does not wait for it: unacknowledged messages are redelivered.
+			go runDemo(ctx, at.API, log) // Shutdown does not wait for it: unacknowledged messages are redelivered.
 		}
-		return term.WriteAll(cmd.OutOrStdout(), []byte(readyBanner(cfg, address)+d.banner()))
+		return term.WriteAll(cmd.OutOrStdout(), []byte(readyBanner(cfg, at)+d.banner()))
 	})
 	if errors.Is(err, embedded.ErrPort) {
 		return term.WithCode(term.ExitUser, fmt.Errorf("choose another --pg-port: %w", err))
@@ -94,8 +95,8 @@ func newDatabase(options embedded.Options) *database {
 	return &database{options: options, dsnPath: filepath.Join(options.DataDir, DSNFile), log: options.Log}
 }
 
-// readyFunc is called with the API's address and a context that ends with the server.
-type readyFunc func(ctx context.Context, address string) error
+// readyFunc is called with the server's addresses and a context that ends with the server.
+type readyFunc func(ctx context.Context, at Addresses) error
 
 // serve starts PostgreSQL, serves the API on it until ctx ends or serving fails, and stops it.
 func (d *database) serve(ctx context.Context, cfg api.Config, ready readyFunc) error {
@@ -136,7 +137,7 @@ func (d *database) migrateAndServe(ctx context.Context, cfg api.Config, ready re
 		<-watched
 	}()
 	options := regentserver.Options{Pool: config, Logger: d.log}
-	return ServeAPI(ctx, cfg, options, func(address string) error { return ready(ctx, address) })
+	return ServeAPI(ctx, cfg, options, func(at Addresses) error { return ready(ctx, at) })
 }
 
 func (d *database) banner() string {

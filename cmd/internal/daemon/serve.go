@@ -40,14 +40,20 @@ func Serve(cmd *cobra.Command, cfg api.Config, apply bool) error {
 		}
 	}
 	options := regentserver.Options{DSN: cfg.DatabaseURL, Migrate: apply, Logger: log}
-	return ServeAPI(ctx, cfg, options, func(address string) error {
-		return term.WriteAll(cmd.OutOrStdout(), []byte(readyBanner(cfg, address)))
+	return ServeAPI(ctx, cfg, options, func(at Addresses) error {
+		return term.WriteAll(cmd.OutOrStdout(), []byte(readyBanner(cfg, at)))
 	})
 }
 
-// ServeAPI starts a server with the settings cfg and the archive of the environment. It listens, calls ready with the
-// API's address, and serves until ctx ends.
-func ServeAPI(ctx context.Context, cfg api.Config, o regentserver.Options, ready func(address string) error) (err error) {
+// Addresses says where local clients reach a server.
+type Addresses struct {
+	API   string // a URL
+	Kafka string // host and port; empty if it does not listen for Kafka clients
+}
+
+// ServeAPI starts a server with the settings cfg and the archive of the environment. It listens, calls ready, and
+// serves until ctx ends.
+func ServeAPI(ctx context.Context, cfg api.Config, o regentserver.Options, ready func(Addresses) error) (err error) {
 	o.Configure = func(c *api.Config) { *c = cfg }
 	if !cfg.ReadOnly {
 		if o.Archive, err = archiveFromEnv(o.Logger); err != nil {
@@ -62,11 +68,14 @@ func ServeAPI(ctx context.Context, cfg api.Config, o regentserver.Options, ready
 	if err != nil {
 		return errors.Join(err, server.Close())
 	}
-	address := apiAddress(listener.Addr())
+	at := Addresses{API: apiAddress(listener.Addr())}
 	if cfg.TLSCert != "" {
-		address = "https" + strings.TrimPrefix(address, "http")
+		at.API = "https" + strings.TrimPrefix(at.API, "http")
 	}
-	if err := ready(address); err != nil {
+	if at.Kafka, err = serveKafka(ctx, cfg, server); err == nil {
+		err = ready(at)
+	}
+	if err != nil {
 		return errors.Join(err, listener.Close(), server.Close())
 	}
 	if err := server.Serve(ctx, listener); err != nil {
@@ -190,10 +199,13 @@ func MigrationError(err error) error {
 }
 
 // readyBanner lists the addresses of a running server.
-func readyBanner(cfg api.Config, address string) string {
-	banner := "Regent is ready.\n  API   " + address + "\n  docs  " + address + "/docs\n"
+func readyBanner(cfg api.Config, at Addresses) string {
+	banner := "Regent is ready.\n  API   " + at.API + "\n  docs  " + at.API + "/docs\n"
 	if cfg.Console != api.ConsoleOff {
-		banner += "  web   " + address + "/console/\n"
+		banner += "  web   " + at.API + "/console/\n"
+	}
+	if at.Kafka != "" {
+		banner += "  Kafka " + at.Kafka + "\n"
 	}
 	return banner
 }

@@ -47,8 +47,8 @@ func Temporary(cmd *cobra.Command, version, binDir string) (err error) {
 	cfg.Port, cfg.Version, cfg.StopTimeout = 0, version, temporaryStop
 	log := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: slog.LevelError}))
 	d := newDatabase(embedded.Options{DataDir: dir, BinDir: binDir, TCP: true, Log: log})
-	err = d.serve(ctx, cfg, func(_ context.Context, address string) error {
-		return json.NewEncoder(cmd.OutOrStdout()).Encode(map[string]string{"url": address, "dsn": d.current().DSN()})
+	err = d.serve(ctx, cfg, func(_ context.Context, at Addresses) error {
+		return json.NewEncoder(cmd.OutOrStdout()).Encode(map[string]string{"url": at.API, "dsn": d.current().DSN()})
 	})
 	if ctx.Err() != nil && errors.Is(err, context.DeadlineExceeded) {
 		return nil // requests that were cut off lose nothing, because the data is deleted anyway

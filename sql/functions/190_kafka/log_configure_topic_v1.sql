@@ -44,10 +44,10 @@ BEGIN
             PERFORM queen._change_topic_settings(v_tenant, p_topic, p_settings);
             SELECT * INTO r_out FROM queen.log_describe_topic_v1(p_topic, v_tenant);
             IF p_dry_run THEN
-                PERFORM queen._raise('QN000', 'dry run'); -- rolls back the change; variables keep their values
+                PERFORM queen._raise('QN001', 'dry run'); -- rolls back the change; variables keep their values
             END IF;
         EXCEPTION
-            WHEN SQLSTATE 'QN000' THEN
+            WHEN SQLSTATE 'QN001' THEN
                 NULL;
             WHEN SQLSTATE 'QN400' THEN
                 GET STACKED DIAGNOSTICS v_field = COLUMN_NAME;

@@ -89,6 +89,12 @@ func TestKafkaAndNativeProducersAgree(t *testing.T) {
 	}
 	require.Equal(t, keys, b.QueryInt(`SELECT count(*) FROM queen.pop_v2('t', 100, 'g', p_max_partitions => 0) m
 		WHERE m.payload ->> 'from' = 'kafka' AND m.headers ->> 'h' = 'v' AND m.key LIKE 'customer%'`))
+
+	const warnings = `SELECT count(*) FROM queen.doctor_v1() WHERE check_name = 'topic keys'`
+	require.Zero(t, b.QueryInt(warnings))
+	elsewhere := &kgo.Record{Topic: "t", Key: []byte("customer é"), Partition: (partitions["customer é"] + 1) % 7}
+	require.NoError(t, b.client(kgo.RecordPartitioner(kgo.ManualPartitioner())).ProduceSync(b.ctx(), elsewhere).FirstErr())
+	require.Equal(t, 1, b.QueryInt(warnings))
 }
 
 func (s socket) newProducerID() int64 {
@@ -171,11 +177,11 @@ func TestPipelinedBatchesShareACommit(t *testing.T) {
 		got = append(got, resultOf(s.receive(request)))
 	}
 	require.Equal(t, []produced{
-		{"", 0}, {"", 1}, {"", 1}, {"MESSAGE_TOO_LARGE", -1}, {"OUT_OF_ORDER_SEQUENCE_NUMBER", -1}, {"UNKNOWN_TOPIC_OR_PARTITION", -1}, {"", 3}, {"", 0},
+		{"", 1}, {"", 2}, {"", 2}, {"MESSAGE_TOO_LARGE", -1}, {"OUT_OF_ORDER_SEQUENCE_NUMBER", -1}, {"UNKNOWN_TOPIC_OR_PARTITION", -1}, {"", 4}, {"", 0},
 	}, got)
 	partition, _ := fetched(ask[*kmsg.FetchResponse](s, fetchRequest("t", 0)), 0, 0)
-	require.Equal(t, []string{"1", "2", "3", "4"}, values(partition.Records))
-	require.LessOrEqual(t, b.QueryInt(`SELECT count(*) FROM queen.log_segments`), 3)
+	require.Equal(t, []string{`"held"`, "1", "2", "3", "4"}, values(partition.Records))
+	require.LessOrEqual(t, b.QueryInt(`SELECT count(*) FROM queen.log_segments`), 4)
 }
 
 func TestAnIdempotentProducerSurvivesLostResponses(t *testing.T) {
