@@ -1,0 +1,85 @@
+-- Row types for Kafka groups. In all of them, error is the name of a Kafka error, or empty. If reason is not empty, it
+-- explains a refusal that the client's protocol cannot, and the server logs it.
+CREATE OR REPLACE VIEW queen.kafka_outcome_row AS
+SELECT
+    0::integer AS item,
+    ''::text AS error,
+    ''::text AS reason
+WHERE false;
+COMMENT ON VIEW queen.kafka_outcome_row IS 'The outcome of a Kafka request, or of its element with the index item.';
+
+CREATE OR REPLACE VIEW queen.kafka_join_row AS
+SELECT
+    ''::text AS error,
+    ''::text AS reason,
+    false AS waiting,
+    ''::text AS member_id,
+    0::integer AS generation,
+    NULL::text AS protocol_type,
+    NULL::text AS protocol,
+    ''::text AS leader,
+    ARRAY[]::text[] AS member_ids,
+    ARRAY[]::text[] AS instance_ids,
+    ARRAY[]::bytea[] AS metadata
+WHERE false;
+COMMENT ON VIEW queen.kafka_join_row IS
+'The answer to JoinGroup, unless waiting is true. The arrays describe the members to a leader that must assign.';
+
+CREATE OR REPLACE VIEW queen.kafka_sync_row AS
+SELECT
+    ''::text AS error,
+    ''::text AS reason,
+    false AS waiting,
+    NULL::text AS protocol_type,
+    NULL::text AS protocol,
+    ''::bytea AS assignment
+WHERE false;
+COMMENT ON VIEW queen.kafka_sync_row IS 'The answer to SyncGroup, unless waiting is true.';
+
+CREATE OR REPLACE VIEW queen.kafka_offset_row AS
+SELECT
+    ''::text AS error,
+    ''::text AS topic,
+    0::integer AS partition,
+    0::bigint AS next_offset,
+    ''::bytea AS metadata
+WHERE false;
+COMMENT ON VIEW queen.kafka_offset_row IS 'A committed offset, which is that of the next message, or -1 for none.';
+
+CREATE OR REPLACE VIEW queen.kafka_group_row AS
+SELECT
+    ''::text AS name,
+    ''::text AS state,
+    ''::text AS protocol_type
+WHERE false;
+COMMENT ON VIEW queen.kafka_group_row IS 'A group in the answer to ListGroups.';
+
+CREATE OR REPLACE VIEW queen.kafka_description_row AS
+SELECT
+    ''::text AS state,
+    ''::text AS protocol_type,
+    ''::text AS protocol,
+    ARRAY[]::text[] AS member_ids,
+    ARRAY[]::text[] AS instance_ids,
+    ARRAY[]::text[] AS client_ids,
+    ARRAY[]::text[] AS client_hosts,
+    ARRAY[]::bytea[] AS metadata,
+    ARRAY[]::bytea[] AS assignments
+WHERE false;
+COMMENT ON VIEW queen.kafka_description_row IS 'A group in the answer to DescribeGroups, with an element per member.';
+
+-- The checked arguments of JoinGroup.
+CREATE OR REPLACE VIEW queen._kafka_join_request AS
+SELECT
+    NULL::text AS member_id,
+    NULL::text AS instance_id,
+    NULL::text AS client_id,
+    NULL::text AS client_host,
+    NULL::interval AS session_timeout,
+    NULL::interval AS rebalance_timeout,
+    NULL::text AS protocol_type,
+    NULL::text[] AS protocols,
+    NULL::bytea[] AS metadata,
+    NULL::bigint AS metadata_bytes,
+    NULL::text[] AS topics
+WHERE false;

@@ -1,0 +1,101 @@
+/*
+ * Locks a group's row and applies the transitions that are due. Returns NULL fields if there is no row, unless
+ * p_create is true.
+ *
+ * Locks:     the group's row, which comes before advisory locks and queues; then as _kafka_release_queues.
+ * Raises:    QN400 at an isolation level other than READ COMMITTED.
+ */
+CREATE OR REPLACE FUNCTION queen._kafka_lock_group(p_tenant_id uuid, p_group text, p_create boolean DEFAULT false)
+RETURNS queen.kafka_groups
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_group queen.kafka_groups;
+BEGIN
+    PERFORM queen._require_read_committed();
+    LOOP
+        SELECT * INTO r_group FROM queen.kafka_groups g
+        WHERE g.tenant_id = p_tenant_id AND g.name = p_group COLLATE "C" FOR UPDATE;
+        IF FOUND THEN
+            RETURN queen._kafka_advance(r_group);
+        ELSIF NOT p_create THEN
+            RETURN NULL;
+        END IF;
+        INSERT INTO queen.kafka_groups (tenant_id, name) VALUES (p_tenant_id, p_group) ON CONFLICT DO NOTHING;
+    END LOOP;
+END $$;
+REVOKE ALL ON FUNCTION queen._kafka_lock_group(uuid, text, boolean) FROM PUBLIC;
+
+-- Applies the transitions that are due in a locked group: first the removal of members, then the completion of a join.
+CREATE OR REPLACE FUNCTION queen._kafka_advance(r_group queen.kafka_groups) RETURNS queen.kafka_groups
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_now timestamptz := clock_timestamp();
+    v_timeline bigint := queen.get_timeline_v1();
+    -- After a failover, members may be ahead of the log. They must join again and read the cursors. 0 means unknown.
+    v_failed_over boolean := v_timeline <> r_group.timeline AND 0 NOT IN (v_timeline, r_group.timeline);
+BEGIN
+    IF v_timeline NOT IN (0, r_group.timeline) THEN
+        UPDATE queen.kafka_groups g SET timeline = v_timeline WHERE g.id = r_group.id RETURNING * INTO r_group;
+    END IF;
+    -- If the clock has been set back, a dead member must still expire after one session timeout.
+    UPDATE queen.kafka_members m SET last_seen_at = v_now WHERE m.group_id = r_group.id AND m.last_seen_at > v_now;
+    RETURN queen._kafka_remove(r_group, ARRAY(
+        SELECT m.member_id FROM queen.kafka_members m
+        WHERE m.group_id = r_group.id AND (v_failed_over OR m.last_seen_at + m.session_timeout <= v_now
+            OR m.state = 'joined' AND r_group.state <> 'PreparingRebalance' AND r_group.deadline <= v_now)));
+END $$;
+REVOKE ALL ON FUNCTION queen._kafka_advance(queen.kafka_groups) FROM PUBLIC;
+
+-- Returns the error for a request from someone who is not, or is no longer, a member, and otherwise an empty string.
+CREATE OR REPLACE FUNCTION queen._kafka_member_error(p_group_id uuid, p_member_id text, p_instance_id text)
+RETURNS text
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce(CASE WHEN p_instance_id IS NOT NULL THEN (
+        SELECT CASE WHEN m.member_id = p_member_id THEN '' ELSE 'FENCED_INSTANCE_ID' END
+        FROM queen.kafka_members m WHERE m.group_id = p_group_id AND m.instance_id = p_instance_id
+    ) ELSE (
+        SELECT ''::text FROM queen.kafka_members m
+        WHERE m.group_id = p_group_id AND m.member_id = p_member_id AND m.state <> 'pending'
+    ) END, 'UNKNOWN_MEMBER_ID')
+$$;
+REVOKE ALL ON FUNCTION queen._kafka_member_error(uuid, text, text) FROM PUBLIC;
+
+-- Checks that a request comes from a member of the current generation, and if so renews its session. Returns the error.
+CREATE OR REPLACE FUNCTION queen._kafka_admit(
+    r_group queen.kafka_groups,
+    p_member_id text,
+    p_instance_id text,
+    p_generation integer
+) RETURNS text
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_error text := queen._kafka_member_error(r_group.id, p_member_id, p_instance_id);
+BEGIN
+    IF v_error <> '' THEN
+        RETURN v_error;
+    ELSIF p_generation IS DISTINCT FROM r_group.generation THEN
+        RETURN 'ILLEGAL_GENERATION';
+    END IF;
+    UPDATE queen.kafka_members m SET last_seen_at = clock_timestamp()
+    WHERE m.group_id = r_group.id AND m.member_id = p_member_id;
+    RETURN '';
+END $$;
+REVOKE ALL ON FUNCTION queen._kafka_admit(queen.kafka_groups, text, text, integer) FROM PUBLIC;
+
+-- Reports, without a lock, whether a waiting member has nothing to do. Each member thus locks the group and writes only
+-- once a second, however often it asks.
+CREATE OR REPLACE FUNCTION queen._kafka_still_waits(
+    p_tenant_id uuid,
+    p_group text,
+    p_member_id text,
+    p_group_state text,
+    p_member_state text
+) RETURNS boolean
+LANGUAGE sql VOLATILE AS $$
+    SELECT EXISTS (
+        SELECT FROM queen.kafka_groups g
+        JOIN queen.kafka_members m ON m.group_id = g.id AND m.member_id = p_member_id
+        WHERE g.tenant_id = p_tenant_id AND g.name = p_group AND g.state = p_group_state AND m.state = p_member_state
+          AND clock_timestamp() - m.last_seen_at BETWEEN '0' AND '1 second')
+$$;
+REVOKE ALL ON FUNCTION queen._kafka_still_waits(uuid, text, text, text, text) FROM PUBLIC;

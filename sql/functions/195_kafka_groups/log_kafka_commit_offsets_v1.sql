@@ -1,0 +1,116 @@
+/*
+ * Answers OffsetCommit, with a row for each element. The cursor becomes the offset minus one, and may move backward. A
+ * commit without a generation comes from a consumer that assigns itself partitions, or from an administrator.
+ *
+ * Locks:     as _kafka_lock_group, _kafka_claim_queues, _kafka_lock_cursors and _touch_group, in this order.
+ * Bounds:    a few index lookups per element, and as _has_native_consumers for a topic that the group has not claimed.
+ * Isolation: READ COMMITTED only.
+ * Raises:    QN400 for mismatched arrays; 55P03 if a lock is unavailable for 5 s; QN403 as _tenant.
+ */
+CREATE OR REPLACE FUNCTION queen.log_kafka_commit_offsets_v1(
+    p_group text,
+    p_member_id text,
+    p_instance_id text,
+    p_generation integer,
+    p_topics text[],
+    p_partitions integer[],
+    p_offsets bigint[],
+    p_metadata bytea[] DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS SETOF queen.kafka_outcome_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET jit = off AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    r_group queen.kafka_groups;
+    r_refusal queen.kafka_outcome_row := coalesce(queen._kafka_check_name(p_group),
+        queen._kafka_over_limit('partitions', cardinality(p_topics), 'the partitions of a commit', 'INVALID_REQUEST'));
+    v_in_native_use uuid[];
+    v_outcomes queen.kafka_outcome_row[];
+BEGIN
+    PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics), queen._list_length(p_partitions),
+        queen._list_length(p_offsets), queen._list_length(p_metadata));
+    IF r_refusal.error IS NULL THEN
+        r_group := queen._kafka_lock_group(v_tenant, p_group);
+        r_refusal := queen._kafka_outcome(queen._kafka_commit_error(r_group, p_member_id, p_instance_id, p_generation));
+    END IF;
+    IF r_refusal.error <> '' THEN
+        RETURN QUERY SELECT i, r_refusal.error, r_refusal.reason FROM generate_series(0, cardinality(p_topics) - 1) i;
+        v_timeout := set_config('lock_timeout', v_timeout, true);
+        RETURN;
+    END IF;
+
+    v_in_native_use := ARRAY(
+        SELECT t.id FROM queen._kafka_named_topics(v_tenant, p_topics) t
+        WHERE (t.id = ANY (r_group.queue_ids)) IS NOT TRUE AND queen._has_native_consumers(t.id, p_group));
+    -- A topic that was created after the member had joined has not been claimed yet.
+    PERFORM queen._kafka_claim_queues(r_group, ARRAY(
+        SELECT t.id FROM queen._kafka_named_topics(v_tenant, p_topics) t
+        WHERE t.id <> ALL (v_in_native_use) AND t.name = ANY (m.topics)))
+    FROM queen.kafka_members m WHERE m.group_id = r_group.id AND m.member_id = p_member_id;
+    PERFORM queen._kafka_lock_cursors(v_tenant, p_group,
+        ARRAY(SELECT r.partition_id FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r));
+
+    v_outcomes := ARRAY(
+        SELECT CASE
+            WHEN r.error IS NOT NULL THEN queen._kafka_outcome(r.error)
+            WHEN length(u.metadata) > queen._kafka_limit('offset_metadata_bytes') THEN queen._kafka_over_limit(
+                'offset_metadata_bytes', length(u.metadata), 'the bytes of metadata', 'OFFSET_METADATA_TOO_LARGE')
+            WHEN (u.next_offset BETWEEN 0 AND h.head_offset + 1) IS NOT TRUE THEN queen._kafka_outcome(
+                'OFFSET_OUT_OF_RANGE', format('the offset for partition %s of %s must be from 0 to %s', r.number,
+                    to_json(r.topic), h.head_offset + 1))
+            WHEN r.queue_id = ANY (v_in_native_use) OR c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp()
+                THEN queen._kafka_in_native_use(r.topic)
+            ELSE queen._kafka_outcome() END
+        FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
+        JOIN unnest(p_offsets, p_metadata) WITH ORDINALITY u (next_offset, metadata, ord) ON u.ord = r.item + 1
+        LEFT JOIN LATERAL (SELECT x.head_offset FROM queen.partition_head x WHERE x.id = r.partition_id OFFSET 0) h ON true
+        LEFT JOIN LATERAL (
+            SELECT x.worker_id, x.lease_expires_at FROM queen.log_consumers x
+            WHERE x.partition_id = r.partition_id AND x.consumer_group = p_group OFFSET 0
+        ) c ON true
+        ORDER BY r.item);
+    -- If a partition is repeated, its last offset applies.
+    PERFORM queen._kafka_store_cursors(p_group, array_agg(a.partition_id), array_agg(a.next_offset), array_agg(a.metadata))
+    FROM (
+        SELECT DISTINCT ON (r.partition_id) r.partition_id, u.next_offset, u.metadata
+        FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
+        JOIN unnest(p_offsets, p_metadata) WITH ORDINALITY u (next_offset, metadata, ord) ON u.ord = r.item + 1
+        JOIN unnest(v_outcomes) WITH ORDINALITY o (item, error, reason, ord) ON o.ord = u.ord AND o.error = ''
+        ORDER BY r.partition_id, r.item DESC
+    ) a
+    HAVING count(*) > 0;
+    RETURN QUERY
+    SELECT (o.ord - 1)::integer, o.error, o.reason FROM unnest(v_outcomes) WITH ORDINALITY o (item, error, reason, ord);
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+END $$;
+COMMENT ON FUNCTION queen.log_kafka_commit_offsets_v1(text, text, text, integer, text[], integer[], bigint[], bytea[],
+    uuid) IS
+'Moves the cursors of a consumer group to the offsets that a Kafka client has committed.';
+REVOKE ALL ON FUNCTION queen.log_kafka_commit_offsets_v1(text, text, text, integer, text[], integer[], bigint[],
+    bytea[], uuid) FROM PUBLIC;
+
+-- Returns the error for a commit to a locked group, whose fields are NULL if it has no row, or an empty string.
+CREATE OR REPLACE FUNCTION queen._kafka_commit_error(
+    r_group queen.kafka_groups,
+    p_member_id text,
+    p_instance_id text,
+    p_generation integer
+) RETURNS text
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_error text;
+BEGIN
+    IF p_generation < 0 AND coalesce(r_group.state, 'Empty') = 'Empty' THEN
+        RETURN '';
+    ELSIF r_group.id IS NULL THEN
+        RETURN 'ILLEGAL_GENERATION';
+    END IF;
+    v_error := queen._kafka_admit(r_group, p_member_id, p_instance_id, p_generation);
+    -- Members commit while a rebalance is being prepared, before they give up their partitions. Once the next
+    -- generation has begun, nobody owns a partition until it has assignments.
+    RETURN CASE WHEN v_error = '' AND r_group.state = 'CompletingRebalance' THEN 'REBALANCE_IN_PROGRESS' ELSE v_error END;
+END $$;
+REVOKE ALL ON FUNCTION queen._kafka_commit_error(queen.kafka_groups, text, text, integer) FROM PUBLIC;

@@ -1,0 +1,53 @@
+/*
+ * Answers OffsetFetch, with a row for each element in order, or if p_topics is NULL for each position of the group. As
+ * in Kafka, an unknown topic has no offset. A request that is refused has a single row with the error.
+ *
+ * Native consumers continue at the log start if retention has passed their cursor. Their position is therefore reported
+ * as the log start, because a Kafka client would otherwise apply auto.offset.reset and might skip stored messages.
+ *
+ * Isolation: any; one statement reads the cursors.
+ * Bounds:    the cursors of each partition.
+ * Raises:    QN400 for mismatched arrays; QN403 as _tenant.
+ */
+CREATE OR REPLACE FUNCTION queen.log_kafka_fetch_offsets_v1(
+    p_group text,
+    p_topics text[] DEFAULT NULL,
+    p_partitions integer[] DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS SETOF queen.kafka_offset_row
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET jit = off AS $$
+DECLARE
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    v_all boolean := p_topics IS NULL;
+BEGIN
+    PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics), queen._list_length(p_partitions));
+    IF cardinality(p_topics) > queen._kafka_limit('partitions') THEN
+        RETURN QUERY SELECT 'INVALID_REQUEST', '', 0, -1::bigint, ''::bytea;
+        RETURN;
+    ELSIF v_all THEN
+        SELECT array_agg(t.topic ORDER BY t.topic, p.number), array_agg(p.number ORDER BY t.topic, p.number)
+        INTO p_topics, p_partitions
+        FROM queen._kafka_read_topics(v_tenant) t
+        CROSS JOIN LATERAL queen._spread_partitions(t.queue_id) p
+        WHERE t.consumer_group = p_group;
+    END IF;
+    RETURN QUERY
+    SELECT '', r.topic, r.number, coalesce(o.next_offset, -1), coalesce(o.metadata, '')
+    FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
+    LEFT JOIN LATERAL (
+        SELECT greatest(g.committed + 1, CASE WHEN c.kafka_metadata IS NULL THEN p.log_start END) AS next_offset,
+               c.kafka_metadata AS metadata
+        FROM queen.log_partitions p
+        CROSS JOIN LATERAL queen._group_positions(p.id, p.queue_id) g
+        LEFT JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = p_group
+        WHERE p.id = r.partition_id AND g.consumer_group = p_group
+        OFFSET 0
+    ) o ON true
+    WHERE NOT v_all OR o.next_offset IS NOT NULL
+    ORDER BY r.item;
+END $$;
+COMMENT ON FUNCTION queen.log_kafka_fetch_offsets_v1(text, text[], integer[], uuid) IS
+'Returns the cursors of a consumer group as the committed offsets of a Kafka client.';
+REVOKE ALL ON FUNCTION queen.log_kafka_fetch_offsets_v1(text, text[], integer[], uuid) FROM PUBLIC;

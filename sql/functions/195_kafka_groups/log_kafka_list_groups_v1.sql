@@ -1,0 +1,32 @@
+/*
+ * Answers ListGroups. The result includes the groups that only have cursors on topics, as Empty. p_states is a filter
+ * that ignores case.
+ *
+ * Locks:     as _kafka_sweep.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    the tenant's groups and their members.
+ * Raises:    QN403 as _tenant.
+ */
+CREATE OR REPLACE FUNCTION queen.log_kafka_list_groups_v1(
+    p_states text[] DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS SETOF queen.kafka_group_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET jit = off AS $$
+DECLARE
+    v_tenant uuid := queen._tenant(p_tenant_id);
+BEGIN
+    PERFORM queen._require_read_committed(), queen._kafka_sweep(v_tenant, 1000);
+    RETURN QUERY
+    SELECT coalesce(g.name, t.consumer_group) COLLATE "default", coalesce(g.state, 'Empty'),
+           coalesce(g.protocol_type, '') COLLATE "default"
+    FROM (SELECT * FROM queen.kafka_groups x WHERE x.tenant_id = v_tenant AND x.protocol_type IS NOT NULL) g
+    FULL JOIN (SELECT DISTINCT x.consumer_group FROM queen._kafka_read_topics(v_tenant) x) t ON t.consumer_group = g.name
+    WHERE coalesce(cardinality(p_states), 0) = 0
+       OR lower(coalesce(g.state, 'Empty') COLLATE "C") IN (SELECT lower(s COLLATE "C") FROM unnest(p_states) s)
+    ORDER BY coalesce(g.name, t.consumer_group);
+END $$;
+COMMENT ON FUNCTION queen.log_kafka_list_groups_v1(text[], uuid) IS
+'Returns the consumer groups that Kafka members have joined or that have cursors on topics.';
+REVOKE ALL ON FUNCTION queen.log_kafka_list_groups_v1(text[], uuid) FROM PUBLIC;

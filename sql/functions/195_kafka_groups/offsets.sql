@@ -1,0 +1,118 @@
+/*
+ * Resolves the partitions of a request. error is set for one that does not exist. The function is inlined.
+ *
+ * Bounds:    two index lookups per element.
+ */
+CREATE OR REPLACE FUNCTION queen._kafka_requested_partitions(p_tenant_id uuid, p_topics text[], p_partitions integer[])
+RETURNS TABLE (item integer, topic text, number integer, queue_id uuid, partition_id uuid, error text)
+LANGUAGE sql STABLE AS $$
+    SELECT (u.ord - 1)::integer, u.topic, u.number, q.id, p.id, CASE
+        WHEN q.numbered_partitions = 0 THEN 'INVALID_TOPIC_EXCEPTION'
+        WHEN p.id IS NULL THEN 'UNKNOWN_TOPIC_OR_PARTITION' END
+    FROM unnest(p_topics, p_partitions) WITH ORDINALITY u (topic, number, ord)
+    LEFT JOIN LATERAL queen._named_queue(p_tenant_id, u.topic) q ON true
+    LEFT JOIN LATERAL (
+        SELECT x.id FROM queen.log_partitions x
+        WHERE x.queue_id = q.id AND x.name = queen._spread_name(u.number) AND q.numbered_partitions > 0
+        OFFSET 0
+    ) p ON true
+$$;
+REVOKE ALL ON FUNCTION queen._kafka_requested_partitions(uuid, text[], integer[]) FROM PUBLIC;
+
+-- Returns the topics on which the groups of a tenant have cursors. Every such group has an activity row there.
+CREATE OR REPLACE FUNCTION queen._kafka_read_topics(p_tenant_id uuid)
+RETURNS TABLE (consumer_group text, queue_id uuid, topic text)
+LANGUAGE sql STABLE AS $$
+    SELECT DISTINCT a.consumer_group, q.id, q.name
+    FROM queen.queues q
+    JOIN queen.group_activity a ON a.queue_id = q.id
+    WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL AND q.numbered_partitions > 0 AND EXISTS (
+        SELECT FROM queen.log_partitions p
+        JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = a.consumer_group
+        WHERE p.queue_id = q.id)
+$$;
+REVOKE ALL ON FUNCTION queen._kafka_read_topics(uuid) FROM PUBLIC;
+
+-- Reports whether a group exists for Kafka clients: a member has joined it, or it has a cursor on a topic.
+CREATE OR REPLACE FUNCTION queen._kafka_group_exists(p_tenant_id uuid, p_group text, r_group queen.kafka_groups)
+RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT r_group.protocol_type IS NOT NULL
+        OR EXISTS (SELECT FROM queen._kafka_read_topics(p_tenant_id) t WHERE t.consumer_group = p_group)
+$$;
+REVOKE ALL ON FUNCTION queen._kafka_group_exists(uuid, text, queen.kafka_groups) FROM PUBLIC;
+
+/*
+ * Locks a group's cursors in the given partitions, and the right to create the missing ones.
+ *
+ * Locks:     the (tenant, group) advisory lock, exclusively, because locks for each queue could exhaust the lock table;
+ *            partitions without a cursor FOR KEY SHARE; then the cursors in id order.
+ */
+CREATE OR REPLACE FUNCTION queen._kafka_lock_cursors(p_tenant_id uuid, p_group text, p_partition_ids uuid[])
+RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM pg_advisory_xact_lock(queen._tenant_group_lock(p_tenant_id, p_group));
+    PERFORM FROM queen.log_partitions p
+    WHERE p.id = ANY (p_partition_ids)
+      AND (SELECT true FROM queen.log_consumers c WHERE c.partition_id = p.id AND c.consumer_group = p_group) IS NULL
+    ORDER BY p.id
+    FOR KEY SHARE;
+    PERFORM FROM queen.log_consumers c
+    WHERE c.partition_id = ANY (p_partition_ids) AND c.consumer_group = p_group
+    ORDER BY c.partition_id
+    FOR UPDATE;
+END $$;
+REVOKE ALL ON FUNCTION queen._kafka_lock_cursors(uuid, text, uuid[]) FROM PUBLIC;
+
+-- Tells searches and servers that messages in these partitions are pending again for a group, as a seek does.
+CREATE OR REPLACE FUNCTION queen._kafka_moved_back(p_group text, p_partition_ids uuid[]) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_queue_ids uuid[] := ARRAY(SELECT DISTINCT p.queue_id FROM queen.log_partitions p WHERE p.id = ANY (p_partition_ids));
+BEGIN
+    DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = ANY (v_queue_ids) AND w.consumer_group = p_group;
+    PERFORM queen._record_queue_changes(v_queue_ids);
+END $$;
+REVOKE ALL ON FUNCTION queen._kafka_moved_back(text, uuid[]) FROM PUBLIC;
+
+/*
+ * Sets the cursors of distinct partitions, which the caller has locked with _kafka_lock_cursors. Unlike after a seek,
+ * the messages that a cursor passes count as consumed. What native deliveries had recorded about the next messages is
+ * reset, including an expired lease, whose late ack must not move the cursor.
+ */
+CREATE OR REPLACE FUNCTION queen._kafka_store_cursors(
+    p_group text,
+    p_partition_ids uuid[],
+    p_offsets bigint[],
+    p_metadata bytea[]
+) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_back uuid[] := ARRAY(
+        SELECT u.id
+        FROM unnest(p_partition_ids, p_offsets) u (id, next_offset)
+        CROSS JOIN LATERAL queen._owner(u.id) o
+        CROSS JOIN LATERAL queen._group_positions(u.id, o.queue_id) g
+        WHERE g.consumer_group = p_group AND g.committed >= u.next_offset);
+BEGIN
+    INSERT INTO queen.log_consumers AS c (partition_id, consumer_group, committed, total_consumed, kafka_metadata)
+    SELECT p.id, p_group, u.next_offset - 1, greatest(u.next_offset - p.log_start, 0), coalesce(u.metadata, '')
+    FROM unnest(p_partition_ids, p_offsets, p_metadata) u (id, next_offset, metadata)
+    JOIN queen.log_partitions p ON p.id = u.id
+    ON CONFLICT (partition_id, consumer_group) DO UPDATE
+    SET committed = excluded.committed, kafka_metadata = excluded.kafka_metadata,
+        -- The proposed total_consumed is the distance from the log start, so deleted messages are not counted.
+        total_consumed = c.total_consumed + least(greatest(excluded.committed - c.committed, 0), excluded.total_consumed),
+        sought_past = nullif(c.sought_past * int8multirange(int8range(NULL, excluded.committed, '(]')), '{}'),
+        batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, lease_acquired_at = NULL, lease_conflated = false,
+        batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0, retry_at = NULL, completed_lease_id = NULL,
+        isolated_to = NULL, expired_offset = NULL, skipped = NULL, last_error = NULL, last_stack = NULL, handling = NULL
+    -- Some clients commit all their partitions every few seconds, whether they have moved or not.
+    WHERE (c.committed, c.kafka_metadata) IS DISTINCT FROM (excluded.committed, excluded.kafka_metadata);
+    IF v_back <> '{}' THEN
+        PERFORM queen._kafka_moved_back(p_group, v_back);
+    END IF;
+    PERFORM queen._touch_partition_groups(p_partition_ids, array_fill(p_group, ARRAY[cardinality(p_partition_ids)]));
+END $$;
+REVOKE ALL ON FUNCTION queen._kafka_store_cursors(text, uuid[], bigint[], bytea[]) FROM PUBLIC;
