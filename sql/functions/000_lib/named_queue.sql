@@ -8,10 +8,11 @@ CREATE OR REPLACE FUNCTION queen._named_queue(
     p_tenant_id uuid,
     p_queue text
 ) RETURNS TABLE (id uuid, dedup_window_seconds integer, encryption_enabled boolean, window_buffer integer,
-    delayed_processing integer, spread_partitions integer, has_controls boolean, numbered_partitions integer)
+    delayed_processing integer, spread_partitions integer, has_controls boolean, numbered_partitions integer,
+    kafka_group_hashes bigint[])
 LANGUAGE sql STABLE AS $$
     SELECT q.id, q.dedup_window_seconds, q.encryption_enabled, q.window_buffer, q.delayed_processing,
-           q.spread_partitions, q.has_controls, q.numbered_partitions
+           q.spread_partitions, q.has_controls, q.numbered_partitions, q.kafka_group_hashes
     FROM queen.queues q
     WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL
     OFFSET 0

@@ -61,7 +61,7 @@ SELECT
     NULL::integer AS window_seconds,
     NULL::integer AS min_pop_wait_time,
     NULL::integer AS max_deliveries,
-    NULL::boolean AS has_controls,     -- the queue or one of its groups is paused or has a limit
+    NULL::boolean AS has_controls,     -- the queue or a group is paused or has a limit, or this one has Kafka members
     -- _subscribe and _pop_labelled set these.
     NULL::boolean AS random_order,     -- an earlier first pop rolled back; see _shuffled_partitions
     NULL::timestamptz AS new_since,    -- if set, mode new starts at this time instead of at the head

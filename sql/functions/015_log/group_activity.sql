@@ -20,8 +20,8 @@ END $$;
 REVOKE ALL ON FUNCTION queen._lock_activity(uuid, text) FROM PUBLIC;
 
 /*
- * Records a group's activity on a queue, at most once a second. p_lease_seconds also records how long the group may
- * hold a lease.
+ * Records a group's activity on a queue, at most once a second. A consumer that pops or waits passes p_lease_seconds,
+ * which records that it did, and how long it may hold a lease.
  *
  * Locks:     as _lock_activity.
  * Isolation: READ COMMITTED.
@@ -40,13 +40,15 @@ DECLARE
 BEGIN
     PERFORM FROM queen.group_activity a
     WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group AND a.last_active_at > v_now - interval '1 second'
-      AND (a.leased_until > v_until - interval '1 second' OR p_lease_seconds IS NULL);
+      AND (a.leased_until > v_until - interval '1 second' AND a.popped_at > v_now - interval '1 second'
+        OR p_lease_seconds IS NULL);
     IF FOUND THEN
         RETURN;
     END IF;
     v_slot := queen._lock_activity(p_queue_id, p_group);
     UPDATE queen.group_activity a
-    SET last_active_at = greatest(a.last_active_at, v_now), leased_until = greatest(a.leased_until, v_until)
+    SET last_active_at = greatest(a.last_active_at, v_now), leased_until = greatest(a.leased_until, v_until),
+        popped_at = CASE WHEN p_lease_seconds IS NULL THEN a.popped_at ELSE v_now END
     WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group AND a.slot = v_slot;
 END $$;
 REVOKE ALL ON FUNCTION queen._touch_group(uuid, text, integer) FROM PUBLIC;

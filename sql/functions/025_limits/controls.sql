@@ -15,7 +15,7 @@ REVOKE ALL ON FUNCTION queen._controls(uuid, text) FROM PUBLIC;
 /*
  * Returns the seconds until the controls of a group allow a delivery: 0 if they do now, and infinity while it is
  * paused. It is NULL if that depends on other consumers, because they hold all slots. With p_lock, slots or a bucket
- * that an open transaction has locked count as held.
+ * that an open transaction has locked count as held. Kafka members refuse pops until their sessions expire.
  */
 CREATE OR REPLACE FUNCTION queen._seconds_until_allowed(p_queue_id uuid, p_group text, p_leases boolean, p_lock boolean)
 RETURNS double precision
@@ -23,9 +23,12 @@ LANGUAGE plpgsql VOLATILE COST 1000 AS $$
 DECLARE
     r_controls queen.group_controls := (SELECT c FROM queen._controls(p_queue_id, p_group) c);
     v_tokens double precision := queen._tokens(r_controls);
+    v_held double precision := queen._kafka_hold_seconds(p_queue_id, p_group);
 BEGIN
     IF r_controls.paused_at IS NOT NULL THEN
         RETURN 'infinity';
+    ELSIF v_held > 0 THEN
+        RETURN v_held;
     ELSIF v_tokens < 1 THEN
         RETURN (1 - v_tokens) * r_controls.rate_seconds / r_controls.rate_messages;
     ELSIF p_leases AND r_controls.max_concurrency IS NOT NULL AND queen._free_slots(r_controls, 1, p_lock) = '{}'

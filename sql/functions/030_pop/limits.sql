@@ -2,7 +2,7 @@
 -- cursors in vain. _deliver_within_limits then decides exactly.
 
 -- Adds the group's controls to a request, and lowers its limits to what they allow. max_messages is 0 if that is
--- nothing.
+-- nothing, or if the group has Kafka members.
 CREATE OR REPLACE FUNCTION queen._load_controls(r_pop queen._pop_request) RETURNS queen._pop_request
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -12,7 +12,9 @@ BEGIN
     IF r_pop.auto_ack THEN
         r_controls.max_concurrency := NULL; -- nothing is leased
     END IF;
-    r_pop.max_messages := CASE WHEN r_controls.paused_at IS NULL THEN floor(queen._tokens(r_controls)) ELSE 0 END;
+    r_pop.max_messages := CASE
+        WHEN r_controls.paused_at IS NOT NULL OR queen._kafka_hold_seconds(r_pop.queue_id, r_pop.consumer_group) > 0 THEN 0
+        ELSE floor(queen._tokens(r_controls)) END;
     IF r_controls.max_concurrency IS NOT NULL AND r_pop.max_messages IS DISTINCT FROM 0 THEN
         v_wanted := CASE WHEN v_wanted BETWEEN 1 AND 1024 THEN v_wanted ELSE 1024 END;
         -- If that many slots have never been used, the leases in the others need not be examined.

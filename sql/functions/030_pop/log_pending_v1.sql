@@ -33,7 +33,7 @@ BEGIN
     ) m ON true
     -- maxConcurrency does not apply to pops with autoAck, so it is not checked here.
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN q.has_controls THEN
+        SELECT CASE WHEN q.has_controls OR queen._may_have_kafka_members(q.kafka_group_hashes, w.consumer_group) THEN
             queen._seconds_until_allowed(q.id, w.consumer_group, p_leases => false, p_lock => false) > 0 END AS refused
         OFFSET 0
     ) c

@@ -24,9 +24,10 @@ DECLARE
         p_queue, false, p_conflation, p_waited_ms);
 BEGIN
     IF r_pop.conflates IS NOT NULL THEN
-        PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group);
+        PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group, 0);
         RETURN QUERY SELECT r_pop.queue_id, r_pop.conflates, r_pop.min_pop_wait_time,
-            r_pop.has_controls AND queen._has_controls(r_pop.queue_id, r_pop.consumer_group);
+            r_pop.has_controls AND (queen._has_controls(r_pop.queue_id, r_pop.consumer_group)
+                OR queen._kafka_hold_seconds(r_pop.queue_id, r_pop.consumer_group) IS NOT NULL);
     END IF;
 END $$;
 COMMENT ON FUNCTION queen.log_subscribe_v1(text, text, text, text, boolean, integer, uuid) IS

@@ -23,7 +23,7 @@ BEGIN
             FROM unnest(p_ids) WITH ORDINALITY u (id, ord) ORDER BY u.ord);
     END IF;
     PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group,
-        CASE WHEN r_pop.auto_ack IS NOT TRUE THEN r_pop.lease_seconds END);
+        CASE WHEN r_pop.auto_ack IS NOT TRUE THEN r_pop.lease_seconds ELSE 0 END);
     IF r_pop.has_controls THEN
         r_pop := queen._load_controls(r_pop);
     END IF;

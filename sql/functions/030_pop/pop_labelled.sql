@@ -54,7 +54,7 @@ BEGIN
         r_queue := queen._subscribe(r_pop, v_name, false, p_conflation, coalesce(p_waited_ms, 0));
         CONTINUE WHEN r_queue.conflates IS NULL;
         PERFORM queen._touch_group(r_queue.queue_id, r_pop.consumer_group,
-            CASE WHEN r_pop.auto_ack IS NOT TRUE THEN r_queue.lease_seconds END);
+            CASE WHEN r_pop.auto_ack IS NOT TRUE THEN r_queue.lease_seconds ELSE 0 END);
         conflates := conflates IS TRUE OR r_queue.conflates;
         conflict := conflict OR r_queue.conflates <> (p_conflation IS TRUE);
         v_queues := array_append(v_queues, r_queue);

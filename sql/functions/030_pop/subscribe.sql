@@ -5,7 +5,8 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     SELECT q.id, CASE WHEN r_pop.lease_seconds > 0 THEN r_pop.lease_seconds WHEN q.lease_time > 0 THEN q.lease_time
                       ELSE 60 END,
-           q.delayed_processing, q.window_buffer, q.min_pop_wait_time, q.max_deliveries, q.has_controls, (
+           q.delayed_processing, q.window_buffer, q.min_pop_wait_time, q.max_deliveries,
+           q.has_controls OR queen._may_have_kafka_members(q.kafka_group_hashes, r_pop.consumer_group), (
                SELECT m.conflation FROM queen.consumer_groups_metadata m
                WHERE m.tenant_id = q.tenant_id AND m.consumer_group = r_pop.consumer_group AND m.queue_id = q.id
                  AND m.partition_name = '' AND m.namespace = '' AND m.task = '')

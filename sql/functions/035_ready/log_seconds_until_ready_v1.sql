@@ -31,14 +31,18 @@ BEGIN
         queen._list_length(p_tenant_ids));
     RETURN QUERY
     SELECT coalesce(CASE WHEN w.queue IS NOT NULL THEN (
-        SELECT queen._seconds_until_ready(q.id, q.has_controls, w.partition, w.consumer_group)
+        SELECT queen._seconds_until_ready(q.id,
+            q.has_controls OR queen._may_have_kafka_members(q.kafka_group_hashes, w.consumer_group), w.partition,
+            w.consumer_group)
         FROM queen._named_queue(queen._tenant(w.tenant), w.queue) q
     ) ELSE (
         SELECT min(CASE WHEN w.consumer_group COLLATE "C" <> '__QUEUE_MODE__' AND NOT EXISTS (
                 SELECT FROM queen.consumer_groups_metadata m
                 WHERE m.tenant_id = q.tenant_id AND m.consumer_group = w.consumer_group AND m.queue_id = q.id
                   AND m.partition_name = '' AND m.namespace = '' AND m.task = '')
-            THEN 0 ELSE queen._seconds_until_ready(q.id, q.has_controls, NULL, w.consumer_group) END)
+            THEN 0 ELSE queen._seconds_until_ready(q.id,
+                q.has_controls OR queen._may_have_kafka_members(q.kafka_group_hashes, w.consumer_group), NULL,
+                w.consumer_group) END)
         FROM queen._labelled(queen._tenant(w.tenant), w.namespace, w.task) q
     ) END, 'infinity')
     FROM unnest(p_queues, p_partitions, p_namespaces, p_tasks, p_consumer_groups, p_tenant_ids)
