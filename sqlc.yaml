@@ -61,6 +61,8 @@ sql:
           - {column: queen.found_push_row_v2.keys, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.fetch_row_v3.keys, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.fetch_row_v3.headers, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.kafka_join_row.instance_ids, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.kafka_description_row.instance_ids, go_type: {type: string, pointer: true, slice: true}}
         rename:
           queen_feed_row: FeedRow
           queen_feed_step_row: FeedStepRow
@@ -140,3 +142,9 @@ sql:
           queen_fetch_row_v2: FetchRowV2
           queen_changed_row: ChangedRow
           queen_api_key_row: APIKeyRow
+          queen_kafka_outcome_row: KafkaOutcomeRow
+          queen_kafka_join_row: KafkaJoinRow
+          queen_kafka_sync_row: KafkaSyncRow
+          queen_kafka_offset_row: KafkaOffsetRow
+          queen_kafka_group_row: KafkaGroupRow
+          queen_kafka_description_row: KafkaDescriptionRow

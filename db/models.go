@@ -271,6 +271,67 @@ type KVSwitchesRow struct {
 	QuotasChangedAt time.Time
 }
 
+// A group in the answer to DescribeGroups, with an element per member.
+type KafkaDescriptionRow struct {
+	State        string
+	ProtocolType string
+	Protocol     string
+	MemberIds    []string
+	InstanceIds  []*string
+	ClientIds    []string
+	ClientHosts  []string
+	Metadata     [][]byte
+	Assignments  [][]byte
+}
+
+// A group in the answer to ListGroups.
+type KafkaGroupRow struct {
+	Name         string
+	State        string
+	ProtocolType string
+}
+
+// The answer to JoinGroup, unless waiting is true. The arrays describe the members to a leader that must assign.
+type KafkaJoinRow struct {
+	Error        string
+	Reason       string
+	Waiting      bool
+	MemberID     string
+	Generation   int32
+	ProtocolType *string
+	Protocol     *string
+	Leader       string
+	MemberIds    []string
+	InstanceIds  []*string
+	Metadata     [][]byte
+}
+
+// A committed offset, which is that of the next message, or -1 for none.
+type KafkaOffsetRow struct {
+	Error      string
+	Topic      string
+	Partition  int32
+	NextOffset int64
+	Metadata   []byte
+}
+
+// The outcome of a Kafka request, or of its element with the index item.
+type KafkaOutcomeRow struct {
+	Item   int32
+	Error  string
+	Reason string
+}
+
+// The answer to SyncGroup, unless waiting is true.
+type KafkaSyncRow struct {
+	Error        string
+	Reason       string
+	Waiting      bool
+	ProtocolType *string
+	Protocol     *string
+	Assignment   []byte
+}
+
 // The lag of a queue as of the last statistics refresh (consumer_group is null), or the current lag of a group (lag_seconds and dead_letters are 0). series is the number of rows of that kind before the limit is applied.
 type LagRow struct {
 	Queue         string

@@ -217,6 +217,28 @@ type Querier interface {
 	// GetWorkload returns activity over a time range and the current backlog, by namespace, task or queue and for
 	// the whole tenant.
 	GetWorkload(ctx context.Context, arg GetWorkloadParams) ([]byte, error)
+	// KafkaAwaitJoin continues a join that is waiting, and keeps its member alive.
+	KafkaAwaitJoin(ctx context.Context, arg KafkaAwaitJoinParams) (KafkaJoinRow, error)
+	// KafkaCommitOffsets answers OffsetCommit, with a row for each partition in order.
+	KafkaCommitOffsets(ctx context.Context, arg KafkaCommitOffsetsParams) ([]KafkaOutcomeRow, error)
+	// KafkaDeleteGroup answers DeleteGroups for one group.
+	KafkaDeleteGroup(ctx context.Context, consumerGroup string, tenantID uuid.UUID) (KafkaOutcomeRow, error)
+	// KafkaDeleteOffsets answers OffsetDelete, with a row for each partition in order, or one with Item -1 for the request.
+	KafkaDeleteOffsets(ctx context.Context, arg KafkaDeleteOffsetsParams) ([]KafkaOutcomeRow, error)
+	// KafkaDescribeGroup answers DescribeGroups for one group.
+	KafkaDescribeGroup(ctx context.Context, consumerGroup string, tenantID uuid.UUID) (KafkaDescriptionRow, error)
+	// KafkaFetchOffsets answers OffsetFetch, with a row for each partition in order. Nil Topics select all offsets.
+	KafkaFetchOffsets(ctx context.Context, arg KafkaFetchOffsetsParams) ([]KafkaOffsetRow, error)
+	// KafkaHeartbeat answers Heartbeat.
+	KafkaHeartbeat(ctx context.Context, arg KafkaHeartbeatParams) (KafkaOutcomeRow, error)
+	// KafkaJoinGroup answers JoinGroup. If the result is Waiting, continue with KafkaAwaitJoin.
+	KafkaJoinGroup(ctx context.Context, arg KafkaJoinGroupParams) (KafkaJoinRow, error)
+	// KafkaLeaveGroup answers LeaveGroup, with a row for each member in order.
+	KafkaLeaveGroup(ctx context.Context, arg KafkaLeaveGroupParams) ([]KafkaOutcomeRow, error)
+	// KafkaListGroups answers ListGroups. Empty States select all groups.
+	KafkaListGroups(ctx context.Context, states []string, tenantID uuid.UUID) ([]KafkaGroupRow, error)
+	// KafkaSyncGroup answers SyncGroup. If the result is Waiting, call it again with Repeated.
+	KafkaSyncGroup(ctx context.Context, arg KafkaSyncGroupParams) (KafkaSyncRow, error)
 	// LimitTransaction sets the statement and idle timeouts for the rest of the transaction, in milliseconds.
 	LimitTransaction(ctx context.Context, milliseconds int64) error
 	// ListAPIKeys returns a tenant's API keys, including revoked ones, without their secrets.

@@ -44,6 +44,24 @@ type ConsumerGroupQueue struct {
 	Conflation bool                     `json:"conflation"`
 	Partitions []ConsumerGroupPartition `json:"partitions" doc:"Those that the group has a cursor on, by name."`
 	Controls   *GroupControls           `json:"controls" required:"false" doc:"Null unless the group is paused or has a limit."`
+	Kafka      *KafkaGroup              `json:"kafka" required:"false" doc:"Null unless Kafka consumers of the group subscribe to the queue. While they do, the group's pops find nothing."`
+}
+
+// KafkaGroup describes the Kafka consumers of a group on a queue.
+type KafkaGroup struct {
+	State      string        `json:"state" doc:"Stable, PreparingRebalance or CompletingRebalance." example:"Stable"`
+	Generation int32         `json:"generation" doc:"Rises with each rebalance." example:"3"`
+	Protocol   *string       `json:"protocol" nullable:"true" doc:"The assignment strategy; null before the first generation." example:"cooperative-sticky"`
+	Members    []KafkaMember `json:"members"`
+}
+
+// KafkaMember is a Kafka consumer whose session has not expired.
+type KafkaMember struct {
+	MemberID   string    `json:"memberId" example:"billing-7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
+	InstanceID *string   `json:"instanceId" nullable:"true" doc:"The group.instance.id of a static member."`
+	ClientID   string    `json:"clientId" example:"billing"`
+	Host       string    `json:"host" doc:"The address from which it joined, as Kafka writes it." example:"/10.0.0.7"`
+	LastSeenAt time.Time `json:"lastSeenAt" example:"2026-07-30T09:12:44.011Z"`
 }
 
 // ConsumerGroupPartition is the position of a group for a partition.

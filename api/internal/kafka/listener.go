@@ -56,6 +56,7 @@ type Listener struct {
 	batches  *batch.Dispatcher[*recordBatch]
 	stats    stats
 	refusals refusalLog
+	groups   groupSignals
 }
 
 // New returns a Listener. It does nothing until Serve is called.

@@ -68,6 +68,17 @@ func init() {
 		kmsg.CreatePartitions:        {0, 3, auth.ReadWrite, writeErrors, inTurn((*request).createPartitions)},
 		kmsg.DeleteTopics:            {1, 5, auth.Admin, writeErrors, inTurn((*request).deleteTopics)},
 		kmsg.DeleteRecords:           {0, 2, auth.Admin, writeErrors, inTurn((*request).deleteRecords)},
+		kmsg.FindCoordinator:         {0, 3, auth.AnyRole, groupErrors, inTurn((*request).findCoordinator)},
+		kmsg.JoinGroup:               {0, 7, auth.ReadWrite, groupErrors, inTurn((*request).joinGroup)},
+		kmsg.SyncGroup:               {0, 5, auth.ReadWrite, groupErrors, inTurn((*request).syncGroup)},
+		kmsg.Heartbeat:               {0, 4, auth.ReadWrite, groupErrors, inTurn((*request).heartbeat)},
+		kmsg.LeaveGroup:              {0, 4, auth.ReadWrite, groupErrors, inTurn((*request).leaveGroup)},
+		kmsg.OffsetCommit:            {2, 8, auth.ReadWrite, groupErrors, inTurn((*request).commitOffsets)},
+		kmsg.OffsetFetch:             {1, 7, auth.ReadOnly, groupErrors, inTurn((*request).fetchOffsets)},
+		kmsg.DescribeGroups:          {0, 5, auth.ReadOnly, groupErrors, inTurn((*request).describeGroups)},
+		kmsg.ListGroups:              {0, 4, auth.ReadOnly, groupErrors, inTurn((*request).listGroups)},
+		kmsg.OffsetDelete:            {0, 0, auth.Admin, groupErrors, inTurn((*request).deleteOffsets)},
+		kmsg.DeleteGroups:            {0, 2, auth.Admin, groupErrors, inTurn((*request).deleteGroups)},
 	}
 }
 

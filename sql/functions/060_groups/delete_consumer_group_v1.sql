@@ -1,9 +1,9 @@
 /*
  * Deletes a consumer group from one queue or from all queues.
  *
- * Locks:     as _forget_later_queues; the (tenant, group) advisory lock: exclusive, or with p_queue shared and followed
- *            by the (queue, group) locks; the registrations; then the cursors in partition id order. Waits up to 5 s
- *            for each.
+ * Locks:     as _kafka_evict and _forget_later_queues; the (tenant, group) advisory lock: exclusive, or with p_queue
+ *            shared and followed by the (queue, group) locks; the registrations; then the cursors in partition id
+ *            order. Waits up to 5 s for each.
  * Isolation: READ COMMITTED only.
  * Bounds:    one row per partition; without p_queue, one index lookup per partition of the tenant.
  * Raises:    QN400 for an invalid name or another isolation level; QN409 for the group of a feed; 55P03 if a cursor
@@ -30,6 +30,7 @@ DECLARE
 BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_name(p_group, 'consumerGroup');
+    PERFORM queen._kafka_evict(v_tenant, p_group, p_queue);
     IF v_delete_metadata THEN
         PERFORM queen._forget_later_queues(v_tenant, p_group, p_queue);
     END IF;

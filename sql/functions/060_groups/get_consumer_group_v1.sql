@@ -17,10 +17,11 @@ DECLARE
 BEGIN
     PERFORM queen._check_name(p_group, 'consumerGroup');
     RETURN (
-        SELECT coalesce(json_object_agg(d.queue, json_build_object(
-            'conflation', queen._conflates(d.queue_id, p_group),
-            'controls', queen._controls_if_any(d.queue_id, p_group),
-            'partitions', d.partitions) ORDER BY d.queue COLLATE "C"), '{}')
+        SELECT coalesce(json_object_agg(queue, json_build_object(
+            'conflation', queen._conflates(queue_id, p_group),
+            'controls', queen._controls_if_any(queue_id, p_group),
+            'kafka', n.kafka,
+            'partitions', coalesce(d.partitions, '[]')) ORDER BY queue COLLATE "C"), '{}')
         FROM (
             SELECT s.queue_id, s.queue, json_agg(json_build_object(
                 'partition', s.partition,
@@ -54,9 +55,17 @@ BEGIN
             ) k ON true
             WHERE s.has_cursor
             GROUP BY s.queue_id, s.queue
-        ) d);
+        ) d
+        -- Kafka members have no cursors until they commit.
+        FULL JOIN (
+            SELECT q.id AS queue_id, q.name AS queue, queen._kafka_document(q.id, p_group) AS kafka
+            FROM queen.kafka_groups g
+            JOIN queen.queues q ON q.id = ANY (g.queue_ids) AND q.deleted_at IS NULL
+            WHERE g.tenant_id = v_tenant AND g.name = p_group
+        ) n USING (queue_id, queue)
+        WHERE d.partitions IS NOT NULL OR n.kafka IS NOT NULL);
 END $$;
 COMMENT ON FUNCTION queen.get_consumer_group_v1(text, uuid) IS
-'Returns a consumer group''s lag, consumed count and lease state for each partition where it has a cursor. The result '
-'is a JSON object keyed by queue, and is empty for an unknown group.';
+'Returns a consumer group''s lag, consumed count and lease state for each partition where it has a cursor, and its '
+'Kafka members. The result is a JSON object keyed by queue, and is empty for an unknown group.';
 REVOKE ALL ON FUNCTION queen.get_consumer_group_v1(text, uuid) FROM PUBLIC;

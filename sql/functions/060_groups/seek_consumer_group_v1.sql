@@ -1,10 +1,10 @@
 /*
- * Moves a group's cursors, creating missing ones. No other function moves a cursor backward. Ends active leases, so a
- * late ack is rejected, and resets the retry and attempt counters.
+ * Moves a group's cursors, creating missing ones. Only this and a Kafka commit move a cursor backward. Ends active
+ * leases, so a late ack is rejected, resets the retry and attempt counters, and removes the group's Kafka members.
  *
- * Locks:     the group's three advisory locks, which exclude registration, scan watermark updates and cursor
- *            creation; the queue row FOR KEY SHARE; partitions without a cursor FOR KEY SHARE in id order; then the
- *            cursors in id order.
+ * Locks:     as _kafka_evict; the group's three advisory locks, which exclude registration, scan watermark updates and
+ *            cursor creation; the queue row FOR KEY SHARE; partitions without a cursor FOR KEY SHARE in id order; then
+ *            the cursors in id order.
  * Isolation: READ COMMITTED only: heads are read after the cursors are locked.
  * Bounds:    one row per partition; for a timestamp, also an index scan from the log start to that time.
  * Raises:    QN400 for an invalid name, timestamp or offset, or if no target is given; QN404 for an unknown queue or
@@ -60,6 +60,7 @@ BEGIN
         PERFORM queen._check_seek_offsets(v_queue_id, p_group, p_partition, p_offset, p_expected_offset);
         v_preview := queen._preview_seek(v_queue_id, p_group, v_since, p_partition, p_offset);
     ELSE
+        PERFORM queen._kafka_evict(v_tenant, p_group, p_queue);
         v_count := queen._seek(v_queue_id, p_group, v_since, p_partition, p_offset, p_expected_offset);
     END IF;
     IF v_count > 0 THEN

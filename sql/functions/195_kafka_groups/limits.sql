@@ -8,7 +8,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         WHEN 'topics' THEN 10000                 -- of a member
         WHEN 'member_bytes' THEN 1048576         -- a member's metadata for all protocols, and its assignment
         WHEN 'group_bytes' THEN 33554432         -- the same for all members together
-        WHEN 'partitions' THEN 100000            -- in a request for offsets
+        WHEN 'partitions' THEN 10000             -- in a request for offsets
         WHEN 'offset_metadata_bytes' THEN 4096
         WHEN 'min_session_ms' THEN 6000          -- these two are Kafka's defaults
         WHEN 'max_session_ms' THEN 1800000
