@@ -2,17 +2,22 @@ package console
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"regent.local/regent/api/console/internal/ui"
 	"regent.local/regent/api/wire"
 )
 
-// loadConsumers shows what a group's consumers are working on. Consumers do not register, so their leases are all that
-// is known of them.
+// loadConsumers shows what a group's consumers are working on. Only Kafka consumers register, so the leases are all
+// that is known of the others.
 func loadConsumers(r *request) (ui.Node, error) {
 	q, err := queueStats(r, r.queue())
 	if err != nil {
 		return nil, err
+	}
+	if kafka, err := kafkaGroup(r, q.Name); err != nil || kafka != nil {
+		return kafkaMembers(orZero(kafka)), err
 	}
 	list, err := get[wire.PartitionPage](r, apiPath("resources/queues/%s/partitions", q.Name), params("consumerGroup", r.group(), "sort", "leased", "limit", pageSize))
 	table := ui.NewTable("Leases", ui.Col("Worker"), ui.Col("Partition"), ui.Col("State"), ui.Col("First message"), ui.Num("Processing"), ui.Num("Deliveries"),
@@ -27,6 +32,27 @@ func loadConsumers(r *request) (ui.Node, error) {
 	}
 	asOf, live := liveIfSmall(q.Partitions)
 	return ui.Join(table.Or(ui.Paragraph("No consumer holds a lease at the moment.")), ui.Footer(note+asOf), live), err
+}
+
+// kafkaGroup returns the Kafka consumers of the group in the URL, or nil. It does not read the group's partitions for a
+// queue that is not a topic.
+func kafkaGroup(r *request, queue string) (*wire.KafkaGroup, error) {
+	options, err := queueOptions(r)
+	if !slices.ContainsFunc(options, func(o wire.QueueOption) bool { return o.Name == "numberedPartitions" && string(o.Value) != "0" }) {
+		return nil, err
+	}
+	detail, err := get[wire.ConsumerGroupDetail](r, apiPath("consumer-groups/%s", r.group()), nil)
+	return detail[queue].Kafka, err
+}
+
+func kafkaMembers(g wire.KafkaGroup) ui.Node {
+	table := ui.NewTable("Kafka members", ui.Col("Member"), ui.Col("Client"), ui.Col("Instance"), ui.Col("Host"), ui.Col("Last seen"))
+	for _, m := range g.Members {
+		table.Add(m.MemberID, ui.Name(m.MemberID), ui.Name(m.ClientID), ui.Optional(m.InstanceID, ui.Name),
+			ui.Text(strings.TrimPrefix(m.Host, "/")), ui.Time(m.LastSeenAt))
+	}
+	return ui.Join(ui.Notice(ui.Neutral, "Kafka consumers are using this group, so its pops find nothing. A seek or a deletion makes them join again."),
+		table, ui.Footer(fmt.Sprintf("Kafka state: %s, generation %d.", g.State, g.Generation)))
 }
 
 // stateBadge shows a partition's state, or that it is stuck. The number of deliveries has a column of its own, and the

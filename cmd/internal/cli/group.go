@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
@@ -99,6 +100,7 @@ type groupOnQueue struct {
 	Partitions []partitionLag      `json:"partitions"`
 	Conflation bool                `json:"conflation"`
 	Controls   *wire.GroupControls `json:"controls"`
+	Kafka      *wire.KafkaGroup    `json:"kafka"`
 }
 
 // partitionLag is a group's position on one partition.
@@ -181,7 +183,7 @@ func newGroupShowCmd() *cobra.Command {
 		Short: "Show a group's controls, and its lag, worker and last error in each partition",
 		Long: `Show prints a group's progress in each partition where it has a cursor. The
 table also lists partitions that the group has not started; other formats print
-the API response, which omits them.`,
+the API response, which omits them. Kafka consumers of the group are listed last.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := client.Open(cmd.Context(), cmd, &remote)
@@ -223,8 +225,9 @@ the API response, which omits them.`,
 func groupDetailTable(detail groupDetail) term.Table {
 	t := term.Table{Header: []string{"QUEUE", "PARTITION", "PENDING", "LAG", "CONSUMED", "LEASED", "STUCK"}}
 	var lastErrors, workers []string
-	var controls [][]string
+	var controls, members [][]string
 	for _, queue := range slices.Sorted(maps.Keys(detail)) {
+		members = append(members, kafkaMemberRows(queue, detail[queue].Kafka)...)
 		if text := controlsCell(detail[queue].Controls); text != "" {
 			controls = append(controls, []string{queue, text})
 		}
@@ -245,7 +248,22 @@ func groupDetailTable(detail groupDetail) term.Table {
 	if len(controls) > 0 {
 		t.Rows = slices.Concat(t.Rows, [][]string{{""}, {"QUEUE", "CONTROLS"}}, controls)
 	}
+	if len(members) > 0 {
+		t.Rows = slices.Concat(t.Rows, [][]string{{""}, {"QUEUE", "KAFKA MEMBER", "HOST", "STATE", "POPS"}}, members)
+	}
 	return t
+}
+
+// kafkaMemberRows has a row for each Kafka consumer of a group on a queue. A member id begins with the instance id or
+// the client id.
+func kafkaMemberRows(queue string, group *wire.KafkaGroup) (rows [][]string) {
+	if group == nil {
+		return nil
+	}
+	for _, m := range group.Members {
+		rows = append(rows, []string{queue, m.MemberID, strings.TrimPrefix(m.Host, "/"), group.State, "blocked"})
+	}
+	return rows
 }
 
 func newGroupSeekCmd() *cobra.Command {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/clitest"
@@ -126,5 +127,20 @@ func TestSeekToAnOffset(t *testing.T) {
 		require.Zero(t, seek("--partition", "Default", "--offset", "2", "--yes").Code)
 		require.Contains(t, seek("--to", "earliest", "--dry-run").Err, "skip 0 messages, repeat 2 and end 0 leases")
 		require.Contains(t, seek("--to", "latest").Err, "skip 1 message, repeat 0")
+	}
+}
+
+func TestGroupShowListsKafkaMembers(t *testing.T) {
+	t.Parallel()
+	s := clitest.Shared(t)
+	conn, err := pgx.Connect(t.Context(), s.DSN(t))
+	require.NoError(t, err)
+	defer conn.Close(t.Context())
+	_, err = conn.Exec(t.Context(), `SELECT queen.configure_queue_v1('members', '{"numberedPartitions": 1}');
+		SELECT queen.log_kafka_join_group_v1('kafka-crew', '', NULL, 'consumer', '{range}', '{m}', '{members}', 1800000, 1800000, false, 'app', '/10.0.0.7')`)
+	require.NoError(t, err)
+	for _, backend := range clitest.Backends(t, s) {
+		got := clitest.Call(t, "", clitest.With(backend, "group", "show", "kafka-crew", "-o", "table")...)
+		require.Regexp(t, `members +app-\S+ +10.0.0.7 +CompletingRebalance +blocked`, got.Out, got.Err)
 	}
 }

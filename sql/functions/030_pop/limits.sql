@@ -13,7 +13,8 @@ BEGIN
         r_controls.max_concurrency := NULL; -- nothing is leased
     END IF;
     r_pop.max_messages := CASE
-        WHEN r_controls.paused_at IS NOT NULL OR queen._kafka_hold_seconds(r_pop.queue_id, r_pop.consumer_group) > 0 THEN 0
+        WHEN r_controls.paused_at IS NOT NULL
+            OR queen._kafka_hold_seconds(r_pop.queue_id, r_pop.consumer_group) > 0 THEN 0
         ELSE floor(queen._tokens(r_controls)) END;
     IF r_controls.max_concurrency IS NOT NULL AND r_pop.max_messages IS DISTINCT FROM 0 THEN
         v_wanted := CASE WHEN v_wanted BETWEEN 1 AND 1024 THEN v_wanted ELSE 1024 END;

@@ -80,7 +80,8 @@ BEGIN
         ELSE NOT v_unchanged OR r_group.leader = v_id END;
     -- r_group keeps the old id of a restarted leader. Unless there is a rebalance, the answer thus makes it a follower,
     -- and it does not compute assignments that a stable group would ignore.
-    UPDATE queen.kafka_groups g SET leader = v_id WHERE g.id = r_group.id AND g.leader = p_known_id AND g.leader <> v_id;
+    UPDATE queen.kafka_groups g SET leader = v_id
+    WHERE g.id = r_group.id AND g.leader = p_known_id AND g.leader <> v_id;
     IF FOUND AND v_rebalance THEN
         r_group.leader := v_id;
     END IF;

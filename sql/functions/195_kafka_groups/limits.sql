@@ -54,7 +54,8 @@ BEGIN
                 IS NOT TRUE THEN queen._kafka_outcome('INVALID_SESSION_TIMEOUT', format('session.timeout.ms must be '
                     'from %s to %s', queen._kafka_limit('min_session_ms'), queen._kafka_limit('max_session_ms')))
             WHEN r_join.protocol_type = '' OR r_join.protocols = '{}'
-                THEN queen._kafka_outcome('INCONSISTENT_GROUP_PROTOCOL', 'a member needs a protocol type and a protocol')
+                THEN queen._kafka_outcome('INCONSISTENT_GROUP_PROTOCOL',
+                    'a member needs a protocol type and a protocol')
             WHEN r_join.instance_id = '' OR EXISTS (
                 SELECT FROM unnest(r_join.protocols || r_join.topics || r_join.protocol_type
                     || coalesce(r_join.instance_id, '')) n
@@ -62,12 +63,13 @@ BEGIN
             ) THEN queen._kafka_outcome('INVALID_REQUEST', 'group.instance.id and the names of protocols and topics '
                 'must have 1 to 255 characters, and no control characters')
         END,
-        queen._kafka_over_limit('protocols', cardinality(r_join.protocols), 'the member''s protocols', 'INVALID_REQUEST'),
+        queen._kafka_over_limit('protocols', cardinality(r_join.protocols), 'the member''s protocols',
+            'INVALID_REQUEST'),
         queen._kafka_over_limit('topics', cardinality(r_join.topics), 'the member''s topics', 'INVALID_REQUEST'),
         queen._kafka_over_limit('member_bytes', r_join.metadata_bytes, 'the bytes of the member''s metadata',
             'INVALID_REQUEST'),
-        CASE WHEN NOT EXISTS (SELECT FROM queen.kafka_groups g WHERE g.tenant_id = p_tenant_id AND g.name = p_group) THEN
-            queen._kafka_over_limit('groups', (SELECT count(*) + 1 FROM queen.kafka_groups g
+        CASE WHEN NOT EXISTS (SELECT FROM queen.kafka_groups g WHERE g.tenant_id = p_tenant_id AND g.name = p_group)
+            THEN queen._kafka_over_limit('groups', (SELECT count(*) + 1 FROM queen.kafka_groups g
                 WHERE g.tenant_id = p_tenant_id), 'the tenant''s groups in use', 'POLICY_VIOLATION') END);
 END $$;
 REVOKE ALL ON FUNCTION queen._kafka_check_join(uuid, text, queen._kafka_join_request) FROM PUBLIC;

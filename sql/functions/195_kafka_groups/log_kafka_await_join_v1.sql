@@ -1,6 +1,6 @@
 /*
- * Continues a JoinGroup that is waiting. It returns the generation that the member has joined even if the next rebalance
- * has begun, as if the answer had been sent at once.
+ * Continues a JoinGroup that is waiting. It returns the generation that the member has joined even if the next
+ * rebalance has begun, as if the answer had been sent at once.
  *
  * Locks:     as _kafka_lock_group, at most once a second while the member must wait.
  * Isolation: READ COMMITTED only.

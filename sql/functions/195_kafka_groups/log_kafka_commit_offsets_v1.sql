@@ -61,19 +61,23 @@ BEGIN
             WHEN (u.next_offset BETWEEN 0 AND h.head_offset + 1) IS NOT TRUE THEN queen._kafka_outcome(
                 'OFFSET_OUT_OF_RANGE', format('the offset for partition %s of %s must be from 0 to %s', r.number,
                     to_json(r.topic), h.head_offset + 1))
-            WHEN r.queue_id = ANY (v_in_native_use) OR c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp()
+            WHEN r.queue_id = ANY (v_in_native_use)
+                OR c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp()
                 THEN queen._kafka_in_native_use(r.topic)
             ELSE queen._kafka_outcome() END
         FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
         JOIN unnest(p_offsets, p_metadata) WITH ORDINALITY u (next_offset, metadata, ord) ON u.ord = r.item + 1
-        LEFT JOIN LATERAL (SELECT x.head_offset FROM queen.partition_head x WHERE x.id = r.partition_id OFFSET 0) h ON true
+        LEFT JOIN LATERAL (
+            SELECT x.head_offset FROM queen.partition_head x WHERE x.id = r.partition_id OFFSET 0
+        ) h ON true
         LEFT JOIN LATERAL (
             SELECT x.worker_id, x.lease_expires_at FROM queen.log_consumers x
             WHERE x.partition_id = r.partition_id AND x.consumer_group = p_group OFFSET 0
         ) c ON true
         ORDER BY r.item);
     -- If a partition is repeated, its last offset applies.
-    PERFORM queen._kafka_store_cursors(p_group, array_agg(a.partition_id), array_agg(a.next_offset), array_agg(a.metadata))
+    PERFORM queen._kafka_store_cursors(p_group, array_agg(a.partition_id), array_agg(a.next_offset),
+        array_agg(a.metadata))
     FROM (
         SELECT DISTINCT ON (r.partition_id) r.partition_id, u.next_offset, u.metadata
         FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
@@ -111,6 +115,7 @@ BEGIN
     v_error := queen._kafka_admit(r_group, p_member_id, p_instance_id, p_generation);
     -- Members commit while a rebalance is being prepared, before they give up their partitions. Once the next
     -- generation has begun, nobody owns a partition until it has assignments.
-    RETURN CASE WHEN v_error = '' AND r_group.state = 'CompletingRebalance' THEN 'REBALANCE_IN_PROGRESS' ELSE v_error END;
+    RETURN CASE WHEN v_error = '' AND r_group.state = 'CompletingRebalance'
+        THEN 'REBALANCE_IN_PROGRESS' ELSE v_error END;
 END $$;
 REVOKE ALL ON FUNCTION queen._kafka_commit_error(queen.kafka_groups, text, text, integer) FROM PUBLIC;

@@ -21,7 +21,8 @@ DECLARE
     r_refusal queen.kafka_outcome_row := coalesce(
         queen._kafka_check_name(p_group),
         queen._kafka_over_limit('partitions', cardinality(p_topics), 'the partitions to delete', 'INVALID_REQUEST'),
-        CASE WHEN NOT queen._kafka_group_exists(v_tenant, p_group, r_group) THEN queen._kafka_outcome('GROUP_ID_NOT_FOUND')
+        CASE WHEN NOT queen._kafka_group_exists(v_tenant, p_group, r_group)
+                THEN queen._kafka_outcome('GROUP_ID_NOT_FOUND')
             WHEN r_group.state <> 'Empty' AND r_group.protocol_type <> 'consumer'
                 THEN queen._kafka_outcome('NON_EMPTY_GROUP') END);
     v_in_use uuid[];
@@ -42,7 +43,8 @@ BEGIN
         DELETE FROM queen.log_consumers c WHERE c.partition_id = ANY (v_ids) AND c.consumer_group = p_group;
         PERFORM queen._kafka_moved_back(p_group, v_ids);
         RETURN QUERY
-        SELECT r.item, coalesce(r.error, CASE WHEN r.queue_id = ANY (v_in_use) THEN 'GROUP_SUBSCRIBED_TO_TOPIC' END, ''), ''
+        SELECT r.item,
+               coalesce(r.error, CASE WHEN r.queue_id = ANY (v_in_use) THEN 'GROUP_SUBSCRIBED_TO_TOPIC' END, ''), ''
         FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
         ORDER BY r.item;
     END IF;

@@ -1,6 +1,6 @@
 /*
- * Answers DescribeGroups for one group. As in Kafka, an unknown group is Dead, and only a stable one shows its protocol,
- * metadata and assignments. A group that only native consumers use is Empty.
+ * Answers DescribeGroups for one group. As in Kafka, an unknown group is Dead, and only a stable one shows its
+ * protocol, metadata and assignments. A group that only native consumers use is Empty.
  *
  * Locks:     as _kafka_lock_group.
  * Isolation: READ COMMITTED only.
@@ -22,8 +22,8 @@ BEGIN
     RETURN QUERY
     SELECT CASE WHEN queen._kafka_group_exists(v_tenant, p_group, r_group) THEN coalesce(r_group.state, 'Empty')
                ELSE 'Dead' END,
-           coalesce(r_group.protocol_type, ''), coalesce(v_protocol, ''), array_agg(m.member_id), array_agg(m.instance_id),
-           array_agg(m.client_id), array_agg(m.client_host),
+           coalesce(r_group.protocol_type, ''), coalesce(v_protocol, ''), array_agg(m.member_id),
+           array_agg(m.instance_id), array_agg(m.client_id), array_agg(m.client_host),
            array_agg(coalesce(m.metadata[array_position(m.protocols, v_protocol)], '')),
            array_agg(CASE WHEN v_protocol IS NULL THEN '' ELSE m.assignment END)
     FROM (

@@ -1,5 +1,5 @@
 /*
- * Answers JoinGroup. p_metadata has an element for each of p_protocols. p_topics are the topics that a consumer names in
+ * Answers JoinGroup. p_metadata has an element for each of p_protocols. p_topics are the topics that are named in
  * that metadata. With p_require_member_id, a new dynamic member first gets only its id, so that a client that gives up
  * and retries does not leave members behind.
  *

@@ -22,7 +22,8 @@ BEGIN
     SELECT coalesce(g.name, t.consumer_group) COLLATE "default", coalesce(g.state, 'Empty'),
            coalesce(g.protocol_type, '') COLLATE "default"
     FROM (SELECT * FROM queen.kafka_groups x WHERE x.tenant_id = v_tenant AND x.protocol_type IS NOT NULL) g
-    FULL JOIN (SELECT DISTINCT x.consumer_group FROM queen._kafka_read_topics(v_tenant) x) t ON t.consumer_group = g.name
+    FULL JOIN (SELECT DISTINCT x.consumer_group FROM queen._kafka_read_topics(v_tenant) x) t
+        ON t.consumer_group = g.name
     WHERE coalesce(cardinality(p_states), 0) = 0
        OR lower(coalesce(g.state, 'Empty') COLLATE "C") IN (SELECT lower(s COLLATE "C") FROM unnest(p_states) s)
     ORDER BY coalesce(g.name, t.consumer_group);

@@ -69,7 +69,8 @@ REVOKE ALL ON FUNCTION queen._kafka_lock_cursors(uuid, text, uuid[]) FROM PUBLIC
 CREATE OR REPLACE FUNCTION queen._kafka_moved_back(p_group text, p_partition_ids uuid[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_queue_ids uuid[] := ARRAY(SELECT DISTINCT p.queue_id FROM queen.log_partitions p WHERE p.id = ANY (p_partition_ids));
+    v_queue_ids uuid[] := ARRAY(
+        SELECT DISTINCT p.queue_id FROM queen.log_partitions p WHERE p.id = ANY (p_partition_ids));
 BEGIN
     DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = ANY (v_queue_ids) AND w.consumer_group = p_group;
     PERFORM queen._record_queue_changes(v_queue_ids);
@@ -103,7 +104,8 @@ BEGIN
     ON CONFLICT (partition_id, consumer_group) DO UPDATE
     SET committed = excluded.committed, kafka_metadata = excluded.kafka_metadata,
         -- The proposed total_consumed is the distance from the log start, so deleted messages are not counted.
-        total_consumed = c.total_consumed + least(greatest(excluded.committed - c.committed, 0), excluded.total_consumed),
+        total_consumed = c.total_consumed
+            + least(greatest(excluded.committed - c.committed, 0), excluded.total_consumed),
         sought_past = nullif(c.sought_past * int8multirange(int8range(NULL, excluded.committed, '(]')), '{}'),
         batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, lease_acquired_at = NULL, lease_conflated = false,
         batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0, retry_at = NULL, completed_lease_id = NULL,

@@ -1,6 +1,6 @@
 /*
  * Applies the due transitions of the groups that nobody has called, for one tenant or, if p_tenant_id is NULL, for all.
- * Deletes the rows of groups that have been empty for an hour; their cursors stay. Returns the number of groups visited.
+ * Deletes the rows of groups that have been empty for an hour; their cursors stay. Returns the groups visited.
  *
  * Locks:     up to p_max_groups groups, SKIP LOCKED, and as _kafka_release_queues. Never waits.
  * Bounds:    one scan of the groups and their members.
