@@ -1079,6 +1079,9 @@ components:
         controls:
           $ref: "#/components/schemas/GroupControls"
           description: Null unless the group is paused or has a limit.
+        kafka:
+          $ref: "#/components/schemas/KafkaGroup"
+          description: Null unless Kafka consumers of the group subscribe to the queue. While they do, the group's pops find nothing.
         partitions:
           description: Those that the group has a cursor on, by name.
           items:
@@ -2568,6 +2571,68 @@ components:
         - quotaTenants
         - quotaAgeMs
         - quotaHot
+      type: object
+    KafkaGroup:
+      properties:
+        generation:
+          description: Rises with each rebalance.
+          examples:
+            - 3
+          format: int32
+          type: integer
+        members:
+          items:
+            $ref: "#/components/schemas/KafkaMember"
+          type: array
+        protocol:
+          description: The assignment strategy; null before the first generation.
+          examples:
+            - cooperative-sticky
+          type:
+            - string
+            - "null"
+        state:
+          description: Stable, PreparingRebalance or CompletingRebalance.
+          examples:
+            - Stable
+          type: string
+      required:
+        - state
+        - generation
+        - protocol
+        - members
+      type: object
+    KafkaMember:
+      properties:
+        clientId:
+          examples:
+            - billing
+          type: string
+        host:
+          description: The address from which it joined, as Kafka writes it.
+          examples:
+            - /10.0.0.7
+          type: string
+        instanceId:
+          description: The group.instance.id of a static member.
+          type:
+            - string
+            - "null"
+        lastSeenAt:
+          examples:
+            - "2026-07-30T09:12:44.011Z"
+          format: date-time
+          type: string
+        memberId:
+          examples:
+            - billing-7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+          type: string
+      required:
+        - memberId
+        - instanceId
+        - clientId
+        - host
+        - lastSeenAt
       type: object
     KeptDeadLetter:
       properties:
@@ -6188,7 +6253,7 @@ components:
         rules:
           additionalProperties:
             $ref: "#/components/schemas/RetentionRuleDone"
-          description: "The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction."
+          description: "The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records."
           type: object
         totalMsgs:
           description: By all rules, limits of size and compaction included.
@@ -6290,7 +6355,7 @@ components:
         rules:
           additionalProperties:
             $ref: "#/components/schemas/RetentionRuleDone"
-          description: "The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction."
+          description: "The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records."
           type: object
         totalMsgs:
           description: By all rules, limits of size and compaction included.
@@ -6344,7 +6409,7 @@ components:
         rules:
           additionalProperties:
             $ref: "#/components/schemas/RetentionRuleDone"
-          description: "The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction."
+          description: "The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records."
           type: object
         totalMsgs:
           description: By all rules, limits of size and compaction included.
