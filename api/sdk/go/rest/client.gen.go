@@ -1335,6 +1335,7 @@ type ConsumerGroupPartition struct {
 type ConsumerGroupQueue struct {
 	Conflation bool           `json:"conflation"`
 	Controls   *GroupControls `json:"controls,omitempty"`
+	Kafka      *KafkaGroup    `json:"kafka,omitempty"`
 
 	// Partitions Those that the group has a cursor on, by name.
 	Partitions []ConsumerGroupPartition `json:"partitions"`
@@ -2294,6 +2295,45 @@ type KVSwitches struct {
 	QuotaTenants          int64 `json:"quotaTenants"`
 	TimersFireEnabled     bool  `json:"timersFireEnabled"`
 	TimersScheduleEnabled bool  `json:"timersScheduleEnabled"`
+}
+
+// KafkaGroup defines model for KafkaGroup.
+type KafkaGroup struct {
+	// Generation Rises with each rebalance.
+	//
+	// Example: 3
+	Generation int32         `json:"generation"`
+	Members    []KafkaMember `json:"members"`
+
+	// Protocol The assignment strategy; null before the first generation.
+	//
+	// Example: cooperative-sticky
+	Protocol *string `json:"protocol"`
+
+	// State Stable, PreparingRebalance or CompletingRebalance.
+	//
+	// Example: Stable
+	State string `json:"state"`
+}
+
+// KafkaMember defines model for KafkaMember.
+type KafkaMember struct {
+	// ClientID Example: billing
+	ClientID string `json:"clientId"`
+
+	// Host The address from which it joined, as Kafka writes it.
+	//
+	// Example: /10.0.0.7
+	Host string `json:"host"`
+
+	// InstanceID The group.instance.id of a static member.
+	InstanceID *string `json:"instanceId"`
+
+	// LastSeenAt Example: 2026-07-30T09:12:44.011Z
+	LastSeenAt time.Time `json:"lastSeenAt"`
+
+	// MemberID Example: billing-7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+	MemberID string `json:"memberId"`
 }
 
 // KeptDeadLetter defines model for KeptDeadLetter.
@@ -4450,7 +4490,7 @@ type RetentionBucket struct {
 	// Example: 300
 	RetentionMsgs int64 `json:"retentionMsgs"`
 
-	// Rules The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction.
+	// Rules The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records.
 	Rules map[string]RetentionRuleDone `json:"rules"`
 
 	// TotalMsgs By all rules, limits of size and compaction included.
@@ -4511,7 +4551,7 @@ type RetentionDeleted struct {
 	// Example: 300
 	RetentionMsgs int64 `json:"retentionMsgs"`
 
-	// Rules The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction.
+	// Rules The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records.
 	Rules map[string]RetentionRuleDone `json:"rules"`
 
 	// TotalMsgs By all rules, limits of size and compaction included.
@@ -4548,7 +4588,7 @@ type RetentionGrouped struct {
 	// Example: 300
 	RetentionMsgs int64 `json:"retentionMsgs"`
 
-	// Rules The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction.
+	// Rules The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records.
 	Rules map[string]RetentionRuleDone `json:"rules"`
 
 	// TotalMsgs By all rules, limits of size and compaction included.

@@ -607,6 +607,10 @@ export type ConsumerGroupQueue = {
      */
     controls?: GroupControls;
     /**
+     * Null unless Kafka consumers of the group subscribe to the queue. While they do, the group's pops find nothing.
+     */
+    kafka?: KafkaGroup;
+    /**
      * Those that the group has a cursor on, by name.
      */
     partitions: Array<ConsumerGroupPartition>;
@@ -1565,6 +1569,36 @@ export type KvSwitches = {
     quotaTenants: number;
     timersFireEnabled: boolean;
     timersScheduleEnabled: boolean;
+};
+
+export type KafkaGroup = {
+    /**
+     * Rises with each rebalance.
+     */
+    generation: number;
+    members: Array<KafkaMember>;
+    /**
+     * The assignment strategy; null before the first generation.
+     */
+    protocol: string | null;
+    /**
+     * Stable, PreparingRebalance or CompletingRebalance.
+     */
+    state: string;
+};
+
+export type KafkaMember = {
+    clientId: string;
+    /**
+     * The address from which it joined, as Kafka writes it.
+     */
+    host: string;
+    /**
+     * The group.instance.id of a static member.
+     */
+    instanceId: string | null;
+    lastSeenAt: string;
+    memberId: string;
 };
 
 export type KeptDeadLetter = {
@@ -3458,7 +3492,7 @@ export type RetentionBucket = {
      */
     retentionMsgs: number;
     /**
-     * The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction.
+     * The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records.
      */
     rules: {
         [key: string]: RetentionRuleDone;
@@ -3499,7 +3533,7 @@ export type RetentionDeleted = {
      */
     retentionMsgs: number;
     /**
-     * The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction.
+     * The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records.
      */
     rules: {
         [key: string]: RetentionRuleDone;
@@ -3530,7 +3564,7 @@ export type RetentionGrouped = {
      */
     retentionMsgs: number;
     /**
-     * The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction.
+     * The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records.
      */
     rules: {
         [key: string]: RetentionRuleDone;

@@ -81,6 +81,8 @@ _MODULES = {
     "HealthDatabase": "health_database",
     "HealthStatus": "health_status",
     "Identity": "identity",
+    "KafkaGroup": "kafka_group",
+    "KafkaMember": "kafka_member",
     "KeptDeadLetter": "kept_dead_letter",
     "KeptDeadLetterResult": "kept_dead_letter_result",
     "KVDeleteRequest": "kv_delete_request",
@@ -405,6 +407,8 @@ __all__ = (
     "HealthDatabase",
     "HealthStatus",
     "Identity",
+    "KafkaGroup",
+    "KafkaMember",
     "KeptDeadLetter",
     "KeptDeadLetterResult",
     "KVDeleteRequest",
@@ -729,6 +733,8 @@ if TYPE_CHECKING:
     from .health_database import HealthDatabase
     from .health_status import HealthStatus
     from .identity import Identity
+    from .kafka_group import KafkaGroup
+    from .kafka_member import KafkaMember
     from .kept_dead_letter import KeptDeadLetter
     from .kept_dead_letter_result import KeptDeadLetterResult
     from .kv_delete_request import KVDeleteRequest

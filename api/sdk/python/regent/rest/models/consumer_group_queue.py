@@ -11,6 +11,7 @@ from ..types import UNSET, Unset
 if TYPE_CHECKING:
     from ..models.consumer_group_partition import ConsumerGroupPartition
     from ..models.group_controls_type_0 import GroupControlsType0
+    from ..models.kafka_group import KafkaGroup
 
 
 T = TypeVar("T", bound="ConsumerGroupQueue")
@@ -23,11 +24,13 @@ class ConsumerGroupQueue:
         conflation (bool):
         partitions (list[ConsumerGroupPartition]): Those that the group has a cursor on, by name.
         controls (GroupControlsType0 | None | Unset):
+        kafka (KafkaGroup | Unset):
     """
 
     conflation: bool
     partitions: list[ConsumerGroupPartition]
     controls: GroupControlsType0 | None | Unset = UNSET
+    kafka: KafkaGroup | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -48,6 +51,10 @@ class ConsumerGroupQueue:
         else:
             controls = self.controls
 
+        kafka: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.kafka, Unset):
+            kafka = self.kafka.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -58,6 +65,8 @@ class ConsumerGroupQueue:
         )
         if controls is not UNSET:
             field_dict["controls"] = controls
+        if kafka is not UNSET:
+            field_dict["kafka"] = kafka
 
         return field_dict
 
@@ -67,6 +76,7 @@ class ConsumerGroupQueue:
             ConsumerGroupPartition,  # noqa: PLC0415
         )
         from ..models.group_controls_type_0 import GroupControlsType0  # noqa: PLC0415
+        from ..models.kafka_group import KafkaGroup  # noqa: PLC0415
 
         d = dict(src_dict)
         conflation = d.pop("conflation")
@@ -97,10 +107,18 @@ class ConsumerGroupQueue:
 
         controls = _parse_controls(d.pop("controls", UNSET))
 
+        _kafka = d.pop("kafka", UNSET)
+        kafka: KafkaGroup | Unset
+        if isinstance(_kafka, Unset):
+            kafka = UNSET
+        else:
+            kafka = KafkaGroup.from_dict(_kafka)
+
         consumer_group_queue = cls(
             conflation=conflation,
             partitions=partitions,
             controls=controls,
+            kafka=kafka,
         )
 
         consumer_group_queue.additional_properties = d

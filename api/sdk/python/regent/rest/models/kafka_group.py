@@ -1,0 +1,105 @@
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, TypeVar, cast
+
+from attrs import define as _attrs_define
+from attrs import field as _attrs_field
+
+if TYPE_CHECKING:
+    from ..models.kafka_member import KafkaMember
+
+
+T = TypeVar("T", bound="KafkaGroup")
+
+
+@_attrs_define
+class KafkaGroup:
+    """
+    Attributes:
+        generation (int): Rises with each rebalance.
+        members (list[KafkaMember]):
+        protocol (None | str): The assignment strategy; null before the first generation.
+        state (str): Stable, PreparingRebalance or CompletingRebalance.
+    """
+
+    generation: int
+    members: list[KafkaMember]
+    protocol: None | str
+    state: str
+    additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
+
+    def to_dict(self) -> dict[str, Any]:
+        generation = self.generation
+
+        members = []
+        for members_item_data in self.members:
+            members_item = members_item_data.to_dict()
+            members.append(members_item)
+
+        protocol: None | str
+        protocol = self.protocol
+
+        state = self.state
+
+        field_dict: dict[str, Any] = {}
+        field_dict.update(self.additional_properties)
+        field_dict.update(
+            {
+                "generation": generation,
+                "members": members,
+                "protocol": protocol,
+                "state": state,
+            }
+        )
+
+        return field_dict
+
+    @classmethod
+    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.kafka_member import KafkaMember  # noqa: PLC0415
+
+        d = dict(src_dict)
+        generation = d.pop("generation")
+
+        members = []
+        _members = d.pop("members")
+        for members_item_data in _members:
+            members_item = KafkaMember.from_dict(members_item_data)
+
+            members.append(members_item)
+
+        def _parse_protocol(data: object) -> None | str:
+            if data is None:
+                return data
+            return cast(None | str, data)
+
+        protocol = _parse_protocol(d.pop("protocol"))
+
+        state = d.pop("state")
+
+        kafka_group = cls(
+            generation=generation,
+            members=members,
+            protocol=protocol,
+            state=state,
+        )
+
+        kafka_group.additional_properties = d
+        return kafka_group
+
+    @property
+    def additional_keys(self) -> list[str]:
+        return list(self.additional_properties.keys())
+
+    def __getitem__(self, key: str) -> Any:
+        return self.additional_properties[key]
+
+    def __setitem__(self, key: str, value: Any) -> None:
+        self.additional_properties[key] = value
+
+    def __delitem__(self, key: str) -> None:
+        del self.additional_properties[key]
+
+    def __contains__(self, key: str) -> bool:
+        return key in self.additional_properties

@@ -1,0 +1,100 @@
+from __future__ import annotations
+
+import datetime
+from collections.abc import Mapping
+from typing import Any, TypeVar, cast
+
+from attrs import define as _attrs_define
+from attrs import field as _attrs_field
+
+T = TypeVar("T", bound="KafkaMember")
+
+
+@_attrs_define
+class KafkaMember:
+    """
+    Attributes:
+        client_id (str):
+        host (str): The address from which it joined, as Kafka writes it.
+        instance_id (None | str): The group.instance.id of a static member.
+        last_seen_at (datetime.datetime):
+        member_id (str):
+    """
+
+    client_id: str
+    host: str
+    instance_id: None | str
+    last_seen_at: datetime.datetime
+    member_id: str
+    additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
+
+    def to_dict(self) -> dict[str, Any]:
+        client_id = self.client_id
+
+        host = self.host
+
+        instance_id: None | str
+        instance_id = self.instance_id
+
+        last_seen_at = self.last_seen_at.isoformat()
+
+        member_id = self.member_id
+
+        field_dict: dict[str, Any] = {}
+        field_dict.update(self.additional_properties)
+        field_dict.update(
+            {
+                "clientId": client_id,
+                "host": host,
+                "instanceId": instance_id,
+                "lastSeenAt": last_seen_at,
+                "memberId": member_id,
+            }
+        )
+
+        return field_dict
+
+    @classmethod
+    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        d = dict(src_dict)
+        client_id = d.pop("clientId")
+
+        host = d.pop("host")
+
+        def _parse_instance_id(data: object) -> None | str:
+            if data is None:
+                return data
+            return cast(None | str, data)
+
+        instance_id = _parse_instance_id(d.pop("instanceId"))
+
+        last_seen_at = datetime.datetime.fromisoformat(d.pop("lastSeenAt"))
+
+        member_id = d.pop("memberId")
+
+        kafka_member = cls(
+            client_id=client_id,
+            host=host,
+            instance_id=instance_id,
+            last_seen_at=last_seen_at,
+            member_id=member_id,
+        )
+
+        kafka_member.additional_properties = d
+        return kafka_member
+
+    @property
+    def additional_keys(self) -> list[str]:
+        return list(self.additional_properties.keys())
+
+    def __getitem__(self, key: str) -> Any:
+        return self.additional_properties[key]
+
+    def __setitem__(self, key: str, value: Any) -> None:
+        self.additional_properties[key] = value
+
+    def __delitem__(self, key: str) -> None:
+        del self.additional_properties[key]
+
+    def __contains__(self, key: str) -> bool:
+        return key in self.additional_properties
