@@ -53,7 +53,7 @@ func newImage(o options) (v1.Image, error) {
 		Config: v1.Config{
 			Env:          []string{"PATH=/usr/local/bin", "QUEEN_BIND_ADDR=0.0.0.0"},
 			User:         fmt.Sprintf("%d:%d", user, user),
-			ExposedPorts: map[string]struct{}{"6632/tcp": {}},
+			ExposedPorts: map[string]struct{}{"6632/tcp": {}, "9092/tcp": {}},
 			Entrypoint:   []string{"regent"},
 			Cmd:          []string{"serve"},
 		},

@@ -24,6 +24,6 @@ COPY --from=build /out/regent /usr/local/bin/regent
 COPY --from=build --chown=65532:65532 /out/empty /var/lib/regent
 ENV PATH=/usr/local/bin QUEEN_BIND_ADDR=0.0.0.0
 USER 65532:65532
-EXPOSE 6632
+EXPOSE 6632 9092
 ENTRYPOINT ["regent"]
 CMD ["serve"]

@@ -13,11 +13,15 @@ services:
       PG_PASSWORD: ${POSTGRES_PASSWORD:?set POSTGRES_PASSWORD in .env}
       PG_DATABASE: regent
       REGENT_API_KEYS: "true"
+      REGENT_KAFKA_PORT: "9092"
+      # For Kafka clients on the host. Those in this project need regent:9092.
+      REGENT_KAFKA_ADVERTISED: 127.0.0.1:${KAFKA_PORT:-9092}
       FILE_BUFFER_DIR: /var/lib/regent/spool
       # Encrypts the spool, and lets the server start while PostgreSQL is unavailable.
       QUEEN_ENCRYPTION_KEY: ${QUEEN_ENCRYPTION_KEY:?set QUEEN_ENCRYPTION_KEY in .env}
     ports:
       - 127.0.0.1:6632:6632
+      - 127.0.0.1:${KAFKA_PORT:-9092}:9092
     volumes:
       - spool:/var/lib/regent
       - /tmp

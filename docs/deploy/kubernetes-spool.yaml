@@ -55,6 +55,11 @@ spec:
               value: "true"
             - name: FILE_BUFFER_DIR
               value: /var/lib/regent/spool
+            - name: REGENT_KAFKA_PORT
+              value: "9092"
+            # Kafka clients in other namespaces need regent.NAMESPACE:9092.
+            - name: REGENT_KAFKA_ADVERTISED
+              value: regent:9092
             - name: REGENT_STOP_TIMEOUT_MS
               value: "20000"
             - name: QUEEN_LOG_JSON
@@ -62,6 +67,8 @@ spec:
           ports:
             - name: http
               containerPort: 6632
+            - name: kafka
+              containerPort: 9092
           # The port opens after the migration, which gets ten minutes.
           startupProbe:
             httpGet:
@@ -126,6 +133,9 @@ spec:
     - name: http
       port: 6632
       targetPort: http
+    - name: kafka
+      port: 9092
+      targetPort: kafka
 ---
 # Gives each pod a name, such as regent-0.regent-pods, for looking at its own spool and metrics.
 apiVersion: v1

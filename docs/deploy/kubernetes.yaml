@@ -43,6 +43,11 @@ spec:
           env:
             - name: REGENT_API_KEYS
               value: "true"
+            - name: REGENT_KAFKA_PORT
+              value: "9092"
+            # Kafka clients in other namespaces need regent.NAMESPACE:9092.
+            - name: REGENT_KAFKA_ADVERTISED
+              value: regent:9092
             - name: REGENT_STOP_TIMEOUT_MS
               value: "20000"
             - name: QUEEN_LOG_JSON
@@ -50,6 +55,8 @@ spec:
           ports:
             - name: http
               containerPort: 6632
+            - name: kafka
+              containerPort: 9092
           # The port opens after the migration, which gets ten minutes.
           startupProbe:
             httpGet:
@@ -102,6 +109,9 @@ spec:
     - name: http
       port: 6632
       targetPort: http
+    - name: kafka
+      port: 9092
+      targetPort: kafka
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -49,7 +49,7 @@ func TestCompose(t *testing.T) {
 	require.NoError(t, err)
 	named := map[string]string{}
 	deployment{
-		url: fmt.Sprintf("http://127.0.0.2:%d", regent.Ports[0].Target), grace: grace,
+		url: fmt.Sprintf("http://127.0.0.2:%d", regent.Ports[0].Target), grace: grace, kafkaPort: regent.Ports[1].Target,
 		create: func() *container {
 			c := m.newContainer(regent.Environment, regent.Command...)
 			for _, v := range regent.Volumes {

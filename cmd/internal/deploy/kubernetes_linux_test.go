@@ -63,13 +63,18 @@ type probe struct {
 // url returns the address of a named port. A pod is not reached through 127.0.0.1.
 func (c podContainer) url(t *testing.T, port string) string {
 	t.Helper()
+	return fmt.Sprintf("http://127.0.0.2:%d", c.port(t, port))
+}
+
+func (c podContainer) port(t *testing.T, name string) int {
+	t.Helper()
 	for _, p := range c.Ports {
-		if p.Name == port {
-			return fmt.Sprintf("http://127.0.0.2:%d", p.ContainerPort)
+		if p.Name == name {
+			return p.ContainerPort
 		}
 	}
-	t.Fatalf("the container has no port %q", port)
-	return ""
+	t.Fatalf("the container has no port %q", name)
+	return 0
 }
 
 // readManifests returns the objects of a file by "Kind/name".
@@ -126,6 +131,7 @@ func runManifests(t *testing.T, name, kind string) {
 	}
 	d := deployment{
 		withoutSpool: len(claims) == 0,
+		kafkaPort:    spec.port(t, service.Ports[1].TargetPort),
 		url:          spec.url(t, service.Ports[0].TargetPort),
 		grace:        time.Duration(pod.TerminationGracePeriodSeconds-spec.Lifecycle.PreStop.Sleep.Seconds) * time.Second,
 		create: func() *container {

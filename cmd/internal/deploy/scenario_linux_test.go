@@ -2,6 +2,7 @@ package deploy
 
 import (
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"strings"
@@ -10,6 +11,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
+	plainsasl "github.com/twmb/franz-go/pkg/sasl/plain"
 )
 
 // defaultStopTimeout is the documented default of REGENT_STOP_TIMEOUT_MS.
@@ -21,6 +24,8 @@ type deployment struct {
 	create func() *container
 	// url is the address of the API for clients.
 	url string
+	// kafkaPort is the published port for Kafka clients, or 0.
+	kafkaPort int
 	// probes are URLs that must respond with 200 whenever the server can accept a push.
 	probes []string
 	// grace is the time between SIGTERM and SIGKILL.
@@ -51,6 +56,12 @@ func (d deployment) run(m *machine) {
 	require.Equal(t, http.StatusUnauthorized, status)
 	key := c.createKey("app", "--role", "read-write")
 	c.pushPopAck(d.url, key, "orders")
+	if d.kafkaPort != 0 {
+		client, err := kgo.NewClient(kgo.SeedBrokers(fmt.Sprint("127.0.0.2:", d.kafkaPort)), kgo.SASL(plainsasl.Auth{User: "any", Pass: key}.AsMechanism()))
+		require.NoError(t, err)
+		defer client.Close()
+		require.NoError(t, client.Ping(t.Context()))
+	}
 
 	m.stopPostgres()
 	status, body := request(t, plain, "POST", d.url+"/api/v1/push", key, pushBody("orders", `{"order":2}`))

@@ -1,4 +1,4 @@
--- Locks, isolation and errors are those of delete_queue_v1.
+-- Locks and isolation are those of delete_queue_v1.
 CREATE OR REPLACE FUNCTION queen.log_delete_topic_v1(p_topic text, p_tenant_id uuid DEFAULT NULL)
 RETURNS SETOF queen.topic_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
@@ -12,7 +12,12 @@ BEGIN
     FOR NO KEY UPDATE;
     SELECT * INTO r_out FROM queen._topic_row(v_tenant, p_topic);
     IF r_out.error IS NULL THEN
-        PERFORM queen.delete_queue_v1(p_topic, v_tenant);
+        BEGIN
+            PERFORM queen.delete_queue_v1(p_topic, v_tenant);
+        EXCEPTION WHEN SQLSTATE 'QN409' THEN -- the target of a feed
+            r_out.error := 'POLICY_VIOLATION';
+            r_out.message := SQLERRM;
+        END;
     END IF;
     RETURN NEXT r_out;
 END $$;

@@ -36,7 +36,9 @@ REVOKE ALL ON FUNCTION queen._kafka_over_limit(text, bigint, text, text) FROM PU
 CREATE OR REPLACE FUNCTION queen._kafka_check_name(p_group text) RETURNS queen.kafka_outcome_row
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN queen._is_bad_name(p_group) OR p_group = '' THEN queen._kafka_outcome('INVALID_GROUP_ID',
-        'a group id must have 1 to 255 characters, and no control characters') END
+        'a group id must have 1 to 255 characters, and no control characters')
+    WHEN starts_with(p_group, queen._feed_group('')) THEN queen._kafka_outcome('INVALID_GROUP_ID',
+        'group ids that begin with feed: are reserved for the option feedQueue') END
 $$;
 REVOKE ALL ON FUNCTION queen._kafka_check_name(text) FROM PUBLIC;
 

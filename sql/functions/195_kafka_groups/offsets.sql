@@ -19,13 +19,14 @@ LANGUAGE sql STABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._kafka_requested_partitions(uuid, text[], integer[]) FROM PUBLIC;
 
--- Returns the topics on which the groups of a tenant have cursors. Every such group has an activity row there.
+-- Returns the topics on which the groups of a tenant have cursors, except the groups of feeds. Every such group has an
+-- activity row there.
 CREATE OR REPLACE FUNCTION queen._kafka_read_topics(p_tenant_id uuid)
 RETURNS TABLE (consumer_group text, queue_id uuid, topic text)
 LANGUAGE sql STABLE AS $$
     SELECT DISTINCT a.consumer_group, q.id, q.name
     FROM queen.queues q
-    JOIN queen.group_activity a ON a.queue_id = q.id
+    JOIN queen.group_activity a ON a.queue_id = q.id AND NOT starts_with(a.consumer_group, queen._feed_group(''))
     WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL AND q.numbered_partitions > 0 AND EXISTS (
         SELECT FROM queen.log_partitions p
         JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = a.consumer_group

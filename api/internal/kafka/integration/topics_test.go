@@ -161,3 +161,37 @@ func TestDeleteRecordsRemovesWholeSegments(t *testing.T) {
 	require.Equal(t, 1, b.QueryInt(`SELECT count(*) FROM queen.log_segments`))
 	require.Zero(t, b.QueryInt(`SELECT count(*) FROM queen.verify_v1()`))
 }
+
+func TestKafkaClientsReadAFeedButCannotBreakIt(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	admin, ctx := b.admin(), b.ctx()
+	b.createTopic("t", 1)
+	b.createTopic("source", 1)
+	b.Exec(`SELECT queen.configure_queue_v1(q, '{"feedQueue": "t"}') FROM unnest('{orders,source}'::text[]) q`)
+	b.Exec(`SELECT queen.push_v1('orders', to_json(n), 'customer-7') FROM generate_series(1, 3) n`)
+	b.Exec(`SELECT queen.push_v1('source', '4')`)
+	for _, queue := range []string{"orders", "source"} {
+		b.Exec(`SELECT queen.log_feed_step_v1(id) FROM queen.queues WHERE name = $1`, queue)
+	}
+	records := b.poll(b.member(), 4)
+	require.Equal(t, []string{"1", "2", "3", "4"}, values(records))
+	require.Equal(t, "customer-7", string(records[0].Key))
+
+	deleted, err := admin.DeleteTopics(ctx, "t")
+	require.NoError(t, err)
+	require.ErrorIs(t, deleted["t"].Err, kerr.PolicyViolation)
+	require.Contains(t, deleted["t"].ErrMessage, "feedQueue")
+	grown, err := admin.UpdatePartitions(ctx, 2, "t")
+	require.NoError(t, err)
+	require.ErrorIs(t, grown.Error(), kerr.InvalidPartitions)
+
+	groups, err := admin.ListGroups(ctx)
+	require.NoError(t, err)
+	require.Equal(t, []string{"g"}, groups.Groups())
+	_, err = admin.DeleteGroup(ctx, "feed:t")
+	require.ErrorIs(t, err, kerr.InvalidGroupID)
+	var start kadm.Offsets
+	start.AddOffset("source", 0, 0, -1)
+	require.ErrorIs(t, admin.CommitAllOffsets(ctx, "feed:t", start), kerr.InvalidGroupID)
+}
