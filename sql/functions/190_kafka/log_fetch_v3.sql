@@ -30,6 +30,8 @@ DECLARE
     r_out queen.fetch_row_v3;
     r_slice queen.fetch_row_v3;
 BEGIN
+    PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics), queen._list_length(p_partitions),
+        queen._list_length(p_offsets), queen._list_length(p_max_bytes));
     -- A loop, because the remaining limit depends on the entries already read.
     FOR r_entry IN
         SELECT u.*, t.partition_id, t.error, t.message, h.log_start, h.head_offset

@@ -20,6 +20,8 @@ AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN
+    PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics), queen._list_length(p_partitions),
+        queen._list_length(p_timestamps));
     RETURN QUERY
     SELECT coalesce(CASE u.ms WHEN -1 THEN h.head_offset + 1 WHEN -2 THEN h.log_start ELSE s.base_offset END, -1),
            coalesce(floor(extract(epoch FROM s.created_at) * 1000)::bigint, -1),

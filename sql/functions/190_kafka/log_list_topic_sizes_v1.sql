@@ -8,6 +8,7 @@ AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN
+    PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics));
     RETURN QUERY
     SELECT q.name, ARRAY(
         SELECT s.bytes

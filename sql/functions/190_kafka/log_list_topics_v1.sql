@@ -22,6 +22,8 @@ DECLARE
     v_created integer := 0;
     r_out queen.topic_row;
 BEGIN
+    PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics)),
+        queen._check_lengths('p_topic_ids', queen._list_length(p_topic_ids));
     IF p_topics IS NULL THEN
         RETURN QUERY
         SELECT q.name, q.id, q.numbered_partitions, NULL::json, NULL::text, NULL::text FROM queen.queues q

@@ -42,7 +42,9 @@ BEGIN
     PERFORM queen._require_read_committed(), queen._check_lengths('p_topics', queen._list_length(p_topics),
         queen._list_length(p_partitions), queen._list_length(p_counts), queen._list_length(p_sizes),
         queen._list_length(p_producer_ids), queen._list_length(p_epochs), queen._list_length(p_sequences),
-        queen._list_length(p_sealed));
+        queen._list_length(p_sealed)),
+        queen._check_lengths('p_payloads', queen._list_length(p_payloads), queen._list_length(p_keys),
+            queen._list_length(p_headers), queen._list_length(p_producer_subs));
     v_locked := queen._lock_topic_partitions(v_tenant, p_topics, p_partitions, p_skip_locked);
     -- A loop, because each batch depends on the one before it.
     FOR r_batch IN

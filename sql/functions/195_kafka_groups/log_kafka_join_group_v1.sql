@@ -48,7 +48,8 @@ BEGIN
     r_join.metadata := ARRAY(SELECT coalesce(m, '') FROM unnest(p_metadata) m);
     r_join.metadata_bytes := (SELECT coalesce(sum(length(m)), 0) FROM unnest(p_metadata) m);
     r_join.topics := coalesce(p_topics, '{}');
-    PERFORM queen._check_lengths('p_protocols', queen._list_length(r_join.protocols), cardinality(r_join.metadata));
+    PERFORM queen._check_lengths('p_protocols', queen._list_length(r_join.protocols),
+        queen._list_length(coalesce(p_metadata, '{}'))), queen._check_lengths('p_topics', queen._list_length(p_topics));
 
     r_refusal := queen._kafka_check_join(v_tenant, p_group, r_join);
     IF r_refusal.error IS NULL THEN

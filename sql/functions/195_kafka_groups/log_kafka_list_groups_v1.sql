@@ -17,6 +17,7 @@ SET jit = off AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN
+    PERFORM queen._check_lengths('p_states', queen._list_length(p_states));
     PERFORM queen._require_read_committed(), queen._kafka_sweep(v_tenant, 1000);
     RETURN QUERY
     SELECT coalesce(g.name, t.consumer_group) COLLATE "default", coalesce(g.state, 'Empty'),
