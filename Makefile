@@ -13,7 +13,7 @@ RACE    := $(if $(filter 1,$(shell $(GO) env CGO_ENABLED)),-race)
 # These packages are tested without it, because it makes them several times as slow. They start few goroutines, or their
 # tests exercise SQL or other programs, which the detector cannot see.
 PLAIN_PACKAGES := $(addprefix regent.local/regent/,api/sdk db db/migrate api/internal/httpapi api/console sql \
-	$(addprefix cmd/internal/,cli cluster compat deploy doctest records))
+	$(addprefix cmd/internal/,cli cluster compat deploy doctest interop records))
 RACE_PACKAGES = $(filter-out $(PLAIN_PACKAGES),$(shell $(GO) list ./...))
 # These tests of api/sdk do use it.
 GO_SCENARIOS := ^TestScenarios$$//^Go$$
@@ -35,7 +35,7 @@ export GOFLAGS += -trimpath
 export GORACE += atexit_sleep_ms=0
 
 .DEFAULT_GOAL := help
-.PHONY: help run build install dist image test test-race test-compat test-cluster test-dist test-deploy test-packages test-sink test-browser test-long test-model test-matrix test-newest generate sdk verify lint bench extension
+.PHONY: help run build install dist image test test-race test-compat test-cluster test-kafka test-dist test-deploy test-packages test-sink test-browser test-long test-model test-matrix test-newest generate sdk verify lint bench extension
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -58,7 +58,7 @@ image: ## Write a container image to bin/image.tar, without Docker; ARCH=arm64 c
 	GO='$(GO)' VERSION='$(VERSION)' GO_LDFLAGS='$(LDFLAGS)' .tools/build-image $(ARCH)
 
 # Test databases are kept in memory if there is enough of it and TMPDIR is not set.
-test test-race test-compat test-cluster test-deploy test-browser test-long test-model test-matrix test-newest: export TMPDIR := $(shell .tools/scratch)
+test test-race test-compat test-cluster test-kafka test-deploy test-browser test-long test-model test-matrix test-newest: export TMPDIR := $(shell .tools/scratch)
 
 test: test-race ## Run the tests; they start their own PostgreSQL
 	$(TEST) -timeout 40m -skip '$(GO_SCENARIOS)' $(PLAIN_PACKAGES)
@@ -76,6 +76,9 @@ test-compat: build extension ## Check that programs and data of every release st
 test-cluster: build ## Fail over a Patroni cluster under load and account for every message (Linux)
 	.tools/install-cluster
 	dir=$$(GO='$(GO)' .tools/released) && REGENT_RELEASED_DIR=$$dir $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/cluster
+
+test-kafka: build ## Test four Kafka clients, and compare responses with Apache Kafka's (needs npm and python3)
+	dir=$$(.tools/install-kafka) && REGENT_TEST_KAFKA_DIR=$$dir $(GO) test -vet=off -timeout 30m -count=1 -v ./cmd/internal/interop
 
 test-dist: ## Check make install, this platform's archive, and the wheels and npm packages (needs npm and python3)
 	GO='$(GO)' .tools/test-dist

@@ -1,0 +1,144 @@
+package interop
+
+import (
+	"bytes"
+	"context"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/pem"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/cmd/internal/clitest"
+)
+
+// patience ends a wait only if something hangs.
+const patience = 5 * time.Minute
+
+// peers is the directory that .tools/install-kafka has filled.
+var peers = os.Getenv("REGENT_TEST_KAFKA_DIR")
+
+func TestKafka(t *testing.T) {
+	if peers == "" {
+		t.Skip("run make test-kafka")
+	}
+	r := startRegent(t)
+	for name, test := range map[string]func(*testing.T, *installation){
+		"Comparison": testComparison, "Clients": testClients, "Example": testExample,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(t, r)
+		})
+	}
+}
+
+// broker has an address without authentication, and one at which key is the password.
+type broker struct{ open, sasl, key string }
+
+// installation is three servers of bin/regent on one database. The third has API keys and TLS.
+type installation struct {
+	broker
+	tls, certificate string
+	bin, dir         string
+	url, dsn         string
+}
+
+func startRegent(t *testing.T) *installation {
+	r := &installation{broker: broker{open: freeAddress(), sasl: freeAddress()}, tls: freeAddress()}
+	var err error
+	r.bin, err = filepath.Abs("../../../bin")
+	require.NoError(t, err)
+	r.dir, err = clitest.NewDir()
+	require.NoError(t, err)
+	t.Cleanup(func() { os.RemoveAll(r.dir) })
+	program := filepath.Join(r.bin, "regent")
+	launch := func(address string, env []string, args ...string) *clitest.Server {
+		cmd := exec.Command(program, append(args, "--port", "0")...)
+		_, port, _ := net.SplitHostPort(address)
+		cmd.Dir, cmd.Env = r.dir, append(append(clitest.Program(t).Env, env...), "REGENT_KAFKA_PORT="+port, "DB_POOL_SIZE=8")
+		server := clitest.LaunchCmd(t, cmd)
+		t.Cleanup(func() {
+			if server.Signal(t, syscall.SIGTERM); t.Failed() {
+				t.Logf("the log of %s:\n%s", address, server.ErrOut)
+			}
+		})
+		return server
+	}
+	dev := launch(r.open, nil, "dev")
+	dev.Dir = filepath.Join(r.dir, ".regent")
+	r.url, r.dsn = dev.URL, dev.DSN(t)
+	r.key = strings.TrimSpace(run(t, "", nil, program, "key", "create", "clients", "--role", "read-write", "--dsn", r.dsn))
+	r.certificate = writeCertificate(t)
+	launch(r.sasl, []string{"REGENT_API_KEYS=true"}, "serve", "--dsn", r.dsn)
+	launch(r.tls, []string{"REGENT_API_KEYS=true", "REGENT_TLS_CERT=" + r.certificate, "REGENT_TLS_KEY=" + r.certificate + ".key"},
+		"serve", "--dsn", r.dsn)
+	return r
+}
+
+// writeCertificate returns the path of a self-signed certificate. That of its key has the suffix .key.
+func writeCertificate(t *testing.T) string {
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	require.NoError(t, err)
+	template := &x509.Certificate{
+		Subject: pkix.Name{CommonName: "127.0.0.1"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, DNSNames: []string{"localhost"},
+		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(24 * time.Hour),
+	}
+	public, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
+	require.NoError(t, err)
+	private, err := x509.MarshalPKCS8PrivateKey(key)
+	require.NoError(t, err)
+	path := filepath.Join(t.TempDir(), "server.pem")
+	require.NoError(t, os.WriteFile(path, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: public}), 0o600))
+	require.NoError(t, os.WriteFile(path+".key", pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private}), 0o600))
+	return path
+}
+
+var usedPorts atomic.Int32
+
+// freeAddress returns a port below those that the kernel assigns, so that no connection takes it before it is used.
+func freeAddress() string {
+	for {
+		address := fmt.Sprint("127.0.0.1:", 27000+(os.Getpid()*10+int(usedPorts.Add(1)))%1000)
+		if listener, err := net.Listen("tcp", address); err == nil && listener.Close() == nil {
+			return address
+		}
+	}
+}
+
+// run returns the output of a program that must succeed.
+func run(t *testing.T, input string, env []string, command ...string) string {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	var errOut bytes.Buffer
+	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
+	cmd.Env, cmd.Stdin, cmd.Stderr = append(clitest.Program(t).Env, env...), strings.NewReader(input), &errOut
+	out, err := cmd.Output()
+	require.NoError(t, err, "%v\n%.2000s\n%s", command, out, &errOut)
+	return string(out)
+}
+
+// java returns the command line for a class, with options that shorten the start.
+func java(classes string, args ...string) []string {
+	return append([]string{"java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m", "-cp", peers + "/lib/*:" + classes}, args...)
+}
+
+func manual(t *testing.T) string {
+	page, err := os.ReadFile("../../../docs/kafka.md")
+	require.NoError(t, err)
+	return string(page)
+}
