@@ -8,6 +8,7 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"crypto/x509/pkix"
+	"encoding/json"
 	"encoding/pem"
 	"fmt"
 	"net"
@@ -81,8 +82,10 @@ func startRegent(t *testing.T) *installation {
 	dev := launch(r.open, nil, "dev")
 	dev.Dir = filepath.Join(r.dir, ".regent")
 	r.url, r.dsn = dev.URL, dev.DSN(t)
-	r.key = strings.TrimSpace(run(t, "", nil, program, "key", "create", "clients", "--role", "read-write", "--dsn", r.dsn))
-	r.certificate = writeCertificate(t)
+	var made struct{ Key string }
+	out := run(t, "", nil, program, "key", "create", "clients", "--role", "read-write", "--dsn", r.dsn)
+	require.NoError(t, json.Unmarshal([]byte(out), &made))
+	r.key, r.certificate = made.Key, writeCertificate(t)
 	launch(r.sasl, []string{"REGENT_API_KEYS=true"}, "serve", "--dsn", r.dsn)
 	launch(r.tls, []string{"REGENT_API_KEYS=true", "REGENT_TLS_CERT=" + r.certificate, "REGENT_TLS_KEY=" + r.certificate + ".key"},
 		"serve", "--dsn", r.dsn)
@@ -128,7 +131,7 @@ func run(t *testing.T, input string, env []string, command ...string) string {
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Env, cmd.Stdin, cmd.Stderr = append(clitest.Program(t).Env, env...), strings.NewReader(input), &errOut
 	out, err := cmd.Output()
-	require.NoError(t, err, "%v\n%.2000s\n%s", command, out, &errOut)
+	require.NoError(t, err, "%v\n%.2000s\n%.3000s", command, out, &errOut)
 	return string(out)
 }
 
