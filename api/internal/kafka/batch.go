@@ -36,26 +36,29 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // recordBatch is the batch of one partition in a Produce request.
 type recordBatch struct {
-	messages   []message
-	bytes      int // of the messages
-	wireBytes  int32
-	producerID int64
-	epoch      int16
-	sequence   int32
-	partition  int32
-	producer   *string // the authenticated subject
+	messages     []message
+	bytes        int // of the messages
+	wireBytes    int32
+	producerID   int64
+	epoch        int16
+	sequence     int32
+	partition    int32
+	producer     *string // the authenticated subject
+	maxTimestamp int64
 
-	baseOffset, logStart int64 // set when it has been stored
+	// These are set when it has been stored.
+	baseOffset, logStart int64
+	duplicate            bool
 }
 
 // decodeBatch checks a batch and converts its records.
 func decodeBatch(raw []byte, charge *admission.Reader) (*recordBatch, error) {
 	var head kmsg.RecordBatch
 	switch {
-	case len(raw) == 0 || len(raw) > magicAt && raw[magicAt] < 2:
-		return nil, refuse(kerr.InvalidRecord, "each partition needs one record batch of format 2")
-	case head.ReadFrom(raw) != nil || head.Magic != 2:
-		return nil, refuse(kerr.CorruptMessage, "the record batch is cut short or has an unknown format")
+	case head.ReadFrom(raw) != nil || head.Magic < 2:
+		return nil, refuse(kerr.InvalidRecord, "each partition needs one whole record batch of format 2")
+	case head.Magic != 2:
+		return nil, refuse(kerr.CorruptMessage, "the record batch has an unknown format")
 	case int(head.Length) != len(raw)-lengthEnd:
 		return nil, refuse(kerr.InvalidRecord, "each partition needs exactly one record batch")
 	case uint32(head.CRC) != crc32.Checksum(raw[checkedFrom:], castagnoli):
@@ -78,8 +81,8 @@ func decodeBatch(raw []byte, charge *admission.Reader) (*recordBatch, error) {
 		return nil, err
 	}
 	b := &recordBatch{
-		messages: make([]message, head.NumRecords), wireBytes: int32(len(raw)),
-		producerID: head.ProducerID, epoch: head.ProducerEpoch, sequence: head.FirstSequence,
+		messages: make([]message, head.NumRecords), wireBytes: int32(len(raw)), maxTimestamp: head.MaxTimestamp,
+		producerID: head.ProducerID, epoch: head.ProducerEpoch, sequence: head.FirstSequence, logStart: -1,
 	}
 	in := kbin.Reader{Src: records}
 	for i := range b.messages {

@@ -1,9 +1,9 @@
 package kafka
 
 import (
-	"context"
 	"encoding/json"
 	"slices"
+	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -75,16 +75,14 @@ func (r *request) settings(resource kmsg.DescribeConfigsRequestResource) ([]sett
 		return nil, err
 	case resource.ResourceType == kmsg.ConfigResourceTypeBroker && resource.ResourceName == "":
 		return nil, nil // the settings that have been changed for all brokers
+	case resource.ResourceType == kmsg.ConfigResourceTypeBroker && resource.ResourceName != strconv.Itoa(nodeID):
+		return nil, refuse(kerr.InvalidRequest, "the only broker has the id %d", nodeID)
 	case resource.ResourceType == kmsg.ConfigResourceTypeBroker:
 		return brokerSettings, nil
 	case resource.ResourceType != kmsg.ConfigResourceTypeTopic:
 		return nil, refuse(kerr.InvalidRequest, "only topics and the broker have settings")
 	}
-	var row db.TopicRow
-	err := r.read(func(ctx context.Context, q db.Querier) (err error) {
-		row, err = q.DescribeTopic(ctx, lookupName(resource.ResourceName), r.tenant())
-		return err
-	})
+	row, err := r.describeTopic(resource.ResourceName)
 	if err != nil {
 		return nil, err
 	}
@@ -92,13 +90,30 @@ func (r *request) settings(resource kmsg.DescribeConfigsRequestResource) ([]sett
 }
 
 func (r *request) alterConfigs(in *kmsg.IncrementalAlterConfigsRequest, out *kmsg.IncrementalAlterConfigsResponse) error {
+	type resourceKey struct {
+		kind kmsg.ConfigResourceType
+		name string
+	}
+	key := func(resource kmsg.IncrementalAlterConfigsRequestResource) resourceKey {
+		return resourceKey{resource.ResourceType, resource.ResourceName}
+	}
+	_, repeated := distinct(in.Resources, key)
 	for _, resource := range in.Resources {
 		var changes []settingChange
 		for _, config := range resource.Configs {
 			changes = append(changes, settingChange{config.Name, config.Value, int8(config.Op)})
 		}
-		err := refuse(kerr.InvalidRequest, "only the settings of topics can be changed")
-		if resource.ResourceType == kmsg.ConfigResourceTypeTopic {
+		var err error
+		switch once, _ := distinct(changes, func(c settingChange) string { return c.Name }); {
+		case repeated[key(resource)] || len(once) < len(changes):
+			err = errRepeated
+		case resource.ResourceType != kmsg.ConfigResourceTypeTopic:
+			err = refuse(kerr.InvalidRequest, "only the settings of topics can be changed")
+		case slices.ContainsFunc(changes, func(c settingChange) bool {
+			return c.Value == nil && c.Operation != int8(kmsg.IncrementalAlterConfigOpDelete)
+		}):
+			err = refuse(kerr.InvalidRequest, "a setting needs a value, unless it is deleted")
+		default:
 			_, err = r.configure(db.ConfigureTopicParams{Topic: resource.ResourceName, DryRun: in.ValidateOnly}, changes)
 		}
 		code, message := r.describe(err, resource.ResourceName)

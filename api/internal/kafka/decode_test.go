@@ -92,7 +92,7 @@ func TestBatchesAreRefusedWithKafkasCodes(t *testing.T) {
 	}{
 		"empty":           {nil, kerr.InvalidRecord},
 		"two batches":     {bytes.Repeat(valid, 2), kerr.InvalidRecord},
-		"cut short":       {valid[:len(valid)-1], kerr.CorruptMessage},
+		"cut short":       {valid[:len(valid)-1], kerr.InvalidRecord},
 		"checksum":        {append(bytes.Clone(valid[:len(valid)-1]), 9), kerr.CorruptMessage},
 		"old format":      {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.Magic = 1 }), kerr.InvalidRecord},
 		"transactional":   {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.Attributes = transactional }), kerr.InvalidRecord},

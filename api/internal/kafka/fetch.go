@@ -67,18 +67,26 @@ func (r *request) fetch(in *kmsg.FetchRequest, out *kmsg.FetchResponse) error {
 }
 
 // fetchedPartitions lays out the response. The result starts at a random partition, because only the first with
-// messages is certain to deliver any.
+// messages is certain to deliver any. A partition that is named twice is read once, as its last mention asks.
 func (r *request) fetchedPartitions(in *kmsg.FetchRequest, out *kmsg.FetchResponse) (all []*fetchedPartition) {
-	out.Topics = make([]kmsg.FetchResponseTopic, len(in.Topics))
-	for i, topic := range in.Topics {
-		results := make([]kmsg.FetchResponseTopicPartition, len(topic.Partitions))
-		out.Topics[i].Topic, out.Topics[i].Partitions = topic.Topic, results
+	seen := map[topicPartition]*fetchedPartition{}
+	for _, topic := range in.Topics {
+		results := make([]kmsg.FetchResponseTopicPartition, 0, len(topic.Partitions))
 		queue := ident.QueueKey{Tenant: r.tenant(), Queue: lookupName(topic.Topic)}
-		for k, p := range topic.Partitions {
-			results[k].Default()
-			results[k].Partition, results[k].HighWatermark, results[k].RecordBatches = p.Partition, -1, []byte{}
-			source := waiting.Source{QueueKey: queue, Partition: partitionName(p.Partition), Pinned: true}
-			all = append(all, &fetchedPartition{&results[k], source, p.FetchOffset, p.PartitionMaxBytes})
+		for _, p := range topic.Partitions {
+			key := topicPartition{topic.Topic, p.Partition}
+			if seen[key] == nil {
+				results = append(results, kmsg.NewFetchResponseTopicPartition())
+				result := &results[len(results)-1]
+				result.Partition, result.HighWatermark, result.RecordBatches = p.Partition, -1, []byte{}
+				source := waiting.Source{QueueKey: queue, Partition: partitionName(p.Partition), Pinned: true}
+				seen[key] = &fetchedPartition{FetchResponseTopicPartition: result, source: source}
+				all = append(all, seen[key])
+			}
+			seen[key].next, seen[key].maxBytes = p.FetchOffset, p.PartitionMaxBytes
+		}
+		if len(results) > 0 {
+			out.Topics = append(out.Topics, kmsg.FetchResponseTopic{Topic: topic.Topic, Partitions: results})
 		}
 	}
 	first := rand.IntN(len(all) + 1)
@@ -146,8 +154,10 @@ func fetchedBytes(out *kmsg.FetchResponse) (size int) {
 
 func (r *request) listOffsets(in *kmsg.ListOffsetsRequest, out *kmsg.ListOffsetsResponse) error {
 	args := db.ListTopicOffsetsParams{TenantID: r.tenant()}
+	mentions := map[topicPartition]int{}
 	for _, topic := range in.Topics {
 		for _, p := range topic.Partitions {
+			mentions[topicPartition{topic.Topic, p.Partition}]++
 			args.Topics, args.Partitions = append(args.Topics, lookupName(topic.Topic)), append(args.Partitions, p.Partition)
 			args.Timestamps = append(args.Timestamps, p.Timestamp)
 		}
@@ -168,10 +178,19 @@ func (r *request) listOffsets(in *kmsg.ListOffsetsRequest, out *kmsg.ListOffsets
 				partition.Offset, partition.Timestamp = rows[0].Offset, rows[0].Timestamp
 				err, rows = refusalOf(rows[0].Error, rows[0].Message), rows[1:]
 			}
+			key := topicPartition{topic.Topic, p.Partition}
+			if mentions[key] == 0 {
+				continue // it has been answered
+			} else if mentions[key] > 1 {
+				partition, err = kmsg.NewListOffsetsResponseTopicPartition(), errRepeated
+			}
+			delete(mentions, key)
 			partition.Partition, partition.ErrorCode = p.Partition, r.code(err, topic.Topic)
 			result.Partitions = append(result.Partitions, partition)
 		}
-		out.Topics = append(out.Topics, result)
+		if len(result.Partitions) > 0 {
+			out.Topics = append(out.Topics, result)
+		}
 	}
 	return nil
 }

@@ -128,6 +128,11 @@ func (r *request) joinGroup(in *kmsg.JoinGroupRequest, out *kmsg.JoinGroupRespon
 }
 
 func (r *request) syncGroup(in *kmsg.SyncGroupRequest, out *kmsg.SyncGroupResponse) error {
+	if in.Version >= 5 && (in.ProtocolType == nil || in.Protocol == nil) {
+		err := refuse(kerr.InconsistentGroupProtocol, "this version of SyncGroup needs a protocol type and a protocol")
+		out.ErrorCode = r.code(err, in.Group)
+		return nil
+	}
 	args := db.KafkaSyncGroupParams{
 		ConsumerGroup: storable(in.Group), MemberID: storable(in.MemberID), InstanceID: storableOrNil(in.InstanceID),
 		Generation: in.Generation, ProtocolType: storableOrNil(in.ProtocolType), Protocol: storableOrNil(in.Protocol),

@@ -81,7 +81,8 @@ func (r *request) listGroups(in *kmsg.ListGroupsRequest, out *kmsg.ListGroupsRes
 
 func (r *request) deleteGroups(in *kmsg.DeleteGroupsRequest, out *kmsg.DeleteGroupsResponse) error {
 	var row db.KafkaOutcomeRow
-	return r.eachGroup(in.Groups, func(ctx context.Context, q db.Querier, name string) (err error) {
+	groups, _ := distinct(in.Groups, itself)
+	return r.eachGroup(groups, func(ctx context.Context, q db.Querier, name string) (err error) {
 		row, err = q.KafkaDeleteGroup(ctx, name, r.tenant())
 		return err
 	}, func(name string, err error) error {

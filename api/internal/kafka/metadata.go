@@ -94,7 +94,11 @@ func (r *request) metadata(in *kmsg.MetadataRequest, out *kmsg.MetadataResponse)
 
 func (r *request) describeCluster(in *kmsg.DescribeClusterRequest, out *kmsg.DescribeClusterResponse) error {
 	if in.EndpointType != 1 {
-		out.ErrorCode, out.ErrorMessage = r.describe(refuse(kerr.MismatchedEndpointType, "connect with bootstrap.servers"), "")
+		kind := kerr.UnsupportedEndpointType
+		if in.EndpointType == 2 { // controllers
+			kind = kerr.MismatchedEndpointType
+		}
+		out.ErrorCode, out.ErrorMessage = r.describe(refuse(kind, "connect with bootstrap.servers"), "")
 		return nil
 	}
 	host, port := r.broker()

@@ -36,7 +36,9 @@ func (r *request) commitOffsets(in *kmsg.OffsetCommitRequest, out *kmsg.OffsetCo
 			}
 			answer.Partitions = append(answer.Partitions, kmsg.OffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: code})
 		}
-		out.Topics = append(out.Topics, answer)
+		if len(answer.Partitions) > 0 {
+			out.Topics = append(out.Topics, answer)
+		}
 	}
 	return nil
 }
@@ -78,6 +80,11 @@ func (r *request) fetchOffsets(in *kmsg.OffsetFetchRequest, out *kmsg.OffsetFetc
 			Partition: row.Partition, Offset: row.NextOffset, LeaderEpoch: -1, Metadata: new(string(row.Metadata)),
 			ErrorCode: out.ErrorCode,
 		})
+	}
+	for _, topic := range in.Topics {
+		if len(topic.Partitions) == 0 {
+			out.Topics = append(out.Topics, kmsg.OffsetFetchResponseTopic{Topic: topic.Topic})
+		}
 	}
 	return nil
 }

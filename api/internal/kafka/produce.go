@@ -24,7 +24,12 @@ type produceEntry = batch.Entry[*recordBatch]
 // initProducerID gives every call a new id. A producer that asks for a higher epoch starts its sequences again anyway.
 func (r *request) initProducerID(in *kmsg.InitProducerIDRequest, out *kmsg.InitProducerIDResponse) error {
 	err := refuse(kerr.TransactionalIDAuthorizationFailed, "transactions are not supported; remove transactional.id")
-	if in.TransactionalID == nil {
+	switch {
+	case in.TransactionalID != nil && *in.TransactionalID == "":
+		err = refuse(kerr.InvalidRequest, "transactional.id is empty; remove it")
+	case (in.ProducerID == -1) != (in.ProducerEpoch == -1):
+		err = refuse(kerr.InvalidRequest, "a producer id and its epoch must be given together")
+	case in.TransactionalID == nil:
 		err = r.read(func(ctx context.Context, q db.Querier) (err error) {
 			out.ProducerID, err = q.NewProducerID(ctx)
 			return err
@@ -131,10 +136,16 @@ func (r *request) produceResponse(in *kmsg.ProduceRequest, entries []*produceEnt
 		for i, p := range topic.Partitions {
 			partition := kmsg.NewProduceResponseTopicPartition()
 			partition.Partition, partition.BaseOffset = p.Partition, -1
+			if entries[i].Work != nil {
+				partition.LogStartOffset = entries[i].Work.logStart
+			}
 			if partition.ErrorCode, partition.ErrorMessage = r.describe(entries[i].Err, topic.Topic); partition.ErrorCode != 0 {
 				failure = errUnacknowledged
 			} else {
-				partition.BaseOffset, partition.LogStartOffset = entries[i].Work.baseOffset, entries[i].Work.logStart
+				partition.BaseOffset = entries[i].Work.baseOffset
+				if entries[i].Work.duplicate {
+					partition.LogAppendTime = entries[i].Work.maxTimestamp // as in Kafka, whatever the type of the timestamps
+				}
 			}
 			result.Partitions = append(result.Partitions, partition)
 		}
@@ -183,7 +194,7 @@ func (l *Listener) applyRows(queue ident.QueueKey, p *batch.Batch[*recordBatch],
 	for i, entry := range p.Entries {
 		row := &rows[i]
 		entry.Err, entry.Work.baseOffset, entry.Work.logStart = refusalOf(row.Error, row.Message), row.BaseOffset, row.LogStart
-		if row.Status == "stored" {
+		if entry.Work.duplicate = row.Status == "duplicate"; row.Status == "stored" {
 			l.Counters.AddPushed(metrics.ByName(queue), entry.Items)
 			l.Waiting.Written(queue, p.Key.Name, *row.PartitionID, row.BaseOffset+int64(entry.Items)-1)
 			l.Notifier.Pushed(queue.Tenant, queue.Queue)

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 
 	"github.com/google/uuid"
@@ -202,17 +203,40 @@ func encodeResponse(correlationID int32, out kmsg.Response) []byte {
 	return frame
 }
 
+var softwareName = regexp.MustCompile(`^[a-zA-Z0-9]([a-zA-Z0-9.-]*[a-zA-Z0-9])?$`)
+
 func (r *request) apiVersions(in *kmsg.ApiVersionsRequest, out *kmsg.ApiVersionsResponse) error {
-	if in.Version < 0 || in.Version > r.api.maxVersion {
-		out.Version, out.ErrorCode = 0, kerr.UnsupportedVersion.Code
+	keys := slices.Sorted(maps.Keys(apis))
+	switch {
+	case in.Version < 0 || in.Version > r.api.maxVersion:
+		out.Version, out.ErrorCode, keys = 0, kerr.UnsupportedVersion.Code, []kmsg.Key{kmsg.ApiVersions}
+	case in.Version >= 3 && !(softwareName.MatchString(in.ClientSoftwareName) && softwareName.MatchString(in.ClientSoftwareVersion)):
+		err := refuse(kerr.InvalidRequest, "the client's software name and version may have only letters, digits, dots and hyphens")
+		out.ErrorCode, keys = r.code(err, in.ClientSoftwareName), nil
 	}
-	for _, key := range slices.Sorted(maps.Keys(apis)) {
+	for _, key := range keys {
 		out.ApiKeys = append(out.ApiKeys, kmsg.ApiVersionsResponseApiKey{
 			ApiKey: key.Int16(), MinVersion: apis[key].minVersion, MaxVersion: apis[key].maxVersion,
 		})
 	}
 	return nil
 }
+
+// distinct returns the first element with each key, and the keys that occur more than once.
+func distinct[T any, K comparable](all []T, key func(T) K) (first []T, repeated map[K]bool) {
+	repeated = map[K]bool{}
+	for _, element := range all {
+		_, seen := repeated[key(element)]
+		if repeated[key(element)] = seen; !seen {
+			first = append(first, element)
+		}
+	}
+	return first, repeated
+}
+
+func itself(name string) string { return name }
+
+var errRepeated = refuse(kerr.InvalidRequest, "the request names the same topic, partition or setting more than once")
 
 func (r *request) tenant() uuid.UUID { return r.caller.Tenant() }
 

@@ -78,6 +78,8 @@ func (r *request) saslAuthenticate(in *kmsg.SASLAuthenticateRequest, out *kmsg.S
 	err := refuse(kerr.IllegalSaslState, "SaslAuthenticate must directly follow SaslHandshake")
 	if r.login.state == awaitingToken {
 		err = r.authenticate(string(in.SASLAuthBytes))
+	} else if r.isAnonymous() {
+		err = errors.New(err.Error()) // Kafka does not answer an unexpected request before the login
 	}
 	if err != nil && !errors.As(err, new(*refusal)) {
 		r.socket.Close() // clients give up after any error in this response, but reconnect after a lost connection

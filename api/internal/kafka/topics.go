@@ -40,9 +40,18 @@ func (r *request) configure(args db.ConfigureTopicParams, changes []settingChang
 	return row, refusalOf(row.Error, row.Message)
 }
 
+func (r *request) describeTopic(name string) (row db.TopicRow, err error) {
+	err = r.read(func(ctx context.Context, q db.Querier) (err error) {
+		row, err = q.DescribeTopic(ctx, lookupName(name), r.tenant())
+		return err
+	})
+	return row, err
+}
+
 // createTopics accepts any replication factor, because PostgreSQL replicates the data.
 func (r *request) createTopics(in *kmsg.CreateTopicsRequest, out *kmsg.CreateTopicsResponse) error {
-	for _, topic := range in.Topics {
+	topics, repeated := distinct(in.Topics, func(t kmsg.CreateTopicsRequestTopic) string { return t.Topic })
+	for _, topic := range topics {
 		args := db.ConfigureTopicParams{Topic: topic.Topic, CreateNew: true, DryRun: in.ValidateOnly}
 		if len(topic.ReplicaAssignment) > 0 {
 			args.Partitions = new(int32(len(topic.ReplicaAssignment)))
@@ -54,7 +63,13 @@ func (r *request) createTopics(in *kmsg.CreateTopicsRequest, out *kmsg.CreateTop
 			changes = append(changes, settingChange{Name: config.Name, Value: config.Value})
 		}
 		result := kmsg.NewCreateTopicsResponseTopic()
-		row, err := r.configure(args, changes)
+		var row db.TopicRow
+		err := checkAssignment(topic)
+		if repeated[topic.Topic] {
+			err = errRepeated
+		} else if err == nil {
+			row, err = r.configure(args, changes)
+		}
 		result.Topic = topic.Topic
 		if result.ErrorCode, result.ErrorMessage = r.describe(err, topic.Topic); err == nil {
 			result.TopicID, result.NumPartitions, result.ReplicationFactor = row.TopicID, row.Partitions, 1
@@ -67,9 +82,42 @@ func (r *request) createTopics(in *kmsg.CreateTopicsRequest, out *kmsg.CreateTop
 	return nil
 }
 
+// checkAssignment checks the partitions that a new topic assigns to brokers. The brokers themselves are ignored.
+func checkAssignment(topic kmsg.CreateTopicsRequestTopic) error {
+	seen := make([]bool, len(topic.ReplicaAssignment))
+	for _, p := range topic.ReplicaAssignment {
+		switch {
+		case topic.NumPartitions != -1 || topic.ReplicationFactor != -1:
+			return refuse(kerr.InvalidRequest, "with an assignment, the number of partitions and the replication factor must be -1")
+		case p.Partition < 0 || int(p.Partition) >= len(seen) || seen[p.Partition]:
+			return refuse(kerr.InvalidReplicaAssignment, "the assignment must have each partition from 0 to %d once", len(seen)-1)
+		}
+		seen[p.Partition] = true
+	}
+	return nil
+}
+
+// checkAddedAssignment checks that an assignment, if there is one, has an element for each new partition.
+func (r *request) checkAddedAssignment(topic kmsg.CreatePartitionsRequestTopic) error {
+	if len(topic.Assignment) == 0 {
+		return nil
+	}
+	row, err := r.describeTopic(topic.Topic)
+	if added := int(topic.Count) - int(row.Partitions); err == nil && row.Error == nil && added > 0 && added != len(topic.Assignment) {
+		return refuse(kerr.InvalidReplicaAssignment, "the assignment must have an element for each of the %d new partitions", added)
+	}
+	return err
+}
+
 func (r *request) createPartitions(in *kmsg.CreatePartitionsRequest, out *kmsg.CreatePartitionsResponse) error {
-	for _, topic := range in.Topics {
-		_, err := r.configure(db.ConfigureTopicParams{Topic: topic.Topic, Partitions: &topic.Count, DryRun: in.ValidateOnly}, nil)
+	topics, repeated := distinct(in.Topics, func(t kmsg.CreatePartitionsRequestTopic) string { return t.Topic })
+	for _, topic := range topics {
+		err := r.checkAddedAssignment(topic)
+		if repeated[topic.Topic] {
+			err = errRepeated
+		} else if err == nil {
+			_, err = r.configure(db.ConfigureTopicParams{Topic: topic.Topic, Partitions: &topic.Count, DryRun: in.ValidateOnly}, nil)
+		}
 		code, message := r.describe(err, topic.Topic)
 		out.Topics = append(out.Topics, kmsg.CreatePartitionsResponseTopic{Topic: topic.Topic, ErrorCode: code, ErrorMessage: message})
 	}
@@ -77,12 +125,16 @@ func (r *request) createPartitions(in *kmsg.CreatePartitionsRequest, out *kmsg.C
 }
 
 func (r *request) deleteTopics(in *kmsg.DeleteTopicsRequest, out *kmsg.DeleteTopicsResponse) error {
-	for _, topic := range in.TopicNames {
+	topics, repeated := distinct(in.TopicNames, itself)
+	for _, topic := range topics {
 		var row db.TopicRow
-		err := r.call(func(ctx context.Context, q db.Querier) (err error) {
-			row, err = q.DeleteTopic(ctx, lookupName(topic), r.tenant())
-			return err
-		})
+		err := errRepeated
+		if !repeated[topic] {
+			err = r.call(func(ctx context.Context, q db.Querier) (err error) {
+				row, err = q.DeleteTopic(ctx, lookupName(topic), r.tenant())
+				return err
+			})
+		}
 		if err == nil {
 			err = refusalOf(row.Error, row.Message)
 		}

@@ -28,7 +28,8 @@ BEGIN
     IF p_create AND r_out.error IS NULL THEN
         r_out.error := 'TOPIC_ALREADY_EXISTS';
         r_out.message := format('Topic %L already exists.', p_topic); -- Kafka's words, which tools look for
-    ELSIF r_out.error = 'UNKNOWN_TOPIC_OR_PARTITION' AND NOT queen._is_topic_name(p_topic) THEN
+    ELSIF r_out.error = 'UNKNOWN_TOPIC_OR_PARTITION' AND NOT queen._is_topic_name(p_topic)
+          AND (p_create OR p_partitions IS NULL) THEN -- for CreatePartitions, Kafka does not check the name
         r_out.error := 'INVALID_TOPIC_EXCEPTION';
         r_out.message := 'the name of a topic must be 1 to 249 ASCII letters, digits, dots, underscores or hyphens';
     ELSIF r_out.error IS NULL OR p_create AND r_out.error = 'UNKNOWN_TOPIC_OR_PARTITION'

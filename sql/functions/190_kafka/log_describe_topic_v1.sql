@@ -12,7 +12,8 @@ BEGIN
             'isDefault', s.value = s.default_value AND (q.kafka_settings ? s.name) IS NOT TRUE) ORDER BY s.name)
         FROM queen.queues q CROSS JOIN LATERAL queen._topic_settings(q) s
         WHERE q.id = t.topic_id AND t.error IS NULL
-    ), t.error, t.message
+    ), CASE WHEN t.error IS NOT NULL AND NOT queen._is_topic_name(p_topic) THEN 'INVALID_TOPIC_EXCEPTION'
+        ELSE t.error END, t.message
     FROM queen._topic_row(queen._tenant(p_tenant_id), p_topic) t;
 END $$;
 COMMENT ON FUNCTION queen.log_describe_topic_v1(text, uuid) IS 'Returns a Kafka topic with its settings.';

@@ -1,51 +1,54 @@
 -- Returns the settings of a topic, with Kafka's names and types. The first five are queue options, and
 -- max.message.bytes limits a batch. The others are only stored, because Kafka Connect and Kafka Streams send them.
 CREATE OR REPLACE FUNCTION queen._topic_settings(r_queue queen.queues)
-RETURNS TABLE (name text, type text, default_value text, value text, is_option boolean, pattern text)
+RETURNS TABLE (name text, type text, default_value text, value text, is_option boolean, pattern text, bounds numrange)
 LANGUAGE sql STABLE AS $$
     SELECT s.name, s.type, s.default_value, coalesce(s.option, r_queue.kafka_settings ->> s.name, s.default_value),
            s.option IS NOT NULL,
            coalesce(s.pattern, CASE s.type WHEN 'boolean' THEN 'true|false' WHEN 'double' THEN '[01]?[.]?[0-9]+'
-               WHEN 'list' THEN '.*' ELSE '-?[0-9]{1,19}' END)
+               WHEN 'list' THEN '.*' ELSE '-?[0-9]{1,19}' END),
+           coalesce(s.bounds::numrange, '(,)') * CASE s.type WHEN 'int' THEN '[-2147483648,2147483647]'
+               ELSE '[-9223372036854775808,9223372036854775807]' END::numrange
     FROM (VALUES
-        ('cleanup.policy', 'list', 'delete', 'delete|compact|compact,delete|delete,compact', r_queue.cleanup_policy),
-        ('delete.retention.ms', 'long', '86400000', '[0-9]{1,19}',
+        ('cleanup.policy', 'list', 'delete', 'delete|compact|compact,delete|delete,compact', NULL,
+            r_queue.cleanup_policy),
+        ('delete.retention.ms', 'long', '86400000', NULL, '[0,)',
             (r_queue.delete_retention_seconds * 1000::bigint)::text),
-        ('min.compaction.lag.ms', 'long', '0', '[0-9]{1,19}',
+        ('min.compaction.lag.ms', 'long', '0', NULL, '[0,)',
             (r_queue.min_compaction_lag_seconds * 1000::bigint)::text),
-        ('retention.bytes', 'long', '-1', NULL, CASE WHEN r_queue.retention_enabled AND r_queue.retention_bytes > 0
-            THEN r_queue.retention_bytes ELSE -1 END::text),
-        ('retention.ms', 'long', '-1', '-1|[0-9]{1,19}', CASE WHEN r_queue.retention_enabled
+        ('retention.bytes', 'long', '-1', NULL, NULL, CASE WHEN r_queue.retention_enabled
+            AND r_queue.retention_bytes > 0 THEN r_queue.retention_bytes ELSE -1 END::text),
+        ('retention.ms', 'long', '-1', NULL, '[-1,)', CASE WHEN r_queue.retention_enabled
             AND r_queue.retention_seconds > 0 THEN r_queue.retention_seconds * 1000::bigint ELSE -1 END::text),
-        ('max.message.bytes', 'int', '1048588', '[0-9]{1,10}', NULL),
-        ('compression.gzip.level', 'int', '-1', NULL, NULL),
-        ('compression.lz4.level', 'int', '9', NULL, NULL),
-        ('compression.type', 'string', 'producer', 'producer|uncompressed|gzip|snappy|lz4|zstd', NULL),
-        ('compression.zstd.level', 'int', '3', NULL, NULL),
-        ('file.delete.delay.ms', 'long', '60000', NULL, NULL),
-        ('flush.messages', 'long', '9223372036854775807', NULL, NULL),
-        ('flush.ms', 'long', '9223372036854775807', NULL, NULL),
-        ('follower.replication.throttled.replicas', 'list', '', NULL, NULL),
-        ('index.interval.bytes', 'int', '4096', NULL, NULL),
-        ('leader.replication.throttled.replicas', 'list', '', NULL, NULL),
-        ('local.retention.bytes', 'long', '-2', NULL, NULL),
-        ('local.retention.ms', 'long', '-2', NULL, NULL),
-        ('max.compaction.lag.ms', 'long', '9223372036854775807', NULL, NULL),
-        ('message.timestamp.after.max.ms', 'long', '9223372036854775807', NULL, NULL),
-        ('message.timestamp.before.max.ms', 'long', '9223372036854775807', NULL, NULL),
-        ('message.timestamp.type', 'string', 'CreateTime', 'CreateTime|LogAppendTime', NULL),
-        ('min.cleanable.dirty.ratio', 'double', '0.5', NULL, NULL),
-        ('min.insync.replicas', 'int', '1', NULL, NULL),
-        ('preallocate', 'boolean', 'false', NULL, NULL),
-        ('remote.log.copy.disable', 'boolean', 'false', NULL, NULL),
-        ('remote.log.delete.on.disable', 'boolean', 'false', NULL, NULL),
-        ('remote.storage.enable', 'boolean', 'false', NULL, NULL),
-        ('segment.bytes', 'int', '1073741824', NULL, NULL),
-        ('segment.index.bytes', 'int', '10485760', NULL, NULL),
-        ('segment.jitter.ms', 'long', '0', NULL, NULL),
-        ('segment.ms', 'long', '604800000', NULL, NULL),
-        ('unclean.leader.election.enable', 'boolean', 'false', NULL, NULL)
-    ) s (name, type, default_value, pattern, option)
+        ('max.message.bytes', 'int', '1048588', NULL, '[0,)', NULL),
+        ('compression.gzip.level', 'int', '-1', NULL, '[-1,9]', NULL),
+        ('compression.lz4.level', 'int', '9', NULL, '[1,17]', NULL),
+        ('compression.type', 'string', 'producer', 'producer|uncompressed|gzip|snappy|lz4|zstd', NULL, NULL),
+        ('compression.zstd.level', 'int', '3', NULL, '[-131072,22]', NULL),
+        ('file.delete.delay.ms', 'long', '60000', NULL, '[0,)', NULL),
+        ('flush.messages', 'long', '9223372036854775807', NULL, '[1,)', NULL),
+        ('flush.ms', 'long', '9223372036854775807', NULL, '[0,)', NULL),
+        ('follower.replication.throttled.replicas', 'list', '', NULL, NULL, NULL),
+        ('index.interval.bytes', 'int', '4096', NULL, '[0,)', NULL),
+        ('leader.replication.throttled.replicas', 'list', '', NULL, NULL, NULL),
+        ('local.retention.bytes', 'long', '-2', NULL, '[-2,)', NULL),
+        ('local.retention.ms', 'long', '-2', NULL, '[-2,)', NULL),
+        ('max.compaction.lag.ms', 'long', '9223372036854775807', NULL, '[1,)', NULL),
+        ('message.timestamp.after.max.ms', 'long', '9223372036854775807', NULL, '[0,)', NULL),
+        ('message.timestamp.before.max.ms', 'long', '9223372036854775807', NULL, '[0,)', NULL),
+        ('message.timestamp.type', 'string', 'CreateTime', 'CreateTime|LogAppendTime', NULL, NULL),
+        ('min.cleanable.dirty.ratio', 'double', '0.5', NULL, '[0,1]', NULL),
+        ('min.insync.replicas', 'int', '1', NULL, '[1,)', NULL),
+        ('preallocate', 'boolean', 'false', NULL, NULL, NULL),
+        ('remote.log.copy.disable', 'boolean', 'false', NULL, NULL, NULL),
+        ('remote.log.delete.on.disable', 'boolean', 'false', NULL, NULL, NULL),
+        ('remote.storage.enable', 'boolean', 'false', NULL, NULL, NULL),
+        ('segment.bytes', 'int', '1073741824', NULL, '[1048576,)', NULL),
+        ('segment.index.bytes', 'int', '10485760', NULL, '[4,)', NULL),
+        ('segment.jitter.ms', 'long', '0', NULL, '[0,)', NULL),
+        ('segment.ms', 'long', '604800000', NULL, '[1,)', NULL),
+        ('unclean.leader.election.enable', 'boolean', 'false', NULL, NULL, NULL)
+    ) s (name, type, default_value, pattern, bounds, option)
 $$;
 REVOKE ALL ON FUNCTION queen._topic_settings(queen.queues) FROM PUBLIC;
 
@@ -74,19 +77,19 @@ BEGIN
         IF NOT FOUND THEN
             PERFORM queen._raise('QN400', format('%s is not a setting of a topic', to_json(r_change.name)), 'settings');
         END IF;
+        v_value := regexp_replace(btrim(r_change.value), ' *, *', ',', 'g');
         v_value := CASE
             WHEN r_change.operation = 1 THEN r_setting.default_value
-            WHEN r_change.operation = 0 THEN replace(r_change.value, ' ', '')
+            WHEN r_change.operation = 0 AND r_setting.type = 'boolean' THEN lower(v_value COLLATE "C")
+            WHEN r_change.operation = 0 THEN v_value
             WHEN r_change.operation IN (2, 3) AND r_setting.type = 'list' THEN array_to_string(ARRAY(
-                SELECT DISTINCT e
-                FROM string_to_table(r_setting.value || ',' || replace(r_change.value, ' ', ''), ',') e
-                WHERE e <> ''
-                  AND (r_change.operation = 2 OR e <> ALL (string_to_array(replace(r_change.value, ' ', ''), ',')))
+                SELECT DISTINCT e FROM string_to_table(r_setting.value || ',' || v_value, ',') e
+                WHERE e <> '' AND (r_change.operation = 2 OR e <> ALL (string_to_array(v_value, ',')))
                 ORDER BY e), ',')
         END;
         IF (CASE WHEN (v_value ~ ('^(' || r_setting.pattern || ')$')) IS NOT TRUE THEN true
-            WHEN r_setting.type = 'int' THEN abs(v_value::numeric) > 2147483647
-            WHEN r_setting.type = 'long' THEN abs(v_value::numeric) > 9223372036854775807 END) THEN
+            WHEN r_setting.type IN ('int', 'long', 'double')
+                THEN NOT v_value::numeric <@ r_setting.bounds END) THEN
             PERFORM queen._raise('QN400', format('%s is not a valid value for %s', coalesce(to_json(v_value), 'null'),
                 r_change.name), 'settings');
         ELSIF r_setting.is_option THEN

@@ -86,7 +86,7 @@ func accessCases() []accessCase {
 		{&kmsg.OffsetDeleteRequest{Group: "g"}, nil, "GROUP_ID_NOT_FOUND"},
 		{&kmsg.DeleteGroupsRequest{Version: 2, Groups: []string{"g"}}, nil, "GROUP_ID_NOT_FOUND"},
 		{joinRequest(7), managers, "MEMBER_ID_REQUIRED"},
-		{&kmsg.SyncGroupRequest{Version: 5, Group: "g"}, managers, "UNKNOWN_MEMBER_ID"},
+		{&kmsg.SyncGroupRequest{Version: 5, Group: "g", ProtocolType: new("consumer"), Protocol: new("range")}, managers, "UNKNOWN_MEMBER_ID"},
 		{&kmsg.HeartbeatRequest{Version: 4, Group: "g"}, managers, "UNKNOWN_MEMBER_ID"},
 		{&kmsg.LeaveGroupRequest{Version: 2, Group: "g"}, managers, "UNKNOWN_MEMBER_ID"},
 		{&kmsg.DeleteRecordsRequest{Version: 2, Topics: []kmsg.DeleteRecordsRequestTopic{{Topic: "t", Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{}}}}}, nil, unknown},
