@@ -6,7 +6,41 @@ type difference struct {
 	request, line string
 }
 
+// These match the fields that follow from whether a batch was stored, or a topic created.
+const (
+	stored  = `|\.BaseOffset: Kafka -1, Regent 0$|\.ErrorRecords\[\]\+?(\.RelativeOffset)?: Kafka \w+, Regent $`
+	refused = `|\.BaseOffset: Kafka 0, Regent -1$`
+	created = `|\.(Configs\[[a-z0-9.]+\]|NumPartitions|ReplicationFactor|TopicID): `
+)
+
+func code(kafka, regent string) string {
+	return `\.ErrorCode: Kafka ` + kafka + `, Regent ` + regent + `$`
+}
+
 var accepted = []difference{
-	{"failover", "Metadata|ListOffsets", `LeaderEpoch: Kafka 0, Regent -1$`},
+	{"transactions", "FindCoordinator of a transaction", code("COORDINATOR_NOT_AVAILABLE", "TRANSACTIONAL_ID_AUTHORIZATION_FAILED")},
+	{"transactions", "Produce with a transaction", code("TRANSACTIONAL_ID_AUTHORIZATION_FAILED", "INVALID_RECORD")},
 	{"other protocols", "ApiVersions", `^\.(ApiKeys\[\d+\](: Kafka present, Regent $|\.MaxVersion)|SupportedFeatures|FinalizedFeatures)`},
+	{"other protocols", `\w+ with operations`, `AuthorizedOperations: Kafka \d+, Regent -2147483648$`},
+	{"durability", "CreateTopics with (three replicas|invalid numbers)", code("INVALID_REPLICATION_FACTOR", "NONE") + `|^\.Topics\[r(3|0|-2)\](` + created[1:] + `)`},
+	{"failover", "Metadata|ListOffsets", `LeaderEpoch: Kafka 0, Regent -1$`},
+	{"limits", "CreateTopics with 1,025 partitions", code("NONE", "INVALID_PARTITIONS") + created},
+	{"first sequence", "Produce beginning late", code("NONE", "OUT_OF_ORDER_SEQUENCE_NUMBER") + refused},
+	{"time", "ListOffsets by a time before the first", `\[0\]\.Timestamp: Kafka 1000, Regent \d{13}$`},
+	{"time", "ListOffsets by a time between", `\.Offset: Kafka -1, Regent 0$|\.Timestamp: Kafka -1, Regent \d{13}$`},
+	{"time", "Produce from the future", code("INVALID_TIMESTAMP", "NONE") + stored},
+	{"time", "DescribeConfigs|CreateTopics", `\[message\.timestamp\.after\.max\.ms\]\.Value: Kafka 3600000, Regent 9223372036854775807$`},
+	{"fetches", "Fetch opening a session", `^\.SessionID: Kafka \d+, Regent 0$`},
+	{"compaction", "Produce without a key to a compacted topic", code("INVALID_RECORD", "NONE") + stored},
+	{"deleting records", "DeleteRecords within a batch", `\.LowWatermark: Kafka 4, Regent 3$`},
+	{"new topics", "Metadata that creates a topic", code("UNKNOWN_TOPIC_OR_PARTITION", "NONE") + `|\.Partitions\[[0-3]\]: Kafka , Regent present$|\.TopicID: `},
+	{"broker", "DescribeConfigs|CreateTopics", `\[(min\.insync\.replicas|retention\.ms)\]\.Source: Kafka (3|4|DYNAMIC_DEFAULT_BROKER_CONFIG), Regent (5|DEFAULT_CONFIG)$`},
+	{"broker", "DescribeLogDirs", `\.(Total|Usable)Bytes: Kafka \d+, Regent -1$`},
+	{"group ids", "(OffsetCommit of a stranger|DeleteGroups) in a group without a name", code("(ILLEGAL_GENERATION|GROUP_ID_NOT_FOUND)", "INVALID_GROUP_ID")},
+	{"commits", "OffsetCommit (beyond the end|of a negative offset)", code("NONE", "OFFSET_OUT_OF_RANGE")},
+	{"rebalances", "SyncGroup during a rebalance", code("REBALANCE_IN_PROGRESS", "NONE") + `|^\.MemberAssignment: Kafka \[\], Regent \[0 0\]$|^\.Protocol(Type)?: Kafka null, Regent (range|consumer)$`},
+	{"malformed requests", "Produce with (damaged|an unknown codec)", code("UNKNOWN_SERVER_ERROR", "CORRUPT_MESSAGE")},
+	{"malformed requests", "IncrementalAlterConfigs with an unknown operation", code("UNKNOWN_SERVER_ERROR", "INVALID_CONFIG")},
+	{"malformed requests", "Produce with a gap in the offsets", code("NONE", "INVALID_RECORD") + refused},
+	{"malformed requests", "Produce with (damaged|an unknown codec|no records|no sequence|control|a first offset|a wrong last|too few|too many|a gap)", `\.LogStartOffset: Kafka 0, Regent -1$`},
 }

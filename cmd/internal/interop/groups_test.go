@@ -29,7 +29,7 @@ func (s *session) join(label string, request *kmsg.JoinGroupRequest) *kmsg.JoinG
 }
 
 func syncGroup(group, member string, generation int32, assigned ...string) *kmsg.SyncGroupRequest {
-	request := &kmsg.SyncGroupRequest{Group: group, MemberID: member, Generation: generation}
+	request := &kmsg.SyncGroupRequest{Group: group, MemberID: member, Generation: generation, ProtocolType: new("consumer"), Protocol: new("range")}
 	for i, id := range assigned {
 		request.GroupAssignment = append(request.GroupAssignment, kmsg.SyncGroupRequestGroupAssignment{MemberID: id, MemberAssignment: []byte{0, byte(i)}})
 	}
@@ -102,8 +102,10 @@ func membership(s *session) {
 	s.ask("of another generation", syncGroup(g, a, 2, a))
 	s.ask("of the leader", syncGroup(g, a, 1, a, "stranger"))
 	other := syncGroup(g, a, 1)
-	other.ProtocolType, other.Protocol = new("consumer"), new("other")
+	other.Protocol = new("other")
 	s.ask("with another protocol", other)
+	other.Protocol = nil
+	s.ask("without a protocol", other)
 	s.ask("again", syncGroup(g, a, 1))
 	s.ask("plain", heartbeat(g, a, 1))
 	s.ask("of another generation", heartbeat(g, a, 0))
@@ -157,9 +159,12 @@ func staticMembership(s *session) {
 	old := s.join("first", request).MemberID
 	s.ask("first", syncGroup(g, old, 1, old))
 	restarted := s.join("after a restart", request)
-	s.ask("after a restart", &kmsg.SyncGroupRequest{Group: g, MemberID: restarted.MemberID, InstanceID: instance, Generation: restarted.Generation})
+	sync := syncGroup(g, restarted.MemberID, restarted.Generation)
+	sync.InstanceID = instance
+	s.ask("after a restart", sync)
+	sync.MemberID = old
 	s.ask("when fenced", &kmsg.HeartbeatRequest{Group: g, MemberID: old, InstanceID: instance, Generation: 1})
-	s.ask("when fenced", &kmsg.SyncGroupRequest{Group: g, MemberID: old, InstanceID: instance, Generation: 1})
+	s.ask("when fenced", sync)
 	request.MemberID = old
 	s.ask("when fenced", request)
 	s.ask("with an instance", describeGroups(g))

@@ -115,7 +115,7 @@ var usedPorts atomic.Int32
 // freeAddress returns a port below those that the kernel assigns, so that no connection takes it before it is used.
 func freeAddress() string {
 	for {
-		address := fmt.Sprint("127.0.0.1:", 27000+(os.Getpid()*10+int(usedPorts.Add(1)))%1000)
+		address := fmt.Sprint("127.0.0.1:", 23500+(os.Getpid()*10+int(usedPorts.Add(1)))%500)
 		if listener, err := net.Listen("tcp", address); err == nil && listener.Close() == nil {
 			return address
 		}

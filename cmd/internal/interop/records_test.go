@@ -95,11 +95,11 @@ func batches(s *session) {
 		batch []byte
 	}
 	changed := func(label string, change batchChange) bad { return bad{label, encode(change, "1", "2")} }
+	// Null records are missing here, because Apache Kafka never answers them.
 	for _, c := range []bad{
-		{"null", nil}, {"empty", []byte{}}, {"a few bytes", good[:5]}, {"half a header", good[:30]}, {"cut short", good[:len(good)-1]},
+		{"empty", []byte{}}, {"a few bytes", good[:5]}, {"half a header", good[:30]}, {"cut short", good[:len(good)-1]},
 		{"two batches", slices.Concat(good, good)}, {"a wrong checksum", slices.Concat(good[:len(good)-2], []byte{'3', 0})},
 		{"no records", encode(plain)}, {"too large", encode(plain, strings.Repeat("x", 2000))},
-		{"a gap in the offsets", encodeRecords(plain, kmsg.Record{}, kmsg.Record{OffsetDelta: 2})},
 		changed("format 1", func(b *kmsg.RecordBatch) { b.Magic = 1 }),
 		changed("format 3", func(b *kmsg.RecordBatch) { b.Magic = 3 }),
 		changed("an unknown codec", func(b *kmsg.RecordBatch) { b.Attributes = 7 }),
@@ -127,13 +127,15 @@ func batches(s *session) {
 	request.Acks = 0
 	s.send(request)
 	request = produce(t, 0, good)
-	request.Topics[0].Partitions = append(request.Topics[0].Partitions, produce(t, 1, nil).Topics[0].Partitions[0], produce(t, 9, good).Topics[0].Partitions[0])
+	request.Topics[0].Partitions = append(request.Topics[0].Partitions, produce(t, 1, []byte{}).Topics[0].Partitions[0], produce(t, 9, good).Topics[0].Partitions[0])
 	s.ask("with good and bad partitions", request)
 	s.ask("of all that was stored", fetch(t, 0, 0, 1))
 	request = produce(s.name("unknown"), 0, good)
 	request.Acks = 0
 	s.ask("failing without acks", request)
 
+	// Only one of the brokers stores each of these, so no other request may depend on them.
+	s.ask("with a gap in the offsets", produce(t, 1, encodeRecords(plain, kmsg.Record{}, kmsg.Record{OffsetDelta: 2})))
 	s.ask("from the future", produce(t, 2, encode(func(b *kmsg.RecordBatch) { b.FirstTimestamp, b.MaxTimestamp = 1<<42, 1<<42 }, "1")))
 	s.ask("without a key to a compacted topic", produce(s.topic("compacted", 1, "cleanup.policy=compact"), 0, good))
 }

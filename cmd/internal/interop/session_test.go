@@ -135,6 +135,8 @@ func (s *session) flatten(fields map[string]string, path, name string, v reflect
 			s.members = append(s.members, v.String())
 		}
 		fields[path] = fmt.Sprint("member ", slices.Index(s.members, v.String()))
+	case name == "SupportedMechanisms":
+		fields[path] = fmt.Sprint(slices.Sorted(slices.Values(value.([]string))))
 	case name == "RecordBatches":
 		// Clients see records, however they are divided into batches. A null set of records is an error to some.
 		p, _ := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{}, &kmsg.FetchResponseTopicPartition{RecordBatches: v.Bytes()},

@@ -185,6 +185,10 @@ func settings(s *session) {
 		"retention.ms=9223372036854775807", "retention.ms=9223372036854775808", "retention.bytes=-5", "delete.retention.ms=-1",
 		"cleanup.policy=never", "cleanup.policy=delete, compact", "max.message.bytes=-1", "max.message.bytes=2147483648",
 		"compression.type=brotli", "preallocate=TRUE", "preallocate=1", "min.cleanable.dirty.ratio=0.01", "min.insync.replicas=0", "segment.bytes=1",
+		"segment.bytes=1048576", "segment.ms=0", "segment.jitter.ms=-1", "segment.index.bytes=3", "flush.messages=0", "flush.ms=-1",
+		"min.cleanable.dirty.ratio=1.5", "compression.gzip.level=10", "compression.lz4.level=0", "compression.zstd.level=23",
+		"local.retention.ms=-3", "local.retention.bytes=-3", "max.compaction.lag.ms=0", "index.interval.bytes=-1",
+		"file.delete.delay.ms=-1", "message.timestamp.after.max.ms=-1", "message.timestamp.before.max.ms=-1",
 	} {
 		alter("validating "+setting, true, changes(t, 0, setting))
 	}
