@@ -6,4 +6,5 @@ export default [
   js.configs.recommended,
   ...typescript.configs.recommendedTypeChecked,
   { languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: process.cwd() } } },
+  { files: ['client.mjs'], ...typescript.configs.disableTypeChecked }, // kafkajs is installed only by make test-kafka
 ];

@@ -28,7 +28,7 @@ def produce() -> None:
     for codec, rows in groupby((line.split() for line in sys.stdin), lambda row: row[0]):
         producer = Producer(settings | {"compression.type": codec})
         for _, key, value in rows:
-            producer.produce(topic, value, key, on_delivery=lambda error, _: error and sys.exit(str(error)))
+            producer.produce(topic, value, key, on_delivery=lambda error, _: sys.exit(str(error)) if error else None)
         producer.flush()
 
 
