@@ -158,7 +158,8 @@ func (rr *recordReader) eachMember(object *string, visit func(name, value string
 	rr.text.Reset()
 	rr.text.WriteString(*object)
 	rr.decoder.Reset(&rr.text, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
-	token, err := rr.decoder.ReadToken()
+	var token jsontext.Token
+	_, err := rr.decoder.ReadToken() // the opening brace
 	for err == nil && rr.decoder.PeekKind() == '"' {
 		if token, err = rr.decoder.ReadToken(); err == nil {
 			name := token.String()
