@@ -52,6 +52,18 @@ func serveOn(t *testing.T, change func(*api.Config)) (url string) {
 // serveBehind starts a server whose requests pass through proxy.
 func serveBehind(t *testing.T, change func(*api.Config), proxy func(http.Handler, http.ResponseWriter, *http.Request)) (url string) {
 	t.Helper()
+	server := startServer(t, change)
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { proxy(server.Handler(), w, r) }))
+	t.Cleanup(func() {
+		web.CloseClientConnections()
+		web.Close()
+	})
+	return web.URL
+}
+
+// startServer starts a server without a listener.
+func startServer(t *testing.T, change func(*api.Config)) *api.Server {
+	t.Helper()
 	cfg := api.DefaultConfig()
 	change(&cfg)
 	pool, err := api.OpenPool(context.Background(), cfg)
@@ -59,16 +71,13 @@ func serveBehind(t *testing.T, change func(*api.Config), proxy func(http.Handler
 	server, err := api.New(cfg, pool, nil)
 	require.NoError(t, err)
 	server.Start(context.Background())
-	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { proxy(server.Handler(), w, r) }))
 	t.Cleanup(func() {
-		web.CloseClientConnections()
-		web.Close()
 		ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 		defer cancel()
 		require.NoError(t, server.Stop(ctx))
 		pool.Close()
 	})
-	return web.URL
+	return server
 }
 
 // regentCommand builds the regent command once, and returns its path.

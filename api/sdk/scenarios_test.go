@@ -253,7 +253,7 @@ func (f *fixture) requireDelays(want ...int) {
 func TestScenarios(t *testing.T) {
 	t.Parallel()
 	for _, scenario := range slices.Concat(scenarios, leaseScenarios, deliveryScenarios, inputScenarios, handlerScenarios, transactionScenarios,
-		controlScenarios, blameScenarios, supervisorScenarios) {
+		controlScenarios, blameScenarios, supervisorScenarios, bytesScenarios) {
 		for _, l := range languages {
 			t.Run(scenario.name+"/"+l.name, func(t *testing.T) {
 				t.Parallel()

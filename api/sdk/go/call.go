@@ -71,7 +71,10 @@ func receive[R any](r *http.Response, err error) (result R, _ error) {
 	if err := jsonv2.Unmarshal(body, &result, storedJSON); err != nil {
 		return result, fmt.Errorf("decode response: %w", err)
 	}
-	return result, nil
+	if popped, ok := any(&result).(*rest.PopResponse); ok {
+		err = restoreWhitespace(popped.Messages, body)
+	}
+	return result, err
 }
 
 // readBody returns the body of a successful response, and an error for any other.

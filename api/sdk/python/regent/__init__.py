@@ -14,6 +14,7 @@ from . import _fork, _http, _push, _steps, _transaction
 from ._abandon import HandlersAbandoned
 from ._async_client import AsyncRegent
 from ._batcher import Batcher
+from ._bytes import encode_bytes, key_bytes, value_bytes
 from ._http import check
 from ._calls import Calls
 from ._embed import URL, ChildTransport, ClientOptions
@@ -46,7 +47,7 @@ __all__ = [
     "RolledBack", "Schedules", "AsyncSchedules",
     "Queue", "AsyncQueue", "Group", "AsyncGroup", "ConfigureOptions", "Delivery", "Outgoing", "HandlerTimeout",
     "Postpone", "RetryAfter", "DatabaseTransaction", "AsyncDatabaseTransaction", "Scheduled", "HandlersAbandoned",
-    "Worker", "AsyncWorker", "StopForced",
+    "Worker", "AsyncWorker", "StopForced", "encode_bytes", "key_bytes", "value_bytes",
 ]
 
 

@@ -1,12 +1,24 @@
 """Decodes a pop response so that one undecodable payload does not affect the others."""
 
+import functools
 import json
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 _TOKEN = re.compile(rb'"data":|"(?:[^"\\]++|\\.)*+"|[][{},]')
 _MESSAGE_DEPTH = 3  # {"messages": [{
+
+
+class KafkaHeaders(dict[str, str]):
+    """The headers of a JSON value from a Kafka producer, through which value_bytes finds its text in the response."""
+
+    __slots__ = ("index", "payloads")
+    index: int
+    payloads: Callable[[], list[bytes]]
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return dict, (dict(self),)  # a copy must not take the whole response with it
 
 
 def decode_pop(content: bytes) -> dict[str, Any]:
@@ -21,7 +33,18 @@ def decode_pop(content: bytes) -> dict[str, Any]:
         body = json.loads(b"null".join(parts[::2]))
         for message, payload in zip(body["messages"], parts[1::2], strict=True):
             message["data"] = _decode_payload(payload)
+    if b'"regent-timestamp"' in content:  # every message of a Kafka producer has this header
+        _keep_payloads(body["messages"], content)
     return body
+
+
+def _keep_payloads(messages: list[dict[str, Any]], content: bytes) -> None:
+    payloads = functools.cache(lambda: list(_split_at_payloads(content))[1::2])
+    for index, message in enumerate(messages):
+        headers = message.get("headers", ())
+        if "regent-timestamp" in headers and "regent-encoding" not in headers:
+            kept = message["headers"] = KafkaHeaders(headers)
+            kept.index, kept.payloads = index, payloads
 
 
 def _decode_payload(payload: bytes) -> Any:

@@ -14,6 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Any
 
+from bytes_programs import BYTES_PROGRAMS
 from input_programs import INPUT_PROGRAMS
 from middleware import client_options
 from programs import PROGRAMS
@@ -173,7 +174,8 @@ def show(results: list[regent.Pushed]) -> None:
 
 
 async def run_program(client: Regent | AsyncRegent) -> None:
-    await (PROGRAMS | INPUT_PROGRAMS | {"registrations": registrations})[CONFIG["program"]](client, CONFIG)
+    programs = PROGRAMS | INPUT_PROGRAMS | BYTES_PROGRAMS | {"registrations": registrations}
+    await programs[CONFIG["program"]](client, CONFIG)
 
 
 def main() -> None:

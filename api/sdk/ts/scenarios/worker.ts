@@ -5,6 +5,7 @@ import {
   DeadLetter, Postpone, pushInTransaction, Regent, RetryAfter, Transaction,
   type BatchHandler, type ConsumeHandler, type ConsumeOptions, type HandlerMiddleware, type Item, type PushMiddleware,
 } from '../src/index.js';
+import { bytesPrograms } from './bytes-programs.js';
 import { inputPrograms } from './input-programs.js';
 import { outcome, programs, say } from './programs.js';
 import { registrations, runSeveral } from './several.js';
@@ -117,7 +118,7 @@ async function pushInTransactions(dsn: string): Promise<void> {
   await client.end();
 }
 
-const allPrograms: typeof programs = { ...programs, ...inputPrograms, registrations };
+const allPrograms: typeof programs = { ...programs, ...inputPrograms, ...bytesPrograms, registrations };
 if (config.program) await allPrograms[config.program](regent, config);
 else if (config.dsn) await pushInTransactions(config.dsn);
 else if (config.callers) await pushConcurrently(config.callers, config.rounds);

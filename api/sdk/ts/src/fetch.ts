@@ -1,9 +1,9 @@
 import { gate } from './alone.js';
 import { HOLD_MS } from './controls.js';
 import { check } from './errors.js';
-import { popQueue } from './gen/sdk.gen.js';
 import type { PopResponse } from './gen/types.gen.js';
 import { Lease } from './lease.js';
+import { pop } from './pop.js';
 import { bounded, RESPONSE_TIMEOUT_MS, sleep } from './retry.js';
 import { Signal } from './waiting.js';
 import type { Worker } from './worker.js';
@@ -121,7 +121,7 @@ export class Fetcher {
       bounded(limits, async (signal) => {
         await caller.guardSlashes({ queue }, signal);
         sent = performance.now();
-        return check(await popQueue({ client, path: { queue }, query, signal }));
+        return check(await pop({ client, path: { queue }, query, signal }));
       }),
     );
     const popped: Partial<PopResponse> = response ?? {};

@@ -30,6 +30,7 @@ export type * from './gen/types.gen.js';
 export { HandlersAbandoned } from './abandon.js';
 export type { TransactionHandle } from './adapters.js';
 export { Batcher } from './batcher.js';
+export { encodeBytes, keyBytes, valueBytes } from './bytes.js';
 export type { Delivered } from './calls.js';
 export type { BatchHandler, ConsumeHandler, ConsumeOptions, Handler, WorkerOptions } from './consumer.js';
 export { check, DeadLetter, LeaseLost, RegentError, RolledBack } from './errors.js';

@@ -2,9 +2,10 @@ import type { Caller } from './caller.js';
 import { defaultName, requireFunction, type ConsumeOptions } from './consumer.js';
 import { checked } from './encoding.js';
 import { RolledBack } from './errors.js';
-import { commitStreamCycle, getStreamState, listStreamPartitions, popQueue, registerStreamQuery } from './gen/sdk.gen.js';
+import { commitStreamCycle, getStreamState, listStreamPartitions, registerStreamQuery } from './gen/sdk.gen.js';
 import type { StreamCycleRequest, StreamPartition, StreamPushItem, StreamStateOp } from './gen/types.gen.js';
 import { sending } from './headers.js';
+import { pop } from './pop.js';
 import type { Item, Message } from './index.js';
 import { pushItems } from './items.js';
 import { checkNumbers, fromText } from './numbers.js';
@@ -115,7 +116,7 @@ export class Stream<T, S> {
       consumerGroup: this.group, subscriptionMode: 'all', partitions: 1, batch, worker: defaultName(),
       wait: waitMs > 0, timeout: Math.ceil(waitMs), leaseSeconds: Math.ceil(leaseMs / 1000),
     };
-    const popped = await this.caller.read((client) => popQueue({ client, path: { queue: this.source }, query }), fromText(waitMs));
+    const popped = await this.caller.read((client) => pop({ client, path: { queue: this.source }, query }), fromText(waitMs));
     if (!popped || !popped.messages?.length) return undefined;
     const messages = popped.messages.map(({ data, ...message }, i) => ({ ...message, value: data as T, attempt: i === 0 ? message.deliveryAttempt : 1 }));
     return this.readCycle(messages[0].partitionId, messages);
