@@ -9,6 +9,8 @@ import (
 	"slices"
 	"time"
 
+	jsonv2 "github.com/go-json-experiment/json"
+
 	"regent.local/regent/api/sdk/go/rest"
 )
 
@@ -54,7 +56,7 @@ func (s *Stream[T, S]) Next(ctx context.Context) (*Cycle[T, S], error) {
 	patient := *s.client
 	patient.timeout = cmp.Or(patient.timeout, defaultTimeout) + s.consumer.Wait
 	for {
-		popped, err := call[struct{ Messages []rest.PoppedMessage }](ctx, &patient, transient, func(ctx context.Context) (*http.Response, error) {
+		popped, err := call[streamPop](ctx, &patient, transient, func(ctx context.Context) (*http.Response, error) {
 			return s.client.PopQueue(ctx, s.source, s.consumer.popParams())
 		})
 		if err != nil || len(popped.Messages) == 0 {
@@ -72,6 +74,16 @@ func (s *Stream[T, S]) Next(ctx context.Context) (*Cycle[T, S], error) {
 		}
 		s.consumer.Logger.Warn("regent: message dead-lettered", "queue", s.source, "group", s.consumer.Group, "transactionId", *ack.TransactionID, "error", invalid)
 	}
+}
+
+// streamPop is a pop response that call decodes as a consumer would.
+type streamPop rest.PopResponse
+
+func (p *streamPop) UnmarshalJSON(body []byte) error {
+	if err := jsonv2.Unmarshal(body, (*rest.PopResponse)(p), storedJSON); err != nil {
+		return err
+	}
+	return restoreWhitespace(p.Messages, body)
 }
 
 // openBatch returns a cycle for some messages of a lease. remaining has those that follow them.

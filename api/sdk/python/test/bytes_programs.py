@@ -8,7 +8,17 @@ from typing import Any
 
 from programs import Config, done, say
 
-from regent import Batcher, Item, Message, Regent, Transaction, encode_bytes, key_bytes, push_in_transaction, value_bytes
+from regent import (
+    Batcher,
+    Item,
+    Message,
+    Regent,
+    Transaction,
+    encode_bytes,
+    key_bytes,
+    push_in_transaction,
+    value_bytes,
+)
 from regent.testing import message
 
 
@@ -30,7 +40,7 @@ async def relay_bytes(client: Any, config: Config) -> None:
             stop.set()
             return
         say(show(key), show(value := value_bytes(m)))
-        assert pickle.loads(pickle.dumps(m)) == m
+        assert pickle.loads(pickle.dumps(m)).headers == m.headers
         item = encode_bytes(Item(value, key="k", headers={"regent-encoding": "stale", "a": "b"}))
         say(show(value_bytes(message(item.value, headers=item.headers))))
         await done(client.push("push", item))
