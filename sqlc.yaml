@@ -143,6 +143,8 @@ sql:
           queen_changed_row: ChangedRow
           queen_api_key_row: APIKeyRow
           queen_kafka_outcome_row: KafkaOutcomeRow
+          queen_kafka_producer_row: KafkaProducerRow
+          queen_kafka_commit_row: KafkaCommitRow
           queen_kafka_join_row: KafkaJoinRow
           queen_kafka_sync_row: KafkaSyncRow
           queen_kafka_offset_row: KafkaOffsetRow

@@ -307,18 +307,6 @@ func (q *Queries) ListTopics(ctx context.Context, arg ListTopicsParams) ([]Topic
 	return items, nil
 }
 
-const newProducerID = `-- name: NewProducerID :one
-SELECT queen.log_new_producer_id_v1()::bigint AS id
-`
-
-// NewProducerID returns an id for an idempotent producer.
-func (q *Queries) NewProducerID(ctx context.Context) (int64, error) {
-	row := q.db.QueryRow(ctx, newProducerID)
-	var id int64
-	err := row.Scan(&id)
-	return id, err
-}
-
 const produce = `-- name: Produce :many
 SELECT status, partition_id, base_offset, log_start, error, message FROM queen.log_produce_v1(
     p_topics => $1::text[],
@@ -334,24 +322,26 @@ SELECT status, partition_id, base_offset, log_start, error, message FROM queen.l
     p_headers => ($11::queen.opt_text[])::text[],
     p_producer_subs => ($12::queen.opt_text[])::text[],
     p_skip_locked => $13::boolean,
-    p_tenant_id => $14::uuid)
+    p_transactional_id => $14::text,
+    p_tenant_id => $15::uuid)
 `
 
 type ProduceParams struct {
-	Topics       []string
-	Partitions   []int32
-	Counts       []int32
-	Sizes        []int32
-	ProducerIds  []int64
-	Epochs       []int32
-	Sequences    []int32
-	Sealed       []bool
-	Payloads     []string
-	Keys         []*string
-	Headers      []*string
-	ProducerSubs []*string
-	SkipLocked   bool
-	TenantID     uuid.UUID
+	Topics          []string
+	Partitions      []int32
+	Counts          []int32
+	Sizes           []int32
+	ProducerIds     []int64
+	Epochs          []int32
+	Sequences       []int32
+	Sealed          []bool
+	Payloads        []string
+	Keys            []*string
+	Headers         []*string
+	ProducerSubs    []*string
+	SkipLocked      bool
+	TransactionalID *string
+	TenantID        uuid.UUID
 }
 
 // Produce stores record batches, and returns the result of each in order.
@@ -370,6 +360,7 @@ func (q *Queries) Produce(ctx context.Context, arg ProduceParams) ([]ProduceRow,
 		arg.Headers,
 		arg.ProducerSubs,
 		arg.SkipLocked,
+		arg.TransactionalID,
 		arg.TenantID,
 	)
 	if err != nil {

@@ -61,22 +61,28 @@ SELECT item, error, reason FROM queen.log_kafka_commit_offsets_v1(
     p_partitions => $6::integer[],
     p_offsets => $7::bigint[],
     p_metadata => $8::bytea[],
-    p_tenant_id => $9::uuid)
+    p_transactional_id => $9::text,
+    p_producer_id => $10::bigint,
+    p_epoch => $11::integer,
+    p_tenant_id => $12::uuid)
 `
 
 type KafkaCommitOffsetsParams struct {
-	ConsumerGroup string
-	MemberID      string
-	InstanceID    *string
-	Generation    int32
-	Topics        []string
-	Partitions    []int32
-	Offsets       []int64
-	Metadata      [][]byte
-	TenantID      uuid.UUID
+	ConsumerGroup   string
+	MemberID        string
+	InstanceID      *string
+	Generation      int32
+	Topics          []string
+	Partitions      []int32
+	Offsets         []int64
+	Metadata        [][]byte
+	TransactionalID *string
+	ProducerID      int64
+	Epoch           int32
+	TenantID        uuid.UUID
 }
 
-// KafkaCommitOffsets answers OffsetCommit, with a row for each partition in order.
+// KafkaCommitOffsets answers OffsetCommit and TxnOffsetCommit, with a row for each partition in order.
 func (q *Queries) KafkaCommitOffsets(ctx context.Context, arg KafkaCommitOffsetsParams) ([]KafkaOutcomeRow, error) {
 	rows, err := q.db.Query(ctx, kafkaCommitOffsets,
 		arg.ConsumerGroup,
@@ -87,6 +93,9 @@ func (q *Queries) KafkaCommitOffsets(ctx context.Context, arg KafkaCommitOffsets
 		arg.Partitions,
 		arg.Offsets,
 		arg.Metadata,
+		arg.TransactionalID,
+		arg.ProducerID,
+		arg.Epoch,
 		arg.TenantID,
 	)
 	if err != nil {
@@ -187,13 +196,15 @@ SELECT error, topic, partition, next_offset, metadata FROM queen.log_kafka_fetch
     p_group => $1::text,
     p_topics => $2::text[],
     p_partitions => $3::integer[],
-    p_tenant_id => $4::uuid)
+    p_require_stable => $4::boolean,
+    p_tenant_id => $5::uuid)
 `
 
 type KafkaFetchOffsetsParams struct {
 	ConsumerGroup string
 	Topics        []string
 	Partitions    []int32
+	RequireStable bool
 	TenantID      uuid.UUID
 }
 
@@ -203,6 +214,7 @@ func (q *Queries) KafkaFetchOffsets(ctx context.Context, arg KafkaFetchOffsetsPa
 		arg.ConsumerGroup,
 		arg.Topics,
 		arg.Partitions,
+		arg.RequireStable,
 		arg.TenantID,
 	)
 	if err != nil {

@@ -271,6 +271,17 @@ type KVSwitchesRow struct {
 	QuotasChangedAt time.Time
 }
 
+// What a Kafka transaction has added to a partition, or why it did not end.
+type KafkaCommitRow struct {
+	Error       string
+	Reason      string
+	Topic       string
+	Partition   int32
+	PartitionID *uuid.UUID
+	Messages    int32
+	LastOffset  int64
+}
+
 // A group in the answer to DescribeGroups, with an element per member.
 type KafkaDescriptionRow struct {
 	State        string
@@ -320,6 +331,14 @@ type KafkaOutcomeRow struct {
 	Item   int32
 	Error  string
 	Reason string
+}
+
+// The answer to InitProducerId.
+type KafkaProducerRow struct {
+	Error      string
+	Reason     string
+	ProducerID int64
+	Epoch      int32
 }
 
 // The answer to SyncGroup, unless waiting is true.
@@ -513,7 +532,7 @@ type PoppedMessageV2 struct {
 	Headers         json.RawMessage
 }
 
-// The result of a Kafka record batch: stored, duplicate (with its original offset) or refused. All batches of a partition are busy if it is locked, or have the status encryption if p_sealed disagrees with its queue.
+// The result of a Kafka record batch: stored, staged (in a transaction), duplicate (with its original offset) or refused. All batches of a partition are busy if it is locked, or have the status encryption if p_sealed disagrees with its queue.
 type ProduceRow struct {
 	Status      string
 	PartitionID *uuid.UUID

@@ -217,9 +217,11 @@ type Querier interface {
 	// GetWorkload returns activity over a time range and the current backlog, by namespace, task or queue and for
 	// the whole tenant.
 	GetWorkload(ctx context.Context, arg GetWorkloadParams) ([]byte, error)
+	// KafkaAddToTransaction opens a transaction or adds partitions. It returns only refusals; Item -1 is the whole request.
+	KafkaAddToTransaction(ctx context.Context, arg KafkaAddToTransactionParams) ([]KafkaOutcomeRow, error)
 	// KafkaAwaitJoin continues a join that is waiting, and keeps its member alive.
 	KafkaAwaitJoin(ctx context.Context, arg KafkaAwaitJoinParams) (KafkaJoinRow, error)
-	// KafkaCommitOffsets answers OffsetCommit, with a row for each partition in order.
+	// KafkaCommitOffsets answers OffsetCommit and TxnOffsetCommit, with a row for each partition in order.
 	KafkaCommitOffsets(ctx context.Context, arg KafkaCommitOffsetsParams) ([]KafkaOutcomeRow, error)
 	// KafkaDeleteGroup answers DeleteGroups for one group.
 	KafkaDeleteGroup(ctx context.Context, consumerGroup string, tenantID uuid.UUID) (KafkaOutcomeRow, error)
@@ -227,10 +229,14 @@ type Querier interface {
 	KafkaDeleteOffsets(ctx context.Context, arg KafkaDeleteOffsetsParams) ([]KafkaOutcomeRow, error)
 	// KafkaDescribeGroup answers DescribeGroups for one group.
 	KafkaDescribeGroup(ctx context.Context, consumerGroup string, tenantID uuid.UUID) (KafkaDescriptionRow, error)
+	// KafkaEndTransaction commits or aborts. It returns a row for each partition written, or one with an error.
+	KafkaEndTransaction(ctx context.Context, arg KafkaEndTransactionParams) ([]KafkaCommitRow, error)
 	// KafkaFetchOffsets answers OffsetFetch, with a row for each partition in order. Nil Topics select all offsets.
 	KafkaFetchOffsets(ctx context.Context, arg KafkaFetchOffsetsParams) ([]KafkaOffsetRow, error)
 	// KafkaHeartbeat answers Heartbeat.
 	KafkaHeartbeat(ctx context.Context, arg KafkaHeartbeatParams) (KafkaOutcomeRow, error)
+	// KafkaInitProducer answers InitProducerId.
+	KafkaInitProducer(ctx context.Context, arg KafkaInitProducerParams) (KafkaProducerRow, error)
 	// KafkaJoinGroup answers JoinGroup. If the result is Waiting, continue with KafkaAwaitJoin.
 	KafkaJoinGroup(ctx context.Context, arg KafkaJoinGroupParams) (KafkaJoinRow, error)
 	// KafkaLeaveGroup answers LeaveGroup, with a row for each member in order.
@@ -342,8 +348,6 @@ type Querier interface {
 	MessageMode(ctx context.Context, arg MessageModeParams) (MessageModeRow, error)
 	// NackMessages returns messages of one partition for another attempt after a delay.
 	NackMessages(ctx context.Context, arg NackMessagesParams) ([]AckRow, error)
-	// NewProducerID returns an id for an idempotent producer.
-	NewProducerID(ctx context.Context) (int64, error)
 	// NextCleanupPartitionsStep is CleanupPartitionsStep for a periodic caller: it continues after the partitions that the
 	// previous call examined.
 	NextCleanupPartitionsStep(ctx context.Context, days int32, maxRows int32) (StepRow, error)

@@ -44,10 +44,6 @@ SELECT * FROM queen.log_list_topic_offsets_v1(
 -- ListTopicSizes returns the sizes of the partitions of the given topics, or of all if topics is nil.
 SELECT * FROM queen.log_list_topic_sizes_v1(p_topics => @topics::text[], p_tenant_id => @tenant_id::uuid);
 
--- name: NewProducerID :one
--- NewProducerID returns an id for an idempotent producer.
-SELECT queen.log_new_producer_id_v1()::bigint AS id;
-
 -- name: Produce :many
 -- Produce stores record batches, and returns the result of each in order.
 SELECT * FROM queen.log_produce_v1(
@@ -64,6 +60,7 @@ SELECT * FROM queen.log_produce_v1(
     p_headers => (@headers::queen.opt_text[])::text[],
     p_producer_subs => (@producer_subs::queen.opt_text[])::text[],
     p_skip_locked => @skip_locked::boolean,
+    p_transactional_id => sqlc.narg('transactional_id')::text,
     p_tenant_id => @tenant_id::uuid);
 
 -- name: FetchV3 :many

@@ -55,7 +55,7 @@ SELECT * FROM queen.log_kafka_leave_group_v1(
     p_tenant_id => @tenant_id::uuid);
 
 -- name: KafkaCommitOffsets :many
--- KafkaCommitOffsets answers OffsetCommit, with a row for each partition in order.
+-- KafkaCommitOffsets answers OffsetCommit and TxnOffsetCommit, with a row for each partition in order.
 SELECT * FROM queen.log_kafka_commit_offsets_v1(
     p_group => @consumer_group::text,
     p_member_id => @member_id::text,
@@ -65,6 +65,9 @@ SELECT * FROM queen.log_kafka_commit_offsets_v1(
     p_partitions => @partitions::integer[],
     p_offsets => @offsets::bigint[],
     p_metadata => @metadata::bytea[],
+    p_transactional_id => sqlc.narg('transactional_id')::text,
+    p_producer_id => @producer_id::bigint,
+    p_epoch => @epoch::integer,
     p_tenant_id => @tenant_id::uuid);
 
 -- name: KafkaFetchOffsets :many
@@ -73,6 +76,7 @@ SELECT * FROM queen.log_kafka_fetch_offsets_v1(
     p_group => @consumer_group::text,
     p_topics => @topics::text[],
     p_partitions => @partitions::integer[],
+    p_require_stable => @require_stable::boolean,
     p_tenant_id => @tenant_id::uuid);
 
 -- name: KafkaDeleteOffsets :many

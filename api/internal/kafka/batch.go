@@ -36,15 +36,16 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // recordBatch is the batch of one partition in a Produce request.
 type recordBatch struct {
-	messages     []message
-	bytes        int // of the messages
-	wireBytes    int32
-	producerID   int64
-	epoch        int16
-	sequence     int32
-	partition    int32
-	producer     *string // the authenticated subject
-	maxTimestamp int64
+	messages      []message
+	bytes         int // of the messages
+	wireBytes     int32
+	producerID    int64
+	epoch         int16
+	sequence      int32
+	partition     int32
+	producer      *string // the authenticated subject
+	maxTimestamp  int64
+	transactional bool
 
 	// These are set when it has been stored.
 	baseOffset, logStart int64
@@ -63,8 +64,8 @@ func decodeBatch(raw []byte, charge *admission.Reader) (*recordBatch, error) {
 		return nil, refuse(kerr.InvalidRecord, "each partition needs exactly one record batch")
 	case uint32(head.CRC) != crc32.Checksum(raw[checkedFrom:], castagnoli):
 		return nil, refuse(kerr.CorruptMessage, "the record batch does not match its checksum")
-	case head.Attributes&(transactional|control) != 0:
-		return nil, refuse(kerr.InvalidRecord, "transactions and control records are not supported; remove transactional.id")
+	case head.Attributes&control != 0:
+		return nil, refuse(kerr.InvalidRecord, "clients must not send control records")
 	case head.NumRecords < 1 || head.LastOffsetDelta != head.NumRecords-1 || head.FirstOffset != 0:
 		return nil, refuse(kerr.InvalidRecord, "the offsets of the record batch do not match its number of records")
 	case head.ProducerID >= 0 && (head.FirstSequence < 0 || head.ProducerEpoch < 0):
@@ -83,6 +84,7 @@ func decodeBatch(raw []byte, charge *admission.Reader) (*recordBatch, error) {
 	b := &recordBatch{
 		messages: make([]message, head.NumRecords), wireBytes: int32(len(raw)), maxTimestamp: head.MaxTimestamp,
 		producerID: head.ProducerID, epoch: head.ProducerEpoch, sequence: head.FirstSequence, logStart: -1,
+		transactional: head.Attributes&transactional != 0,
 	}
 	in := kbin.Reader{Src: records}
 	for i := range b.messages {

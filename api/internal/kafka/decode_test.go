@@ -95,7 +95,6 @@ func TestBatchesAreRefusedWithKafkasCodes(t *testing.T) {
 		"cut short":       {valid[:len(valid)-1], kerr.InvalidRecord},
 		"checksum":        {append(bytes.Clone(valid[:len(valid)-1]), 9), kerr.CorruptMessage},
 		"old format":      {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.Magic = 1 }), kerr.InvalidRecord},
-		"transactional":   {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.Attributes = transactional }), kerr.InvalidRecord},
 		"control":         {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.Attributes = control }), kerr.InvalidRecord},
 		"unknown codec":   {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.Attributes = 5 }), kerr.CorruptMessage},
 		"not gzip":        {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.Attributes = codecGzip }), kerr.CorruptMessage},

@@ -27,7 +27,7 @@ func groupError(err error, name, reason string) error {
 // groupCode returns the code for the outcome of a group function. The errors that are steps of every rebalance are
 // neither logged nor counted.
 func (r *request) groupCode(group string, err error, name, reason string) int16 {
-	if kind := errorsByName[name]; err == nil && (kind == kerr.MemberIDRequired || kind == kerr.RebalanceInProgress) {
+	if kind := errorsByName[name]; err == nil && (kind == kerr.MemberIDRequired || kind == kerr.RebalanceInProgress || kind == kerr.UnstableOffsetCommit) {
 		return kind.Code
 	}
 	return r.code(groupError(err, name, reason), group)
@@ -48,15 +48,10 @@ func storableOrNil(s *string) *string {
 	return new(storable(*s))
 }
 
-// findCoordinator names the only broker. Any server can answer for any group.
+// findCoordinator names the only broker. Any server can answer for any group or transaction.
 func (r *request) findCoordinator(in *kmsg.FindCoordinatorRequest, out *kmsg.FindCoordinatorResponse) error {
-	var err error
-	switch in.CoordinatorType {
-	case 0:
-		err = r.authorize()
-	case 1:
-		err = refuse(kerr.TransactionalIDAuthorizationFailed, "transactions are not supported; remove transactional.id")
-	default:
+	err := r.authorize()
+	if in.CoordinatorType != 0 && in.CoordinatorType != 1 {
 		err = refuse(kerr.InvalidRequest, "coordinator type %d is not supported", in.CoordinatorType)
 	}
 	if out.ErrorCode, out.ErrorMessage = r.describe(err, in.CoordinatorKey); err != nil {

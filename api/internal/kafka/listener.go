@@ -63,7 +63,10 @@ type Listener struct {
 func New(cfg Config, deps Deps) *Listener {
 	l := &Listener{Deps: deps, cfg: cfg, stats: newStats()}
 	l.batches = batch.NewDispatcher(deps.Batch, batch.Handler[*recordBatch]{
-		Send: l.store, CanJoin: func(*batch.Batch[*recordBatch], *produceEntry) bool { return true },
+		Send: func(partitions []*batch.Batch[*recordBatch], wait bool) (map[*batch.Batch[*recordBatch]]batch.Retry, error) {
+			return l.store(partitions, wait, nil)
+		},
+		CanJoin: func(*batch.Batch[*recordBatch], *produceEntry) bool { return true },
 	})
 	return l
 }

@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -21,20 +22,11 @@ func (r *request) commitOffsets(in *kmsg.OffsetCommitRequest, out *kmsg.OffsetCo
 			args.Offsets, args.Metadata = append(args.Offsets, p.Offset), append(args.Metadata, []byte(codec.Deref(p.Metadata)))
 		}
 	}
-	var rows []db.KafkaOutcomeRow
-	err := r.callForPartitions(args.Topics, func(ctx context.Context, q db.Querier) (err error) {
-		rows, err = q.KafkaCommitOffsets(ctx, args)
-		return err
-	})
-	failed := r.code(err, in.Group)
+	nextCode := r.commit(args)
 	for _, topic := range in.Topics {
 		answer := kmsg.OffsetCommitResponseTopic{Topic: topic.Topic}
 		for _, p := range topic.Partitions {
-			code := failed
-			if err == nil {
-				code, rows = r.groupCode(in.Group, nil, rows[0].Error, rows[0].Reason), rows[1:]
-			}
-			answer.Partitions = append(answer.Partitions, kmsg.OffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: code})
+			answer.Partitions = append(answer.Partitions, kmsg.OffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: nextCode()})
 		}
 		if len(answer.Partitions) > 0 {
 			out.Topics = append(out.Topics, answer)
@@ -43,10 +35,26 @@ func (r *request) commitOffsets(in *kmsg.OffsetCommitRequest, out *kmsg.OffsetCo
 	return nil
 }
 
+// commit commits or stages offsets. Its result returns the error code of one partition after the other.
+func (r *request) commit(args db.KafkaCommitOffsetsParams) (nextCode func() int16) {
+	var rows []db.KafkaOutcomeRow
+	err := r.callForPartitions(args.Topics, func(ctx context.Context, q db.Querier) (err error) {
+		rows, err = q.KafkaCommitOffsets(ctx, args)
+		return err
+	})
+	code := r.code(err, args.ConsumerGroup)
+	return func() int16 {
+		if err == nil {
+			code, rows = r.groupCode(args.ConsumerGroup, nil, rows[0].Error, rows[0].Reason), rows[1:]
+		}
+		return code
+	}
+}
+
 // fetchOffsets reports a failure for the request and for each partition, because version 1 has only the latter, and
 // because a client would take the offset -1 without an error for a reason to reset its position.
 func (r *request) fetchOffsets(in *kmsg.OffsetFetchRequest, out *kmsg.OffsetFetchResponse) error {
-	args := db.KafkaFetchOffsetsParams{ConsumerGroup: storable(in.Group), TenantID: r.tenant()}
+	args := db.KafkaFetchOffsetsParams{ConsumerGroup: storable(in.Group), RequireStable: in.RequireStable, TenantID: r.tenant()}
 	if in.Topics != nil || in.Version < 2 {
 		args.Topics, args.Partitions = []string{}, []int32{}
 	}
@@ -62,7 +70,7 @@ func (r *request) fetchOffsets(in *kmsg.OffsetFetchRequest, out *kmsg.OffsetFetc
 		rows, err = q.KafkaFetchOffsets(ctx, args)
 		return err
 	})
-	if len(rows) > 0 {
+	if len(rows) > 0 && rows[0].Error != kerr.UnstableOffsetCommit.Message {
 		err = groupError(err, rows[0].Error, "")
 	}
 	if out.ErrorCode = r.code(err, in.Group); err != nil {
@@ -78,7 +86,7 @@ func (r *request) fetchOffsets(in *kmsg.OffsetFetchRequest, out *kmsg.OffsetFetc
 		topic := &out.Topics[len(out.Topics)-1]
 		topic.Partitions = append(topic.Partitions, kmsg.OffsetFetchResponseTopicPartition{
 			Partition: row.Partition, Offset: row.NextOffset, LeaderEpoch: -1, Metadata: new(string(row.Metadata)),
-			ErrorCode: out.ErrorCode,
+			ErrorCode: cmp.Or(out.ErrorCode, r.groupCode(in.Group, nil, row.Error, "")),
 		})
 	}
 	for _, topic := range in.Topics {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -20,26 +21,6 @@ import (
 )
 
 type produceEntry = batch.Entry[*recordBatch]
-
-// initProducerID gives every call a new id. A producer that asks for a higher epoch starts its sequences again anyway.
-func (r *request) initProducerID(in *kmsg.InitProducerIDRequest, out *kmsg.InitProducerIDResponse) error {
-	err := refuse(kerr.TransactionalIDAuthorizationFailed, "transactions are not supported; remove transactional.id")
-	switch {
-	case in.TransactionalID != nil && *in.TransactionalID == "":
-		err = refuse(kerr.InvalidRequest, "transactional.id is empty; remove it")
-	case (in.ProducerID == -1) != (in.ProducerEpoch == -1):
-		err = refuse(kerr.InvalidRequest, "a producer id and its epoch must be given together")
-	case in.TransactionalID == nil:
-		err = r.read(func(ctx context.Context, q db.Querier) (err error) {
-			out.ProducerID, err = q.NewProducerID(ctx)
-			return err
-		})
-	}
-	if out.ErrorCode = r.code(err, ""); err != nil {
-		out.ProducerID, out.ProducerEpoch = -1, -1
-	}
-	return nil
-}
 
 // checkProduceCounts walks through a Produce request before it is decoded, because a few bytes can announce an element
 // that needs far more memory.
@@ -84,21 +65,30 @@ func checkProduceCounts(b kbin.Reader, flexible bool, charge *admission.Reader) 
 	return cmp.Or(b.Complete(), charge.Reserve(elements*elementBytes))
 }
 
-// beginProduce hands the batches to the batcher, in the order of the connection's requests.
+// beginProduce hands the batches to the batcher, in the order of the connection's requests. Those of a transaction
+// lock no partition and so gain little from it. They are staged in their turn.
 func (r *request) beginProduce(message kmsg.Request) func() (kmsg.Response, error) {
 	in := message.(*kmsg.ProduceRequest)
 	refused := r.checkProduce(in)
-	var all, valid []*produceEntry
+	var all, valid, staged []*produceEntry
 	for _, topic := range in.Topics {
 		for _, p := range topic.Partitions {
 			entry := &produceEntry{Key: ident.PartitionKey{Tenant: r.tenant(), Queue: lookupName(topic.Topic), Name: partitionName(p.Partition)}}
 			if entry.Err = refused; refused == nil {
 				entry.Work, entry.Err = decodeBatch(p.Records, r.charge)
 			}
-			if all = append(all, entry); entry.Err == nil {
-				entry.Work.partition, entry.Work.producer = p.Partition, r.caller.Subject()
-				entry.Items, entry.Bytes = len(entry.Work.messages), r.Keyring.MaxSize(entry.Work.bytes)
+			if all = append(all, entry); entry.Err != nil {
+				continue
+			}
+			entry.Work.partition, entry.Work.producer = p.Partition, r.caller.Subject()
+			entry.Items, entry.Bytes = len(entry.Work.messages), r.Keyring.MaxSize(entry.Work.bytes)
+			switch {
+			case !entry.Work.transactional:
 				valid = append(valid, entry)
+			case in.TransactionID == nil:
+				entry.Work, entry.Err = nil, refuse(kerr.TransactionalIDAuthorizationFailed, "a transactional batch needs a transactional id")
+			default:
+				staged = append(staged, entry)
 			}
 		}
 	}
@@ -111,6 +101,7 @@ func (r *request) beginProduce(message kmsg.Request) func() (kmsg.Response, erro
 		if len(valid) > 0 {
 			<-stored.Done()
 		}
+		r.stage(in.TransactionID, staged)
 		return r.produceResponse(in, all)
 	}
 }
@@ -159,8 +150,9 @@ func (r *request) produceResponse(in *kmsg.ProduceRequest, entries []*produceEnt
 
 // store makes one call for the batches of several partitions. It does not repeat a call whose outcome is unknown. The
 // client does, and the sequence numbers of an idempotent one then prevent duplicates.
-func (l *Listener) store(partitions []*batch.Batch[*recordBatch], wait bool) (map[*batch.Batch[*recordBatch]]batch.Retry, error) {
-	args, began := l.produceArguments(partitions, !wait), time.Now()
+func (l *Listener) store(partitions []*batch.Batch[*recordBatch], wait bool, transactionalID *string) (map[*batch.Batch[*recordBatch]]batch.Retry, error) {
+	args, began := l.produceArguments(partitions), time.Now()
+	args.SkipLocked, args.TransactionalID = !wait, transactionalID
 	var rows []db.ProduceRow
 	err := l.Pool.Call(context.Background(), func(ctx context.Context, q db.Querier) (err error) {
 		rows, err = q.Produce(ctx, args)
@@ -195,15 +187,20 @@ func (l *Listener) applyRows(queue ident.QueueKey, p *batch.Batch[*recordBatch],
 		row := &rows[i]
 		entry.Err, entry.Work.baseOffset, entry.Work.logStart = refusalOf(row.Error, row.Message), row.BaseOffset, row.LogStart
 		if entry.Work.duplicate = row.Status == "duplicate"; row.Status == "stored" {
-			l.Counters.AddPushed(metrics.ByName(queue), entry.Items)
-			l.Waiting.Written(queue, p.Key.Name, *row.PartitionID, row.BaseOffset+int64(entry.Items)-1)
-			l.Notifier.Pushed(queue.Tenant, queue.Queue)
+			l.written(queue, entry.Work.partition, *row.PartitionID, entry.Items, row.BaseOffset+int64(entry.Items)-1)
 		}
 	}
 }
 
-func (l *Listener) produceArguments(partitions []*batch.Batch[*recordBatch], skipLocked bool) db.ProduceParams {
-	args := db.ProduceParams{SkipLocked: skipLocked, TenantID: partitions[0].Key.Tenant}
+// written counts committed messages and wakes their consumers.
+func (l *Listener) written(queue ident.QueueKey, partition int32, partitionID uuid.UUID, messages int, lastOffset int64) {
+	l.Counters.AddPushed(metrics.ByName(queue), messages)
+	l.Waiting.Written(queue, partitionName(partition), partitionID, lastOffset)
+	l.Notifier.Pushed(queue.Tenant, queue.Queue)
+}
+
+func (l *Listener) produceArguments(partitions []*batch.Batch[*recordBatch]) db.ProduceParams {
+	args := db.ProduceParams{TenantID: partitions[0].Key.Tenant}
 	cipher := l.Keyring.For(args.TenantID)
 	for _, p := range partitions {
 		sealed := l.Keyring.ShouldEncrypt(ident.QueueKey{Tenant: p.Key.Tenant, Queue: p.Key.Queue})

@@ -42,9 +42,10 @@ type api struct {
 type errorCodes struct{ denied, unavailable *kerr.Error }
 
 var (
-	writeErrors = errorCodes{kerr.TopicAuthorizationFailed, kerr.RequestTimedOut}
-	readErrors  = errorCodes{kerr.TopicAuthorizationFailed, kerr.NotLeaderForPartition}
-	groupErrors = errorCodes{kerr.GroupAuthorizationFailed, kerr.CoordinatorNotAvailable}
+	writeErrors       = errorCodes{kerr.TopicAuthorizationFailed, kerr.RequestTimedOut}
+	readErrors        = errorCodes{kerr.TopicAuthorizationFailed, kerr.NotLeaderForPartition}
+	groupErrors       = errorCodes{kerr.GroupAuthorizationFailed, kerr.CoordinatorNotAvailable}
+	transactionErrors = errorCodes{kerr.TransactionalIDAuthorizationFailed, kerr.CoordinatorNotAvailable}
 )
 
 var apis map[kmsg.Key]api
@@ -59,6 +60,10 @@ func init() {
 		kmsg.Metadata:                {0, 12, auth.AnyRole, readErrors, inTurn((*request).metadata)},
 		kmsg.DescribeCluster:         {0, 1, auth.AnyRole, readErrors, inTurn((*request).describeCluster)},
 		kmsg.InitProducerID:          {0, 4, auth.WriteOnly, errorCodes{kerr.ClusterAuthorizationFailed, kerr.CoordinatorLoadInProgress}, inTurn((*request).initProducerID)},
+		kmsg.AddPartitionsToTxn:      {0, 3, auth.WriteOnly, transactionErrors, inTurn((*request).addPartitions)},
+		kmsg.AddOffsetsToTxn:         {0, 3, auth.ReadWrite, groupErrors, inTurn((*request).addOffsets)},
+		kmsg.TxnOffsetCommit:         {0, 3, auth.ReadWrite, groupErrors, inTurn((*request).stageOffsets)},
+		kmsg.EndTxn:                  {0, 3, auth.WriteOnly, transactionErrors, inTurn((*request).endTransaction)},
 		kmsg.Produce:                 {0, 9, auth.WriteOnly, writeErrors, (*request).beginProduce},
 		kmsg.Fetch:                   {4, 12, auth.ReadOnly, readErrors, inTurn((*request).fetch)},
 		kmsg.ListOffsets:             {1, 6, auth.ReadOnly, readErrors, inTurn((*request).listOffsets)},

@@ -83,3 +83,24 @@ SELECT
     NULL::bigint AS metadata_bytes,
     NULL::text[] AS topics
 WHERE false;
+
+CREATE OR REPLACE VIEW queen.kafka_producer_row AS
+SELECT
+    ''::text AS error,
+    ''::text AS reason,
+    0::bigint AS producer_id,
+    0::integer AS epoch
+WHERE false;
+COMMENT ON VIEW queen.kafka_producer_row IS 'The answer to InitProducerId.';
+
+CREATE OR REPLACE VIEW queen.kafka_commit_row AS
+SELECT
+    ''::text AS error,
+    ''::text AS reason,
+    ''::text AS topic,
+    0::integer AS partition,
+    NULL::uuid AS partition_id,
+    0::integer AS messages,
+    0::bigint AS last_offset
+WHERE false;
+COMMENT ON VIEW queen.kafka_commit_row IS 'What a Kafka transaction has added to a partition, or why it did not end.';

@@ -40,8 +40,9 @@ SELECT
     NULL::text AS message
 WHERE false;
 COMMENT ON VIEW queen.produce_row IS
-'The result of a Kafka record batch: stored, duplicate (with its original offset) or refused. All batches of a '
-'partition are busy if it is locked, or have the status encryption if p_sealed disagrees with its queue.';
+'The result of a Kafka record batch: stored, staged (in a transaction), duplicate (with its original offset) or '
+'refused. All batches of a partition are busy if it is locked, or have the status encryption if p_sealed disagrees '
+'with its queue.';
 
 CREATE OR REPLACE VIEW queen.fetch_row_v3 AS
 SELECT

@@ -1,4 +1,4 @@
--- Returns a limit of Kafka groups. This function defines all of them, except the 255 characters of a name.
+-- Returns a limit of Kafka groups and transactions. Only the 255 characters of a name are defined elsewhere.
 CREATE OR REPLACE FUNCTION queen._kafka_limit(p_name text) RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE p_name
@@ -8,9 +8,11 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         WHEN 'topics' THEN 10000                 -- of a member
         WHEN 'member_bytes' THEN 1048576         -- a member's metadata for all protocols, and its assignment
         WHEN 'group_bytes' THEN 33554432         -- the same for all members together
-        WHEN 'partitions' THEN 10000             -- in a request for offsets
+        WHEN 'partitions' THEN 10000             -- in a request for offsets, and in a transaction
         WHEN 'offset_metadata_bytes' THEN 4096
-        WHEN 'min_session_ms' THEN 6000          -- these two are Kafka's defaults
+        WHEN 'transaction_bytes' THEN 67108864   -- its commit holds all records in memory
+        WHEN 'max_transaction_ms' THEN 900000    -- these three are Kafka's defaults
+        WHEN 'min_session_ms' THEN 6000
         WHEN 'max_session_ms' THEN 1800000
     END
 $$;

@@ -1,8 +1,9 @@
 /*
  * Answers OffsetCommit, with a row for each element. The cursor becomes the offset minus one, and may move backward. A
  * commit without a generation comes from a consumer that assigns itself partitions, or from an administrator.
+ * With a transactional id, it answers TxnOffsetCommit, and the cursors move only when that transaction commits.
  *
- * Locks:     as _kafka_lock_group, _kafka_claim_queues, _kafka_lock_cursors and _touch_group, in this order.
+ * Locks:     as _kafka_lock_transaction, _kafka_lock_group, _kafka_claim_queues, _kafka_lock_cursors and _touch_group.
  * Bounds:    a few index lookups per element, and as _has_native_consumers for a topic that the group has not claimed.
  * Isolation: READ COMMITTED only.
  * Raises:    QN400 for mismatched arrays; 55P03 if a lock is unavailable for 5 s; QN403 as _tenant.
@@ -16,6 +17,9 @@ CREATE OR REPLACE FUNCTION queen.log_kafka_commit_offsets_v1(
     p_partitions integer[],
     p_offsets bigint[],
     p_metadata bytea[] DEFAULT NULL,
+    p_transactional_id text DEFAULT NULL,
+    p_producer_id bigint DEFAULT NULL,
+    p_epoch integer DEFAULT NULL,
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS SETOF queen.kafka_outcome_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
@@ -24,17 +28,25 @@ SET jit = off AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
+    r_txn queen.kafka_transactions;
     r_group queen.kafka_groups;
     r_refusal queen.kafka_outcome_row := coalesce(queen._kafka_check_name(p_group),
         queen._kafka_over_limit('partitions', cardinality(p_topics), 'the partitions of a commit', 'INVALID_REQUEST'));
     v_in_native_use uuid[];
     v_outcomes queen.kafka_outcome_row[];
+    r_valid record;
 BEGIN
     PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics), queen._list_length(p_partitions),
         queen._list_length(p_offsets), queen._list_length(p_metadata));
+    IF r_refusal.error IS NULL AND p_transactional_id IS NOT NULL THEN
+        r_txn := queen._kafka_lock_transaction(v_tenant, p_transactional_id);
+        r_refusal := coalesce(queen._kafka_check_producer(r_txn, p_producer_id, p_epoch), CASE
+            WHEN r_txn.state <> 'open' THEN queen._kafka_outcome('INVALID_TXN_STATE', 'no transaction is open') END);
+    END IF;
     IF r_refusal.error IS NULL THEN
         r_group := queen._kafka_lock_group(v_tenant, p_group);
-        r_refusal := queen._kafka_outcome(queen._kafka_commit_error(r_group, p_member_id, p_instance_id, p_generation));
+        r_refusal := queen._kafka_outcome(
+            queen._kafka_commit_error(r_group, p_member_id, p_instance_id, p_generation, r_txn.id IS NOT NULL));
     END IF;
     IF r_refusal.error <> '' THEN
         RETURN QUERY SELECT i, r_refusal.error, r_refusal.reason FROM generate_series(0, cardinality(p_topics) - 1) i;
@@ -76,38 +88,45 @@ BEGIN
         ) c ON true
         ORDER BY r.item);
     -- If a partition is repeated, its last offset applies.
-    PERFORM queen._kafka_store_cursors(p_group, array_agg(a.partition_id), array_agg(a.next_offset),
-        array_agg(a.metadata))
+    SELECT array_agg(a.partition_id) AS ids, array_agg(a.next_offset) AS offsets, array_agg(a.metadata) AS metadata
+    INTO r_valid
     FROM (
         SELECT DISTINCT ON (r.partition_id) r.partition_id, u.next_offset, u.metadata
         FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
         JOIN unnest(p_offsets, p_metadata) WITH ORDINALITY u (next_offset, metadata, ord) ON u.ord = r.item + 1
         JOIN unnest(v_outcomes) WITH ORDINALITY o (item, error, reason, ord) ON o.ord = u.ord AND o.error = ''
         ORDER BY r.partition_id, r.item DESC
-    ) a
-    HAVING count(*) > 0;
+    ) a;
+    IF r_txn.id IS NOT NULL THEN
+        PERFORM queen._kafka_stage_offsets(r_txn.id, p_group, r_valid.ids, r_valid.offsets, r_valid.metadata);
+    ELSIF r_valid.ids IS NOT NULL THEN
+        PERFORM queen._kafka_store_cursors(p_group, r_valid.ids, r_valid.offsets, r_valid.metadata);
+    END IF;
     RETURN QUERY
     SELECT (o.ord - 1)::integer, o.error, o.reason FROM unnest(v_outcomes) WITH ORDINALITY o (item, error, reason, ord);
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.log_kafka_commit_offsets_v1(text, text, text, integer, text[], integer[], bigint[], bytea[],
-    uuid) IS
+    text, bigint, integer, uuid) IS
 'Moves the cursors of a consumer group to the offsets that a Kafka client has committed.';
 REVOKE ALL ON FUNCTION queen.log_kafka_commit_offsets_v1(text, text, text, integer, text[], integer[], bigint[],
-    bytea[], uuid) FROM PUBLIC;
+    bytea[], text, bigint, integer, uuid) FROM PUBLIC;
 
 -- Returns the error for a commit to a locked group, whose fields are NULL if it has no row, or an empty string.
 CREATE OR REPLACE FUNCTION queen._kafka_commit_error(
     r_group queen.kafka_groups,
     p_member_id text,
     p_instance_id text,
-    p_generation integer
+    p_generation integer,
+    p_transactional boolean
 ) RETURNS text
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_error text;
 BEGIN
-    IF p_generation < 0 AND coalesce(r_group.state, 'Empty') = 'Empty' THEN
+    -- Older transactional producers do not know their consumer's member id.
+    IF p_generation < 0 AND (coalesce(r_group.state, 'Empty') = 'Empty'
+        OR p_transactional AND p_member_id = '' AND p_instance_id IS NULL) THEN
         RETURN '';
     ELSIF r_group.id IS NULL THEN
         RETURN 'ILLEGAL_GENERATION';
@@ -115,7 +134,7 @@ BEGIN
     v_error := queen._kafka_admit(r_group, p_member_id, p_instance_id, p_generation);
     -- Members commit while a rebalance is being prepared, before they give up their partitions. Once the next
     -- generation has begun, nobody owns a partition until it has assignments.
-    RETURN CASE WHEN v_error = '' AND r_group.state = 'CompletingRebalance'
+    RETURN CASE WHEN v_error = '' AND r_group.state = 'CompletingRebalance' AND NOT p_transactional
         THEN 'REBALANCE_IN_PROGRESS' ELSE v_error END;
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_commit_error(queen.kafka_groups, text, text, integer) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._kafka_commit_error(queen.kafka_groups, text, text, integer, boolean) FROM PUBLIC;

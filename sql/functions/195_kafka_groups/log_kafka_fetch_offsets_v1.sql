@@ -1,11 +1,13 @@
 /*
  * Answers OffsetFetch, with a row for each element in order, or if p_topics is NULL for each position of the group. As
- * in Kafka, an unknown topic has no offset. A request that is refused has a single row with the error.
+ * in Kafka, an unknown topic has no offset. A request that is refused has a single row with the error. With
+ * p_require_stable, a partition whose offset an open transaction is about to change has UNSTABLE_OFFSET_COMMIT.
  *
  * Native consumers continue at the log start if retention has passed their cursor. Their position is therefore reported
  * as the log start, because a Kafka client would otherwise apply auto.offset.reset and might skip stored messages.
  *
- * Isolation: any; one statement reads the cursors.
+ * Locks:     with p_require_stable, as _kafka_expire_staged_offsets.
+ * Isolation: any; one statement reads the cursors and the staged offsets.
  * Bounds:    the cursors of each partition.
  * Raises:    QN400 for mismatched arrays; QN403 as _tenant.
  */
@@ -13,9 +15,10 @@ CREATE OR REPLACE FUNCTION queen.log_kafka_fetch_offsets_v1(
     p_group text,
     p_topics text[] DEFAULT NULL,
     p_partitions integer[] DEFAULT NULL,
+    p_require_stable boolean DEFAULT false,
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS SETOF queen.kafka_offset_row
-LANGUAGE plpgsql STABLE SECURITY DEFINER
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET jit = off AS $$
 DECLARE
@@ -33,9 +36,16 @@ BEGIN
         CROSS JOIN LATERAL queen._spread_partitions(t.queue_id) p
         WHERE t.consumer_group = p_group;
     END IF;
+    PERFORM queen._kafka_expire_staged_offsets(v_tenant, p_group) WHERE p_require_stable;
     RETURN QUERY
-    SELECT '', r.topic, r.number, coalesce(o.next_offset, -1), coalesce(o.metadata, '')
+    SELECT coalesce(s.error, ''), r.topic, r.number, coalesce(CASE WHEN s.error IS NULL THEN o.next_offset END, -1),
+           coalesce(CASE WHEN s.error IS NULL THEN o.metadata END, '')
     FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
+    LEFT JOIN LATERAL (
+        SELECT 'UNSTABLE_OFFSET_COMMIT' AS error FROM queen.kafka_staged_offsets x
+        WHERE p_require_stable AND x.consumer_group = p_group COLLATE "C" AND x.partition_id = r.partition_id
+        LIMIT 1
+    ) s ON true
     LEFT JOIN LATERAL (
         SELECT greatest(g.committed + 1, CASE WHEN c.kafka_metadata IS NULL THEN p.log_start END) AS next_offset,
                c.kafka_metadata AS metadata
@@ -48,6 +58,6 @@ BEGIN
     WHERE NOT v_all OR o.next_offset IS NOT NULL
     ORDER BY r.item;
 END $$;
-COMMENT ON FUNCTION queen.log_kafka_fetch_offsets_v1(text, text[], integer[], uuid) IS
+COMMENT ON FUNCTION queen.log_kafka_fetch_offsets_v1(text, text[], integer[], boolean, uuid) IS
 'Returns the cursors of a consumer group as the committed offsets of a Kafka client.';
-REVOKE ALL ON FUNCTION queen.log_kafka_fetch_offsets_v1(text, text[], integer[], uuid) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen.log_kafka_fetch_offsets_v1(text, text[], integer[], boolean, uuid) FROM PUBLIC;

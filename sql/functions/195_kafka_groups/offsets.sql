@@ -81,13 +81,15 @@ REVOKE ALL ON FUNCTION queen._kafka_moved_back(text, uuid[]) FROM PUBLIC;
 /*
  * Sets the cursors of distinct partitions, which the caller has locked with _kafka_lock_cursors. Unlike after a seek,
  * the messages that a cursor passes count as consumed. What native deliveries had recorded about the next messages is
- * reset, including an expired lease, whose late ack must not move the cursor.
+ * reset, including an expired lease, whose late ack must not move the cursor. As in Kafka, the offset that was sent
+ * last applies, so those that open transactions have staged before p_staged_at, by default now, are dropped.
  */
 CREATE OR REPLACE FUNCTION queen._kafka_store_cursors(
     p_group text,
     p_partition_ids uuid[],
     p_offsets bigint[],
-    p_metadata bytea[]
+    p_metadata bytea[],
+    p_staged_at timestamptz[] DEFAULT NULL
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -113,9 +115,15 @@ BEGIN
         isolated_to = NULL, expired_offset = NULL, skipped = NULL, last_error = NULL, last_stack = NULL, handling = NULL
     -- Some clients commit all their partitions every few seconds, whether they have moved or not.
     WHERE (c.committed, c.kafka_metadata) IS DISTINCT FROM (excluded.committed, excluded.kafka_metadata);
+    DELETE FROM queen.kafka_staged_offsets o
+    WHERE o.ctid = ANY (ARRAY(
+        SELECT x.ctid FROM unnest(p_partition_ids, p_staged_at) u (id, staged_at)
+        JOIN queen.kafka_staged_offsets x ON x.consumer_group = p_group COLLATE "C" AND x.partition_id = u.id
+        WHERE x.staged_at < coalesce(u.staged_at, 'infinity')
+        FOR UPDATE OF x SKIP LOCKED));
     IF v_back <> '{}' THEN
         PERFORM queen._kafka_moved_back(p_group, v_back);
     END IF;
     PERFORM queen._touch_partition_groups(p_partition_ids, array_fill(p_group, ARRAY[cardinality(p_partition_ids)]));
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_store_cursors(text, uuid[], bigint[], bytea[]) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._kafka_store_cursors(text, uuid[], bigint[], bytea[], timestamptz[]) FROM PUBLIC;

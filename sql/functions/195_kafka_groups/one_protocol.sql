@@ -97,6 +97,7 @@ REVOKE ALL ON FUNCTION queen._kafka_release_queues(queen.kafka_groups) FROM PUBL
 /*
  * Prepares a seek or a deletion of a group on a queue, or on all queues if p_queue is NULL. Kafka members keep their
  * positions in memory and would overwrite the change, so they are removed. They then join again and read the cursors.
+ * So would the offsets of an open transaction, which therefore can no longer commit.
  *
  * Locks:     as _kafka_lock_group, if a topic is affected. A missing row is created, so that the group's first join
  *            also waits for the change.
@@ -109,6 +110,13 @@ DECLARE
         ELSE EXISTS (SELECT FROM queen.queues q WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
             AND q.numbered_partitions > 0) END);
 BEGIN
+    UPDATE queen.kafka_staged_offsets o SET overridden = true
+    WHERE o.ctid = ANY (ARRAY(
+        SELECT x.ctid FROM queen.kafka_staged_offsets x
+        JOIN queen.log_partitions p ON p.id = x.partition_id
+        JOIN queen.queues q ON q.id = p.queue_id AND q.tenant_id = p_tenant_id AND q.name = coalesce(p_queue, q.name)
+        WHERE x.consumer_group = r_group.name
+        FOR UPDATE OF x SKIP LOCKED));
     IF r_group.id IS NOT NULL AND (p_queue IS NULL OR EXISTS (
         SELECT FROM queen.kafka_members m WHERE m.group_id = r_group.id AND p_queue = ANY (m.topics))) THEN
         PERFORM queen._kafka_remove(r_group,

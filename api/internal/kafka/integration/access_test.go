@@ -64,13 +64,19 @@ var (
 	everyone = []string{"read-only", "write-only", "read-write"}
 )
 
-func accessCases() []accessCase {
-	const unknown = "UNKNOWN_TOPIC_OR_PARTITION"
+func accessCases(x *transactor) []accessCase {
+	const unknown, unmapped = "UNKNOWN_TOPIC_OR_PARTITION", "INVALID_PRODUCER_ID_MAPPING"
 	return []accessCase{
 		{&kmsg.MetadataRequest{Version: 12, Topics: []kmsg.MetadataRequestTopic{{Topic: new("t")}}}, everyone, unknown},
 		{&kmsg.DescribeClusterRequest{Version: 1, EndpointType: 1}, everyone, ""},
 		{&kmsg.InitProducerIDRequest{Version: 4}, writers, ""},
 		{produceRequest("t", 0, encodeBatch(notIdempotent, "1")), writers, unknown},
+		{&kmsg.InitProducerIDRequest{Version: 4, TransactionalID: new("other"), TransactionTimeoutMillis: 1, ProducerID: -1, ProducerEpoch: -1}, writers, ""},
+		{x.addRequest("t", 0), writers, unknown},
+		{x.produceRequest("t", 0, "1"), writers, unknown},
+		{x.addOffsetsRequest(), managers, unmapped},
+		{x.offsetRequest(0), managers, unmapped},
+		{x.endRequest(false), writers, unmapped},
 		{fetchRequest("t", 0), readers, unknown},
 		{&kmsg.ListOffsetsRequest{Version: 6, Topics: []kmsg.ListOffsetsRequestTopic{{Topic: "t", Partitions: []kmsg.ListOffsetsRequestTopicPartition{{}}}}}, readers, unknown},
 		{&kmsg.DescribeLogDirsRequest{Version: 4}, readers, ""},
@@ -109,7 +115,7 @@ func TestEveryRequestWithEachRoleAndAsAnotherTenant(t *testing.T) {
 	require.Equal(t, 1, b.QueryInt(`SELECT count(*) FROM queen.queues`), "only a client that may write creates a topic")
 
 	tried := []int16{kmsg.ApiVersions.Int16(), kmsg.SASLHandshake.Int16(), kmsg.SASLAuthenticate.Int16()}
-	for _, c := range accessCases() {
+	for _, c := range accessCases(newTransactor(sockets["admin"], "x")) {
 		name, anonymous := kmsg.NameForKey(c.request.Key()), b.dial()
 		tried = append(tried, c.request.Key())
 		anonymous.send(c.request)

@@ -160,9 +160,11 @@ type producer struct {
 
 var notIdempotent = producer{-1, -1, -1}
 
-func encodeBatch(p producer, values ...string) []byte {
+func encodeBatch(p producer, values ...string) []byte { return encodeBatchWith(0, p, values...) }
+
+func encodeBatchWith(attributes int16, p producer, values ...string) []byte {
 	batch := kmsg.RecordBatch{
-		Magic: 2, NumRecords: int32(len(values)), LastOffsetDelta: int32(len(values) - 1), FirstTimestamp: 1000, MaxTimestamp: 1000,
+		Attributes: attributes, Magic: 2, NumRecords: int32(len(values)), LastOffsetDelta: int32(len(values) - 1), FirstTimestamp: 1000, MaxTimestamp: 1000,
 		ProducerID: p.id, ProducerEpoch: p.epoch, FirstSequence: p.sequence,
 	}
 	for i, value := range values {

@@ -222,8 +222,6 @@ func TestProduceRefusalsNameTheRemedy(t *testing.T) {
 	b.SetPaused(apitest.PushSwitch, true)
 	require.Equal(t, produced{"REQUEST_TIMED_OUT", -1}, s.produce("t", notIdempotent, "1"))
 	require.Equal(t, 1, b.StoredCount())
-	response := ask[*kmsg.InitProducerIDResponse](s, &kmsg.InitProducerIDRequest{Version: 4, TransactionalID: new("x")})
-	require.Equal(t, "TRANSACTIONAL_ID_AUTHORIZATION_FAILED", named(response.ErrorCode))
 	require.Contains(t, string(b.Get("/metrics/prometheus").Body), `queen_kafka_errors_total{code="INVALID_TOPIC_EXCEPTION"} 1`)
 }
 

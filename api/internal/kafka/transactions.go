@@ -1,0 +1,161 @@
+package kafka
+
+import (
+	"context"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"regent.local/regent/api/internal/batch"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/db"
+)
+
+// transactionCode is code for the outcome of a transaction's function. Later versions of these requests have an error
+// of their own for a producer that has been fenced.
+func (r *request) transactionCode(id string, knowsFenced bool, err error, name, reason string) int16 {
+	if knowsFenced && name == kerr.InvalidProducerEpoch.Message {
+		name = kerr.ProducerFenced.Message
+	}
+	return r.code(groupError(err, name, reason), id)
+}
+
+func (r *request) initProducerID(in *kmsg.InitProducerIDRequest, out *kmsg.InitProducerIDResponse) error {
+	if in.TransactionalID != nil {
+		r.api.errors.denied = transactionErrors.denied
+	}
+	var row db.KafkaProducerRow
+	err := r.call(func(ctx context.Context, q db.Querier) (err error) {
+		row, err = q.KafkaInitProducer(ctx, db.KafkaInitProducerParams{
+			TransactionalID: storableOrNil(in.TransactionalID), TimeoutMs: in.TransactionTimeoutMillis,
+			ProducerID: in.ProducerID, Epoch: int32(in.ProducerEpoch), TenantID: r.tenant(),
+		})
+		return err
+	})
+	out.ProducerID, out.ProducerEpoch = row.ProducerID, int16(row.Epoch)
+	if out.ErrorCode = r.transactionCode(codec.Deref(in.TransactionalID), in.Version >= 4, err, row.Error, row.Reason); err != nil {
+		out.ProducerID, out.ProducerEpoch = -1, -1
+	}
+	return nil
+}
+
+// addToTransaction returns the code for the request as a whole, and the refusals of single partitions.
+func (r *request) addToTransaction(version int16, args db.KafkaAddToTransactionParams) (code int16, refused []db.KafkaOutcomeRow) {
+	args.TransactionalID, args.TenantID = storable(args.TransactionalID), r.tenant()
+	err := r.callForPartitions(args.Topics, func(ctx context.Context, q db.Querier) (err error) {
+		refused, err = q.KafkaAddToTransaction(ctx, args)
+		return err
+	})
+	switch {
+	case err != nil || len(refused) == 0:
+		return r.code(err, args.TransactionalID), nil
+	case refused[0].Item < 0:
+		return r.transactionCode(args.TransactionalID, version >= 2, nil, refused[0].Error, refused[0].Reason), nil
+	}
+	return kerr.OperationNotAttempted.Code, refused
+}
+
+func (r *request) addPartitions(in *kmsg.AddPartitionsToTxnRequest, out *kmsg.AddPartitionsToTxnResponse) error {
+	args := db.KafkaAddToTransactionParams{TransactionalID: in.TransactionalID, ProducerID: in.ProducerID, Epoch: int32(in.ProducerEpoch)}
+	for _, topic := range in.Topics {
+		for _, n := range topic.Partitions {
+			args.Topics, args.Partitions = append(args.Topics, lookupName(topic.Topic)), append(args.Partitions, n)
+		}
+	}
+	code, refused := r.addToTransaction(in.Version, args)
+	item := int32(0)
+	for _, topic := range in.Topics {
+		answer := kmsg.AddPartitionsToTxnResponseTopic{Topic: topic.Topic}
+		for _, n := range topic.Partitions {
+			partition := kmsg.AddPartitionsToTxnResponseTopicPartition{Partition: n, ErrorCode: code}
+			if len(refused) > 0 && refused[0].Item == item {
+				partition.ErrorCode, refused = r.code(groupError(nil, refused[0].Error, ""), topic.Topic), refused[1:]
+			}
+			answer.Partitions, item = append(answer.Partitions, partition), item+1
+		}
+		out.Topics = append(out.Topics, answer)
+	}
+	return nil
+}
+
+func (r *request) addOffsets(in *kmsg.AddOffsetsToTxnRequest, out *kmsg.AddOffsetsToTxnResponse) error {
+	out.ErrorCode, _ = r.addToTransaction(in.Version, db.KafkaAddToTransactionParams{
+		TransactionalID: in.TransactionalID, ProducerID: in.ProducerID, Epoch: int32(in.ProducerEpoch),
+	})
+	return nil
+}
+
+// stage keeps the batches of a Produce request until their transaction ends, and sets the result of each.
+func (r *request) stage(transactionalID *string, entries []*produceEntry) {
+	var batches []*batch.Batch[*recordBatch]
+	for _, entry := range entries {
+		batches = append(batches, &batch.Batch[*recordBatch]{Key: entry.Key, Entries: []*produceEntry{entry}})
+	}
+	// A batch is sent again if the server did not know whether its topic is encrypted.
+	for len(batches) > 0 {
+		again, err := r.store(batches, true, storableOrNil(transactionalID))
+		if err != nil {
+			for _, b := range batches {
+				b.Fail(err)
+			}
+		}
+		batches = slices.DeleteFunc(batches, func(b *batch.Batch[*recordBatch]) bool { _, found := again[b]; return !found })
+	}
+}
+
+func (r *request) stageOffsets(in *kmsg.TxnOffsetCommitRequest, out *kmsg.TxnOffsetCommitResponse) error {
+	args := db.KafkaCommitOffsetsParams{
+		ConsumerGroup: storable(in.Group), MemberID: storable(in.MemberID), InstanceID: storableOrNil(in.InstanceID),
+		Generation: in.Generation, TransactionalID: storableOrNil(&in.TransactionalID), ProducerID: in.ProducerID,
+		Epoch: int32(in.ProducerEpoch), TenantID: r.tenant(),
+	}
+	for _, topic := range in.Topics {
+		for _, p := range topic.Partitions {
+			args.Topics, args.Partitions = append(args.Topics, lookupName(topic.Topic)), append(args.Partitions, p.Partition)
+			args.Offsets, args.Metadata = append(args.Offsets, p.Offset), append(args.Metadata, []byte(codec.Deref(p.Metadata)))
+		}
+	}
+	nextCode := r.commit(args)
+	for _, topic := range in.Topics {
+		answer := kmsg.TxnOffsetCommitResponseTopic{Topic: topic.Topic}
+		for _, p := range topic.Partitions {
+			answer.Partitions = append(answer.Partitions, kmsg.TxnOffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: nextCode()})
+		}
+		out.Topics = append(out.Topics, answer)
+	}
+	return nil
+}
+
+// endTransaction, unlike other requests, is dropped if its connection ends before it reaches the database. The request
+// does not say which transaction it means. The client may have repeated it elsewhere and begun the next one, of which
+// it would then commit a part.
+func (r *request) endTransaction(in *kmsg.EndTxnRequest, out *kmsg.EndTxnResponse) error {
+	err := r.authorize()
+	if r.Pause.Refresh(r.ctx); err == nil && in.Commit && r.Pause.PushPaused() {
+		err = refuse(kerr.CoordinatorLoadInProgress, "pushes are paused")
+	}
+	var rows []db.KafkaCommitRow
+	if err == nil {
+		err = r.Pool.Write(r.ctx, func(ctx context.Context, q db.Querier) (err error) {
+			rows, err = q.KafkaEndTransaction(ctx, db.KafkaEndTransactionParams{
+				TransactionalID: storable(in.TransactionalID), ProducerID: in.ProducerID, Epoch: int32(in.ProducerEpoch),
+				Commit: in.Commit, TenantID: r.tenant(),
+			})
+			return err
+		})
+	}
+	if err != nil && r.ctx.Err() != nil {
+		return err
+	}
+	out.ErrorCode = r.code(err, in.TransactionalID)
+	for _, row := range rows {
+		if row.Error == "" {
+			r.written(ident.QueueKey{Tenant: r.tenant(), Queue: row.Topic}, row.Partition, *row.PartitionID, int(row.Messages), row.LastOffset)
+		} else {
+			out.ErrorCode = r.transactionCode(in.TransactionalID, in.Version >= 2, err, row.Error, row.Reason)
+		}
+	}
+	return nil
+}

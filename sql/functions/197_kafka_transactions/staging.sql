@@ -1,0 +1,82 @@
+/*
+ * Keeps a batch until its transaction ends. r_out is the batch's result if it is accepted.
+ *
+ * Locks:     as _kafka_lock_transaction, which also stands for the partition's lock in _check_sequence.
+ */
+CREATE OR REPLACE FUNCTION queen._kafka_stage_batch(
+    r_out queen.produce_row,
+    r_batch queen.kafka_staged_batches,
+    p_tenant_id uuid,
+    p_transactional_id text,
+    p_producer_id bigint,
+    p_epoch integer,
+    p_sequence integer
+) RETURNS queen.produce_row
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    c_record_bytes CONSTANT integer := 64; -- bounds the number of records
+    r_txn queen.kafka_transactions := queen._kafka_lock_transaction(p_tenant_id, p_transactional_id);
+    r_refusal queen.kafka_outcome_row := coalesce(queen._kafka_check_producer(r_txn, p_producer_id, p_epoch),
+        CASE WHEN NOT r_out.partition_id = ANY (r_txn.partition_ids)
+            THEN queen._kafka_outcome('INVALID_TXN_STATE', 'the partition is not part of an open transaction') END);
+BEGIN
+    IF r_refusal.error IS NULL THEN
+        r_out := queen._check_sequence(r_out, p_producer_id, p_epoch, p_sequence, r_batch.messages);
+        IF r_out.status <> 'staged' THEN
+            RETURN r_out;
+        END IF;
+        r_batch.transaction_id := r_txn.id;
+        r_batch.position := r_txn.bytes + (
+            SELECT sum(c_record_bytes + octet_length(m.payload) + coalesce(octet_length(m.key), 0)
+                + coalesce(octet_length(m.headers), 0))
+            FROM unnest(r_batch.payloads, r_batch.keys, r_batch.headers) m (payload, key, headers));
+        r_refusal := queen._kafka_over_limit('transaction_bytes', r_batch.position, 'the bytes of the transaction',
+            'RECORD_LIST_TOO_LARGE');
+        -- The sequence of a refused batch counts as used, so the transaction must not commit after a repetition of it.
+        UPDATE queen.kafka_transactions t SET bytes = r_batch.position, failure = coalesce(t.failure, r_refusal.reason)
+        WHERE t.id = r_txn.id;
+    END IF;
+    IF r_refusal.error IS NOT NULL THEN
+        RETURN ROW('refused'::text, r_out.partition_id, -1::bigint, r_out.log_start, r_refusal.error, r_refusal.reason);
+    END IF;
+    INSERT INTO queen.kafka_staged_batches SELECT r_batch.*;
+    RETURN r_out;
+END $$;
+REVOKE ALL ON FUNCTION queen._kafka_stage_batch(queen.produce_row, queen.kafka_staged_batches, uuid, text, bigint,
+    integer, integer) FROM PUBLIC;
+
+-- Keeps the offsets of distinct partitions until a locked transaction ends.
+CREATE OR REPLACE FUNCTION queen._kafka_stage_offsets(
+    p_transaction_id uuid,
+    p_group text,
+    p_partition_ids uuid[],
+    p_offsets bigint[],
+    p_metadata bytea[]
+) RETURNS void
+LANGUAGE sql VOLATILE AS $$
+    INSERT INTO queen.kafka_staged_offsets (transaction_id, consumer_group, partition_id, next_offset, metadata)
+    SELECT p_transaction_id, p_group, u.* FROM unnest(p_partition_ids, p_offsets, p_metadata) u
+    ON CONFLICT (transaction_id, consumer_group, partition_id) DO UPDATE
+    SET next_offset = excluded.next_offset, metadata = excluded.metadata, staged_at = excluded.staged_at
+$$;
+REVOKE ALL ON FUNCTION queen._kafka_stage_offsets(uuid, text, uuid[], bigint[], bytea[]) FROM PUBLIC;
+
+/*
+ * Aborts the transactions that have staged offsets for a group and have timed out. Their offsets cannot simply be
+ * ignored, because a commit that began in time may still be running.
+ *
+ * Locks:     those transactions, SKIP LOCKED.
+ */
+CREATE OR REPLACE FUNCTION queen._kafka_expire_staged_offsets(p_tenant_id uuid, p_group text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_names text[] := ARRAY(
+        SELECT t.name FROM queen.kafka_transactions t
+        WHERE t.id = ANY (ARRAY(
+            SELECT o.transaction_id FROM queen.kafka_staged_offsets o WHERE o.consumer_group = p_group COLLATE "C"))
+          AND t.tenant_id = p_tenant_id AND queen._kafka_has_timed_out(t)
+        FOR UPDATE SKIP LOCKED);
+BEGIN
+    PERFORM queen._kafka_lock_transaction(p_tenant_id, n) FROM unnest(v_names) n;
+END $$;
+REVOKE ALL ON FUNCTION queen._kafka_expire_staged_offsets(uuid, text) FROM PUBLIC;

@@ -1,0 +1,27 @@
+-- name: KafkaInitProducer :one
+-- KafkaInitProducer answers InitProducerId.
+SELECT * FROM queen.log_kafka_init_producer_v1(
+    p_transactional_id => sqlc.narg('transactional_id')::text,
+    p_timeout_ms => @timeout_ms::integer,
+    p_producer_id => @producer_id::bigint,
+    p_epoch => @epoch::integer,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: KafkaAddToTransaction :many
+-- KafkaAddToTransaction opens a transaction or adds partitions. It returns only refusals; Item -1 is the whole request.
+SELECT * FROM queen.log_kafka_add_to_transaction_v1(
+    p_transactional_id => @transactional_id::text,
+    p_producer_id => @producer_id::bigint,
+    p_epoch => @epoch::integer,
+    p_topics => @topics::text[],
+    p_partitions => @partitions::integer[],
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: KafkaEndTransaction :many
+-- KafkaEndTransaction commits or aborts. It returns a row for each partition written, or one with an error.
+SELECT * FROM queen.log_kafka_end_transaction_v1(
+    p_transactional_id => @transactional_id::text,
+    p_producer_id => @producer_id::bigint,
+    p_epoch => @epoch::integer,
+    p_commit => @commit::boolean,
+    p_tenant_id => @tenant_id::uuid);
