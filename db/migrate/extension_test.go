@@ -70,13 +70,13 @@ func TestExtension(t *testing.T) {
 			LANGUAGE sql AS 'SELECT NULL::text'; COMMENT ON FUNCTION queen._utc_ms(timestamptz) IS 'Older.';`,
 		"010_old/gone_v1.sql": "CREATE OR REPLACE FUNCTION queen.gone_v1() RETURNS int LANGUAGE sql AS 'SELECT 1';",
 		"010_old/view.sql":    "CREATE OR REPLACE VIEW queen.gone AS SELECT queen.gone_v1() AS n;",
-		"010_new/helper.sql":  "CREATE OR REPLACE FUNCTION queen._helper(a int) RETURNS int LANGUAGE sql AS 'SELECT 1'; REVOKE ALL ON FUNCTION queen._helper(int) FROM PUBLIC;",
+		"010_new/helper.sql":  "CREATE OR REPLACE FUNCTION queen._helper(a int) RETURNS int LANGUAGE sql AS 'SELECT 1';",
 		"010_new/user_v1.sql": "CREATE OR REPLACE FUNCTION queen.user_v1() RETURNS int LANGUAGE sql AS 'SELECT queen._helper(1)';",
 	})
 	newer := changed(t, 2, map[string]string{
 		"010_new/added_v1.sql": "CREATE OR REPLACE FUNCTION queen.added_v1() RETURNS int LANGUAGE sql AS 'SELECT 1';",
 		"09998_plain.sql":      "-- +goose Up\nCREATE TABLE queen.plain (id int);\nINSERT INTO queen.plain SELECT 1 WHERE false;\n",
-		"010_new/helper.sql":   "CREATE OR REPLACE FUNCTION queen._helper(b int) RETURNS text LANGUAGE sql AS $$ SELECT '22' $$; REVOKE ALL ON FUNCTION queen._helper(int) FROM PUBLIC;",
+		"010_new/helper.sql":   "CREATE OR REPLACE FUNCTION queen._helper(b int) RETURNS text LANGUAGE sql AS $$ SELECT '22' $$;",
 		"010_new/user_v1.sql":  "CREATE OR REPLACE FUNCTION queen.user_v1() RETURNS int LANGUAGE sql AS 'SELECT queen._helper(1)::int';",
 		"09999_later.sql": `-- +goose NO TRANSACTION
 -- +goose Up

@@ -106,7 +106,7 @@ func (s *session) applyFunctions(ctx context.Context, log *slog.Logger, t target
 	for _, f := range t.files {
 		statements = append(statements, f.replacement())
 	}
-	statements = append(statements, sqlCheckLeftovers, sqlValidate, sqlRecord(t))
+	statements = append(statements, do(sqlRevokePublic), sqlCheckLeftovers, sqlValidate, sqlRecord(t))
 	results, err := s.conn.PgConn().Exec(ctx, strings.Join(statements, "\n")).ReadAll()
 	switch i := len(results) - before; {
 	case err == nil:
@@ -114,7 +114,7 @@ func (s *session) applyFunctions(ctx context.Context, log *slog.Logger, t target
 		return nil
 	case i >= 0 && i < len(t.files):
 		return fmt.Errorf("apply functions/%s: %w", locate(t.files[i], err), err)
-	case i == len(t.files):
+	case i == len(t.files)+1:
 		return fmt.Errorf("drop functions and views that no file defines: %w", err)
 	}
 	return fmt.Errorf("apply functions: %w", err)

@@ -2,7 +2,6 @@ package migrate
 
 import (
 	"maps"
-	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -23,6 +22,14 @@ func routines(t *testing.T, b testDB) string {
 	return scalar[string](t, b.conn, `SELECT coalesce(string_agg(x, ' ' ORDER BY x), '') FROM (
 		SELECT p.oid::regprocedure::text FROM pg_proc p WHERE p.pronamespace = 'queen'::regnamespace
 		UNION ALL SELECT c.oid::regclass::text FROM pg_class c WHERE c.relnamespace = 'queen'::regnamespace AND c.relkind = 'v') s(x)`)
+}
+
+// requireNothingPublic checks that a role without grants can call none of the routines.
+func requireNothingPublic(t *testing.T, b testDB) {
+	t.Helper()
+	const all = `SELECT oid::regprocedure::text FROM pg_proc WHERE pronamespace = 'queen'::regnamespace`
+	require.NotEmpty(t, lines(t, b.conn, all))
+	require.Empty(t, lines(t, b.conn, all+` AND has_function_privilege('pg_monitor', oid, 'EXECUTE')`))
 }
 
 func TestLeftoversAreDropped(t *testing.T) {
@@ -158,6 +165,7 @@ func TestCallInProgressSurvivesAnUpgrade(t *testing.T) {
 	eventually(t, "the new functions are committed", func() bool {
 		return scalar[bool](t, b.conn, `SELECT prosrc LIKE '%changed%' FROM pg_proc WHERE oid = 'queen.f'::regproc`)
 	})
+	requireNothingPublic(t, b)
 	execSQL(t, b.conn, `SELECT pg_advisory_unlock(1)`)
 	require.NoError(t, <-called)
 	require.Equal(t, 1, result)
@@ -202,7 +210,7 @@ func TestGrantsSurviveANewParameter(t *testing.T) {
 	b := setup(t)
 	function := func(parameters string) source {
 		return with(map[string]string{"010/f.sql": "CREATE OR REPLACE FUNCTION queen.f(" + parameters +
-			") RETURNS int LANGUAGE sql AS 'SELECT 1'; REVOKE ALL ON FUNCTION queen.f(" + strings.TrimSuffix(parameters, " DEFAULT 2") + ") FROM PUBLIC;"})
+			") RETURNS int LANGUAGE sql AS 'SELECT 1';"})
 	}
 	require.NoError(t, up(t.Context(), b.dsn, nil, function("a int")))
 	execSQL(t, b.conn, `GRANT EXECUTE ON FUNCTION queen.f(int) TO pg_signal_backend`)

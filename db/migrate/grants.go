@@ -17,6 +17,20 @@ FROM (
 HAVING count(*) = 1 AND min(o.name) <> current_user;`, local))
 }
 
+// sqlRevokePublic takes back the right to execute that PostgreSQL gives everyone on a new routine. It must run in the
+// transaction that applied the files, so that no other session ever sees that right.
+const sqlRevokePublic = `DECLARE
+    v_routine regprocedure;
+BEGIN
+    FOR v_routine IN
+        SELECT p.oid FROM pg_catalog.pg_proc p
+        WHERE p.pronamespace = 'queen'::regnamespace AND p.ctid <> ALL (` + sqlOldRoutines + `)
+            AND pg_catalog.has_function_privilege('public', p.oid, 'EXECUTE')
+    LOOP
+        EXECUTE format('REVOKE ALL ON ROUTINE %s FROM PUBLIC', v_routine);
+    END LOOP;
+END;`
+
 // sqlCopyGrants gives a public routine whose signature has changed the grants of the routine that it replaces. The
 // function files restore only those of Regent's own roles. It must run in the transaction that applied the files.
 const sqlCopyGrants = `DECLARE

@@ -83,6 +83,7 @@ func requireSameCatalogue(t *testing.T, want, got testDB) {
 	require.NotEmpty(t, wanted)
 	require.Empty(t, less(wanted, have), "missing")
 	require.Empty(t, less(have, wanted), "too much")
+	requireNothingPublic(t, got)
 }
 
 func TestPrintedFileEqualsMigration(t *testing.T) {

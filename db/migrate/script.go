@@ -69,7 +69,7 @@ func (t target) installation() []string {
 	for _, f := range t.files {
 		script = append(script, "-- functions/"+f.path+"\n\n"+f.text)
 	}
-	return append(script, sqlValidate, sqlRecord(t), sqlRestoreSettings)
+	return append(script, do(sqlRevokePublic), sqlValidate, sqlRecord(t), sqlRestoreSettings)
 }
 
 // upgrade returns the script for a database that has the migrations up to the given version, and perhaps later ones.
@@ -91,7 +91,7 @@ func (t target) upgrade(after int64) []string {
 	for _, f := range t.files {
 		script = append(script, f.replacement())
 	}
-	return append(script, sqlValidate, sqlDropLeftovers, sqlRecord(t), sqlRestoreSettings)
+	return append(script, do(sqlRevokePublic), sqlValidate, sqlDropLeftovers, sqlRecord(t), sqlRestoreSettings)
 }
 
 func sqlApplied(version int64) string {

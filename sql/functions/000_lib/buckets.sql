@@ -15,7 +15,6 @@ $$;
 COMMENT ON FUNCTION queen._bucket_minutes(timestamptz, timestamptz) IS
 'Returns the bucket width in minutes: 1 for a range of up to an hour, 5 up to six hours, 15 up to a day, 60 up to a '
 'week, otherwise 360.';
-REVOKE ALL ON FUNCTION queen._bucket_minutes(timestamptz, timestamptz) FROM PUBLIC;
 
 -- Returns the start of the bucket that contains a timestamp. Buckets are aligned to the UTC epoch, so they do not
 -- depend on the session's time zone and minute buckets nest in all wider ones.
@@ -27,4 +26,3 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT date_bin(make_interval(mins => p_minutes), p_at, '1970-01-01 00:00:00+00'::timestamptz)
 $$;
 COMMENT ON FUNCTION queen._bucket(timestamptz, integer) IS 'Returns the start of the bucket that contains a timestamp.';
-REVOKE ALL ON FUNCTION queen._bucket(timestamptz, integer) FROM PUBLIC;

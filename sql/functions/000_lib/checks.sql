@@ -17,14 +17,12 @@ BEGIN
         PERFORM queen._raise('QN400', format('%s holds a control character', p_field), p_field);
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_name(text, text) FROM PUBLIC;
 
 -- Inlinable form of _check_name for hot paths. Call _check_name afterwards to raise the error.
 CREATE OR REPLACE FUNCTION queen._is_bad_name(p_value text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT p_value IS NULL OR char_length(p_value) > 255 OR p_value COLLATE "C" ~ E'[\\x01-\\x1f\\x7f]'
 $$;
-REVOKE ALL ON FUNCTION queen._is_bad_name(text) FROM PUBLIC;
 
 -- Raises QN400 unless the transaction runs at READ COMMITTED.
 CREATE OR REPLACE FUNCTION queen._require_read_committed() RETURNS void
@@ -40,21 +38,18 @@ BEGIN
             '''read committed''.');
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._require_read_committed() FROM PUBLIC;
 
 -- Reports whether an array is NULL, empty, or one-dimensional with lower bound 1, as subscripting code assumes.
 CREATE OR REPLACE FUNCTION queen._is_list(p_list anyarray) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT coalesce(array_lower(p_list, 1) = 1 AND array_ndims(p_list) = 1, true)
 $$;
-REVOKE ALL ON FUNCTION queen._is_list(anyarray) FROM PUBLIC;
 
 -- Returns the length of an array for _check_lengths: NULL for NULL, and -1 unless it has one dimension and begins at 1.
 CREATE OR REPLACE FUNCTION queen._list_length(p_list anyarray) RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN queen._is_list(p_list) THEN cardinality(p_list) ELSE -1 END
 $$;
-REVOKE ALL ON FUNCTION queen._list_length(anyarray) FROM PUBLIC;
 
 -- Raises QN400 for p_field unless the arrays with the given _list_length are NULL or lists as long as the first.
 CREATE OR REPLACE FUNCTION queen._check_lengths(p_field text, VARIADIC p_lengths integer[]) RETURNS void
@@ -66,4 +61,3 @@ BEGIN
         PERFORM queen._raise('QN400', 'the arrays must be equally long', p_field);
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_lengths(text, integer[]) FROM PUBLIC;

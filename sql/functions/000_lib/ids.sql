@@ -8,7 +8,6 @@ CREATE OR REPLACE FUNCTION queen._frame_id(p_id_base uuid, p_k bigint) RETURNS u
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT (left(p_id_base::text, 31) || lpad(to_hex(p_k), 5, '0'))::uuid
 $$;
-REVOKE ALL ON FUNCTION queen._frame_id(uuid, bigint) FROM PUBLIC;
 
 -- Returns the id of the message p_k offsets into a segment. Segments written by timers store their ids. They also have
 -- a transaction id for every message, so _frame_id alone gives the default transaction id.
@@ -16,7 +15,6 @@ CREATE OR REPLACE FUNCTION queen._message_id(p_id_base uuid, p_message_ids uuid[
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT coalesce(p_message_ids[p_k + 1], queen._frame_id(p_id_base, p_k))
 $$;
-REVOKE ALL ON FUNCTION queen._message_id(uuid, uuid[], bigint) FROM PUBLIC;
 
 -- Returns the first 64 bits of a UUIDv7 in hex: milliseconds, version, microseconds. A float represents whole
 -- microseconds until the year 2255 and costs half as much as numeric.
@@ -25,7 +23,6 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT lpad(to_hex(((date_part('epoch', p_stamp) * 1000000)::bigint / 1000 << 16) | 28672
         | (date_part('epoch', p_stamp) * 1000000)::bigint % 1000), 16, '0')
 $$;
-REVOKE ALL ON FUNCTION queen._uuid_head(timestamptz) FROM PUBLIC;
 
 -- Builds a segment's id_base, a UUIDv7: milliseconds, the microsecond fraction in rand_a, 42 bits of the nonce and 20
 -- zero bits.
@@ -34,7 +31,6 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT (queen._uuid_head(p_stamp)
         || to_hex(((1::bigint << 63) | ((p_nonce & 4398046511103) << 20))))::uuid
 $$;
-REVOKE ALL ON FUNCTION queen._id_base(timestamptz, bigint) FROM PUBLIC;
 
 -- Returns 42 random bits. random() costs a tenth of gen_random_uuid() and is strongly seeded in every session. If a
 -- session calls setseed, the microsecond timestamp still distinguishes the ids of two pushes.
@@ -42,20 +38,17 @@ CREATE OR REPLACE FUNCTION queen._draw_nonce() RETURNS bigint
 LANGUAGE sql VOLATILE AS $$
     SELECT (random() * 4398046511103)::bigint
 $$;
-REVOKE ALL ON FUNCTION queen._draw_nonce() FROM PUBLIC;
 
 CREATE OR REPLACE FUNCTION queen._draw_id_base(p_stamp timestamptz) RETURNS uuid
 LANGUAGE sql VOLATILE AS $$
     SELECT queen._id_base(p_stamp, queen._draw_nonce())
 $$;
-REVOKE ALL ON FUNCTION queen._draw_id_base(timestamptz) FROM PUBLIC;
 
 -- Returns the hash seed of a partition, so that equal transaction ids in different partitions hash differently.
 CREATE OR REPLACE FUNCTION queen._id_seed(p_partition_id uuid) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT ('x' || encode(overlay(uuid_send(p_partition_id) PLACING '' FROM 5 FOR 8), 'hex'))::bit(64)::bigint
 $$;
-REVOKE ALL ON FUNCTION queen._id_seed(uuid) FROM PUBLIC;
 
 -- Generates a lease id: a UUIDv7 that ends in the first ten digits of the (first) leased partition's id, so that
 -- extending the lease is an index lookup.
@@ -65,13 +58,11 @@ LANGUAGE sql VOLATILE AS $$
         || to_hex((8388608 + random() * 1048575)::integer)
         || left(replace(p_partition_id::text, '-', ''), 10))::uuid::text
 $$;
-REVOKE ALL ON FUNCTION queen._draw_lease_id(uuid, timestamptz) FROM PUBLIC;
 
 CREATE OR REPLACE FUNCTION queen._utc(p_at timestamptz) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT to_char(p_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')
 $$;
-REVOKE ALL ON FUNCTION queen._utc(timestamptz) FROM PUBLIC;
 COMMENT ON FUNCTION queen._utc(timestamptz) IS 'Formats a timestamp as UTC text with microseconds and a Z suffix.';
 
 -- Returns the first 64 characters of a transaction id, which is what the id ranges of log_txns store. Counting
@@ -80,4 +71,3 @@ CREATE OR REPLACE FUNCTION queen._id_prefix(p_id text) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN octet_length(p_id) > 64 THEN left(p_id, 64) ELSE p_id END
 $$;
-REVOKE ALL ON FUNCTION queen._id_prefix(text) FROM PUBLIC;

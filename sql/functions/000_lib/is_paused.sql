@@ -9,4 +9,3 @@ LANGUAGE sql STABLE AS $$
     SELECT coalesce((SELECT s.value -> 'enabled' = 'true'::jsonb FROM queen.system_state s
         WHERE s.key = p_key COLLATE "C"), false)
 $$;
-REVOKE ALL ON FUNCTION queen._is_paused(text) FROM PUBLIC;

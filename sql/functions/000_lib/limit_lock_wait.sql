@@ -11,4 +11,3 @@ BEGIN
     END IF;
     RETURN v_before;
 END $$;
-REVOKE ALL ON FUNCTION queen._limit_lock_wait(text) FROM PUBLIC;

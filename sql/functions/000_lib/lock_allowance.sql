@@ -17,7 +17,6 @@ BEGIN
     END IF;
     RETURN set_config('regent.counted_locks', (v_count + 1)::text, true) IS NOT NULL;
 END $$;
-REVOKE ALL ON FUNCTION queen._count_lock(integer) FROM PUBLIC;
 
 /*
  * Tries to lock a member of a set: by its own lock, with that of the set in shared mode, or beyond p_limit by locking
@@ -39,4 +38,3 @@ BEGIN
     v_before := set_config('regent.counted_locks', v_before, true); -- a lock that was not granted does not count
     RETURN false;
 END $$;
-REVOKE ALL ON FUNCTION queen._try_lock_member(bigint, bigint, integer) FROM PUBLIC;

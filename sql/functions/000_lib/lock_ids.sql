@@ -9,14 +9,12 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         WHEN 'retained_bytes' THEN 737003
     END::bigint
 $$;
-REVOKE ALL ON FUNCTION queen._lock_id(text) FROM PUBLIC;
 
 -- Guards the creation of a group's cursor in a partition. It is only tried.
 CREATE OR REPLACE FUNCTION queen._first_contact_lock(p_partition_id uuid, p_group text) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_partition_id::text || ':' || p_group COLLATE "C", 42)
 $$;
-REVOKE ALL ON FUNCTION queen._first_contact_lock(uuid, text) FROM PUBLIC;
 
 -- Guards a group's scan watermark. Advancing the watermark only tries this lock; registering the group and moving or
 -- deleting its cursors wait for it.
@@ -24,7 +22,6 @@ CREATE OR REPLACE FUNCTION queen._watermark_lock(p_queue_id uuid, p_group text) 
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_queue_id::text || ':' || p_group COLLATE "C", 43)
 $$;
-REVOKE ALL ON FUNCTION queen._watermark_lock(uuid, text) FROM PUBLIC;
 
 -- Guards a group's set of cursors. Moving or deleting cursors waits for this lock; a pop that creates a cursor tries
 -- it, as the set of _try_lock_member.
@@ -32,7 +29,6 @@ CREATE OR REPLACE FUNCTION queen._cursors_lock(p_queue_id uuid, p_group text) RE
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_queue_id::text || ':' || p_group COLLATE "C", 44)
 $$;
-REVOKE ALL ON FUNCTION queen._cursors_lock(uuid, text) FROM PUBLIC;
 
 -- Guards a group on all queues of a tenant. Take it in shared mode before either of the two locks above. Deleting the
 -- group from all queues, or registering it on many, takes it exclusively, because locks for each queue could exhaust
@@ -41,7 +37,6 @@ CREATE OR REPLACE FUNCTION queen._tenant_group_lock(p_tenant_id uuid, p_group te
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_tenant_id::text || ':' || p_group COLLATE "C", 45)
 $$;
-REVOKE ALL ON FUNCTION queen._tenant_group_lock(uuid, text) FROM PUBLIC;
 
 -- Returns _tenant_group_lock for the tenant of a queue, or NULL if the queue does not exist.
 CREATE OR REPLACE FUNCTION queen._group_lock(p_queue_id uuid, p_group text) RETURNS bigint
@@ -49,53 +44,45 @@ LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (SELECT queen._tenant_group_lock(q.tenant_id, p_group) FROM queen.queues q WHERE q.id = p_queue_id);
 END $$;
-REVOKE ALL ON FUNCTION queen._group_lock(uuid, text) FROM PUBLIC;
 
 -- Lets one session at a time fire the timers of a tenant. It is only tried.
 CREATE OR REPLACE FUNCTION queen._timers_lock(p_tenant_id uuid) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_tenant_id::text COLLATE "C", 67)
 $$;
-REVOKE ALL ON FUNCTION queen._timers_lock(uuid) FROM PUBLIC;
 
 -- Lets one session at a time run the feed of a queue. A step only tries it, and ending the feed waits for it.
 CREATE OR REPLACE FUNCTION queen._feed_lock(p_queue_id uuid) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_queue_id::text COLLATE "C", 75)
 $$;
-REVOKE ALL ON FUNCTION queen._feed_lock(uuid) FROM PUBLIC;
 
 -- Serializes the writers of a stream query's state in one partition.
 CREATE OR REPLACE FUNCTION queen._stream_state_lock(p_query_id uuid, p_partition_id uuid) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_query_id::text || ':' || p_partition_id::text COLLATE "C", 0)
 $$;
-REVOKE ALL ON FUNCTION queen._stream_state_lock(uuid, uuid) FROM PUBLIC;
 
 -- Orders the commit of a push and its abandonment.
 CREATE OR REPLACE FUNCTION queen._push_call_lock(p_call_id bigint) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashint8extended(p_call_id, 20)
 $$;
-REVOKE ALL ON FUNCTION queen._push_call_lock(bigint) FROM PUBLIC;
 
 -- Guards the token bucket of a group with a rate limit.
 CREATE OR REPLACE FUNCTION queen._bucket_lock(p_queue_id uuid, p_group text) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_queue_id::text || ':' || p_group COLLATE "C", 46)
 $$;
-REVOKE ALL ON FUNCTION queen._bucket_lock(uuid, text) FROM PUBLIC;
 
 -- Guards a slot of a group with maxConcurrency until it has a row. Slot 0 stands for all of them. It is only tried.
 CREATE OR REPLACE FUNCTION queen._slot_lock(p_queue_id uuid, p_group text, p_slot integer) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_queue_id::text || ':' || p_group COLLATE "C", 1000 + p_slot)
 $$;
-REVOKE ALL ON FUNCTION queen._slot_lock(uuid, text, integer) FROM PUBLIC;
 
 -- Lets one session at a time create or configure a Kafka topic.
 CREATE OR REPLACE FUNCTION queen._topic_lock(p_tenant_id uuid, p_topic text) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_tenant_id::text || ':' || p_topic COLLATE "C", 68)
 $$;
-REVOKE ALL ON FUNCTION queen._topic_lock(uuid, text) FROM PUBLIC;

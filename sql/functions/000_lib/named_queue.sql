@@ -17,4 +17,3 @@ LANGUAGE sql STABLE AS $$
     WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL
     OFFSET 0
 $$;
-REVOKE ALL ON FUNCTION queen._named_queue(uuid, text) FROM PUBLIC;

@@ -15,4 +15,3 @@ LANGUAGE sql STABLE AS $$
     WHERE p.id = p_partition_id
     OFFSET 0
 $$;
-REVOKE ALL ON FUNCTION queen._owner(uuid) FROM PUBLIC;

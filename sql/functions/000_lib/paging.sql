@@ -9,7 +9,6 @@ LANGUAGE sql STABLE AS $$
     SELECT translate(encode(convert_to(json_build_array(p_order, p_rank, p_name, p_subname)::text, 'UTF8'), 'base64'),
         E'+/=\n', '-_')
 $$;
-REVOKE ALL ON FUNCTION queen._page_cursor(text, bigint, text, text) FROM PUBLIC;
 
 /*
  * Validates the paging arguments of a list and decodes its cursor. The results are NULL on the first page.
@@ -49,7 +48,6 @@ BEGIN
         PERFORM queen._raise('QN400', 'after is not a cursor of this list and sort order', 'after');
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._parse_page(text, text[], integer, text) FROM PUBLIC;
 
 -- Converts a time to a number that sorts oldest first and NULL last.
 CREATE OR REPLACE FUNCTION queen._time_rank(
@@ -58,7 +56,6 @@ CREATE OR REPLACE FUNCTION queen._time_rank(
 LANGUAGE sql STABLE AS $$
     SELECT coalesce((date_part('epoch', queen._clamp_time(p_at)) * 1000000)::bigint, 9223372036854775807)
 $$;
-REVOKE ALL ON FUNCTION queen._time_rank(timestamptz) FROM PUBLIC;
 
 -- Builds a page from up to p_limit + 1 items and their cursors. The extra item shows that another page follows.
 CREATE OR REPLACE FUNCTION queen._page_document(
@@ -77,4 +74,3 @@ LANGUAGE sql STABLE AS $$
     ) m (key, value)
     WHERE m.value IS NOT NULL
 $$;
-REVOKE ALL ON FUNCTION queen._page_document(text, json[], text[], integer, bigint) FROM PUBLIC;

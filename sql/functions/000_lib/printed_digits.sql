@@ -18,4 +18,3 @@ BEGIN
             ELSE 4 * (get_byte(numeric_send(x.n), 2) * 256 + get_byte(numeric_send(x.n), 3)) END)
         FROM (SELECT jsonb_array_elements(v_numbers)::numeric AS n) x);
 END $$;
-REVOKE ALL ON FUNCTION queen._printed_digits(jsonb) FROM PUBLIC;

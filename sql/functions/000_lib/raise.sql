@@ -22,4 +22,3 @@ BEGIN
         COLUMN = coalesce(p_detail, ''),
         HINT = p_hint;
 END $$;
-REVOKE ALL ON FUNCTION queen._raise(text, text, text, text) FROM PUBLIC;

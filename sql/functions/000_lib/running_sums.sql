@@ -8,4 +8,3 @@ BEGIN
     END LOOP;
     RETURN p_counts;
 END $$;
-REVOKE ALL ON FUNCTION queen._running_sums(integer[]) FROM PUBLIC;

@@ -22,7 +22,6 @@ BEGIN
     END IF;
     RETURN '00000000-0000-0000-0000-000000000001'::uuid;
 END $$;
-REVOKE ALL ON FUNCTION queen._current_tenant() FROM PUBLIC;
 
 /*
  * Returns the tenant that a call acts for: p_tenant_id, or the session's tenant if it is NULL.
@@ -44,7 +43,6 @@ BEGIN
     END IF;
     RETURN p_tenant_id;
 END $$;
-REVOKE ALL ON FUNCTION queen._tenant(uuid) FROM PUBLIC;
 
 -- Guards operations that affect all tenants. Raises QN403 unless the session may act for the default tenant.
 CREATE OR REPLACE FUNCTION queen._require_whole_server() RETURNS void
@@ -52,7 +50,6 @@ LANGUAGE plpgsql STABLE AS $$
 BEGIN
     PERFORM queen._tenant('00000000-0000-0000-0000-000000000001');
 END $$;
-REVOKE ALL ON FUNCTION queen._require_whole_server() FROM PUBLIC;
 
 -- Reports whether the session may see the queues of all tenants, as queen_server and the schema owner can.
 CREATE OR REPLACE FUNCTION queen._sees_all_tenants() RETURNS boolean
@@ -63,4 +60,3 @@ LANGUAGE sql STABLE AS $$
             OR r.oid = (SELECT n.nspowner FROM pg_catalog.pg_namespace n WHERE n.nspname = 'queen'))
           AND pg_catalog.pg_has_role(session_user, r.oid, 'MEMBER'))
 $$;
-REVOKE ALL ON FUNCTION queen._sees_all_tenants() FROM PUBLIC;

@@ -51,7 +51,6 @@ LANGUAGE sql STABLE AS $$
         OFFSET 0 -- compute pending once
     ) d
 $$;
-REVOKE ALL ON FUNCTION queen._backlog(uuid, text) FROM PUBLIC;
 
 -- Returns one row. A table function is inlined into its caller; a scalar one would start an executor for each call.
 CREATE OR REPLACE FUNCTION queen._oldest_pending_at(
@@ -79,7 +78,6 @@ LANGUAGE sql STABLE AS $$
          ORDER BY s.base_offset
          LIMIT 1))
 $$;
-REVOKE ALL ON FUNCTION queen._oldest_pending_at(uuid, bigint, bigint) FROM PUBLIC;
 COMMENT ON FUNCTION queen._oldest_pending_at(uuid, bigint, bigint) IS
 'Returns the timestamp of the first segment that holds a message at or after an offset.';
 
@@ -102,7 +100,6 @@ LANGUAGE sql STABLE AS $$
                 WHEN p_done < p_log_start THEN p_head - p_log_start + 1 - p_removed
                 ELSE queen._frames_after(p_partition_id, p_log_start, p_head, p_removed, p_done) END
 $$;
-REVOKE ALL ON FUNCTION queen._owed(uuid, bigint, bigint, bigint, bigint) FROM PUBLIC;
 
 /*
  * Counts the frames after an offset in a compacted partition. If more than 10000 segments follow, returns an upper
@@ -133,7 +130,6 @@ LANGUAGE sql STABLE COST 10000 AS $$
         LIMIT 10001
     ) x
 $$;
-REVOKE ALL ON FUNCTION queen._frames_after(uuid, bigint, bigint, bigint, bigint) FROM PUBLIC;
 
 -- Returns the offset of a segment's last frame, or NULL if compaction emptied the segment.
 CREATE OR REPLACE FUNCTION queen._last_offset(
@@ -142,7 +138,6 @@ CREATE OR REPLACE FUNCTION queen._last_offset(
 LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN r_seg.offsets IS NULL THEN r_seg.end_offset ELSE r_seg.offsets[cardinality(r_seg.offsets)] END
 $$;
-REVOKE ALL ON FUNCTION queen._last_offset(queen.log_segments) FROM PUBLIC;
 
 -- Returns the number of visible segments in a partition, the stored size of their payloads, and their size as pushed.
 CREATE OR REPLACE FUNCTION queen._stored(
@@ -156,4 +151,3 @@ LANGUAGE sql STABLE AS $$
     FROM queen.log_segments s
     WHERE s.partition_id = p_partition_id AND s.base_offset >= p_log_start
 $$;
-REVOKE ALL ON FUNCTION queen._stored(uuid, bigint) FROM PUBLIC;

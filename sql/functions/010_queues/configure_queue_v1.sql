@@ -57,7 +57,6 @@ COMMENT ON FUNCTION queen.configure_queue_v1(text, jsonb, text, uuid, boolean) I
 'Creates a queue or changes its options, and returns the full configuration. Omitted options are kept, or reset to '
 'their defaults if p_mode is replace. A null value resets that option. With p_dry_run, changes nothing and returns '
 'the resulting configuration and what retention would then delete.';
-REVOKE ALL ON FUNCTION queen.configure_queue_v1(text, jsonb, text, uuid, boolean) FROM PUBLIC;
 
 /*
  * Creates or updates the queue row from parsed column values. p_options has them as they were given, for the warnings.
@@ -128,7 +127,6 @@ BEGIN
             coalesce(queen._option_warnings(p_options, r_queue), '[]')
             || queen._feed_warnings(p_options, r_before, r_queue), '[]')));
 END $$;
-REVOKE ALL ON FUNCTION queen._configure_queue(text, uuid, jsonb, jsonb) FROM PUBLIC;
 
 /*
  * Notifies all servers at commit that a queue is now encrypted, so that a server without a key stops spooling its
@@ -145,4 +143,3 @@ LANGUAGE sql VOLATILE AS $$
     SELECT pg_notify('queen_wake', 'sealed - '
         || left(encode(sha256(convert_to(p_tenant_id::text || ' ' || p_queue, 'UTF8')), 'hex'), 16))
 $$;
-REVOKE ALL ON FUNCTION queen._notify_encrypted(uuid, text) FROM PUBLIC;

@@ -38,4 +38,3 @@ END $$;
 COMMENT ON FUNCTION queen.delete_queue_v1(text, uuid) IS
 'Deletes a queue with its messages, cursors and dead letters. The name can be reused immediately; maintenance '
 'reclaims the space later. If the queue does not exist, the result has deleted set to false.';
-REVOKE ALL ON FUNCTION queen.delete_queue_v1(text, uuid) FROM PUBLIC;

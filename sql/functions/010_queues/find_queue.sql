@@ -20,4 +20,3 @@ BEGIN
     END IF;
     RETURN r_queue;
 END $$;
-REVOKE ALL ON FUNCTION queen._find_queue(text, uuid) FROM PUBLIC;

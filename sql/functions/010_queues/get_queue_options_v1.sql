@@ -26,4 +26,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.get_queue_options_v1(text, uuid) IS
 'Returns every option of a queue with its value, its default and whether it is enforced.';
-REVOKE ALL ON FUNCTION queen.get_queue_options_v1(text, uuid) FROM PUBLIC;

@@ -65,4 +65,3 @@ END $$;
 COMMENT ON FUNCTION queen.get_queue_v1(text, uuid) IS
 'Returns a queue''s options, totals and partitions as JSON. Each partition has its counts and the times of its oldest '
 'pending and newest message.';
-REVOKE ALL ON FUNCTION queen.get_queue_v1(text, uuid) FROM PUBLIC;

@@ -101,7 +101,6 @@ COMMENT ON FUNCTION queen.list_partitions_v1(text, text, text, text, text, integ
 'pending (or lag, which is the same) or age; all but name return only partitions with pending messages. With a '
 'group, leased returns the partitions that its consumers hold, oldest lease first. Pass the result''s next as p_after '
 'to continue.';
-REVOKE ALL ON FUNCTION queen.list_partitions_v1(text, text, text, text, text, integer, text, uuid) FROM PUBLIC;
 
 /*
  * Describes a partition and the position of p_group in it, or of the slowest group.
@@ -159,4 +158,3 @@ LANGUAGE sql STABLE AS $$
     ) b
     WHERE h.id = p_partition_id
 $$;
-REVOKE ALL ON FUNCTION queen._partition_state(uuid, text) FROM PUBLIC;

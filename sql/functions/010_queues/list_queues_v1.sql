@@ -45,4 +45,3 @@ COMMENT ON FUNCTION queen.list_queues_v1(uuid, boolean) IS
 'Returns all queues with their counts as JSON, newest first. pending includes messages being processed. These '
 'two, sizeBytes and heldMessages were counted statsAge seconds ago (-1: not counted yet). With p_cached, the totals '
 'are from that time too.';
-REVOKE ALL ON FUNCTION queen.list_queues_v1(uuid, boolean) FROM PUBLIC;

@@ -15,4 +15,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_encrypted_queues_v1() IS
 'Returns the encrypted queues of all tenants. A server without an encryption key must not spool messages for them.';
-REVOKE ALL ON FUNCTION queen.log_encrypted_queues_v1() FROM PUBLIC;

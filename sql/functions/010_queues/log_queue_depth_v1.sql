@@ -50,4 +50,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_queue_depth_v1(text, text, uuid) IS
 'Returns the backlog of a queue, in total and per partition. pending counts unconsumed messages, processing those '
 'under an active lease, and ready the difference. The counts are for p_group, or by default for the slowest group.';
-REVOKE ALL ON FUNCTION queen.log_queue_depth_v1(text, text, uuid) FROM PUBLIC;

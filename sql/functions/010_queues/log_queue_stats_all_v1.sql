@@ -49,4 +49,3 @@ COMMENT ON FUNCTION queen.log_queue_stats_all_v1(uuid, boolean) IS
 'Returns one row of counts per queue, newest first. Partition and message totals are current unless p_cached is set. '
 'pending (for the slowest group) and processing come from the last statistics refresh, and retained_bytes and '
 'segments from the last size measurement. No count exceeds total.';
-REVOKE ALL ON FUNCTION queen.log_queue_stats_all_v1(uuid, boolean) FROM PUBLIC;

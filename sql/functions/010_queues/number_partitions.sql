@@ -26,7 +26,6 @@ BEGIN
     FROM generate_series(r_before.numbered_partitions, r_queue.numbered_partitions - 1) n
     ON CONFLICT (queue_id, name) DO NOTHING;
 END $$;
-REVOKE ALL ON FUNCTION queen._number_partitions(queen.queues, queen.queues) FROM PUBLIC;
 
 /*
  * Makes the existing partitions of a queue its numbered ones. If Default is the only one, it becomes Default-0.
@@ -66,4 +65,3 @@ BEGIN
             queen._spread_name(r_queue.numbered_partitions - 1)), 'numberedPartitions');
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._adopt_partitions(queen.queues) FROM PUBLIC;

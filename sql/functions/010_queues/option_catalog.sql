@@ -67,4 +67,3 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     ) AS o (pos, key, column_name, kind, default_value, clamp_below, clamp_above)
     JOIN kind k ON k.name = o.kind
 $$;
-REVOKE ALL ON FUNCTION queen._option_catalog() FROM PUBLIC;

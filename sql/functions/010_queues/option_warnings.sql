@@ -28,7 +28,6 @@ LANGUAGE sql IMMUTABLE AS $$
         ) d (keys, needs, is_met, unless)
     WHERE NOT d.is_met
 $$;
-REVOKE ALL ON FUNCTION queen._unmet_options(queen.queues) FROM PUBLIC;
 
 /*
  * Returns a warning for each option that does not have the effect its value suggests, or NULL. p_options is a validated
@@ -56,4 +55,3 @@ LANGUAGE sql STABLE AS $$
     ) w (key, text)
     WHERE w.text IS NOT NULL
 $$;
-REVOKE ALL ON FUNCTION queen._option_warnings(jsonb, queen.queues) FROM PUBLIC;

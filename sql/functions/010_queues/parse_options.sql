@@ -33,7 +33,6 @@ BEGIN
     END IF;
     RETURN p_value;
 END $$;
-REVOKE ALL ON FUNCTION queen._parse_option(queen.option_row, jsonb) FROM PUBLIC;
 
 /*
  * Converts an options object to column values. Omitted options are left out, or set to their defaults if p_fill is
@@ -70,4 +69,3 @@ BEGIN
     END IF;
     RETURN coalesce(v_columns, '{}');
 END $$;
-REVOKE ALL ON FUNCTION queen._parse_options(jsonb, boolean) FROM PUBLIC;

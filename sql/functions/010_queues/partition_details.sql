@@ -41,4 +41,3 @@ LANGUAGE sql STABLE AS $$
     ) p
     OFFSET 0
 $$;
-REVOKE ALL ON FUNCTION queen._partition_details(uuid) FROM PUBLIC;

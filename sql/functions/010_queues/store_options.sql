@@ -23,7 +23,6 @@ BEGIN
     USING r_queue, p_queue.id;
     RETURN r_queue;
 END $$;
-REVOKE ALL ON FUNCTION queen._store_options(queen.queues, jsonb) FROM PUBLIC;
 
 -- Returns the options of a queue as JSON, in catalog order.
 CREATE OR REPLACE FUNCTION queen._options_document(p_queue queen.queues) RETURNS json
@@ -34,4 +33,3 @@ LANGUAGE sql STABLE AS $$
     CROSS JOIN LATERAL (SELECT coalesce(nullif(r.columns -> o.column_name, 'null'), o.default_value) AS value) v
     WHERE NOT o.quiet OR v.value <> o.default_value
 $$;
-REVOKE ALL ON FUNCTION queen._options_document(queen.queues) FROM PUBLIC;

@@ -3,7 +3,6 @@ CREATE OR REPLACE FUNCTION queen._clock_floor() RETURNS timestamptz
 LANGUAGE sql VOLATILE AS $$
     SELECT 'epoch'::timestamptz + pg_sequence_last_value('queen.clock_floor') * interval '1 microsecond'
 $$;
-REVOKE ALL ON FUNCTION queen._clock_floor() FROM PUBLIC;
 
 /*
  * Raises _clock_floor to a reading of the clock. Call it before anything relies on having seen all messages up to that
@@ -21,14 +20,12 @@ BEGIN
         PERFORM setval('queen.clock_floor', v_microseconds);
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._raise_clock_floor(timestamptz) FROM PUBLIC;
 
 -- Returns the newest recorded reading of the clock, or NULL. If that is in the future, new messages are stamped with it.
 CREATE OR REPLACE FUNCTION queen._latest_clock() RETURNS timestamptz
 LANGUAGE sql VOLATILE AS $$
     SELECT greatest(queen._clock_floor(), (SELECT max(m.marked_at) FROM queen.clock_marks m))
 $$;
-REVOKE ALL ON FUNCTION queen._latest_clock() FROM PUBLIC;
 
 -- Returns when the clock was first marked after its newest reading, that is, when it stepped back. Returns NULL if it
 -- has not. Reads all marks.
@@ -38,4 +35,3 @@ LANGUAGE sql VOLATILE AS $$
     FROM queen.clock_marks m, (SELECT * FROM queen.clock_marks x ORDER BY x.marked_at DESC LIMIT 1) newest
     WHERE m.marked_at < newest.marked_at AND m.xid >= newest.xid
 $$;
-REVOKE ALL ON FUNCTION queen._clock_stepped_back_at() FROM PUBLIC;

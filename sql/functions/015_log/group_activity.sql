@@ -17,7 +17,6 @@ BEGIN
     END IF;
     RETURN v_slot;
 END $$;
-REVOKE ALL ON FUNCTION queen._lock_activity(uuid, text) FROM PUBLIC;
 
 /*
  * Records a group's activity on a queue, at most once a second. A consumer that pops or waits passes p_lease_seconds,
@@ -51,7 +50,6 @@ BEGIN
         popped_at = CASE WHEN p_lease_seconds IS NULL THEN a.popped_at ELSE v_now END
     WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group AND a.slot = v_slot;
 END $$;
-REVOKE ALL ON FUNCTION queen._touch_group(uuid, text, integer) FROM PUBLIC;
 
 /*
  * Calls _touch_group for the queue and group of each given partition.
@@ -78,7 +76,6 @@ BEGIN
         CROSS JOIN LATERAL queen._owner(u.id) o
     ) g;
 END $$;
-REVOKE ALL ON FUNCTION queen._touch_partition_groups(uuid[], text[]) FROM PUBLIC;
 
 /*
  * Reports whether a group has been inactive on a queue since p_before. A group counts as active if it has no activity
@@ -110,7 +107,6 @@ BEGIN
     FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group;
     RETURN coalesce(r.idle, false) AND coalesce(v_free = r.rows, true) AND NOT queen._has_controls(p_queue_id, p_group);
 END $$;
-REVOKE ALL ON FUNCTION queen._is_idle(uuid, text, timestamptz, boolean) FROM PUBLIC;
 
 /*
  * Deletes a group's activity rows for a queue, except those locked by other sessions.
@@ -129,4 +125,3 @@ LANGUAGE sql VOLATILE AS $$
         SELECT x.ctid FROM queen.group_activity x WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group
         FOR UPDATE SKIP LOCKED))
 $$;
-REVOKE ALL ON FUNCTION queen._delete_activity(uuid, text) FROM PUBLIC;

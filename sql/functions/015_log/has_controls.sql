@@ -7,4 +7,3 @@ BEGIN
         WHERE q.id = p_queue_id AND q.has_controls AND (q.paused_at IS NOT NULL OR (
             SELECT true FROM queen.group_controls c WHERE c.queue_id = q.id AND c.consumer_group = p_group)));
 END $$;
-REVOKE ALL ON FUNCTION queen._has_controls(uuid, text) FROM PUBLIC;

@@ -39,7 +39,6 @@ END $$;
 COMMENT ON FUNCTION queen.log_mark_clock_v1() IS
 'Records the current time, so that message timestamps and the safe time remain correct if the clock steps back. '
 'Servers call it every two seconds, and run_maintenance_v1 on every run.';
-REVOKE ALL ON FUNCTION queen.log_mark_clock_v1() FROM PUBLIC;
 
 /*
  * Inserts a clock mark with a placeholder transaction id (the maximum xid8) and assigns the current transaction id to
@@ -82,4 +81,3 @@ BEGIN
     END IF;
     RETURN v_at;
 END $$;
-REVOKE ALL ON FUNCTION queen._mark_clock(boolean) FROM PUBLIC;

@@ -38,7 +38,6 @@ END $$;
 COMMENT ON FUNCTION queen.log_settle_heads_step_v1(integer, integer, timestamptz) IS
 'Copies the head of idle partitions to their partition rows, which saves readers a segment lookup. Processes one '
 'batch and returns its size; repeat until done is true.';
-REVOKE ALL ON FUNCTION queen.log_settle_heads_step_v1(integer, integer, timestamptz) FROM PUBLIC;
 
 /*
  * Copies the head of each partition from its last segment to the partition row.
@@ -64,4 +63,3 @@ BEGIN
     ) t ON true
     WHERE p.ctid = o.ctid;
 END $$;
-REVOKE ALL ON FUNCTION queen._settle_heads(uuid[]) FROM PUBLIC;

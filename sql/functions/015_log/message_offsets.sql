@@ -22,4 +22,3 @@ LANGUAGE sql STABLE AS $$
     WHERE m.at >= p_from
     LIMIT p_limit
 $$;
-REVOKE ALL ON FUNCTION queen._message_offsets(uuid, text, bigint, bigint) FROM PUBLIC;

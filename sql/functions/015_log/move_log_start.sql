@@ -45,4 +45,3 @@ BEGIN
     WHERE p.id = p_partition_id AND p_new_start > p.log_start;
     RETURN (SELECT p.log_start FROM queen.log_partitions p WHERE p.id = p_partition_id);
 END $$;
-REVOKE ALL ON FUNCTION queen._move_log_start(uuid, bigint) FROM PUBLIC;

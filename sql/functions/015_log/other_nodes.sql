@@ -10,7 +10,6 @@ BEGIN
 EXCEPTION WHEN insufficient_privilege OR feature_not_supported THEN
     RETURN NULL;
 END $$;
-REVOKE ALL ON FUNCTION queen._announced_lsn(timestamptz) FROM PUBLIC;
 
 /*
  * Reports whether another node of the cluster may have a queue, a partition of it, or the messages below an offset,
@@ -52,4 +51,3 @@ BEGIN
             SELECT FROM queen.partition_head h
             WHERE h.queue_id = q.id AND h.name = p_partition AND h.head_offset + 1 >= coalesce(p_offset, 0)));
 END $$;
-REVOKE ALL ON FUNCTION queen._may_exist_elsewhere(uuid, text, text, bigint) FROM PUBLIC;

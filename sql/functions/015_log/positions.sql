@@ -16,7 +16,6 @@ LANGUAGE sql STABLE AS $$
         LIMIT 1) END, p_head)
     OFFSET 0 -- compute it once
 $$;
-REVOKE ALL ON FUNCTION queen._position_before(uuid, bigint, bigint, timestamptz, bigint) FROM PUBLIC;
 
 /*
  * Returns the base offset of the first segment created at or after p_since, or NULL. Timestamps increase with
@@ -56,4 +55,3 @@ BEGIN
         ORDER BY s.base_offset
         LIMIT 1);
 END $$;
-REVOKE ALL ON FUNCTION queen._first_base_since(uuid, bigint, bigint, timestamptz) FROM PUBLIC;

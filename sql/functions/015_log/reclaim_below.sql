@@ -45,7 +45,6 @@ BEGIN
     END IF;
     RETURN v_rows;
 END $$;
-REVOKE ALL ON FUNCTION queen._reclaim_below(regclass, text, text, uuid, integer) FROM PUBLIC;
 
 -- Deletes segments below log_start.
 CREATE OR REPLACE FUNCTION queen._reclaim_prefix(
@@ -55,7 +54,6 @@ CREATE OR REPLACE FUNCTION queen._reclaim_prefix(
 LANGUAGE sql VOLATILE AS $$
     SELECT queen._reclaim_below('queen.log_segments', 'log_start', 'reclaimed_to', p_partition_id, p_max_rows)
 $$;
-REVOKE ALL ON FUNCTION queen._reclaim_prefix(uuid, integer) FROM PUBLIC;
 
 -- Deletes hash rows below txns_start.
 CREATE OR REPLACE FUNCTION queen._reclaim_hashes(
@@ -65,4 +63,3 @@ CREATE OR REPLACE FUNCTION queen._reclaim_hashes(
 LANGUAGE sql VOLATILE AS $$
     SELECT queen._reclaim_below('queen.log_txns', 'txns_start', 'txns_reclaimed_to', p_partition_id, p_max_rows)
 $$;
-REVOKE ALL ON FUNCTION queen._reclaim_hashes(uuid, integer) FROM PUBLIC;

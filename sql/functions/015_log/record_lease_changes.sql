@@ -7,7 +7,6 @@ CREATE OR REPLACE FUNCTION queen._is_long_lease(p_acquired_at timestamptz, p_now
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT p_acquired_at < p_now - interval '200 ms'
 $$;
-REVOKE ALL ON FUNCTION queen._is_long_lease(timestamptz, timestamptz) FROM PUBLIC;
 
 -- Tells servers, through log_list_changes_v2, that these leases have ended or returned tokens.
 CREATE OR REPLACE FUNCTION queen._record_lease_changes(p_partition_ids uuid[], p_groups text[]) RETURNS void
@@ -16,7 +15,6 @@ BEGIN
     INSERT INTO queen.lease_changes (partition_ids, consumer_groups) VALUES (p_partition_ids, p_groups)
     ON CONFLICT DO NOTHING;
 END $$;
-REVOKE ALL ON FUNCTION queen._record_lease_changes(uuid[], text[]) FROM PUBLIC;
 
 -- Reports whether the end of a lease is certain to be recorded. A transaction that has locked the cursor may have ended
 -- the lease while it was short, and not yet have committed. The function is inlined.
@@ -25,4 +23,3 @@ RETURNS boolean
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT (queen._is_long_lease(p_acquired_at, p_now) AND p_locker IS NULL) IS TRUE
 $$;
-REVOKE ALL ON FUNCTION queen._end_is_recorded(timestamptz, xid, timestamptz) FROM PUBLIC;

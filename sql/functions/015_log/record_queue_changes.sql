@@ -7,4 +7,3 @@ BEGIN
     SELECT q.tenant_id, q.name FROM queen.queues q WHERE q.id = ANY (p_queue_ids)
     ON CONFLICT DO NOTHING;
 END $$;
-REVOKE ALL ON FUNCTION queen._record_queue_changes(uuid[]) FROM PUBLIC;

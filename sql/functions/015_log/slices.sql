@@ -4,7 +4,6 @@ RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT coalesce(width_bucket(p_offset, p_offsets), greatest(p_offset - p_base_offset + 1, 0)::integer)
 $$;
-REVOKE ALL ON FUNCTION queen._frames_up_to(bigint, bigint[], bigint) FROM PUBLIC;
 
 -- Reports whether a slice that spans p_span offsets lacks a payload, which only a manual edit can cause.
 CREATE OR REPLACE FUNCTION queen._is_damaged(p_payloads text[], p_offsets bigint[], p_span bigint) RETURNS boolean
@@ -12,7 +11,6 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT cardinality(p_payloads) <> coalesce(cardinality(p_offsets), p_span)
         OR array_position(p_payloads, NULL) IS NOT NULL
 $$;
-REVOKE ALL ON FUNCTION queen._is_damaged(text[], bigint[], bigint) FROM PUBLIC;
 
 -- Removes the messages without a payload from a slice and warns about them. The result has explicit offsets, as after
 -- compaction. Its payloads are NULL if no message is left.
@@ -35,7 +33,6 @@ BEGIN
     r_slice.last_offset := r_slice.offsets[cardinality(r_slice.offsets)];
     RETURN r_slice;
 END $$;
-REVOKE ALL ON FUNCTION queen._without_lost(queen.slice_row) FROM PUBLIC;
 
 -- Divides a slice that has message_ids into one slice per message, for results without that column. Each has the
 -- message's id as id_base and its offset as segment_base, so readers derive the id as they do for any other slice.
@@ -63,4 +60,3 @@ BEGIN
     END LOOP;
     RETURN v_slices;
 END $$;
-REVOKE ALL ON FUNCTION queen._split_slice(queen.slice_row) FROM PUBLIC;

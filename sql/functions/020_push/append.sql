@@ -71,5 +71,3 @@ BEGIN
     RETURN queen._write_segments(v_groups, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs,
         nullif(p_message_ids, '{}'), p_headers);
 END $$;
-REVOKE ALL ON FUNCTION queen._append(queen._push_group[], tid[], text[], text[], text[], text[], text[], uuid[], text[])
-    FROM PUBLIC;

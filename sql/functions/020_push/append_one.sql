@@ -62,5 +62,3 @@ BEGIN
     RETURN ARRAY[ROW(0, 'queued', r_partition.id, v_offset, v_id_base, v_stamp, 1, 0, NULL, NULL, NULL, NULL,
         NULL)::queen.push_row];
 END $$;
-REVOKE ALL ON FUNCTION queen._append_one(queen.log_partitions, tid, text[], text, text, text, bigint, uuid, text,
-    boolean) FROM PUBLIC;

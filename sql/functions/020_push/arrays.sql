@@ -7,7 +7,6 @@ LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE AS $$
 BEGIN
     RETURN ARRAY(SELECT p_from[i + 1] FROM unnest(p_items) i);
 END $$;
-REVOKE ALL ON FUNCTION queen._pick(text[], integer[]) FROM PUBLIC;
 
 -- Returns a range of elements, or NULL if they are all NULL.
 CREATE OR REPLACE FUNCTION queen._elements(p_array text[], p_from integer, p_to integer) RETURNS text[]
@@ -25,18 +24,15 @@ BEGIN
     END IF;
     RETURN CASE WHEN p_array[p_from] IS NULL THEN queen._unless_all_null(v_out) ELSE v_out END;
 END $$;
-REVOKE ALL ON FUNCTION queen._elements(text[], integer, integer) FROM PUBLIC;
 
 -- Returns the array, or NULL if all its elements are NULL. Segments store optional columns only when used.
 CREATE OR REPLACE FUNCTION queen._unless_all_null(p_array text[]) RETURNS text[]
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN array_remove(p_array, NULL) <> '{}' THEN p_array END
 $$;
-REVOKE ALL ON FUNCTION queen._unless_all_null(text[]) FROM PUBLIC;
 
 -- Returns an array of one element, or NULL for NULL. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._array_of(p_element anyelement) RETURNS anyarray
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN p_element IS NOT NULL THEN ARRAY[p_element] END
 $$;
-REVOKE ALL ON FUNCTION queen._array_of(anyelement) FROM PUBLIC;

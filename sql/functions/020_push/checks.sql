@@ -48,8 +48,6 @@ BEGIN
     END IF;
     RETURN true;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_push(text[], text[], integer[], text[], text[], text[], text[], text[], bigint[],
-    boolean[], text[]) FROM PUBLIC;
 
 -- Raises QN400 for a transaction id over 65535 bytes, a key over 1024 bytes, or a control character in either.
 CREATE OR REPLACE FUNCTION queen._check_items(
@@ -68,7 +66,6 @@ BEGIN
         PERFORM queen._raise('QN400', 'a key holds a control character', 'key');
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_items(text[], text[]) FROM PUBLIC;
 
 -- Raises QN400 if a payload contains an unpaired surrogate escape, which the json type accepts but is not valid
 -- Unicode.
@@ -85,7 +82,6 @@ BEGIN
         PERFORM queen._raise('QN400', 'a payload holds half of a surrogate pair', 'payload');
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_surrogates(json[]) FROM PUBLIC;
 
 -- Reports whether every payload is an encryption envelope: an object with exactly the keys encrypted, iv, authTag and
 -- kid.
@@ -100,4 +96,3 @@ BEGIN
         ) ELSE false END), false)
         FROM unnest(p_payloads) x);
 END $$;
-REVOKE ALL ON FUNCTION queen._are_envelopes(text[]) FROM PUBLIC;

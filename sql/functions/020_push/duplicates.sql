@@ -46,7 +46,6 @@ BEGIN
             h.partition_id = g.partition_id AND h.base_offset >= g.txns_start AND h.created_at >= g.since END);
     RETURN CASE WHEN v_matches <> '{}' THEN queen._confirm_matches(v_matches, p_ids) END;
 END $$;
-REVOKE ALL ON FUNCTION queen._find_stored(queen._placed_group[], text[]) FROM PUBLIC;
 
 -- Makes the two lookups of _find_stored for one id. If the result is false, that function would find nothing.
 CREATE OR REPLACE FUNCTION queen._has_hash(p_partition_id uuid, p_txns_start bigint, p_prefix text, p_hash bigint)
@@ -64,7 +63,6 @@ BEGIN
     PERFORM FROM queen.log_txns t WHERE t.out_of_order AND t.hashes @> ARRAY[p_hash];
     RETURN FOUND OR (p_hash = ANY (v_hashes)) IS TRUE;
 END $$;
-REVOKE ALL ON FUNCTION queen._has_hash(uuid, bigint, text, bigint) FROM PUBLIC;
 
 -- Compares ids with the stored ones that have the same hash, and returns the result of _find_stored.
 CREATE OR REPLACE FUNCTION queen._confirm_matches(p_matches queen._hash_match[], p_ids text[]) RETURNS bigint[]
@@ -93,7 +91,6 @@ BEGIN
     END LOOP;
     RETURN v_stored;
 END $$;
-REVOKE ALL ON FUNCTION queen._confirm_matches(queen._hash_match[], text[]) FROM PUBLIC;
 
 -- Reports whether an id occurs more than once. NULL elements are ignored.
 CREATE OR REPLACE FUNCTION queen._has_repeats(p_ids text[]) RETURNS boolean
@@ -101,7 +98,6 @@ LANGUAGE plpgsql IMMUTABLE STRICT AS $$
 BEGIN
     RETURN (SELECT count(DISTINCT u.id COLLATE "C") < count(u.id) FROM (SELECT unnest(p_ids) AS id) u);
 END $$;
-REVOKE ALL ON FUNCTION queen._has_repeats(text[]) FROM PUBLIC;
 
 -- Returns the transaction id p_k offsets into a segment, or NULL if retention or compaction has removed the frame. The
 -- hash alone then decides.
@@ -117,7 +113,6 @@ LANGUAGE sql IMMUTABLE AS $$
         p_ids[coalesce(array_position(p_offsets, p_base_offset + p_k), p_k + 1)], queen._frame_id(p_id_base, p_k)::text)
     END
 $$;
-REVOKE ALL ON FUNCTION queen._stored_id(text[], bigint[], uuid, bigint, bigint) FROM PUBLIC;
 
 -- Returns the id of the message at an offset, or the nil UUID if its segment has been deleted.
 CREATE OR REPLACE FUNCTION queen._message_id_at(
@@ -136,4 +131,3 @@ BEGIN
         WHERE s.end_offset >= p_offset
     ), '00000000-0000-0000-0000-000000000000');
 END $$;
-REVOKE ALL ON FUNCTION queen._message_id_at(uuid, bigint) FROM PUBLIC;

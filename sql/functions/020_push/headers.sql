@@ -27,7 +27,6 @@ BEGIN
     END IF;
     RETURN p_headers::text;
 END $$;
-REVOKE ALL ON FUNCTION queen._headers_text(jsonb) FROM PUBLIC;
 
 -- Applies _headers_text to the headers of p_items messages.
 CREATE OR REPLACE FUNCTION queen._headers_texts(p_headers jsonb[], p_items integer) RETURNS text[]
@@ -40,4 +39,3 @@ BEGIN
     END IF;
     RETURN ARRAY(SELECT queen._headers_text(h) FROM unnest(p_headers) h);
 END $$;
-REVOKE ALL ON FUNCTION queen._headers_texts(jsonb[], integer) FROM PUBLIC;

@@ -50,4 +50,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_find_push_v1(uuid, bigint, timestamptz) IS
 'Returns the segments stored since the given time by the push with this nonce, or none if it did not commit.';
-REVOKE ALL ON FUNCTION queen.log_find_push_v1(uuid, bigint, timestamptz) FROM PUBLIC;

@@ -16,4 +16,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_find_pushes_v1(text[], text[], bigint[], integer, uuid) IS
 'Like log_find_pushes_v2, without the columns for spread messages.';
-REVOKE ALL ON FUNCTION queen.log_find_pushes_v1(text[], text[], bigint[], integer, uuid) FROM PUBLIC;

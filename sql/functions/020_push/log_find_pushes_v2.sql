@@ -49,7 +49,6 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_find_pushes_v2(text[], text[], bigint[], integer, uuid) IS
 'Returns the segments recently stored by a push with an unknown commit outcome. A group without a row did not commit.';
-REVOKE ALL ON FUNCTION queen.log_find_pushes_v2(text[], text[], bigint[], integer, uuid) FROM PUBLIC;
 
 -- Returns the original transaction ids of a compacted segment: NULL for a generated id, and a control character, which
 -- no id contains, where only the hash remains.
@@ -66,4 +65,3 @@ LANGUAGE sql STABLE AS $$
     CROSS JOIN LATERAL (SELECT array_position(r_seg.offsets, r_seg.base_offset + k) AS pos) p
     LEFT JOIN queen.log_txns t ON t.partition_id = r_seg.partition_id AND t.base_offset = r_seg.base_offset
 $$;
-REVOKE ALL ON FUNCTION queen._ids_as_pushed(queen.log_segments) FROM PUBLIC;

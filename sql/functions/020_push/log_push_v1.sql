@@ -63,5 +63,3 @@ COMMENT ON FUNCTION queen.log_push_v1(text[], text[], integer[], text[], text[],
     text[], text[], boolean[], bigint, text[]) IS
 'Pushes groups of messages to partitions in one call. Returns one row per stored segment and one for the duplicates '
 'of each group.';
-REVOKE ALL ON FUNCTION queen.log_push_v1(text[], text[], integer[], text[], text[], text[], bigint[], boolean, uuid,
-    text[], text[], boolean[], bigint, text[]) FROM PUBLIC;

@@ -27,7 +27,6 @@ BEGIN
     v_hash := ((v_hash # (v_hash >> 13)) * v_multiplier) & v_mask;
     RETURN v_hash # (v_hash >> 15);
 END $$;
-REVOKE ALL ON FUNCTION queen._murmur2(bytea) FROM PUBLIC;
 
 -- Returns the bytes in the header regent-kafka-key, or NULL if it is missing or is not padded base64. Line breaks are
 -- allowed, because PostgreSQL's encode function writes them.
@@ -38,7 +37,6 @@ DECLARE
 BEGIN
     RETURN CASE WHEN length(v_text) % 4 = 0 AND v_text ~ '^[A-Za-z0-9+/]*={0,2}$' THEN decode(v_text, 'base64') END;
 END $$;
-REVOKE ALL ON FUNCTION queen._header_key(text) FROM PUBLIC;
 
 -- Returns the partition number of a message in a numbered queue, or NULL if it has no key.
 CREATE OR REPLACE FUNCTION queen._key_number(p_key text, p_headers text, p_partitions integer) RETURNS integer
@@ -46,14 +44,12 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT ((queen._murmur2(coalesce(queen._header_key(p_headers), convert_to(p_key, 'UTF8'))) & 2147483647)
         % p_partitions)::integer
 $$;
-REVOKE ALL ON FUNCTION queen._key_number(text, text, integer) FROM PUBLIC;
 
 -- Returns n for the name Default-n, and NULL for any other name, including Default-01.
 CREATE OR REPLACE FUNCTION queen._partition_number(p_partition text) RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT substring(p_partition COLLATE "C" FROM '^Default-(0|[1-9][0-9]{0,3})$')::integer
 $$;
-REVOKE ALL ON FUNCTION queen._partition_number(text) FROM PUBLIC;
 
 -- Reports whether a queue with p_numbered as its option numberedPartitions rejects messages for a partition.
 CREATE OR REPLACE FUNCTION queen._rejects_partition(p_numbered integer, p_partition text) RETURNS boolean
@@ -61,7 +57,6 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT p_numbered > 0 AND p_partition <> 'Default'
         AND (queen._partition_number(p_partition) < p_numbered) IS NOT TRUE
 $$;
-REVOKE ALL ON FUNCTION queen._rejects_partition(integer, text) FROM PUBLIC;
 
 -- Raises QN400 if a queue with p_numbered as its option numberedPartitions rejects messages for a partition.
 CREATE OR REPLACE FUNCTION queen._check_numbered(p_queue text, p_numbered integer, p_partition text) RETURNS void
@@ -73,7 +68,6 @@ BEGIN
             queen._spread_name(0), queen._spread_name(p_numbered - 1)), 'partition');
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_numbered(text, integer, text) FROM PUBLIC;
 
 /*
  * Rejects a partition that the caller has just inserted if its queue is numbered. All valid partitions of such a queue
@@ -95,7 +89,6 @@ BEGIN
         PERFORM queen._check_numbered(r_queue.name, r_queue.numbered_partitions, p_partition);
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_new_partition(uuid, text) FROM PUBLIC;
 
 /*
  * Stores messages in a numbered queue without deduplication. p_numbers has the partition number of each message, and
@@ -127,5 +120,3 @@ BEGIN
         queen._pick(p_trace_ids, v_items), queen._pick(p_producer_subs, v_items), NULL, p_message_ids => '{}',
         p_headers => queen._pick(p_headers, v_items));
 END $$;
-REVOKE ALL ON FUNCTION queen._push_numbered(uuid, text, integer[], text[], text[], text[], text[], text[], text[])
-    FROM PUBLIC;

@@ -39,7 +39,6 @@ BEGIN
 EXCEPTION WHEN foreign_key_violation THEN
     PERFORM queen._raise('40001', 'a queue was deleted meanwhile; retry the call');
 END $$;
-REVOKE ALL ON FUNCTION queen._provision(text[], text[], uuid) FROM PUBLIC;
 
 -- Calls _provision, but creates nothing if a lock is unavailable for 50 ms. An open transaction that created or deleted
 -- one queue must not delay the other groups of a batch.
@@ -58,7 +57,6 @@ BEGIN
 EXCEPTION WHEN lock_not_available THEN
     RETURN; -- the rollback also restores lock_timeout
 END $$;
-REVOKE ALL ON FUNCTION queen._provision_unless_busy(text[], text[], uuid) FROM PUBLIC;
 
 -- Returns the groups of a push in partition id order. Those whose partition is missing come last. VOLATILE, so that a
 -- second call sees what was just created.
@@ -86,7 +84,6 @@ BEGIN
         ) p ON true
         ORDER BY p.id, g.i);
 END $$;
-REVOKE ALL ON FUNCTION queen._resolve_groups(text[], text[], uuid, integer[], bigint[]) FROM PUBLIC;
 
 -- Returns the id of each (queue, partition) pair, or NULL where it is missing.
 CREATE OR REPLACE FUNCTION queen._partition_ids(p_queues text[], p_partitions text[], p_tenant_id uuid) RETURNS uuid[]
@@ -95,7 +92,6 @@ BEGIN
     RETURN ARRAY(
         SELECT g.partition_id FROM unnest(queen._resolve_groups(p_queues, p_partitions, p_tenant_id)) g ORDER BY g.grp);
 END $$;
-REVOKE ALL ON FUNCTION queen._partition_ids(text[], text[], uuid) FROM PUBLIC;
 
 /*
  * Locks the partitions of groups that are in partition id order, and returns the location of each row. With
@@ -123,7 +119,6 @@ BEGIN
     END IF;
     RETURN v_tids;
 END $$;
-REVOKE ALL ON FUNCTION queen._lock_partitions(queen._push_group[], boolean) FROM PUBLIC;
 
 -- Returns the name of a partition, for a push whose messages may have been spread.
 CREATE OR REPLACE FUNCTION queen._partition_name(p_partition_id uuid) RETURNS text
@@ -131,4 +126,3 @@ LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (SELECT p.name FROM queen.log_partitions p WHERE p.id = p_partition_id);
 END $$;
-REVOKE ALL ON FUNCTION queen._partition_name(uuid) FROM PUBLIC;

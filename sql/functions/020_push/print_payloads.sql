@@ -30,4 +30,3 @@ BEGIN
     END IF;
     RETURN v_texts;
 END $$;
-REVOKE ALL ON FUNCTION queen._print_payloads(jsonb[]) FROM PUBLIC;

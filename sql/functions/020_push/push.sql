@@ -52,5 +52,3 @@ BEGIN
     END;
     RETURN NULL;
 END $$;
-REVOKE ALL ON FUNCTION queen._push(text[], text[], integer[], text[], text[], text[], bigint[], boolean, uuid, text[],
-    text[], boolean[], text[], boolean) FROM PUBLIC;

@@ -70,8 +70,6 @@ BEGIN
     END IF;
     RETURN v_rows;
 END $$;
-REVOKE ALL ON FUNCTION queen._push_groups(text[], text[], integer[], text[], text[], text[], bigint[], boolean, uuid,
-    text[], text[], boolean[], uuid[], text[]) FROM PUBLIC;
 
 -- Reports whether a group has plaintext for an encrypted queue, or whether p_sealed disagrees with the queue.
 CREATE OR REPLACE FUNCTION queen._breaks_encryption(r_group queen._push_group, p_sealed boolean, p_payloads text[])
@@ -81,7 +79,6 @@ BEGIN
     RETURN (p_sealed <> r_group.encrypted OR r_group.encrypted
         AND NOT queen._are_envelopes(queen._elements(p_payloads, r_group.first_item, r_group.last_item))) IS TRUE;
 END $$;
-REVOKE ALL ON FUNCTION queen._breaks_encryption(queen._push_group, boolean, text[]) FROM PUBLIC;
 
 -- Returns the result for a group that was not stored: busy, or failed because its encryption does not match the
 -- queue's.
@@ -98,4 +95,3 @@ LANGUAGE sql IMMUTABLE AS $$
             WHEN false THEN 'the queue is not encrypted: its payloads are stored as they are'
         END)::queen.push_row
 $$;
-REVOKE ALL ON FUNCTION queen._unstored_row(integer, text, boolean) FROM PUBLIC;

@@ -15,4 +15,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.push_jsonb_v1(text, jsonb, text, text, text) IS
 'Like push_v1, for a jsonb payload such as to_jsonb(NEW) in a trigger.';
-REVOKE ALL ON FUNCTION queen.push_jsonb_v1(text, jsonb, text, text, text) FROM PUBLIC;

@@ -16,4 +16,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.push_jsonb_v2(text, jsonb, text, text, text, jsonb) IS
 'Like push_v2, for a jsonb payload such as to_jsonb(NEW) in a trigger.';
-REVOKE ALL ON FUNCTION queen.push_jsonb_v2(text, jsonb, text, text, text, jsonb) FROM PUBLIC;

@@ -64,5 +64,3 @@ BEGIN
     END LOOP;
     RETURN v_rows;
 END $$;
-REVOKE ALL ON FUNCTION queen._push_later_groups(queen._push_group[], uuid[], text[], text[], text[], text[], text[],
-    uuid[], text[]) FROM PUBLIC;

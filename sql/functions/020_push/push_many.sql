@@ -85,4 +85,3 @@ BEGIN
         ORDER BY 1
     ) m;
 END $$;
-REVOKE ALL ON FUNCTION queen._push_many(text, json[], text[], text[], text[], jsonb[]) FROM PUBLIC;

@@ -15,4 +15,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.push_many_jsonb_v1(text, jsonb[], text[], text[], text[]) IS
 'Like push_many_v1, for jsonb payloads.';
-REVOKE ALL ON FUNCTION queen.push_many_jsonb_v1(text, jsonb[], text[], text[], text[]) FROM PUBLIC;

@@ -16,4 +16,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.push_many_jsonb_v2(text, jsonb[], text[], text[], text[], jsonb[]) IS
 'Like push_many_v2, for jsonb payloads.';
-REVOKE ALL ON FUNCTION queen.push_many_jsonb_v2(text, jsonb[], text[], text[], text[], jsonb[]) FROM PUBLIC;

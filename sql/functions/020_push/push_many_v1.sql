@@ -20,4 +20,3 @@ END $$;
 COMMENT ON FUNCTION queen.push_many_v1(text, json[], text[], text[], text[]) IS
 'Pushes messages to one queue, which commit or roll back with your transaction. Returns one row per message, in input '
 'order.';
-REVOKE ALL ON FUNCTION queen.push_many_v1(text, json[], text[], text[], text[]) FROM PUBLIC;

@@ -20,4 +20,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.push_many_v2(text, json[], text[], text[], text[], jsonb[]) IS
 'Like push_many_v1, with headers: an object of strings or NULL for each payload.';
-REVOKE ALL ON FUNCTION queen.push_many_v2(text, json[], text[], text[], text[], jsonb[]) FROM PUBLIC;

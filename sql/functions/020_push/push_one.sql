@@ -35,4 +35,3 @@ BEGIN
     RETURN ROW(0, r_row.status, v_id, coalesce(p_transaction_id, v_id::text),
         coalesce(r_row.item_offsets[1], r_row.base_offset), p_partition)::queen.pushed_message;
 END $$;
-REVOKE ALL ON FUNCTION queen._push_one(text, json, text, text, text, jsonb) FROM PUBLIC;

@@ -51,5 +51,3 @@ BEGIN
     RETURN queen._push(ARRAY[p_queue], ARRAY[p_partition], ARRAY[cardinality(p_payloads)], p_payloads, p_ids, p_keys,
         ARRAY[p_nonce], p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, ARRAY[p_sealed], p_headers);
 END $$;
-REVOKE ALL ON FUNCTION queen._push_partition(uuid, text, text, text[], text[], text[], bigint, boolean, text[], text[],
-    boolean, text[]) FROM PUBLIC;

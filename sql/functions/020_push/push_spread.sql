@@ -56,5 +56,3 @@ BEGIN
     END LOOP;
     RETURN v_rows;
 END $$;
-REVOKE ALL ON FUNCTION queen._push_spread(queen._spread_groups, integer[], text[], text[], text[], boolean, uuid,
-    text[], text[], boolean[], text[]) FROM PUBLIC;

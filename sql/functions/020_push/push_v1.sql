@@ -25,4 +25,3 @@ END $$;
 COMMENT ON FUNCTION queen.push_v1(text, json, text, text, text) IS
 'Pushes one message, which commits or rolls back with your transaction. Returns queued, or duplicate with the id and '
 'offset of the original.';
-REVOKE ALL ON FUNCTION queen.push_v1(text, json, text, text, text) FROM PUBLIC;

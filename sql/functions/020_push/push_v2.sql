@@ -19,4 +19,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.push_v2(text, json, text, text, text, jsonb) IS
 'Like push_v1, with headers: an object of strings.';
-REVOKE ALL ON FUNCTION queen.push_v2(text, json, text, text, text, jsonb) FROM PUBLIC;

@@ -50,7 +50,6 @@ BEGIN
         r_group.highest_id,
         CASE WHEN p_headers[v_first] IS NOT NULL THEN ARRAY[p_headers[v_first]] END)::queen._new_segment;
 END $$;
-REVOKE ALL ON FUNCTION queen._build_segment(queen._placed_group, text[], text[], text[], text[]) FROM PUBLIC;
 
 -- Returns the part of a group that follows one of its segments.
 CREATE OR REPLACE FUNCTION queen._rest_of_group(r_group queen._placed_group, r_segment queen._new_segment)
@@ -64,7 +63,6 @@ BEGIN
     r_group.highest_id := greatest(r_segment.highest_earlier_id COLLATE "C", r_segment.highest_id);
     RETURN r_group;
 END $$;
-REVOKE ALL ON FUNCTION queen._rest_of_group(queen._placed_group, queen._new_segment) FROM PUBLIC;
 
 -- Returns the size of a segment, and the hashes and range of its ids. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._summarize(
@@ -89,7 +87,6 @@ LANGUAGE sql IMMUTABLE AS $$
         OFFSET 0
     ) f
 $$;
-REVOKE ALL ON FUNCTION queen._summarize(text[], text[], text[], text, bigint, text[]) FROM PUBLIC;
 
 -- Returns the last of the items p_first to p_last that fits into 1 MiB with those before it, but at least p_first.
 CREATE OR REPLACE FUNCTION queen._last_that_fits(
@@ -112,4 +109,3 @@ BEGIN
     END LOOP;
     RETURN p_last;
 END $$;
-REVOKE ALL ON FUNCTION queen._last_that_fits(text[], text[], text[], integer, integer, text[]) FROM PUBLIC;

@@ -5,14 +5,12 @@ CREATE OR REPLACE FUNCTION queen._spread_name(p_number integer) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT 'Default-' || p_number::text
 $$;
-REVOKE ALL ON FUNCTION queen._spread_name(integer) FROM PUBLIC;
 
 -- Returns the partition number for a key or transaction id. Stored data depends on this function never changing.
 CREATE OR REPLACE FUNCTION queen._spread_number(p_text text, p_partitions integer) RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT ((hashtextextended(p_text COLLATE "C", 0) & 9223372036854775807) % p_partitions)::integer
 $$;
-REVOKE ALL ON FUNCTION queen._spread_number(text, integer) FROM PUBLIC;
 
 -- Returns the partition number that a message's key, or else its transaction id, selects in a queue with p_spread and
 -- p_numbered as its options. Returns NULL if the message has neither, or the queue has neither option.
@@ -30,7 +28,6 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
         WHEN p_spread > 0 THEN queen._spread_number(coalesce(p_key, p_id), p_spread)
     END
 $$;
-REVOKE ALL ON FUNCTION queen._message_number(text, text, text, integer, integer) FROM PUBLIC;
 
 -- Returns the partition in which a message for p_partition is stored. The other arguments are those of _message_number.
 CREATE OR REPLACE FUNCTION queen._spread_target(
@@ -45,13 +42,11 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT coalesce(CASE WHEN p_partition = 'Default'
         THEN queen._spread_name(queen._message_number(p_id, p_key, p_headers, p_spread, p_numbered)) END, p_partition)
 $$;
-REVOKE ALL ON FUNCTION queen._spread_target(text, text, integer, integer, text, text) FROM PUBLIC;
 
 CREATE OR REPLACE FUNCTION queen._is_default_or_spread(p_partition text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT p_partition ~ '^Default(-[0-9]{1,4})?$'
 $$;
-REVOKE ALL ON FUNCTION queen._is_default_or_spread(text) FROM PUBLIC;
 
 -- Raises the error for a read of a spread queue that has no partition to read.
 CREATE OR REPLACE FUNCTION queen._raise_spread_read(
@@ -66,7 +61,6 @@ BEGIN
         'in Default', to_json(p_queue), CASE WHEN p_numbered > 0 THEN 'numberedPartitions' ELSE 'spreadPartitions' END,
         queen._spread_name(0), queen._spread_name(greatest(p_spread, p_numbered) - 1)), 'partition');
 END $$;
-REVOKE ALL ON FUNCTION queen._raise_spread_read(text, text, integer, integer) FROM PUBLIC;
 
 -- Returns the partitions of a queue that have a name of _spread_name. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._spread_partitions(p_queue_id uuid) RETURNS TABLE (id uuid, number integer)
@@ -75,7 +69,6 @@ LANGUAGE sql STABLE AS $$
     WHERE p.queue_id = p_queue_id AND p.name BETWEEN 'Default-0' AND 'Default-9999' AND p.name ~ '^Default-[0-9]{1,4}$'
     ORDER BY p.name -- an ordered range forces the name index
 $$;
-REVOKE ALL ON FUNCTION queen._spread_partitions(uuid) FROM PUBLIC;
 
 /*
  * Divides the groups of a push that must be spread. If there are none, origins is NULL and the groups are unchanged.
@@ -148,4 +141,3 @@ BEGIN
     FROM part t;
     RETURN r_out;
 END $$;
-REVOKE ALL ON FUNCTION queen._spread(uuid, text[], text[], integer[], text[], text[], bigint[], text[]) FROM PUBLIC;

@@ -6,14 +6,12 @@ CREATE OR REPLACE FUNCTION queen._has_spread(p_queue text) RETURNS boolean
 LANGUAGE sql VOLATILE AS $$
     SELECT (strpos(current_setting('regent.spread_queues', true), to_json(p_queue)::text) > 0) IS TRUE
 $$;
-REVOKE ALL ON FUNCTION queen._has_spread(text) FROM PUBLIC;
 
 CREATE OR REPLACE FUNCTION queen._record_spread(p_queue text) RETURNS text
 LANGUAGE sql VOLATILE AS $$
     SELECT CASE WHEN NOT queen._has_spread(p_queue) THEN set_config('regent.spread_queues',
         coalesce(current_setting('regent.spread_queues', true), '') || to_json(p_queue)::text, true) END
 $$;
-REVOKE ALL ON FUNCTION queen._record_spread(text) FROM PUBLIC;
 
 -- Creates and locks partitions, unless that would wait. Reports whether it has all of them.
 CREATE OR REPLACE FUNCTION queen._try_lock_spread(p_queues text[], p_partitions text[], p_tenant_id uuid)
@@ -28,7 +26,6 @@ BEGIN
     END IF;
     RETURN array_position(queen._lock_partitions(v_groups, true), NULL) IS NULL;
 END $$;
-REVOKE ALL ON FUNCTION queen._try_lock_spread(text[], text[], uuid) FROM PUBLIC;
 
 /*
  * Returns the numbers of the partitions among which p_messages without a key or id are dealt. They follow each other
@@ -63,4 +60,3 @@ BEGIN
     RETURN coalesce(v_numbers,
         ARRAY(SELECT ((p_nonce + i) % p_width)::integer FROM generate_series(1, least(p_width, p_messages)) i));
 END $$;
-REVOKE ALL ON FUNCTION queen._spread_numbers(uuid, text, integer, bigint, bigint) FROM PUBLIC;

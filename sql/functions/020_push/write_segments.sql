@@ -77,8 +77,6 @@ BEGIN
     END IF;
     RETURN v_rows;
 END $$;
-REVOKE ALL ON FUNCTION queen._write_segments(queen._placed_group[], text[], text[], text[], text[], text[], uuid[],
-    text[]) FROM PUBLIC;
 
 -- Reports whether a partition row is settled after a push at p_stamp has updated it. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._stays_settled(p_settled boolean, p_last_stamp timestamptz, p_stamp timestamptz)
@@ -86,4 +84,3 @@ RETURNS boolean
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT coalesce(p_last_stamp, '-infinity') < p_stamp - CASE WHEN p_settled THEN interval '0.2 s' ELSE '2 s' END
 $$;
-REVOKE ALL ON FUNCTION queen._stays_settled(boolean, timestamptz, timestamptz) FROM PUBLIC;

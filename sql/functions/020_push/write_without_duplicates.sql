@@ -62,8 +62,6 @@ BEGIN
     END LOOP;
     RETURN v_rows;
 END $$;
-REVOKE ALL ON FUNCTION queen._write_without_duplicates(queen._placed_group[], bigint[], text[], text[], text[], text[],
-    text[], text[]) FROM PUBLIC;
 
 -- Returns for the nth group the positions of the items to store, counted from 0 in the call, and those of its
 -- duplicates, counted from 0 in the group, with the offsets of their originals. This query must not be that of a FOR
@@ -89,4 +87,3 @@ BEGIN
     FROM (SELECT y.*, coalesce(y.stored, min(y.at) OVER (PARTITION BY y.n, y.id)) AS original FROM numbered y) x
     GROUP BY x.n;
 END $$;
-REVOKE ALL ON FUNCTION queen._split_duplicates(queen._placed_group[], bigint[], text[]) FROM PUBLIC;

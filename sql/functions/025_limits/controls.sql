@@ -10,7 +10,6 @@ LANGUAGE sql STABLE AS $$
     WHERE q.id = p_queue_id
     OFFSET 0
 $$;
-REVOKE ALL ON FUNCTION queen._controls(uuid, text) FROM PUBLIC;
 
 /*
  * Returns the seconds until the controls of a group allow a delivery: 0 if they do now, and infinity while it is
@@ -38,4 +37,3 @@ BEGIN
     END IF;
     RETURN 0;
 END $$;
-REVOKE ALL ON FUNCTION queen._seconds_until_allowed(uuid, text, boolean, boolean) FROM PUBLIC;

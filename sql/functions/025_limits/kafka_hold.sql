@@ -6,14 +6,12 @@ CREATE OR REPLACE FUNCTION queen._kafka_group_hash(p_group text) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_group COLLATE "C", 195)
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_group_hash(text) FROM PUBLIC;
 
 -- Reports, from a queue's row alone, whether a group may have Kafka members on it. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._may_have_kafka_members(p_hashes bigint[], p_group text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT p_hashes IS NOT NULL AND queen._kafka_group_hash(p_group) = ANY (p_hashes)
 $$;
-REVOKE ALL ON FUNCTION queen._may_have_kafka_members(bigint[], text) FROM PUBLIC;
 
 -- Returns the members of a Kafka group that subscribe to a queue and are alive at p_now. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._kafka_subscribers(p_queue_id uuid, p_group text, p_now timestamptz)
@@ -26,7 +24,6 @@ LANGUAGE sql STABLE AS $$
     WHERE q.id = p_queue_id AND q.id = ANY (g.queue_ids) AND q.name COLLATE "C" = ANY (m.topics)
       AND m.last_seen_at + m.session_timeout > p_now
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_subscribers(uuid, text, timestamptz) FROM PUBLIC;
 
 -- Returns the seconds until the last session of a group's Kafka members on a queue expires, or NULL if it has none.
 CREATE OR REPLACE FUNCTION queen._kafka_hold_seconds(p_queue_id uuid, p_group text) RETURNS double precision
@@ -38,4 +35,3 @@ BEGIN
         SELECT date_part('epoch', max(m.last_seen_at + m.session_timeout) - v_now)
         FROM queen._kafka_subscribers(p_queue_id, p_group, v_now) m);
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_hold_seconds(uuid, text) FROM PUBLIC;

@@ -38,7 +38,6 @@ BEGIN
     ON CONFLICT DO NOTHING; -- positions repeat if the limit has been removed and set again
     PERFORM queen._record_lease_changes(ARRAY[r_cursor.partition_id], ARRAY[r_cursor.consumer_group]);
 END $$;
-REVOKE ALL ON FUNCTION queen._refund_tokens(queen.log_consumers, bigint[], text[], integer[]) FROM PUBLIC;
 
 /*
  * Records the refund for the last messages of a lease that goes on, because they wait behind a slow handler. The first
@@ -64,7 +63,6 @@ BEGIN
     WHERE c.partition_id = r_cursor.partition_id AND c.consumer_group = r_cursor.consumer_group;
     PERFORM queen._record_lease_changes(ARRAY[r_cursor.partition_id], ARRAY[r_cursor.consumer_group]);
 END $$;
-REVOKE ALL ON FUNCTION queen._refund_waiting(queen.log_consumers, uuid, integer) FROM PUBLIC;
 
 /*
  * Adds the recorded refunds to a bucket.
@@ -109,4 +107,3 @@ BEGIN
         ORDER BY x.token_position DESC
         OFFSET 1000 LIMIT 1);
 END $$;
-REVOKE ALL ON FUNCTION queen._apply_refunds(queen.group_controls) FROM PUBLIC;

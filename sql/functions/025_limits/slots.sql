@@ -15,7 +15,6 @@ LANGUAGE sql STABLE AS $$
     ) c ON true
     WHERE s.queue_id = p_queue_id AND s.consumer_group = p_group
 $$;
-REVOKE ALL ON FUNCTION queen._slot_leases(uuid, text) FROM PUBLIC;
 
 /*
  * Returns the slots that a pop may use at p_now, lowest first. next_row is the lowest slot from this one on that has a
@@ -43,7 +42,6 @@ LANGUAGE sql STABLE AS $$
         SELECT count(*) FROM queen._slot_leases(r_controls.queue_id, r_controls.consumer_group) l
         WHERE l.slot > r_controls.max_concurrency AND l.expires_at > p_now)
 $$;
-REVOKE ALL ON FUNCTION queen._usable_slots(queen.group_controls, timestamptz) FROM PUBLIC;
 
 /*
  * Returns up to p_wanted of _usable_slots. With p_lock, it locks them and passes over those that are locked.
@@ -90,7 +88,6 @@ BEGIN
     END LOOP;
     RETURN v_slots;
 END $$;
-REVOKE ALL ON FUNCTION queen._free_slots(queen.group_controls, integer, boolean) FROM PUBLIC;
 
 /*
  * Locks and returns up to p_wanted slots that are certainly free.
@@ -123,7 +120,6 @@ BEGIN
     END LOOP;
     RETURN v_slots;
 END $$;
-REVOKE ALL ON FUNCTION queen._lock_slots(queen.group_controls, integer) FROM PUBLIC;
 
 -- Records the leases of a pop in slots that _lock_slots has returned.
 CREATE OR REPLACE FUNCTION queen._fill_slots(
@@ -140,4 +136,3 @@ BEGIN
     ON CONFLICT (queue_id, consumer_group, slot) DO UPDATE
     SET partition_id = excluded.partition_id, lease_id = excluded.lease_id, leased_at = excluded.leased_at;
 END $$;
-REVOKE ALL ON FUNCTION queen._fill_slots(queen.group_controls, integer[], uuid[], text[]) FROM PUBLIC;

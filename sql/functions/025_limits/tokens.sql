@@ -12,7 +12,6 @@ LANGUAGE sql IMMUTABLE AS $$
         + greatest(date_part('epoch', p_now - r_bucket.counted_at), 0) * r_controls.rate_messages
             / r_controls.rate_seconds) END
 $$;
-REVOKE ALL ON FUNCTION queen._tokens_at(queen.group_controls, queen.group_buckets, timestamptz) FROM PUBLIC;
 
 -- Returns the tokens of a group now, or NULL without a rate limit. Refunds are included unless another transaction has
 -- locked the bucket.
@@ -42,7 +41,6 @@ BEGIN
     END IF;
     RETURN queen._tokens_at(r_controls, r_bucket, clock_timestamp());
 END $$;
-REVOKE ALL ON FUNCTION queen._tokens(queen.group_controls) FROM PUBLIC;
 
 -- Locks a group's bucket and reports whether it could. It waits long enough for a pop that is committing, but not for
 -- a transaction that stays open, and less than deadlock_timeout.
@@ -63,7 +61,6 @@ BEGIN
         RETURN false; -- the rollback also restores lock_timeout
     END;
 END $$;
-REVOKE ALL ON FUNCTION queen._lock_bucket(uuid, text) FROM PUBLIC;
 
 -- Takes tokens from a group's bucket, adds the refill, and returns the token_position of the leases that they pay for.
 -- A negative number gives back tokens that the same pop has taken. The caller holds the bucket's lock.
@@ -80,4 +77,3 @@ BEGIN
     RETURNING b.taken INTO v_position;
     RETURN v_position;
 END $$;
-REVOKE ALL ON FUNCTION queen._spend_tokens(queen.group_controls, bigint) FROM PUBLIC;

@@ -30,7 +30,6 @@ BEGIN
         ARRAY[ltrim(current_setting('application_name') || ' backend ' || pg_backend_pid()::text)]);
     RETURN r_pop;
 END $$;
-REVOKE ALL ON FUNCTION queen._new_pop(uuid, text, integer, integer, integer, boolean, text, text, text[]) FROM PUBLIC;
 
 -- Raises QN400 for an invalid group name, an invalid use of conflation or an isolation level other than READ COMMITTED.
 CREATE OR REPLACE FUNCTION queen._check_pop(r_pop queen._pop_request, p_conflation boolean) RETURNS void
@@ -42,11 +41,9 @@ BEGIN
         PERFORM queen._raise('QN400', 'conflation needs a consumer group, and no autoAck', 'conflation');
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_pop(queen._pop_request, boolean) FROM PUBLIC;
 
 -- Returns the partition limit of a pop. The default is 1, or for a conflating group the batch size, up to 64.
 CREATE OR REPLACE FUNCTION queen._partition_limit(p_asked integer, p_conflates boolean, p_batch integer) RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT coalesce(p_asked, CASE WHEN p_conflates THEN least(p_batch, 64) ELSE 1 END)
 $$;
-REVOKE ALL ON FUNCTION queen._partition_limit(integer, boolean, integer) FROM PUBLIC;

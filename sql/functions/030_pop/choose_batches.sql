@@ -53,4 +53,3 @@ BEGIN
     CLOSE p_scan;
     RETURN ROW(p_batches, r_batch.partition_id IS NOT NULL)::queen._choice; -- r_batch is NULL if the scan ended
 END $$;
-REVOKE ALL ON FUNCTION queen._choose_batches(queen._pop_request, refcursor, queen._batch[]) FROM PUBLIC;

@@ -4,7 +4,6 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT (r_pop.auto_ack OR r_pop.conflates OR r_pop.has_controls
         OR greatest(r_pop.delay_seconds, r_pop.window_seconds) > 0) IS NOT TRUE
 $$;
-REVOKE ALL ON FUNCTION queen._is_plain(queen._pop_request) FROM PUBLIC;
 
 -- Reports whether a cursor is free, and nothing is recorded about the messages after it. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._is_clean(r_cursor queen.log_consumers) RETURNS boolean
@@ -13,7 +12,6 @@ LANGUAGE sql IMMUTABLE AS $$
        AND r_cursor.skipped IS NULL
        AND (greatest(r_cursor.isolated_to, r_cursor.handling_to) > r_cursor.committed) IS NOT TRUE
 $$;
-REVOKE ALL ON FUNCTION queen._is_clean(queen.log_consumers) FROM PUBLIC;
 
 /*
  * The short path of _scan_list and _choose_batches for one partition of a plain request. Returns its batch, or NULL
@@ -50,4 +48,3 @@ BEGIN
     ) c;
     RETURN r;
 END $$;
-REVOKE ALL ON FUNCTION queen._claim_one(queen._pop_request, uuid, timestamptz) FROM PUBLIC;

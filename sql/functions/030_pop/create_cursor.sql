@@ -52,4 +52,3 @@ BEGIN
     INTO r_batch.cursor_tid, r_batch.committed, r_batch.skipped, r_batch.attempt_count;
     RETURN r_batch;
 END $$;
-REVOKE ALL ON FUNCTION queen._create_cursor(queen._pop_request, queen._batch) FROM PUBLIC;

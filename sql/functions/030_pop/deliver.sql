@@ -83,7 +83,6 @@ BEGIN
     END IF;
     RETURN v_slices;
 END $$;
-REVOKE ALL ON FUNCTION queen._deliver(queen._pop_request, queen._batch[]) FROM PUBLIC;
 
 -- Opens a SQL cursor that returns a slice_row for each segment of each batch, with the lease that starts at p_now.
 CREATE OR REPLACE FUNCTION queen._read_batches(r_pop queen._pop_request, p_batches queen._batch[], p_now timestamptz)
@@ -142,4 +141,3 @@ BEGIN
     WHERE s.lo <= s.hi;
     RETURN v_read;
 END $$;
-REVOKE ALL ON FUNCTION queen._read_batches(queen._pop_request, queen._batch[], timestamptz) FROM PUBLIC;

@@ -62,4 +62,3 @@ BEGIN
         batch_end = NULL, worker_id = NULL, lease_expires_at = NULL
     WHERE c.partition_id = r_cursor.partition_id AND c.consumer_group = r_cursor.consumer_group;
 END $$;
-REVOKE ALL ON FUNCTION queen._expire_lease(queen.log_consumers, uuid) FROM PUBLIC;

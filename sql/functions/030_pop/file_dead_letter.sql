@@ -40,4 +40,3 @@ BEGIN
         v_payload, v_error, p_retry_count, r_segment.keys[v_pos], r_segment.trace_ids[v_pos],
         r_segment.producer_subs[v_pos], r_segment.headers[v_pos], p_stack);
 END $$;
-REVOKE ALL ON FUNCTION queen._file_dead_letter(uuid, text, bigint, text, text, integer, text) FROM PUBLIC;

@@ -55,4 +55,3 @@ BEGIN
     r.round_started_at := r_round.started_at;
     RETURN r;
 END $$;
-REVOKE ALL ON FUNCTION queen._first_ready(queen._pop_request, queen._round) FROM PUBLIC;

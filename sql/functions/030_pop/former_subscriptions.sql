@@ -3,7 +3,6 @@ CREATE OR REPLACE FUNCTION queen._return_period() RETURNS interval
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT interval '5 minutes'
 $$;
-REVOKE ALL ON FUNCTION queen._return_period() FROM PUBLIC;
 
 /*
  * Remembers the groups that have used a deleted queue within _return_period or may hold a lease on it, for as long
@@ -26,7 +25,6 @@ BEGIN
       AND (a.last_active_at > r_queue.deleted_at - c_period OR a.leased_until > r_queue.deleted_at)
     ON CONFLICT DO NOTHING;
 END $$;
-REVOKE ALL ON FUNCTION queen._remember_subscriptions(queen.queues) FROM PUBLIC;
 
 -- Returns the groups that a queue expects back from a deleted queue of its name, because they have not registered on it
 -- yet. The function is inlined.
@@ -45,4 +43,3 @@ LANGUAGE sql STABLE AS $$
         WHERE m.tenant_id = q.tenant_id AND m.consumer_group = f.consumer_group AND m.queue_id = q.id
         LIMIT 1) IS NULL
 $$;
-REVOKE ALL ON FUNCTION queen._returning_groups(uuid, timestamptz) FROM PUBLIC;

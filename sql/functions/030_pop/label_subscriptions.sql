@@ -42,7 +42,6 @@ BEGIN
             SELECT FROM queen.group_activity a WHERE a.queue_id = r_queue.id AND a.consumer_group = r.consumer_group);
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._register_label_groups(queen.queues, boolean) FROM PUBLIC;
 
 -- Locks a group's subscriptions to labels in id order, and returns their ids. Call it before taking the group's
 -- advisory locks or locking its registrations, which is the order of _register_label_groups.
@@ -54,4 +53,3 @@ LANGUAGE sql VOLATILE AS $$
         ORDER BY l.id
         FOR NO KEY UPDATE)
 $$;
-REVOKE ALL ON FUNCTION queen._lock_label_subscriptions(uuid, text) FROM PUBLIC;

@@ -28,4 +28,3 @@ BEGIN
     END LOOP;
     RETURN NULL;
 END $$;
-REVOKE ALL ON FUNCTION queen._latest_offset(queen._batch, timestamptz, text) FROM PUBLIC;

@@ -42,4 +42,3 @@ BEGIN
     WHERE c.ctid = r_batch.cursor_tid AND c.committed = r_batch.committed AND queen._is_clean(c);
     RETURN CASE WHEN FOUND THEN ARRAY[r] END;
 END $$;
-REVOKE ALL ON FUNCTION queen._lease_one(queen._pop_request, queen._batch) FROM PUBLIC;

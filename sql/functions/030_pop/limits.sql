@@ -28,7 +28,6 @@ BEGIN
     r_pop.controls := r_controls;
     RETURN r_pop;
 END $$;
-REVOKE ALL ON FUNCTION queen._load_controls(queen._pop_request) FROM PUBLIC;
 
 /*
  * Calls _deliver for as much of the batches as the group's limits allow, and counts it against them. Returns an empty
@@ -82,7 +81,6 @@ BEGIN
     END IF;
     RETURN v_slices;
 END $$;
-REVOKE ALL ON FUNCTION queen._deliver_within_limits(queen._pop_request, queen._batch[]) FROM PUBLIC;
 
 -- Returns the leading part of the batches that has at most p_messages.
 CREATE OR REPLACE FUNCTION queen._trim_batches(r_pop queen._pop_request, p_batches queen._batch[], p_messages integer)
@@ -109,4 +107,3 @@ BEGIN
     END LOOP;
     RETURN v_batches;
 END $$;
-REVOKE ALL ON FUNCTION queen._trim_batches(queen._pop_request, queen._batch[], integer) FROM PUBLIC;

@@ -69,5 +69,3 @@ COMMENT ON FUNCTION queen.log_claim_v1(text, text, uuid[], double precision[], i
     boolean, uuid, text[], boolean) IS
 'Leases the next messages of the given partitions, or of any, for a group that log_subscribe_v1 has registered. '
 'Returns slices of segments, in offset order within each partition.';
-REVOKE ALL ON FUNCTION queen.log_claim_v1(text, text, uuid[], double precision[], integer, integer, text, integer,
-    boolean, uuid, text[], boolean) FROM PUBLIC;

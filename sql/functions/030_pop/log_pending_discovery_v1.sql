@@ -34,4 +34,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_pending_discovery_v1(text[], text[], text[], uuid[]) IS
 'Returns the positions of the (namespace, task, group) entries that may have messages to deliver. Takes no lease.';
-REVOKE ALL ON FUNCTION queen.log_pending_discovery_v1(text[], text[], text[], uuid[]) FROM PUBLIC;

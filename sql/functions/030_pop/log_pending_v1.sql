@@ -64,4 +64,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_pending_v1(text[], text[], text[], uuid[]) IS
 'Returns the positions of the (queue, partition, group) entries that may have messages to deliver. Takes no lease.';
-REVOKE ALL ON FUNCTION queen.log_pending_v1(text[], text[], text[], uuid[]) FROM PUBLIC;

@@ -35,5 +35,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_pop_discovery_v1(text, text, text, integer, integer, integer, boolean, text, text, uuid,
     boolean, integer) IS
 'Like log_pop_discovery_v2, with the rows of log_pop_v1.';
-REVOKE ALL ON FUNCTION queen.log_pop_discovery_v1(text, text, text, integer, integer, integer, boolean, text, text,
-    uuid, boolean, integer) FROM PUBLIC;

@@ -36,5 +36,3 @@ COMMENT ON FUNCTION queen.log_pop_discovery_v2(text, text, text, integer, intege
     boolean, integer, text) IS
 'Leases the next messages of all queues with a namespace, a task or both, under one lease. Returns slices of segments '
 'in offset order.';
-REVOKE ALL ON FUNCTION queen.log_pop_discovery_v2(text, text, text, integer, integer, integer, boolean, text, text,
-    uuid, boolean, integer, text) FROM PUBLIC;

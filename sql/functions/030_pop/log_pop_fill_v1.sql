@@ -36,4 +36,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_pop_fill_v1(text, text, text, integer, uuid) IS
 'Returns the number of messages that a pop could lease now, and the queue''s minPopWaitTime in milliseconds.';
-REVOKE ALL ON FUNCTION queen.log_pop_fill_v1(text, text, text, integer, uuid) FROM PUBLIC;

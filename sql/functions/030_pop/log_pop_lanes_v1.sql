@@ -40,4 +40,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_pop_lanes_v1(text, uuid[], text, integer, integer, integer, uuid) IS
 'Leases the next messages of the given partitions for a consumer group, with a separate lease for each partition.';
-REVOKE ALL ON FUNCTION queen.log_pop_lanes_v1(text, uuid[], text, integer, integer, integer, uuid) FROM PUBLIC;

@@ -49,5 +49,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_pop_v1(text, text, text, integer, integer, integer, boolean, text, text, uuid, boolean,
     integer, boolean, boolean) IS
 'Like log_pop_v2, without the headers. An empty pop returns no row, and conflation is reported in a row of its own.';
-REVOKE ALL ON FUNCTION queen.log_pop_v1(text, text, text, integer, integer, integer, boolean, text, text, uuid, boolean,
-    integer, boolean, boolean) FROM PUBLIC;

@@ -45,5 +45,3 @@ COMMENT ON FUNCTION queen.log_pop_v2(text, text, text, integer, integer, integer
     integer, text) IS
 'Leases the next messages of a queue for a consumer group, or commits them at once with p_auto_ack. Returns slices of '
 'segments in offset order. p_worker names the consumer.';
-REVOKE ALL ON FUNCTION queen.log_pop_v2(text, text, text, integer, integer, integer, boolean, text, text, uuid, boolean,
-    integer, text) FROM PUBLIC;

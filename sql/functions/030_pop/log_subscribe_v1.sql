@@ -32,4 +32,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_subscribe_v1(text, text, text, text, boolean, integer, uuid) IS
 'Registers a consumer group on a queue as its first pop would, and returns the settings that apply to its pops.';
-REVOKE ALL ON FUNCTION queen.log_subscribe_v1(text, text, text, text, boolean, integer, uuid) FROM PUBLIC;

@@ -8,7 +8,6 @@ BEGIN
 EXCEPTION WHEN data_exception OR statement_too_complex THEN
     RETURN to_json(p_payload);
 END $$;
-REVOKE ALL ON FUNCTION queen._as_json(text) FROM PUBLIC;
 
 -- Applies _as_json to an array, with one subtransaction in total unless a payload is damaged.
 CREATE OR REPLACE FUNCTION queen._as_json_array(p_payloads text[]) RETURNS json[]
@@ -18,7 +17,6 @@ BEGIN
 EXCEPTION WHEN data_exception OR statement_too_complex THEN
     RETURN ARRAY(SELECT queen._as_json(p) FROM unnest(p_payloads) p);
 END $$;
-REVOKE ALL ON FUNCTION queen._as_json_array(text[]) FROM PUBLIC;
 
 -- Expands the arrays of a segment or slice to one row per message, in offset order. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._messages(
@@ -47,8 +45,6 @@ LANGUAGE sql IMMUTABLE AS $$
         OFFSET 0 -- computes each id once
     ) m
 $$;
-REVOKE ALL ON FUNCTION queen._messages(uuid, uuid[], bigint, bigint, text[], text[], text[], bigint[], text[])
-    FROM PUBLIC;
 
 -- Returns the messages of a pop, and sends a NOTICE about those that were deleted unread. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._popped_messages(p_slices queen.slice_row[]) RETURNS SETOF queen.popped_message_v2
@@ -60,7 +56,6 @@ LANGUAGE sql STABLE AS $$
         s.transaction_ids, s.keys, s.offsets, s.headers) m
     WHERE s.skipped IS NULL OR queen._report_skipped(s.partition, s.skipped)
 $$;
-REVOKE ALL ON FUNCTION queen._popped_messages(queen.slice_row[]) FROM PUBLIC;
 
 -- The short path of _popped_messages. Returns NULL unless there is exactly one message, it does not come from a timer,
 -- and there is nothing to report.
@@ -79,7 +74,6 @@ BEGIN
         queen._as_json(s.payloads[1]), s.keys[1], s.created_at, s.lease_id, s.lease_expires_at, s.delivery_attempt,
         s.headers[1]::jsonb)::queen.popped_message_v2;
 END $$;
-REVOKE ALL ON FUNCTION queen._only_message(queen.slice_row[]) FROM PUBLIC;
 
 -- Sends a NOTICE about messages that were deleted unread, and returns true.
 CREATE OR REPLACE FUNCTION queen._report_skipped(p_partition text, p_skipped bigint) RETURNS boolean
@@ -88,4 +82,3 @@ BEGIN
     RAISE NOTICE 'retention deleted % unread message(s) of partition %', p_skipped, to_json(p_partition);
     RETURN true;
 END $$;
-REVOKE ALL ON FUNCTION queen._report_skipped(text, bigint) FROM PUBLIC;

@@ -56,7 +56,6 @@ BEGIN
     END IF;
     RETURN v_slices;
 END $$;
-REVOKE ALL ON FUNCTION queen._pop(queen._pop_request, uuid[], timestamptz[]) FROM PUBLIC;
 
 -- Returns the id of a named partition as an array for _pop: empty if it does not exist, and NULL for a NULL name.
 CREATE OR REPLACE FUNCTION queen._partition_list(p_queue_id uuid, p_partition text) RETURNS uuid[]
@@ -70,7 +69,6 @@ BEGIN
         WHERE p.queue_id = p_queue_id AND p.name BETWEEN p_partition AND p_partition
         ORDER BY p.name); -- an ordered range forces the name index
 END $$;
-REVOKE ALL ON FUNCTION queen._partition_list(uuid, text) FROM PUBLIC;
 
 -- Records the partitions of a lease that covers several. A lease on one partition is found by its id alone.
 CREATE OR REPLACE FUNCTION queen._record_lease_members(p_slices queen.slice_row[]) RETURNS void
@@ -81,4 +79,3 @@ BEGIN
     FROM unnest(p_slices) s
     HAVING p_slices[1].lease_id <> '' AND count(DISTINCT s.partition_id) > 1;
 END $$;
-REVOKE ALL ON FUNCTION queen._record_lease_members(queen.slice_row[]) FROM PUBLIC;

@@ -24,5 +24,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.pop_discovery_v1(text, text, integer, text, integer, boolean, integer, text, text, boolean) IS
 'Like pop_discovery_v2, without the headers.';
-REVOKE ALL ON FUNCTION queen.pop_discovery_v1(text, text, integer, text, integer, boolean, integer, text, text, boolean)
-    FROM PUBLIC;

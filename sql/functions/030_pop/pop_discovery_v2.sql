@@ -32,5 +32,3 @@ END $$;
 COMMENT ON FUNCTION queen.pop_discovery_v2(text, text, integer, text, integer, boolean, integer, text, text, boolean) IS
 'Leases the next messages of all queues with a namespace, a task or both. Acknowledge them with ack_lease_v1 or '
 'ack_v1 before the lease expires, or they are redelivered.';
-REVOKE ALL ON FUNCTION queen.pop_discovery_v2(text, text, integer, text, integer, boolean, integer, text, text, boolean)
-    FROM PUBLIC;

@@ -84,7 +84,6 @@ BEGIN
         PERFORM queen._record_lease_members(slices);
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._pop_labelled(queen._pop_request, text, text, boolean, integer) FROM PUBLIC;
 
 -- Returns a tenant's queues with the given labels. An empty label matches any.
 CREATE OR REPLACE FUNCTION queen._labelled(p_tenant_id uuid, p_namespace text, p_task text) RETURNS SETOF queen.queues
@@ -94,4 +93,3 @@ LANGUAGE sql STABLE AS $$
       AND (coalesce(p_namespace, '') = '' OR q.namespace = p_namespace)
       AND (coalesce(p_task, '') = '' OR q.task = p_task)
 $$;
-REVOKE ALL ON FUNCTION queen._labelled(uuid, text, text) FROM PUBLIC;

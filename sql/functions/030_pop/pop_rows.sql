@@ -8,7 +8,6 @@ LANGUAGE sql IMMUTABLE AS $$
     CROSS JOIN LATERAL unnest(
         CASE WHEN whole.message_ids IS NULL THEN ARRAY[whole] ELSE queen._split_slice(whole) END) s
 $$;
-REVOKE ALL ON FUNCTION queen._pop_rows(queen.slice_row[]) FROM PUBLIC;
 
 -- Returns the row without payloads with which log_pop_v1 reports a group's conflation setting. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._settings_row(p_conflates boolean, p_conflict boolean) RETURNS SETOF queen.pop_row
@@ -20,4 +19,3 @@ LANGUAGE sql IMMUTABLE AS $$
            p_conflates AS conflation, p_conflict AS conflation_conflict, NULL::bigint AS skipped
     FROM (VALUES ('00000000-0000-0000-0000-000000000000'::uuid)) v (nil)
 $$;
-REVOKE ALL ON FUNCTION queen._settings_row(boolean, boolean) FROM PUBLIC;

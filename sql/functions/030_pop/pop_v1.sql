@@ -51,5 +51,3 @@ COMMENT ON FUNCTION queen.pop_v1(text, integer, text, text, integer, boolean, in
 'ack_lease_v1 or ack_v1 before the lease expires, or they are redelivered. With p_conflation, which a group''s first '
 'pop decides, returns only the last message of each partition. A NOTICE reports messages that retention deleted '
 'unread.';
-REVOKE ALL ON FUNCTION queen.pop_v1(text, integer, text, text, integer, boolean, integer, text, text, boolean, integer)
-    FROM PUBLIC;

@@ -38,5 +38,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.pop_v2(text, integer, text, text, integer, boolean, integer, text, text, boolean, integer) IS
 'Like pop_v1, with the headers of each message.';
-REVOKE ALL ON FUNCTION queen.pop_v2(text, integer, text, text, integer, boolean, integer, text, text, boolean, integer)
-    FROM PUBLIC;

@@ -55,4 +55,3 @@ BEGIN
     END IF;
     RETURN r_batch;
 END $$;
-REVOKE ALL ON FUNCTION queen._prepare_batch(queen._pop_request, queen._batch, integer) FROM PUBLIC;

@@ -22,4 +22,3 @@ END $$;
 COMMENT ON FUNCTION queen.read_v1(text, text, bigint, integer, timestamptz) IS
 'Like read_v2, without the headers. If p_partition is omitted, it reads Default even if the queue has '
 'spreadPartitions or numberedPartitions.';
-REVOKE ALL ON FUNCTION queen.read_v1(text, text, bigint, integer, timestamptz) FROM PUBLIC;

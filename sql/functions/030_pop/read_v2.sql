@@ -77,4 +77,3 @@ COMMENT ON FUNCTION queen.read_v2(text, text, bigint, integer, timestamptz) IS
 'Reads messages of a partition from an offset or a time, or the last ones if neither is given. Takes no lease and '
 'moves no cursor. p_partition is required if the queue has spreadPartitions or numberedPartitions, and is otherwise '
 'Default if omitted.';
-REVOKE ALL ON FUNCTION queen.read_v2(text, text, bigint, integer, timestamptz) FROM PUBLIC;

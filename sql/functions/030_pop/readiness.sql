@@ -8,7 +8,6 @@ CREATE OR REPLACE FUNCTION queen._is_free(
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT (CASE WHEN p_lease_id IS NULL THEN p_retry_at ELSE p_expires_at END > p_now) IS NOT TRUE
 $$;
-REVOKE ALL ON FUNCTION queen._is_free(text, timestamptz, timestamptz, timestamptz) FROM PUBLIC;
 
 /*
  * Returns every partition with a group's state in it, for the caller to filter; the function is inlined. committed is
@@ -41,7 +40,6 @@ LANGUAGE sql STABLE AS $$
         OFFSET 0 -- one lookup per partition, whatever the statistics say
     ) c ON true
 $$;
-REVOKE ALL ON FUNCTION queen._group_partitions(text) FROM PUBLIC;
 
 -- Returns when the first message after a cursor was written, even if compaction has removed it, or NULL if retention
 -- has. Taking the next message instead would make a partition that keeps losing messages too new for every round.
@@ -54,7 +52,6 @@ BEGIN
         WHERE s.partition_id = p_partition_id AND s.base_offset BETWEEN p_log_start AND coalesce(p_committed + 1, 0)
         ORDER BY s.base_offset DESC LIMIT 1);
 END $$;
-REVOKE ALL ON FUNCTION queen._first_unread_at(uuid, bigint, bigint) FROM PUBLIC;
 
 /*
  * Returns when delayedProcessing and windowBuffer allow delivery from a partition, or NULL if they do not hold it back.
@@ -85,7 +82,6 @@ BEGIN
         CASE WHEN v_newest IS NOT NULL AND greatest(v_oldest, v_newest) <= clock_timestamp() + interval '5 seconds'
             THEN least(v_oldest, v_newest) + make_interval(secs => p_window) END);
 END $$;
-REVOKE ALL ON FUNCTION queen._due_at(integer, integer, uuid, bigint, bigint) FROM PUBLIC;
 
 -- Reports whether the time of _due_at has come. The function is inlined. It reads nothing without a delay or window.
 CREATE OR REPLACE FUNCTION queen._is_due(
@@ -100,4 +96,3 @@ LANGUAGE sql VOLATILE AS $$
         THEN queen._due_at(p_window, p_delay, p_partition_id, p_log_start, p_committed) > clock_timestamp()
     END IS NOT TRUE
 $$;
-REVOKE ALL ON FUNCTION queen._is_due(integer, integer, uuid, bigint, bigint) FROM PUBLIC;

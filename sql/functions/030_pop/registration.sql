@@ -49,7 +49,6 @@ BEGIN
 EXCEPTION WHEN foreign_key_violation THEN
     PERFORM queen._raise('40001', 'the queue was deleted meanwhile; retry the call');
 END $$;
-REVOKE ALL ON FUNCTION queen._register_group(queen._pop_request, boolean) FROM PUBLIC;
 
 -- Calls _register_group, first creating the queue if the request has no queue_id. If a lock is unavailable for 50 ms,
 -- it changes nothing, and the next pop tries again.
@@ -70,4 +69,3 @@ BEGIN
 EXCEPTION WHEN lock_not_available THEN
     RETURN; -- the rollback also restores lock_timeout
 END $$;
-REVOKE ALL ON FUNCTION queen._register_unless_busy(queen._pop_request, text, boolean) FROM PUBLIC;

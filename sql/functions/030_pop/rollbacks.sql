@@ -8,7 +8,6 @@ BEGIN
     RETURN CASE WHEN v_age BETWEEN 1 AND least(v_next - 3, 10000000)
         THEN pg_xact_status((v_next - v_age)::text::xid8) = 'aborted' END IS TRUE;
 END $$;
-REVOKE ALL ON FUNCTION queen._aborted(xid) FROM PUBLIC;
 
 -- Reports whether a row's xmax shows a transaction or savepoint that rolled back, which is the only trace such a pop
 -- leaves. SQL cannot tell a transaction id from a multixact id, so both are tried. A wrong result affects only the
@@ -27,7 +26,6 @@ BEGIN
     END IF;
     RETURN queen._aborted(p_xmax);
 END $$;
-REVOKE ALL ON FUNCTION queen._rolled_back(xid) FROM PUBLIC;
 
 /*
  * Returns p_include and a sample of a group's pending partitions, in random order. A rollback also undoes the scan
@@ -51,4 +49,3 @@ BEGIN
     RETURN ARRAY(
         SELECT u.id FROM unnest(v_ids || r_round.still_pending || p_include) u (id) GROUP BY u.id ORDER BY random());
 END $$;
-REVOKE ALL ON FUNCTION queen._shuffled_partitions(queen._pop_request, uuid) FROM PUBLIC;

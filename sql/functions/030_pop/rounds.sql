@@ -44,7 +44,6 @@ BEGIN
     END IF;
     RETURN r_round;
 END $$;
-REVOKE ALL ON FUNCTION queen._load_round(queen._pop_request, boolean) FROM PUBLIC;
 
 -- Reports whether a pop that ended at r_last should call _save_round. Within a round, passing a few served partitions
 -- again is cheaper than saving the position on every pop. The function is inlined.
@@ -53,7 +52,6 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT r_last.round_started_at IS NULL OR r_last.visited > 8
         OR r_saved.still_pending <> '{}' AND r_last.last_write_at IS NOT NULL
 $$;
-REVOKE ALL ON FUNCTION queen._is_worth_saving(queen._round, queen._batch) FROM PUBLIC;
 
 /*
  * Saves that the next pop continues at r_last, which this pop found after loading r_saved. A NULL r_last ends the
@@ -80,4 +78,3 @@ BEGIN
             ELSE r_saved.list_position + r_last.visited - 1 END
     WHERE a.queue_id = r_pop.queue_id AND a.consumer_group = r_pop.consumer_group AND a.slot = v_slot;
 END $$;
-REVOKE ALL ON FUNCTION queen._save_round(queen._pop_request, queen._round, queen._batch, timestamptz) FROM PUBLIC;

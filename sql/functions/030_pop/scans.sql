@@ -47,7 +47,6 @@ BEGIN
     WHERE c.committed IS NOT NULL OR s.committed IS NULL;
     RETURN v_scan;
 END $$;
-REVOKE ALL ON FUNCTION queen._scan_list(queen._pop_request, uuid[], timestamptz[]) FROM PUBLIC;
 
 -- Scans the partitions of a queue in the order of their last write, from the round's position on. A partition is left
 -- out if it has been served since the round started, or if all its pending messages are newer.
@@ -86,4 +85,3 @@ BEGIN
       AND (c.committed IS NOT NULL OR s.committed IS NULL);
     RETURN v_scan;
 END $$;
-REVOKE ALL ON FUNCTION queen._scan_queue(queen._pop_request, queen._round) FROM PUBLIC;

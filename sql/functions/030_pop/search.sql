@@ -82,4 +82,3 @@ BEGIN
         PERFORM queen._save_round(r_pop, r_saved, r_last => NULL, p_started_at => NULL);
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._search(queen._pop_request) FROM PUBLIC;

@@ -13,7 +13,6 @@ BEGIN
     SET committed = v_upto, skipped = nullif(coalesce(c.skipped, 0) + greatest(v_log_start - c.committed - 1, 0), 0)
     WHERE c.partition_id = r_batch.partition_id AND c.consumer_group = r_pop.consumer_group AND c.committed < v_upto;
 END $$;
-REVOKE ALL ON FUNCTION queen._skip_unreadable(queen._pop_request, queen._batch) FROM PUBLIC;
 
 -- Moves a cursor past the messages for other groups with which a batch would begin, and returns the adjusted batch.
 CREATE OR REPLACE FUNCTION queen._skip_other_groups(r_pop queen._pop_request, r_batch queen._batch) RETURNS queen._batch
@@ -37,4 +36,3 @@ BEGIN
     FROM queen.log_consumers c WHERE c.partition_id = r_batch.partition_id AND c.consumer_group = r_pop.consumer_group;
     RETURN r_batch;
 END $$;
-REVOKE ALL ON FUNCTION queen._skip_other_groups(queen._pop_request, queen._batch) FROM PUBLIC;

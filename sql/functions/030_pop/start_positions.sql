@@ -19,7 +19,6 @@ LANGUAGE sql STABLE AS $$
             THEN queen._position_since(p_partition_id, '-infinity', r_subscription.cursors_deleted_at)
         ELSE -1 END
 $$;
-REVOKE ALL ON FUNCTION queen._unstarted_position(queen.consumer_groups_metadata, uuid) FROM PUBLIC;
 
 /*
  * Returns the position before the first stored message from p_since on, or the head if there is none. Deleted messages
@@ -44,4 +43,3 @@ BEGIN
     END IF;
     RETURN CASE WHEN r_head.created_at >= greatest(p_since, p_restarted_at) THEN -1 ELSE r_head.log_start - 1 END;
 END $$;
-REVOKE ALL ON FUNCTION queen._position_since(uuid, timestamptz, timestamptz) FROM PUBLIC;

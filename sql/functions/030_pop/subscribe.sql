@@ -16,7 +16,6 @@ BEGIN
     WHERE q.tenant_id = r_pop.tenant_id AND q.name = p_queue AND q.deleted_at IS NULL;
     RETURN r_pop;
 END $$;
-REVOKE ALL ON FUNCTION queen._load_queue(queen._pop_request, text) FROM PUBLIC;
 
 /*
  * Validates a request and calls _load_queue. On the group's first pop it registers the group, after creating the queue
@@ -69,4 +68,3 @@ BEGIN
     r_loaded.new_since := r_pop.new_since;
     RETURN r_loaded;
 END $$;
-REVOKE ALL ON FUNCTION queen._subscribe(queen._pop_request, text, boolean, boolean, integer) FROM PUBLIC;

@@ -37,4 +37,3 @@ BEGIN
 EXCEPTION WHEN data_exception THEN
     PERFORM queen._raise('QN400', 'subscriptionFrom is not a valid time', 'subscriptionFrom');
 END $$;
-REVOKE ALL ON FUNCTION queen._subscription(queen._pop_request) FROM PUBLIC;

@@ -82,7 +82,6 @@ BEGIN
         held = CASE WHEN w.held = excluded.held THEN w.held ELSE excluded.held END, -- avoids a TOAST rewrite
         updated_at = excluded.updated_at;
 END $$;
-REVOKE ALL ON FUNCTION queen._advance_watermark(uuid, text, integer) FROM PUBLIC;
 
 -- Sets the first watermark of a group that has nothing pending. The caller holds the group's watermark lock, and took
 -- p_watermark from _quiet_mark before it set the cursors.
@@ -98,7 +97,6 @@ BEGIN
     WHERE p_watermark IS NOT NULL
     ON CONFLICT (queue_id, consumer_group) DO NOTHING;
 END $$;
-REVOKE ALL ON FUNCTION queen._start_watermark(uuid, text, timestamptz) FROM PUBLIC;
 
 -- Returns the newest clock mark that precedes every running transaction, or NULL. Also calls _mark_clock, unless this
 -- transaction already has an id.
@@ -116,7 +114,6 @@ BEGIN
     END IF;
     RETURN v_mark;
 END $$;
-REVOKE ALL ON FUNCTION queen._quiet_mark() FROM PUBLIC;
 
 -- Returns the last_write_at where a scan starts. That column can be up to a second older than the partition's last
 -- push.
@@ -124,11 +121,9 @@ CREATE OR REPLACE FUNCTION queen._watermark_bound(p_watermark timestamptz) RETUR
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT coalesce(p_watermark - interval '1 second', '-infinity'::timestamptz)
 $$;
-REVOKE ALL ON FUNCTION queen._watermark_bound(timestamptz) FROM PUBLIC;
 
 -- Reports whether a watermark may advance again: after 200 ms, or if the clock has stepped back.
 CREATE OR REPLACE FUNCTION queen._watermark_is_due(p_updated_at timestamptz) RETURNS boolean
 LANGUAGE sql VOLATILE AS $$
     SELECT coalesce(p_updated_at NOT BETWEEN clock_timestamp() - interval '200 ms' AND clock_timestamp(), true)
 $$;
-REVOKE ALL ON FUNCTION queen._watermark_is_due(timestamptz) FROM PUBLIC;

@@ -26,4 +26,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_check_controls_v1(text, text, boolean, uuid) IS
 'Returns the seconds until the controls of a group allow a delivery: 0 if they do now, infinity while it is paused, '
 'and -1 if it must wait for other consumers. Set p_leases to false for a pop with autoAck.';
-REVOKE ALL ON FUNCTION queen.log_check_controls_v1(text, text, boolean, uuid) FROM PUBLIC;

@@ -46,4 +46,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_check_controls_v2(text, text, boolean, uuid) IS
 'Returns the seconds after which the controls of a group may allow a delivery: 0 if they do now, and infinity while it '
 'is paused. Set p_leases to false for a pop with autoAck.';
-REVOKE ALL ON FUNCTION queen.log_check_controls_v2(text, text, boolean, uuid) FROM PUBLIC;

@@ -30,4 +30,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_check_partitions_v1(uuid[], text[]) IS
 'Returns those of the given partitions in which the given group has pending messages, and when each will be ready.';
-REVOKE ALL ON FUNCTION queen.log_check_partitions_v1(uuid[], text[]) FROM PUBLIC;

@@ -68,4 +68,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_list_changes_v1(text, uuid[], integer) IS
 'Returns the segments of the given queues, and the changes to any queue, that were committed since an earlier call. '
 'Pass the position that the earlier call returned, or an empty string at first.';
-REVOKE ALL ON FUNCTION queen.log_list_changes_v1(text, uuid[], integer) FROM PUBLIC;

@@ -91,4 +91,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_list_changes_v2(text, integer) IS
 'Returns the writes, ends of long leases and changes to queues that were committed since an earlier call. Pass the '
 'position that the earlier call returned, or an empty string at first.';
-REVOKE ALL ON FUNCTION queen.log_list_changes_v2(text, integer) FROM PUBLIC;

@@ -40,4 +40,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_list_pending_v1(text, text, integer, uuid) IS
 'Returns up to p_max_rows partitions in which a registered group has pending messages, and when each will be ready.';
-REVOKE ALL ON FUNCTION queen.log_list_pending_v1(text, text, integer, uuid) FROM PUBLIC;

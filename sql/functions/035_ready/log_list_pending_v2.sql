@@ -50,4 +50,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_list_pending_v2(text[], text[], boolean[], integer, uuid[]) IS
 'Returns up to p_max_rows partitions for each of the given registered groups in which it has pending messages, and when '
 'each will be ready.';
-REVOKE ALL ON FUNCTION queen.log_list_pending_v2(text[], text[], boolean[], integer, uuid[]) FROM PUBLIC;

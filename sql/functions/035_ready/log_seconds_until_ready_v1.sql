@@ -52,7 +52,6 @@ END $$;
 COMMENT ON FUNCTION queen.log_seconds_until_ready_v1(text[], text[], text[], text[], text[], uuid[]) IS
 'Returns, for each group and queue, partition or labels, the seconds until it may have messages to deliver without a '
 'further push. Takes no lease.';
-REVOKE ALL ON FUNCTION queen.log_seconds_until_ready_v1(text[], text[], text[], text[], text[], uuid[]) FROM PUBLIC;
 
 -- Returns the result for one queue, or NULL if nothing is pending. A refund in another partition does not wake a pop of
 -- one partition, so a group without tokens tries again every second. maxConcurrency does not apply to pops with
@@ -86,4 +85,3 @@ BEGIN
     r_round.write_at := queen._watermark_bound(r_round.write_at) - interval '1 microsecond';
     RETURN (SELECT min(s.due_in_seconds) FROM queen._pending_in_round(p_queue_id, p_group, r_round, v_now) s);
 END $$;
-REVOKE ALL ON FUNCTION queen._seconds_until_ready(uuid, boolean, text, text) FROM PUBLIC;

@@ -23,7 +23,6 @@ LANGUAGE sql STABLE AS $$
     ) s
     WHERE o.head_offset > coalesce(o.committed, -1) AND b.deleted_at IS NULL
 $$;
-REVOKE ALL ON FUNCTION queen._pending_state(uuid, text, timestamptz) FROM PUBLIC;
 
 -- Returns _pending_state for the partitions that a new round of _search visits. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._pending_in_round(
@@ -48,4 +47,3 @@ LANGUAGE sql STABLE AS $$
     ) c
     CROSS JOIN LATERAL queen._pending_state(c.id, p_group, p_now) s
 $$;
-REVOKE ALL ON FUNCTION queen._pending_in_round(uuid, text, queen._round, timestamptz) FROM PUBLIC;

@@ -49,4 +49,3 @@ COMMENT ON FUNCTION queen.ack_lease_v1(text, text) IS
 'Completes all messages of a lease. Returns one row per partition; success is false where the lease has expired or '
 'was released. An unknown lease returns one such row. Repeating the call is a no-op until the partition completes '
 'another lease.';
-REVOKE ALL ON FUNCTION queen.ack_lease_v1(text, text) FROM PUBLIC;

@@ -47,4 +47,3 @@ END $$;
 COMMENT ON FUNCTION queen.ack_offset_v1(uuid, bigint, text, text) IS
 'Completes the leased messages of a partition up to an offset, and returns whether that ended the lease. Raises QN409, '
 'which aborts the transaction, if the lease is lost or the message is already acknowledged.';
-REVOKE ALL ON FUNCTION queen.ack_offset_v1(uuid, bigint, text, text) FROM PUBLIC;

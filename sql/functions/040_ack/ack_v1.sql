@@ -49,4 +49,3 @@ COMMENT ON FUNCTION queen.ack_v1(uuid, text[], text, text, text, text) IS
 'Acknowledges delivered messages of one partition by transaction id: completed, failed (counts against retryLimit), '
 'retry (does not count), unstarted (does not count as a delivery either, and returns the tokens of a rate limit) or '
 'dlq. Returns one result per id.';
-REVOKE ALL ON FUNCTION queen.ack_v1(uuid, text[], text, text, text, text) FROM PUBLIC;

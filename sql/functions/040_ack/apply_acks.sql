@@ -139,7 +139,6 @@ BEGIN
     END AS error) v
     ORDER BY u.ord;
 END $$;
-REVOKE ALL ON FUNCTION queen._apply_acks(queen._ack_request) FROM PUBLIC;
 
 -- Returns the reason why an ack may not change a cursor, or NULL. A lease id must be the active one. An ack without a
 -- lease id is accepted, as clients expect, unless p_require_lease is set and a lease is active.
@@ -159,4 +158,3 @@ LANGUAGE sql VOLATILE AS $$
             THEN 'invalid or expired lease'
     END
 $$;
-REVOKE ALL ON FUNCTION queen._lease_error(queen.log_consumers, text, boolean) FROM PUBLIC;

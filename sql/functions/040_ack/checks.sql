@@ -37,7 +37,6 @@ BEGIN
             'p_statuses');
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_ack(uuid[], text[], text[], integer[], text[], text[], text[]) FROM PUBLIC;
 
 -- Raises QN400 unless p_delays is NULL or has one valid delay per item.
 CREATE OR REPLACE FUNCTION queen._check_delays(p_delays integer[], p_items integer, p_field text) RETURNS void
@@ -49,14 +48,12 @@ BEGIN
         PERFORM queen._raise('QN400', format('%s needs one value of -1 or more per item', p_field), p_field);
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_delays(integer[], integer, text) FROM PUBLIC;
 
 -- Converts the ASCII letters of every element to lower case.
 CREATE OR REPLACE FUNCTION queen._lower_all(p_texts text[]) RETURNS text[]
 LANGUAGE sql STABLE AS $$
     SELECT lower(p_texts::text COLLATE "C")::text[]
 $$;
-REVOKE ALL ON FUNCTION queen._lower_all(text[]) FROM PUBLIC;
 
 -- Reports whether a tenant may acknowledge in a partition. For the default tenant it returns true for a missing
 -- partition, and NULL for one of a deleted queue or another tenant; callers report both as an unknown consumer.
@@ -76,7 +73,6 @@ BEGIN
     END IF;
     RETURN CASE WHEN NOT FOUND THEN true END;
 END $$;
-REVOKE ALL ON FUNCTION queen._owns_partition(uuid, uuid) FROM PUBLIC;
 
 -- Returns the errors of p_items acks that share one. An item without an error gets the first one of its group, so a
 -- long text need not be repeated.
@@ -84,11 +80,9 @@ CREATE OR REPLACE FUNCTION queen._shared_error(p_error text, p_items integer) RE
 LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN p_items > 0 THEN p_error || array_fill(NULL::text, ARRAY[p_items - 1]) END
 $$;
-REVOKE ALL ON FUNCTION queen._shared_error(text, integer) FROM PUBLIC;
 
 -- Returns the error or stack trace of an item, or else the first one of its group.
 CREATE OR REPLACE FUNCTION queen._text_of_item(p_texts text[], p_item integer) RETURNS text
 LANGUAGE sql IMMUTABLE AS $$
     SELECT coalesce(nullif(p_texts[p_item], ''), (array_remove(array_remove(p_texts, NULL), ''))[1])
 $$;
-REVOKE ALL ON FUNCTION queen._text_of_item(text[], integer) FROM PUBLIC;

@@ -60,4 +60,3 @@ BEGIN
     END IF;
     RETURN v_offsets;
 END $$;
-REVOKE ALL ON FUNCTION queen._complete_one(uuid, uuid, text, text, bigint, text) FROM PUBLIC;

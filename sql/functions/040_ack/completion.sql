@@ -78,7 +78,6 @@ BEGIN
     END IF;
     RETURN v_rows;
 END $$;
-REVOKE ALL ON FUNCTION queen._advance_cursors(uuid, uuid[], text[], text[], bigint[]) FROM PUBLIC;
 
 /*
  * Calls _advance_cursors and adds a row for each element that is invalid or repeats an earlier completion. With
@@ -129,4 +128,3 @@ BEGIN
     END LOOP;
     RETURN v_rows;
 END $$;
-REVOKE ALL ON FUNCTION queen._complete_leases(uuid, uuid[], text[], text[], bigint[], boolean) FROM PUBLIC;

@@ -27,7 +27,6 @@ BEGIN
         repeated := error IS NULL AND p_offset <= r_cursor.committed AND p_offset < r_cursor.batch_end;
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_completion(uuid, uuid, text, text, bigint) FROM PUBLIC;
 
 -- Locks the cursors that hold the given leases, in (partition, group) order, FOR UPDATE.
 CREATE OR REPLACE FUNCTION queen._lock_leases(p_partition_ids uuid[], p_groups text[], p_lease_ids text[]) RETURNS void
@@ -43,7 +42,6 @@ BEGIN
         ORDER BY x.id, x.consumer_group COLLATE "C"
     ) u;
 END $$;
-REVOKE ALL ON FUNCTION queen._lock_leases(uuid[], text[], text[]) FROM PUBLIC;
 
 -- Raises QN400 unless the arrays of a completion are lists of equal length, no offset is NULL and the isolation
 -- level is READ COMMITTED.
@@ -67,7 +65,6 @@ BEGIN
         PERFORM queen._raise('QN400', 'the arrays must be equally long, and no offset null', 'p_offsets');
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_positions(uuid[], text[], text[], bigint[]) FROM PUBLIC;
 
 -- Counts the messages between two offsets of a compacted partition.
 CREATE OR REPLACE FUNCTION queen._count_messages(p_partition_id uuid, p_from bigint, p_to bigint) RETURNS bigint
@@ -81,4 +78,3 @@ BEGIN
         WHERE s.partition_id = p_partition_id AND s.base_offset BETWEEN p_from - 999 AND p_to
           AND s.end_offset >= p_from AND p_from <= p_to);
 END $$;
-REVOKE ALL ON FUNCTION queen._count_messages(uuid, bigint, bigint) FROM PUBLIC;

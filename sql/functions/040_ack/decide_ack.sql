@@ -75,4 +75,3 @@ BEGIN
     finished := true;
     retries := 0;
 END $$;
-REVOKE ALL ON FUNCTION queen._decide_ack(queen.log_consumers, bigint[], text[], boolean) FROM PUBLIC;

@@ -67,4 +67,3 @@ BEGIN
         UPDATE queen.log_lease_members m SET expires_at = greatest(m.expires_at, v_until) WHERE m.lease_id = p_lease_id;
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._extend_lease(uuid, text, integer, boolean, boolean, boolean, integer) FROM PUBLIC;

@@ -15,7 +15,6 @@ BEGIN
     END LOOP;
     RETURN v_hashes;
 END $$;
-REVOKE ALL ON FUNCTION queen._id_hashes(uuid, text[], integer, integer) FROM PUBLIC;
 
 -- Returns the hashes of offsets p_from to p_to in order, or fewer if sidecar rows have been purged. The function is
 -- inlined.
@@ -33,7 +32,6 @@ LANGUAGE sql STABLE AS $$
         ORDER BY y.base_offset DESC LIMIT 1)
     ORDER BY x.base_offset
 $$;
-REVOKE ALL ON FUNCTION queen._span_hashes(uuid, bigint, bigint) FROM PUBLIC;
 
 -- Returns every hash and offset of a leased batch, from the sidecar or, where that is purged, from the segments.
 -- Without a lease it covers 1000 sidecar rows above the cursor. gone marks frames removed by compaction, and
@@ -93,4 +91,3 @@ BEGIN
       AND NOT EXISTS (SELECT FROM queen.log_txns t WHERE t.partition_id = s.partition_id
       AND t.base_offset = s.base_offset);
 END $$;
-REVOKE ALL ON FUNCTION queen._span_occurrences(uuid, bigint, bigint, text) FROM PUBLIC;

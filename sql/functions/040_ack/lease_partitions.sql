@@ -16,4 +16,3 @@ BEGIN
     END IF;
     RETURN '{}'::uuid[];
 END $$;
-REVOKE ALL ON FUNCTION queen._lease_partitions(text) FROM PUBLIC;

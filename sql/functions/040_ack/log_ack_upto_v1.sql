@@ -44,7 +44,6 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_ack_upto_v1(uuid[], text[], text[], bigint[], boolean) IS
 'Completes all leased messages up to the given offsets, for consumers that track offsets instead of transaction ids.';
-REVOKE ALL ON FUNCTION queen.log_ack_upto_v1(uuid[], text[], text[], bigint[], boolean) FROM PUBLIC;
 
 -- Ends leases without moving their cursors, and returns a row for each element.
 CREATE OR REPLACE FUNCTION queen._release_leases(
@@ -71,4 +70,3 @@ BEGIN
         queen._record_lease_changes(coalesce(p_partition_ids, '{}'), coalesce(p_groups, '{}'));
     RETURN v_rows;
 END $$;
-REVOKE ALL ON FUNCTION queen._release_leases(uuid[], text[], text[], bigint[]) FROM PUBLIC;

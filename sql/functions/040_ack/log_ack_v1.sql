@@ -21,5 +21,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_ack_v1(uuid[], text[], text[], integer[], text[], text[], text[], boolean, uuid,
     boolean) IS
 'Like log_ack_v2, without per-item delays.';
-REVOKE ALL ON FUNCTION queen.log_ack_v1(uuid[], text[], text[], integer[], text[], text[], text[], boolean, uuid,
-    boolean) FROM PUBLIC;

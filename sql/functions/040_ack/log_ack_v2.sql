@@ -130,5 +130,3 @@ COMMENT ON FUNCTION queen.log_ack_v2(uuid[], text[], text[], integer[], text[], 
 'p_retry_after_ms gives each item''s delay before redelivery; NULL or -1 uses the queue''s back-off, or '
 'p_default_retry_after_ms if that does not apply. An item with a lease and an element of p_offsets other than NULL '
 'or -1 is identified by that offset instead of its id.';
-REVOKE ALL ON FUNCTION queen.log_ack_v2(uuid[], text[], text[], integer[], text[], text[], text[], boolean, uuid,
-    boolean, integer[], integer[], bigint[], text[]) FROM PUBLIC;

@@ -43,4 +43,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_complete_v1(uuid[], text[], text[], bigint[], boolean, uuid) IS
 'Completes the messages of each lease up to an offset, without their transaction ids. An offset below the end of the '
 'batch keeps the lease for the rest.';
-REVOKE ALL ON FUNCTION queen.log_complete_v1(uuid[], text[], text[], bigint[], boolean, uuid) FROM PUBLIC;

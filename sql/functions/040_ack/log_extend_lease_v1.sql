@@ -22,4 +22,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_extend_lease_v1(text, integer, uuid) IS
 'Extends an active lease to at least p_seconds from now. Returns the number of partitions and the earliest expiry.';
-REVOKE ALL ON FUNCTION queen.log_extend_lease_v1(text, integer, uuid) FROM PUBLIC;

@@ -36,4 +36,3 @@ COMMENT ON FUNCTION queen.log_extend_leases_v1(text[], integer, uuid, boolean, b
 'transaction has locked is reported as locked. p_alone states that no other handler runs in the consumer''s process, '
 'and p_timed_out whether the handlers have outlived their timeout, if they have one. p_unstarted has, for each lease, '
 'the number of messages at its end that will not be started under a rate limit. They return their tokens, once.';
-REVOKE ALL ON FUNCTION queen.log_extend_leases_v1(text[], integer, uuid, boolean, boolean, integer[]) FROM PUBLIC;

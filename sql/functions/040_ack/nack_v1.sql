@@ -37,4 +37,3 @@ COMMENT ON FUNCTION queen.nack_v1(uuid, text[], text, text, text, text, integer,
 'Reports delivered messages as failed (counts against retryLimit), retry (does not count) or dlq. The group receives '
 'nothing from the partition for p_retry_after_ms, which overrides the queue''s retryBackoffMs. A dead letter keeps '
 'p_stack. p_unstarted_ids are later messages of the batch, which return their tokens to a rate limit.';
-REVOKE ALL ON FUNCTION queen.nack_v1(uuid, text[], text, text, text, text, integer, text, text[]) FROM PUBLIC;

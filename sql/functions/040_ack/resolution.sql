@@ -69,7 +69,6 @@ BEGIN
         FROM unnest(v_found, v_hashes) WITH ORDINALITY u (at, hash, ord)
         ORDER BY u.ord);
 END $$;
-REVOKE ALL ON FUNCTION queen._resolve_ids(uuid, bigint, bigint, text[]) FROM PUBLIC;
 
 -- Works like _resolve_ids for a conflated lease, where only the last message of the span was delivered. The span may be
 -- as long as the partition and contain the same id many times.
@@ -95,7 +94,6 @@ BEGIN
             ORDER BY u.ord);
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._resolve_latest(uuid, bigint, bigint, text[]) FROM PUBLIC;
 
 -- Replaces the result of _resolve_ids for the items that name their offset. An id can be ambiguous: if it occurs twice
 -- in a batch and the cursor has passed the first occurrence, it matches the second.
@@ -113,4 +111,3 @@ BEGIN
         below[i] := p_offsets[i] <= r_cursor.committed;
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._resolve_offsets(queen.log_consumers, bigint[], bigint[], boolean[]) FROM PUBLIC;

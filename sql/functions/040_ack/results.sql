@@ -9,7 +9,6 @@ CREATE OR REPLACE FUNCTION queen._ack_result(
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT ROW(p_item, p_error IS NULL, p_error, p_lease_released, false, p_noop, p_conflated)::queen.ack_row
 $$;
-REVOKE ALL ON FUNCTION queen._ack_result(integer, text, boolean, boolean, bigint) FROM PUBLIC;
 
 CREATE OR REPLACE FUNCTION queen._completion_result(
     p_item integer,
@@ -22,4 +21,3 @@ CREATE OR REPLACE FUNCTION queen._completion_result(
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT ROW(p_item, p_error, p_lease_released, p_noop, p_completed, p_conflated)::queen.completion_row
 $$;
-REVOKE ALL ON FUNCTION queen._completion_result(integer, text, boolean, boolean, bigint, bigint) FROM PUBLIC;

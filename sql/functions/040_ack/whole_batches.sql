@@ -29,4 +29,3 @@ BEGIN
             FROM (SELECT generate_series(1, cardinality(p_partition_ids)) AS i) n
         ) g);
 END $$;
-REVOKE ALL ON FUNCTION queen._whole_batches(uuid[], text[], text[], integer[], text[], text[]) FROM PUBLIC;

@@ -5,4 +5,3 @@ LANGUAGE sql STABLE AS $$
         SELECT FROM queen.consumer_groups_metadata m
         WHERE m.queue_id = p_queue_id AND m.consumer_group = p_group COLLATE "C" AND m.conflation)
 $$;
-REVOKE ALL ON FUNCTION queen._conflates(uuid, text) FROM PUBLIC;

@@ -65,4 +65,3 @@ LANGUAGE sql STABLE AS $$
     LEFT JOIN unread u USING (queue_id, consumer_group)
     FULL JOIN cursors c USING (queue_id, consumer_group)
 $$;
-REVOKE ALL ON FUNCTION queen._count_groups(uuid, timestamptz) FROM PUBLIC;

@@ -103,7 +103,6 @@ COMMENT ON FUNCTION queen.delete_consumer_group_v1(text, text, boolean, uuid) IS
 'Deletes a consumer group from one queue or from all queues. Its next pop starts as a new group, without a '
 'pause or limits. If p_delete_metadata is false, only the cursors are deleted and the group restarts from its stored '
 'subscription. Deleting an unknown group is not an error.';
-REVOKE ALL ON FUNCTION queen.delete_consumer_group_v1(text, text, boolean, uuid) FROM PUBLIC;
 
 /*
  * Ends a group's subscriptions to future queues, or only to those named p_queue. Deleted from one queue, the group stays
@@ -124,4 +123,3 @@ BEGIN
         UPDATE queen.label_subscriptions l SET subscribed_at = clock_timestamp() WHERE l.id = ANY (v_label_ids);
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._forget_later_queues(uuid, text, text) FROM PUBLIC;

@@ -68,4 +68,3 @@ END $$;
 COMMENT ON FUNCTION queen.get_consumer_group_v1(text, uuid) IS
 'Returns a consumer group''s lag, consumed count and lease state for each partition where it has a cursor, and its '
 'Kafka members. The result is a JSON object keyed by queue, and is empty for an unknown group.';
-REVOKE ALL ON FUNCTION queen.get_consumer_group_v1(text, uuid) FROM PUBLIC;

@@ -34,11 +34,9 @@ LANGUAGE sql STABLE AS $$
       AND (p_group IS NULL OR g.consumer_group = p_group COLLATE "C")
     OFFSET 0 -- look up oldest_at once, however often the caller uses it
 $$;
-REVOKE ALL ON FUNCTION queen._group_lag(uuid, text) FROM PUBLIC;
 
 -- Returns the whole seconds since p_at, or 0 if it is NULL or in the future.
 CREATE OR REPLACE FUNCTION queen._age_seconds(p_at timestamptz) RETURNS bigint
 LANGUAGE sql VOLATILE AS $$
     SELECT coalesce(floor(greatest(extract(epoch FROM clock_timestamp() - queen._clamp_time(p_at)), 0)), 0)::bigint
 $$;
-REVOKE ALL ON FUNCTION queen._age_seconds(timestamptz) FROM PUBLIC;

@@ -29,4 +29,3 @@ LANGUAGE sql STABLE AS $$
       AND (SELECT true FROM queen.log_consumers c
            WHERE c.partition_id = p_partition_id AND c.consumer_group = m.consumer_group) IS NULL
 $$;
-REVOKE ALL ON FUNCTION queen._group_positions(uuid, uuid) FROM PUBLIC;

@@ -26,4 +26,3 @@ LANGUAGE sql STABLE AS $$
     ORDER BY s.precedence
     LIMIT 1
 $$;
-REVOKE ALL ON FUNCTION queen._group_state(queen.group_stats, timestamptz) FROM PUBLIC;

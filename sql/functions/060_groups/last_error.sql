@@ -7,4 +7,3 @@ LANGUAGE sql STABLE AS $$
         'offset', r_cursor.last_error_offset,
         'failedAt', queen._utc_ms(r_cursor.last_error_at)) END
 $$;
-REVOKE ALL ON FUNCTION queen._last_error(queen.log_consumers, bigint) FROM PUBLIC;

@@ -40,4 +40,3 @@ $$;
 COMMENT ON FUNCTION queen.list_consumer_groups_v1(uuid) IS
 'Returns the consumer groups as JSON, one entry per group and queue. Each entry has the state (groupState), the '
 'pending messages (totalLag), the lag in seconds (maxTimeLag), the partition count and the subscription.';
-REVOKE ALL ON FUNCTION queen.list_consumer_groups_v1(uuid) FROM PUBLIC;

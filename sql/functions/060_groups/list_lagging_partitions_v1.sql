@@ -43,4 +43,3 @@ END $$;
 COMMENT ON FUNCTION queen.list_lagging_partitions_v1(integer, uuid) IS
 'Returns the partitions where a group''s oldest unconsumed message is at least p_min_lag_seconds old, longest lag '
 'first.';
-REVOKE ALL ON FUNCTION queen.list_lagging_partitions_v1(integer, uuid) FROM PUBLIC;

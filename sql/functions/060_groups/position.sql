@@ -21,7 +21,6 @@ LANGUAGE sql STABLE AS $$
     FROM (SELECT greatest(p_committed + 1, p_log_start) AS at) f
     OFFSET 0 -- compute it once
 $$;
-REVOKE ALL ON FUNCTION queen._next_offset(uuid, bigint, bigint, bigint) FROM PUBLIC;
 
 -- Returns how often a cursor's next message has been delivered. As in a pop, deliveries behind another message of a
 -- batch count as one.
@@ -34,4 +33,3 @@ LANGUAGE sql IMMUTABLE AS $$
                 WHEN p_next_offset BETWEEN r_cur.attempt_offset AND r_cur.attempt_end THEN 1
                 ELSE 0 END
 $$;
-REVOKE ALL ON FUNCTION queen._deliveries(queen.log_consumers, bigint) FROM PUBLIC;

@@ -70,7 +70,6 @@ BEGIN
     PERFORM queen._record_queue_changes(ARRAY[p_queue_id]);
     RETURN v_count;
 END $$;
-REVOKE ALL ON FUNCTION queen._seek(uuid, text, timestamptz, text, bigint, bigint) FROM PUBLIC;
 
 -- Returns a cursor's sought_past after a seek from p_from to p_to, without the offsets that are deleted or pending again.
 CREATE OR REPLACE FUNCTION queen._sought_past(p_before int8multirange, p_log_start bigint, p_from bigint, p_to bigint)
@@ -79,7 +78,6 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT nullif((coalesce(p_before, '{}') + int8multirange(int8range(least(p_from, p_to), p_to, '(]')))
         * int8multirange(int8range(least(p_log_start - 1, p_to), p_to, '(]')), '{}')
 $$;
-REVOKE ALL ON FUNCTION queen._sought_past(int8multirange, bigint, bigint, bigint) FROM PUBLIC;
 
 -- Raises QN409 if the group is not at p_expected_offset, and QN400 if p_offset is outside the log.
 CREATE OR REPLACE FUNCTION queen._check_seek_offsets(
@@ -104,7 +102,6 @@ BEGIN
         PERFORM queen._raise('QN400', format('offset must be from %s to %s', r.log_start, r.log_end), 'offset');
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_seek_offsets(uuid, text, text, bigint, bigint) FROM PUBLIC;
 
 -- Counts the effects of a seek without taking locks. Returns NULL if no partition matches.
 CREATE OR REPLACE FUNCTION queen._preview_seek(
@@ -140,4 +137,3 @@ BEGIN
         ) x
         HAVING count(*) > 0);
 END $$;
-REVOKE ALL ON FUNCTION queen._preview_seek(uuid, text, timestamptz, text, bigint) FROM PUBLIC;

@@ -90,5 +90,3 @@ COMMENT ON FUNCTION queen.seek_consumer_group_v1(text, text, boolean, text, text
 'to p_offset in one partition. Active leases end, so messages in flight may be delivered again. With '
 'p_expected_offset, fails unless that is the offset of the group''s next message. p_dry_run only counts the messages '
 'that would be skipped or repeated.';
-REVOKE ALL ON FUNCTION queen.seek_consumer_group_v1(text, text, boolean, text, text, uuid, bigint, bigint, boolean)
-    FROM PUBLIC;

@@ -16,7 +16,6 @@ LANGUAGE sql STABLE AS $$
     ORDER BY g.consumer_group = '__QUEUE_MODE__', g.committed, g.consumer_group COLLATE "C"
     LIMIT 1
 $$;
-REVOKE ALL ON FUNCTION queen._slowest_group(uuid, uuid, text) FROM PUBLIC;
 
 -- Returns the named groups that are subscribed to a queue, or only p_group if it is given and subscribed. A partition
 -- in which each of them has a cursor needs no call of _slowest_group, because its cursors are all the positions.
@@ -27,4 +26,3 @@ LANGUAGE sql STABLE AS $$
         WHERE m.queue_id = p_queue_id AND m.partition_name = '' AND m.namespace = '' AND m.task = ''
           AND coalesce(m.consumer_group = p_group COLLATE "C", m.consumer_group <> '__QUEUE_MODE__'))
 $$;
-REVOKE ALL ON FUNCTION queen._subscribed_groups(uuid, text) FROM PUBLIC;

@@ -15,4 +15,3 @@ LANGUAGE sql STABLE AS $$
             THEN 'no_progress'
         WHEN r_cursor.attempt_count >= 5 AND r_cursor.attempt_offset > p_done THEN 'deliveries' END
 $$;
-REVOKE ALL ON FUNCTION queen._stuck_reason(queen.log_consumers, bigint, timestamptz) FROM PUBLIC;

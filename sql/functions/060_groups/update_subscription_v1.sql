@@ -47,7 +47,6 @@ END $$;
 COMMENT ON FUNCTION queen.update_subscription_v1(text, text, uuid) IS
 'Sets the time from which a consumer group starts in partitions that it has not read yet. Applies to every queue '
 'where the group is registered. Use seek_consumer_group_v1 to move existing cursors.';
-REVOKE ALL ON FUNCTION queen.update_subscription_v1(text, text, uuid) FROM PUBLIC;
 
 /*
  * Parses a timestamp. Callers set the time zone to UTC, which applies to input without a zone.
@@ -75,4 +74,3 @@ BEGIN
     END IF;
     RETURN v_at;
 END $$;
-REVOKE ALL ON FUNCTION queen._parse_time(text, text) FROM PUBLIC;

@@ -13,7 +13,6 @@ BEGIN
     FOR NO KEY UPDATE;
     RETURN (queen._find_queue(p_queue, p_tenant_id)).id;
 END $$;
-REVOKE ALL ON FUNCTION queen._lock_queue_controls(text, uuid) FROM PUBLIC;
 
 -- Tells pops and servers that the controls of a group have changed, or those of the whole queue if p_group is NULL. The
 -- groups count as active from now on, so that groupIdleSeconds does not count the time of a pause.
@@ -30,7 +29,6 @@ BEGIN
         WHERE a.queue_id = p_queue_id AND a.consumer_group = coalesce(p_group, a.consumer_group)
     ) g;
 END $$;
-REVOKE ALL ON FUNCTION queen._controls_changed(uuid, text) FROM PUBLIC;
 
 -- Pauses or resumes all groups of a queue, and returns the result of pause_queue_v1.
 CREATE OR REPLACE FUNCTION queen._set_queue_paused(p_queue text, p_tenant_id uuid, p_paused boolean) RETURNS json
@@ -52,7 +50,6 @@ BEGIN
                 WHERE c.queue_id = q.id AND c.paused_at IS NOT NULL ORDER BY 1))
         FROM queen.queues q WHERE q.id = v_queue_id);
 END $$;
-REVOKE ALL ON FUNCTION queen._set_queue_paused(text, uuid, boolean) FROM PUBLIC;
 
 -- Deletes the controls of a group on the given queues.
 CREATE OR REPLACE FUNCTION queen._delete_controls(p_queue_ids uuid[], p_group text) RETURNS void
@@ -63,4 +60,3 @@ BEGIN
     FROM queen.group_controls c
     WHERE c.queue_id = ANY (p_queue_ids) AND c.consumer_group = p_group;
 END $$;
-REVOKE ALL ON FUNCTION queen._delete_controls(uuid[], text) FROM PUBLIC;

@@ -18,7 +18,6 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.get_group_controls_v1(text, text, uuid) IS
 'Returns whether a consumer group or its queue is paused, and the group''s limits. A NULL p_group means queue mode.';
-REVOKE ALL ON FUNCTION queen.get_group_controls_v1(text, text, uuid) FROM PUBLIC;
 
 -- Builds the result of get_group_controls_v1.
 CREATE OR REPLACE FUNCTION queen._controls_document(p_queue_id uuid, p_group text) RETURNS json
@@ -40,11 +39,9 @@ BEGIN
         LEFT JOIN queen.group_controls c ON c.queue_id = q.id AND c.consumer_group = p_group
         WHERE q.id = p_queue_id);
 END $$;
-REVOKE ALL ON FUNCTION queen._controls_document(uuid, text) FROM PUBLIC;
 
 -- Returns _controls_document if the group is paused or has a limit, and otherwise NULL. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._controls_if_any(p_queue_id uuid, p_group text) RETURNS json
 LANGUAGE sql STABLE AS $$
     SELECT CASE WHEN queen._has_controls(p_queue_id, p_group) THEN queen._controls_document(p_queue_id, p_group) END
 $$;
-REVOKE ALL ON FUNCTION queen._controls_if_any(uuid, text) FROM PUBLIC;

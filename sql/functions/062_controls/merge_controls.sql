@@ -31,7 +31,6 @@ BEGIN
     END IF;
     RETURN r;
 END $$;
-REVOKE ALL ON FUNCTION queen._merge_controls(queen.group_controls, jsonb) FROM PUBLIC;
 
 -- Raises QN400 unless a value is an object whose members are all in p_names or p_ignored. Ignoring a misspelled limit
 -- would leave the group unlimited.
@@ -53,7 +52,6 @@ BEGIN
     FROM jsonb_object_keys(p_value) k
     WHERE k <> ALL (p_names || p_ignored);
 END $$;
-REVOKE ALL ON FUNCTION queen._check_members(jsonb, text, text, text[], text[]) FROM PUBLIC;
 
 -- Returns a JSON value as an integer. Raises QN400 unless it is a whole number from 1 to p_max.
 CREATE OR REPLACE FUNCTION queen._limit_value(p_value jsonb, p_field text, p_max integer) RETURNS integer
@@ -66,4 +64,3 @@ BEGIN
     END IF;
     RETURN v_number::integer;
 END $$;
-REVOKE ALL ON FUNCTION queen._limit_value(jsonb, text, integer) FROM PUBLIC;

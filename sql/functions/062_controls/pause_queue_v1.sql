@@ -15,4 +15,3 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 $$;
 COMMENT ON FUNCTION queen.pause_queue_v1(text, uuid) IS
 'Stops deliveries from a queue to all groups. Pushes and acks continue, and so do the leases that have begun.';
-REVOKE ALL ON FUNCTION queen.pause_queue_v1(text, uuid) FROM PUBLIC;

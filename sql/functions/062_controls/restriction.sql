@@ -25,4 +25,3 @@ BEGIN
     END IF;
     RETURN NULL;
 END $$;
-REVOKE ALL ON FUNCTION queen._restriction(uuid, text) FROM PUBLIC;

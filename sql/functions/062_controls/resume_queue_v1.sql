@@ -15,4 +15,3 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 $$;
 COMMENT ON FUNCTION queen.resume_queue_v1(text, uuid) IS
 'Undoes pause_queue_v1. Groups that were paused separately stay paused, and are listed in pausedGroups.';
-REVOKE ALL ON FUNCTION queen.resume_queue_v1(text, uuid) FROM PUBLIC;

@@ -39,7 +39,6 @@ COMMENT ON FUNCTION queen.set_group_controls_v1(text, text, jsonb, uuid) IS
 'Pauses, resumes or limits a consumer group on a queue, or queue mode if p_group is NULL. p_controls has any of '
 'paused, maxConcurrency and rateLimit, such as {"messages": 10, "perSeconds": 1}. Omitted members are kept, and null '
 'resets one.';
-REVOKE ALL ON FUNCTION queen.set_group_controls_v1(text, text, jsonb, uuid) FROM PUBLIC;
 
 -- Writes the controls of a group, and adapts its bucket and slots to them.
 CREATE OR REPLACE FUNCTION queen._store_controls(r_old queen.group_controls, r_new queen.group_controls) RETURNS void
@@ -77,4 +76,3 @@ BEGIN
     INSERT INTO queen.group_controls
     SELECT r_new.* WHERE num_nonnulls(r_new.paused_at, r_new.max_concurrency, r_new.rate_messages) > 0;
 END $$;
-REVOKE ALL ON FUNCTION queen._store_controls(queen.group_controls, queen.group_controls) FROM PUBLIC;

@@ -5,7 +5,6 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT '{"valueBytes": 65536, "keyBytes": 2048, "keys": 1024, "readBytes": 4194304, "page": 1000}'::jsonb
         || coalesce(p_limits, '{}')
 $$;
-REVOKE ALL ON FUNCTION queen._kv_limits(jsonb) FROM PUBLIC;
 
 -- Validates all operations and returns their indexes in execution order: single keys by namespace and key, which is
 -- the lock order, then getMany and getPrefix. A NULL p_operations stands for a document that is not an array.
@@ -53,7 +52,6 @@ BEGIN
     END IF;
     RETURN coalesce(v_order, '{}');
 END $$;
-REVOKE ALL ON FUNCTION queen._kv_execution_order(jsonb[], jsonb) FROM PUBLIC;
 
 /*
  * Executes a validated put, putIfAbsent, incr or delete and returns its result.
@@ -93,7 +91,6 @@ BEGIN
     END IF;
     RETURN to_jsonb(r_out) || jsonb_build_object('key', v_key);
 END $$;
-REVOKE ALL ON FUNCTION queen._kv_write(uuid, text, jsonb, integer, timestamptz) FROM PUBLIC;
 
 /*
  * Executes an array of operations and returns their results in the same order. One timestamp decides expiry for the
@@ -150,4 +147,3 @@ BEGIN
     END LOOP;
     RETURN v_results;
 END $$;
-REVOKE ALL ON FUNCTION queen._kv_execute(uuid, jsonb[], jsonb) FROM PUBLIC;

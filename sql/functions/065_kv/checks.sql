@@ -6,7 +6,6 @@ LANGUAGE sql IMMUTABLE AS $$
         THEN 'must be 1 to 64 lower-case letters, digits, dots, underscores or hyphens, '
             'beginning with a letter or digit' END
 $$;
-REVOKE ALL ON FUNCTION queen._kv_namespace_error(text) FROM PUBLIC;
 
 -- Returns what is wrong with a key, or NULL.
 CREATE OR REPLACE FUNCTION queen._kv_key_error(p_key text) RETURNS text
@@ -14,7 +13,6 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN p_key IS NULL OR octet_length(p_key) NOT BETWEEN 1 AND 2048 THEN 'must be 1 to 2048 bytes'
         WHEN p_key COLLATE "C" ~ E'[\\x01-\\x1f\\x7f]' THEN 'holds a control character' END
 $$;
-REVOKE ALL ON FUNCTION queen._kv_key_error(text) FROM PUBLIC;
 
 /*
  * Validates the arguments that the single-key functions share, and returns the tenant of the call.
@@ -38,7 +36,6 @@ BEGIN
     END IF;
     RETURN queen._tenant(p_tenant_id);
 END $$;
-REVOKE ALL ON FUNCTION queen._kv_tenant(uuid, text, text) FROM PUBLIC;
 
 -- Reports whether a value has more than p_max_bytes as text. It prints only a value that cannot be much larger: jsonb
 -- takes at most eight times the space of its text, and 1 KiB of it prints as at most 11 MB. The array undoes any
@@ -52,7 +49,6 @@ BEGIN
         WHEN v_size > 1024 AND queen._printed_digits(p_value) > p_max_bytes THEN true
         ELSE octet_length(p_value::text) > p_max_bytes END;
 END $$;
-REVOKE ALL ON FUNCTION queen._kv_is_too_large(jsonb, integer) FROM PUBLIC;
 
 /*
  * Validates a value and its time to live, and returns its expiry time, or NULL for never.
@@ -74,4 +70,3 @@ BEGIN
     END IF;
     RETURN clock_timestamp() + make_interval(secs => p_ttl_seconds);
 END $$;
-REVOKE ALL ON FUNCTION queen._kv_expiry(jsonb, integer) FROM PUBLIC;

@@ -19,4 +19,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.get_kv_backlog_v1() IS
 'Counts the expired keys of all tenants that have not been deleted yet, up to 10000.';
-REVOKE ALL ON FUNCTION queen.get_kv_backlog_v1() FROM PUBLIC;

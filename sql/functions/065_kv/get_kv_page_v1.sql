@@ -29,4 +29,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.get_kv_page_v1(text, text, text, integer, boolean, boolean, integer, uuid) IS
 'Like kv_list_v1, but returns a JSON page that ends after p_max_bytes of values (by default 4 MiB).';
-REVOKE ALL ON FUNCTION queen.get_kv_page_v1(text, text, text, integer, boolean, boolean, integer, uuid) FROM PUBLIC;

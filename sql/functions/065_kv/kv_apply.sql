@@ -24,4 +24,3 @@ BEGIN
     END IF;
     RETURN to_jsonb(v_results);
 END $$;
-REVOKE ALL ON FUNCTION queen._kv_apply(uuid, jsonb, jsonb) FROM PUBLIC;

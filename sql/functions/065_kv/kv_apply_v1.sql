@@ -17,4 +17,3 @@ END $$;
 COMMENT ON FUNCTION queen.kv_apply_v1(jsonb, uuid) IS
 'Executes a JSON array of get, getMany, getPrefix, put, putIfAbsent, delete and incr operations and returns the array '
 'of their results. Raises QN409 if an operation with "required": true is not applied.';
-REVOKE ALL ON FUNCTION queen.kv_apply_v1(jsonb, uuid) FROM PUBLIC;

@@ -28,4 +28,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.kv_delete_v1(text, text, bigint, uuid) IS
 'Deletes a key and returns its value. applied is false if the key is absent or does not have the version p_expect.';
-REVOKE ALL ON FUNCTION queen.kv_delete_v1(text, text, bigint, uuid) FROM PUBLIC;

@@ -27,4 +27,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.kv_get_v1(text, text, uuid) IS
 'Returns the value stored under a namespace and key, or no row if it is missing or has expired.';
-REVOKE ALL ON FUNCTION queen.kv_get_v1(text, text, uuid) FROM PUBLIC;

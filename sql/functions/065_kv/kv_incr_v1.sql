@@ -35,4 +35,3 @@ END $$;
 COMMENT ON FUNCTION queen.kv_incr_v1(text, text, numeric, integer, numeric, numeric, uuid) IS
 'Adds p_delta to a number and returns the sum. An absent key starts at 0 and expires after p_ttl_seconds; an existing '
 'key keeps its expiry. applied is false if the sum would be outside p_min to p_max or the value is not a number.';
-REVOKE ALL ON FUNCTION queen.kv_incr_v1(text, text, numeric, integer, numeric, numeric, uuid) FROM PUBLIC;

@@ -27,4 +27,3 @@ END $$;
 COMMENT ON FUNCTION queen.kv_list_v1(text, text, text, integer, uuid) IS
 'Lists up to p_limit keys (at most 1000) that begin with a literal prefix, in byte order. For the next page, pass the '
 'last key as p_after.';
-REVOKE ALL ON FUNCTION queen.kv_list_v1(text, text, text, integer, uuid) FROM PUBLIC;

@@ -32,4 +32,3 @@ END $$;
 COMMENT ON FUNCTION queen.kv_put_if_v1(text, text, jsonb, bigint, integer, uuid) IS
 'Stores a value if the key has the version p_expect, or is absent and p_expect is 0. Otherwise applied is false, and '
 'the row has the current value and version.';
-REVOKE ALL ON FUNCTION queen.kv_put_if_v1(text, text, jsonb, bigint, integer, uuid) FROM PUBLIC;

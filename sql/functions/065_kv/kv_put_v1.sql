@@ -30,4 +30,3 @@ END $$;
 COMMENT ON FUNCTION queen.kv_put_v1(text, text, jsonb, integer, uuid) IS
 'Stores a JSON value of up to 64 KiB under a namespace and key, replacing any existing value. It expires after '
 'p_ttl_seconds, or by default never. Returns the value with its version, which only indicates whether it has changed.';
-REVOKE ALL ON FUNCTION queen.kv_put_v1(text, text, jsonb, integer, uuid) FROM PUBLIC;

@@ -18,4 +18,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.list_kv_namespaces_v1(uuid) IS
 'Lists the key-value namespaces with their number of keys.';
-REVOKE ALL ON FUNCTION queen.list_kv_namespaces_v1(uuid) FROM PUBLIC;

@@ -31,4 +31,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_expire_kv_step_v1(integer) IS
 'Deletes one batch of expired keys and returns its size; repeat until done is true.';
-REVOKE ALL ON FUNCTION queen.log_expire_kv_step_v1(integer) FROM PUBLIC;

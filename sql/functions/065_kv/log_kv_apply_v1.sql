@@ -12,4 +12,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_kv_apply_v1(jsonb, jsonb, uuid) IS
 'Like kv_apply_v1, with a server''s limits on sizes and keys.';
-REVOKE ALL ON FUNCTION queen.log_kv_apply_v1(jsonb, jsonb, uuid) FROM PUBLIC;

@@ -27,4 +27,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_kv_apply_v2(json, jsonb, uuid) IS
 'Like log_kv_apply_v1, but takes and returns json, which needs far less memory for many large values.';
-REVOKE ALL ON FUNCTION queen.log_kv_apply_v2(json, jsonb, uuid) FROM PUBLIC;

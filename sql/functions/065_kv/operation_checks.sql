@@ -9,7 +9,6 @@ BEGIN
     PERFORM queen._raise(CASE WHEN p_reason LIKE '%too_large' THEN 'QN413' ELSE 'QN400' END,
         p_field || ' ' || p_problem, p_field, p_reason);
 END $$;
-REVOKE ALL ON FUNCTION queen._kv_reject(text, text, text) FROM PUBLIC;
 
 -- Reports whether a JSON value is a whole number within bounds.
 CREATE OR REPLACE FUNCTION queen._kv_is_integer(
@@ -21,7 +20,6 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN jsonb_typeof(p_value) = 'number'
         THEN p_value::numeric BETWEEN p_min AND p_max AND p_value::numeric % 1 = 0 ELSE false END
 $$;
-REVOKE ALL ON FUNCTION queen._kv_is_integer(jsonb, numeric, numeric) FROM PUBLIC;
 
 -- Validates the key of an operation, and returns 1, its cost against the limit of keys per call.
 CREATE OR REPLACE FUNCTION queen._check_kv_key(
@@ -42,7 +40,6 @@ BEGIN
     END IF;
     RETURN 1;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_kv_key(jsonb, text, integer) FROM PUBLIC;
 
 -- Validates a put, putIfAbsent, incr or delete. p_path is the name of the operation in errors.
 CREATE OR REPLACE FUNCTION queen._check_kv_write(
@@ -87,7 +84,6 @@ BEGIN
     -- Only new values are subject to keyBytes, so that any stored key can be read and deleted.
     RETURN queen._check_kv_key(p_op -> 'key', p_path || '.key', (p_limits -> 'keyBytes')::integer);
 END $$;
-REVOKE ALL ON FUNCTION queen._check_kv_write(jsonb, text, jsonb) FROM PUBLIC;
 
 -- Validates an operation, and returns the number of keys it may touch. Unknown members are ignored.
 CREATE OR REPLACE FUNCTION queen._check_kv_operation(
@@ -138,4 +134,3 @@ BEGIN
     END IF;
     RETURN queen._check_kv_write(p_op, p_path, p_limits);
 END $$;
-REVOKE ALL ON FUNCTION queen._check_kv_operation(jsonb, text, jsonb) FROM PUBLIC;

@@ -4,7 +4,6 @@ LANGUAGE sql STABLE AS $$
     SELECT jsonb_build_object('key', p_row.key, 'value', p_row.value, 'version', p_row.version,
         'expiresAt', queen._utc_ms(p_row.expires_at), 'updatedAt', queen._utc_ms(p_row.updated_at))
 $$;
-REVOKE ALL ON FUNCTION queen._kv_entry(queen.kv) FROM PUBLIC;
 
 -- Returns the number of keys on a page: 100 by default, and between 1 and the limit.
 CREATE OR REPLACE FUNCTION queen._kv_page_size(
@@ -14,7 +13,6 @@ CREATE OR REPLACE FUNCTION queen._kv_page_size(
 LANGUAGE sql IMMUTABLE AS $$
     SELECT least(greatest(coalesce(p_wanted, 100), 1), (p_limits -> 'page')::integer)::integer
 $$;
-REVOKE ALL ON FUNCTION queen._kv_page_size(numeric, jsonb) FROM PUBLIC;
 
 /*
  * Returns, in byte order, the keys after p_after that have a literal prefix and expire after p_now.
@@ -44,7 +42,6 @@ BEGIN
     ) s
     WHERE starts_with(s.key, coalesce(p_prefix, '') COLLATE "C");
 END $$;
-REVOKE ALL ON FUNCTION queen._kv_scan(uuid, text, text, text, integer, timestamptz) FROM PUBLIC;
 
 -- Returns a page of keys as {rows, truncated, nextAfter, bytes}. The page ends with the value that reaches
 -- p_max_bytes. Rows have the member expired unless p_include_expired is NULL.
@@ -90,8 +87,6 @@ BEGIN
     RETURN jsonb_build_object('rows', v_rows, 'truncated', v_truncated,
         'nextAfter', CASE WHEN v_truncated THEN v_last END, 'bytes', v_bytes);
 END $$;
-REVOKE ALL ON FUNCTION queen._kv_page(uuid, text, text, text, integer, boolean, boolean, bigint, timestamptz)
-FROM PUBLIC;
 
 -- Returns the given keys as {rows, missing, truncated, bytes}. Keys beyond p_max_bytes are in neither list.
 CREATE OR REPLACE FUNCTION queen._kv_get_many(
@@ -129,4 +124,3 @@ BEGIN
     RETURN jsonb_build_object('rows', v_rows, 'truncated', cardinality(v_rows) < cardinality(v_found), 'bytes', v_bytes,
         'missing', ARRAY(SELECT u.key FROM unnest(v_keys) u (key) WHERE u.key NOT IN (SELECT unnest(v_found))));
 END $$;
-REVOKE ALL ON FUNCTION queen._kv_get_many(uuid, text, jsonb, bigint, timestamptz) FROM PUBLIC;

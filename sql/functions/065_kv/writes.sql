@@ -20,7 +20,6 @@ BEGIN
     END IF;
     RETURN r_out;
 END $$;
-REVOKE ALL ON FUNCTION queen._kv_conflict(uuid, text, text, bigint, timestamptz) FROM PUBLIC;
 
 -- Stores a value. p_expect is NULL for no condition, 0 if the key must be absent, or the version it must have.
 CREATE OR REPLACE FUNCTION queen._kv_put(
@@ -55,7 +54,6 @@ BEGIN
     END IF;
     RETURN queen._kv_conflict(p_tenant, p_namespace, p_key, p_expect, p_now);
 END $$;
-REVOKE ALL ON FUNCTION queen._kv_put(uuid, text, text, jsonb, timestamptz, bigint, timestamptz) FROM PUBLIC;
 
 -- Deletes a key and returns its value. With p_expect 0 it only tests that the key is absent.
 CREATE OR REPLACE FUNCTION queen._kv_delete(
@@ -84,7 +82,6 @@ BEGIN
     END IF;
     RETURN r_out;
 END $$;
-REVOKE ALL ON FUNCTION queen._kv_delete(uuid, text, text, bigint, timestamptz) FROM PUBLIC;
 
 -- Adds to a number. An absent key starts at 0 and gets p_expires_at; an existing key keeps its expiry.
 CREATE OR REPLACE FUNCTION queen._kv_incr(
@@ -125,5 +122,3 @@ BEGIN
     END LOOP;
     RETURN r_out;
 END $$;
-REVOKE ALL ON FUNCTION queen._kv_incr(uuid, text, text, numeric, numeric, numeric, timestamptz, timestamptz)
-FROM PUBLIC;

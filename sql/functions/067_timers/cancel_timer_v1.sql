@@ -15,4 +15,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.cancel_timer_v1(text, text) IS
 'Cancels a timer. Returns cancelled, or absent if it does not exist or has already fired.';
-REVOKE ALL ON FUNCTION queen.cancel_timer_v1(text, text) FROM PUBLIC;

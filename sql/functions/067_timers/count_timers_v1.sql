@@ -22,4 +22,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.count_timers_v1(text, text, uuid) IS
 'Counts the pending timers of a queue whose key starts with p_prefix.';
-REVOKE ALL ON FUNCTION queen.count_timers_v1(text, text, uuid) FROM PUBLIC;

@@ -30,4 +30,3 @@ BEGIN
         )
         SELECT array_agg(o.tenant_id) FROM oldest o WHERE o.fire_at <= p_now);
 END $$;
-REVOKE ALL ON FUNCTION queen._due_tenants(timestamptz) FROM PUBLIC;

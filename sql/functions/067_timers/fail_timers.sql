@@ -64,5 +64,3 @@ BEGIN
     END;
     RETURN cardinality(v_exhausted);
 END $$;
-REVOKE ALL ON FUNCTION queen._fail_timers(queen.timer_fire_row, tid[], timestamptz, integer, integer, integer)
-FROM PUBLIC;

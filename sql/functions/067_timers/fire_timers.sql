@@ -57,4 +57,3 @@ BEGIN
     END LOOP;
     DELETE FROM queen.log_timers t WHERE t.ctid = ANY (v_fired);
 END $$;
-REVOKE ALL ON FUNCTION queen._fire_timers(uuid, integer, timestamptz, integer, integer, integer) FROM PUBLIC;

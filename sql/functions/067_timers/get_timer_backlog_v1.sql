@@ -32,4 +32,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.get_timer_backlog_v1(integer) IS
 'Returns how many timers are due, up to p_limit, and how late the oldest is.';
-REVOKE ALL ON FUNCTION queen.get_timer_backlog_v1(integer) FROM PUBLIC;

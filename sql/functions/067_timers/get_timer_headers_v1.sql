@@ -16,4 +16,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.get_timer_headers_v1(text, text, uuid) IS
 'Returns the headers of a pending timer, or NULL if it has none or does not exist.';
-REVOKE ALL ON FUNCTION queen.get_timer_headers_v1(text, text, uuid) FROM PUBLIC;

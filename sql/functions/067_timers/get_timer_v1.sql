@@ -23,4 +23,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.get_timer_v1(text, text, uuid) IS
 'Returns a pending timer, or no row. An encrypted payload is returned as stored.';
-REVOKE ALL ON FUNCTION queen.get_timer_v1(text, text, uuid) FROM PUBLIC;

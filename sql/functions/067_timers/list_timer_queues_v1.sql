@@ -58,4 +58,3 @@ END $$;
 COMMENT ON FUNCTION queen.list_timer_queues_v1(integer, text, uuid) IS
 'Returns a page of the queues that have pending timers, by name, and counts up to 10000 timers of each. The queues need '
 'not exist. Pass the result''s next as p_after to continue.';
-REVOKE ALL ON FUNCTION queen.list_timer_queues_v1(integer, text, uuid) FROM PUBLIC;

@@ -35,4 +35,3 @@ END $$;
 COMMENT ON FUNCTION queen.list_timers_v1(text, text, text, integer, uuid) IS
 'Lists the pending timers of a queue in byte order of their keys, without payloads. Pass the last key as p_after for '
 'the next page.';
-REVOKE ALL ON FUNCTION queen.list_timers_v1(text, text, text, integer, uuid) FROM PUBLIC;

@@ -72,4 +72,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_apply_timers_v1(json, text, integer, uuid) IS
 'Schedules and cancels timers for a server, all or nothing. Returns one row per operation, in input order.';
-REVOKE ALL ON FUNCTION queen.log_apply_timers_v1(json, text, integer, uuid) FROM PUBLIC;

@@ -65,4 +65,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_fire_timers_step_v1(integer, integer, integer, integer) IS
 'Pushes the messages of due timers and schedules, and deletes the timers. Returns one row per partition. A rejected '
 'push is retried with exponential backoff, and its timers become dead letters after p_max_attempts.';
-REVOKE ALL ON FUNCTION queen.log_fire_timers_step_v1(integer, integer, integer, integer) FROM PUBLIC;

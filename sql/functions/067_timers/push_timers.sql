@@ -49,7 +49,6 @@ BEGIN
     FROM unnest(v_rows) u
     WHERE u.first_item = 0;
 END $$;
-REVOKE ALL ON FUNCTION queen._push_timers(uuid, tid[], boolean) FROM PUBLIC;
 
 /*
  * Calls _push_timers for all timers together. If that fails, it pushes to each partition separately, so that a locked
@@ -93,4 +92,3 @@ BEGIN
         END;
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._try_push_timers(uuid, tid[]) FROM PUBLIC;

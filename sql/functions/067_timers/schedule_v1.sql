@@ -18,4 +18,3 @@ END $$;
 COMMENT ON FUNCTION queen.schedule_v1(text, json, timestamptz, text, text, text) IS
 'Schedules a message to be pushed at p_deliver_at, replacing any timer of the queue with the same key. The timer '
 'commits or rolls back with your transaction. Returns the ids that the message will have.';
-REVOKE ALL ON FUNCTION queen.schedule_v1(text, json, timestamptz, text, text, text) FROM PUBLIC;

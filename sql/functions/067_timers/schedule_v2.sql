@@ -42,4 +42,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.schedule_v2(text, json, timestamptz, text, text, text, jsonb) IS
 'Like schedule_v1, with headers: an object of strings.';
-REVOKE ALL ON FUNCTION queen.schedule_v2(text, json, timestamptz, text, text, text, jsonb) FROM PUBLIC;

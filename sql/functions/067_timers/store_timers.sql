@@ -12,7 +12,6 @@ BEGIN
         PERFORM queen._raise('QN400', 'timer_key holds a control character', 'timer_key');
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_timer_key(text, text) FROM PUBLIC;
 
 -- Raises QN400 for a timer whose message a push would reject, or whose time is out of range.
 CREATE OR REPLACE FUNCTION queen._check_timer(r queen.log_timers) RETURNS void
@@ -38,7 +37,6 @@ BEGIN
         PERFORM queen._check_surrogates(ARRAY[r.payload::json]);
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_timer(queen.log_timers) FROM PUBLIC;
 
 /*
  * Creates or replaces a timer. Its message id is a UUIDv7 of deliver_at and p_sequence, so ids sort in firing order.
@@ -69,7 +67,6 @@ BEGIN
     INTO r_out;
     RETURN r_out;
 END $$;
-REVOKE ALL ON FUNCTION queen._store_timer(queen.log_timers, bigint) FROM PUBLIC;
 
 /*
  * Deletes a timer.
@@ -90,4 +87,3 @@ BEGIN
     RETURN ROW(CASE WHEN FOUND THEN 'cancelled' ELSE 'absent' END, p_queue, p_timer_key, v_id, NULL,
         NULL)::queen.timer_result_row;
 END $$;
-REVOKE ALL ON FUNCTION queen._delete_timer(uuid, text, text) FROM PUBLIC;

@@ -4,4 +4,3 @@ LANGUAGE sql STABLE AS $$
     SELECT NOT EXISTS (
         SELECT FROM queen.system_state s WHERE s.key = 'timers_fire_enabled' AND s.value -> 'enabled' = 'false')
 $$;
-REVOKE ALL ON FUNCTION queen._timers_fire() FROM PUBLIC;

@@ -17,4 +17,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.get_kv_switches_v1() IS
 'Reports whether the key-value routes, timer scheduling and timer firing are enabled.';
-REVOKE ALL ON FUNCTION queen.get_kv_switches_v1() FROM PUBLIC;

@@ -26,4 +26,3 @@ END $$;
 COMMENT ON FUNCTION queen.list_kv_quotas_v1(uuid) IS
 'Lists the limits and the measured usage of keys and timers. queen_server and the schema owner see all tenants, other '
 'roles their own.';
-REVOKE ALL ON FUNCTION queen.list_kv_quotas_v1(uuid) FROM PUBLIC;

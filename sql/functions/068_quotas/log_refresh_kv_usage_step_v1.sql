@@ -64,4 +64,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_refresh_kv_usage_step_v1(integer, integer, integer) IS
 'Measures the keys and timers of each tenant whose measurement is older than p_every_ms, or than p_hot_every_ms if it '
 'has reached p_hot_percent of a limit. Returns the number of tenants; repeat until done is true.';
-REVOKE ALL ON FUNCTION queen.log_refresh_kv_usage_step_v1(integer, integer, integer) FROM PUBLIC;

@@ -61,4 +61,3 @@ BEGIN
     -- A measurement from the future means that the clock has stepped back.
     WHERE u.computed_at < EXCLUDED.computed_at OR u.computed_at > clock_timestamp();
 END $$;
-REVOKE ALL ON FUNCTION queen._measure_kv_usage(uuid, integer) FROM PUBLIC;

@@ -15,4 +15,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.measure_kv_usage_v1(uuid) IS
 'Measures a tenant''s keys and timers now, and returns the result with its limits.';
-REVOKE ALL ON FUNCTION queen.measure_kv_usage_v1(uuid) FROM PUBLIC;

@@ -39,5 +39,3 @@ END $$;
 COMMENT ON FUNCTION queen.set_kv_quota_v1(uuid, bigint, bigint, bigint, integer, integer, integer, boolean) IS
 'Replaces all limits that servers apply to a tenant''s keys and timers, and returns them with the current usage. NULL '
 'means no limit, or the server''s rate and horizon.';
-REVOKE ALL ON FUNCTION queen.set_kv_quota_v1(uuid, bigint, bigint, bigint, integer, integer, integer, boolean)
-FROM PUBLIC;

@@ -25,4 +25,3 @@ END $$;
 COMMENT ON FUNCTION queen.set_kv_switches_v1(boolean, boolean, boolean) IS
 'Enables or disables the key-value routes, the scheduling routes and the firing of timers; a null argument leaves its '
 'switch unchanged. Keys and schedules written directly in SQL are not affected.';
-REVOKE ALL ON FUNCTION queen.set_kv_switches_v1(boolean, boolean, boolean) FROM PUBLIC;

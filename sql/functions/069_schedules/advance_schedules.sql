@@ -21,7 +21,6 @@ BEGIN
     r_timer.deliver_at := p_at;
     RETURN r_timer;
 END $$;
-REVOKE ALL ON FUNCTION queen._schedule_timer(queen.schedules, timestamptz, bigint) FROM PUBLIC;
 
 /*
  * Decides which times of a due schedule fire, and returns them with the first time that is not yet due. Normally all
@@ -54,7 +53,6 @@ BEGIN
     times := queen._last_times(r, p_oldest - interval '1 second', v_count, p_now);
     next_at := queen._next_time(r, p_now);
 END $$;
-REVOKE ALL ON FUNCTION queen._due_times(queen.schedule_rule, timestamptz, text, timestamptz) FROM PUBLIC;
 
 /*
  * Creates timers for the due times of a tenant's schedules, and advances the schedules. One whose times cannot be
@@ -132,4 +130,3 @@ BEGIN
     WHERE s.ctid = v_ids[a.ordinality];
     RETURN least(v_rows_left, v_bytes_left) <= 0;
 END $$;
-REVOKE ALL ON FUNCTION queen._advance_schedules(uuid, integer, timestamptz) FROM PUBLIC;

@@ -25,4 +25,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.cron_times_v1(text, text, timestamptz, integer) IS
 'Returns the next times at which a schedule with this expression would fire, after p_after or the current time.';
-REVOKE ALL ON FUNCTION queen.cron_times_v1(text, text, timestamptz, integer) FROM PUBLIC;

@@ -19,4 +19,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.delete_schedule_v1(text, text, uuid) IS
 'Deletes a schedule and reports whether it existed. Messages for times that have already fired are still delivered.';
-REVOKE ALL ON FUNCTION queen.delete_schedule_v1(text, text, uuid) FROM PUBLIC;

@@ -29,4 +29,3 @@ BEGIN
         )
         SELECT array_agg(o.tenant_id) FROM oldest o WHERE o.fire_at <= p_now);
 END $$;
-REVOKE ALL ON FUNCTION queen._due_schedule_tenants(timestamptz) FROM PUBLIC;

@@ -27,4 +27,3 @@ END $$;
 COMMENT ON FUNCTION queen.fire_schedule_v1(text, text, uuid) IS
 'Sends the message of a schedule once more, even if it is paused, as a timer that is due now. Its regular times stay '
 'the same. Returns the ids that the message will have.';
-REVOKE ALL ON FUNCTION queen.fire_schedule_v1(text, text, uuid) FROM PUBLIC;

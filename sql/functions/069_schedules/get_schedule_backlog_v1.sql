@@ -20,4 +20,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.get_schedule_backlog_v1() IS
 'Returns how many schedules are active, paused and failing, and how late the most overdue active one is.';
-REVOKE ALL ON FUNCTION queen.get_schedule_backlog_v1() FROM PUBLIC;

@@ -23,4 +23,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.get_schedule_v1(text, text, uuid) IS
 'Returns a schedule with its next five times, or no row. An encrypted payload is returned as stored.';
-REVOKE ALL ON FUNCTION queen.get_schedule_v1(text, text, uuid) FROM PUBLIC;

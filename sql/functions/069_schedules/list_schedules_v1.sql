@@ -48,4 +48,3 @@ END $$;
 COMMENT ON FUNCTION queen.list_schedules_v1(text, text, integer, uuid) IS
 'Lists the schedules of one queue, or of all, in byte order of queue and name, without payloads. Pass next_page of '
 'the last row as p_after for the next page.';
-REVOKE ALL ON FUNCTION queen.list_schedules_v1(text, text, integer, uuid) FROM PUBLIC;

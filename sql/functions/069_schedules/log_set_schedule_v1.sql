@@ -49,5 +49,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_set_schedule_v1(text, text, text, json, text, text, jsonb, text, boolean, boolean, text,
     uuid) IS
 'Creates or replaces a schedule for a server, which may have encrypted its payload.';
-REVOKE ALL ON FUNCTION queen.log_set_schedule_v1(text, text, text, json, text, text, jsonb, text, boolean, boolean,
-    text, uuid) FROM PUBLIC;

@@ -3,7 +3,6 @@ CREATE OR REPLACE FUNCTION queen._next_bit(p_mask bigint, p_from integer) RETURN
 LANGUAGE sql IMMUTABLE AS $$
     SELECT p_from + nullif(bit_count((((p_mask >> p_from) & -(p_mask >> p_from)) - 1)::bit(64)), 64)::integer
 $$;
-REVOKE ALL ON FUNCTION queen._next_bit(bigint, integer) FROM PUBLIC;
 
 /*
  * Reports whether a day matches either day field of a rule. The bits above the plain values name a day by its place in
@@ -21,7 +20,6 @@ BEGIN
         | (r.weekdays >> v_weekday) | (r.weekdays >> (7 * ((v_day + 6) / 7) + v_weekday))
         | CASE WHEN v_days_left < 7 THEN r.weekdays >> (7 * 6 + v_weekday) ELSE 0 END) & 1 = 1;
 END $$;
-REVOKE ALL ON FUNCTION queen._matches_day(queen.schedule_rule, timestamp) FROM PUBLIC;
 
 /*
  * Returns the first clock reading at or after p_from that matches a cron rule, or NULL. It ignores time zones.
@@ -56,7 +54,6 @@ BEGIN
     END LOOP;
     RETURN NULL;
 END $$;
-REVOKE ALL ON FUNCTION queen._next_clock_time(queen.schedule_rule, timestamp) FROM PUBLIC;
 
 -- Returns the first instant at or after p_from at which the clocks of the rule's zone show a matching time. A repeated
 -- time matches twice, and a skipped one not at all.
@@ -82,7 +79,6 @@ BEGIN
         END IF;
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._next_matching_instant(queen.schedule_rule, timestamptz) FROM PUBLIC;
 
 /*
  * Returns the first time of a rule after p_after. All times are whole seconds. A rule for every hour follows elapsed
@@ -113,7 +109,6 @@ BEGIN
     END LOOP;
     RETURN v_at;
 END $$;
-REVOKE ALL ON FUNCTION queen._next_time(queen.schedule_rule, timestamptz) FROM PUBLIC;
 
 -- Returns the first p_count times of a rule in (p_after, p_until].
 CREATE OR REPLACE FUNCTION queen._first_times(
@@ -134,7 +129,6 @@ BEGIN
     END LOOP;
     RETURN v_times;
 END $$;
-REVOKE ALL ON FUNCTION queen._first_times(queen.schedule_rule, timestamptz, integer, timestamptz) FROM PUBLIC;
 
 /*
  * Returns the last p_count times of a rule in (p_after, p_until], oldest first. Times can only be computed forward, so
@@ -169,4 +163,3 @@ BEGIN
     END LOOP;
     RETURN v_times[greatest(cardinality(v_times) - p_count, 0) + 1:];
 END $$;
-REVOKE ALL ON FUNCTION queen._last_times(queen.schedule_rule, timestamptz, integer, timestamptz) FROM PUBLIC;

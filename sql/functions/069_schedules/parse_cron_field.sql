@@ -4,7 +4,6 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN p_text COLLATE "C" ~ '^[0-9]{1,4}$' THEN p_text::integer
                 ELSE array_position(p_names, p_text) + p_min - 1 END
 $$;
-REVOKE ALL ON FUNCTION queen._cron_value(text, integer, text[]) FROM PUBLIC;
 
 -- Raises QN400 for one item of a cron field, unless p_problem is NULL.
 CREATE OR REPLACE FUNCTION queen._refuse_cron_item(p_field text, p_item text, p_problem text) RETURNS void
@@ -15,7 +14,6 @@ BEGIN
             format('cron has an invalid %s %s: %s', p_field, to_json(left(p_item, 40)), p_problem), 'cron');
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._refuse_cron_item(text, text, text) FROM PUBLIC;
 
 /*
  * Parses an item that names a day by its place in the month: L or L-3 as a day of month, and 5#3 or 5L as a day of
@@ -48,7 +46,6 @@ BEGIN
     RETURN CASE WHEN p_field = 'day of month' THEN 32 + coalesce(v_from_end[1]::integer, 0)
                 ELSE 7 * coalesce(v_in_week[2]::integer, 6) + v_day % 7 END;
 END $$;
-REVOKE ALL ON FUNCTION queen._parse_relative_day(text, text, text[]) FROM PUBLIC;
 
 /*
  * Parses one field of a cron expression, given in lower case. Bit n of the result is set if the value n matches.
@@ -108,4 +105,3 @@ BEGIN
     END LOOP;
     RETURN v_mask;
 END $$;
-REVOKE ALL ON FUNCTION queen._parse_cron_field(text, text, integer, integer, text[]) FROM PUBLIC;

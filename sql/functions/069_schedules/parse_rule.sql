@@ -17,14 +17,12 @@ BEGIN
     END IF;
     RETURN v_seconds;
 END $$;
-REVOKE ALL ON FUNCTION queen._parse_every(text) FROM PUBLIC;
 
 -- Returns an expression in lower case, with one space between its fields.
 CREATE OR REPLACE FUNCTION queen._normalize_cron(p_cron text) RETURNS text
 LANGUAGE sql IMMUTABLE AS $$
     SELECT btrim(regexp_replace(lower(p_cron COLLATE "C"), E'[ \\t]+', ' ', 'g'))
 $$;
-REVOKE ALL ON FUNCTION queen._normalize_cron(text) FROM PUBLIC;
 
 /*
  * Splits an expression other than @every into six fields, from the second to the day of week, with * for ?. It looks
@@ -66,7 +64,6 @@ BEGIN
     RETURN v_fields[1:3] || coalesce(nullif(v_fields[4], '?'), '*') || v_fields[5]
         || coalesce(nullif(v_fields[6], '?'), '*');
 END $$;
-REVOKE ALL ON FUNCTION queen._cron_fields(text) FROM PUBLIC;
 
 /*
  * Parses a schedule expression. An @every interval counts from p_now.
@@ -111,7 +108,6 @@ BEGIN
     END IF;
     RETURN r;
 END $$;
-REVOKE ALL ON FUNCTION queen._parse_rule(text, text, timestamptz) FROM PUBLIC;
 
 -- Returns a warning for each part of a valid expression that the scheduler it was probably written for reads
 -- differently. r is its rule.
@@ -133,4 +129,3 @@ BEGIN
             to_json(v_fields[6])) END
     ], NULL);
 END $$;
-REVOKE ALL ON FUNCTION queen._cron_warnings(text, queen.schedule_rule) FROM PUBLIC;

@@ -37,4 +37,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.pause_schedule_v1(text, text, boolean, uuid) IS
 'Pauses a schedule, or resumes it if p_paused is false. The times that pass during a pause never fire.';
-REVOKE ALL ON FUNCTION queen.pause_schedule_v1(text, text, boolean, uuid) FROM PUBLIC;

@@ -30,4 +30,3 @@ END $$;
 COMMENT ON FUNCTION queen.set_schedule_v1(text, text, text, json, text, text, jsonb, text, boolean) IS
 'Creates or replaces a schedule that pushes p_payload at the times of a cron expression. Setting the same definition '
 'again changes nothing. p_catch_up is latest, all or none. If p_paused is NULL, a paused schedule stays paused.';
-REVOKE ALL ON FUNCTION queen.set_schedule_v1(text, text, text, json, text, text, jsonb, text, boolean) FROM PUBLIC;

@@ -9,7 +9,6 @@ BEGIN
         PERFORM queen._raise('QN400', 'name must not be empty, "." or ".."', 'name');
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_schedule_name(text, text) FROM PUBLIC;
 
 -- Returns a schedule as the public functions show it. One whose times cannot be computed has none, and an error.
 CREATE OR REPLACE FUNCTION queen._schedule_row(r queen.schedules, p_status text DEFAULT NULL)
@@ -32,7 +31,6 @@ BEGIN
     INTO r_out;
     RETURN r_out;
 END $$;
-REVOKE ALL ON FUNCTION queen._schedule_row(queen.schedules, text) FROM PUBLIC;
 
 -- Reports whether storing the definition r would leave the schedule r_old as it is.
 CREATE OR REPLACE FUNCTION queen._is_same_schedule(r_old queen.schedules, r queen.schedules, p_paused boolean)
@@ -42,7 +40,6 @@ LANGUAGE sql IMMUTABLE AS $$
             IS NOT DISTINCT FROM (r.cron, r.timezone, r.catch_up, r.partition, r.payload, r.encrypted, r.headers)
         AND (p_paused IS NULL OR p_paused = (r_old.fire_at IS NULL))
 $$;
-REVOKE ALL ON FUNCTION queen._is_same_schedule(queen.schedules, queen.schedules, boolean) FROM PUBLIC;
 
 /*
  * Replaces the schedule r_old with the definition r. The next time stays, unless the times themselves change or the
@@ -76,7 +73,6 @@ BEGIN
     RETURNING s.* INTO r;
     RETURN queen._schedule_row(r, 'updated');
 END $$;
-REVOKE ALL ON FUNCTION queen._update_schedule(queen.schedules, queen.schedules, boolean) FROM PUBLIC;
 
 /*
  * Creates or replaces a schedule. r holds its definition, with NULL for a default. A NULL p_paused keeps the state of
@@ -125,4 +121,3 @@ BEGIN
         END IF;
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._store_schedule(queen.schedules, boolean) FROM PUBLIC;

@@ -24,14 +24,12 @@ BEGIN
         'timezone %s is unknown or has no area: use UTC or an IANA name such as Europe/Berlin',
         to_json(left(p_timezone, 64))), 'timezone');
 END $$;
-REVOKE ALL ON FUNCTION queen._check_timezone(text) FROM PUBLIC;
 
 -- Returns how far the clocks of a zone are ahead of UTC at an instant.
 CREATE OR REPLACE FUNCTION queen._utc_offset(p_at timestamptz, p_timezone text) RETURNS interval
 LANGUAGE sql IMMUTABLE AS $$
     SELECT (p_at AT TIME ZONE p_timezone) - (p_at AT TIME ZONE 'UTC')
 $$;
-REVOKE ALL ON FUNCTION queen._utc_offset(timestamptz, text) FROM PUBLIC;
 
 -- Finds the instant of the one clock change in (p_from, p_to] by bisection. Both are whole seconds.
 CREATE OR REPLACE FUNCTION queen._clock_change(p_from timestamptz, p_to timestamptz, p_timezone text)
@@ -52,7 +50,6 @@ BEGIN
     END LOOP;
     RETURN p_to;
 END $$;
-REVOKE ALL ON FUNCTION queen._clock_change(timestamptz, timestamptz, text) FROM PUBLIC;
 
 -- Returns the first instant at which the clocks of a zone show p_clock or, if they skip it, the end of the gap.
 CREATE OR REPLACE FUNCTION queen._first_instant(p_clock timestamp, p_timezone text) RETURNS timestamptz
@@ -68,4 +65,3 @@ BEGIN
     v_earlier := (p_clock - queen._utc_offset(v_at - interval '24 hours', p_timezone)) AT TIME ZONE 'UTC';
     RETURN CASE WHEN v_earlier AT TIME ZONE p_timezone = p_clock THEN v_earlier ELSE v_at END;
 END $$;
-REVOKE ALL ON FUNCTION queen._first_instant(timestamp, text) FROM PUBLIC;

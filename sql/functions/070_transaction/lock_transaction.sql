@@ -49,4 +49,3 @@ BEGIN
         END IF;
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._lock_transaction(text[], text[], uuid[], uuid) FROM PUBLIC;

@@ -96,6 +96,3 @@ COMMENT ON FUNCTION queen.log_transaction_v1(text[], text[], integer[], text[], 
     text[]) IS
 'Atomically pushes and acknowledges messages across any queues, partitions and groups. Arguments are grouped as in '
 'log_push_v1 and log_ack_v1. Returns one row per push or ack item. If it raises an error, nothing has changed.';
-REVOKE ALL ON FUNCTION queen.log_transaction_v1(text[], text[], integer[], text[], text[], uuid[], text[], text[],
-    integer[], text[], text[], text[], text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text,
-    text[]) FROM PUBLIC;

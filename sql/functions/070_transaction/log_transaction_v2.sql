@@ -60,6 +60,3 @@ COMMENT ON FUNCTION queen.log_transaction_v2(text[], text[], integer[], text[], 
     integer[], text[], text[], text[], text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text, jsonb,
     jsonb, json, text[]) IS
 'Like log_transaction_v1, with key-value and timer operations in the same transaction.';
-REVOKE ALL ON FUNCTION queen.log_transaction_v2(text[], text[], integer[], text[], text[], uuid[], text[], text[],
-    integer[], text[], text[], text[], text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text, jsonb,
-    jsonb, json, text[]) FROM PUBLIC;

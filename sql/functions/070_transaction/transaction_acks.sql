@@ -70,5 +70,3 @@ BEGIN
     END LOOP;
     PERFORM queen._touch_partition_groups(p_partition_ids, p_groups);
 END $$;
-REVOKE ALL ON FUNCTION queen._transaction_acks(uuid[], text[], text[], integer[], text[], text[], text[], text[],
-    boolean) FROM PUBLIC;

@@ -47,4 +47,3 @@ BEGIN
     ) a
     ORDER BY 2;
 END $$;
-REVOKE ALL ON FUNCTION queen._transaction_pushes(queen.push_row[], integer[]) FROM PUBLIC;

@@ -6,7 +6,6 @@ CREATE OR REPLACE FUNCTION queen._feed_group(p_target text) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT 'feed:' || p_target
 $$;
-REVOKE ALL ON FUNCTION queen._feed_group(text) FROM PUBLIC;
 
 -- Returns the name of the first queue that feeds a queue, or NULL. VOLATILE, so that it sees a feed whose configuration
 -- the caller has waited for.
@@ -18,7 +17,6 @@ BEGIN
         WHERE q.tenant_id = r_target.tenant_id AND q.feed_queue = r_target.name AND q.feed_queue <> ''
           AND q.deleted_at IS NULL);
 END $$;
-REVOKE ALL ON FUNCTION queen._feed_source(queen.queues) FROM PUBLIC;
 
 -- Returns the request with which a source is popped. Conflation would drop messages, so it is off whatever the group's
 -- registration says.
@@ -33,7 +31,6 @@ BEGIN
     r_pop.conflates := false;
     RETURN r_pop;
 END $$;
-REVOKE ALL ON FUNCTION queen._feed_pop(queen.queues, integer) FROM PUBLIC;
 
 /*
  * Validates a change of options against the feeds from and to a queue. A new feed's group is registered at once, so
@@ -79,7 +76,6 @@ BEGIN
         PERFORM queen._register_group(queen._feed_pop(r_queue, 1), false) WHERE r_queue.feed_queue <> '';
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._configure_feed(queen.queues, queen.queues) FROM PUBLIC;
 
 -- Returns the warnings about feeds for a request with p_options, which has changed a queue from r_before to r_queue.
 CREATE OR REPLACE FUNCTION queen._feed_warnings(p_options jsonb, r_before queen.queues, r_queue queen.queues)
@@ -101,7 +97,6 @@ LANGUAGE sql VOLATILE AS $$
         WHERE r_before.feed_queue NOT IN ('', r_queue.feed_queue)
     ) w (text)
 $$;
-REVOKE ALL ON FUNCTION queen._feed_warnings(jsonb, queen.queues, queen.queues) FROM PUBLIC;
 
 /*
  * Ends the feed of a queue that is being deleted.
@@ -121,7 +116,6 @@ BEGIN
         PERFORM pg_advisory_xact_lock(queen._feed_lock(r_queue.id));
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._end_feed(queen.queues) FROM PUBLIC;
 
 -- Raises QN409 if a group is that of a feed from one of the queues. Without its cursors, the feed would copy every
 -- stored message again.
@@ -133,4 +127,3 @@ BEGIN
     FROM queen.queues q
     WHERE q.id = ANY (p_queue_ids) AND q.feed_queue <> '' AND queen._feed_group(q.feed_queue) = p_group;
 END $$;
-REVOKE ALL ON FUNCTION queen._require_no_feed(uuid[], text) FROM PUBLIC;

@@ -52,7 +52,6 @@ BEGIN
     END LOOP;
     RETURN r_out;
 END $$;
-REVOKE ALL ON FUNCTION queen._copy_feed(queen.queues, queen._feed_message[]) FROM PUBLIC;
 
 -- Stores a copy of each message in a target, with the name of its partition as the key and a generated transaction id.
 -- Envelopes are bound only to their tenant, so they are copied as they are. Raises QN409 for plaintext in an encrypted
@@ -72,7 +71,6 @@ BEGIN
         queen._unless_all_null(r.trace_ids), queen._unless_all_null(r.subs), queen._unless_all_null(r.headers))) p
     WHERE p.status = 'failed';
 END $$;
-REVOKE ALL ON FUNCTION queen._push_copies(queen.queues, queen._feed_message[]) FROM PUBLIC;
 
 -- Returns the headers of a copy, in their original order. The original key becomes regent-key, even if that exceeds the
 -- limits of _headers_text. regent-kafka-key is renamed, because it would stand for the new key. regent-only-group is
@@ -94,7 +92,6 @@ BEGIN
             SELECT 'regent-key', to_json(p_key) WHERE p_key IS NOT NULL
         ) h (name, value));
 END $$;
-REVOKE ALL ON FUNCTION queen._feed_headers(text, text) FROM PUBLIC;
 
 -- Locks those of the numbered partitions that no other transaction holds, and returns their numbers.
 CREATE OR REPLACE FUNCTION queen._lock_free_numbers(r_target queen.queues, p_numbers integer[]) RETURNS integer[]
@@ -104,7 +101,6 @@ BEGIN
         SELECT n FROM unnest(p_numbers) n
         WHERE queen._try_lock_spread(ARRAY[r_target.name], ARRAY[queen._spread_name(n)], r_target.tenant_id));
 END $$;
-REVOKE ALL ON FUNCTION queen._lock_free_numbers(queen.queues, integer[]) FROM PUBLIC;
 
 /*
  * Moves the cursors of a feed back before messages that it has popped in this transaction and not copied. They must be
@@ -137,4 +133,3 @@ BEGIN
         WHERE c.partition_id = r.partition_id AND c.consumer_group = v_group;
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._give_back(queen.queues, queen._feed_message[], text) FROM PUBLIC;

@@ -57,7 +57,6 @@ END $$;
 COMMENT ON FUNCTION queen.log_feed_step_v1(uuid, integer) IS
 'Copies the next messages of a queue to its feedQueue, once and in the order of each partition. Repeat until done is '
 'true. A message that cannot be copied blocks its partition, and is tried again later.';
-REVOKE ALL ON FUNCTION queen.log_feed_step_v1(uuid, integer) FROM PUBLIC;
 
 -- Expands slices to their messages, in order, for a target with p_partitions partitions.
 CREATE OR REPLACE FUNCTION queen._feed_messages(p_slices queen.slice_row[], p_partitions integer)
@@ -78,4 +77,3 @@ BEGIN
             ) s
         ) m);
 END $$;
-REVOKE ALL ON FUNCTION queen._feed_messages(queen.slice_row[], integer) FROM PUBLIC;

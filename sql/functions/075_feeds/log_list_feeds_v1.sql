@@ -19,4 +19,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_list_feeds_v1() IS
 'Lists the queues of all tenants that have the option feedQueue, for log_feed_step_v1.';
-REVOKE ALL ON FUNCTION queen.log_list_feeds_v1() FROM PUBLIC;

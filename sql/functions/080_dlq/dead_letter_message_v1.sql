@@ -60,4 +60,3 @@ COMMENT ON FUNCTION queen.dead_letter_message_v1(text, text, text, bigint, text,
 'Makes the message at p_offset a dead letter of the group and ends its lease, so that the group continues with the '
 'following message. Fails unless it is the group''s next message in the partition. Other groups are not affected. '
 'The dead letter''s error is p_reason, followed by the last error of the message.';
-REVOKE ALL ON FUNCTION queen.dead_letter_message_v1(text, text, text, bigint, text, uuid) FROM PUBLIC;

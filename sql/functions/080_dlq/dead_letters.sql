@@ -12,7 +12,6 @@ LANGUAGE sql STABLE AS $$
     JOIN queen.queues q ON q.id = p.queue_id
     WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
 $$;
-REVOKE ALL ON FUNCTION queen._dead_letters(uuid) FROM PUBLIC;
 
 /*
  * Returns the ids of a message's dead letters, newest first.
@@ -35,4 +34,3 @@ LANGUAGE sql STABLE AS $$
       AND q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
     ORDER BY d.failed_at DESC, d.id DESC
 $$;
-REVOKE ALL ON FUNCTION queen._dead_letter_ids(uuid, text, uuid) FROM PUBLIC;

@@ -21,4 +21,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.delete_dead_letter_v1(uuid, uuid) IS
 'Deletes one dead letter by id and returns whether it existed.';
-REVOKE ALL ON FUNCTION queen.delete_dead_letter_v1(uuid, uuid) FROM PUBLIC;

@@ -47,5 +47,3 @@ COMMENT ON FUNCTION queen.delete_dead_letters_step_v1(text, text, text, text, te
     integer, timestamptz, uuid, uuid) IS
 'Deletes up to p_max_rows (at most 1000) dead letters that match the filters of search_dead_letters_v1, oldest '
 'first. To continue, pass the returned position until it is null.';
-REVOKE ALL ON FUNCTION queen.delete_dead_letters_step_v1(text, text, text, text, text, timestamptz, timestamptz, text,
-    integer, timestamptz, uuid, uuid) FROM PUBLIC;

@@ -33,7 +33,6 @@ END $$;
 COMMENT ON FUNCTION queen.delete_dead_letters_v1(text, text, integer, uuid) IS
 'Deletes a batch of dead letters of a queue or consumer group and returns the count. Repeat until the count is less '
 'than p_max_rows, which is capped at 10000.';
-REVOKE ALL ON FUNCTION queen.delete_dead_letters_v1(text, text, integer, uuid) FROM PUBLIC;
 
 /*
  * Deletes dead letters by id. All code that locks several dead letters must use this lock order.
@@ -56,4 +55,3 @@ BEGIN
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN v_count;
 END $$;
-REVOKE ALL ON FUNCTION queen._delete_dead_letters(uuid[]) FROM PUBLIC;

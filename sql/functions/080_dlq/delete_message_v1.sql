@@ -22,4 +22,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.delete_message_v1(uuid, text, uuid) IS
 'Deletes a message''s dead letters for all groups and returns the count. The message itself stays in the log.';
-REVOKE ALL ON FUNCTION queen.delete_message_v1(uuid, text, uuid) FROM PUBLIC;

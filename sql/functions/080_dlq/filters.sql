@@ -21,8 +21,6 @@ LANGUAGE sql STABLE AS $$
       AND (p_from IS NULL OR d.failed_at >= p_from)
       AND (p_to IS NULL OR d.failed_at < p_to)
 $$;
-REVOKE ALL ON FUNCTION queen._matching_dead_letters(uuid, text, text, text, text, text, timestamptz, timestamptz) FROM
-    PUBLIC;
 
 -- Returns the signature of an error. It is never empty, because an empty filter over HTTP matches everything.
 CREATE OR REPLACE FUNCTION queen._dead_letter_cause(
@@ -31,7 +29,6 @@ CREATE OR REPLACE FUNCTION queen._dead_letter_cause(
 LANGUAGE sql IMMUTABLE AS $$
     SELECT coalesce(nullif(queen._error_signature(p_error), ''), '<none>')
 $$;
-REVOKE ALL ON FUNCTION queen._dead_letter_cause(text) FROM PUBLIC;
 
 -- Selects the next dead letters of a redrive or purge, oldest first.
 CREATE OR REPLACE FUNCTION queen._dead_letter_batch(
@@ -63,5 +60,3 @@ LANGUAGE sql STABLE AS $$
     ORDER BY o.failed_at, o.id
     LIMIT least(p_max_rows, 1000)
 $$;
-REVOKE ALL ON FUNCTION queen._dead_letter_batch(uuid, text, text, text, text, text, timestamptz, timestamptz, text,
-    timestamptz, uuid, integer) FROM PUBLIC;

@@ -15,4 +15,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.get_dead_letter_headers_v1(uuid, uuid) IS
 'Returns the headers of a dead letter, or NULL if it has none or does not exist.';
-REVOKE ALL ON FUNCTION queen.get_dead_letter_headers_v1(uuid, uuid) FROM PUBLIC;

@@ -15,4 +15,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.get_dead_letter_stack_v1(uuid, uuid) IS
 'Returns the stack trace of a dead letter''s last failure, or NULL if it has none or does not exist.';
-REVOKE ALL ON FUNCTION queen.get_dead_letter_stack_v1(uuid, uuid) FROM PUBLIC;

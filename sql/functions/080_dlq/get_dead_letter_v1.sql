@@ -15,4 +15,3 @@ END $$;
 COMMENT ON FUNCTION queen.get_dead_letter_v1(uuid, uuid) IS
 'Returns one dead letter by id, or no row if the tenant has none with that id. The row includes the group, the error '
 'and the original payload.';
-REVOKE ALL ON FUNCTION queen.get_dead_letter_v1(uuid, uuid) FROM PUBLIC;

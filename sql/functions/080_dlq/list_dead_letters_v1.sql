@@ -30,7 +30,6 @@ END $$;
 COMMENT ON FUNCTION queen.list_dead_letters_v1(text, text, integer, integer, uuid) IS
 'Returns dead letters, newest first, optionally for one queue or group. Each row includes the group, the error and '
 'the original payload.';
-REVOKE ALL ON FUNCTION queen.list_dead_letters_v1(text, text, integer, integer, uuid) FROM PUBLIC;
 
 /*
  * Rejects a NULL or negative limit or offset.
@@ -49,4 +48,3 @@ BEGIN
         PERFORM queen._raise('QN400', 'offset must not be negative', 'offset');
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_page(integer, integer) FROM PUBLIC;

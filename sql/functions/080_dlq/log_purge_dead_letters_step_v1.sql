@@ -86,7 +86,6 @@ END $$;
 COMMENT ON FUNCTION queen.log_purge_dead_letters_step_v1(integer, timestamptz) IS
 'Deletes dead letters older than their queue''s deadLetterRetentionSeconds. Processes one batch and returns its size; '
 'repeat until done is true.';
-REVOKE ALL ON FUNCTION queen.log_purge_dead_letters_step_v1(integer, timestamptz) FROM PUBLIC;
 
 -- Groups the queues by deadLetterRetentionSeconds, and returns the groups with dead letters of any queue in the range
 -- from scanned_to to before.
@@ -106,4 +105,3 @@ LANGUAGE sql STABLE AS $$
        OR (SELECT min(l.failed_at) FROM queen.log_dlq l WHERE l.failed_at >= s.scanned_to) < c.before
     ORDER BY c.ids[1]
 $$;
-REVOKE ALL ON FUNCTION queen._dead_letter_lifetimes(timestamptz) FROM PUBLIC;

@@ -20,7 +20,6 @@ BEGIN
         WHERE x.partition_id = p_partition_id AND x.consumer_group <> p_group AND x.committed = p_from - 1
         FOR UPDATE SKIP LOCKED));
 END $$;
-REVOKE ALL ON FUNCTION queen._restrict_to_group(uuid, text, bigint, bigint) FROM PUBLIC;
 
 -- Returns the group that alone receives a redriven dead letter, or NULL for all groups. No group has seen the message
 -- of a timer that failed to fire.
@@ -28,7 +27,6 @@ CREATE OR REPLACE FUNCTION queen._only_group(r_letter queen.log_dlq, p_only_grou
 LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN p_only_group AND r_letter."offset" >= 0 THEN r_letter.consumer_group END
 $$;
-REVOKE ALL ON FUNCTION queen._only_group(queen.log_dlq, boolean) FROM PUBLIC;
 
 -- Returns the reason why a message for one group would never be delivered, or NULL.
 CREATE OR REPLACE FUNCTION queen._only_group_error(p_partition_id uuid, p_group text) RETURNS text
@@ -40,7 +38,6 @@ BEGIN
         WHERE g.consumer_group = p_group
     ) THEN 'onlyGroup is set, but the group that failed does not consume the destination, so nobody would receive it' END;
 END $$;
-REVOKE ALL ON FUNCTION queen._only_group_error(uuid, text) FROM PUBLIC;
 
 -- Returns the headers of a redriven message. One that has been redriven before keeps its first transaction id.
 CREATE OR REPLACE FUNCTION queen._redrive_headers(r_letter queen.log_dlq, p_group text) RETURNS text
@@ -50,4 +47,3 @@ LANGUAGE sql STABLE AS $$
             THEN h.headers ->> 'regent-original-transaction-id' END, r_letter.transaction_id))))::text
     FROM (SELECT coalesce(r_letter.headers::jsonb, '{}') - 'regent-only-group' AS headers) h
 $$;
-REVOKE ALL ON FUNCTION queen._redrive_headers(queen.log_dlq, text) FROM PUBLIC;

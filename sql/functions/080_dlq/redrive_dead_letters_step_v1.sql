@@ -78,8 +78,6 @@ COMMENT ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, timesta
 'continue, pass the last row''s failed_at and dlq_id as p_after_failed_at and p_after_id until no rows are returned. '
 'Set p_to to the start time of the run, so that messages that fail again are not moved again. p_dry_run only reports '
 'what would move. With p_only_group, each message goes only to the group that failed.';
-REVOKE ALL ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, timestamptz, timestamptz, text, integer,
-    timestamptz, uuid, boolean, uuid, text, text, boolean) FROM PUBLIC;
 
 /*
  * Replays the dead letters of one partition, or predicts the results in a dry run.
@@ -133,4 +131,3 @@ BEGIN
     ) v
     ORDER BY u.ord;
 END $$;
-REVOKE ALL ON FUNCTION queen._redrive_partition(uuid, uuid[], boolean, boolean) FROM PUBLIC;

@@ -66,7 +66,6 @@ COMMENT ON FUNCTION queen.replay_dead_letter_v1(uuid, text, text, uuid, text, bo
 'message with transaction id dlq:<id> and the header regent-original-transaction-id. Every group receives it, or with '
 'p_only_group only the one that failed. If it cannot be stored, the dead letter is kept. '
 'Repeating a successful call returns the result gone.';
-REVOKE ALL ON FUNCTION queen.replay_dead_letter_v1(uuid, text, text, uuid, text, boolean) FROM PUBLIC;
 
 /*
  * Returns the destination partition of a replay and its queue's options. The default is the source partition. A named
@@ -124,7 +123,6 @@ BEGIN
     JOIN queen.log_partitions l ON l.queue_id = q.id AND l.name = v_name COLLATE "C"
     WHERE q.id = v_queue_id AND q.deleted_at IS NULL;
 END $$;
-REVOKE ALL ON FUNCTION queen._replay_destination(uuid, uuid, text, text, uuid) FROM PUBLIC;
 
 /*
  * Adds a partition by queue id, so that a concurrently deleted queue is not recreated by name.
@@ -146,7 +144,6 @@ BEGIN
 EXCEPTION WHEN foreign_key_violation THEN
     PERFORM queen._raise('40001', 'the queue was deleted meanwhile; retry the call');
 END $$;
-REVOKE ALL ON FUNCTION queen._add_partition(uuid, text) FROM PUBLIC;
 
 /*
  * Rejects a replay while pushes are paused; the dead letters remain stored.
@@ -161,4 +158,3 @@ BEGIN
         PERFORM queen._raise('QN503', 'push maintenance is on: dead letters stay where they are');
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._require_push_unpaused() FROM PUBLIC;

@@ -77,8 +77,6 @@ BEGIN
         RETURN NEXT r_out;
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._replay_dead_letters(queen.log_partitions, text, integer, boolean, uuid[], boolean, text,
-    boolean) FROM PUBLIC;
 
 /*
  * Pushes dead letters through _append, for all groups or only for p_only_group, and returns one result for each.
@@ -121,7 +119,6 @@ BEGIN
     FROM unnest(v_rows) r
     CROSS JOIN LATERAL generate_series(0, coalesce(cardinality(r.items), r.frames) - 1) k;
 END $$;
-REVOKE ALL ON FUNCTION queen._push_dead_letters(uuid, integer, uuid[], text, text) FROM PUBLIC;
 
 /*
  * Returns the reason why a dead letter's payload cannot be pushed to a queue, or NULL if it can.
@@ -145,4 +142,3 @@ BEGIN
 EXCEPTION WHEN data_exception THEN
     RETURN 'the stored payload is damaged, it is no JSON';
 END $$;
-REVOKE ALL ON FUNCTION queen._replay_error(text, boolean) FROM PUBLIC;

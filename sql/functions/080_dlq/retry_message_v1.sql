@@ -31,4 +31,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.retry_message_v1(uuid, text, uuid, boolean) IS
 'Moves a message''s newest dead letter back to the end of its partition, or returns no row if it has none.';
-REVOKE ALL ON FUNCTION queen.retry_message_v1(uuid, text, uuid, boolean) FROM PUBLIC;

@@ -46,5 +46,3 @@ COMMENT ON FUNCTION queen.search_dead_letters_v1(text, text, text, text, text, t
     timestamptz, uuid, uuid) IS
 'Returns matching dead letters, newest first. p_error matches part of the error; p_signature is a cause from '
 'summarize_dead_letters_v1. To continue, pass the last row''s failed_at and id as p_after_failed_at and p_after_id.';
-REVOKE ALL ON FUNCTION queen.search_dead_letters_v1(text, text, text, text, text, timestamptz, timestamptz, text,
-    integer, timestamptz, uuid, uuid) FROM PUBLIC;

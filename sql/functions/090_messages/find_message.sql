@@ -51,7 +51,6 @@ BEGIN
                   ELSE array_position(s.offsets, s.base_offset + k.n) END] IS NULL
         ) f);
 END $$;
-REVOKE ALL ON FUNCTION queen._find_message(uuid, bigint, text) FROM PUBLIC;
 
 -- Returns the array position of an offset in a segment, or NULL if the segment does not hold it.
 CREATE OR REPLACE FUNCTION queen._frame_position(
@@ -63,4 +62,3 @@ LANGUAGE sql IMMUTABLE AS $$
                 WHEN r_seg.offsets IS NULL THEN (p_offset - r_seg.base_offset + 1)::integer
                 ELSE array_position(r_seg.offsets, p_offset) END
 $$;
-REVOKE ALL ON FUNCTION queen._frame_position(queen.log_segments, bigint) FROM PUBLIC;

@@ -9,7 +9,6 @@ LANGUAGE sql STABLE AS $$
     ORDER BY s.base_offset DESC
     LIMIT 1
 $$;
-REVOKE ALL ON FUNCTION queen._segment_at(uuid, bigint) FROM PUBLIC;
 
 -- Returns the message at an offset with its stored payload as a string, or no row if there is none.
 CREATE OR REPLACE FUNCTION queen._stored_message(
@@ -39,7 +38,6 @@ LANGUAGE sql STABLE AS $$
     ) m
     WHERE m.pos IS NOT NULL
 $$;
-REVOKE ALL ON FUNCTION queen._stored_message(text, text, uuid, bigint) FROM PUBLIC;
 
 -- Returns the offsets in a segment that match all non-NULL filters, reading only the arrays that they need. Text never
 -- matches an encrypted payload.
@@ -67,7 +65,6 @@ LANGUAGE sql STABLE AS $$
                WHEN strpos(f.payload, '"authTag"') = 0 THEN true
                ELSE NOT queen._are_envelopes(ARRAY[f.payload]) END
 $$;
-REVOKE ALL ON FUNCTION queen._matching_frames(queen.log_segments, text, text, text) FROM PUBLIC;
 
 -- Returns the rows of the deduplication index that may hold a transaction id. The caller turns off
 -- gin_fuzzy_search_limit, with which a GIN index omits rows at random.
@@ -85,4 +82,3 @@ LANGUAGE sql STABLE AS $$
     SELECT t.base_offset, t.hashes FROM queen.log_txns t
     WHERE t.out_of_order AND t.hashes @> ARRAY[p_hash] AND t.partition_id IS NOT DISTINCT FROM p_partition_id
 $$;
-REVOKE ALL ON FUNCTION queen._hashed_segments(uuid, text, bigint) FROM PUBLIC;

@@ -23,4 +23,3 @@ END $$;
 COMMENT ON FUNCTION queen.get_message_headers_v1(uuid, bigint, uuid, uuid) IS
 'Returns the headers of a message that get_message_v1, list_messages_v1 or get_latest_v1 has found, or NULL if it has '
 'none.';
-REVOKE ALL ON FUNCTION queen.get_message_headers_v1(uuid, bigint, uuid, uuid) FROM PUBLIC;

@@ -58,4 +58,3 @@ END $$;
 COMMENT ON FUNCTION queen.get_message_state_v1(uuid, bigint, uuid) IS
 'Returns the message at an offset with its status in every consumer group: pending, processing, completed or '
 'dead_letter. It also tells the last error, and whether a seek skipped the message.';
-REVOKE ALL ON FUNCTION queen.get_message_state_v1(uuid, bigint, uuid) FROM PUBLIC;

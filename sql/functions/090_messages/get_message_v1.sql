@@ -61,4 +61,3 @@ COMMENT ON FUNCTION queen.get_message_v1(uuid, text, uuid) IS
 'Returns a message with its payload, its state for each consumer group and its dead letter error, if any. If several '
 'messages have the transaction id, returns the newest. If the message is no longer in the log, returns its dead '
 'letter. Returns no row if the tenant has neither.';
-REVOKE ALL ON FUNCTION queen.get_message_v1(uuid, text, uuid) FROM PUBLIC;

@@ -68,8 +68,6 @@ COMMENT ON FUNCTION queen.list_messages_v1(text, text, text, text, text, timesta
 'hour. The column state, which p_state filters, agrees with the counts of the queue. With p_group, it is the state in '
 'that group, and only partitions that the group reads are listed. The column status, which p_status filters, is '
 'dead_letter if the message has a dead letter, otherwise its state for consumers without a group.';
-REVOKE ALL ON FUNCTION queen.list_messages_v1(text, text, text, text, text, timestamptz, timestamptz, integer, integer,
-    uuid, text, text) FROM PUBLIC;
 
 /*
  * Returns the most recently written partitions that match the filters.
@@ -98,4 +96,3 @@ LANGUAGE sql STABLE AS $$
     ORDER BY p.last_write_at DESC, p.id
     LIMIT 10000
 $$;
-REVOKE ALL ON FUNCTION queen._matching_partitions(uuid, text, text, text, text, timestamptz) FROM PUBLIC;

@@ -42,4 +42,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.list_trace_names_v1(integer, integer, uuid) IS
 'Returns trace names with their trace and message counts, most recently used first.';
-REVOKE ALL ON FUNCTION queen.list_trace_names_v1(integer, integer, uuid) FROM PUBLIC;

@@ -41,4 +41,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.list_traces_by_name_v1(text, integer, integer, uuid) IS
 'Returns the traces recorded under a name, oldest first.';
-REVOKE ALL ON FUNCTION queen.list_traces_by_name_v1(text, integer, integer, uuid) FROM PUBLIC;

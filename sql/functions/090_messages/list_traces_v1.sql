@@ -27,4 +27,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.list_traces_v1(uuid, text, uuid) IS
 'Returns the first 1000 traces of a message, oldest first. Traces remain after the message or its queue is deleted.';
-REVOKE ALL ON FUNCTION queen.list_traces_v1(uuid, text, uuid) FROM PUBLIC;

@@ -93,4 +93,3 @@ BEGIN
           SELECT m.state FROM queen._message_state(p_partition_id, o.at, p_group, v_committed, v_leases) m))
     LIMIT p_max_rows;
 END $$;
-REVOKE ALL ON FUNCTION queen._matching_offsets(uuid, text, text, text, timestamptz, timestamptz, bigint) FROM PUBLIC;

@@ -70,4 +70,3 @@ LANGUAGE sql STABLE AS $$
         LIMIT 1
     ) d ON true
 $$;
-REVOKE ALL ON FUNCTION queen._message_at(queen.queues, uuid, text, bigint, text) FROM PUBLIC;

@@ -33,4 +33,3 @@ SET jit = off AS $$
 $$;
 COMMENT ON FUNCTION queen.message_mode_v1(text, text, text, text, uuid) IS
 'Reports whether the matching partitions have consumers without a group, and how many named groups consume them.';
-REVOKE ALL ON FUNCTION queen.message_mode_v1(text, text, text, text, uuid) FROM PUBLIC;

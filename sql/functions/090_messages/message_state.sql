@@ -14,7 +14,6 @@ LANGUAGE sql STABLE AS $$
     WHERE c.partition_id = p_partition_id AND (p_group IS NULL OR c.consumer_group = p_group COLLATE "C")
       AND c.lease_expires_at > statement_timestamp() AND c.batch_end > c.committed
 $$;
-REVOKE ALL ON FUNCTION queen._progress(uuid, uuid, text) FROM PUBLIC;
 
 /*
  * Defines the state of a message for p_group, or for the whole queue if it is NULL, from the result of _progress. The
@@ -39,7 +38,6 @@ LANGUAGE sql STABLE AS $$
               LIMIT 1) THEN 'dead_letter'
         ELSE 'completed' END
 $$;
-REVOKE ALL ON FUNCTION queen._message_state(uuid, bigint, text, bigint, int8multirange) FROM PUBLIC;
 
 -- Returns the state of one message. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._state_at(p_partition_id uuid, p_queue_id uuid, p_offset bigint, p_group text)
@@ -49,4 +47,3 @@ LANGUAGE sql STABLE AS $$
     FROM queen._progress(p_partition_id, p_queue_id, p_group) p
     CROSS JOIN LATERAL queen._message_state(p_partition_id, p_offset, p_group, p.committed, p.leased) s
 $$;
-REVOKE ALL ON FUNCTION queen._state_at(uuid, uuid, bigint, text) FROM PUBLIC;

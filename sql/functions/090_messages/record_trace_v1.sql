@@ -60,4 +60,3 @@ END $$;
 COMMENT ON FUNCTION queen.record_trace_v1(uuid, text, json, text, text, text[], uuid) IS
 'Records a trace event for a message and returns the trace id. Up to 100 trace names link it to the traces of other '
 'messages.';
-REVOKE ALL ON FUNCTION queen.record_trace_v1(uuid, text, json, text, text, text[], uuid) FROM PUBLIC;

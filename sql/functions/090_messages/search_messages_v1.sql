@@ -100,8 +100,6 @@ COMMENT ON FUNCTION queen.search_messages_v1(text, text, text, text, text, times
 'Finds messages by transaction id, key, payload text and time, in order of queue, partition and offset. p_order is '
 'newest or oldest. A call examines at most p_budget segments. Pass the result''s next as p_after until it is null, '
 'even after a result without messages.';
-REVOKE ALL ON FUNCTION queen.search_messages_v1(text, text, text, text, text, timestamptz, timestamptz, bigint, text,
-    integer, text, integer, uuid) FROM PUBLIC;
 
 -- Returns the first offset of a partition stored at or after p_at, or the head + 1.
 CREATE OR REPLACE FUNCTION queen._offset_at_time(
@@ -117,4 +115,3 @@ LANGUAGE sql STABLE AS $$
                 WHEN p_at > p_newest THEN p_head + 1
                 ELSE coalesce(queen._first_base_since(p_partition_id, p_log_start, p_head, p_at), p_head + 1) END
 $$;
-REVOKE ALL ON FUNCTION queen._offset_at_time(uuid, bigint, bigint, timestamptz, timestamptz, timestamptz) FROM PUBLIC;

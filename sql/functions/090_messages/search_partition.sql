@@ -65,5 +65,3 @@ BEGIN
     END LOOP;
     next_offset := NULL;
 END $$;
-REVOKE ALL ON FUNCTION queen._search_partition(uuid, bigint, bigint, bigint, boolean, text, text, text, integer,
-    bigint) FROM PUBLIC;

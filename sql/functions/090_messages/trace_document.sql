@@ -14,7 +14,6 @@ LANGUAGE sql STABLE AS $$
             WHERE n.trace_id = r_trace.id), '[]')),
         r_trace.data)
 $$;
-REVOKE ALL ON FUNCTION queen._trace_document(queen.message_traces, jsonb) FROM PUBLIC;
 
 -- Adds a trace's data to its JSON object verbatim, without conversion to jsonb.
 CREATE OR REPLACE FUNCTION queen._with_data(
@@ -24,4 +23,3 @@ CREATE OR REPLACE FUNCTION queen._with_data(
 LANGUAGE sql STABLE AS $$
     SELECT (left(p_document::text, -1) || ', "data": ' || queen._as_json(p_data)::text || '}')::json
 $$;
-REVOKE ALL ON FUNCTION queen._with_data(jsonb, text) FROM PUBLIC;

@@ -16,7 +16,6 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT concat_ws('|', p_mode, left(md5(p_mode || b.body), 8), b.body)
     FROM (SELECT concat_ws('|', p_queue_id, queen._micros(p_safe_time), queen._micros(p_at), p_name) AS body) b
 $$;
-REVOKE ALL ON FUNCTION queen._changed_cursor(text, uuid, timestamptz, timestamptz, text) FROM PUBLIC;
 
 -- Decodes a pagination cursor. mode is NULL if the cursor is invalid.
 CREATE OR REPLACE FUNCTION queen._parse_changed_cursor(
@@ -41,11 +40,9 @@ BEGIN
         name := v_part[7];
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._parse_changed_cursor(text) FROM PUBLIC;
 
 -- Returns microseconds since the epoch, or 0 for earlier times.
 CREATE OR REPLACE FUNCTION queen._micros(p_at timestamptz) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT (extract(epoch FROM greatest(queen._clamp_time(p_at), 'epoch'::timestamptz)) * 1000000)::bigint
 $$;
-REVOKE ALL ON FUNCTION queen._micros(timestamptz) FROM PUBLIC;

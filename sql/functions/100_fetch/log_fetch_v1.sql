@@ -19,4 +19,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_fetch_v1(text[], text[], bigint[], integer[], uuid) IS
 'Like log_fetch_v2, without the headers.';
-REVOKE ALL ON FUNCTION queen.log_fetch_v1(text[], text[], bigint[], integer[], uuid) FROM PUBLIC;

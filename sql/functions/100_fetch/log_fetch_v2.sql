@@ -107,7 +107,6 @@ COMMENT ON FUNCTION queen.log_fetch_v2(text[], text[], bigint[], integer[], uuid
 'Reads messages from given offsets in several partitions, without taking a lease or moving a cursor. The first row '
 'for each entry has the bounds of its log. A NULL partition means Default, and is an error if the queue has '
 'spreadPartitions or numberedPartitions. From psql, read_v2 is more convenient.';
-REVOKE ALL ON FUNCTION queen.log_fetch_v2(text[], text[], bigint[], integer[], uuid) FROM PUBLIC;
 
 -- Builds the first row of an entry: the log bounds and the error, if any.
 CREATE OR REPLACE FUNCTION queen._fetch_bounds(
@@ -135,7 +134,6 @@ BEGIN
     r_out.payloads := '{}'::text[];
     RETURN r_out;
 END $$;
-REVOKE ALL ON FUNCTION queen._fetch_bounds(integer, boolean, bigint, bigint, bigint) FROM PUBLIC;
 
 /*
  * Validates the arguments of log_fetch_v2.
@@ -173,4 +171,3 @@ BEGIN
         PERFORM queen._raise('QN400', 'offset must be 0 or more', 'offset');
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_fetch(text[], text[], bigint[], integer[]) FROM PUBLIC;

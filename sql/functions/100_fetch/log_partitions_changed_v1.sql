@@ -111,7 +111,6 @@ END $$;
 COMMENT ON FUNCTION queen.log_partitions_changed_v1(text[], timestamptz[], text[], integer[], uuid) IS
 'Returns a page of partitions for each queue: all in name order, or those written since a given time. The first row '
 'has the safe time, before which the result is complete. Pass it in p_sinces on the next poll.';
-REVOKE ALL ON FUNCTION queen.log_partitions_changed_v1(text[], timestamptz[], text[], integer[], uuid) FROM PUBLIC;
 
 /*
  * Validates the arguments of log_partitions_changed_v1.
@@ -146,4 +145,3 @@ BEGIN
         END IF;
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_changed(text[], timestamptz[], text[], integer[]) FROM PUBLIC;

@@ -44,4 +44,3 @@ COMMENT ON FUNCTION queen.partitions_changed_v1(text, timestamptz, text, integer
 'Returns a page of a queue''s partitions: all in name order, or those written since p_since. Pass next as p_after for '
 'the following page, and safe_time as p_since on the next poll. If no partition matches, one row with a null name '
 'carries the safe time.';
-REVOKE ALL ON FUNCTION queen.partitions_changed_v1(text, timestamptz, text, integer) FROM PUBLIC;

@@ -65,4 +65,3 @@ BEGIN
         END;
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._safe_time(timestamptz) FROM PUBLIC;

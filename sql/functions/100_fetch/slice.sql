@@ -34,4 +34,3 @@ BEGIN
     END IF;
     RETURN r_slice;
 END $$;
-REVOKE ALL ON FUNCTION queen._slice(queen.log_segments, bigint, integer) FROM PUBLIC;

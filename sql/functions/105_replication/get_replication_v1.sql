@@ -51,7 +51,6 @@ END $$;
 COMMENT ON FUNCTION queen.get_replication_v1() IS
 'Returns the replication mode, the timeline, the standbys and their lag, and the commits that wait for a standby. The '
 'owner of the functions needs pg_read_all_stats for complete figures.';
-REVOKE ALL ON FUNCTION queen.get_replication_v1() FROM PUBLIC;
 
 -- Returns how many standbys a value of synchronous_standby_names makes a commit wait for.
 CREATE OR REPLACE FUNCTION queen._required_standbys(p_names text) RETURNS integer
@@ -59,4 +58,3 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN p_names = '' THEN 0
         ELSE coalesce(substring(lower(p_names) FROM E'^\\s*(?:first\\s|any\\s)?\\s*(\\d+)\\s*\\(')::integer, 1) END
 $$;
-REVOKE ALL ON FUNCTION queen._required_standbys(text) FROM PUBLIC;

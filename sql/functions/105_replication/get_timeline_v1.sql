@@ -18,4 +18,3 @@ END $$;
 COMMENT ON FUNCTION queen.get_timeline_v1() IS
 'Returns the PostgreSQL timeline, which rises with each failover. Call it after reading messages: if it has changed, '
 'offsets may have been reused. Returns 0 if it is unknown, as on a standby that is not connected to a primary.';
-REVOKE ALL ON FUNCTION queen.get_timeline_v1() FROM PUBLIC;

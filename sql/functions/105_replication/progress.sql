@@ -6,7 +6,6 @@ BEGIN
 EXCEPTION WHEN insufficient_privilege OR feature_not_supported OR object_not_in_prerequisite_state THEN
     RETURN NULL;
 END $$;
-REVOKE ALL ON FUNCTION queen._flushed_lsn() FROM PUBLIC;
 
 -- Returns how far p_required synchronous standbys have confirmed the WAL at this session's synchronous_commit level,
 -- and how long the last confirmation took. Both are NULL without pg_read_all_stats.
@@ -20,7 +19,6 @@ LANGUAGE sql VOLATILE AS $$
     ORDER BY l.lsn DESC NULLS LAST
     OFFSET p_required - 1 LIMIT 1
 $$;
-REVOKE ALL ON FUNCTION queen._confirmed_wal(integer) FROM PUBLIC;
 
 /*
  * Reports whether the standbys keep the commit of an old transaction waiting. PostgreSQL does not record when a wait
@@ -50,7 +48,6 @@ BEGIN
 EXCEPTION WHEN insufficient_privilege THEN
     RETURN true;
 END $$;
-REVOKE ALL ON FUNCTION queen._standbys_are_stalled(integer, timestamptz) FROM PUBLIC;
 
 /*
  * Returns the lag of this standby. seconds is 0 if it has replayed all that its primary has announced, and otherwise
@@ -81,4 +78,3 @@ BEGIN
 EXCEPTION WHEN insufficient_privilege OR feature_not_supported THEN
     RETURN; -- a managed service may withhold these functions
 END $$;
-REVOKE ALL ON FUNCTION queen._standby_lag() FROM PUBLIC;

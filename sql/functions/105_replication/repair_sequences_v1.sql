@@ -32,7 +32,6 @@ LANGUAGE sql VOLATILE AS $$
            'the next upgrade may be unable to record its migrations'
     FROM queen.schema_migrations m
 $$;
-REVOKE ALL ON FUNCTION queen._sequence_positions() FROM PUBLIC;
 
 /*
  * Advances each sequence to the safe_value of _sequence_positions. None moves back.
@@ -60,4 +59,3 @@ END $$;
 COMMENT ON FUNCTION queen.repair_sequences_v1() IS
 'Advances Regent''s sequences past every value that may have been used. Call it after the rows were copied without the '
 'sequences, as by logical replication, and before anything writes. It is safe to repeat.';
-REVOKE ALL ON FUNCTION queen.repair_sequences_v1() FROM PUBLIC;

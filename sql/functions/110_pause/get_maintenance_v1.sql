@@ -15,4 +15,3 @@ END $$;
 COMMENT ON FUNCTION queen.get_maintenance_v1() IS
 'Reports whether pushes and pops are paused. While paused, servers spool pushes to disk and return no messages for '
 'pops.';
-REVOKE ALL ON FUNCTION queen.get_maintenance_v1() FROM PUBLIC;

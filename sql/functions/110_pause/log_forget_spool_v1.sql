@@ -26,4 +26,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_forget_spool_v1(uuid, bigint[]) IS
 'Deletes the replay positions of a spool''s files, except the listed ones. A server calls it after removing a file '
 'from disk.';
-REVOKE ALL ON FUNCTION queen.log_forget_spool_v1(uuid, bigint[]) FROM PUBLIC;

@@ -73,5 +73,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_replay_spool_v1(uuid, bigint, bigint, bigint, text[], text[], integer[], text[], text[],
     text[], uuid, boolean[], text[], text[]) IS
 'Stores part of a server''s spool file exactly once, by recording the file position in the same transaction.';
-REVOKE ALL ON FUNCTION queen.log_replay_spool_v1(uuid, bigint, bigint, bigint, text[], text[], integer[], text[],
-    text[], text[], uuid, boolean[], text[], text[]) FROM PUBLIC;

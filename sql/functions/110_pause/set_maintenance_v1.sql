@@ -26,4 +26,3 @@ END $$;
 COMMENT ON FUNCTION queen.set_maintenance_v1(boolean, boolean) IS
 'Pauses or resumes pushes and pops on all servers; a null argument leaves its flag unchanged. Returns both flags. '
 'Servers spool pushes to disk while paused. Pushes and pops made directly in SQL are not affected.';
-REVOKE ALL ON FUNCTION queen.set_maintenance_v1(boolean, boolean) FROM PUBLIC;

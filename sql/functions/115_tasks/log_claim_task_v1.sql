@@ -44,4 +44,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_claim_task_v1(text, text, boolean, boolean) IS
 'Tries to claim a maintenance task. Returns a row with a fencing token to the one caller that may run it now, and no '
 'row to others.';
-REVOKE ALL ON FUNCTION queen.log_claim_task_v1(text, text, boolean, boolean) FROM PUBLIC;

@@ -31,4 +31,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_register_task_v1(text, bigint, boolean) IS
 'Registers a maintenance task or changes its period, in milliseconds. A shorter period also brings the next run '
 'forward. With p_keep, an existing task is left unchanged.';
-REVOKE ALL ON FUNCTION queen.log_register_task_v1(text, bigint, boolean) FROM PUBLIC;

@@ -32,4 +32,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_release_task_v1(text, bigint, boolean) IS
 'Releases a task claim, or returns false if the claim is no longer held. After a success the task is due one period '
 'later; after a failure it remains due.';
-REVOKE ALL ON FUNCTION queen.log_release_task_v1(text, bigint, boolean) FROM PUBLIC;

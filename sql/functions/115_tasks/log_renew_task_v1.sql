@@ -23,4 +23,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_renew_task_v1(text, bigint, boolean) IS
 'Extends a task claim, or returns false if the claim was lost or the task was paused.';
-REVOKE ALL ON FUNCTION queen.log_renew_task_v1(text, bigint, boolean) FROM PUBLIC;

@@ -8,7 +8,6 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN p_renews THEN greatest(least(p_period_ms, 1200000) * 3 / 2, 3000)
                 ELSE greatest(least(p_period_ms, 900000) * 2, 60000) END::bigint
 $$;
-REVOKE ALL ON FUNCTION queen._task_lease_ms(bigint, boolean) FROM PUBLIC;
 
 /*
  * Returns false if another session has stopped the task by holding its advisory lock.
@@ -22,11 +21,9 @@ DECLARE
 BEGIN
     RETURN v_lock IS NULL OR pg_try_advisory_xact_lock_shared(v_lock);
 END $$;
-REVOKE ALL ON FUNCTION queen._task_is_free(text) FROM PUBLIC;
 
 -- Returns a period as an interval, capped at a year so that no stored value can overflow a timestamp.
 CREATE OR REPLACE FUNCTION queen._task_period(p_period_ms bigint) RETURNS interval
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT least(p_period_ms, 31536000000) * interval '1 ms'
 $$;
-REVOKE ALL ON FUNCTION queen._task_period(bigint) FROM PUBLIC;

@@ -25,4 +25,3 @@ BEGIN
         WHERE x.created_at >= p_before OR x.n > p_max_rows
         ORDER BY x.base_offset LIMIT 1), p_head + 1);
 END $$;
-REVOKE ALL ON FUNCTION queen._age_boundary(uuid, bigint, bigint, timestamptz, integer) FROM PUBLIC;

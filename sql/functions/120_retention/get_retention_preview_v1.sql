@@ -95,7 +95,6 @@ END $$;
 COMMENT ON FUNCTION queen.get_retention_preview_v1(text, integer, integer, uuid) IS
 'Reports what the next retention run would delete from a queue, by rule, without deleting anything. complete is false '
 'if p_max_partitions, or p_max_rows segments in one partition, was not enough to examine everything.';
-REVOKE ALL ON FUNCTION queen.get_retention_preview_v1(text, integer, integer, uuid) FROM PUBLIC;
 
 /*
  * Returns the ranges that retention would delete from one partition: first by the retention rules, then by
@@ -135,4 +134,3 @@ BEGIN
         END IF;
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._preview_cuts(uuid, queen.retention_cutoff_row, integer) FROM PUBLIC;

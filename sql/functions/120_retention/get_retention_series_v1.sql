@@ -84,7 +84,6 @@ END $$;
 COMMENT ON FUNCTION queen.get_retention_series_v1(timestamptz, timestamptz, text, text, uuid) IS
 'Returns the number of messages deleted by each retention rule over time. It can be limited to one queue, or grouped '
 'by namespace, task or queue.';
-REVOKE ALL ON FUNCTION queen.get_retention_series_v1(timestamptz, timestamptz, text, text, uuid) FROM PUBLIC;
 
 -- Builds the totals of one rule.
 CREATE OR REPLACE FUNCTION queen._rule_sums(
@@ -96,7 +95,6 @@ CREATE OR REPLACE FUNCTION queen._rule_sums(
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT jsonb_build_object('messages', p_messages, 'unread', p_unread, 'bytes', p_bytes, 'rows', p_rows)
 $$;
-REVOKE ALL ON FUNCTION queen._rule_sums(numeric, numeric, numeric, numeric) FROM PUBLIC;
 
 -- Builds the five totals of the response and the totals per rule from {by_rule, n}. Copies bucket, key and queues if
 -- present.
@@ -113,4 +111,3 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
             'eventCount', coalesce((nullif(p_sums -> 'n', 'null'))::bigint, 0),
             'rules', coalesce(nullif(p_sums -> 'by_rule', 'null'), '{}'))
 $$;
-REVOKE ALL ON FUNCTION queen._retention_sums(jsonb) FROM PUBLIC;

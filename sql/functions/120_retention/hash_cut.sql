@@ -39,4 +39,3 @@ BEGIN
     WHERE t.partition_id = p_partition_id AND t.base_offset >= boundary
     ORDER BY t.base_offset LIMIT 1;
 END $$;
-REVOKE ALL ON FUNCTION queen._hash_cut(uuid, bigint, timestamptz, integer) FROM PUBLIC;

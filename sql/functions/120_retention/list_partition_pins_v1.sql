@@ -52,4 +52,3 @@ $$;
 COMMENT ON FUNCTION queen.list_partition_pins_v1(text, uuid) IS
 'Returns the rows of partition_pins, optionally for one queue. They show which group prevents a partition''s messages '
 'from counting as consumed.';
-REVOKE ALL ON FUNCTION queen.list_partition_pins_v1(text, uuid) FROM PUBLIC;

@@ -84,7 +84,6 @@ END $$;
 COMMENT ON FUNCTION queen.log_cleanup_partitions_step_v1(integer, integer, timestamptz, boolean) IS
 'Deletes empty partitions that have been unused for the given number of days. Processes one batch and returns its '
 'size; repeat until done is true. With p_resume, it continues after the partitions that the previous call examined.';
-REVOKE ALL ON FUNCTION queen.log_cleanup_partitions_step_v1(integer, integer, timestamptz, boolean) FROM PUBLIC;
 
 /*
  * Returns the next p_max_rows empty partitions that were last written before p_before, and stores the position.
@@ -112,7 +111,6 @@ BEGIN
         v_ids[p_max_rows]);
     RETURN coalesce(v_ids, '{}');
 END $$;
-REVOKE ALL ON FUNCTION queen._take_empty_partitions(timestamptz, integer) FROM PUBLIC;
 
 /*
  * Reports whether a partition is empty and unused since p_before; traces do not count. Returns false for a deleted
@@ -142,4 +140,3 @@ BEGIN
               AND ((c.batch_end IS NOT NULL AND coalesce(c.lease_expires_at > p_now, true))
                    OR c.created_at >= p_before OR c.lease_acquired_at >= p_before OR c.lease_expires_at >= p_before));
 END $$;
-REVOKE ALL ON FUNCTION queen._is_abandoned(uuid, timestamptz, timestamptz) FROM PUBLIC;

@@ -31,4 +31,3 @@ COMMENT ON FUNCTION queen.log_evict_max_wait_step_v1(uuid, timestamptz, integer)
 'Enforces maxWaitTimeSeconds on one partition by deleting a batch of segments older than the cutoff. Unread and '
 'leased messages are deleted too, for all groups, with no dead letter or notification. Returns what was removed; '
 'repeat until done is true.';
-REVOKE ALL ON FUNCTION queen.log_evict_max_wait_step_v1(uuid, timestamptz, integer) FROM PUBLIC;

@@ -46,4 +46,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_forget_groups_step_v1(integer) IS
 'Deletes the group activity records of removed queues, and superseded records older than an hour. Processes one batch '
 'and returns its size; repeat until done is true.';
-REVOKE ALL ON FUNCTION queen.log_forget_groups_step_v1(integer) FROM PUBLIC;

@@ -65,4 +65,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_purge_hashes_step_v1(uuid, timestamptz, integer) IS
 'Removes a batch of old transaction ids from a partition''s deduplication index. They are no longer detected as '
 'duplicates. In the result, segments counts index rows and frames counts ids. Repeat until done is true.';
-REVOKE ALL ON FUNCTION queen.log_purge_hashes_step_v1(uuid, timestamptz, integer) FROM PUBLIC;

@@ -59,4 +59,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_purge_many_hashes_step_v1(uuid[], timestamptz[]) IS
 'Removes the deduplication entries older than p_before from each partition that has only a few. Returns the number of '
 'index rows removed from each. Where it is 0, call log_purge_hashes_step_v1.';
-REVOKE ALL ON FUNCTION queen.log_purge_many_hashes_step_v1(uuid[], timestamptz[]) FROM PUBLIC;

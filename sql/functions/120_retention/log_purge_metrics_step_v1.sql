@@ -56,4 +56,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_purge_metrics_step_v1(integer, integer, timestamptz) IS
 'Deletes metrics and retention history older than the given number of days. Processes one batch and returns its size; '
 'repeat until done is true.';
-REVOKE ALL ON FUNCTION queen.log_purge_metrics_step_v1(integer, integer, timestamptz) FROM PUBLIC;

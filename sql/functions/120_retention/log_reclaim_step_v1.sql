@@ -43,4 +43,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_reclaim_step_v1(integer) IS
 'Removes the rows of deleted queues. Processes one batch and returns its size; repeat until done is true.';
-REVOKE ALL ON FUNCTION queen.log_reclaim_step_v1(integer) FROM PUBLIC;

@@ -55,7 +55,6 @@ END $$;
 COMMENT ON FUNCTION queen.log_retention_cutoffs_v1(uuid[], timestamptz) IS
 'Returns the current retention cutoffs, size limits and idle groups of each queue. p_queue_ids restricts the result. '
 'All cutoffs are relative to the same instant; null means that a rule is disabled.';
-REVOKE ALL ON FUNCTION queen.log_retention_cutoffs_v1(uuid[], timestamptz) FROM PUBLIC;
 
 /*
  * Returns the groups of a queue that have been inactive since p_before, hold no active lease, and have no controls.
@@ -81,4 +80,3 @@ LANGUAGE sql STABLE AS $$
         JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = g.consumer_group
         WHERE p.queue_id = p_queue_id AND c.worker_id IS NOT NULL AND c.lease_expires_at > p_now)
 $$;
-REVOKE ALL ON FUNCTION queen._idle_groups(uuid, timestamptz, timestamptz) FROM PUBLIC;

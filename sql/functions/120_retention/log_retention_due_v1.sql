@@ -146,4 +146,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_retention_due_v1(integer, uuid[], timestamptz, timestamptz, boolean) IS
 'Returns the partitions that are due for retention, oldest first, with the rules of their queues. With p_resume, it '
 'continues the search of the previous such call and skips what has not changed, so one call may not find them all.';
-REVOKE ALL ON FUNCTION queen.log_retention_due_v1(integer, uuid[], timestamptz, timestamptz, boolean) FROM PUBLIC;

@@ -43,5 +43,3 @@ COMMENT ON FUNCTION queen.log_retention_step_v1(uuid, timestamptz, timestamptz, 
 'p_age_before applies to all messages. p_completed_before applies to messages consumed by every group, ignoring '
 'groups in p_idle_groups that have been inactive since p_idle_before. p_max_bytes and p_max_messages delete segments '
 'until the rest fits, but never the newest. Returns what was removed; repeat until done is true.';
-REVOKE ALL ON FUNCTION queen.log_retention_step_v1(uuid, timestamptz, timestamptz, bigint, bigint, text[], timestamptz,
-    integer) FROM PUBLIC;

@@ -40,4 +40,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_touch_groups_v1(text[], text[], text[], text[], uuid[]) IS
 'Marks consumer groups as active on queues, selected by name, or by namespace and task if the name is null. A server '
 'calls it every minute for its waiting pops.';
-REVOKE ALL ON FUNCTION queen.log_touch_groups_v1(text[], text[], text[], text[], uuid[]) FROM PUBLIC;

@@ -57,7 +57,6 @@ END $$;
 COMMENT ON FUNCTION queen.log_walk_watermarks_step_v1(uuid, integer) IS
 'Checks and repairs the recorded times of the oldest message and deduplication entry for a batch of partitions. Pass '
 'last_id as p_after until done is true.';
-REVOKE ALL ON FUNCTION queen.log_walk_watermarks_step_v1(uuid, integer) FROM PUBLIC;
 
 -- Returns the timestamps of the first visible segment and hash row, each NULL if there is none. The function is
 -- inlined.
@@ -73,7 +72,6 @@ LANGUAGE sql STABLE AS $$
         (SELECT t.created_at FROM queen.log_txns t
          WHERE t.partition_id = p_partition_id AND t.base_offset >= p_txns_start ORDER BY t.base_offset LIMIT 1)
 $$;
-REVOKE ALL ON FUNCTION queen._oldest_times(uuid, bigint, bigint) FROM PUBLIC;
 
 -- Rechecks and updates the timestamps under the lock. A locked partition is left for the next scan.
 CREATE OR REPLACE FUNCTION queen._repair_watermarks(p_partition_id uuid) RETURNS integer
@@ -94,4 +92,3 @@ BEGIN
     GET DIAGNOSTICS v_rows = ROW_COUNT;
     RETURN v_rows;
 END $$;
-REVOKE ALL ON FUNCTION queen._repair_watermarks(uuid) FROM PUBLIC;

@@ -27,4 +27,3 @@ LANGUAGE sql STABLE AS $$
     ) c
     WHERE s.partition_id = p_partition_id AND s.base_offset >= p_from AND s.base_offset < p_to
 $$;
-REVOKE ALL ON FUNCTION queen._measure_cut(uuid, text, bigint, bigint) FROM PUBLIC;

@@ -63,4 +63,3 @@ BEGIN
     DELETE FROM queen.log_partitions p WHERE p.id = p_partition_id;
     RETURN p_max - v_left + 1;
 END $$;
-REVOKE ALL ON FUNCTION queen._reclaim_partition(uuid, integer) FROM PUBLIC;

@@ -54,4 +54,3 @@ BEGIN
     DELETE FROM queen.queues q WHERE q.id = p_queue_id;
     RETURN v_done + 1;
 END $$;
-REVOKE ALL ON FUNCTION queen._reclaim_queue(uuid, integer) FROM PUBLIC;

@@ -47,7 +47,6 @@ BEGIN
     WHERE p.id = p_partition_id AND g.segments > 0;
     RETURN cardinality(v_bases);
 END $$;
-REVOKE ALL ON FUNCTION queen._reclaim_segments(uuid, integer) FROM PUBLIC;
 
 /*
  * Deletes the oldest hash rows of a deleted queue's partition and advances txns_start.
@@ -77,4 +76,3 @@ BEGIN
     END IF;
     RETURN v_rows;
 END $$;
-REVOKE ALL ON FUNCTION queen._reclaim_txns(uuid, integer) FROM PUBLIC;

@@ -78,5 +78,3 @@ BEGIN
         RETURN NEXT r_out;
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._retention_cut(uuid, timestamptz, timestamptz, bigint, bigint, text[], timestamptz,
-    integer, text, boolean) FROM PUBLIC;

@@ -63,8 +63,6 @@ BEGIN
     r_out.done := r_out.segments = 0 AND r_out.reclaimed < v_rows;
     RETURN r_out;
 END $$;
-REVOKE ALL ON FUNCTION queen._retention_step(uuid, timestamptz, timestamptz, bigint, bigint, text[], timestamptz,
-    integer, text) FROM PUBLIC;
 
 CREATE OR REPLACE FUNCTION queen._record_cut(p_queue_id uuid, p_partition_id uuid, r_cut queen.retention_cut_row)
 RETURNS void
@@ -76,7 +74,6 @@ BEGIN
         r_cut.bytes, r_cut.segments, r_cut.first_offset, r_cut.boundary - 1
     FROM queen.queues q WHERE q.id = p_queue_id;
 END $$;
-REVOKE ALL ON FUNCTION queen._record_cut(uuid, uuid, queen.retention_cut_row) FROM PUBLIC;
 
 -- Hides the segments below p_boundary in a partition that the caller has locked, and returns the new log start.
 CREATE OR REPLACE FUNCTION queen._apply_cut(p_partition_id uuid, p_boundary bigint) RETURNS bigint
@@ -87,4 +84,3 @@ BEGIN
     PERFORM queen._schedule_pruning(p_partition_id);
     RETURN p_boundary;
 END $$;
-REVOKE ALL ON FUNCTION queen._apply_cut(uuid, bigint) FROM PUBLIC;

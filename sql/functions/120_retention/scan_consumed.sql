@@ -84,7 +84,6 @@ BEGIN
             p_return_to => CASE WHEN v_stopped_at IS NOT NULL THEN v_return_to END);
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._scan_consumed(queen.retention_cutoff_row[], integer, timestamptz) FROM PUBLIC;
 
 /*
  * Returns the queues in which _scan_consumed has partitions to read, each with its range of oldest_live_at. A deleted
@@ -129,4 +128,3 @@ LANGUAGE sql STABLE AS $$
         ORDER BY p.oldest_live_at
         LIMIT 1))
 $$;
-REVOKE ALL ON FUNCTION queen._consumed_scans(queen.retention_cutoff_row[], timestamptz) FROM PUBLIC;

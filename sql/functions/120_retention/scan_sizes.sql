@@ -46,7 +46,6 @@ BEGIN
         END IF;
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._scan_sizes(queen.retention_cutoff_row[], timestamptz) FROM PUBLIC;
 
 /*
  * Returns a queue's partitions that exceed a size limit, among those last written from p_from to before p_before. A
@@ -84,4 +83,3 @@ BEGIN
       AND (h.head_offset - h.log_start + 1 - h.removed_frames > nullif(p_max_messages, 0)
            OR h.head_cum - f.before - h.removed_bytes > nullif(p_max_bytes, 0));
 END $$;
-REVOKE ALL ON FUNCTION queen._over_size(uuid, bigint, bigint, timestamptz, timestamptz) FROM PUBLIC;

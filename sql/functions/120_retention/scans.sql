@@ -12,7 +12,6 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     RETURN (queen._safe_time('epoch')).safe_time - interval '2 seconds';
 END $$;
-REVOKE ALL ON FUNCTION queen._change_horizon() FROM PUBLIC;
 
 -- Returns the stored position of a task on a queue, or on all queues if p_queue_id is NULL. A position that was reached
 -- with other settings does not apply, and scanned_to is then -infinity. The function is inlined and returns one row.
@@ -28,7 +27,6 @@ LANGUAGE sql STABLE AS $$
     LEFT JOIN queen.maintenance_scans s ON s.task = p_task AND s.settings = p_settings
         AND s.queue_id = coalesce(p_queue_id, '00000000-0000-0000-0000-000000000000')
 $$;
-REVOKE ALL ON FUNCTION queen._task_position(text, uuid, text) FROM PUBLIC;
 
 /*
  * Stores the position of a task on a queue, or on all queues if p_queue_id is NULL.
@@ -53,8 +51,6 @@ BEGIN
     SET settings = EXCLUDED.settings, scanned_to = EXCLUDED.scanned_to, scanned_id = EXCLUDED.scanned_id,
         started_at = EXCLUDED.started_at, return_to = EXCLUDED.return_to;
 END $$;
-REVOKE ALL ON FUNCTION queen._store_task_position(text, uuid, text, timestamptz, uuid, timestamptz, timestamptz)
-    FROM PUBLIC;
 
 /*
  * Returns the time from which a task must look for changes, and stores the time for its next call. Returns -infinity
@@ -73,7 +69,6 @@ BEGIN
     PERFORM queen._store_task_position(p_task, NULL, '', v_horizon, p_started_at => clock_timestamp());
     RETURN CASE WHEN r_previous.started_at <= clock_timestamp() THEN r_previous.scanned_to ELSE '-infinity' END;
 END $$;
-REVOKE ALL ON FUNCTION queen._take_changes_since(text) FROM PUBLIC;
 
 -- Returns true if a partition of the queue was written at or after p_since, and otherwise no row. The order makes the
 -- planner use the index. The function is inlined.
@@ -84,7 +79,6 @@ LANGUAGE sql STABLE AS $$
     ORDER BY p.last_write_at
     LIMIT 1
 $$;
-REVOKE ALL ON FUNCTION queen._written_since(uuid, timestamptz) FROM PUBLIC;
 
 -- Returns the end of the range of last_write_at from p_from on that holds 100,000 partitions of a queue, rounded up to
 -- a whole second, or infinity if there are fewer.
@@ -97,4 +91,3 @@ BEGIN
         ORDER BY p.last_write_at
         OFFSET 100000 LIMIT 1), 'infinity');
 END $$;
-REVOKE ALL ON FUNCTION queen._written_range_end(uuid, timestamptz) FROM PUBLIC;

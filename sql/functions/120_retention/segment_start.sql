@@ -13,4 +13,3 @@ LANGUAGE sql STABLE AS $$
         ORDER BY s.base_offset DESC LIMIT 1
     ) l ON true
 $$;
-REVOKE ALL ON FUNCTION queen._segment_start(uuid, bigint, bigint) FROM PUBLIC;

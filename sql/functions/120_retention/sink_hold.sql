@@ -21,14 +21,12 @@ BEGIN
     END IF;
     RETURN 's3:' || p_sink || ':' || v_name || ':' || p_kind;
 END $$;
-REVOKE ALL ON FUNCTION queen._sink_key(text, text, text) FROM PUBLIC;
 
 -- Returns a JSON integer of up to 16 digits, or NULL for any other value.
 CREATE OR REPLACE FUNCTION queen._sink_number(p_value jsonb) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN p_value::text COLLATE "C" ~ E'^\\d{1,16}$' THEN p_value::text::bigint END
 $$;
-REVOKE ALL ON FUNCTION queen._sink_number(jsonb) FROM PUBLIC;
 
 -- Returns the time given as RFC 3339 text or as microseconds since the epoch, or NULL for any other value.
 CREATE OR REPLACE FUNCTION queen._sink_time(p_value jsonb) RETURNS timestamptz
@@ -44,7 +42,6 @@ BEGIN
 EXCEPTION WHEN data_exception THEN
     RETURN NULL;
 END $$;
-REVOKE ALL ON FUNCTION queen._sink_time(jsonb) FROM PUBLIC;
 
 /*
  * Returns the time from which a queue's messages are kept for its sink, or no row without retentionSinkHold. That is
@@ -70,4 +67,3 @@ LANGUAGE sql STABLE AS $$
         OFFSET 0
     ) p (before)
 $$;
-REVOKE ALL ON FUNCTION queen._sink_hold(queen.queues, timestamptz) FROM PUBLIC;

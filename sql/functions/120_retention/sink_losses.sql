@@ -3,7 +3,6 @@ CREATE OR REPLACE FUNCTION queen._sink_tenant() RETURNS uuid
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT '00000000-0000-0000-0000-000000000001'::uuid
 $$;
-REVOKE ALL ON FUNCTION queen._sink_tenant() FROM PUBLIC;
 
 /*
  * Records the messages below p_new_start that a sink has not committed. Call it before moving the log start. The
@@ -40,4 +39,3 @@ BEGIN
         SET last_offset = EXCLUDED.last_offset, last_at = EXCLUDED.last_at, records = l.records + EXCLUDED.records;
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._record_sink_losses(uuid, bigint) FROM PUBLIC;

@@ -44,4 +44,3 @@ LANGUAGE sql STABLE AS $$
                 THEN 'retention_bytes' ELSE 'retention_messages' END
     FROM each e
 $$;
-REVOKE ALL ON FUNCTION queen._size_boundary(uuid, bigint, bigint, bigint, bigint, bigint, integer) FROM PUBLIC;

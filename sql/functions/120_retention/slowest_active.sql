@@ -41,4 +41,3 @@ BEGIN
         SELECT coalesce(min(g.committed) FILTER (WHERE g.consumer_group <> ALL (v_idle)), min(g.committed))
         FROM queen._group_positions(p_partition_id, p_queue_id) g);
 END $$;
-REVOKE ALL ON FUNCTION queen._slowest_active(uuid, uuid, text[], timestamptz, boolean) FROM PUBLIC;

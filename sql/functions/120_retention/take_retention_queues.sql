@@ -19,4 +19,3 @@ BEGIN
         CASE WHEN cardinality(v_ids) > 1000 THEN v_ids[1000] END);
     RETURN v_ids[:1000];
 END $$;
-REVOKE ALL ON FUNCTION queen._take_retention_queues() FROM PUBLIC;

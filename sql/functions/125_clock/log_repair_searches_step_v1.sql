@@ -67,7 +67,6 @@ END $$;
 COMMENT ON FUNCTION queen.log_repair_searches_step_v1(integer) IS
 'Checks the next batch of partitions for pending messages that the pops of a group would not find, and repairs that. '
 'Returns the number of repaired groups. Call it periodically; done is always true.';
-REVOKE ALL ON FUNCTION queen.log_repair_searches_step_v1(integer) FROM PUBLIC;
 
 /*
  * Returns those of the given partitions in which a group has pending messages that its search does not visit, because
@@ -87,7 +86,6 @@ LANGUAGE sql STABLE AS $$
         SELECT o.head_offset > coalesce(o.committed, -1) FROM queen._group_partitions(w.consumer_group) o
         WHERE o.id = p.id) END
 $$;
-REVOKE ALL ON FUNCTION queen._hidden_partitions(uuid[]) FROM PUBLIC;
 
 /*
  * Deletes a group's scan watermark, and tells the servers to list its partitions again. Returns false if the watermark
@@ -111,4 +109,3 @@ BEGIN
     PERFORM queen._record_queue_changes(ARRAY[p_queue_id]);
     RETURN true;
 END $$;
-REVOKE ALL ON FUNCTION queen._reset_watermark(uuid, text) FROM PUBLIC;

@@ -52,7 +52,6 @@ COMMENT ON FUNCTION queen.repair_clock_v1() IS
 'Moves timestamps that lie in the future to the present, after the clock was ahead and has been corrected. Messages '
 'keep their ids and order. Pushes and pops wait while it runs. If repaired is false, the sink in waitingFor must finish '
 'a window first; call it again.';
-REVOKE ALL ON FUNCTION queen.repair_clock_v1() FROM PUBLIC;
 
 /*
  * Waits for the transactions that write messages or may have read a time from the future, and keeps out new ones. Such
@@ -80,4 +79,3 @@ BEGIN
     END LOOP;
     PERFORM queen._raise('55P03', 'open transactions or a dump keep the clock from being repaired; retry when they end');
 END $$;
-REVOKE ALL ON FUNCTION queen._stop_writers() FROM PUBLIC;

@@ -46,7 +46,6 @@ BEGIN
         SELECT DISTINCT p.queue_id FROM queen.log_partitions p WHERE p.id = ANY (v_ids)));
     RETURN v_segments;
 END $$;
-REVOKE ALL ON FUNCTION queen._repair_message_times(timestamptz) FROM PUBLIC;
 
 -- Returns the visible segments of the given partitions that are stamped after p_now, with the rank of each timestamp. A
 -- sink follows a queue's name, so a deleted queue and its successor are ranked together.
@@ -66,7 +65,6 @@ LANGUAGE sql STABLE AS $$
     ) s
     WHERE h.id = ANY (p_partition_ids)
 $$;
-REVOKE ALL ON FUNCTION queen._future_segments(uuid[], timestamptz) FROM PUBLIC;
 
 /*
  * Moves each sink's pointer that lies in the future to just after the new timestamp of the last segment before it. Call
@@ -109,4 +107,3 @@ BEGIN
     WHERE greatest(a.archived_until, a.planned_end, a.registered_at) > p_now;
     UPDATE queen.sink_losses l SET first_at = least(l.first_at, p_now), last_at = p_now WHERE l.last_at > p_now;
 END $$;
-REVOKE ALL ON FUNCTION queen._repair_sink_pointers(uuid[], timestamptz) FROM PUBLIC;

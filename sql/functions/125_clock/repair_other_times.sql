@@ -14,7 +14,6 @@ BEGIN
        OR l.next_due_at > p_now + queen._task_period(l.period_ms) + interval '5 minutes'
        OR l.lease_until > p_now + queen._task_lease_ms(l.period_ms, false) * interval '1 ms';
 END $$;
-REVOKE ALL ON FUNCTION queen._repair_task_times(timestamptz) FROM PUBLIC;
 
 /*
  * Repairs scan watermarks, subscriptions, leases, back-offs and activity.
@@ -56,7 +55,6 @@ BEGIN
     UPDATE queen.former_subscriptions f SET expires_at = p_now + queen._return_period()
     WHERE f.expires_at > p_now + queen._return_period();
 END $$;
-REVOKE ALL ON FUNCTION queen._repair_group_times(timestamptz) FROM PUBLIC;
 
 -- Repairs queues, dead letters, keys and the positions of maintenance. Timers stay, because their time may have been
 -- given as an absolute one. So do counters that existed before, because an increment does not renew their expiry.
@@ -82,4 +80,3 @@ BEGIN
         SELECT x.ctid FROM queen.maintenance_scans x WHERE greatest(x.scanned_to, x.started_at) > p_now
         FOR UPDATE SKIP LOCKED));
 END $$;
-REVOKE ALL ON FUNCTION queen._repair_other_times(timestamptz) FROM PUBLIC;

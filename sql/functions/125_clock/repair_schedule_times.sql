@@ -25,4 +25,3 @@ BEGIN
         WHERE s.tenant_id = r.tenant_id AND s.queue = r.queue AND s.name = r.name;
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._repair_schedule_times(timestamptz) FROM PUBLIC;

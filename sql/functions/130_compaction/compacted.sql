@@ -142,5 +142,3 @@ BEGIN
     -- Skip corrupt segments.
     WHERE f.slots = s.frames AND f.whole = s.frames AND (s.offsets IS NULL OR cardinality(s.offsets) = s.frames);
 END $$;
-REVOKE ALL ON FUNCTION queen._compacted(queen.log_compaction, bigint, bigint, timestamptz, timestamptz, integer)
-    FROM PUBLIC;

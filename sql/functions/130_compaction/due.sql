@@ -11,7 +11,6 @@ LANGUAGE sql STABLE AS $$
     CROSS JOIN LATERAL (SELECT * FROM queen._task_position('compaction', q.id, o.settings) OFFSET 0) s
     WHERE q.cleanup_policy <> 'delete' AND q.deleted_at IS NULL
 $$;
-REVOKE ALL ON FUNCTION queen._compacted_queues() FROM PUBLIC;
 
 /*
  * Reports whether a partition has unindexed frames, obsolete frames or tombstones that are old enough to remove at
@@ -34,7 +33,6 @@ LANGUAGE sql STABLE AS $$
     LEFT JOIN queen.log_compaction c ON c.partition_id = p_partition_id
     WHERE h.id = p_partition_id
 $$;
-REVOKE ALL ON FUNCTION queen._compaction_due(uuid, integer, integer, timestamptz) FROM PUBLIC;
 
 /*
  * Makes a partition due for compaction if retention has left enough of its keys below the log start. Such keys are
@@ -57,4 +55,3 @@ BEGIN
         UPDATE queen.log_compaction c SET due_at = least(c.due_at, now()) WHERE c.partition_id = p_partition_id;
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._schedule_pruning(uuid) FROM PUBLIC;

@@ -59,7 +59,6 @@ END $$;
 COMMENT ON FUNCTION queen.get_latest_v1(text, text, text, uuid) IS
 'Returns the newest message of a key in a compacted queue, or no row if the key is missing or deleted. A message with '
 'a JSON null payload deletes its key. Encrypted payloads are returned as stored.';
-REVOKE ALL ON FUNCTION queen.get_latest_v1(text, text, text, uuid) FROM PUBLIC;
 
 -- Returns the segment with the newest message of a key in one partition. Its columns are NULL if there is none.
 CREATE OR REPLACE FUNCTION queen._latest_segment(p_partition_id uuid, p_key text) RETURNS queen.log_segments
@@ -85,4 +84,3 @@ BEGIN
     END IF;
     RETURN r_seg;
 END $$;
-REVOKE ALL ON FUNCTION queen._latest_segment(uuid, text) FROM PUBLIC;

@@ -107,7 +107,6 @@ BEGIN
     WHERE c.partition_id = p_partition_id;
     RETURN r_out;
 END $$;
-REVOKE ALL ON FUNCTION queen._index_keys(uuid, integer) FROM PUBLIC;
 
 /*
  * Returns a bitmap with one bit per offset of a segment, set for p_offsets, which must be within the segment.
@@ -130,7 +129,6 @@ BEGIN
     END LOOP;
     RETURN v_bits;
 END $$;
-REVOKE ALL ON FUNCTION queen._offset_bits(bigint[], bigint, bigint) FROM PUBLIC;
 
 /*
  * Takes a partition's compaction lock until the transaction ends. Returns false if another session holds it or is
@@ -154,7 +152,6 @@ BEGIN
     PERFORM FROM queen.log_compaction c WHERE c.partition_id = p_partition_id FOR UPDATE SKIP LOCKED;
     RETURN FOUND;
 END $$;
-REVOKE ALL ON FUNCTION queen._try_lock_compaction(uuid) FROM PUBLIC;
 
 /*
  * Reports whether a payload deletes its key. Only JSON null does; an empty string, an empty object, the string "null"
@@ -166,4 +163,3 @@ CREATE OR REPLACE FUNCTION queen._is_tombstone(p_payload text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT p_payload = 'null' OR octet_length(p_payload) BETWEEN 5 AND 64 AND btrim(p_payload, E' \t\n\r') = 'null'
 $$;
-REVOKE ALL ON FUNCTION queen._is_tombstone(text) FROM PUBLIC;

@@ -48,4 +48,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_advance_compaction_step_v1() IS
 'Records which partitions need no compaction, so that log_compact_due_v1 does not read them again. Returns the number '
 'of queues in which it advanced; repeat until done is true.';
-REVOKE ALL ON FUNCTION queen.log_advance_compaction_step_v1() FROM PUBLIC;

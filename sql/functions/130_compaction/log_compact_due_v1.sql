@@ -50,4 +50,3 @@ AS $$
 $$;
 COMMENT ON FUNCTION queen.log_compact_due_v1(integer, uuid, timestamptz) IS
 'Returns the partitions that are due for compaction, in id order. After a full page, pass its last id as p_after.';
-REVOKE ALL ON FUNCTION queen.log_compact_due_v1(integer, uuid, timestamptz) FROM PUBLIC;

@@ -67,7 +67,6 @@ COMMENT ON FUNCTION queen.log_compact_step_v1(uuid, integer, timestamptz) IS
 'Runs one bounded compaction step on a partition. Compaction keeps the newest message of each key, messages without a '
 'key and messages younger than minCompactionLagSeconds. It removes a key''s final tombstone after '
 'deleteRetentionSeconds. Returns the number of messages examined and kept; repeat until done is true.';
-REVOKE ALL ON FUNCTION queen.log_compact_step_v1(uuid, integer, timestamptz) FROM PUBLIC;
 
 /*
  * Schedules the next compaction of a partition for the time when its first obsolete frame or tombstone can be
@@ -107,4 +106,3 @@ BEGIN
     WHERE c.partition_id = p_partition_id;
     RETURN r_at.head_offset < r_at.keyed_to AND NOT r_at.stale;
 END $$;
-REVOKE ALL ON FUNCTION queen._schedule_compaction(uuid, integer, integer) FROM PUBLIC;

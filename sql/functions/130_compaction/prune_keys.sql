@@ -53,7 +53,6 @@ BEGIN
     r_out.frames_kept := 0;
     RETURN r_out;
 END $$;
-REVOKE ALL ON FUNCTION queen._prune_keys(uuid, integer) FROM PUBLIC;
 
 -- Reports whether keys should be pruned: a pass is in progress, or the log start has advanced by half the log's
 -- current length since the last pass.
@@ -66,4 +65,3 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT r_at.prune_after IS NOT NULL
         OR p_log_start > r_at.pruned_to AND (p_log_start - r_at.pruned_to) * 2 >= p_head + 1 - p_log_start
 $$;
-REVOKE ALL ON FUNCTION queen._has_stale_keys(queen.log_compaction, bigint, bigint) FROM PUBLIC;

@@ -43,4 +43,3 @@ BEGIN
           AND (v_first_kept IS NULL OR u.base_offset < v_first_kept OR u.buried IS NULL)
         ORDER BY u.base_offset);
 END $$;
-REVOKE ALL ON FUNCTION queen._rewritable(uuid, queen.compacted_segment[]) FROM PUBLIC;

@@ -90,7 +90,6 @@ BEGIN
     r_out.done := NOT r_new.more;
     RETURN r_out;
 END $$;
-REVOKE ALL ON FUNCTION queen._rewrite_segments(uuid, integer, integer, integer, timestamptz) FROM PUBLIC;
 
 /*
  * Returns the base offset of the newest segment, or NULL if there is none.
@@ -108,7 +107,6 @@ LANGUAGE sql STABLE AS $$
     ORDER BY s.base_offset DESC
     LIMIT 1
 $$;
-REVOKE ALL ON FUNCTION queen._newest_base(uuid, bigint) FROM PUBLIC;
 
 /*
  * Adds the removed frames and bytes to the partition's counters and to retention_history. Call it once per rewrite.
@@ -143,4 +141,3 @@ BEGIN
     JOIN queen.queues q ON q.id = p.queue_id
     WHERE p.id = p_partition_id;
 END $$;
-REVOKE ALL ON FUNCTION queen._account_removed(uuid, queen.compacted_segment[]) FROM PUBLIC;

@@ -27,7 +27,6 @@ BEGIN
         ) x
         WHERE x.id <> p_partition_id);
 END $$;
-REVOKE ALL ON FUNCTION queen._spread_siblings(uuid) FROM PUBLIC;
 
 /*
  * Returns the offsets of the expired tombstones in the given segments that must stay, because a sibling has an older
@@ -82,4 +81,3 @@ BEGIN
         GROUP BY x.key
         HAVING bool_or(x.at IS NULL));
 END $$;
-REVOKE ALL ON FUNCTION queen._needed_tombstones(uuid, bigint[], uuid[], timestamptz) FROM PUBLIC;

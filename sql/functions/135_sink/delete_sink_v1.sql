@@ -30,4 +30,3 @@ END $$;
 COMMENT ON FUNCTION queen.delete_sink_v1(text, text) IS
 'Deletes a sink''s progress on a queue and returns whether there was any. The archive is not changed. To archive the '
 'queue again, use a new prefix.';
-REVOKE ALL ON FUNCTION queen.delete_sink_v1(text, text) FROM PUBLIC;

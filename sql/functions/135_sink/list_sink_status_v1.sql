@@ -58,4 +58,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.list_sink_status_v1(uuid) IS
 'Returns the progress of each sink on each queue, as in sink_status.';
-REVOKE ALL ON FUNCTION queen.list_sink_status_v1(uuid) FROM PUBLIC;

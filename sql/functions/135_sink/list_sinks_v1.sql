@@ -12,4 +12,3 @@ AS $$
     FROM queen.list_sink_status_v1(p_tenant_id) s
 $$;
 COMMENT ON FUNCTION queen.list_sinks_v1(uuid) IS 'Returns the rows of sink_status as one JSON document.';
-REVOKE ALL ON FUNCTION queen.list_sinks_v1(uuid) FROM PUBLIC;

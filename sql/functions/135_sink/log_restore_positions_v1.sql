@@ -35,4 +35,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_restore_positions_v1(text, text[], boolean) IS
 'Returns the position of a restore in each of its sources. Rejects a new restore into a queue with messages, unless '
 'p_append is true.';
-REVOKE ALL ON FUNCTION queen.log_restore_positions_v1(text, text[], boolean) FROM PUBLIC;

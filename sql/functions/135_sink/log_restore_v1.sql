@@ -74,8 +74,6 @@ END $$;
 COMMENT ON FUNCTION queen.log_restore_v1(text, text, bigint, bigint, text[], integer[], text[], text[], text[], text[],
     text[], text[]) IS
 'Stores a batch of archived messages exactly once and returns the restore''s position in their source.';
-REVOKE ALL ON FUNCTION queen.log_restore_v1(text, text, bigint, bigint, text[], integer[], text[], text[], text[],
-    text[], text[], text[]) FROM PUBLIC;
 
 /*
  * Returns the partition number of each message that is restored into a numbered queue. The archived queue may have had
@@ -102,4 +100,3 @@ BEGIN
         CROSS JOIN LATERAL generate_series(g.last - g.size + 1, g.last) i
         ORDER BY i);
 END $$;
-REVOKE ALL ON FUNCTION queen._restored_numbers(queen.queues, text[], integer[], text[], text[]) FROM PUBLIC;

@@ -32,4 +32,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_sink_claim_v1(text, text, text, text) IS
 'Tries to claim a sink''s task for a queue. Returns a fencing token, or no row if the task is not due or is held by '
 'another server.';
-REVOKE ALL ON FUNCTION queen.log_sink_claim_v1(text, text, text, text) FROM PUBLIC;

@@ -46,4 +46,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_sink_commit_v1(text, text, bigint, bigint, bigint, bigint, bigint) IS
 'Commits a sink''s window after its object and manifest are stored. Repeating the call is harmless.';
-REVOKE ALL ON FUNCTION queen.log_sink_commit_v1(text, text, bigint, bigint, bigint, bigint, bigint) FROM PUBLIC;

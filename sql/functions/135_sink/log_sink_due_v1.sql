@@ -80,4 +80,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_sink_due_v1(text, text, text[], bigint) IS
 'Registers queues with a sink (all queues if p_queues is null) and returns those that are due.';
-REVOKE ALL ON FUNCTION queen.log_sink_due_v1(text, text, text[], bigint) FROM PUBLIC;

@@ -33,4 +33,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_sink_intent_v1(text, text, bigint, bigint, text, text, text, text) IS
 'Records the proposed window as a sink''s intent, with the keys of its object and manifest.';
-REVOKE ALL ON FUNCTION queen.log_sink_intent_v1(text, text, bigint, bigint, text, text, text, text) FROM PUBLIC;

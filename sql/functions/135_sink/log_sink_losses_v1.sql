@@ -33,4 +33,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_sink_losses_v1(text, text, bigint, bigint) IS
 'Returns the lost offset ranges that the manifest of a sink''s open window must list.';
-REVOKE ALL ON FUNCTION queen.log_sink_losses_v1(text, text, bigint, bigint) FROM PUBLIC;

@@ -69,7 +69,6 @@ END $$;
 COMMENT ON FUNCTION queen.log_sink_plan_v1(text, text, bigint, bigint, bigint, bigint) IS
 'Returns a sink''s next step on a queue: finish the open intent, open a window, or wait. Moves the pointer over time '
 'without messages.';
-REVOKE ALL ON FUNCTION queen.log_sink_plan_v1(text, text, bigint, bigint, bigint, bigint) FROM PUBLIC;
 
 /*
  * Returns the number and start of a queue's next window, with action resume if it has an intent and wait otherwise.
@@ -114,4 +113,3 @@ BEGIN
     END IF;
     RETURN r_out;
 END $$;
-REVOKE ALL ON FUNCTION queen._sink_position(text, text) FROM PUBLIC;

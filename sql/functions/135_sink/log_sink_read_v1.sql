@@ -19,4 +19,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_sink_read_v1(text, timestamptz, timestamptz, text, bigint, integer) IS
 'Like log_sink_read_v2, without the headers.';
-REVOKE ALL ON FUNCTION queen.log_sink_read_v1(text, timestamptz, timestamptz, text, bigint, integer) FROM PUBLIC;

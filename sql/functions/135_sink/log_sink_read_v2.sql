@@ -77,4 +77,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_sink_read_v2(text, timestamptz, timestamptz, text, bigint, integer) IS
 'Returns a page of the segments that a queue of the default tenant received in a time range, ordered by partition '
 'and offset.';
-REVOKE ALL ON FUNCTION queen.log_sink_read_v2(text, timestamptz, timestamptz, text, bigint, integer) FROM PUBLIC;

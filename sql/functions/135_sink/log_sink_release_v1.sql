@@ -31,4 +31,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_sink_release_v1(text, text, bigint, bigint, text, boolean) IS
 'Releases a sink''s task until p_wait_ms have passed and records the error, if any. Returns false if the claim is no '
 'longer held.';
-REVOKE ALL ON FUNCTION queen.log_sink_release_v1(text, text, bigint, bigint, text, boolean) FROM PUBLIC;

@@ -6,7 +6,6 @@ CREATE OR REPLACE FUNCTION queen._sink_task(
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT 'sink:' || p_sink || ':' || p_queue
 $$;
-REVOKE ALL ON FUNCTION queen._sink_task(text, text) FROM PUBLIC;
 
 -- Returns the key-value row of a sink's pointer (p_kind is committed) or intent, or NULL.
 CREATE OR REPLACE FUNCTION queen._sink_value(
@@ -22,7 +21,6 @@ BEGIN
         SELECT k FROM queen.kv k
         WHERE k.tenant_id = queen._sink_tenant() AND k.namespace = 'queen-s3' AND k.key = v_key);
 END $$;
-REVOKE ALL ON FUNCTION queen._sink_value(text, text, text) FROM PUBLIC;
 
 -- Stores a sink's pointer or intent without expiry and returns its version.
 CREATE OR REPLACE FUNCTION queen._put_sink_value(
@@ -38,7 +36,6 @@ LANGUAGE sql VOLATILE AS $$
     SET value = EXCLUDED.value, version = EXCLUDED.version, expires_at = NULL, updated_at = EXCLUDED.updated_at
     RETURNING k.version
 $$;
-REVOKE ALL ON FUNCTION queen._put_sink_value(text, text, text, jsonb) FROM PUBLIC;
 
 /*
  * Checks that the caller still owns a sink's task and that the pointer has version p_version (NULL: there is none).
@@ -75,7 +72,6 @@ BEGIN
     SELECT * INTO STRICT r_sink FROM queen.sink_queues a WHERE a.queue = p_queue AND a.sink = p_sink FOR NO KEY UPDATE;
     RETURN r_sink;
 END $$;
-REVOKE ALL ON FUNCTION queen._lock_sink(text, text, bigint, bigint) FROM PUBLIC;
 
 -- Reports whether a deleted queue of this name may still hold messages from p_since on. They are recorded as lost
 -- when they are reclaimed, so the pointer must not pass them before.
@@ -89,7 +85,6 @@ LANGUAGE sql STABLE AS $$
         JOIN queen.log_partitions p ON p.queue_id = q.id AND p.last_write_at >= p_since - interval '2 seconds'
         WHERE q.tenant_id = queen._sink_tenant() AND q.name = p_queue AND q.deleted_at IS NOT NULL)
 $$;
-REVOKE ALL ON FUNCTION queen._sink_awaits_reclaim(text, timestamptz) FROM PUBLIC;
 
 -- Returns a partition's first segment with messages from offset p_from on that is stamped at or after p_since, with
 -- the cumulative bytes before it. Scanning a short range costs less than a binary search. The function is inlined.
@@ -109,7 +104,6 @@ LANGUAGE sql STABLE AS $$
     ORDER BY s.base_offset
     LIMIT 1
 $$;
-REVOKE ALL ON FUNCTION queen._sink_first_segment(uuid, bigint, bigint, timestamptz, timestamptz) FROM PUBLIC;
 
 -- Estimates the uncompressed size of archived messages: their bytes and the other fields of each row.
 CREATE OR REPLACE FUNCTION queen._sink_weight(
@@ -119,7 +113,6 @@ CREATE OR REPLACE FUNCTION queen._sink_weight(
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT p_bytes + 200 * p_messages
 $$;
-REVOKE ALL ON FUNCTION queen._sink_weight(bigint, bigint) FROM PUBLIC;
 
 -- Reports whether p_holder may claim a sink's task. A holder need not wait for its own lease to expire, so it
 -- continues immediately after a database failover.
@@ -131,7 +124,6 @@ LANGUAGE sql VOLATILE AS $$
     SELECT r_task.enabled AND r_task.next_due_at <= clock_timestamp()
         AND (r_task.lease_until IS NULL OR r_task.lease_until <= clock_timestamp() OR r_task.holder = p_holder)
 $$;
-REVOKE ALL ON FUNCTION queen._sink_claimable(queen.maintenance_leases, text) FROM PUBLIC;
 
 -- Reports whether an archived queue exists, or was deleted and still has a window or losses to commit.
 CREATE OR REPLACE FUNCTION queen._sink_is_active(r_sink queen.sink_queues) RETURNS boolean
@@ -140,4 +132,3 @@ LANGUAGE sql STABLE AS $$
         OR EXISTS (SELECT FROM queen._named_queue(queen._sink_tenant(), r_sink.queue))
         OR EXISTS (SELECT FROM queen.sink_losses l WHERE l.queue = r_sink.queue AND l.sink = r_sink.sink)
 $$;
-REVOKE ALL ON FUNCTION queen._sink_is_active(queen.sink_queues) FROM PUBLIC;

@@ -47,7 +47,6 @@ BEGIN
         t_end := least(v_hour_end, p_safe);
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._next_sink_window(text, text, timestamptz, timestamptz, bigint, interval) FROM PUBLIC;
 
 /*
  * Returns the end of the shortest window that holds p_target_bytes, reading each partition from its offset in
@@ -109,4 +108,3 @@ BEGIN
     END LOOP;
     RETURN v_cut;
 END $$;
-REVOKE ALL ON FUNCTION queen._sink_size_cut(uuid[], bigint[], timestamptz, bigint) FROM PUBLIC;

@@ -22,7 +22,6 @@ BEGIN
     WHERE q.deleted_at IS NULL
       AND (d.queue_id IS NOT NULL OR (SELECT w.written FROM queen._written_since(q.id, p_since) w));
 END $$;
-REVOKE ALL ON FUNCTION queen._changed_logs(timestamptz) FROM PUBLIC;
 
 /*
  * Returns the queues whose counts may have changed since the previous call. Pushes, pops and acks do no work for this:
@@ -75,4 +74,3 @@ BEGIN
     ) c;
     RETURN v_changed;
 END $$;
-REVOKE ALL ON FUNCTION queen._take_changed_queues() FROM PUBLIC;

@@ -16,7 +16,6 @@ LANGUAGE sql STABLE AS $$
                 WHEN p_done < p_log_start AND p_removed = 0 AND p_oldest_live_at IS NOT NULL THEN p_oldest_live_at
                 ELSE (SELECT o.at FROM queen._oldest_pending_at(p_partition_id, p_log_start, p_done + 1) o) END
 $$;
-REVOKE ALL ON FUNCTION queen._pending_since(uuid, bigint, bigint, bigint, timestamptz, bigint) FROM PUBLIC;
 
 /*
  * Counts the given queues and their groups in one snapshot, with the same arithmetic as _backlog and _count_groups.
@@ -164,4 +163,3 @@ LANGUAGE sql STABLE AS $$
             LEFT JOIN unread u USING (queue_id, consumer_group)
             FULL JOIN by_group g USING (queue_id, consumer_group))
 $$;
-REVOKE ALL ON FUNCTION queen._count_queues(uuid[], boolean, timestamptz) FROM PUBLIC;

@@ -60,4 +60,3 @@ END $$;
 COMMENT ON FUNCTION queen.get_message_series_v1(timestamptz, timestamptz, text, text, text, text, uuid) IS
 'Counts retained messages by the UTC minute, hour or day in which they were stored. The default range is the last 24 '
 'hours. Empty intervals have a count of 0.';
-REVOKE ALL ON FUNCTION queen.get_message_series_v1(timestamptz, timestamptz, text, text, text, text, uuid) FROM PUBLIC;

@@ -91,7 +91,6 @@ $$;
 COMMENT ON FUNCTION queen.get_overview_v1(uuid) IS
 'Returns a JSON summary of queues, messages, lag and throughput. The default tenant sees all tenants and lifetime '
 'totals; other tenants see their own retained messages. pending includes messages being processed.';
-REVOKE ALL ON FUNCTION queen.get_overview_v1(uuid) FROM PUBLIC;
 
 -- Returns the whole seconds since the last statistics refresh, or -1 if there has been none.
 CREATE OR REPLACE FUNCTION queen._stats_age(p_at timestamptz) RETURNS bigint
@@ -99,4 +98,3 @@ LANGUAGE sql VOLATILE AS $$
     SELECT CASE WHEN p_at IS NULL THEN -1
         ELSE floor(greatest(extract(epoch FROM clock_timestamp() - queen._clamp_time(p_at)), 0)) END::bigint
 $$;
-REVOKE ALL ON FUNCTION queen._stats_age(timestamptz) FROM PUBLIC;

@@ -60,4 +60,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.get_queue_status_v1(text, uuid) IS
 'Returns a queue''s current counts, with the consumed total and last lease time of each partition.';
-REVOKE ALL ON FUNCTION queen.get_queue_status_v1(text, uuid) FROM PUBLIC;

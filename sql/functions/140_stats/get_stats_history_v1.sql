@@ -29,7 +29,6 @@ LANGUAGE sql STABLE AS $$
     CROSS JOIN LATERAL (SELECT * FROM change x WHERE x.step_at > t.step_at ORDER BY x.step_at LIMIT 1) n
     WHERE t.stat_type = 'system' AND t.stat_key = 'global' AND t.step_seconds = p_step
 $$;
-REVOKE ALL ON FUNCTION queen._history_points(text, text, integer, bigint, bigint, timestamptz) FROM PUBLIC;
 
 /*
  * Builds the response of GET /api/v1/stats/history.
@@ -91,4 +90,3 @@ COMMENT ON FUNCTION queen.get_stats_history_v1(text, integer, uuid, text) IS
 'Returns the push rate, consumption rate and backlog of a queue, or of all the tenant''s queues, for the last '
 'p_seconds (at most one day). Includes traffic through SQL. With p_consumer_group, the consumption and backlog are '
 'those of that group on the queue; a group that has not been counted has no points.';
-REVOKE ALL ON FUNCTION queen.get_stats_history_v1(text, integer, uuid, text) FROM PUBLIC;

@@ -82,7 +82,6 @@ END $$;
 COMMENT ON FUNCTION queen.get_status_v1(timestamptz, timestamptz, text, text, text) IS
 'Returns server throughput over a time range and the state of queues, leases and dead letters, for all tenants. The '
 'default range is the last hour.';
-REVOKE ALL ON FUNCTION queen.get_status_v1(timestamptz, timestamptz, text, text, text) FROM PUBLIC;
 
 -- Returns the queues that were non-empty at the last refresh, with the total consumed by all groups.
 CREATE OR REPLACE FUNCTION queen._status_queues(p_queue_ids uuid[]) RETURNS json
@@ -104,4 +103,3 @@ LANGUAGE sql STABLE AS $$
     ) c ON c.queue_id = q.id
     WHERE s.stat_type = 'queue' AND s.total_messages > 0 AND (p_queue_ids IS NULL OR q.id = ANY (p_queue_ids))
 $$;
-REVOKE ALL ON FUNCTION queen._status_queues(uuid[]) FROM PUBLIC;

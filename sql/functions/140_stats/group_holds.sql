@@ -3,7 +3,6 @@ CREATE OR REPLACE FUNCTION queen._deletes_completed(r_queue queen.queues) RETURN
 LANGUAGE sql IMMUTABLE AS $$
     SELECT r_queue.retention_enabled AND r_queue.completed_retention_seconds > 0 AND r_queue.cleanup_policy <> 'compact'
 $$;
-REVOKE ALL ON FUNCTION queen._deletes_completed(queen.queues) FROM PUBLIC;
 
 /*
  * Returns the groups that have pending messages in the given queues, and whether each delays completedRetentionSeconds.
@@ -56,7 +55,6 @@ SET enable_seqscan = off AS $$
     ) c
     WHERE c.messages > 0
 $$;
-REVOKE ALL ON FUNCTION queen._group_holds(queen.queues[], boolean) FROM PUBLIC;
 
 /*
  * Defines which group holds a queue's data: of those that delay completedRetentionSeconds, the one with the oldest
@@ -72,4 +70,3 @@ LANGUAGE sql STABLE AS $$
     WHERE g.holds_back
     ORDER BY g.queue_id, g.since, g.messages DESC, g.consumer_group COLLATE "C"
 $$;
-REVOKE ALL ON FUNCTION queen._held_by(queen.queues[], boolean) FROM PUBLIC;

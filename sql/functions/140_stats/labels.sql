@@ -31,4 +31,3 @@ LANGUAGE sql STABLE AS $$
     WHERE l.label <> ''
     GROUP BY l.label
 $$;
-REVOKE ALL ON FUNCTION queen._labels(text, uuid) FROM PUBLIC;

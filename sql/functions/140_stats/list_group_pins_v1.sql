@@ -47,4 +47,3 @@ END $$;
 COMMENT ON FUNCTION queen.list_group_pins_v1(text, integer, text, uuid) IS
 'Returns a page of the groups that had unread messages at the last statistics refresh, and whether each delays '
 'completedRetentionSeconds. partition_pins has the current state of each partition.';
-REVOKE ALL ON FUNCTION queen.list_group_pins_v1(text, integer, text, uuid) FROM PUBLIC;

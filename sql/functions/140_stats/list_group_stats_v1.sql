@@ -80,4 +80,3 @@ COMMENT ON FUNCTION queen.list_group_stats_v1(text, text, text, text, integer, t
 'Returns a page of consumer groups with their state and counts from the last statistics refresh. p_search matches part '
 'of the group or queue name in any case. p_sort is name, state (worst first), pending (or lag, which is the same) or '
 'age. Pass the result''s next as p_after to continue.';
-REVOKE ALL ON FUNCTION queen.list_group_stats_v1(text, text, text, text, integer, text, uuid) FROM PUBLIC;

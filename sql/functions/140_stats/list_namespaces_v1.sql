@@ -25,4 +25,3 @@ $$;
 COMMENT ON FUNCTION queen.list_namespaces_v1(uuid) IS
 'Returns each namespace with its queue, partition and message counts. Message counts come from the last statistics '
 'refresh.';
-REVOKE ALL ON FUNCTION queen.list_namespaces_v1(uuid) FROM PUBLIC;

@@ -82,4 +82,3 @@ COMMENT ON FUNCTION queen.list_queue_stats_v1(text, text, text, integer, text, u
 'Returns a page of queues with their counts from the last statistics refresh. p_search matches part of the name in '
 'any case. p_sort is name, pending, age (the lag), deadLetters, size or bytes (the stored size). Pass the result''s '
 'next as p_after to continue.';
-REVOKE ALL ON FUNCTION queen.list_queue_stats_v1(text, text, text, integer, text, uuid) FROM PUBLIC;

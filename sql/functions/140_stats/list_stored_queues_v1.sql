@@ -56,4 +56,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.list_stored_queues_v1(text, text, text, integer, integer, uuid) IS
 'Returns a page of queues, newest first, with their counts from the last statistics refresh.';
-REVOKE ALL ON FUNCTION queen.list_stored_queues_v1(text, text, text, integer, integer, uuid) FROM PUBLIC;

@@ -25,4 +25,3 @@ $$;
 COMMENT ON FUNCTION queen.list_tasks_v1(uuid) IS
 'Returns each task label with its queue, partition and message counts. Message counts come from the last statistics '
 'refresh.';
-REVOKE ALL ON FUNCTION queen.list_tasks_v1(uuid) FROM PUBLIC;

@@ -17,4 +17,3 @@ $$;
 COMMENT ON FUNCTION queen.log_oldest_pending_at_v1(uuid, bigint) IS
 'Returns the time when the first message at or after an offset was stored. Returns null if there is no such message '
 'or the session may not see the partition.';
-REVOKE ALL ON FUNCTION queen.log_oldest_pending_at_v1(uuid, bigint) FROM PUBLIC;

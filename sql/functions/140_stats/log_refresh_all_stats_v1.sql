@@ -62,4 +62,3 @@ COMMENT ON FUNCTION queen.log_refresh_all_stats_v1(boolean, boolean) IS
 'Recounts all queues and stores the statistics. If another refresh is running, returns busy without doing anything, '
 'or waits if p_wait is true. With p_due_only, as in the periodic refresh, it skips unchanged queues and counts large '
 'ones less often.';
-REVOKE ALL ON FUNCTION queen.log_refresh_all_stats_v1(boolean, boolean) FROM PUBLIC;

@@ -62,7 +62,6 @@ END $$;
 COMMENT ON FUNCTION queen.log_refresh_retained_bytes_v1(boolean) IS
 'Measures and records the stored size and segment count of every queue. Also records one sample per hour '
 'for tracking growth. With p_changed_only, it measures and reports only the queues that changed since the last call.';
-REVOKE ALL ON FUNCTION queen.log_refresh_retained_bytes_v1(boolean) FROM PUBLIC;
 
 /*
  * Returns the stored size and the segment count of the given queues, including empty ones. With p_scan it
@@ -98,7 +97,6 @@ LANGUAGE sql STABLE AS $$
     ) g ON g.queue_id = q.id
     GROUP BY q.id
 $$;
-REVOKE ALL ON FUNCTION queen._measure_queues(uuid[], boolean) FROM PUBLIC;
 
 /*
  * Writes measured sizes to queen.stats, and each queue's first size of the hour to queue_size_history.
@@ -149,4 +147,3 @@ BEGIN
         SELECT n.queue_id FROM noted n
         WHERE NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = n.queue_id AND q.deleted_at IS NULL)));
 END $$;
-REVOKE ALL ON FUNCTION queen._store_retained_bytes(uuid[], bigint[], bigint[], timestamptz) FROM PUBLIC;

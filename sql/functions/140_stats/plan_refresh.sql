@@ -4,7 +4,6 @@ LANGUAGE sql STABLE AS $$
     SELECT queen._task_period(coalesce(
         (SELECT l.period_ms FROM queen.maintenance_leases l WHERE l.task = 'stats_refresh'), 10000))
 $$;
-REVOKE ALL ON FUNCTION queen._refresh_interval() FROM PUBLIC;
 
 -- Reports whether a periodic refresh should be left out. Each refresh examines and rewrites one row per queue, even if
 -- nothing has changed, so it runs only once in as many intervals as there are thousands of queues.
@@ -17,7 +16,6 @@ LANGUAGE sql STABLE AS $$
         SELECT max(x.prev_snapshot_at) AS at FROM queen.stats x WHERE x.stat_type = 'system' AND x.stat_key = 'global'
     ) s
 $$;
-REVOKE ALL ON FUNCTION queen._refresh_is_early(timestamptz) FROM PUBLIC;
 
 /*
  * Decides which queues a refresh counts (all with p_all), and which of the others are outdated. scan says whether the
@@ -76,4 +74,3 @@ BEGIN
             AND p_at - w.counted_at < v_period * least(w.periods, 100000)) IS NOT TRUE AS due
     ) d;
 END $$;
-REVOKE ALL ON FUNCTION queen._plan_refresh(boolean, timestamptz) FROM PUBLIC;

@@ -12,18 +12,15 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         ELSE 0
     END
 $$;
-REVOKE ALL ON FUNCTION queen._rate(bigint, bigint, timestamptz, timestamptz) FROM PUBLIC;
 
 -- Returns the length of the interval that a rate covers. It is never 0, even if p_from is NULL or in the future.
 CREATE OR REPLACE FUNCTION queen._seconds_between(p_from timestamptz, p_to timestamptz) RETURNS double precision
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT greatest(date_part('epoch', p_to - queen._clamp_time(p_from)), 0.001)
 $$;
-REVOKE ALL ON FUNCTION queen._seconds_between(timestamptz, timestamptz) FROM PUBLIC;
 
 -- Returns the whole seconds from p_oldest to p_at, or 0 if p_oldest is NULL or later.
 CREATE OR REPLACE FUNCTION queen._lag_seconds(p_oldest timestamptz, p_at timestamptz) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT floor(queen._seconds_between(p_oldest, p_at))::bigint
 $$;
-REVOKE ALL ON FUNCTION queen._lag_seconds(timestamptz, timestamptz) FROM PUBLIC;

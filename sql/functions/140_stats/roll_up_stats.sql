@@ -104,4 +104,3 @@ BEGIN
     WHERE (s.stat_type = 'tenant' OR v_all AND s.stat_type IN ('namespace', 'task'))
       AND s.prev_snapshot_at IS DISTINCT FROM p_at;
 END $$;
-REVOKE ALL ON FUNCTION queen._roll_up_stats(boolean, timestamptz) FROM PUBLIC;

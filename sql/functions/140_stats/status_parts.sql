@@ -92,7 +92,6 @@ LANGUAGE sql STABLE AS $$
         'dbPoolSize', round(coalesce(p.size, 0)::numeric, 2)) ORDER BY p.at DESC), '[]')
     FROM point p
 $$;
-REVOKE ALL ON FUNCTION queen._status_points(timestamptz, timestamptz, uuid[]) FROM PUBLIC;
 
 -- Returns the lifetime and current dead letter counts and the five most frequent errors.
 CREATE OR REPLACE FUNCTION queen._status_dead_letters() RETURNS json
@@ -119,7 +118,6 @@ LANGUAGE sql STABLE AS $$
             ) e))
     FROM letter d
 $$;
-REVOKE ALL ON FUNCTION queen._status_dead_letters() FROM PUBLIC;
 
 -- Returns the servers that flushed metrics in the last two minutes.
 CREATE OR REPLACE FUNCTION queen._status_workers() RETURNS json
@@ -145,4 +143,3 @@ LANGUAGE sql VOLATILE AS $$
         GROUP BY w.hostname, w.worker_id
     ) s
 $$;
-REVOKE ALL ON FUNCTION queen._status_workers() FROM PUBLIC;

@@ -40,4 +40,3 @@ BEGIN
         stuck_partitions = EXCLUDED.stuck_partitions, leases = EXCLUDED.leases, consumed = EXCLUDED.consumed,
         consumed_per_second = EXCLUDED.consumed_per_second;
 END $$;
-REVOKE ALL ON FUNCTION queen._store_group_stats(uuid[], uuid[], queen.group_stats[], timestamptz) FROM PUBLIC;

@@ -3,7 +3,6 @@ CREATE OR REPLACE FUNCTION queen._history_steps() RETURNS TABLE (step_seconds in
 LANGUAGE sql IMMUTABLE AS $$
     VALUES (10, 1200), (60, 7200), (900, 86400)
 $$;
-REVOKE ALL ON FUNCTION queen._history_steps() FROM PUBLIC;
 
 /*
  * Records a refresh in the system's steps of the history, and deletes expired steps. p_seconds is the time since the
@@ -22,14 +21,12 @@ BEGIN
     CROSS JOIN LATERAL (SELECT date_bin(r.step_seconds * interval '1 s', p_at, 'epoch') AS at) b
     ON CONFLICT ON CONSTRAINT stats_history_pkey DO UPDATE SET counted_at = p_at, seconds = h.seconds + p_seconds;
 END $$;
-REVOKE ALL ON FUNCTION queen._add_history_step(timestamptz, double precision) FROM PUBLIC;
 
 -- Returns the stat_key of a group in queen.stats_history. The name is hashed, because it may be too long for the index.
 CREATE OR REPLACE FUNCTION queen._group_history_key(p_queue_id uuid, p_group text) RETURNS text
 LANGUAGE sql STABLE AS $$
     SELECT encode(substr(sha256(uuid_send(p_queue_id) || convert_to(p_group, 'UTF8')), 1, 16), 'hex')
 $$;
-REVOKE ALL ON FUNCTION queen._group_history_key(uuid, text) FROM PUBLIC;
 
 /*
  * Adds the differences between r_counts and queen.stats to the history, and those between the former rows of the counted
@@ -145,5 +142,3 @@ BEGIN
     SET counted_at = EXCLUDED.counted_at, seconds = EXCLUDED.seconds, pushed = h.pushed + EXCLUDED.pushed,
         consumed = h.consumed + EXCLUDED.consumed;
 END $$;
-REVOKE ALL ON FUNCTION queen._store_history(queen.queue_count_row[], queen.group_stats[], uuid[], uuid[], timestamptz,
-    timestamptz) FROM PUBLIC;

@@ -90,4 +90,3 @@ BEGIN
     WHERE s.queue_id = c.queue_id;
     GET DIAGNOSTICS updated = ROW_COUNT;
 END $$;
-REVOKE ALL ON FUNCTION queen._store_queue_stats(boolean, timestamptz) FROM PUBLIC;

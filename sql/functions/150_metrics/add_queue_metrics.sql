@@ -84,4 +84,3 @@ BEGIN
     GET DIAGNOSTICS v_written = ROW_COUNT;
     RETURN v_written;
 END $$;
-REVOKE ALL ON FUNCTION queen._add_queue_metrics(timestamptz, text, integer, jsonb) FROM PUBLIC;

@@ -18,6 +18,5 @@ LANGUAGE sql STABLE AS $$
     ) c
     WHERE c.hits + c.reads > 0
 $$;
-REVOKE ALL ON FUNCTION queen._cache_table(boolean) FROM PUBLIC;
 COMMENT ON FUNCTION queen._cache_table(boolean) IS
 'Returns buffer hits and reads for Regent''s tables or their indexes.';

@@ -12,6 +12,5 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         E'\\d+', '<n>', 'g'),
         E'\\s+', ' ', 'g')), 120)
 $$;
-REVOKE ALL ON FUNCTION queen._error_signature(text) FROM PUBLIC;
 COMMENT ON FUNCTION queen._error_signature(text) IS
 'Replaces the ids, dates and numbers in an error message with <id>, <date> and <n>.';

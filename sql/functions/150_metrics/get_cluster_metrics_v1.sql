@@ -23,4 +23,3 @@ AS $$
 $$;
 COMMENT ON FUNCTION queen.get_cluster_metrics_v1() IS
 'Returns the lifetime push, pop and ack totals of all servers, with the dead letter count and retained bytes.';
-REVOKE ALL ON FUNCTION queen.get_cluster_metrics_v1() FROM PUBLIC;

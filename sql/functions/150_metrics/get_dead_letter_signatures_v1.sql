@@ -55,4 +55,3 @@ END $$;
 COMMENT ON FUNCTION queen.get_dead_letter_signatures_v1(text, integer, uuid) IS
 'Summarizes a queue''s dead letters by error pattern, day, consumer group and retry count. Error patterns ignore ids, '
 'dates and numbers, and are taken from the newest p_limit dead letters.';
-REVOKE ALL ON FUNCTION queen.get_dead_letter_signatures_v1(text, integer, uuid) FROM PUBLIC;

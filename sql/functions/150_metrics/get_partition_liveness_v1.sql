@@ -57,4 +57,3 @@ END $$;
 COMMENT ON FUNCTION queen.get_partition_liveness_v1(text, text, text, integer, uuid) IS
 'Returns each queue''s partition count and how many were written in the last hour, day and week. Queues with the most '
 'partitions come first.';
-REVOKE ALL ON FUNCTION queen.get_partition_liveness_v1(text, text, text, integer, uuid) FROM PUBLIC;

@@ -78,4 +78,3 @@ END $$;
 COMMENT ON FUNCTION queen.get_postgres_stats_v1() IS
 'Returns PostgreSQL statistics for this database and Regent''s tables: cache hits, dead rows, vacuum, sessions and '
 'sizes.';
-REVOKE ALL ON FUNCTION queen.get_postgres_stats_v1() FROM PUBLIC;

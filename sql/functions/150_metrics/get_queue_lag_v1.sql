@@ -42,4 +42,3 @@ END $$;
 COMMENT ON FUNCTION queen.get_queue_lag_v1(timestamptz, timestamptz, text, uuid) IS
 'Returns the age of messages at delivery, by queue and time bucket. The age is null if nothing was delivered. The '
 'default range is the last hour.';
-REVOKE ALL ON FUNCTION queen.get_queue_lag_v1(timestamptz, timestamptz, text, uuid) FROM PUBLIC;

@@ -66,4 +66,3 @@ END $$;
 COMMENT ON FUNCTION queen.get_queue_ops_v1(timestamptz, timestamptz, text, uuid) IS
 'Returns request, message, ack, partition, lag and waiting pop metrics by queue and time bucket. The default range is '
 'the last hour.';
-REVOKE ALL ON FUNCTION queen.get_queue_ops_v1(timestamptz, timestamptz, text, uuid) FROM PUBLIC;

@@ -47,4 +47,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.get_queue_parked_replicas_v1(timestamptz, timestamptz, text, uuid) IS
 'Returns the average number of waiting pops by queue, server and time bucket.';
-REVOKE ALL ON FUNCTION queen.get_queue_parked_replicas_v1(timestamptz, timestamptz, text, uuid) FROM PUBLIC;

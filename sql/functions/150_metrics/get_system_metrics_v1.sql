@@ -77,4 +77,3 @@ END $$;
 COMMENT ON FUNCTION queen.get_system_metrics_v1(timestamptz, timestamptz, text, integer) IS
 'Returns the CPU, memory and connection pool usage of each server process by time bucket. Each value has the avg, '
 'min, max and last of samples taken once a second.';
-REVOKE ALL ON FUNCTION queen.get_system_metrics_v1(timestamptz, timestamptz, text, integer) FROM PUBLIC;

@@ -88,4 +88,3 @@ END $$;
 COMMENT ON FUNCTION queen.get_worker_metrics_v1(timestamptz, timestamptz, text, text, integer) IS
 'Returns server activity by time bucket, the servers seen in the last five minutes, delivery lag by queue and '
 'lifetime totals.';
-REVOKE ALL ON FUNCTION queen.get_worker_metrics_v1(timestamptz, timestamptz, text, text, integer) FROM PUBLIC;

@@ -169,5 +169,3 @@ END $$;
 COMMENT ON FUNCTION queen.get_workload_v1(timestamptz, timestamptz, text, text, text, text, uuid, integer) IS
 'Returns activity over a time range and the current backlog, by namespace, task or queue and for the whole tenant. '
 'The default range is the last hour. Returns the p_max_rows rows with the most pushed messages.';
-REVOKE ALL ON FUNCTION queen.get_workload_v1(timestamptz, timestamptz, text, text, text, text, uuid, integer)
-    FROM PUBLIC;

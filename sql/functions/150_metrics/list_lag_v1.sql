@@ -52,4 +52,3 @@ $$;
 COMMENT ON FUNCTION queen.list_lag_v1(integer, boolean) IS
 'Returns the queues and consumer groups with the most lag, up to the given number of each. With p_stored, the lag '
 'of groups is that of the last statistics refresh instead of the current one.';
-REVOKE ALL ON FUNCTION queen.list_lag_v1(integer, boolean) FROM PUBLIC;

@@ -26,4 +26,3 @@ AS $$
 $$;
 COMMENT ON FUNCTION queen.list_queue_metrics_v1(integer) IS
 'Returns the most recent minute of metrics for each recently active queue. The default window is five minutes.';
-REVOKE ALL ON FUNCTION queen.list_queue_metrics_v1(integer) FROM PUBLIC;

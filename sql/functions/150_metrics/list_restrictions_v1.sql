@@ -44,4 +44,3 @@ $$;
 COMMENT ON FUNCTION queen.list_restrictions_v1(integer) IS
 'Returns the queues that are paused or have a paused group, and the groups that are paused or limited, up to the given '
 'number of each.';
-REVOKE ALL ON FUNCTION queen.list_restrictions_v1(integer) FROM PUBLIC;

@@ -25,4 +25,3 @@ AS $$
 $$;
 COMMENT ON FUNCTION queen.list_retained_bytes_v1(integer) IS
 'Returns the largest queues by stored payload size as last measured, up to the given number.';
-REVOKE ALL ON FUNCTION queen.list_retained_bytes_v1(integer) FROM PUBLIC;

@@ -11,4 +11,3 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM FROM queen.queues q WHERE q.id = ANY (p_queue_ids) ORDER BY q.id FOR KEY SHARE;
 END $$;
-REVOKE ALL ON FUNCTION queen._lock_metrics_queues(uuid[]) FROM PUBLIC;

@@ -71,8 +71,6 @@ END $$;
 COMMENT ON FUNCTION queen.log_flush_metrics_v1(uuid, text, integer, integer, jsonb, jsonb, jsonb, integer) IS
 'Stores the metrics that a server has collected since its last flush, once per flush id. Each server calls it every '
 'METRICS_FLUSH_MS and at shutdown.';
-REVOKE ALL ON FUNCTION queen.log_flush_metrics_v1(uuid, text, integer, integer, jsonb, jsonb, jsonb, integer)
-    FROM PUBLIC;
 
 /*
  * Adds a flush to the lifetime totals. A trigger would count the rows again when a dump is restored.
@@ -105,4 +103,3 @@ BEGIN
         total_dlq = s.total_dlq + excluded.total_dlq,
         updated_at = greatest(s.updated_at, excluded.updated_at);
 END $$;
-REVOKE ALL ON FUNCTION queen._add_totals(queen.worker_metrics) FROM PUBLIC;

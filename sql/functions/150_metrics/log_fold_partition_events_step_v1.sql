@@ -43,4 +43,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_fold_partition_events_step_v1(integer) IS
 'Adds a batch of partition creations and deletions to the per-minute queue metrics. Called before each metrics flush '
 'and by run_maintenance_v1.';
-REVOKE ALL ON FUNCTION queen.log_fold_partition_events_step_v1(integer) FROM PUBLIC;

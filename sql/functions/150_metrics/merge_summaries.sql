@@ -13,6 +13,5 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         'last', (array_agg((l.summary ->> 'last')::float8 ORDER BY l.ord DESC) FILTER (WHERE l.summary ? 'last'))[1])
     FROM unnest(p_summaries, p_counts) WITH ORDINALITY l (summary, samples, ord)
 $$;
-REVOKE ALL ON FUNCTION queen._merge_summaries(jsonb[], bigint[]) FROM PUBLIC;
 COMMENT ON FUNCTION queen._merge_summaries(jsonb[], bigint[]) IS
 'Merges several {avg, min, max, last} summaries into one.';

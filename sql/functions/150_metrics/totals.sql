@@ -15,4 +15,3 @@ LANGUAGE sql STABLE AS $$
         max(s.updated_at)
     FROM queen.worker_metrics_summary s
 $$;
-REVOKE ALL ON FUNCTION queen._totals() FROM PUBLIC;

@@ -55,6 +55,5 @@ LANGUAGE sql STABLE AS $$
         GROUP BY 1
     ) b
 $$;
-REVOKE ALL ON FUNCTION queen._worker_series(timestamptz, timestamptz, integer, text, integer) FROM PUBLIC;
 COMMENT ON FUNCTION queen._worker_series(timestamptz, timestamptz, integer, text, integer) IS
 'Returns server activity by time bucket, newest first.';

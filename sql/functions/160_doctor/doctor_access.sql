@@ -13,7 +13,6 @@ LANGUAGE sql STABLE AS $$
     WHERE p.pronamespace = 'queen'::regnamespace
         AND p.prorettype NOT IN ('trigger'::regtype, 'event_trigger'::regtype)
 $$;
-REVOKE ALL ON FUNCTION queen._functions_checksum() FROM PUBLIC;
 
 -- Reports privileges that the queen_* roles are missing, and privileges that no role should have.
 CREATE OR REPLACE FUNCTION queen._doctor_grants() RETURNS SETOF queen.doctor_row
@@ -95,7 +94,6 @@ LANGUAGE sql STABLE AS $$
     CROSS JOIN LATERAL (SELECT CASE WHEN a.grantee = 0 THEN 'PUBLIC' ELSE a.grantee::regrole::text END AS grantee) w
     WHERE n.nspname = 'queen' AND a.grantee <> n.nspowner AND a.privilege_type = 'CREATE'
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_grants() FROM PUBLIC;
 
 -- Reports functions modified since the last migration, and invalid indexes.
 CREATE OR REPLACE FUNCTION queen._doctor_schema() RETURNS SETOF queen.doctor_row
@@ -121,4 +119,3 @@ LANGUAGE sql STABLE AS $$
       AND NOT (i.indisvalid AND i.indisready)
       AND NOT EXISTS (SELECT FROM pg_catalog.pg_stat_progress_create_index x WHERE x.index_relid = i.indexrelid)
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_schema() FROM PUBLIC;

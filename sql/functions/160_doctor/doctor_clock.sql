@@ -20,4 +20,3 @@ LANGUAGE sql VOLATILE AS $$
     ) t
     WHERE t.at > clock_timestamp() + interval '1 second'
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_clock() FROM PUBLIC;

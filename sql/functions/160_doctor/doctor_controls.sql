@@ -19,4 +19,3 @@ LANGUAGE sql VOLATILE AS $$
     ORDER BY p.paused_at
     LIMIT 100
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_controls(uuid) FROM PUBLIC;

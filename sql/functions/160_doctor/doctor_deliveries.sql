@@ -47,4 +47,3 @@ LANGUAGE sql VOLATILE AS $$
             WHERE p.id = s.partition_id) END AS at
     ) o
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_deliveries(uuid) FROM PUBLIC;

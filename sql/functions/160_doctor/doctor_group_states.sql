@@ -24,4 +24,3 @@ SET enable_nestloop = off AS $$
     ORDER BY g.oldest_pending_at, g.queue_id, g.consumer_group
     LIMIT 100
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_group_states(uuid) FROM PUBLIC;

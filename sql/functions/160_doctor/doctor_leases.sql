@@ -41,4 +41,3 @@ LANGUAGE sql VOLATILE AS $$
             s.next_offset) END AS at
     ) o
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_leases(uuid) FROM PUBLIC;

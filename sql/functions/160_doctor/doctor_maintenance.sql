@@ -51,4 +51,3 @@ LANGUAGE sql VOLATILE AS $$
     WHERE q.deleted_at < clock_timestamp() - 60 * p_late
     HAVING count(*) > 0
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_maintenance(interval) FROM PUBLIC;

@@ -53,7 +53,6 @@ SET work_mem = '32MB' AS $$
       AND NOT (g.group_idle_seconds > 0
           AND queen._is_idle(g.id, g.consumer_group, clock_timestamp() - g.group_idle_seconds * interval '1 s', true))
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_groups(uuid, interval) FROM PUBLIC;
 
 -- Reports retention that is configured but disabled, overdue, or blocked by a timestamp in the future.
 CREATE OR REPLACE FUNCTION queen._doctor_retention(
@@ -101,4 +100,3 @@ LANGUAGE sql VOLATILE AS $$
       AND p.oldest_live_at > clock_timestamp() + p_late
     GROUP BY q.id, q.name
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_retention(uuid, interval) FROM PUBLIC;

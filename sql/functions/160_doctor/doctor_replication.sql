@@ -22,4 +22,3 @@ LANGUAGE sql VOLATILE AS $$
     ) f (applies, severity, object, finding)
     WHERE f.applies
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_replication(interval) FROM PUBLIC;

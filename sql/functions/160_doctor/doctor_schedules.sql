@@ -34,4 +34,3 @@ LANGUAGE sql VOLATILE AS $$
     WHERE NOT a.encrypted AND (SELECT q.encryption_enabled FROM queen._named_queue(a.tenant_id, a.queue) q)
     GROUP BY a.object
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_schedules(uuid, interval) FROM PUBLIC;

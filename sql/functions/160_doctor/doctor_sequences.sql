@@ -7,4 +7,3 @@ LANGUAGE sql VOLATILE AS $$
     FROM queen._sequence_positions() p
     WHERE p.stored > coalesce(pg_sequence_last_value(p.sequence), -1)
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_sequences() FROM PUBLIC;

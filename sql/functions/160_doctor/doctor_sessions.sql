@@ -53,7 +53,6 @@ LANGUAGE sql VOLATILE AS $$
     ) m
     WHERE NOT pg_catalog.pg_has_role(o.oid, 'pg_read_all_stats', 'USAGE')
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_sessions(interval) FROM PUBLIC;
 
 -- Reports inactive replication slots that retain WAL or dead rows.
 CREATE OR REPLACE FUNCTION queen._doctor_slots(p_wal_bytes bigint) RETURNS SETOF queen.doctor_row
@@ -73,4 +72,3 @@ LANGUAGE sql VOLATILE AS $$
     ) s
     WHERE s.xmin IS NOT NULL OR s.wal >= p_wal_bytes
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_slots(bigint) FROM PUBLIC;

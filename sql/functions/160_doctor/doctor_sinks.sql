@@ -39,4 +39,3 @@ LANGUAGE sql VOLATILE AS $$
     ) f (applies, severity, finding, options, statement)
     WHERE f.applies
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_sinks() FROM PUBLIC;

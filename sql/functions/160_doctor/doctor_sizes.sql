@@ -42,7 +42,6 @@ LANGUAGE sql VOLATILE AS $$
     ) g
     WHERE g.days < p_days
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_growth(uuid, bigint, integer) FROM PUBLIC;
 
 /*
  * Reports queues in which compaction has left many empty segments that no retention rule will delete.
@@ -77,4 +76,3 @@ LANGUAGE sql VOLATILE AS $$
     GROUP BY q.id, r.has_period
     HAVING sum(e.emptied) > greatest(p_rows, sum(e.segments) / 2)
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_emptied(uuid, bigint) FROM PUBLIC;

@@ -31,4 +31,3 @@ SET enable_seqscan = off AS $$
           (SELECT true FROM queen.log_partitions p WHERE p.queue_id = q.id OFFSET 1 LIMIT 1) IS NULL END
     LIMIT 100
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_spread(uuid) FROM PUBLIC;

@@ -14,4 +14,3 @@ LANGUAGE sql STABLE AS $$
       AND (pg_has_role(r.oid, to_regrole('queen_server'), 'MEMBER') OR pg_has_role(r.oid,
           (SELECT n.nspowner FROM pg_catalog.pg_namespace n WHERE n.nspname = 'queen'), 'MEMBER'))
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_standby_wait() FROM PUBLIC;

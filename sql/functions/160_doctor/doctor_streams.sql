@@ -27,4 +27,3 @@ BEGIN
     CROSS JOIN LATERAL queen.list_stream_queries_v1(t.tenant_id) q
     WHERE q.state_keys > 0;
 END $$;
-REVOKE ALL ON FUNCTION queen._doctor_streams(uuid) FROM PUBLIC;

@@ -36,7 +36,6 @@ LANGUAGE sql STABLE AS $$
           'consumer_watermarks')
       AND NOT coalesce(c.reloptions && '{vacuum_truncate=off,vacuum_truncate=false}', false)
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_autovacuum() FROM PUBLIC;
 
 -- Reports tables with many dead rows or much unused space.
 CREATE OR REPLACE FUNCTION queen._doctor_bloat(
@@ -74,4 +73,3 @@ LANGUAGE sql STABLE AS $$
     FROM heap h
     WHERE h.bytes > p_bloat_bytes AND h.bytes > 4 * h.needed AND h.dead <= p_dead_rows + h.live / 2
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_bloat(bigint, bigint) FROM PUBLIC;

@@ -22,4 +22,3 @@ LANGUAGE sql STABLE AS $$
     FROM queen.tenant_roles t
     WHERE NOT EXISTS (SELECT FROM pg_catalog.pg_roles r WHERE r.oid = t.role)
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_tenants() FROM PUBLIC;

@@ -21,4 +21,3 @@ LANGUAGE sql VOLATILE AS $$
       AND t.tenant_id = coalesce(p_tenant_id, t.tenant_id)
     GROUP BY t.tenant_id, t.queue
 $$;
-REVOKE ALL ON FUNCTION queen._doctor_timers(uuid, interval) FROM PUBLIC;

@@ -29,4 +29,3 @@ BEGIN
         ) m
         WHERE m.key IS NOT NULL);
 END $$;
-REVOKE ALL ON FUNCTION queen._doctor_topic_keys(uuid) FROM PUBLIC;

@@ -65,5 +65,3 @@ COMMENT ON FUNCTION queen.doctor_v1(bigint, integer, integer, integer, integer, 
 'Checks the installation and returns one row per finding, most severe first, with statements that fix it. Changes '
 'nothing. Warns about queues projected to reach p_size_bytes within p_growth_days; the other arguments are thresholds '
 'in seconds, rows or bytes.';
-REVOKE ALL ON FUNCTION queen.doctor_v1(bigint, integer, integer, integer, integer, bigint, bigint, bigint, bigint)
-    FROM PUBLIC;

@@ -30,4 +30,3 @@ LANGUAGE sql STABLE AS $$
         ) c (name, meaning)
         WHERE c.name = p_check), p_details)
 $$;
-REVOKE ALL ON FUNCTION queen._explain_violation(text, text) FROM PUBLIC;

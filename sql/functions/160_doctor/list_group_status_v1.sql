@@ -35,4 +35,3 @@ SET jit = off AS $$
 $$;
 COMMENT ON FUNCTION queen.list_group_status_v1(text, uuid) IS
 'Returns the current state of each consumer group, as in group_status, optionally for one queue.';
-REVOKE ALL ON FUNCTION queen.list_group_status_v1(text, uuid) FROM PUBLIC;

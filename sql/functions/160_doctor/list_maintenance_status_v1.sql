@@ -29,4 +29,3 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 $$;
 COMMENT ON FUNCTION queen.list_maintenance_status_v1() IS
 'Returns the last run and next due time of each maintenance task, as in maintenance_status.';
-REVOKE ALL ON FUNCTION queen.list_maintenance_status_v1() FROM PUBLIC;

@@ -16,4 +16,3 @@ SET jit = off AS $$
 $$;
 COMMENT ON FUNCTION queen.list_partition_status_v1(text, uuid) IS
 'Returns the current counts of each partition, as in partition_status, optionally for one queue.';
-REVOKE ALL ON FUNCTION queen.list_partition_status_v1(text, uuid) FROM PUBLIC;

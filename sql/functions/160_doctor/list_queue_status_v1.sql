@@ -43,4 +43,3 @@ SET jit = off AS $$
 $$;
 COMMENT ON FUNCTION queen.list_queue_status_v1(text, uuid) IS
 'Returns the current counts of each queue, as in queue_status. p_queue selects one queue.';
-REVOKE ALL ON FUNCTION queen.list_queue_status_v1(text, uuid) FROM PUBLIC;

@@ -65,4 +65,3 @@ $$;
 COMMENT ON FUNCTION queen.list_retention_status_v1(text, uuid) IS
 'Returns each queue''s retention rules and the last day''s deletions, as in retention_status. p_queue selects one '
 'queue.';
-REVOKE ALL ON FUNCTION queen.list_retention_status_v1(text, uuid) FROM PUBLIC;

@@ -26,4 +26,3 @@ END $$;
 COMMENT ON FUNCTION queen.list_verify_ranges_v1(uuid, integer) IS
 'Returns a page of partitions in id order with their offset ranges, for use with verify_partitions_v1. Pass the last '
 'id as p_after to continue.';
-REVOKE ALL ON FUNCTION queen.list_verify_ranges_v1(uuid, integer) FROM PUBLIC;

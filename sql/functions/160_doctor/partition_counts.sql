@@ -29,4 +29,3 @@ SET enable_seqscan = off AS $$
     ) o (oldest_at)
     WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL AND (p_queue IS NULL OR q.name = p_queue COLLATE "C")
 $$;
-REVOKE ALL ON FUNCTION queen._partition_counts(uuid, text) FROM PUBLIC;

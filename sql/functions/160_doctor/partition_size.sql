@@ -17,4 +17,3 @@ LANGUAGE sql STABLE AS $$
         ORDER BY s.base_offset
         LIMIT 1) END, 0)
 $$;
-REVOKE ALL ON FUNCTION queen._partition_size(uuid, bigint, bigint, bigint) FROM PUBLIC;

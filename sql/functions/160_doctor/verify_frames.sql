@@ -65,4 +65,3 @@ LANGUAGE sql STABLE AS $$
     ) b
     WHERE p.id = ANY (p_partition_ids)
 $$;
-REVOKE ALL ON FUNCTION queen._verify_frames(uuid[], bigint, bigint) FROM PUBLIC;

@@ -47,4 +47,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.verify_orphans_v1() IS
 'Finds rows whose partition or queue does not exist. Returns one row per affected partition and table.';
-REVOKE ALL ON FUNCTION queen.verify_orphans_v1() FROM PUBLIC;

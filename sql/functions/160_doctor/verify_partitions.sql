@@ -108,4 +108,3 @@ LANGUAGE sql STABLE AS $$
         WHERE d.partition_id = p.id AND d."offset" > p.head_offset
     ) b
 $$;
-REVOKE ALL ON FUNCTION queen._verify_partitions(uuid[]) FROM PUBLIC;

@@ -45,4 +45,3 @@ END $$;
 COMMENT ON FUNCTION queen.verify_partitions_v1(uuid[], bigint, bigint) IS
 'Checks the storage invariants of the given partitions and returns one row per violation. The check can be limited to '
 'a range of offsets; checks on a whole partition run only with the range that starts at 0.';
-REVOKE ALL ON FUNCTION queen.verify_partitions_v1(uuid[], bigint, bigint) FROM PUBLIC;

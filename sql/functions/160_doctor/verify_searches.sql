@@ -9,4 +9,3 @@ LANGUAGE sql STABLE AS $$
     JOIN queen.log_partitions p ON p.id = h.partition_id
     JOIN queen.queues q ON q.id = h.queue_id AND q.deleted_at IS NULL
 $$;
-REVOKE ALL ON FUNCTION queen._verify_searches(uuid[]) FROM PUBLIC;

@@ -79,7 +79,6 @@ LANGUAGE sql STABLE AS $$
           AND (t.end_offset, t.created_at) IS DISTINCT FROM (s.end_offset, s.created_at)
     ) b
 $$;
-REVOKE ALL ON FUNCTION queen._verify_segments(uuid[], bigint, bigint) FROM PUBLIC;
 
 -- Checks that the hash rows in a range of offsets are contiguous, have segments and have consistent id ranges.
 CREATE OR REPLACE FUNCTION queen._verify_hash_rows(
@@ -126,4 +125,3 @@ LANGUAGE sql STABLE AS $$
                <> coalesce(t.lo <= t.before_high, CASE WHEN t.base_offset = 0 THEN t.lo = '' ELSE t.out_of_order END)
     ) b
 $$;
-REVOKE ALL ON FUNCTION queen._verify_hash_rows(uuid[], bigint, bigint) FROM PUBLIC;

@@ -29,4 +29,3 @@ END $$;
 COMMENT ON FUNCTION queen.verify_v1(text) IS
 'Checks the storage invariants of one queue or all queues and returns one row per violation. The call holds a '
 'snapshot until it ends; on a large or busy database, prefer the regent verify command, which uses short statements.';
-REVOKE ALL ON FUNCTION queen.verify_v1(text) FROM PUBLIC;

@@ -41,4 +41,3 @@ END $$;
 COMMENT ON FUNCTION queen.create_api_key_v1(text, text, bytea, uuid) IS
 'Creates an API key from the SHA-256 hash of the key as clients send it. The database never receives the secret. '
 'p_role is admin, read-write, read-only or write-only.';
-REVOKE ALL ON FUNCTION queen.create_api_key_v1(text, text, bytea, uuid) FROM PUBLIC;

@@ -19,4 +19,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.list_api_keys_v1(uuid) IS
 'Returns a tenant''s API keys, including revoked ones, without their secrets.';
-REVOKE ALL ON FUNCTION queen.list_api_keys_v1(uuid) FROM PUBLIC;

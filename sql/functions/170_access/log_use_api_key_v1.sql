@@ -24,4 +24,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_use_api_key_v1(bytea) IS
 'Returns the active API key with the given SHA-256 hash, or no row. Updates last_used_at at most once a minute, '
 'unless the transaction is read-only.';
-REVOKE ALL ON FUNCTION queen.log_use_api_key_v1(bytea) FROM PUBLIC;

@@ -33,4 +33,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.revoke_api_key_v1(text, uuid) IS
 'Revokes an API key by name or id. Servers stop accepting it within ten seconds.';
-REVOKE ALL ON FUNCTION queen.revoke_api_key_v1(text, uuid) FROM PUBLIC;

@@ -15,4 +15,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.delete_stream_query_v1(text, uuid) IS
 'Deletes a stream query and its state, but not its consumer group. Returns false if it does not exist.';
-REVOKE ALL ON FUNCTION queen.delete_stream_query_v1(text, uuid) FROM PUBLIC;

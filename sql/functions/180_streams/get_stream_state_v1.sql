@@ -49,7 +49,6 @@ END $$;
 COMMENT ON FUNCTION queen.get_stream_state_v1(uuid, uuid, text[], text, bigint, uuid) IS
 'Returns the state of a stream query in one partition, in byte order of the keys. All given filters apply. '
 'p_ripe_at_or_before selects values whose member windowEnd is a number no greater than it.';
-REVOKE ALL ON FUNCTION queen.get_stream_state_v1(uuid, uuid, text[], text, bigint, uuid) FROM PUBLIC;
 
 -- Returns the state whose keys have a literal prefix. A custom plan turns the prefix into an index range.
 CREATE OR REPLACE FUNCTION queen._state_with_prefix(p_query_id uuid, p_partition_id uuid, p_prefix text)
@@ -62,4 +61,3 @@ BEGIN
     SELECT s.key, s.value, s.window_end, s.updated_at FROM queen_streams.state s
     WHERE s.partition_id = p_partition_id AND s.query_id = p_query_id AND starts_with(s.key, p_prefix);
 END $$;
-REVOKE ALL ON FUNCTION queen._state_with_prefix(uuid, uuid, text) FROM PUBLIC;

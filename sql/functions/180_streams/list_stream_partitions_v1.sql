@@ -56,4 +56,3 @@ END $$;
 COMMENT ON FUNCTION queen.list_stream_partitions_v1(text, bigint, uuid, integer, uuid) IS
 'Lists the source partitions in which a stream query has state, by id. Pass the last id as p_after for the next page. '
 'p_ripe_at_or_before considers only values whose member windowEnd is a number no greater than it.';
-REVOKE ALL ON FUNCTION queen.list_stream_partitions_v1(text, bigint, uuid, integer, uuid) FROM PUBLIC;

@@ -24,4 +24,3 @@ BEGIN
     ORDER BY q.name;
 END $$;
 COMMENT ON FUNCTION queen.list_stream_queries_v1(uuid) IS 'Lists stream queries with the size of their state.';
-REVOKE ALL ON FUNCTION queen.list_stream_queries_v1(uuid) FROM PUBLIC;

@@ -55,4 +55,3 @@ END $$;
 COMMENT ON FUNCTION queen.list_stream_state_v1(text, uuid, text, integer, uuid) IS
 'Returns a page of a stream query''s state in one partition, in byte order of the keys from p_start on. Pass the '
 'result''s nextStart as p_start to continue.';
-REVOKE ALL ON FUNCTION queen.list_stream_state_v1(text, uuid, text, integer, uuid) FROM PUBLIC;

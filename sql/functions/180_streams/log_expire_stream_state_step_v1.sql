@@ -51,4 +51,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_expire_stream_state_step_v1(integer, timestamptz) IS
 'Deletes idle state of the stream queries that have an expiry. Examines one batch and returns its size; repeat until '
 'done is true.';
-REVOKE ALL ON FUNCTION queen.log_expire_stream_state_step_v1(integer, timestamptz) FROM PUBLIC;

@@ -98,9 +98,6 @@ COMMENT ON FUNCTION queen.log_stream_cycle_v1(uuid, uuid, text[], json[], text[]
 'Atomically changes stream state, pushes messages and acknowledges a leased batch. A NULL state value deletes its key. '
 'Messages are grouped as in log_push_v1, and duplicates are skipped. p_if_updated_at has a condition for each key, '
 'as in put_stream_state_v1.';
-REVOKE ALL ON FUNCTION queen.log_stream_cycle_v1(uuid, uuid, text[], json[], text[], text[], integer[], text[], text[],
-    text[], boolean[], text, text, text, boolean, boolean, integer, text, integer, uuid, timestamptz[], text[])
-    FROM PUBLIC;
 
 -- Summarizes the pushes of a cycle, one element per group. Raises QN409 with detail p_sealed[g] if a group's
 -- encryption does not match its queue.
@@ -124,4 +121,3 @@ BEGIN
             GROUP BY r.grp
         ) g);
 END $$;
-REVOKE ALL ON FUNCTION queen._stream_push_results(text[], text[], queen.push_row[]) FROM PUBLIC;

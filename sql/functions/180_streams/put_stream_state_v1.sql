@@ -24,4 +24,3 @@ COMMENT ON FUNCTION queen.put_stream_state_v1(uuid, uuid, text, json, timestampt
 'Stores one key of a stream query''s state, or deletes it if p_value is NULL. The change commits with the pops, pushes '
 'and acks of your transaction. With p_if_updated_at, it raises QN409 unless the key still has that updated_at; '
 '-infinity requires the key to be absent.';
-REVOKE ALL ON FUNCTION queen.put_stream_state_v1(uuid, uuid, text, json, timestamptz) FROM PUBLIC;

@@ -61,7 +61,6 @@ END $$;
 COMMENT ON FUNCTION queen.register_stream_query_v1(text, text, text, text, boolean, integer, uuid) IS
 'Registers a stream query and returns its id. If the name has another p_config_hash, the call fails unless p_reset is '
 'true, which deletes the query''s state. A NULL p_state_idle_seconds keeps the current setting.';
-REVOKE ALL ON FUNCTION queen.register_stream_query_v1(text, text, text, text, boolean, integer, uuid) FROM PUBLIC;
 
 /*
  * Checks the quota after a query was inserted. The default tenant has no limit.
@@ -84,4 +83,3 @@ BEGIN
         PERFORM queen._raise('QN403', format('the tenant has reached its limit of %s stream queries', v_max));
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_stream_quota(uuid) FROM PUBLIC;

@@ -25,4 +25,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.set_stream_expiry_v1(text, integer, uuid) IS
 'Makes maintenance delete the keys of a stream query that have not been written for the given time. 0 keeps them.';
-REVOKE ALL ON FUNCTION queen.set_stream_expiry_v1(text, integer, uuid) FROM PUBLIC;

@@ -11,7 +11,6 @@ BEGIN
     END IF;
     RETURN v_queue;
 END $$;
-REVOKE ALL ON FUNCTION queen._stream_source(uuid, uuid) FROM PUBLIC;
 
 /*
  * Takes the locks for writing a query's state in a partition and for pushing to the given sinks. Returns the name of
@@ -41,7 +40,6 @@ BEGIN
     -- The partition may have been deleted during a wait.
     RETURN queen._stream_source(p_tenant_id, p_partition_id);
 END $$;
-REVOKE ALL ON FUNCTION queen._lock_stream_state(uuid, uuid, uuid, text[], text[]) FROM PUBLIC;
 
 -- Returns the member windowEnd of a value if it is a number. JSON operators reject a NUL escape anywhere in their
 -- input, so it is replaced first.
@@ -62,7 +60,6 @@ BEGIN
     END;
     RETURN NULL;
 END $$;
-REVOKE ALL ON FUNCTION queen._window_end(json) FROM PUBLIC;
 
 /*
  * Checks that each key is as the caller read it: last written at the given time, or absent for -infinity. A NULL time
@@ -86,7 +83,6 @@ BEGIN
         SELECT s.updated_at FROM queen_streams.state s
         WHERE s.partition_id = p_partition_id AND s.query_id = p_query_id AND s.key = u.key COLLATE "C"), '-infinity');
 END $$;
-REVOKE ALL ON FUNCTION queen._check_stream_state(uuid, uuid, text[], timestamptz[]) FROM PUBLIC;
 
 /*
  * Stores values as written at p_now, and deletes the keys whose value is NULL. The last entry of a repeated key wins.
@@ -131,4 +127,3 @@ BEGIN
     END LOOP;
     RETURN v_missing;
 END $$;
-REVOKE ALL ON FUNCTION queen._write_stream_state(uuid, uuid, text[], json[], timestamptz) FROM PUBLIC;

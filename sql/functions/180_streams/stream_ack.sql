@@ -58,4 +58,3 @@ BEGIN
     RETURN json_build_object('success', true, 'count', coalesce(v_count, 0), 'lease_released', r_ack.lease_released,
         'dlq', false);
 END $$;
-REVOKE ALL ON FUNCTION queen._stream_ack(uuid, text, text, boolean, boolean, integer, text) FROM PUBLIC;

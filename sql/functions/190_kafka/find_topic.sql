@@ -16,7 +16,6 @@ LANGUAGE sql STABLE AS $$
         OFFSET 0
     ) q ON true
 $$;
-REVOKE ALL ON FUNCTION queen._find_topic(uuid, text) FROM PUBLIC;
 
 CREATE OR REPLACE FUNCTION queen._find_topic_partition(p_tenant_id uuid, p_topic text, p_partition integer)
 RETURNS TABLE (
@@ -34,7 +33,6 @@ LANGUAGE sql STABLE AS $$
         OFFSET 0
     ) p ON true
 $$;
-REVOKE ALL ON FUNCTION queen._find_topic_partition(uuid, text, integer) FROM PUBLIC;
 
 CREATE OR REPLACE FUNCTION queen._topic_row(p_tenant_id uuid, p_topic text) RETURNS SETOF queen.topic_row
 LANGUAGE sql STABLE AS $$
@@ -42,4 +40,3 @@ LANGUAGE sql STABLE AS $$
            NULL::json, t.error, t.message
     FROM queen._find_topic(p_tenant_id, p_topic) t
 $$;
-REVOKE ALL ON FUNCTION queen._topic_row(uuid, text) FROM PUBLIC;

@@ -61,11 +61,9 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_configure_topic_v1(text, boolean, integer, jsonb, boolean, uuid) IS
 'Creates a Kafka topic, or changes its number of partitions or its settings, and returns it.';
-REVOKE ALL ON FUNCTION queen.log_configure_topic_v1(text, boolean, integer, jsonb, boolean, uuid) FROM PUBLIC;
 
 -- Reports whether a topic may be created under this name.
 CREATE OR REPLACE FUNCTION queen._is_topic_name(p_topic text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT (p_topic COLLATE "C" ~ '^[A-Za-z0-9._-]{1,249}$' AND p_topic NOT IN ('.', '..')) IS TRUE
 $$;
-REVOKE ALL ON FUNCTION queen._is_topic_name(text) FROM PUBLIC;

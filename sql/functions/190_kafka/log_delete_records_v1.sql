@@ -55,4 +55,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_delete_records_v1(text, integer, bigint, uuid) IS
 'Deletes the whole segments below an offset in a partition of a Kafka topic, and returns the new start of its log.';
-REVOKE ALL ON FUNCTION queen.log_delete_records_v1(text, integer, bigint, uuid) FROM PUBLIC;

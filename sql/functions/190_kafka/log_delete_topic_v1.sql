@@ -22,4 +22,3 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_delete_topic_v1(text, uuid) IS 'Deletes a queue if it is a Kafka topic.';
-REVOKE ALL ON FUNCTION queen.log_delete_topic_v1(text, uuid) FROM PUBLIC;

@@ -17,4 +17,3 @@ BEGIN
     FROM queen._topic_row(queen._tenant(p_tenant_id), p_topic) t;
 END $$;
 COMMENT ON FUNCTION queen.log_describe_topic_v1(text, uuid) IS 'Returns a Kafka topic with its settings.';
-REVOKE ALL ON FUNCTION queen.log_describe_topic_v1(text, uuid) FROM PUBLIC;

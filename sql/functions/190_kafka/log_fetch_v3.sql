@@ -64,7 +64,6 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_fetch_v3(text[], integer[], bigint[], integer[], integer, boolean, uuid) IS
 'Reads messages from given offsets in partitions of Kafka topics, up to a number of bytes.';
-REVOKE ALL ON FUNCTION queen.log_fetch_v3(text[], integer[], bigint[], integer[], integer, boolean, uuid) FROM PUBLIC;
 
 -- Returns the rows of one entry, whose bounds are in r_out. If it finds no message, one row covers the offsets that it
 -- has passed over. A consumer would otherwise never reach the end of a log whose last messages are omitted.
@@ -114,4 +113,3 @@ BEGIN
         RETURN NEXT r_out;
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._fetch_slices(queen.fetch_row_v3, uuid, bigint, bigint, boolean) FROM PUBLIC;

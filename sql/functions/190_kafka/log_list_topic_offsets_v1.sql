@@ -40,4 +40,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_list_topic_offsets_v1(text[], integer[], bigint[], uuid) IS
 'Returns the start or the end of partitions of Kafka topics, or the offsets at which they reach given times.';
-REVOKE ALL ON FUNCTION queen.log_list_topic_offsets_v1(text[], integer[], bigint[], uuid) FROM PUBLIC;

@@ -23,4 +23,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_list_topic_sizes_v1(text[], uuid) IS
 'Returns the size of the messages in each partition of Kafka topics.';
-REVOKE ALL ON FUNCTION queen.log_list_topic_sizes_v1(text[], uuid) FROM PUBLIC;

@@ -53,4 +53,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_list_topics_v1(text[], uuid[], boolean, uuid) IS
 'Returns the given Kafka topics, or all of them. With p_create, a missing one is created with four partitions.';
-REVOKE ALL ON FUNCTION queen.log_list_topics_v1(text[], uuid[], boolean, uuid) FROM PUBLIC;

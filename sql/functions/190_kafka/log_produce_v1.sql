@@ -99,5 +99,3 @@ END $$;
 COMMENT ON FUNCTION queen.log_produce_v1(text[], integer[], integer[], integer[], bigint[], integer[], integer[],
     boolean[], text[], text[], text[], text[], boolean, text, uuid) IS
 'Stores the record batches of Kafka producers, each once and in the order of their sequence numbers.';
-REVOKE ALL ON FUNCTION queen.log_produce_v1(text[], integer[], integer[], integer[], bigint[], integer[], integer[],
-    boolean[], text[], text[], text[], text[], boolean, text, uuid) FROM PUBLIC;

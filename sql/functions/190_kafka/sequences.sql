@@ -60,7 +60,6 @@ BEGIN
     END IF;
     RETURN r_out;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_sequence(queen.produce_row, bigint, integer, integer, integer) FROM PUBLIC;
 
 /*
  * Deletes the rows of producers that have not used a partition for a day, and returns how many rows it has looked at.
@@ -78,4 +77,3 @@ BEGIN
     UPDATE queen.kafka_producers k SET check_at = k.used_at + interval '24 hours' WHERE k.ctid = ANY (v_due);
     RETURN cardinality(v_due);
 END $$;
-REVOKE ALL ON FUNCTION queen._forget_producers(integer) FROM PUBLIC;

@@ -20,7 +20,6 @@ BEGIN
     RETURN ARRAY(
         SELECT v_groups[i].partition_id FROM generate_subscripts(v_tids, 1) i WHERE v_tids[i] IS NOT NULL);
 END $$;
-REVOKE ALL ON FUNCTION queen._lock_topic_partitions(uuid, text[], integer[], boolean) FROM PUBLIC;
 
 -- Pushes the batches that p_stored marks, as one group for each partition. The push looks the queues up again, so its
 -- result shows whether one has been replaced or encrypted since the offsets were assigned.
@@ -75,5 +74,3 @@ BEGIN
         END IF;
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._store_batches(uuid, uuid[], boolean[], text[], integer[], integer[], boolean[], text[],
-    text[], text[], text[]) FROM PUBLIC;

@@ -50,7 +50,6 @@ LANGUAGE sql STABLE AS $$
         ('unclean.leader.election.enable', 'boolean', 'false', NULL, NULL, NULL)
     ) s (name, type, default_value, pattern, bounds, option)
 $$;
-REVOKE ALL ON FUNCTION queen._topic_settings(queen.queues) FROM PUBLIC;
 
 /*
  * Applies an array of objects with name, value and operation: 0 sets, 1 restores the default, and 2 and 3 add to and
@@ -103,7 +102,6 @@ BEGIN
         END IF;
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._change_topic_settings(uuid, text, jsonb) FROM PUBLIC;
 
 -- Returns the queue options for a valid setting. Times are rounded up to seconds. A limit of 0 becomes the smallest
 -- limit, because as an option it means none. Turning retention on must not activate limits that had no effect.
@@ -125,4 +123,3 @@ BEGIN
         ELSE jsonb_build_object('retentionBytes', CASE WHEN v_number >= 0 THEN greatest(v_number, 1) ELSE 0 END)
     END;
 END $$;
-REVOKE ALL ON FUNCTION queen._topic_options(queen.queues, text, text) FROM PUBLIC;

@@ -6,7 +6,6 @@ LANGUAGE sql IMMUTABLE AS $$
            -1 AS generation, NULL AS protocol_type, NULL AS protocol, '' AS leader, '{}'::text[] AS member_ids,
            '{}'::text[] AS instance_ids, '{}'::bytea[] AS metadata
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_refuse_join(queen.kafka_outcome_row, text) FROM PUBLIC;
 
 -- Returns the answer to the join of a member of a locked group.
 CREATE OR REPLACE FUNCTION queen._kafka_answer_join(r_group queen.kafka_groups, p_member_id text)
@@ -37,7 +36,6 @@ BEGIN
     END IF;
     RETURN r_out;
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_answer_join(queen.kafka_groups, text) FROM PUBLIC;
 
 /*
  * Stores the member of an accepted join under r_join.member_id, and starts a rebalance if the join needs one.
@@ -97,4 +95,3 @@ BEGIN
     END IF;
     RETURN queen._kafka_answer_join(r_group, v_id);
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_join(queen.kafka_groups, queen._kafka_join_request, text) FROM PUBLIC;

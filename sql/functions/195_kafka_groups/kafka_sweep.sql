@@ -31,4 +31,3 @@ BEGIN
     END LOOP;
     RETURN v_count;
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_sweep(uuid, integer) FROM PUBLIC;

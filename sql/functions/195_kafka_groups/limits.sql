@@ -16,14 +16,12 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         WHEN 'max_session_ms' THEN 1800000
     END
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_limit(text) FROM PUBLIC;
 
 CREATE OR REPLACE FUNCTION queen._kafka_outcome(p_error text DEFAULT '', p_reason text DEFAULT '')
 RETURNS queen.kafka_outcome_row
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT 0, p_error, p_reason
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_outcome(text, text) FROM PUBLIC;
 
 -- Returns p_error with a reason if p_value is above the named limit, and otherwise NULL.
 CREATE OR REPLACE FUNCTION queen._kafka_over_limit(p_limit text, p_value bigint, p_what text, p_error text)
@@ -32,7 +30,6 @@ LANGUAGE sql STABLE AS $$
     SELECT CASE WHEN p_value > queen._kafka_limit(p_limit) THEN queen._kafka_outcome(p_error,
         format('%s would be %s, and the limit is %s', p_what, p_value, queen._kafka_limit(p_limit))) END
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_over_limit(text, bigint, text, text) FROM PUBLIC;
 
 -- Returns the refusal for an invalid group name, or NULL.
 CREATE OR REPLACE FUNCTION queen._kafka_check_name(p_group text) RETURNS queen.kafka_outcome_row
@@ -42,7 +39,6 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     WHEN starts_with(p_group, queen._feed_group('')) THEN queen._kafka_outcome('INVALID_GROUP_ID',
         'group ids that begin with feed: are reserved for the option feedQueue') END
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_check_name(text) FROM PUBLIC;
 
 -- Returns the refusal for a join that is invalid whatever the state of its group, or NULL.
 CREATE OR REPLACE FUNCTION queen._kafka_check_join(p_tenant_id uuid, p_group text, r_join queen._kafka_join_request)
@@ -76,7 +72,6 @@ BEGIN
             THEN queen._kafka_over_limit('groups', (SELECT count(*) + 1 FROM queen.kafka_groups g
                 WHERE g.tenant_id = p_tenant_id), 'the tenant''s groups in use', 'POLICY_VIOLATION') END);
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_check_join(uuid, text, queen._kafka_join_request) FROM PUBLIC;
 
 -- Returns the refusal for a join that does not fit its locked group, or NULL. p_known_id is the id under which the
 -- group knows the member, if it does.
@@ -103,4 +98,3 @@ BEGIN
         (SELECT queen._kafka_in_native_use(t.name) FROM queen._kafka_named_topics(r_group.tenant_id, r_join.topics) t
          WHERE t.id <> ALL (r_group.queue_ids) AND queen._has_native_consumers(t.id, r_group.name) LIMIT 1));
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_check_fit(queen.kafka_groups, queen._kafka_join_request, text) FROM PUBLIC;

@@ -23,7 +23,6 @@ BEGIN
         INSERT INTO queen.kafka_groups (tenant_id, name) VALUES (p_tenant_id, p_group) ON CONFLICT DO NOTHING;
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_lock_group(uuid, text, boolean) FROM PUBLIC;
 
 -- Applies the transitions that are due in a locked group: first the removal of members, then the completion of a join.
 CREATE OR REPLACE FUNCTION queen._kafka_advance(r_group queen.kafka_groups) RETURNS queen.kafka_groups
@@ -44,7 +43,6 @@ BEGIN
         WHERE m.group_id = r_group.id AND (v_failed_over OR m.last_seen_at + m.session_timeout <= v_now
             OR m.state = 'joined' AND r_group.state <> 'PreparingRebalance' AND r_group.deadline <= v_now)));
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_advance(queen.kafka_groups) FROM PUBLIC;
 
 -- Returns the error for a request from someone who is not, or is no longer, a member, and otherwise an empty string.
 CREATE OR REPLACE FUNCTION queen._kafka_member_error(p_group_id uuid, p_member_id text, p_instance_id text)
@@ -58,7 +56,6 @@ LANGUAGE sql STABLE AS $$
         WHERE m.group_id = p_group_id AND m.member_id = p_member_id AND m.state <> 'pending'
     ) END, 'UNKNOWN_MEMBER_ID')
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_member_error(uuid, text, text) FROM PUBLIC;
 
 -- Checks that a request comes from a member of the current generation, and if so renews its session. Returns the error.
 CREATE OR REPLACE FUNCTION queen._kafka_admit(
@@ -80,7 +77,6 @@ BEGIN
     WHERE m.group_id = r_group.id AND m.member_id = p_member_id;
     RETURN '';
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_admit(queen.kafka_groups, text, text, integer) FROM PUBLIC;
 
 -- Reports, without a lock, whether a waiting member has nothing to do. Each member thus locks the group and writes only
 -- once a second, however often it asks.
@@ -98,4 +94,3 @@ LANGUAGE sql VOLATILE AS $$
         WHERE g.tenant_id = p_tenant_id AND g.name = p_group AND g.state = p_group_state AND m.state = p_member_state
           AND clock_timestamp() - m.last_seen_at BETWEEN '0' AND '1 second')
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_still_waits(uuid, text, text, text, text) FROM PUBLIC;

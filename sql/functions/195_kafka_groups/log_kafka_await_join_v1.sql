@@ -35,4 +35,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_kafka_await_join_v1(text, text, text, uuid) IS
 'Returns the result of a join that was waiting, or that it still waits. The call keeps the member alive.';
-REVOKE ALL ON FUNCTION queen.log_kafka_await_join_v1(text, text, text, uuid) FROM PUBLIC;

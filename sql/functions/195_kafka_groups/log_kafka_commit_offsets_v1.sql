@@ -109,8 +109,6 @@ END $$;
 COMMENT ON FUNCTION queen.log_kafka_commit_offsets_v1(text, text, text, integer, text[], integer[], bigint[], bytea[],
     text, bigint, integer, uuid) IS
 'Moves the cursors of a consumer group to the offsets that a Kafka client has committed.';
-REVOKE ALL ON FUNCTION queen.log_kafka_commit_offsets_v1(text, text, text, integer, text[], integer[], bigint[],
-    bytea[], text, bigint, integer, uuid) FROM PUBLIC;
 
 -- Returns the error for a commit to a locked group, whose fields are NULL if it has no row, or an empty string.
 CREATE OR REPLACE FUNCTION queen._kafka_commit_error(
@@ -137,4 +135,3 @@ BEGIN
     RETURN CASE WHEN v_error = '' AND r_group.state = 'CompletingRebalance' AND NOT p_transactional
         THEN 'REBALANCE_IN_PROGRESS' ELSE v_error END;
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_commit_error(queen.kafka_groups, text, text, integer, boolean) FROM PUBLIC;

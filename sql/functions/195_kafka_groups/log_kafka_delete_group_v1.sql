@@ -37,4 +37,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_kafka_delete_group_v1(text, uuid) IS
 'Deletes a Kafka consumer group that has no members, with its cursors on topics.';
-REVOKE ALL ON FUNCTION queen.log_kafka_delete_group_v1(text, uuid) FROM PUBLIC;

@@ -52,4 +52,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_kafka_delete_offsets_v1(text, text[], integer[], uuid) IS
 'Deletes the cursors of a consumer group in partitions of topics that it is not reading.';
-REVOKE ALL ON FUNCTION queen.log_kafka_delete_offsets_v1(text, text[], integer[], uuid) FROM PUBLIC;

@@ -33,4 +33,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_kafka_describe_group_v1(text, uuid) IS
 'Returns the state and the members of a Kafka consumer group.';
-REVOKE ALL ON FUNCTION queen.log_kafka_describe_group_v1(text, uuid) FROM PUBLIC;

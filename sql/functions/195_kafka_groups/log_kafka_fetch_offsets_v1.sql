@@ -60,4 +60,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_kafka_fetch_offsets_v1(text, text[], integer[], boolean, uuid) IS
 'Returns the cursors of a consumer group as the committed offsets of a Kafka client.';
-REVOKE ALL ON FUNCTION queen.log_kafka_fetch_offsets_v1(text, text[], integer[], boolean, uuid) FROM PUBLIC;

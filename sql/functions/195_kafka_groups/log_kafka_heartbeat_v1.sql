@@ -33,4 +33,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_kafka_heartbeat_v1(text, text, text, integer, uuid) IS
 'Renews the session of a member of a Kafka consumer group, and tells it whether it must join again.';
-REVOKE ALL ON FUNCTION queen.log_kafka_heartbeat_v1(text, text, text, integer, uuid) FROM PUBLIC;

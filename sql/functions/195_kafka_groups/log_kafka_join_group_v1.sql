@@ -80,5 +80,3 @@ COMMENT ON FUNCTION queen.log_kafka_join_group_v1(text, text, text, text, text[]
     boolean, text, text, uuid) IS
 'Adds a member to a Kafka consumer group, or joins it to the next generation. If the result is waiting, call '
 'log_kafka_await_join_v1 until it is not.';
-REVOKE ALL ON FUNCTION queen.log_kafka_join_group_v1(text, text, text, text, text[], bytea[], text[], integer, integer,
-    boolean, text, text, uuid) FROM PUBLIC;

@@ -45,4 +45,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_kafka_leave_group_v1(text, text[], text[], uuid) IS
 'Removes members from a Kafka consumer group, which then rebalances.';
-REVOKE ALL ON FUNCTION queen.log_kafka_leave_group_v1(text, text[], text[], uuid) FROM PUBLIC;

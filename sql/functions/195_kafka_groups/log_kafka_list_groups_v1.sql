@@ -31,4 +31,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_kafka_list_groups_v1(text[], uuid) IS
 'Returns the consumer groups that Kafka members have joined or that have cursors on topics.';
-REVOKE ALL ON FUNCTION queen.log_kafka_list_groups_v1(text[], uuid) FROM PUBLIC;

@@ -55,8 +55,6 @@ COMMENT ON FUNCTION queen.log_kafka_sync_group_v1(text, text, text, integer, tex
     IS
 'Stores the assignments of a Kafka group''s leader, and returns that of the calling member. If the result is waiting, '
 'call it again with p_repeated.';
-REVOKE ALL ON FUNCTION queen.log_kafka_sync_group_v1(text, text, text, integer, text, text, text[], bytea[], boolean,
-    uuid) FROM PUBLIC;
 
 -- Applies the sync of a member of the current generation to its locked group, or refuses it.
 CREATE OR REPLACE FUNCTION queen._kafka_sync(
@@ -100,4 +98,3 @@ BEGIN
     END IF;
     RETURN queen._kafka_outcome();
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_sync(queen.kafka_groups, text, text, text, text[], bytea[]) FROM PUBLIC;

@@ -17,7 +17,6 @@ LANGUAGE sql STABLE AS $$
         OFFSET 0
     ) p ON true
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_requested_partitions(uuid, text[], integer[]) FROM PUBLIC;
 
 -- Returns the topics on which the groups of a tenant have cursors, except the groups of feeds. Every such group has an
 -- activity row there.
@@ -32,7 +31,6 @@ LANGUAGE sql STABLE AS $$
         JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = a.consumer_group
         WHERE p.queue_id = q.id)
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_read_topics(uuid) FROM PUBLIC;
 
 -- Reports whether a group exists for Kafka clients: a member has joined it, or it has a cursor on a topic.
 CREATE OR REPLACE FUNCTION queen._kafka_group_exists(p_tenant_id uuid, p_group text, r_group queen.kafka_groups)
@@ -41,7 +39,6 @@ LANGUAGE sql STABLE AS $$
     SELECT r_group.protocol_type IS NOT NULL
         OR EXISTS (SELECT FROM queen._kafka_read_topics(p_tenant_id) t WHERE t.consumer_group = p_group)
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_group_exists(uuid, text, queen.kafka_groups) FROM PUBLIC;
 
 /*
  * Locks a group's cursors in the given partitions, and the right to create the missing ones.
@@ -64,7 +61,6 @@ BEGIN
     ORDER BY c.partition_id
     FOR UPDATE;
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_lock_cursors(uuid, text, uuid[]) FROM PUBLIC;
 
 -- Tells searches and servers that messages in these partitions are pending again for a group, as a seek does.
 CREATE OR REPLACE FUNCTION queen._kafka_moved_back(p_group text, p_partition_ids uuid[]) RETURNS void
@@ -76,7 +72,6 @@ BEGIN
     DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = ANY (v_queue_ids) AND w.consumer_group = p_group;
     PERFORM queen._record_queue_changes(v_queue_ids);
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_moved_back(text, uuid[]) FROM PUBLIC;
 
 /*
  * Sets the cursors of distinct partitions, which the caller has locked with _kafka_lock_cursors. Unlike after a seek,
@@ -126,4 +121,3 @@ BEGIN
     END IF;
     PERFORM queen._touch_partition_groups(p_partition_ids, array_fill(p_group, ARRAY[cardinality(p_partition_ids)]));
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_store_cursors(text, uuid[], bigint[], bytea[], timestamptz[]) FROM PUBLIC;

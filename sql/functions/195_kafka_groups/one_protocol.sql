@@ -13,7 +13,6 @@ LANGUAGE sql STABLE AS $$
     CROSS JOIN LATERAL queen._named_queue(p_tenant_id, t.name) q
     WHERE q.numbered_partitions > 0
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_named_topics(uuid, text[]) FROM PUBLIC;
 
 -- Reports whether a group has a live lease or a recent pop on a topic. A server records its waiting pops only once a
 -- minute, so a pop is recent for longer than that. A time far in the future is left from before the clock was set back.
@@ -33,7 +32,6 @@ BEGIN
             SELECT c.worker_id IS NOT NULL AND c.lease_expires_at > v_now FROM queen.log_consumers c
             WHERE c.partition_id = p.id AND c.consumer_group = p_group));
 END $$;
-REVOKE ALL ON FUNCTION queen._has_native_consumers(uuid, text) FROM PUBLIC;
 
 CREATE OR REPLACE FUNCTION queen._kafka_in_native_use(p_topic text, p_error text DEFAULT 'COORDINATOR_LOAD_IN_PROGRESS')
 RETURNS queen.kafka_outcome_row
@@ -41,7 +39,6 @@ LANGUAGE sql STABLE AS $$
     SELECT queen._kafka_outcome(p_error, format('the group has leases or recent pops on queue %s; stop its workers and '
         'wait 75 seconds, or use another group', to_json(p_topic)))
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_in_native_use(text, text) FROM PUBLIC;
 
 /*
  * Makes the pops of a locked group check for its Kafka members on the given queues. The trigger on queues tells the
@@ -65,7 +62,6 @@ BEGIN
     END IF;
     RETURN r_group;
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_claim_queues(queen.kafka_groups, uuid[]) FROM PUBLIC;
 
 /*
  * Gives up the claims of a locked group on the queues to which no member subscribes any more, and wakes the pops that
@@ -92,7 +88,6 @@ BEGIN
     END IF;
     RETURN r_group;
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_release_queues(queen.kafka_groups) FROM PUBLIC;
 
 /*
  * Prepares a seek or a deletion of a group on a queue, or on all queues if p_queue is NULL. Kafka members keep their
@@ -124,7 +119,6 @@ BEGIN
         UPDATE queen.kafka_groups g SET protocol_type = NULL WHERE g.id = r_group.id AND p_queue IS NULL;
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_evict(uuid, text, text) FROM PUBLIC;
 
 -- Describes the Kafka members of a group on a queue for operators, or returns NULL if it has none.
 CREATE OR REPLACE FUNCTION queen._kafka_document(p_queue_id uuid, p_group text) RETURNS json
@@ -145,4 +139,3 @@ BEGIN
         JOIN queen.kafka_groups g ON g.id = m.group_id
         GROUP BY g.id);
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_document(uuid, text) FROM PUBLIC;

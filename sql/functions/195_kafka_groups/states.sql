@@ -59,7 +59,6 @@ BEGIN
             'exactly the stable groups have assignments for their generation';
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_assert(queen.kafka_groups) FROM PUBLIC;
 
 -- Stores a group in p_state. Every state but Empty gets the longest rebalance timeout of a member as its deadline.
 CREATE OR REPLACE FUNCTION queen._kafka_enter(r_group queen.kafka_groups, p_state text) RETURNS queen.kafka_groups
@@ -77,7 +76,6 @@ BEGIN
     PERFORM queen._kafka_assert(r_group);
     RETURN r_group;
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_enter(queen.kafka_groups, text) FROM PUBLIC;
 
 -- Returns the protocols that all members of a group support.
 CREATE OR REPLACE FUNCTION queen._kafka_common_protocols(p_group_id uuid) RETURNS text[]
@@ -90,7 +88,6 @@ LANGUAGE sql STABLE AS $$
         HAVING count(DISTINCT m.member_id) = (
             SELECT count(*) FROM queen.kafka_members x WHERE x.group_id = p_group_id AND x.state <> 'pending'))
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_common_protocols(uuid) FROM PUBLIC;
 
 -- Returns the protocol with the most votes. Each member votes for the first common one in its list.
 CREATE OR REPLACE FUNCTION queen._kafka_select_protocol(p_group_id uuid) RETURNS text
@@ -110,7 +107,6 @@ BEGIN
         ORDER BY count(*) DESC, v.name
         LIMIT 1);
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_select_protocol(uuid) FROM PUBLIC;
 
 -- Ends the preparation of a rebalance if nobody is left to wait for, or if its deadline has passed.
 CREATE OR REPLACE FUNCTION queen._kafka_complete_join(r_group queen.kafka_groups) RETURNS queen.kafka_groups
@@ -140,7 +136,6 @@ BEGIN
     RETURN queen._kafka_release_queues(
         queen._kafka_enter(r_group, CASE WHEN r_group.leader IS NULL THEN 'Empty' ELSE 'CompletingRebalance' END));
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_complete_join(queen.kafka_groups) FROM PUBLIC;
 
 -- Removes members, and rebalances unless they were all pending. The same call completes a join that waited for them.
 CREATE OR REPLACE FUNCTION queen._kafka_remove(r_group queen.kafka_groups, p_member_ids text[])
@@ -162,4 +157,3 @@ BEGIN
     END IF;
     RETURN queen._kafka_complete_join(r_group);
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_remove(queen.kafka_groups, text[]) FROM PUBLIC;

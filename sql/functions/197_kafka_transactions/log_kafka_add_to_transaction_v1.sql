@@ -48,5 +48,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_kafka_add_to_transaction_v1(text, bigint, integer, text[], integer[], uuid) IS
 'Opens a Kafka transaction, or adds partitions to the open one.';
-REVOKE ALL ON FUNCTION queen.log_kafka_add_to_transaction_v1(text, bigint, integer, text[], integer[], uuid)
-FROM PUBLIC;

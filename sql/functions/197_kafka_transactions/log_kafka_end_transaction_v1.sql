@@ -59,7 +59,6 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_kafka_end_transaction_v1(text, bigint, integer, boolean, uuid) IS
 'Aborts a Kafka transaction, or pushes its records and moves its cursors in one commit.';
-REVOKE ALL ON FUNCTION queen.log_kafka_end_transaction_v1(text, bigint, integer, boolean, uuid) FROM PUBLIC;
 
 -- Returns the staged batches in the order in which they are stored. As in Kafka, those of a topic that has been deleted
 -- meanwhile are gone with it. The function is inlined.
@@ -71,7 +70,6 @@ LANGUAGE sql STABLE AS $$
     WHERE b.transaction_id = r_txn.id AND t.partition_id = b.partition_id
     ORDER BY b.partition_id, b.position
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_live_batches(queen.kafka_transactions) FROM PUBLIC;
 
 /*
  * Locks all that a commit changes. Returns the reason why the transaction must not commit, or NULL.
@@ -113,7 +111,6 @@ BEGIN
         ) q
         WHERE q.lost OR q.queue_id <> ALL (g.queue_ids) AND queen._has_native_consumers(q.queue_id, g.name) LIMIT 1));
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_prepare_commit(queen.kafka_transactions) FROM PUBLIC;
 
 -- Pushes the staged batches after _kafka_prepare_commit, and returns a row for each partition.
 CREATE OR REPLACE FUNCTION queen._kafka_commit_batches(r_txn queen.kafka_transactions)
@@ -139,4 +136,3 @@ BEGIN
     FROM queen._kafka_live_batches(r_txn) b
     GROUP BY b.topic, b.partition, b.partition_id;
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_commit_batches(queen.kafka_transactions) FROM PUBLIC;

@@ -42,8 +42,6 @@ BEGIN
     INSERT INTO queen.kafka_staged_batches SELECT r_batch.*;
     RETURN r_out;
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_stage_batch(queen.produce_row, queen.kafka_staged_batches, uuid, text, bigint,
-    integer, integer) FROM PUBLIC;
 
 -- Keeps the offsets of distinct partitions until a locked transaction ends.
 CREATE OR REPLACE FUNCTION queen._kafka_stage_offsets(
@@ -59,7 +57,6 @@ LANGUAGE sql VOLATILE AS $$
     ON CONFLICT (transaction_id, consumer_group, partition_id) DO UPDATE
     SET next_offset = excluded.next_offset, metadata = excluded.metadata, staged_at = excluded.staged_at
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_stage_offsets(uuid, text, uuid[], bigint[], bytea[]) FROM PUBLIC;
 
 /*
  * Aborts the transactions that have staged offsets for a group and have timed out. Their offsets cannot simply be
@@ -79,4 +76,3 @@ DECLARE
 BEGIN
     PERFORM queen._kafka_lock_transaction(p_tenant_id, n) FROM unnest(v_names) n;
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_expire_staged_offsets(uuid, text) FROM PUBLIC;

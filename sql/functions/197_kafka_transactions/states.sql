@@ -40,14 +40,12 @@ BEGIN
     END IF;
     RETURN r_txn;
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_lock_transaction(uuid, text) FROM PUBLIC;
 
 -- A transaction that began far in the future is left from before the clock was set back.
 CREATE OR REPLACE FUNCTION queen._kafka_has_timed_out(r_txn queen.kafka_transactions) RETURNS boolean
 LANGUAGE sql VOLATILE AS $$
     SELECT r_txn.state = 'open' AND clock_timestamp() - r_txn.changed_at NOT BETWEEN -r_txn.timeout AND r_txn.timeout
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_has_timed_out(queen.kafka_transactions) FROM PUBLIC;
 
 -- Puts a locked transaction into a state other than open, and deletes what it has staged.
 CREATE OR REPLACE FUNCTION queen._kafka_close_transaction(p_id uuid, p_state text) RETURNS queen.kafka_transactions
@@ -62,7 +60,6 @@ BEGIN
     WHERE t.id = p_id RETURNING * INTO r_txn;
     RETURN r_txn;
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_close_transaction(uuid, text) FROM PUBLIC;
 
 -- Returns the refusal for a request from anyone but the current producer of a locked transaction, or NULL.
 CREATE OR REPLACE FUNCTION queen._kafka_check_producer(
@@ -78,7 +75,6 @@ LANGUAGE sql STABLE AS $$
             'a newer producer has the same transactional.id, or the transaction exceeded transaction.timeout.ms')
     END
 $$;
-REVOKE ALL ON FUNCTION queen._kafka_check_producer(queen.kafka_transactions, bigint, integer) FROM PUBLIC;
 
 /*
  * Aborts the transactions that have timed out, and forgets the transactional ids that have not been used for a week.
@@ -99,4 +95,3 @@ BEGIN
     DELETE FROM queen.kafka_transactions t WHERE t.id = ANY (v_ids) AND t.changed_at < v_old;
     RETURN cardinality(v_ids);
 END $$;
-REVOKE ALL ON FUNCTION queen._kafka_sweep_transactions(integer) FROM PUBLIC;

@@ -177,4 +177,3 @@ END $$;
 COMMENT ON PROCEDURE queen.run_maintenance_v1(integer) IS
 'Runs all maintenance in short transactions. If no Regent server is running, call it every few seconds, outside a '
 'transaction block.';
-REVOKE ALL ON PROCEDURE queen.run_maintenance_v1(integer) FROM PUBLIC;

@@ -92,7 +92,6 @@ LANGUAGE sql STABLE AS $$
         FROM pg_catalog.pg_proc p
         WHERE p.pronamespace = 'queen'::regnamespace AND p.proname NOT LIKE E'\\_%'
 $$;
-REVOKE ALL ON FUNCTION queen._granted_routines() FROM PUBLIC;
 
 DO $$
 DECLARE

@@ -9,7 +9,6 @@ LANGUAGE sql STABLE AS $$
         ('retention_status', 'list_retention_status_v1'), ('maintenance_status', 'list_maintenance_status_v1'),
         ('partition_pins', 'list_partition_pins_v1')) v (view, routine)
 $$;
-REVOKE ALL ON FUNCTION queen._status_views() FROM PUBLIC;
 
 DO $$
 DECLARE
