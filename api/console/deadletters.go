@@ -48,7 +48,7 @@ func deadLettersPage(r *request) (ui.Heading, []panel) {
 			fields = append(fields, r.field(filter.name, filter.label, filter.placeholder))
 		}
 	}
-	replay, remove := r.button(ui.Neutral, "Replay selected", "replay", nil), r.button(ui.Danger, "Delete selected", "delete-dead-letters", nil)
+	replay, remove := r.button(ui.Neutral, "Redrive selected", "replay", nil), r.button(ui.Danger, "Delete selected", "delete-dead-letters", nil)
 	replay.Selection, remove.Selection = true, true
 	return listHeading(r, "Dead letters"), []panel{
 		{id: "causes", controls: ui.Filter("Filter", r.filters("signature"), fields...), load: loadCauses, deferred: true},
@@ -118,7 +118,7 @@ func deadLetterPage(r *request) (ui.Heading, []panel) {
 	show, scope := shared(r, deadLetter), with(r.scope("id"), "return", "list")
 	heading := ui.Heading{
 		Title: "Dead letter", Parents: []ui.NavLink{{Label: "Dead letters", URL: "dead-letters"}},
-		Buttons: []ui.Node{r.button(ui.Danger, "Delete", "delete-dead-letters", scope), r.button(ui.Accent, "Replay", "replay", scope)},
+		Buttons: []ui.Node{r.button(ui.Danger, "Delete", "delete-dead-letters", scope), r.button(ui.Accent, "Redrive", "replay", scope)},
 	}
 	return heading, []panel{
 		{id: "details", load: show(deadLetterDetails)},

@@ -11,11 +11,11 @@ import (
 )
 
 const (
-	deletionWarning = "Deleted dead letters cannot be replayed or restored."
+	deletionWarning = "Deleted dead letters cannot be redriven or restored."
 	maxSelected     = 100
 )
 
-// recipientsField asks which groups receive replayed dead letters.
+// recipientsField asks which groups receive redriven dead letters.
 func recipientsField() ui.Node {
 	return ui.Field{Name: "recipients", Label: "Deliver to", Choices: []ui.Choice{{Label: "Only the group that failed"}, {Value: "all", Label: "Every group"}},
 		Hint: "Each message is appended to its partition again. With every group, those that already processed it do so a second time; " +
@@ -41,13 +41,13 @@ func replayDialog(r *request) (ui.Dialog, error) {
 		commands = append(commands, command("dlq replay", []string{id}, "--only-group"))
 	}
 	return ui.Dialog{
-		Title: "Replay " + ui.Plural(len(ids), "dead letter"), Submit: "Replay",
+		Title: "Redrive " + ui.Plural(len(ids), "dead letter"), Submit: "Redrive",
 		Body: recipientsField(), Command: strings.Join(commands, "\n"),
 	}, err
 }
 
 func replaySelected(r *request) (outcome, error) {
-	return applyToSelection(r, "Replayed", func(id string) error {
+	return applyToSelection(r, "Moved", func(id string) error {
 		result, err := post[wire.ReplayResponse](r, apiPath("dlq/%s/replay", id), wire.ReplayRequest{OnlyGroup: onlyGroup(r)})
 		if result.Result == "duplicate" {
 			return wire.NewError(http.StatusConflict, "", "the partition already has this message")

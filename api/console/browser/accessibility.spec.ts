@@ -49,7 +49,7 @@ const pages: { name: string; url: string; follow?: string[]; dialogs?: string[] 
   { name: 'messages', url: 'messages?queue=payments' },
   { name: 'message', url: 'search?q=order-7', follow: ['order-7'], dialogs: ['Push a copy'] },
   { name: 'dead-letters', url: 'dead-letters', dialogs: ['Redrive', 'Purge'] },
-  { name: 'dead-letter', url: 'dead-letters', follow: ['payment-1'], dialogs: ['Replay', 'Delete'] },
+  { name: 'dead-letter', url: 'dead-letters', follow: ['payment-1'], dialogs: ['Redrive', 'Delete'] },
   { name: 'schedules', url: 'schedules', dialogs: ['Create schedule', 'Pause'] },
   { name: 'schedule', url: 'schedule?queue=orders&name=new-year', dialogs: ['Fire now', 'Delete schedule'] },
   { name: 'timer-queues', url: 'timers' },

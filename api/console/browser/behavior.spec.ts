@@ -72,9 +72,9 @@ test('a selection survives refresh, and a purge can be stopped and continued', a
   await page.getByLabel('Select payment-1').check();
   await page.getByLabel('Select payment-9').check();
   await page.clock.runFor(5000);
-  await button(page, 'Replay selected').click();
-  await button(dialog, 'Replay').click();
-  await expect(page.getByRole('status')).toHaveText('Replayed 2 dead letters.');
+  await button(page, 'Redrive selected').click();
+  await button(dialog, 'Redrive').click();
+  await expect(page.getByRole('status')).toHaveText('Moved 2 dead letters.');
 
   await button(page, 'Purge all matches').click();
   await dialog.getByLabel('Rate limit').fill('4');
@@ -105,9 +105,9 @@ test('all dead letters of a page can be selected, and a redrive continues on oth
   await all.check();
   await page.locator('td input').first().uncheck();
   await expect(all).toBeChecked({ indeterminate: true });
-  await button(page, 'Replay selected').click();
-  await button(dialog, 'Replay').click();
-  await expect(page.getByRole('status')).toHaveText('Replayed 49 dead letters.');
+  await button(page, 'Redrive selected').click();
+  await button(dialog, 'Redrive').click();
+  await expect(page.getByRole('status')).toHaveText('Moved 49 dead letters.');
 
   await button(page, 'Redrive all matches').click();
   await dialog.getByLabel('Rate limit').fill('4');
