@@ -189,12 +189,12 @@ func TestVerifyExplainsItsChecks(t *testing.T) {
 	}
 }
 
-// documentedChecks returns the manual's table of the checks of verify.
+// documentedChecks returns the SQL reference's table of the checks of verify.
 func documentedChecks(t *testing.T) map[string]string {
 	t.Helper()
-	page, err := os.ReadFile("../docs/doctor.md")
+	page, err := os.ReadFile("../docs/sql-reference.md")
 	require.NoError(t, err)
-	_, section, _ := strings.Cut(string(page), "\n## Verify\n")
+	_, section, _ := strings.Cut(string(page), "\n## Checks of verify\n")
 	checks := map[string]string{}
 	for _, row := range regexp.MustCompile("(?m)^\\| `(.+)` \\| (.+) \\|$").FindAllStringSubmatch(section, -1) {
 		checks[row[1]] = row[2]

@@ -22,7 +22,8 @@ const outboxPage, embeddingPage = "../../docs/outbox.md", "../../docs/embedding.
 // packages lists, as shell commands, how a user of each language creates a project, adds a
 // database driver, and builds and runs a program. The README says how to install the client.
 // check fails unless an installation is complete and has brought no optional dependency.
-var packages = []struct{ dir, file, create, check, compiler, driver, build, run string }{
+// outbox is the page with the example that pushes in a transaction of that driver.
+var packages = []struct{ dir, file, create, check, compiler, driver, build, run, outbox string }{
 	{
 		dir: "go", file: "main.go", create: "go mod init app",
 		check: `imports() { mkdir -p check; echo "package check; import _ \"regent.local/regent/api/sdk/$1\"" >check/check.go; go list -mod=mod -deps ./check; }
@@ -30,7 +31,7 @@ var packages = []struct{ dir, file, create, check, compiler, driver, build, run 
 			if grep -E 'gorm.io|opentelemetry' go.mod; then exit 1; fi
 			for module in $OPTIONAL_GO_MODULES; do imports $module; done
 			rm -r check`,
-		build: "go build -mod=mod -o app .", run: "./app",
+		build: "go build -mod=mod -o app .", run: "./app", outbox: "go/README.md",
 	},
 	{
 		dir: "ts", file: "main.mts", create: "echo {} >package.json",
@@ -39,12 +40,14 @@ var packages = []struct{ dir, file, create, check, compiler, driver, build, run 
 		compiler: "npm install typescript@5.9.3 @types/node@20.19.0",
 		driver:   "npm install pg@8 @types/pg@8",
 		build:    "node_modules/.bin/tsc --strict --skipLibCheck --module nodenext main.mts", run: "node main.mjs",
+		outbox: "ts/README.md",
 	},
 	{
 		dir: "python", file: "main.py", create: "python3 -m venv venv",
 		check:  "python -c 'import regent.testing'; test ! -e venv/lib/*/site-packages/psycopg; test ! -e venv/lib/*/site-packages/opentelemetry",
 		driver: "pip install 'psycopg[binary]'",
 		build:  "test -e venv/lib/*/site-packages/regent/py.typed", run: "python -u main.py",
+		outbox: outboxPage,
 	},
 }
 
@@ -114,6 +117,7 @@ func TestPackages(t *testing.T) {
 				}
 				run := func(script string) { require.NoError(t, shell(script).Run(), script) }
 				start := func(program string) {
+					program = strings.ReplaceAll(program, "http://127.0.0.1:6632", f.url)
 					require.NoError(t, os.WriteFile(filepath.Join(project, p.file), []byte(program), 0o600))
 					run(p.build)
 					f.worker = shell("exec " + p.run)
@@ -141,7 +145,7 @@ func TestPackages(t *testing.T) {
 
 				run(p.driver)
 				f.query(codeBlocks(t, outboxPage, "sql")[0])
-				start(codeBlocks(t, outboxPage, p.dir)[0])
+				start(matchingBlocks(t, p.outbox, p.dir, "INSERT INTO orders")[0])
 				f.requireExit(0)
 				require.Equal(t, []string{"17"}, f.query(`SELECT id::text FROM orders`))
 				require.Equal(t, []string{`{"id":17}`}, f.query(`SELECT payload::text FROM queen.pop_v1('orders', 100, 'billing')`))

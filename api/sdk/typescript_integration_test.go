@@ -54,7 +54,7 @@ func (p nodeProject) run(program string) string {
 
 func TestTypeScriptIntegration(t *testing.T) {
 	t.Parallel()
-	examples := slices.Concat(codeBlocks(t, "ts/README.md", "ts"), codeBlocks(t, outboxPage, "ts"), codeBlocks(t, embeddingPage, "ts"))
+	examples := slices.Concat(codeBlocks(t, "ts/README.md", "ts"), codeBlocks(t, embeddingPage, "ts"))
 	stale, err := filepath.Glob(filepath.Join(nodeLibraries.dir, "example-*.ts"))
 	require.NoError(t, err)
 	for _, file := range stale {

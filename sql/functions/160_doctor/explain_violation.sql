@@ -1,4 +1,4 @@
--- Prefixes the details of a violation with the meaning of its check. The manual has the same table.
+-- Prefixes the details of a violation with the meaning of its check. The SQL reference is generated from this list.
 CREATE OR REPLACE FUNCTION queen._explain_violation(p_check text, p_details text) RETURNS text
 LANGUAGE sql STABLE AS $$
     SELECT concat_ws(': ', (
