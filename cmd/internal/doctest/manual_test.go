@@ -113,6 +113,20 @@ func TestReadmeListsEveryPage(t *testing.T) {
 	}
 }
 
+// TestSize keeps the manual short enough to read in an evening. The generated references do not count.
+func TestSize(t *testing.T) {
+	const manualLimit, readmeLimit = 30_000, 1_300
+	words := func(path string) int { return len(strings.Fields(read(t, path))) }
+	manual := 0
+	for _, path := range pages(t) {
+		if name := filepath.Base(path); name != "README.md" && !strings.HasSuffix(name, "-reference.md") {
+			manual += words(path)
+		}
+	}
+	require.LessOrEqual(t, manual, manualLimit, "words in docs/*.md")
+	require.LessOrEqual(t, words(root+"README.md"), readmeLimit, "words in README.md")
+}
+
 // TestLinks checks the manual, or every page of the unpacked release archive that REGENT_TEST_ARCHIVE names.
 func TestLinks(t *testing.T) {
 	paths := pages(t)
