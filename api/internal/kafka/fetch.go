@@ -101,10 +101,17 @@ func (r *request) readPartitions(partitions []*fetchedPartition, maxBytes int, i
 		args.Offsets, args.MaxBytes = append(args.Offsets, p.next), append(args.MaxBytes, p.maxBytes-int32(len(p.RecordBatches)))
 	}
 	var rows []db.FetchRowV3
-	err := r.read(func(ctx context.Context, q db.Querier) (err error) {
+	fetch := func(ctx context.Context, q db.Querier) (err error) {
 		rows, err = q.FetchV3(ctx, args)
 		return err
-	})
+	}
+	err := r.read(fetch)
+	// A consumer that is beyond the end resets its position, so that answer must not come from a replaced primary.
+	if err == nil && slices.ContainsFunc(rows, func(row db.FetchRowV3) bool {
+		return row.HighWatermark >= 0 && args.Offsets[row.Entry] > row.HighWatermark
+	}) {
+		err = r.callIfAwaited(fetch)
+	}
 	if err != nil {
 		for _, p := range partitions {
 			if len(p.RecordBatches) == 0 {

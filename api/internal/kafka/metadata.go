@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"strconv"
+	"time"
 
 	"github.com/google/uuid"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -12,6 +13,7 @@ import (
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/db"
 )
 
@@ -43,8 +45,18 @@ func lookupName(topic string) string {
 	return topic
 }
 
-// metadata closes the connection if the database cannot answer. A response without a topic would tell clients that it
-// has been deleted.
+// readWhenAvailable is read, repeated during an outage until the connection ends.
+func (r *request) readWhenAvailable(fn func(context.Context, db.Querier) error) error {
+	for {
+		err := r.read(fn)
+		if r.code(err, "") != r.api.errors.unavailable.Code || !pool.Sleep(r.ctx, 500*time.Millisecond) {
+			return err
+		}
+	}
+}
+
+// metadata waits if the database cannot answer. A response without a topic would tell clients that it has been deleted.
+// If a new connection were closed instead, franz-go would suspect its settings and fail the records that it holds.
 func (r *request) metadata(in *kmsg.MetadataRequest, out *kmsg.MetadataResponse) error {
 	host, port := r.broker()
 	out.Brokers = []kmsg.MetadataResponseBroker{{NodeID: nodeID, Host: host, Port: port}}
@@ -72,7 +84,7 @@ func (r *request) metadata(in *kmsg.MetadataRequest, out *kmsg.MetadataResponse)
 		}
 	}
 	var rows []db.TopicRow
-	err := r.read(func(ctx context.Context, q db.Querier) (err error) {
+	err := r.readWhenAvailable(func(ctx context.Context, q db.Querier) (err error) {
 		rows, err = q.ListTopics(ctx, args)
 		return err
 	})

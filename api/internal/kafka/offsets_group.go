@@ -128,11 +128,11 @@ func (r *request) deleteOffsets(in *kmsg.OffsetDeleteRequest, out *kmsg.OffsetDe
 	return nil
 }
 
-// callForPartitions is call for a request with an element of topics for each partition. It refuses too many before
-// their names are sent to the database.
+// callForPartitions is callIfAwaited for a request with an element of topics for each partition. It refuses too many
+// before their names are sent to the database.
 func (r *request) callForPartitions(topics []string, fn func(context.Context, db.Querier) error) error {
 	if len(topics) > maxPartitions {
 		return refuse(kerr.InvalidRequest, "a %s request may name at most %d partitions", r.key.Name(), maxPartitions)
 	}
-	return r.call(fn)
+	return r.callIfAwaited(fn)
 }

@@ -3,6 +3,7 @@ package kafka
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"maps"
 	"regexp"
@@ -268,4 +269,18 @@ func (r *request) call(fn func(context.Context, db.Querier) error) error {
 		return err
 	}
 	return r.Pool.Write(context.Background(), fn)
+}
+
+// callIfAwaited is call for a request that would do harm if it ran late. A client repeats a request after its
+// connection has ended, perhaps on another server, and goes on. The first one would then move an offset back, fence
+// the producer, or commit a part of the next transaction, because no request says which transaction it means.
+func (r *request) callIfAwaited(fn func(context.Context, db.Querier) error) error {
+	if err := r.authorize(); err != nil {
+		return err
+	}
+	err := r.Pool.Transact(r.ctx, fn)
+	if errors.Is(err, context.Canceled) {
+		return refuse(r.api.errors.unavailable, "the connection ended first, so the request was dropped")
+	}
+	return err
 }

@@ -27,7 +27,7 @@ func (r *request) initProducerID(in *kmsg.InitProducerIDRequest, out *kmsg.InitP
 		r.api.errors.denied = transactionErrors.denied
 	}
 	var row db.KafkaProducerRow
-	err := r.call(func(ctx context.Context, q db.Querier) (err error) {
+	err := r.callIfAwaited(func(ctx context.Context, q db.Querier) (err error) {
 		row, err = q.KafkaInitProducer(ctx, db.KafkaInitProducerParams{
 			TransactionalID: storableOrNil(in.TransactionalID), TimeoutMs: in.TransactionTimeoutMillis,
 			ProducerID: in.ProducerID, Epoch: int32(in.ProducerEpoch), TenantID: r.tenant(),
@@ -128,9 +128,6 @@ func (r *request) stageOffsets(in *kmsg.TxnOffsetCommitRequest, out *kmsg.TxnOff
 	return nil
 }
 
-// endTransaction, unlike other requests, is dropped if its connection ends before it reaches the database. The request
-// does not say which transaction it means. The client may have repeated it elsewhere and begun the next one, of which
-// it would then commit a part.
 func (r *request) endTransaction(in *kmsg.EndTxnRequest, out *kmsg.EndTxnResponse) error {
 	err := r.authorize()
 	if r.Pause.Refresh(r.ctx); err == nil && in.Commit && r.Pause.PushPaused() {
@@ -138,7 +135,7 @@ func (r *request) endTransaction(in *kmsg.EndTxnRequest, out *kmsg.EndTxnRespons
 	}
 	var rows []db.KafkaCommitRow
 	if err == nil {
-		err = r.Pool.Write(r.ctx, func(ctx context.Context, q db.Querier) (err error) {
+		err = r.callIfAwaited(func(ctx context.Context, q db.Querier) (err error) {
 			rows, err = q.KafkaEndTransaction(ctx, db.KafkaEndTransactionParams{
 				TransactionalID: storable(in.TransactionalID), ProducerID: in.ProducerID, Epoch: int32(in.ProducerEpoch),
 				Commit: in.Commit, TenantID: r.tenant(),
@@ -146,10 +143,9 @@ func (r *request) endTransaction(in *kmsg.EndTxnRequest, out *kmsg.EndTxnRespons
 			return err
 		})
 	}
-	if err != nil && r.ctx.Err() != nil {
-		return err
+	if out.ErrorCode = r.code(err, in.TransactionalID); err != nil {
+		return nil
 	}
-	out.ErrorCode = r.code(err, in.TransactionalID)
 	for _, row := range rows {
 		if row.Error == "" {
 			r.written(ident.QueueKey{Tenant: r.tenant(), Queue: row.Topic}, row.Partition, *row.PartitionID, int(row.Messages), row.LastOffset)

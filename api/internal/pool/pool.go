@@ -82,6 +82,25 @@ func (p *Pool) Write(ctx context.Context, fn func(context.Context, db.Querier) e
 	})
 }
 
+// Transact is Write in a transaction that commits only if ctx has not ended when fn returns. Because fn still holds its
+// locks then, nothing that began after the end of ctx can have overtaken it. Success also shows that fn ran on a
+// primary that its synchronous standby still follows, even if a pooler has connections to several nodes.
+func (p *Pool) Transact(ctx context.Context, fn func(context.Context, db.Querier) error) error {
+	// A server that hangs must not keep its locks. A standby refuses to assign a transaction id.
+	options := pgx.TxOptions{BeginQuery: `BEGIN; SET LOCAL idle_in_transaction_session_timeout = '10s'; SELECT pg_catalog.pg_current_xact_id()`}
+	return p.CallConn(ctx, func(running context.Context, conn *pgx.Conn) error {
+		return pgx.BeginTxFunc(running, conn, options, func(pgx.Tx) error {
+			if err := session.AwaitReplication(running, conn); err != nil { // takes effect at the commit
+				return err
+			}
+			if err := fn(running, db.New(connect.UTF8(conn))); err != nil {
+				return err
+			}
+			return ctx.Err()
+		})
+	})
+}
+
 // AwaitReplication is session.AwaitReplication, limited by the acquire timeout.
 func (p *Pool) AwaitReplication(ctx context.Context, conn *pgx.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.AcquireTimeout)

@@ -155,12 +155,15 @@ func TestAnOutageDoesNotResetAConsumer(t *testing.T) {
 		{Topic: "t", Partitions: []kmsg.ListOffsetsRequestTopicPartition{{Timestamp: -1}}},
 	}})
 	require.Equal(t, "NOT_LEADER_FOR_PARTITION", named(offsets.Topics[0].Partitions[0].ErrorCode))
+	// A list without the topic would look like its deletion, and a closed connection like a mistake in the settings.
 	metadata := &kmsg.MetadataRequest{Version: 12}
 	s.send(metadata)
-	require.Nil(t, s.receive(metadata), "a list without the topic would look like its deletion")
 	client.Produce(b.ctx(), kgo.StringRecord("1"), nil)
 	b.Exec(`SELECT pg_sleep(0.3)`)
 
 	link.SetDown(false)
 	require.Equal(t, []string{"1"}, values(b.poll(client, 1)))
+	listed := s.receive(metadata)
+	require.NotNil(t, listed, "the server closed the connection")
+	require.Len(t, listed.(*kmsg.MetadataResponse).Topics, 1)
 }

@@ -265,6 +265,53 @@ func TestACommitIsDroppedWhenItsClientHasGone(t *testing.T) {
 	require.Equal(t, []string{"1"}, b.output())
 }
 
+// A request can also be overtaken after it has left the server, for example while it waits in a pooler.
+func TestARequestThatItsRepetitionHasOvertakenChangesNothing(t *testing.T) {
+	t.Parallel()
+	b := newPipeline(t, apitest.WithLongLockWait)
+	b.Exec(`CREATE SEQUENCE queen.calls START 2;
+		GRANT USAGE ON queen.calls TO PUBLIC;
+		CREATE OR REPLACE FUNCTION queen._limit_lock_wait(p_limit text DEFAULT '5s') RETURNS text LANGUAGE plpgsql AS $$ BEGIN
+			IF (CASE WHEN current_query() ~ 'log_kafka_' THEN nextval('queen.calls') END) = 1 THEN
+				PERFORM FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'gate' FOR UPDATE OF p;
+			END IF;
+			RETURN current_setting('lock_timeout');
+		END $$`)
+	b.createTopic("gate", 1)
+	x := newTransactor(b.dial(), "x")
+	overtake := func(request kmsg.Request, meanwhile func()) {
+		release := b.LockPartition("gate", "Default-0")
+		b.Exec(`SELECT setval('queen.calls', 1, false)`)
+		x.send(request)
+		pid := b.WaitForBlockedSession()
+		x.Close()
+		x.socket = b.dial()
+		meanwhile()
+		began := b.QueryInt(`SELECT (extract(epoch FROM xact_start) * 1e6)::bigint FROM pg_stat_activity WHERE pid = $1`, pid)
+		release()
+		b.Await("the late request has ended", func() bool {
+			return b.QueryInt(`SELECT count(*) FROM pg_stat_activity WHERE pid = $1 AND extract(epoch FROM xact_start) * 1e6 = $2`, pid, began) == 0
+		})
+	}
+
+	require.Empty(t, x.write("out", "1"))
+	overtake(x.endRequest(true), func() { require.Empty(t, x.commit()+x.write("out", "2")) })
+	assert.Equal(t, []string{"1"}, b.output(), "EndTxn")
+
+	require.Empty(t, x.firstError(x.addOffsetsRequest()))
+	overtake(x.offsetRequest(9), func() { require.Empty(t, x.consumed(9)+x.abort()+x.consumed(3)) })
+	require.Empty(t, x.commit())
+	assert.Equal(t, "3", b.position(true), "TxnOffsetCommit")
+
+	overtake(commitRequest("g"), func() { require.Empty(t, x.consumed(5)+x.commit()) })
+	assert.Equal(t, "5", b.position(true), "OffsetCommit")
+
+	x.id, x.epoch = -1, -1
+	overtake(&kmsg.InitProducerIDRequest{Version: 4, TransactionalID: &x.name, TransactionTimeoutMillis: 1000, ProducerID: -1, ProducerEpoch: -1},
+		func() { require.Empty(t, x.init()) })
+	assert.Empty(t, x.write("out", "3"), "InitProducerId")
+}
+
 func TestConcurrentTransactionsKeepTheirRecordsTogether(t *testing.T) {
 	t.Parallel()
 	b := newBroker(t)
