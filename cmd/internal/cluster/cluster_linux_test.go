@@ -7,9 +7,7 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -100,7 +98,7 @@ func TestCluster(t *testing.T) {
 	stored := readStored(t, d.primary)
 	d.ledger.check(stored)
 	d.archive.check(t, stored)
-	d.run("verify")
+	d.run(d.binary, "verify")
 }
 
 // deploy starts the cluster, two servers of the latest release and the clients.
@@ -125,17 +123,9 @@ func deploy(t *testing.T, released string) *deployment {
 	return d
 }
 
-// run runs a command of the current version on the cluster.
-func (d *deployment) run(args ...string) {
-	cmd := exec.Command(d.binary, append(args, "--dsn", d.dsn)...)
-	cmd.Env = []string{"HOME=" + d.t.TempDir()}
-	out, err := cmd.CombinedOutput()
-	require.NoError(d.t, err, "%v: %s", args, out)
-}
-
 // upgrade migrates under the running servers and then replaces one after the other.
 func (d *deployment) upgrade() {
-	d.run("migrate", "up")
+	d.run(d.binary, "migrate", "up")
 	for _, s := range d.servers {
 		d.ledger.awaitProgress()
 		began := time.Now()
@@ -145,18 +135,7 @@ func (d *deployment) upgrade() {
 	}
 }
 
-func (d *deployment) switchOver() {
-	old, next := d.primary, d.synchronous
-	var requesting sync.WaitGroup
-	defer requesting.Wait()
-	requesting.Go(func() { // Patroni responds only well after the promotion
-		poll(func() bool {
-			return succeeds(old.API, "/switchover", fmt.Sprintf(`{"leader":%q,"candidate":%q}`, old.Name, next.Name)) ||
-				next.holds(`NOT pg_is_in_recovery()`)
-		})
-	})
-	d.awaitFailover("switchover")
-}
+func (d *deployment) switchOver() { d.requestSwitchover(func() { d.awaitFailover("switchover") }) }
 
 func (d *deployment) killPrimary() {
 	old := d.primary

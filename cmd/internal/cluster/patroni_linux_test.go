@@ -9,8 +9,10 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"os/exec"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"text/template"
 	"time"
@@ -36,9 +38,13 @@ func poll(condition func() bool) bool {
 	return false
 }
 
+// await ends the test if condition does not become true, or if a client has reported a failure.
 func await(t *testing.T, what string, condition func() bool) {
 	t.Helper()
-	require.True(t, poll(condition), "timed out waiting for %s", what)
+	require.True(t, poll(func() bool { return t.Failed() || condition() }), "timed out waiting for %s", what)
+	if t.Failed() {
+		t.FailNow()
+	}
 }
 
 // request sends a GET, or a POST if there is a body. The status is 0 if there is no response.
@@ -131,6 +137,20 @@ func (c *cluster) awaitHealthy() {
 	})
 }
 
+// requestSwitchover asks Patroni to promote the synchronous standby, and calls meanwhile.
+func (c *cluster) requestSwitchover(meanwhile func()) {
+	old, next := c.primary, c.synchronous
+	var requesting sync.WaitGroup
+	defer requesting.Wait()
+	requesting.Go(func() { // Patroni responds only well after the promotion
+		poll(func() bool {
+			return succeeds(old.API, "/switchover", fmt.Sprintf(`{"leader":%q,"candidate":%q}`, old.Name, next.Name)) ||
+				next.holds(`NOT pg_is_in_recovery()`)
+		})
+	})
+	meanwhile()
+}
+
 // awaitPromotion waits until a standby is the primary, and returns when it began its timeline.
 func (c *cluster) awaitPromotion() (at time.Time) {
 	await(c.t, "a promotion", func() bool {
@@ -146,4 +166,12 @@ func (c *cluster) awaitPromotion() (at time.Time) {
 		})
 	})
 	return at
+}
+
+// run runs a command of Regent on the cluster.
+func (c *cluster) run(binary string, args ...string) {
+	cmd := exec.Command(binary, append(args, "--dsn", c.dsn)...)
+	cmd.Env = []string{"HOME=" + c.t.TempDir()}
+	out, err := cmd.CombinedOutput()
+	require.NoError(c.t, err, "%v: %s", args, out)
 }

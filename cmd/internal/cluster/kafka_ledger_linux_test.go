@@ -1,0 +1,256 @@
+package cluster
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"sync"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+type topicPartition struct {
+	topic     string
+	partition int32
+}
+
+func partitionsOf(topics ...string) (all []topicPartition) {
+	for _, topic := range topics {
+		for n := range int32(partitions) {
+			all = append(all, topicPartition{topic, n})
+		}
+	}
+	return all
+}
+
+type partitionKey struct {
+	partition int32
+	key       string
+}
+
+// outcome is what a producer knows about a write.
+type outcome string
+
+const (
+	confirmed outcome = "confirmed" // a record outside transactions
+	committed outcome = "committed"
+	aborted   outcome = "aborted"
+	abandoned outcome = "abandoned" // its producer closed without ending it
+	refused   outcome = "refused"   // Regent answered that it has aborted the transaction
+	unknown   outcome = "unknown"
+)
+
+// write is a transaction, or one record of an idempotent producer. The value of a record is its number in the ledger.
+type write struct {
+	producer string
+	first    int // the number of the first record
+	records  []*kgo.Record
+	outcome  outcome
+}
+
+// logs holds the numbers of records by partition and offset.
+type logs map[topicPartition]map[int64]int
+
+// put reports whether the offset was free or had the same record.
+func (l logs) put(p topicPartition, offset int64, number int) bool {
+	if l[p] == nil {
+		l[p] = map[int64]int{}
+	}
+	old, found := l[p][offset]
+	l[p][offset] = number
+	return !found || old == number
+}
+
+// kafkaLedger records what Kafka clients sent, were told and received.
+type kafkaLedger struct {
+	t *testing.T
+
+	mu        sync.Mutex
+	writes    []*write
+	writeOf   []*write // by the number of a record
+	delivered logs
+	offsets   map[string]map[topicPartition]int64 // the highest that a group is known to have committed
+	latest    map[partitionKey]int64              // the offset of each key's last confirmed record in the compacted topic
+}
+
+func newKafkaLedger(t *testing.T) *kafkaLedger {
+	return &kafkaLedger{t: t, delivered: logs{}, latest: map[partitionKey]int64{},
+		offsets: map[string]map[topicPartition]int64{readers: {}, copiers: {}}}
+}
+
+// newWrite makes records for random partitions of the topics.
+func (l *kafkaLedger) newWrite(producer string, random *rand.Rand, size int, topics ...string) *write {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	w := &write{producer: producer, first: len(l.writeOf), outcome: unknown}
+	for i := range size {
+		w.records = append(w.records, &kgo.Record{Topic: topics[random.IntN(len(topics))], Partition: random.Int32N(partitions),
+			Key: fmt.Append(nil, "key-", random.IntN(5)), Value: fmt.Append(nil, w.first+i)})
+		l.writeOf = append(l.writeOf, w)
+	}
+	l.writes = append(l.writes, w)
+	return w
+}
+
+func (l *kafkaLedger) settle(w *write, result outcome) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	w.outcome = result
+	if r := w.records[0]; r.Topic == compacted {
+		key := partitionKey{r.Partition, string(r.Key)}
+		l.latest[key] = max(l.latest[key], r.Offset)
+	}
+}
+
+func (l *kafkaLedger) deliver(records []*kgo.Record) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, r := range records {
+		p := topicPartition{r.Topic, r.Partition}
+		number, err := strconv.Atoi(string(r.Value))
+		assert.NoError(l.t, err)
+		assert.True(l.t, l.delivered.put(p, r.Offset, number), "%v: consumers received different records at offset %d", p, r.Offset)
+	}
+}
+
+func (l *kafkaLedger) commit(group string, p topicPartition, offset int64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.offsets[group][p] = max(l.offsets[group][p], offset)
+}
+
+func (l *kafkaLedger) committedOffsets(group string) map[topicPartition]int64 {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return maps.Clone(l.offsets[group])
+}
+
+func (l *kafkaLedger) latestOffsets() map[partitionKey]int64 {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return maps.Clone(l.latest)
+}
+
+// readTopics reads the topics from the tables, without any of Regent's code.
+func readTopics(t *testing.T, n *node) logs {
+	var rows []struct {
+		Topic     string
+		Partition int32
+		Offset    int64
+		Number    int
+	}
+	await(t, "the stored records", func() bool {
+		return n.scan(&rows, `
+			SELECT json_agg(json_build_object('topic', q.name, 'partition', split_part(p.name, '-', 2)::integer,
+				'offset', coalesce(s.offsets[m.i], s.base_offset + m.i - 1), 'number', m.payload::integer))
+			FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id JOIN queen.log_segments s ON s.partition_id = p.id,
+				unnest(s.payloads) WITH ORDINALITY m (payload, i)
+			WHERE s.base_offset >= p.log_start`)
+	})
+	stored := logs{}
+	for _, r := range rows {
+		require.True(t, stored.put(topicPartition{r.Topic, r.Partition}, r.Offset, r.Number), "two records have one offset: %v", r)
+	}
+	return stored
+}
+
+// fetchAll reads a partition over HTTP.
+func fetchAll(t *testing.T, s *server, p topicPartition) map[int64]int {
+	got := map[int64]int{}
+	await(t, "a fetch over HTTP", func() bool {
+		var response struct {
+			Entries [1]struct {
+				HighWatermark int
+				Records       []struct {
+					Offset  int64
+					Payload int
+				}
+			}
+		}
+		_, body := request(s.address, "/api/v1/fetch",
+			fmt.Sprintf(`{"entries":[{"queue":%q,"partition":"Default-%d","offset":%d}]}`, p.topic, p.partition, len(got)))
+		_ = json.Unmarshal(body, &response)
+		for _, r := range response.Entries[0].Records {
+			got[r.Offset] = r.Payload
+		}
+		return len(got) > 0 && len(got) == response.Entries[0].HighWatermark
+	})
+	return got
+}
+
+// check accounts for every record. What retention and compaction have removed is known from its deliveries.
+func (l *kafkaLedger) check(stored logs, s *server) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	violations := map[string][]string{}
+	expect := func(holds bool, kind, format string, args ...any) {
+		if !holds {
+			violations[kind] = append(violations[kind], fmt.Sprintf(format, args...))
+		}
+	}
+	for _, p := range partitionsOf(input, output) {
+		expect(maps.Equal(stored[p], l.delivered[p]), "Kafka and SQL differ", "%v", p)
+		expect(maps.Equal(stored[p], fetchAll(l.t, s, p)), "HTTP and SQL differ", "%v", p)
+		expect(maps.Equal(stored[p], stored[topicPartition{input, p.partition}]), "not copied exactly once", "%v", p)
+	}
+	offsetOf := map[int]int64{}
+	for _, p := range partitionsOf(input, compacted, trimmed) {
+		for offset, number := range stored[p] {
+			expect(l.delivered.put(p, offset, number), "Kafka and SQL differ", "%v at %d", p, offset)
+		}
+		last := map[string]int{}
+		for i, offset := range slices.Sorted(maps.Keys(l.delivered[p])) {
+			number := l.delivered[p][offset]
+			w := l.writeOf[number]
+			r := w.records[number-w.first]
+			_, twice := offsetOf[number]
+			expect(!twice, "stored twice", "%v at %d", p, offset)
+			expect(twice || number >= last[w.producer], "reordered", "%v at %d", p, offset)
+			expect(p == topicPartition{r.Topic, r.Partition}, "in the wrong partition", "%v at %d", p, offset)
+			expect(p.topic == compacted || offset == int64(i), "after a gap", "%v at %d", p, offset)
+			offsetOf[number], last[w.producer] = offset, number
+		}
+	}
+	l.checkWrites(offsetOf, expect)
+	for kind, places := range violations {
+		l.t.Errorf("%s: %d times, first %s", kind, len(places), places[0])
+	}
+}
+
+// checkWrites compares what each producer was told with the offsets at which its records were found.
+func (l *kafkaLedger) checkWrites(offsetOf map[int]int64, expect func(bool, string, string, ...any)) {
+	writes, records := map[string]int{}, map[string]int{}
+	for _, w := range l.writes {
+		found, r, label := 0, w.records[0], string(w.outcome)
+		for i := range w.records {
+			if _, is := offsetOf[w.first+i]; is {
+				found++
+			}
+		}
+		what := fmt.Sprintf("%s, record %d: found %d of %d", w.producer, w.first, found, len(w.records))
+		switch w.outcome {
+		case confirmed:
+			superseded := r.Topic == compacted && r.Offset < l.latest[partitionKey{r.Partition, string(r.Key)}]
+			expect(found == 1 || superseded, "confirmed and lost", "%s", what)
+			expect(found == 0 || offsetOf[w.first] == r.Offset, "confirmed with another offset", "%s", what)
+		case committed:
+			expect(found == len(w.records), "committed and lost", "%s", what)
+		case unknown:
+			expect(found == 0 || found == len(w.records), "partly committed", "%s", what)
+			label += map[bool]string{true: " and stored", false: " and not stored"}[found > 0]
+		default:
+			expect(found == 0, "aborted and visible", "%s", what)
+		}
+		writes[label]++
+		records[label] += len(w.records)
+	}
+	for _, label := range slices.Sorted(maps.Keys(writes)) {
+		l.t.Logf("%-22s %6d writes %7d records", label, writes[label], records[label])
+	}
+}

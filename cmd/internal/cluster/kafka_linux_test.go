@@ -1,0 +1,181 @@
+package cluster
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"syscall"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"regent.local/regent/db/dbtest"
+)
+
+// broker is a server that listens for Kafka clients.
+type broker struct {
+	*server
+	kafkaAddress, dsn string
+}
+
+// kafkaDeployment is a cluster, two servers behind one proxy, and their Kafka clients.
+type kafkaDeployment struct {
+	*cluster
+	binary  string
+	brokers []*broker // the second reaches the database through pgbouncer
+	proxy   *kafkaProxy
+	clients *kafkaClients
+	faults  *counts
+}
+
+func TestKafkaClients(t *testing.T) {
+	if os.Getenv("REGENT_RELEASED_DIR") == "" {
+		t.Skip("run make test-cluster")
+	}
+	seed, rounds := uint64(1), 1
+	if dbtest.IsLong() {
+		seed, rounds = rand.Uint64(), 5
+	}
+	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("REGENT_MODEL_SEED"), fmt.Sprint(seed)), 10, 64)
+	require.NoError(t, err, "REGENT_MODEL_SEED")
+	t.Logf("REGENT_MODEL_SEED=%d", seed)
+	seeds := rand.New(rand.NewPCG(seed, 0))
+	d := deployKafka(t, seeds)
+
+	faults := []func(){d.dropResponses, d.killServers, d.killPrimary, d.freezePrimary}
+	if dbtest.IsLong() {
+		faults = append(faults, d.switchOver)
+	}
+	for round := range rounds {
+		for _, fault := range faults {
+			fault()
+			d.awaitProgress(d.brokers...)
+		}
+		t.Logf("round %d of %d done", round+1, rounds)
+		seeds.Shuffle(len(faults), func(i, j int) { faults[i], faults[j] = faults[j], faults[i] })
+	}
+
+	d.clients.finish()
+	t.Logf("faults: %v\ndropped responses: %v\nprogress: %v", d.faults.snapshot(), d.proxy.dropped.snapshot(), d.clients.progress.snapshot())
+	d.awaitHealthy()
+	d.clients.ledger.check(readTopics(t, d.primary), d.brokers[0].server)
+	var movedBack int
+	await(t, "the cursors' history", func() bool { return d.primary.scan(&movedBack, `SELECT count(*) FROM public.moved_back`) })
+	require.Zero(t, movedBack, "committed offsets went back")
+	d.run(d.binary, "verify")
+}
+
+func deployKafka(t *testing.T, seeds *rand.Rand) *kafkaDeployment {
+	binary, err := filepath.Abs(root + "/bin/regent")
+	require.NoError(t, err)
+	d := &kafkaDeployment{cluster: startCluster(t), binary: binary, faults: newCounts()}
+	d.run(binary, "migrate", "up")
+	d.createTopics()
+
+	primary, err := pgx.ParseConfig(fmt.Sprintf("postgres://app:%s@%s/postgres", d.primary.Password, d.forwardToPrimary()))
+	require.NoError(t, err)
+	pooler := dbtest.StartPooler(t, primary)
+	d.brokers = []*broker{
+		{newServer(t, "direct"), reserveAddress(t), d.dsn},
+		{newServer(t, "pooled", "REGENT_EXEC_MODE=cache_describe", "REGENT_LISTEN="+d.dsn), reserveAddress(t), pooler.DSN("postgres")},
+	}
+	d.proxy = startKafkaProxy(t, fork(seeds), d.brokers[0].kafkaAddress, d.brokers[1].kafkaAddress)
+	for _, b := range d.brokers {
+		_, port, _ := net.SplitHostPort(b.kafkaAddress)
+		b.settings = append(b.settings, "REGENT_KAFKA_PORT="+port, "REGENT_KAFKA_ADVERTISED="+d.proxy.address, "REGENT_COMPACTION_INTERVAL_MS=1000")
+		b.start(binary, b.dsn)
+	}
+	d.clients = startKafkaClients(t, d.proxy.address, seeds)
+	d.awaitProgress(d.brokers...)
+	return d
+}
+
+func fork(seeds *rand.Rand) *rand.Rand { return rand.New(rand.NewPCG(seeds.Uint64(), 0)) }
+
+// createTopics also adds a trigger that notes every cursor that moves back, which no client of this test asks for.
+func (d *kafkaDeployment) createTopics() {
+	_, err := d.primary.admin.Exec(d.t.Context(), fmt.Sprintf(`
+		SELECT queen.configure_queue_v1(name, options::jsonb || '{"numberedPartitions": %d}') FROM (VALUES
+			('%s', '{}'), ('%s', '{}'), ('%s', '{"cleanupPolicy": "compact"}'),
+			('%s', '{"retentionEnabled": true, "completedRetentionSeconds": 1}')) t (name, options);
+		CREATE TABLE public.moved_back ();
+		CREATE FUNCTION public.note_moved_back() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER
+			AS 'BEGIN INSERT INTO public.moved_back DEFAULT VALUES; RETURN NULL; END';
+		CREATE TRIGGER moved_back AFTER UPDATE ON queen.log_consumers
+			FOR EACH ROW WHEN (new.committed < old.committed) EXECUTE FUNCTION public.note_moved_back()`,
+		partitions, input, output, compacted, trimmed))
+	require.NoError(d.t, err)
+}
+
+// awaitProgress waits until every kind of client and of cleanup has got further, and the given servers have answered.
+func (d *kafkaDeployment) awaitProgress(running ...*broker) {
+	answered, progress := d.proxy.answered.snapshot(), d.clients.progress.snapshot()
+	for _, name := range d.clients.activities {
+		await(d.t, name, func() bool { return d.clients.progress.snapshot()[name] > progress[name] })
+	}
+	for _, b := range running {
+		await(d.t, "an answer of server "+b.name, func() bool { return d.proxy.answered.snapshot()[b.kafkaAddress] > answered[b.kafkaAddress] })
+	}
+}
+
+// dropResponses drops a response to each request that changes something, and then those to EndTxn until a producer
+// has to give up without knowing the outcome.
+func (d *kafkaDeployment) dropResponses() {
+	keys := []kmsg.Key{kmsg.Produce, kmsg.Fetch, kmsg.InitProducerID, kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn,
+		kmsg.TxnOffsetCommit, kmsg.EndTxn, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.Heartbeat}
+	before := d.proxy.dropped.snapshot()
+	d.proxy.dropNext(keys...)
+	await(d.t, "dropped responses", func() bool {
+		return !slices.ContainsFunc(keys, func(k kmsg.Key) bool { return d.proxy.dropped.snapshot()[k.Name()] == before[k.Name()] })
+	})
+	before = d.clients.progress.snapshot()
+	await(d.t, "a commit with an unknown outcome", func() bool {
+		d.proxy.dropNext(kmsg.EndTxn)
+		return d.clients.progress.snapshot()[string(unknown)] > before[string(unknown)]
+	})
+}
+
+// killServers kills one server after the other. Each time, the remaining one must carry all clients alone.
+func (d *kafkaDeployment) killServers() {
+	for i, b := range d.brokers {
+		killed := b.cmd
+		b.stop(syscall.SIGKILL)
+		require.Equal(d.t, syscall.SIGKILL, killed.ProcessState.Sys().(syscall.WaitStatus).Signal(), "server %s had already ended", b.name)
+		d.faults.add("server "+b.name+" killed", 1)
+		d.awaitProgress(d.brokers[1-i])
+		b.start(d.binary, b.dsn)
+		d.awaitProgress(d.brokers...)
+	}
+}
+
+func (d *kafkaDeployment) switchOver() {
+	d.awaitHealthy()
+	d.requestSwitchover(func() { d.awaitPromotion() })
+	d.faults.add("switchover", 1)
+}
+
+func (d *kafkaDeployment) killPrimary() {
+	d.awaitHealthy()
+	old := d.primary
+	old.kill()
+	d.awaitPromotion()
+	d.faults.add("primary killed", 1)
+	old.start()
+}
+
+// freezePrimary lets the old primary continue after the failover, with pgbouncer's connections still open.
+func (d *kafkaDeployment) freezePrimary() {
+	d.awaitHealthy()
+	old := d.primary
+	old.signal(syscall.SIGSTOP)
+	d.awaitPromotion()
+	d.faults.add("primary frozen", 1)
+	old.signal(syscall.SIGCONT)
+}
