@@ -90,7 +90,7 @@ func TestAClientTransformsEachRecordOnce(t *testing.T) {
 	t.Parallel()
 	b := newPipeline(t)
 	session, err := kgo.NewGroupTransactSession(kgo.SeedBrokers(b.address), kgo.TransactionalID("x"), kgo.ConsumerGroup("g"),
-		kgo.ConsumeTopics("t"), kgo.DefaultProduceTopic("out"), kgo.RequireStableFetchOffsets())
+		kgo.ConsumeTopics("t"), kgo.DefaultProduceTopic("out"))
 	require.NoError(t, err)
 	defer session.Close()
 	ctx, reader := b.ctx(), b.client(kgo.ConsumeTopics("out"), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
