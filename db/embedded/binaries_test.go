@@ -4,8 +4,11 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -85,13 +88,13 @@ func fakeHost(t *testing.T, failing ...string) (installer, *[]string, *bytes.Buf
 
 func TestInstallUpdatesWhenNeeded(t *testing.T) {
 	t.Parallel()
-	const update, install = "apt-get update", installPackage
+	const update, install = "apt-get update", "apt-get install -y --no-install-recommends postgresql"
 
 	in, ran, said := fakeHost(t)
 	require.NoError(t, in.install(context.Background()))
 	require.Equal(t, []string{update, install}, *ran, "no lists yet")
 	require.Contains(t, said.String(), "create_main_cluster = false")
-	require.Contains(t, said.String(), "running: "+installPackage)
+	require.Contains(t, said.String(), "running: "+install)
 
 	in, ran, _ = fakeHost(t)
 	require.NoError(t, os.WriteFile(filepath.Join(in.lists, "debian_main_Packages"), nil, 0o600))
@@ -107,14 +110,38 @@ func TestInstallUpdatesWhenNeeded(t *testing.T) {
 	require.ErrorContains(t, in.install(context.Background()), "exit status 100")
 }
 
+// The suggested command must work on its host: a shell runs it with only that host's programs in the path.
+// The test is not parallel, for the same reason as TestOldProgramsAreRefused.
 func TestInstallCommandByHost(t *testing.T) {
-	t.Parallel()
-	brew := func(p string) bool { return p == "brew" }
-	none := func(string) bool { return false }
-	require.Equal(t, installPackage, installer{root: true, debian: true}.command())
-	require.Equal(t, "sudo "+installPackage, installer{debian: true}.command())
-	require.Equal(t, "brew install postgresql@17", installer{has: brew}.command())
-	require.Contains(t, installer{has: none}.command(), "PG_BINDIR")
+	for name, host := range map[string]struct {
+		root, debian bool
+		programs     string // the first is the package manager that must run
+		serverIn     string // matches the package that has the server programs
+	}{
+		"Debian as root":       {true, true, "apt-get", "postgresql"},
+		"Debian":               {false, true, "apt-get sudo", "postgresql"},
+		"Debian with Homebrew": {false, true, "apt-get sudo brew", "postgresql"},
+		"Fedora":               {false, false, "dnf sudo", "postgresql-server"},
+		"Alpine as root":       {true, false, "apk", "postgresql"},
+		"macOS":                {false, false, "brew sudo", `postgresql@\d+`},
+	} {
+		dir, programs := t.TempDir(), strings.Fields(host.programs)
+		for _, program := range programs {
+			// Homebrew refuses to run as root, and the other package managers require it.
+			script := fmt.Sprintf(`[ "$ROOT" = %t ] && echo %s "$@"`, program != "brew", program)
+			if program == "sudo" {
+				script = `ROOT=true exec "$@"`
+			}
+			require.NoError(t, os.WriteFile(filepath.Join(dir, program), []byte("#!/bin/sh\n"+script+"\n"), 0o755))
+		}
+		in := installer{root: host.root, debian: host.debian, has: func(p string) bool { return slices.Contains(programs, p) }}
+		shell := exec.Command("/bin/sh", "-c", in.command())
+		shell.Env = []string{"PATH=" + dir, fmt.Sprint("ROOT=", host.root)}
+		out, err := shell.CombinedOutput()
+		require.NoError(t, err, "%s: %s: %s", name, in.command(), out)
+		require.Regexp(t, "^"+programs[0]+" (install|add) (-.* )?"+host.serverIn+"\n$", string(out), name)
+	}
+	require.Contains(t, installer{has: func(string) bool { return false }}.command(), "PG_BINDIR")
 }
 
 func TestNoDefaultClusterKeepsOtherLines(t *testing.T) {

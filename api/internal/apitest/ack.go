@@ -21,9 +21,10 @@ func (ts *Server) Ack(body string) wire.AckResult {
 	return results[0]
 }
 
-// AckAll acknowledges all messages of a pop with one status.
+// AckAll acknowledges all messages of a pop with one status. The pop must not be empty.
 func (ts *Server) AckAll(got wire.PopResponse, status string) []wire.AckResult {
 	ts.T.Helper()
+	require.NotEmpty(ts.T, got.Messages, "there is nothing to acknowledge")
 	items := make([]string, len(got.Messages))
 	for i, m := range got.Messages {
 		items[i] = fmt.Sprintf(`{"transactionId":%q,"partitionId":%q,"leaseId":%q,"status":%q}`, m.TransactionID, m.PartitionID, m.LeaseID, status)
@@ -32,6 +33,7 @@ func (ts *Server) AckAll(got wire.PopResponse, status string) []wire.AckResult {
 	require.Equal(ts.T, http.StatusOK, r.Status, "%s", r.Body)
 	var results []wire.AckResult
 	r.Decode(ts.T, &results)
+	require.Len(ts.T, results, len(got.Messages))
 	return results
 }
 
@@ -45,6 +47,7 @@ func (ts *Server) AckWith(members string, messages ...wire.PoppedMessage) (resul
 	r := ts.Post("/api/v1/ack/batch", `{"consumerGroup":"g","acknowledgments":[`+strings.Join(acks, ",")+`]}`)
 	require.Equal(ts.T, http.StatusOK, r.Status, "%s", r.Body)
 	r.Decode(ts.T, &results)
+	require.Len(ts.T, results, len(messages))
 	return results
 }
 

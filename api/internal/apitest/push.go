@@ -1,6 +1,7 @@
 package apitest
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"strings"
@@ -21,13 +22,16 @@ type PushResult struct {
 	Error         string `json:"error"`
 }
 
-// Push sends a push request, which must succeed.
+// Push sends a push request, which must succeed and have a result for each item.
 func (ts *Server) Push(body string) []PushResult {
 	ts.T.Helper()
 	r := ts.Post("/api/v1/push", body)
 	require.Equal(ts.T, http.StatusCreated, r.Status, "%s", r.Body)
 	var results []PushResult
 	r.Decode(ts.T, &results)
+	var sent struct{ Items []json.RawMessage }
+	require.NoError(ts.T, json.Unmarshal([]byte(body), &sent))
+	require.Len(ts.T, results, len(sent.Items))
 	return results
 }
 

@@ -84,6 +84,7 @@ func TestUnreadableMessageIsMarkedUnavailable(t *testing.T) {
 	require.Len(t, ids, 3)
 	ts.Exec(`UPDATE queen.log_segments SET payloads[1] = NULL, payloads[2] = '{'`)
 	list := browseMessages(ts, "queue=q")
+	require.Len(t, list.Messages, 3)
 	require.True(t, list.Messages[0].PayloadAvailable)
 	require.True(t, list.Messages[0].IsEncrypted)
 	for _, m := range list.Messages[1:] {

@@ -280,6 +280,7 @@ func TestRedriveOverHTTPIsConcurrent(t *testing.T) {
 	require.Len(t, reported, 250)
 	require.True(t, slices.IsSorted(reported), "%v", reported)
 	require.Equal(t, client.RedriveInFlight, p.most)
+	require.Len(t, p.moved, 250)
 	moved := map[string]string{}
 	for _, id := range p.moved {
 		part := p.letters[slices.IndexFunc(p.letters, func(l client.DeadLetter) bool { return l.ID == id })].Partition

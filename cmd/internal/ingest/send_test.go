@@ -94,7 +94,9 @@ func TestPushKeepsTheOrderOfEachPartition(t *testing.T) {
 	require.EqualValues(t, 2000, p.counts.queued.Load())
 	mark, _ := p.track.state()
 	require.EqualValues(t, 2000, mark.no)
+	stored := 0
 	for name, payloads := range f.stored {
+		stored += len(payloads)
 		last := -1
 		for _, text := range payloads {
 			var doc struct{ N int }
@@ -103,6 +105,7 @@ func TestPushKeepsTheOrderOfEachPartition(t *testing.T) {
 			last = doc.N
 		}
 	}
+	require.Equal(t, 2000, stored)
 }
 
 func TestPushStopsAtABadLine(t *testing.T) {

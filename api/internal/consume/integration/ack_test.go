@@ -198,6 +198,7 @@ func TestConcurrentAcksGetTheirOwnResults(t *testing.T) {
 	for i := range taken {
 		ts.Push(fmt.Sprintf(`{"items":[{"queue":"q","partition":"p%d","payload":1},{"queue":"q","partition":"p%d","payload":2}]}`, i, i))
 		taken[i] = ts.Pop("q", "")
+		require.Len(t, taken[i].Messages, 2)
 	}
 	var calls sync.WaitGroup
 	for _, got := range taken {

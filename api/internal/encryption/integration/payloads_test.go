@@ -131,7 +131,8 @@ func TestMixedPushesEncryptOnlyEncryptedQueuesAndKeepOrder(t *testing.T) {
 			for n := range 20 {
 				items := make([]string, 0, 4)
 				for k := range 2 {
-					items = append(items, fmt.Sprintf(`{"queue":"secret","partition":"p%d","payload":"%d"}`, c%3, n*2+k), fmt.Sprintf(`{"queue":"open","partition":"p%d","payload":%d}`, c, n*2+k))
+					const item = `{"queue":%q,"partition":"p%d","payload":[%d,%d]}`
+					items = append(items, fmt.Sprintf(item, "secret", c%3, c, n*2+k), fmt.Sprintf(item, "open", c, c, n*2+k))
 				}
 				r, err := ts.Try(context.Background(), "POST", "/api/v1/push", `{"items":[`+strings.Join(items, ",")+`]}`)
 				if err != nil || r.Status != http.StatusCreated || bytes.Contains(r.Body, []byte("failed")) {
@@ -148,14 +149,21 @@ func TestMixedPushesEncryptOnlyEncryptedQueuesAndKeepOrder(t *testing.T) {
 	for _, row := range ts.StoredByTime("secret") {
 		require.True(t, encryption.IsEnvelope(row))
 	}
+	require.Len(t, ts.StoredByTime("open"), 320)
 	for _, row := range ts.StoredByTime("open") {
 		require.False(t, encryption.IsEnvelope(row))
 	}
-	for c := range 8 {
-		got := ts.Pop("open", fmt.Sprintf("subscriptionMode=all&batch=100&consumerGroup=g%d", c))
-		for n, m := range got.Messages {
-			require.EqualValues(t, n, m.Data)
+	// Callers share the partitions of the encrypted queue, so only the order of each caller is defined.
+	for _, queue := range []string{"open", "secret"} {
+		var next [8]int
+		for _, payload := range ts.PopPayloads(queue, "g") {
+			var c, n int
+			_, err := fmt.Sscanf(payload, "[%d,%d]", &c, &n)
+			require.NoError(t, err, payload)
+			require.Equal(t, next[c], n, "caller %d in %s", c, queue)
+			next[c]++
 		}
+		require.Equal(t, [8]int{40, 40, 40, 40, 40, 40, 40, 40}, next, queue)
 	}
 }
 

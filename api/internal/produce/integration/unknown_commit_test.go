@@ -27,7 +27,9 @@ func TestPushWithLostResponseIsStoredOnce(t *testing.T) {
 		results := ts.Push(`{"items":[{` + part + `,"payload":1},{` + part + `,"payload":2,"transactionId":"a"},{` + part + `,"payload":3}]}`)
 		require.Equal(t, 1, committed, "the response was lost after the commit")
 		require.Equal(t, []string{"1", "2", "3"}, ts.StoredByPartition(queue)[len(ts.StoredByPartition(queue))-3:])
-		for i, m := range ts.PopPartition(queue, "q-"+queue) {
+		popped := ts.PopPartition(queue, "q-"+queue)
+		require.Len(t, popped, 3)
+		for i, m := range popped {
 			require.Equal(t, results[i].MessageID, m.ID)
 			require.Equal(t, results[i].TransactionID, m.TransactionID)
 			require.Equal(t, "queued", results[i].Status)

@@ -91,11 +91,7 @@ func TestServerWithoutKeySpoolsNothingForEncryptedQueues(t *testing.T) {
 	refused("no usable encryption key", "secret")
 	ts.PushBuffered("open", "p", "1")
 	ts.PushBuffered("gone", "p", "2")
-	for _, path := range apitest.Glob(t, ts.Config.BufferDir, "*") {
-		if text, err := os.ReadFile(path); err == nil {
-			require.NotContains(t, string(text), "s3cret")
-		}
-	}
+	requireNotOnDisk(ts, "s3cret")
 
 	ts.Shutdown()
 	ts = apitest.StartServer(t, ts.Config, ts.Pool.Pgx()) // starts during the outage
@@ -112,16 +108,19 @@ func requireRejectedForEncryption(ts *apitest.Server, queue, text string) {
 	requireNotOnDisk(ts, "s3cret")
 }
 
-// requireNotOnDisk checks that no file of the spool contains secret.
+// requireNotOnDisk checks that the spool has data, and that none of its files contains secret.
 func requireNotOnDisk(ts *apitest.Server, secret string) {
 	ts.T.Helper()
+	size := 0
 	for _, pattern := range []string{"*", "held/*", "failed/*"} {
 		for _, path := range apitest.Glob(ts.T, ts.Config.BufferDir, pattern) {
 			if text, err := os.ReadFile(path); err == nil {
 				require.NotContains(ts.T, string(text), secret, path)
+				size += len(text)
 			}
 		}
 	}
+	require.Positive(ts.T, size)
 }
 
 // failOnePush makes the server regard the database as unavailable while its connections keep working.

@@ -202,7 +202,9 @@ func TestCorruptedHeldRecordIsKept(t *testing.T) {
 				if passed {
 					replayUntil(ts, func() bool { return len(apitest.Glob(t, ts.Config.BufferDir, "*.spool*")) == 0 })
 				}
-				for i, path := range apitest.Glob(t, ts.Config.BufferDir, "held/*.spool") {
+				held := apitest.Glob(t, ts.Config.BufferDir, "held/*.spool")
+				require.NotEmpty(t, held)
+				for i, path := range held {
 					text, err := os.ReadFile(path)
 					require.NoError(t, err)
 					if i == 0 {
