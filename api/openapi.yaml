@@ -2601,7 +2601,9 @@ components:
         - generation
         - protocol
         - members
-      type: object
+      type:
+        - object
+        - "null"
     KafkaMember:
       properties:
         clientId:

@@ -49,6 +49,8 @@ type ConsumerGroupQueue struct {
 
 // KafkaGroup describes the Kafka consumers of a group on a queue.
 type KafkaGroup struct {
+	_ struct{} `nullable:"true"`
+
 	State      string        `json:"state" doc:"Stable, PreparingRebalance or CompletingRebalance." example:"Stable"`
 	Generation int32         `json:"generation" doc:"Rises with each rebalance." example:"3"`
 	Protocol   *string       `json:"protocol" nullable:"true" doc:"The assignment strategy; null before the first generation." example:"cooperative-sticky"`

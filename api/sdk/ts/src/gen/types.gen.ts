@@ -1585,7 +1585,7 @@ export type KafkaGroup = {
      * Stable, PreparingRebalance or CompletingRebalance.
      */
     state: string;
-};
+} | null;
 
 export type KafkaMember = {
     clientId: string;

@@ -81,7 +81,7 @@ _MODULES = {
     "HealthDatabase": "health_database",
     "HealthStatus": "health_status",
     "Identity": "identity",
-    "KafkaGroup": "kafka_group",
+    "KafkaGroupType0": "kafka_group_type_0",
     "KafkaMember": "kafka_member",
     "KeptDeadLetter": "kept_dead_letter",
     "KeptDeadLetterResult": "kept_dead_letter_result",
@@ -407,7 +407,7 @@ __all__ = (
     "HealthDatabase",
     "HealthStatus",
     "Identity",
-    "KafkaGroup",
+    "KafkaGroupType0",
     "KafkaMember",
     "KeptDeadLetter",
     "KeptDeadLetterResult",
@@ -733,7 +733,7 @@ if TYPE_CHECKING:
     from .health_database import HealthDatabase
     from .health_status import HealthStatus
     from .identity import Identity
-    from .kafka_group import KafkaGroup
+    from .kafka_group_type_0 import KafkaGroupType0
     from .kafka_member import KafkaMember
     from .kept_dead_letter import KeptDeadLetter
     from .kept_dead_letter_result import KeptDeadLetterResult

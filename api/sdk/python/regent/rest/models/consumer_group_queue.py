@@ -11,7 +11,7 @@ from ..types import UNSET, Unset
 if TYPE_CHECKING:
     from ..models.consumer_group_partition import ConsumerGroupPartition
     from ..models.group_controls_type_0 import GroupControlsType0
-    from ..models.kafka_group import KafkaGroup
+    from ..models.kafka_group_type_0 import KafkaGroupType0
 
 
 T = TypeVar("T", bound="ConsumerGroupQueue")
@@ -24,17 +24,18 @@ class ConsumerGroupQueue:
         conflation (bool):
         partitions (list[ConsumerGroupPartition]): Those that the group has a cursor on, by name.
         controls (GroupControlsType0 | None | Unset):
-        kafka (KafkaGroup | Unset):
+        kafka (KafkaGroupType0 | None | Unset):
     """
 
     conflation: bool
     partitions: list[ConsumerGroupPartition]
     controls: GroupControlsType0 | None | Unset = UNSET
-    kafka: KafkaGroup | Unset = UNSET
+    kafka: KafkaGroupType0 | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
         from ..models.group_controls_type_0 import GroupControlsType0  # noqa: PLC0415
+        from ..models.kafka_group_type_0 import KafkaGroupType0  # noqa: PLC0415
 
         conflation = self.conflation
 
@@ -51,9 +52,13 @@ class ConsumerGroupQueue:
         else:
             controls = self.controls
 
-        kafka: dict[str, Any] | Unset = UNSET
-        if not isinstance(self.kafka, Unset):
+        kafka: dict[str, Any] | None | Unset
+        if isinstance(self.kafka, Unset):
+            kafka = UNSET
+        elif isinstance(self.kafka, KafkaGroupType0):
             kafka = self.kafka.to_dict()
+        else:
+            kafka = self.kafka
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -76,7 +81,7 @@ class ConsumerGroupQueue:
             ConsumerGroupPartition,  # noqa: PLC0415
         )
         from ..models.group_controls_type_0 import GroupControlsType0  # noqa: PLC0415
-        from ..models.kafka_group import KafkaGroup  # noqa: PLC0415
+        from ..models.kafka_group_type_0 import KafkaGroupType0  # noqa: PLC0415
 
         d = dict(src_dict)
         conflation = d.pop("conflation")
@@ -107,12 +112,22 @@ class ConsumerGroupQueue:
 
         controls = _parse_controls(d.pop("controls", UNSET))
 
-        _kafka = d.pop("kafka", UNSET)
-        kafka: KafkaGroup | Unset
-        if isinstance(_kafka, Unset):
-            kafka = UNSET
-        else:
-            kafka = KafkaGroup.from_dict(_kafka)
+        def _parse_kafka(data: object) -> KafkaGroupType0 | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            try:
+                if not isinstance(data, dict):
+                    raise TypeError()
+                componentsschemas_kafka_group_type_0 = KafkaGroupType0.from_dict(data)
+
+                return componentsschemas_kafka_group_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(KafkaGroupType0 | None | Unset, data)
+
+        kafka = _parse_kafka(d.pop("kafka", UNSET))
 
         consumer_group_queue = cls(
             conflation=conflation,

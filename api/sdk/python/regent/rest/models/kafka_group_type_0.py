@@ -10,11 +10,11 @@ if TYPE_CHECKING:
     from ..models.kafka_member import KafkaMember
 
 
-T = TypeVar("T", bound="KafkaGroup")
+T = TypeVar("T", bound="KafkaGroupType0")
 
 
 @_attrs_define
-class KafkaGroup:
+class KafkaGroupType0:
     """
     Attributes:
         generation (int): Rises with each rebalance.
@@ -78,15 +78,15 @@ class KafkaGroup:
 
         state = d.pop("state")
 
-        kafka_group = cls(
+        kafka_group_type_0 = cls(
             generation=generation,
             members=members,
             protocol=protocol,
             state=state,
         )
 
-        kafka_group.additional_properties = d
-        return kafka_group
+        kafka_group_type_0.additional_properties = d
+        return kafka_group_type_0
 
     @property
     def additional_keys(self) -> list[str]:
