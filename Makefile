@@ -4,19 +4,23 @@ GO      ?= go
 TOOL    := $(GO) tool -modfile=$(CURDIR)/.tools/go.mod
 # Prints a line for each package, and then every skipped test with its reason and every failure. CI uses no cached
 # results, because Go does not notice when PostgreSQL or another program that a test starts has changed.
-TEST    := $(TOOL) gotestsum --format pkgname --format-icons text -- -vet=off $(if $(filter true,$(CI)),-count=1)
+# If TEST_TIMES names a directory, each run also writes the durations of its tests to a new file there.
+TEST    := $(TOOL) gotestsum --format pkgname --format-icons text \
+	$(if $(TEST_TIMES),--jsonfile-timing-events "$$(mktemp '$(TEST_TIMES)/XXXXXX')") -- -vet=off $(if $(filter true,$(CI)),-count=1)
 TEMPL   := $(TOOL) templ generate -path api/console/internal/ui
 VERSION := $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 LDFLAGS := -X main.version=$(VERSION) -X main.commit=$(shell git rev-parse --short=12 HEAD 2>/dev/null)
 # The race detector needs cgo, which Go turns off where there is no C compiler.
 RACE    := $(if $(filter 1,$(shell $(GO) env CGO_ENABLED)),-race)
 # These packages are tested without it, because it makes them several times as slow. They start few goroutines, or their
-# tests exercise SQL or other programs, which the detector cannot see.
-PLAIN_PACKAGES := $(addprefix regent.local/regent/,api/sdk db db/migrate api/internal/httpapi api/console sql \
-	$(addprefix cmd/internal/,cli cluster compat deploy doctest interop records))
+# tests exercise SQL or other programs, which the detector cannot see. The slowest come first, so that they start first.
+PLAIN_PACKAGES := $(addprefix regent.local/regent/,api/sdk db db/migrate api/internal/httpapi cmd/internal/cli api/console \
+	api/console/internal/ui sql $(addprefix cmd/internal/,cluster compat deploy doctest interop records))
 RACE_PACKAGES = $(filter-out $(PLAIN_PACKAGES),$(shell $(GO) list ./...))
 # These tests of api/sdk do use it.
 GO_SCENARIOS := ^TestScenarios$$//^Go$$
+# These tests of package api do not. They check the OpenAPI document, or try many inputs on every route.
+PLAIN_API_TESTS := ^Test(Scenarios|OpenAPI|CommittedOpenAPI|EveryBody|Extreme|AnotherTenant|MalformedBodies|OversizedInput)
 PREFIX  ?= $(HOME)/.local
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 # The architecture of the image; empty means this machine's. A variable of this name in the environment is ignored.
@@ -35,7 +39,7 @@ export GOFLAGS += -trimpath
 export GORACE += atexit_sleep_ms=0
 
 .DEFAULT_GOAL := help
-.PHONY: help run build install dist image test test-race test-compat test-cluster test-kafka test-dist test-deploy test-packages test-sink test-browser test-long test-model test-matrix test-newest generate sdk verify lint bench extension
+.PHONY: help run build install dist image test test-all test-race test-plain test-compat test-cluster test-kafka test-dist test-deploy test-packages test-sink test-browser test-long test-model test-matrix test-newest generate sdk verify lint bench extension
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -58,16 +62,25 @@ image: ## Write a container image to bin/image.tar, without Docker; ARCH=arm64 c
 	GO='$(GO)' VERSION='$(VERSION)' GO_LDFLAGS='$(LDFLAGS)' .tools/build-image $(ARCH)
 
 # Test databases are kept in memory if there is enough of it and TMPDIR is not set.
-test test-race test-compat test-cluster test-kafka test-deploy test-browser test-long test-model test-matrix test-newest: export TMPDIR := $(shell .tools/scratch)
+test test-race test-plain test-compat test-cluster test-kafka test-deploy test-browser test-long test-model test-matrix test-newest: export TMPDIR := $(shell .tools/scratch)
 
-test: test-race ## Run the tests; they start their own PostgreSQL
-	$(TEST) -timeout 40m -skip '$(GO_SCENARIOS)' $(PLAIN_PACKAGES)
-	for m in cmd/peers $(SDK_MODULES); do (cd $$m && $(TEST) .) || exit 1; done
+test: ## Run the quick tests; they start their own PostgreSQL
+	$(TEST) -short -timeout 40m ./db ./api/sdk ./cmd/regent ./...
+	for m in $(SDK_MODULES); do (cd $$m && $(TEST) -short .) || exit 1; done
 
-test-race: ## Run the part of "make test" that uses the race detector
+# Each test runs in exactly one of the two parts.
+test-all: test-race test-plain ## Run the quick and the slow tests, with the race detector where it is useful (needs npm and python3)
+
+test-race: ## Run the part of "make test-all" that uses the race detector
 	@$(if $(RACE),,.tools/missing 'the race detector, which is turned off or has no C compiler')
-	$(TEST) $(RACE) -timeout 40m $(RACE_PACKAGES)
+	$(TEST) $(RACE) -timeout 40m -skip '$(PLAIN_API_TESTS)' regent.local/regent/api
+	$(TEST) $(RACE) -timeout 40m $(filter-out regent.local/regent/api,$(RACE_PACKAGES))
 	$(TEST) $(RACE) -run '$(GO_SCENARIOS)' ./api/sdk
+
+test-plain: ## Run the rest of "make test-all"
+	$(TEST) -timeout 40m -skip '$(GO_SCENARIOS)' $(PLAIN_PACKAGES)
+	$(TEST) -timeout 40m -run '$(PLAIN_API_TESTS)' ./api
+	for m in cmd/peers $(SDK_MODULES); do (cd $$m && $(TEST) .) || exit 1; done
 
 # These tests mostly wait for leases and archive windows, so more of them run at once than there are cores.
 test-compat: build extension ## Check that programs and data of every release still work (needs npm and python3)

@@ -68,12 +68,14 @@ func countUnexpected(unexpected *atomic.Int64, ts *apitest.Server, method, targe
 			return
 		}
 	}
+	ts.T.Logf("%s %s: %v, status %d: %s", method, target, err, r.Status, r.Body)
 	unexpected.Add(1)
 }
 
 func TestSmallPoolServesManyConcurrentRequests(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t, func(c *api.Config) { c.PoolSize = 2 })
+	// On a busy machine, the requests wait longer for a connection than the default allows.
+	ts := apitest.NewServer(t, apitest.WithLongLockWait, func(c *api.Config) { c.PoolSize, c.AcquireTimeout = 2, time.Minute })
 	var calls sync.WaitGroup
 	var unexpected atomic.Int64
 	for i := range 100 {

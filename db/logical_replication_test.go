@@ -61,6 +61,7 @@ func TestRepairedKeyVersionsAreNew(t *testing.T) {
 
 // The steps are those of docs/upgrading.md. The source is a cluster of its own, with other transaction ids.
 func TestMoveByLogicalReplication(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	source, sourceDSN := startPublisher(t)
 	target := dbtest.NewEmpty(t)

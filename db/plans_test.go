@@ -27,6 +27,7 @@ var crowded = []string{
 
 // Frequent statements touch about as many buffers with generic plans as with custom plans, on small and large queues.
 func TestGenericPlansCostAsMuchAsCustomPlans(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	db := dbtest.New(t)
 	loader := db.Conn(t)

@@ -41,6 +41,7 @@ func randomCronField(random *rand.Rand, low, high int, names string) string {
 // The library fires whenever the clock shows a matching time. That is also the rule here, except for fixed times of day
 // at a clock change, which sql/tests/schedule_times.sql covers.
 func TestCronTimesAgreeWithALibrary(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	conn, random, compared := dbtest.New(t).Conn(t), rand.New(rand.NewPCG(1, 2)), 0
 	parser := cron.NewParser(cron.SecondOptional | cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow)

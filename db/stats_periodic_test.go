@@ -44,6 +44,7 @@ const (
 
 // The periodic tasks skip a quiet queue, and notice every kind of change to it.
 func TestPeriodicRefreshNoticesChanges(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	for name, c := range map[string]struct{ before, change string }{
 		"push":                  {change: `SELECT queen.push_v1('q', '3', 'p')`},

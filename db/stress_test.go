@@ -77,6 +77,7 @@ type stressClient struct {
 
 // Ten clients work on the same partitions. Their results are then compared with one snapshot of the database.
 func TestStressMix(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	for name, open := range map[string]func(testing.TB) *dbtest.Database{"C": dbtest.New, "ICU": dbtest.ICU} {
 		t.Run(name, func(t *testing.T) {

@@ -166,6 +166,7 @@ func (c *toolChain) try(command []string) string {
 }
 
 func TestTypeScriptClient(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	if _, missing := node.run(t, serve(t), "npm", "test", "--ignore-scripts"); missing != "" {
 		prerequisite.Missing(t, "%s", missing)
@@ -173,6 +174,7 @@ func TestTypeScriptClient(t *testing.T) {
 }
 
 func TestQueenMQClient(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	if _, missing := python.run(t, serve(t), pythonProgram, "test/queen_mq.py"); missing != "" {
 		prerequisite.Missing(t, "%s", missing)

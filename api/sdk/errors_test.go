@@ -21,6 +21,7 @@ import (
 	"regent.local/regent/api/sdk/go"
 	"regent.local/regent/db/dberr"
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 // An errorRow is an error that a user can get. Its code, message, retryability, HTTP status
@@ -217,16 +218,18 @@ func TestErrorsMatchAcrossInterfaces(t *testing.T) {
 	require.NoError(t, err)
 	list := filepath.Join(t.TempDir(), "errors.json")
 	require.NoError(t, os.WriteFile(list, asked, 0o600))
-	for via, run := range map[string]func() (out, missing string){
-		"TypeScript client": func() (string, string) { return node.run(t, "", "node", "errors.mjs", list) },
-		"Python client":     func() (string, string) { return python.run(t, "", pythonProgram, "errors.py", list) },
+	for via, run := range map[string]func(*testing.T) (out, missing string){
+		"TypeScript client": func(t *testing.T) (string, string) { return node.run(t, "", "node", "errors.mjs", list) },
+		"Python client":     func(t *testing.T) (string, string) { return python.run(t, "", pythonProgram, "errors.py", list) },
 	} {
-		out, missing := run()
-		if missing != "" {
-			t.Log(via, "is unavailable:", missing)
-			continue
-		}
-		requireClient(t, via, len(requests), out)
+		t.Run(via, func(t *testing.T) {
+			dbtest.Slow(t)
+			out, missing := run(t)
+			if missing != "" {
+				prerequisite.Missing(t, "%s", missing)
+			}
+			requireClient(t, via, len(requests), out)
+		})
 	}
 }
 

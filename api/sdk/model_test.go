@@ -31,6 +31,7 @@ var modelLanguages = []language{
 // Leases and timeouts use real time. All processes therefore log a tick at a fixed interval, and the servers log their
 // slow requests. The time in which anything was late counts toward no deadline.
 func TestModelOfWorkers(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	var runs errgroup.Group
 	runs.SetLimit(5) // more than t.Parallel would allow, because a run mostly waits

@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/dbtest/prerequisite"
 )
 
@@ -177,6 +178,7 @@ func TestOutboxRecipesInSQL(t *testing.T) {
 }
 
 func TestPythonExamplesOfTheManual(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	out, missing := python.run(t, serve(t), pythonProgram, "-c", strings.Join(codeBlocks(t, "../../docs/sdks.md", "python"), ""))
 	if missing != "" {

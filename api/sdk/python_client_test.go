@@ -15,6 +15,7 @@ import (
 )
 
 func TestPythonClient(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	if missing := python.ready(t); missing != "" {
 		prerequisite.Missing(t, "%s", missing)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/dbtest/prerequisite"
 )
 
@@ -30,6 +31,7 @@ type shop struct {
 
 // TestPythonShopExample follows the README of the example application from top to bottom.
 func TestPythonShopExample(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	if missing := python.ready(t); missing != "" {
 		prerequisite.Missing(t, "%s", missing)

@@ -252,6 +252,10 @@ func (f *fixture) requireDelays(want ...int) {
 
 func TestScenarios(t *testing.T) {
 	t.Parallel()
+	languages := languages
+	if testing.Short() {
+		languages = languages[:1] // Go
+	}
 	for _, scenario := range slices.Concat(scenarios, leaseScenarios, deliveryScenarios, inputScenarios, handlerScenarios, transactionScenarios,
 		controlScenarios, blameScenarios, supervisorScenarios, bytesScenarios) {
 		for _, l := range languages {

@@ -53,6 +53,7 @@ func (p nodeProject) run(program string) string {
 }
 
 func TestTypeScriptIntegration(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	examples := slices.Concat(codeBlocks(t, "ts/README.md", "ts"), codeBlocks(t, embeddingPage, "ts"))
 	stale, err := filepath.Glob(filepath.Join(nodeLibraries.dir, "example-*.ts"))

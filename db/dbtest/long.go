@@ -18,3 +18,11 @@ func Long(t testing.TB) {
 		t.Skip("long test: run make test-long")
 	}
 }
+
+// Slow skips the test under the flag -short, which "make test" passes. Unlike a long test, a slow one runs in CI.
+func Slow(t testing.TB) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("slow test: run make test-all")
+	}
+}

@@ -95,7 +95,8 @@ DO $$ BEGIN
     PERFORM pg_temp.join('a'), pg_temp.sync('a', 1), pg_temp.commit('a', 1, 8);
     PERFORM pg_temp.is((SELECT error FROM queen.log_kafka_heartbeat_v1('g', pg_temp.id('a'), NULL, 1, gen_random_uuid())), 'UNKNOWN_MEMBER_ID');
     PERFORM pg_temp.is((SELECT count(*) FROM queen.log_kafka_list_groups_v1(NULL, gen_random_uuid())), 0);
-    PERFORM pg_temp.is((SELECT next_offset FROM queen.log_kafka_fetch_offsets_v1('g', '{t}', '{0}', gen_random_uuid())), -1);
+    PERFORM pg_temp.is((SELECT next_offset FROM queen.log_kafka_fetch_offsets_v1('g', '{t}', '{0}',
+        p_tenant_id => gen_random_uuid())), -1);
     PERFORM queen.delete_consumer_group_v1('g', p_tenant_id => gen_random_uuid());
     PERFORM pg_temp.is(pg_temp.beat('a', 1), '');
     PERFORM pg_temp.reset();

@@ -12,10 +12,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/embedded"
 )
 
 func TestGoProgramThatEmbedsTheServer(t *testing.T) {
+	dbtest.Slow(t)
 	dir := t.TempDir()
 	source := regexp.MustCompile("(?s)```go\n(package main.*?)```").FindStringSubmatch(read(t, root+"docs/embedding.md"))[1]
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), []byte(source), 0o600))

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/dbtest/prerequisite"
 )
 
@@ -37,6 +38,7 @@ func TestGoProgramOfTheReadme(t *testing.T) {
 
 // TestPythonWorkerOfTheReadme installs the client and starts the worker with the README's two commands.
 func TestPythonWorkerOfTheReadme(t *testing.T) {
+	dbtest.Slow(t)
 	if err := exec.Command("python3", "-c", "import ensurepip, sys; assert sys.version_info >= (3, 11)").Run(); err != nil {
 		prerequisite.Missing(t, "Python 3.11 with venv is not installed: %v", err)
 	}

@@ -5,6 +5,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"testing"
 
 	"github.com/stretchr/testify/require"
 
@@ -13,6 +14,9 @@ import (
 
 // sharePythonTrace has Python push over HTTP and in a database transaction, and set a timer in that transaction.
 func sharePythonTrace(f *fixture) {
+	if testing.Short() {
+		f.Skip("slow test: run make test-all")
+	}
 	client, err := filepath.Abs("../../python")
 	require.NoError(f, err)
 	root := filepath.Join(client, "../../..")
