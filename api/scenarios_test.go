@@ -392,7 +392,7 @@ func (r *scenarioRun) matchText(want string, got any, path string) {
 
 // varyingKeys have values that may differ between two runs. The stored size is one of them: a small array can take
 // three more bytes if a push in the same second created it.
-var varyingKeys = []string{"lagSeconds", "id", "partitionId", "queueId", "lease", "createdAt", "oldestMessage", "newestMessage", "ts", "next", "lastWriteAt", "retainedBytes",
+var varyingKeys = []string{"lagSeconds", "statsAge", "id", "partitionId", "queueId", "lease", "createdAt", "oldestMessage", "newestMessage", "ts", "next", "lastWriteAt", "retainedBytes",
 	"subscriptionTimestamp", "subscriptionCreatedAt", "partition_id", "oldest_unconsumed_at", "workerId", "worker_id", "time_lag_seconds", "timeLagSeconds", "maxTimeLag"}
 
 // normalized replaces the values that vary between runs, so that results can be compared.

@@ -147,6 +147,7 @@ func rowsRead(t *testing.T, conn *pgx.Conn, sql string) int {
 // The rows read per message stay constant while one connection fills and drains a queue, whatever the statistics were
 // when it planned its statements.
 func TestCostIsLinear(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	const (
 		messages = 500

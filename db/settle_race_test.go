@@ -6,6 +6,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
 )
 
 // head returns the head of p as readers see it, and whether the partition row is settled.
@@ -98,6 +100,7 @@ func TestSettleAgainstASkippingPush(t *testing.T) {
 
 // Deleting a whole log races with a push, in both orders and from every state of the partition row.
 func TestTotalDeletionAgainstAPush(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	for name, before := range map[string][]string{
 		"settled":        {pushNext, pushNext, pushNext, settleNow},

@@ -30,7 +30,7 @@ func (ts *Server) Push(body string) []PushResult {
 	var results []PushResult
 	r.Decode(ts.T, &results)
 	var sent struct{ Items []json.RawMessage }
-	require.NoError(ts.T, json.Unmarshal([]byte(body), &sent))
+	require.NoError(ts.T, json.Unmarshal([]byte(strings.TrimPrefix(body, "\uFEFF")), &sent))
 	require.Len(ts.T, results, len(sent.Items))
 	return results
 }

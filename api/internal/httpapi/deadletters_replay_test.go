@@ -105,7 +105,9 @@ func TestReplayUsesTheRequestedQueueAndPartition(t *testing.T) {
 		require.Equal(t, http.StatusOK, r.Status, "%s: %s", body, r.Body)
 		require.Equal(t, want, [2]string{got.Queue, got.Partition}, body)
 		require.Equal(t, 1, ts.QueryInt(`SELECT count(*) FROM queen.read_v1($1, $2, 0) r WHERE r.transaction_id = $3`, want[0], want[1], "dlq:"+letter.ID), body)
-		ts.AckAll(ts.Pop("q", "batch=9&consumerGroup=g&partitions=9"), "completed")
+		if want[0] == "q" {
+			ts.AckAll(ts.Pop("q", "batch=9&consumerGroup=g&partitions=9"), "completed")
+		}
 	}
 }
 

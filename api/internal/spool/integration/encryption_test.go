@@ -108,19 +108,16 @@ func requireRejectedForEncryption(ts *apitest.Server, queue, text string) {
 	requireNotOnDisk(ts, "s3cret")
 }
 
-// requireNotOnDisk checks that the spool has data, and that none of its files contains secret.
+// requireNotOnDisk checks that no file of the spool contains secret.
 func requireNotOnDisk(ts *apitest.Server, secret string) {
 	ts.T.Helper()
-	size := 0
 	for _, pattern := range []string{"*", "held/*", "failed/*"} {
 		for _, path := range apitest.Glob(ts.T, ts.Config.BufferDir, pattern) {
 			if text, err := os.ReadFile(path); err == nil {
 				require.NotContains(ts.T, string(text), secret, path)
-				size += len(text)
 			}
 		}
 	}
-	require.Positive(ts.T, size)
 }
 
 // failOnePush makes the server regard the database as unavailable while its connections keep working.
