@@ -11,6 +11,7 @@ CREATE TABLE queen.kafka_transactions (
     state text DEFAULT 'empty' NOT NULL,
     changed_at timestamptz DEFAULT clock_timestamp() NOT NULL,
     partition_ids uuid[] DEFAULT '{}' NOT NULL,
+    has_offsets boolean DEFAULT false NOT NULL,
     bytes bigint DEFAULT 0 NOT NULL,
     failure text,
     timeline bigint NOT NULL,
@@ -23,6 +24,7 @@ COMMENT ON TABLE queen.kafka_transactions IS
 COMMENT ON COLUMN queen.kafka_transactions.previous_epoch IS
 'With previous_producer_id, the former identity of the same client, which may still ask for the current one.';
 COMMENT ON COLUMN queen.kafka_transactions.changed_at IS 'When the state was entered. The timeout counts from here.';
+COMMENT ON COLUMN queen.kafka_transactions.has_offsets IS 'Whether the open transaction has announced offsets.';
 COMMENT ON COLUMN queen.kafka_transactions.failure IS 'Why the next commit must be refused, or null.';
 
 CREATE TABLE queen.kafka_staged_batches (
@@ -52,11 +54,13 @@ CREATE TABLE queen.kafka_staged_offsets (
     partition_id uuid NOT NULL,
     next_offset bigint NOT NULL,
     metadata bytea,
+    member_id text COLLATE "C" NOT NULL,
     staged_at timestamptz DEFAULT clock_timestamp() NOT NULL,
     overridden boolean DEFAULT false NOT NULL,
     CONSTRAINT kafka_staged_offsets_pkey PRIMARY KEY (transaction_id, consumer_group, partition_id)
 ) WITH (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000, vacuum_truncate = off);
 CREATE INDEX kafka_staged_offsets_consumer_group_idx ON queen.kafka_staged_offsets (consumer_group, partition_id);
 COMMENT ON TABLE queen.kafka_staged_offsets IS 'A consumer offset that an open Kafka transaction will commit.';
+COMMENT ON COLUMN queen.kafka_staged_offsets.member_id IS 'The member that has consumed the records, or empty.';
 COMMENT ON COLUMN queen.kafka_staged_offsets.overridden IS
 'Whether the group has since been moved by a seek or deleted, so that the transaction must not commit.';

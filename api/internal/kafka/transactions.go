@@ -58,7 +58,10 @@ func (r *request) addToTransaction(version int16, args db.KafkaAddToTransactionP
 }
 
 func (r *request) addPartitions(in *kmsg.AddPartitionsToTxnRequest, out *kmsg.AddPartitionsToTxnResponse) error {
-	args := db.KafkaAddToTransactionParams{TransactionalID: in.TransactionalID, ProducerID: in.ProducerID, Epoch: int32(in.ProducerEpoch)}
+	args := db.KafkaAddToTransactionParams{
+		TransactionalID: in.TransactionalID, ProducerID: in.ProducerID, Epoch: int32(in.ProducerEpoch),
+		Topics: []string{}, Partitions: []int32{},
+	}
 	for _, topic := range in.Topics {
 		for _, n := range topic.Partitions {
 			args.Topics, args.Partitions = append(args.Topics, lookupName(topic.Topic)), append(args.Partitions, n)
@@ -123,7 +126,9 @@ func (r *request) stageOffsets(in *kmsg.TxnOffsetCommitRequest, out *kmsg.TxnOff
 		for _, p := range topic.Partitions {
 			answer.Partitions = append(answer.Partitions, kmsg.TxnOffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: nextCode()})
 		}
-		out.Topics = append(out.Topics, answer)
+		if len(answer.Partitions) > 0 {
+			out.Topics = append(out.Topics, answer)
+		}
 	}
 	return nil
 }

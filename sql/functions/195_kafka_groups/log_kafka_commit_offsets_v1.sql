@@ -41,7 +41,8 @@ BEGIN
     IF r_refusal.error IS NULL AND p_transactional_id IS NOT NULL THEN
         r_txn := queen._kafka_lock_transaction(v_tenant, p_transactional_id);
         r_refusal := coalesce(queen._kafka_check_producer(r_txn, p_producer_id, p_epoch), CASE
-            WHEN r_txn.state <> 'open' THEN queen._kafka_outcome('INVALID_TXN_STATE', 'no transaction is open') END);
+            WHEN NOT r_txn.has_offsets
+                THEN queen._kafka_outcome('INVALID_TXN_STATE', 'no open transaction has announced offsets') END);
     END IF;
     IF r_refusal.error IS NULL THEN
         r_group := queen._kafka_lock_group(v_tenant, p_group);
@@ -98,7 +99,8 @@ BEGIN
         ORDER BY r.partition_id, r.item DESC
     ) a;
     IF r_txn.id IS NOT NULL THEN
-        PERFORM queen._kafka_stage_offsets(r_txn.id, p_group, r_valid.ids, r_valid.offsets, r_valid.metadata);
+        PERFORM queen._kafka_stage_offsets(r_txn.id, p_group, p_member_id, r_valid.ids, r_valid.offsets,
+            r_valid.metadata);
     ELSIF r_valid.ids IS NOT NULL THEN
         PERFORM queen._kafka_store_cursors(p_group, r_valid.ids, r_valid.offsets, r_valid.metadata);
     END IF;

@@ -41,6 +41,7 @@ BEGIN
             WHERE r.error IS NULL AND r.queue_id <> ALL (v_in_use));
         PERFORM queen._kafka_lock_cursors(v_tenant, p_group, v_ids);
         DELETE FROM queen.log_consumers c WHERE c.partition_id = ANY (v_ids) AND c.consumer_group = p_group;
+        PERFORM queen._kafka_drop_staged_offsets(p_group, v_ids);
         PERFORM queen._kafka_moved_back(p_group, v_ids);
         RETURN QUERY
         SELECT r.item,

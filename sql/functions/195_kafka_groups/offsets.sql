@@ -110,12 +110,7 @@ BEGIN
         isolated_to = NULL, expired_offset = NULL, skipped = NULL, last_error = NULL, last_stack = NULL, handling = NULL
     -- Some clients commit all their partitions every few seconds, whether they have moved or not.
     WHERE (c.committed, c.kafka_metadata) IS DISTINCT FROM (excluded.committed, excluded.kafka_metadata);
-    DELETE FROM queen.kafka_staged_offsets o
-    WHERE o.ctid = ANY (ARRAY(
-        SELECT x.ctid FROM unnest(p_partition_ids, p_staged_at) u (id, staged_at)
-        JOIN queen.kafka_staged_offsets x ON x.consumer_group = p_group COLLATE "C" AND x.partition_id = u.id
-        WHERE x.staged_at < coalesce(u.staged_at, 'infinity')
-        FOR UPDATE OF x SKIP LOCKED));
+    PERFORM queen._kafka_drop_staged_offsets(p_group, p_partition_ids, p_staged_at);
     IF v_back <> '{}' THEN
         PERFORM queen._kafka_moved_back(p_group, v_back);
     END IF;

@@ -1,5 +1,5 @@
 /*
- * Answers AddPartitionsToTxn, or without partitions AddOffsetsToTxn, and so opens a transaction if none is open. It
+ * Answers AddPartitionsToTxn, or if p_topics is NULL AddOffsetsToTxn, and so opens a transaction if none is open. It
  * returns a row for each unknown partition, or one with the item -1 if the request is refused. Either changes nothing.
  *
  * Locks:     as _kafka_lock_transaction.
@@ -40,6 +40,7 @@ BEGIN
         ELSE
             UPDATE queen.kafka_transactions t
             SET state = 'open', partition_ids = v_ids,
+                has_offsets = t.has_offsets OR p_topics IS NULL,
                 changed_at = CASE WHEN t.state = 'open' THEN t.changed_at ELSE clock_timestamp() END
             WHERE t.id = r_txn.id;
         END IF;

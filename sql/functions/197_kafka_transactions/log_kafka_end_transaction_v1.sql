@@ -1,8 +1,8 @@
 /*
  * Answers EndTxn. It returns a row for each partition to which a commit has added messages, or one with the error.
  *
- * A transaction that cannot commit is aborted, with UNKNOWN_PRODUCER_ID. That is the only error of this request after
- * which all clients abort and go on with a new epoch.
+ * A transaction that cannot commit is aborted, with UNKNOWN_PRODUCER_ID. After that error, the Java client, librdkafka
+ * and franz-go abort and go on with a new epoch. kafkajs needs a new producer after any commit that has failed.
  *
  * Locks:     as _kafka_lock_transaction and _kafka_prepare_commit, then as _store_batches and _kafka_store_cursors.
  * Bounds:    the limit on the size of a transaction.
@@ -74,6 +74,9 @@ $$;
 /*
  * Locks all that a commit changes. Returns the reason why the transaction must not commit, or NULL.
  *
+ * Kafka lets a member commit after it has lost its partitions, because there the end of the log includes open
+ * transactions, so that a successor which restores its state waits for them. Here it would miss their records.
+ *
  * Locks:     the groups in name order, their advisory locks, the partitions as a push does, and then the cursors.
  */
 CREATE OR REPLACE FUNCTION queen._kafka_prepare_commit(r_txn queen.kafka_transactions) RETURNS text
@@ -109,7 +112,14 @@ BEGIN
             WHERE o.transaction_id = r_txn.id AND o.consumer_group = g.name
             GROUP BY p.queue_id
         ) q
-        WHERE q.lost OR q.queue_id <> ALL (g.queue_ids) AND queen._has_native_consumers(q.queue_id, g.name) LIMIT 1));
+        WHERE q.lost OR q.queue_id <> ALL (g.queue_ids) AND queen._has_native_consumers(q.queue_id, g.name) LIMIT 1
+    ), (
+        SELECT format('its consumer is no longer a member of group %s', to_json(g.name))
+        FROM unnest(v_groups) g
+        JOIN queen.kafka_staged_offsets o ON o.transaction_id = r_txn.id AND o.consumer_group = g.name
+        WHERE g.state <> 'Empty' AND o.member_id <> ''
+          AND NOT EXISTS (SELECT FROM queen.kafka_members m WHERE m.group_id = g.id AND m.member_id = o.member_id)
+        LIMIT 1));
 END $$;
 
 -- Pushes the staged batches after _kafka_prepare_commit, and returns a row for each partition.

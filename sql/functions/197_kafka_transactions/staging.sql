@@ -37,26 +37,55 @@ BEGIN
         WHERE t.id = r_txn.id;
     END IF;
     IF r_refusal.error IS NOT NULL THEN
-        RETURN ROW('refused'::text, r_out.partition_id, -1::bigint, r_out.log_start, r_refusal.error, r_refusal.reason);
+        RETURN ROW('refused'::text, r_out.partition_id, -1::bigint, -1::bigint, r_refusal.error, r_refusal.reason);
     END IF;
     INSERT INTO queen.kafka_staged_batches SELECT r_batch.*;
     RETURN r_out;
 END $$;
 
+-- Reports whether a producer's open transaction has its partition. This scans the transactional ids, but is called only
+-- for a batch outside a transaction that follows one inside, which clients do not send.
+CREATE OR REPLACE FUNCTION queen._kafka_is_staging(r_producer queen.kafka_producers) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT EXISTS (
+        SELECT FROM queen.kafka_transactions t
+        WHERE t.producer_id = r_producer.producer_id AND r_producer.partition_id = ANY (t.partition_ids))
+$$;
+
 -- Keeps the offsets of distinct partitions until a locked transaction ends.
 CREATE OR REPLACE FUNCTION queen._kafka_stage_offsets(
     p_transaction_id uuid,
     p_group text,
+    p_member_id text,
     p_partition_ids uuid[],
     p_offsets bigint[],
     p_metadata bytea[]
 ) RETURNS void
 LANGUAGE sql VOLATILE AS $$
-    INSERT INTO queen.kafka_staged_offsets (transaction_id, consumer_group, partition_id, next_offset, metadata)
-    SELECT p_transaction_id, p_group, u.* FROM unnest(p_partition_ids, p_offsets, p_metadata) u
+    INSERT INTO queen.kafka_staged_offsets
+        (transaction_id, consumer_group, member_id, partition_id, next_offset, metadata)
+    SELECT p_transaction_id, p_group, coalesce(p_member_id, ''), u.*
+    FROM unnest(p_partition_ids, p_offsets, p_metadata) u
     ON CONFLICT (transaction_id, consumer_group, partition_id) DO UPDATE
-    SET next_offset = excluded.next_offset, metadata = excluded.metadata, staged_at = excluded.staged_at
+    SET next_offset = excluded.next_offset, metadata = excluded.metadata, staged_at = excluded.staged_at,
+        member_id = excluded.member_id
 $$;
+
+-- Drops the offsets that were staged for a group before p_staged_at, or all. The caller has locked the cursors.
+CREATE OR REPLACE FUNCTION queen._kafka_drop_staged_offsets(
+    p_group text,
+    p_partition_ids uuid[],
+    p_staged_at timestamptz[] DEFAULT NULL
+) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    DELETE FROM queen.kafka_staged_offsets o
+    WHERE o.ctid = ANY (ARRAY(
+        SELECT x.ctid FROM unnest(p_partition_ids, p_staged_at) u (id, staged_at)
+        JOIN queen.kafka_staged_offsets x ON x.consumer_group = p_group COLLATE "C" AND x.partition_id = u.id
+        WHERE x.staged_at < coalesce(u.staged_at, 'infinity')
+        FOR UPDATE OF x SKIP LOCKED));
+END $$;
 
 /*
  * Aborts the transactions that have staged offsets for a group and have timed out. Their offsets cannot simply be

@@ -56,7 +56,8 @@ BEGIN
     DELETE FROM queen.kafka_staged_batches b WHERE b.transaction_id = p_id;
     DELETE FROM queen.kafka_staged_offsets o WHERE o.transaction_id = p_id;
     UPDATE queen.kafka_transactions t
-    SET state = p_state, changed_at = clock_timestamp(), partition_ids = '{}', bytes = 0, failure = NULL
+    SET state = p_state, changed_at = clock_timestamp(), partition_ids = '{}', has_offsets = false, bytes = 0,
+        failure = NULL
     WHERE t.id = p_id RETURNING * INTO r_txn;
     RETURN r_txn;
 END $$;

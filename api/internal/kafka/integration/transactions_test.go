@@ -248,6 +248,51 @@ func TestTheOffsetThatWasSentLastApplies(t *testing.T) {
 	require.Equal(t, "10", b.position(true))
 }
 
+func TestDeletingAnOffsetAlsoDeletesAStagedOne(t *testing.T) {
+	t.Parallel()
+	b := newPipeline(t)
+	x := newTransactor(b.dial(), "x")
+	require.Empty(t, x.consumed(1)+x.commit()+x.consumed(2))
+	require.Empty(t, x.firstError(&kmsg.OffsetDeleteRequest{Group: "g", Topics: []kmsg.OffsetDeleteRequestTopic{
+		{Topic: "t", Partitions: []kmsg.OffsetDeleteRequestTopicPartition{{}}}}}))
+	require.Empty(t, x.commit())
+	require.Equal(t, "-1", b.position(true))
+}
+
+func TestATransactionRefusesWhatDoesNotBelongToIt(t *testing.T) {
+	t.Parallel()
+	b := newPipeline(t)
+	x := newTransactor(b.dial(), "x")
+	require.Empty(t, x.consumed(1)+x.abort()+x.write("out", "1")+x.firstError(x.addRequest("out")))
+	require.Equal(t, "INVALID_TXN_STATE", x.firstError(x.offsetRequest(1)), "a delayed offset of the previous transaction")
+	require.Equal(t, "INVALID_TXN_STATE", x.produce("out", producer{x.id, x.epoch, 1}, "2").error, "a batch that would overtake the first")
+	require.Empty(t, x.commit())
+	require.Equal(t, []string{"1"}, b.output())
+	require.Equal(t, "-1", b.position(true))
+}
+
+// The successor may have restored its state up to the end of the log. If the records of its predecessor arrived after
+// that, together with their offsets, its state would lack their effect for good.
+func TestAMemberCannotCommitOnceItHasASuccessor(t *testing.T) {
+	t.Parallel()
+	b := newPipeline(t)
+	x := newTransactor(b.dial(), "x")
+	join := func() *kmsg.JoinGroupResponse { return ask[*kmsg.JoinGroupResponse](b.dial(), joinRequest(3)) }
+	prepareAndLeave := func(member *kmsg.JoinGroupResponse, value string, offset int64) {
+		request := x.offsetRequest(offset)
+		request.MemberID, request.Generation = member.MemberID, member.Generation
+		require.Empty(t, x.write("out", value)+x.firstError(x.addOffsetsRequest())+x.firstError(request))
+		require.Empty(t, x.firstError(&kmsg.LeaveGroupRequest{Group: "g", MemberID: member.MemberID}))
+	}
+	prepareAndLeave(join(), "1", 1)
+	require.Empty(t, x.commit(), "the group is empty")
+	prepareAndLeave(join(), "2", 2)
+	require.Zero(t, join().ErrorCode)
+	require.Equal(t, "UNKNOWN_PRODUCER_ID", x.commit())
+	require.Equal(t, []string{"1"}, b.output())
+	require.Equal(t, "1", b.position(true))
+}
+
 // The request would otherwise commit a part of whichever transaction is open when its turn comes.
 func TestACommitIsDroppedWhenItsClientHasGone(t *testing.T) {
 	t.Parallel()
