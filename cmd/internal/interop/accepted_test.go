@@ -18,12 +18,16 @@ func code(kafka, regent string) string {
 }
 
 var accepted = []difference{
-	{"transactions", "FindCoordinator of a transaction", code("COORDINATOR_NOT_AVAILABLE", "TRANSACTIONAL_ID_AUTHORIZATION_FAILED")},
-	{"transactions", "Produce with a transaction", code("TRANSACTIONAL_ID_AUTHORIZATION_FAILED", "INVALID_RECORD")},
+	{"transactions", "Produce in a transaction", `\.BaseOffset: Kafka \d+, Regent -1$`},
+	{"transactions", "Produce in a transaction after a deletion", `\.LogStartOffset: Kafka 7, Regent 3$`},
+	{"transactions", "ListOffsets of the end after transactions", `\.Offset: Kafka 7, Regent 3$`},
+	{"transactions", "Fetch of values", `^uncommitted: Kafka (a b, Regent |a b aborted, Regent a b|a b aborted c, Regent a b c|fenced, Regent |fenced a, Regent a)$`},
+	{"transactions", "EndTxn that commits after a successor has joined", code("NONE", "UNKNOWN_PRODUCER_ID")},
+	{"commits", "OffsetFetch of a superseded offset", code("UNSTABLE_OFFSET_COMMIT", "NONE") + `|\.Offset: Kafka -1, Regent 3$`},
 	{"other protocols", "ApiVersions", `^\.(ApiKeys\[\d+\](: Kafka present, Regent $|\.MaxVersion)|SupportedFeatures|FinalizedFeatures)`},
 	{"other protocols", `\w+ with operations`, `AuthorizedOperations: Kafka \d+, Regent -2147483648$`},
 	{"durability", "CreateTopics with (three replicas|invalid numbers)", code("INVALID_REPLICATION_FACTOR", "NONE") + `|^\.Topics\[r(3|0|-2)\](` + created[1:] + `)`},
-	{"failover", "Metadata|ListOffsets", `LeaderEpoch: Kafka 0, Regent -1$`},
+	{"failover", "Metadata|ListOffsets|OffsetFetch with a leader epoch", `LeaderEpoch: Kafka 0, Regent -1$`},
 	{"limits", "CreateTopics with 1,025 partitions", code("NONE", "INVALID_PARTITIONS") + created},
 	{"first sequence", "Produce beginning late", code("NONE", "OUT_OF_ORDER_SEQUENCE_NUMBER") + refused},
 	{"time", "ListOffsets by a time before the first", `\[0\]\.Timestamp: Kafka 1000, Regent \d{13}$`},

@@ -4,14 +4,10 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
-
-	"regent.local/regent/cmd/internal/clitest"
 )
 
 // apacheSettings has the node id and the defaults of Regent.
@@ -29,6 +25,10 @@ num.partitions=4
 log.retention.ms=-1
 offsets.topic.num.partitions=1
 offsets.topic.replication.factor=1
+transaction.state.log.num.partitions=1
+transaction.state.log.replication.factor=1
+transaction.state.log.min.isr=1
+transaction.abort.timed.out.transaction.cleanup.interval.ms=100
 group.initial.rebalance.delay.ms=0
 broker.session.timeout.ms=300000
 initial.broker.registration.timeout.ms=300000
@@ -40,35 +40,12 @@ func startApache(t *testing.T, key string) broker {
 	settings := filepath.Join(dir, "server.properties")
 	require.NoError(t, os.WriteFile(settings, fmt.Appendf(nil, apacheSettings, b.open, b.sasl, freeAddress(), key, dir+"/data"), 0o600))
 	run(t, "", nil, java("", "kafka.tools.StorageTool", "format", "-t", "cmVnZW50LW9yYWNsZS0wMQ", "-c", settings)...)
-	command := java("", "kafka.Kafka", settings)
-	cmd, log, exited := exec.Command(command[0], command[1:]...), &clitest.SyncBuffer{}, make(chan struct{})
-	cmd.Stdout, cmd.Stderr = log, log
-	require.NoError(t, cmd.Start())
-	go func() {
-		_ = cmd.Wait()
-		close(exited)
-	}()
-	t.Cleanup(func() {
-		_ = cmd.Process.Kill()
-		<-exited
-	})
+	apache := start(t, nil, java("", "kafka.Kafka", settings)...)
 	for _, address := range []string{b.open, b.sasl} {
-		await(t, "Apache Kafka", func() bool {
-			select {
-			case <-exited:
-				t.Fatalf("Apache Kafka has ended:\n%s", log)
-			default:
-			}
+		apache.await("Apache Kafka", func() bool {
 			conn, err := net.Dial("tcp", address)
 			return err == nil && conn.Close() == nil
 		})
 	}
 	return b
-}
-
-func await(t *testing.T, what string, done func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(patience); !done(); time.Sleep(10 * time.Millisecond) {
-		require.True(t, time.Now().Before(deadline), "waiting for %s", what)
-	}
 }

@@ -5,14 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"path"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
-	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
 
 	regent "regent.local/regent/api/sdk/go"
 )
@@ -22,27 +21,28 @@ import (
 //	produce TOPIC        creates the topic with max.message.bytes=1900, prints its number of partitions as the broker
 //	                     describes it, and sends the lines "CODEC KEY VALUE" of its input
 //	consume TOPIC COUNT  prints lines "PARTITION OFFSET KEY VALUE" as a member of the group TOPIC, and commits
+//
+// All but kcat also have the command "transact TOPIC", which answers each of these lines with "ok" or an error. TOPIC is
+// also the transactional id and the group.
+//
+//	begin VALUE OFFSET  begins a transaction, sends a record to partition 0, and adds an offset for partition 1
+//	commit, abort       end it
+//	restart             replaces the producer of kafkajs
 type client func(input string, args ...string) string
 
 var allCodecs = []string{"none", "gzip", "snappy", "lz4", "zstd"}
 
 func testClients(t *testing.T, r *installation) {
-	program := func(t *testing.T, address string, command ...string) client {
+	program := func(t *testing.T, address string, codecs []string, command ...string) {
 		env := []string{"BROKER=" + address, "API_KEY=" + r.key, "CERTIFICATE=" + r.certificate, "NODE_PATH=" + peers + "/node_modules"}
-		return func(input string, args ...string) string { return run(t, input, env, slices.Concat(command, args)...) }
+		testClient(t, r, codecs, func(input string, args ...string) string { return run(t, input, env, slices.Concat(command, args)...) })
+		topic := path.Base(t.Name()) + "-transactions"
+		testClientTransactions(t, r, topic, start(t, env, append(command, "transact", topic)...))
 	}
-	t.Run("confluent-kafka", func(t *testing.T) {
-		testClient(t, r, allCodecs, program(t, r.tls, peers+"/python/bin/python", "testdata/client.py"))
-	})
-	t.Run("kafkajs", func(t *testing.T) {
-		testClient(t, r, allCodecs[:2], program(t, r.sasl, "node", "testdata/client.mjs"))
-	})
+	t.Run("confluent-kafka", func(t *testing.T) { program(t, r.tls, allCodecs, peers+"/python/bin/python", "testdata/client.py") })
+	t.Run("kafkajs", func(t *testing.T) { program(t, r.sasl, allCodecs[:2], "node", "testdata/client.mjs") })
 	t.Run("kcat", func(t *testing.T) { testClient(t, r, allCodecs, kcat(t, r)) })
-	t.Run("java", func(t *testing.T) {
-		classes := t.TempDir()
-		run(t, "", nil, "javac", "-proc:none", "-cp", peers+"/lib/*", "-d", classes, "testdata/Client.java")
-		testClient(t, r, allCodecs, program(t, r.tls, java(classes, "Client")...))
-	})
+	t.Run("java", func(t *testing.T) { program(t, r.tls, allCodecs, compile(t, "Client")...) })
 }
 
 func kcat(t *testing.T, r *installation) client {
@@ -55,7 +55,7 @@ func kcat(t *testing.T, r *installation) client {
 		if args[0] == "consume" {
 			return call("", "-G", topic, "-X", "auto.offset.reset=earliest", "-c", args[2], "-f", `%p %o %k %s\n`, topic)
 		}
-		_, err := r.admin(t).CreateTopic(t.Context(), 5, 1, map[string]*string{"max.message.bytes": new("1900")}, topic)
+		_, err := r.admin.CreateTopic(t.Context(), 5, 1, map[string]*string{"max.message.bytes": new("1900")}, topic)
 		require.NoError(t, err, "kcat cannot create a topic with settings")
 		for _, codec := range allCodecs {
 			var lines string
@@ -70,17 +70,10 @@ func kcat(t *testing.T, r *installation) client {
 	}
 }
 
-func (r *installation) admin(t *testing.T) *kadm.Client {
-	client, err := kgo.NewClient(kgo.SeedBrokers(r.open))
-	require.NoError(t, err)
-	t.Cleanup(client.Close)
-	return kadm.NewClient(client)
-}
-
 func testClient(t *testing.T, r *installation, codecs []string, call client) {
 	ctx, cancel := context.WithTimeout(t.Context(), 3*patience)
 	defer cancel()
-	topic := t.Name()[strings.LastIndex(t.Name(), "/")+1:]
+	topic := path.Base(t.Name())
 	keys := []string{"a", "ab", "abc", "abcd", "customer-7", "customer-8", "Zürich", "東京"}
 	want, input, count := map[string][]string{}, "", len(keys)*(len(codecs)+1)
 	for _, codec := range codecs {
@@ -124,7 +117,7 @@ func testClient(t *testing.T, r *installation, codecs []string, call client) {
 		got[key], ends[partition] = append(got[key], value), offset+1
 	}
 	require.Equal(t, want, got, "what the client has consumed")
-	committed, err := r.admin(t).FetchOffsets(ctx, topic)
+	committed, err := r.admin.FetchOffsets(ctx, topic)
 	require.NoError(t, err)
 	for partition, end := range ends {
 		require.Equal(t, end, committed[topic][partition].At, "the committed offset of partition %d", partition)
@@ -144,6 +137,41 @@ func testClient(t *testing.T, r *installation, codecs []string, call client) {
 			return nil
 		}))
 	require.Equal(t, want, got, "what a worker has handled")
+}
+
+func testClientTransactions(t *testing.T, r *installation, topic string, producer *process) {
+	r.createTopic(t, topic, 2)
+	r.write(t, topic, 1, "0", "1", "2", "3", "4")
+	succeeds := func(lines ...string) {
+		t.Helper()
+		for _, line := range lines {
+			require.Equal(t, "ok", producer.ask(line), line)
+		}
+	}
+	has := func(offset int64, values ...string) {
+		t.Helper()
+		require.Equal(t, values, r.values(t, topic, 0))
+		require.Equal(t, offset, r.committed(t, topic, topic)[1].At)
+	}
+	succeeds("begin a 1", "commit", "begin b 2")
+	has(1, "a")
+	succeeds("abort")
+	has(1, "a")
+	succeeds("begin c 3", "commit", "begin d 4")
+	has(3, "a", "c")
+
+	r.exec(t, "UPDATE queen.kafka_transactions SET timeline = timeline + 1 WHERE name = $1", topic)
+	require.Regexp(t, "UNKNOWN_PRODUCER_ID|UnknownProducerId", producer.ask("commit"))
+	if strings.HasPrefix(topic, "kafkajs") {
+		// kafkajs cannot abort after any commit that has failed.
+		require.Contains(t, producer.ask("abort"), "Cannot continue to use transaction once ended")
+		succeeds("restart")
+	} else {
+		succeeds("abort")
+	}
+	has(3, "a", "c")
+	succeeds("begin e 5", "commit")
+	has(5, "a", "c", "e")
 }
 
 // testExample runs the first example of the manual, and then looks its record up by time.

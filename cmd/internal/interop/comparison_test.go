@@ -17,6 +17,7 @@ var scenarios = map[string]func(*session){
 	"connections": connections, "metadata": metadata, "topics": topics, "settings": settings,
 	"batches": batches, "sequences": sequences, "reading": reading,
 	"membership": membership, "static": staticMembership, "offsets": offsets,
+	"transactions": transactions, "fencing": fencing, "pending": transactionalOffsets,
 }
 
 // testComparison runs every scenario against both brokers, with the lowest and the highest versions that Regent advertises.
@@ -33,8 +34,9 @@ func testComparison(t *testing.T, r *installation) {
 		return probe.send(&kmsg.FindCoordinatorRequest{CoordinatorKey: "g"})().(*kmsg.FindCoordinatorResponse).ErrorCode == 0 &&
 			probe.send(&kmsg.DescribeGroupsRequest{Groups: []string{"g"}})().(*kmsg.DescribeGroupsResponse).Groups[0].ErrorCode == 0
 	})
-	await(t, "Apache Kafka's producer ids", func() bool {
-		return probe.send(initProducer(nil))().(*kmsg.InitProducerIDResponse).ErrorCode == 0
+	await(t, "Apache Kafka's transaction coordinator", func() bool {
+		return probe.send(&kmsg.FindCoordinatorRequest{Version: 1, CoordinatorKey: "x", CoordinatorType: 1})().(*kmsg.FindCoordinatorResponse).ErrorCode == 0 &&
+			probe.send(initProducer(new("x")))().(*kmsg.InitProducerIDResponse).ErrorCode == 0
 	})
 
 	compared, used, total := map[[2]int16]bool{}, map[int]bool{}, 0

@@ -192,6 +192,10 @@ func offsets(s *session) {
 		s.ask(fmt.Sprint("with metadata of length ", len(metadata)), request)
 		read(fmt.Sprint("with metadata of length ", len(metadata)), g, t, 0)
 	}
+	withEpoch := commit(s.name("epoch"), "", -1, t, 1, 0)
+	withEpoch.Topics[0].Partitions[0].LeaderEpoch = 0
+	s.ask("with a leader epoch", withEpoch)
+	read("with a leader epoch", withEpoch.Group, t, 0)
 	twice := commit(g, "", -1, t, 3, 0, 0)
 	twice.Topics[0].Partitions[1].Offset = 1
 	s.ask("of a partition twice", twice)

@@ -1,8 +1,6 @@
 package interop
 
 import (
-	"bytes"
-	"context"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -15,13 +13,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"regent.local/regent/cmd/internal/clitest"
 )
@@ -37,8 +36,11 @@ func TestKafka(t *testing.T) {
 		t.Skip("run make test-kafka")
 	}
 	r := startRegent(t)
+	// These tests have short deadlines of their own, so nothing runs beside them.
+	t.Run("Franz", func(t *testing.T) { testFranz(t, r) })
 	for name, test := range map[string]func(*testing.T, *installation){
 		"Comparison": testComparison, "Clients": testClients, "Example": testExample,
+		"Streams": testStreams, "Connect": testConnect, "Tools": testTools,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -56,6 +58,8 @@ type installation struct {
 	tls, certificate string
 	bin, dir         string
 	url, dsn         string
+	client           *kgo.Client
+	admin            *kadm.Client
 }
 
 func startRegent(t *testing.T) *installation {
@@ -74,7 +78,7 @@ func startRegent(t *testing.T) *installation {
 		server := clitest.LaunchCmd(t, cmd)
 		t.Cleanup(func() {
 			if server.Signal(t, syscall.SIGTERM); t.Failed() {
-				t.Logf("the log of %s:\n%s", address, server.ErrOut)
+				t.Logf("the log of %s:\n%s", address, tail(server.ErrOut.String()))
 			}
 		})
 		return server
@@ -89,6 +93,10 @@ func startRegent(t *testing.T) *installation {
 	launch(r.sasl, []string{"REGENT_API_KEYS=true"}, "serve", "--dsn", r.dsn)
 	launch(r.tls, []string{"REGENT_API_KEYS=true", "REGENT_TLS_CERT=" + r.certificate, "REGENT_TLS_KEY=" + r.certificate + ".key"},
 		"serve", "--dsn", r.dsn)
+	r.client, err = kgo.NewClient(kgo.SeedBrokers(r.open))
+	require.NoError(t, err)
+	t.Cleanup(r.client.Close)
+	r.admin = kadm.NewClient(r.client)
 	return r
 }
 
@@ -120,24 +128,6 @@ func freeAddress() string {
 			return address
 		}
 	}
-}
-
-// run returns the output of a program that must succeed.
-func run(t *testing.T, input string, env []string, command ...string) string {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	var errOut bytes.Buffer
-	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
-	cmd.Env, cmd.Stdin, cmd.Stderr = append(clitest.Program(t).Env, env...), strings.NewReader(input), &errOut
-	out, err := cmd.Output()
-	require.NoError(t, err, "%v\n%.2000s\n%.3000s", command, out, &errOut)
-	return string(out)
-}
-
-// java returns the command line for a class, with options that shorten the start.
-func java(classes string, args ...string) []string {
-	return append([]string{"java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m", "-cp", peers + "/lib/*:" + classes}, args...)
 }
 
 func manual(t *testing.T) string {

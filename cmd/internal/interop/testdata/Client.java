@@ -7,8 +7,11 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -26,6 +29,8 @@ public class Client {
     public static void main(String[] args) throws Exception {
         if (args[0].equals("produce")) {
             produce(args[1]);
+        } else if (args[0].equals("transact")) {
+            transact(args[1]);
         } else {
             consume(args[1], Integer.parseInt(args[2]));
         }
@@ -46,6 +51,32 @@ public class Client {
                 for (var result : results) {
                     result.get();
                 }
+            }
+        }
+    }
+
+    static void transact(String topic) throws Exception {
+        settings.putAll(Map.of("transactional.id", topic, "transaction.timeout.ms", 600_000, "group.id", topic));
+        var group = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer()).groupMetadata();
+        var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        producer.initTransactions();
+        var input = new BufferedReader(new InputStreamReader(System.in));
+        for (String line; (line = input.readLine()) != null; ) {
+            var words = line.split(" ");
+            try {
+                switch (words[0]) {
+                    case "commit" -> producer.commitTransaction();
+                    case "abort" -> producer.abortTransaction();
+                    default -> {
+                        producer.beginTransaction();
+                        producer.send(new ProducerRecord<>(topic, 0, null, words[1])).get();
+                        var offset = new OffsetAndMetadata(Long.parseLong(words[2]));
+                        producer.sendOffsetsToTransaction(Map.of(new TopicPartition(topic, 1), offset), group);
+                    }
+                }
+                System.out.println("ok");
+            } catch (KafkaException error) {
+                System.out.println(error + " " + error.getCause());
             }
         }
     }

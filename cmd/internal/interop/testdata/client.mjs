@@ -1,7 +1,8 @@
 // The kafkajs client. clients_test.go describes its arguments and output.
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { argv, env, stdout } from 'node:process';
+import { argv, env, stdin, stdout } from 'node:process';
+import { createInterface } from 'node:readline';
 
 // Unlike import, require searches NODE_PATH.
 const { Kafka, CompressionTypes, Partitioners, logLevel } = createRequire(import.meta.url)('kafkajs');
@@ -28,6 +29,31 @@ if (command === 'produce') {
     await producer.send({ topic, compression, messages });
   }
   await producer.disconnect();
+} else if (command === 'transact') {
+  const connect = async () => {
+    const made = kafka.producer({ transactionalId: topic, transactionTimeout: 600_000, idempotent: true, maxInFlightRequests: 1 });
+    await made.connect();
+    return made;
+  };
+  let producer = await connect();
+  let transaction;
+  const steps = {
+    async begin(value, offset) {
+      transaction = await producer.transaction();
+      await transaction.send({ topic, messages: [{ partition: 0, value }] });
+      await transaction.sendOffsets({ consumerGroupId: topic, topics: [{ topic, partitions: [{ partition: 1, offset }] }] });
+    },
+    commit: () => transaction.commit(),
+    abort: () => transaction.abort(),
+    async restart() {
+      await producer.disconnect();
+      producer = await connect();
+    },
+  };
+  for await (const line of createInterface({ input: stdin })) {
+    const [step, ...words] = line.split(' ');
+    stdout.write(`${await steps[step](...words).then(() => 'ok', (error) => `${error.type} ${error.message}`)}\n`);
+  }
 } else {
   const consumer = kafka.consumer({ groupId: topic, maxWaitTimeInMs: 100 });
   await consumer.connect();

@@ -5,7 +5,7 @@ import sys
 from itertools import groupby
 from typing import Any
 
-from confluent_kafka import Consumer, KafkaException, Producer, TopicCollection
+from confluent_kafka import Consumer, KafkaException, Producer, TopicCollection, TopicPartition
 from confluent_kafka.admin import AdminClient
 from confluent_kafka.cimpl import NewTopic
 
@@ -44,7 +44,30 @@ def consume(count: int) -> None:
     consumer.close()
 
 
+def transact() -> None:
+    consumer = Consumer(common | {"group.id": topic})
+    producer = Producer(common | {"transactional.id": topic, "transaction.timeout.ms": 600_000})
+    producer.init_transactions()
+    for step, *words in (line.split() for line in sys.stdin):
+        try:
+            if step == "commit":
+                producer.commit_transaction()
+            elif step == "abort":
+                producer.abort_transaction()
+            else:
+                producer.begin_transaction()
+                producer.produce(topic, words[0], partition=0)
+                producer.flush()
+                offsets = [TopicPartition(topic, 1, int(words[1]))]
+                producer.send_offsets_to_transaction(offsets, consumer.consumer_group_metadata())
+            print("ok", flush=True)
+        except KafkaException as error:
+            print(error, flush=True)
+
+
 if command == "produce":
     produce()
+elif command == "transact":
+    transact()
 else:
     consume(int(sys.argv[3]))
