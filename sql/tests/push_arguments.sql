@@ -14,7 +14,7 @@ BEGIN
     RETURN '';
 EXCEPTION WHEN OTHERS THEN
     GET STACKED DIAGNOSTICS v_code = RETURNED_SQLSTATE, v_field = COLUMN_NAME, v_detail = PG_EXCEPTION_DETAIL, v_message = MESSAGE_TEXT;
-    ASSERT v_code NOT LIKE 'QN%' OR v_detail = v_field, 'B3: detail and column agree';
+    ASSERT v_code NOT LIKE 'QN%' OR v_detail = v_field, 'detail and column agree';
     RETURN v_code || ' ' || v_field;
 END $$;
 

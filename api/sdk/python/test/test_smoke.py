@@ -48,7 +48,7 @@ class Smoke(unittest.TestCase):
         regent.consume(q, handle, group="g", wait=2, stop=stop)
         self.assertEqual(seen, [1, 1, 2, 3])
         letter = check(list_dead_letters.sync_detailed(client=regent.rest, queue=q)).messages[0]
-        self.assertEqual((letter.error_message, letter.consumer_group, letter.data), ("never", "g", 2))  # by value (F179)
+        self.assertEqual((letter.error_message, letter.consumer_group, letter.data), ("never", "g", 2))  # by value
 
     def test_lease_is_renewed(self):
         q, times, stop = name("lease"), [], threading.Event()

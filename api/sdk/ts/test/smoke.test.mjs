@@ -34,7 +34,7 @@ test('a failure comes again, a dead letter does not', async () => {
   assert.deepEqual(seen, [1, 1, 2, 3]);
   const letters = await api.listDeadLetters({ client: regent.client, query: { queue: q } });
   assert.equal(letters.data.messages.length, 1);
-  const { errorMessage, consumerGroup, data, transactionId, failedAt } = letters.data.messages[0]; // by value, not by count (F179)
+  const { errorMessage, consumerGroup, data, transactionId, failedAt } = letters.data.messages[0]; // by value, not by count
   assert.deepEqual([errorMessage, consumerGroup, data], ['never', 'g', 2]);
   assert.match(`${transactionId} ${failedAt}`, /^[0-9a-f-]{36} \d{4}-.*Z$/);
 });
@@ -72,6 +72,6 @@ test('a stamp is a text that goes back as it came', async () => {
   await regent.push(q, { value: 1 });
   const ask = async (since) => check(await api.partitionsChanged({ client: regent.client, body: { entries: [{ queue: q, since }] } }));
   const first = await ask('1970-01-01T00:00:00Z');
-  assert.match(first.entries[0].partitions[0].lastWriteAt, /\.\d{6}Z$/); // microseconds (F155)
+  assert.match(first.entries[0].partitions[0].lastWriteAt, /\.\d{6}Z$/); // microseconds
   assert.match((await ask(first.safeTime)).safeTime, /\.\d{6}Z$/);
 });
