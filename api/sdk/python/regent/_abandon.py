@@ -8,14 +8,14 @@ import threading
 import traceback
 import types
 from collections.abc import Coroutine, Generator
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from ._lease import RunningCall
 from ._outcome import HandlerTimeout
+from ._renew import Renewer
+from ._schedule import Scheduler
+from ._worker_base import WorkerBase
 from .rest.models.popped_message import PoppedMessage
-
-if TYPE_CHECKING:
-    from ._call import Call
-    from ._worker import Worker
 
 _log = logging.getLogger("regent")
 
@@ -45,12 +45,14 @@ def _quote(name: str) -> str:
 class Abandoned:
     """The abandoned calls of a worker."""
 
-    def __init__(self, worker: "Worker"):
+    def __init__(self, worker: WorkerBase, scheduler: Scheduler, renewer: Renewer):
         self._worker = worker
-        self._calls: list[Call] = []  # they may still be running
-        self._too_many: list[Call] = []  # those that reached max_abandoned
+        self._scheduler = scheduler
+        self._renewer = renewer
+        self._calls: list[RunningCall] = []  # they may still be running
+        self._too_many: list[RunningCall] = []  # those that reached max_abandoned
 
-    async def add(self, call: "Call") -> HandlerTimeout:
+    async def add(self, call: RunningCall) -> HandlerTimeout:
         """Give up a call and return its failure.
 
         With release_abandoned this returns at once. Otherwise it frees the slot and keeps the lease, until the handler
@@ -66,14 +68,14 @@ class Abandoned:
         lease.hung = True
         await worker.report("handler abandoned", failure, about=call.info)
         if lease.has_turn:
-            await worker.renewer.confirm(lease)  # from now on, another handler can crash the process
+            await self._renewer.confirm(lease)  # from now on, another handler can crash the process
         worker.gate.leave(lease)
         if not options.release_abandoned:
-            await asyncio.wait([call.ended, worker.scheduler.set_aside(lease)], return_when=asyncio.FIRST_COMPLETED)
+            await asyncio.wait([call.ended, self._scheduler.set_aside(lease)], return_when=asyncio.FIRST_COMPLETED)
             lease.outlived = not call.ended.done()
         return failure
 
-    def running(self) -> "list[Call]":
+    def running(self) -> list[RunningCall]:
         return [call for call in self._calls if not call.ended.done()]
 
     def close(self, canceled: bool) -> HandlersAbandoned | None:
@@ -97,7 +99,7 @@ class Abandoned:
 
 
 @types.coroutine
-def until_orphaned(coroutine: Coroutine[Any, Any, None], call: "Call") -> Generator[Any, None, None]:
+def until_orphaned(coroutine: Coroutine[Any, Any, None], call: RunningCall) -> Generator[Any, None, None]:
     """Await a call's coroutine, but leave it suspended forever if it ignores a cancellation after consume has ended.
 
     Before asyncio.run returns or raises, it cancels all tasks and waits for them without a limit.
@@ -116,7 +118,7 @@ def until_orphaned(coroutine: Coroutine[Any, Any, None], call: "Call") -> Genera
             thrown = error
 
 
-def _waiting_place(call: "Call") -> types.TracebackType | None:
+def _waiting_place(call: RunningCall) -> types.TracebackType | None:
     """Return a traceback of the call's chain of awaits, followed by the frames of its thread."""
     frames = []
     link: Any = call.coroutine

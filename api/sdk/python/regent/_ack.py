@@ -2,16 +2,16 @@
 
 import asyncio
 import itertools
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import httpx
 
 from ._lease import Ack, Lease
+from ._renew import Renewer
+from ._schedule import Scheduler
 from ._types import RegentError
 from ._waiting import Interrupted
-
-if TYPE_CHECKING:
-    from ._worker import Worker
+from ._worker_base import WorkerBase
 
 _ACK_INTERVAL = 0.1  # how often completed messages are acknowledged while a batch is in progress
 # How long a request holds back the next one. A cursor that a transaction has locked can delay the response by seconds.
@@ -32,8 +32,10 @@ class Acker:
     A lease is in at most one request at a time, so its acks arrive in order.
     """
 
-    def __init__(self, worker: "Worker"):
+    def __init__(self, worker: WorkerBase, scheduler: Scheduler, renewer: Renewer):
         self._worker = worker
+        self._scheduler = scheduler
+        self._renewer = renewer
         self._next: list[Lease] = []  # leases that are due and not being sent
         self._next_request: asyncio.Handle | None = None  # the call of _send_next that is scheduled
         self._pausing = False  # that call waits only for _BUSY_GAP
@@ -45,7 +47,7 @@ class Acker:
             self._next.append(lease)
             self._next_request = self._next_request or asyncio.get_running_loop().call_soon(self._send_next)
         lease.due = True
-        if self._pausing and self._next_request and not self._worker.scheduler.waiting:
+        if self._pausing and self._next_request and not self._scheduler.waiting:
             self._next_request.cancel()
             self._next_request, self._pausing = self._worker.loop.call_soon(self._send_next), False
 
@@ -62,7 +64,7 @@ class Acker:
 
     def _submit_running(self) -> None:
         self._timer = None
-        for lease in self._worker.scheduler.running.values():
+        for lease in self._scheduler.running.values():
             if lease.distinct and lease.completed > lease.sent:
                 self.submit(lease)
 
@@ -72,7 +74,7 @@ class Acker:
         if parts := self._collect():
             self._next_request = asyncio.get_running_loop().call_later(_SLOW_ACK, self._send_next)
             self._start(parts, self._next_request)
-        self._worker.scheduler.dispatch()
+        self._scheduler.dispatch()
 
     def _collect(self) -> Parts:
         parts = {}
@@ -99,11 +101,11 @@ class Acker:
                     self._finish_request(lease)
             if successor and successor is self._next_request:
                 successor.cancel()
-                if self._worker.scheduler.waiting:
+                if self._scheduler.waiting:
                     self._next_request, self._pausing = loop.call_at(earliest, self._send_next), True
                 else:
                     self._send_next()
-            self._worker.scheduler.dispatch()
+            self._scheduler.dispatch()
 
         self._worker.spawn(self._send(parts), finish)
 
@@ -128,7 +130,7 @@ class Acker:
             if reasons and len(parts) > 1 and reasons[0] != _LEASE_ENDED:
                 again.add(lease)
             elif reasons:
-                await worker.lose(lease, reasons[0])
+                await self._renewer.lose(lease, reasons[0])
         return again
 
     async def _post(self, items: list[Ack]) -> Any:
@@ -152,7 +154,7 @@ class Acker:
         if lease.answered:
             lease.answered.set()
         if lease.finished:
-            self._worker.scheduler.end(lease)
+            self._scheduler.end(lease)
 
 
 def _unsent_acks(lease: Lease) -> list[Ack]:

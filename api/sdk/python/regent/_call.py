@@ -9,19 +9,18 @@ import math
 import threading
 import time
 from collections.abc import Awaitable, Callable, Coroutine, Iterator
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from . import _django
-from ._abandon import until_orphaned
+from ._abandon import Abandoned, until_orphaned
+from ._controls import Controls
 from ._exits import is_interrupt
-from ._lease import Lease
+from ._lease import Lease, RunningCall
 from ._middleware import Delivery
 from ._outcome import time_limit
 from ._types import Message
 from ._waiting import Interrupted
-
-if TYPE_CHECKING:
-    from ._worker import Worker
+from ._worker_base import WorkerBase
 
 _Work = Callable[[], Coroutine[Any, Any, None]]
 
@@ -38,19 +37,20 @@ Result = BaseException | Outcome | None
 """None means success. Errors are returned, because a future cannot hold StopIteration, nor a task SystemExit."""
 
 
-class Call:
+class CallingWorker(WorkerBase):
+    """What a call needs of its worker."""
+
+    controls: Controls
+    abandoned: Abandoned
+
+
+class Call(RunningCall):
     """Calls the handler inside the middleware and the timeout. It is always awaited, to keep the order."""
 
-    ended: asyncio.Future[None]  # only if the call runs apart from the runner's task
-    task: asyncio.Task[None] | None = None
-    coroutine: Coroutine[Any, Any, None] | None = None  # that the task awaits
-    thread: int | None = None  # that runs its blocking code
-    orphaned = False  # the call is abandoned, and consume has ended
     _result: Result = Outcome.REFUSED
     _began = math.inf  # when it was allowed to start
-    _suspended = False  # the task is awaiting the handler
 
-    def __init__(self, worker: "Worker", lease: Lease, start: int, messages: list[Message], argument: object):
+    def __init__(self, worker: CallingWorker, lease: Lease, start: int, messages: list[Message], argument: object):
         self.lease, self.info = lease, messages[0].info
         self._worker, self._start, self._messages, self._argument = worker, start, messages, argument
 
@@ -71,11 +71,6 @@ class Call:
         finally:
             worker.running_calls.discard(self)
             worker.gate.leave(self.lease)
-
-    def cancel(self) -> None:
-        """Cancel the handler if it is asynchronous."""
-        if self.task and self._suspended:
-            self.task.cancel()
 
     def _start_apart(self) -> None:
         """Start the call in a thread or in another task."""

@@ -1,28 +1,25 @@
 """Turns the messages of a lease into the argument of a handler."""
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from ._call import Call, Outcome, Result
+from ._call import Call, CallingWorker, Outcome, Result
 from ._controls import HOLD_TIME
 from ._decoders import decoder, handler_value_type
 from ._lease import Lease
+from ._options import Options
 from ._types import DeadLetter, Message
 from .rest.models.popped_message import PoppedMessage
-
-if TYPE_CHECKING:
-    from ._options import Options
-    from ._worker import Worker
 
 
 class Calls:
     """Calls the handler for the messages of a lease from start to before end."""
 
-    def __init__(self, options: "Options", *, batches: bool = False):
+    def __init__(self, options: Options, *, batches: bool = False):
         self.batches = batches  # a call may have a whole lease
         value_type = handler_value_type(options.handle) if options.value_type is None else options.value_type
         self._decode = None if value_type is Any else decoder(value_type)
 
-    async def handle(self, worker: "Worker", lease: Lease, start: int, end: int, attempt: int) -> Result:
+    async def handle(self, worker: CallingWorker, lease: Lease, start: int, end: int, attempt: int) -> Result:
         messages = self._messages(lease, start, end, attempt)
         return await self._call(worker, lease, start, messages, messages if self.batches else messages[0])
 
@@ -39,7 +36,7 @@ class Calls:
             raise DeadLetter(f"the payload cannot be decoded: {error}") from error
 
     async def _call(
-        self, worker: "Worker", lease: Lease, start: int, messages: list[Message], argument: object
+        self, worker: CallingWorker, lease: Lease, start: int, messages: list[Message], argument: object
     ) -> Result:
         lease.reads = 0
         while (result := await Call(worker, lease, start, messages, argument).run()) is Outcome.STALE:

@@ -4,7 +4,7 @@ import asyncio
 import math
 import sys
 import time
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 import httpx
 
@@ -13,9 +13,7 @@ from ._lease import Lease
 from ._queues import group_path
 from ._types import RegentError
 from ._waiting import Interrupted
-
-if TYPE_CHECKING:
-    from ._worker import Worker
+from ._worker_base import WorkerBase
 
 HOLD_TIME = 0.5
 """How many seconds a worker may act on what the server has last told it.
@@ -44,7 +42,7 @@ class _Limits(NamedTuple):
 class Controls:
     """What a worker knows of its group's controls."""
 
-    def __init__(self, worker: "Worker"):
+    def __init__(self, worker: WorkerBase):
         self.share = sys.maxsize  # the number of leases that maxConcurrency allows ahead
         self._worker = worker
         self._reading = asyncio.Lock()  # held during a read, so that runners share one

@@ -4,17 +4,16 @@ import asyncio
 import itertools
 import operator
 import time
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from . import _slashes
-from ._controls import HOLD_TIME, SHARE_INTERVAL
+from ._controls import HOLD_TIME, SHARE_INTERVAL, Controls
 from ._decode import decode_pop
 from ._lease import Lease
+from ._schedule import Scheduler
 from ._steps import segment
 from ._waiting import Interrupted
-
-if TYPE_CHECKING:
-    from ._worker import Worker
+from ._worker_base import WorkerBase
 
 MAX_LEASES_PER_POP = 1000  # the server's limit
 # Fetching pauses at this number of finished leases without an answered ack. It limits the work that is repeated if
@@ -25,8 +24,10 @@ _MAX_UNACKNOWLEDGED = 500
 class Fetcher:
     """Makes a worker's pops."""
 
-    def __init__(self, worker: "Worker"):
+    def __init__(self, worker: WorkerBase, scheduler: Scheduler, controls: Controls):
         self._worker = worker
+        self._scheduler = scheduler
+        self._controls = controls
         self._in_flight = 0
         self._returned = asyncio.Event()  # a pop has ended
         # The latest messages came from a server that ignores the parameter leases. Each free slot then needs a pop of
@@ -40,10 +41,10 @@ class Fetcher:
         worker = self._worker
         while (count := self._plan()) > 0 and not worker.stop_requested() and not worker.gate.suspects:
             self._in_flight += 1
-            if not self._one_per_pop and worker.scheduler.pace.ahead and worker.controls.older_than(SHARE_INTERVAL):
-                worker.spawn(worker.controls.refresh(SHARE_INTERVAL), self._refreshed)
+            if not self._one_per_pop and self._scheduler.pace.ahead and self._controls.older_than(SHARE_INTERVAL):
+                worker.spawn(self._controls.refresh(SHARE_INTERVAL), self._refreshed)
             else:
-                worker.spawn(self._fetch(count, count > worker.scheduler.free), self._fetched)
+                worker.spawn(self._fetch(count, count > self._scheduler.free), self._fetched)
 
     def fit_batch(self, lease: Lease) -> None:
         """Adapt the batch size after a lease has run.
@@ -52,7 +53,7 @@ class Fetcher:
         partitions, so further leases ask only for as many as it did.
         """
         most = self._worker.options.batch
-        if lease.refused and lease.completed and not self._worker.calls.batches:
+        if lease.refused and lease.completed and not self._worker.batches:
             self._batch = lease.completed
         elif self._batch < most and lease.completed >= self._batch and time.monotonic() - lease.granted < HOLD_TIME / 2:
             self._batch = min(2 * self._batch, most)
@@ -65,7 +66,7 @@ class Fetcher:
 
     def _plan(self) -> int:
         """Return the number of leases for the next pop, which is 0 if there should be none yet."""
-        scheduler, share = self._worker.scheduler, self._worker.controls.share
+        scheduler, share = self._scheduler, self._controls.share
         free, waiting, ahead = scheduler.free, len(scheduler.waiting), min(scheduler.pace.ahead, share)
         if scheduler.unacknowledged >= _MAX_UNACKNOWLEDGED:
             return 0
@@ -94,7 +95,7 @@ class Fetcher:
         self.reconsider()
 
     def _fetched(self, leases: list[Lease] | None) -> None:
-        scheduler = self._worker.scheduler
+        scheduler = self._scheduler
         self._in_flight -= 1
         self._returned.set()
         if leases:

@@ -1,11 +1,13 @@
-"""The state of one lease, and the acks for it."""
+"""The state of one lease and of its running call, and the acks for it."""
 
 import asyncio
 import re
 import traceback
+from collections.abc import Coroutine
 from typing import Any
 
 from ._types import DeadLetter
+from .rest.models.popped_message import PoppedMessage
 
 # The numbers of characters of a handler's error and of its stack trace that are sent to the server.
 _MAX_ERROR_LENGTH = 4000
@@ -94,6 +96,24 @@ class Lease:
     def release(self, index: int) -> list[Ack]:
         """Return the ack that releases the messages from index on, without counting a delivery attempt."""
         return [self.ack(index, "retry", unstarted=True)]
+
+
+class RunningCall:
+    """The part of a Call that is needed to cancel or abandon it."""
+
+    lease: Lease
+    info: PoppedMessage  # its first message
+    ended: asyncio.Future[None]  # only if the call runs apart from the runner's task
+    task: asyncio.Task[None] | None = None
+    coroutine: Coroutine[Any, Any, None] | None = None  # that the task awaits
+    thread: int | None = None  # that runs its blocking code
+    orphaned = False  # the call is abandoned, and consume has ended
+    _suspended = False  # the task is awaiting the handler
+
+    def cancel(self) -> None:
+        """Cancel the handler if it is asynchronous."""
+        if self.task and self._suspended:
+            self.task.cancel()
 
 
 def error_text(error: BaseException) -> str:

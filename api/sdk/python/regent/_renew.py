@@ -4,19 +4,18 @@ import asyncio
 import contextlib
 import math
 import time
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 import httpx
 
 from ._fetch import MAX_LEASES_PER_POP
 from ._lease import Lease
+from ._schedule import Scheduler
 from ._steps import members
-from ._types import RegentError
+from ._types import LeaseLost, RegentError
 from ._waiting import Interrupted, Interrupter
 from ._watch import overdue, warn_of_slow_handlers
-
-if TYPE_CHECKING:
-    from ._worker import Worker
+from ._worker_base import WorkerBase
 
 _LOCKED_PAUSE = 0.1  # the delay before another attempt to confirm a lease whose cursor is locked
 
@@ -41,8 +40,9 @@ class Renewer:
     It never extends one that is waiting, because an older server takes an extension to mean that it has started.
     """
 
-    def __init__(self, worker: "Worker"):
+    def __init__(self, worker: WorkerBase, scheduler: Scheduler):
         self._worker = worker
+        self._scheduler = scheduler
         self._closed = Interrupter()
         self._timer: asyncio.TimerHandle | None = None
         self._checked = time.monotonic()
@@ -57,11 +57,11 @@ class Renewer:
         """
         worker = self._worker
         self._note_check()
-        warn_of_slow_handlers(worker)
+        warn_of_slow_handlers(worker, self._scheduler.running.values())
         self._timer = asyncio.get_running_loop().call_later(min(worker.lease_seconds / 12, 1), self.start)
         before = time.monotonic() - worker.lease_seconds / 4
         due: dict[_State, list[Lease]] = {}
-        for lease in worker.scheduler.running.values():
+        for lease in self._scheduler.running.values():
             state = _state(lease)
             needed = lease.renewed <= before or state.timed_out != lease.reported_timeout or overdue(worker, lease)
             if needed and not lease.dropped and not lease.renewing:
@@ -71,7 +71,20 @@ class Renewer:
             for i in range(0, len(leases), MAX_LEASES_PER_POP):
                 worker.spawn(self._renew(leases[i : i + MAX_LEASES_PER_POP], state), lambda _: None)
 
-    def stall(self) -> str:
+    async def lose(self, lease: Lease, reason: str) -> None:
+        """Drop a lease that the server no longer accepts.
+
+        A handler that commits its own ack can end its lease, and this worker can complete the partition's next lease
+        before its ack of the first arrives. Nothing is lost then, so nothing is reported.
+        """
+        silent, lease.dropped = lease.dropped or lease.superseded or lease.passed_by_own_ack(), True
+        if lease.has_turn:
+            self._worker.gate.end_turn(lease)  # a crash can no longer be blamed on its message
+        if not silent:
+            text = f"lease lost on partition {lease.messages[0]['partition']!r}: {reason}{self._stall()}"
+            await self._worker.report("lease lost", LeaseLost(text))
+
+    def _stall(self) -> str:
         """Return an addition to the report of a lost lease if the worker recently could not run."""
         self._note_check()
         if self._checked - self._gap_end > self._worker.lease_seconds:
@@ -115,7 +128,7 @@ class Renewer:
             worker.fail(error)
             return False
         if not result["success"]:
-            await worker.lose(lease, "it could not be renewed")
+            await self.lose(lease, "it could not be renewed")
         return not lease.dropped
 
     async def _renew(self, leases: list[Lease], state: _State) -> None:
@@ -130,7 +143,7 @@ class Renewer:
                 elif result["success"]:
                     lease.renewed, lease.reported_timeout = sent, state.timed_out
                 elif not result.get("locked"):
-                    await self._worker.lose(lease, "it could not be renewed")
+                    await self.lose(lease, "it could not be renewed")
         if failure:
             await self._worker.report("lease renewal failed", failure)
 

@@ -4,17 +4,18 @@ import asyncio
 import logging
 import random
 import time
-from typing import TYPE_CHECKING
 
-from ._call import Outcome
+from ._ack import Acker
+from ._call import CallingWorker, Outcome
+from ._calls import Calls
 from ._exits import ends_consume, is_interrupt
+from ._fetch import Fetcher
 from ._lease import Ack, Lease, error_text, stack_text
 from ._outcome import MAX_DELAY_MS, Delayed, Postpone, RetryAfter
+from ._renew import Renewer
+from ._schedule import Scheduler
 from ._types import DeadLetter
 from .rest.models.popped_message import PoppedMessage
-
-if TYPE_CHECKING:
-    from ._worker import Worker
 
 _MAX_BACKOFF = 86_400  # the server takes the delay as 32 bits of milliseconds
 _ALONE_RETRY_MS = 5000  # the delay of a message that cannot run alone, because another handler does not end
@@ -29,8 +30,21 @@ class Runner:
     can, a task therefore makes one call itself and starts the next task, which costs half as much as awaiting one.
     """
 
-    def __init__(self, worker: "Worker"):
+    def __init__(
+        self,
+        worker: CallingWorker,
+        calls: Calls,
+        scheduler: Scheduler,
+        fetcher: Fetcher,
+        renewer: Renewer,
+        acker: Acker,
+    ):
         self._worker = worker
+        self._calls = calls
+        self._scheduler = scheduler
+        self._fetcher = fetcher
+        self._renewer = renewer
+        self._acker = acker
         self._tasks: dict[asyncio.Task[None], Lease] = {}
 
     def start(self, lease: Lease, i: int = 0) -> None:
@@ -45,12 +59,12 @@ class Runner:
     async def _run(self, lease: Lease, i: int) -> None:
         """Call the handler from message i on, until it fails, may not start again or needs a new task."""
         worker, count, task = self._worker, len(lease.messages), lease.task
-        size = lease.call_size(worker.calls.batches)
+        size = lease.call_size(worker.batches)
         if not i and (lease.redelivered or lease.handling):
             lease.ending = await self._prepare(lease)
         while i < count and not lease.ending:
             if i:
-                await worker.acker.progress(lease)
+                await self._acker.progress(lease)
             lease.ending = await self._call(lease, i, i + size)
             i += size
             if worker.inline:
@@ -61,9 +75,9 @@ class Runner:
             if i < count:
                 return self.start(lease, i)
             lease.completed = count
-        worker.scheduler.pace.observe(time.monotonic() - lease.started)
-        worker.fetcher.fit_batch(lease)
-        worker.scheduler.finish(lease)
+        self._scheduler.pace.observe(time.monotonic() - lease.started)
+        self._fetcher.fit_batch(lease)
+        self._scheduler.finish(lease)
 
     def _clean_up(self, task: asyncio.Task[None]) -> None:
         """Finish a lease whose task was canceled outside a handler, or interrupted."""
@@ -72,7 +86,7 @@ class Runner:
             self._worker.fail(error)
         self._worker.cancel()
         lease.ending = [lease.ack(lease.completed, "retry")]
-        self._worker.scheduler.finish(lease)
+        self._scheduler.finish(lease)
 
     async def _prepare(self, lease: Lease) -> list[Ack]:
         """Do what must precede a lease that may have crashed a consumer. Return its release if it cannot start."""
@@ -87,7 +101,7 @@ class Runner:
             _log.warning("regent: message may have crashed a consumer, and runs alone (%s)", context)
         # An older server blames only the leases that were not taken ahead, or have been extended.
         unconfirmed = lease.has_turn or (not lease.governed and lease.ahead and lease.redelivered)
-        return lease.release(0) if unconfirmed and not await worker.renewer.confirm(lease) else []
+        return lease.release(0) if unconfirmed and not await self._renewer.confirm(lease) else []
 
     async def _call(self, lease: Lease, start: int, end: int) -> list[Ack]:
         """Call the handler, and return the acks that end the lease unless it succeeds."""
@@ -97,7 +111,7 @@ class Runner:
         # A failure ends its lease, so only the first message can have failed before.
         attempt = 1 if start else lease.messages[0]["deliveryAttempt"]
         try:
-            result = await worker.calls.handle(worker, lease, start, end, attempt)
+            result = await self._calls.handle(worker, lease, start, end, attempt)
         except (Exception, asyncio.CancelledError) as error:  # a payload or a stream cycle is invalid
             result = error
         return [] if result is None else await self._ending(result, lease, start, end, attempt)

@@ -3,14 +3,12 @@
 import asyncio
 import time
 from collections import deque
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 from ._controls import HOLD_TIME
 from ._lease import Lease
 from ._pace import Pace
-
-if TYPE_CHECKING:
-    from ._worker import Worker
+from ._worker_base import WorkerBase
 
 
 class Scheduler:
@@ -20,7 +18,14 @@ class Scheduler:
     within the hold time is released for other workers, so it needs no renewal.
     """
 
-    def __init__(self, worker: "Worker"):
+    def __init__(
+        self,
+        worker: WorkerBase,
+        *,
+        start: Callable[[Lease], None],
+        submit: Callable[[Lease], None],
+        reconsider: Callable[[], None],
+    ):
         self.free = worker.options.concurrency  # slots
         self.pace = Pace(self.free)
         self.waiting: deque[Lease] = deque()
@@ -29,6 +34,8 @@ class Scheduler:
         self.held: set[Lease] = set()  # leases that have not ended
         self._aside = 0  # running leases whose handler is abandoned
         self._worker = worker
+        # These call the runner, the acker and the fetcher, which all depend on the scheduler.
+        self._run, self._submit, self._reconsider = start, submit, reconsider
         self._latest: dict[str, Lease] = {}  # each partition's newest lease that has not ended
         self._ended = asyncio.Event()  # a lease has
         self._timer: asyncio.TimerHandle | None = None  # for the oldest waiting lease
@@ -73,7 +80,7 @@ class Scheduler:
                 _let_go(lease)
         if waiting and not self._timer:
             self._timer = asyncio.get_running_loop().call_later(self._time_left(), self._expire)
-        self._worker.fetcher.reconsider()
+        self._reconsider()
 
     def set_aside(self, lease: Lease) -> asyncio.Future[None]:
         """Free the slot of a lease whose handler is abandoned. The lease stays in running, and so is renewed.
@@ -99,7 +106,7 @@ class Scheduler:
             self._aside -= 1
         if not lease.counts and not lease.has_turn:
             self._free_slot(lease)
-        self._worker.acker.submit(lease)
+        self._submit(lease)
         self.dispatch()
 
     def end(self, lease: Lease) -> None:
@@ -129,13 +136,13 @@ class Scheduler:
         self.free -= 1
         lease.holds_slot = True
         self.running[lease.partition] = lease
-        self._worker.runner.start(lease)
+        self._run(lease)
 
     def _release(self, lease: Lease) -> None:
         """Return a lease that has not started to the server."""
         lease.ending, lease.finished = lease.release(0), True
         self.unacknowledged += 1
-        self._worker.acker.submit(lease)
+        self._submit(lease)
 
     def _free_slot(self, lease: Lease) -> None:
         if lease.has_turn:

@@ -6,7 +6,7 @@ from typing import Unpack
 import httpx
 
 from . import _streams
-from ._call import Outcome, Result
+from ._call import CallingWorker, Outcome, Result
 from ._calls import Calls
 from ._http import rejected
 from ._lease import Lease
@@ -27,7 +27,7 @@ class _CycleCalls(Calls):
         super().__init__(options, batches=True)
         self._query = query
 
-    async def handle(self, worker: Worker, lease: Lease, start: int, end: int, attempt: int) -> Result:
+    async def handle(self, worker: CallingWorker, lease: Lease, start: int, end: int, attempt: int) -> Result:
         query, messages = self._query, self._messages(lease, start, end, attempt)
         try:
             cycle = await worker.run_steps(query, _streams.open_batch(query, messages, lease.messages[end:]))
@@ -46,7 +46,7 @@ class _CycleCalls(Calls):
         lease.dropped |= end == len(lease.messages)
         return None
 
-    async def _repeat(self, worker: Worker, error: Exception) -> Result:
+    async def _repeat(self, worker: CallingWorker, error: Exception) -> Result:
         """Report a cycle that may or may not have committed, and have what is left of its batch delivered again."""
         await worker.report("cycle failed", error)
         if rejected(error) or (isinstance(error, RolledBack) and error.reason == "QN404"):

@@ -2,25 +2,23 @@
 
 import logging
 import time
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
 
 from ._controls import HOLD_TIME
 from ._lease import Lease
-
-if TYPE_CHECKING:
-    from ._worker import Worker
+from ._worker_base import WorkerBase
 
 _log = logging.getLogger("regent")
 
 
-def warn_of_slow_handlers(worker: "Worker") -> None:
+def warn_of_slow_handlers(worker: WorkerBase, running: Iterable[Lease]) -> None:
     """Log the handlers that have run for longer than their timeout, or without one the lease time.
 
     A warning is repeated whenever that time has doubled. The renewer calls this, which spares the handlers from reading
     the clock.
     """
     now, options = time.monotonic(), worker.options
-    for lease in worker.scheduler.running.values():
+    for lease in running:
         index, since, limit = lease.watch
         if lease.handling == "alone" and not (lease.has_turn or lease.timed_out or lease.dropped):
             continue  # its handler has not started
@@ -35,7 +33,7 @@ def warn_of_slow_handlers(worker: "Worker") -> None:
             )
 
 
-def overdue(worker: "Worker", lease: Lease) -> int:
+def overdue(worker: WorkerBase, lease: Lease) -> int:
     """Return the number of messages that wait behind a call that has outlasted HOLD_TIME.
 
     Under a rate limit they will not start, so a renewal offers their tokens to other partitions.
@@ -43,4 +41,4 @@ def overdue(worker: "Worker", lease: Lease) -> int:
     index, since, _ = lease.watch
     if not lease.governed or lease.offered or index != lease.completed or time.monotonic() - since < HOLD_TIME:
         return 0
-    return max(len(lease.messages) - index - lease.call_size(worker.calls.batches), 0)
+    return max(len(lease.messages) - index - lease.call_size(worker.batches), 0)

@@ -1,9 +1,11 @@
 import { gate } from './alone.js';
-import type { Span } from './calls.js';
 import type { PoppedMessage } from './gen/types.gen.js';
+import type { Span } from './lease.js';
 import { HandlerTimeout } from './outcome.js';
+import type { Renewer } from './renew.js';
+import type { Scheduler } from './schedule.js';
 import { settlesWithin } from './waiting.js';
-import type { Worker } from './worker.js';
+import type { WorkerBase } from './worker-base.js';
 
 /**
  * Thrown by consume if it ends while abandoned handlers are still running. Nothing can stop them, and their messages
@@ -35,7 +37,11 @@ export class Abandoner {
   /** Those that were running when their number reached maxAbandoned. */
   private tooMany: Span[] = [];
 
-  constructor(private readonly worker: Worker) {}
+  constructor(
+    private readonly worker: WorkerBase,
+    private readonly scheduler: Scheduler,
+    private readonly renewer: Renewer,
+  ) {}
 
   /** Has the outcome of call, unless it abandons it. The controller is that of the call's signal. */
   async supervise(span: Span, call: Promise<void>, controller: AbortController): Promise<void> {
@@ -68,10 +74,10 @@ export class Abandoner {
       this.tooMany = [...this.running];
       worker.stopping.abort();
     }
-    if (lease.hasTurn) await worker.renewer.confirm(lease); // from now on, another handler can crash the process
+    if (lease.hasTurn) await this.renewer.confirm(lease); // from now on, another handler can crash the process
     gate.leave(lease);
     if (worker.options.releaseAbandoned) return;
-    await Promise.race([ended, worker.scheduler.setAside(lease)]);
+    await Promise.race([ended, this.scheduler.setAside(lease)]);
     hang.outlives = this.running.has(span);
   }
 }

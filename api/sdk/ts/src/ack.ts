@@ -2,9 +2,11 @@ import { check } from './errors.js';
 import { ackBatch } from './gen/sdk.gen.js';
 import type { AckItem, AckResult } from './gen/types.gen.js';
 import type { Lease } from './lease.js';
+import type { Renewer } from './renew.js';
 import { bounded, hasStatus, RESPONSE_TIMEOUT_MS } from './retry.js';
+import type { Scheduler } from './schedule.js';
 import { settlesWithin, Signal } from './waiting.js';
-import type { Worker } from './worker.js';
+import type { WorkerBase } from './worker-base.js';
 
 /** How often completed messages are acknowledged while a batch is in progress. */
 const ACK_INTERVAL_MS = 100;
@@ -32,7 +34,11 @@ export class Acker {
   /** For the progress of running leases. */
   private timer?: NodeJS.Timeout;
 
-  constructor(private readonly worker: Worker) {}
+  constructor(
+    private readonly worker: WorkerBase,
+    private readonly scheduler: Scheduler,
+    private readonly renewer: Renewer,
+  ) {}
 
   /** Sends requests until the signal is aborted. */
   async run(finished: AbortSignal): Promise<void> {
@@ -69,7 +75,7 @@ export class Acker {
 
   private submitRunning(): void {
     this.timer = undefined;
-    for (const lease of this.worker.scheduler.running.values()) {
+    for (const lease of this.scheduler.running.values()) {
       if (lease.distinct && lease.completed > lease.sent) this.submit(lease);
     }
   }
@@ -86,7 +92,7 @@ export class Acker {
       else this.settle(lease);
     }
     this.next = [];
-    this.worker.scheduler.dispatch();
+    this.scheduler.dispatch();
     return parts;
   }
 
@@ -95,7 +101,6 @@ export class Acker {
    * again separately. The server then responds with an error that can be retried if the failure is temporary.
    */
   private async send(parts: LeaseAcks[]): Promise<void> {
-    const { worker } = this;
     let results: AckResult[];
     try {
       results = await this.post(parts.flatMap((part) => part.items));
@@ -111,10 +116,10 @@ export class Acker {
         void this.send([part]);
         continue;
       }
-      if (reason) worker.lose(part.lease, reason);
+      if (reason) this.renewer.lose(part.lease, reason);
       this.finishRequest(part.lease);
     }
-    worker.scheduler.dispatch();
+    this.scheduler.dispatch();
   }
 
   /** Returns a result for each item. It retries until the grace period is over, and always makes one attempt. */
@@ -137,7 +142,7 @@ export class Acker {
       lease.dropped = true;
       this.finishRequest(lease);
     }
-    worker.scheduler.dispatch();
+    this.scheduler.dispatch();
   }
 
   private finishRequest(lease: Lease): void {
@@ -151,7 +156,7 @@ export class Acker {
   private settle(lease: Lease): void {
     lease.answered?.();
     lease.answered = undefined;
-    if (lease.finished) this.worker.scheduler.end(lease);
+    if (lease.finished) this.scheduler.end(lease);
   }
 }
 

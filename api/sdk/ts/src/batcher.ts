@@ -1,9 +1,10 @@
 import type { Caller } from './caller.js';
+import type { Regent } from './client.js';
 import { sending } from './headers.js';
-import type { Item, Regent } from './index.js';
 import { checkNumbers } from './numbers.js';
 import { encodeItems, ItemsFailed, pushEncoded, type EncodedItem } from './push.js';
 import { hasStatus } from './retry.js';
+import type { Item } from './types.js';
 
 /** The length of payloads that ends a batch. It is far below the server's limit for a request. */
 const MAX_BATCH_LENGTH = 4 << 20;

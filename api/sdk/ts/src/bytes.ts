@@ -2,8 +2,8 @@ import { isUtf8 } from 'node:buffer';
 import { types } from 'node:util';
 import { DeadLetter } from './errors.js';
 import { copyHeaders } from './headers.js';
-import type { Item, Message } from './index.js';
 import { ENCODING, received } from './pop.js';
+import type { Item, Message } from './types.js';
 
 const KEY = 'regent-kafka-key';
 

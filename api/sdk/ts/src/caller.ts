@@ -1,9 +1,18 @@
-import { check, RegentError } from './errors.js';
+import { check, RegentError, rejectIgnoredHeaders } from './errors.js';
 import type { Client } from './gen/client/index.js';
-import { rejectIgnoredHeaders } from './headers.js';
 import type { MiddlewareOptions } from './middleware.js';
 import { bounded, retryDelayMs, sleep, transient } from './retry.js';
 import { dependsOnSlashes, rejectDecodingProxy } from './slashes.js';
+
+export interface RegentOptions extends MiddlewareOptions {
+  /** A JWT or an API key, sent with every call. */
+  token?: string;
+  /** Limits the attempts at a request that fails with a transient error. By default push makes 8 and consume has no limit. */
+  tries?: number;
+  /** Limits each attempt at a request, in addition to the wait of a stream's pop. Default 90000. consume allows a minute. */
+  timeoutMs?: number;
+  fetch?: typeof fetch;
+}
 
 type Call<D> = (client: Client) => Promise<{ data?: D; error?: unknown; response?: Response }>;
 

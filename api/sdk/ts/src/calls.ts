@@ -1,21 +1,19 @@
+import type { Abandoner } from './abandon.js';
 import { chainHandler } from './chain.js';
 import { requireFunction, type BatchHandler, type ConsumeHandler } from './consumer.js';
 import type { PoppedMessage } from './gen/types.gen.js';
-import type { Message } from './index.js';
-import type { Lease } from './lease.js';
+import type { Span } from './lease.js';
 import { validating, validatingAll, type SchemaOptions } from './schema.js';
 import { withTimeout } from './timeout.js';
-import type { Worker } from './worker.js';
+import type { Delivered } from './types.js';
+import type { WorkerBase } from './worker-base.js';
 
-/** A message as a handler receives it. */
-export type Delivered<T> = Omit<Message<T>, 'attempt' | 'signal'> & { readonly attempt: number; readonly signal: AbortSignal };
+// Programs can import these names from dist/calls.js.
+export type { Delivered, Span };
 
-/** The messages of a lease from start to before end. */
-export interface Span {
-  lease: Lease;
-  start: number;
-  end: number;
-  attempt: number;
+/** What a call needs of its worker. */
+export interface CallingWorker extends WorkerBase {
+  readonly abandoner: Abandoner;
 }
 
 /** How a worker calls the application's code. */
@@ -23,8 +21,8 @@ export interface Calls<P = unknown> {
   /** Whether a span may be a whole lease. */
   batches: boolean;
   /** Gets what a call needs. handle must not wait before it calls that code, or the check of the controls gets old. */
-  prepare?(worker: Worker, span: Span): Promise<P>;
-  handle(worker: Worker, span: Span, prepared: P): Promise<void> | void;
+  prepare?(worker: CallingWorker, span: Span): Promise<P>;
+  handle(worker: CallingWorker, span: Span, prepared: P): Promise<void> | void;
 }
 
 /** Returns the calls of a handler of single messages. */
@@ -46,7 +44,7 @@ export function batchCalls<T>(handler: BatchHandler<T>, options?: SchemaOptions<
 }
 
 /** Calls handle inside the handler middleware and the timeout. */
-export function surround(worker: Worker, span: Span, handle: (messages: Delivered<unknown>[]) => Promise<void> | void): Promise<void> {
+export function surround(worker: CallingWorker, span: Span, handle: (messages: Delivered<unknown>[]) => Promise<void> | void): Promise<void> {
   const { queue, options, caller } = worker;
   const { lease, start, end, attempt } = span;
   const controller = (lease.controller = new AbortController());

@@ -1,10 +1,9 @@
 import { hostname } from 'node:os';
 import { isGeneratorFunction } from 'node:util/types';
-import type { Delivered } from './calls.js';
 import { toText } from './encoding.js';
 import type { PoppedMessage } from './gen/types.gen.js';
-import type { Message } from './index.js';
 import { toNumber } from './numbers.js';
+import type { Delivered, Message } from './types.js';
 
 /** Processes one message. Its signal is aborted when the grace period after a stop is over. */
 export type Handler<T> = (message: Message<T> & { readonly signal: AbortSignal }) => Promise<void> | void;

@@ -6,7 +6,7 @@ import type { GroupControls } from './gen/types.gen.js';
 import type { Lease } from './lease.js';
 import { QUEUE_MODE } from './queue.js';
 import { bounded, rejected } from './retry.js';
-import type { Worker } from './worker.js';
+import type { WorkerBase } from './worker-base.js';
 
 /**
  * How long a worker may act on what the server has last told it. Within this time of its pop, a message may start.
@@ -37,7 +37,7 @@ export class Controls {
   private outdatedReads = 0;
   private reading?: Promise<void>;
 
-  constructor(private readonly worker: Worker) {}
+  constructor(private readonly worker: WorkerBase) {}
 
   /** The number of leases that the group's maxConcurrency allows ahead. */
   get share(): number {

@@ -1,7 +1,7 @@
 import { Agent, request as send, type IncomingMessage } from 'node:http';
+import type { RegentOptions } from './caller.js';
 import { Child } from './child.js';
 import { RegentError } from './errors.js';
-import type { StartOptions } from './index.js';
 import { toNumber } from './numbers.js';
 import { findProgram } from './program.js';
 import { sleep } from './retry.js';
@@ -12,6 +12,18 @@ const POLL_INTERVAL_MS = 5;
 const NOTICE_MS = 1000;
 /** The server closes idle connections later, so that it cannot close one that is being reused. */
 const IDLE_MS = 30_000;
+
+/** The options of Regent.start. */
+export interface StartOptions extends Omit<RegentOptions, 'token' | 'fetch'> {
+  /** Installs or upgrades the schema first. */
+  migrate?: boolean;
+  /** Limits the server's pool of connections. Default 4. */
+  poolSize?: number;
+  /** The regent program. The default is $REGENT_BIN, the package regent-server-PLATFORM-ARCH, or else regent on the PATH. */
+  program?: string;
+  /** Is told of restarts. Default console. */
+  logger?: { warn(text: string): void };
+}
 
 /** Sends requests to a server that is a child of this process. They wait while it starts, and fail if its latest start has. */
 export class ChildTransport {

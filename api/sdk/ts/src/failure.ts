@@ -1,9 +1,9 @@
 import { Hang } from './abandon.js';
-import type { Span } from './calls.js';
 import { DeadLetter, errorText, stackText } from './errors.js';
 import type { AckItem } from './gen/types.gen.js';
+import type { Span } from './lease.js';
 import { delayMs, HandlerTimeout, Postpone, RetryAfter } from './outcome.js';
-import type { Worker } from './worker.js';
+import type { WorkerBase } from './worker-base.js';
 
 /** Limits the delay, which the server takes as a 32-bit integer. */
 const MAX_BACKOFF_MS = 86_400_000;
@@ -17,7 +17,7 @@ export class Repeat extends Error {}
  * If the handler has committed its own ack, the server rejects the first, and a later one releases the rest. Otherwise
  * the first decides, because it is for an earlier message.
  */
-export function failureAcks(worker: Worker, span: Span, error: unknown): AckItem[] {
+export function failureAcks(worker: WorkerBase, span: Span, error: unknown): AckItem[] {
   const { lease, start, end } = span;
   const acks = [{ ...lease.ack(start, 'retry'), ...decide(worker, span, error) }];
   // The lease time lets the process end before the message is delivered again.
@@ -29,7 +29,7 @@ export function failureAcks(worker: Worker, span: Span, error: unknown): AckItem
 }
 
 /** Reports the error of a call, and returns how the ack of its first message differs from a plain retry. */
-function decide(worker: Worker, { lease, start, end, attempt }: Span, error: unknown): Partial<AckItem> {
+function decide(worker: WorkerBase, { lease, start, end, attempt }: Span, error: unknown): Partial<AckItem> {
   const m = lease.messages[start];
   if (error instanceof Repeat) return {};
   if (error instanceof Postpone) return { unstarted: true, retryAfterMs: delayMs(error) };

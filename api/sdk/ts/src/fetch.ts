@@ -1,12 +1,13 @@
 import { gate } from './alone.js';
-import { HOLD_MS } from './controls.js';
+import { HOLD_MS, type Controls } from './controls.js';
 import { check } from './errors.js';
 import type { PopResponse } from './gen/types.gen.js';
 import { Lease } from './lease.js';
 import { pop } from './pop.js';
 import { bounded, RESPONSE_TIMEOUT_MS, sleep } from './retry.js';
+import type { Scheduler } from './schedule.js';
 import { Signal } from './waiting.js';
-import type { Worker } from './worker.js';
+import type { WorkerBase } from './worker-base.js';
 
 /** The server's limit. */
 export const MAX_LEASES_PER_POP = 1000;
@@ -33,7 +34,11 @@ export class Fetcher {
   /** The messages per lease to ask for; see fitBatch. */
   private batch: number;
 
-  constructor(private readonly worker: Worker) {
+  constructor(
+    private readonly worker: WorkerBase,
+    private readonly scheduler: Scheduler,
+    private readonly controls: Controls,
+  ) {
     this.batch = worker.options.batch;
   }
 
@@ -45,7 +50,7 @@ export class Fetcher {
     for (; await gate.awaitOpen(signal); await this.wake.wait()) {
       for (let leases = this.plan(); leases > 0; leases = this.plan()) {
         this.inFlight++;
-        const pop: Promise<unknown> = this.fetch(leases, leases > this.worker.scheduler.free).then(() => pops.delete(pop));
+        const pop: Promise<unknown> = this.fetch(leases, leases > this.scheduler.free).then(() => pops.delete(pop));
         pops.add(pop);
       }
     }
@@ -62,8 +67,8 @@ export class Fetcher {
    * have kept their tokens from other partitions, so further leases ask only for as many as it did.
    */
   fitBatch({ refused, completed, granted }: Lease): void {
-    const { options, calls } = this.worker;
-    if (refused && completed > 0 && !calls.batches) this.batch = completed;
+    const { options, batches } = this.worker;
+    if (refused && completed > 0 && !batches) this.batch = completed;
     else if (this.batch < options.batch && completed >= this.batch && performance.now() - granted < HOLD_MS / 2) {
       this.batch = Math.min(2 * this.batch, options.batch);
     }
@@ -71,11 +76,11 @@ export class Fetcher {
 
   /** Returns the number of leases for the next pop, which is 0 if there should be none yet. */
   private plan(): number {
-    const { free, waiting, unacknowledged, pace } = this.worker.scheduler;
+    const { free, waiting, unacknowledged, pace } = this.scheduler;
     if (unacknowledged >= MAX_UNACKNOWLEDGED) return 0;
     if (this.onePerPop) return this.inFlight < free ? 1 : 0;
     if (this.inFlight > 0) return 0;
-    const ahead = Math.min(pace.ahead, this.worker.controls.share);
+    const ahead = Math.min(pace.ahead, this.controls.share);
     // While a slot is free, any waiting lease waits for its partition.
     if (free > 0) return Math.min(free + ahead, MAX_LEASES_PER_POP);
     // Refilling any earlier would make many small pops.
@@ -84,7 +89,8 @@ export class Fetcher {
 
   /** Makes one pop and passes its leases to the scheduler. */
   private async fetch(count: number, ahead: boolean): Promise<void> {
-    const { options, controls, scheduler, stopping } = this.worker;
+    const { controls, scheduler } = this;
+    const { options, stopping } = this.worker;
     if (!this.onePerPop && scheduler.pace.ahead > 0 && controls.shareOutdated) {
       await controls.refresh();
       this.inFlight--;

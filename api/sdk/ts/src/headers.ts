@@ -1,13 +1,14 @@
 import type { Caller } from './caller.js';
 import { chainPush } from './chain.js';
 import { toText } from './encoding.js';
-import { RegentError } from './errors.js';
+import { rejectIgnoredHeaders, unsupported, type RegentError } from './errors.js';
 import { push } from './gen/sdk.gen.js';
 import type { PushRequest } from './gen/types.gen.js';
 import { hasStatus } from './retry.js';
+import type { MessageHeaders } from './types.js';
 
-/** Text that travels with a message and is never encrypted. */
-export type MessageHeaders = Record<string, string>;
+// Programs can import these names from dist/headers.js.
+export { rejectIgnoredHeaders, type MessageHeaders };
 
 /** Returns a copy that the caller cannot change, or undefined if there are no headers. */
 export function copyHeaders(headers?: MessageHeaders | null): MessageHeaders | undefined {
@@ -72,19 +73,8 @@ export async function requireSupport(caller: Caller, feature: string): Promise<v
   throw unsupported(`the server does not support ${feature}, so nothing was sent; upgrade it`);
 }
 
-/** Throws if a write has reached an older server than the one that requireSupport asked. */
-export function rejectIgnoredHeaders(response?: Response): void {
-  if (response?.ok && response.headers.get('Regent-Warning')?.includes('unknown member "headers"')) {
-    throw unsupported('the server does not support headers and has applied the request without them; upgrade all servers');
-  }
-}
-
 /** Replaces the error with which an older server refuses a timer's deliverAt. */
 function explainRefusedTime(error: unknown): never {
   if (!hasStatus(error, 400) || !(error as RegentError).message.includes('.deliverAt cannot be set')) throw error;
   throw unsupported('the server does not support timers at a given time, so nothing was stored; upgrade it');
-}
-
-function unsupported(text: string): RegentError {
-  return new RegentError(text, 501, 'unsupported', false, 0);
 }

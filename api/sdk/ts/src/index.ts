@@ -4,40 +4,20 @@
  * typed messages, a consume loop that renews its leases, batching, retries, and a
  * stop that gives back what was not worked on.
  */
-import { createClient, createConfig, type Client } from './gen/client/index.js';
-import type { PoppedMessage, PushResult, TransactionResult } from './gen/types.gen.js';
-import type { TransactionHandle } from './adapters.js';
-import { batchCalls, singleCalls } from './calls.js';
-import type { BatchHandler, ConsumeHandler, WorkerOptions } from './consumer.js';
-import { Caller } from './caller.js';
-import { sending, type MessageHeaders } from './headers.js';
-import { KV } from './kv.js';
-import type { MiddlewareOptions } from './middleware.js';
-import { checkNumbers, fromText } from './numbers.js';
-import { Schedules } from './periodic.js';
-import { encodeItems, pushEncoded } from './push.js';
-import { Queue } from './queue.js';
-import { Worker } from './registry.js';
-import type { SchemaOptions } from './schema.js';
-import { Stream, type StreamOptions } from './stream.js';
-import { Timers } from './timers.js';
-import { commit, type Transaction } from './transaction.js';
-import { DatabaseTransaction } from './within.js';
-import { Worker as Loop } from './worker.js';
-
 export * as api from './gen/sdk.gen.js';
 export type * from './gen/types.gen.js';
 export { HandlersAbandoned } from './abandon.js';
 export type { TransactionHandle } from './adapters.js';
 export { Batcher } from './batcher.js';
 export { encodeBytes, keyBytes, valueBytes } from './bytes.js';
-export type { Delivered } from './calls.js';
+export type { RegentOptions } from './caller.js';
+export { Regent, type EmbeddedRegent } from './client.js';
 export type { BatchHandler, ConsumeHandler, ConsumeOptions, Handler, WorkerOptions } from './consumer.js';
+export type { StartOptions } from './embed.js';
 export { check, DeadLetter, LeaseLost, RegentError, RolledBack } from './errors.js';
 export type { Delivery, HandlerMiddleware, Outgoing, PushMiddleware } from './middleware.js';
 export { HandlerTimeout, Postpone, RetryAfter } from './outcome.js';
-export type { CycleHandler } from './stream-run.js';
-export type { MessageHeaders } from './headers.js';
+export type { Cycle, CycleHandler } from './stream-run.js';
 export type { Group, Queue, RedriveOptions } from './queue.js';
 export { pushInTransaction, type Pushed, type Queryable } from './outbox.js';
 export type { DeleteOptions, Entry, IncrementOptions, KV, PutOptions, WriteResult } from './kv.js';
@@ -45,164 +25,8 @@ export type { Schedules, SetScheduleOptions } from './periodic.js';
 export type { HandleOptions, Worker } from './registry.js';
 export type { SchemaOptions, StandardSchema } from './schema.js';
 export { StopForced, type RunOptions } from './supervisor.js';
-export type { Cycle, Stream, StreamOptions } from './stream.js';
+export type { Stream, StreamOptions } from './stream.js';
 export type { ScheduleAtOptions, ScheduleOptions, TimerOptions, Timers } from './timers.js';
 export { Transaction } from './transaction.js';
+export type { Delivered, Item, Message, MessageHeaders } from './types.js';
 export type { DatabaseTransaction, Scheduled } from './within.js';
-
-export interface RegentOptions extends MiddlewareOptions {
-  /** A JWT or an API key, sent with every call. */
-  token?: string;
-  /** Limits the attempts at a request that fails with a transient error. By default push makes 8 and consume has no limit. */
-  tries?: number;
-  /** Limits each attempt at a request, in addition to the wait of a stream's pop. Default 90000. consume allows a minute. */
-  timeoutMs?: number;
-  fetch?: typeof fetch;
-}
-
-/** The options of Regent.start. */
-export interface StartOptions extends Omit<RegentOptions, 'token' | 'fetch'> {
-  /** Installs or upgrades the schema first. */
-  migrate?: boolean;
-  /** Limits the server's pool of connections. Default 4. */
-  poolSize?: number;
-  /** The regent program. The default is $REGENT_BIN, the package regent-server-PLATFORM-ARCH, or else regent on the PATH. */
-  program?: string;
-  /** Is told of restarts. Default console. */
-  logger?: { warn(text: string): void };
-}
-
-/** A client with its own server; see Regent.start. */
-export interface EmbeddedRegent extends Regent {
-  /** Stops the server, and resolves when it has ended. */
-  close(): Promise<void>;
-}
-
-/** One message to be pushed. */
-export interface Item<T> {
-  /** The payload; it is encoded as JSON. */
-  value: T;
-  /** Where order is kept; Default without one. */
-  partition?: string;
-  /** The deduplication key. Drawn without one, so that a repeated push stores nothing twice. */
-  id?: string;
-  /** What the message is about, for queues that keep the latest of each key. */
-  key?: string;
-  /** Text that travels with the message. */
-  headers?: MessageHeaders;
-}
-
-/** A delivered message with its payload. */
-export type Message<T> = Omit<PoppedMessage, 'data'> & {
-  value: T;
-  /**
-   * A number: 1 in the first call of a handler, and one more with each retry. It is optional so that a program can build
-   * a Message without it, and of type any so that a handler can still compute with it. Delivered has the exact type.
-   */
-  readonly attempt?: any;
-  /** Aborted when the handler must end. The messages of a stream have none. */
-  readonly signal?: AbortSignal;
-};
-
-/** Calls one Regent server. */
-export class Regent {
-  /** For the generated functions: api.getQueue({ client: regent.client, path: { queue } }). */
-  readonly client: Client;
-  private readonly caller: Caller;
-
-  constructor(url: string, options: RegentOptions = {}) {
-    checkNumbers({ tries: options.tries, timeoutMs: options.timeoutMs }, { unlimited: true });
-    this.client = createClient(
-      createConfig({
-        baseUrl: url,
-        fetch: options.fetch,
-        headers: options.token ? { Authorization: `Bearer ${options.token}` } : undefined,
-      }),
-    );
-    this.caller = new Caller(this.client, fromText(options.tries), fromText(options.timeoutMs), { ...options });
-  }
-
-  /**
-   * Starts a server for a database as a child process, and resolves to its client when it is ready. The server is
-   * restarted if it dies, and runs until close or the end of this process, which it does not delay.
-   */
-  static async start(dsn: string, options: StartOptions = {}): Promise<EmbeddedRegent> {
-    const { ChildTransport } = await import('./embed.js'); // other clients do not need its modules
-    const regent = new this('http://localhost', { ...options, fetch: (...request) => transport.fetch(...request) });
-    const transport = await ChildTransport.start(dsn, options);
-    return Object.assign(regent, { close: () => transport.close() });
-  }
-
-  /**
-   * Stores messages of one queue in order and resolves when they are durable, or
-   * buffered durably by the server while its database is away.
-   */
-  async push<T>(queue: string, ...items: Item<T>[]): Promise<PushResult[]> {
-    const encoded = encodeItems(queue, items);
-    return sending(this.caller, encoded, () => pushEncoded(this.caller, encoded));
-  }
-
-  /**
-   * Calls handle for each message of a queue, in order within each partition, until the signal is
-   * aborted. Returning acknowledges the message. An error is a failed attempt: the message is
-   * redelivered after a back-off, until the queue's retryLimit is reached. Delivery is at least once.
-   *
-   * Each call starts from the AsyncLocalStorage context in which consume was called. consume throws HandlersAbandoned
-   * if it leaves handlers running; see timeoutMs.
-   */
-  async consume<T>(queue: string, options: WorkerOptions & SchemaOptions<T>, handle: ConsumeHandler<T>): Promise<void> {
-    await new Loop(this.caller, queue, { ...options }, singleCalls(handle, options)).run();
-  }
-
-  /**
-   * Is consume with a handler that receives up to batch messages of one partition at once. If it fails, it is called
-   * again for each of the messages alone, so that only the responsible one counts a failure. A batch that is
-   * redelivered is also handled one message at a time. RetryAfter and Postpone apply to the first message.
-   */
-  async consumeBatch<T>(queue: string, options: WorkerOptions & SchemaOptions<T>, handle: BatchHandler<T>): Promise<void> {
-    await new Loop(this.caller, queue, { ...options }, batchCalls(handle, options)).run();
-  }
-
-  /** Returns a worker for several queues. Register handlers and schedules with it, and then call its run. */
-  worker(): Worker {
-    return new Worker(this.caller);
-  }
-
-  /** Returns the administration of one queue and its groups. It makes no request. */
-  queue(name: string): Queue {
-    return new Queue(this.caller, name);
-  }
-
-  /** Returns one namespace of the key-value store, with values of type T. */
-  kv<T = unknown>(namespace: string): KV<T> {
-    return new KV(this.caller, namespace);
-  }
-
-  /** Returns the timers of one queue. */
-  timers<T = unknown>(queue: string): Timers<T> {
-    return new Timers(this.caller, queue);
-  }
-
-  /** Returns the periodic schedules of one queue. */
-  schedules<T = unknown>(queue: string): Schedules<T> {
-    return new Schedules(this.caller, queue);
-  }
-
-  /** Returns a stream query that consumes source from its start. It is registered on its first use. */
-  stream<T = unknown, S = unknown>(name: string, source: string, options: StreamOptions = {}): Stream<T, S> {
-    return new Stream(this.caller, name, source, options);
-  }
-
-  /**
-   * Returns the operations that run in the application's own transaction on Regent's database. They make no HTTP
-   * request. It throws for a pool or a top-level client, and the operations throw if the transaction is not open.
-   */
-  within(handle: TransactionHandle): DatabaseTransaction {
-    return new DatabaseTransaction(this.caller, handle);
-  }
-
-  /** Commits all operations, or throws RolledBack. Results are ordered: pushes and acks, then keys, then timers. */
-  async commit(transaction: Transaction): Promise<TransactionResult[]> {
-    return commit(this.caller, transaction);
-  }
-}

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { checked, toText } from './encoding.js';
 import { copyHeaders } from './headers.js';
-import type { Item } from './index.js';
+import type { Item } from './types.js';
 
 /** Returns the members of a message other than its payload, with no id if it has none. */
 export function members<T>({ partition, id, key, headers }: Omit<Item<T>, 'value'>) {

@@ -1,5 +1,13 @@
 import type { AckItem, PoppedMessage, PopResponse } from './gen/types.gen.js';
 
+/** The messages of a lease from start to before end. */
+export interface Span {
+  lease: Lease;
+  start: number;
+  end: number;
+  attempt: number;
+}
+
 /** One popped batch, which belongs to a single partition. Times are those of performance.now. */
 export class Lease {
   readonly id: string;

@@ -1,5 +1,4 @@
-import type { MessageHeaders } from './headers.js';
-import type { Message } from './index.js';
+import type { Message, MessageHeaders } from './types.js';
 
 /** A message that is about to be sent. Middleware can change its headers. */
 export interface Outgoing {

@@ -7,10 +7,10 @@ import {
   type Attributes, type Context, type Link, type Meter, type MeterProvider, type Span, type TextMapPropagator, type TracerProvider,
 } from '@opentelemetry/api';
 import { errorText, errorType } from './errors.js';
-import type { MessageHeaders } from './headers.js';
 import type { HandlerMiddleware, PushMiddleware } from './middleware.js';
 import { Injector } from './otel-headers.js';
 import { Postpone } from './outcome.js';
+import type { MessageHeaders } from './types.js';
 
 /** The providers and the propagator default to the global ones, even if those are registered later. */
 export interface TelemetryOptions {

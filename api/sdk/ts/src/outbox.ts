@@ -1,7 +1,6 @@
 import { encodeValue, toText } from './encoding.js';
-import type { MessageHeaders } from './headers.js';
-import type { Item } from './index.js';
 import { members } from './items.js';
+import type { Item, MessageHeaders } from './types.js';
 
 /** The part of a node-postgres client that pushInTransaction uses. */
 export interface Queryable {

@@ -1,6 +1,6 @@
 import { popQueue } from './gen/sdk.gen.js';
 import type { PopResponse } from './gen/types.gen.js';
-import type { Message } from './index.js';
+import type { Message } from './types.js';
 
 export const ENCODING = 'regent-encoding';
 /** Every message of a Kafka producer has this header. */

@@ -3,8 +3,8 @@ import { encodeValue } from './encoding.js';
 import { RegentError } from './errors.js';
 import { push } from './gen/sdk.gen.js';
 import type { PushItem, PushResult } from './gen/types.gen.js';
-import type { Item } from './index.js';
 import { envelope } from './items.js';
+import type { Item } from './types.js';
 
 /** A message whose payload is JSON text. */
 export type EncodedItem = Omit<PushItem, 'payload'> & { payload: string };

@@ -1,10 +1,12 @@
-import { check } from './errors.js';
+import { gate } from './alone.js';
+import { check, LeaseLost } from './errors.js';
 import { MAX_LEASES_PER_POP } from './fetch.js';
 import { extendLease, extendLeases } from './gen/sdk.gen.js';
 import type { Lease } from './lease.js';
 import { bounded, hasStatus, sleep } from './retry.js';
+import type { Scheduler } from './schedule.js';
 import { overdue, warnOfSlowHandlers } from './watch.js';
-import type { Worker } from './worker.js';
+import type { WorkerBase } from './worker-base.js';
 
 /** The delay before another attempt to confirm a lease whose cursor is locked. */
 const LOCKED_PAUSE_MS = 100;
@@ -37,7 +39,10 @@ export class Renewer {
   /** The latest gap between two checks that was long enough for a lease to expire, and when it ended. */
   private gap = { ms: 0, end: -Infinity };
 
-  constructor(private readonly worker: Worker) {}
+  constructor(
+    private readonly worker: WorkerBase,
+    private readonly scheduler: Scheduler,
+  ) {}
 
   /**
    * Checks twelve times per lease time, and at least every second, for leases that have used a quarter of it, so each
@@ -48,9 +53,9 @@ export class Renewer {
     const leaseMs = this.worker.options.leaseSeconds * 1000;
     while (await sleep(Math.min(leaseMs / 12, 1000), finished)) {
       this.noteCheck();
-      warnOfSlowHandlers(this.worker);
+      warnOfSlowHandlers(this.worker, this.scheduler.running.values());
       const before = performance.now() - leaseMs / 4;
-      const due = [...this.worker.scheduler.running.values()].filter(
+      const due = [...this.scheduler.running.values()].filter(
         (l) => !l.dropped && !l.renewing && (l.renewed <= before || stateOf(l).timedOut !== l.reportedTimeout || overdue(this.worker, l) > 0),
       );
       for (const state of STATES) {
@@ -76,7 +81,7 @@ export class Renewer {
           return result;
         });
         if (success) return true;
-        if (!locked) worker.lose(lease, 'it could not be renewed');
+        if (!locked) this.lose(lease, 'it could not be renewed');
       } while (!lease.dropped && (await sleep(LOCKED_PAUSE_MS, signal)));
     } catch (error) {
       if (!signal.aborted) worker.fail(error);
@@ -84,8 +89,22 @@ export class Renewer {
     return false;
   }
 
+  /**
+   * Drops a lease that the server no longer accepts.
+   *
+   * A handler that commits its own ack can end its lease or pass the worker's acks. If the worker does not know of that
+   * ack, the partition's next lease shows it. Nothing is lost then, so nothing is reported.
+   */
+  lose(lease: Lease, reason: string): void {
+    const silent = lease.dropped || lease.superseded || lease.ownAcks === lease.messages.length || lease.ownAcks > lease.completed;
+    lease.dropped = true;
+    if (lease.hasTurn) gate.endTurn(lease); // a crash can no longer be blamed on its message
+    if (silent) return;
+    this.worker.report('lease lost', new LeaseLost(`lease lost on partition ${JSON.stringify(lease.messages[0].partition)}: ${reason}${this.stall()}`));
+  }
+
   /** Returns an addition to the report of a lost lease if the event loop was recently blocked. */
-  stall(): string {
+  private stall(): string {
     this.noteCheck();
     if (this.checked - this.gap.end > this.worker.options.leaseSeconds * 1000) return '';
     const seconds = (this.gap.ms / 1000).toFixed(1);
@@ -108,7 +127,7 @@ export class Renewer {
       if (lease.finished || results[i].locked) continue;
       if (results[i].success) [lease.renewed, lease.reportedTimeout] = [sent, state.timedOut];
       else if ('error' in results[i]) failed = results[i];
-      else this.worker.lose(lease, 'it could not be renewed');
+      else this.lose(lease, 'it could not be renewed');
     }
     if (failed) this.worker.report('lease renewal failed', failed.error);
   }

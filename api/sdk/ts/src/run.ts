@@ -1,11 +1,16 @@
 import { AsyncResource } from 'node:async_hooks';
+import type { Acker } from './ack.js';
 import { gate } from './alone.js';
+import type { CallingWorker, Calls } from './calls.js';
+import type { Controls } from './controls.js';
 import { failureAcks } from './failure.js';
+import type { Fetcher } from './fetch.js';
 import type { AckItem } from './gen/types.gen.js';
 import type { Lease } from './lease.js';
 import { runningLeases } from './own-ack.js';
+import type { Renewer } from './renew.js';
+import type { Scheduler } from './schedule.js';
 import { TimeSlice } from './waiting.js';
-import type { Worker } from './worker.js';
 
 /** The delay of a message that cannot run alone, because another handler does not end. */
 const ALONE_RETRY_MS = 5000;
@@ -16,10 +21,14 @@ export class Runner {
   /** Holds the AsyncLocalStorage context of the call of consume. */
   private readonly context = new AsyncResource('regent.consume');
 
-  constructor(private readonly worker: Worker) {}
+  constructor(
+    private readonly worker: CallingWorker,
+    private readonly calls: Calls,
+    private readonly parts: { controls: Controls; scheduler: Scheduler; fetcher: Fetcher; renewer: Renewer; acker: Acker },
+  ) {}
 
   async run(lease: Lease): Promise<void> {
-    const { scheduler, fetcher } = this.worker;
+    const { scheduler, fetcher } = this.parts;
     const started = performance.now();
     await Promise.resolve(); // no handler may run inside the scheduler
     runningLeases.set(lease.id, lease);
@@ -41,8 +50,8 @@ export class Runner {
    * all messages were completed.
    */
   private async handleAll(lease: Lease): Promise<AckItem[] | undefined> {
-    const { worker, slice } = this;
-    const { acker, renewer, controls, stopping, calls } = worker;
+    const { worker, calls, slice } = this;
+    const { acker, renewer, controls } = this.parts;
     const { messages } = lease;
     const refusal = lease.handling === 'alone' && (await this.takeTurn(lease));
     if (refusal) return [refusal];
@@ -51,7 +60,7 @@ export class Runner {
     if (mustConfirm && !(await renewer.confirm(lease))) return [lease.release(0)];
 
     const size = lease.callSize(calls.batches);
-    const active = () => !stopping.signal.aborted && !lease.dropped;
+    const active = () => !worker.stopping.signal.aborted && !lease.dropped;
     for (let start = 0; start < messages.length; start += size) {
       const answered = start > 0 ? acker.progress(lease) : undefined;
       if (answered) await answered;

@@ -2,13 +2,22 @@ import { gate } from './alone.js';
 import { HOLD_MS } from './controls.js';
 import type { Lease } from './lease.js';
 import { Pace } from './pace.js';
-import type { Worker } from './worker.js';
+import type { WorkerBase } from './worker-base.js';
+
+/** How the scheduler calls the runner, the acker and the fetcher, which all depend on it. */
+interface Hooks {
+  start(lease: Lease): void;
+  submit(lease: Lease): void;
+  reconsider(): void;
+}
 
 /**
  * Starts leases in the order of their arrival. There is a slot for each unit of concurrency, and a partition never runs
  * in two slots. A lease that finds no slot within HOLD_MS is released for other workers, so it needs no renewal.
  */
 export class Scheduler {
+  /** The number of free slots. */
+  free: number;
   readonly pace: Pace;
   readonly waiting: Lease[] = [];
   /** The leases that are calling handlers, by partition. */
@@ -26,11 +35,11 @@ export class Scheduler {
   private timer?: NodeJS.Timeout;
 
   constructor(
-    private readonly worker: Worker,
-    /** The number of free slots. */
-    public free: number,
+    private readonly worker: WorkerBase,
+    private readonly hooks: Hooks,
   ) {
-    this.pace = new Pace(free);
+    this.free = worker.options.concurrency;
+    this.pace = new Pace(this.free);
   }
 
   /** Accepts the leases of one pop. */
@@ -74,7 +83,7 @@ export class Scheduler {
         this.dispatch();
       }, this.timeLeftMs());
     }
-    worker.fetcher.reconsider();
+    this.hooks.reconsider();
   }
 
   /**
@@ -100,7 +109,7 @@ export class Scheduler {
     this.running.delete(lease.partition);
     if (lease.letGo) this.aside--;
     if (!lease.counts && !lease.hasTurn) this.freeSlot(lease);
-    this.worker.acker.submit(lease);
+    this.hooks.submit(lease);
     this.dispatch();
   }
 
@@ -131,7 +140,7 @@ export class Scheduler {
     this.free--;
     lease.holdsSlot = true;
     this.running.set(lease.partition, lease);
-    void this.worker.runner.run(lease);
+    this.hooks.start(lease);
   }
 
   /** Returns a lease that has not started to the server. */
@@ -139,7 +148,7 @@ export class Scheduler {
     lease.ending = [lease.release(0)];
     lease.finished = true;
     this.unacknowledged++;
-    this.worker.acker.submit(lease);
+    this.hooks.submit(lease);
   }
 
   private freeSlot(lease: Lease): void {

@@ -1,5 +1,5 @@
-import type { Delivered } from './calls.js';
 import { DeadLetter } from './errors.js';
+import type { Delivered } from './types.js';
 
 /** The part of the Standard Schema interface (standardschema.dev) that the client uses. zod, Valibot and ArkType have it. */
 export interface StandardSchema<T> {

@@ -1,15 +1,72 @@
-import { surround, type Calls, type Span } from './calls.js';
+import { surround, type CallingWorker, type Calls } from './calls.js';
+import { checked } from './encoding.js';
 import { RolledBack } from './errors.js';
 import { Repeat } from './failure.js';
-import type { StreamCycleRequest } from './gen/types.gen.js';
-import type { Message } from './index.js';
+import type { StreamCycleRequest, StreamPushItem, StreamStateOp } from './gen/types.gen.js';
+import { pushItems } from './items.js';
+import type { Span } from './lease.js';
 import { hasStatus, rejected, sleep } from './retry.js';
 import { validator, type StandardSchema } from './schema.js';
-import type { Cycle } from './stream.js';
-import type { Worker } from './worker.js';
+import type { Item, Message } from './types.js';
 
 /** How long a batch is held after its state could not be read or committed, before it is released. */
 const PAUSE_MS = 1000;
+
+/** One step of a stream query in one partition, with messages of type T and state values of type S. */
+export class Cycle<T, S> {
+  private readonly changes = new Map<string, StreamStateOp>();
+  private readonly pushes: StreamPushItem[] = [];
+
+  constructor(
+    readonly partitionId: string,
+    readonly messages: readonly Message<T>[],
+    private readonly values: Map<string, S>,
+    /** The updated_at of the stored keys, as this cycle last saw them. Without it, writes have no conditions. */
+    private readonly updatedAt?: Map<string, string | undefined>,
+  ) {}
+
+  /** The partition's state, including this cycle's changes. */
+  get state(): ReadonlyMap<string, S> {
+    return this.values;
+  }
+
+  /** Stores a key of the state. */
+  put(key: string, value: S): void {
+    this.values.set(key, checked(value));
+    this.changes.set(key, { type: 'upsert', key, value });
+  }
+
+  /** Deletes a key of the state. */
+  delete(key: string): void {
+    this.values.delete(key);
+    this.changes.set(key, { type: 'delete', key });
+  }
+
+  /** Adds output messages. */
+  push<O>(queue: string, ...items: Item<O>[]): void {
+    this.pushes.push(...pushItems(queue, items));
+  }
+
+  /** This cycle's part of the request that Stream.commit sends. */
+  get body() {
+    const ack = this.messages.length > 0 ? { leaseId: this.messages[0].leaseId } : undefined;
+    const stateOps = [...this.changes.values()].map((op) => this.ifUnchanged(op));
+    return { partition_id: this.partitionId, state_ops: stateOps, push_items: this.pushes, ack };
+  }
+
+  /** Notes the cycle's own writes for Stream.commit, so that it can be changed and committed again. */
+  committed(updatedAt?: string): void {
+    for (const [key, op] of this.changes) {
+      if (op.type === 'upsert') this.updatedAt?.set(key, updatedAt);
+      else this.updatedAt?.delete(key);
+    }
+  }
+
+  private ifUnchanged(op: StreamStateOp): StreamStateOp {
+    if (!this.updatedAt) return op;
+    return this.updatedAt.has(op.key) ? { ...op, if_updated_at: this.updatedAt.get(op.key) } : { ...op, if_absent: true };
+  }
+}
 
 /** Processes one cycle. Its signal is aborted after the timeout, or when the grace period after a stop is over. */
 export type CycleHandler<T, S> = (cycle: Cycle<T, S>, signal: AbortSignal) => Promise<void> | void;
@@ -24,13 +81,13 @@ export interface CycleRequests<T, S> {
 export function cycleCalls<T, S>(requests: CycleRequests<T, S>, handle: CycleHandler<T, S>, schema?: StandardSchema<T>): Calls<Cycle<T, S>> {
   const validate = validator(schema);
 
-  async function prepare(worker: Worker, { lease, start, end, attempt }: Span): Promise<Cycle<T, S>> {
+  async function prepare(worker: CallingWorker, { lease, start, end, attempt }: Span): Promise<Cycle<T, S>> {
     let messages = lease.messages.slice(start, end).map(({ data, ...message }) => ({ ...message, value: data as T, attempt }));
     if (validate) messages = await Promise.all(messages.map(validate));
     return requests.open(lease.partition, messages).catch((error: unknown) => repeatCycle(worker, error));
   }
 
-  async function runCycle(worker: Worker, span: Span, cycle: Cycle<T, S>): Promise<void> {
+  async function runCycle(worker: CallingWorker, span: Span, cycle: Cycle<T, S>): Promise<void> {
     const { lease, start, end } = span;
     await surround(worker, span, ([{ signal }]) => handle(cycle, signal));
     const whole = end === lease.messages.length;
@@ -50,7 +107,7 @@ export function cycleCalls<T, S>(requests: CycleRequests<T, S>, handle: CycleHan
 }
 
 /** Reports a cycle that may or may not have committed, and has what is left of its batch delivered again. */
-async function repeatCycle(worker: Worker, error: unknown): Promise<never> {
+async function repeatCycle(worker: CallingWorker, error: unknown): Promise<never> {
   worker.report('cycle failed', error);
   if (rejected(error) || (error instanceof RolledBack && error.reason === 'QN404')) worker.fail(error);
   else if (!(error instanceof RolledBack)) await sleep(PAUSE_MS, worker.stopping.signal);

@@ -1,17 +1,18 @@
 import type { Caller } from './caller.js';
 import { defaultName, requireFunction, type ConsumeOptions } from './consumer.js';
-import { checked } from './encoding.js';
 import { RolledBack } from './errors.js';
 import { commitStreamCycle, getStreamState, listStreamPartitions, registerStreamQuery } from './gen/sdk.gen.js';
-import type { StreamCycleRequest, StreamPartition, StreamPushItem, StreamStateOp } from './gen/types.gen.js';
+import type { StreamCycleRequest, StreamPartition } from './gen/types.gen.js';
 import { sending } from './headers.js';
 import { pop } from './pop.js';
-import type { Item, Message } from './index.js';
-import { pushItems } from './items.js';
 import { checkNumbers, fromText } from './numbers.js';
 import type { SchemaOptions } from './schema.js';
-import { cycleCalls, type CycleHandler } from './stream-run.js';
+import { Cycle, cycleCalls, type CycleHandler } from './stream-run.js';
+import type { Message } from './types.js';
 import { Worker } from './worker.js';
+
+// Programs can import this name from dist/stream.js.
+export { Cycle };
 
 /** How a stream query is registered. */
 export interface StreamOptions {
@@ -21,62 +22,6 @@ export interface StreamOptions {
   reset?: boolean;
   /** Deletes keys that are not written for this long; 0 keeps them. By default the setting is unchanged. */
   stateTtlMs?: number;
-}
-
-/** One step of a stream query in one partition, with messages of type T and state values of type S. */
-export class Cycle<T, S> {
-  private readonly changes = new Map<string, StreamStateOp>();
-  private readonly pushes: StreamPushItem[] = [];
-
-  constructor(
-    readonly partitionId: string,
-    readonly messages: readonly Message<T>[],
-    private readonly values: Map<string, S>,
-    /** The updated_at of the stored keys, as this cycle last saw them. Without it, writes have no conditions. */
-    private readonly updatedAt?: Map<string, string | undefined>,
-  ) {}
-
-  /** The partition's state, including this cycle's changes. */
-  get state(): ReadonlyMap<string, S> {
-    return this.values;
-  }
-
-  /** Stores a key of the state. */
-  put(key: string, value: S): void {
-    this.values.set(key, checked(value));
-    this.changes.set(key, { type: 'upsert', key, value });
-  }
-
-  /** Deletes a key of the state. */
-  delete(key: string): void {
-    this.values.delete(key);
-    this.changes.set(key, { type: 'delete', key });
-  }
-
-  /** Adds output messages. */
-  push<O>(queue: string, ...items: Item<O>[]): void {
-    this.pushes.push(...pushItems(queue, items));
-  }
-
-  /** This cycle's part of the request that Stream.commit sends. */
-  get body() {
-    const ack = this.messages.length > 0 ? { leaseId: this.messages[0].leaseId } : undefined;
-    const stateOps = [...this.changes.values()].map((op) => this.ifUnchanged(op));
-    return { partition_id: this.partitionId, state_ops: stateOps, push_items: this.pushes, ack };
-  }
-
-  /** Notes the cycle's own writes for Stream.commit, so that it can be changed and committed again. */
-  committed(updatedAt?: string): void {
-    for (const [key, op] of this.changes) {
-      if (op.type === 'upsert') this.updatedAt?.set(key, updatedAt);
-      else this.updatedAt?.delete(key);
-    }
-  }
-
-  private ifUnchanged(op: StreamStateOp): StreamStateOp {
-    if (!this.updatedAt) return op;
-    return this.updatedAt.has(op.key) ? { ...op, if_updated_at: this.updatedAt.get(op.key) } : { ...op, if_absent: true };
-  }
 }
 
 /** A stream query; see Regent.stream. */

@@ -3,9 +3,10 @@ import type { Caller } from './caller.js';
 import { encodeValue, toText } from './encoding.js';
 import { applyTimers, getTimer, listTimers } from './gen/sdk.gen.js';
 import type { Timer, TimerLookup, TimerOperation, TimerResult } from './gen/types.gen.js';
-import { sending, type MessageHeaders } from './headers.js';
+import { sending } from './headers.js';
 import { members } from './items.js';
 import { checkNumbers } from './numbers.js';
+import type { MessageHeaders } from './types.js';
 
 /** When and where a timer pushes its message. */
 export interface ScheduleOptions {

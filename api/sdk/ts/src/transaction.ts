@@ -3,12 +3,12 @@ import { RolledBack } from './errors.js';
 import { transaction } from './gen/sdk.gen.js';
 import type { KvOperation, TimerOperation, TransactionOperation, TransactionResult } from './gen/types.gen.js';
 import { sending } from './headers.js';
-import type { Item, Message } from './index.js';
 import { pushItems } from './items.js';
 import { withExpiry, type DeleteOptions, type IncrementOptions, type PutOptions } from './kv.js';
 import { checkNumbers } from './numbers.js';
 import { noteOwnAck } from './own-ack.js';
 import { scheduleOperation, type TimerOptions } from './timers.js';
+import type { Item, Message } from './types.js';
 
 /** The message of each ack operation, whose offset is not part of the request. */
 const acknowledged = new WeakMap<TransactionOperation, Message<unknown>>();

@@ -1,15 +1,15 @@
 import { HOLD_MS } from './controls.js';
 import type { Lease } from './lease.js';
-import type { Worker } from './worker.js';
+import type { WorkerBase } from './worker-base.js';
 
 /**
  * Logs the handlers that have run for longer than their timeout, or without one the lease time, and does so again
  * whenever that time has doubled. The renewer calls it, which spares the handlers from reading the clock.
  */
-export function warnOfSlowHandlers(worker: Worker): void {
+export function warnOfSlowHandlers(worker: WorkerBase, running: Iterable<Lease>): void {
   const now = performance.now();
   const { timeoutMs, leaseSeconds } = worker.options;
-  for (const lease of worker.scheduler.running.values()) {
+  for (const lease of running) {
     if (!lease.calling) continue;
     if (lease.watch?.index !== lease.completed) {
       lease.watch = { index: lease.completed, since: now, limitMs: timeoutMs < Infinity ? timeoutMs : leaseSeconds * 1000 };
@@ -27,8 +27,8 @@ export function warnOfSlowHandlers(worker: Worker): void {
  * Returns the number of messages that wait behind a call that has outlasted HOLD_MS. Under a rate limit they will not
  * start, so a renewal offers their tokens to other partitions.
  */
-export function overdue(worker: Worker, lease: Lease): number {
+export function overdue(worker: WorkerBase, lease: Lease): number {
   const { governed, offered, watch, completed, messages } = lease;
   if (!governed || offered || watch?.index !== completed || performance.now() - watch.since < HOLD_MS) return 0;
-  return Math.max(messages.length - completed - lease.callSize(worker.calls.batches), 0);
+  return Math.max(messages.length - completed - lease.callSize(worker.batches), 0);
 }

@@ -2,11 +2,11 @@ import { adapt, type Adapter, type TransactionHandle } from './adapters.js';
 import type { Caller } from './caller.js';
 import { encodeValue, toText } from './encoding.js';
 import { throughMiddleware } from './headers.js';
-import type { Item, Message } from './index.js';
 import { members } from './items.js';
 import { pushStatement, toRows, type Pushed, type Statement } from './outbox.js';
 import { noteOwnAck } from './own-ack.js';
 import { deliverAt, type TimerOptions } from './timers.js';
+import type { Item, Message } from './types.js';
 
 /** The result of DatabaseTransaction.schedule. */
 export interface Scheduled {

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { toMessage, type Delivered } from '../calls.js';
+import { toMessage } from '../calls.js';
 import { QUEUE_MODE } from '../queue.js';
+import type { Delivered } from '../types.js';
 
 /** Returns a message for calling a handler directly. It has no lease, so it cannot be acknowledged. */
 export function message<T>(value: T, fields: Partial<Omit<Delivered<T>, 'value'>> = {}): Delivered<T> {

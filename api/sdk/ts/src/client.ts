@@ -1,0 +1,130 @@
+import { createClient, createConfig, type Client } from './gen/client/index.js';
+import type { PushResult, TransactionResult } from './gen/types.gen.js';
+import type { TransactionHandle } from './adapters.js';
+import { batchCalls, singleCalls } from './calls.js';
+import type { BatchHandler, ConsumeHandler, WorkerOptions } from './consumer.js';
+import { Caller, type RegentOptions } from './caller.js';
+import type { StartOptions } from './embed.js';
+import { sending } from './headers.js';
+import { KV } from './kv.js';
+import { checkNumbers, fromText } from './numbers.js';
+import { Schedules } from './periodic.js';
+import { encodeItems, pushEncoded } from './push.js';
+import { Queue } from './queue.js';
+import { Worker } from './registry.js';
+import type { SchemaOptions } from './schema.js';
+import { Stream, type StreamOptions } from './stream.js';
+import { Timers } from './timers.js';
+import { commit, type Transaction } from './transaction.js';
+import type { Item } from './types.js';
+import { DatabaseTransaction } from './within.js';
+import { Worker as Loop } from './worker.js';
+
+/** A client with its own server; see Regent.start. */
+export interface EmbeddedRegent extends Regent {
+  /** Stops the server, and resolves when it has ended. */
+  close(): Promise<void>;
+}
+
+/** Calls one Regent server. */
+export class Regent {
+  /** For the generated functions: api.getQueue({ client: regent.client, path: { queue } }). */
+  readonly client: Client;
+  private readonly caller: Caller;
+
+  constructor(url: string, options: RegentOptions = {}) {
+    checkNumbers({ tries: options.tries, timeoutMs: options.timeoutMs }, { unlimited: true });
+    this.client = createClient(
+      createConfig({
+        baseUrl: url,
+        fetch: options.fetch,
+        headers: options.token ? { Authorization: `Bearer ${options.token}` } : undefined,
+      }),
+    );
+    this.caller = new Caller(this.client, fromText(options.tries), fromText(options.timeoutMs), { ...options });
+  }
+
+  /**
+   * Starts a server for a database as a child process, and resolves to its client when it is ready. The server is
+   * restarted if it dies, and runs until close or the end of this process, which it does not delay.
+   */
+  static async start(dsn: string, options: StartOptions = {}): Promise<EmbeddedRegent> {
+    const { ChildTransport } = await import('./embed.js'); // other clients do not need its modules
+    const regent = new this('http://localhost', { ...options, fetch: (...request) => transport.fetch(...request) });
+    const transport = await ChildTransport.start(dsn, options);
+    return Object.assign(regent, { close: () => transport.close() });
+  }
+
+  /**
+   * Stores messages of one queue in order and resolves when they are durable, or
+   * buffered durably by the server while its database is away.
+   */
+  async push<T>(queue: string, ...items: Item<T>[]): Promise<PushResult[]> {
+    const encoded = encodeItems(queue, items);
+    return sending(this.caller, encoded, () => pushEncoded(this.caller, encoded));
+  }
+
+  /**
+   * Calls handle for each message of a queue, in order within each partition, until the signal is
+   * aborted. Returning acknowledges the message. An error is a failed attempt: the message is
+   * redelivered after a back-off, until the queue's retryLimit is reached. Delivery is at least once.
+   *
+   * Each call starts from the AsyncLocalStorage context in which consume was called. consume throws HandlersAbandoned
+   * if it leaves handlers running; see timeoutMs.
+   */
+  async consume<T>(queue: string, options: WorkerOptions & SchemaOptions<T>, handle: ConsumeHandler<T>): Promise<void> {
+    await new Loop(this.caller, queue, { ...options }, singleCalls(handle, options)).run();
+  }
+
+  /**
+   * Is consume with a handler that receives up to batch messages of one partition at once. If it fails, it is called
+   * again for each of the messages alone, so that only the responsible one counts a failure. A batch that is
+   * redelivered is also handled one message at a time. RetryAfter and Postpone apply to the first message.
+   */
+  async consumeBatch<T>(queue: string, options: WorkerOptions & SchemaOptions<T>, handle: BatchHandler<T>): Promise<void> {
+    await new Loop(this.caller, queue, { ...options }, batchCalls(handle, options)).run();
+  }
+
+  /** Returns a worker for several queues. Register handlers and schedules with it, and then call its run. */
+  worker(): Worker {
+    return new Worker(this.caller);
+  }
+
+  /** Returns the administration of one queue and its groups. It makes no request. */
+  queue(name: string): Queue {
+    return new Queue(this.caller, name);
+  }
+
+  /** Returns one namespace of the key-value store, with values of type T. */
+  kv<T = unknown>(namespace: string): KV<T> {
+    return new KV(this.caller, namespace);
+  }
+
+  /** Returns the timers of one queue. */
+  timers<T = unknown>(queue: string): Timers<T> {
+    return new Timers(this.caller, queue);
+  }
+
+  /** Returns the periodic schedules of one queue. */
+  schedules<T = unknown>(queue: string): Schedules<T> {
+    return new Schedules(this.caller, queue);
+  }
+
+  /** Returns a stream query that consumes source from its start. It is registered on its first use. */
+  stream<T = unknown, S = unknown>(name: string, source: string, options: StreamOptions = {}): Stream<T, S> {
+    return new Stream(this.caller, name, source, options);
+  }
+
+  /**
+   * Returns the operations that run in the application's own transaction on Regent's database. They make no HTTP
+   * request. It throws for a pool or a top-level client, and the operations throw if the transaction is not open.
+   */
+  within(handle: TransactionHandle): DatabaseTransaction {
+    return new DatabaseTransaction(this.caller, handle);
+  }
+
+  /** Commits all operations, or throws RolledBack. Results are ordered: pushes and acks, then keys, then timers. */
+  async commit(transaction: Transaction): Promise<TransactionResult[]> {
+    return commit(this.caller, transaction);
+  }
+}
