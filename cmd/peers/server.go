@@ -35,9 +35,9 @@ type server struct {
 	url string
 }
 
-func startServer(tree, dsn string) (*server, error) {
+func startServer(tree, dsn string, settings ...string) (*server, error) {
 	s := &server{cmd: exec.Command(regentBinary(tree), "serve", "--dsn", dsn, "--port", "0")}
-	s.cmd.Stderr, s.cmd.Env = os.Stderr, append(os.Environ(), "LOG_LEVEL=error", "QUEEN_STMT_TIMEOUT_MS=300000")
+	s.cmd.Stderr, s.cmd.Env = os.Stderr, slices.Concat(os.Environ(), []string{"LOG_LEVEL=error", "QUEEN_STMT_TIMEOUT_MS=300000"}, settings)
 	out, err := s.cmd.StdoutPipe()
 	if err != nil {
 		return nil, err

@@ -18,6 +18,7 @@ var topics = []topic{
 	{"sql", true, sqlWorkloads},
 	{"status", true, statusWorkloads("10k", "10,000", 10_000)},
 	{"kv", true, kvWorkloads},
+	{"kafka", true, kafkaWorkloads},
 	{"waiting", false, waitingWorkloads},
 	{"timers", false, timerWorkloads},
 	{"archive", false, archiveWorkloads},
