@@ -25,8 +25,8 @@ sql:
           - {db_type: timestamptz, go_type: {import: time, type: Time}}
           - {db_type: timestamptz, nullable: true, go_type: {import: time, type: Time, pointer: true}}
           - {db_type: pg_catalog.interval, go_type: {import: time, type: Duration}}
-          # An array element that may be NULL: cast it through this domain.
-          - {db_type: queen.opt_text, go_type: {type: string, pointer: true}}
+          # An array element that may be NULL: cast it through varchar[]. Unlike an array of a domain, pgx sends that in binary.
+          - {db_type: pg_catalog.varchar, go_type: {type: string, pointer: true}}
           # One line for each array column of a row-shape view whose elements may be NULL.
           - {column: queen.pop_row.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.pop_row.keys, go_type: {type: string, pointer: true, slice: true}}

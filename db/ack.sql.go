@@ -15,11 +15,11 @@ const ack = `-- name: Ack :many
 SELECT item, success, error, lease_released, dlq, noop, conflated FROM queen.log_ack_v2(
     p_partition_ids => $1::uuid[],
     p_consumer_groups => $2::text[],
-    p_lease_ids => ($3::queen.opt_text[])::text[],
+    p_lease_ids => ($3::varchar[])::text[],
     p_counts => $4::integer[],
     p_transaction_ids => $5::text[],
     p_statuses => $6::text[],
-    p_errors => ($7::queen.opt_text[])::text[],
+    p_errors => ($7::varchar[])::text[],
     p_require_lease => $8::boolean,
     p_tenant_id => $9::uuid,
     p_skip_locked => $10::boolean,

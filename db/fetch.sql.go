@@ -71,7 +71,7 @@ func (q *Queries) Fetch(ctx context.Context, arg FetchParams) ([]FetchRow, error
 const fetchV2 = `-- name: FetchV2 :many
 SELECT entry, high_watermark, log_start, error, created_at, id_base, segment_base, first_offset, payloads, transaction_ids, offsets, keys, headers FROM queen.log_fetch_v2(
     p_queues => $1::text[],
-    p_partitions => ($2::queen.opt_text[])::text[],
+    p_partitions => ($2::varchar[])::text[],
     p_offsets => $3::bigint[],
     p_max_bytes => $4::integer[],
     p_tenant_id => $5::uuid)
@@ -129,8 +129,8 @@ func (q *Queries) FetchV2(ctx context.Context, arg FetchV2Params) ([]FetchRowV2,
 const partitionsChanged = `-- name: PartitionsChanged :many
 SELECT entry, safe_time, safe_time_degraded, safe_time_held_by, name, last_offset, log_start, last_write_at, next, error FROM queen.log_partitions_changed_v1(
     p_queues => $1::text[],
-    p_sinces => ($2::queen.opt_text[])::timestamptz[],
-    p_afters => ($3::queen.opt_text[])::text[],
+    p_sinces => ($2::varchar[])::timestamptz[],
+    p_afters => ($3::varchar[])::text[],
     p_limits => $4::integer[],
     p_tenant_id => $5::uuid)
 `

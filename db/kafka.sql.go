@@ -261,7 +261,7 @@ func (q *Queries) ListTopicSizes(ctx context.Context, topics []string, tenantID 
 
 const listTopics = `-- name: ListTopics :many
 SELECT topic, topic_id, partitions, settings, error, message FROM queen.log_list_topics_v1(
-    p_topics => ($1::queen.opt_text[])::text[],
+    p_topics => ($1::varchar[])::text[],
     p_topic_ids => $2::uuid[],
     p_create => $3::boolean,
     p_tenant_id => $4::uuid)
@@ -318,9 +318,9 @@ SELECT status, partition_id, base_offset, log_start, error, message FROM queen.l
     p_sequences => $7::integer[],
     p_sealed => $8::boolean[],
     p_payloads => $9::text[],
-    p_keys => ($10::queen.opt_text[])::text[],
-    p_headers => ($11::queen.opt_text[])::text[],
-    p_producer_subs => ($12::queen.opt_text[])::text[],
+    p_keys => ($10::varchar[])::text[],
+    p_headers => ($11::varchar[])::text[],
+    p_producer_subs => ($12::varchar[])::text[],
     p_skip_locked => $13::boolean,
     p_transactional_id => $14::text,
     p_tenant_id => $15::uuid)

@@ -343,7 +343,7 @@ const kafkaLeaveGroup = `-- name: KafkaLeaveGroup :many
 SELECT item, error, reason FROM queen.log_kafka_leave_group_v1(
     p_group => $1::text,
     p_member_ids => $2::text[],
-    p_instance_ids => ($3::queen.opt_text[])::text[],
+    p_instance_ids => ($3::varchar[])::text[],
     p_tenant_id => $4::uuid)
 `
 

@@ -47,12 +47,12 @@ SELECT replayed, position, groups, frames FROM queen.log_replay_spool_v1(
     p_partitions => $6::text[],
     p_counts => $7::integer[],
     p_payloads => $8::text[],
-    p_transaction_ids => ($9::queen.opt_text[])::text[],
-    p_keys => ($10::queen.opt_text[])::text[],
+    p_transaction_ids => ($9::varchar[])::text[],
+    p_keys => ($10::varchar[])::text[],
     p_tenant_id => $11::uuid,
     p_sealed => $12::boolean[],
-    p_producer_subs => ($13::queen.opt_text[])::text[],
-    p_headers => ($14::queen.opt_text[])::text[])
+    p_producer_subs => ($13::varchar[])::text[],
+    p_headers => ($14::varchar[])::text[])
 `
 
 type ReplaySpoolParams struct {

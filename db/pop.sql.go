@@ -102,7 +102,7 @@ func (q *Queries) Claim(ctx context.Context, arg ClaimParams) ([]SliceRow, error
 const pending = `-- name: Pending :many
 SELECT p.item::integer AS item FROM queen.log_pending_v1(
     p_queues => $1::text[],
-    p_partitions => ($2::queen.opt_text[])::text[],
+    p_partitions => ($2::varchar[])::text[],
     p_consumer_groups => $3::text[],
     p_tenant_ids => $4::uuid[]) AS p (item)
 `

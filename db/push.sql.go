@@ -207,16 +207,16 @@ SELECT grp, status, partition_id, base_offset, id_base, created_at, frames, firs
     p_partitions => $2::text[],
     p_counts => $3::integer[],
     p_payloads => $4::text[],
-    p_transaction_ids => ($5::queen.opt_text[])::text[],
-    p_keys => ($6::queen.opt_text[])::text[],
+    p_transaction_ids => ($5::varchar[])::text[],
+    p_keys => ($6::varchar[])::text[],
     p_nonces => $7::bigint[],
     p_skip_locked => $8::boolean,
     p_tenant_id => $9::uuid,
-    p_trace_ids => ($10::queen.opt_text[])::text[],
-    p_producer_subs => ($11::queen.opt_text[])::text[],
+    p_trace_ids => ($10::varchar[])::text[],
+    p_producer_subs => ($11::varchar[])::text[],
     p_sealed => $12::boolean[],
     p_call_id => $13::bigint,
-    p_headers => ($14::queen.opt_text[])::text[])
+    p_headers => ($14::varchar[])::text[])
 `
 
 type PushParams struct {
@@ -292,7 +292,7 @@ SELECT item, status, message_id, transaction_id, "offset", partition FROM queen.
     p_payloads => $2::json[],
     p_partitions => $3::text[],
     p_transaction_ids => $4::text[],
-    p_keys => ($5::queen.opt_text[])::text[],
+    p_keys => ($5::varchar[])::text[],
     p_headers => $6::jsonb[]
 )
 `

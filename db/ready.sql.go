@@ -258,8 +258,8 @@ func (q *Queries) ListPendingV2(ctx context.Context, arg ListPendingV2Params) ([
 
 const secondsUntilReady = `-- name: SecondsUntilReady :many
 SELECT s.seconds::double precision AS seconds FROM queen.log_seconds_until_ready_v1(
-    p_queues => ($1::queen.opt_text[])::text[],
-    p_partitions => ($2::queen.opt_text[])::text[],
+    p_queues => ($1::varchar[])::text[],
+    p_partitions => ($2::varchar[])::text[],
     p_namespaces => $3::text[],
     p_tasks => $4::text[],
     p_consumer_groups => $5::text[],

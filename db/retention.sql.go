@@ -371,7 +371,7 @@ func (q *Queries) RetentionStep(ctx context.Context, arg RetentionStepParams) (R
 
 const touchGroups = `-- name: TouchGroups :exec
 SELECT queen.log_touch_groups_v1(
-    p_queues => ($1::queen.opt_text[])::text[],
+    p_queues => ($1::varchar[])::text[],
     p_namespaces => $2::text[],
     p_tasks => $3::text[],
     p_consumer_groups => $4::text[],

@@ -76,10 +76,10 @@ SELECT queen.log_restore_v1(
     p_counts => $6::integer[],
     p_payloads => $7::text[],
     p_transaction_ids => $8::text[],
-    p_keys => ($9::queen.opt_text[])::text[],
-    p_trace_ids => ($10::queen.opt_text[])::text[],
-    p_producer_subs => ($11::queen.opt_text[])::text[],
-    p_headers => ($12::queen.opt_text[])::text[])
+    p_keys => ($9::varchar[])::text[],
+    p_trace_ids => ($10::varchar[])::text[],
+    p_producer_subs => ($11::varchar[])::text[],
+    p_headers => ($12::varchar[])::text[])
 `
 
 type RestoreParams struct {

@@ -239,13 +239,13 @@ SELECT queen.log_stream_cycle_v1(
     p_query_id => $1::uuid,
     p_partition_id => $2::uuid,
     p_state_keys => $3::text[],
-    p_state_values => ($4::queen.opt_text[])::text[]::json[],
+    p_state_values => ($4::varchar[])::text[]::json[],
     p_queues => $5::text[],
     p_partitions => $6::text[],
     p_counts => $7::integer[],
     p_payloads => $8::text[],
-    p_transaction_ids => ($9::queen.opt_text[])::text[],
-    p_keys => ($10::queen.opt_text[])::text[],
+    p_transaction_ids => ($9::varchar[])::text[],
+    p_keys => ($10::varchar[])::text[],
     p_sealed => $11::boolean[],
     p_producer_sub => $12::text,
     p_consumer_group => $13::text,
@@ -256,8 +256,8 @@ SELECT queen.log_stream_cycle_v1(
     p_ack_transaction_id => $18::text,
     p_lock_timeout_ms => $19::integer,
     p_tenant_id => $20::uuid,
-    p_if_updated_at => ($21::queen.opt_text[])::text[]::timestamptz[],
-    p_headers => ($22::queen.opt_text[])::text[])::json AS result
+    p_if_updated_at => ($21::varchar[])::text[]::timestamptz[],
+    p_headers => ($22::varchar[])::text[])::json AS result
 `
 
 type StreamCycleParams struct {

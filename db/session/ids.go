@@ -7,14 +7,21 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 )
 
-// PlainIDs makes a connection encode and decode UUIDs directly as 16 bytes, and encode lists of UUIDs and optional
+// PlainIDs makes a connection encode and decode UUIDs directly as 16 bytes, and convert lists of UUIDs and
 // strings without reflection. By default pgx converts each UUID to text, which dominates the cost of a call with many
 // small messages.
 func PlainIDs(types *pgtype.Map) {
 	plain := &pgtype.Type{Name: "uuid", OID: pgtype.UUIDOID, Codec: plainIDs{}}
 	types.RegisterType(plain)
 	types.RegisterType(&pgtype.Type{Name: "_uuid", OID: pgtype.UUIDArrayOID, Codec: &pgtype.ArrayCodec{ElementType: plain}})
-	types.TryWrapEncodePlanFuncs = append([]pgtype.TryWrapEncodePlanFunc{wrapList}, types.TryWrapEncodePlanFuncs...)
+	for _, oid := range []uint32{pgtype.TextArrayOID, pgtype.VarcharArrayOID} {
+		if general, _ := types.TypeForOID(oid); general != nil {
+			if codec, ok := general.Codec.(*pgtype.ArrayCodec); ok {
+				types.RegisterType(&pgtype.Type{Name: general.Name, OID: oid, Codec: plainTexts{codec}})
+			}
+		}
+	}
+	types.TryWrapEncodePlanFuncs = append([]pgtype.TryWrapEncodePlanFunc{wrapIDs}, types.TryWrapEncodePlanFuncs...)
 }
 
 // plainIDs is the codec of uuid.
@@ -56,20 +63,15 @@ func (scanID) Scan(src []byte, target any) error {
 	return nil
 }
 
-func wrapList(value any) (plan pgtype.WrappedEncodePlanNextSetter, next any, ok bool) {
-	switch value := value.(type) {
-	case []uuid.UUID:
-		return &encodeList[uuid.UUID]{}, pgtype.FlatArray[uuid.UUID](value), true
-	case []*string:
-		return &encodeList[*string]{}, pgtype.FlatArray[*string](value), true
-	}
-	return nil, nil, false
+func wrapIDs(value any) (plan pgtype.WrappedEncodePlanNextSetter, next any, ok bool) {
+	ids, ok := value.([]uuid.UUID)
+	return &encodeIDs{}, pgtype.FlatArray[uuid.UUID](ids), ok
 }
 
-type encodeList[T any] struct{ pgtype.EncodePlan }
+type encodeIDs struct{ pgtype.EncodePlan }
 
-func (p *encodeList[T]) SetNext(next pgtype.EncodePlan) { p.EncodePlan = next }
+func (p *encodeIDs) SetNext(next pgtype.EncodePlan) { p.EncodePlan = next }
 
-func (p *encodeList[T]) Encode(value any, buf []byte) ([]byte, error) {
-	return p.EncodePlan.Encode(pgtype.FlatArray[T](value.([]T)), buf)
+func (p *encodeIDs) Encode(value any, buf []byte) ([]byte, error) {
+	return p.EncodePlan.Encode(pgtype.FlatArray[uuid.UUID](value.([]uuid.UUID)), buf)
 }

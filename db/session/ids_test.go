@@ -23,7 +23,8 @@ func TestPlainIDs(t *testing.T) {
 			{pgtype.UUIDOID, id}, {pgtype.UUIDOID, &id}, {pgtype.UUIDOID, noID}, {pgtype.UUIDArrayOID, []uuid.UUID(nil)},
 			{pgtype.UUIDArrayOID, []uuid.UUID{}}, {pgtype.UUIDArrayOID, []uuid.UUID{id, uuid.Nil}}, {pgtype.UUIDArrayOID, []*uuid.UUID{&id, nil}},
 			{pgtype.TextArrayOID, []*string(nil)}, {pgtype.TextArrayOID, []*string{}}, {pgtype.TextArrayOID, []*string{&text, nil, new(string)}},
-			{pgtype.TextOID, &text}, {pgtype.TextOID, id}, {pgtype.TextArrayOID, []string{text}},
+			{pgtype.TextOID, &text}, {pgtype.TextOID, id}, {pgtype.TextArrayOID, []string{text, ""}},
+			{pgtype.TextArrayOID, []string(nil)}, {pgtype.TextArrayOID, []string{}}, {pgtype.VarcharArrayOID, []*string{nil, &text}},
 		} {
 			want, err := own.Encode(c.oid, format, c.value, nil)
 			require.NoError(t, err)

@@ -27,11 +27,11 @@ SELECT * FROM queen.nack_v1(
 SELECT * FROM queen.log_ack_v2(
     p_partition_ids => @partition_ids::uuid[],
     p_consumer_groups => @consumer_groups::text[],
-    p_lease_ids => (@lease_ids::queen.opt_text[])::text[],
+    p_lease_ids => (@lease_ids::varchar[])::text[],
     p_counts => @counts::integer[],
     p_transaction_ids => @transaction_ids::text[],
     p_statuses => @statuses::text[],
-    p_errors => (@errors::queen.opt_text[])::text[],
+    p_errors => (@errors::varchar[])::text[],
     p_require_lease => @require_lease::boolean,
     p_tenant_id => @tenant_id::uuid,
     p_skip_locked => @skip_locked::boolean,

@@ -11,7 +11,7 @@ SELECT * FROM queen.log_fetch_v1(
 -- FetchV2 is Fetch with the headers of each message. A nil partition means Default, unless the queue is spread.
 SELECT * FROM queen.log_fetch_v2(
     p_queues => @queues::text[],
-    p_partitions => (@partitions::queen.opt_text[])::text[],
+    p_partitions => (@partitions::varchar[])::text[],
     p_offsets => @offsets::bigint[],
     p_max_bytes => @max_bytes::integer[],
     p_tenant_id => @tenant_id::uuid);
@@ -21,7 +21,7 @@ SELECT * FROM queen.log_fetch_v2(
 -- time.
 SELECT * FROM queen.log_partitions_changed_v1(
     p_queues => @queues::text[],
-    p_sinces => (@sinces::queen.opt_text[])::timestamptz[],
-    p_afters => (@afters::queen.opt_text[])::text[],
+    p_sinces => (@sinces::varchar[])::timestamptz[],
+    p_afters => (@afters::varchar[])::text[],
     p_limits => @limits::integer[],
     p_tenant_id => @tenant_id::uuid);

@@ -1,7 +1,7 @@
 -- name: ListTopics :many
 -- ListTopics returns the given Kafka topics in order, or all if Topics is nil. A nil name stands for its id.
 SELECT * FROM queen.log_list_topics_v1(
-    p_topics => (@topics::queen.opt_text[])::text[],
+    p_topics => (@topics::varchar[])::text[],
     p_topic_ids => @topic_ids::uuid[],
     p_create => @create_missing::boolean,
     p_tenant_id => @tenant_id::uuid);
@@ -56,9 +56,9 @@ SELECT * FROM queen.log_produce_v1(
     p_sequences => @sequences::integer[],
     p_sealed => @sealed::boolean[],
     p_payloads => @payloads::text[],
-    p_keys => (@keys::queen.opt_text[])::text[],
-    p_headers => (@headers::queen.opt_text[])::text[],
-    p_producer_subs => (@producer_subs::queen.opt_text[])::text[],
+    p_keys => (@keys::varchar[])::text[],
+    p_headers => (@headers::varchar[])::text[],
+    p_producer_subs => (@producer_subs::varchar[])::text[],
     p_skip_locked => @skip_locked::boolean,
     p_transactional_id => sqlc.narg('transactional_id')::text,
     p_tenant_id => @tenant_id::uuid);

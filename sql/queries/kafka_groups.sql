@@ -51,7 +51,7 @@ SELECT * FROM queen.log_kafka_heartbeat_v1(
 SELECT * FROM queen.log_kafka_leave_group_v1(
     p_group => @consumer_group::text,
     p_member_ids => @member_ids::text[],
-    p_instance_ids => (@instance_ids::queen.opt_text[])::text[],
+    p_instance_ids => (@instance_ids::varchar[])::text[],
     p_tenant_id => @tenant_id::uuid);
 
 -- name: KafkaCommitOffsets :many

@@ -20,12 +20,12 @@ SELECT * FROM queen.log_replay_spool_v1(
     p_partitions => @partitions::text[],
     p_counts => @counts::integer[],
     p_payloads => @payloads::text[],
-    p_transaction_ids => (@transaction_ids::queen.opt_text[])::text[],
-    p_keys => (@keys::queen.opt_text[])::text[],
+    p_transaction_ids => (@transaction_ids::varchar[])::text[],
+    p_keys => (@keys::varchar[])::text[],
     p_tenant_id => @tenant_id::uuid,
     p_sealed => @sealed::boolean[],
-    p_producer_subs => (@producer_subs::queen.opt_text[])::text[],
-    p_headers => (@headers::queen.opt_text[])::text[]);
+    p_producer_subs => (@producer_subs::varchar[])::text[],
+    p_headers => (@headers::varchar[])::text[]);
 
 -- name: ForgetSpool :one
 -- ForgetSpool deletes the replay positions of a spool's files, except the listed ones.

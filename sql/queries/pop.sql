@@ -168,7 +168,7 @@ SELECT * FROM queen.log_pop_lanes_v1(
 -- Pending returns the positions of the (queue, partition, group) entries that may have messages to deliver.
 SELECT p.item::integer AS item FROM queen.log_pending_v1(
     p_queues => @queues::text[],
-    p_partitions => (@partitions::queen.opt_text[])::text[],
+    p_partitions => (@partitions::varchar[])::text[],
     p_consumer_groups => @consumer_groups::text[],
     p_tenant_ids => @tenant_ids::uuid[]) AS p (item);
 

@@ -9,7 +9,7 @@ SELECT * FROM queen.push_many_v2(
     p_payloads => @payloads::json[],
     p_partitions => @partitions::text[],
     p_transaction_ids => @transaction_ids::text[],
-    p_keys => (@keys::queen.opt_text[])::text[],
+    p_keys => (@keys::varchar[])::text[],
     p_headers => @headers::jsonb[]
 );
 
@@ -29,16 +29,16 @@ SELECT * FROM queen.log_push_v1(
     p_partitions => @partitions::text[],
     p_counts => @counts::integer[],
     p_payloads => @payloads::text[],
-    p_transaction_ids => (@transaction_ids::queen.opt_text[])::text[],
-    p_keys => (@keys::queen.opt_text[])::text[],
+    p_transaction_ids => (@transaction_ids::varchar[])::text[],
+    p_keys => (@keys::varchar[])::text[],
     p_nonces => @nonces::bigint[],
     p_skip_locked => @skip_locked::boolean,
     p_tenant_id => @tenant_id::uuid,
-    p_trace_ids => (@trace_ids::queen.opt_text[])::text[],
-    p_producer_subs => (@producer_subs::queen.opt_text[])::text[],
+    p_trace_ids => (@trace_ids::varchar[])::text[],
+    p_producer_subs => (@producer_subs::varchar[])::text[],
     p_sealed => @sealed::boolean[],
     p_call_id => sqlc.narg(call_id)::bigint,
-    p_headers => (@headers::queen.opt_text[])::text[]);
+    p_headers => (@headers::varchar[])::text[]);
 
 -- name: AbandonPush :exec
 -- AbandonPush prevents the push with this CallID from committing, unless it already has.

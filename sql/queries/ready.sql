@@ -46,8 +46,8 @@ SELECT * FROM queen.log_list_pending_v2(
 -- name: SecondsUntilReady :many
 -- SecondsUntilReady returns, for each entry in order, the seconds until it may have messages without a further push.
 SELECT s.seconds::double precision AS seconds FROM queen.log_seconds_until_ready_v1(
-    p_queues => (@queues::queen.opt_text[])::text[],
-    p_partitions => (@partitions::queen.opt_text[])::text[],
+    p_queues => (@queues::varchar[])::text[],
+    p_partitions => (@partitions::varchar[])::text[],
     p_namespaces => @namespaces::text[],
     p_tasks => @tasks::text[],
     p_consumer_groups => @consumer_groups::text[],

@@ -91,7 +91,7 @@ SELECT * FROM queen.log_retention_cutoffs_v1();
 -- TouchGroups marks consumer groups as active on queues, selected by name, or by namespace and task if the name
 -- is null.
 SELECT queen.log_touch_groups_v1(
-    p_queues => (@queues::queen.opt_text[])::text[],
+    p_queues => (@queues::varchar[])::text[],
     p_namespaces => @namespaces::text[],
     p_tasks => @tasks::text[],
     p_consumer_groups => @consumer_groups::text[],

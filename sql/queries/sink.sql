@@ -105,10 +105,10 @@ SELECT queen.log_restore_v1(
     p_counts => @counts::integer[],
     p_payloads => @payloads::text[],
     p_transaction_ids => @transaction_ids::text[],
-    p_keys => (@keys::queen.opt_text[])::text[],
-    p_trace_ids => (@trace_ids::queen.opt_text[])::text[],
-    p_producer_subs => (@producer_subs::queen.opt_text[])::text[],
-    p_headers => (@headers::queen.opt_text[])::text[]);
+    p_keys => (@keys::varchar[])::text[],
+    p_trace_ids => (@trace_ids::varchar[])::text[],
+    p_producer_subs => (@producer_subs::varchar[])::text[],
+    p_headers => (@headers::varchar[])::text[]);
 
 -- name: ListSinks :one
 -- ListSinks returns ListSinkStatus as the document of the API.

@@ -52,13 +52,13 @@ SELECT queen.log_stream_cycle_v1(
     p_query_id => @query_id::uuid,
     p_partition_id => @partition_id::uuid,
     p_state_keys => @state_keys::text[],
-    p_state_values => (@state_values::queen.opt_text[])::text[]::json[],
+    p_state_values => (@state_values::varchar[])::text[]::json[],
     p_queues => @queues::text[],
     p_partitions => @partitions::text[],
     p_counts => @counts::integer[],
     p_payloads => @payloads::text[],
-    p_transaction_ids => (@transaction_ids::queen.opt_text[])::text[],
-    p_keys => (@keys::queen.opt_text[])::text[],
+    p_transaction_ids => (@transaction_ids::varchar[])::text[],
+    p_keys => (@keys::varchar[])::text[],
     p_sealed => @sealed::boolean[],
     p_producer_sub => sqlc.narg('producer_sub')::text,
     p_consumer_group => @consumer_group::text,
@@ -69,8 +69,8 @@ SELECT queen.log_stream_cycle_v1(
     p_ack_transaction_id => @ack_transaction_id::text,
     p_lock_timeout_ms => @lock_timeout_ms::integer,
     p_tenant_id => @tenant_id::uuid,
-    p_if_updated_at => (@if_updated_at::queen.opt_text[])::text[]::timestamptz[],
-    p_headers => (@headers::queen.opt_text[])::text[])::json AS result;
+    p_if_updated_at => (@if_updated_at::varchar[])::text[]::timestamptz[],
+    p_headers => (@headers::varchar[])::text[])::json AS result;
 
 -- name: ExpireStreamStateStep :one
 -- ExpireStreamStateStep deletes one batch of idle stream state.

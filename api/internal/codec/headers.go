@@ -47,6 +47,7 @@ func (w *HeaderWriter) Add(name, value string) string {
 		separator = '{'
 	}
 	w.names = append(w.names, name)
+	w.text = slices.Grow(w.text, len(name)+len(value)+len(`,"":""}`))
 	w.text = AppendText(append(AppendText(append(w.text, separator), name), ':'), value)
 	return ""
 }
