@@ -16,13 +16,12 @@ import (
 	"regent.local/regent/cmd/benchkit"
 )
 
-const (
-	// fetchedRecords is the length of the partition that the consumers of a fetch workload read again and again.
-	fetchedRecords = 200_000
-	// jvmWarmUp is how long Apache Kafka first runs the workload. It has small batches then, because the JVM compiles a
-	// method after a number of calls.
-	jvmWarmUp, jvmWarmUpBatch = 12 * time.Second, 10
-)
+// jvmWarmUp is how long Apache Kafka first runs the workload. It has small batches then, because the JVM compiles a
+// method after a number of calls.
+const jvmWarmUp, jvmWarmUpBatch = 15 * time.Second, 10
+
+// fetchedRecords is the length of the partition that the consumers of a fetch workload read again and again.
+func fetchedRecords(o benchkit.Options) int { return min(1000*o.Batch, 300_000) }
 
 var kafkaKinds = map[string]benchkit.Kind{"push": benchkit.Push, "take": benchkit.Probe, "e2e": benchkit.EndToEnd}
 
@@ -119,7 +118,7 @@ func (t *kafkaTarget) createTopic(ctx context.Context, name string, o benchkit.O
 		return err
 	}
 	batch := payloads(o, o.Batch)
-	for n := 0; n < fetchedRecords && err == nil; n += len(batch) {
+	for n := 0; n < fetchedRecords(o) && err == nil; n += len(batch) {
 		err = w.Push(ctx, batch)
 	}
 	return err
@@ -149,14 +148,14 @@ func (t *kafkaTarget) Consumer(context.Context, int) (benchkit.Consumer, error) 
 type kafkaWorker struct {
 	client    *kgo.Client
 	partition int32
-	repeats   bool // it starts again after fetchedRecords
+	options   benchkit.Options
 }
 
 func (t *kafkaTarget) connect(partition int, options ...kgo.Opt) (*kafkaWorker, error) {
 	client, err := kgo.NewClient(append(options, kgo.SeedBrokers(t.address), kgo.DefaultProduceTopic(t.topic), kgo.ManualFlushing(),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()),
 		kgo.MetadataMinAge(100*time.Millisecond))...)
-	return &kafkaWorker{client, int32(partition), t.options.Op == "take"}, err
+	return &kafkaWorker{client, int32(partition), t.options}, err
 }
 
 func (w *kafkaWorker) Close() error {
@@ -186,9 +185,9 @@ func (w *kafkaWorker) Take(ctx context.Context, _ int, seen func([]string)) (int
 	}
 	var values []string
 	for record := range fetches.RecordsAll() {
-		if !w.repeats {
+		if w.options.Op != "take" {
 			values = append(values, string(record.Value))
-		} else if record.Offset == fetchedRecords-1 {
+		} else if int(record.Offset) == fetchedRecords(w.options)-1 {
 			w.client.SetOffsets(map[string]map[int32]kgo.EpochOffset{record.Topic: {0: {Epoch: -1}}})
 		}
 	}
