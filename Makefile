@@ -90,8 +90,8 @@ test-cluster: build ## Fail over a Patroni cluster under load and account for ev
 	.tools/install-cluster
 	dir=$$(GO='$(GO)' .tools/released) && REGENT_RELEASED_DIR=$$dir $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/cluster
 
-test-kafka: build ## Test four Kafka clients, and compare responses with Apache Kafka's (needs npm and python3)
-	dir=$$(.tools/install-kafka) && REGENT_TEST_KAFKA_DIR=$$dir $(GO) test -vet=off -timeout 30m -count=1 -v ./cmd/internal/interop
+test-kafka: build ## Test Kafka clients and tools, and compare responses with Apache Kafka's (needs npm and python3)
+	dir=$$(.tools/install-kafka) && REGENT_TEST_KAFKA_DIR=$$dir $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/interop
 
 test-dist: ## Check make install, this platform's archive, and the wheels and npm packages (needs npm and python3)
 	GO='$(GO)' .tools/test-dist
@@ -110,7 +110,7 @@ test-browser: build ## Test the web console in Chromium (needs npm; installs Chr
 
 test-long: ## Run all tests at full size, including soaks and latency checks
 	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 2h -count=1 -p 1 ./...
-	REGENT_TEST_LONG=1 $(MAKE) test-cluster test-sink
+	REGENT_TEST_LONG=1 $(MAKE) test-cluster test-kafka test-sink
 
 test-model: ## Run only the model tests at full size
 	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 40m -count=1 -p 1 -run TestModel ./api/internal/waiting ./db ./api/sdk
