@@ -16,9 +16,8 @@ import (
 	"regent.local/regent/cmd/benchkit"
 )
 
-// jvmWarmUp is how long Apache Kafka first runs the workload. It has small batches then, because the JVM compiles a
-// method after a number of calls.
-const jvmWarmUp, jvmWarmUpBatch = 15 * time.Second, 10
+// Apache Kafka first runs the workload in steps, until its JVM spends less than a twentieth of one on compiling.
+const warmUpStep, maxWarmUpSteps = 4 * time.Second, 40
 
 // fetchedRecords is the length of the partition that the consumers of a fetch workload read again and again.
 func fetchedRecords(o benchkit.Options) int { return min(1000*o.Batch, 300_000) }
@@ -30,7 +29,7 @@ var kafkaKinds = map[string]benchkit.Kind{"push": benchkit.Push, "take": benchki
 type kafkaTarget struct {
 	system, tree string
 
-	broker       interface{ Close() }
+	broker       interface{ Close() } // nil if it was running already
 	pid          int
 	address, dsn string
 	topic        string
@@ -42,6 +41,8 @@ func newKafkaCmd() *cobra.Command {
 	m := newMeasurement("kafka", "Measure a Kafka client with Regent or Apache Kafka; with Regent, e2e pushes in SQL", t.start, kafkaKinds)
 	m.addTreeFlag(&t.tree)
 	m.Flags().StringVar(&t.system, "system", current, "regent, kafka, or kafka-flush for flush.messages=1")
+	m.Flags().StringVar(&t.address, "broker", "", "address of a running Apache Kafka, instead of a new one")
+	m.Flags().IntVar(&t.pid, "broker-pid", 0, "its process id")
 	m.complete = func(o *benchkit.Options) error {
 		if t.system != current && t.system != "kafka" && t.system != "kafka-flush" {
 			return errors.New("--system must be regent, kafka or kafka-flush")
@@ -55,24 +56,24 @@ func newKafkaCmd() *cobra.Command {
 }
 
 func (t *kafkaTarget) start(ctx context.Context, dsn string, o benchkit.Options) (_ benchkit.Target, err error) {
-	if t.address, err = freeAddress(); err != nil {
-		return nil, err
-	}
 	if t.dsn = dsn; t.system == current {
 		err = t.startRegent(ctx)
 	} else {
-		err = t.startApache(ctx, o)
+		err = t.warmUpApache(ctx, o)
 	}
 	if err == nil {
-		err = t.createTopic(ctx, queue, o)
+		err = t.createTopic(ctx, o)
 	}
-	if err != nil && t.broker != nil {
+	if err != nil {
 		t.Close()
 	}
 	return t, err
 }
 
-func (t *kafkaTarget) startRegent(ctx context.Context) error {
+func (t *kafkaTarget) startRegent(ctx context.Context) (err error) {
+	if t.address, err = freeAddress(); err != nil {
+		return err
+	}
 	if err := migrate(ctx, t.tree, t.dsn); err != nil {
 		return err
 	}
@@ -84,22 +85,31 @@ func (t *kafkaTarget) startRegent(ctx context.Context) error {
 	return err
 }
 
-func (t *kafkaTarget) startApache(ctx context.Context, o benchkit.Options) error {
-	a, err := startApache(ctx, t.address)
-	if err != nil {
-		return err
+func (t *kafkaTarget) warmUpApache(ctx context.Context, o benchkit.Options) error {
+	if t.address == "" {
+		a, err := startApache(ctx)
+		if err != nil {
+			return err
+		}
+		t.broker, t.address, t.pid = a, a.address, a.cmd.Process.Pid
 	}
-	t.broker, t.pid = a, a.cmd.Process.Pid
-	o.Duration, o.Batch, o.Rate = jvmWarmUp, min(o.Batch, jvmWarmUpBatch), 0
-	if err = t.createTopic(ctx, "warm-up", o); err == nil {
-		_, err = benchkit.RunOn(ctx, o, kafkaKinds[o.Op], t, nil)
+	o.Duration, o.Rate = warmUpStep, 0
+	for range maxWarmUpSteps {
+		if err := t.createTopic(ctx, o); err != nil {
+			return err
+		}
+		before := compileTime(t.pid)
+		if _, err := benchkit.RunOn(ctx, o, kafkaKinds[o.Op], t, nil); err != nil || compileTime(t.pid)-before < warmUpStep/20 {
+			return err
+		}
 	}
-	return err
+	return errors.New("the JVM did not finish compiling")
 }
 
-// createTopic waits for the broker, and makes the topic on which the following workers run with the given options.
-func (t *kafkaTarget) createTopic(ctx context.Context, name string, o benchkit.Options) error {
-	t.topic, t.options = name, o
+// createTopic waits for the broker, and replaces the topic on which the following workers run with the given options.
+func (t *kafkaTarget) createTopic(ctx context.Context, o benchkit.Options) error {
+	t.deleteTopic()
+	t.topic, t.options = fmt.Sprint(queue, "-", time.Now().UnixMilli()), o
 	w, err := t.connect(0, kgo.RetryTimeout(processTimeout), kgo.RequestRetries(1000))
 	if err != nil {
 		return err
@@ -114,7 +124,7 @@ func (t *kafkaTarget) createTopic(ctx context.Context, name string, o benchkit.O
 	if t.system == "kafka-flush" {
 		settings["flush.messages"] = new("1")
 	}
-	if _, err = kadm.NewClient(w.client).CreateTopic(ctx, int32(o.Producers), 1, settings, name); err != nil || o.Op != "take" {
+	if _, err = kadm.NewClient(w.client).CreateTopic(ctx, int32(o.Producers), 1, settings, t.topic); err != nil || o.Op != "take" {
 		return err
 	}
 	batch := payloads(o, o.Batch)
@@ -124,13 +134,30 @@ func (t *kafkaTarget) createTopic(ctx context.Context, name string, o benchkit.O
 	return err
 }
 
-func (t *kafkaTarget) Close()                          { t.broker.Close() }
+// deleteTopic frees the disk space of a run.
+func (t *kafkaTarget) deleteTopic() {
+	if w, err := t.connect(0); err == nil {
+		defer w.Close()
+		if t.topic != "" {
+			_, _ = kadm.NewClient(w.client).DeleteTopic(context.Background(), t.topic)
+		}
+	}
+}
+
+func (t *kafkaTarget) Close() {
+	if t.broker != nil {
+		t.broker.Close()
+	} else {
+		t.deleteTopic()
+	}
+}
+
 func (t *kafkaTarget) Processes() (server, client int) { return t.pid, os.Getpid() }
 
 func (t *kafkaTarget) Producer(ctx context.Context, i int) (benchkit.Producer, error) {
 	if t.options.Op == "e2e" && t.system == current {
 		conn, err := pgx.Connect(ctx, t.dsn)
-		return topicPusher{conn}, err
+		return topicPusher{conn, t.topic}, err
 	}
 	return t.connect(i)
 }
@@ -196,11 +223,14 @@ func (w *kafkaWorker) Take(ctx context.Context, _ int, seen func([]string)) (int
 }
 
 // topicPusher pushes single messages to a topic in SQL.
-type topicPusher struct{ conn *pgx.Conn }
+type topicPusher struct {
+	conn  *pgx.Conn
+	topic string
+}
 
 func (p topicPusher) Close() error { return p.conn.Close(context.Background()) }
 
 func (p topicPusher) Push(ctx context.Context, payloads []string) error {
-	_, err := p.conn.Exec(ctx, `SELECT FROM queen.push_v1($1, $2)`, queue, payloads[0])
+	_, err := p.conn.Exec(ctx, `SELECT FROM queen.push_v1($1, $2)`, p.topic, payloads[0])
 	return err
 }

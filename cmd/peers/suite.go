@@ -31,6 +31,7 @@ type suite struct {
 	list                  bool
 	out, log              io.Writer
 	dsn                   string
+	apache                *apache // shared by all runs, because its JVM needs a minute to warm up
 }
 
 func newSuiteCmd() *cobra.Command {
@@ -80,7 +81,11 @@ func (s *suite) run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, stop()) }()
+	defer func() {
+		if err = errors.Join(err, stop()); s.apache != nil {
+			s.apache.Close()
+		}
+	}()
 	s.dsn = dsn
 	begin := time.Now()
 	var outcomes []outcome
@@ -196,8 +201,16 @@ func (s *suite) commandLine(r run) []string {
 	return line
 }
 
-func (s *suite) runOnce(ctx context.Context, r run) (*benchkit.Result, error) {
+func (s *suite) runOnce(ctx context.Context, r run) (_ *benchkit.Result, err error) {
 	line := append(s.commandLine(r), "--dsn", s.dsn)
+	if line[1] == "kafka" && r.system != current {
+		if s.apache == nil {
+			if s.apache, err = startApache(ctx); err != nil {
+				return nil, err
+			}
+		}
+		line = append(line, "--broker", s.apache.address, "--broker-pid", fmt.Sprint(s.apache.cmd.Process.Pid))
+	}
 	if line[1] == "bench" {
 		line = append(line, "--output", "json")
 	} else {
