@@ -52,12 +52,14 @@ func (w *HeaderWriter) Add(name, value string) string {
 	return ""
 }
 
-// Finish returns the JSON text, or nil if there are no headers.
+// Finish returns the JSON text, or nil if there are no headers. The writer can then be used again.
 func (w *HeaderWriter) Finish() *string {
 	if len(w.names) == 0 {
 		return nil
 	}
-	return new(string(append(w.text, '}')))
+	text := string(append(w.text, '}'))
+	*w = HeaderWriter{text: w.text[:0], names: w.names[:0]}
+	return &text
 }
 
 // EncodeHeaders returns the text that is stored for headers, or nil if there are none. reason tells why they are invalid.

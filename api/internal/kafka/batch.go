@@ -86,14 +86,14 @@ func decodeBatch(raw []byte, charge *admission.Reader) (*recordBatch, error) {
 		producerID: head.ProducerID, epoch: head.ProducerEpoch, sequence: head.FirstSequence, logStart: -1,
 		transactional: head.Attributes&transactional != 0,
 	}
-	in := kbin.Reader{Src: records}
+	in, headers := kbin.Reader{Src: records}, codec.HeaderWriter{}
 	for i := range b.messages {
 		r, ok := readRecord(in.VarintBytes(), int32(i), head.FirstTimestamp)
 		if !ok {
 			return nil, refuse(kerr.InvalidRecord, "record %d of the batch is malformed", i)
 		}
 		m := &b.messages[i]
-		if *m, err = toMessage(r); err != nil {
+		if *m, err = toMessage(r, &headers); err != nil {
 			return nil, refuse(kerr.InvalidRecord, "record %d of the batch: %s", i, err)
 		}
 		b.bytes += len(m.payload) + len(codec.Deref(m.key)) + len(codec.Deref(m.headers)) + ident.ItemOverhead

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -210,6 +211,9 @@ func (l *Listener) produceArguments(partitions []*batch.Batch[*recordBatch]) db.
 			args.Counts, args.Sizes = append(args.Counts, int32(len(b.messages))), append(args.Sizes, b.wireBytes)
 			args.ProducerIds, args.Epochs = append(args.ProducerIds, b.producerID), append(args.Epochs, int32(b.epoch))
 			args.Sequences, args.Sealed = append(args.Sequences, b.sequence), append(args.Sealed, sealed)
+			n := len(b.messages)
+			args.Payloads, args.Keys = slices.Grow(args.Payloads, n), slices.Grow(args.Keys, n)
+			args.Headers, args.ProducerSubs = slices.Grow(args.Headers, n), slices.Grow(args.ProducerSubs, n)
 			for i := range b.messages {
 				m := &b.messages[i]
 				args.Payloads, args.Keys = append(args.Payloads, cipher.Prepare(m.payload, sealed)), append(args.Keys, m.key)

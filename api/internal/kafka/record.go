@@ -45,12 +45,11 @@ type message struct {
 var errHeadersTooLarge = errors.New("its headers, with those that Regent adds, exceed 128 members or 16384 bytes")
 
 // toMessage converts a record so that toRecord returns the same bytes.
-func toMessage(r record) (m message, err error) {
-	var headers codec.HeaderWriter
+func toMessage(r record, headers *codec.HeaderWriter) (m message, err error) {
 	if len(r.headers) > 2*codec.MaxHeaderBytes || len(r.key) > codec.MaxHeaderBytes {
 		return m, errHeadersTooLarge
 	}
-	fits := addHeaders(&headers, r.headers)
+	fits := addHeaders(headers, r.headers)
 	add := func(name, value string) { fits = fits && headers.Add(name, value) == "" }
 	switch {
 	case r.value == nil:
@@ -119,11 +118,7 @@ func eachHeader(list []byte, visit func(name, value []byte)) bool {
 
 // recordReader converts messages. It reuses its buffers, so a record is valid only until the next is read.
 type recordReader struct {
-	text    bytes.Buffer
-	decoder jsontext.Decoder
-	value   []byte
-	list    []byte
-	headers []byte
+	value, list, headers []byte
 }
 
 // toRecord returns the record for a message that was stored at the given time. The message may come from any producer,
@@ -138,11 +133,12 @@ func (rr *recordReader) toRecord(m message, stored time.Time) record {
 		r.key = []byte(*m.key)
 	}
 	ordinary := int32(0)
-	rr.eachMember(m.headers, func(name, value string) {
-		if !restore(&r, name, value) {
+	for name, rest, found := cutString(codec.Deref(m.headers)); found; name, rest, found = cutString(rest) {
+		var value string
+		if value, rest, _ = cutString(rest); !restore(&r, name, value) {
 			ordinary, rr.list = ordinary+1, kbin.AppendVarintString(kbin.AppendVarintString(rr.list, name), value)
 		}
-	})
+	}
 	if r.headers == nil {
 		rr.headers = append(kbin.AppendVarint(rr.headers[:0], ordinary), rr.list...)
 		r.headers = rr.headers
@@ -150,24 +146,22 @@ func (rr *recordReader) toRecord(m message, stored time.Time) record {
 	return r
 }
 
-// eachMember visits the stored headers of a message in order.
-func (rr *recordReader) eachMember(object *string, visit func(name, value string)) {
-	if object == nil {
-		return
-	}
-	rr.text.Reset()
-	rr.text.WriteString(*object)
-	rr.decoder.Reset(&rr.text, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
-	var token jsontext.Token
-	_, err := rr.decoder.ReadToken() // the opening brace
-	for err == nil && rr.decoder.PeekKind() == '"' {
-		if token, err = rr.decoder.ReadToken(); err == nil {
-			name := token.String()
-			if token, err = rr.decoder.ReadToken(); err == nil {
-				visit(name, token.String())
-			}
+// cutString returns the value of the first string in JSON text, and the text after it. The stored headers of a message
+// are an object of strings, so these alternate between name and value.
+func cutString(text string) (value, rest string, found bool) {
+	_, text, _ = strings.Cut(text, `"`)
+	for i, escaped := 0, false; i < len(text); i++ {
+		switch {
+		case text[i] == '\\':
+			i, escaped = i+1, true
+		case text[i] == '"' && escaped:
+			unquoted, _ := jsontext.AppendUnquote(nil, `"`+text[:i+1])
+			return string(unquoted), text[i+1:], true
+		case text[i] == '"':
+			return text[:i], text[i+1:], true
 		}
 	}
+	return "", "", false
 }
 
 // restore applies a header to a record, and reports whether it is a reserved one that is well formed.

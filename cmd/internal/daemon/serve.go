@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"runtime"
 	"strings"
 	"syscall"
 	"time"
@@ -51,9 +52,14 @@ type Addresses struct {
 	Kafka string // host and port; empty if it does not listen for Kafka clients
 }
 
+// heapBallast is the size of an allocation that is never used, but delays garbage collection. The server keeps only
+// a few megabytes alive, so it would otherwise collect after every few batches and spend a third of its time on that.
+const heapBallast = 24 << 20
+
 // ServeAPI starts a server with the settings cfg and the archive of the environment. It listens, calls ready, and
 // serves until ctx ends.
 func ServeAPI(ctx context.Context, cfg api.Config, o regentserver.Options, ready func(Addresses) error) (err error) {
+	defer runtime.KeepAlive(make([]byte, heapBallast))
 	o.Configure = func(c *api.Config) { *c = cfg }
 	if !cfg.ReadOnly {
 		if o.Archive, err = archiveFromEnv(o.Logger); err != nil {

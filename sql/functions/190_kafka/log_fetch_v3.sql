@@ -23,12 +23,18 @@ SET enable_bitmapscan = off
 SET jit = off
 AS $$
 DECLARE
+    c_overhead CONSTANT integer := 12; -- about the bytes that a record has beside its content
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_call_left bigint := p_call_bytes;
     v_whole boolean := p_whole_first;
     r_entry record;
     r_out queen.fetch_row_v3;
-    r_slice queen.fetch_row_v3;
+    r_segment queen.log_segments;
+    r_slice queen.slice_row;
+    v_left bigint;
+    v_passed bigint;
+    v_frames integer;
+    v_bytes bigint;
 BEGIN
     PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics), queen._list_length(p_partitions),
         queen._list_length(p_offsets), queen._list_length(p_max_bytes));
@@ -52,64 +58,45 @@ BEGIN
             RETURN NEXT r_out;
             CONTINUE;
         END IF;
-        FOR r_slice IN
-            SELECT * FROM queen._fetch_slices(r_out, r_entry.partition_id, r_entry.first_offset,
-                least(r_entry.max_bytes, v_call_left), v_whole)
+        v_left := least(r_entry.max_bytes, v_call_left);
+        v_passed := r_entry.first_offset - 1;
+        -- This is no function of its own, because each that returns the messages copies them several times.
+        FOR r_segment IN
+            SELECT s.* FROM queen.log_segments s
+            WHERE s.partition_id = r_entry.partition_id AND s.base_offset >= coalesce((
+                SELECT c.base_offset FROM queen.log_segments c
+                WHERE c.partition_id = r_entry.partition_id
+                  AND c.base_offset BETWEEN r_out.log_start AND r_entry.first_offset
+                ORDER BY c.base_offset DESC LIMIT 1), r_entry.first_offset)
+            ORDER BY s.base_offset
+            LIMIT 2000
         LOOP
-            v_call_left := v_call_left - r_slice.bytes;
-            v_whole := v_whole AND r_slice.bytes = 0;
-            RETURN NEXT r_slice;
+            v_frames := r_segment.frames
+                - queen._frames_up_to(r_segment.base_offset, r_segment.offsets, r_entry.first_offset - 1);
+            IF v_frames > 0 AND r_segment.only_group IS NULL THEN
+                v_bytes := 61 + v_frames * (c_overhead + r_segment.bytes / r_segment.frames);
+                EXIT WHEN v_bytes > v_left AND NOT v_whole;
+                r_slice := queen._slice(r_segment, r_entry.first_offset, v_frames + 1);
+                IF r_slice.payloads IS NOT NULL THEN
+                    RETURN NEXT ROW(r_out.entry, r_out.high_watermark, r_out.log_start, NULL, NULL, r_slice.created_at,
+                        r_slice.first_offset, r_slice.last_offset, v_bytes, r_slice.payloads, r_slice.offsets,
+                        r_slice.keys, r_slice.headers)::queen.fetch_row_v3;
+                    r_out.bytes := v_bytes;
+                    v_left := v_left - v_bytes;
+                    v_call_left := v_call_left - v_bytes;
+                    v_whole := false;
+                END IF;
+            END IF;
+            v_passed := r_segment.end_offset;
         END LOOP;
+        -- Without a message, one row covers the offsets that were passed over. A consumer would otherwise never reach
+        -- the end of a log whose last messages are omitted.
+        IF r_out.bytes = 0 THEN
+            r_out.first_offset := r_entry.first_offset;
+            r_out.last_offset := least(v_passed, r_entry.first_offset + 2147483646); -- a batch has 31 bits for it
+            RETURN NEXT r_out;
+        END IF;
     END LOOP;
 END $$;
 COMMENT ON FUNCTION queen.log_fetch_v3(text[], integer[], bigint[], integer[], integer, boolean, uuid) IS
 'Reads messages from given offsets in partitions of Kafka topics, up to a number of bytes.';
-
--- Returns the rows of one entry, whose bounds are in r_out. If it finds no message, one row covers the offsets that it
--- has passed over. A consumer would otherwise never reach the end of a log whose last messages are omitted.
-CREATE OR REPLACE FUNCTION queen._fetch_slices(
-    r_out queen.fetch_row_v3,
-    p_partition_id uuid,
-    p_from bigint,
-    p_max_bytes bigint,
-    p_whole_first boolean
-) RETURNS SETOF queen.fetch_row_v3
-LANGUAGE plpgsql STABLE AS $$
-DECLARE
-    c_overhead CONSTANT integer := 12; -- about the bytes that a record has beside its content
-    r_segment queen.log_segments;
-    r_slice queen.slice_row;
-    v_passed bigint := p_from - 1;
-    v_frames integer;
-    v_bytes bigint;
-BEGIN
-    FOR r_segment IN
-        SELECT s.* FROM queen.log_segments s
-        WHERE s.partition_id = p_partition_id AND s.base_offset >= coalesce((
-            SELECT c.base_offset FROM queen.log_segments c
-            WHERE c.partition_id = p_partition_id AND c.base_offset BETWEEN r_out.log_start AND p_from
-            ORDER BY c.base_offset DESC LIMIT 1), p_from)
-        ORDER BY s.base_offset
-        LIMIT 2000
-    LOOP
-        v_frames := r_segment.frames - queen._frames_up_to(r_segment.base_offset, r_segment.offsets, p_from - 1);
-        IF v_frames > 0 AND r_segment.only_group IS NULL THEN
-            v_bytes := 61 + v_frames * (c_overhead + r_segment.bytes / r_segment.frames);
-            EXIT WHEN v_bytes > p_max_bytes AND NOT (p_whole_first AND r_out.bytes = 0);
-            r_slice := queen._slice(r_segment, p_from, v_frames + 1);
-            IF r_slice.payloads IS NOT NULL THEN
-                r_out := ROW(r_out.entry, r_out.high_watermark, r_out.log_start, NULL, NULL, r_slice.created_at,
-                    r_slice.first_offset, r_slice.last_offset, v_bytes, r_slice.payloads, r_slice.offsets, r_slice.keys,
-                    r_slice.headers);
-                p_max_bytes := p_max_bytes - v_bytes;
-                RETURN NEXT r_out;
-            END IF;
-        END IF;
-        v_passed := r_segment.end_offset;
-    END LOOP;
-    IF r_out.bytes = 0 THEN
-        r_out.first_offset := p_from;
-        r_out.last_offset := least(v_passed, p_from + 2147483646); -- a batch has 31 bits for its range
-        RETURN NEXT r_out;
-    END IF;
-END $$;
