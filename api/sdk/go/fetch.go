@@ -14,7 +14,7 @@ const (
 	maxLeasesPerPop = 1000
 	// maxUnacknowledged is the number of finished leases without an answered ack at which fetching
 	// pauses. It limits the work that is repeated if acks stall and the process then dies.
-	maxUnacknowledged = 500
+	maxUnacknowledged = 1000
 	// popLinger is how long a pop may continue after a stop. If it were interrupted while its response
 	// is under way, its leases could not be released.
 	popLinger = 250 * time.Millisecond

@@ -6,7 +6,7 @@ const (
 	// aheadTime is how much work a worker leases beyond its free slots.
 	aheadTime = 100 * time.Millisecond
 	// maxAhead limits the number of those leases.
-	maxAhead = 400
+	maxAhead = 800
 )
 
 // pace estimates how many waiting leases a worker can start within aheadTime.

@@ -18,7 +18,7 @@ from ._worker_base import WorkerBase
 MAX_LEASES_PER_POP = 1000  # the server's limit
 # Fetching pauses at this number of finished leases without an answered ack. It limits the work that is repeated if
 # acks stall and the process then dies.
-_MAX_UNACKNOWLEDGED = 500
+_MAX_UNACKNOWLEDGED = 1000
 
 
 class Fetcher:

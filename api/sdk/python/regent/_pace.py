@@ -1,7 +1,7 @@
 """Decides how many leases a worker takes beyond its free slots."""
 
 _AHEAD_TIME = 0.1  # how many seconds of work that is
-_MAX_AHEAD = 400
+_MAX_AHEAD = 800
 
 
 class Pace:

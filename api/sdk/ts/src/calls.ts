@@ -32,7 +32,7 @@ export function singleCalls<T>(handler: ConsumeHandler<T>, options?: SchemaOptio
     batches: false,
     handle: (worker, span) =>
       worker.plain
-        ? handle(toMessage(span.lease.messages[span.start], span.attempt, worker.canceled.signal))
+        ? handle(toMessage(span.lease.messages[span.start], span.attempt, worker.canceled))
         : surround(worker, span, ([message]) => handle(message)),
   };
 }
@@ -48,7 +48,7 @@ export function surround(worker: CallingWorker, span: Span, handle: (messages: D
   const { queue, options, caller } = worker;
   const { lease, start, end, attempt } = span;
   const controller = (lease.controller = new AbortController());
-  const messages = lease.messages.slice(start, end).map((m) => toMessage(m, attempt, controller.signal));
+  const messages = lease.messages.slice(start, end).map((m) => toMessage(m, attempt, controller));
   const { timeoutMs, group } = options;
   const timed = timeoutMs < Infinity;
   const last = timed ? () => withTimeout(timeoutMs, controller, () => handle(messages)) : async () => handle(messages);
@@ -57,8 +57,25 @@ export function surround(worker: CallingWorker, span: Span, handle: (messages: D
   return timed ? worker.abandoner.supervise(span, call, controller) : call;
 }
 
-export function toMessage({ data, ...fields }: PoppedMessage, attempt: number, signal: AbortSignal): Delivered<unknown> {
+type SignalSource = Pick<AbortController, 'signal'>;
+const SOURCE = Symbol('signal source');
+
+/**
+ * A controller creates its signal on first use, which costs more than the rest of a call. A message therefore reads it
+ * only when the handler does. The property is not enumerable, which keeps the message serializable.
+ */
+const LAZY_SIGNAL: PropertyDescriptor & ThisType<{ [SOURCE]: SignalSource }> = {
+  configurable: true,
+  get() {
+    return this[SOURCE].signal;
+  },
+  set(signal: AbortSignal) {
+    this[SOURCE] = { signal };
+  },
+};
+
+export function toMessage({ data, ...fields }: PoppedMessage, attempt: number, source: SignalSource): Delivered<unknown> {
   const message = Object.assign(fields, { value: data, attempt });
-  // The signal is not enumerable, which keeps the message serializable.
-  return Object.defineProperty(message, 'signal', { value: signal, writable: true, configurable: true }) as Delivered<unknown>;
+  Object.defineProperty(message, SOURCE, { value: source, writable: true });
+  return Object.defineProperty(message, 'signal', LAZY_SIGNAL) as Delivered<unknown>;
 }

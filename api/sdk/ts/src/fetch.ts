@@ -15,7 +15,7 @@ export const MAX_LEASES_PER_POP = 1000;
  * The number of finished leases without an answered ack at which fetching pauses. It limits the work that is repeated
  * if acks stall and the process then dies.
  */
-const MAX_UNACKNOWLEDGED = 500;
+const MAX_UNACKNOWLEDGED = 1000;
 /**
  * How long a pop may continue after a stop. If it were interrupted while its response is under way, its leases could
  * not be released.

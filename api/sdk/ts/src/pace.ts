@@ -1,7 +1,7 @@
 /** How much work a worker leases beyond its free slots. */
 const AHEAD_MS = 100;
 /** Limits the number of those leases. */
-const MAX_AHEAD = 400;
+const MAX_AHEAD = 800;
 
 /** Estimates how many waiting leases a worker can start within AHEAD_MS. */
 export class Pace {

@@ -11,5 +11,5 @@ export function message<T>(value: T, fields: Partial<Omit<Delivered<T>, 'value'>
     consumerGroup: QUEUE_MODE, leaseId: randomUUID(), deliveryAttempt: attempt,
     createdAt: new Date().toISOString().replace('Z', '000Z'), producerSub: null, traceId: null,
   };
-  return toMessage({ ...defaults, ...others, data: value }, attempt, signal) as Delivered<T>;
+  return toMessage({ ...defaults, ...others, data: value }, attempt, { signal }) as Delivered<T>;
 }
