@@ -87,6 +87,36 @@ func TestCostDependsOnlyOnTraffic(t *testing.T) {
 	}
 }
 
+// Pushes from SQL send no notification. They are polled for more often only while they keep arriving for a waiting pop.
+func TestSteadyPushesFromElsewhereArriveSooner(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 0)
+		defer s.stop()
+		s.waitLater(wholeQueue("idle", "g"))
+		var delay time.Duration
+		for i := range 101 {
+			received := s.waitLater(wholeQueue("a", "g"))
+			time.Sleep(3 * time.Millisecond)
+			s.db.locked(func() { s.db.push(s.db.addPartition("a")) })
+			pushed := time.Now()
+			if require.Len(t, <-received, 1); i > 0 {
+				delay += time.Since(pushed)
+			}
+		}
+		require.LessOrEqual(t, delay/100, minInterval)
+
+		time.Sleep(time.Second)
+		calls, _ := s.cost(func() {
+			for range 200 {
+				s.db.locked(func() { s.db.push(s.db.addPartition("unread")) })
+				time.Sleep(5 * time.Millisecond)
+			}
+		})
+		require.InDelta(t, time.Second/PollInterval, calls["feed"], 2)
+	})
+}
+
 func TestRepairsShareCalls(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

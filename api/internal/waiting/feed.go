@@ -11,12 +11,13 @@ import (
 )
 
 const (
-	// PollInterval is how often the feed is read while a pop waits.
+	// PollInterval is the longest time between reads of the feed while a pop waits.
 	PollInterval = 20 * time.Millisecond
 	// slowInterval is how often it is read otherwise, and after a failure.
 	slowInterval = 250 * time.Millisecond
-	// pokeInterval is the least time between the reads that Poke asks for.
-	pokeInterval = 4 * time.Millisecond
+	// minInterval is the least time between reads. It applies after a Poke, and after a read that found a push from
+	// elsewhere, because more are then likely. With each read that finds none, it doubles up to PollInterval.
+	minInterval = 4 * time.Millisecond
 	// maxChanges limits the segments of one read. If there are more, all groups start again.
 	maxChanges = 100_000
 )
@@ -32,6 +33,7 @@ type feed struct {
 	started, finished int           // count the reads
 	startedAt         time.Time     // start of the last read
 	readAt            time.Time     // start of the last read that succeeded
+	foundAt           time.Time     // start of the last read that found a push from elsewhere to a queue in use
 	err               error         // result of the last read
 
 	// own has this server's pushes since the last read, and since the one before. They have been applied already, and
@@ -87,8 +89,8 @@ func (t *Tracker) follow() {
 	for calledAt := time.Now(); len(t.groups)+len(t.readers) > 0 && t.ctx.Err() == nil; {
 		interval := slowInterval
 		if t.waiters > 0 && f.err == nil {
-			if interval = PollInterval; f.poked {
-				interval = pokeInterval
+			if interval = minInterval + min(f.startedAt.Sub(f.foundAt), PollInterval-minInterval); f.poked {
+				interval = minInterval
 			}
 		}
 		if wait := interval - time.Since(f.startedAt); wait > 0 {
@@ -155,6 +157,9 @@ func (t *Tracker) apply(c *db.ChangesRowV2) {
 		case "write":
 			if !t.feed.isOwn(ownPartition{id, name}, end) {
 				t.written(named[:], id, end)
+				if len(t.byQueue[queue])+len(t.readers[queue]) > 0 {
+					t.feed.foundAt = t.feed.startedAt
+				}
 			}
 			t.written(labelled[:], id, end)
 			t.wakeReaders(named[1], end)

@@ -117,7 +117,7 @@ func (m *model) push(p *fakePartition, _ string) {
 		within = afterLocalChange
 		m.report(func() { m.Written(queueKey(p.queue), p.name, p.id, end) })
 	case "in a transaction":
-		within = pokeInterval
+		within = minInterval
 		m.report(m.Poke)
 	}
 	for _, group := range m.groups {
@@ -315,7 +315,7 @@ func (m *model) deadline(pop testPop, p *fakePartition) time.Time {
 		}
 	}
 	if pop.Queue == ident.DiscoveryQueue { // even the server's own pushes reach it through the feed
-		deadline = deadline.Add(pokeInterval)
+		deadline = deadline.Add(minInterval)
 	}
 	return deadline
 }
