@@ -1171,7 +1171,7 @@ components:
           format: uuid
           type: string
         producerSub:
-          description: Always null here; a replay keeps it.
+          description: Always null here; a redrive keeps it.
           type:
             - string
             - "null"
@@ -5989,7 +5989,7 @@ components:
           format: int64
           type: integer
         gone:
-          description: Replayed or deleted concurrently.
+          description: Redriven or deleted concurrently.
           examples:
             - 0
           format: int64
@@ -13271,7 +13271,7 @@ paths:
         - dead letters
       x-access-level: admin
     get:
-      description: Returns messages that a group could not process, with the error and the original payload. They are kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
+      description: Returns messages that a group could not process, with the error and the original payload. They are kept until they are redriven or deleted, or the queue's deadLetterRetentionSeconds pass.
       operationId: list-dead-letters
       parameters:
         - description: Only those of this queue.
@@ -13523,7 +13523,7 @@ paths:
       x-access-level: admin
   /api/v1/dlq/redrive:
     post:
-      description: Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+      description: Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
       operationId: redrive-dead-letters
       requestBody:
         content:
@@ -16145,7 +16145,7 @@ paths:
       x-access-level: read-only
   /api/v1/messages/{partitionId}/{transactionId}/retry:
     post:
-      description: Equivalent to replaying that dead letter.
+      description: Equivalent to redriving that dead letter.
       operationId: retry-message
       parameters:
         - description: The value from the popped message.
@@ -24759,7 +24759,7 @@ tags:
     name: kv
   - description: Read messages and their traces without consuming them.
     name: browse
-  - description: List, replay and delete dead letters.
+  - description: List, redrive and delete dead letters.
     name: dead letters
   - description: Inspect, move and delete consumer groups.
     name: groups

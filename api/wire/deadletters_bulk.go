@@ -52,7 +52,7 @@ type RedriveResponse struct {
 	Duplicate int              `json:"duplicate" doc:"Kept, because the partition already has the transactionId." example:"0"`
 	Failed    int              `json:"failed" doc:"Kept, because the payload cannot be pushed." example:"0"`
 	Busy      int              `json:"busy" doc:"Kept, because another session held a lock. Another redrive can move them." example:"0"`
-	Gone      int              `json:"gone" doc:"Replayed or deleted concurrently." example:"0"`
+	Gone      int              `json:"gone" doc:"Redriven or deleted concurrently." example:"0"`
 	Kept      []KeptDeadLetter `json:"kept"`
 	Next      string           `json:"next,omitempty" doc:"Pass as after to continue. Absent when the redrive is complete."`
 }

@@ -42,7 +42,7 @@ func (h *deadLetterHandler) register(api *router) {
 		OperationID: "list-dead-letters", Method: http.MethodGet, Path: "/api/v1/dlq", Tags: []string{"dead letters"},
 		Summary: "List dead letters, newest first",
 		Description: "Returns messages that a group could not process, with the error and the original payload. They are kept until " +
-			"they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.",
+			"they are redriven or deleted, or the queue's deadLetterRetentionSeconds pass.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.DeadLetterList](api, "A page of dead letters.", deadLettersExample())},
 	}, h.listDeadLetters)
 	route(api, auth.Admin, huma.Operation{

@@ -27,7 +27,7 @@ func (h *letterBulkHandler) register(api *router) {
 	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "redrive-dead-letters", Method: http.MethodPost, Path: "/api/v1/dlq/redrive", Tags: []string{"dead letters"},
 		Summary: "Move matching dead letters back to their queues",
-		Description: "Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that " +
+		Description: "Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that " +
 			"failed. A dead letter moves only once, so it is safe to repeat a step." + steps,
 		RequestBody: requiredBody("The filter and position.", example), SkipValidateBody: true,
 	}, h.redrive)

@@ -144,7 +144,7 @@ func newAPI(cfg Config, mux humago.Mux) huma.API {
 		{Name: "streams", Description: "Keep state that commits together with acks and pushes."},
 		{Name: "kv", Description: "Read and write the key-value store."},
 		{Name: "browse", Description: "Read messages and their traces without consuming them."},
-		{Name: "dead letters", Description: "List, replay and delete dead letters."},
+		{Name: "dead letters", Description: "List, redrive and delete dead letters."},
 		{Name: "groups", Description: "Inspect, move and delete consumer groups."},
 		{Name: "numbers", Description: "Message counts, backlog and throughput."},
 		{Name: "operations", Description: "Health of this process and of its database."},

@@ -53,7 +53,7 @@ func (h *messageHandler) register(api *router) {
 	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "retry-message", Method: http.MethodPost, Path: "/api/v1/messages/{partitionId}/{transactionId}/retry", Tags: []string{"dead letters"},
 		Summary:     "Move the newest dead letter of a message back to its queue",
-		Description: "Equivalent to replaying that dead letter.",
+		Description: "Equivalent to redriving that dead letter.",
 		Responses:   replayResponses[wire.MissingMessage](api),
 	}, h.retryMessage)
 	documentReplayFailures(api, api.OpenAPI().Paths["/api/v1/messages/{partitionId}/{transactionId}/retry"].Post)

@@ -15,7 +15,7 @@ import (
 )
 
 func newDLQCmd() *cobra.Command {
-	return parentCmd("dlq", "List, replay and delete dead letters",
+	return parentCmd("dlq", "List, redrive and delete dead letters",
 		newDLQListCmd(), newDLQSummaryCmd(), newDLQReplayCmd(), newDLQRedriveCmd(), newDLQDeleteCmd())
 }
 
@@ -88,7 +88,8 @@ func newDLQReplayCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "replay ID",
 		Short: "Move one dead letter back to its queue",
-		Long: `Replay atomically appends the message to its partition, with transactionId
+		Long: `Replay is a redrive of a single dead letter.
+It atomically appends the message to its partition, with transactionId
 dlq:ID, and deletes the dead letter. Every group receives the new message, or
 with --only-group the one that failed. Its header regent-original-transaction-id
 has the earlier id. --to-queue and --to-partition select another destination,

@@ -33,7 +33,7 @@ func newDLQRedriveCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "redrive [QUEUE]",
 		Short: "Move many dead letters back to their queues",
-		Long: `Redrive replays the matching dead letters of a queue, or of all queues with
+		Long: `Redrive moves the matching dead letters of a queue, or of all queues with
 --all, oldest first, each to the end of its original partition. It moves only
 messages that failed before it started. Every group receives them again, unless
 you give --only-group.
@@ -42,7 +42,7 @@ It prints one result per dead letter: moved, gone (already moved or deleted), or
 failed, duplicate or busy, in which case the dead letter is kept. Progress is
 written to standard error. After an interruption, run it again to move the rest.
 
-With --url, up to eight partitions are replayed concurrently, each in order.
+With --url, up to eight partitions are redriven concurrently, each in order.
 With --dsn, the database moves dead letters in batches, which is faster.
 
 Requires --yes. Exits with code 1 if any dead letter was kept and 4 if none

@@ -68,7 +68,7 @@ func newMessageRetryCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "retry PARTITION-ID TRANSACTION-ID",
 		Short: "Move the newest dead letter of a message back to its queue",
-		Long: `Retry replays the newest dead letter of a message, like "regent dlq replay".
+		Long: `Retry redrives the newest dead letter of a message, like "regent dlq replay".
 Every group receives it, or with --only-group the one that failed.
 ` + messageAddressText,
 		Args: cobra.ExactArgs(2),

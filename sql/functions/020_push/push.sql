@@ -2,6 +2,9 @@
 -- invisible; the insert then collides with it, which is reported as 40001. READ COMMITTED needs no exception block and
 -- so no subtransaction. p_spread is false for groups that _spread has already divided. The other arguments, the locks
 -- and the errors are those of log_push_v1.
+--
+-- The messages travel through the functions of this folder as parallel arrays. A composite of them would be copied on
+-- each call, which makes a push of 100 messages 7% more expensive.
 CREATE OR REPLACE FUNCTION queen._push(
     p_queues text[],
     p_partitions text[],

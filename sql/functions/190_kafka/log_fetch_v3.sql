@@ -1,6 +1,6 @@
 /*
  * Reads partitions of Kafka topics by offset, in the order of the entries. Unlike log_fetch_v2, it limits uncompressed
- * bytes, per entry and per call, and omits the messages that are replayed for one group. With p_whole_first, the first
+ * bytes, per entry and per call, and omits the messages that are redriven for one group. With p_whole_first, the first
  * slice is returned even if it exceeds the limits, so that a consumer always makes progress.
  *
  * Isolation: any; STABLE, so bounds and messages come from one snapshot.

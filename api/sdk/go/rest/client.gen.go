@@ -1397,7 +1397,7 @@ type DeadLetter struct {
 	// PartitionID Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
 	PartitionID openapi_types.UUID `json:"partitionId"`
 
-	// ProducerSub Always null here; a replay keeps it.
+	// ProducerSub Always null here; a redrive keeps it.
 	ProducerSub *string `json:"producerSub"`
 
 	// Queue Example: orders
@@ -4316,7 +4316,7 @@ type RedriveResponse struct {
 	// Example: 0
 	Failed int64 `json:"failed"`
 
-	// Gone Replayed or deleted concurrently.
+	// Gone Redriven or deleted concurrently.
 	//
 	// Example: 0
 	Gone int64            `json:"gone"`
@@ -8031,7 +8031,7 @@ type ClientInterface interface {
 
 	// ListDeadLetters List dead letters, newest first
 	//
-	// Returns messages that a group could not process, with the error and the original payload. They are kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
+	// Returns messages that a group could not process, with the error and the original payload. They are kept until they are redriven or deleted, or the queue's deadLetterRetentionSeconds pass.
 	//
 	// Corresponds with GET /api/v1/dlq (the `ListDeadLetters` operationId).
 	ListDeadLetters(ctx context.Context, params *ListDeadLettersParams, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -8056,7 +8056,7 @@ type ClientInterface interface {
 
 	// RedriveDeadLettersWithBody Move matching dead letters back to their queues
 	//
-	// Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	// Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -8065,7 +8065,7 @@ type ClientInterface interface {
 
 	// RedriveDeadLetters Move matching dead letters back to their queues
 	//
-	// Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	// Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -8277,7 +8277,7 @@ type ClientInterface interface {
 
 	// RetryMessage Move the newest dead letter of a message back to its queue
 	//
-	// Equivalent to replaying that dead letter.
+	// Equivalent to redriving that dead letter.
 	//
 	// Corresponds with POST /api/v1/messages/{partitionId}/{transactionId}/retry (the `RetryMessage` operationId).
 	RetryMessage(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -9563,7 +9563,7 @@ func (c *Client) DeleteDeadLetters(ctx context.Context, params *DeleteDeadLetter
 
 // ListDeadLetters List dead letters, newest first
 //
-// Returns messages that a group could not process, with the error and the original payload. They are kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
+// Returns messages that a group could not process, with the error and the original payload. They are kept until they are redriven or deleted, or the queue's deadLetterRetentionSeconds pass.
 //
 // Corresponds with GET /api/v1/dlq (the `ListDeadLetters` operationId).
 func (c *Client) ListDeadLetters(ctx context.Context, params *ListDeadLettersParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -9618,7 +9618,7 @@ func (c *Client) PurgeDeadLetters(ctx context.Context, body PurgeDeadLettersJSON
 
 // RedriveDeadLettersWithBody Move matching dead letters back to their queues
 //
-// Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+// Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 //
 // Takes any type of body and a specified content type.
 //
@@ -9637,7 +9637,7 @@ func (c *Client) RedriveDeadLettersWithBody(ctx context.Context, contentType str
 
 // RedriveDeadLetters Move matching dead letters back to their queues
 //
-// Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+// Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -10109,7 +10109,7 @@ func (c *Client) GetMessage(ctx context.Context, partitionID string, transaction
 
 // RetryMessage Move the newest dead letter of a message back to its queue
 //
-// Equivalent to replaying that dead letter.
+// Equivalent to redriving that dead letter.
 //
 // Corresponds with POST /api/v1/messages/{partitionId}/{transactionId}/retry (the `RetryMessage` operationId).
 func (c *Client) RetryMessage(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -19216,7 +19216,7 @@ type ClientWithResponsesInterface interface {
 
 	// ListDeadLettersWithResponse List dead letters, newest first
 	//
-	// Returns messages that a group could not process, with the error and the original payload. They are kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
+	// Returns messages that a group could not process, with the error and the original payload. They are kept until they are redriven or deleted, or the queue's deadLetterRetentionSeconds pass.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -19243,7 +19243,7 @@ type ClientWithResponsesInterface interface {
 
 	// RedriveDeadLettersWithBodyWithResponse Move matching dead letters back to their queues
 	//
-	// Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	// Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -19252,7 +19252,7 @@ type ClientWithResponsesInterface interface {
 
 	// RedriveDeadLettersWithResponse Move matching dead letters back to their queues
 	//
-	// Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	// Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -19486,7 +19486,7 @@ type ClientWithResponsesInterface interface {
 
 	// RetryMessageWithResponse Move the newest dead letter of a message back to its queue
 	//
-	// Equivalent to replaying that dead letter.
+	// Equivalent to redriving that dead letter.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -33079,7 +33079,7 @@ func (c *ClientWithResponses) DeleteDeadLettersWithResponse(ctx context.Context,
 
 // ListDeadLettersWithResponse List dead letters, newest first
 //
-// Returns messages that a group could not process, with the error and the original payload. They are kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
+// Returns messages that a group could not process, with the error and the original payload. They are kept until they are redriven or deleted, or the queue's deadLetterRetentionSeconds pass.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -33124,7 +33124,7 @@ func (c *ClientWithResponses) PurgeDeadLettersWithResponse(ctx context.Context, 
 
 // RedriveDeadLettersWithBodyWithResponse Move matching dead letters back to their queues
 //
-// Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+// Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -33139,7 +33139,7 @@ func (c *ClientWithResponses) RedriveDeadLettersWithBodyWithResponse(ctx context
 
 // RedriveDeadLettersWithResponse Move matching dead letters back to their queues
 //
-// Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+// Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -33529,7 +33529,7 @@ func (c *ClientWithResponses) GetMessageWithResponse(ctx context.Context, partit
 
 // RetryMessageWithResponse Move the newest dead letter of a message back to its queue
 //
-// Equivalent to replaying that dead letter.
+// Equivalent to redriving that dead letter.
 //
 // Returns a wrapper object for the known response body format(s).
 //

@@ -339,7 +339,7 @@ export const deleteDeadLetters = <ThrowOnError extends boolean = false>(options?
 /**
  * List dead letters, newest first
  *
- * Returns messages that a group could not process, with the error and the original payload. They are kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
+ * Returns messages that a group could not process, with the error and the original payload. They are kept until they are redriven or deleted, or the queue's deadLetterRetentionSeconds pass.
  */
 export const listDeadLetters = <ThrowOnError extends boolean = false>(options?: Options<ListDeadLettersData, ThrowOnError>): RequestResult<ListDeadLettersResponses, ListDeadLettersErrors, ThrowOnError> => (options?.client ?? client).get<ListDeadLettersResponses, ListDeadLettersErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -365,7 +365,7 @@ export const purgeDeadLetters = <ThrowOnError extends boolean = false>(options: 
 /**
  * Move matching dead letters back to their queues
  *
- * Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+ * Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
  */
 export const redriveDeadLetters = <ThrowOnError extends boolean = false>(options: Options<RedriveDeadLettersData, ThrowOnError>): RequestResult<RedriveDeadLettersResponses, RedriveDeadLettersErrors, ThrowOnError> => (options.client ?? client).post<RedriveDeadLettersResponses, RedriveDeadLettersErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -606,7 +606,7 @@ export const getMessage = <ThrowOnError extends boolean = false>(options: Option
 /**
  * Move the newest dead letter of a message back to its queue
  *
- * Equivalent to replaying that dead letter.
+ * Equivalent to redriving that dead letter.
  */
 export const retryMessage = <ThrowOnError extends boolean = false>(options: Options<RetryMessageData, ThrowOnError>): RequestResult<RetryMessageResponses, RetryMessageErrors, ThrowOnError> => (options.client ?? client).post<RetryMessageResponses, RetryMessageErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

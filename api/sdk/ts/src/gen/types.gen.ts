@@ -664,7 +664,7 @@ export type DeadLetter = {
     partition: string;
     partitionId: string;
     /**
-     * Always null here; a replay keeps it.
+     * Always null here; a redrive keeps it.
      */
     producerSub: string | null;
     queue: string;
@@ -3354,7 +3354,7 @@ export type RedriveResponse = {
      */
     failed: number;
     /**
-     * Replayed or deleted concurrently.
+     * Redriven or deleted concurrently.
      */
     gone: number;
     kept: Array<KeptDeadLetter>;

@@ -25,7 +25,7 @@ class DeadLetter:
         id (UUID): Id of the dead letter, not of the message.
         partition (str):
         partition_id (UUID):
-        producer_sub (None | str): Always null here; a replay keeps it.
+        producer_sub (None | str): Always null here; a redrive keeps it.
         queue (str):
         retry_count (int): Failed attempts before the message became a dead letter.
         transaction_id (str):

@@ -22,7 +22,7 @@ class RedriveResponse:
         busy (int): Kept, because another session held a lock. Another redrive can move them.
         duplicate (int): Kept, because the partition already has the transactionId.
         failed (int): Kept, because the payload cannot be pushed.
-        gone (int): Replayed or deleted concurrently.
+        gone (int): Redriven or deleted concurrently.
         kept (list[KeptDeadLetter]):
         moved (int): Appended to their partitions and deleted.
         next_ (str | Unset): Pass as after to continue. Absent when the redrive is complete.

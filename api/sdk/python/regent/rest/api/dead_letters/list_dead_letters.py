@@ -104,7 +104,7 @@ def sync_detailed(
     """List dead letters, newest first
 
      Returns messages that a group could not process, with the error and the original payload. They are
-    kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
+    kept until they are redriven or deleted, or the queue's deadLetterRetentionSeconds pass.
 
     Args:
         queue (str | Unset): Only those of this queue.
@@ -145,7 +145,7 @@ def sync(
     """List dead letters, newest first
 
      Returns messages that a group could not process, with the error and the original payload. They are
-    kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
+    kept until they are redriven or deleted, or the queue's deadLetterRetentionSeconds pass.
 
     Args:
         queue (str | Unset): Only those of this queue.
@@ -181,7 +181,7 @@ async def asyncio_detailed(
     """List dead letters, newest first
 
      Returns messages that a group could not process, with the error and the original payload. They are
-    kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
+    kept until they are redriven or deleted, or the queue's deadLetterRetentionSeconds pass.
 
     Args:
         queue (str | Unset): Only those of this queue.
@@ -220,7 +220,7 @@ async def asyncio(
     """List dead letters, newest first
 
      Returns messages that a group could not process, with the error and the original payload. They are
-    kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
+    kept until they are redriven or deleted, or the queue's deadLetterRetentionSeconds pass.
 
     Args:
         queue (str | Unset): Only those of this queue.

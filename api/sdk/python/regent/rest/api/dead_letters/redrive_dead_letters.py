@@ -102,7 +102,7 @@ def sync_detailed(
 ) -> Response[Error | RedriveResponse]:
     """Move matching dead letters back to their queues
 
-     Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one
+     Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one
     that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
     after set to next until next is absent. Failures after the first step are left alone.
 
@@ -135,7 +135,7 @@ def sync(
 ) -> Error | RedriveResponse | None:
     """Move matching dead letters back to their queues
 
-     Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one
+     Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one
     that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
     after set to next until next is absent. Failures after the first step are left alone.
 
@@ -163,7 +163,7 @@ async def asyncio_detailed(
 ) -> Response[Error | RedriveResponse]:
     """Move matching dead letters back to their queues
 
-     Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one
+     Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one
     that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
     after set to next until next is absent. Failures after the first step are left alone.
 
@@ -194,7 +194,7 @@ async def asyncio(
 ) -> Error | RedriveResponse | None:
     """Move matching dead letters back to their queues
 
-     Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one
+     Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one
     that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
     after set to next until next is absent. Failures after the first step are left alone.
 

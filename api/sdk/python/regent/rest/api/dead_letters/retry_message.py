@@ -148,7 +148,7 @@ def sync_detailed(
 ) -> Response[Error | Error | ReplayFailure | MissingMessage | ReplayResponse]:
     """Move the newest dead letter of a message back to its queue
 
-     Equivalent to replaying that dead letter.
+     Equivalent to redriving that dead letter.
 
     Args:
         partition_id (str): The value from the popped message.
@@ -186,7 +186,7 @@ def sync(
 ) -> Error | Error | ReplayFailure | MissingMessage | ReplayResponse | None:
     """Move the newest dead letter of a message back to its queue
 
-     Equivalent to replaying that dead letter.
+     Equivalent to redriving that dead letter.
 
     Args:
         partition_id (str): The value from the popped message.
@@ -219,7 +219,7 @@ async def asyncio_detailed(
 ) -> Response[Error | Error | ReplayFailure | MissingMessage | ReplayResponse]:
     """Move the newest dead letter of a message back to its queue
 
-     Equivalent to replaying that dead letter.
+     Equivalent to redriving that dead letter.
 
     Args:
         partition_id (str): The value from the popped message.
@@ -255,7 +255,7 @@ async def asyncio(
 ) -> Error | Error | ReplayFailure | MissingMessage | ReplayResponse | None:
     """Move the newest dead letter of a message back to its queue
 
-     Equivalent to replaying that dead letter.
+     Equivalent to redriving that dead letter.
 
     Args:
         partition_id (str): The value from the popped message.
