@@ -101,6 +101,7 @@ const plain = "bench --target plain --op "
 
 // waitingWorkloads last ten seconds, which is the interval at which a server repairs its ready lists.
 var waitingWorkloads = []workload{
+	idlePopsWorkload("waiting-one", "a pop on one empty queue", "--queues 1"),
 	idlePopsWorkload("waiting-queues", "a pop on each of 2,000 empty queues", "--queues 2000"),
 	idlePopsWorkload("waiting-backoff", "a pop, 55,000 partitions in a back-off", "--backing-off 55000"),
 	newWorkload("waiting-busy", "Waiting: 200/s beside 2,000 waiting groups", busyGroup+" --waiting 2000").
