@@ -39,7 +39,7 @@ export GOFLAGS += -trimpath
 export GORACE += atexit_sleep_ms=0
 
 .DEFAULT_GOAL := help
-.PHONY: help run build install dist image test test-all test-race test-plain test-compat test-cluster test-kafka test-dist test-deploy test-packages test-sink test-browser test-long test-model test-matrix test-newest generate sdk verify lint bench extension
+.PHONY: help run build install dist image test test-race test-plain test-compat test-cluster test-kafka test-dist test-deploy test-packages test-sink test-browser test-long test-model test-matrix test-newest generate sdk verify lint bench extension
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -64,20 +64,21 @@ image: ## Write a container image to bin/image.tar, without Docker; ARCH=arm64 c
 # Test databases are kept in memory if there is enough of it and TMPDIR is not set.
 test test-race test-plain test-compat test-cluster test-kafka test-deploy test-browser test-long test-model test-matrix test-newest: export TMPDIR := $(shell .tools/scratch)
 
-test: ## Run the quick tests; they start their own PostgreSQL
-	$(TEST) -short -timeout 40m ./db ./api/sdk ./cmd/regent ./...
+test: ## Run the quick tests, which start their own PostgreSQL; ALL=1 adds the slow ones and the race detector (needs npm and python3)
+ifeq ($(ALL),1)
+	$(MAKE) --keep-going test-race test-plain
+else
+	$(TEST) -short -timeout 40m ./db ./cmd/regent ./...
 	for m in $(SDK_MODULES); do (cd $$m && $(TEST) -short .) || exit 1; done
+endif
 
-# Each test runs in exactly one of the two parts.
-test-all: test-race test-plain ## Run the quick and the slow tests, with the race detector where it is useful (needs npm and python3)
-
-test-race: ## Run the part of "make test-all" that uses the race detector
+test-race: ## Run the part of "make test ALL=1" that uses the race detector
 	@$(if $(RACE),,.tools/missing 'the race detector, which is turned off or has no C compiler')
 	$(TEST) $(RACE) -timeout 40m -skip '$(PLAIN_API_TESTS)' regent.local/regent/api
 	$(TEST) $(RACE) -timeout 40m $(filter-out regent.local/regent/api,$(RACE_PACKAGES))
 	$(TEST) $(RACE) -run '$(GO_SCENARIOS)' ./api/sdk
 
-test-plain: ## Run the rest of "make test-all"
+test-plain: ## Run the rest of "make test ALL=1"
 	$(TEST) -timeout 40m -skip '$(GO_SCENARIOS)' $(PLAIN_PACKAGES)
 	$(TEST) -timeout 40m -run '$(PLAIN_API_TESTS)' ./api
 	for m in cmd/peers $(SDK_MODULES); do (cd $$m && $(TEST) .) || exit 1; done

@@ -18,6 +18,7 @@ import (
 
 // The old primary stays up and writable, and never responds to the push that is in progress.
 func TestServerLeavesAReplacedPrimary(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	ts := rs.onBothHosts(func(c *api.Config) { c.StatementTimeout, c.AcquireTimeout = 0, time.Minute })
@@ -106,6 +107,7 @@ func TestServerRunsWithoutAccessToTheTimeline(t *testing.T) {
 
 // An asynchronous failover gives an offset to another message, which only the timeline reveals.
 func TestAsynchronousFailoverChangesTheReportedTimeline(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	rs.Exec(`ALTER SYSTEM RESET synchronous_standby_names`)

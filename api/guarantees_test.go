@@ -22,6 +22,7 @@ import (
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
+	"regent.local/regent/db/dbtest"
 )
 
 func TestUncommittedPushIsNeverOvertaken(t *testing.T) {
@@ -225,6 +226,7 @@ func TestConcurrentPopsLeaseAMessageOnce(t *testing.T) {
 }
 
 func TestEveryMessageIsDeadLetteredOnceDespiteFaults(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	messages := apitest.Size(120, 500)
@@ -272,6 +274,7 @@ func TestEveryMessageIsDeadLetteredOnceDespiteFaults(t *testing.T) {
 
 // Added columns and recreated functions must not break the statements that a running server has prepared.
 func TestPreparedStatementsSurviveAnUpgrade(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	round := func() {

@@ -17,6 +17,7 @@ import (
 
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/internal/httpapi"
+	"regent.local/regent/db/dbtest"
 )
 
 // A control character in any name is a 400 before any database call.
@@ -136,6 +137,7 @@ func randomRequest(random *rand.Rand) (method, target, body string) {
 
 // Random input gets a documented response on every route. REGENT_FUZZ_SECONDS and long runs extend the test.
 func TestRandomInputReturnsDocumentedStatus(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	length := apitest.Size(3*time.Second, 30*time.Second)

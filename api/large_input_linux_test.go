@@ -10,6 +10,7 @@ import (
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
+	"regent.local/regent/db/dbtest"
 )
 
 func jsonArray(element string, n int) string {
@@ -25,6 +26,7 @@ func jsonMembers(n int) string {
 }
 
 func TestOversizedInputIsRejectedInLittleMemory(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	s, _ := apitest.NewStream(t, func(c *api.Config) { c.MaxItems = 20_000 })
 	const put = `{"op":"put","ns":"n","key":"k","forever":true,`

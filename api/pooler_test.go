@@ -175,6 +175,7 @@ func TestWakeUpsBehindATransactionPooler(t *testing.T) {
 
 // A listening connection that receives no notifications is logged.
 func TestListeningThroughAPoolerIsReported(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	db := dbtest.New(t)
 	dsn := startPooler(t, db)

@@ -22,6 +22,7 @@ import (
 // A commit whose wait for the standby was interrupted is visible on the primary, but a failover
 // would lose it. Neither that request nor its retry may report success.
 func TestNoSuccessBeforeReplication(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	impatient := apitest.NewServerOn(t, rs.DB, func(c *api.Config) { c.AcquireTimeout = time.Second })
@@ -93,6 +94,7 @@ func runInBackground(ts *apitest.Server, sql string) (stop func()) {
 
 // The age of a statement, of a transaction or of the last commit says nothing about the health of a standby.
 func TestLongJobsDoNotAffectReadiness(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	reader := rs.onBothHosts(func(c *api.Config) { c.ReadOnly, c.MaxReplicaLag = true, 6*time.Second })
@@ -165,6 +167,7 @@ const (
 )
 
 func TestReplicationFunctionsAreNotNeededWithoutAStandby(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	ts := revokeReplicationFunctions(apitest.NewServerOn(t, dbtest.New(t)))
 	ts.Push(pushWithID)
@@ -178,6 +181,7 @@ func TestReplicationFunctionsAreNotNeededWithoutAStandby(t *testing.T) {
 }
 
 func TestDoctorReportsThatTheWaitForAStandbyIsDenied(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	ts := revokeReplicationFunctions(rs.Server)

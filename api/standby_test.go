@@ -14,6 +14,7 @@ import (
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/internal/httpapi"
+	"regent.local/regent/db/dbtest"
 )
 
 // onlyReads reports whether a read-only server must serve an operation.
@@ -24,6 +25,7 @@ func onlyReads(op *huma.Operation) bool {
 
 // Every route either responds on a standby as it does on the primary, or is rejected as a write.
 func TestStandbyServesReadsAndRejectsWritesOnEveryRoute(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	there, key := populate(rs.Server, apitest.TenantA), rs.CreateAPIKey("ops", "admin", "")
@@ -64,6 +66,7 @@ func TestStandbyServesReadsAndRejectsWritesOnEveryRoute(t *testing.T) {
 }
 
 func TestStandbyReportsLag(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	reader := rs.onBothHosts(func(c *api.Config) { c.ReadOnly, c.MaxReplicaLag = true, time.Millisecond })
@@ -109,6 +112,7 @@ func TestStandbyReportsLag(t *testing.T) {
 
 // A mistyped name must not look like a delay that will pass.
 func TestStandbyThatIsCurrentReportsAnUnknownQueue(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	reader := rs.onBothHosts(func(c *api.Config) { c.ReadOnly = true })
@@ -136,6 +140,7 @@ func TestStandbyThatIsCurrentReportsAnUnknownQueue(t *testing.T) {
 // A commit that waits for the synchronous standby is already visible on other standbys, but not yet on the primary.
 // A reader that falls back to the primary must not be told that the offset it has reached is out of range.
 func TestPrimaryCanBeBehindAStandby(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	onStandby := rs.onBothHosts(func(c *api.Config) { c.ReadOnly = true })

@@ -60,6 +60,7 @@ func buffers(t *testing.T, conn *pgx.Conn, sql string) int {
 
 // The buffers touched by frequent statements do not grow with the retained history, for any pattern of ids.
 func TestHotStatementsTouchTheSameBuffersInALongHistory(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	for kind, txn := range map[string]string{
 		"rising ids": "lpad(i::text, 40, '0')",

@@ -165,6 +165,7 @@ const smallClockStep = `DO $$
 
 // Each problem is reported once and is resolved by the suggested fix. A healthy database has no findings.
 func TestDoctor(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	ctx := context.Background()
 	db := dbtest.New(t)

@@ -28,6 +28,7 @@ const (
 // Producers commit out of order or roll back, and hold partitions of the target. Two feeders run steps of random size,
 // and some of their transactions are rolled back or lose their backend.
 func TestFeedCopiesOnceAndInOrder(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	forSeeds(t, sized(2, 20), func(t *testing.T, seed uint64) {
 		d := dbtest.New(t)

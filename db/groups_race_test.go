@@ -6,6 +6,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
 )
 
 const (
@@ -247,6 +249,7 @@ func TestDeleteGroupAgainstPop(t *testing.T) {
 // Concurrent seeks, deletes, pops, acks and pushes cause no deadlock or error. A final seek to the start redelivers
 // every message in order.
 func TestGroupsUnderLoad(t *testing.T) {
+	dbtest.Slow(t)
 	r := newRace(t, `SELECT queen.push_many_v1('q', ARRAY(SELECT '1'::json FROM generate_series(1, 40)), ARRAY(SELECT 'p' || i % 8 FROM generate_series(1, 40) i))`)
 	statements := []string{
 		seekBack, seekEnd, deleteGroup, advanceWatermark, popWide, popWide,

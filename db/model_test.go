@@ -24,6 +24,7 @@ var modelTenant = uuid.MustParse("00000000-0000-0000-0000-000000000001")
 // TestModel applies random operations to the database and to an in-memory log. After each operation it compares the
 // two and checks every invariant.
 func TestModel(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	forSeeds(t, sized(2, 80), runModel)
 }

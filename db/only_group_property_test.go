@@ -31,6 +31,7 @@ var redriveGroups = []string{"plain", "limited", "__QUEUE_MODE__"}
 // However groups pop, complete and fail, each receives exactly the messages for all groups and those redriven to it, in
 // order and with their headers.
 func TestRedriveToOneGroupProperty(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	forSeeds(t, sized(2, 20), func(t *testing.T, seed uint64) {
 		r := &redriveRun{t: t, rng: rand.New(rand.NewPCG(seed, 0)), conn: dbtest.New(t).Conn(t), owed: map[[2]string][]owedMessage{}}

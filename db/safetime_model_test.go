@@ -82,6 +82,7 @@ type safeTimeTrial struct {
 // Consumers mirror a queue by passing each safeTime as the next since, while writers push in short, long, rolled-back
 // and prepared transactions. No message may ever appear below a safe time.
 func TestModelSafeTime(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	for name, trial := range map[string]safeTimeTrial{
 		"unmodified":    {steps: sized(1, 12), hold: sized(6*time.Second, 12*time.Second), pause: 100 * time.Millisecond, masked: true, pages: true},

@@ -92,6 +92,7 @@ func TestPeriodicRefreshNoticesChanges(t *testing.T) {
 
 // No periodic task passes a transaction that commits long after it has written.
 func TestPeriodicTasksNoticeALateCommit(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	d := dbtest.New(t)
 	const due = `SELECT (SELECT count(*) FROM queen.log_retention_due_v1(p_resume => true) WHERE phase = 1)

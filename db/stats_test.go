@@ -87,6 +87,7 @@ SELECT concat_ws(' ', 'a row of no queue', s) FROM queen.stats s WHERE s.stat_ty
 
 // After random operations, every stored or reported count equals a frame-by-frame recount.
 func TestStatsEqualARecount(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	seed := testSeed(t)
 	d := dbtest.New(t)

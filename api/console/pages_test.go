@@ -68,6 +68,7 @@ func (r response) links() (urls []string) {
 }
 
 func TestEveryPageForEveryRole(t *testing.T) {
+	dbtest.Slow(t)
 	s := newSite(t)
 	s.populate(markup)
 	before, everything := s.contents(), s.crawl("first"+markup)

@@ -73,6 +73,7 @@ func TestSchedulesAndRetentionRun(t *testing.T) {
 }
 
 func TestServersInOneProcess(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	shared, other := dbtest.NewEmpty(t), dbtest.New(t)
 	servers, failures := make([]*Server, 3), make([]error, 3)

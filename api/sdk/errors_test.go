@@ -179,6 +179,7 @@ type reportedError struct {
 
 // TestErrorsMatchAcrossInterfaces checks every error in SQL, Go, HTTP, the CLI and the clients.
 func TestErrorsMatchAcrossInterfaces(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	database := dbtest.New(t)
 	sessions, servers := errorSessions(t, database), errorServers(t, database)

@@ -150,13 +150,13 @@ var leaseScenarios = []scenario{
 	{name: "finished leases are bounded while acks stall", run: func(f *fixture) {
 		resumePop := f.startAhead(workerConfig{})
 		resumeAcks, before := f.hold(func(r *request) bool { return r.Acknowledgments != nil }), f.pushed
-		f.spread(1000, "ok")
+		f.spread(2000, "ok")
 		resumePop()
 		f.await(before+2, "run ")
 		for runs := 0; runs != len(f.lines("run")); time.Sleep(time.Second) {
 			runs = len(f.lines("run"))
 		}
-		require.Less(f, f.leases(), 1000)
+		require.Less(f, f.leases(), 2000)
 		resumeAcks()
 		f.awaitDone(f.pushed)
 	}},

@@ -251,11 +251,8 @@ func (f *fixture) requireDelays(want ...int) {
 }
 
 func TestScenarios(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
-	languages := languages
-	if testing.Short() {
-		languages = languages[:1] // Go
-	}
 	for _, scenario := range slices.Concat(scenarios, leaseScenarios, deliveryScenarios, inputScenarios, handlerScenarios, transactionScenarios,
 		controlScenarios, blameScenarios, supervisorScenarios, bytesScenarios) {
 		for _, l := range languages {

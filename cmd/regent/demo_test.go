@@ -10,9 +10,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/db/dbtest"
 )
 
 func TestDemoProducesTrafficAndProblems(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	dir, err := clitest.NewDir()
 	require.NoError(t, err)

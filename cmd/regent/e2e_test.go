@@ -25,6 +25,7 @@ import (
 	"regent.local/regent/cmd/internal/daemon"
 	"regent.local/regent/cmd/internal/ingest"
 	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/dbtest"
 )
 
 // decodeLines reads NDJSON.
@@ -262,6 +263,7 @@ func requireOnce(t *testing.T, numbers map[string][]int, lines, partitions int) 
 }
 
 func TestPushResumesAfterKill(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	s := clitest.Shared(t)
 	const lines, partitions = 12000, 7
@@ -418,6 +420,7 @@ func status(url string) int {
 }
 
 func TestDevThatCannotListenStartsNothing(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	_, port, _ := strings.Cut(strings.TrimPrefix(clitest.Shared(t).URL, "http://"), ":")
 	dir := filepath.Join(t.TempDir(), "data")
@@ -440,6 +443,7 @@ func TestDevThatCannotListenStartsNothing(t *testing.T) {
 }
 
 func TestDevInterruptedDuringStartup(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	dir, err := clitest.NewDir()
 	require.NoError(t, err)

@@ -16,6 +16,7 @@ import (
 // When the LISTEN connection silently drops packets, polling still delivers another server's push
 // to a waiting pop, and the listener reconnects. Only long tests check the latency.
 func TestStalledListenerFallsBackToPolling(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	s := newSpooling(t)
 	proxied, err := url.Parse(s.dsn)

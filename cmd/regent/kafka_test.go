@@ -13,9 +13,11 @@ import (
 
 	"regent.local/regent/cmd/internal/clitest"
 	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/dbtest"
 )
 
 func TestOnlyDevGoesOnWithoutItsKafkaPort(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	address := fmt.Sprint("127.0.0.1:", quietPort(t))
 	program := func(args ...string) *exec.Cmd {

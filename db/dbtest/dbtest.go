@@ -40,7 +40,7 @@ type Option func(*harness)
 // WithMigrate replaces the function that fills the template database. The
 // default is migrate.Up of this module.
 func WithMigrate(up func(ctx context.Context, dsn string, log *slog.Logger) error) Option {
-	return func(h *harness) { h.migrate = up }
+	return func(h *harness) { h.migrate, h.seeded = up, false }
 }
 
 // WithSetting adds a setting of the server, as in postgresql.conf. It has no
@@ -68,9 +68,12 @@ func WithLeakOptions(opts ...goleak.Option) Option {
 // PG_BINDIR chooses the server programs. Afterwards Main stops the server and
 // fails the run when a goroutine is left over.
 func Main(m *testing.M, opts ...Option) {
+	shared.seeded = true
 	for _, o := range opts {
 		o(shared)
 	}
+	flag.Parse()
+	shared.seeded = shared.seeded && testing.Short()
 	code := m.Run()
 	if err := shared.close(); err != nil {
 		fmt.Fprintln(os.Stderr, "dbtest:", err)

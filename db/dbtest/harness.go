@@ -41,6 +41,7 @@ type harness struct {
 	migrate  func(ctx context.Context, dsn string, log *slog.Logger) error
 	settings map[string]string
 	leaks    []goleak.Option
+	seeded   bool // the server starts from a copy of the seed
 
 	mu        sync.Mutex
 	started   bool
@@ -109,6 +110,12 @@ func (h *harness) startServer(ctx context.Context) error {
 	h.dir = dir
 	if err := os.Chmod(dir, 0o711); err != nil { // as root, the server has another user
 		return fmt.Errorf("set permissions of the test server's directory: %w", err)
+	}
+	if h.seeded {
+		if err := copySeed(ctx, filepath.Join(dir, "data")); err != nil {
+			return fmt.Errorf("copy the prepared cluster: %w", err)
+		}
+		h.templates[plainTemplate] = template{name: seedTemplate}
 	}
 	h.server, err = embedded.Start(ctx, embedded.Options{
 		DataDir: filepath.Join(dir, "data"), MaxConnections: 200, Settings: h.settings})
@@ -186,7 +193,7 @@ func (h *harness) clone(ctx context.Context, name, how string) error {
 	}
 	tmpl, known := h.templates[how]
 	if !known {
-		tmpl = h.makeTemplate(ctx, how)
+		tmpl = h.makeTemplate(ctx, randomName()+"_template", how)
 		h.templates[how] = tmpl
 	}
 	if tmpl.err != nil {
@@ -196,8 +203,8 @@ func (h *harness) clone(ctx context.Context, name, how string) error {
 }
 
 // makeTemplate migrates a database and disallows connections to it.
-func (h *harness) makeTemplate(ctx context.Context, how string) template {
-	tmpl := template{name: randomName() + "_template"}
+func (h *harness) makeTemplate(ctx context.Context, name, how string) template {
+	tmpl := template{name: name}
 	if tmpl.err = h.createLocked(ctx, tmpl.name, how); tmpl.err != nil {
 		return tmpl
 	}

@@ -23,6 +23,6 @@ func Long(t testing.TB) {
 func Slow(t testing.TB) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("slow test: run make test-all")
+		t.Skip("slow test: run make test ALL=1")
 	}
 }

@@ -87,6 +87,7 @@ func requireSameCatalogue(t *testing.T, want, got testDB) {
 }
 
 func TestPrintedFileEqualsMigration(t *testing.T) {
+	slow(t)
 	t.Parallel()
 	src, err := builtin()
 	require.NoError(t, err)

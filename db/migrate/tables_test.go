@@ -57,6 +57,7 @@ func newOwner(t *testing.T, b testDB) (role, dsn string) {
 }
 
 func TestUpgradeOutlastsTheTimeoutsOfItsRole(t *testing.T) {
+	slow(t)
 	t.Parallel()
 	b := setup(t)
 	role, dsn := newOwner(t, b)
@@ -138,6 +139,7 @@ func TestRepeatedUpgradeDropsTheLeftovers(t *testing.T) {
 
 // A migrator whose machine is suspended or cut off cannot release its locks itself.
 func TestHungMigratorLosesItsLocks(t *testing.T) {
+	slow(t)
 	t.Parallel()
 	b := setup(t)
 	require.NoError(t, up(t.Context(), b.dsn, nil, small(1, 1)))

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db"
+	"regent.local/regent/db/dbtest"
 	"regent.local/regent/workers/s3sink/s3test"
 )
 
@@ -179,6 +180,7 @@ func TestQueryOfTheManual(t *testing.T) {
 }
 
 func TestPagesOfAnySizeCoverTheWindow(t *testing.T) {
+	dbtest.Slow(t)
 	f := setup(t)
 	for hour := range 3 {
 		f.exec(`SELECT queen.push_v1('q', to_json($1::int * 100 + n), CASE WHEN n > 6 THEN '3' ELSE (n * ($1 + 1))::text END)

@@ -81,6 +81,7 @@ func TestUnusualDatabaseDefaults(t *testing.T) {
 }
 
 func TestLatin1Database(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	dsn, conn := ownDatabase(t, "latin", "ENCODING 'LATIN1' LOCALE 'C' TEMPLATE template0")
 	rejected := clitest.Call(t, "", "migrate", "up", "--dsn", dsn)
@@ -110,6 +111,7 @@ func TestLatin1Database(t *testing.T) {
 }
 
 func TestSchemaOnlyDump(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	source, _ := ownDatabase(t, "dump_source")
 	copied, conn := ownDatabase(t, "dump_target")

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/internal/apitest"
+	"regent.local/regent/db/dbtest"
 )
 
 func TestWaitingPopsContinueWhenTheControlsAllow(t *testing.T) {
@@ -197,6 +198,7 @@ func drainWithLimits(t *testing.T, total int32, controls string) *deliveryLog {
 }
 
 func TestConcurrencyLimitHoldsAcrossServersAndSQL(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	log := drainWithLimits(t, apitest.Size[int32](240, 600), `{"maxConcurrency":3}`)
 	t.Logf("at most %d partitions were leased at once", log.highest)
@@ -204,6 +206,7 @@ func TestConcurrencyLimitHoldsAcrossServersAndSQL(t *testing.T) {
 }
 
 func TestRateLimitHoldsAcrossServersAndSQL(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	log := drainWithLimits(t, 180, `{"rateLimit":{"messages":30,"perSeconds":1}}`)
 	burst, took := log.burst(30), log.pops[len(log.pops)-1].ended.Sub(log.pops[0].began)

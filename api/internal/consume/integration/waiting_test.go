@@ -12,6 +12,7 @@ import (
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/wire"
+	"regent.local/regent/db/dbtest"
 )
 
 func TestWaitingPopTimesOutWith204(t *testing.T) {
@@ -93,6 +94,7 @@ func TestWaitingPopsHoldNoConnection(t *testing.T) {
 }
 
 func TestIdleWaitingPopsShareOnePoll(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	ctx, leave := context.WithCancel(t.Context())

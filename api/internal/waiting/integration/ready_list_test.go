@@ -11,6 +11,7 @@ import (
 
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/wire"
+	"regent.local/regent/db/dbtest"
 )
 
 // startListing makes the server follow a queue for group g, which has nothing pending.
@@ -38,6 +39,7 @@ func rowsRead(ts *apitest.Server) int {
 // A search would read each of the 3,000 partitions on every pop, because an open transaction holds
 // the scan watermark back.
 func TestPopCostDoesNotDependOnRecentWrites(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	const partitions, rounds = 3000, 10
 	ts, other := apitest.TwoServers(t)
@@ -139,6 +141,7 @@ func TestWaitingPopGetsALateCommit(t *testing.T) {
 
 // Nothing reports a cursor that is moved by hand. The periodic listing finds it.
 func TestPeriodicListingRepairsTheList(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	ts.PushOne("q", "p", "1")
@@ -151,6 +154,7 @@ func TestPeriodicListingRepairsTheList(t *testing.T) {
 // With P ready partitions and one consumer, each is served within 2P pops, whichever servers the
 // pops and acks go to and whether or not the backlog fits into their lists.
 func TestEveryReadyPartitionIsServedInTurn(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	const partitions = 12
 	one := apitest.NewServer(t, apitest.WithoutListener)

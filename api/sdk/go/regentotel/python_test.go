@@ -15,7 +15,7 @@ import (
 // sharePythonTrace has Python push over HTTP and in a database transaction, and set a timer in that transaction.
 func sharePythonTrace(f *fixture) {
 	if testing.Short() {
-		f.Skip("slow test: run make test-all")
+		f.Skip("slow test: run make test ALL=1")
 	}
 	client, err := filepath.Abs("../../python")
 	require.NoError(f, err)
