@@ -155,6 +155,31 @@ func TestFailedReadsKeepTheLists(t *testing.T) {
 	})
 }
 
+// A pop that is woken during an outage fails, so the failure of its group's first listing must not wake it.
+func TestAPopOutlastsAnOutageThatBeginsAfterItsFirstAttempt(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 0)
+		defer s.stop()
+		p := s.db.addPartition("a")
+		s.waitLater(wholeQueue("other", "g")) // the first read of the feed wakes all pops
+		time.Sleep(time.Second)
+		s.db.locked(func() {
+			before := s.db.calls["claim"]
+			s.db.afterCall = func() {
+				if s.db.calls["claim"] > before && s.db.downUntil.IsZero() {
+					s.db.downUntil = time.Now().Add(5 * time.Second)
+				}
+			}
+		})
+		received := s.waitLater(wholeQueue("a", "g"))
+		time.Sleep(time.Second)
+		require.False(t, s.IsFollowing(), "the outage has begun")
+		s.db.locked(func() { s.db.push(p) })
+		require.Len(t, <-received, 1)
+	})
+}
+
 func TestNoCallsAfterTheLastPop(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -63,7 +63,9 @@ func (t *Tracker) listPending(groups []*Group) error {
 		switch tooMany := n == int(args.MaxRows); {
 		case g.list != lists[i]: // it has overflowed meanwhile
 		case err != nil && g.state == listed: // the feed keeps the list current without this repair
-		case err != nil || tooMany && (!args.ScanAll[i] || own[n/2].DueInSeconds <= 0):
+		case err != nil: // no pop has relied on the list, and one that was woken now would fail too
+			g.state, g.list = searching, nil
+		case tooMany && (!args.ScanAll[i] || own[n/2].DueInSeconds <= 0):
 			g.dropList()
 		case tooMany:
 			g.state = listed
