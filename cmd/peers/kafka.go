@@ -16,7 +16,7 @@ import (
 	"regent.local/regent/cmd/benchkit"
 )
 
-// Apache Kafka first runs the workload in steps, until its JVM spends less than a twentieth of one on compiling.
+// Apache Kafka first runs the workload in steps, until its JVM compiles for less than 5% of a step.
 const warmUpStep, maxWarmUpSteps = 4 * time.Second, 40
 
 // fetchedRecords is the length of the partition that the consumers of a fetch workload read again and again.
@@ -46,6 +46,9 @@ func newKafkaCmd() *cobra.Command {
 	m.complete = func(o *benchkit.Options) error {
 		if t.system != current && t.system != "kafka" && t.system != "kafka-flush" {
 			return errors.New("--system must be regent, kafka or kafka-flush")
+		}
+		if (t.address == "") != (t.pid == 0) || t.address != "" && t.system == current {
+			return errors.New("--broker and --broker-pid must be given together, with --system kafka or kafka-flush")
 		}
 		if o.Op == "e2e" && (o.Producers != 1 || o.Batch != 1 || o.Consumers > 1 || o.Groups > 1) {
 			return errors.New("--op e2e needs --producers 1 and --batch 1, and has one consumer")
