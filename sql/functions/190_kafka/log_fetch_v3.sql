@@ -60,7 +60,7 @@ BEGIN
         END IF;
         v_left := least(r_entry.max_bytes, v_call_left);
         v_passed := r_entry.first_offset - 1;
-        -- This is no function of its own, because each that returns the messages copies them several times.
+        -- This loop is not a separate function, because returning the messages from one copies them several times.
         FOR r_segment IN
             SELECT s.* FROM queen.log_segments s
             WHERE s.partition_id = r_entry.partition_id AND s.base_offset >= coalesce((
