@@ -20,7 +20,7 @@ RACE_PACKAGES = $(filter-out $(PLAIN_PACKAGES),$(shell $(GO) list ./...))
 # These tests of api/sdk do use it.
 GO_SCENARIOS := ^TestScenarios$$//^Go$$
 # These tests of package api do not. They check the OpenAPI document, or try many inputs on every route.
-PLAIN_API_TESTS := ^Test(Scenarios|OpenAPI|CommittedOpenAPI|EveryBody|Extreme|AnotherTenant|MalformedBodies|OversizedInput)
+PLAIN_API_TESTS := ^Test(Scenarios|CommittedOpenAPI|EveryBody|Extreme|AnotherTenant|MalformedBodies|OversizedInput)
 PREFIX  ?= $(HOME)/.local
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 # The architecture of the image; empty means this machine's. A variable of this name in the environment is ignored.
@@ -64,6 +64,8 @@ image: ## Write a container image to bin/image.tar, without Docker; ARCH=arm64 c
 # Test databases are kept in memory if there is enough of it and TMPDIR is not set.
 test test-race test-plain test-compat test-cluster test-kafka test-deploy test-browser test-long test-model test-matrix test-newest: export TMPDIR := $(shell .tools/scratch)
 
+# The compiler, the linker and the tests otherwise spend much of their time on garbage collection.
+test: export GOGC ?= 400
 test: ## Run the quick tests, which start their own PostgreSQL; ALL=1 adds the slow ones and the race detector (needs npm and python3)
 ifeq ($(ALL),1)
 	$(MAKE) --keep-going test-race test-plain
@@ -160,8 +162,12 @@ lint: ## Run gofmt, vet, staticcheck, plpgsql_check, the function rules, ruff, m
 	.tools/install
 	REGENT_LINT=1 $(GO) test -count=1 -run 'TestFunctionRules|TestPlpgsqlCheck' ./db/migrate
 	.tools/lint-sdk
+	@mkdir -p .cache/openapi
+	for v in 3.0 3.1; do for o in json yaml; do \
+		$(GO) run ./cmd/regent openapi --openapi $$v -o $$o > .cache/openapi/$$v.$$o || exit 1; \
+	done; done
 	@if npx --yes $(SPECTRAL) --version >/dev/null 2>&1; then \
-		npx --yes $(SPECTRAL) lint --ruleset .tools/spectral.yaml --fail-severity warn api/openapi.yaml; \
+		npx --yes $(SPECTRAL) lint --ruleset .tools/spectral.yaml --fail-severity warn .cache/openapi/*; \
 	else .tools/missing 'linting the OpenAPI document needs npx and the npm registry'; fi
 
 bench: build ## Compare with the released version and other queues (needs npm and python3); BENCH_LIST=1 lists the rows

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pb33f/libopenapi"
-	"github.com/pb33f/libopenapi-validator/schema_validation"
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"github.com/stretchr/testify/require"
 
@@ -48,27 +46,6 @@ func TestEveryOperationIsDescribed(t *testing.T) {
 				require.Contains(t, op.Responses, "413", path)
 			}
 		}
-	}
-}
-
-func TestOpenAPIDocumentsAreValid(t *testing.T) {
-	t.Parallel()
-	for _, document := range api.Documents() {
-		text, err := api.OpenAPI("dev", document.Path)
-		require.NoError(t, err)
-		parsed, err := libopenapi.NewDocument(text)
-		require.NoError(t, err)
-		_, err = parsed.BuildV3Model()
-		require.NoError(t, err)
-		// This is what the library's Validator does, without compiling the schemas of all requests first.
-		valid, findings := schema_validation.ValidateOpenAPIDocument(parsed)
-		for _, finding := range findings {
-			t.Log(document.Path, finding.Message, finding.Reason)
-			for _, detail := range finding.SchemaValidationErrors {
-				t.Log(detail.FieldPath, detail.Reason)
-			}
-		}
-		require.True(t, valid, document.Path)
 	}
 }
 
