@@ -60,6 +60,7 @@ func TestServerLeavesAReplacedPrimary(t *testing.T) {
 
 // One address leads first to the old primary and then to the new one, as a DNS name or a proxy does.
 func TestOneAddressNeverReturnsToAnOlderTimeline(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	cfg := api.DefaultConfig()

@@ -148,6 +148,7 @@ func TestConcurrentFirstUseCreatesAQueueOnce(t *testing.T) {
 }
 
 func TestOppositePartitionOrdersNeverDeadlock(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	ts.Configure(`{"queue":"q","options":{"retentionEnabled":true,"retentionMessages":20}}`)

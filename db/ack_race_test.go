@@ -42,6 +42,7 @@ const invalidLease = "invalid or expired lease"
 
 // An ack that waited while another consumer took over the batch is rejected.
 func TestLateAckAfterTakeover(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	for _, status := range []string{"completed", "failed", "retry", "dlq"} {
 		t.Run(status, func(t *testing.T) {
@@ -75,6 +76,7 @@ func TestLateAckAfterTakeover(t *testing.T) {
 
 // Acks of one cursor are serialized, see each other's result and never move the cursor back.
 func TestAcksOfOneCursor(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		first, second string // ids, both completed under the lease
@@ -278,6 +280,7 @@ func TestAckBatchesInOppositeOrders(t *testing.T) {
 
 // An ack races with the deletion of its queue.
 func TestAckAgainstQueueDelete(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	t.Run("delete first", func(t *testing.T) {
 		r := newAckRace(t)

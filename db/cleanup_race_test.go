@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
 )
 
 const (
@@ -17,6 +19,7 @@ const (
 // Partition cleanup never waits for a push or pop. A push that waited for cleanup creates a new partition; a call that
 // came first keeps the partition alive.
 func TestCleanupAgainstUse(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	for name, use := range map[string]string{"push": pushNext, "first contact": `SELECT queen.pop_v1('q', 1, 'new', 'p')`, "pop": popAll} {
 		for _, end := range []string{commit, rollBack} {

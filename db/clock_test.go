@@ -75,6 +75,7 @@ func TestDeletingClockMarksHidesNothing(t *testing.T) {
 }
 
 func TestMaintenanceRepairsASearchThatMissesAPartition(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	const ofP7 = `(SELECT id FROM queen.log_partitions WHERE name = 'p7')`
 	for cause, statements := range map[string][]string{
@@ -119,6 +120,7 @@ func TestSearchRepairReachesEveryPartition(t *testing.T) {
 }
 
 func TestRepairAfterTheClockWasADayAhead(t *testing.T) {
+	dbtest.Slow(t)
 	r := newClockRace(t)
 	r.exec(`SELECT queen.configure_queue_v1('delayed', '{"delayedProcessing": 60}'),
 		queen.configure_queue_v1('short', '{"retentionEnabled": true, "retentionSeconds": 60}'),

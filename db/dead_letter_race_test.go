@@ -279,6 +279,7 @@ func TestPurgeAgainstReplay(t *testing.T) {
 
 // A backend that dies between the push and the delete has done neither.
 func TestKilledReplayChangesNothing(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	for _, table := range []string{"log_segments", "log_txns", "log_dlq"} {
 		for name, sql := range map[string]string{"replay": "", "redrive": redriveAll} {
@@ -303,6 +304,7 @@ func TestKilledReplayChangesNothing(t *testing.T) {
 
 // Redrives, replays, deletes, purges and failing consumers run concurrently.
 func TestDeadLettersUnderStress(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	seed := testSeed(t)
 	db := dbtest.New(t)

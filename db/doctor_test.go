@@ -218,6 +218,7 @@ func TestDoctor(t *testing.T) {
 
 // The doctor also reports server and session problems. This test does not run in parallel.
 func TestDoctorOfServer(t *testing.T) {
+	dbtest.Slow(t)
 	ctx := context.Background()
 	db := dbtest.New(t)
 	conn := db.Conn(t)

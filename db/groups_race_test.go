@@ -23,6 +23,7 @@ const (
 // A seek waits for an open pop or ack and then overrides it. A later ack finds its lease gone. A pop never waits for a
 // seek.
 func TestSeekAgainstPopAndAck(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	for name, seek := range map[string]struct {
 		sql  string
@@ -85,6 +86,7 @@ func TestSeekAgainstPopAndAck(t *testing.T) {
 
 // A seek invalidates any scan watermark computed from the earlier cursors.
 func TestSeekAgainstScanWatermark(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	for name, seek := range map[string]string{"queue": seekBack, "partition": seekPart} {
 		setup := func(t *testing.T, floored bool) race {

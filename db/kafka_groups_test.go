@@ -27,6 +27,7 @@ const (
 )
 
 func TestKafkaGroupRaces(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	t.Run("two servers create the same group", func(t *testing.T) {
 		r := newRace(t, kafkaTopic)
@@ -181,6 +182,7 @@ func (m *kafkaModel) commit(c *kafkaConsumer) {
 // Consumers join, stall, die and commit in a random order. The partition never has two owners whose commits are
 // accepted, and once the failures end, all consumers reach the same stable generation.
 func TestKafkaGroupModel(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	for seed := range uint64(3) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

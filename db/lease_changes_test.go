@@ -61,6 +61,7 @@ var leaseEnds = map[string]string{
 
 // A server does not poll a long lease, or the slot that it holds. However the lease ends, the feed must report it.
 func TestChangesReportEveryEndOfALongLease(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	for name, end := range leaseEnds {
 		t.Run(name, func(t *testing.T) {
@@ -83,6 +84,7 @@ func TestChangesReportEveryEndOfALongLease(t *testing.T) {
 // The end of a short lease is not recorded. If its transaction stays open until the lease is long, servers must go on
 // asking.
 func TestAShortLeaseThatEndsInAnOpenTransactionIsPolled(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	for name, end := range leaseEnds {
 		t.Run(name, func(t *testing.T) {

@@ -8,6 +8,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
 )
 
 // A lease is measured from the moment the claim is made, not from the start of a transaction or of a wait.
@@ -43,6 +45,7 @@ func TestLeaseIsMeasuredFromTheClaim(t *testing.T) {
 // One of fifty concurrent pops gets the message and the others return no rows and no error. The same holds after the
 // lease expires.
 func TestOnlyOneOfFiftyPopsGetsTheMessage(t *testing.T) {
+	dbtest.Slow(t)
 	r := newRace(t, pushNext)
 	var won atomic.Int64
 	together(t, r.db, 50, 12, func(conn *pgx.Conn, client, round int) error {
@@ -92,6 +95,7 @@ func TestEveryMessageToOneConsumer(t *testing.T) {
 
 // The call that registers a group creates its cursors. Concurrent calls wait for it and then see its result.
 func TestConcurrentRegistrationsOfAGroup(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	t.Run("the winner commits", func(t *testing.T) {
 		r := newRace(t, longRegistrationWait, pushNext, "SELECT queen.push_v1('q', '1', 'r')")
@@ -158,6 +162,7 @@ func TestNewGroupReceivesLaterPartitions(t *testing.T) {
 
 // A pop never waits for an ack, a push or another pop. It skips what is locked.
 func TestPopNeverWaits(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	t.Run("for an ack", func(t *testing.T) {
 		r := newRace(t, pushNext, pushNext, pushNext)
@@ -222,6 +227,7 @@ func TestPopNeverWaits(t *testing.T) {
 
 // A pop during queue deletion returns nothing or a retryable error, and leaves no orphan rows.
 func TestPopAgainstQueueDelete(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	const known = `SELECT queen.pop_v1('q', 1, 'g', p_auto_ack => true)`
 	for name, c := range map[string]struct {

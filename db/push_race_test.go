@@ -8,6 +8,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
 )
 
 // A push that waited for another one reads the tail after the wait, whatever the row looked like before it.
@@ -114,6 +116,7 @@ func TestTimestampIsTakenUnderTheLock(t *testing.T) {
 // Above READ COMMITTED a push is accepted; one that another push overtook is a serialization failure, never a unique
 // violation.
 func TestPushAboveReadCommitted(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	const snapshot = "SELECT count(*) FROM queen.queues"
 	others := map[string][]string{
@@ -281,6 +284,7 @@ func TestPushesInOppositeOrders(t *testing.T) {
 // Concurrent first uses all succeed and create one queue, one partition and one cursor. Offsets have no gaps and
 // configured options are kept.
 func TestConcurrentFirstUse(t *testing.T) {
+	dbtest.Slow(t)
 	r := newRace(t)
 	const clients, rounds = 40, 3
 	together(t, r.db, clients, rounds, func(conn *pgx.Conn, client, round int) error {
@@ -348,6 +352,7 @@ func TestConfigureAgainstFirstPush(t *testing.T) {
 // A push after a delete goes to a new queue or returns a retryable error. A delete after a push removes the pushed
 // rows. Neither leaves orphan rows.
 func TestPushAgainstQueueDelete(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	t.Run("delete first", func(t *testing.T) {
 		r := newRace(t, pushNext)

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
 )
 
 const hideQ = `SELECT queen.delete_queue_v1('q') ->> 'deleted'`
@@ -19,6 +21,7 @@ const remains = `SELECT
 // Deleting a queue does not wait for calls in progress. Reclaim skips locked rows and removes them once the other
 // transaction ends.
 func TestReclaimAgainstOpenTransactions(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		before []string

@@ -8,6 +8,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
 )
 
 // The steps of the races, all on partition p. What is stored now is older than the cutoff of sweepAll.
@@ -214,6 +216,7 @@ func TestTwoSweepersOnOnePartition(t *testing.T) {
 
 // A step killed at any write changes nothing. The next step continues and deletes nothing twice.
 func TestStepsKilledAtEveryWrite(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	for name, step := range map[string]string{
 		"retention": `SELECT * FROM queen.log_retention_step_v1(` + partitionP + `, clock_timestamp() + interval '1 hour', NULL, NULL, 2, p_max_rows => 2)`,

@@ -97,6 +97,7 @@ func TestModelSafeTime(t *testing.T) {
 
 // TestModelSafeTime detects each deliberately broken variant. A long run keeps the five-second margin.
 func TestModelSafeTimeDetectsBrokenVariants(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	trial := safeTimeTrial{steps: sized(300, 30), hold: 7 * time.Second}
 	gap := time.Second

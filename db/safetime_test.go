@@ -266,6 +266,7 @@ func TestSafeTimeAsTheNextSince(t *testing.T) {
 
 // A page is an index scan that probes only the partitions it returns.
 func TestChangedPagesUseIndexScans(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	db := dbtest.New(t)
 	conn := db.Conn(t)

@@ -28,6 +28,7 @@ func (r race) wantsHead(offset int64, settled bool) {
 // Settling races with a push that would not update the partition row. Settling never waits. A push that waited for it
 // must notice that the row is now settled and update it.
 func TestSettleAgainstASkippingPush(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	t.Run("push first", func(t *testing.T) {
 		r := newRace(t, pushNext, keepFresh)

@@ -264,6 +264,7 @@ func TestRefreshRaces(t *testing.T) {
 // A queue that is deleted during a refresh or a measurement: neither
 // waits for the other, none fails, and no row of it is left.
 func TestRefreshAgainstADelete(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	const removeQ = `DELETE FROM queen.queues WHERE name = 'q'`
 	const other = `SELECT queen.push_v1('r', '1', 'p')`

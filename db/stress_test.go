@@ -576,6 +576,7 @@ func (s *stress) compareStored(tx pgx.Tx, part int, start int64, own []stressPus
 
 // Queues are deleted while traffic recreates them. Only retryable errors occur and no rows are left behind.
 func TestStressDelete(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	seed := testSeed(t)
 	db := dbtest.New(t)

@@ -106,6 +106,7 @@ func TestEveryPageForEveryRole(t *testing.T) {
 }
 
 func TestNamesThatLookLikePaths(t *testing.T) {
+	dbtest.Slow(t)
 	for _, name := range []string{"..", "/"} {
 		t.Run(name, func(t *testing.T) {
 			s := newSite(t)
@@ -116,6 +117,7 @@ func TestNamesThatLookLikePaths(t *testing.T) {
 }
 
 func TestTenantSeesOnlyItsOwn(t *testing.T) {
+	dbtest.Slow(t)
 	const id = "00000000-0000-0000-0000-0000000000aa"
 	s := newSite(t)
 	s.populate("private")

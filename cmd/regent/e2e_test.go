@@ -364,6 +364,7 @@ func TestPushValidatesProgressFile(t *testing.T) {
 }
 
 func TestDevLosesNothing(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	root, err := clitest.NewDir()
 	require.NoError(t, err)
@@ -462,6 +463,7 @@ func TestDevInterruptedDuringStartup(t *testing.T) {
 }
 
 func TestServeChecksTheSchema(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	base := clitest.Shared(t).DSN(t)
 	conn, err := pgx.Connect(t.Context(), base)

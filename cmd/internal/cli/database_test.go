@@ -27,6 +27,7 @@ func serveOn(t *testing.T, dsn string, env ...string) []string {
 }
 
 func TestCommandsThroughPooler(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	dsn, conn := ownDatabase(t, "pooled")
 	succeed(t, nil, "", "migrate", "up", "--dsn", dsn)
@@ -59,6 +60,7 @@ func TestCommandsThroughPooler(t *testing.T) {
 }
 
 func TestUnusualDatabaseDefaults(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	dsn, conn := ownDatabase(t, "unusual")
 	for _, setting := range []string{"synchronous_commit = off", "default_transaction_isolation = serializable", "standard_conforming_strings = off",

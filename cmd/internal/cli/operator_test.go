@@ -170,6 +170,7 @@ func TestDoctorComparesClocks(t *testing.T) {
 
 // A missing privilege gives advice and exit code 3.
 func TestOperatorCommandsOfPlainRole(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	dsn, conn := ownDatabase(t, "plain_role")
 	require.Equal(t, 0, clitest.Call(t, "", "migrate", "up", "--dsn", dsn).Code)

@@ -13,6 +13,7 @@ import (
 
 	"regent.local/regent/cmd/internal/cli"
 	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/dbtest/prerequisite"
 )
 
@@ -78,6 +79,7 @@ func shell(t *testing.T, script string) string {
 }
 
 func TestConsoleExamples(t *testing.T) {
+	dbtest.Slow(t)
 	for _, program := range []string{"psql", "curl"} {
 		if _, err := exec.LookPath(program); err != nil {
 			prerequisite.Missing(t, "%s is not installed", program)
