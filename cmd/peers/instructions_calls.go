@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -25,6 +26,9 @@ type countedCalls struct {
 	payloads      []string
 	partitions    []countedPartition
 	turn          int
+	hasTopic      bool // earlier releases have no Kafka listener
+	produced      int
+	fetched       int
 }
 
 type countedPartition struct {
@@ -35,18 +39,27 @@ type countedPartition struct {
 func newCountedCalls(ctx context.Context, first, second *pgx.Conn, batch int) (c *countedCalls, err error) {
 	c = &countedCalls{first: first, second: second, payloads: payloads(benchkit.DefaultOptions(), batch)}
 	rows, _ := first.Query(ctx, `SELECT id, name FROM queen.log_partitions ORDER BY md5(name)`)
-	c.partitions, err = pgx.CollectRows(rows, pgx.RowToStructByPos[countedPartition])
+	if c.partitions, err = pgx.CollectRows(rows, pgx.RowToStructByPos[countedPartition]); err != nil {
+		return nil, err
+	}
+	tag, err := first.Exec(ctx, `SELECT queen.configure_queue_v1('topic', '{"numberedPartitions": 1}')
+		WHERE to_regproc('queen.log_produce_v1') IS NOT NULL`)
+	c.hasTopic = tag.RowsAffected() > 0
 	return c, err
 }
 
 func (c *countedCalls) steps() []countedStep {
-	return []countedStep{
+	steps := []countedStep{
 		{[]string{"log_claim_v1", "log_complete_v1"}, c.claimAndComplete},
 		{[]string{"pop_v1", "ack_v1"}, func(ctx context.Context) error { return c.popAndAck(ctx, true) }},
 		{[]string{"pop_v1", "ack_lease_v1"}, func(ctx context.Context) error { return c.popAndAck(ctx, false) }},
 		{[]string{"push"}, c.push},
 		{[]string{"log_push_v1"}, c.pushAsServer},
 	}
+	if c.hasTopic {
+		steps = append(steps, countedStep{[]string{"log_produce_v1"}, c.produce}, countedStep{[]string{"log_fetch_v3"}, c.fetch})
+	}
+	return steps
 }
 
 // next returns the partitions of a call, and the messages for each: a partition for every message if the queue has
@@ -101,6 +114,26 @@ func (c *countedCalls) pushAsServer(ctx context.Context) error {
 	return c.expect(ctx, c.first, `SELECT coalesce(sum(frames), 0) FROM queen.log_push_v1($1, $2, $3, $4, $5, p_nonces => $6,
 		p_skip_locked => true, p_tenant_id => $7, p_sealed => $8, p_call_id => $9) WHERE status = 'queued'`,
 		queues, names, counts, c.payloads, ids, nonces, defaultTenant, make([]bool, len(queues)), c.turn)
+}
+
+// produce stores one batch of an idempotent Kafka producer.
+func (c *countedCalls) produce(ctx context.Context) error {
+	n := len(c.payloads)
+	c.produced += n
+	return c.expect(ctx, c.first, `SELECT count(*) * $1::int FROM queen.log_produce_v1('{topic}', '{0}', ARRAY[$1::int], '{0}',
+		'{1}', '{0}', ARRAY[$2::int], '{false}', $3, NULL, $4, NULL, true, NULL, $5) WHERE status = 'stored'`,
+		n, c.produced-n, c.payloads, slices.Repeat([]string{`{"regent-timestamp":"1700000000000"}`}, n), defaultTenant)
+}
+
+// fetch reads the next of those batches.
+func (c *countedCalls) fetch(ctx context.Context) error {
+	var payloads []string
+	err := c.first.QueryRow(ctx, `SELECT payloads, headers FROM queen.log_fetch_v3('{topic}', '{0}', ARRAY[$1::bigint], '{1}', 1, true, $2)`,
+		c.fetched, defaultTenant).Scan(&payloads, nil)
+	if c.fetched += len(payloads); err == nil && len(payloads) != len(c.payloads) {
+		return fmt.Errorf("received %d of %d messages", len(payloads), len(c.payloads))
+	}
+	return err
 }
 
 func (c *countedCalls) claimAndComplete(ctx context.Context) error {
