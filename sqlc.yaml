@@ -59,6 +59,7 @@ sql:
           - {column: queen.fetch_row_v2.headers, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.found_push_row_v2.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.found_push_row_v2.keys, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.fetch_row_v3.payloads, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.fetch_row_v3.keys, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.fetch_row_v3.headers, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.kafka_join_row.instance_ids, go_type: {type: string, pointer: true, slice: true}}

@@ -208,7 +208,7 @@ type FetchRowV3 struct {
 	FirstOffset   int64
 	LastOffset    int64
 	Bytes         int64
-	Payloads      []string
+	Payloads      []*string
 	Offsets       []int64
 	Keys          []*string
 	Headers       []*string

@@ -129,24 +129,34 @@ func (r *request) readPartitions(partitions []*fetchedPartition, maxBytes int, i
 		}
 		p.HighWatermark, p.LastStableOffset, p.LogStartOffset = row.HighWatermark, row.HighWatermark, row.LogStart
 		if before := len(p.RecordBatches); row.LastOffset >= p.next {
-			p.RecordBatches, p.next = r.appendSlice(p.RecordBatches, row, &reader), row.LastOffset+1
+			r.appendSlice(p, row, &reader)
 			added += len(p.RecordBatches) - before
 		}
 	}
 	return added, final || slices.ContainsFunc(partitions, func(p *fetchedPartition) bool { return p.next < p.HighWatermark })
 }
 
-func (r *request) appendSlice(out []byte, row *db.FetchRowV3, reader *recordReader) []byte {
-	r.Keyring.For(r.tenant()).DecryptAll(row.Payloads)
-	w := newBatchWriter(slices.Grow(out, int(row.Bytes)), row.FirstOffset, row.LastOffset)
-	for i, payload := range row.Payloads {
+// appendSlice adds a batch to a partition's response. A row without bytes only covers offsets.
+func (r *request) appendSlice(p *fetchedPartition, row *db.FetchRowV3, reader *recordReader) {
+	cipher, messages := r.Keyring.For(r.tenant()), len(row.Offsets)
+	if row.Offsets == nil && row.Bytes > 0 {
+		messages = int(row.LastOffset - row.FirstOffset + 1)
+	}
+	w := newBatchWriter(slices.Grow(p.RecordBatches, int(row.Bytes)), row.FirstOffset, row.LastOffset)
+	for i := range messages {
 		offset := row.FirstOffset + int64(i)
 		if row.Offsets != nil {
 			offset = row.Offsets[i]
 		}
-		w.add(offset, reader.toRecord(message{payload, codec.At(row.Keys, i), codec.At(row.Headers, i)}, row.CreatedAt))
+		if payload := codec.At(row.Payloads, i); payload != nil {
+			w.add(offset, reader.toRecord(message{cipher.Decrypt(*payload), codec.At(row.Keys, i), codec.At(row.Headers, i)}, row.CreatedAt))
+		}
 	}
-	return w.finish()
+	if lost := messages - int(w.head.NumRecords); lost > 0 {
+		r.Log.Warn("a Kafka fetch passed over lost messages; run regent verify",
+			"queue", p.source.Queue, "partition", p.source.Partition, "from", row.FirstOffset, "messages", lost)
+	}
+	p.RecordBatches, p.next = w.finish(), row.LastOffset+1
 }
 
 // fetchedBytes returns about the size of an encoded response.

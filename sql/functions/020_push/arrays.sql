@@ -15,7 +15,9 @@ DECLARE
     v_out text[];
 BEGIN
     -- A slice copies the whole array first, so it suits only a large part of it.
-    IF (p_to - p_from + 1) * 16 >= cardinality(p_array) THEN
+    IF p_from = 1 AND p_to = cardinality(p_array) AND p_array[1] IS NOT NULL THEN
+        RETURN p_array;
+    ELSIF (p_to - p_from + 1) * 16 >= cardinality(p_array) THEN
         v_out := p_array[p_from : p_to];
     ELSE
         FOR i IN p_from..p_to LOOP

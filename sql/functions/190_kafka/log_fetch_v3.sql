@@ -3,6 +3,9 @@
  * bytes, per entry and per call, and omits the messages that are redriven for one group. With p_whole_first, the first
  * slice is returned even if it exceeds the limits, so that a consumer always makes progress.
  *
+ * A whole segment is returned as it is stored, and decompressed only when it is sent. Checking its payloads here would
+ * copy them several times, so the caller must pass over any that a manual edit has removed.
+ *
  * Isolation: any; STABLE, so bounds and messages come from one snapshot.
  * Bounds:    the byte limits, and 2,000 segments per entry.
  */
@@ -20,6 +23,7 @@ SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off
 SET enable_bitmapscan = off
+SET enable_memoize = off
 SET jit = off
 AS $$
 DECLARE
@@ -30,10 +34,9 @@ DECLARE
     r_entry record;
     r_out queen.fetch_row_v3;
     r_segment queen.log_segments;
-    r_slice queen.slice_row;
     v_left bigint;
     v_passed bigint;
-    v_frames integer;
+    v_first integer;
     v_bytes bigint;
 BEGIN
     PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics), queen._list_length(p_partitions),
@@ -60,7 +63,6 @@ BEGIN
         END IF;
         v_left := least(r_entry.max_bytes, v_call_left);
         v_passed := r_entry.first_offset - 1;
-        -- This loop is not a separate function, because returning the messages from one copies them several times.
         FOR r_segment IN
             SELECT s.* FROM queen.log_segments s
             WHERE s.partition_id = r_entry.partition_id AND s.base_offset >= coalesce((
@@ -71,21 +73,23 @@ BEGIN
             ORDER BY s.base_offset
             LIMIT 2000
         LOOP
-            v_frames := r_segment.frames
-                - queen._frames_up_to(r_segment.base_offset, r_segment.offsets, r_entry.first_offset - 1);
-            IF v_frames > 0 AND r_segment.only_group IS NULL THEN
-                v_bytes := 61 + v_frames * (c_overhead + r_segment.bytes / r_segment.frames);
+            v_first := queen._frames_up_to(r_segment.base_offset, r_segment.offsets, r_entry.first_offset - 1) + 1;
+            IF v_first <= r_segment.frames AND r_segment.only_group IS NULL THEN
+                v_bytes := 61 + (r_segment.frames - v_first + 1) * (c_overhead + r_segment.bytes / r_segment.frames);
                 EXIT WHEN v_bytes > v_left AND NOT v_whole;
-                r_slice := queen._slice(r_segment, r_entry.first_offset, v_frames + 1);
-                IF r_slice.payloads IS NOT NULL THEN
-                    RETURN NEXT ROW(r_out.entry, r_out.high_watermark, r_out.log_start, NULL, NULL, r_slice.created_at,
-                        r_slice.first_offset, r_slice.last_offset, v_bytes, r_slice.payloads, r_slice.offsets,
-                        r_slice.keys, r_slice.headers)::queen.fetch_row_v3;
-                    r_out.bytes := v_bytes;
-                    v_left := v_left - v_bytes;
-                    v_call_left := v_call_left - v_bytes;
-                    v_whole := false;
-                END IF;
+                r_out.created_at := r_segment.created_at;
+                r_out.first_offset := coalesce(r_segment.offsets[v_first], r_segment.base_offset + v_first - 1);
+                r_out.last_offset := coalesce(r_segment.offsets[r_segment.frames], r_segment.end_offset);
+                r_out.bytes := v_bytes;
+                r_out.payloads := CASE WHEN cardinality(r_segment.offsets) <> r_segment.frames THEN '{}'
+                    ELSE queen._from_element(r_segment.payloads, v_first) END;
+                r_out.offsets := r_segment.offsets[v_first:];
+                r_out.keys := queen._from_element(r_segment.keys, v_first);
+                r_out.headers := queen._from_element(r_segment.headers, v_first);
+                RETURN NEXT r_out;
+                v_left := v_left - v_bytes;
+                v_call_left := v_call_left - v_bytes;
+                v_whole := false;
             END IF;
             v_passed := r_segment.end_offset;
         END LOOP;
@@ -100,3 +104,9 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_fetch_v3(text[], integer[], bigint[], integer[], integer, boolean, uuid) IS
 'Reads messages from given offsets in partitions of Kafka topics, up to a number of bytes.';
+
+-- Returns an array from a position on. Unlike a slice, it does not read an array that it returns whole. It is inlined.
+CREATE OR REPLACE FUNCTION queen._from_element(p_array text[], p_first integer) RETURNS text[]
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT CASE WHEN p_first = 1 THEN p_array ELSE p_array[p_first:] END
+$$;

@@ -6,7 +6,7 @@
  *
  * Locks:     the partitions in id order, FOR NO KEY UPDATE; then as _check_sequence. Or as _kafka_stage_batch.
  * Isolation: READ COMMITTED only.
- * Raises:    QN400 for mismatched arrays or at another isolation level; 40001 if a topic changes meanwhile.
+ * Raises:    QN400 for mismatched arrays or at another isolation level; as _lock_partitions.
  */
 CREATE OR REPLACE FUNCTION queen.log_produce_v1(
     p_topics text[],
@@ -30,6 +30,7 @@ SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off
 SET enable_bitmapscan = off
+SET enable_memoize = off
 SET jit = off
 AS $$
 DECLARE
@@ -41,14 +42,13 @@ DECLARE
     v_next bigint;
     v_first integer;
     v_last integer := 0;
-    v_stored boolean[] := '{}';
+    v_stored uuid[] := '{}'; -- the partition of each batch, or NULL if it is not stored
 BEGIN
     PERFORM queen._require_read_committed(), queen._check_lengths('p_topics', queen._list_length(p_topics),
-        queen._list_length(p_partitions), queen._list_length(p_counts), queen._list_length(p_sizes),
-        queen._list_length(p_producer_ids), queen._list_length(p_epochs), queen._list_length(p_sequences),
-        queen._list_length(p_sealed)),
-        queen._check_lengths('p_payloads', queen._list_length(p_payloads), queen._list_length(p_keys),
-            queen._list_length(p_headers), queen._list_length(p_producer_subs));
+        queen._list_length(p_partitions), queen._list_length(p_sizes), queen._list_length(p_producer_ids),
+        queen._list_length(p_epochs), queen._list_length(p_sequences)),
+        queen._check_push(p_topics, p_partitions::text[], p_counts, p_payloads, NULL, p_keys, NULL, p_producer_subs,
+            NULL, p_sealed, p_headers);
     IF p_transactional_id IS NULL THEN
         v_locked := queen._lock_topic_partitions(v_tenant, p_topics, p_partitions, p_skip_locked);
     END IF;
@@ -71,7 +71,8 @@ BEGIN
             r_out := ROW('refused', NULL, -1, -1, r_batch.error, r_batch.message);
         ELSIF p_transactional_id IS NULL AND NOT r_batch.partition_id = ANY (v_locked) THEN
             r_out.status := 'busy';
-        ELSIF r_batch.encrypted <> p_sealed[r_batch.b] THEN
+        ELSIF r_batch.encrypted IS DISTINCT FROM p_sealed[r_batch.b]
+           OR r_batch.encrypted AND NOT queen._are_envelopes(p_payloads[v_first:v_last]) THEN
             r_out.status := 'encryption';
         ELSIF p_sizes[r_batch.b] > r_batch.max_batch_bytes THEN
             r_out := ROW('refused', NULL, -1, -1, 'MESSAGE_TOO_LARGE', format('a batch exceeds %s bytes; raise the '
@@ -86,15 +87,13 @@ BEGIN
             r_out := queen._check_sequence(r_out, p_producer_ids[r_batch.b], p_epochs[r_batch.b],
                 p_sequences[r_batch.b], p_counts[r_batch.b]);
         END IF;
-        v_stored := array_append(v_stored, r_out.status = 'stored');
+        v_stored := array_append(v_stored, CASE WHEN r_out.status = 'stored' THEN r_out.partition_id END);
         IF r_out.status = 'stored' THEN
             v_next := v_next + p_counts[r_batch.b];
         END IF;
         RETURN NEXT r_out;
     END LOOP;
-    PERFORM queen._store_batches(v_tenant, v_locked, v_stored, p_topics, p_partitions, p_counts, p_sealed, p_payloads,
-        p_keys, p_headers, p_producer_subs)
-    WHERE true = ANY (v_stored);
+    PERFORM queen._store_batches(v_stored, p_counts, p_payloads, p_keys, p_headers, p_producer_subs);
 END $$;
 COMMENT ON FUNCTION queen.log_produce_v1(text[], integer[], integer[], integer[], bigint[], integer[], integer[],
     boolean[], text[], text[], text[], text[], boolean, text, uuid) IS

@@ -21,16 +21,11 @@ BEGIN
         SELECT v_groups[i].partition_id FROM generate_subscripts(v_tids, 1) i WHERE v_tids[i] IS NOT NULL);
 END $$;
 
--- Pushes the batches that p_stored marks, as one group for each partition. The push looks the queues up again, so its
--- result shows whether one has been replaced or encrypted since the offsets were assigned.
+-- Appends batches to partitions that the caller has locked. The batches of a partition must be adjacent, and become one
+-- group. A batch whose partition id is NULL is left out.
 CREATE OR REPLACE FUNCTION queen._store_batches(
-    p_tenant_id uuid,
-    p_locked uuid[],
-    p_stored boolean[],
-    p_topics text[],
-    p_partitions integer[],
+    p_partition_ids uuid[],
     p_counts integer[],
-    p_sealed boolean[],
     p_payloads text[],
     p_keys text[],
     p_headers text[],
@@ -40,37 +35,34 @@ LANGUAGE plpgsql VOLATILE
 SET enable_sort = off
 AS $$
 DECLARE
-    r_groups record;
     v_ends integer[];
     v_items integer[];
-    r_row queen.push_row;
+    v_groups queen._push_group[];
+    r_group queen._push_group := ROW(-1, NULL, 1, 0, 0, NULL, NULL);
 BEGIN
-    IF false = ANY (p_stored) THEN
+    IF array_position(p_partition_ids, NULL) IS NOT NULL THEN
         v_ends := queen._running_sums(p_counts);
         v_items := ARRAY(
             SELECT generate_series(v_ends[b] - p_counts[b], v_ends[b] - 1)
-            FROM generate_subscripts(p_stored, 1) b WHERE p_stored[b]);
+            FROM generate_subscripts(p_counts, 1) b WHERE p_partition_ids[b] IS NOT NULL);
         p_payloads := queen._pick(p_payloads, v_items);
         p_keys := queen._pick(p_keys, v_items);
         p_headers := queen._pick(p_headers, v_items);
         p_producer_subs := queen._pick(p_producer_subs, v_items);
     END IF;
-    SELECT array_agg(g.topic) AS topics, array_agg(queen._spread_name(g.partition)) AS partitions,
-           array_agg(g.size) AS counts, array_agg(g.sealed) AS sealed
-    INTO r_groups
-    FROM (
-        SELECT u.topic, u.partition, sum(u.size)::integer AS size, bool_or(u.sealed) AS sealed
-        FROM unnest(p_topics, p_partitions, p_counts, p_sealed, p_stored)
-            WITH ORDINALITY u (topic, partition, size, sealed, stored, b)
-        WHERE u.stored
-        GROUP BY u.topic, u.partition
-        ORDER BY min(u.b)
-    ) g;
-    FOREACH r_row IN ARRAY queen._push(r_groups.topics, r_groups.partitions, r_groups.counts, p_payloads, NULL, p_keys,
-        NULL, false, p_tenant_id, NULL, p_producer_subs, r_groups.sealed, p_headers, p_spread => false)
-    LOOP
-        IF (r_row.status = 'queued' AND r_row.partition_id = ANY (p_locked)) IS NOT TRUE THEN
-            PERFORM queen._raise('40001', 'a topic was changed meanwhile; retry the call');
+    FOR b IN 1..cardinality(p_partition_ids) LOOP
+        CONTINUE WHEN p_partition_ids[b] IS NULL OR p_counts[b] = 0;
+        IF p_partition_ids[b] IS DISTINCT FROM r_group.partition_id THEN
+            r_group.grp := r_group.grp + 1;
+            r_group.partition_id := p_partition_ids[b];
+            r_group.first_item := r_group.last_item + 1;
         END IF;
+        r_group.last_item := r_group.last_item + p_counts[b];
+        v_groups[r_group.grp + 1] := r_group;
     END LOOP;
+    IF v_groups IS NOT NULL THEN
+        -- The rows are locked already, so this only finds their locations.
+        PERFORM queen._append(v_groups, queen._lock_partitions(v_groups, false), p_payloads, NULL, p_keys, NULL,
+            p_producer_subs, NULL, p_headers);
+    END IF;
 END $$;

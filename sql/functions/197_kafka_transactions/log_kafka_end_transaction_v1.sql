@@ -4,10 +4,10 @@
  * A transaction that cannot commit is aborted, with UNKNOWN_PRODUCER_ID. After that error, the Java client, librdkafka
  * and franz-go abort and go on with a new epoch. kafkajs needs a new producer after any commit that has failed.
  *
- * Locks:     as _kafka_lock_transaction and _kafka_prepare_commit, then as _store_batches and _kafka_store_cursors.
+ * Locks:     as _kafka_lock_transaction and _kafka_prepare_commit, then as _kafka_store_cursors.
  * Bounds:    the limit on the size of a transaction.
  * Isolation: READ COMMITTED only.
- * Raises:    55P03 if a lock is unavailable for 5 s; 40001 if a topic changes meanwhile; QN403 as _tenant.
+ * Raises:    55P03 if a lock is unavailable for 5 s; 40001 as _lock_partitions; QN403 as _tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_end_transaction_v1(
     p_transactional_id text,
@@ -127,12 +127,9 @@ CREATE OR REPLACE FUNCTION queen._kafka_commit_batches(r_txn queen.kafka_transac
 RETURNS SETOF queen.kafka_commit_row
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    PERFORM queen._store_batches(r_txn.tenant_id, b.ids, b.stored, b.topics, b.partitions, b.counts, b.sealed,
-        m.payloads, m.keys, m.headers, m.producer_subs)
+    PERFORM queen._store_batches(b.ids, b.counts, m.payloads, m.keys, m.headers, m.producer_subs)
     FROM (
-        SELECT array_agg(x.partition_id) AS ids, array_agg(true) AS stored, array_agg(x.topic) AS topics,
-               array_agg(x.partition) AS partitions, array_agg(x.messages) AS counts, array_agg(x.sealed) AS sealed
-        FROM queen._kafka_live_batches(r_txn) x
+        SELECT array_agg(x.partition_id) AS ids, array_agg(x.messages) AS counts FROM queen._kafka_live_batches(r_txn) x
     ) b, (
         SELECT array_agg(u.payload) AS payloads, array_agg(u.key) AS keys, array_agg(u.headers) AS headers,
                array_agg(u.sub) AS producer_subs

@@ -2,6 +2,7 @@ package integration
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -166,4 +167,39 @@ func TestAnOutageDoesNotResetAConsumer(t *testing.T) {
 	listed := s.receive(metadata)
 	require.NotNil(t, listed, "the server closed the connection")
 	require.Len(t, listed.(*kmsg.MetadataResponse).Topics, 1)
+}
+
+// Messages can be lost only by a manual edit. The others must keep their offsets, keys and headers.
+func TestFetchStartsAtAnyOffsetAndPassesOverLostMessages(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	s := b.dial()
+	for topic, c := range map[string]struct {
+		edit string
+		want []int64
+	}{
+		"intact":    {`frames = frames`, []int64{0, 1, 2, 3, 4}},
+		"null":      {`payloads[2] = NULL`, []int64{0, 2, 3, 4}},
+		"shorter":   {`payloads = payloads[:2]`, []int64{0, 1, 4}},
+		"longer":    {`payloads[5] = '9'`, []int64{0, 1, 2, 3, 4}},
+		"offsets":   {`offsets = '{0, 3}'`, []int64{4}},
+		"compacted": {`frames = 2, offsets = '{0, 2}', payloads = '{0, 2}', keys = '{0, 2}', headers = ARRAY[headers[1], headers[3]]`, []int64{0, 2, 4}},
+	} {
+		b.createTopic(topic, 1)
+		b.Exec(`SELECT queen.push_many_v2($1, array_agg(to_json(i)), p_keys => array_agg(i::text), p_headers => array_agg(jsonb_build_object('h', i::text)))
+			FROM generate_series(0, 4) i GROUP BY i / 4 ORDER BY i / 4`, topic)
+		b.Exec(`UPDATE queen.log_segments SET `+c.edit+` WHERE base_offset = 0
+			AND partition_id = (SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = $1)`, topic)
+		for from := range int64(5) {
+			partition, next := fetched(ask[*kmsg.FetchResponse](s, fetchRequest(topic, from)), 0, from)
+			var offsets []int64
+			for _, r := range partition.Records {
+				offsets = append(offsets, r.Offset)
+				require.Equal(t, slices.Repeat([]string{fmt.Sprint(r.Offset)}, 3), []string{string(r.Value), string(r.Key), string(r.Headers[0].Value)}, topic)
+			}
+			skipped, _ := slices.BinarySearch(c.want, from)
+			require.Equal(t, c.want[skipped:], offsets, "%s from %d", topic, from)
+			require.EqualValues(t, 5, next, topic)
+		}
+	}
 }
