@@ -124,6 +124,7 @@ func readTexts(src []byte) (texts []string, isNull []bool, err error) {
 		return nil, nil, err
 	}
 	texts = make([]string, count)
+	all := string(src) // the elements share one allocation
 	for i := range texts {
 		switch n := next(); {
 		case n == nullLength:
@@ -134,7 +135,7 @@ func readTexts(src []byte) (texts []string, isNull []bool, err error) {
 		case err != nil || uint64(n) > uint64(len(src)):
 			return nil, nil, errShortArray
 		default:
-			texts[i], src = string(src[:n]), src[n:]
+			texts[i], src = all[len(all)-len(src):][:n], src[n:]
 		}
 	}
 	return texts, isNull, nil

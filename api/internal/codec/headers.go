@@ -25,6 +25,7 @@ type HeaderWriter struct {
 	text  []byte
 	names []string
 	bytes int
+	last  *string // the previous result, which neighboring messages often share
 }
 
 // Add returns the reason why a header is invalid, or "".
@@ -57,9 +58,11 @@ func (w *HeaderWriter) Finish() *string {
 	if len(w.names) == 0 {
 		return nil
 	}
-	text := string(append(w.text, '}'))
-	*w = HeaderWriter{text: w.text[:0], names: w.names[:0]}
-	return &text
+	if w.text = append(w.text, '}'); w.last == nil || *w.last != string(w.text) {
+		w.last = new(string(w.text))
+	}
+	w.text, w.names, w.bytes = w.text[:0], w.names[:0], 0
+	return w.last
 }
 
 // EncodeHeaders returns the text that is stored for headers, or nil if there are none. reason tells why they are invalid.

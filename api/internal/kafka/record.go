@@ -64,7 +64,7 @@ func toMessage(r record, headers *codec.HeaderWriter) (m message, err error) {
 		add(encodingHeader, "base64")
 	}
 	if key := string(r.key); key != "" && codec.CheckKey(key) == "" && !strings.HasPrefix(key, digestPrefix) {
-		m.key = &key
+		m.key = new(key)
 	} else if r.key != nil {
 		digest := sha256.Sum256(r.key)
 		m.key = new(digestPrefix + hex.EncodeToString(digest[:]))

@@ -32,11 +32,9 @@ DECLARE
 BEGIN
     PERFORM queen._require_whole_server();
     -- If no transaction has ended, the statement below need not be started.
-    RETURN QUERY
-    SELECT v_prefix || v_seen, true, '{}'::text[], '{}'::uuid[], '{}'::text[], '{}'::text[], '{}'::text[], '{}'::uuid[],
-           '{}'::text[], '{}'::bigint[], '{}'::text[]
-    WHERE v_seen::text = pg_current_snapshot()::text;
-    IF FOUND THEN
+    IF v_seen::text = pg_current_snapshot()::text THEN
+        RETURN NEXT ROW(v_prefix || v_seen, true, '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}',
+            '{}')::queen.changes_row_v2;
         RETURN;
     END IF;
     v_open := ARRAY(SELECT pg_snapshot_xip(v_seen));
@@ -64,8 +62,11 @@ BEGIN
             ) l
         ) c
         CROSS JOIN LATERAL (SELECT x.queue_id, x.name FROM queen.log_partitions x WHERE x.id = c.id OFFSET 0) p
-        CROSS JOIN LATERAL (SELECT * FROM queen.queues x WHERE x.id = p.queue_id OFFSET 0) q
-        WHERE q.deleted_at IS NULL
+        CROSS JOIN LATERAL (
+            SELECT x.tenant_id, x.name, x.namespace, x.task FROM queen.queues x
+            WHERE x.id = p.queue_id AND (x.deleted_at IS NULL) IS TRUE -- IS TRUE rules out the partial indexes
+            OFFSET 0
+        ) q
         UNION ALL
         SELECT 'queue', c.tenant_id, c.queue, q.namespace, q.task, '00000000-0000-0000-0000-000000000000', '', 0, ''
         FROM (
@@ -75,7 +76,8 @@ BEGIN
             WHERE x.xid >= v_from AND x.xid < pg_snapshot_xmax(pg_current_snapshot())
         ) c
         LEFT JOIN LATERAL (
-            SELECT * FROM queen.queues x WHERE x.tenant_id = c.tenant_id AND x.name = c.queue AND x.deleted_at IS NULL
+            SELECT x.namespace, x.task FROM queen.queues x
+            WHERE x.tenant_id = c.tenant_id AND x.name = c.queue AND x.deleted_at IS NULL
             OFFSET 0
         ) q ON true
     )

@@ -12,7 +12,8 @@ LANGUAGE sql STABLE AS $$
                    'copy its messages to a topic with the option feedQueue' END
     FROM (SELECT) one
     LEFT JOIN LATERAL (
-        SELECT * FROM queen.queues x WHERE x.tenant_id = p_tenant_id AND x.name = p_topic AND x.deleted_at IS NULL
+        SELECT x.id, x.numbered_partitions, x.encryption_enabled, x.kafka_settings FROM queen.queues x
+        WHERE x.tenant_id = p_tenant_id AND x.name = p_topic AND x.deleted_at IS NULL
         OFFSET 0
     ) q ON true
 $$;

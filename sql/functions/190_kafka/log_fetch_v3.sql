@@ -43,11 +43,12 @@ BEGIN
         queen._list_length(p_offsets), queen._list_length(p_max_bytes));
     -- A loop, because the remaining limit depends on the entries already read.
     FOR r_entry IN
-        SELECT u.*, t.partition_id, t.error, t.message, h.log_start, h.head_offset
-        FROM unnest(p_topics, p_partitions, p_offsets, p_max_bytes)
-            WITH ORDINALITY u (topic, partition, first_offset, max_bytes, ord)
-        CROSS JOIN LATERAL queen._find_topic_partition(v_tenant, u.topic, u.partition) t
-        LEFT JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = t.partition_id OFFSET 0) h ON true
+        SELECT u.ord, p_offsets[u.ord] AS first_offset, t.partition_id, t.error, t.message, h.log_start, h.head_offset
+        FROM unnest(p_topics) WITH ORDINALITY u (topic, ord)
+        CROSS JOIN LATERAL queen._find_topic_partition(v_tenant, u.topic, p_partitions[u.ord]) t
+        LEFT JOIN LATERAL (
+            SELECT x.log_start, x.head_offset FROM queen.partition_head x WHERE x.id = t.partition_id OFFSET 0
+        ) h ON true
         ORDER BY u.ord
     LOOP
         r_out := ROW(r_entry.ord - 1, coalesce(r_entry.head_offset + 1, -1), coalesce(r_entry.log_start, -1),
@@ -61,7 +62,7 @@ BEGIN
             RETURN NEXT r_out;
             CONTINUE;
         END IF;
-        v_left := least(r_entry.max_bytes, v_call_left);
+        v_left := least(p_max_bytes[r_entry.ord], v_call_left);
         v_passed := r_entry.first_offset - 1;
         FOR r_segment IN
             SELECT s.* FROM queen.log_segments s

@@ -55,9 +55,11 @@ BEGIN
     -- A loop, because each batch depends on the one before it.
     FOR r_batch IN
         SELECT u.b::integer, t.*, h.log_start, h.head_offset
-        FROM unnest(p_topics, p_partitions) WITH ORDINALITY u (topic, partition, b)
-        CROSS JOIN LATERAL queen._find_topic_partition(v_tenant, u.topic, u.partition) t
-        LEFT JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = t.partition_id OFFSET 0) h ON true
+        FROM unnest(p_topics) WITH ORDINALITY u (topic, b)
+        CROSS JOIN LATERAL queen._find_topic_partition(v_tenant, u.topic, p_partitions[u.b]) t
+        LEFT JOIN LATERAL (
+            SELECT x.log_start, x.head_offset FROM queen.partition_head x WHERE x.id = t.partition_id OFFSET 0
+        ) h ON true
         ORDER BY u.b
     LOOP
         IF r_batch.partition_id IS DISTINCT FROM v_previous THEN

@@ -8,17 +8,19 @@ CREATE OR REPLACE FUNCTION queen._lock_topic_partitions(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_groups queen._push_group[] := ARRAY(
-        SELECT ROW(NULL, d.partition_id, NULL, NULL, NULL, NULL, NULL)::queen._push_group
-        FROM (
-            SELECT DISTINCT t.partition_id FROM unnest(p_topics, p_partitions) u (topic, partition)
-            CROSS JOIN LATERAL queen._find_topic_partition(p_tenant_id, u.topic, u.partition) t
-            WHERE t.error IS NULL
-        ) d
-        ORDER BY d.partition_id);
+        SELECT ROW(NULL, t.partition_id, NULL, NULL, NULL, NULL, NULL)::queen._push_group
+        FROM unnest(p_topics, p_partitions) u (topic, partition)
+        CROSS JOIN LATERAL queen._find_topic_partition(p_tenant_id, u.topic, u.partition) t
+        WHERE t.partition_id IS NOT NULL
+        ORDER BY t.partition_id);
     v_tids tid[] := queen._lock_partitions(v_groups, p_skip_locked);
+    v_locked uuid[] := '{}';
 BEGIN
-    RETURN ARRAY(
-        SELECT v_groups[i].partition_id FROM generate_subscripts(v_tids, 1) i WHERE v_tids[i] IS NOT NULL);
+    FOR i IN 1..cardinality(v_tids) LOOP
+        CONTINUE WHEN v_tids[i] IS NULL;
+        v_locked := array_append(v_locked, v_groups[i].partition_id);
+    END LOOP;
+    RETURN v_locked;
 END $$;
 
 -- Appends batches to partitions that the caller has locked. The batches of a partition must be adjacent, and become one
