@@ -95,6 +95,13 @@ func TestPlansMadeOnEmptyTablesUseIndexes(t *testing.T) {
 		"ack of a batch":      ack + apart,
 		"ack by position":     upto + one,
 		"acks by position":    upto + apart,
+		"read":                `SELECT queen.read_v1('q', 'x')`,
+		"fetch":               `SELECT queen.log_fetch_v2('{q}', '{x}', '{0}')`,
+		"latest value":        `SELECT queen.get_latest_v1('topic', 'k', 'Default-0')`,
+		"Kafka produce":       `SELECT queen.log_produce_v1('{topic}', '{0}', '{1}', '{1}', '{1}', '{0}', '{0}', '{f}', '{1}', NULL, NULL, NULL)`,
+		"Kafka fetch":         `SELECT queen.log_fetch_v3('{topic}', '{0}', '{0}', '{1}', 1)`,
+		"Kafka offsets":       `SELECT queen.log_list_topic_offsets_v1('{topic}', '{0}', '{-1}')`,
+		"Kafka cursors":       `SELECT queen.log_kafka_fetch_offsets_v1('k', '{topic}', '{0}')`,
 	}
 	for name, statistics := range map[string]string{"no statistics": `SELECT`, "those of few rows": `ANALYZE`} {
 		t.Run(name, func(t *testing.T) {
@@ -103,6 +110,9 @@ func TestPlansMadeOnEmptyTablesUseIndexes(t *testing.T) {
 			conn := db.Conn(t)
 			_, err := conn.Exec(t.Context(), `
 				SELECT queen.push_many_v1(q, '{1,2,3,4,5,6}', '{x,y,z,x,y,z}') FROM unnest('{q,few}'::text[]) q;
+				SELECT queen.configure_queue_v1('topic', '{"numberedPartitions": 1, "cleanupPolicy": "compact"}');
+				SELECT queen.push_v1('topic', '1', p_key => 'k');
+				SELECT queen.log_kafka_commit_offsets_v1('k', '', NULL, -1, '{topic}', '{0}', '{0}');
 				SELECT queen._register_unless_busy(queen._new_pop(NULL, 'g', p_subscription_mode => 'all'), q, false) FROM unnest('{q,few}'::text[]) q;`+statistics)
 			require.NoError(t, err)
 			partitions := scalar[string](t, db, `SELECT array_agg(p.id)::text FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'q'`)
@@ -115,7 +125,7 @@ func TestPlansMadeOnEmptyTablesUseIndexes(t *testing.T) {
 				INSERT INTO queen.consumer_groups_metadata (consumer_group, queue_id, subscription_mode, subscription_timestamp)
 					SELECT 'g', id, 'all', now() FROM queen.queues WHERE namespace = 'a';
 				INSERT INTO queen.log_partitions (queue_id, name, last_write_at)
-					SELECT id, 'a' || i, 'epoch' FROM queen.queues, generate_series(1, 1000) i WHERE name = 'q';
+					SELECT id, 'a' || i, 'epoch' FROM queen.queues, generate_series(1, 1000) i WHERE name IN ('q', 'topic');
 				INSERT INTO queen.log_consumers (partition_id, consumer_group) SELECT id, 'g' FROM queen.log_partitions WHERE name LIKE 'a%'`)
 			require.NoError(t, err)
 			for name, sql := range calls {

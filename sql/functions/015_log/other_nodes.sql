@@ -49,5 +49,6 @@ BEGIN
         SELECT FROM queen._named_queue(p_tenant_id, p_queue) q
         WHERE p_partition IS NULL OR EXISTS (
             SELECT FROM queen.partition_head h
-            WHERE h.queue_id = q.id AND h.name = p_partition AND h.head_offset + 1 >= coalesce(p_offset, 0)));
+            WHERE h.id = (SELECT p.id FROM queen._named_partition(q.id, p_partition) p)
+              AND h.head_offset + 1 >= coalesce(p_offset, 0)));
 END $$;

@@ -76,12 +76,7 @@ BEGIN
             q.encryption_enabled, p_nonces[g.i])::queen._push_group
         FROM (SELECT generate_series(1, cardinality(p_queues)) AS i) g
         LEFT JOIN LATERAL queen._named_queue(p_tenant_id, p_queues[g.i]) q ON true
-        LEFT JOIN LATERAL (
-            -- An ordered range forces the name index; another index would scan the whole queue.
-            SELECT x.id FROM queen.log_partitions x
-            WHERE x.queue_id = q.id AND x.name BETWEEN p_partitions[g.i] AND p_partitions[g.i]
-            ORDER BY x.name LIMIT 1
-        ) p ON true
+        LEFT JOIN LATERAL queen._named_partition(q.id, p_partitions[g.i]) p ON true
         ORDER BY p.id, g.i);
 END $$;
 

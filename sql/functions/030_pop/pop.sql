@@ -64,10 +64,7 @@ BEGIN
     IF queen._is_bad_name(p_partition) THEN
         PERFORM queen._check_name(p_partition, 'partition');
     END IF;
-    RETURN ARRAY(
-        SELECT p.id FROM queen.log_partitions p
-        WHERE p.queue_id = p_queue_id AND p.name BETWEEN p_partition AND p_partition
-        ORDER BY p.name); -- an ordered range forces the name index
+    RETURN ARRAY(SELECT p.id FROM queen._named_partition(p_queue_id, p_partition) p);
 END $$;
 
 -- Records the partitions of a lease that covers several. A lease on one partition is found by its id alone.

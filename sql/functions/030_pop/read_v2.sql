@@ -14,6 +14,8 @@ CREATE OR REPLACE FUNCTION queen.read_v2(
 ) RETURNS SETOF queen.popped_message_v2
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
+SET enable_seqscan = off
+SET jit = off
 AS $$
 DECLARE
     r_head queen.partition_head;
@@ -35,7 +37,8 @@ BEGIN
     END IF;
     SELECT h.* INTO r_head
     FROM queen.queues q
-    JOIN queen.partition_head h ON h.queue_id = q.id AND h.name = v_partition
+    JOIN LATERAL queen._named_partition(q.id, v_partition) p ON true
+    JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = p.id OFFSET 0) h ON true
     WHERE q.tenant_id = queen._current_tenant() AND q.name = p_queue AND q.deleted_at IS NULL;
     IF r_head.id IS NULL THEN
         IF queen._may_exist_elsewhere(queen._current_tenant(), p_queue, v_partition) THEN

@@ -95,7 +95,7 @@ BEGIN
     FROM queen.partition_head h
     LEFT JOIN queen.log_consumers c ON c.partition_id = h.id AND c.consumer_group = p_group
     CROSS JOIN LATERAL queen._next_offset(h.id, h.log_start, h.head_offset, c.committed) n
-    WHERE h.queue_id = p_queue_id AND h.name = p_partition;
+    WHERE h.id = (SELECT p.id FROM queen._named_partition(p_queue_id, p_partition) p);
     IF p_expected_offset <> r.at THEN
         PERFORM queen._raise('QN409', format('the group is now at offset %s, not %s', r.at, p_expected_offset));
     ELSIF p_offset NOT BETWEEN r.log_start AND r.log_end THEN

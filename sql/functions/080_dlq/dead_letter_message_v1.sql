@@ -34,7 +34,7 @@ BEGIN
     FROM queen.partition_head h
     JOIN queen.log_consumers c ON c.partition_id = h.id AND c.consumer_group = p_group
     CROSS JOIN LATERAL queen._next_offset(h.id, h.log_start, h.head_offset, c.committed) n
-    WHERE h.queue_id = v_queue_id AND h.name = p_partition;
+    WHERE h.id = (SELECT p.id FROM queen._named_partition(v_queue_id, p_partition) p);
     IF NOT FOUND THEN
         PERFORM queen._raise('QN404', 'the group has not read this partition');
     ELSIF (p_offset BETWEEN 0 AND r_cursor.head_offset) IS NOT TRUE THEN

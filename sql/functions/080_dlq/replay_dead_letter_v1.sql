@@ -113,14 +113,14 @@ BEGIN
     END IF;
     IF p_queue IS NOT NULL OR p_partition IS NOT NULL THEN
         PERFORM queen._check_name(v_name, 'partition');
-        PERFORM FROM queen.log_partitions l WHERE l.queue_id = v_queue_id AND l.name = v_name COLLATE "C";
+        PERFORM FROM queen._named_partition(v_queue_id, v_name);
         IF NOT FOUND THEN
             PERFORM queen._add_partition(v_queue_id, v_name);
         END IF;
     END IF;
     SELECT l.id, q.name, q.dedup_window_seconds, q.encryption_enabled INTO partition_id, queue, win, encrypted
     FROM queen.queues q
-    JOIN queen.log_partitions l ON l.queue_id = q.id AND l.name = v_name COLLATE "C"
+    CROSS JOIN LATERAL queen._named_partition(q.id, v_name) l
     WHERE q.id = v_queue_id AND q.deleted_at IS NULL;
 END $$;
 

@@ -44,7 +44,8 @@ BEGIN
         SELECT q.id AS queue_id, q.spread_partitions, q.numbered_partitions, h.id, h.log_start, h.head_offset
         INTO r_head
         FROM queen.queues q
-        LEFT JOIN queen.partition_head h ON h.queue_id = q.id AND h.name = v_partition
+        LEFT JOIN LATERAL queen._named_partition(q.id, v_partition) p ON true
+        LEFT JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = p.id OFFSET 0) h ON true
         WHERE q.tenant_id = queen._tenant(p_tenant_id) AND q.name = p_queues[v_i] AND q.deleted_at IS NULL;
         IF p_partitions[v_i] IS NULL AND r_head.spread_partitions + r_head.numbered_partitions > 0 THEN
             PERFORM queen._raise_spread_read('QN400', p_queues[v_i], r_head.spread_partitions,

@@ -37,7 +37,7 @@ BEGIN
     -- The key may have been written with another value of spreadPartitions, so all those partitions are searched.
     SELECT s.* INTO r_seg
     FROM (
-        SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = r_queue.id AND p.name = p_partition
+        SELECT p.id FROM queen._named_partition(r_queue.id, p_partition) p
         UNION ALL
         SELECT p.id FROM queen._spread_partitions(r_queue.id) p
         WHERE p_partition = 'Default' AND r_queue.ever_spread

@@ -21,7 +21,7 @@ BEGIN
     RETURN (
         SELECT array_agg(x.id)
         FROM (
-            SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = v_queue_id AND p.name = 'Default'
+            SELECT p.id FROM queen._named_partition(v_queue_id, 'Default') p
             UNION ALL
             SELECT p.id FROM queen._spread_partitions(v_queue_id) p
         ) x

@@ -27,12 +27,8 @@ LANGUAGE sql STABLE AS $$
            coalesce(t.error, CASE WHEN p.id IS NULL THEN 'UNKNOWN_TOPIC_OR_PARTITION' END),
            coalesce(t.message, CASE WHEN p.id IS NULL THEN 'the topic does not have this partition' END)
     FROM queen._find_topic(p_tenant_id, p_topic) t
-    LEFT JOIN LATERAL (
-        SELECT x.id FROM queen.log_partitions x
-        WHERE x.queue_id = t.queue_id AND x.name = queen._spread_name(p_partition)
-          AND p_partition BETWEEN 0 AND t.partitions - 1
-        OFFSET 0
-    ) p ON true
+    LEFT JOIN LATERAL queen._named_partition(t.queue_id, queen._spread_name(p_partition)) p
+        ON p_partition BETWEEN 0 AND t.partitions - 1
 $$;
 
 CREATE OR REPLACE FUNCTION queen._topic_row(p_tenant_id uuid, p_topic text) RETURNS SETOF queen.topic_row

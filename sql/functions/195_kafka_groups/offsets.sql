@@ -11,11 +11,7 @@ LANGUAGE sql STABLE AS $$
         WHEN p.id IS NULL THEN 'UNKNOWN_TOPIC_OR_PARTITION' END
     FROM unnest(p_topics, p_partitions) WITH ORDINALITY u (topic, number, ord)
     LEFT JOIN LATERAL queen._named_queue(p_tenant_id, u.topic) q ON true
-    LEFT JOIN LATERAL (
-        SELECT x.id FROM queen.log_partitions x
-        WHERE x.queue_id = q.id AND x.name = queen._spread_name(u.number) AND q.numbered_partitions > 0
-        OFFSET 0
-    ) p ON true
+    LEFT JOIN LATERAL queen._named_partition(q.id, queen._spread_name(u.number)) p ON q.numbered_partitions > 0
 $$;
 
 -- Returns the topics on which the groups of a tenant have cursors, except the groups of feeds. Every such group has an
