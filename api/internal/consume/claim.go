@@ -48,7 +48,7 @@ func (c *Consumer) claim(r *PopRequest) (result PopResult, full bool, err error)
 		n, listed := group.Ready(enough)
 		upToDate = upToDate || group.Fresh
 		if upToDate || !listed || n >= enough {
-			result.Rows, err = group.Claim(ctx, args, wanted)
+			result.Rows, err = group.Claim(ctx, args, wanted, r.immediate())
 			if err != nil || len(result.Rows) > 0 || upToDate {
 				return result, waiting.IsFull(args, result.Rows), err
 			}

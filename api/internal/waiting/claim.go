@@ -18,6 +18,8 @@ const (
 	maxCandidates = 1024
 	// maxCaughtUp limits the blocked partitions that one pop checks before it returns empty.
 	maxCaughtUp = 256
+	// maxOvertaken limits how often one pop lets other claims finish before it returns empty.
+	maxOvertaken = 16
 )
 
 // Subscription is a group on a whole queue, with its settings as they were when Subscribe returned.
@@ -88,10 +90,8 @@ func (s *Subscription) CatchUp(ctx context.Context) (valid bool, err error) {
 	if err := t.sync(ctx); err != nil {
 		return false, err
 	}
-	if g.state == listed { // running claims may have taken more partitions than they use
-		for _, done := range slices.Collect(maps.Keys(g.claims)) {
-			t.unlocked(func() { <-done })
-		}
+	if g.state == listed {
+		g.awaitClaims()
 	}
 	if g.state == listed {
 		err = t.check(ctx, checkSet{g, g.list, g.list.notReady(maxCaughtUp, time.Now())})
@@ -100,12 +100,33 @@ func (s *Subscription) CatchUp(ctx context.Context) (valid bool, err error) {
 	return g.resets == s.resets && g.state != removed, err
 }
 
+// awaitClaims waits for the running claims, which may have taken more partitions from the list than they use.
+func (g *Group) awaitClaims() {
+	for _, done := range slices.Collect(maps.Keys(g.claims)) {
+		g.tracker.unlocked(func() { <-done })
+	}
+}
+
 // Claim leases messages from the group's ready partitions, of which it offers the database up to the given number.
 // Without a complete list, the database searches. If the list has no ready partition, there is no database call.
-func (s *Subscription) Claim(ctx context.Context, args db.ClaimParams, candidates int) (rows []db.SliceRow, err error) {
-	g, done := s.group, make(chan struct{})
+//
+// A waiting pop is woken for the partitions that other claims give back. An immediate one has to wait for them here.
+func (s *Subscription) Claim(ctx context.Context, args db.ClaimParams, candidates int, immediate bool) ([]db.SliceRow, error) {
+	g := s.group
 	g.tracker.mu.Lock()
 	defer g.tracker.mu.Unlock()
+	for overtaken := 0; ; overtaken++ {
+		rows, err := s.claim(ctx, args, candidates)
+		mayBeTaken := g.state == listed && len(g.claims) > 0 && g.list.ready(time.Now(), 1) == 0
+		if err != nil || len(rows) > 0 || !immediate || !mayBeTaken || overtaken == maxOvertaken {
+			return rows, err
+		}
+		g.awaitClaims()
+	}
+}
+
+func (s *Subscription) claim(ctx context.Context, args db.ClaimParams, candidates int) ([]db.SliceRow, error) {
+	g, done := s.group, make(chan struct{})
 	g.advance() // the list may have reached its horizon
 	g.claims[done] = struct{}{}
 	defer func() {

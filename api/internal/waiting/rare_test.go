@@ -1,10 +1,12 @@
 package waiting
 
 import (
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -115,4 +117,33 @@ func TestAPopWithoutASlotPassesItsWakeUpOn(t *testing.T) {
 		require.Len(t, <-received, 1)
 		require.WithinDuration(t, pushedAt, time.Now(), afterPush+time.Millisecond)
 	})
+}
+
+// A claim takes more partitions from the list than it may lease. They must not be hidden from a pop that cannot wait.
+func TestConcurrentPopsThatDoNotWaitAllFindAPartition(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(20) {
+		synctest.Test(t, func(t *testing.T) {
+			s := newTestServer(newFakeDatabase(seed), 0)
+			defer s.stop()
+			s.db.latency = time.Millisecond
+			_, err := s.wait(wholeQueue("a", "g"), time.Second)
+			require.NoError(t, err)
+			const pops = 6
+			s.db.locked(func() {
+				for range 2 * pops {
+					s.db.push(s.db.addPartition("a"))
+				}
+			})
+			var running sync.WaitGroup
+			for range pops {
+				running.Go(func() {
+					rows, err := s.attempt(wholeQueue("a", "g"), true)
+					assert.NoError(t, err)
+					assert.NotEmpty(t, rows, "seed %d", seed)
+				})
+			}
+			running.Wait()
+		})
+	}
 }

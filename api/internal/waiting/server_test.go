@@ -57,8 +57,8 @@ func byLabels(namespace, task, group string) testPop {
 
 func (p testPop) isDirect() bool { return p.Pinned || p.Queue == ident.DiscoveryQueue }
 
-// attempt claims once. With catchUp, it is a pop that does not wait.
-func (s *testServer) attempt(p testPop, catchUp bool) (rows []db.SliceRow, err error) {
+// attempt claims once. An immediate pop does not wait.
+func (s *testServer) attempt(p testPop, immediate bool) (rows []db.SliceRow, err error) {
 	defer func() { s.RecordOwner(rows, p.Source) }()
 	if p.isDirect() {
 		err = s.db.Call(s.ctx, func(context.Context, db.Querier) error {
@@ -72,13 +72,13 @@ func (s *testServer) attempt(p testPop, catchUp bool) (rows []db.SliceRow, err e
 	if p.autoAck {
 		args.LeaseMode = NoLease
 	}
-	for ; ; catchUp = false {
+	for catchUp := immediate; ; catchUp = false {
 		group, err := s.Subscribe(s.ctx, db.SubscribeParams{Queue: p.Queue, ConsumerGroup: p.Group})
 		if err != nil {
 			return nil, err
 		}
 		if !catchUp {
-			return group.Claim(s.ctx, args, 3)
+			return group.Claim(s.ctx, args, 3, immediate)
 		}
 		if _, err := group.CatchUp(s.ctx); err != nil {
 			return nil, err
