@@ -53,6 +53,7 @@ type entry struct {
 	misses  uint8 // consecutive claims that failed although the partition was ready
 
 	head      int64  // the highest offset known to exist
+	triedHead int64  // head when it was last taken
 	lease     string // the last lease that this server granted
 	delivered int64  // the last offset of that lease
 }
@@ -105,6 +106,8 @@ func (l *list) move(e *entry, to entryState, at time.Time) {
 	e.version++
 	if to != taken {
 		heap.Push(l.heapOf(e), e)
+	} else {
+		e.triedHead = e.head
 	}
 }
 
@@ -128,6 +131,11 @@ func (l *list) written(id uuid.UUID, end int64, now time.Time) {
 	}
 	if end > e.head && e.state == leased && e.head <= e.delivered {
 		l.unfinished = append(l.unfinished, e.candidate())
+	}
+	if end > e.head && e.misses > 0 { // the lock may be gone, and its retry delay must not apply to a new message
+		if e.misses = 0; e.state == queued {
+			l.move(e, queued, earlier(e.at, now))
+		}
 	}
 	e.raiseHead(end)
 }
@@ -261,7 +269,8 @@ func (l *list) observed(c candidate, row *db.PendingPartitionRow, now time.Time)
 			e.since = now
 		}
 		l.move(e, leased, roundUp(after(now, row.DueInSeconds), checkStep))
-	case e.state == missed && !after(now, row.ReadyInSeconds).After(e.since): // it was ready, but the claim did not get it
+	case e.state == missed && row.HeadOffset <= e.triedHead && !after(now, row.ReadyInSeconds).After(e.since):
+		// It was ready with the same messages, but the claim did not get it.
 		l.move(e, queued, now.Add(min(firstRetry<<e.misses, slowInterval)))
 		e.misses = min(e.misses+1, 8)
 	default:

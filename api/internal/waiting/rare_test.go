@@ -6,8 +6,11 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db"
 )
 
 // These tests cover sequences that the model draws too rarely for a quick run.
@@ -146,4 +149,34 @@ func TestConcurrentPopsThatDoNotWaitAllFindAPartition(t *testing.T) {
 			running.Wait()
 		})
 	}
+}
+
+func TestAPushIsNotDelayedByAnEarlierLockOnItsCursor(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 0)
+		defer s.stop()
+		p := s.db.addPartition("a")
+		p.head, p.writtenAt, p.cursor("g").lockedUntil = 0, time.Now(), never
+		received := s.waitLater(wholeQueue("a", "g"))
+		time.Sleep(1100 * time.Millisecond)
+		s.db.locked(func() {
+			*p.cursor("g") = fakeCursor{} // the transaction has consumed the first message
+			s.db.push(p)
+		})
+		pushedAt := time.Now()
+		s.Written(queueKey("a"), p.name, p.id, 1)
+		require.Len(t, <-received, 1)
+		require.WithinDuration(t, pushedAt, time.Now(), time.Millisecond)
+	})
+}
+
+func TestAPushDuringAnEmptyClaimIsNotMistakenForALock(t *testing.T) {
+	t.Parallel()
+	l, id, now := newList(), uuid.New(), time.Now()
+	l.written(id, 0, now)
+	tried := l.take(1, now) // another server has consumed the message
+	l.written(id, 1, now)
+	l.observed(l.claimed(tried, nil, false, now)[0], &db.PendingPartitionRow{HeadOffset: 1, ReadyInSeconds: -1}, now)
+	require.Equal(t, 1, l.ready(now, 1))
 }
