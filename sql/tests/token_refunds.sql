@@ -144,6 +144,11 @@ BEGIN
         ASSERT pg_temp.pop(v_queue, 'p3') = greatest(r.returned - 1, 0) + r.by_ack, v_queue;
     END LOOP;
 
+    PERFORM pg_temp.queue(q, 2, 20, 10), pg_temp.pop(q, 'p1') FROM unnest('{acked,unacked}'::text[]) q;
+    PERFORM pg_temp.ack('acked', 'p1', '1:completed'), pg_temp.extend('acked', 'p1', 9), pg_temp.extend('unacked', 'p1', 10);
+    ASSERT pg_temp.pop('acked', 'p2') = 9, 'the running handler has acknowledged its own message';
+    ASSERT pg_temp.pop('unacked', 'p2') = 9, 'the first message of a running lease has started';
+
     PERFORM pg_temp.queue('extend latest', 2, 30, 1);
     ASSERT (SELECT count(*) FROM queen.pop_v1('extend latest', 1, 'g', 'p1', p_conflation => true)) = 1;
     PERFORM pg_temp.extend('extend latest', 'p1', 5);

@@ -41,7 +41,8 @@ END $$;
 
 /*
  * Records the refund for the last messages of a lease that goes on, because they wait behind a slow handler. The first
- * unacknowledged message keeps its token, and the lease gets no further refund.
+ * unacknowledged message keeps its token, unless p_messages shows that the handler has acknowledged its own. The lease
+ * gets no further refund.
  *
  * Locks:     the caller holds the cursor.
  * Bounds:    the segments of the batch.
@@ -52,7 +53,8 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     INSERT INTO queen.group_refunds (queue_id, consumer_group, token_position, partition_id, tokens)
     SELECT b.queue_id, b.consumer_group, r_cursor.token_position, r_cursor.partition_id, (
-        SELECT least(p_messages, greatest(count(*) - 1, 0))
+        SELECT CASE WHEN p_messages = count(*) AND r_cursor.committed >= r_cursor.attempt_offset THEN p_messages
+            ELSE least(p_messages, greatest(count(*) - 1, 0)) END
         FROM queen._message_offsets(r_cursor.partition_id, b.consumer_group, r_cursor.committed + 1,
             r_cursor.batch_end - r_cursor.committed) m
         WHERE m.at <= r_cursor.batch_end)
