@@ -194,6 +194,9 @@ func (m *model) randomPop(p *fakePartition, group string) testPop {
 }
 
 func (m *model) startWaiting(p *fakePartition, group string) {
+	if len(m.pops) >= 200 {
+		return // each call can start a pop, and a seek makes every pop call again, so their number could grow without end
+	}
 	pop, timeout := m.randomPop(p, group), pick(m, time.Hour, time.Hour, m.pause())
 	m.log("wait for %+v", pop)
 	m.pops[&pop] = time.Now()
