@@ -181,10 +181,12 @@ type kafkaWorker struct {
 	options   benchkit.Options
 }
 
+// connect returns a client that waits for the topic, because Apache Kafka confirms a new topic before it can serve it.
 func (t *kafkaTarget) connect(partition int, options ...kgo.Opt) (*kafkaWorker, error) {
+	const retryInterval = 100 * time.Millisecond
 	client, err := kgo.NewClient(append(options, kgo.SeedBrokers(t.address), kgo.DefaultProduceTopic(t.topic), kgo.ManualFlushing(),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()),
-		kgo.MetadataMinAge(100*time.Millisecond))...)
+		kgo.MetadataMinAge(retryInterval), kgo.UnknownTopicRetries(int(processTimeout/retryInterval)))...)
 	return &kafkaWorker{client, int32(partition), t.options}, err
 }
 
