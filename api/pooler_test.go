@@ -46,6 +46,7 @@ func withPooler(dsn string) func(*api.Config) {
 // Everything works with far fewer server connections than the pool has, though
 // each transaction may run on another one.
 func TestWorksBehindATransactionPooler(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	db := dbtest.New(t)
 	dsn := startPooler(t, db)

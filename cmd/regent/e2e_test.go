@@ -200,6 +200,7 @@ func TestTailMovesNothing(t *testing.T) {
 }
 
 func TestTailFollows(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	s := clitest.Shared(t)
 	dsn := s.DSN(t)

@@ -42,9 +42,13 @@ func launchAndWait(dir string) {
 	<-s.Done()
 }
 
-// newDir returns a data directory that does not exist yet, under a parent that other users can traverse.
+// newDir returns a data directory that does not exist yet, under a parent that other users can traverse. Tests
+// that need one run initdb, so it skips them as dbtest.Slow would, which this package cannot import.
 func newDir(t *testing.T) string {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("slow test: run make test ALL=1")
+	}
 	parent, err := os.MkdirTemp("", "regent-embedded-")
 	require.NoError(t, err)
 	require.NoError(t, os.Chmod(parent, 0o711))

@@ -97,6 +97,7 @@ func TestWindowWaitsForItsAgeOrHour(t *testing.T) {
 }
 
 func TestLateCommitIsArchived(t *testing.T) {
+	dbtest.Slow(t)
 	f := setup(t)
 	f.exec(`SELECT queen.push_v1('q', '1', 'a')`)
 	late := f.db.Session(t, "late")

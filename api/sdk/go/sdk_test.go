@@ -149,6 +149,7 @@ func TestPayloadAtTheNestingLimitAffectsNoOtherPartition(t *testing.T) {
 }
 
 func TestLeaseIsRenewedWhileAHandlerWorks(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	c := serve(t, nil)
 	_, err := regent.Push(t.Context(), c, "q", orders(1)...)

@@ -19,6 +19,7 @@ import (
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/wire"
+	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/dbtest/prerequisite"
 )
 
@@ -109,6 +110,7 @@ func TestPushDoesNotOvertakeTheSpool(t *testing.T) {
 }
 
 func TestPushThatTimesOutBehindTheSpoolIsBuffered(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	ts, link := apitest.NewSpoolServer(t, t.TempDir(), func(c *api.Config) { c.BufferBatch = 1 })
 	link.SetDown(true)

@@ -15,6 +15,7 @@ import (
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/wire"
+	"regent.local/regent/db/dbtest"
 )
 
 // ackOp is the operation that acknowledges a delivered message.
@@ -133,6 +134,7 @@ func TestTransactionWakesWaitingPops(t *testing.T) {
 
 // An idle transaction that has pushed delays only transactions on its partition, and those use only a part of the pool.
 func TestLockedPartitionDelaysOnlyItsOwnTransactions(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	ts := apitest.NewServer(t, func(c *api.Config) { c.LockTimeout, c.AcquireTimeout = 700*time.Millisecond, 5*time.Second })
 	ts.PushOne("q", "held", `0`)
