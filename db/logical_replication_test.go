@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 	"time"
@@ -13,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db/dbtest"
-	"regent.local/regent/db/dbtest/prerequisite"
 	"regent.local/regent/db/embedded"
 	"regent.local/regent/db/migrate"
 )
@@ -68,7 +66,7 @@ func TestMoveByLogicalReplication(t *testing.T) {
 	conn := target.Conn(t)
 	execAll(t, source, `CREATE PUBLICATION regent FOR TABLES IN SCHEMA queen, queen_streams`,
 		`SELECT queen.push_v1('q', '1', 'p'), queen.log_mark_clock_v1()`)
-	copySchema(t, sourceDSN, target.DSN)
+	dumpAndRestore(t, sourceDSN, target.DSN, "--schema-only", "--no-publications")
 	execAll(t, conn, fmt.Sprintf(`CREATE SUBSCRIPTION regent CONNECTION '%s' PUBLICATION regent`, sourceDSN))
 	t.Cleanup(func() { _, _ = conn.Exec(context.Background(), `DROP SUBSCRIPTION IF EXISTS regent`) })
 	execAll(t, source, `SELECT queen.pop_v1('q', 1, 'g', p_auto_ack => true)`, `SELECT queen.push_v1('q', '2', 'p')`,
@@ -118,21 +116,4 @@ func startPublisher(t *testing.T) (*pgx.Conn, string) {
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = conn.Close(context.Background()) })
 	return conn, server.DSN()
-}
-
-func copySchema(t *testing.T, from, to string) {
-	t.Helper()
-	bin, err := embedded.FindBinaries("")
-	require.NoError(t, err)
-	if _, err := os.Stat(filepath.Join(bin, "pg_dump")); err != nil {
-		prerequisite.Missing(t, "this PostgreSQL comes without pg_dump")
-	}
-	file := filepath.Join(t.TempDir(), "schema.dump")
-	for _, command := range [][]string{
-		{"pg_dump", "--schema-only", "--no-publications", "--format=custom", "--file=" + file, from},
-		{"pg_restore", "--dbname=" + to, file},
-	} {
-		out, err := exec.CommandContext(t.Context(), filepath.Join(bin, command[0]), command[1:]...).CombinedOutput()
-		require.NoError(t, err, "%s", out)
-	}
 }

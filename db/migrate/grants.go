@@ -19,17 +19,26 @@ HAVING count(*) = 1 AND min(o.name) <> current_user;`, local))
 
 // sqlRevokePublic takes back the right to execute that PostgreSQL gives everyone on a new routine. It must run in the
 // transaction that applied the files, so that no other session ever sees that right.
-const sqlRevokePublic = `DECLARE
+var sqlRevokePublic = sqlRevokePublicWhere(`p.ctid <> ALL (` + sqlOldRoutines + `)`)
+
+// sqlRevokeRestored does the same after a restore without privileges, which it recognizes by a private function that
+// everyone may execute. Otherwise it changes nothing, so that an administrator's own grants are kept.
+var sqlRevokeRestored = sqlRevokePublicWhere(
+	`(SELECT pg_catalog.has_function_privilege('public', 'queen._granted_routines()', 'EXECUTE'))`)
+
+func sqlRevokePublicWhere(condition string) string {
+	return `DECLARE
     v_routine regprocedure;
 BEGIN
     FOR v_routine IN
-        SELECT p.oid FROM pg_catalog.pg_proc p
-        WHERE p.pronamespace = 'queen'::regnamespace AND p.ctid <> ALL (` + sqlOldRoutines + `)
+        SELECT p.oid` + sqlAllRoutines + `
+            AND ` + condition + `
             AND pg_catalog.has_function_privilege('public', p.oid, 'EXECUTE')
     LOOP
         EXECUTE format('REVOKE ALL ON ROUTINE %s FROM PUBLIC', v_routine);
     END LOOP;
 END;`
+}
 
 // sqlCopyGrants gives a public routine whose signature has changed the grants of the routine that it replaces. The
 // function files restore only those of Regent's own roles. It must run in the transaction that applied the files.

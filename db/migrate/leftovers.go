@@ -29,16 +29,18 @@ PERFORM pg_catalog.set_config('regent.old_views', ARRAY(
 	sqlOldRoutines = `SELECT unnest(pg_catalog.current_setting('regent.old_routines')::tid[])`
 	sqlOldViews    = `SELECT unnest(pg_catalog.current_setting('regent.old_views')::tid[])`
 
-	// sqlOwnRoutines selects the routines that function files manage. Trigger functions belong to the migrations, and
-	// members of another extension to that extension.
-	sqlOwnRoutines = `
+	// sqlAllRoutines selects the routines of the schema, except for members of another extension.
+	sqlAllRoutines = `
         FROM pg_catalog.pg_proc p
         WHERE p.pronamespace = 'queen'::regnamespace
-            AND p.prorettype NOT IN ('trigger'::regtype, 'event_trigger'::regtype)
             AND NOT EXISTS (
                 SELECT FROM pg_catalog.pg_depend e
                 WHERE e.classid = 'pg_proc'::regclass AND e.objid = p.oid AND e.deptype = 'e'
                     AND e.refobjid IS DISTINCT FROM (SELECT x.oid FROM pg_catalog.pg_extension x WHERE x.extname = 'regent'))`
+
+	// sqlOwnRoutines selects the routines that function files manage. Trigger functions belong to the migrations.
+	sqlOwnRoutines = sqlAllRoutines + `
+            AND p.prorettype NOT IN ('trigger'::regtype, 'event_trigger'::regtype)`
 
 	// A routine that is in the way of a new one is renamed instead of dropped, because a running statement may
 	// already have resolved its oid.

@@ -81,6 +81,10 @@ func (s *session) applyRoles(ctx context.Context, log *slog.Logger, src source) 
 		log.InfoContext(ctx, "the roles exist; regent migrate up grants their privileges")
 		return nil
 	}
+	// This comes first, because the grants give the roles access to the schema.
+	if _, err := s.conn.Exec(ctx, do(sqlRevokeRestored)); err != nil {
+		return fmt.Errorf("revoke the functions from PUBLIC: %w", err)
+	}
 	for _, f := range want.files {
 		if strings.HasPrefix(f.path, grantsFolder) {
 			if _, err := s.conn.Exec(ctx, f.text); err != nil {
