@@ -59,6 +59,11 @@ func TestRolesAfterRestoreWithoutPrivileges(t *testing.T) {
 	require.Empty(t, executableByEveryone())
 	require.NoError(t, migrate.Check(t.Context(), conn))
 
+	// An upgrade of the restored database replaces everything but the trigger functions.
+	require.NoError(t, run(`GRANT EXECUTE ON FUNCTION queen._queue_changed TO PUBLIC`))
+	require.NoError(t, migrate.Roles(t.Context(), restored.DSN, nil))
+	require.Empty(t, executableByEveryone())
+
 	require.NoError(t, run(`GRANT EXECUTE ON FUNCTION queen.push_v1 TO PUBLIC`))
 	require.NoError(t, migrate.Roles(t.Context(), restored.DSN, nil))
 	require.Equal(t, []string{"push_v1"}, executableByEveryone(), "an administrator's own grant is kept")

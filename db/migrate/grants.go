@@ -23,8 +23,8 @@ var sqlRevokePublic = sqlRevokePublicWhere(`p.ctid <> ALL (` + sqlOldRoutines + 
 
 // sqlRevokeRestored does the same after a restore without privileges, which it recognizes by a private function that
 // everyone may execute. Otherwise it changes nothing, so that an administrator's own grants are kept.
-var sqlRevokeRestored = sqlRevokePublicWhere(
-	`(SELECT pg_catalog.has_function_privilege('public', 'queen._granted_routines()', 'EXECUTE'))`)
+var sqlRevokeRestored = sqlRevokePublicWhere(`EXISTS (SELECT` + sqlAllRoutines + `
+            AND starts_with(p.proname, '_') AND pg_catalog.has_function_privilege('public', p.oid, 'EXECUTE'))`)
 
 func sqlRevokePublicWhere(condition string) string {
 	return `DECLARE
