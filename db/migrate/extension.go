@@ -27,7 +27,9 @@ func (t target) extension() extensionVersion {
 // publishedExtensions lists the extension versions that were released before
 // this one. Whoever changes Release after a publication adds the old one here.
 func publishedExtensions() []extensionVersion {
-	return []extensionVersion{{migration: 14, release: 1}, {migration: 23, release: 2}, {migration: 37, release: 3}}
+	return []extensionVersion{
+		{migration: 14, release: 1}, {migration: 23, release: 2}, {migration: 37, release: 3}, {migration: 46, release: 4},
+	}
 }
 
 // Superuser is false, and trusted would mean nothing then: the objects must
