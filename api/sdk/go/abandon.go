@@ -35,8 +35,6 @@ func (e *AbandonedError) Error() string {
 type hangError struct {
 	timeout time.Duration
 	stack   string
-	// outlives means that Consume is ending and the handler is still running.
-	outlives bool
 }
 
 func (e *hangError) Error() string {
@@ -62,9 +60,7 @@ func (w *worker) abandoning(h handler) handler {
 			err = h(ctx, d)
 		})
 		if !closesWithin(returned, w.Timeout) {
-			w.mu.Lock()
-			d.lease.timedOut = true
-			w.mu.Unlock()
+			w.setCall(d.lease, callTimedOut)
 			if !closesWithin(returned, w.Grace) {
 				cancel(ErrTimeout) // the call may still be in its middleware, to which the timeout does not apply
 				return w.abandon(d, returned)
@@ -90,6 +86,7 @@ func closesWithin(c <-chan struct{}, d time.Duration) bool {
 func (w *worker) abandon(d delivery, returned <-chan struct{}) error {
 	l, m := d.lease, &d.lease.messages[d.from]
 	failure := &hangError{timeout: w.Timeout, stack: stackOfLease(l.id)}
+	w.setCall(l, callAbandoned)
 	w.report("handler abandoned", failure, nil, "partition", m.Partition, "transactionId", m.TransactionID)
 	w.trackAbandoned(m, returned)
 	if l.has("alone") {
@@ -105,7 +102,7 @@ func (w *worker) abandon(d delivery, returned <-chan struct{}) error {
 	select {
 	case <-returned:
 	case <-w.scheduler.setAside(l):
-		failure.outlives = true
+		w.setCall(l, callOutlived)
 	}
 	return failure
 }

@@ -17,8 +17,8 @@ const (
 	slowAck = 50 * time.Millisecond
 	// finalAckTimeout is how long an ack may take once the grace period is over.
 	finalAckTimeout = 5 * time.Second
-	// leaseEnded is the error of an ack whose lease has expired or has been taken over.
-	leaseEnded = "invalid or expired lease"
+	// invalidLease is the error of an ack whose lease has expired or has been taken over.
+	invalidLease = "invalid or expired lease"
 )
 
 // acker sends the results of all leases. Results that arrive while a request is in flight share the
@@ -59,11 +59,13 @@ func (a *acker) run(ctx context.Context) {
 
 // submit has a lease's results sent with the next request. The mutex must be held.
 func (a *acker) submit(l *lease) {
-	if !l.due && !l.sending {
-		a.next = append(a.next, l)
+	switch l.acks {
+	case acksSettled:
+		l.acks, a.next = acksDue, append(a.next, l)
 		a.wake.send()
+	case acksSending:
+		l.acks = acksDueAgain
 	}
-	l.due = true
 }
 
 // progress records that a message other than the last has been completed, and reports whether the
@@ -71,7 +73,7 @@ func (a *acker) submit(l *lease) {
 func (a *acker) progress(l *lease) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	l.completed, l.timedOut = l.completed+1, false
+	l.completed, l.call = l.completed+1, callIdle
 	switch {
 	case !l.distinct:
 	case l.redelivered(): // the next message may have crashed the previous consumer
@@ -84,7 +86,7 @@ func (a *acker) progress(l *lease) bool {
 	case a.timer == nil:
 		a.timer = time.AfterFunc(ackInterval, a.submitRunning)
 	}
-	return !l.dropped
+	return l.hold != holdDropped
 }
 
 func (a *acker) submitRunning() {
@@ -104,9 +106,8 @@ func (a *acker) collect() []leaseAcks {
 	defer a.mu.Unlock()
 	parts := make([]leaseAcks, 0, len(a.next))
 	for _, l := range a.next {
-		items := unsentAcks(l)
-		l.due, l.sending, l.sent = false, len(items) > 0, l.completed
-		if l.sending {
+		if items := unsentAcks(l); len(items) > 0 {
+			l.acks, l.sent = acksSending, max(l.sent, l.completed)
 			parts = append(parts, leaseAcks{l, items})
 		} else {
 			a.settle(l)
@@ -119,14 +120,11 @@ func (a *acker) collect() []leaseAcks {
 
 // unsentAcks returns the items for a lease's new results. The mutex must be held.
 func unsentAcks(l *lease) (items []rest.AckItem) {
-	if l.dropped {
+	if l.hold == holdDropped {
 		return nil
 	}
 	first := l.sent
-	switch {
-	case l.selfAcked:
-		first = l.completed
-	case l.separate && l.distinct && l.ending == nil:
+	if l.separate && l.distinct && l.ending == nil {
 		// The last offset is enough. An older server ignores it and finds the same message by its id.
 		first = max(first, l.completed-1)
 	}
@@ -147,7 +145,7 @@ func (a *acker) send(parts []leaseAcks) {
 		if err == nil {
 			reason, results = firstError(results[:len(part.items)]), results[len(part.items):]
 		}
-		if len(parts) > 1 && (hasStatus(err, http.StatusRequestEntityTooLarge) || reason != "" && reason != leaseEnded) {
+		if len(parts) > 1 && (hasStatus(err, http.StatusRequestEntityTooLarge) || reason != "" && reason != invalidLease) {
 			go a.send([]leaseAcks{part})
 			continue
 		}
@@ -204,9 +202,11 @@ func (a *acker) finishRequest(parts []leaseAcks, failed bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for _, l := range parts {
-		l.sending, l.dropped = false, l.dropped || failed
-		if l.due {
-			l.due = false
+		if failed {
+			l.hold = holdDropped
+		}
+		if l.acks == acksDueAgain {
+			l.acks = acksSettled
 			a.submit(l.lease)
 		} else {
 			a.settle(l.lease)
@@ -217,11 +217,12 @@ func (a *acker) finishRequest(parts []leaseAcks, failed bool) {
 
 // settle is called when nothing of a lease is due or in flight. The mutex must be held.
 func (a *acker) settle(l *lease) {
+	l.acks = acksSettled
 	if l.answered != nil {
 		close(l.answered)
 		l.answered = nil
 	}
-	if l.finished {
+	if l.finished() {
 		a.scheduler.end(l)
 	}
 }

@@ -51,7 +51,10 @@ func (c *controls) permit(l *lease, i int) bool {
 	c.refresh(holdTime)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return !c.limits.paused && l.granted.After(c.changedAt) && (i == 0 || !c.failed && c.limits.rate.Messages == 0)
+	if c.limits.paused || !l.granted.After(c.changedAt) || i > 0 && (c.failed || c.limits.rate.Messages != 0) {
+		l.call = callRefused
+	}
+	return l.call != callRefused
 }
 
 // share returns the number of leases that the group's maxConcurrency allows ahead. The mutex must be held.

@@ -68,9 +68,9 @@ func (f *fetcher) reconsider() {
 // plan returns the size of the next pop, which is 0 if there should be none yet. The mutex must be held.
 func (f *fetcher) plan() popSize {
 	s := f.scheduler
-	free, ahead := s.free, min(s.pace.ahead, f.controls.share())
+	free, ahead := s.free(), min(s.pace.ahead, f.controls.share())
 	switch {
-	case s.unacknowledged >= maxUnacknowledged:
+	case s.count[leaseFinishing]+s.count[leaseFinished] >= maxUnacknowledged:
 		return popSize{}
 	case f.onePerPop && f.inFlight < free:
 		return popSize{leases: 1}
@@ -90,7 +90,7 @@ func (f *fetcher) plan() popSize {
 // must be held.
 func (f *fetcher) fitBatch(l *lease) {
 	switch {
-	case l.refused && l.completed > 0 && !f.batches:
+	case l.call == callRefused && l.completed > 0 && !f.batches:
 		f.batch = l.completed
 	case f.batch < f.Batch && l.completed >= f.batch && time.Since(l.granted) < holdTime/2:
 		f.batch = min(2*f.batch, f.Batch)

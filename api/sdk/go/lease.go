@@ -29,36 +29,30 @@ type lease struct {
 	distinct bool
 
 	// Only the lease's runner uses these fields.
-	call    delivery // the latest
-	pass    pass
-	refused bool // the controls did not permit the next call
+	latest delivery
+	pass   pass
 
-	// The worker's mutex guards the remaining fields.
+	// The worker's mutex guards the remaining fields. See leaseState for the first four.
+	state leaseState
+	call  callState
+	acks  acksState
+	hold  holdState
+
+	hasTurn   bool           // no other handler can run in the process; see gate
+	letGo     chan struct{}  // while the lease is aside, closing this ends the wait for its handler
+	completed int            // the number of messages whose handler has succeeded
+	ending    []rest.AckItem // for the messages that are not completed, if the lease ends early
+	// ownAcks is the number of messages up to the last one that the handler has tried to acknowledge in a transaction.
+	ownAcks int
+	// sent is the number of messages whose completion has been put in a request, or committed by a stream cycle.
+	sent     int
+	answered chan struct{} // if not nil, closed when the acks are settled
+
+	// Only the renewer writes these fields.
 
 	// counts means that an older server may dead-letter the message if the lease expires: it was not taken ahead, or
 	// it has been extended.
-	counts    bool
-	holdsSlot bool
-	hasTurn   bool           // no other handler can run in the process; see gate
-	timedOut  bool           // the current handler has outlived its timeout
-	letGo     chan struct{}  // if not nil, the lease is kept for an abandoned handler until this is closed
-	completed int            // the number of messages whose handler has succeeded
-	finished  bool           // no further handler will run
-	ending    []rest.AckItem // for the messages that are not completed, if the lease ends early
-	// dropped means that the lease is lost or an ack has failed. Nothing more is started or sent.
-	dropped bool
-	// superseded means that a later lease has shown all these messages to be done.
-	superseded bool
-	// selfAcked means that the handler commits the acks of the messages that it completes.
-	selfAcked bool
-	// ownAcks is the number of messages up to the last one that the handler has tried to acknowledge in a transaction.
-	ownAcks int
-
-	sent     int           // the number of completed messages that have been put in a request
-	due      bool          // there may be more to send
-	sending  bool          // a request is in flight
-	answered chan struct{} // if not nil, closed when nothing is due or in flight
-
+	counts   bool
 	renewed  time.Time
 	renewing bool
 	reported extension // by the latest renewal
@@ -86,6 +80,9 @@ func distinctIDs(messages []rest.PoppedMessage) bool {
 	}
 	return len(ids) == len(messages)
 }
+
+// finished reports whether no further handler will run. The worker's mutex must be held.
+func (l *lease) finished() bool { return l.state >= leaseFinishing }
 
 // redelivered reports whether the first message has been delivered before, and so may have crashed
 // a consumer.
@@ -122,8 +119,8 @@ func (l *lease) endTurn() {
 // next lease before its ack of the first arrives. Nothing is lost then, so nothing is reported.
 func (w *worker) lose(l *lease, reason string) {
 	w.mu.Lock()
-	silent := l.dropped || l.superseded || l.passedByOwnAcks()
-	l.dropped = true
+	silent := l.hold != holdValid || l.passedByOwnAcks()
+	l.hold = holdDropped
 	l.endTurn() // a crash can no longer be blamed on its message
 	w.mu.Unlock()
 	if !silent {

@@ -22,8 +22,10 @@ type renewer struct{ *worker }
 // extension is what a renewal tells the server about its leases.
 type extension struct{ alone, timedOut bool }
 
-// state returns the extension for a lease. The mutex must be held.
-func (l *lease) state() extension { return extension{l.hasTurn, l.timedOut && l.governed} }
+// extension returns what a renewal would tell about a lease. The mutex must be held.
+func (l *lease) extension() extension {
+	return extension{l.hasTurn, l.call >= callTimedOut && l.governed}
+}
 
 // run checks twelve times per lease time, and at least every second, for leases that have used a quarter of it, so each
 // is renewed within a third. A renewal that fails or finds its cursor locked is repeated at the next check.
@@ -46,8 +48,8 @@ func (r *renewer) collect() map[extension][]*lease {
 	defer r.mu.Unlock()
 	due := map[extension][]*lease{}
 	for _, l := range r.scheduler.running {
-		state := l.state()
-		if !l.dropped && !l.renewing && (time.Since(l.renewed) >= r.Lease/4 || state.timedOut != l.reported.timedOut || r.overdue(l) > 0) {
+		state := l.extension()
+		if l.hold != holdDropped && !l.renewing && (time.Since(l.renewed) >= r.Lease/4 || state.timedOut != l.reported.timedOut || r.overdue(l) > 0) {
 			l.renewing, l.counts = true, !l.governed
 			due[state] = append(due[state], l)
 		}
@@ -62,11 +64,11 @@ func (r *renewer) renew(ctx context.Context, leases []*lease, state extension) {
 	running := false
 	r.mu.Lock()
 	for i, l := range leases {
-		l.renewing, running = false, running || !l.finished
+		l.renewing, running = false, running || !l.finished()
 		switch {
 		case results[i].Success:
 			l.renewed, l.reported = sent, state
-		case results[i].LeaseID != "" && !results[i].Locked && !l.finished:
+		case results[i].LeaseID != "" && !results[i].Locked && !l.finished():
 			lost = append(lost, l)
 		}
 	}
@@ -84,7 +86,7 @@ func (r *renewer) renew(ctx context.Context, leases []*lease, state extension) {
 func (r *renewer) confirm(l *lease) bool {
 	r.mu.Lock()
 	l.counts = !l.governed
-	state := l.state()
+	state := l.extension()
 	r.mu.Unlock()
 	for {
 		var results []rest.LeaseExtension

@@ -44,7 +44,7 @@ func (w *worker) runLease(l *lease) {
 		if l.pass.inside { // the handler has called runtime.Goexit
 			process.leave(&l.pass)
 			w.stop()
-			ending = w.failureAcks(errGoexit, l.call)
+			ending = w.failureAcks(errGoexit, l.latest)
 		}
 		w.mu.Lock()
 		defer w.mu.Unlock()
@@ -93,16 +93,16 @@ func (w *worker) handleAll(l *lease) []rest.AckItem {
 		if i > 0 && !w.acker.progress(l) {
 			return l.release(i)
 		}
-		if l.refused = !w.controls.permit(l, i); l.refused || w.stopping.Err() != nil || !w.enter(l) {
+		if !w.controls.permit(l, i) || w.stopping.Err() != nil || !w.enter(l) {
 			return l.release(i)
 		}
-		l.call = delivery{l, i, i + size, attempt}
-		err := w.handle(w.canceled, l.call)
+		l.latest = delivery{l, i, i + size, attempt}
+		err := w.handle(w.canceled, l.latest)
 		process.leave(&l.pass)
 		if err == errUnstarted {
 			return l.release(i)
 		} else if err != nil {
-			return w.failureAcks(err, l.call)
+			return w.failureAcks(err, l.latest)
 		}
 		attempt = 1 // a failure ends its lease, so only the first message can have failed before
 	}
@@ -111,12 +111,19 @@ func (w *worker) handleAll(l *lease) []rest.AckItem {
 
 // enter reports whether the gate lets a call of the lease start.
 func (w *worker) enter(l *lease) bool {
-	if !l.has("alone") {
-		return process.enter(&l.pass, false)
-	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return l.hasTurn && process.enter(&l.pass, true)
+	if l.has("alone") && !l.hasTurn || !process.enter(&l.pass, l.hasTurn) {
+		return false
+	}
+	l.call = callStarted
+	return true
+}
+
+func (w *worker) setCall(l *lease, to callState) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	l.call = to
 }
 
 // failureAcks returns the acks that end a lease after a call has failed.
@@ -125,11 +132,11 @@ func (w *worker) enter(l *lease) bool {
 // the first decides, because it is for an earlier message.
 func (w *worker) failureAcks(err error, d delivery) []rest.AckItem {
 	l, ack := d.lease, w.failureAck(err, d)
-	if hang, ok := errors.AsType[*hangError](err); ok && hang.outlives {
-		ack.RetryAfterMs = new(int32(min(w.Lease.Milliseconds(), math.MaxInt32))) // the time to end the process
-	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if l.call == callOutlived {
+		ack.RetryAfterMs = new(int32(min(w.Lease.Milliseconds(), math.MaxInt32))) // the time to end the process
+	}
 	acks := []rest.AckItem{*ack}
 	if d.from < l.ownAcks && l.ownAcks < d.to {
 		acks = append(acks, *l.newAck(l.ownAcks, "retry"))

@@ -1,6 +1,7 @@
 package regent
 
 import (
+	"fmt"
 	"sync"
 	"time"
 
@@ -13,13 +14,11 @@ import (
 type scheduler struct {
 	*worker
 	pace    pace
-	free    int // slots
+	count   [leaseEnded + 1]int // of the leases in each state
 	waiting []*lease
-	// running has the leases that are calling handlers, and latest each partition's newest lease
+	// running has the leases that are running or aside, and latest each partition's newest lease
 	// that has not ended.
 	running, latest map[uuid.UUID]*lease
-	unacknowledged  int // finished leases that have not ended
-	aside           int // running leases whose handler is abandoned
 
 	starts chan *lease    // to the runners; it has room for every slot
 	held   sync.WaitGroup // leases that have not ended
@@ -28,28 +27,47 @@ type scheduler struct {
 
 func newScheduler(w *worker) *scheduler {
 	return &scheduler{
-		worker: w, pace: pace{slots: w.Concurrency}, free: w.Concurrency, starts: make(chan *lease, w.Concurrency),
+		worker: w, pace: pace{slots: w.Concurrency}, starts: make(chan *lease, w.Concurrency),
 		running: map[uuid.UUID]*lease{}, latest: map[uuid.UUID]*lease{},
 	}
+}
+
+// move changes the state of a lease, and with it the number of free slots.
+func (s *scheduler) move(l *lease, to leaseState) {
+	if to <= l.state {
+		panic(fmt.Sprintf("regent: a lease cannot go from state %d to state %d", l.state, to))
+	}
+	s.count[l.state]--
+	s.count[to]++
+	l.state = to
+	if to != leaseRunning && to != leaseFinishing {
+		l.endTurn()
+	}
+}
+
+// free returns the number of free slots.
+func (s *scheduler) free() int {
+	return s.Concurrency - s.count[leaseRunning] - s.count[leaseFinishing]
 }
 
 // add accepts the leases of one pop.
 func (s *scheduler) add(leases []*lease) {
 	s.held.Add(len(leases))
+	s.count[leaseWaiting] += len(leases)
 	for _, l := range leases {
 		if earlier := s.latest[l.partition]; earlier != nil && l.follows(earlier, len(earlier.messages)-1) {
-			earlier.superseded = true
+			earlier.hold = max(earlier.hold, holdSuperseded)
 		}
 		s.latest[l.partition] = l
 		running := s.running[l.partition]
-		if running != nil && running.letGo != nil && l.follows(running, running.completed) {
-			running.dropped = true // the cursor has passed the abandoned message, as when an operator dead-letters it
+		if running != nil && running.state == leaseAside && l.follows(running, running.completed) {
+			running.hold = holdDropped // the cursor has passed the abandoned message, as when an operator dead-letters it
 			s.letGo(running)
 		}
 		switch {
-		case s.free > 0 && running == nil:
+		case s.free() > 0 && running == nil:
 			s.start(l) // even if the response is older than holdTime, since the controls may still permit it
-		case s.free == 0 && l.counts:
+		case s.free() == 0 && l.counts:
 			// An older server has ignored leaseAhead. If this lease waited, another message's
 			// crash could dead-letter it.
 			s.release(l)
@@ -66,7 +84,7 @@ func (s *scheduler) dispatch() {
 		s.release(s.take(0))
 		s.pace.reset()
 	}
-	for i := 0; i < len(s.waiting) && s.free > 0; {
+	for i := 0; i < len(s.waiting) && s.free() > 0; {
 		if s.running[s.waiting[i].partition] != nil {
 			i++ // the handler has lost its lease, or has committed its own ack
 		} else {
@@ -74,7 +92,7 @@ func (s *scheduler) dispatch() {
 		}
 	}
 	// The partitions of abandoned handlers stay in order for as long as anything else is running.
-	if s.stopping.Err() != nil && s.aside > 0 && s.aside == len(s.running) {
+	if s.stopping.Err() != nil && s.count[leaseRunning] == 0 {
 		for _, l := range s.running {
 			s.letGo(l)
 		}
@@ -86,8 +104,8 @@ func (s *scheduler) dispatch() {
 }
 
 func (s *scheduler) start(l *lease) {
-	s.free--
-	s.running[l.partition], l.holdsSlot = l, true
+	s.move(l, leaseRunning)
+	s.running[l.partition] = l
 	s.starts <- l
 }
 
@@ -96,9 +114,8 @@ func (s *scheduler) start(l *lease) {
 func (s *scheduler) setAside(l *lease) <-chan struct{} {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.aside++
 	l.letGo = make(chan struct{})
-	s.freeSlot(l)
+	s.move(l, leaseAside)
 	s.dispatch()
 	return l.letGo
 }
@@ -127,22 +144,19 @@ func (s *scheduler) expire() {
 
 // release returns a lease that has not started to the server.
 func (s *scheduler) release(l *lease) {
-	l.ending, l.finished = l.release(0), true
-	s.unacknowledged++
+	l.ending = l.release(0)
+	s.move(l, leaseFinished)
 	s.acker.submit(l)
 }
 
 // finish takes back a lease from its runner. A lease that counts or has the turn keeps its slot until it has ended,
 // because otherwise a crash in the next handler could dead-letter its finished work.
 func (s *scheduler) finish(l *lease) {
-	l.finished = true
-	s.unacknowledged++
 	delete(s.running, l.partition)
-	if l.letGo != nil {
-		s.aside--
-	}
-	if !l.counts && !l.hasTurn {
-		s.freeSlot(l)
+	if l.state == leaseRunning && (l.counts || l.hasTurn) {
+		s.move(l, leaseFinishing)
+	} else {
+		s.move(l, leaseFinished)
 	}
 	s.acker.submit(l)
 	s.dispatch()
@@ -150,21 +164,11 @@ func (s *scheduler) finish(l *lease) {
 
 // end forgets a finished lease whose last ack has been answered or given up. Call dispatch afterward.
 func (s *scheduler) end(l *lease) {
-	s.unacknowledged--
-	s.freeSlot(l)
+	s.move(l, leaseEnded)
 	if s.latest[l.partition] == l {
 		delete(s.latest, l.partition)
 	}
 	s.held.Done()
-}
-
-// freeSlot lets another lease start in the place of l.
-func (s *scheduler) freeSlot(l *lease) {
-	l.endTurn()
-	if l.holdsSlot {
-		l.holdsSlot = false
-		s.free++
-	}
 }
 
 // close releases the waiting leases, waits for all leases to end, and then ends the runners.

@@ -31,7 +31,7 @@ func (s *Stream[T, S]) runCycle(ctx context.Context, w *worker, d delivery, hand
 	}
 	cycle, err := s.openBatch(ctx, messages, d.lease.messages[d.to:])
 	if err == nil {
-		if d.lease.refused = !w.controls.permit(d.lease, d.from); d.lease.refused {
+		if !w.controls.permit(d.lease, d.from) {
 			return errUnstarted // reading the state can take long
 		}
 		if err := w.surround(func(ctx context.Context, _ delivery) error { return handle(ctx, cycle) })(ctx, d); err != nil {
@@ -50,8 +50,10 @@ func (s *Stream[T, S]) runCycle(ctx context.Context, w *worker, d delivery, hand
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	d.lease.selfAcked = true
-	d.lease.dropped = d.lease.dropped || cycle.following == nil
+	d.lease.sent = d.to
+	if cycle.following == nil {
+		d.lease.hold = holdDropped
+	}
 	return nil
 }
 

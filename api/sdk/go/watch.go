@@ -18,8 +18,8 @@ func (r *renewer) warnOfSlowHandlers() {
 	var warnings []func()
 	r.mu.Lock()
 	for _, l := range r.scheduler.running {
-		if l.has("alone") && !l.hasTurn && !l.timedOut && !l.dropped {
-			continue // its handler has not started
+		if l.call < callStarted {
+			continue
 		} else if l.watch.since.IsZero() || l.watch.index != l.completed {
 			l.watch = watch{l.completed, time.Now(), cmp.Or(r.Timeout, r.Lease)}
 		} else if running := time.Since(l.watch.since); running >= l.watch.limit {

@@ -65,14 +65,15 @@ class Abandoned:
         if len(self._calls) >= (options.max_abandoned or options.concurrency + 10):
             self._too_many = self._calls
             worker.stopping.set()
-        lease.hung = True
+        lease.call = "abandoned"
         await worker.report("handler abandoned", failure, about=call.info)
         if lease.has_turn:
             await self._renewer.confirm(lease)  # from now on, another handler can crash the process
         worker.gate.leave(lease)
         if not options.release_abandoned:
             await asyncio.wait([call.ended, self._scheduler.set_aside(lease)], return_when=asyncio.FIRST_COMPLETED)
-            lease.outlived = not call.ended.done()
+            if not call.ended.done():
+                lease.call = "outlived"
         return failure
 
     def running(self) -> list[RunningCall]:

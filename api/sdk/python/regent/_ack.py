@@ -20,7 +20,7 @@ _SLOW_ACK = 0.05
 # of short calls.
 _BUSY_GAP = 0.02
 _FINAL_ACK_TIMEOUT = 5  # how long an ack may take once the grace period is over
-_LEASE_ENDED = "invalid or expired lease"  # the error of an ack whose lease has expired or has been taken over
+_INVALID_LEASE = "invalid or expired lease"  # the error of an ack whose lease has expired or has been taken over
 
 Parts = dict[Lease, list[Ack]]
 """The items of one request."""
@@ -43,10 +43,12 @@ class Acker:
 
     def submit(self, lease: Lease) -> None:
         """Have a lease's results sent with the next request."""
-        if not lease.due and not lease.sending:
+        if lease.acks == "settled":
+            lease.acks = "due"
             self._next.append(lease)
             self._next_request = self._next_request or asyncio.get_running_loop().call_soon(self._send_next)
-        lease.due = True
+        elif lease.acks == "sending":
+            lease.acks = "due_again"
         if self._pausing and self._next_request and not self._scheduler.waiting:
             self._next_request.cancel()
             self._next_request, self._pausing = self._worker.loop.call_soon(self._send_next), False
@@ -54,7 +56,7 @@ class Acker:
     async def progress(self, lease: Lease) -> None:
         """Record that a message other than the last has been completed."""
         lease.completed += 1
-        lease.timed_out = False
+        lease.call = "idle"
         if lease.distinct and lease.redelivered:  # the next message may have crashed the previous consumer
             lease.answered = asyncio.Event()
             self.submit(lease)
@@ -79,9 +81,8 @@ class Acker:
     def _collect(self) -> Parts:
         parts = {}
         for lease in self._next:
-            items = _unsent_acks(lease)
-            lease.due, lease.sending, lease.sent = False, bool(items), lease.completed
-            if items:
+            if items := _unsent_acks(lease):
+                lease.acks, lease.sent = "sending", max(lease.sent, lease.completed)
                 parts[lease] = items
             else:
                 self._settle(lease)
@@ -97,8 +98,7 @@ class Acker:
                 if again and lease in again:
                     self._start({lease: items})
                 else:
-                    lease.dropped |= again is None
-                    self._finish_request(lease)
+                    self._finish_request(lease, failed=again is None)
             if successor and successor is self._next_request:
                 successor.cancel()
                 if self._scheduler.waiting:
@@ -127,7 +127,7 @@ class Acker:
             return None
         for lease, items in parts.items():
             reasons = [result["error"] for result in itertools.islice(results, len(items)) if not result["success"]]
-            if reasons and len(parts) > 1 and reasons[0] != _LEASE_ENDED:
+            if reasons and len(parts) > 1 and reasons[0] != _INVALID_LEASE:
                 again.add(lease)
             elif reasons:
                 await self._renewer.lose(lease, reasons[0])
@@ -142,15 +142,18 @@ class Acker:
         )
         return response.json()
 
-    def _finish_request(self, lease: Lease) -> None:
-        due, lease.due, lease.sending = lease.due, False, False
-        if due:
+    def _finish_request(self, lease: Lease, failed: bool) -> None:
+        if failed:
+            lease.hold = "dropped"
+        if lease.acks == "due_again":
+            lease.acks = "settled"
             self.submit(lease)
         else:
             self._settle(lease)
 
     def _settle(self, lease: Lease) -> None:
         """Called when nothing of a lease is due or in flight."""
+        lease.acks = "settled"
         if lease.answered:
             lease.answered.set()
         if lease.finished:
@@ -159,9 +162,9 @@ class Acker:
 
 def _unsent_acks(lease: Lease) -> list[Ack]:
     """Return the items for a lease's new results."""
-    if lease.dropped:
+    if lease.hold == "dropped":
         return []
-    completed = range(lease.completed if lease.self_acked else lease.sent, lease.completed)
+    completed = range(lease.sent, lease.completed)
     if completed and lease.separate and lease.distinct and not lease.ending:
         # An older server ignores the offset and finds the same message by its id.
         return [lease.ack(completed[-1], "completed")]

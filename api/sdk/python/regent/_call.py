@@ -103,7 +103,7 @@ class Call(RunningCall):
         while (left := self._began + timeout - time.monotonic()) > 0:
             if await self._wait(min(left, timeout)):
                 return True
-        self.lease.timed_out = True
+        self.lease.call = "timed_out"
         return await self._wait(self._worker.options.grace)
 
     async def _wait(self, seconds: float) -> bool:
@@ -117,14 +117,16 @@ class Call(RunningCall):
     def _admit(self) -> bool:
         """Decide whether the call may start. Nothing may suspend between this and the start."""
         worker, lease = self._worker, self.lease
-        if lease.dropped or worker.is_stopping():
+        if lease.hold == "dropped" or worker.is_stopping():
             return False
         if (permitted := worker.controls.permit(lease, self._start)) is None:
             self._result = Outcome.STALE
             return False
-        lease.refused = not permitted
+        if not permitted:
+            lease.call = "refused"
         if not permitted or not worker.gate.enter(lease):
             return False
+        lease.call = "started"
         self._began, self._result = time.monotonic(), Outcome.REPEAT  # until it has a result
         return True
 

@@ -53,7 +53,7 @@ class Fetcher:
         partitions, so further leases ask only for as many as it did.
         """
         most = self._worker.options.batch
-        if lease.refused and lease.completed and not self._worker.batches:
+        if lease.call == "refused" and lease.completed and not self._worker.batches:
             self._batch = lease.completed
         elif self._batch < most and lease.completed >= self._batch and time.monotonic() - lease.granted < HOLD_TIME / 2:
             self._batch = min(2 * self._batch, most)
@@ -68,7 +68,7 @@ class Fetcher:
         """Return the number of leases for the next pop, which is 0 if there should be none yet."""
         scheduler, share = self._scheduler, self._controls.share
         free, waiting, ahead = scheduler.free, len(scheduler.waiting), min(scheduler.pace.ahead, share)
-        if scheduler.unacknowledged >= _MAX_UNACKNOWLEDGED:
+        if scheduler.count["finishing"] + scheduler.count["finished"] >= _MAX_UNACKNOWLEDGED:
             return 0
         if self._one_per_pop:
             return 1 if self._in_flight < free else 0

@@ -4,7 +4,7 @@ import asyncio
 import re
 import traceback
 from collections.abc import Coroutine
-from typing import Any
+from typing import Any, Literal
 
 from ._types import DeadLetter
 from .rest.models.popped_message import PoppedMessage
@@ -19,34 +19,32 @@ Popped = dict[str, Any]
 Ack = dict[str, Any]
 """An item of an ack request."""
 
+# The table in the Go client's states.go describes these states and their transitions.
+LeaseState = Literal["waiting", "running", "aside", "finishing", "finished", "ended"]
+CallState = Literal["idle", "refused", "started", "timed_out", "abandoned", "outlived"]
+AcksState = Literal["settled", "due", "sending", "due_again"]
+HoldState = Literal["valid", "superseded", "dropped"]
+
 
 class Lease:
     """One popped batch, which belongs to a single partition. Times are those of time.monotonic."""
 
+    state: LeaseState = "waiting"
+    call: CallState = "idle"
+    acks: AcksState = "settled"
+    hold: HoldState = "valid"
+
     started: float  # when it got a slot
     task: asyncio.Task[None]  # the runner's latest
-    holds_slot = False
     has_turn = False  # no other handler can run in the process; see Gate
-    refused = False  # the controls did not permit the next call
     reads = 0  # of the controls, for the next call
-
-    timed_out = False  # the current handler has outlived its timeout
-    hung = False  # it has been abandoned
-    let_go: asyncio.Future[None] | None = None  # the lease is kept for that handler until this is done
-    outlived = False  # the handler was still running then
-
+    let_go: asyncio.Future[None]  # while the lease is aside, this ends the wait for its handler
     completed = 0  # the number of messages whose handler has succeeded
-    finished = False  # no further handler will run
-    dropped = False  # the lease is lost or an ack has failed; nothing more is started or sent
-    superseded = False  # a later lease has shown all these messages to be done
-    self_acked = False  # the handler commits the acks of the messages that it completes
     own_acks = 0  # the number of messages that the handler has acknowledged, perhaps without committing
+    sent = 0  # the number of messages whose completion has been put in a request, or committed by a stream cycle
+    answered: asyncio.Event | None = None  # set when the acks are settled
 
-    sent = 0  # the number of completed messages that have been put in a request
-    due = False  # there may be more to send
-    sending = False  # a request is in flight
-    answered: asyncio.Event | None = None  # set when nothing is due or in flight
-
+    # Only the renewer writes these fields, and counts and renewed.
     renewing = False
     reported_timeout = False  # by the latest renewal
     offered = False  # a renewal has offered the tokens of the messages that wait behind a slow handler
@@ -72,6 +70,16 @@ class Lease:
         # An older server may dead-letter the message if the lease expires: it was not taken ahead or has been extended.
         self.counts = not self.governed and not self.ahead
         self.ending: list[Ack] = []  # for the messages that are not completed, if the lease ends early
+
+    @property
+    def finished(self) -> bool:
+        """Whether no further handler will run."""
+        return self.state in ("finishing", "finished", "ended")
+
+    @property
+    def timed_out(self) -> bool:
+        """Whether the latest call has outlived its timeout."""
+        return self.call in ("timed_out", "abandoned", "outlived")
 
     def call_size(self, batches: bool) -> int:
         """Return the number of messages in each call."""

@@ -64,7 +64,7 @@ class Renewer:
         for lease in self._scheduler.running.values():
             state = _state(lease)
             needed = lease.renewed <= before or state.timed_out != lease.reported_timeout or overdue(worker, lease)
-            if needed and not lease.dropped and not lease.renewing:
+            if needed and lease.hold != "dropped" and not lease.renewing:
                 lease.renewing, lease.counts = True, not lease.governed
                 due.setdefault(state, []).append(lease)
         for state, leases in due.items():
@@ -77,7 +77,7 @@ class Renewer:
         A handler that commits its own ack can end its lease, and this worker can complete the partition's next lease
         before its ack of the first arrives. Nothing is lost then, so nothing is reported.
         """
-        silent, lease.dropped = lease.dropped or lease.superseded or lease.passed_by_own_ack(), True
+        silent, lease.hold = lease.hold != "valid" or lease.passed_by_own_ack(), "dropped"
         if lease.has_turn:
             self._worker.gate.end_turn(lease)  # a crash can no longer be blamed on its message
         if not silent:
@@ -129,7 +129,7 @@ class Renewer:
             return False
         if not result["success"]:
             await self.lose(lease, "it could not be renewed")
-        return not lease.dropped
+        return lease.hold != "dropped"
 
     async def _renew(self, leases: list[Lease], state: _State) -> None:
         sent, failure = time.monotonic(), None

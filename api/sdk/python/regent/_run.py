@@ -106,7 +106,7 @@ class Runner:
     async def _call(self, lease: Lease, start: int, end: int) -> list[Ack]:
         """Call the handler, and return the acks that end the lease unless it succeeds."""
         worker = self._worker
-        if lease.dropped or worker.stopping.is_set():
+        if lease.hold == "dropped" or worker.stopping.is_set():
             return lease.release(start)
         # A failure ends its lease, so only the first message can have failed before.
         attempt = 1 if start else lease.messages[0]["deliveryAttempt"]
@@ -132,7 +132,7 @@ class Runner:
             acks = [await self._failure_ack(why, lease, start, end, attempt)]
         else:
             acks = [lease.ack(start, "retry")]
-        if lease.outlived:  # leave the time to end the process
+        if lease.call == "outlived":  # leave the time to end the process
             acks[0]["retryAfterMs"] = min(1000 * self._worker.lease_seconds, MAX_DELAY_MS)
         if start < lease.own_acks < end:
             acks.append(lease.ack(lease.own_acks, "retry"))
@@ -149,7 +149,7 @@ class Runner:
             worker.fail(error)
             blameless = is_interrupt(error)
         else:
-            blameless = worker.canceled.is_set() and not lease.hung
+            blameless = worker.canceled.is_set() and lease.call not in ("abandoned", "outlived")
         if blameless:
             await worker.report("handler canceled", error, m, attempt)
             return lease.ack(i, "retry")

@@ -4,11 +4,14 @@ import asyncio
 import time
 from collections import deque
 from collections.abc import Callable
+from typing import get_args
 
 from ._controls import HOLD_TIME
-from ._lease import Lease
+from ._lease import Lease, LeaseState
 from ._pace import Pace
 from ._worker_base import WorkerBase
+
+_ORDER = {state: i for i, state in enumerate(get_args(LeaseState))}
 
 
 class Scheduler:
@@ -26,13 +29,11 @@ class Scheduler:
         submit: Callable[[Lease], None],
         reconsider: Callable[[], None],
     ):
-        self.free = worker.options.concurrency  # slots
-        self.pace = Pace(self.free)
+        self.count: dict[LeaseState, int] = dict.fromkeys(_ORDER, 0)  # of the leases in each state
+        self.pace = Pace(worker.options.concurrency)
         self.waiting: deque[Lease] = deque()
-        self.running: dict[str, Lease] = {}  # the leases that are calling handlers, by partition
-        self.unacknowledged = 0  # finished leases that have not ended
+        self.running: dict[str, Lease] = {}  # the leases that are running or aside, by partition
         self.held: set[Lease] = set()  # leases that have not ended
-        self._aside = 0  # running leases whose handler is abandoned
         self._worker = worker
         # These call the runner, the acker and the fetcher, which all depend on the scheduler.
         self._run, self._submit, self._reconsider = start, submit, reconsider
@@ -40,17 +41,23 @@ class Scheduler:
         self._ended = asyncio.Event()  # a lease has
         self._timer: asyncio.TimerHandle | None = None  # for the oldest waiting lease
 
+    @property
+    def free(self) -> int:
+        """The number of free slots."""
+        return self._worker.options.concurrency - self.count["running"] - self.count["finishing"]
+
     def add(self, leases: list[Lease]) -> None:
         """Accept the leases of one pop."""
         self.held.update(leases)
+        self.count["waiting"] += len(leases)
         for lease in leases:
-            if (earlier := self._latest.get(lease.partition)) and lease.follows(earlier):
-                earlier.superseded = True
+            if (earlier := self._latest.get(lease.partition)) and earlier.hold == "valid" and lease.follows(earlier):
+                earlier.hold = "superseded"
             self._latest[lease.partition] = lease
             running = self.running.get(lease.partition)
-            if running and running.let_go and lease.follows(running, running.completed):
+            if running and running.state == "aside" and lease.follows(running, running.completed):
                 # The cursor has passed the abandoned message, as when an operator dead-letters it.
-                running.dropped = True
+                running.hold = "dropped"
                 _let_go(running)
             if self.free and not running:
                 self._start(lease)  # even if the response is older than the hold time, as the controls may permit it
@@ -75,7 +82,7 @@ class Scheduler:
                 self._start(waiting[i])
                 del waiting[i]
         # The partitions of abandoned handlers stay in order for as long as anything else is running.
-        if self._aside and self._aside == len(self.running) and self._worker.stop_requested():
+        if self.running and not self.count["running"] and self._worker.stop_requested():
             for lease in self.running.values():
                 _let_go(lease)
         if waiting and not self._timer:
@@ -87,9 +94,8 @@ class Scheduler:
 
         The result is done when its runner should stop waiting for the handler.
         """
-        self._aside += 1
         lease.let_go = self._worker.loop.create_future()
-        self._free_slot(lease)
+        self._move(lease, "aside")
         self.dispatch()
         return lease.let_go
 
@@ -99,20 +105,14 @@ class Scheduler:
         A lease that counts or has the turn keeps its slot until it has ended, because otherwise a crash in the next
         handler could dead-letter its finished work.
         """
-        lease.finished = True
-        self.unacknowledged += 1
         del self.running[lease.partition]
-        if lease.let_go:
-            self._aside -= 1
-        if not lease.counts and not lease.has_turn:
-            self._free_slot(lease)
+        self._move(lease, "finishing" if lease.state == "running" and (lease.counts or lease.has_turn) else "finished")
         self._submit(lease)
         self.dispatch()
 
     def end(self, lease: Lease) -> None:
         """Forget a finished lease whose last ack has been answered or given up. Call dispatch afterward."""
-        self.unacknowledged -= 1
-        self._free_slot(lease)
+        self._move(lease, "ended")
         if self._latest.get(lease.partition) is lease:
             del self._latest[lease.partition]
         self.held.remove(lease)
@@ -133,25 +133,26 @@ class Scheduler:
         self.dispatch()
 
     def _start(self, lease: Lease) -> None:
-        self.free -= 1
-        lease.holds_slot = True
+        self._move(lease, "running")
         self.running[lease.partition] = lease
         self._run(lease)
 
     def _release(self, lease: Lease) -> None:
         """Return a lease that has not started to the server."""
-        lease.ending, lease.finished = lease.release(0), True
-        self.unacknowledged += 1
+        lease.ending = lease.release(0)
+        self._move(lease, "finished")
         self._submit(lease)
 
-    def _free_slot(self, lease: Lease) -> None:
-        if lease.has_turn:
+    def _move(self, lease: Lease, to: LeaseState) -> None:
+        """Change the state of a lease, and with it the number of free slots."""
+        assert _ORDER[to] > _ORDER[lease.state], f"a lease cannot go from {lease.state} to {to}"
+        self.count[lease.state] -= 1
+        self.count[to] += 1
+        lease.state = to
+        if lease.has_turn and to not in ("running", "finishing"):
             self._worker.gate.end_turn(lease)
-        if lease.holds_slot:
-            lease.holds_slot = False
-            self.free += 1
 
 
 def _let_go(lease: Lease) -> None:
-    if lease.let_go and not lease.let_go.done():
+    if not lease.let_go.done():
         lease.let_go.set_result(None)

@@ -42,8 +42,9 @@ class _CycleCalls(Calls):
             if isinstance(error, RegentError) and error.status in (400, 413):
                 raise  # the handler has made a cycle that can never be committed
             return await self._repeat(worker, error)
-        lease.self_acked = True
-        lease.dropped |= end == len(lease.messages)
+        lease.sent = end
+        if end == len(lease.messages):
+            lease.hold = "dropped"
         return None
 
     async def _repeat(self, worker: CallingWorker, error: Exception) -> Result:

@@ -20,8 +20,8 @@ def warn_of_slow_handlers(worker: WorkerBase, running: Iterable[Lease]) -> None:
     now, options = time.monotonic(), worker.options
     for lease in running:
         index, since, limit = lease.watch
-        if lease.handling == "alone" and not (lease.has_turn or lease.timed_out or lease.dropped):
-            continue  # its handler has not started
+        if lease.call in ("idle", "refused"):
+            continue
         if index != lease.completed:
             lease.watch = (lease.completed, now, options.timeout or worker.lease_seconds)
         elif now - since >= limit:

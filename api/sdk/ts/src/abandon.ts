@@ -24,12 +24,6 @@ export class HandlersAbandoned extends Error {
   }
 }
 
-/** The failure of an abandoned call. */
-export class Hang extends HandlerTimeout {
-  /** consume is ending and the handler is still running. */
-  outlives = false;
-}
-
 /** Gives up the calls that outlive their timeout and the grace period. */
 export class Abandoner {
   /** The abandoned calls that are still running. */
@@ -47,9 +41,9 @@ export class Abandoner {
   async supervise(span: Span, call: Promise<void>, controller: AbortController): Promise<void> {
     const { timeoutMs, graceMs } = this.worker.options;
     if (await settlesWithin(call, timeoutMs)) return call;
-    span.lease.timedOut = true;
+    span.lease.call = 'timedOut';
     if (await settlesWithin(call, graceMs)) return call;
-    const hang = new Hang(`the handler timed out after ${timeoutMs} ms, and was abandoned`);
+    const hang = new HandlerTimeout(`the handler timed out after ${timeoutMs} ms, and was abandoned`);
     controller.abort(hang); // the call may still be in its middleware, to which the timeout does not apply
     await this.abandon(span, call, hang);
     throw hang;
@@ -64,10 +58,11 @@ export class Abandoner {
    * With releaseAbandoned, it does not wait for the call. Otherwise it frees the slot and keeps the lease, until the
    * call ends or the scheduler lets the partition go.
    */
-  private async abandon(span: Span, call: Promise<void>, hang: Hang): Promise<void> {
+  private async abandon(span: Span, call: Promise<void>, hang: HandlerTimeout): Promise<void> {
     const { worker } = this;
     const { lease } = span;
     const { partition, transactionId } = lease.messages[span.start];
+    lease.call = 'abandoned';
     worker.report('handler abandoned', hang, undefined, { partition, transactionId });
     const ended = call.catch(() => {}).then(() => this.running.delete(span));
     if (this.running.add(span).size >= worker.options.maxAbandoned) {
@@ -78,6 +73,6 @@ export class Abandoner {
     gate.leave(lease);
     if (worker.options.releaseAbandoned) return;
     await Promise.race([ended, this.scheduler.setAside(lease)]);
-    hang.outlives = this.running.has(span);
+    if (this.running.has(span)) lease.call = 'outlived';
   }
 }

@@ -15,7 +15,7 @@ const SLOW_ACK_MS = 50;
 /** How long an ack may take once the grace period is over. */
 const FINAL_ACK_TIMEOUT_MS = 5000;
 /** The error of an ack whose lease has expired or has been taken over. */
-const LEASE_ENDED = 'invalid or expired lease';
+const INVALID_LEASE = 'invalid or expired lease';
 
 /** One lease's part of a request. */
 interface LeaseAcks {
@@ -52,17 +52,17 @@ export class Acker {
 
   /** Has a lease's results sent with the next request. */
   submit(lease: Lease): void {
-    if (!lease.due && !lease.sending) {
-      this.next.push(lease);
-      this.wake.send();
-    }
-    lease.due = true;
+    if (lease.acks === 'sending') lease.acks = 'dueAgain';
+    if (lease.acks !== 'settled') return;
+    lease.acks = 'due';
+    this.next.push(lease);
+    this.wake.send();
   }
 
   /** Records that a message other than the last has been completed. The next one must wait for the result, if any. */
   progress(lease: Lease): Promise<void> | undefined {
     lease.completed++;
-    lease.timedOut = false;
+    lease.call = 'idle';
     if (!lease.distinct) return undefined;
     if (lease.redelivered) {
       // The next message may have crashed the previous consumer.
@@ -85,10 +85,9 @@ export class Acker {
     const parts: LeaseAcks[] = [];
     for (const lease of this.next) {
       const items = unsentAcks(lease);
-      lease.due = false;
-      lease.sent = lease.completed;
-      lease.sending = items.length > 0;
-      if (lease.sending) parts.push({ lease, items });
+      lease.acks = 'sending';
+      lease.sent = Math.max(lease.sent, lease.completed);
+      if (items.length > 0) parts.push({ lease, items });
       else this.settle(lease);
     }
     this.next = [];
@@ -112,7 +111,7 @@ export class Acker {
     let end = 0;
     for (const part of parts) {
       const reason = results.slice(end, (end += part.items.length)).find((result) => result.error)?.error;
-      if (parts.length > 1 && reason && reason !== LEASE_ENDED) {
+      if (parts.length > 1 && reason && reason !== INVALID_LEASE) {
         void this.send([part]);
         continue;
       }
@@ -139,21 +138,21 @@ export class Acker {
     worker.report('ack failed', error);
     if (!worker.canceled.signal.aborted) worker.fail(error);
     for (const { lease } of parts) {
-      lease.dropped = true;
+      lease.hold = 'dropped';
       this.finishRequest(lease);
     }
     this.scheduler.dispatch();
   }
 
   private finishRequest(lease: Lease): void {
-    const { due } = lease;
-    lease.sending = lease.due = false;
-    if (due) this.submit(lease);
-    else this.settle(lease);
+    if (lease.acks === 'sending') return this.settle(lease);
+    lease.acks = 'settled';
+    this.submit(lease);
   }
 
   /** Called when nothing of a lease is due or in flight. */
   private settle(lease: Lease): void {
+    lease.acks = 'settled';
     lease.answered?.();
     lease.answered = undefined;
     if (lease.finished) this.scheduler.end(lease);
@@ -163,10 +162,10 @@ export class Acker {
 /** Returns the items for a lease's new results. */
 function unsentAcks(lease: Lease): AckItem[] {
   const { sent, completed, ending } = lease;
-  if (lease.dropped) return [];
+  if (lease.hold === 'dropped') return [];
   // The last completion implies the others. An older server ignores its offset and finds the same message by its id.
   const first = lease.separate && lease.distinct && !ending ? Math.max(sent, completed - 1) : sent;
   const items: AckItem[] = [];
-  if (!lease.selfAcked) for (let i = first; i < completed; i++) items.push(lease.ack(i, 'completed'));
+  for (let i = first; i < completed; i++) items.push(lease.ack(i, 'completed'));
   return ending ? [...items, ...ending] : items;
 }

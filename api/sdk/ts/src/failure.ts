@@ -1,4 +1,3 @@
-import { Hang } from './abandon.js';
 import { DeadLetter, errorText, stackText } from './errors.js';
 import type { AckItem } from './gen/types.gen.js';
 import type { Span } from './lease.js';
@@ -21,7 +20,7 @@ export function failureAcks(worker: WorkerBase, span: Span, error: unknown): Ack
   const { lease, start, end } = span;
   const acks = [{ ...lease.ack(start, 'retry'), ...decide(worker, span, error) }];
   // The lease time lets the process end before the message is delivered again.
-  if (error instanceof Hang && error.outlives) acks[0].retryAfterMs = delayMs({ delayMs: worker.options.leaseSeconds * 1000 });
+  if (lease.call === 'outlived') acks[0].retryAfterMs = delayMs({ delayMs: worker.options.leaseSeconds * 1000 });
   if (start < lease.ownAcks && lease.ownAcks < end) acks.push(lease.ack(lease.ownAcks, 'retry'));
   const next = Math.max(end, lease.ownAcks);
   if (next < lease.messages.length) acks.push(lease.release(next));
@@ -33,7 +32,7 @@ function decide(worker: WorkerBase, { lease, start, end, attempt }: Span, error:
   const m = lease.messages[start];
   if (error instanceof Repeat) return {};
   if (error instanceof Postpone) return { unstarted: true, retryAfterMs: delayMs(error) };
-  if (worker.canceled.signal.aborted && !(error instanceof Hang)) {
+  if (worker.canceled.signal.aborted && lease.call !== 'abandoned' && lease.call !== 'outlived') {
     worker.report('handler canceled', error, m, { attempt });
     return {};
   }

@@ -66,9 +66,9 @@ export class Fetcher {
    * Adapts the batch size after a lease has run. If the controls have ended it early, the messages that it did not start
    * have kept their tokens from other partitions, so further leases ask only for as many as it did.
    */
-  fitBatch({ refused, completed, granted }: Lease): void {
+  fitBatch({ call, completed, granted }: Lease): void {
     const { options, batches } = this.worker;
-    if (refused && completed > 0 && !batches) this.batch = completed;
+    if (call === 'refused' && completed > 0 && !batches) this.batch = completed;
     else if (this.batch < options.batch && completed >= this.batch && performance.now() - granted < HOLD_MS / 2) {
       this.batch = Math.min(2 * this.batch, options.batch);
     }
@@ -76,8 +76,8 @@ export class Fetcher {
 
   /** Returns the number of leases for the next pop, which is 0 if there should be none yet. */
   private plan(): number {
-    const { free, waiting, unacknowledged, pace } = this.scheduler;
-    if (unacknowledged >= MAX_UNACKNOWLEDGED) return 0;
+    const { free, waiting, count, pace } = this.scheduler;
+    if (count.finishing + count.finished >= MAX_UNACKNOWLEDGED) return 0;
     if (this.onePerPop) return this.inFlight < free ? 1 : 0;
     if (this.inFlight > 0) return 0;
     const ahead = Math.min(pace.ahead, this.controls.share);

@@ -1,5 +1,12 @@
 import type { AckItem, PoppedMessage, PopResponse } from './gen/types.gen.js';
 
+// The table in the Go client's states.go describes these states and their transitions.
+export const LEASE_STATES = ['waiting', 'running', 'aside', 'finishing', 'finished', 'ended'] as const;
+export type LeaseState = (typeof LEASE_STATES)[number];
+type CallState = 'idle' | 'refused' | 'started' | 'timedOut' | 'abandoned' | 'outlived';
+type AcksState = 'settled' | 'due' | 'sending' | 'dueAgain';
+type HoldState = 'valid' | 'superseded' | 'dropped';
+
 /** The messages of a lease from start to before end. */
 export interface Span {
   lease: Lease;
@@ -31,45 +38,31 @@ export class Lease {
   /** The pop had leaseAhead, so the lease may wait for a slot. */
   readonly ahead: boolean;
 
-  /** An older server may dead-letter the message if the lease expires: it was not taken ahead, or it has been extended. */
-  counts: boolean;
-  holdsSlot = false;
+  state: LeaseState = 'waiting';
+  call: CallState = 'idle';
+  acks: AcksState = 'settled';
+  hold: HoldState = 'valid';
+
   /** No other handler can run in the process; see Gate. */
   hasTurn = false;
-  /** A call of the handler is in progress. */
-  calling = false;
-  /** Aborts the signal of that call, unless the worker is plain and all calls share one. */
+  /** Aborts the signal of the current call, unless the worker is plain and all calls share one. */
   controller?: AbortController;
-  /** That call has outlived its timeout. */
-  timedOut = false;
-  /** If set, the lease is kept for an abandoned handler until this is called. */
+  /** While the lease is aside, this ends the wait for its handler. */
   letGo?: () => void;
-  /** The controls did not permit the next call. */
-  refused = false;
   /** The number of messages whose handler has succeeded. */
   completed = 0;
-  /** No further handler will run. */
-  finished = false;
   /** The acks for the messages that are not completed, if the lease ends early. */
   ending?: AckItem[];
-  /** The lease is lost or an ack has failed. Nothing more is started or sent. */
-  dropped = false;
-  /** A later lease has shown all these messages to be done. */
-  superseded = false;
-  /** The handler commits the acks of the messages that it completes. */
-  selfAcked = false;
   /** The number of messages up to the last one that the handler has acknowledged in a transaction, which may roll back. */
   ownAcks = 0;
-
-  /** The number of completed messages that have been put in a request. */
+  /** The number of messages whose completion has been put in a request, or committed by a stream cycle. */
   sent = 0;
-  /** There may be more to send. */
-  due = false;
-  /** A request is in flight. */
-  sending = false;
-  /** Called when nothing is due or in flight. */
+  /** Called when the acks are settled. */
   answered?: () => void;
 
+  // Only the renewer writes the remaining fields.
+  /** An older server may dead-letter the message if the lease expires: it was not taken ahead, or it has been extended. */
+  counts: boolean;
   renewed: number;
   renewing = false;
   /** What the latest renewal has told the server. */
@@ -96,6 +89,16 @@ export class Lease {
     this.ahead = ahead && this.separate;
     this.counts = !this.governed && !this.ahead;
     this.renewed = granted;
+  }
+
+  /** Whether no further handler will run. */
+  get finished(): boolean {
+    return this.state === 'finishing' || this.state === 'finished' || this.state === 'ended';
+  }
+
+  /** Whether the latest call has outlived its timeout. */
+  get timedOut(): boolean {
+    return this.call === 'timedOut' || this.call === 'abandoned' || this.call === 'outlived';
   }
 
   /** Returns the number of messages in each call. */

@@ -56,7 +56,7 @@ export class Renewer {
       warnOfSlowHandlers(this.worker, this.scheduler.running.values());
       const before = performance.now() - leaseMs / 4;
       const due = [...this.scheduler.running.values()].filter(
-        (l) => !l.dropped && !l.renewing && (l.renewed <= before || stateOf(l).timedOut !== l.reportedTimeout || overdue(this.worker, l) > 0),
+        (l) => l.hold !== 'dropped' && !l.renewing && (l.renewed <= before || stateOf(l).timedOut !== l.reportedTimeout || overdue(this.worker, l) > 0),
       );
       for (const state of STATES) {
         const leases = due.filter((lease) => stateOf(lease) === state);
@@ -82,7 +82,7 @@ export class Renewer {
         });
         if (success) return true;
         if (!locked) this.lose(lease, 'it could not be renewed');
-      } while (!lease.dropped && (await sleep(LOCKED_PAUSE_MS, signal)));
+      } while (lease.hold !== 'dropped' && (await sleep(LOCKED_PAUSE_MS, signal)));
     } catch (error) {
       if (!signal.aborted) worker.fail(error);
     }
@@ -96,8 +96,8 @@ export class Renewer {
    * ack, the partition's next lease shows it. Nothing is lost then, so nothing is reported.
    */
   lose(lease: Lease, reason: string): void {
-    const silent = lease.dropped || lease.superseded || lease.ownAcks === lease.messages.length || lease.ownAcks > lease.completed;
-    lease.dropped = true;
+    const silent = lease.hold !== 'valid' || lease.ownAcks === lease.messages.length || lease.ownAcks > lease.completed;
+    lease.hold = 'dropped';
     if (lease.hasTurn) gate.endTurn(lease); // a crash can no longer be blamed on its message
     if (silent) return;
     this.worker.report('lease lost', new LeaseLost(`lease lost on partition ${JSON.stringify(lease.messages[0].partition)}: ${reason}${this.stall()}`));

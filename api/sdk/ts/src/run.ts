@@ -60,7 +60,7 @@ export class Runner {
     if (mustConfirm && !(await renewer.confirm(lease))) return [lease.release(0)];
 
     const size = lease.callSize(calls.batches);
-    const active = () => !worker.stopping.signal.aborted && !lease.dropped;
+    const active = () => !worker.stopping.signal.aborted && lease.hold !== 'dropped';
     for (let start = 0; start < messages.length; start += size) {
       const answered = start > 0 ? acker.progress(lease) : undefined;
       if (answered) await answered;
@@ -73,14 +73,13 @@ export class Runner {
         let permitted;
         while ((permitted = controls.permit(lease, start)) === undefined) await controls.refresh();
         // Nothing may be awaited from the last check to the call, because another handler could block the event loop.
-        lease.refused = !permitted;
+        if (!permitted) lease.call = 'refused';
         if (!permitted || !active() || !gate.enter(lease)) return [lease.release(start)];
-        lease.calling = true;
+        lease.call = 'started';
         await this.isolated(() => calls.handle(worker, span, prepared));
       } catch (error) {
         return failureAcks(worker, span, error);
       } finally {
-        lease.calling = false;
         lease.controller = undefined;
         gate.leave(lease);
       }

@@ -1,6 +1,6 @@
 import { gate } from './alone.js';
 import { HOLD_MS } from './controls.js';
-import type { Lease } from './lease.js';
+import { LEASE_STATES, type Lease, type LeaseState } from './lease.js';
 import { Pace } from './pace.js';
 import type { WorkerBase } from './worker-base.js';
 
@@ -16,20 +16,16 @@ interface Hooks {
  * in two slots. A lease that finds no slot within HOLD_MS is released for other workers, so it needs no renewal.
  */
 export class Scheduler {
-  /** The number of free slots. */
-  free: number;
+  /** The number of leases in each state. */
+  readonly count = { waiting: 0, running: 0, aside: 0, finishing: 0, finished: 0, ended: 0 };
   readonly pace: Pace;
   readonly waiting: Lease[] = [];
-  /** The leases that are calling handlers, by partition. */
+  /** The leases that are running or aside, by partition. */
   readonly running = new Map<string, Lease>();
-  /** The number of finished leases that have not ended. */
-  unacknowledged = 0;
   /** Each partition's newest lease that has not ended. */
   private readonly latest = new Map<string, Lease>();
   /** The number of leases that have not ended. */
   private held = 0;
-  /** The number of running leases whose handler is abandoned. */
-  private aside = 0;
   private onEmpty?: () => void;
   /** For the oldest waiting lease. */
   private timer?: NodeJS.Timeout;
@@ -38,21 +34,26 @@ export class Scheduler {
     private readonly worker: WorkerBase,
     private readonly hooks: Hooks,
   ) {
-    this.free = worker.options.concurrency;
-    this.pace = new Pace(this.free);
+    this.pace = new Pace(worker.options.concurrency);
+  }
+
+  /** The number of free slots. */
+  get free(): number {
+    return this.worker.options.concurrency - this.count.running - this.count.finishing;
   }
 
   /** Accepts the leases of one pop. */
   add(leases: Lease[]): void {
     this.held += leases.length;
+    this.count.waiting += leases.length;
     for (const lease of leases) {
       const earlier = this.latest.get(lease.partition);
-      if (earlier && lease.follows(earlier, earlier.messages.length - 1)) earlier.superseded = true;
+      if (earlier?.hold === 'valid' && lease.follows(earlier, earlier.messages.length - 1)) earlier.hold = 'superseded';
       this.latest.set(lease.partition, lease);
       const running = this.running.get(lease.partition);
-      if (running?.letGo && lease.follows(running, running.completed)) {
-        running.dropped = true; // the cursor has passed the abandoned message, as when an operator dead-letters it
-        running.letGo();
+      if (running?.state === 'aside' && lease.follows(running, running.completed)) {
+        running.hold = 'dropped'; // the cursor has passed the abandoned message, as when an operator dead-letters it
+        running.letGo?.();
       }
       // Even if the response is older than HOLD_MS, the controls may still permit the lease.
       if (this.free > 0 && !running) this.start(lease);
@@ -76,7 +77,7 @@ export class Scheduler {
       else this.start(this.take(i));
     }
     // The partitions of abandoned handlers stay in order for as long as anything else is running.
-    if (worker.stopping.signal.aborted && this.aside === this.running.size) for (const lease of this.running.values()) lease.letGo?.();
+    if (worker.stopping.signal.aborted && this.count.running === 0) for (const lease of this.running.values()) lease.letGo?.();
     if (waiting.length > 0) {
       this.timer ??= setTimeout(() => {
         this.timer = undefined;
@@ -92,9 +93,8 @@ export class Scheduler {
    */
   setAside(lease: Lease): Promise<void> {
     return new Promise((resolve) => {
-      this.aside++;
       lease.letGo = resolve;
-      this.freeSlot(lease);
+      this.move(lease, 'aside');
       this.dispatch();
     });
   }
@@ -104,19 +104,15 @@ export class Scheduler {
    * otherwise a crash in the next handler could dead-letter its finished work.
    */
   finish(lease: Lease): void {
-    lease.finished = true;
-    this.unacknowledged++;
     this.running.delete(lease.partition);
-    if (lease.letGo) this.aside--;
-    if (!lease.counts && !lease.hasTurn) this.freeSlot(lease);
+    this.move(lease, lease.state === 'running' && (lease.counts || lease.hasTurn) ? 'finishing' : 'finished');
     this.hooks.submit(lease);
     this.dispatch();
   }
 
   /** Forgets a finished lease whose last ack has been answered or given up. Call dispatch afterward. */
   end(lease: Lease): void {
-    this.unacknowledged--;
-    this.freeSlot(lease);
+    this.move(lease, 'ended');
     if (this.latest.get(lease.partition) === lease) this.latest.delete(lease.partition);
     if (--this.held === 0) this.onEmpty?.();
   }
@@ -137,8 +133,7 @@ export class Scheduler {
   }
 
   private start(lease: Lease): void {
-    this.free--;
-    lease.holdsSlot = true;
+    this.move(lease, 'running');
     this.running.set(lease.partition, lease);
     this.hooks.start(lease);
   }
@@ -146,14 +141,16 @@ export class Scheduler {
   /** Returns a lease that has not started to the server. */
   private release(lease: Lease): void {
     lease.ending = [lease.release(0)];
-    lease.finished = true;
-    this.unacknowledged++;
+    this.move(lease, 'finished');
     this.hooks.submit(lease);
   }
 
-  private freeSlot(lease: Lease): void {
-    if (lease.hasTurn) gate.endTurn(lease);
-    if (lease.holdsSlot) this.free++;
-    lease.holdsSlot = false;
+  /** Changes the state of a lease, and with it the number of free slots. */
+  private move(lease: Lease, to: LeaseState): void {
+    if (LEASE_STATES.indexOf(to) <= LEASE_STATES.indexOf(lease.state)) throw new Error(`a lease cannot go from ${lease.state} to ${to}`);
+    this.count[lease.state]--;
+    this.count[to]++;
+    lease.state = to;
+    if (lease.hasTurn && to !== 'running' && to !== 'finishing') gate.endTurn(lease);
   }
 }

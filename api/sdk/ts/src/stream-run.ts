@@ -99,8 +99,8 @@ export function cycleCalls<T, S>(requests: CycleRequests<T, S>, handle: CycleHan
       if (hasStatus(error, 400, 413)) throw error; // the handler has made a cycle that can never be committed
       return repeatCycle(worker, error);
     }
-    lease.selfAcked = true;
-    lease.dropped ||= whole;
+    lease.sent = end;
+    if (whole) lease.hold = 'dropped';
   }
 
   return { batches: true, prepare, handle: runCycle };

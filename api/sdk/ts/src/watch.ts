@@ -10,7 +10,7 @@ export function warnOfSlowHandlers(worker: WorkerBase, running: Iterable<Lease>)
   const now = performance.now();
   const { timeoutMs, leaseSeconds } = worker.options;
   for (const lease of running) {
-    if (!lease.calling) continue;
+    if (lease.call !== 'started' && !lease.timedOut) continue;
     if (lease.watch?.index !== lease.completed) {
       lease.watch = { index: lease.completed, since: now, limitMs: timeoutMs < Infinity ? timeoutMs : leaseSeconds * 1000 };
     } else if (now - lease.watch.since >= lease.watch.limitMs) {
