@@ -4,6 +4,7 @@ package sdk
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log"
 	"log/slog"
@@ -147,22 +148,26 @@ func (c *toolChain) ready(t *testing.T) (missing string) {
 }
 
 func (c *toolChain) prepare() {
-	if c.missing = c.try(c.fetch); c.missing == "" {
-		c.broken = c.try(c.build)
+	if err := c.try(c.fetch); err != nil {
+		c.missing = err.Error()
+	} else if err := c.try(c.build); errors.Is(err, exec.ErrNotFound) {
+		c.missing = err.Error() // the dependencies were already installed
+	} else if err != nil {
+		c.broken = err.Error()
 	}
 }
 
-// try runs a command and returns a description of its failure, or "" on success.
-func (c *toolChain) try(command []string) string {
+// try runs a command, and adds its output to an error.
+func (c *toolChain) try(command []string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 8*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Dir = c.dir
 	out, err := cmd.CombinedOutput()
 	if err != nil {
-		return fmt.Sprintf("%v: %v\n%s", command, err, out)
+		return fmt.Errorf("%v: %w\n%s", command, err, out)
 	}
-	return ""
+	return nil
 }
 
 func TestTypeScriptClient(t *testing.T) {

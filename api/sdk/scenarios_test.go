@@ -34,11 +34,12 @@ var languages = []language{
 
 const hourMs = 3_600_000
 
-// A scenario is something that every client must do. The long ones use real time and default options.
+// A scenario is something that every client must do. The long ones use real time and default options, and only the
+// quick ones run under -short.
 type scenario struct {
-	name string
-	long bool
-	run  func(*fixture)
+	name        string
+	quick, long bool
+	run         func(*fixture)
 }
 
 var scenarios = []scenario{
@@ -122,7 +123,7 @@ var scenarios = []scenario{
 		f.await(1, "run 4")
 		require.Regexp(f, `^3 .*$`, strings.Join(f.deadLetters(), "\n"))
 	}},
-	{name: "partitions run concurrently and finished work is acknowledged", run: func(f *fixture) {
+	{name: "partitions run concurrently and finished work is acknowledged", quick: true, run: func(f *fixture) {
 		f.push("a", "ok", "wait", "ok")
 		f.push("b", "ok", "wait", "ok")
 		f.start(workerConfig{Concurrency: 3})
@@ -251,10 +252,12 @@ func (f *fixture) requireDelays(want ...int) {
 }
 
 func TestScenarios(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for _, scenario := range slices.Concat(scenarios, leaseScenarios, deliveryScenarios, inputScenarios, handlerScenarios, transactionScenarios,
 		controlScenarios, blameScenarios, supervisorScenarios, bytesScenarios) {
+		if testing.Short() && !scenario.quick {
+			continue
+		}
 		for _, l := range languages {
 			t.Run(scenario.name+"/"+l.name, func(t *testing.T) {
 				t.Parallel()
