@@ -92,6 +92,8 @@ attempt 1 cron
 state 7
 `},
 	"helpers": {3, "PASS\n"},
+	// A feed copies two bytes to the partition of their key, and their handler fires a schedule.
+	"embedded": {4, "copied 00ff customer-17 Default-4\nfired 7\n"},
 }
 
 var queues atomic.Int64
@@ -104,6 +106,10 @@ func (in *installation) runProgram(p program, server *tree) {
 	if !ok {
 		in.startWorker(p).finish()
 		return
+	}
+	if p.kind() == "embedded" && server != current {
+		// The current Go program upgrades the database, which other programs must find as the release installs it.
+		in = install(in.t, server)
 	}
 	cmd := p.command(in.t, in.url(), in.token, newQueueName())
 	cmd.Env = append(cmd.Env, "DATABASE_URL="+in.dsn, "REGENT_BIN="+server.binary())

@@ -26,14 +26,20 @@ type installation struct {
 	t                     *testing.T
 	conn                  *pgx.Conn
 	dsn, dir, port, token string
+	kafkaPort             string // releases before 4 ignore it
 }
 
 func newInstallation(t *testing.T, dsn string) *installation {
 	t.Helper()
+	return &installation{t: t, conn: connect(t, dsn), dsn: dsn, dir: t.TempDir(), port: freePort(t), kafkaPort: freePort(t)}
+}
+
+func freePort(t *testing.T) string {
+	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	defer listener.Close()
-	return &installation{t: t, conn: connect(t, dsn), dsn: dsn, dir: t.TempDir(), port: strconv.Itoa(listener.Addr().(*net.TCPAddr).Port)}
+	return strconv.Itoa(listener.Addr().(*net.TCPAddr).Port)
 }
 
 // install returns a new installation of r with an administrator's API key.
@@ -90,6 +96,7 @@ func (in *installation) command(r *tree, args ...string) *exec.Cmd {
 	cmd.Env = []string{
 		"HOME=" + in.dir, "DATABASE_URL=" + in.dsn, "PORT=" + in.port, "DB_POOL_SIZE=8", "REGENT_API_KEYS=true",
 		"FILE_BUFFER_DIR=spool", "QUEEN_ENCRYPTION_KEY=" + strings.Repeat("5a", 32), "LOG_LEVEL=warn",
+		"REGENT_KAFKA_PORT=" + in.kafkaPort,
 	}
 	return cmd
 }
@@ -213,6 +220,10 @@ func (in *installation) useCLI(r *tree, queue string, target ...string) {
 		run("", "schedule", "set", queue, "leap", "0 6 29 2 *", "1", "--timezone", "Europe/Berlin")
 		require.Contains(in.t, run("", "schedule", "show", queue, "leap"), "Europe/Berlin")
 		run("", "schedule", "delete", queue, "leap", "--yes")
+	}
+	if r.release >= 4 {
+		run("", "queue", "configure", queue+"-fed", "--numbered-partitions", "2")
+		require.Contains(in.t, run("", "queue", "configure", queue, "--feed-queue", queue+"-fed"), queue+"-fed")
 	}
 	run("", "queue", "delete", queue, "--yes")
 }

@@ -48,6 +48,9 @@ func TestUpgradeInterruptedAfterEachStep(t *testing.T) {
 
 				newInstallation(t, in.dsn).serve(released)()
 				traffic.awaitProgress()
+				if released.release >= 4 {
+					in.startKafka().finish()
+				}
 				in.exec(`SELECT queen.log_refresh_all_stats_v1(p_wait => true)`)
 				in.exec(`CALL queen.run_maintenance_v1()`)
 			}

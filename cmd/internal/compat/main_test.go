@@ -16,7 +16,9 @@ import (
 )
 
 // releases lists the released commits, oldest first. The fixtures of release N are in testdata/compat/releaseN.
-var releases = []*tree{{name: "f5c5c15", release: 1}, {name: "e9ead55", release: 2}, {name: "1261fe6", release: 3}}
+var releases = []*tree{
+	{name: "f5c5c15", release: 1}, {name: "e9ead55", release: 2}, {name: "1261fe6", release: 3}, {name: "6180ea2", release: 4},
+}
 
 // current is the working tree.
 var current = &tree{name: "current", release: len(releases) + 1}

@@ -26,6 +26,9 @@ func (s source) kind() string {
 	return strings.TrimSuffix(file, filepath.Ext(file))
 }
 
+// startsServer reports whether the program runs a server of its own instead of calling the one that it is given.
+func (s source) startsServer() bool { return s.kind() == "helpers" || s.kind() == "embedded" }
+
 // program is a fixture that has been built with the client of one tree.
 type program struct {
 	source

@@ -15,6 +15,7 @@ var frequentLoops = [][]string{
 	{"settle", "retention", "compaction", "reclaim", "stats", "retained bytes", "metrics"},
 	{"timers", "dead letters", "kv expiry", "kv usage", "stream expiry"},
 	{}, // the loop "timers" also fires schedules
+	{"feed"},
 }
 
 // During a rolling upgrade, a released server keeps running on the new schema. It does all its work before the
@@ -35,8 +36,7 @@ func TestReleasedServerSurvivesMigration(t *testing.T) {
 		in.exec(`SELECT queen.configure_queue_v1('jsonl-encrypted', '{"encryptionEnabled": true}')`)
 		in.serve(released, append(sinkSettings("jsonl"), "LOG_LEVEL=debug", "RETENTION_INTERVAL=1000", "STATS_INTERVAL_MS=1000",
 			"RETAINED_BYTES_INTERVAL_MS=1000", "METRICS_FLUSH_MS=1000", "REGENT_COMPACTION_INTERVAL_MS=1000", "QUEEN_KV_USAGE_EVERY_MS=1000")...)
-		// The helpers start a server of their own.
-		sources := slices.DeleteFunc(golang.sources(t, released), func(s source) bool { return s.kind() == "helpers" })
+		sources := slices.DeleteFunc(golang.sources(t, released), source.startsServer)
 		programs := compileGo(t, released, sources...)
 		work := func(label string) {
 			in.useCLI(released, label)
@@ -46,10 +46,18 @@ func TestReleasedServerSurvivesMigration(t *testing.T) {
 			if released.release >= 2 {
 				in.archiveMessages(released, "jsonl", label)
 			}
+			if released.release >= 4 {
+				in.startKafka().finish()
+				in.requireFeedCopies()
+			}
 		}
 
 		work("before")
 		running := in.startWorker(programs[slices.IndexFunc(sources, func(s source) bool { return s.kind() == "worker" })])
+		var kafka *kafkaSession
+		if released.release >= 4 {
+			kafka = in.startKafka()
+		}
 		migrate(in)
 		migrated := len(readFile(t, in.logPath()))
 		running.finish()
@@ -57,10 +65,16 @@ func TestReleasedServerSurvivesMigration(t *testing.T) {
 		if released.release >= 3 {
 			in.requireEveryTick()
 		}
+		if released.release >= 4 {
+			kafka.finish()
+			// An application is restarted during the rollout, or rolled back, and must leave the schema as it is.
+			newInstallation(t, in.dsn).serve(released, "QUEEN_APPLY_SCHEMA=true")()
+			require.Contains(t, in.run(current, "", "migrate", "status"), `"state": "current"`)
+		}
 
 		for _, loops := range frequentLoops[:released.release] {
 			for _, loop := range loops {
-				ran := regexp.MustCompile(`maintenance ran\W+loop\W+` + loop + `\W+worked`)
+				ran := regexp.MustCompile(`maintenance ran.*\Wloop\W+` + loop + `\W+worked`)
 				await(t, "the loop "+loop, func() bool { return ran.MatchString(readFile(t, in.logPath())[migrated:]) })
 			}
 		}

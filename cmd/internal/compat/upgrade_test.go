@@ -55,6 +55,10 @@ func testUpgrade(t *testing.T, in *installation, released *tree, upgrade func())
 		in.scheduleTimers()
 		in.interruptCSVPush(released)
 	}
+	var kafka *kafkaSession
+	if released.release >= 4 {
+		kafka = in.startKafka()
+	}
 	in.spoolMessages()
 	if released.release >= 3 {
 		in.spoolHeaders()
@@ -86,6 +90,10 @@ func testUpgrade(t *testing.T, in *installation, released *tree, upgrade func())
 		in.requireSpooledHeaders()
 		in.fireEncryptedSchedule()
 		in.requireEveryTick()
+	}
+	if released.release >= 4 {
+		kafka.finish()
+		in.requireFeedCopies()
 	}
 	if released.release >= 2 {
 		stop()
@@ -146,6 +154,16 @@ func (in *installation) spoolHeaders() {
 
 func (in *installation) requireSpooledHeaders() {
 	require.Equal(in.t, []string{"1", `2 {"empty":"","text":"\"é\""}`}, in.pop("late-spread"))
+}
+
+// requireFeedCopies resumes the feed of before.sql, and requires that the server copies a further message, once.
+func (in *installation) requireFeedCopies() {
+	in.exec(`SELECT queen.set_group_controls_v1('accounts', 'feed:accounts-fed', '{"paused": false}'),
+		queen.push_v1('accounts', '"next"', 'anna')`)
+	const copies = `SELECT payload::text FROM queen.read_v1('accounts-fed', 'Default-0')`
+	want := in.query(`SELECT payload::text FROM queen.read_v1('accounts', 'anna')`)
+	await(in.t, "the feed", func() bool { return len(in.query(copies)) >= len(want) })
+	require.Equal(in.t, want, in.query(copies))
 }
 
 const otherTenant = "b0000000-0000-4000-8000-000000000001"
