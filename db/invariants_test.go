@@ -42,7 +42,7 @@ var logInvariants = []invariant{
 	{"pending state: the scan agrees with the partition head", `
 		SELECT concat_ws(' ', g.consumer_group, o.id, o.head_offset, o.committed, h.head_offset, c.committed)
 		FROM (SELECT DISTINCT c.consumer_group FROM queen.log_consumers c) g
-		CROSS JOIN LATERAL queen._group_partitions(g.consumer_group) o
+		CROSS JOIN LATERAL queen._partition_states(g.consumer_group) o
 		JOIN queen.partition_head h ON h.id = o.id
 		LEFT JOIN queen.log_consumers c ON c.partition_id = o.id AND c.consumer_group = g.consumer_group
 		WHERE o.head_offset <> h.head_offset

@@ -435,7 +435,7 @@ type MessageRow struct {
 	State          string
 }
 
-// A partition with messages that a group has not completed. ready_in_seconds is the time until its lease, back-off or delay ends. If it is ready now, the value is negative and gives the time of its last delivery or, without one, write. due_in_seconds is the same, but at most 0.2 for a lease whose end log_list_changes_v2 may not report.
+// A partition with messages that a group has not completed. ready_in_seconds is the time until its lease, back-off or delay ends. If it is ready now, the value is negative and gives the time of its last delivery or, without one, write. due_in_seconds is the same, but at most 0.2 for a lease whose end log_list_changes_v2 may not report. caught_up means that only open messages are pending, so that a write makes the partition ready.
 type PendingPartitionRow struct {
 	Item           int32
 	PartitionID    uuid.UUID
@@ -443,6 +443,7 @@ type PendingPartitionRow struct {
 	Leased         bool
 	ReadyInSeconds float64
 	DueInSeconds   float64
+	CaughtUp       bool
 }
 
 // Milliseconds a queue asks a pop to wait for a full batch, and the messages it could take now.
@@ -499,6 +500,7 @@ type PopRowV2 struct {
 	Offsets            []int64
 	Headers            []*string
 	Handling           *string
+	DueInSeconds       *float64
 }
 
 // One delivered message, for psql and applications.
@@ -865,7 +867,7 @@ type SinkWindowRow struct {
 	Rewound     bool
 }
 
-// Delivered messages of one segment. Message i has the offset first_offset + i, or offsets[i] after compaction. With k = offset - segment_base, its id is message_ids[k], or id_base + k if that array is NULL. Both count from 0. lease_id is empty with autoAck. skipped, on the first slice of a partition, counts the offsets that retention deleted unread. handling is singly if a batch handler should get the messages one at a time, and alone if the message should run while no other does.
+// Delivered messages of one segment. Message i has the offset first_offset + i, or offsets[i] after compaction. With k = offset - segment_base, its id is message_ids[k], or id_base + k if that array is NULL. Both count from 0. lease_id is empty with autoAck. skipped, on the first slice of a partition, counts the offsets that retention deleted unread. handling is singly if a batch handler should get the messages one at a time, and alone if the message should run while no other does. due_in_seconds is NULL unless the messages are unordered; none of the partition's open messages is then due earlier. With log_claim_v1's p_unordered_batch of 1, lease_id is that of the first message of a run.
 type SliceRow struct {
 	PartitionID     uuid.UUID
 	Partition       string
@@ -888,6 +890,7 @@ type SliceRow struct {
 	Offsets         []int64
 	Headers         []*string
 	Handling        *string
+	DueInSeconds    *float64
 }
 
 // The result of replaying part of a spool file. replayed is false if the file was at a different position and nothing was stored. position is the current position. groups lists the zero-based push groups that stored messages, and frames the number stored by each.

@@ -13,7 +13,7 @@ import (
 )
 
 const claim = `-- name: Claim :many
-SELECT partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, headers, handling FROM queen.log_claim_v1(
+SELECT partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, headers, handling, due_in_seconds FROM queen.log_claim_v1(
     p_queue => $1::text,
     p_consumer_group => $2::text,
     p_partition_ids => $3::uuid[],
@@ -25,7 +25,8 @@ SELECT partition_id, partition, head_offset, skipped, lease_id, lease_expires_at
     p_may_wait => $9::boolean,
     p_tenant_id => $10::uuid,
     p_workers => $11::text[],
-    p_isolate_crashes => $12::boolean)
+    p_isolate_crashes => $12::boolean,
+    p_unordered_batch => $13::integer)
 `
 
 type ClaimParams struct {
@@ -41,6 +42,7 @@ type ClaimParams struct {
 	TenantID       uuid.UUID
 	Workers        []string
 	IsolateCrashes bool
+	UnorderedBatch int32
 }
 
 // Claim leases messages for a registered group from the given partitions, or from any if there are none.
@@ -58,6 +60,7 @@ func (q *Queries) Claim(ctx context.Context, arg ClaimParams) ([]SliceRow, error
 		arg.TenantID,
 		arg.Workers,
 		arg.IsolateCrashes,
+		arg.UnorderedBatch,
 	)
 	if err != nil {
 		return nil, err
@@ -88,6 +91,7 @@ func (q *Queries) Claim(ctx context.Context, arg ClaimParams) ([]SliceRow, error
 			&i.Offsets,
 			&i.Headers,
 			&i.Handling,
+			&i.DueInSeconds,
 		); err != nil {
 			return nil, err
 		}
@@ -360,7 +364,7 @@ func (q *Queries) PopDiscovery(ctx context.Context, arg PopDiscoveryParams) ([]P
 }
 
 const popDiscoveryV2 = `-- name: PopDiscoveryV2 :many
-SELECT conflation, conflation_conflict, partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, headers, handling FROM queen.log_pop_discovery_v2(
+SELECT conflation, conflation_conflict, partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, headers, handling, due_in_seconds FROM queen.log_pop_discovery_v2(
     p_namespace => $1::text,
     p_task => $2::text,
     p_consumer_group => $3::text,
@@ -440,6 +444,7 @@ func (q *Queries) PopDiscoveryV2(ctx context.Context, arg PopDiscoveryV2Params) 
 			&i.Offsets,
 			&i.Headers,
 			&i.Handling,
+			&i.DueInSeconds,
 		); err != nil {
 			return nil, err
 		}
@@ -698,7 +703,7 @@ func (q *Queries) PopMessagesV2(ctx context.Context, arg PopMessagesV2Params) ([
 }
 
 const popV2 = `-- name: PopV2 :many
-SELECT conflation, conflation_conflict, partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, headers, handling FROM queen.log_pop_v2(
+SELECT conflation, conflation_conflict, partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, headers, handling, due_in_seconds FROM queen.log_pop_v2(
     p_queue => $1::text,
     p_partition => $2::text,
     p_consumer_group => $3::text,
@@ -778,6 +783,7 @@ func (q *Queries) PopV2(ctx context.Context, arg PopV2Params) ([]PopRowV2, error
 			&i.Offsets,
 			&i.Headers,
 			&i.Handling,
+			&i.DueInSeconds,
 		); err != nil {
 			return nil, err
 		}

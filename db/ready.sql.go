@@ -69,7 +69,7 @@ func (q *Queries) CheckControlsV2(ctx context.Context, arg CheckControlsV2Params
 }
 
 const checkPartitions = `-- name: CheckPartitions :many
-SELECT item, partition_id, head_offset, leased, ready_in_seconds, due_in_seconds FROM queen.log_check_partitions_v1(
+SELECT item, partition_id, head_offset, leased, ready_in_seconds, due_in_seconds, caught_up FROM queen.log_check_partitions_v1(
     p_partition_ids => $1::uuid[],
     p_consumer_groups => $2::text[])
 `
@@ -91,6 +91,7 @@ func (q *Queries) CheckPartitions(ctx context.Context, partitionIds []uuid.UUID,
 			&i.Leased,
 			&i.ReadyInSeconds,
 			&i.DueInSeconds,
+			&i.CaughtUp,
 		); err != nil {
 			return nil, err
 		}
@@ -158,7 +159,7 @@ func (q *Queries) ListChangesV2(ctx context.Context, position string, maxRows in
 }
 
 const listPending = `-- name: ListPending :many
-SELECT item, partition_id, head_offset, leased, ready_in_seconds, due_in_seconds FROM queen.log_list_pending_v1(
+SELECT item, partition_id, head_offset, leased, ready_in_seconds, due_in_seconds, caught_up FROM queen.log_list_pending_v1(
     p_queue => $1::text,
     p_consumer_group => $2::text,
     p_max_rows => $3::integer,
@@ -194,6 +195,7 @@ func (q *Queries) ListPending(ctx context.Context, arg ListPendingParams) ([]Pen
 			&i.Leased,
 			&i.ReadyInSeconds,
 			&i.DueInSeconds,
+			&i.CaughtUp,
 		); err != nil {
 			return nil, err
 		}
@@ -206,7 +208,7 @@ func (q *Queries) ListPending(ctx context.Context, arg ListPendingParams) ([]Pen
 }
 
 const listPendingV2 = `-- name: ListPendingV2 :many
-SELECT item, partition_id, head_offset, leased, ready_in_seconds, due_in_seconds FROM queen.log_list_pending_v2(
+SELECT item, partition_id, head_offset, leased, ready_in_seconds, due_in_seconds, caught_up FROM queen.log_list_pending_v2(
     p_queues => $1::text[],
     p_consumer_groups => $2::text[],
     p_scan_all => $3::boolean[],
@@ -245,6 +247,7 @@ func (q *Queries) ListPendingV2(ctx context.Context, arg ListPendingV2Params) ([
 			&i.Leased,
 			&i.ReadyInSeconds,
 			&i.DueInSeconds,
+			&i.CaughtUp,
 		); err != nil {
 			return nil, err
 		}

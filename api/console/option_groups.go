@@ -11,7 +11,7 @@ var optionTopics = []struct {
 	title string
 	names []string
 }{
-	{"Delivery", []string{"leaseTime", "delayedProcessing", "windowBuffer", "minPopWaitTime"}},
+	{"Delivery", []string{"ordered", "leaseTime", "delayedProcessing", "windowBuffer", "minPopWaitTime"}},
 	{"Retries and dead letters", []string{"retryLimit", "retryBackoffMs", "retryBackoffMaxMs", "maxDeliveries", "deadLetterQueue", "dlqAfterMaxRetries", "deadLetterRetentionSeconds"}},
 	{"Pushes", []string{"dedupWindowSeconds", "spreadPartitions", "numberedPartitions", "feedQueue", "encryptionEnabled"}},
 	{"Retention", []string{"retentionEnabled", "completedRetentionSeconds", "retentionSeconds", "retentionBytes", "retentionMessages", "groupIdleSeconds",

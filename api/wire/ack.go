@@ -17,9 +17,9 @@ type AckItem struct {
 	TransactionID       string  `json:"transactionId,omitempty" maxLength:"65535" doc:"The value from the popped message." example:"order-4711"`
 	PartitionID         string  `json:"partitionId,omitempty" doc:"The value from the popped message." example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
 	Status              *string `json:"status,omitempty" nullable:"true" doc:"completed (also success, acked, ok, or none), retry, unstarted, dlq; anything else is failed." example:"completed"`
-	LeaseID             *string `json:"leaseId,omitempty" nullable:"true" doc:"As delivered. Without it the lease is not checked."`
+	LeaseID             *string `json:"leaseId,omitempty" nullable:"true" doc:"As delivered. Without it the lease is not checked. An unordered queue requires it."`
 	Error               *string `json:"error,omitempty" nullable:"true" doc:"Reason, kept with a dead letter."`
-	RetryAfterMs        *int32  `json:"retryAfterMs,omitempty" minimum:"0" doc:"With status failed or retry: milliseconds before the partition is delivered to the group again. Overrides the queue's retryBackoffMs."`
+	RetryAfterMs        *int32  `json:"retryAfterMs,omitempty" minimum:"0" doc:"With status failed or retry: milliseconds before the partition, or in an unordered queue the message, is delivered to the group again. Overrides the queue's retryBackoffMs."`
 	DefaultRetryAfterMs *int32  `json:"defaultRetryAfterMs,omitempty" minimum:"0" doc:"The delay to use if neither retryAfterMs nor the queue's retryBackoffMs gives one."`
 	Offset              *int64  `json:"offset,omitempty" minimum:"0" doc:"The value from the popped message. Together with leaseId, it identifies the message in place of its id. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one."`
 	Unstarted           *bool   `json:"unstarted,omitempty" doc:"With status retry: the consumer has not started this message, so the delivery does not count toward deliveryAttempt. Without retryAfterMs, it and the rest of its batch also return their tokens to a rate limit. The status unstarted means the same."`

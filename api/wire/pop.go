@@ -40,9 +40,10 @@ type PoppedMessage struct {
 	Partition       string    `json:"partition"`
 	LeaseID         string    `json:"leaseId"`
 	ConsumerGroup   string    `json:"consumerGroup"`
-	DeliveryAttempt int       `json:"deliveryAttempt" minimum:"1" doc:"Number of deliveries of the first message of this partition's batch."`
+	DeliveryAttempt int       `json:"deliveryAttempt" minimum:"1" doc:"Number of deliveries of the first message of this partition's batch, or in an unordered queue of this message."`
 	Offset          int64     `json:"offset" required:"false" doc:"Position in the partition, from 0."`
 	Skipped         int64     `json:"skipped,omitempty" doc:"On the first message of a partition: that partition's part of the response's skipped."`
 	Headers         *Headers  `json:"headers,omitempty" doc:"Absent if the message has none. Names that start with regent- are added by Regent."`
 	Handling        string    `json:"handling,omitempty" doc:"With separateLeases, on the first message of a lease. singly: the batch has failed as a whole, so handle its messages one at a time. alone: the message may have crashed a consumer; see isolateCrashes."`
+	Unordered       bool      `json:"unordered,omitempty" doc:"The queue is unordered, so an acknowledgment needs the leaseId and affects no other message, unless it is completed with an offset."`
 }

@@ -37,6 +37,7 @@ type QueueSettings struct {
 	SpreadPartitions            int32  `json:"spreadPartitions,omitempty" doc:"Number of partitions over which messages for the default partition are spread; 0 turns that off. Absent: 0."`
 	NumberedPartitions          int32  `json:"numberedPartitions,omitempty" doc:"Number of fixed partitions, among which a key selects as in Kafka's Java client; 0 if the queue has none. Absent: 0."`
 	FeedQueue                   string `json:"feedQueue,omitempty" doc:"Queue with numberedPartitions that receives a copy of every message. Absent: none."`
+	Ordered                     *bool  `json:"ordered,omitempty" doc:"Whether each partition is delivered in order, to one consumer of a group at a time. Absent: true."`
 }
 
 // QueueOptions are all options of a queue, in the words that configure takes.
@@ -83,6 +84,7 @@ type ConfigureOptions struct {
 	SpreadPartitions            *int32  `json:"spreadPartitions,omitempty" nullable:"true" minimum:"0" maximum:"1024" doc:"Number of partitions over which messages for the default partition are spread, so that they run in parallel and in no particular order. Default 0, off."`
 	NumberedPartitions          *int32  `json:"numberedPartitions,omitempty" nullable:"true" minimum:"0" maximum:"1024" doc:"Number of fixed partitions, Default-0 and up, among which a key selects as in Kafka's Java client. It can only grow, and excludes spreadPartitions. Default 0, off."`
 	FeedQueue                   *string `json:"feedQueue,omitempty" nullable:"true" maxLength:"250" doc:"Queue with numberedPartitions that receives a copy of every message, with the name of its partition as the key. Default empty, off."`
+	Ordered                     *bool   `json:"ordered,omitempty" nullable:"true" doc:"If false, messages are independent jobs: each has its own lease, attempts and back-off, and none waits for another. False excludes numberedPartitions, compaction and stream queries. Default true."`
 }
 
 // ConfigureRequest is the body of configure.

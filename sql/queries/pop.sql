@@ -151,7 +151,8 @@ SELECT * FROM queen.log_claim_v1(
     p_may_wait => @may_wait::boolean,
     p_tenant_id => @tenant_id::uuid,
     p_workers => @workers::text[],
-    p_isolate_crashes => @isolate_crashes::boolean);
+    p_isolate_crashes => @isolate_crashes::boolean,
+    p_unordered_batch => @unordered_batch::integer);
 
 -- name: PopLanes :many
 -- PopLanes leases the next messages of the given partitions, with a separate lease for each partition.

@@ -134,7 +134,7 @@ BEGIN
         PERFORM queen._advance_watermark(v_queue, 'g', 7);
         v_steps := v_steps + 1;
         SELECT * INTO r_mark FROM queen.consumer_watermarks w WHERE w.queue_id = v_queue;
-        SELECT string_agg(s.name, ' ') INTO v_lost FROM queen._group_partitions('g') s
+        SELECT string_agg(s.name, ' ') INTO v_lost FROM queen._partition_states('g') s
         WHERE s.queue_id = v_queue AND s.head_offset > s.committed AND s.id <> ALL (r_mark.held)
           AND (s.last_write_at, s.id) <= (queen._watermark_bound(r_mark.last_empty_scan_at), r_mark.last_empty_scan_id);
         ASSERT v_lost IS NULL, format('step %s lost %s', v_steps, v_lost);
@@ -247,7 +247,7 @@ BEGIN
         'the third one is above it';
 END $$;
 
--- _group_partitions agrees with the partition head: settled or not, within a segment, below the log start, without a cursor,
+-- _partition_states agrees with the partition head: settled or not, within a segment, below the log start, without a cursor,
 -- leased.
 DO $$
 DECLARE
@@ -263,9 +263,9 @@ BEGIN
     PERFORM queen._move_log_start(p.id, 100) FROM queen.log_partitions p WHERE p.queue_id = v_queue AND p.name IN ('2', '8');
     UPDATE queen.log_partitions p SET settled = true, last_offset = 0 WHERE p.queue_id = v_queue AND p.name IN ('9', '10');
     UPDATE queen.log_consumers c SET committed = -1, worker_id = 'w', lease_expires_at = now() + interval '1 h' FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.queue_id = v_queue AND p.name IN ('10', '11');
-    ASSERT (SELECT count(*) = 12 AND count(*) FILTER (WHERE o.head_offset > coalesce(o.committed, -1)) BETWEEN 4 AND 8 FROM queen._group_partitions('g') o WHERE o.queue_id = v_queue), 'some are, some are not';
+    ASSERT (SELECT count(*) = 12 AND count(*) FILTER (WHERE o.head_offset > coalesce(o.committed, -1)) BETWEEN 4 AND 8 FROM queen._partition_states('g') o WHERE o.queue_id = v_queue), 'some are, some are not';
     ASSERT NOT EXISTS (
-        SELECT FROM queen._group_partitions('g') o JOIN queen.partition_head h USING (id)
+        SELECT FROM queen._partition_states('g') o JOIN queen.partition_head h USING (id)
         LEFT JOIN queen.log_consumers c ON c.partition_id = o.id AND c.consumer_group = 'g'
         WHERE o.head_offset <> h.head_offset
            OR (o.blocked_until, o.committed) IS DISTINCT FROM (c.lease_expires_at, c.committed));

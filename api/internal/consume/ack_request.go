@@ -8,6 +8,7 @@ import (
 	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
@@ -156,10 +157,11 @@ func (r *AckRequest) entries(tenant uuid.UUID) []*ackEntry {
 	done := batch.NewCompletion(len(r.groups))
 	entries := make([]*ackEntry, len(r.groups))
 	for i, g := range r.groups {
-		entries[i] = &ackEntry{
-			Key:   ident.PartitionKey{Tenant: tenant, Partition: g.partition, Name: r.group},
-			Items: len(g.items), Bytes: g.bytes, Work: g, Completion: done,
+		key := ident.PartitionKey{Tenant: tenant, Partition: g.partition, Name: r.group}
+		if g.allCompleted && waiting.IsUnordered(g.lease) {
+			key.Queue = g.lease // it needs no cursor, so it must not wait behind an ack that waits for one
 		}
+		entries[i] = &ackEntry{Key: key, Items: len(g.items), Bytes: g.bytes, Work: g, Completion: done}
 	}
 	return entries
 }

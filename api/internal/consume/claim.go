@@ -48,9 +48,10 @@ func (c *Consumer) claim(r *PopRequest) (result PopResult, full bool, err error)
 		n, listed := group.Ready(enough)
 		upToDate = upToDate || group.Fresh
 		if upToDate || !listed || n >= enough {
-			result.Rows, err = group.Claim(ctx, args, wanted, r.immediate())
-			if err != nil || len(result.Rows) > 0 || upToDate {
-				return result, waiting.IsFull(args, result.Rows), err
+			rows, err := group.Claim(ctx, args, wanted, r.immediate())
+			if err != nil || len(rows) > 0 || upToDate {
+				result.Rows = waiting.SplitLeases(rows)
+				return result, waiting.IsFull(args, rows), err
 			}
 		}
 		valid, err := group.CatchUp(ctx)
@@ -66,7 +67,7 @@ func claimArguments(r *PopRequest, group *waiting.Subscription) (args db.ClaimPa
 	args = db.ClaimParams{
 		Queue: r.Queue.Queue, ConsumerGroup: r.Group, Batch: r.Batch, MaxPartitions: r.Partitions, LeaseMode: waiting.SharedLease,
 		LeaseSeconds: r.leaseSeconds(), MayWait: r.mayWaitForBatch(), TenantID: r.Queue.Tenant,
-		Workers: r.workers, IsolateCrashes: r.IsolateCrashes,
+		Workers: r.workers, IsolateCrashes: r.IsolateCrashes, UnorderedBatch: r.UnorderedBatch,
 	}
 	if r.workers == nil {
 		args.Workers = []string{r.Worker}

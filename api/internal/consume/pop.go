@@ -79,14 +79,24 @@ func (c *Consumer) Release(r *PopRequest, rows []db.SliceRow) {
 		return
 	}
 	args := db.AckParams{TenantID: r.Queue.Tenant}
-	for ; len(rows) > 0; rows = rows[waiting.SamePartition(rows):] {
+	for n := 0; len(rows) > 0; rows = rows[n:] {
+		n = waiting.SameLease(rows)
+		// Releasing the first message of an ordered lease releases the others.
+		count := 1
+		if waiting.IsUnordered(rows[0].LeaseID) {
+			count = waiting.Messages(rows[:n])
+		}
 		args.PartitionIds = append(args.PartitionIds, rows[0].PartitionID)
 		args.ConsumerGroups = append(args.ConsumerGroups, r.Group)
 		args.LeaseIds = append(args.LeaseIds, &rows[0].LeaseID)
-		args.Counts = append(args.Counts, 1)
-		args.TransactionIds = append(args.TransactionIds, TransactionID(&rows[0], 0))
-		args.Statuses = append(args.Statuses, statusUnstarted)
-		args.Errors = append(args.Errors, nil)
+		args.Counts = append(args.Counts, int32(count))
+		for k := 0; count > 0; k++ {
+			for i := 0; i < len(rows[k].Payloads) && count > 0; i, count = i+1, count-1 {
+				args.TransactionIds = append(args.TransactionIds, TransactionID(&rows[k], i))
+				args.Statuses = append(args.Statuses, statusUnstarted)
+				args.Errors = append(args.Errors, nil)
+			}
+		}
 	}
 	err := c.pool.Call(context.Background(), func(ctx context.Context, q db.Querier) error {
 		_, err := q.Ack(ctx, args)

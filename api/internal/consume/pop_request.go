@@ -26,6 +26,7 @@ type PopOptions struct {
 	Batch            int32
 	Partitions       int32 // the most partitions under one lease; 0 is unlimited
 	LeaseSeconds     int32 // 0 selects the queue's
+	UnorderedBatch   int32 // with Leases, the most messages in each lease of an unordered queue; see log_claim_v1
 	AutoAck          bool
 	LeaseAhead       bool // the consumer may not start all Leases at once
 	IsolateCrashes   bool // the consumer runs a message alone before its crash counts
@@ -38,7 +39,7 @@ type PopRequest struct {
 	PopOptions
 	Partition *string      // set for a pop of one partition
 	Labels    ident.Labels // set for a pop by labels
-	// Leases, if not 0, is the most partitions to return, each with its own lease and batch.
+	// Leases, if not 0, is the most leases to return, each with its own batch.
 	Leases  int32
 	Timeout time.Duration
 	Worker  string // the consumer's name, which may be empty

@@ -53,7 +53,7 @@ func renderPop(r *PopRequest, result *PopResult) []byte {
 	out = append(out, `,"messages":[`...)
 	var skipped int64
 	for i := range rows {
-		if r.Leases == 0 || i > 0 && rows[i].PartitionID == rows[i-1].PartitionID {
+		if r.Leases == 0 || i > 0 && waiting.SameLease(rows[i-1:i+1]) == 2 {
 			rows[i].Handling = nil
 		}
 		out = appendSlice(out, &rows[i], group, i > 0)
@@ -97,6 +97,9 @@ func appendSlice(out []byte, row *db.SliceRow, group []byte, comma bool) []byte 
 	tail = codec.AppendText(tail, row.Partition)
 	tail = append(tail, `,"leaseId":`...)
 	tail = codec.AppendText(tail, row.LeaseID)
+	if waiting.IsUnordered(row.LeaseID) {
+		tail = append(tail, `,"unordered":true`...)
+	}
 	tail = append(tail, `,"consumerGroup":`...)
 	tail = append(tail, group...)
 	tail = append(tail, `,"deliveryAttempt":`...)

@@ -48,13 +48,16 @@ func (c *Consumer) finish(entry *turnEntry, result PopResult, err error) {
 	entry.Completion.FinishOne()
 }
 
-// serveTogether claims for all pops at once and deals the partitions out one by one. It claims again
+// serveTogether claims for all pops at once and deals the leases out one by one. It claims again
 // for the pops that got none, in case the call ended at its size limit.
 func (c *Consumer) serveTogether(pops []*turnEntry) {
 	for len(pops) > 0 {
 		r := pops[0].Work.request
 		var recipients []int
 		if len(pops) > 1 {
+			if r.Leases == 0 {
+				r.UnorderedBatch = r.Batch
+			}
 			recipients = dealingOrder(pops)
 			r.Leases, r.workers = int32(len(recipients)), make([]string, len(recipients))
 			for k, i := range recipients {
@@ -91,9 +94,9 @@ func deal(result PopResult, n int, recipients []int) (shares []PopResult) {
 	}
 	rows := result.Rows
 	result.Rows = nil
-	shares = slices.Repeat([]PopResult{result}, min(n, waiting.Partitions(rows)))
+	shares = slices.Repeat([]PopResult{result}, min(n, waiting.Leases(rows)))
 	for k := 0; len(rows) > 0; k++ {
-		share, length := &shares[recipients[k]], waiting.SamePartition(rows)
+		share, length := &shares[recipients[k]], waiting.SameLease(rows)
 		share.Rows, rows = append(share.Rows, rows[:length]...), rows[length:]
 	}
 	return shares

@@ -53,8 +53,8 @@ func (c *Consumer) line(r *PopRequest) ident.PartitionKey {
 		line = c.popTurn.Add(1) % 2
 	}
 	o := &r.PopOptions
-	name := fmt.Sprint(line, o.Batch, o.Partitions, o.LeaseSeconds, o.Conflation, o.AutoAck, o.LeaseAhead, o.IsolateCrashes,
-		o.Autopilot, o.Wait, r.sharesCalls(), r.immediate(), r.repeated, r.restarted, r.waitedForBatch)
+	name := fmt.Sprint(line, o.Batch, o.UnorderedBatch, o.Partitions, o.LeaseSeconds, o.Conflation, o.AutoAck, o.LeaseAhead, o.IsolateCrashes,
+		o.Autopilot, o.Wait, r.sharesCalls(), r.Leases > 0, r.immediate(), r.repeated, r.restarted, r.waitedForBatch)
 	return ident.PartitionKey{Tenant: o.Queue.Tenant, Queue: o.Queue.Queue, Name: name + o.SubscriptionMode + o.SubscriptionFrom + "\x00" + o.Group}
 }
 

@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -75,7 +76,12 @@ func (h *popHandler) popRequest(raw string, source popSource) (*consume.PopReque
 // setLeases applies the parameter leases, and those that depend on it.
 func setLeases(r *consume.PopRequest, query *popQuery, source popSource) error {
 	leases, given := query.number("leases")
+	unorderedBatch, hasUnorderedBatch := query.number("unorderedBatch")
 	switch {
+	case !given && hasUnorderedBatch:
+		return wire.BadField("unorderedBatch", "needs leases")
+	case hasUnorderedBatch && unorderedBatch < 1:
+		return wire.BadField("unorderedBatch", "must be at least 1")
 	case !given && query.flag("leaseAhead"):
 		return wire.BadField("leaseAhead", "needs leases")
 	case !given && query.flag("isolateCrashes"):
@@ -90,7 +96,7 @@ func setLeases(r *consume.PopRequest, query *popQuery, source popSource) error {
 		return wire.BadField("leases", "cannot be combined with autoAck")
 	}
 	r.Leases, r.LeaseAhead, r.IsolateCrashes = int32(min(leases, maxLeases)), query.flag("leaseAhead"), query.flag("isolateCrashes")
-	r.Partitions, r.Autopilot = 1, false
+	r.Partitions, r.Autopilot, r.UnorderedBatch = 1, false, int32(min(unorderedBatch, int64(r.Batch)))
 	return nil
 }
 
@@ -130,6 +136,7 @@ func popParams() []popParam {
 		{"task", "string", "Take from queues with this task; empty is any.", nil},
 		{"worker", "string", "Name of the consumer, which operators see as the holder of its leases. At most 255 characters.", nil},
 		{"isolateCrashes", "boolean", "With leases: the process runs several handlers, so an expired lease dead-letters nothing by itself. Run a message whose handling is alone while no other handler runs, after extending its lease with alone. Overrides leaseAhead.", false},
+		{"unorderedBatch", "integer", "With leases, on an unordered queue: a partition may have several of the leases, each with up to this many messages, but no more than batch. Without it, each partition gives one message.", nil},
 	}
 }
 
@@ -137,7 +144,7 @@ func popParams() []popParam {
 func popParameters(source popSource) []*huma.Param {
 	var params []*huma.Param
 	for _, p := range popParams() {
-		if source != byLabels && (p.name == "namespace" || p.name == "task") || source == byLabels && (p.name == "leases" || p.name == "leaseAhead" || p.name == "isolateCrashes") {
+		if source != byLabels && (p.name == "namespace" || p.name == "task") || source == byLabels && slices.Contains([]string{"leases", "leaseAhead", "isolateCrashes", "unorderedBatch"}, p.name) {
 			continue
 		}
 		params = append(params, &huma.Param{

@@ -140,7 +140,7 @@ func (c *fakeCursor) isLeased() bool { return c.lease != "" && c.blockedUntil.Af
 func (c *fakeCursor) isLocked() bool { return !c.lockedUntil.IsZero() }
 func (c *fakeCursor) isLong() bool   { return time.Since(c.claimedAt) > 200*time.Millisecond }
 
-// state is _pending_state.
+// state is _pending_row.
 func (p *fakePartition) state(group string, item int) []db.PendingPartitionRow {
 	c := p.cursor(group)
 	if p.head == c.committed {

@@ -29,7 +29,8 @@ const (
 //	(new)            → queued          it is written or listed
 //	queued, leased   → taken           its turn has come; for leased, see list.unfinished
 //	taken            → leased, missed  the claim has delivered from it, or passed over it
-//	taken            → queued          the claim did not reach it, or left messages without taking a lease
+//	taken            → queued          the claim did not reach it, or its lease does not block the partition
+//	queued           → leased          it is not ready yet, and the feed reports a lease that may have changed that
 //	all but taken    → queued, leased  as a check says, or to queued when a lease ends through this server
 //	all              → (removed)       the database or an ack shows that nothing is pending
 type entryState uint8
@@ -56,6 +57,7 @@ type entry struct {
 	triedHead int64  // head when it was last taken
 	lease     string // the last lease that this server granted
 	delivered int64  // the last offset of that lease
+	caughtUp  bool   // it is unordered and has only open messages up to head, so a write makes it ready
 }
 
 // raiseHead records that an offset exists.
@@ -132,8 +134,9 @@ func (l *list) written(id uuid.UUID, end int64, now time.Time) {
 	if end > e.head && e.state == leased && e.head <= e.delivered {
 		l.unfinished = append(l.unfinished, e.candidate())
 	}
-	if end > e.head && e.misses > 0 { // the lock may be gone, and its retry delay must not apply to a new message
-		if e.misses = 0; e.state == queued {
+	// After a miss, the lock may be gone, and its retry delay must not apply to a new message.
+	if end > e.head && (e.misses > 0 || e.caughtUp) {
+		if e.misses, e.caughtUp = 0, false; e.state == queued {
 			l.move(e, queued, earlier(e.at, now))
 		}
 	}
@@ -143,7 +146,8 @@ func (l *list) written(id uuid.UUID, end int64, now time.Time) {
 // released records the end of a lease through this server. completed means that all its messages were completed.
 func (l *list) released(id uuid.UUID, lease string, completed bool, now time.Time) {
 	switch e := l.entries[id]; {
-	case e == nil:
+	case completed && IsUnordered(lease) && (e == nil || e.misses == 0): // no other message has waited for it
+	case e == nil || IsUnordered(lease):
 		l.leaseChanged(id, now)
 	case e.state == taken: // if the running claim still saw the lease, the check that follows will not
 	case completed && e.lease == lease && e.head <= e.delivered:
@@ -159,8 +163,14 @@ func (l *list) leaseChanged(id uuid.UUID, now time.Time) {
 	if e == nil && l.partial {
 		e = l.add(id, leased, now)
 	}
-	if e != nil && (e.state == leased || e.state == missed) {
+	switch {
+	case e == nil:
+	case e.state == leased || e.state == missed:
 		l.move(e, e.state, now)
+	case e.state == taken:
+		e.version++
+	case e.at.After(now): // an open message may have become due earlier
+		l.move(e, leased, now)
 	}
 }
 
@@ -193,7 +203,7 @@ func (l *list) claimed(tried []candidate, rows []db.SliceRow, refused bool, now 
 		switch {
 		case len(rows) > 0 && rows[0].PartitionID == c.id:
 			n := SamePartition(rows)
-			l.delivered(c.entry, &rows[n-1], now)
+			l.delivered(c, &rows[n-1], now)
 			rows = rows[n:]
 		case refused || found && len(rows) == 0:
 			l.move(c.entry, queued, c.since)
@@ -206,9 +216,16 @@ func (l *list) claimed(tried []candidate, rows []db.SliceRow, refused bool, now 
 }
 
 // delivered records a delivery from a taken partition. last is its last slice.
-func (l *list) delivered(e *entry, last *db.SliceRow, now time.Time) {
+func (l *list) delivered(c candidate, last *db.SliceRow, now time.Time) {
+	e := c.entry
 	e.head, e.lease, e.delivered, e.misses, e.since = max(e.head, last.HeadOffset), last.LeaseID, last.LastOffset, 0, now
-	switch more := e.head > e.delivered; {
+	more := e.head > e.delivered
+	e.caughtUp = last.DueInSeconds != nil && !more
+	switch {
+	case e.caughtUp && c.version == e.version:
+		l.move(e, queued, after(now, max(*last.DueInSeconds, 0)))
+	case last.DueInSeconds != nil:
+		l.move(e, queued, now)
 	case e.lease != "":
 		l.move(e, leased, roundUp(now.Add(longLease), checkStep))
 		if more {
@@ -275,6 +292,7 @@ func (l *list) observed(c candidate, row *db.PendingPartitionRow, now time.Time)
 		e.misses = min(e.misses+1, 8)
 	default:
 		e.raiseHead(row.HeadOffset)
+		e.caughtUp = row.CaughtUp
 		l.move(e, queued, after(now, row.ReadyInSeconds))
 	}
 }
@@ -296,5 +314,6 @@ func (l *list) merge(rows []db.PendingPartitionRow, horizon, began, now time.Tim
 			l.move(e, e.state, after(now, row.DueInSeconds))
 		}
 		e.raiseHead(row.HeadOffset)
+		e.caughtUp = e.caughtUp || row.CaughtUp
 	}
 }

@@ -37,6 +37,7 @@ func optionFlags() []optionFlag {
 	return []optionFlag{
 		{"namespace", "namespace", "label by which a pop can select queues", optText, ""},
 		{"task", "task", "label by which a pop can select queues, like --namespace", optText, ""},
+		{"ordered", "ordered", "deliver each partition in order; false: messages are independent jobs, and none waits for another", optBool, "true"},
 		{"lease-time", "leaseTime", "how long a popped message stays leased, unless the consumer chooses", optSeconds, "5m"},
 		{"retry-limit", "retryLimit", "redeliveries of a failed message before it is dead-lettered", optInt, "3"},
 		{"retry-backoff", "retryBackoffMs", "delay after a failed message, doubled with each failure; 0s: none", optMillis, "0s"},

@@ -16,3 +16,17 @@ SELECT
     NULL::boolean AS allow_repeat,             -- repeating the ack of the last completed lease is a no-op, not an error
     NULL::text[] AS stacks
 WHERE false;
+
+-- What an ack does to a cursor; see _decide_acks.
+CREATE OR REPLACE VIEW queen._ack_decision AS
+SELECT
+    NULL::bigint AS committed,
+    NULL::boolean AS released,      -- the lease ends
+    NULL::boolean AS finished,      -- the batch is complete or its failing message is disposed of, so the counters reset
+    NULL::integer AS retries,
+    NULL::boolean AS dead_lettered,
+    NULL::bigint AS stop_offset,    -- the item at which the ack stops, or NULL
+    NULL::text AS stop_status,
+    NULL::integer AS stop_item,     -- its position, from 1
+    NULL::integer AS backoff_ms     -- the queue's delay before the retry, which doubles with each failure, plus jitter
+WHERE false;

@@ -21,14 +21,16 @@ SELECT
     NULL::text[] AS producer_subs,
     NULL::bigint[] AS offsets,
     NULL::text[] AS headers,
-    NULL::text AS handling
+    NULL::text AS handling,
+    NULL::double precision AS due_in_seconds
 WHERE false;
 COMMENT ON VIEW queen.slice_row IS
 'Delivered messages of one segment. Message i has the offset first_offset + i, or offsets[i] after compaction. With k '
 '= offset - segment_base, its id is message_ids[k], or id_base + k if that array is NULL. Both count from 0. lease_id '
 'is empty with autoAck. skipped, on the first slice of a partition, counts the offsets that retention deleted unread. '
 'handling is singly if a batch handler should get the messages one at a time, and alone if the message should run '
-'while no other does.';
+'while no other does. due_in_seconds is NULL unless the messages are unordered; none of the partition''s open messages '
+'is then due earlier. With log_claim_v1''s p_unordered_batch of 1, lease_id is that of the first message of a run.';
 
 CREATE OR REPLACE VIEW queen.subscription_row AS
 SELECT
@@ -71,10 +73,12 @@ SELECT
     -- _deliver stores the remaining columns with each lease.
     NULL::text[] AS workers,           -- the consumer's name, or one for each lease in order; empty if it has none
     NULL::boolean AS lease_shared,     -- the consumer runs other handlers too; see _expire_lease
-    NULL::bigint AS token_position     -- set by _deliver_within_limits; see _apply_refunds
+    NULL::bigint AS token_position,    -- set by _deliver_within_limits; see _apply_refunds
+    NULL::boolean AS unordered,        -- set by _load_queue; false if the group conflates
+    NULL::integer AS unordered_batch   -- see log_claim_v1
 WHERE false;
 
--- The range of offsets that a pop is about to deliver from one partition.
+-- A range of offsets that a pop is about to deliver from one partition. Only an unordered partition can have several.
 CREATE OR REPLACE VIEW queen._batch AS
 SELECT
     NULL::uuid AS partition_id,
@@ -93,13 +97,17 @@ SELECT
     NULL::bigint AS attempt_offset,
     NULL::bigint AS attempt_end,
     NULL::integer AS attempt_count,
-    NULL::xid AS previous_locker,     -- see _group_partitions and _rolled_back
+    NULL::xid AS previous_locker,     -- see _partition_states and _rolled_back
     -- Where the scan found the partition. last_write_at and last_stamp are NULL in a scan of a list.
     NULL::timestamptz AS round_started_at, -- NULL in a new round; for a server's list, when the partition became ready
     NULL::integer AS visited,              -- partitions read so far, including this one
     NULL::timestamptz AS last_write_at,    -- the second of the last push that updated the partition row
     NULL::timestamptz AS last_stamp,       -- the exact time of a recent push, which orders those of one second
-    NULL::text AS handling                 -- that of the cursor, if it applies to the first message
+    NULL::text AS handling,                -- that of the cursor, if it applies to the first message
+    NULL::timestamptz AS next_due,         -- that of the cursor
+    -- _choose_runs sets these. In a due batch, the columns of the cursor describe its open message.
+    NULL::text AS kind,                    -- new or due; NULL in an ordered partition
+    NULL::integer AS leases                -- how many it adds to the pop; NULL means 1
 WHERE false;
 
 -- The batches that a pop has chosen so far. is_full means that it stopped choosing before the scan ended.

@@ -5,12 +5,14 @@ SELECT
     0::bigint AS head_offset,
     false AS leased,
     0::double precision AS ready_in_seconds,
-    0::double precision AS due_in_seconds
+    0::double precision AS due_in_seconds,
+    false AS caught_up
 WHERE false;
 COMMENT ON VIEW queen.pending_partition_row IS
 'A partition with messages that a group has not completed. ready_in_seconds is the time until its lease, back-off or '
 'delay ends. If it is ready now, the value is negative and gives the time of its last delivery or, without one, write. '
-'due_in_seconds is the same, but at most 0.2 for a lease whose end log_list_changes_v2 may not report.';
+'due_in_seconds is the same, but at most 0.2 for a lease whose end log_list_changes_v2 may not report. '
+'caught_up means that only open messages are pending, so that a write makes the partition ready.';
 
 CREATE OR REPLACE VIEW queen.changes_row AS
 SELECT

@@ -61,7 +61,8 @@ COMMENT ON FUNCTION queen.configure_queue_v1(text, jsonb, text, uuid, boolean) I
 /*
  * Creates or updates the queue row from parsed column values. p_options has them as they were given, for the warnings.
  *
- * Locks:     as configure_queue_v1 and _configure_feed; if the labels change, then as _register_label_groups.
+ * Locks:     as configure_queue_v1, _configure_feed and _configure_order; if the labels change, then as
+ *            _register_label_groups.
  * Isolation: READ COMMITTED.
  * Bounds:    one row, and as _register_label_groups.
  * Raises:    QN400 for options that conflict with each other or with the queue; 40001, 55P03.
@@ -104,6 +105,7 @@ BEGIN
     r_before := r_queue;
     r_queue := queen._store_options(r_queue, v_columns);
     PERFORM queen._configure_feed(r_before, r_queue);
+    PERFORM queen._configure_order(r_before, r_queue);
     PERFORM queen._number_partitions(r_before, r_queue);
     IF r_queue.spread_partitions > 0 AND NOT r_queue.ever_spread THEN
         UPDATE queen.queues q SET ever_spread = true WHERE q.id = r_queue.id;

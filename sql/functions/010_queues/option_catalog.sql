@@ -63,7 +63,8 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         (31, 'maxDeliveries', 'max_deliveries', 'count', '0', NULL, NULL),
         (32, 'spreadPartitions', 'spread_partitions', 'spread', '0', NULL, NULL),
         (33, 'numberedPartitions', 'numbered_partitions', 'spread', '0', NULL, NULL),
-        (34, 'feedQueue', 'feed_queue', 'feed', '""', NULL, NULL)
+        (34, 'feedQueue', 'feed_queue', 'feed', '""', NULL, NULL),
+        (35, 'ordered', 'ordered', 'bool', 'true', NULL, NULL)
     ) AS o (pos, key, column_name, kind, default_value, clamp_below, clamp_above)
     JOIN kind k ON k.name = o.kind
 $$;

@@ -28,8 +28,8 @@ BEGIN
     IF v_from IS NULL OR r_cursor.lease_expires_at <= clock_timestamp() THEN
         RETURN;
     END IF;
-    INSERT INTO queen.group_refunds (queue_id, consumer_group, token_position, partition_id, tokens)
-    SELECT b.queue_id, b.consumer_group, r_cursor.token_position, r_cursor.partition_id, (
+    INSERT INTO queen.group_refunds (queue_id, consumer_group, token_position, partition_id, "offset", tokens)
+    SELECT b.queue_id, b.consumer_group, r_cursor.token_position, r_cursor.partition_id, r_cursor.batch_end, (
         SELECT count(*)
         FROM queen._message_offsets(r_cursor.partition_id, b.consumer_group, v_from, r_cursor.batch_end - v_from + 1) m
         WHERE m.at <= r_cursor.batch_end)

@@ -1,18 +1,16 @@
--- A group with maxConcurrency needs a slot, numbered from 1 to that limit, for each partition that it leases. A slot
+-- A group with maxConcurrency needs a slot, numbered from 1 to that limit, for each lease in a partition. A slot
 -- records the lease and is free again when that has ended, so acks do no work for the limit. Pops lock single slots,
 -- and an open transaction therefore withholds only those that it uses.
 
 -- Returns a group's slots. expires_at is NULL if the lease has been completed or replaced. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._slot_leases(p_queue_id uuid, p_group text)
-RETURNS TABLE (slot integer, partition_id uuid, expires_at timestamptz)
+CREATE OR REPLACE FUNCTION queen._slot_holders(p_queue_id uuid, p_group text)
+RETURNS TABLE (
+    slot integer, partition_id uuid, lease_id text, expires_at timestamptz, acquired_at timestamptz, locker xid
+)
 LANGUAGE sql STABLE AS $$
-    SELECT s.slot, s.partition_id, c.lease_expires_at
+    SELECT s.slot, s.partition_id, s.lease_id, l.expires_at, l.acquired_at, l.locker
     FROM queen.group_slots s
-    LEFT JOIN LATERAL (
-        SELECT x.lease_expires_at FROM queen.log_consumers x
-        WHERE x.partition_id = s.partition_id AND x.consumer_group = p_group AND x.worker_id = s.lease_id
-        OFFSET 0 -- one key lookup per slot
-    ) c ON true
+    LEFT JOIN LATERAL queen._held_lease(s.lease_id, s.partition_id, p_group) l ON true
     WHERE s.queue_id = p_queue_id AND s.consumer_group = p_group
 $$;
 
@@ -33,13 +31,13 @@ LANGUAGE sql STABLE AS $$
            nullif(r.slot, r_controls.max_concurrency + 1)
     FROM (
         (SELECT l.slot, (l.expires_at > p_now) IS TRUE AS in_use
-         FROM queen._slot_leases(r_controls.queue_id, r_controls.consumer_group) l
+         FROM queen._slot_holders(r_controls.queue_id, r_controls.consumer_group) l
          WHERE l.slot <= r_controls.max_concurrency ORDER BY l.slot)
         UNION ALL
         SELECT r_controls.max_concurrency + 1, true
     ) r
     OFFSET (
-        SELECT count(*) FROM queen._slot_leases(r_controls.queue_id, r_controls.consumer_group) l
+        SELECT count(*) FROM queen._slot_holders(r_controls.queue_id, r_controls.consumer_group) l
         WHERE l.slot > r_controls.max_concurrency AND l.expires_at > p_now)
 $$;
 
@@ -92,7 +90,7 @@ END $$;
 /*
  * Locks and returns up to p_wanted slots that are certainly free.
  *
- * Locks:     as _free_slots, and the cursors of the slots' expired leases. Never waits.
+ * Locks:     as _free_slots, and the cursors or open messages of the slots' expired leases. Never waits.
  */
 CREATE OR REPLACE FUNCTION queen._lock_slots(r_controls queen.group_controls, p_wanted integer) RETURNS integer[]
 LANGUAGE plpgsql VOLATILE AS $$
@@ -103,12 +101,19 @@ BEGIN
     FOR v_try IN 1..3 LOOP
         v_slots := queen._free_slots(r_controls, p_wanted, true);
         -- Another pop may have committed just before the lock. An expired lease may also be in the middle of an
-        -- extension that began in time; its cursor is then locked, or has the new expiry.
+        -- extension that began in time; its row is then locked, or has the new expiry.
         v_taken := ARRAY(
-            SELECT l.slot FROM queen._slot_leases(r_controls.queue_id, r_controls.consumer_group) l
+            SELECT l.slot FROM queen._slot_holders(r_controls.queue_id, r_controls.consumer_group) l
             WHERE l.slot BETWEEN v_slots[1] AND v_slots[cardinality(v_slots)]
               AND l.slot = v_slots[width_bucket(l.slot, v_slots)] -- a binary search
-              AND CASE WHEN l.expires_at IS NULL THEN false WHEN l.expires_at > clock_timestamp() THEN true ELSE (
+              AND CASE WHEN l.expires_at IS NULL THEN false WHEN l.expires_at > clock_timestamp() THEN true
+              WHEN queen._is_open_lease(l.lease_id) THEN (
+                SELECT bool_or((
+                    SELECT x.due_at > clock_timestamp() FROM queen.log_open_messages x
+                    WHERE x.partition_id = m.partition_id AND x.consumer_group = m.consumer_group
+                      AND x."offset" = m."offset" FOR UPDATE SKIP LOCKED) IS NOT FALSE)
+                FROM queen._leased_messages(l.lease_id, l.partition_id, r_controls.consumer_group) m)
+              ELSE (
                 SELECT c.lease_expires_at > clock_timestamp() FROM queen.log_consumers c
                 WHERE c.partition_id = l.partition_id AND c.consumer_group = r_controls.consumer_group
                 FOR UPDATE SKIP LOCKED) IS NOT FALSE END);

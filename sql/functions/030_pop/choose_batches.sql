@@ -1,9 +1,12 @@
 /*
- * Fetches partitions from a scan and appends a batch for each, until the pop is full or the scan ends. Closes the scan.
+ * Fetches partitions from a scan and appends their batches, until the pop is full or the scan ends. Closes the scan.
  * This is a loop so that the scan locks no more cursors than the pop needs. It runs no statement for an ordinary
  * partition.
  *
- * Locks:     as the scan and _prepare_batch.
+ * With unordered_batch, unordered partitions take turns for the leases. p_candidates is the number of partitions in the
+ * scan, if known. A turn is at least a 32nd of the leases, because each partition adds to the cost of a pop.
+ *
+ * Locks:     as the scan, _prepare_batch and _choose_runs.
  * Bounds:    1024 partitions, or 20,000 until it has a batch. The scan returns a partition without deliverable
  *            messages only if its cursor must be created or moved, so only once. With separate leases, stops at
  *            10,000 messages.
@@ -11,19 +14,23 @@
 CREATE OR REPLACE FUNCTION queen._choose_batches(
     r_pop queen._pop_request,
     p_scan refcursor,
-    p_batches queen._batch[] DEFAULT NULL
+    p_batches queen._batch[] DEFAULT NULL,
+    p_candidates integer DEFAULT NULL
 ) RETURNS queen._choice
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_batch queen._batch;
+    v_runs queen._batch[];
     v_earlier uuid[];
+    v_leases integer := 0;
     v_limit integer := queen._partition_limit(r_pop.max_partitions, r_pop.conflates, r_pop.batch);
     v_left integer := least(r_pop.max_messages,
         CASE WHEN r_pop.separate_leases THEN greatest(r_pop.batch, 10000) ELSE r_pop.batch END);
     v_has_options boolean := r_pop.conflates OR greatest(r_pop.delay_seconds, r_pop.max_deliveries) > 0;
 BEGIN
     IF p_batches IS NOT NULL THEN
-        SELECT array_agg(b.partition_id), v_left - sum(b.messages) INTO v_earlier, v_left FROM unnest(p_batches) b;
+        SELECT array_agg(b.partition_id), v_left - sum(b.messages), sum(coalesce(b.leases, 1))
+        INTO v_earlier, v_left, v_leases FROM unnest(p_batches) b;
     END IF;
     FOR v_try IN 1..20000 LOOP
         EXIT WHEN v_try > 1024 AND p_batches IS NOT NULL;
@@ -31,24 +38,37 @@ BEGIN
         EXIT WHEN NOT FOUND;
         -- A transaction can lock a cursor again, so a second scan may return a partition that is already chosen.
         CONTINUE WHEN r_batch.partition_id = ANY (v_earlier);
+        IF r_batch.next_due IS NOT NULL AND NOT r_pop.unordered THEN
+            PERFORM queen._update_next_due(r_pop, r_batch, p_deleted => 0);
+            r_batch := queen._reload_cursor(r_pop, r_batch);
+        END IF;
+        IF r_batch.next_due IS NOT NULL OR r_pop.unordered AND r_pop.auto_ack IS NOT TRUE THEN
+            v_runs := queen._choose_runs(r_pop, r_batch, CASE WHEN r_pop.unordered_batch IS NULL THEN 1
+                ELSE least(v_limit - v_leases, greatest((v_limit + 31) / 32,
+                    ceil((v_limit - v_leases) / coalesce(p_candidates - r_batch.visited + 1, 8)::real)::integer)) END,
+                v_left);
         -- The last condition finds a missing cursor, and one that retention has passed.
-        IF v_has_options OR r_batch.has_gaps OR (r_batch.committed + 1 >= r_batch.log_start) IS NOT TRUE THEN
-            r_batch := queen._prepare_batch(r_pop, r_batch, least(r_pop.batch, v_left));
+        ELSIF v_has_options OR r_batch.has_gaps OR (r_batch.committed + 1 >= r_batch.log_start) IS NOT TRUE THEN
+            v_runs := ARRAY[queen._prepare_batch(r_pop, r_batch, least(r_pop.batch, v_left))];
         ELSE
             r_batch.messages := least(r_batch.head_offset - r_batch.committed, r_pop.batch, v_left);
             r_batch.last_offset := r_batch.committed + r_batch.messages;
+            v_runs := ARRAY[r_batch];
         END IF;
-        CONTINUE WHEN (r_batch.messages > 0) IS NOT TRUE;
-        IF r_batch.isolated AND r_pop.separate_leases IS NOT TRUE THEN
-            -- If the lease already has other messages, the next pop begins with this one.
-            IF p_batches IS NULL AND r_pop.lease_id IS NULL THEN
-                p_batches := ARRAY[r_batch];
-            END IF;
-            EXIT;
+        CONTINUE WHEN (v_runs[1].messages > 0) IS NOT TRUE;
+        -- A shared lease cannot have both kinds of messages, or an isolated one with others. If it already has other
+        -- messages, the next pop begins with these.
+        IF (r_pop.separate_leases OR r_pop.auto_ack) IS NOT TRUE THEN
+            EXIT WHEN (v_runs[1].isolated OR v_runs[1].kind IS NOT NULL) AND r_pop.lease_id IS NOT NULL
+                OR p_batches IS NOT NULL
+                AND (v_runs[1].isolated OR (v_runs[1].kind IS NULL) <> (p_batches[1].kind IS NULL));
         END IF;
-        p_batches := array_append(p_batches, r_batch);
-        v_left := v_left - r_batch.messages;
-        EXIT WHEN v_left = 0 OR cardinality(p_batches) = v_limit;
+        FOREACH r_batch IN ARRAY v_runs LOOP
+            p_batches := array_append(p_batches, r_batch);
+            v_left := v_left - r_batch.messages;
+            v_leases := v_leases + coalesce(r_batch.leases, 1);
+        END LOOP;
+        EXIT WHEN v_left = 0 OR v_leases = v_limit OR r_batch.isolated AND r_pop.separate_leases IS NOT TRUE;
     END LOOP;
     CLOSE p_scan;
     RETURN ROW(p_batches, r_batch.partition_id IS NOT NULL)::queen._choice; -- r_batch is NULL if the scan ended

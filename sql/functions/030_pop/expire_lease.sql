@@ -1,7 +1,10 @@
 /*
- * Clears an expired lease on a queue with maxDeliveries. The unfinished messages become isolated: each is redelivered
- * under a lease of its own. A message that has reached the limit is dead-lettered only if nothing else can have been
- * the cause. It must have been alone in the lease, and the lease must be neither of these:
+ * Returns a cursor as it is without its expired lease, and files the dead letter if there is to be one. The caller holds
+ * the cursor and stores the result. p_single tells whether the lease had only one message.
+ *
+ * On a queue with maxDeliveries, the unfinished messages become isolated: each is redelivered under a lease of its own.
+ * A message that has reached the limit is dead-lettered only if nothing else can have been the cause. It must have been
+ * alone in the lease, and the lease must be neither of these:
  *
  * - Taken ahead and never extended, since its consumer may not have started it. Such a consumer extends the lease of a
  *   redelivered message before it starts, so only the first of these expiries counts.
@@ -10,15 +13,15 @@
  *
  * If the handler had already outlived its timeout, the attempt had failed whatever ended the process. It then counts
  * toward retryLimit, which also stops a message that crashes the process only after its handler has been abandoned.
- *
- * Locks:     the caller holds the cursor.
  */
-CREATE OR REPLACE FUNCTION queen._expire_lease(r_cursor queen.log_consumers, p_queue_id uuid) RETURNS void
+CREATE OR REPLACE FUNCTION queen._expire_lease(r_cursor queen.log_consumers, p_queue_id uuid, p_single boolean)
+RETURNS queen.log_consumers
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    r queen.log_consumers := r_cursor;
     r_queue queen.queues := (SELECT q FROM queen.queues q WHERE q.id = p_queue_id);
-    v_single boolean := r_cursor.lease_conflated OR r_cursor.attempt_offset = r_cursor.batch_end;
-    v_offset bigint := CASE WHEN v_single THEN r_cursor.batch_end ELSE r_cursor.committed + 1 END;
+    v_offset bigint := CASE WHEN r_cursor.lease_conflated OR r_cursor.attempt_offset = r_cursor.batch_end
+        THEN r_cursor.batch_end ELSE r_cursor.committed + 1 END;
     v_count integer := CASE
         WHEN v_offset = r_cursor.expired_offset THEN r_cursor.expired_count + 1
         WHEN v_offset <= r_cursor.isolated_to THEN 2 -- it first expired as part of a batch
@@ -27,19 +30,24 @@ DECLARE
         ELSE r_cursor.batch_retry_count END;
     v_error text; -- of the dead letter, if there is to be one
 BEGIN
-    IF r_cursor.lease_ahead AND v_count > 1 THEN
+    r.last_error := 'the lease expired';
+    r.last_error_at := least(r_cursor.lease_expires_at, clock_timestamp());
+    r.last_error_offset := v_offset;
+    r.batch_end := NULL;
+    r.worker_id := NULL;
+    r.lease_expires_at := NULL;
+    IF r_queue.max_deliveries = 0 THEN
+        RETURN r;
+    ELSIF r_cursor.lease_ahead AND v_count > 1 THEN
         v_offset := r_cursor.expired_offset;
         v_count := r_cursor.expired_count;
-    -- The members of a lease are known for an hour after it expires.
-    ELSIF v_single AND NOT r_cursor.lease_ahead
-       AND (v_offset <= r_cursor.isolated_to OR r_cursor.lease_expires_at > clock_timestamp() - interval '59 minutes')
-       AND NOT EXISTS (SELECT FROM queen.log_lease_members m WHERE m.lease_id = r_cursor.worker_id) THEN
+    ELSIF p_single AND NOT r_cursor.lease_ahead THEN
         IF r_cursor.lease_timed_out AND v_failures >= coalesce(r_queue.retry_limit, 3) THEN
             v_error := 'the handler timed out, and was still running when its lease expired';
         ELSIF r_cursor.lease_timed_out THEN
-            UPDATE queen.log_consumers c
-            SET batch_retry_count = v_failures + 1, failed_offset = v_offset, last_stack = NULL
-            WHERE c.partition_id = r_cursor.partition_id AND c.consumer_group = r_cursor.consumer_group;
+            r.batch_retry_count := v_failures + 1;
+            r.failed_offset := v_offset;
+            r.last_stack := NULL;
         ELSIF v_count >= r_queue.max_deliveries AND r_cursor.lease_shared IS NOT TRUE THEN
             v_error := format('maxDeliveries reached: the lease expired on %s delivery attempt(s)', v_count);
         END IF;
@@ -49,16 +57,47 @@ BEGIN
             PERFORM queen._file_dead_letter(r_cursor.partition_id, r_cursor.consumer_group, v_offset, '', v_error,
                 r_cursor.batch_retry_count, CASE WHEN r_cursor.failed_offset = v_offset THEN r_cursor.last_stack END);
         END IF;
-        UPDATE queen.log_consumers c
-        SET committed = v_offset, total_consumed = c.total_consumed + v_offset - c.committed,
-            batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0, last_stack = NULL
-        WHERE c.partition_id = r_cursor.partition_id AND c.consumer_group = r_cursor.consumer_group;
+        r.total_consumed := r_cursor.total_consumed + v_offset - r_cursor.committed;
+        r.committed := v_offset;
+        r.batch_retry_count := 0;
+        r.attempt_offset := NULL;
+        r.attempt_count := 0;
+        r.last_stack := NULL;
     END IF;
+    r.isolated_to := greatest(r_cursor.isolated_to, r_cursor.batch_end);
+    r.expired_offset := v_offset;
+    r.expired_count := v_count;
+    r.handling := CASE WHEN v_count + 1 >= r_queue.max_deliveries THEN 'alone' END;
+    r.handling_to := v_offset;
+    RETURN r;
+END $$;
+
+-- Reports whether a cursor's lease is known to have had only one message, in all partitions together. The members of a
+-- lease are known for an hour after it expires.
+CREATE OR REPLACE FUNCTION queen._is_single(r_cursor queen.log_consumers) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN (r_cursor.lease_conflated OR r_cursor.attempt_offset = r_cursor.batch_end)
+        AND (r_cursor.batch_end <= r_cursor.isolated_to
+            OR r_cursor.lease_expires_at > clock_timestamp() - interval '59 minutes')
+        AND NOT EXISTS (SELECT FROM queen.log_lease_members m WHERE m.lease_id = r_cursor.worker_id);
+END $$;
+
+-- Writes the result of _expire_lease or _acknowledge to the cursor, which the caller holds, and returns its new place.
+CREATE OR REPLACE FUNCTION queen._store_cursor(r queen.log_consumers) RETURNS tid
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_tid tid;
+BEGIN
     UPDATE queen.log_consumers c
-    SET isolated_to = greatest(c.isolated_to, c.batch_end), expired_offset = v_offset, expired_count = v_count,
-        handling = CASE WHEN v_count + 1 >= r_queue.max_deliveries THEN 'alone' END, handling_to = v_offset,
-        last_error = 'the lease expired', last_error_at = least(c.lease_expires_at, clock_timestamp()),
-        last_error_offset = CASE WHEN v_single THEN r_cursor.batch_end ELSE r_cursor.committed + 1 END,
-        batch_end = NULL, worker_id = NULL, lease_expires_at = NULL
-    WHERE c.partition_id = r_cursor.partition_id AND c.consumer_group = r_cursor.consumer_group;
+    SET committed = r.committed, total_consumed = r.total_consumed, batch_end = r.batch_end, worker_id = r.worker_id,
+        lease_expires_at = r.lease_expires_at, completed_lease_id = r.completed_lease_id, retry_at = r.retry_at,
+        attempt_offset = r.attempt_offset, attempt_end = r.attempt_end, attempt_count = r.attempt_count,
+        batch_retry_count = r.batch_retry_count, failed_offset = r.failed_offset, isolated_to = r.isolated_to,
+        expired_offset = r.expired_offset, expired_count = r.expired_count, handling = r.handling,
+        handling_to = r.handling_to, last_error = r.last_error, last_error_offset = r.last_error_offset,
+        last_error_at = r.last_error_at, last_stack = r.last_stack, stalled_since = r.stalled_since
+    WHERE c.partition_id = r.partition_id AND c.consumer_group = r.consumer_group
+    RETURNING c.ctid INTO v_tid;
+    RETURN v_tid;
 END $$;

@@ -19,8 +19,9 @@ BEGIN
                      generate_series(1, cardinality(r_round.still_pending)) AS visited) u
         CROSS JOIN LATERAL (
             SELECT o.name, o.log_start, o.head_offset, o.committed, o.locker
-            FROM queen._group_partitions(r_pop.consumer_group) o
-            WHERE o.id = u.id AND (o.queue_id <> r_pop.queue_id OR o.head_offset <= o.committed
+            FROM queen._partition_states(r_pop.consumer_group) o
+            WHERE o.id = u.id AND (o.queue_id <> r_pop.queue_id
+                OR o.head_offset <= o.committed AND (o.next_due <= v_now) IS NOT TRUE
                 OR o.blocked_until > v_now OR o.claimed_at BETWEEN r_round.started_at AND v_now) IS NOT TRUE
             OFFSET 0
         ) s
@@ -37,16 +38,16 @@ BEGIN
             r.cursor_tid, r.last_write_at, r.last_stamp
         FROM (
             SELECT o.id, o.name, o.log_start, o.head_offset, o.committed, o.locker, o.last_write_at, o.last_stamp,
-                   o.blocked_until > v_now OR o.claimed_at BETWEEN r_round.started_at AND v_now AS passed,
+                   o.next_due, o.blocked_until > v_now OR o.claimed_at BETWEEN r_round.started_at AND v_now AS passed,
                    row_number() OVER (ORDER BY o.last_write_at, o.last_stamp ROWS CURRENT ROW) AS visited
-            FROM queen._group_partitions(r_pop.consumer_group) o
+            FROM queen._partition_states(r_pop.consumer_group) o
             WHERE o.queue_id = r_pop.queue_id AND (o.last_write_at, o.last_stamp) >= (r_round.write_at, r_round.stamp)
         ) s
         LEFT JOIN LATERAL (
             SELECT x.ctid FROM queen.log_consumers x
             WHERE x.partition_id = s.id AND x.consumer_group = r_pop.consumer_group FOR UPDATE SKIP LOCKED
         ) c ON true
-        WHERE s.head_offset > coalesce(s.committed, -1) AND s.passed IS NOT TRUE
+        WHERE (s.head_offset > coalesce(s.committed, -1) OR s.next_due <= v_now) AND s.passed IS NOT TRUE
           AND CASE WHEN s.last_write_at >= queen._watermark_bound(r_round.started_at) AND r_round.started_at <= v_now
               THEN queen._first_unread_at(s.id, s.log_start, s.committed) <@ tstzrange(r_round.started_at, v_now)
               END IS NOT TRUE

@@ -43,8 +43,6 @@ DECLARE
     r_slice queen.slice_row;
     v_slices queen.slice_row[];
     v_slots integer[];
-    v_ids uuid[];
-    v_leases text[];
     v_paid bigint;
     v_messages bigint := 0;
 BEGIN
@@ -54,11 +52,11 @@ BEGIN
         IF NOT queen._lock_bucket(r_pop.queue_id, r_pop.consumer_group) THEN
             RETURN '{}';
         END IF;
-        p_batches := queen._trim_batches(r_pop, p_batches, floor(queen._tokens(r_controls))::integer);
+        p_batches := queen._trim_batches(r_pop, p_batches, floor(queen._tokens(r_controls))::integer, NULL);
     END IF;
     IF r_controls.max_concurrency IS NOT NULL THEN
-        v_slots := queen._lock_slots(r_controls, cardinality(p_batches));
-        p_batches := p_batches[: cardinality(v_slots)];
+        v_slots := queen._lock_slots(r_controls, (SELECT sum(coalesce(b.leases, 1))::integer FROM unnest(p_batches) b));
+        p_batches := queen._trim_batches(r_pop, p_batches, NULL, cardinality(v_slots));
     END IF;
     IF cardinality(p_batches) = 0 THEN
         RETURN '{}';
@@ -69,41 +67,44 @@ BEGIN
     v_slices := queen._deliver(r_pop, p_batches);
     FOREACH r_slice IN ARRAY coalesce(v_slices, '{}') LOOP
         v_messages := v_messages + cardinality(r_slice.payloads);
-        CONTINUE WHEN r_slice.partition_id = v_ids[cardinality(v_ids)];
-        v_ids := array_append(v_ids, r_slice.partition_id);
-        v_leases := array_append(v_leases, r_slice.lease_id);
     END LOOP;
     IF v_messages < v_paid THEN
         PERFORM queen._spend_tokens(r_controls, v_messages - v_paid); -- the size limit has ended the read early
     END IF;
     IF v_messages > 0 AND r_controls.max_concurrency IS NOT NULL THEN
-        PERFORM queen._fill_slots(r_controls, v_slots, v_ids, v_leases);
+        PERFORM queen._fill_slots(r_controls, v_slots, l.partition_ids, l.lease_ids)
+        FROM queen._slice_leases(v_slices) l;
     END IF;
     RETURN v_slices;
 END $$;
 
--- Returns the leading part of the batches that has at most p_messages.
-CREATE OR REPLACE FUNCTION queen._trim_batches(r_pop queen._pop_request, p_batches queen._batch[], p_messages integer)
-RETURNS queen._batch[]
+-- Returns the leading part of the batches that has at most p_messages and p_leases. NULL means no limit.
+CREATE OR REPLACE FUNCTION queen._trim_batches(
+    r_pop queen._pop_request,
+    p_batches queen._batch[],
+    p_messages integer,
+    p_leases integer
+) RETURNS queen._batch[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_batch queen._batch;
     v_batches queen._batch[] := '{}';
+    v_room integer;
 BEGIN
-    IF (SELECT sum(b.messages) FROM unnest(p_batches) b) <= p_messages THEN
-        RETURN p_batches;
-    END IF;
     FOREACH r_batch IN ARRAY p_batches LOOP
-        EXIT WHEN p_messages <= 0;
-        IF r_batch.messages > p_messages THEN
-            r_batch.messages := p_messages;
+        EXIT WHEN p_messages <= 0 OR p_leases = 0 AND r_batch.leases IS DISTINCT FROM 0;
+        -- A batch with several leases has one for each message.
+        v_room := least(p_messages, CASE WHEN r_batch.leases > 1 THEN p_leases END);
+        IF r_batch.messages > v_room THEN
+            r_batch.messages := v_room;
+            r_batch.leases := CASE WHEN r_batch.leases > 1 THEN v_room ELSE r_batch.leases END;
             r_batch.last_offset := (
                 SELECT least(max(m.at), r_batch.last_offset)
-                FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group, r_batch.first_offset,
-                    p_messages) m);
+                FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group, r_batch.first_offset, v_room) m);
         END IF;
         v_batches := array_append(v_batches, r_batch);
         p_messages := p_messages - r_batch.messages;
+        p_leases := p_leases - coalesce(r_batch.leases, 1);
     END LOOP;
     RETURN v_batches;
 END $$;

@@ -10,6 +10,10 @@
  * p_workers has the consumer's name, or if the call serves several, a name for each lease in the order of the result.
  * For p_isolate_crashes, which makes the leases shared, see _expire_lease.
  *
+ * With p_unordered_batch and separate leases, p_max_partitions counts leases, and an unordered partition can have
+ * several, each with up to that many messages. If that is 1, see _message_lease. Without it such a partition gives one
+ * message, because earlier servers and workers take the messages of a partition for one ordered batch.
+ *
  * Locks:     as _pop.
  * Isolation: READ COMMITTED only.
  * Bounds:    as _choose_batches and _deliver.
@@ -27,7 +31,8 @@ CREATE OR REPLACE FUNCTION queen.log_claim_v1(
     p_may_wait boolean DEFAULT false,
     p_tenant_id uuid DEFAULT NULL,
     p_workers text[] DEFAULT NULL,
-    p_isolate_crashes boolean DEFAULT false
+    p_isolate_crashes boolean DEFAULT false,
+    p_unordered_batch integer DEFAULT NULL
 ) RETURNS SETOF queen.slice_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -61,11 +66,12 @@ BEGIN
     r_pop.separate_leases := p_lease_mode IN ('separate', 'ahead');
     r_pop.lease_ahead := p_lease_mode = 'ahead' AND p_isolate_crashes IS NOT TRUE;
     r_pop.lease_shared := p_isolate_crashes;
+    r_pop.unordered_batch := CASE WHEN p_unordered_batch > 0 AND p_max_partitions > 0 THEN p_unordered_batch END;
     FOREACH r_slice IN ARRAY coalesce(queen._pop(r_pop, nullif(p_partition_ids, '{}'), v_listed_at), '{}') LOOP
         RETURN NEXT r_slice;
     END LOOP;
 END $$;
 COMMENT ON FUNCTION queen.log_claim_v1(text, text, uuid[], double precision[], integer, integer, text, integer,
-    boolean, uuid, text[], boolean) IS
+    boolean, uuid, text[], boolean, integer) IS
 'Leases the next messages of the given partitions, or of any, for a group that log_subscribe_v1 has registered. '
 'Returns slices of segments, in offset order within each partition.';

@@ -40,21 +40,22 @@ BEGIN
     -- The three branches are the named partition, those above the watermark, and the pending ones below it.
     WHERE (
         SELECT true FROM (
-            (SELECT o.* FROM queen._group_partitions(w.consumer_group) o
+            (SELECT o.* FROM queen._partition_states(w.consumer_group) o
              WHERE o.queue_id = q.id AND o.name COLLATE "C" BETWEEN w.partition AND w.partition
              ORDER BY o.name COLLATE "C")
             UNION ALL
-            (SELECT o.* FROM queen._group_partitions(w.consumer_group) o
+            (SELECT o.* FROM queen._partition_states(w.consumer_group) o
              WHERE w.partition IS NULL AND c.refused IS NOT TRUE AND o.queue_id = q.id
                AND o.last_write_at >= queen._watermark_bound(m.last_empty_scan_at)
              ORDER BY o.last_write_at DESC)
             UNION ALL
             SELECT o.* FROM unnest(m.held) u (id)
-            CROSS JOIN LATERAL (SELECT * FROM queen._group_partitions(w.consumer_group) x WHERE x.id = u.id OFFSET 0) o
+            CROSS JOIN LATERAL (SELECT * FROM queen._partition_states(w.consumer_group) x WHERE x.id = u.id OFFSET 0) o
             WHERE w.partition IS NULL AND c.refused IS NOT TRUE
             OFFSET 0
         ) s
-        WHERE CASE WHEN s.head_offset > coalesce(s.committed, -1) AND s.head_offset >= s.log_start
+        WHERE CASE WHEN s.next_due <= clock_timestamp() THEN c.refused IS NOT TRUE
+                WHEN s.head_offset > coalesce(s.committed, -1) AND s.head_offset >= s.log_start
                     AND coalesce(s.blocked_until <= clock_timestamp(), true)
                     -- Even a paused group pops a named partition once, in order to start there.
                     AND (c.refused IS NOT TRUE OR s.committed IS NULL) THEN

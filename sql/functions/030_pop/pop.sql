@@ -44,14 +44,15 @@ BEGIN
         END IF;
         -- If no batch was readable, _deliver has moved the cursors past them.
         LOOP
-            v_batches := (queen._choose_batches(r_pop, queen._scan_list(r_pop, p_ids, p_listed_at))).batches;
+            v_batches := (queen._choose_batches(r_pop, queen._scan_list(r_pop, p_ids, p_listed_at),
+                p_candidates => cardinality(p_ids))).batches;
             v_slices := CASE WHEN r_pop.has_controls THEN queen._deliver_within_limits(r_pop, v_batches)
                 ELSE queen._deliver(r_pop, v_batches) END;
             EXIT WHEN v_slices IS NOT NULL OR v_batches IS NULL;
         END LOOP;
     END IF;
-    IF r_pop.separate_leases IS NOT TRUE
-       AND v_slices[1].partition_id <> v_slices[cardinality(v_slices)].partition_id THEN
+    IF r_pop.separate_leases IS NOT TRUE AND (v_slices[1].due_in_seconds IS NOT NULL
+       OR v_slices[1].partition_id <> v_slices[cardinality(v_slices)].partition_id) THEN
         PERFORM queen._record_lease_members(v_slices);
     END IF;
     RETURN v_slices;
@@ -67,12 +68,22 @@ BEGIN
     RETURN ARRAY(SELECT p.id FROM queen._named_partition(p_queue_id, p_partition) p);
 END $$;
 
--- Records the partitions of a lease that covers several. A lease on one partition is found by its id alone.
+-- Records the partitions of a lease that covers several, or the runs of open messages if it has several. Any other
+-- lease is found by its id alone.
 CREATE OR REPLACE FUNCTION queen._record_lease_members(p_slices queen.slice_row[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    INSERT INTO queen.log_lease_members (lease_id, partition_ids, expires_at)
-    SELECT p_slices[1].lease_id, array_agg(DISTINCT s.partition_id), max(s.lease_expires_at)
-    FROM unnest(p_slices) s
-    HAVING p_slices[1].lease_id <> '' AND count(DISTINCT s.partition_id) > 1;
+    IF NOT queen._is_open_lease(p_slices[1].lease_id) THEN
+        INSERT INTO queen.log_lease_members (lease_id, partition_ids, expires_at)
+        SELECT p_slices[1].lease_id, array_agg(DISTINCT s.partition_id), max(s.lease_expires_at)
+        FROM unnest(p_slices) s
+        HAVING p_slices[1].lease_id <> '' AND count(DISTINCT s.partition_id) > 1;
+    ELSIF queen._lease_length(p_slices[1].lease_id) = 0 THEN
+        INSERT INTO queen.log_lease_members (lease_id, partition_ids, spans, expires_at)
+        SELECT p_slices[1].lease_id, array_agg(r.partition_id), array_agg(r.span), p_slices[1].lease_expires_at
+        FROM (
+            SELECT s.partition_id, unnest(range_agg(int8range(s.first_offset, s.last_offset, '[]'))) AS span
+            FROM unnest(p_slices) s GROUP BY s.partition_id
+        ) r;
+    END IF;
 END $$;

@@ -78,7 +78,7 @@ BEGIN
         r_found := queen._search(r_queue);
         CONTINUE WHEN coalesce(cardinality(r_found.slices), 0) = 0;
         slices := slices || r_found.slices;
-        EXIT WHEN r_found.is_full;
+        EXIT WHEN r_found.is_full OR queen._is_open_lease(slices[1].lease_id); -- no other queue can continue that
     END LOOP;
     IF slices IS NOT NULL THEN
         PERFORM queen._record_lease_members(slices);

@@ -22,13 +22,9 @@ BEGIN
     ELSIF r_pop.max_deliveries > 0 AND r_pop.auto_ack IS NOT TRUE THEN
         SELECT * INTO r_cursor FROM queen.log_consumers c WHERE c.ctid = r_batch.cursor_tid;
         IF r_cursor.worker_id IS NOT NULL AND r_cursor.batch_end >= r_batch.first_offset THEN
-            PERFORM queen._expire_lease(r_cursor, r_pop.queue_id);
-            SELECT c.ctid, c.committed, c.attempt_offset, c.attempt_count, c.isolated_to,
-                CASE WHEN c.handling_to > c.committed THEN c.handling END
-            INTO r_batch.cursor_tid, r_batch.committed, r_batch.attempt_offset, r_batch.attempt_count,
-                r_cursor.isolated_to, r_batch.handling
-            FROM queen.log_consumers c
-            WHERE c.partition_id = r_batch.partition_id AND c.consumer_group = r_pop.consumer_group;
+            r_cursor := queen._expire_lease(r_cursor, r_pop.queue_id, queen._is_single(r_cursor));
+            PERFORM queen._store_cursor(r_cursor);
+            r_batch := queen._reload_cursor(r_pop, r_batch);
         END IF;
     END IF;
     r_batch.first_offset := greatest(r_batch.committed + 1, r_batch.log_start);
@@ -53,5 +49,17 @@ BEGIN
         r_batch.messages := greatest(least(r_batch.head_offset - r_batch.first_offset + 1, p_messages), 0);
         r_batch.last_offset := r_batch.first_offset + r_batch.messages - 1;
     END IF;
+    RETURN r_batch;
+END $$;
+
+-- Returns a batch with the current state of its cursor, after the pop has updated that.
+CREATE OR REPLACE FUNCTION queen._reload_cursor(r_pop queen._pop_request, r_batch queen._batch) RETURNS queen._batch
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    SELECT c.ctid, c.committed, greatest(c.committed + 1, r_batch.first_offset), c.skipped, c.attempt_offset,
+           c.attempt_count, c.next_due, CASE WHEN c.handling_to > c.committed THEN c.handling END
+    INTO r_batch.cursor_tid, r_batch.committed, r_batch.first_offset, r_batch.skipped, r_batch.attempt_offset,
+        r_batch.attempt_count, r_batch.next_due, r_batch.handling
+    FROM queen.log_consumers c WHERE c.partition_id = r_batch.partition_id AND c.consumer_group = r_pop.consumer_group;
     RETURN r_batch;
 END $$;

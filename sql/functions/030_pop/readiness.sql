@@ -11,16 +11,15 @@ $$;
 
 /*
  * Returns every partition with a group's state in it, for the caller to filter; the function is inlined. committed is
- * NULL without a cursor. The partition is pending if head_offset is higher. blocked_until is the end of the lease or
- * retry back-off. locker is the last transaction that locked the cursor without updating it, or without a cursor, the
- * partition.
+ * NULL without a cursor; see also _is_pending. blocked_until is the end of the cursor's lease or retry back-off.
+ * locker is the last transaction that locked the cursor without updating it, or without a cursor, the partition.
  *
  * Bounds:    one index lookup per row, and a second if the partition row does not have the head.
  */
-CREATE OR REPLACE FUNCTION queen._group_partitions(p_group text) RETURNS TABLE (
+CREATE OR REPLACE FUNCTION queen._partition_states(p_group text) RETURNS TABLE (
     id uuid, queue_id uuid, name text, last_write_at timestamptz, last_stamp timestamptz, log_start bigint,
     head_offset bigint, has_gaps boolean, committed bigint, claimed_at timestamptz, leased boolean,
-    blocked_until timestamptz, locker xid
+    blocked_until timestamptz, locker xid, next_due timestamptz
 )
 LANGUAGE sql STABLE AS $$
     SELECT p.id, p.queue_id, p.name, p.last_write_at, p.last_stamp, p.log_start,
@@ -30,15 +29,27 @@ LANGUAGE sql STABLE AS $$
                ORDER BY s.base_offset DESC LIMIT 1), p.last_offset) END,
            p.removed_frames > 0 OR p.restricted_to > coalesce(c.committed, -1),
            c.committed, c.claimed_at, c.leased, c.blocked_until,
-           nullif(CASE WHEN c.committed IS NULL THEN p.xmax ELSE c.locker END, '0')
+           nullif(CASE WHEN c.committed IS NULL THEN p.xmax ELSE c.locker END, '0'), c.next_due
     FROM queen.log_partitions p
     LEFT JOIN LATERAL (
-        SELECT x.committed, x.claimed_at, nullif(x.xmax, x.xmin) AS locker, x.worker_id IS NOT NULL AS leased,
+        SELECT x.committed, x.next_due, x.claimed_at, nullif(x.xmax, x.xmin) AS locker, x.worker_id IS NOT NULL AS leased,
                CASE WHEN x.worker_id IS NULL THEN x.retry_at ELSE x.lease_expires_at END AS blocked_until
         FROM queen.log_consumers x
         WHERE x.partition_id = p.id AND x.consumer_group = p_group
         OFFSET 0 -- one lookup per partition, whatever the statistics say
     ) c ON true
+$$;
+
+-- Reports whether a row of _partition_states has new or open messages. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._is_pending(
+    p_partition_id uuid,
+    p_group text,
+    p_head bigint,
+    p_committed bigint,
+    p_next_due timestamptz
+) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT p_head > coalesce(p_committed, -1) OR queen._first_due(p_partition_id, p_group, p_next_due) IS NOT NULL
 $$;
 
 -- Returns when the first message after a cursor was written, even if compaction has removed it, or NULL if retention

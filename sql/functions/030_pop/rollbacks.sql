@@ -41,10 +41,11 @@ DECLARE
     v_ids uuid[];
 BEGIN
     v_ids := ARRAY(
-        SELECT o.id FROM queen._group_partitions(r_pop.consumer_group) o
+        SELECT o.id FROM queen._partition_states(r_pop.consumer_group) o
         WHERE o.queue_id = r_pop.queue_id AND o.last_write_at >= r_round.write_at
-          AND (o.blocked_until > clock_timestamp()) IS NOT TRUE AND o.head_offset > coalesce(o.committed, -1)
-          AND queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, o.id, o.log_start, o.committed)
+          AND (o.blocked_until > clock_timestamp()) IS NOT TRUE
+          AND (o.next_due <= clock_timestamp() OR o.head_offset > coalesce(o.committed, -1)
+              AND queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, o.id, o.log_start, o.committed))
         ORDER BY o.last_write_at LIMIT 256);
     RETURN ARRAY(
         SELECT u.id FROM unnest(v_ids || r_round.still_pending || p_include) u (id) GROUP BY u.id ORDER BY random());

@@ -23,21 +23,23 @@ BEGIN
            greatest(c.committed + 1, s.log_start) AS first_offset, NULL::bigint AS last_offset,
            NULL::integer AS messages, false AS isolated,
            c.ctid, c.committed, c.skipped, c.attempt_offset, c.attempt_end, c.attempt_count, s.locker,
-           s.listed_at, s.visited, NULL::timestamptz AS last_write_at, NULL::timestamptz AS last_stamp, c.handling
+           s.listed_at, s.visited, NULL::timestamptz AS last_write_at, NULL::timestamptz AS last_stamp, c.handling,
+           c.next_due, NULL::text AS kind, NULL::integer AS leases
     FROM (
         SELECT o.id, o.name, o.log_start, o.head_offset, o.has_gaps, o.committed, o.locker, u.listed_at, u.visited
         FROM (
             SELECT unnest(p_ids) AS id, unnest(p_listed_at) AS listed_at,
                    generate_series(1, cardinality(p_ids)) AS visited
         ) u
-        CROSS JOIN LATERAL (SELECT * FROM queen._group_partitions(r_pop.consumer_group) x WHERE x.id = u.id OFFSET 0) o
-        WHERE o.queue_id = r_pop.queue_id AND (o.head_offset <= o.committed) IS NOT TRUE
+        CROSS JOIN LATERAL (SELECT * FROM queen._partition_states(r_pop.consumer_group) x WHERE x.id = u.id OFFSET 0) o
+        WHERE o.queue_id = r_pop.queue_id
           AND (o.blocked_until > v_now OR o.claimed_at BETWEEN u.listed_at AND v_now) IS NOT TRUE
-          AND queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, o.id, o.log_start, o.committed)
+          AND (o.next_due <= v_now OR (o.head_offset <= o.committed) IS NOT TRUE
+              AND queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, o.id, o.log_start, o.committed))
         OFFSET 0
     ) s
     LEFT JOIN LATERAL (
-        SELECT x.ctid, x.committed, x.skipped, x.attempt_offset, x.attempt_end, x.attempt_count,
+        SELECT x.ctid, x.committed, x.skipped, x.attempt_offset, x.attempt_end, x.attempt_count, x.next_due,
                CASE WHEN x.handling_to > x.committed THEN x.handling END AS handling
         FROM queen.log_consumers x
         WHERE x.partition_id = s.id AND x.consumer_group = r_pop.consumer_group
@@ -61,27 +63,28 @@ BEGIN
            greatest(c.committed + 1, s.log_start) AS first_offset, NULL::bigint AS last_offset,
            NULL::integer AS messages, false AS isolated,
            c.ctid, c.committed, c.skipped, c.attempt_offset, c.attempt_end, c.attempt_count, s.locker,
-           r_round.started_at, s.visited::integer, s.last_write_at, s.last_stamp, c.handling
+           r_round.started_at, s.visited::integer, s.last_write_at, s.last_stamp, c.handling,
+           c.next_due, NULL::text AS kind, NULL::integer AS leases
     FROM (
         SELECT o.*, row_number() OVER (ORDER BY o.last_write_at, o.last_stamp ROWS CURRENT ROW) AS visited
-        FROM queen._group_partitions(r_pop.consumer_group) o
+        FROM queen._partition_states(r_pop.consumer_group) o
         WHERE o.queue_id = r_pop.queue_id AND (o.last_write_at, o.last_stamp) >= (r_round.write_at, r_round.stamp)
     ) s
     LEFT JOIN LATERAL (
-        SELECT x.ctid, x.committed, x.skipped, x.attempt_offset, x.attempt_end, x.attempt_count,
+        SELECT x.ctid, x.committed, x.skipped, x.attempt_offset, x.attempt_end, x.attempt_count, x.next_due,
                CASE WHEN x.handling_to > x.committed THEN x.handling END AS handling
         FROM queen.log_consumers x
         WHERE x.partition_id = s.id AND x.consumer_group = r_pop.consumer_group
           AND queen._is_free(x.worker_id, x.lease_expires_at, x.retry_at, v_now)
         FOR UPDATE SKIP LOCKED
     ) c ON true
-    WHERE s.head_offset > coalesce(s.committed, -1)
+    WHERE (s.head_offset > coalesce(s.committed, -1) OR s.next_due <= v_now)
       AND (s.blocked_until > v_now OR s.claimed_at BETWEEN r_round.started_at AND v_now) IS NOT TRUE
       -- Only a partition written since the round began can be too new, so the others need no lookup.
       AND CASE WHEN s.last_write_at >= queen._watermark_bound(r_round.started_at) AND r_round.started_at <= v_now
           THEN queen._first_unread_at(s.id, s.log_start, s.committed) <@ tstzrange(r_round.started_at, v_now)
           END IS NOT TRUE
-      AND queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, s.id, s.log_start, s.committed)
+      AND (s.next_due <= v_now OR queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, s.id, s.log_start, s.committed))
       AND (c.committed IS NOT NULL OR s.committed IS NULL);
     RETURN v_scan;
 END $$;

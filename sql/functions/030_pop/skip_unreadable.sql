@@ -1,6 +1,6 @@
 -- Moves a cursor past a batch that has no readable message, so that the partition does not stay ready forever. Either
 -- retention has deleted the messages, which the next delivery reports, or they are for another group only, or they were
--- removed by hand. The caller holds the cursor.
+-- removed by hand. An open message loses its row instead. The caller holds the cursor.
 CREATE OR REPLACE FUNCTION queen._skip_unreadable(r_pop queen._pop_request, r_batch queen._batch) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -9,6 +9,13 @@ DECLARE
         SELECT o.at - 1 FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group,
             r_batch.last_offset + 1, 1) o));
 BEGIN
+    IF r_batch.kind = 'due' THEN
+        DELETE FROM queen.log_open_messages m
+        WHERE m.partition_id = r_batch.partition_id AND m.consumer_group = r_pop.consumer_group
+          AND m."offset" = r_batch.first_offset;
+        PERFORM queen._update_next_due(r_pop, r_batch, p_deleted => (r_batch.first_offset < v_log_start)::integer);
+        RETURN;
+    END IF;
     UPDATE queen.log_consumers c
     SET committed = v_upto, skipped = nullif(coalesce(c.skipped, 0) + greatest(v_log_start - c.committed - 1, 0), 0)
     WHERE c.partition_id = r_batch.partition_id AND c.consumer_group = r_pop.consumer_group AND c.committed < v_upto;
@@ -31,8 +38,5 @@ BEGIN
         FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group, r_batch.first_offset, 1) o
     ), r_batch.head_offset);
     PERFORM queen._skip_unreadable(r_pop, r_batch);
-    SELECT c.ctid, c.committed, c.skipped, c.committed + 1
-    INTO r_batch.cursor_tid, r_batch.committed, r_batch.skipped, r_batch.first_offset
-    FROM queen.log_consumers c WHERE c.partition_id = r_batch.partition_id AND c.consumer_group = r_pop.consumer_group;
-    RETURN r_batch;
+    RETURN queen._reload_cursor(r_pop, r_batch);
 END $$;

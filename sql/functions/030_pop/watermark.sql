@@ -44,15 +44,15 @@ BEGIN
     v_mark := queen._watermark_bound(greatest(r_old.last_empty_scan_at, v_mark, 'epoch'));
     v_still_pending := ARRAY(
         SELECT u.id FROM unnest(r_old.held) u (id)
-        WHERE (SELECT s.head_offset > coalesce(s.committed, -1) FROM queen._group_partitions(p_group) s
-               WHERE s.id = u.id));
+        WHERE (SELECT queen._is_pending(s.id, p_group, s.head_offset, s.committed, s.next_due)
+               FROM queen._partition_states(p_group) s WHERE s.id = u.id));
     -- A loop, so that it can stop when the list is full.
     FOR r_partition IN
         SELECT * FROM (
             -- The partitions of each second must be sorted, so the cursors are read afterwards.
             SELECT p.id, p.last_write_at,
-                   (SELECT s.head_offset > coalesce(s.committed, -1) FROM queen._group_partitions(p_group) s
-                    WHERE s.id = p.id) AS is_pending,
+                   (SELECT queen._is_pending(s.id, p_group, s.head_offset, s.committed, s.next_due)
+                    FROM queen._partition_states(p_group) s WHERE s.id = p.id) AS is_pending,
                    (row_number() OVER (ORDER BY p.last_write_at, p.id ROWS CURRENT ROW) = p_rows) IS TRUE AS is_last
             FROM queen.log_partitions p
             WHERE p.queue_id = p_queue_id AND (p.last_write_at, p.id) > (v_at, v_id) AND p.last_write_at < v_mark

@@ -38,10 +38,8 @@ BEGIN
     SELECT CASE
         WHEN p_leases AND count(*) >= (SELECT c.max_concurrency FROM queen._controls(v_queue_id, p_consumer_group) c)
         THEN date_part('epoch', min(l.expires_at) - v_now) ELSE c_soon END, p_leases
-    FROM queen._slot_leases(v_queue_id, p_consumer_group) l
-    WHERE l.expires_at > v_now AND (
-        SELECT queen._end_is_recorded(c.lease_acquired_at, nullif(nullif(c.xmax, c.xmin), '0'), v_now)
-        FROM queen.log_consumers c WHERE c.partition_id = l.partition_id AND c.consumer_group = p_consumer_group);
+    FROM queen._slot_holders(v_queue_id, p_consumer_group) l
+    WHERE l.expires_at > v_now AND queen._end_is_recorded(l.acquired_at, l.locker, v_now);
 END $$;
 COMMENT ON FUNCTION queen.log_check_controls_v2(text, text, boolean, uuid) IS
 'Returns the seconds after which the controls of a group may allow a delivery: 0 if they do now, and infinity while it '

@@ -24,9 +24,9 @@ BEGIN
         PERFORM queen._raise('QN400', 'the arrays must be equally long', 'p_consumer_groups');
     END IF;
     RETURN QUERY
-    SELECT (u.ord - 1)::integer, u.id, s.*
+    SELECT (u.ord - 1)::integer, u.id, s.head_offset, s.leased, s.ready_in_seconds, s.due_in_seconds, s.caught_up
     FROM unnest(p_partition_ids, p_consumer_groups) WITH ORDINALITY u (id, consumer_group, ord)
-    CROSS JOIN LATERAL queen._pending_state(u.id, u.consumer_group, v_now) s;
+    CROSS JOIN LATERAL queen._pending_row(u.id, u.consumer_group, v_now) s;
 END $$;
 COMMENT ON FUNCTION queen.log_check_partitions_v1(uuid[], text[]) IS
 'Returns those of the given partitions in which the given group has pending messages, and when each will be ready.';

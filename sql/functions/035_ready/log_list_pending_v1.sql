@@ -34,8 +34,9 @@ BEGIN
     PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group);
     v_now := clock_timestamp();
     RETURN QUERY
-    SELECT (row_number() OVER () - 1)::integer, s.*
-    FROM queen._pending_in_round(r_pop.queue_id, r_pop.consumer_group, r_round, v_now) s
+    SELECT (row_number() OVER () - 1)::integer, s.partition_id, s.head_offset, s.leased, s.ready_in_seconds,
+           s.due_in_seconds, s.caught_up
+    FROM queen._pending_rows(r_pop.queue_id, r_pop.consumer_group, r_round, v_now) s
     LIMIT greatest(p_max_rows, 0);
 END $$;
 COMMENT ON FUNCTION queen.log_list_pending_v1(text, text, integer, uuid) IS

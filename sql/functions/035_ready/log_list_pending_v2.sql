@@ -38,9 +38,9 @@ BEGIN
         r_round := queen._load_round(r_pop, p_restart => true);
         v_now := clock_timestamp();
         RETURN QUERY
-        SELECT i - 1, n.*
+        SELECT i - 1, n.partition_id, n.head_offset, n.leased, n.ready_in_seconds, n.due_in_seconds, n.caught_up
         FROM (
-            SELECT * FROM queen._pending_in_round(r_pop.queue_id, r_pop.consumer_group, r_round, v_now)
+            SELECT * FROM queen._pending_rows(r_pop.queue_id, r_pop.consumer_group, r_round, v_now)
             LIMIT CASE WHEN p_scan_all[i] IS NOT TRUE THEN greatest(p_max_rows, 0) END
         ) n
         ORDER BY n.due_in_seconds

@@ -75,7 +75,7 @@ BEGIN
         RETURN (
             SELECT s.due_in_seconds
             FROM queen.log_partitions p
-            CROSS JOIN LATERAL queen._pending_state(p.id, p_group, v_now) s
+            CROSS JOIN LATERAL queen._pending_row(p.id, p_group, v_now) s
             WHERE p.queue_id = p_queue_id AND p.name COLLATE "C" BETWEEN p_partition AND p_partition
               AND s.head_offset >= p.log_start
             ORDER BY p.name COLLATE "C");
@@ -83,5 +83,5 @@ BEGIN
     SELECT w.last_empty_scan_at, w.held INTO r_round.write_at, r_round.still_pending
     FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
     r_round.write_at := queen._watermark_bound(r_round.write_at) - interval '1 microsecond';
-    RETURN (SELECT min(s.due_in_seconds) FROM queen._pending_in_round(p_queue_id, p_group, r_round, v_now) s);
+    RETURN (SELECT min(s.due_in_seconds) FROM queen._pending_rows(p_queue_id, p_group, r_round, v_now) s);
 END $$;

@@ -37,7 +37,8 @@ BEGIN
             CONTINUE WHEN queen._owns_partition(v_tenant, v_ids[r_row.item + 1]) IS NOT TRUE;
             r_row.error := 'invalid or expired lease';
         END IF;
-        RETURN NEXT queen._ack_result(v_item, r_row.error, r_row.lease_released, r_row.noop, r_row.conflated);
+        RETURN NEXT queen._refuse_repeat(
+            queen._ack_result(v_item, r_row.error, r_row.lease_released, r_row.noop, r_row.conflated), p_lease_id);
         v_item := v_item + 1;
     END LOOP;
     IF v_item = 0 THEN
@@ -48,4 +49,4 @@ END $$;
 COMMENT ON FUNCTION queen.ack_lease_v1(text, text) IS
 'Completes all messages of a lease. Returns one row per partition; success is false where the lease has expired or '
 'was released. An unknown lease returns one such row. Repeating the call is a no-op until the partition completes '
-'another lease.';
+'another lease; in an unordered queue it fails.';

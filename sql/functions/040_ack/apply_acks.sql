@@ -1,7 +1,7 @@
 /*
  * Applies any acks of one (partition, group, lease) and returns one result per item.
  *
- * Locks:     the cursor, FOR UPDATE.
+ * Locks:     the cursor, FOR UPDATE; or as _ack_open_messages.
  * Isolation: READ COMMITTED.
  * Bounds:    as _resolve_ids.
  */
@@ -10,14 +10,16 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_cursor queen.log_consumers;
     r_resolved record;
-    r_decision record;
+    r_decision queen._ack_decision;
     v_ids text[] := r_ack.transaction_ids;
     v_statuses text[] := queen._lower_all(r_ack.statuses);
     v_error text;
-    v_stack text;
-    v_delay integer; -- the delay that the item at which the ack stops asks for
+    r_after queen.log_consumers;
 BEGIN
-    IF r_ack.skip_locked THEN
+    IF queen._is_open_lease(r_ack.lease_id) THEN
+        RETURN QUERY SELECT * FROM queen._ack_open_messages(r_ack);
+        RETURN;
+    ELSIF r_ack.skip_locked THEN
         SELECT * INTO r_cursor FROM queen.log_consumers c
         WHERE c.partition_id = r_ack.partition_id AND c.consumer_group = r_ack.consumer_group
         FOR UPDATE SKIP LOCKED;
@@ -55,66 +57,14 @@ BEGIN
     IF r_ack.lease_id <> '' AND 0 <= ANY (r_ack.offsets) THEN
         r_resolved := queen._resolve_offsets(r_cursor, r_ack.offsets, r_resolved.at, r_resolved.below);
     END IF;
-    r_decision := queen._decide_ack(r_cursor, r_resolved.at, v_statuses,
+    r_decision := queen._decide_acks(r_cursor, r_resolved.at, v_statuses,
         p_has_delay => 0 <= ANY (r_ack.retry_after_ms || r_ack.default_retry_after_ms));
-    IF r_decision.stop_status IN ('failed', 'dlq') THEN
-        v_error := queen._text_of_item(r_ack.errors, r_decision.stop_item);
-        v_stack := left(queen._text_of_item(r_ack.stacks, r_decision.stop_item), 16000);
-    END IF;
-    IF r_cursor.token_position IS NOT NULL AND r_decision.stop_status IS NOT NULL THEN
-        PERFORM queen._refund_tokens(r_cursor, r_resolved.at, v_statuses, r_ack.retry_after_ms);
-    END IF;
-    IF r_decision.dead_lettered THEN
-        PERFORM queen._file_dead_letter(r_ack.partition_id, r_ack.consumer_group, r_decision.stop_offset,
-            v_ids[r_decision.stop_item], v_error, r_cursor.batch_retry_count, v_stack);
-    END IF;
-    v_error := CASE r_decision.stop_status
-        WHEN 'failed' THEN coalesce(v_error, 'the consumer reported a failure without an error text')
-        WHEN 'retry' THEN nullif(r_ack.errors[r_decision.stop_item], '') END;
-    IF r_decision.finished OR v_error IS NOT NULL THEN
-        -- Every later update copies the row, so only the first 1000 characters are kept.
-        r_cursor.last_error := CASE WHEN NOT r_decision.finished THEN left(v_error, 1000) END;
-        r_cursor.last_error_offset := CASE WHEN NOT r_decision.finished THEN r_decision.stop_offset END;
-        r_cursor.last_error_at := CASE WHEN NOT r_decision.finished THEN clock_timestamp() END;
-    END IF;
-    v_delay := nullif(r_ack.retry_after_ms[r_decision.stop_item], -1);
-    IF r_decision.stop_status = 'failed' AND NOT r_decision.finished THEN
-        r_cursor.failed_offset := r_decision.stop_offset;
-        r_cursor.last_stack := v_stack;
-    ELSIF r_decision.committed >= r_cursor.failed_offset THEN
-        r_cursor.last_stack := NULL;
-    END IF;
-    IF r_decision.stop_status = 'split' THEN
-        r_cursor.handling := 'singly';
-        r_cursor.handling_to := r_cursor.batch_end;
-    ELSIF r_decision.stop_status IN ('failed', 'dlq') OR v_delay IS NOT NULL AND r_cursor.handling = 'alone' THEN
-        r_cursor.handling := NULL; -- the responsible message is known, or its handler has returned without a crash
-    END IF;
     IF r_decision.committed > r_cursor.committed OR r_decision.released THEN
-        UPDATE queen.log_consumers c
-        SET committed = greatest(c.committed, r_decision.committed),
-            total_consumed = c.total_consumed + greatest(r_decision.committed - c.committed, 0),
-            batch_end = CASE WHEN NOT r_decision.released THEN c.batch_end END,
-            worker_id = CASE WHEN NOT r_decision.released THEN c.worker_id END,
-            lease_expires_at = CASE WHEN NOT r_decision.released THEN c.lease_expires_at END,
-            completed_lease_id = CASE WHEN r_decision.finished AND r_decision.stop_offset IS NULL
-                THEN nullif(r_ack.lease_id, '') ELSE c.completed_lease_id END,
-            -- Consumers return unprocessed messages with retry, so those do not count as attempted.
-            attempt_end = CASE WHEN (r_decision.stop_status IN ('retry', 'split', 'unstarted')) IS NOT TRUE
-                THEN c.attempt_end END,
-            retry_at = CASE WHEN r_decision.released AND NOT r_decision.finished THEN clock_timestamp()
-                + interval '1 ms' * nullif(coalesce(v_delay, nullif(r_decision.backoff_ms, 0),
-                    greatest(r_ack.default_retry_after_ms[r_decision.stop_item], 0)), 0) END,
-            batch_retry_count = r_decision.retries, last_error = r_cursor.last_error,
-            last_error_offset = r_cursor.last_error_offset, last_error_at = r_cursor.last_error_at,
-            failed_offset = r_cursor.failed_offset, last_stack = r_cursor.last_stack, stalled_since = NULL,
-            handling = r_cursor.handling, handling_to = r_cursor.handling_to,
-            attempt_offset = CASE WHEN NOT r_decision.finished THEN c.attempt_offset END,
-            attempt_count = CASE WHEN r_decision.finished THEN 0
-                WHEN r_decision.stop_status IN ('split', 'unstarted') AND r_decision.committed < c.attempt_offset
-                    THEN c.attempt_count - 1
-                ELSE c.attempt_count END
-        WHERE c.partition_id = r_ack.partition_id AND c.consumer_group = r_ack.consumer_group;
+        r_after := queen._acknowledge(r_cursor, r_ack, r_decision, r_resolved.at, v_statuses);
+        PERFORM queen._store_cursor(r_after);
+        IF r_after.retry_at IS NOT NULL THEN
+            PERFORM queen._leave_order(r_ack.partition_id, r_ack.consumer_group);
+        END IF;
         IF r_cursor.retry_at > clock_timestamp() THEN
             -- This ack has ended a back-off, and servers would otherwise not look at the partition before that time.
             PERFORM queen._record_queue_changes(ARRAY[p.queue_id])
@@ -141,7 +91,8 @@ BEGIN
 END $$;
 
 -- Returns the reason why an ack may not change a cursor, or NULL. A lease id must be the active one. An ack without a
--- lease id is accepted, as clients expect, unless p_require_lease is set and a lease is active.
+-- lease id is accepted, as clients expect, unless p_require_lease is set and a lease is active. In an unordered
+-- partition it would move the cursor past messages that were never delivered.
 CREATE OR REPLACE FUNCTION queen._lease_error(
     r_cursor queen.log_consumers,
     p_lease_id text,
@@ -154,6 +105,9 @@ LANGUAGE sql VOLATILE AS $$
             CASE WHEN r_cursor.worker_id IS NOT NULL AND r_cursor.worker_id = p_lease_id COLLATE "C"
                 AND r_cursor.lease_expires_at > clock_timestamp()
                  THEN NULL ELSE 'invalid or expired lease' END
+        WHEN r_cursor.batch_end IS NULL AND (queen._is_unordered(r_cursor.partition_id, r_cursor.consumer_group)
+            OR queen._first_due(r_cursor.partition_id, r_cursor.consumer_group, r_cursor.next_due) IS NOT NULL)
+            THEN 'an ack needs its leaseId, because the queue is unordered'
         WHEN p_require_lease AND r_cursor.worker_id IS NOT NULL AND r_cursor.lease_expires_at > clock_timestamp()
             THEN 'invalid or expired lease'
     END

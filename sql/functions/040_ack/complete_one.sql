@@ -1,10 +1,11 @@
 /*
- * The short path of _advance_cursors for one whole lease. Returns the number of offsets that it covered. p_offset, if
- * given, must be its end, and p_transaction_id must identify its only message. Returns NULL, having written nothing, if
- * the cursor is locked, the lease is conflated, partly completed or not active, or the partition is not the tenant's.
- * With p_offset it also declines a compacted partition, where the result would not be the number of messages.
+ * The short path of _advance_cursors and _complete_messages for one whole lease. Returns the number of its offsets.
+ * p_offset, if given, must be its end, and p_transaction_id must identify its only message. Returns NULL, having
+ * written nothing, if the row is locked, the lease is conflated, partly completed or not active, or the partition is
+ * not the tenant's. With p_offset it also declines a compacted partition, where the result would not be the number of
+ * messages.
  *
- * Locks:     the cursor, FOR UPDATE SKIP LOCKED; see also _touch_group. Never waits.
+ * Locks:     the cursor or the open message, FOR UPDATE SKIP LOCKED; see also _touch_group. Never waits.
  * Isolation: READ COMMITTED.
  */
 CREATE OR REPLACE FUNCTION queen._complete_one(
@@ -19,6 +20,7 @@ DECLARE
     v_offsets bigint;
     v_hash bigint;
     v_was_long boolean;
+    v_open boolean := queen._is_open_lease(p_lease_id);
 BEGIN
     SELECT p.queue_id, EXISTS (
         SELECT FROM queen.group_activity a
@@ -31,11 +33,19 @@ BEGIN
     IF NOT FOUND THEN
         RETURN NULL;
     END IF;
-    SELECT c.ctid, c.batch_end, c.batch_end - c.committed INTO v_tid, v_end, v_offsets FROM queen.log_consumers c
-    WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group AND c.worker_id = p_lease_id COLLATE "C"
-      AND c.lease_expires_at > clock_timestamp() AND c.attempt_offset = c.committed + 1 AND NOT c.lease_conflated
-      AND c.batch_end = coalesce(p_offset, CASE WHEN p_transaction_id IS NULL THEN c.batch_end END, c.attempt_offset)
-    FOR UPDATE SKIP LOCKED;
+    IF v_open THEN
+        SELECT m.ctid, m."offset", 1 INTO v_tid, v_end, v_offsets FROM queen.log_open_messages m
+        WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group
+          AND m."offset" = coalesce(p_offset, queen._lease_first(p_lease_id)) AND m.lease_id = p_lease_id COLLATE "C"
+          AND m.due_at > clock_timestamp() AND substr(p_lease_id, 16, 3) = '001'
+        FOR UPDATE SKIP LOCKED;
+    ELSE
+        SELECT c.ctid, c.batch_end, c.batch_end - c.committed INTO v_tid, v_end, v_offsets FROM queen.log_consumers c
+        WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group AND c.worker_id = p_lease_id COLLATE "C"
+          AND c.lease_expires_at > clock_timestamp() AND c.attempt_offset = c.committed + 1 AND NOT c.lease_conflated
+          AND c.batch_end = coalesce(p_offset, CASE WHEN p_transaction_id IS NULL THEN c.batch_end END, c.attempt_offset)
+        FOR UPDATE SKIP LOCKED;
+    END IF;
     IF NOT FOUND THEN
         RETURN NULL;
     ELSIF p_transaction_id IS NOT NULL THEN
@@ -46,12 +56,17 @@ BEGIN
             RETURN NULL;
         END IF;
     END IF;
-    UPDATE queen.log_consumers c
-    SET committed = v_end, total_consumed = c.total_consumed + v_offsets, batch_end = NULL, worker_id = NULL,
-        lease_expires_at = NULL, completed_lease_id = c.worker_id, batch_retry_count = 0, last_error = NULL,
-        last_stack = NULL, stalled_since = NULL, attempt_offset = NULL, attempt_count = 0
-    WHERE c.ctid = v_tid
-    RETURNING queen._is_long_lease(c.lease_acquired_at, clock_timestamp()) INTO v_was_long;
+    IF v_open THEN
+        DELETE FROM queen.log_open_messages m WHERE m.ctid = v_tid
+        RETURNING queen._is_long_lease(m.leased_at, clock_timestamp()) INTO v_was_long;
+    ELSE
+        UPDATE queen.log_consumers c
+        SET committed = v_end, total_consumed = c.total_consumed + v_offsets, batch_end = NULL, worker_id = NULL,
+            lease_expires_at = NULL, completed_lease_id = c.worker_id, batch_retry_count = 0, last_error = NULL,
+            last_stack = NULL, stalled_since = NULL, attempt_offset = NULL, attempt_count = 0
+        WHERE c.ctid = v_tid
+        RETURNING queen._is_long_lease(c.lease_acquired_at, clock_timestamp()) INTO v_was_long;
+    END IF;
     IF NOT v_touched THEN
         PERFORM queen._touch_group(v_queue_id, p_group);
     END IF;

@@ -80,10 +80,10 @@ BEGIN
 END $$;
 
 /*
- * Calls _advance_cursors and adds a row for each element that is invalid or repeats an earlier completion. With
- * p_skip_locked, an element whose cursor is locked has no row. Otherwise the call waits for it.
+ * Completes leases of both kinds, and returns a row for each element, even if it is invalid or repeats an earlier
+ * completion. With p_skip_locked, an element whose cursor or message is locked has no row. Otherwise the call waits.
  *
- * Locks:     as _advance_cursors, or without p_skip_locked as _lock_leases.
+ * Locks:     as _advance_cursors, or without p_skip_locked as _lock_leases; then as _ack_open_lease.
  * Isolation: READ COMMITTED.
  */
 CREATE OR REPLACE FUNCTION queen._complete_leases(
@@ -98,7 +98,9 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_row queen.completion_row;
     v_rows queen.completion_row[] := '{}';
+    i integer;
     v_answered boolean[];
+    v_open boolean := queen._is_open_lease(p_lease_ids[1]);
     -- A single cursor is usually free, and cannot be locked out of order.
     v_wait boolean := NOT p_skip_locked AND cardinality(p_partition_ids) > 1;
 BEGIN
@@ -106,22 +108,34 @@ BEGIN
         IF v_wait THEN
             PERFORM queen._lock_leases(p_partition_ids, p_groups, p_lease_ids);
         END IF;
-        v_rows := v_rows || queen._advance_cursors(p_tenant_id, p_partition_ids, p_groups, p_lease_ids, p_offsets);
-        EXIT WHEN cardinality(v_rows) >= cardinality(p_partition_ids);
+        -- Usually all leases are of the first one's kind.
+        FOREACH v_open IN ARRAY ARRAY[v_open, NOT v_open] LOOP
+            v_rows := v_rows || CASE WHEN v_open
+                THEN queen._complete_messages(p_tenant_id, p_partition_ids, p_groups, p_lease_ids, p_offsets)
+                ELSE queen._advance_cursors(p_tenant_id, p_partition_ids, p_groups, p_lease_ids, p_offsets) END;
+            IF cardinality(v_rows) >= cardinality(p_partition_ids) THEN
+                RETURN v_rows;
+            END IF;
+        END LOOP;
         -- An element that is left over although it is valid had a locked cursor, or the same one as an earlier element.
         v_answered := array_fill(false, ARRAY[cardinality(p_partition_ids)]);
         FOREACH r_row IN ARRAY v_rows LOOP
             v_answered[r_row.item + 1] := true;
         END LOOP;
-        FOR r_row IN
-            SELECT u.ord - 1 AS item, r.error, false AS lease_released, r.repeated IS TRUE AS noop, 0 AS completed,
-                   NULL AS conflated
-            FROM unnest(p_partition_ids, p_groups, p_lease_ids, p_offsets, v_answered)
-                WITH ORDINALITY u (id, consumer_group, lease_id, upto, answered, ord)
-            CROSS JOIN LATERAL queen._check_completion(p_tenant_id, u.id, u.consumer_group, u.lease_id, u.upto) r
-            WHERE NOT u.answered AND (r.error IS NOT NULL OR r.repeated)
-        LOOP
-            v_rows := array_append(v_rows, r_row);
+        FOREACH i IN ARRAY array_positions(v_answered, false) LOOP
+            IF queen._is_open_lease(p_lease_ids[i]) THEN
+                r_row := queen._ack_open_lease(p_tenant_id, p_partition_ids[i], p_groups[i], p_lease_ids[i], p_offsets[i],
+                    'completed', p_skip_locked, p_item => i - 1);
+            ELSE
+                r_row := (
+                    SELECT queen._completion_result(i - 1, r.error, p_noop => r.repeated IS TRUE)
+                    FROM queen._check_completion(p_tenant_id, p_partition_ids[i], p_groups[i], p_lease_ids[i],
+                        p_offsets[i]) r
+                    WHERE r.error IS NOT NULL OR r.repeated);
+            END IF;
+            IF r_row.item IS NOT NULL THEN
+                v_rows := array_append(v_rows, r_row);
+            END IF;
         END LOOP;
         EXIT WHEN p_skip_locked OR cardinality(v_rows) >= cardinality(p_partition_ids);
         v_wait := true;

@@ -4,7 +4,8 @@
  * no timeout. A handler that is within its timeout is not stuck, however long that is. For p_unstarted, see
  * _refund_waiting.
  *
- * Locks:     cursors in (partition, group) order, FOR UPDATE, or with p_skip_locked SKIP LOCKED.
+ * Locks:     cursors in (partition, group) order, or only the open messages; FOR UPDATE, or with p_skip_locked SKIP
+ *            LOCKED.
  */
 CREATE OR REPLACE FUNCTION queen._extend_lease(
     p_tenant_id uuid,
@@ -22,19 +23,52 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r record;
     r_cursor queen.log_consumers;
+    r_ack queen._ack_request;
+    v_offsets bigint[];
+    v_open boolean := queen._is_open_lease(p_lease_id);
     v_ids uuid[] := queen._lease_partitions(p_lease_id);
     v_until timestamptz;
 BEGIN
     renewed := 0;
     locked := false;
+    r_ack.lease_id := p_lease_id;
+    r_ack.skip_locked := p_skip_locked;
+    -- The id of an open lease does not tell its group, so each cursor with open messages is tried.
     FOR r IN
         SELECT c.partition_id, c.consumer_group, o.queue_id
         FROM queen.log_consumers c
         CROSS JOIN LATERAL queen._owner(c.partition_id) o
-        WHERE c.partition_id = ANY (v_ids) AND c.worker_id = p_lease_id AND o.tenant_id = p_tenant_id
+        WHERE c.partition_id = ANY (v_ids) AND o.tenant_id = p_tenant_id
+          AND CASE WHEN v_open THEN c.next_due IS NOT NULL ELSE c.worker_id = p_lease_id END
         ORDER BY 1, 2
     LOOP
-        IF p_skip_locked THEN
+        IF v_open THEN
+            r_ack.partition_id := r.partition_id;
+            r_ack.consumer_group := r.consumer_group;
+            v_offsets := ARRAY(
+                SELECT m."offset" FROM queen._leased_messages(p_lease_id, r.partition_id, r.consumer_group) m);
+            CONTINUE WHEN v_offsets = '{}';
+            IF NOT queen._lock_open_messages(r_ack, v_offsets, p_cursor => false) THEN
+                locked := true;
+                CONTINUE;
+            END IF;
+            WITH extended AS (
+                UPDATE queen.log_open_messages m
+                SET lease_ahead = false,
+                    due_at = greatest(m.due_at, clock_timestamp() + make_interval(secs => greatest(p_seconds, 1))),
+                    lease_shared = m.lease_shared AND p_alone IS NOT TRUE, lease_timed_out = p_timed_out,
+                    stalled_since = CASE WHEN p_timed_out IS NOT FALSE THEN coalesce(m.stalled_since, m.leased_at) END
+                WHERE m.partition_id = r.partition_id AND m.consumer_group = r.consumer_group
+                  AND m."offset" = ANY (v_offsets) AND m.lease_id = p_lease_id COLLATE "C" AND m.due_at > clock_timestamp()
+                RETURNING m.due_at
+            )
+            SELECT min(e.due_at) INTO v_until FROM extended e;
+            CONTINUE WHEN v_until IS NULL;
+            PERFORM queen._touch_group(r.queue_id, r.consumer_group, p_seconds);
+            renewed := renewed + 1;
+            expires_at := least(expires_at, v_until);
+            CONTINUE;
+        ELSIF p_skip_locked THEN
             PERFORM FROM queen.log_consumers c
             WHERE c.partition_id = r.partition_id AND c.consumer_group = r.consumer_group FOR UPDATE SKIP LOCKED;
             locked := locked OR NOT FOUND;
@@ -62,7 +96,7 @@ BEGIN
             END IF;
         END IF;
     END LOOP;
-    IF renewed > 0 AND cardinality(v_ids) > 1 THEN
+    IF renewed > 0 AND (cardinality(v_ids) > 1 OR v_open) THEN
         v_until := expires_at;
         UPDATE queen.log_lease_members m SET expires_at = greatest(m.expires_at, v_until) WHERE m.lease_id = p_lease_id;
     END IF;

@@ -8,7 +8,7 @@ DECLARE
 BEGIN
     SELECT m.partition_ids INTO v_ids FROM queen.log_lease_members m WHERE m.lease_id = p_lease_id;
     IF FOUND THEN
-        RETURN ARRAY(SELECT unnest(v_ids) ORDER BY 1);
+        RETURN ARRAY(SELECT DISTINCT unnest(v_ids) ORDER BY 1);
     ELSIF v_prefix ~ '^[0-9a-f]{10}$' THEN
         RETURN ARRAY(
             SELECT p.id FROM queen.log_partitions p

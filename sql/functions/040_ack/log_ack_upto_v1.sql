@@ -36,7 +36,8 @@ BEGIN
     SELECT r.item, e.error IS NULL, e.error, r.lease_released, false, r.noop AND e.error IS NULL, r.conflated
     FROM unnest(v_rows) r
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN NOT r.noop THEN r.error ELSE (
+        SELECT CASE WHEN NOT r.noop THEN r.error
+            WHEN queen._is_open_lease(p_lease_ids[r.item + 1]) THEN 'invalid or expired lease' ELSE (
             SELECT 'invalid or expired lease' FROM queen.log_consumers c
             WHERE c.partition_id = p_partition_ids[r.item + 1] AND c.consumer_group = p_consumer_groups[r.item + 1]
               AND c.completed_lease_id = p_lease_ids[r.item + 1]) END AS error
@@ -59,6 +60,11 @@ DECLARE
 BEGIN
     PERFORM queen._lock_leases(p_partition_ids, p_groups, p_lease_ids);
     FOR i IN 1..coalesce(cardinality(p_partition_ids), 0) LOOP
+        IF queen._is_open_lease(p_lease_ids[i]) THEN
+            v_rows := array_append(v_rows, queen._ack_open_lease(NULL, p_partition_ids[i], p_groups[i], p_lease_ids[i],
+                NULL, 'retry', p_skip_locked => false, p_item => i - 1));
+            CONTINUE;
+        END IF;
         v_error := (queen._check_completion(NULL, p_partition_ids[i], p_groups[i], p_lease_ids[i], p_offsets[i])).error;
         UPDATE queen.log_consumers c SET batch_end = NULL, worker_id = NULL, lease_expires_at = NULL
         WHERE c.partition_id = p_partition_ids[i] AND c.consumer_group = p_groups[i] AND c.worker_id = p_lease_ids[i]

@@ -3,7 +3,7 @@
  * (p_partition_ids[g], p_consumer_groups[g], p_lease_ids[g]); a NULL or empty lease id means none. With p_skip_locked,
  * groups whose cursor is locked return no rows and must be sent again.
  *
- * Locks:     cursors in (partition, group) order, FOR UPDATE; never a partition row.
+ * Locks:     cursors in (partition, group) order, FOR UPDATE, or as _ack_open_messages; never a partition row.
  * Isolation: READ COMMITTED only.
  * Raises:    QN400 for mismatched arrays, an unknown status or an invalid delay.
  */
@@ -96,7 +96,7 @@ BEGIN
         ORDER BY u.id, u.consumer_group COLLATE "C", u.ord
     LOOP
         -- Apply all groups of a cursor or none, so that a later one cannot overtake a skipped one.
-        CONTINUE WHEN v_locked AND r_group.id = r_ack.partition_id
+        CONTINUE WHEN v_locked AND r_group.id = r_ack.partition_id AND NOT queen._is_open_lease(r_group.lease_id)
             AND r_group.consumer_group = r_ack.consumer_group COLLATE "C";
         IF r_group.owned IS NOT TRUE THEN
             RETURN QUERY SELECT r.* FROM generate_series(r_group.first_item - 1, r_group.last_item - 1) i,

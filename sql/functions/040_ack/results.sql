@@ -21,3 +21,11 @@ CREATE OR REPLACE FUNCTION queen._completion_result(
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT ROW(p_item, p_error, p_lease_released, p_noop, p_completed, p_conflated)::queen.completion_row
 $$;
+
+-- Returns the result of an ack in SQL. Without its row, an open message may have been completed by another consumer, so
+-- the ack must fail, or a caller that has lost its lease would commit its work a second time.
+CREATE OR REPLACE FUNCTION queen._refuse_repeat(r_result queen.ack_row, p_lease_id text) RETURNS queen.ack_row
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT CASE WHEN r_result.noop AND queen._is_open_lease(p_lease_id)
+        THEN queen._ack_result(r_result.item, 'invalid or expired lease') ELSE r_result END
+$$;

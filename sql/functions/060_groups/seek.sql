@@ -44,6 +44,7 @@ BEGIN
     ORDER BY c.partition_id
     FOR UPDATE;
     PERFORM queen._check_seek_offsets(p_queue_id, p_group, p_partition, p_offset, p_expected_offset);
+    DELETE FROM queen.log_open_messages m WHERE m.partition_id = ANY (v_ids) AND m.consumer_group = p_group;
     UPDATE queen.log_consumers c
     SET (committed, sought_past) = (
             SELECT t.committed, queen._sought_past(c.sought_past, h.log_start, c.committed, t.committed)
@@ -51,7 +52,7 @@ BEGIN
         batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, lease_acquired_at = NULL, lease_conflated = false,
         batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0, retry_at = NULL, completed_lease_id = NULL,
         isolated_to = NULL, expired_offset = NULL, skipped = NULL, last_error = NULL, last_stack = NULL,
-        handling = NULL, kafka_metadata = NULL
+        handling = NULL, kafka_metadata = NULL, next_due = NULL
     FROM queen.partition_head h
     WHERE h.id = ANY (v_ids) AND c.partition_id = h.id AND c.consumer_group = p_group;
     GET DIAGNOSTICS v_count = ROW_COUNT;

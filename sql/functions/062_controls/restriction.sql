@@ -19,7 +19,7 @@ BEGIN
         WHERE s.queue_id = p_queue_id AND s.consumer_group = p_group AND s.slot = r_controls.max_concurrency
           AND s.leased_at > v_since
     ) OR r_controls.max_concurrency <= (
-        SELECT count(*) FROM queen._slot_leases(p_queue_id, p_group) l WHERE l.expires_at > v_since
+        SELECT count(*) FROM queen._slot_holders(p_queue_id, p_group) l WHERE l.expires_at > v_since
     ) THEN
         RETURN 'limited';
     END IF;

@@ -66,11 +66,17 @@ BEGIN
         DELETE FROM queen.group_slots s WHERE s.queue_id = r_new.queue_id AND s.consumer_group = r_new.consumer_group;
         -- Leases that are already running count against a new limit.
         INSERT INTO queen.group_slots (queue_id, consumer_group, slot, partition_id, lease_id, leased_at)
-        SELECT p.queue_id, c.consumer_group, row_number() OVER (), p.id, c.worker_id, clock_timestamp()
+        SELECT p.queue_id, c.consumer_group, row_number() OVER (), p.id, l.lease_id, clock_timestamp()
         FROM queen.log_partitions p
         JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = r_new.consumer_group
-        WHERE r_new.max_concurrency IS NOT NULL AND p.queue_id = r_new.queue_id
-          AND c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp();
+        CROSS JOIN LATERAL (
+            SELECT c.worker_id WHERE c.lease_expires_at > clock_timestamp()
+            UNION
+            SELECT m.lease_id FROM queen.log_open_messages m
+            WHERE m.partition_id = p.id AND m.consumer_group = c.consumer_group AND c.next_due IS NOT NULL
+              AND m.due_at > clock_timestamp()
+        ) l (lease_id)
+        WHERE r_new.max_concurrency IS NOT NULL AND p.queue_id = r_new.queue_id AND l.lease_id IS NOT NULL;
     END IF;
     DELETE FROM queen.group_controls c WHERE c.queue_id = r_new.queue_id AND c.consumer_group = r_new.consumer_group;
     INSERT INTO queen.group_controls

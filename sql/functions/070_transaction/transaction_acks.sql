@@ -2,9 +2,9 @@
  * Applies the acks of a transaction and returns one row per item. A rejected ack aborts the call, unless the cursor
  * has already passed the message: then completed is a no-op and any other status returns success false. If the call
  * names any lease, a group without a lease id uses the cursor's current lease, or failing that the only required
- * lease.
+ * lease. An open message that is already finished aborts the call too.
  *
- * Locks:     consumer rows in (partition, group) order, FOR UPDATE.
+ * Locks:     as _apply_acks, in (partition, group) order.
  * Isolation: READ COMMITTED.
  * Bounds:    the items of the call; see _resolve_ids.
  * Raises:    QN409 'QTXN: ...' with detail p_ack_transaction_ids[k], k counted from 0.
@@ -41,10 +41,13 @@ BEGIN
         WHERE u.cnt > 0
         ORDER BY u.id, u.grp COLLATE "C", u.ord
     LOOP
-        -- Lock the cursor before reading its lease holder.
-        PERFORM FROM queen.log_consumers c WHERE c.partition_id = r_grp.id AND c.consumer_group = r_grp.grp FOR UPDATE;
         r_request.lease_id := nullif(r_grp.lease, '');
-        IF r_request.lease_id IS NULL AND v_named THEN
+        IF r_request.lease_id IS NULL AND cardinality(v_required) = 1 AND queen._is_open_lease(v_required[1]) THEN
+            r_request.lease_id := v_required[1];
+        ELSIF r_request.lease_id IS NULL AND v_named THEN
+            -- Lock the cursor before reading its lease holder.
+            PERFORM FROM queen.log_consumers c
+            WHERE c.partition_id = r_grp.id AND c.consumer_group = r_grp.grp FOR UPDATE;
             r_request.lease_id := coalesce(
                 (SELECT c.worker_id FROM queen.log_consumers c
                     WHERE c.partition_id = r_grp.id AND c.consumer_group = r_grp.grp),

@@ -19,7 +19,7 @@ BEGIN
 END $$;
 
 -- Returns the request with which a source is popped. Conflation would drop messages, so it is off whatever the group's
--- registration says.
+-- registration says. A feed keeps the order even of an unordered queue.
 CREATE OR REPLACE FUNCTION queen._feed_pop(r_source queen.queues, p_batch integer) RETURNS queen._pop_request
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -29,6 +29,7 @@ BEGIN
     r_pop.tenant_id := r_source.tenant_id;
     r_pop := queen._load_queue(r_pop, r_source.name);
     r_pop.conflates := false;
+    r_pop.unordered := false;
     RETURN r_pop;
 END $$;
 

@@ -83,7 +83,8 @@ LANGUAGE sql STABLE AS $$
     CROSS JOIN LATERAL (SELECT * FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) p
     CROSS JOIN LATERAL (SELECT * FROM queen.consumer_watermarks x WHERE x.queue_id = p.queue_id OFFSET 0) w
     WHERE CASE WHEN p.last_write_at < queen._watermark_bound(w.last_empty_scan_at) AND p.id <> ALL (w.held) THEN (
-        SELECT o.head_offset > coalesce(o.committed, -1) FROM queen._group_partitions(w.consumer_group) o
+        SELECT queen._is_pending(o.id, w.consumer_group, o.head_offset, o.committed, o.next_due)
+        FROM queen._partition_states(w.consumer_group) o
         WHERE o.id = p.id) END
 $$;
 

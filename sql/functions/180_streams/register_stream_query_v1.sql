@@ -27,6 +27,10 @@ BEGIN
         CASE WHEN a.value = '' THEN queen._raise('QN400', a.field || ' must not be empty', a.field) END
     FROM (VALUES (p_name, 'name'), (p_source_queue, 'source_queue'), (p_config_hash, 'config_hash')) a (value, field);
     PERFORM queen._check_name(coalesce(p_sink_queue, ''), 'sink_queue');
+    IF (SELECT NOT q.ordered FROM queen.queues q
+        WHERE q.tenant_id = v_tenant AND q.name = p_source_queue COLLATE "C" AND q.deleted_at IS NULL) THEN
+        PERFORM queen._raise('QN400', 'source_queue is unordered, and a stream query needs the order', 'source_queue');
+    END IF;
 
     INSERT INTO queen_streams.queries (tenant_id, name, source_queue, config_hash)
     VALUES (v_tenant, p_name, p_source_queue, p_config_hash)

@@ -24,6 +24,9 @@ DECLARE
     v_upto bigint;
     v_count bigint;
 BEGIN
+    IF queen._is_open_lease(p_lease_id) THEN
+        PERFORM queen._raise('QN409', 'the lease is from an unordered queue, and a stream query needs the order');
+    END IF;
     SELECT * INTO r_cursor FROM queen.log_consumers c
     WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group
     FOR UPDATE;

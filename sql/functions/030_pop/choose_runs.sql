@@ -1,0 +1,164 @@
+/*
+ * Returns the batches of a partition that is unordered or still has open messages: first one for each open message that
+ * is due, in offset order, and then the new messages. They have at most p_messages together, and with separate leases
+ * at most p_leases. If both due and new messages wait, each kind gets half, so that retries after an outage do not
+ * starve new work.
+ *
+ * Locks:     the caller holds the cursor if there is one; otherwise as _create_cursor. Then as _due_batches.
+ */
+CREATE OR REPLACE FUNCTION queen._choose_runs(
+    r_pop queen._pop_request,
+    r_batch queen._batch,
+    p_leases integer,
+    p_messages integer
+) RETURNS queen._batch[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_runs queen._batch[] := '{}';
+    -- Turns are counted in leases, or under a shared lease in messages. v_size is the new messages in one.
+    v_size integer := CASE WHEN r_pop.separate_leases THEN least(coalesce(r_pop.unordered_batch, 1), 4095) ELSE 1 END;
+    v_turn integer := least(CASE WHEN r_pop.separate_leases THEN p_leases ELSE 4095 END, p_messages);
+    v_last bigint;
+BEGIN
+    IF r_batch.attempt_offset IS NOT NULL AND r_pop.unordered THEN
+        PERFORM queen._leave_order(r_batch.partition_id, r_pop.consumer_group);
+        r_batch := queen._reload_cursor(r_pop, r_batch);
+    END IF;
+    r_batch.attempt_offset := NULL;
+    r_batch.handling := NULL;
+    r_batch.messages := least(r_batch.head_offset - r_batch.committed, v_turn * v_size, p_messages);
+    r_batch.last_offset := r_batch.committed + r_batch.messages;
+    IF NOT r_pop.unordered THEN
+        r_batch.messages := 0; -- the order applies again, so new messages wait for the open ones
+    ELSIF greatest(r_pop.delay_seconds, r_pop.window_seconds) > 0 OR r_batch.has_gaps
+       OR (r_batch.committed + 1 >= r_batch.log_start) IS NOT TRUE THEN
+        r_batch.messages := NULL;
+        -- The scan may have returned the partition only for its open messages.
+        IF queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, r_batch.partition_id, r_batch.log_start,
+            r_batch.committed) THEN
+            r_pop.max_deliveries := 0; -- the cursor has no lease that could have expired
+            r_batch := queen._prepare_batch(r_pop, r_batch, least(v_turn * v_size, p_messages));
+        END IF;
+    END IF;
+    r_batch.messages := coalesce(r_batch.messages, 0);
+
+    IF r_batch.next_due <= clock_timestamp() THEN
+        -- A turn of one goes to either kind at random.
+        v_runs := queen._due_batches(r_pop, r_batch, greatest((v_turn + (random() < 0.5)::integer) / 2,
+            v_turn - (r_batch.messages + v_size - 1) / v_size));
+        IF v_runs[1].isolated AND r_pop.separate_leases IS NOT TRUE THEN
+            RETURN v_runs;
+        END IF;
+        r_batch := queen._reload_cursor(r_pop, r_batch);
+        v_turn := v_turn - cardinality(v_runs);
+        IF v_runs <> '{}' THEN
+            r_batch.skipped := NULL; -- the first batch reports it
+            r_batch := (queen._trim_batches(r_pop, ARRAY[r_batch], least(v_turn * v_size,
+                p_messages - cardinality(v_runs)), NULL))[1];
+        END IF;
+    END IF;
+
+    r_batch.kind := 'new';
+    IF v_size = 1 AND r_batch.messages > 0 THEN
+        r_batch.last_offset := least(r_batch.last_offset, r_batch.first_offset + 4094);
+        r_batch.leases := CASE WHEN r_pop.separate_leases THEN r_batch.messages WHEN v_runs = '{}' THEN 1 ELSE 0 END;
+        RETURN array_append(v_runs, r_batch);
+    END IF;
+    -- Where offsets are missing, these batches have fewer messages than they say, which only makes the pop smaller.
+    v_last := r_batch.last_offset;
+    p_messages := r_batch.messages;
+    WHILE p_messages > 0 AND r_batch.first_offset <= v_last LOOP
+        r_batch.messages := least(p_messages, v_size);
+        r_batch.last_offset := least(r_batch.first_offset + r_batch.messages - 1, v_last);
+        v_runs := array_append(v_runs, r_batch);
+        p_messages := p_messages - r_batch.messages;
+        r_batch.committed := r_batch.last_offset;
+        r_batch.first_offset := r_batch.last_offset + 1;
+        r_batch.skipped := NULL;
+    END LOOP;
+    RETURN v_runs;
+END $$;
+
+/*
+ * Returns a batch for each of up to p_limit open messages that are due. It clears expired leases, and deletes the rows
+ * of messages that retention has deleted. Under a shared lease, an isolated message is returned only by itself.
+ *
+ * Locks:     the caller holds the cursor. Then the rows, FOR UPDATE SKIP LOCKED.
+ * Bounds:    1000 rows more than it returns.
+ */
+CREATE OR REPLACE FUNCTION queen._due_batches(r_pop queen._pop_request, r_batch queen._batch, p_limit integer)
+RETURNS queen._batch[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_message queen.log_open_messages;
+    r_cursor queen.log_consumers;
+    v_now timestamptz := clock_timestamp();
+    v_due refcursor;
+    v_runs queen._batch[] := '{}';
+    v_deleted bigint := 0;
+    v_skipped bigint := r_batch.skipped;
+BEGIN
+    OPEN v_due NO SCROLL FOR
+    SELECT * FROM queen.log_open_messages m
+    WHERE m.partition_id = r_batch.partition_id AND m.consumer_group = r_pop.consumer_group AND m.attempts >= 0
+      AND m.due_at BETWEEN r_batch.next_due AND v_now
+    ORDER BY m.due_at LIMIT p_limit + 1000
+    FOR UPDATE SKIP LOCKED;
+    r_batch.kind := 'due';
+    r_batch.messages := 1;
+    r_batch.skipped := NULL;
+    r_batch.leases := CASE WHEN r_pop.separate_leases THEN 1 ELSE 0 END;
+    WHILE cardinality(v_runs) < p_limit LOOP
+        FETCH v_due INTO r_message;
+        EXIT WHEN NOT FOUND;
+        r_cursor := queen._as_cursor(r_message);
+        IF r_message."offset" < r_batch.log_start THEN
+            v_deleted := v_deleted + 1;
+            r_cursor.committed := r_message."offset";
+            PERFORM queen._store_open_message(r_cursor, r_message."offset");
+        ELSIF r_message.lease_id IS NOT NULL THEN
+            r_cursor := queen._expire_lease(r_cursor, r_pop.queue_id, queen._lease_length(r_message.lease_id) = 1);
+            r_cursor.retry_at := r_message.due_at;
+            PERFORM queen._store_open_message(r_cursor, r_message."offset");
+        END IF;
+        CONTINUE WHEN r_cursor.committed = r_message."offset";
+        r_batch.isolated := r_cursor.expired_count > 0 AND r_pop.max_deliveries > 0 AND r_pop.auto_ack IS NOT TRUE;
+        EXIT WHEN r_batch.isolated AND r_pop.separate_leases IS NOT TRUE AND v_runs <> '{}';
+        r_batch.committed := r_cursor.committed;
+        r_batch.first_offset := r_message."offset";
+        r_batch.last_offset := r_message."offset";
+        r_batch.attempt_offset := r_message."offset";
+        r_batch.attempt_count := r_message.attempts;
+        r_batch.handling := r_cursor.handling;
+        v_runs := array_append(v_runs, r_batch);
+        EXIT WHEN r_batch.isolated AND r_pop.separate_leases IS NOT TRUE;
+    END LOOP;
+    CLOSE v_due;
+    IF v_deleted > 0 OR v_runs = '{}' THEN
+        v_skipped := nullif(coalesce(v_skipped, 0) + v_deleted, 0);
+        PERFORM queen._update_next_due(r_pop, r_batch, v_deleted);
+    END IF;
+    IF v_runs <> '{}' THEN
+        -- A consumer may complete its lease up to an offset, so it must get the messages in that order.
+        v_runs := ARRAY(SELECT b FROM unnest(v_runs) b ORDER BY b.first_offset);
+        r_batch := v_runs[1];
+        r_batch.skipped := v_skipped;
+        r_batch.leases := 1;
+        v_runs[1] := r_batch;
+    END IF;
+    RETURN v_runs;
+END $$;
+
+-- Sets a locked cursor's next_due to its exact value, and counts open messages that were deleted as skipped.
+CREATE OR REPLACE FUNCTION queen._update_next_due(r_pop queen._pop_request, r_batch queen._batch, p_deleted bigint)
+RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_due timestamptz := queen._first_due(r_batch.partition_id, r_pop.consumer_group, r_batch.next_due);
+BEGIN
+    UPDATE queen.log_consumers c
+    SET next_due = v_due, skipped = nullif(coalesce(c.skipped, 0) + p_deleted, 0),
+        total_consumed = c.total_consumed - p_deleted
+    WHERE c.partition_id = r_batch.partition_id AND c.consumer_group = r_pop.consumer_group
+      AND (c.next_due IS DISTINCT FROM v_due OR p_deleted > 0);
+END $$;

@@ -1,0 +1,114 @@
+/*
+ * The last step of _deliver for the batches of _choose_runs: records the leases in log_open_messages, and moves the
+ * cursors past the new messages. With autoAck, it deletes the rows of the due messages instead. p_last_slices has the
+ * position in p_slices of each batch's last slice, or NULL.
+ *
+ * Locks:     the caller holds the cursors, and the rows of the due messages.
+ */
+CREATE OR REPLACE FUNCTION queen._open_messages(
+    r_pop queen._pop_request,
+    p_batches queen._batch[],
+    p_slices queen.slice_row[],
+    p_last_slices integer[],
+    p_now timestamptz
+) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_batch queen._batch;
+    v_slice integer;
+    v_until timestamptz := p_slices[1].lease_expires_at;
+    v_leases text[]; -- in the order of r_pop.workers, if that has a name for each
+    v_due_slices integer[] := '{}';
+    v_n integer := 0;
+    -- These have an element for each partition.
+    v_ids uuid[];
+    v_ends bigint[];
+    v_new bigint[];
+BEGIN
+    FOR i IN 1..cardinality(p_batches) LOOP
+        r_batch := p_batches[i];
+        v_slice := p_last_slices[i];
+        CONTINUE WHEN r_batch.kind IS NULL OR v_slice IS NULL;
+        IF r_batch.partition_id IS DISTINCT FROM v_ids[v_n] THEN
+            v_n := v_n + 1;
+            v_ids[v_n] := r_batch.partition_id;
+            v_new[v_n] := 0;
+        END IF;
+        IF r_batch.kind = 'due' THEN
+            v_due_slices := array_append(v_due_slices, v_slice);
+        ELSE
+            v_ends[v_n] := p_slices[v_slice].last_offset;
+            v_new[v_n] := v_new[v_n] + least(r_batch.messages, v_ends[v_n] - r_batch.first_offset + 1);
+        END IF;
+    END LOOP;
+    IF cardinality(r_pop.workers) > 1 THEN
+        v_leases := (queen._slice_leases(p_slices)).lease_ids;
+    END IF;
+
+    IF v_due_slices <> '{}' AND r_pop.auto_ack THEN
+        DELETE FROM queen.log_open_messages m
+        USING unnest(v_due_slices) i
+        WHERE m.partition_id = p_slices[i].partition_id AND m.consumer_group = r_pop.consumer_group
+          AND m."offset" = p_slices[i].first_offset;
+    ELSIF v_due_slices <> '{}' THEN
+        UPDATE queen.log_open_messages m
+        SET lease_id = p_slices[i].lease_id, due_at = v_until, leased_at = p_now, attempts = m.attempts + 1,
+            lease_ahead = r_pop.lease_ahead IS TRUE, lease_shared = r_pop.lease_shared,
+            token_position = r_pop.token_position,
+            worker_name = nullif(r_pop.workers[coalesce(array_position(v_leases, p_slices[i].lease_id), 1)], '')
+        FROM unnest(v_due_slices) i
+        WHERE m.ctid = (
+            SELECT x.ctid FROM queen.log_open_messages x
+            WHERE x.partition_id = p_slices[i].partition_id AND x.consumer_group = r_pop.consumer_group
+              AND x."offset" = p_slices[i].first_offset);
+    END IF;
+    IF v_ends IS NOT NULL AND r_pop.auto_ack IS NOT TRUE THEN
+        INSERT INTO queen.log_open_messages (partition_id, consumer_group, "offset", lease_id, due_at, leased_at,
+            lease_ahead, lease_shared, token_position, worker_name)
+        SELECT m.partition_id, r_pop.consumer_group, m.at, m.lease_id, v_until, p_now, r_pop.lease_ahead IS TRUE,
+               r_pop.lease_shared, r_pop.token_position,
+               nullif(r_pop.workers[coalesce(array_position(v_leases, m.lease_id), 1)], '')
+        FROM queen._slice_messages(p_slices) m
+        WHERE m.is_open AND m.slice <> ALL (v_due_slices);
+    END IF;
+    -- next_due must not stay in the past, or every pop would look for due messages.
+    UPDATE queen.log_consumers c
+    SET committed = greatest(c.committed, v_ends[i]), total_consumed = c.total_consumed + v_new[i], claimed_at = p_now,
+        skipped = NULL, next_due = CASE WHEN c.next_due <= p_now
+            THEN queen._first_due(c.partition_id, c.consumer_group, c.next_due) ELSE least(c.next_due, v_until) END
+    FROM (SELECT generate_series(1, v_n) AS i) n
+    WHERE c.ctid = (
+        SELECT x.ctid FROM queen.log_consumers x WHERE x.partition_id = v_ids[i] AND x.consumer_group = r_pop.consumer_group);
+END $$;
+
+-- Returns the offset and lease of each message in slices. slice is the position of its slice. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._slice_messages(p_slices queen.slice_row[])
+RETURNS TABLE (slice integer, partition_id uuid, at bigint, lease_id text, is_open boolean)
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT m.slice, m.partition_id, coalesce(m.kept, m.counted), queen._message_lease(m.lease_id, coalesce(m.kept, m.counted)),
+           m.is_open
+    FROM (
+        SELECT s.slice, (s.r).partition_id, (s.r).lease_id, (s.r).due_in_seconds IS NOT NULL AS is_open,
+               unnest((s.r).offsets) AS kept,
+               generate_series((s.r).first_offset, (s.r).first_offset + cardinality((s.r).payloads) - 1) AS counted
+        FROM (SELECT unnest(p_slices) AS r, generate_series(1, cardinality(p_slices)) AS slice) s
+    ) m
+$$;
+
+-- Returns the leases of slices in order. One that covers several partitions appears once for each.
+CREATE OR REPLACE FUNCTION queen._slice_leases(p_slices queen.slice_row[], OUT partition_ids uuid[], OUT lease_ids text[])
+LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+    r_slice queen.slice_row;
+    v_lease text;
+BEGIN
+    FOREACH r_slice IN ARRAY p_slices LOOP
+        FOR i IN 1..CASE WHEN r_slice.due_in_seconds IS NULL THEN 1 ELSE cardinality(r_slice.payloads) END LOOP
+            v_lease := queen._message_lease(r_slice.lease_id, coalesce(r_slice.offsets[i], r_slice.first_offset + i - 1));
+            CONTINUE WHEN r_slice.partition_id = partition_ids[cardinality(partition_ids)]
+                AND v_lease = lease_ids[cardinality(lease_ids)];
+            partition_ids := array_append(partition_ids, r_slice.partition_id);
+            lease_ids := array_append(lease_ids, v_lease);
+        END LOOP;
+    END LOOP;
+END $$;

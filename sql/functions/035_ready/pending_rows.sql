@@ -1,0 +1,48 @@
+-- Returns the state of a partition for a group, or no row if the group has completed all its messages. The function is
+-- inlined, and uses the clock reading p_now. The column item is 0.
+CREATE OR REPLACE FUNCTION queen._pending_row(p_partition_id uuid, p_group text, p_now timestamptz)
+RETURNS SETOF queen.pending_partition_row
+LANGUAGE sql STABLE AS $$
+    SELECT 0, o.id, o.head_offset, s.leased, s.ready_in_seconds,
+           least(s.ready_in_seconds, CASE WHEN s.leased THEN (
+               SELECT 0.2 FROM queen.log_consumers c
+               WHERE c.partition_id = o.id AND c.consumer_group = p_group
+                 AND NOT queen._end_is_recorded(c.lease_acquired_at, o.locker, p_now)) END),
+           (o.head_offset <= o.committed) IS TRUE
+    FROM (SELECT * FROM queen._partition_states(p_group) x WHERE x.id = p_partition_id OFFSET 0) o
+    CROSS JOIN LATERAL (
+        SELECT greatest(o.blocked_until, CASE WHEN o.head_offset <= o.committed THEN o.next_due
+            WHEN q.window_buffer > 0 OR q.delayed_processing > 0 THEN least(o.next_due, coalesce(
+                queen._due_at(q.window_buffer, q.delayed_processing, o.id, o.log_start, o.committed), p_now)) END) AS until,
+            q.deleted_at
+        FROM queen.queues q WHERE q.id = o.queue_id
+        OFFSET 0
+    ) b
+    CROSS JOIN LATERAL (
+        SELECT (o.leased AND o.blocked_until > p_now) IS TRUE AS leased,
+               date_part('epoch', CASE WHEN b.until > p_now THEN b.until
+                   ELSE least(coalesce(o.claimed_at, o.last_stamp), p_now) END - p_now) AS ready_in_seconds
+    ) s
+    WHERE queen._is_pending(o.id, p_group, o.head_offset, o.committed, o.next_due) AND b.deleted_at IS NULL
+$$;
+
+-- Returns _pending_row for the partitions that a new round of _search visits. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._pending_rows(
+    p_queue_id uuid,
+    p_group text,
+    r_round queen._round,
+    p_now timestamptz
+) RETURNS SETOF queen.pending_partition_row
+LANGUAGE sql STABLE AS $$
+    SELECT s.*
+    FROM (
+        SELECT u.id FROM unnest(r_round.still_pending) u (id)
+        UNION ALL
+        (SELECT o.id FROM queen._partition_states(p_group) o
+         WHERE o.queue_id = p_queue_id AND o.last_write_at > r_round.write_at
+           AND (o.head_offset > coalesce(o.committed, -1) OR o.next_due IS NOT NULL)
+           AND (o.id = ANY (r_round.still_pending)) IS NOT TRUE
+         ORDER BY o.last_write_at)
+    ) c
+    CROSS JOIN LATERAL queen._pending_row(c.id, p_group, p_now) s
+$$;
