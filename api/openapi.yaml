@@ -83,7 +83,7 @@ components:
             - string
             - "null"
         leaseId:
-          description: As delivered. Without it the lease is not checked.
+          description: As delivered. Without it the lease is not checked. An unordered queue requires it.
           type:
             - string
             - "null"
@@ -98,7 +98,7 @@ components:
             - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
           type: string
         retryAfterMs:
-          description: "With status failed or retry: milliseconds before the partition is delivered to the group again. Overrides the queue's retryBackoffMs."
+          description: "With status failed or retry: milliseconds before the partition, or in an unordered queue the message, is delivered to the group again. Overrides the queue's retryBackoffMs."
           format: int32
           minimum: 0
           type: integer
@@ -146,7 +146,7 @@ components:
             - string
             - "null"
         leaseId:
-          description: As delivered. Without it the lease is not checked.
+          description: As delivered. Without it the lease is not checked. An unordered queue requires it.
           type:
             - string
             - "null"
@@ -161,7 +161,7 @@ components:
             - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
           type: string
         retryAfterMs:
-          description: "With status failed or retry: milliseconds before the partition is delivered to the group again. Overrides the queue's retryBackoffMs."
+          description: "With status failed or retry: milliseconds before the partition, or in an unordered queue the message, is delivered to the group again. Overrides the queue's retryBackoffMs."
           format: int32
           minimum: 0
           type: integer
@@ -634,6 +634,11 @@ components:
           minimum: 0
           type:
             - integer
+            - "null"
+        ordered:
+          description: "If false, messages are independent jobs: each has its own lease, attempts and back-off, and none waits for another. False excludes numberedPartitions, compaction and stream queries. Default true."
+          type:
+            - boolean
             - "null"
         priority:
           format: int32
@@ -4263,7 +4268,7 @@ components:
         data:
           description: The payload, byte for byte as pushed.
         deliveryAttempt:
-          description: Number of deliveries of the first message of this partition's batch.
+          description: Number of deliveries of the first message of this partition's batch, or in an unordered queue of this message.
           format: int64
           minimum: 1
           type: integer
@@ -4308,6 +4313,9 @@ components:
         transactionId:
           description: Identifies the message in an acknowledgment.
           type: string
+        unordered:
+          description: The queue is unordered, so an acknowledgment needs the leaseId and affects no other message, unless it is completed with an offset.
+          type: boolean
       required:
         - id
         - transactionId
@@ -5174,6 +5182,9 @@ components:
           description: "Number of fixed partitions, among which a key selects as in Kafka's Java client; 0 if the queue has none. Absent: 0."
           format: int32
           type: integer
+        ordered:
+          description: "Whether each partition is delivered in order, to one consumer of a group at a time. Absent: true."
+          type: boolean
         priority:
           description: Stored but not enforced.
           examples:
@@ -5462,6 +5473,9 @@ components:
           description: "Number of fixed partitions, among which a key selects as in Kafka's Java client; 0 if the queue has none. Absent: 0."
           format: int32
           type: integer
+        ordered:
+          description: "Whether each partition is delivered in order, to one consumer of a group at a time. Absent: true."
+          type: boolean
         priority:
           description: Stored but not enforced.
           examples:
@@ -16831,6 +16845,11 @@ paths:
           schema:
             default: false
             type: boolean
+        - description: "With leases, on an unordered queue: a partition may have several of the leases, each with up to this many messages, but no more than batch. Without it, each partition gives one message."
+          in: query
+          name: unorderedBatch
+          schema:
+            type: integer
         - description: Name of the queue.
           in: path
           name: queue
@@ -17030,6 +17049,11 @@ paths:
           schema:
             default: false
             type: boolean
+        - description: "With leases, on an unordered queue: a partition may have several of the leases, each with up to this many messages, but no more than batch. Without it, each partition gives one message."
+          in: query
+          name: unorderedBatch
+          schema:
+            type: integer
         - description: Name of the queue.
           in: path
           name: queue

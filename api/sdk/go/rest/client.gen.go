@@ -742,7 +742,7 @@ type AckItem struct {
 	// Error Reason, kept with a dead letter.
 	Error *string `json:"error,omitempty"`
 
-	// LeaseID As delivered. Without it the lease is not checked.
+	// LeaseID As delivered. Without it the lease is not checked. An unordered queue requires it.
 	LeaseID *string `json:"leaseId,omitempty"`
 
 	// Offset The value from the popped message. Together with leaseId, it identifies the message in place of its id. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
@@ -753,7 +753,7 @@ type AckItem struct {
 	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
 	PartitionID *string `json:"partitionId,omitempty"`
 
-	// RetryAfterMs With status failed or retry: milliseconds before the partition is delivered to the group again. Overrides the queue's retryBackoffMs.
+	// RetryAfterMs With status failed or retry: milliseconds before the partition, or in an unordered queue the message, is delivered to the group again. Overrides the queue's retryBackoffMs.
 	RetryAfterMs *int32 `json:"retryAfterMs,omitempty"`
 
 	// Split With status retry: the batch has failed as a whole. The delivery does not count toward deliveryAttempt, and the messages are delivered again with the handling singly.
@@ -789,7 +789,7 @@ type AckRequest struct {
 	// Error Reason, kept with a dead letter.
 	Error *string `json:"error,omitempty"`
 
-	// LeaseID As delivered. Without it the lease is not checked.
+	// LeaseID As delivered. Without it the lease is not checked. An unordered queue requires it.
 	LeaseID *string `json:"leaseId,omitempty"`
 
 	// Offset The value from the popped message. Together with leaseId, it identifies the message in place of its id. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
@@ -800,7 +800,7 @@ type AckRequest struct {
 	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
 	PartitionID *string `json:"partitionId,omitempty"`
 
-	// RetryAfterMs With status failed or retry: milliseconds before the partition is delivered to the group again. Overrides the queue's retryBackoffMs.
+	// RetryAfterMs With status failed or retry: milliseconds before the partition, or in an unordered queue the message, is delivered to the group again. Overrides the queue's retryBackoffMs.
 	RetryAfterMs *int32 `json:"retryAfterMs,omitempty"`
 
 	// Split With status retry: the batch has failed as a whole. The delivery does not count toward deliveryAttempt, and the messages are delivered again with the handling singly.
@@ -1074,7 +1074,10 @@ type ConfigureOptions struct {
 
 	// NumberedPartitions Number of fixed partitions, Default-0 and up, among which a key selects as in Kafka's Java client. It can only grow, and excludes spreadPartitions. Default 0, off.
 	NumberedPartitions *int32 `json:"numberedPartitions,omitempty"`
-	Priority           *int32 `json:"priority,omitempty"`
+
+	// Ordered If false, messages are independent jobs: each has its own lease, attempts and back-off, and none waits for another. False excludes numberedPartitions, compaction and stream queries. Default true.
+	Ordered  *bool  `json:"ordered,omitempty"`
+	Priority *int32 `json:"priority,omitempty"`
 
 	// RetentionBytes Bytes a partition may keep; default 0: no limit.
 	//
@@ -3267,7 +3270,7 @@ type PoppedMessage struct {
 	// Data The payload, byte for byte as pushed.
 	Data json.RawMessage `json:"data"`
 
-	// DeliveryAttempt Number of deliveries of the first message of this partition's batch.
+	// DeliveryAttempt Number of deliveries of the first message of this partition's batch, or in an unordered queue of this message.
 	DeliveryAttempt int64 `json:"deliveryAttempt"`
 
 	// Handling With separateLeases, on the first message of a lease. singly: the batch has failed as a whole, so handle its messages one at a time. alone: the message may have crashed a consumer; see isolateCrashes.
@@ -3295,6 +3298,9 @@ type PoppedMessage struct {
 
 	// TransactionID Identifies the message in an acknowledgment.
 	TransactionID string `json:"transactionId"`
+
+	// Unordered The queue is unordered, so an acknowledgment needs the leaseId and affects no other message, unless it is completed with an offset.
+	Unordered *bool `json:"unordered,omitempty"`
 }
 
 // PostgresStats defines model for PostgresStats.
@@ -3783,6 +3789,9 @@ type QueueOptions struct {
 	// NumberedPartitions Number of fixed partitions, among which a key selects as in Kafka's Java client; 0 if the queue has none. Absent: 0.
 	NumberedPartitions *int32 `json:"numberedPartitions,omitempty"`
 
+	// Ordered Whether each partition is delivered in order, to one consumer of a group at a time. Absent: true.
+	Ordered *bool `json:"ordered,omitempty"`
+
 	// Priority Stored but not enforced.
 	//
 	// Example: 0
@@ -3986,6 +3995,9 @@ type QueueSettings struct {
 
 	// NumberedPartitions Number of fixed partitions, among which a key selects as in Kafka's Java client; 0 if the queue has none. Absent: 0.
 	NumberedPartitions *int32 `json:"numberedPartitions,omitempty"`
+
+	// Ordered Whether each partition is delivered in order, to one consumer of a group at a time. Absent: true.
+	Ordered *bool `json:"ordered,omitempty"`
 
 	// Priority Stored but not enforced.
 	//
@@ -6990,6 +7002,9 @@ type PopQueueParams struct {
 
 	// IsolateCrashes With leases: the process runs several handlers, so an expired lease dead-letters nothing by itself. Run a message whose handling is alone while no other handler runs, after extending its lease with alone. Overrides leaseAhead.
 	IsolateCrashes *bool `form:"isolateCrashes,omitempty" json:"isolateCrashes,omitempty"`
+
+	// UnorderedBatch With leases, on an unordered queue: a partition may have several of the leases, each with up to this many messages, but no more than batch. Without it, each partition gives one message.
+	UnorderedBatch *int `form:"unorderedBatch,omitempty" json:"unorderedBatch,omitempty"`
 }
 
 // PopPartitionParams defines parameters for PopPartition.
@@ -7038,6 +7053,9 @@ type PopPartitionParams struct {
 
 	// IsolateCrashes With leases: the process runs several handlers, so an expired lease dead-letters nothing by itself. Run a message whose handling is alone while no other handler runs, after extending its lease with alone. Overrides leaseAhead.
 	IsolateCrashes *bool `form:"isolateCrashes,omitempty" json:"isolateCrashes,omitempty"`
+
+	// UnorderedBatch With leases, on an unordered queue: a partition may have several of the leases, each with up to this many messages, but no more than batch. Without it, each partition gives one message.
+	UnorderedBatch *int `form:"unorderedBatch,omitempty" json:"unorderedBatch,omitempty"`
 }
 
 // Push503JSONResponseBody1 defines parameters for Push.
@@ -15321,6 +15339,18 @@ func NewPopQueueRequest(server string, queue string, params *PopQueueParams) (*h
 
 		}
 
+		if params.UnorderedBatch != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "unorderedBatch", *params.UnorderedBatch, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
 		if encoded := queryValues.Encode(); encoded != "" {
 			rawQueryFragments = append(rawQueryFragments, encoded)
 		}
@@ -15548,6 +15578,18 @@ func NewPopPartitionRequest(server string, queue string, partition string, param
 		if params.IsolateCrashes != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "isolateCrashes", *params.IsolateCrashes, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.UnorderedBatch != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "unorderedBatch", *params.UnorderedBatch, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: ""}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {

@@ -25,7 +25,7 @@ export type AckItem = {
      */
     error?: string | null;
     /**
-     * As delivered. Without it the lease is not checked.
+     * As delivered. Without it the lease is not checked. An unordered queue requires it.
      */
     leaseId?: string | null;
     /**
@@ -37,7 +37,7 @@ export type AckItem = {
      */
     partitionId?: string;
     /**
-     * With status failed or retry: milliseconds before the partition is delivered to the group again. Overrides the queue's retryBackoffMs.
+     * With status failed or retry: milliseconds before the partition, or in an unordered queue the message, is delivered to the group again. Overrides the queue's retryBackoffMs.
      */
     retryAfterMs?: number;
     /**
@@ -76,7 +76,7 @@ export type AckRequest = {
      */
     error?: string | null;
     /**
-     * As delivered. Without it the lease is not checked.
+     * As delivered. Without it the lease is not checked. An unordered queue requires it.
      */
     leaseId?: string | null;
     /**
@@ -88,7 +88,7 @@ export type AckRequest = {
      */
     partitionId?: string;
     /**
-     * With status failed or retry: milliseconds before the partition is delivered to the group again. Overrides the queue's retryBackoffMs.
+     * With status failed or retry: milliseconds before the partition, or in an unordered queue the message, is delivered to the group again. Overrides the queue's retryBackoffMs.
      */
     retryAfterMs?: number;
     /**
@@ -380,6 +380,10 @@ export type ConfigureOptions = {
      * Number of fixed partitions, Default-0 and up, among which a key selects as in Kafka's Java client. It can only grow, and excludes spreadPartitions. Default 0, off.
      */
     numberedPartitions?: number | null;
+    /**
+     * If false, messages are independent jobs: each has its own lease, attempts and back-off, and none waits for another. False excludes numberedPartitions, compaction and stream queries. Default true.
+     */
+    ordered?: boolean | null;
     priority?: number | null;
     /**
      * Bytes a partition may keep; default 0: no limit.
@@ -2415,7 +2419,7 @@ export type PoppedMessage = {
      */
     data: unknown;
     /**
-     * Number of deliveries of the first message of this partition's batch.
+     * Number of deliveries of the first message of this partition's batch, or in an unordered queue of this message.
      */
     deliveryAttempt: number;
     /**
@@ -2453,6 +2457,10 @@ export type PoppedMessage = {
      * Identifies the message in an acknowledgment.
      */
     transactionId: string;
+    /**
+     * The queue is unordered, so an acknowledgment needs the leaseId and affects no other message, unless it is completed with an offset.
+     */
+    unordered?: boolean;
 };
 
 export type PostgresStats = {
@@ -2926,6 +2934,10 @@ export type QueueOptions = {
      */
     numberedPartitions?: number;
     /**
+     * Whether each partition is delivered in order, to one consumer of a group at a time. Absent: true.
+     */
+    ordered?: boolean;
+    /**
      * Stored but not enforced.
      */
     priority: number;
@@ -3096,6 +3108,10 @@ export type QueueSettings = {
      * Number of fixed partitions, among which a key selects as in Kafka's Java client; 0 if the queue has none. Absent: 0.
      */
     numberedPartitions?: number;
+    /**
+     * Whether each partition is delivered in order, to one consumer of a group at a time. Absent: true.
+     */
+    ordered?: boolean;
     /**
      * Stored but not enforced.
      */
@@ -8681,6 +8697,10 @@ export type PopQueueData = {
          * With leases: the process runs several handlers, so an expired lease dead-letters nothing by itself. Run a message whose handling is alone while no other handler runs, after extending its lease with alone. Overrides leaseAhead.
          */
         isolateCrashes?: boolean;
+        /**
+         * With leases, on an unordered queue: a partition may have several of the leases, each with up to this many messages, but no more than batch. Without it, each partition gives one message.
+         */
+        unorderedBatch?: number;
     };
     url: '/api/v1/pop/queue/{queue}';
 };
@@ -8800,6 +8820,10 @@ export type PopPartitionData = {
          * With leases: the process runs several handlers, so an expired lease dead-letters nothing by itself. Run a message whose handling is alone while no other handler runs, after extending its lease with alone. Overrides leaseAhead.
          */
         isolateCrashes?: boolean;
+        /**
+         * With leases, on an unordered queue: a partition may have several of the leases, each with up to this many messages, but no more than batch. Without it, each partition gives one message.
+         */
+        unorderedBatch?: number;
     };
     url: '/api/v1/pop/queue/{queue}/partition/{partition}';
 };

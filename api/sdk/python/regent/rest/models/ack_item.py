@@ -16,15 +16,16 @@ class AckItem:
     """
     Attributes:
         error (None | str | Unset): Reason, kept with a dead letter.
-        lease_id (None | str | Unset): As delivered. Without it the lease is not checked.
+        lease_id (None | str | Unset): As delivered. Without it the lease is not checked. An unordered queue requires
+            it.
         partition_id (str | Unset): The value from the popped message.
         status (None | str | Unset): completed (also success, acked, ok, or none), retry, unstarted, dlq; anything else
             is failed.
         transaction_id (str | Unset): The value from the popped message.
         default_retry_after_ms (int | Unset): The delay to use if neither retryAfterMs nor the queue's retryBackoffMs
             gives one.
-        retry_after_ms (int | Unset): With status failed or retry: milliseconds before the partition is delivered to the
-            group again. Overrides the queue's retryBackoffMs.
+        retry_after_ms (int | Unset): With status failed or retry: milliseconds before the partition, or in an unordered
+            queue the message, is delivered to the group again. Overrides the queue's retryBackoffMs.
         offset (int | Unset): The value from the popped message. Together with leaseId, it identifies the message in
             place of its id. If all acknowledgments of a lease are completed and have an offset, the lease is completed up
             to the highest, so it is enough to send that one.

@@ -56,6 +56,9 @@ class ConfigureOptions:
             selects as in Kafka's Java client. It can only grow, and excludes spreadPartitions. Default 0, off.
         feed_queue (None | str | Unset): Queue with numberedPartitions that receives a copy of every message, with the
             name of its partition as the key. Default empty, off.
+        ordered (bool | None | Unset): If false, messages are independent jobs: each has its own lease, attempts and
+            back-off, and none waits for another. False excludes numberedPartitions, compaction and stream queries. Default
+            true.
     """
 
     cleanup_policy: None | str | Unset = UNSET
@@ -92,6 +95,7 @@ class ConfigureOptions:
     spread_partitions: int | None | Unset = UNSET
     numbered_partitions: int | None | Unset = UNSET
     feed_queue: None | str | Unset = UNSET
+    ordered: bool | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -299,6 +303,12 @@ class ConfigureOptions:
         else:
             feed_queue = self.feed_queue
 
+        ordered: bool | None | Unset
+        if isinstance(self.ordered, Unset):
+            ordered = UNSET
+        else:
+            ordered = self.ordered
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
@@ -370,6 +380,8 @@ class ConfigureOptions:
             field_dict["numberedPartitions"] = numbered_partitions
         if feed_queue is not UNSET:
             field_dict["feedQueue"] = feed_queue
+        if ordered is not UNSET:
+            field_dict["ordered"] = ordered
 
         return field_dict
 
@@ -711,6 +723,15 @@ class ConfigureOptions:
 
         feed_queue = _parse_feed_queue(d.pop("feedQueue", UNSET))
 
+        def _parse_ordered(data: object) -> bool | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(bool | None | Unset, data)
+
+        ordered = _parse_ordered(d.pop("ordered", UNSET))
+
         configure_options = cls(
             cleanup_policy=cleanup_policy,
             completed_retention_seconds=completed_retention_seconds,
@@ -746,6 +767,7 @@ class ConfigureOptions:
             spread_partitions=spread_partitions,
             numbered_partitions=numbered_partitions,
             feed_queue=feed_queue,
+            ordered=ordered,
         )
 
         configure_options.additional_properties = d

@@ -20,7 +20,8 @@ class PoppedMessage:
         consumer_group (str):
         created_at (datetime.datetime): Microseconds, UTC. Messages stored together share it.
         data (Any): The payload, byte for byte as pushed.
-        delivery_attempt (int): Number of deliveries of the first message of this partition's batch.
+        delivery_attempt (int): Number of deliveries of the first message of this partition's batch, or in an unordered
+            queue of this message.
         id (UUID): Ids rise with the order inside a partition.
         lease_id (str):
         partition (str):
@@ -34,6 +35,8 @@ class PoppedMessage:
         headers (Any | Unset): Absent if the message has none. Names that start with regent- are added by Regent.
         handling (str | Unset): With separateLeases, on the first message of a lease. singly: the batch has failed as a
             whole, so handle its messages one at a time. alone: the message may have crashed a consumer; see isolateCrashes.
+        unordered (bool | Unset): The queue is unordered, so an acknowledgment needs the leaseId and affects no other
+            message, unless it is completed with an offset.
     """
 
     consumer_group: str
@@ -52,6 +55,7 @@ class PoppedMessage:
     skipped: int | Unset = UNSET
     headers: Any | Unset = UNSET
     handling: str | Unset = UNSET
+    unordered: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -89,6 +93,8 @@ class PoppedMessage:
 
         handling = self.handling
 
+        unordered = self.unordered
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -116,6 +122,8 @@ class PoppedMessage:
             field_dict["headers"] = headers
         if handling is not UNSET:
             field_dict["handling"] = handling
+        if unordered is not UNSET:
+            field_dict["unordered"] = unordered
 
         return field_dict
 
@@ -164,6 +172,8 @@ class PoppedMessage:
 
         handling = d.pop("handling", UNSET)
 
+        unordered = d.pop("unordered", UNSET)
+
         popped_message = cls(
             consumer_group=consumer_group,
             created_at=created_at,
@@ -181,6 +191,7 @@ class PoppedMessage:
             skipped=skipped,
             headers=headers,
             handling=handling,
+            unordered=unordered,
         )
 
         popped_message.additional_properties = d

@@ -69,6 +69,8 @@ class QueueOptions:
         numbered_partitions (int | Unset): Number of fixed partitions, among which a key selects as in Kafka's Java
             client; 0 if the queue has none. Absent: 0.
         feed_queue (str | Unset): Queue with numberedPartitions that receives a copy of every message. Absent: none.
+        ordered (bool | Unset): Whether each partition is delivered in order, to one consumer of a group at a time.
+            Absent: true.
     """
 
     completed_retention_seconds: int
@@ -105,6 +107,7 @@ class QueueOptions:
     spread_partitions: int | Unset = UNSET
     numbered_partitions: int | Unset = UNSET
     feed_queue: str | Unset = UNSET
+    ordered: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -176,6 +179,8 @@ class QueueOptions:
 
         feed_queue = self.feed_queue
 
+        ordered = self.ordered
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -229,6 +234,8 @@ class QueueOptions:
             field_dict["numberedPartitions"] = numbered_partitions
         if feed_queue is not UNSET:
             field_dict["feedQueue"] = feed_queue
+        if ordered is not UNSET:
+            field_dict["ordered"] = ordered
 
         return field_dict
 
@@ -303,6 +310,8 @@ class QueueOptions:
 
         feed_queue = d.pop("feedQueue", UNSET)
 
+        ordered = d.pop("ordered", UNSET)
+
         queue_options = cls(
             completed_retention_seconds=completed_retention_seconds,
             dead_letter_queue=dead_letter_queue,
@@ -338,6 +347,7 @@ class QueueOptions:
             spread_partitions=spread_partitions,
             numbered_partitions=numbered_partitions,
             feed_queue=feed_queue,
+            ordered=ordered,
         )
 
         queue_options.additional_properties = d

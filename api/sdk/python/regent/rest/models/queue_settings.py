@@ -67,6 +67,8 @@ class QueueSettings:
         numbered_partitions (int | Unset): Number of fixed partitions, among which a key selects as in Kafka's Java
             client; 0 if the queue has none. Absent: 0.
         feed_queue (str | Unset): Queue with numberedPartitions that receives a copy of every message. Absent: none.
+        ordered (bool | Unset): Whether each partition is delivered in order, to one consumer of a group at a time.
+            Absent: true.
     """
 
     completed_retention_seconds: int
@@ -101,6 +103,7 @@ class QueueSettings:
     spread_partitions: int | Unset = UNSET
     numbered_partitions: int | Unset = UNSET
     feed_queue: str | Unset = UNSET
+    ordered: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -168,6 +171,8 @@ class QueueSettings:
 
         feed_queue = self.feed_queue
 
+        ordered = self.ordered
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -219,6 +224,8 @@ class QueueSettings:
             field_dict["numberedPartitions"] = numbered_partitions
         if feed_queue is not UNSET:
             field_dict["feedQueue"] = feed_queue
+        if ordered is not UNSET:
+            field_dict["ordered"] = ordered
 
         return field_dict
 
@@ -289,6 +296,8 @@ class QueueSettings:
 
         feed_queue = d.pop("feedQueue", UNSET)
 
+        ordered = d.pop("ordered", UNSET)
+
         queue_settings = cls(
             completed_retention_seconds=completed_retention_seconds,
             dead_letter_queue=dead_letter_queue,
@@ -322,6 +331,7 @@ class QueueSettings:
             spread_partitions=spread_partitions,
             numbered_partitions=numbered_partitions,
             feed_queue=feed_queue,
+            ordered=ordered,
         )
 
         queue_settings.additional_properties = d

@@ -30,6 +30,7 @@ def _get_kwargs(
     lease_ahead: bool | Unset = False,
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
+    unordered_batch: int | Unset = UNSET,
 ) -> dict[str, Any]:
     params: dict[str, Any] = {}
 
@@ -62,6 +63,8 @@ def _get_kwargs(
     params["worker"] = worker
 
     params["isolateCrashes"] = isolate_crashes
+
+    params["unorderedBatch"] = unordered_batch
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -156,6 +159,7 @@ def sync_detailed(
     lease_ahead: bool | Unset = False,
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
+    unordered_batch: int | Unset = UNSET,
 ) -> Response[Any | Error | PopResponse]:
     """Pop messages from one partition
 
@@ -180,6 +184,7 @@ def sync_detailed(
         lease_ahead (bool | Unset):  Default: False.
         worker (str | Unset):
         isolate_crashes (bool | Unset):  Default: False.
+        unordered_batch (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -207,6 +212,7 @@ def sync_detailed(
         lease_ahead=lease_ahead,
         worker=worker,
         isolate_crashes=isolate_crashes,
+        unordered_batch=unordered_batch,
     )
 
     response = client.get_httpx_client().request(
@@ -236,6 +242,7 @@ def sync(
     lease_ahead: bool | Unset = False,
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
+    unordered_batch: int | Unset = UNSET,
 ) -> Any | Error | PopResponse | None:
     """Pop messages from one partition
 
@@ -260,6 +267,7 @@ def sync(
         lease_ahead (bool | Unset):  Default: False.
         worker (str | Unset):
         isolate_crashes (bool | Unset):  Default: False.
+        unordered_batch (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -288,6 +296,7 @@ def sync(
         lease_ahead=lease_ahead,
         worker=worker,
         isolate_crashes=isolate_crashes,
+        unordered_batch=unordered_batch,
     ).parsed
 
 
@@ -311,6 +320,7 @@ async def asyncio_detailed(
     lease_ahead: bool | Unset = False,
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
+    unordered_batch: int | Unset = UNSET,
 ) -> Response[Any | Error | PopResponse]:
     """Pop messages from one partition
 
@@ -335,6 +345,7 @@ async def asyncio_detailed(
         lease_ahead (bool | Unset):  Default: False.
         worker (str | Unset):
         isolate_crashes (bool | Unset):  Default: False.
+        unordered_batch (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -362,6 +373,7 @@ async def asyncio_detailed(
         lease_ahead=lease_ahead,
         worker=worker,
         isolate_crashes=isolate_crashes,
+        unordered_batch=unordered_batch,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -389,6 +401,7 @@ async def asyncio(
     lease_ahead: bool | Unset = False,
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
+    unordered_batch: int | Unset = UNSET,
 ) -> Any | Error | PopResponse | None:
     """Pop messages from one partition
 
@@ -413,6 +426,7 @@ async def asyncio(
         lease_ahead (bool | Unset):  Default: False.
         worker (str | Unset):
         isolate_crashes (bool | Unset):  Default: False.
+        unordered_batch (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -442,5 +456,6 @@ async def asyncio(
             lease_ahead=lease_ahead,
             worker=worker,
             isolate_crashes=isolate_crashes,
+            unordered_batch=unordered_batch,
         )
     ).parsed

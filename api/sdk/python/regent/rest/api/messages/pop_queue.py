@@ -29,6 +29,7 @@ def _get_kwargs(
     lease_ahead: bool | Unset = False,
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
+    unordered_batch: int | Unset = UNSET,
 ) -> dict[str, Any]:
     params: dict[str, Any] = {}
 
@@ -61,6 +62,8 @@ def _get_kwargs(
     params["worker"] = worker
 
     params["isolateCrashes"] = isolate_crashes
+
+    params["unorderedBatch"] = unordered_batch
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -153,6 +156,7 @@ def sync_detailed(
     lease_ahead: bool | Unset = False,
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
+    unordered_batch: int | Unset = UNSET,
 ) -> Response[Any | Error | PopResponse]:
     """Pop messages from a queue
 
@@ -176,6 +180,7 @@ def sync_detailed(
         lease_ahead (bool | Unset):  Default: False.
         worker (str | Unset):
         isolate_crashes (bool | Unset):  Default: False.
+        unordered_batch (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -202,6 +207,7 @@ def sync_detailed(
         lease_ahead=lease_ahead,
         worker=worker,
         isolate_crashes=isolate_crashes,
+        unordered_batch=unordered_batch,
     )
 
     response = client.get_httpx_client().request(
@@ -230,6 +236,7 @@ def sync(
     lease_ahead: bool | Unset = False,
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
+    unordered_batch: int | Unset = UNSET,
 ) -> Any | Error | PopResponse | None:
     """Pop messages from a queue
 
@@ -253,6 +260,7 @@ def sync(
         lease_ahead (bool | Unset):  Default: False.
         worker (str | Unset):
         isolate_crashes (bool | Unset):  Default: False.
+        unordered_batch (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -280,6 +288,7 @@ def sync(
         lease_ahead=lease_ahead,
         worker=worker,
         isolate_crashes=isolate_crashes,
+        unordered_batch=unordered_batch,
     ).parsed
 
 
@@ -302,6 +311,7 @@ async def asyncio_detailed(
     lease_ahead: bool | Unset = False,
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
+    unordered_batch: int | Unset = UNSET,
 ) -> Response[Any | Error | PopResponse]:
     """Pop messages from a queue
 
@@ -325,6 +335,7 @@ async def asyncio_detailed(
         lease_ahead (bool | Unset):  Default: False.
         worker (str | Unset):
         isolate_crashes (bool | Unset):  Default: False.
+        unordered_batch (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -351,6 +362,7 @@ async def asyncio_detailed(
         lease_ahead=lease_ahead,
         worker=worker,
         isolate_crashes=isolate_crashes,
+        unordered_batch=unordered_batch,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -377,6 +389,7 @@ async def asyncio(
     lease_ahead: bool | Unset = False,
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
+    unordered_batch: int | Unset = UNSET,
 ) -> Any | Error | PopResponse | None:
     """Pop messages from a queue
 
@@ -400,6 +413,7 @@ async def asyncio(
         lease_ahead (bool | Unset):  Default: False.
         worker (str | Unset):
         isolate_crashes (bool | Unset):  Default: False.
+        unordered_batch (int | Unset):
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -428,5 +442,6 @@ async def asyncio(
             lease_ahead=lease_ahead,
             worker=worker,
             isolate_crashes=isolate_crashes,
+            unordered_batch=unordered_batch,
         )
     ).parsed
