@@ -193,14 +193,16 @@ func (f *fixture) awaitLeases(n int) {
 }
 
 func (f *fixture) leases() int {
-	return len(f.query(`SELECT worker_id FROM queen.log_consumers WHERE worker_id IS NOT NULL`))
+	return len(f.query(`SELECT worker_id FROM queen.log_consumers WHERE worker_id IS NOT NULL
+		UNION SELECT lease_id FROM queen.log_open_messages WHERE lease_id IS NOT NULL`))
 }
 
-// awaitDone waits until the group's cursors have passed n messages.
+// awaitDone waits until the group has finished n messages.
 func (f *fixture) awaitDone(n int) {
 	f.Helper()
 	require.Eventually(f, func() bool {
-		return f.query(`SELECT coalesce(sum(committed + 1), 0)::text FROM queen.log_consumers`)[0] == fmt.Sprint(n)
+		return f.query(`SELECT (coalesce(sum(committed + 1), 0) - (SELECT count(*) FROM queen.log_open_messages))::text
+			FROM queen.log_consumers`)[0] == fmt.Sprint(n)
 	}, waitLimit, 20*time.Millisecond, "%d messages done", n)
 }
 
@@ -222,6 +224,8 @@ func (f *fixture) deadLetters() []string {
 
 func (f *fixture) expireLeases() {
 	f.query(`UPDATE queen.log_consumers SET lease_expires_at = now() - interval '1 second' WHERE worker_id IS NOT NULL`)
+	f.query(`UPDATE queen.log_open_messages SET due_at = now() - interval '1 second' WHERE lease_id IS NOT NULL`)
+	f.query(`UPDATE queen.log_consumers SET next_due = '2000-01-01' WHERE next_due IS NOT NULL`)
 }
 
 // databaseURL returns the DSN as a URL, the only form that all drivers accept.

@@ -241,9 +241,33 @@ func (l *lease) newAck(i int, status string) *rest.AckItem {
 	return ack
 }
 
-// release returns the ack that releases the messages from i on, without counting a delivery attempt.
-func (l *lease) release(i int) []rest.AckItem {
-	ack := l.newAck(i, "retry")
-	ack.Unstarted = new(true)
-	return []rest.AckItem{*ack}
+// release returns the acks that release the messages from i on, without counting a delivery attempt. In an ordered
+// lease, the first implies the others.
+func (l *lease) release(i int) (acks []rest.AckItem) {
+	for ; i < len(l.messages) && (acks == nil || l.unordered); i++ {
+		ack := l.newAck(i, "retry")
+		ack.Unstarted = new(true)
+		acks = append(acks, *ack)
+	}
+	return acks
+}
+
+// endAt returns the acks that end the lease with a call from message i to before end. first is the ack for message i.
+// The mutex must be held.
+func (l *lease) endAt(first *rest.AckItem, i, end int) []rest.AckItem {
+	acks := []rest.AckItem{*first}
+	if l.unordered {
+		// The call's other messages return after the same delay. A split counts no attempt, but unlike a release it keeps
+		// the token of a message whose handler has run.
+		for i++; i < end; i++ {
+			ack := l.newAck(i, "retry")
+			ack.Split, ack.RetryAfterMs = new(true), first.RetryAfterMs
+			acks = append(acks, *ack)
+		}
+	} else if i < l.ownAcks && l.ownAcks < end {
+		// If the handler has committed its own ack, the server rejects the first, and this one releases the rest.
+		// Otherwise the first decides, because it is for an earlier message.
+		acks = append(acks, *l.newAck(l.ownAcks, "retry"))
+	}
+	return append(acks, l.release(max(end, l.ownAcks))...)
 }

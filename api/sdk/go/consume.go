@@ -38,7 +38,8 @@ type Consumer struct {
 	Lease time.Duration
 	// From is where a new group starts: "all" (the default) or "earliest", or else "new" or "latest".
 	From string
-	// Concurrency is the number of partitions processed at the same time. The default is 1.
+	// Concurrency is the number of handlers that run at the same time, in an ordered queue each for another partition.
+	// The default is 1.
 	Concurrency int
 	// Backoff is the delay after a message's first failure. Each further delay is four times as
 	// long, up to 64 times Backoff. The queue's retryBackoffMs, if set, takes precedence. The
@@ -84,8 +85,8 @@ var ErrDead = errors.New("dead letter")
 // redelivers them.
 var ErrLeaseLost = errors.New("lease lost")
 
-// Consume calls handle for each message of a queue, in order within each partition, until ctx is
-// done. Delivery is at least once.
+// Consume calls handle for each message of a queue, until ctx is done. Each partition is handled in order,
+// unless the queue is unordered. Delivery is at least once.
 //
 // Returning nil acknowledges the message. An error or a panic is a failed attempt: the message is
 // redelivered after a back-off, until the queue's retryLimit is reached. A payload that cannot be

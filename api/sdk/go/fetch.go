@@ -76,7 +76,7 @@ func (f *fetcher) plan() popSize {
 		return popSize{leases: 1}
 	case f.onePerPop || f.inFlight > 0:
 		return popSize{}
-	case free > 0: // any waiting lease waits for its partition, not for a slot
+	case free > 0: // any waiting lease waits for its lane, not for a slot
 		leases := min(free+ahead, maxLeasesPerPop)
 		return popSize{leases: leases, ahead: leases > free}
 	case len(s.waiting) <= ahead/2: // refilling any earlier would make many small pops
@@ -135,6 +135,10 @@ func (f *fetcher) fetch(ctx context.Context, size popSize) {
 func (f *fetcher) pop(ctx context.Context, size popSize) (popped rest.PopResponse, granted time.Time, err error) {
 	params := f.popParams()
 	params.Leases, params.Batch, params.IsolateCrashes = &size.leases, &size.batch, new(true)
+	params.UnorderedBatch = new(1) // a job must not wait for another one in its lease
+	if f.batches {
+		params.UnorderedBatch = &size.batch
+	}
 	if size.ahead {
 		params.LeaseAhead = &size.ahead
 	}
@@ -158,7 +162,7 @@ func (f *fetcher) pop(ctx context.Context, size popSize) (popped rest.PopRespons
 func (f *fetcher) split(popped *rest.PopResponse, size popSize, granted time.Time) (leases []*lease) {
 	for messages := popped.Messages; len(messages) > 0; {
 		n := 1
-		for n < len(messages) && messages[n].PartitionID == messages[0].PartitionID {
+		for n < len(messages) && messages[n].LeaseID == messages[0].LeaseID && messages[n].PartitionID == messages[0].PartitionID {
 			n++
 		}
 		skipped := messages[0].Skipped

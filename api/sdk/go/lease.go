@@ -9,11 +9,11 @@ import (
 	"regent.local/regent/api/sdk/go/rest"
 )
 
-// lease is one popped batch, which belongs to a single partition.
+// lease is one popped batch, which belongs to a single partition. An unordered lease has the messages of one call.
 type lease struct {
-	id        string
-	partition uuid.UUID
-	messages  []rest.PoppedMessage
+	id       string
+	lane     lane
+	messages []rest.PoppedMessage
 	// granted is the earliest time at which the server can have sent the lease.
 	granted time.Time
 	// governed means that the server returns tokens and isolates crashes. With an older one, a lease that has started
@@ -27,6 +27,8 @@ type lease struct {
 	// distinct is false if a transaction id occurs twice. The batch cannot then be acknowledged in
 	// parts, because a retried ack of the first occurrence would complete the second.
 	distinct bool
+	// unordered means that an ack affects only its own message, except for a completion by offset.
+	unordered bool
 
 	// Only the lease's runner uses these fields.
 	latest delivery
@@ -60,14 +62,26 @@ type lease struct {
 	watch    watch
 }
 
+// lane identifies the leases that must not run at the same time: those of an ordered partition, or those that begin with
+// the same unordered message.
+type lane struct {
+	partition uuid.UUID
+	offset    int64 // -1 for an ordered partition
+}
+
 // newLease returns the lease of some messages of a response. ahead means that the pop had leaseAhead.
 func newLease(messages []rest.PoppedMessage, popped *rest.PopResponse, ahead bool, granted time.Time) *lease {
 	separate, governed := orZero(popped.SeparateLeases), popped.WaitedMs != nil
 	ahead = ahead && separate
-	return &lease{
-		id: messages[0].LeaseID, partition: messages[0].PartitionID, messages: messages, granted: granted, renewed: granted,
+	l := &lease{
+		id: messages[0].LeaseID, lane: lane{messages[0].PartitionID, -1}, messages: messages, granted: granted, renewed: granted,
 		governed: governed, separate: separate, ahead: ahead, counts: !governed && !ahead, distinct: distinctIDs(messages),
+		unordered: orZero(messages[0].Unordered),
 	}
+	if l.unordered {
+		l.lane.offset = orZero(messages[0].Offset)
+	}
+	return l
 }
 
 func distinctIDs(messages []rest.PoppedMessage) bool {
@@ -99,7 +113,7 @@ func (w *worker) callSize(l *lease) int {
 	return 1
 }
 
-// follows reports whether l begins after message i of an earlier lease of its partition.
+// follows reports whether l begins after message i of an earlier lease of its lane.
 func (l *lease) follows(earlier *lease, i int) bool {
 	first, last := l.messages[0].Offset, earlier.messages[i].Offset
 	return first != nil && last != nil && *first > *last

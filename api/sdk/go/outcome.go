@@ -41,7 +41,7 @@ func RetryAfter(delay time.Duration, err error) error {
 }
 
 // Postpone returns an error for a handler to return. The message is redelivered after delay with the same Attempt, and
-// no failure is counted. The rest of its partition waits too.
+// no failure is counted. In an ordered queue, the rest of its partition waits too.
 func Postpone(delay time.Duration) error { return &delayError{delay: delay} }
 
 // IsPostponed reports whether err comes from Postpone, and so is not a failure.

@@ -21,9 +21,11 @@ func noteOwnAck(ctx context.Context, m *rest.PoppedMessage) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if l := w.scheduler.running[m.PartitionID]; l != nil && l.id == m.LeaseID {
-		i := slices.IndexFunc(l.messages, func(leased rest.PoppedMessage) bool { return leased.ID == m.ID })
-		l.ownAcks = max(l.ownAcks, i+1)
+	for _, l := range w.scheduler.running {
+		if l.id == m.LeaseID {
+			i := slices.IndexFunc(l.messages, func(leased rest.PoppedMessage) bool { return leased.ID == m.ID })
+			l.ownAcks = max(l.ownAcks, i+1)
+		}
 	}
 }
 

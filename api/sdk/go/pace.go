@@ -30,5 +30,8 @@ func (p *pace) observe(elapsed time.Duration) {
 	p.ahead = int(min(time.Duration(p.slots)*aheadTime/p.mean, time.Duration(p.ahead+1), maxAhead))
 }
 
+// measured reports whether a lease has run since the latest reset.
+func (p *pace) measured() bool { return p.mean > 0 }
+
 // reset stops leasing ahead until further leases have been measured.
 func (p *pace) reset() { p.mean, p.ahead = 0, 0 }

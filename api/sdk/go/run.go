@@ -127,9 +127,6 @@ func (w *worker) setCall(l *lease, to callState) {
 }
 
 // failureAcks returns the acks that end a lease after a call has failed.
-//
-// If the handler has committed its own ack, the server rejects the first, and a later one releases the rest. Otherwise
-// the first decides, because it is for an earlier message.
 func (w *worker) failureAcks(err error, d delivery) []rest.AckItem {
 	l, ack := d.lease, w.failureAck(err, d)
 	w.mu.Lock()
@@ -137,14 +134,7 @@ func (w *worker) failureAcks(err error, d delivery) []rest.AckItem {
 	if l.call == callOutlived {
 		ack.RetryAfterMs = new(int32(min(w.Lease.Milliseconds(), math.MaxInt32))) // the time to end the process
 	}
-	acks := []rest.AckItem{*ack}
-	if d.from < l.ownAcks && l.ownAcks < d.to {
-		acks = append(acks, *l.newAck(l.ownAcks, "retry"))
-	}
-	if next := max(d.to, l.ownAcks); next < len(l.messages) {
-		acks = append(acks, l.release(next)...)
-	}
-	return acks
+	return l.endAt(ack, d.from, d.to)
 }
 
 // failureAck reports the error of a call, and returns the ack for its first message.

@@ -4,21 +4,19 @@ import (
 	"fmt"
 	"sync"
 	"time"
-
-	"github.com/google/uuid"
 )
 
 // scheduler starts leases in the order of their arrival. There is a slot for each unit of
-// concurrency, and a partition never runs in two slots. A lease that finds no slot within holdTime is released for
+// concurrency, and a lane never runs in two slots. A lease that finds no slot within holdTime is released for
 // other workers, so it needs no renewal. All methods but close, expire and setAside need the mutex held.
 type scheduler struct {
 	*worker
 	pace    pace
 	count   [leaseEnded + 1]int // of the leases in each state
 	waiting []*lease
-	// running has the leases that are running or aside, and latest each partition's newest lease
+	// running has the leases that are running or aside, and latest each lane's newest lease
 	// that has not ended.
-	running, latest map[uuid.UUID]*lease
+	running, latest map[lane]*lease
 
 	starts chan *lease    // to the runners; it has room for every slot
 	held   sync.WaitGroup // leases that have not ended
@@ -28,7 +26,7 @@ type scheduler struct {
 func newScheduler(w *worker) *scheduler {
 	return &scheduler{
 		worker: w, pace: pace{slots: w.Concurrency}, starts: make(chan *lease, w.Concurrency),
-		running: map[uuid.UUID]*lease{}, latest: map[uuid.UUID]*lease{},
+		running: map[lane]*lease{}, latest: map[lane]*lease{},
 	}
 }
 
@@ -55,11 +53,11 @@ func (s *scheduler) add(leases []*lease) {
 	s.held.Add(len(leases))
 	s.count[leaseWaiting] += len(leases)
 	for _, l := range leases {
-		if earlier := s.latest[l.partition]; earlier != nil && l.follows(earlier, len(earlier.messages)-1) {
+		if earlier := s.latest[l.lane]; earlier != nil && l.follows(earlier, len(earlier.messages)-1) {
 			earlier.hold = max(earlier.hold, holdSuperseded)
 		}
-		s.latest[l.partition] = l
-		running := s.running[l.partition]
+		s.latest[l.lane] = l
+		running := s.running[l.lane]
 		if running != nil && running.state == leaseAside && l.follows(running, running.completed) {
 			running.hold = holdDropped // the cursor has passed the abandoned message, as when an operator dead-letters it
 			s.letGo(running)
@@ -70,6 +68,10 @@ func (s *scheduler) add(leases []*lease) {
 		case s.free() == 0 && l.counts:
 			// An older server has ignored leaseAhead. If this lease waited, another message's
 			// crash could dead-letter it.
+			s.release(l)
+		case s.free() == 0 && l.unordered && !s.pace.measured():
+			// The pop was sent before this worker released the leases that it could not start, and may have brought them
+			// back. Another worker may have a free slot.
 			s.release(l)
 		default:
 			s.waiting = append(s.waiting, l)
@@ -85,7 +87,7 @@ func (s *scheduler) dispatch() {
 		s.pace.reset()
 	}
 	for i := 0; i < len(s.waiting) && s.free() > 0; {
-		if s.running[s.waiting[i].partition] != nil {
+		if s.running[s.waiting[i].lane] != nil {
 			i++ // the handler has lost its lease, or has committed its own ack
 		} else {
 			s.start(s.take(i))
@@ -105,7 +107,7 @@ func (s *scheduler) dispatch() {
 
 func (s *scheduler) start(l *lease) {
 	s.move(l, leaseRunning)
-	s.running[l.partition] = l
+	s.running[l.lane] = l
 	s.starts <- l
 }
 
@@ -152,7 +154,7 @@ func (s *scheduler) release(l *lease) {
 // finish takes back a lease from its runner. A lease that counts or has the turn keeps its slot until it has ended,
 // because otherwise a crash in the next handler could dead-letter its finished work.
 func (s *scheduler) finish(l *lease) {
-	delete(s.running, l.partition)
+	delete(s.running, l.lane)
 	if l.state == leaseRunning && (l.counts || l.hasTurn) {
 		s.move(l, leaseFinishing)
 	} else {
@@ -165,8 +167,8 @@ func (s *scheduler) finish(l *lease) {
 // end forgets a finished lease whose last ack has been answered or given up. Call dispatch afterward.
 func (s *scheduler) end(l *lease) {
 	s.move(l, leaseEnded)
-	if s.latest[l.partition] == l {
-		delete(s.latest, l.partition)
+	if s.latest[l.lane] == l {
+		delete(s.latest, l.lane)
 	}
 	s.held.Done()
 }

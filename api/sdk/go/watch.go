@@ -23,12 +23,14 @@ func (r *renewer) warnOfSlowHandlers() {
 		} else if l.watch.since.IsZero() || l.watch.index != l.completed {
 			l.watch = watch{l.completed, time.Now(), cmp.Or(r.Timeout, r.Lease)}
 		} else if running := time.Since(l.watch.since); running >= l.watch.limit {
-			m, blocked := &l.messages[l.completed], "its partition"
+			m, blocks := &l.messages[l.completed], ""
 			if l.hasTurn {
-				blocked = "all handlers of the process"
+				blocks = " and blocks all handlers of the process"
+			} else if !l.unordered {
+				blocks = " and blocks its partition"
 			}
 			warnings = append(warnings, func() {
-				r.Logger.Warn("regent: handler is still running and blocks "+blocked,
+				r.Logger.Warn("regent: handler is still running"+blocks,
 					"partition", m.Partition, "transactionId", m.TransactionID, "seconds", int(running.Seconds()))
 			})
 			l.watch.limit = 2 * running

@@ -134,7 +134,7 @@ class Regent:
         release_abandoned: bool = False,
         max_abandoned: int | None = None,
     ) -> None:
-        """Call handle for each message of a queue, in order within each partition, until stop is set.
+        """Call handle for each message of a queue until stop is set. An ordered queue keeps each partition in order.
 
         Returning acknowledges the message. An exception is a failed attempt: the message is redelivered
         until the queue's retryLimit is reached. Delivery is at least once.

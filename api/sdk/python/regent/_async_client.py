@@ -99,7 +99,7 @@ class AsyncRegent:
         release_abandoned: bool = False,
         max_abandoned: int | None = None,
     ) -> None:
-        """Call handle for each message of a queue, in order within each partition, until stop is set.
+        """Call handle for each message of a queue until stop is set. An ordered queue keeps each partition in order.
 
         Returning acknowledges the message. An exception is a failed attempt: the message is redelivered
         until the queue's retryLimit is reached. Delivery is at least once. All times are in seconds.
@@ -117,7 +117,7 @@ class AsyncRegent:
             lease: How long a batch stays reserved if the process dies.
             start: Where a new group starts: "all" or "earliest", or else "new" or "latest".
             stop: Stops the loop. Canceling the task does so too, without a grace period.
-            concurrency: The number of partitions processed at the same time.
+            concurrency: The number of handlers that run at once, in an ordered queue each for another partition.
             backoff: The delay after a message's first failure. Each further delay is four times as
                 long, up to 64 times this. The queue's retryBackoffMs, if set, takes precedence.
             grace: How long running handlers may continue after a stop before they are canceled.

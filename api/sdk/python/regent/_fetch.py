@@ -74,7 +74,7 @@ class Fetcher:
             return 1 if self._in_flight < free else 0
         if self._in_flight:
             return 0
-        if free:  # any waiting lease waits for its partition, not for a slot
+        if free:  # any waiting lease waits for its lane, not for a slot
             return min(free + ahead, MAX_LEASES_PER_POP)
         return ahead - waiting if waiting <= ahead / 2 else 0  # refilling any earlier would make many small pops
 
@@ -124,6 +124,7 @@ class Fetcher:
             "subscriptionMode": options.subscription_mode,
             "worker": options.name,
             "isolateCrashes": True,
+            "unorderedBatch": self._batch if worker.batches else 1,  # a job must not wait for another one in its lease
             **({"leaseAhead": True} if ahead else {}),
             **({} if options.group is None else {"consumerGroup": options.group}),
         }
@@ -138,8 +139,8 @@ class Fetcher:
 
     async def _split(self, popped: dict[str, Any], granted: float, ahead: bool) -> list[Lease]:
         """Divide a response into its leases, and report the messages that they skip."""
-        partitions = itertools.groupby(popped.get("messages", ()), operator.itemgetter("partitionId"))
-        leases = [Lease(list(messages), popped, ahead, granted) for _, messages in partitions]
+        runs = itertools.groupby(popped.get("messages", ()), operator.itemgetter("partitionId", "leaseId"))
+        leases = [Lease(list(messages), popped, ahead, granted) for _, messages in runs]
         for lease in leases:
             first = lease.messages[0]
             if skipped := (first if lease.separate else popped).get("skipped"):

@@ -19,6 +19,12 @@ Popped = dict[str, Any]
 Ack = dict[str, Any]
 """An item of an ack request."""
 
+Lane = tuple[str, int]
+"""Identifies the leases that must not run at the same time.
+
+They are those of an ordered partition, or those that begin with the same unordered message.
+"""
+
 # The table in the Go client's states.go describes these states and their transitions.
 LeaseState = Literal["waiting", "running", "aside", "finishing", "finished", "ended"]
 CallState = Literal["idle", "refused", "started", "timed_out", "abandoned", "outlived"]
@@ -27,7 +33,10 @@ HoldState = Literal["valid", "superseded", "dropped"]
 
 
 class Lease:
-    """One popped batch, which belongs to a single partition. Times are those of time.monotonic."""
+    """One popped batch, which belongs to a single partition.
+
+    An unordered lease has the messages of one call. Times are those of time.monotonic.
+    """
 
     state: LeaseState = "waiting"
     call: CallState = "idle"
@@ -54,6 +63,9 @@ class Lease:
     def __init__(self, messages: list[Popped], response: dict[str, Any], ahead: bool, granted: float):
         self.id: str = messages[0]["leaseId"]
         self.partition: str = messages[0]["partitionId"]
+        # An ack affects only its own message, except for a completion by offset.
+        self.unordered: bool = messages[0].get("unordered", False)
+        self.lane: Lane = (self.partition, messages[0]["offset"] if self.unordered else -1)
         self.messages = messages
         self.granted = self.renewed = granted  # the earliest time at which the server can have sent the lease
         # The server returns tokens and isolates crashes. With an older one, a lease that has started runs to its end,
@@ -86,7 +98,7 @@ class Lease:
         return len(self.messages) if batches and not self.redelivered and self.handling != "singly" else 1
 
     def follows(self, earlier: "Lease", index: int = -1) -> bool:
-        """Report whether this lease begins after a message of an earlier lease of its partition."""
+        """Report whether this lease begins after a message of an earlier lease of its lane."""
         first, last = self.messages[0].get("offset"), earlier.messages[index].get("offset")
         return first is not None and last is not None and first > last
 
@@ -102,8 +114,26 @@ class Lease:
         return {**ids, "leaseId": self.id, "status": status, **members}
 
     def release(self, index: int) -> list[Ack]:
-        """Return the ack that releases the messages from index on, without counting a delivery attempt."""
-        return [self.ack(index, "retry", unstarted=True)]
+        """Return the acks that release the messages from index on, without counting a delivery attempt.
+
+        In an ordered lease, the first implies the others.
+        """
+        rest = range(index, len(self.messages))
+        return [self.ack(i, "retry", unstarted=True) for i in (rest if self.unordered else rest[:1])]
+
+    def end_at(self, first: Ack, start: int, end: int) -> list[Ack]:
+        """Return the acks that end the lease with a call from start to before end. first is the ack for start."""
+        acks = [first]
+        if self.unordered:
+            # The call's other messages return after the same delay. A split counts no attempt, but unlike a release it
+            # keeps the token of a message whose handler has run.
+            delay = {"retryAfterMs": first["retryAfterMs"]} if "retryAfterMs" in first else {}
+            acks += [self.ack(i, "retry", split=True, **delay) for i in range(start + 1, end)]
+        elif start < self.own_acks < end:
+            # If the handler has committed its own ack, the server rejects the first, and this one releases the rest.
+            # Otherwise the first decides, because it is for an earlier message.
+            acks.append(self.ack(self.own_acks, "retry"))
+        return acks + self.release(max(end, self.own_acks))
 
 
 class RunningCall:

@@ -10,7 +10,7 @@ schedulers: set[Scheduler] = set()
 def note_own_ack(message: PoppedMessage) -> None:
     """Record the ack in the message's lease, if a worker of this process is running it."""
     for scheduler in schedulers.copy():
-        lease = scheduler.running.get(str(message.partition_id))
-        if lease and lease.id == message.lease_id:
-            ids = [m["id"] for m in lease.messages]
-            lease.own_acks = max(lease.own_acks, ids.index(str(message.id)) + 1)
+        for lease in scheduler.running.copy().values():
+            if lease.id == message.lease_id:
+                ids = [m["id"] for m in lease.messages]
+                lease.own_acks = max(lease.own_acks, ids.index(str(message.id)) + 1)

@@ -25,6 +25,11 @@ class Pace:
         else:
             self.ahead = min(int(self._slots * _AHEAD_TIME / self._mean), self.ahead + 1, _MAX_AHEAD)
 
+    @property
+    def measured(self) -> bool:
+        """Whether a lease has run since the latest reset."""
+        return self._mean > 0
+
     def reset(self) -> None:
         """Stop leasing ahead until further leases have been measured."""
         self._mean, self.ahead = 0, 0

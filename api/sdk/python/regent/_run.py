@@ -85,7 +85,7 @@ class Runner:
         if not task.cancelled() and (error := task.exception()):
             self._worker.fail(error)
         self._worker.cancel()
-        lease.ending = [lease.ack(lease.completed, "retry")]
+        lease.ending = lease.end_at(lease.ack(lease.completed, "retry"), lease.completed, len(lease.messages))
         self._scheduler.finish(lease)
 
     async def _prepare(self, lease: Lease) -> list[Ack]:
@@ -119,26 +119,18 @@ class Runner:
     async def _ending(
         self, why: BaseException | Outcome, lease: Lease, start: int, end: int, attempt: int
     ) -> list[Ack]:
-        """Return the acks that end a lease after a call has not succeeded.
-
-        If the handler has committed its own ack, the server rejects the first, and a later one releases the rest.
-        Otherwise the first decides, because it is for an earlier message.
-        """
+        """Return the acks that end a lease after a call has not succeeded."""
         if isinstance(why, asyncio.CancelledError) and lease.task.cancelling():
             self._worker.cancel()  # the event loop is shutting down
         if why is Outcome.REFUSED:
             return lease.release(start)
         if isinstance(why, BaseException):
-            acks = [await self._failure_ack(why, lease, start, end, attempt)]
+            first = await self._failure_ack(why, lease, start, end, attempt)
         else:
-            acks = [lease.ack(start, "retry")]
+            first = lease.ack(start, "retry")
         if lease.call == "outlived":  # leave the time to end the process
-            acks[0]["retryAfterMs"] = min(1000 * self._worker.lease_seconds, MAX_DELAY_MS)
-        if start < lease.own_acks < end:
-            acks.append(lease.ack(lease.own_acks, "retry"))
-        if (following := max(end, lease.own_acks)) < len(lease.messages):
-            acks += lease.release(following)
-        return acks
+            first["retryAfterMs"] = min(1000 * self._worker.lease_seconds, MAX_DELAY_MS)
+        return lease.end_at(first, start, end)
 
     async def _failure_ack(self, error: BaseException, lease: Lease, i: int, end: int, attempt: int) -> Ack:
         """Report the error of a call, and return the ack for its first message."""

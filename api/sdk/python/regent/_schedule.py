@@ -7,7 +7,7 @@ from collections.abc import Callable
 from typing import get_args
 
 from ._controls import HOLD_TIME
-from ._lease import Lease, LeaseState
+from ._lease import Lane, Lease, LeaseState
 from ._pace import Pace
 from ._worker_base import WorkerBase
 
@@ -17,7 +17,7 @@ _ORDER = {state: i for i, state in enumerate(get_args(LeaseState))}
 class Scheduler:
     """Starts leases in the order of their arrival.
 
-    There is a slot for each unit of concurrency, and a partition never runs in two slots. A lease that finds no slot
+    There is a slot for each unit of concurrency, and a lane never runs in two slots. A lease that finds no slot
     within the hold time is released for other workers, so it needs no renewal.
     """
 
@@ -32,12 +32,12 @@ class Scheduler:
         self.count: dict[LeaseState, int] = dict.fromkeys(_ORDER, 0)  # of the leases in each state
         self.pace = Pace(worker.options.concurrency)
         self.waiting: deque[Lease] = deque()
-        self.running: dict[str, Lease] = {}  # the leases that are running or aside, by partition
+        self.running: dict[Lane, Lease] = {}  # the leases that are running or aside, by lane
         self.held: set[Lease] = set()  # leases that have not ended
         self._worker = worker
         # These call the runner, the acker and the fetcher, which all depend on the scheduler.
         self._run, self._submit, self._reconsider = start, submit, reconsider
-        self._latest: dict[str, Lease] = {}  # each partition's newest lease that has not ended
+        self._latest: dict[Lane, Lease] = {}  # each lane's newest lease that has not ended
         self._ended = asyncio.Event()  # a lease has
         self._timer: asyncio.TimerHandle | None = None  # for the oldest waiting lease
 
@@ -51,10 +51,10 @@ class Scheduler:
         self.held.update(leases)
         self.count["waiting"] += len(leases)
         for lease in leases:
-            if (earlier := self._latest.get(lease.partition)) and earlier.hold == "valid" and lease.follows(earlier):
+            if (earlier := self._latest.get(lease.lane)) and earlier.hold == "valid" and lease.follows(earlier):
                 earlier.hold = "superseded"
-            self._latest[lease.partition] = lease
-            running = self.running.get(lease.partition)
+            self._latest[lease.lane] = lease
+            running = self.running.get(lease.lane)
             if running and running.state == "aside" and lease.follows(running, running.completed):
                 # The cursor has passed the abandoned message, as when an operator dead-letters it.
                 running.hold = "dropped"
@@ -64,6 +64,10 @@ class Scheduler:
             elif lease.counts and not self.free:
                 # An older server has ignored leaseAhead. If this lease waited, another message's crash could
                 # dead-letter it.
+                self._release(lease)
+            elif lease.unordered and not self.pace.measured and not self.free:
+                # The pop was sent before this worker released the leases that it could not start, and may have brought
+                # them back. Another worker may have a free slot.
                 self._release(lease)
             else:
                 self.waiting.append(lease)
@@ -76,7 +80,7 @@ class Scheduler:
             self._release(waiting.popleft())
             self.pace.reset()
         while i < len(waiting) and self.free:
-            if waiting[i].partition in self.running:
+            if waiting[i].lane in self.running:
                 i += 1  # the handler has lost its lease, or has committed its own ack
             else:
                 self._start(waiting[i])
@@ -105,7 +109,7 @@ class Scheduler:
         A lease that counts or has the turn keeps its slot until it has ended, because otherwise a crash in the next
         handler could dead-letter its finished work.
         """
-        del self.running[lease.partition]
+        del self.running[lease.lane]
         self._move(lease, "finishing" if lease.state == "running" and (lease.counts or lease.has_turn) else "finished")
         self._submit(lease)
         self.dispatch()
@@ -113,8 +117,8 @@ class Scheduler:
     def end(self, lease: Lease) -> None:
         """Forget a finished lease whose last ack has been answered or given up. Call dispatch afterward."""
         self._move(lease, "ended")
-        if self._latest.get(lease.partition) is lease:
-            del self._latest[lease.partition]
+        if self._latest.get(lease.lane) is lease:
+            del self._latest[lease.lane]
         self.held.remove(lease)
         self._ended.set()
 
@@ -134,7 +138,7 @@ class Scheduler:
 
     def _start(self, lease: Lease) -> None:
         self._move(lease, "running")
-        self.running[lease.partition] = lease
+        self.running[lease.lane] = lease
         self._run(lease)
 
     def _release(self, lease: Lease) -> None:

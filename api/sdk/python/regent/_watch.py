@@ -27,10 +27,10 @@ def warn_of_slow_handlers(worker: WorkerBase, running: Iterable[Lease]) -> None:
         elif now - since >= limit:
             lease.watch, m = (index, since, 2 * (now - since)), lease.messages[index]
             context = f"queue={options.queue!r} partition={m['partition']!r} transaction_id={m['transactionId']!r}"
-            blocked = "all handlers of the process" if lease.has_turn else "its partition"
-            _log.warning(
-                "regent: handler is still running and blocks %s (%s seconds=%d)", blocked, context, now - since
-            )
+            blocks = "" if lease.unordered else " and blocks its partition"
+            if lease.has_turn:
+                blocks = " and blocks all handlers of the process"
+            _log.warning("regent: handler is still running%s (%s seconds=%d)", blocks, context, now - since)
 
 
 def overdue(worker: WorkerBase, lease: Lease) -> int:

@@ -65,7 +65,7 @@ export class Regent {
   }
 
   /**
-   * Calls handle for each message of a queue, in order within each partition, until the signal is
+   * Calls handle for each message of a queue, in order within each partition of an ordered queue, until the signal is
    * aborted. Returning acknowledges the message. An error is a failed attempt: the message is
    * redelivered after a back-off, until the queue's retryLimit is reached. Delivery is at least once.
    *

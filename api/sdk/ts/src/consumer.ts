@@ -31,7 +31,7 @@ export interface ConsumeOptions {
   from?: 'all' | 'new';
   /** Stops the loop: running handlers finish and the remaining messages are released. */
   signal?: AbortSignal;
-  /** The number of partitions processed at the same time. Default 1. */
+  /** The number of handlers that run at the same time, in an ordered queue each for another partition. Default 1. */
   concurrency?: number;
   /**
    * The delay after a message's first failure. Each further delay is four times as long, up to 64

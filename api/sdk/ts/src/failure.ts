@@ -10,21 +10,13 @@ const MAX_BACKOFF_MS = 86_400_000;
 /** Has the messages of a call delivered again without counting a failure. */
 export class Repeat extends Error {}
 
-/**
- * Returns the acks that end a lease after a call has failed.
- *
- * If the handler has committed its own ack, the server rejects the first, and a later one releases the rest. Otherwise
- * the first decides, because it is for an earlier message.
- */
+/** Returns the acks that end a lease after a call has failed. */
 export function failureAcks(worker: WorkerBase, span: Span, error: unknown): AckItem[] {
   const { lease, start, end } = span;
-  const acks = [{ ...lease.ack(start, 'retry'), ...decide(worker, span, error) }];
+  const first = { ...lease.ack(start, 'retry'), ...decide(worker, span, error) };
   // The lease time lets the process end before the message is delivered again.
-  if (lease.call === 'outlived') acks[0].retryAfterMs = delayMs({ delayMs: worker.options.leaseSeconds * 1000 });
-  if (start < lease.ownAcks && lease.ownAcks < end) acks.push(lease.ack(lease.ownAcks, 'retry'));
-  const next = Math.max(end, lease.ownAcks);
-  if (next < lease.messages.length) acks.push(lease.release(next));
-  return acks;
+  if (lease.call === 'outlived') first.retryAfterMs = delayMs({ delayMs: worker.options.leaseSeconds * 1000 });
+  return lease.endAt(first, start, end);
 }
 
 /** Reports the error of a call, and returns how the ack of its first message differs from a plain retry. */

@@ -81,7 +81,7 @@ export class Fetcher {
     if (this.onePerPop) return this.inFlight < free ? 1 : 0;
     if (this.inFlight > 0) return 0;
     const ahead = Math.min(pace.ahead, this.controls.share);
-    // While a slot is free, any waiting lease waits for its partition.
+    // While a slot is free, any waiting lease waits for its lane.
     if (free > 0) return Math.min(free + ahead, MAX_LEASES_PER_POP);
     // Refilling any earlier would make many small pops.
     return waiting.length <= ahead / 2 ? ahead - waiting.length : 0;
@@ -120,6 +120,7 @@ export class Fetcher {
     const query = {
       consumerGroup: group, subscriptionMode, batch: this.batch, partitions: 1, leases, leaseAhead: ahead || undefined,
       wait: true, timeout: waitMs, leaseSeconds, worker: name, isolateCrashes: true,
+      unorderedBatch: this.worker.batches ? this.batch : 1, // a job must not wait for another one in its lease
     };
     const limits = { timeoutMs: waitMs + RESPONSE_TIMEOUT_MS, signal: stopping.signal, lingerMs: POP_LINGER_MS };
     let sent = 0;
@@ -141,7 +142,7 @@ export class Fetcher {
     const leases: Lease[] = [];
     for (let start = 0, end = 0; start < messages.length; start = end) {
       const first = messages[start];
-      while (end < messages.length && messages[end].partitionId === first.partitionId) end++;
+      while (end < messages.length && messages[end].leaseId === first.leaseId && messages[end].partitionId === first.partitionId) end++;
       const skipped = separateLeases ? first.skipped : skippedInAll;
       if (skipped) {
         const text = `retention deleted ${skipped} unread messages of partition ${JSON.stringify(first.partition)}`;

@@ -15,10 +15,20 @@ export interface Span {
   attempt: number;
 }
 
-/** One popped batch, which belongs to a single partition. Times are those of performance.now. */
+/**
+ * One popped batch, which belongs to a single partition. An unordered lease has the messages of one call.
+ * Times are those of performance.now.
+ */
 export class Lease {
   readonly id: string;
   readonly partition: string;
+  /** An ack affects only its own message, except for a completion by offset. */
+  readonly unordered: boolean;
+  /**
+   * Identifies the leases that must not run at the same time: those of an ordered partition, or those that begin with the
+   * same unordered message.
+   */
+  readonly lane: string;
   /**
    * False if a transaction id occurs twice. The batch cannot then be acknowledged in parts, because a retried ack of
    * the first occurrence would complete the second.
@@ -81,6 +91,8 @@ export class Lease {
   ) {
     this.id = messages[0].leaseId;
     this.partition = messages[0].partitionId;
+    this.unordered = messages[0].unordered ?? false;
+    this.lane = this.unordered ? `${this.partition} ${messages[0].offset}` : this.partition;
     this.distinct = messages.length === 1 || new Set(messages.map((m) => m.transactionId)).size === messages.length;
     this.redelivered = messages[0].deliveryAttempt > 1;
     this.handling = messages[0].handling;
@@ -106,7 +118,7 @@ export class Lease {
     return batches && !this.redelivered && this.handling !== 'singly' ? this.messages.length : 1;
   }
 
-  /** Reports whether this lease begins after message i of an earlier lease of its partition. */
+  /** Reports whether this lease begins after message i of an earlier lease of its lane. */
   follows(earlier: Lease, i: number): boolean {
     return (this.messages[0].offset ?? -Infinity) > (earlier.messages[i].offset ?? Infinity);
   }
@@ -117,8 +129,26 @@ export class Lease {
     return { transactionId, partitionId, leaseId, status, offset: this.separate ? offset : undefined };
   }
 
-  /** Returns the ack that releases the messages from i on, without counting a delivery attempt. */
-  release(i: number): AckItem {
-    return { ...this.ack(i, 'retry'), unstarted: true };
+  /**
+   * Returns the acks that release the messages from i on, without counting a delivery attempt. In an ordered lease, the
+   * first implies the others.
+   */
+  release(i: number): AckItem[] {
+    return this.messages.slice(i, this.unordered ? undefined : i + 1).map((_, k) => ({ ...this.ack(i + k, 'retry'), unstarted: true }));
+  }
+
+  /** Returns the acks that end the lease with a call from message start to before end. first is the ack for start. */
+  endAt(first: AckItem, start: number, end: number): AckItem[] {
+    const acks = [first];
+    if (this.unordered) {
+      // The call's other messages return after the same delay. A split counts no attempt, but unlike a release it keeps
+      // the token of a message whose handler has run.
+      for (let i = start + 1; i < end; i++) acks.push({ ...this.ack(i, 'retry'), split: true, retryAfterMs: first.retryAfterMs });
+    } else if (start < this.ownAcks && this.ownAcks < end) {
+      // If the handler has committed its own ack, the server rejects the first, and this one releases the rest.
+      // Otherwise the first decides, because it is for an earlier message.
+      acks.push(this.ack(this.ownAcks, 'retry'));
+    }
+    return [...acks, ...this.release(Math.max(end, this.ownAcks))];
   }
 }

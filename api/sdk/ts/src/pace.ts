@@ -22,6 +22,11 @@ export class Pace {
     else this.ahead = Math.floor(Math.min((this.slots * AHEAD_MS) / this.meanMs, this.ahead + 1, MAX_AHEAD));
   }
 
+  /** Whether a lease has run since the latest reset. */
+  get measured(): boolean {
+    return this.meanMs > 0;
+  }
+
   /** Stops leasing ahead until further leases have been measured. */
   reset(): void {
     this.meanMs = this.ahead = 0;

@@ -36,7 +36,7 @@ export class Runner {
       lease.ending = await this.handleAll(lease);
     } catch (error) {
       this.worker.fail(error);
-      lease.ending = [lease.ack(lease.completed, 'retry')];
+      lease.ending = lease.endAt(lease.ack(lease.completed, 'retry'), lease.completed, lease.messages.length);
     }
     runningLeases.delete(lease.id);
     if (!lease.ending) lease.completed = lease.messages.length;
@@ -54,17 +54,17 @@ export class Runner {
     const { acker, renewer, controls } = this.parts;
     const { messages } = lease;
     const refusal = lease.handling === 'alone' && (await this.takeTurn(lease));
-    if (refusal) return [refusal];
+    if (refusal) return refusal;
     // An older server blames only the leases that were not taken ahead, or have been extended.
     const mustConfirm = lease.hasTurn || (!lease.governed && lease.ahead && lease.redelivered);
-    if (mustConfirm && !(await renewer.confirm(lease))) return [lease.release(0)];
+    if (mustConfirm && !(await renewer.confirm(lease))) return lease.release(0);
 
     const size = lease.callSize(calls.batches);
     const active = () => !worker.stopping.signal.aborted && lease.hold !== 'dropped';
     for (let start = 0; start < messages.length; start += size) {
       const answered = start > 0 ? acker.progress(lease) : undefined;
       if (answered) await answered;
-      if (!active()) return [lease.release(start)];
+      if (!active()) return lease.release(start);
       // A failure ends its lease, so only the first message can have failed before.
       const span = { lease, start, end: start + size, attempt: start === 0 ? messages[0].deliveryAttempt : 1 };
       try {
@@ -74,7 +74,7 @@ export class Runner {
         while ((permitted = controls.permit(lease, start)) === undefined) await controls.refresh();
         // Nothing may be awaited from the last check to the call, because another handler could block the event loop.
         if (!permitted) lease.call = 'refused';
-        if (!permitted || !active() || !gate.enter(lease)) return [lease.release(start)];
+        if (!permitted || !active() || !gate.enter(lease)) return lease.release(start);
         lease.call = 'started';
         await this.isolated(() => calls.handle(worker, span, prepared));
       } catch (error) {
@@ -87,15 +87,15 @@ export class Runner {
     return undefined;
   }
 
-  /** Waits until a lease can run alone. Returns the ack that releases it if it cannot. */
-  private async takeTurn(lease: Lease): Promise<AckItem | undefined> {
+  /** Waits until a lease can run alone. Returns the acks that release it if it cannot. */
+  private async takeTurn(lease: Lease): Promise<AckItem[] | undefined> {
     const { worker } = this;
     const { partition, transactionId } = lease.messages[0];
     await gate.takeTurn(lease, worker.stopping.signal, worker.options.leaseSeconds * 1000);
     if (lease.hasTurn) return void worker.log('message may have crashed a consumer, and runs alone', { partition, transactionId });
     if (worker.stopping.signal.aborted) return lease.release(0);
     worker.log('message must run alone, but another handler does not end', { partition, transactionId });
-    return { ...lease.release(0), defaultRetryAfterMs: ALONE_RETRY_MS };
+    return lease.release(0).map((ack) => ({ ...ack, defaultRetryAfterMs: ALONE_RETRY_MS }));
   }
 
   /** Each call needs a copy of the context, because before Node 24 enterWith changes the resource in which it runs. */

@@ -12,7 +12,7 @@ interface Hooks {
 }
 
 /**
- * Starts leases in the order of their arrival. There is a slot for each unit of concurrency, and a partition never runs
+ * Starts leases in the order of their arrival. There is a slot for each unit of concurrency, and a lane never runs
  * in two slots. A lease that finds no slot within HOLD_MS is released for other workers, so it needs no renewal.
  */
 export class Scheduler {
@@ -20,9 +20,9 @@ export class Scheduler {
   readonly count = { waiting: 0, running: 0, aside: 0, finishing: 0, finished: 0, ended: 0 };
   readonly pace: Pace;
   readonly waiting: Lease[] = [];
-  /** The leases that are running or aside, by partition. */
+  /** The leases that are running or aside, by lane. */
   readonly running = new Map<string, Lease>();
-  /** Each partition's newest lease that has not ended. */
+  /** Each lane's newest lease that has not ended. */
   private readonly latest = new Map<string, Lease>();
   /** The number of leases that have not ended. */
   private held = 0;
@@ -47,10 +47,10 @@ export class Scheduler {
     this.held += leases.length;
     this.count.waiting += leases.length;
     for (const lease of leases) {
-      const earlier = this.latest.get(lease.partition);
+      const earlier = this.latest.get(lease.lane);
       if (earlier?.hold === 'valid' && lease.follows(earlier, earlier.messages.length - 1)) earlier.hold = 'superseded';
-      this.latest.set(lease.partition, lease);
-      const running = this.running.get(lease.partition);
+      this.latest.set(lease.lane, lease);
+      const running = this.running.get(lease.lane);
       if (running?.state === 'aside' && lease.follows(running, running.completed)) {
         running.hold = 'dropped'; // the cursor has passed the abandoned message, as when an operator dead-letters it
         running.letGo?.();
@@ -59,6 +59,9 @@ export class Scheduler {
       if (this.free > 0 && !running) this.start(lease);
       // An older server ignores leaseAhead. If its lease waited, another message's crash could dead-letter it.
       else if (lease.counts && this.free === 0) this.release(lease);
+      // The pop was sent before this worker released the leases that it could not start, and may have brought them back.
+      // Another worker may have a free slot.
+      else if (lease.unordered && this.free === 0 && !this.pace.measured) this.release(lease);
       else this.waiting.push(lease);
     }
     this.dispatch();
@@ -72,8 +75,8 @@ export class Scheduler {
       this.pace.reset();
     }
     for (let i = 0; i < waiting.length && this.free > 0; ) {
-      // A partition is still running if its handler has lost its lease, or has committed its own ack.
-      if (this.running.has(waiting[i].partition)) i++;
+      // A lane is still running if its handler has lost its lease, or has committed its own ack.
+      if (this.running.has(waiting[i].lane)) i++;
       else this.start(this.take(i));
     }
     // The partitions of abandoned handlers stay in order for as long as anything else is running.
@@ -104,7 +107,7 @@ export class Scheduler {
    * otherwise a crash in the next handler could dead-letter its finished work.
    */
   finish(lease: Lease): void {
-    this.running.delete(lease.partition);
+    this.running.delete(lease.lane);
     this.move(lease, lease.state === 'running' && (lease.counts || lease.hasTurn) ? 'finishing' : 'finished');
     this.hooks.submit(lease);
     this.dispatch();
@@ -113,7 +116,7 @@ export class Scheduler {
   /** Forgets a finished lease whose last ack has been answered or given up. Call dispatch afterward. */
   end(lease: Lease): void {
     this.move(lease, 'ended');
-    if (this.latest.get(lease.partition) === lease) this.latest.delete(lease.partition);
+    if (this.latest.get(lease.lane) === lease) this.latest.delete(lease.lane);
     if (--this.held === 0) this.onEmpty?.();
   }
 
@@ -134,13 +137,13 @@ export class Scheduler {
 
   private start(lease: Lease): void {
     this.move(lease, 'running');
-    this.running.set(lease.partition, lease);
+    this.running.set(lease.lane, lease);
     this.hooks.start(lease);
   }
 
   /** Returns a lease that has not started to the server. */
   private release(lease: Lease): void {
-    lease.ending = [lease.release(0)];
+    lease.ending = lease.release(0);
     this.move(lease, 'finished');
     this.hooks.submit(lease);
   }

@@ -16,8 +16,8 @@ export function warnOfSlowHandlers(worker: WorkerBase, running: Iterable<Lease>)
     } else if (now - lease.watch.since >= lease.watch.limitMs) {
       const { partition, transactionId } = lease.messages[lease.completed];
       const seconds = Math.floor((now - lease.watch.since) / 1000);
-      const blocked = lease.hasTurn ? 'all handlers of the process' : 'its partition';
-      worker.log(`handler is still running and blocks ${blocked}`, { partition, transactionId, seconds });
+      const blocks = lease.hasTurn ? ' and blocks all handlers of the process' : lease.unordered ? '' : ' and blocks its partition';
+      worker.log(`handler is still running${blocks}`, { partition, transactionId, seconds });
       lease.watch.limitMs = 2 * (now - lease.watch.since);
     }
   }
