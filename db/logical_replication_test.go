@@ -102,13 +102,17 @@ func TestMoveByLogicalReplication(t *testing.T) {
 // startPublisher starts a migrated cluster with wal_level logical.
 func startPublisher(t *testing.T) (*pgx.Conn, string) {
 	t.Helper()
-	dir, err := os.MkdirTemp("", "regent-publisher-")
+	return startCluster(t, map[string]string{"wal_level": "logical", "wal_writer_delay": "5ms"})
+}
+
+// startCluster starts a migrated cluster for a test that needs its own settings.
+func startCluster(t *testing.T, settings map[string]string) (*pgx.Conn, string) {
+	t.Helper()
+	dir, err := os.MkdirTemp("", "regent-cluster-")
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, os.RemoveAll(dir)) })
 	require.NoError(t, os.Chmod(dir, 0o711)) // as root, the server has another user
-	server, err := embedded.Start(t.Context(), embedded.Options{
-		DataDir: filepath.Join(dir, "data"), TCP: true, Settings: map[string]string{"wal_level": "logical", "wal_writer_delay": "5ms"},
-	})
+	server, err := embedded.Start(t.Context(), embedded.Options{DataDir: filepath.Join(dir, "data"), TCP: true, Settings: settings})
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, server.Stop(context.Background())) })
 	require.NoError(t, migrate.Up(t.Context(), server.DSN(), nil))

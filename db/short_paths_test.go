@@ -52,7 +52,7 @@ DO $$
 DECLARE
     v_function regproc;
 BEGIN
-    FOREACH v_function IN ARRAY '{_append_one,_is_plain,_only_message,_complete_one}'::regproc[] LOOP
+    FOREACH v_function IN ARRAY '{_append_one,_append_spread,_is_plain,_only_message,_complete_one}'::regproc[] LOOP
         EXECUTE format('CREATE OR REPLACE FUNCTION queen.%s(%s) RETURNS %s RETURN %s', v_function,
             pg_get_function_arguments(v_function), pg_get_function_result(v_function),
             CASE v_function WHEN '_is_plain'::regproc THEN 'false' ELSE 'NULL::' || pg_get_function_result(v_function) END);
@@ -72,6 +72,7 @@ WHERE c.relnamespace = 'queen'::regnamespace AND c.relkind = 'r'`
 // shortPathChoices has the values of the variables in shortPathOperations. $n is a number that rises with each statement.
 var shortPathChoices = map[string][]string{
 	"queue":     {"'plain'", "'varied'"},
+	"spread":    {"'spread'", "'numbered'", "'unordered'"},
 	"partition": {"'a'", "'b'", "'Default'"},
 	"group":     {"'g'", "'g'", "'__QUEUE_MODE__'"},
 	"id":        {"NULL", "'t$n'", "'t$n'", "md5('$n')", "'again$small'", "repeat('é', 64) || '$small'"},
@@ -120,6 +121,8 @@ type shortPathOperation struct {
 var startOfRun = shortPathOperation{sql: `
 	SELECT configure_queue_v1('plain', '{"namespace": "jobs", "leaseTime": 3}');
 	SELECT configure_queue_v1('varied', $options::jsonb || '{"namespace": "jobs"}', 'replace');
+	SELECT configure_queue_v1('spread', '{"spreadPartitions": 3}'), configure_queue_v1('numbered', '{"numberedPartitions": 2}'),
+		configure_queue_v1('unordered', '{"ordered": false}');
 	SELECT set_group_controls_v1('varied', $group, '{"paused": false, "maxConcurrency": null, "rateLimit": null}'::jsonb || $controls);
 	SELECT seek_consumer_group_v1($queue, $group, true) WHERE NOT $rarely AND $row IS NOT NULL;
 	SELECT log_push_v1(ARRAY[$queue], ARRAY[$partition], '{3}', '{1,2,$n}', ARRAY[NULL, $id, 'u$n'], ARRAY[$key, 'k1', NULL],
@@ -132,6 +135,10 @@ var shortPathOperations = []shortPathOperation{
 	{8, []string{"_append"}, `SELECT log_push_v1(ARRAY[$queue], ARRAY[$partition], '{1}', '{$n}', ARRAY[$id], ARRAY[$key],
 		CASE WHEN $bool THEN '{$n}'::bigint[] END, $bool, $tenant, ARRAY[CASE WHEN $bool THEN md5('$n') END],
 		ARRAY[$key], p_headers => ARRAY[$headers])`},
+	{5, []string{"_push_spread"}, `SELECT push_v2($spread, '$n', 'Default', $id, $key, $headers), push_v1($spread, '$n')`},
+	{5, []string{"_push_spread"}, `SELECT log_push_v1(ARRAY[$spread], '{Default}', '{1}', '{$n}', ARRAY[$id], ARRAY[$key],
+		CASE WHEN $bool THEN '{$n}'::bigint[] END, $bool, $tenant, ARRAY[CASE WHEN $bool THEN md5('$n') END],
+		ARRAY[$key], p_headers => ARRAY[coalesce($headers, CASE WHEN $bool THEN '{"regent-kafka-key": "$small$small$small="}' END)])`},
 	{2, nil, `SELECT push_many_v2($queue, '{1,2,$n}', ARRAY[$partition], ARRAY[NULL, $id, 'u$n'], ARRAY[$key, 'k1', NULL],
 		ARRAY[NULL, $headers, NULL]::jsonb[])`},
 	// A push while the clock is behind an earlier reading.
@@ -305,7 +312,7 @@ func (w *twin) run(now time.Time, sql string) (o twinOutcome) {
 	} else {
 		require.NoError(w.t, err, sql)
 		o.rows = w.set(w.tables, false)
-		o.called = w.set(`SELECT f FROM unnest('{_append,_scan_queue,_scan_list,_deliver,_as_json_array,_advance_cursors}'::text[]) f
+		o.called = w.set(`SELECT f FROM unnest('{_append,_push_spread,_scan_queue,_scan_list,_deliver,_as_json_array,_advance_cursors}'::text[]) f
 			WHERE pg_stat_get_xact_function_calls(f::regproc) > 0`)
 	}
 	w.exec("COMMIT")

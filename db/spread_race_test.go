@@ -45,6 +45,56 @@ func TestLaterSpreadPushesPassOverHeldPartitions(t *testing.T) {
 	}
 }
 
+// A transaction's first push waits only if every partition is held.
+func TestFirstSpreadPushTriesTheOtherPartitions(t *testing.T) {
+	t.Parallel()
+	for name, before := range map[string][]string{"existing": {spreadFour, pushUnnamed(4)}, "new": {spreadFour}} {
+		t.Run(name, func(t *testing.T) {
+			r := newRace(t, before...)
+			r.a.Exec(t, begin)
+			r.a.Exec(t, `SELECT queen.push_many_v1('q', '{1,2,3}', '{Default-0,Default-1,Default-3}')`)
+			for _, push := range []string{pushUnnamed(1), pushUnnamed(9)} {
+				for range 8 {
+					r.wants(r.b, push, "Default-2")
+				}
+			}
+			r.a.Exec(t, `SELECT queen.push_v1('q', '1', 'Default-2')`)
+			r.blocked(r.b, pushUnnamed(1))
+			r.a.Exec(t, commit)
+			r.done(r.b)
+			r.check()
+		})
+	}
+}
+
+// The short path counts as a first push too, so a later one for several partitions does not wait for a spread one.
+func TestAMixedPushAfterASingleOnePassesOverHeldPartitions(t *testing.T) {
+	r := newRace(t, spreadFour, pushUnnamed(4))
+	r.a.Exec(t, begin)
+	r.a.Exec(t, `SELECT queen.push_many_v1('q', '{1,2,3}', '{Default-0,Default-1,Default-3}')`)
+	r.b.Exec(t, begin)
+	r.wants(r.b, pushUnnamed(1), "Default-2")
+	r.wants(r.b, `SELECT partition FROM queen.push_many_v1('q', '{1,2,3}', '{Default,Default,p}')`, "Default-2", "Default-2", "p")
+}
+
+// A group is stored entirely or not at all, also if its locked partition is first met by another group of the call.
+func TestASpreadGroupWithALockedPartitionIsBusy(t *testing.T) {
+	r := newRace(t, spreadFour, pushUnnamed(4))
+	r.a.Exec(t, begin)
+	r.a.Exec(t, `SELECT queen.push_many_v1('q', '{1,2}', '{Default-1,p}')`)
+	push := func(first string) string {
+		return `SELECT DISTINCT grp || status FROM queen.log_push_v1('{q,q}', '{` + first + `,Default}', '{1,40}',
+			array_fill('1'::text, '{41}'), ARRAY(SELECT generate_series(0, 40)::text), p_skip_locked => true) ORDER BY 1`
+	}
+	r.wants(r.b, push("Default-1"), "0busy", "1busy")
+	r.wants(r.b, push("Default-2"), "0busy", "1busy")
+	r.a.Exec(t, commit)
+
+	r.a.Exec(t, begin)
+	r.a.Exec(t, pushNext)
+	r.wants(r.b, push("p"), "0busy", "1queued")
+}
+
 func TestTransactionsWithSeveralSpreadPushesDoNotDeadlock(t *testing.T) {
 	t.Parallel()
 	d := dbtest.New(t)

@@ -12,7 +12,7 @@ type FetchRequest struct {
 // FetchEntry is one partition to read from.
 type FetchEntry struct {
 	Queue     string  `json:"queue" maxLength:"255" example:"orders"`
-	Partition *string `json:"partition,omitempty" nullable:"true" maxLength:"255" doc:"Partition name. Required if the queue has spreadPartitions or numberedPartitions; otherwise Default if omitted. A number is read as text." example:"customer-17"`
+	Partition *string `json:"partition,omitempty" nullable:"true" maxLength:"255" doc:"Partition name. Required if the queue is unordered or has spreadPartitions or numberedPartitions; otherwise Default if omitted. A number is read as text." example:"customer-17"`
 	Offset    int64   `json:"offset" minimum:"0" doc:"First offset to read." example:"1400"`
 	MaxBytes  int64   `json:"maxBytes,omitempty" default:"1048576" doc:"Payload bytes as they are stored, compressed; clamped to between 1 and 8388608. Whole segments of up to 1000 messages are read; only the first one of a call may be larger." example:"1048576"`
 }

@@ -34,7 +34,7 @@ type QueueSettings struct {
 	RetryBackoffMs              int32  `json:"retryBackoffMs,omitempty" doc:"Time that a partition waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off."`
 	RetryBackoffMaxMs           *int32 `json:"retryBackoffMaxMs,omitempty" doc:"Upper limit of the back-off; 0 means no limit. In milliseconds. Absent: 60000."`
 	MaxDeliveries               int32  `json:"maxDeliveries,omitempty" doc:"Deliveries ending in an expired lease after which a message is dead-lettered; 0 means no limit. Absent: 0."`
-	SpreadPartitions            int32  `json:"spreadPartitions,omitempty" doc:"Number of partitions over which messages for the default partition are spread; 0 turns that off. Absent: 0."`
+	SpreadPartitions            int32  `json:"spreadPartitions,omitempty" doc:"Number of partitions over which messages for the default partition are spread; 0 turns that off, or means four in an unordered queue. Absent: 0."`
 	NumberedPartitions          int32  `json:"numberedPartitions,omitempty" doc:"Number of fixed partitions, among which a key selects as in Kafka's Java client; 0 if the queue has none. Absent: 0."`
 	FeedQueue                   string `json:"feedQueue,omitempty" doc:"Queue with numberedPartitions that receives a copy of every message. Absent: none."`
 	Ordered                     *bool  `json:"ordered,omitempty" doc:"Whether each partition is delivered in order, to one consumer of a group at a time. Absent: true."`
@@ -81,7 +81,7 @@ type ConfigureOptions struct {
 	RetryBackoffMs              *int32  `json:"retryBackoffMs,omitempty" nullable:"true" minimum:"0" doc:"Milliseconds that a partition waits after a failed ack; doubles with each failure. Default 0, no back-off."`
 	RetryBackoffMaxMs           *int32  `json:"retryBackoffMaxMs,omitempty" nullable:"true" minimum:"0" doc:"Upper limit of the back-off in milliseconds; 0 means no limit. Default 60000."`
 	MaxDeliveries               *int32  `json:"maxDeliveries,omitempty" nullable:"true" minimum:"0" doc:"Deliveries ending in an expired lease after which a message is dead-lettered. Default 0, no limit."`
-	SpreadPartitions            *int32  `json:"spreadPartitions,omitempty" nullable:"true" minimum:"0" maximum:"1024" doc:"Number of partitions over which messages for the default partition are spread, so that they run in parallel and in no particular order. Default 0, off."`
+	SpreadPartitions            *int32  `json:"spreadPartitions,omitempty" nullable:"true" minimum:"0" maximum:"1024" doc:"Number of partitions over which messages for the default partition are spread, so that they run in parallel and in no particular order. Default 0: off, or four partitions in an unordered queue."`
 	NumberedPartitions          *int32  `json:"numberedPartitions,omitempty" nullable:"true" minimum:"0" maximum:"1024" doc:"Number of fixed partitions, Default-0 and up, among which a key selects as in Kafka's Java client. It can only grow, and excludes spreadPartitions. Default 0, off."`
 	FeedQueue                   *string `json:"feedQueue,omitempty" nullable:"true" maxLength:"250" doc:"Queue with numberedPartitions that receives a copy of every message, with the name of its partition as the key. Default empty, off."`
 	Ordered                     *bool   `json:"ordered,omitempty" nullable:"true" doc:"If false, messages are independent jobs: each has its own lease, attempts and back-off, and none waits for another. False excludes numberedPartitions, compaction and stream queries. Default true."`

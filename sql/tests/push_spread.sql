@@ -82,11 +82,14 @@ BEGIN
     ASSERT (SELECT sum(f.frames) FROM queen.log_find_pushes_v2('{even}', '{Default}', '{4398046511102}', 60) f) = 40;
     ASSERT NOT EXISTS (SELECT FROM queen.verify_v1());
 
-    -- The doctor suggests the option only where it would help.
+    -- The doctor suggests an unordered queue only where it would help.
     PERFORM queen.push_many_v1('single', v_payloads), queen.push_many_v1('named', v_payloads, '{p}');
     ASSERT NOT EXISTS (SELECT FROM queen.doctor_v1() d WHERE d.check_name = 'single partition');
     PERFORM queen.pop_v1('single'), queen.pop_v1('named'), queen.pop_v1('ids');
     SELECT * INTO STRICT r FROM queen.doctor_v1() d WHERE d.check_name = 'single partition';
     ASSERT r.object = 'queue single' AND r.finding LIKE '39 messages wait%', r::text;
+    EXECUTE r.statement;
+    ASSERT NOT EXISTS (SELECT FROM queen.doctor_v1() d WHERE d.check_name = 'single partition');
+    ASSERT (SELECT NOT q.ordered FROM queen.queues q WHERE q.name = 'single');
 END $$;
 ROLLBACK;

@@ -42,10 +42,13 @@ func (k QueueKey) Hash() string {
 // acks of a group on a partition.
 type PartitionKey struct {
 	Tenant    uuid.UUID
-	Partition uuid.UUID // set for acks
+	Partition uuid.UUID // set for acks; uuid.Max for pushes that can go to any partition
 	Queue     string    // set for pushes
 	Name      string    // the partition of a push, or the group of an ack
 }
+
+// DefaultPartition is the partition of a push that names none. A queue may spread it over several others.
+const DefaultPartition = "Default"
 
 // Labels selects queues by namespace and task.
 type Labels struct{ Namespace, Task string }

@@ -57,6 +57,7 @@ type Producer struct {
 	stopping <-chan struct{}
 
 	pushes      *batch.Dispatcher[*pushGroup]
+	spread      spreadQueues
 	unavailable atomic.Bool // pushes go to the spool until DrainSpool reaches the database
 
 	// Used only by DrainSpool.

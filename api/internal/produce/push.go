@@ -34,6 +34,7 @@ func (p *Producer) Push(ctx context.Context, r *PushRequest, tenant uuid.UUID, s
 		return nil
 	}
 	p.pause.Refresh(ctx)
+	p.spread.separate(entries)
 	p.pushes.Submit(entries)
 	err := entries[0].Completion.Wait(ctx)
 	p.countPush(tenant, r) // only now do its queues exist

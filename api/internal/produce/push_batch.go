@@ -52,6 +52,7 @@ func (p *Producer) sendPush(batches []*pushBatch, wait bool) (map[*pushBatch]bat
 			p.counters.ObserveCall(metrics.PushCall, began, len(args.Payloads))
 			retry, err := p.applyRows(batches, slots, args.Sealed, rows)
 			if err == nil {
+				p.spread.learn(batches, rows)
 				p.wakePushed(batches, rows)
 			}
 			return retry, err

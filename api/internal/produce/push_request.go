@@ -82,7 +82,7 @@ func (r *PushRequest) scanItem(s *codec.Scanner) error {
 	var id, key codec.OptionalText
 	var headers codec.OptionalHeaders
 	var hasPayload bool
-	partition.Text = "Default"
+	partition.Text = ident.DefaultPartition
 	err := s.Object(func(name string) (err error) {
 		switch name {
 		case "queue":

@@ -117,6 +117,39 @@ func TestSteadyPushesFromElsewhereArriveSooner(t *testing.T) {
 	})
 }
 
+// The server knows its own spread pushes by the name Default. They are no reason to poll more often, but a pop that
+// waits for the partition by its real name learns of them too.
+func TestOwnSpreadPushesDoNotCountAsPushesFromElsewhere(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 0)
+		defer s.stop()
+		push := func(p *fakePartition) {
+			s.db.locked(func() { s.db.push(p) })
+			s.Written(queueKey("a"), "Default", p.id, 0)
+		}
+		var p *fakePartition
+		calls, _ := s.cost(func() {
+			for range 200 {
+				received := s.waitLater(wholeQueue("a", "g"))
+				time.Sleep(5 * time.Millisecond)
+				s.db.locked(func() { p = s.db.addPartition("a") })
+				push(p)
+				require.Len(t, <-received, 1)
+			}
+		})
+		require.InDelta(t, time.Second/PollInterval, calls["feed"], 5)
+
+		s.db.locked(func() { p = s.db.addPartition("a") })
+		received := s.waitLater(onePartition("a", p.name, "pinned"))
+		time.Sleep(time.Second)
+		push(p)
+		pushed := time.Now()
+		require.Len(t, <-received, 1)
+		require.LessOrEqual(t, time.Since(pushed), 2*PollInterval)
+	})
+}
+
 func TestRepairsShareCalls(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -155,7 +155,11 @@ func (t *Tracker) apply(c *db.ChangesRowV2) {
 		named, labelled := namedSources(queue, name), labelSources(queue, c.Namespaces[i], c.Tasks[i])
 		switch kind {
 		case "write":
-			if !t.feed.isOwn(ownPartition{id, name}, end) {
+			// A spread push of this server is known by the name Default. Only those who wait for its partition by its
+			// real name have yet to hear of it.
+			ownSpread := t.feed.isOwn(ownPartition{id, ident.DefaultPartition}, end) &&
+				len(t.bySource[named[1]])+len(t.readers[queue]) == 0
+			if !ownSpread && !t.feed.isOwn(ownPartition{id, name}, end) {
 				t.written(named[:], id, end)
 				if len(t.byQueue[queue])+len(t.readers[queue]) > 0 {
 					t.feed.foundAt = t.feed.startedAt

@@ -13,8 +13,8 @@ func newPushCmd() *cobra.Command {
 		Use:   "push QUEUE [FILE]",
 		Short: "Push messages from a file or standard input",
 		Long: `Push sends each record of FILE as one message. Without FILE, or with -, it reads
-standard input. Messages of one partition keep their order. A queue with
-spreadPartitions distributes those for the default partition, without an order.
+standard input. Messages of one partition keep their order. A queue that is
+unordered or has spreadPartitions distributes those for the default partition.
 
 The input may be gzipped, and UTF-8 or UTF-16. Its format is detected, or set
 with --format:

@@ -86,3 +86,9 @@ CREATE OR REPLACE FUNCTION queen._topic_lock(p_tenant_id uuid, p_topic text) RET
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_tenant_id::text || ':' || p_topic COLLATE "C", 68)
 $$;
+
+-- Guards the creation of a pooled partition of an unordered queue. It is only tried.
+CREATE OR REPLACE FUNCTION queen._pooled_lock(p_queue_id uuid, p_number integer) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT hashtextextended(p_queue_id::text || ':' || p_number::text COLLATE "C", 21)
+$$;

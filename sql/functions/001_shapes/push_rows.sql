@@ -71,6 +71,17 @@ SELECT
     NULL::integer AS k
 WHERE false;
 
+-- A queue whose default partition is spread.
+CREATE OR REPLACE VIEW queen._spread_queue AS
+SELECT
+    NULL::uuid AS id,
+    NULL::uuid AS tenant_id,
+    NULL::text AS name,
+    NULL::integer AS spread,   -- as _spread_width
+    NULL::integer AS numbered, -- the option numberedPartitions; either this or spread is 0
+    NULL::boolean AS ordered
+WHERE false;
+
 -- The groups of a push after _spread has divided some of them.
 CREATE OR REPLACE VIEW queen._spread_groups AS
 SELECT
@@ -81,5 +92,6 @@ SELECT
     NULL::integer[] AS origins,   -- the group of the call that each comes from, from 0
     NULL::boolean[] AS is_spread,
     NULL::integer[] AS items,     -- the positions of their items in the call, from 0
-    NULL::bigint[] AS call_nonces -- one per group of the call; given these, _spread returns the same result again
+    NULL::bigint[] AS call_nonces, -- one per group of the call; given these, _spread chooses the same partitions again
+    NULL::integer[] AS positions  -- like items, but counted within each item's group of the call
 WHERE false;

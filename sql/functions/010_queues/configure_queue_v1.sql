@@ -107,7 +107,7 @@ BEGIN
     PERFORM queen._configure_feed(r_before, r_queue);
     PERFORM queen._configure_order(r_before, r_queue);
     PERFORM queen._number_partitions(r_before, r_queue);
-    IF r_queue.spread_partitions > 0 AND NOT r_queue.ever_spread THEN
+    IF queen._spread_width(r_queue.spread_partitions, r_queue.ordered) > 0 AND NOT r_queue.ever_spread THEN
         UPDATE queen.queues q SET ever_spread = true WHERE q.id = r_queue.id;
     END IF;
     IF v_is_new OR (r_queue.namespace, r_queue.task) IS DISTINCT FROM (r_before.namespace, r_before.task) THEN
@@ -127,7 +127,7 @@ BEGIN
         'options', queen._options_document(r_queue)::jsonb - ARRAY['namespace', 'task'])
         || jsonb_strip_nulls(jsonb_build_object('warnings', nullif(
             coalesce(queen._option_warnings(p_options, r_queue), '[]')
-            || queen._feed_warnings(p_options, r_before, r_queue), '[]')));
+            || queen._spread_warnings(r_before, r_queue) || queen._feed_warnings(p_options, r_before, r_queue), '[]')));
 END $$;
 
 /*

@@ -55,3 +55,22 @@ LANGUAGE sql STABLE AS $$
     ) w (key, text)
     WHERE w.text IS NOT NULL
 $$;
+
+/*
+ * Returns a warning if a change of the option ordered sends transaction ids to other partitions than those in which
+ * they are remembered, or else an empty array.
+ *
+ * Bounds:    the default partition and the spread ones.
+ */
+CREATE OR REPLACE FUNCTION queen._spread_warnings(r_before queen.queues, r_queue queen.queues) RETURNS jsonb
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce(jsonb_agg(format('ordered changes the partition of messages that name none, so a transactionId '
+        'from the last %s seconds can be stored once more', r_queue.dedup_window_seconds)), '[]')
+    WHERE r_queue.ordered <> r_before.ordered AND r_queue.dedup_window_seconds > 0
+      AND queen._spread_width(r_queue.spread_partitions, r_queue.ordered)
+          <> queen._spread_width(r_before.spread_partitions, r_before.ordered)
+      AND EXISTS (
+          SELECT FROM queen.log_partitions p
+          WHERE p.queue_id = r_queue.id AND p.name BETWEEN 'Default' AND 'Default-9999'
+            AND p.name ~ '^Default(-[0-9]{1,4})?$' AND p.oldest_txn_at IS NOT NULL)
+$$;

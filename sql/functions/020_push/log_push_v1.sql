@@ -4,13 +4,14 @@
  * queue's deduplication window applies. p_nonces (42 random bits per group) lets log_find_push_v1 resolve an unknown
  * commit outcome. With a random p_call_id, log_abandon_push_v1 can stop the call; this needs READ COMMITTED.
  *
- * Payloads and headers are JSON text that the server has validated. A group for the default partition of a queue with
- * spreadPartitions or numberedPartitions has rows for several partitions.
+ * Payloads and headers are JSON text that the server has validated. A group for the default partition of a spread,
+ * numbered or unordered queue has rows for several partitions.
  *
  * A group fails with QN409 if it has plaintext for an encrypted queue, or if p_sealed disagrees with the queue. Without
  * p_sealed, any payload shaped like an envelope counts as one.
  *
- * Locks:     missing queues in name order, missing partitions, then partitions in id order, FOR NO KEY UPDATE.
+ * Locks:     missing queues in name order, missing partitions, then partitions in id order, FOR NO KEY UPDATE. Before
+ *            them, without waiting, those of _free_numbers.
  * Isolation: any; above READ COMMITTED, a concurrent push causes 40001.
  * Raises:    QN400 for mismatched arrays, invalid names or a partition that a numbered queue does not have; 40001 if a
  *            partition is deleted concurrently; QN503 if the call has been abandoned.

@@ -1,7 +1,8 @@
 -- Stores any number of groups: creates missing partitions, checks encryption, locks the partitions and writes. Locks
 -- and errors are those of log_push_v1. Timers pass p_message_ids and a transaction id for every message: the messages
 -- are then stored under those ids, which must end in 20 zero bits, and are not deduplicated.
--- A restore passes an empty array, which only disables deduplication.
+-- A restore passes an empty array, which only disables deduplication. p_is_spread marks the parts of spread groups. A
+-- group is stored entirely or not at all, so with p_skip_locked one unavailable part makes the whole call busy.
 CREATE OR REPLACE FUNCTION queen._push_groups(
     p_queues text[],
     p_partitions text[],
@@ -16,7 +17,8 @@ CREATE OR REPLACE FUNCTION queen._push_groups(
     p_producer_subs text[],
     p_sealed boolean[],
     p_message_ids uuid[] DEFAULT NULL,
-    p_headers text[] DEFAULT NULL
+    p_headers text[] DEFAULT NULL,
+    p_is_spread boolean[] DEFAULT NULL
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -58,6 +60,9 @@ BEGIN
         RETURN v_rows;
     END IF;
     v_tids := queen._lock_partitions(v_groups, p_skip_locked);
+    IF p_is_spread IS NOT NULL THEN
+        v_tids := queen._all_parts_or_none(v_groups, v_later, v_tids, p_is_spread);
+    END IF;
     v_rows := v_rows || queen._append(v_groups, v_tids, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs,
         p_message_ids, p_headers);
     FOREACH v_i IN ARRAY array_positions(v_tids, NULL) LOOP

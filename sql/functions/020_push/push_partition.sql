@@ -1,6 +1,6 @@
 -- Stores one group of unencrypted messages in the named partition. One lock cannot be taken out of order, so it is
--- taken during the lookup. If the partition is missing, busy or spread, the queue is encrypted or the isolation level
--- is not READ COMMITTED, _push handles the call. Locks and errors are those of log_push_v1.
+-- taken during the lookup. If the partition is missing or busy, the queue is encrypted or the isolation level is not
+-- READ COMMITTED, _push handles the call. Locks and errors are those of log_push_v1.
 CREATE OR REPLACE FUNCTION queen._push_partition(
     p_tenant_id uuid,
     p_queue text,
@@ -19,12 +19,39 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_queue_id uuid;
     v_window integer;
+    v_ever_spread boolean;
+    r_queue queen._spread_queue;
     r_locked record;
     v_rows queen.push_row[];
 BEGIN
-    SELECT q.id, q.dedup_window_seconds INTO v_queue_id, v_window FROM queen.queues q
-    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled
-      AND (q.spread_partitions = 0 OR p_partition <> 'Default');
+    SELECT q.id, q.dedup_window_seconds, q.ever_spread INTO v_queue_id, v_window, v_ever_spread FROM queen.queues q
+    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled;
+    -- Conditions are nested, because each operator in one is set up anew in every transaction.
+    IF v_ever_spread THEN
+        IF p_partition = 'Default' THEN
+            SELECT q.id, q.tenant_id, q.name, queen._spread_width(q.spread_partitions, q.ordered),
+                   q.numbered_partitions, q.ordered
+            INTO r_queue FROM queen.queues q WHERE q.id = v_queue_id;
+        END IF;
+        IF r_queue.spread + r_queue.numbered > 0 THEN
+            IF current_setting('transaction_isolation') <> 'read committed' THEN
+                RETURN queen._push(ARRAY[p_queue], ARRAY[p_partition], ARRAY[cardinality(p_payloads)], p_payloads,
+                    p_ids, p_keys, ARRAY[p_nonce], p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs,
+                    ARRAY[p_sealed], p_headers);
+            ELSIF cardinality(p_payloads) = 1 THEN
+                v_rows := queen._append_spread(r_queue, p_payloads, p_ids[1], p_keys[1], p_headers[1], p_nonce,
+                    p_trace_ids[1]::uuid, p_producer_subs[1], v_window > 0, p_skip_locked);
+                IF v_rows IS NOT NULL THEN
+                    RETURN v_rows;
+                END IF;
+            END IF;
+            RETURN queen._push_spread(
+                queen._divide_groups(ARRAY[r_queue], ARRAY[p_queue], ARRAY[p_partition], ARRAY[cardinality(p_payloads)],
+                    p_ids, p_keys, ARRAY[p_nonce], p_headers, true),
+                p_payloads, p_ids, p_keys, p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, ARRAY[p_sealed],
+                p_headers);
+        END IF;
+    END IF;
     -- An ordered range forces the name index.
     IF p_skip_locked THEN
         SELECT p AS partition, p.ctid INTO r_locked FROM queen.log_partitions p

@@ -1,11 +1,7 @@
-/*
- * Stores the groups of _spread, and returns rows that refer to the groups of the call. A group is stored entirely or
- * not at all, so with p_skip_locked one unavailable part makes the whole call busy. Locks and errors are those of
- * log_push_v1.
- */
+-- Stores the groups of _spread, and returns rows that refer to the groups of the call. Every row of a spread group has
+-- items, by which a server recognizes it. Locks and errors are those of _push_groups.
 CREATE OR REPLACE FUNCTION queen._push_spread(
     r_spread queen._spread_groups,
-    p_counts integer[],
     p_payloads text[],
     p_ids text[],
     p_keys text[],
@@ -21,38 +17,59 @@ DECLARE
     r_row queen.push_row;
     v_rows queen.push_row[] := '{}';
     v_items integer[] := r_spread.items;
-    v_call_starts integer[] := 0 || queen._running_sums(p_counts);
-    v_part_starts integer[] := 0 || queen._running_sums(r_spread.counts);
-    v_queues text[];
-    v_partitions text[];
+    v_positions integer[] := r_spread.positions;
+    v_starts integer[] := 0 || queen._running_sums(r_spread.counts);
+    v_sealed boolean[];
     v_part integer;
-    v_failed integer[] := '{}';
+    v_first integer;
+    v_unstored integer[] := '{}';
 BEGIN
-    SELECT array_agg(u.queue), array_agg(u.partition) INTO v_queues, v_partitions
-    FROM unnest(r_spread.queues, r_spread.partitions, r_spread.is_spread) u (queue, partition, is_spread)
-    WHERE u.is_spread;
-    IF p_skip_locked AND NOT queen._try_lock_spread(v_queues, v_partitions, p_tenant_id) THEN
-        RETURN ARRAY(SELECT queen._unstored_row(g, 'busy') FROM (SELECT DISTINCT unnest(r_spread.origins)) o (g));
+    IF v_items IS NULL THEN
+        RETURN '{}';
     END IF;
-    PERFORM queen._record_spread(q.name) FROM (SELECT DISTINCT unnest(v_queues)) q (name);
-    FOREACH r_row IN ARRAY queen._push(r_spread.queues, r_spread.partitions, r_spread.counts,
+    FOREACH v_part IN ARRAY r_spread.origins LOOP
+        v_sealed := array_append(v_sealed, p_sealed[v_part + 1]);
+    END LOOP;
+    FOREACH r_row IN ARRAY queen._push_groups(r_spread.queues, r_spread.partitions, r_spread.counts,
         queen._pick(p_payloads, v_items), queen._pick(p_ids, v_items), queen._pick(p_keys, v_items), r_spread.nonces,
         p_skip_locked, p_tenant_id, queen._pick(p_trace_ids, v_items), queen._pick(p_producer_subs, v_items),
-        ARRAY(SELECT p_sealed[g + 1] FROM unnest(r_spread.origins) g), queen._pick(p_headers, v_items),
-        p_spread => false)
+        v_sealed, NULL, queen._pick(p_headers, v_items), r_spread.is_spread)
     LOOP
         v_part := r_row.grp + 1;
         r_row.grp := r_spread.origins[v_part];
-        IF r_row.status = 'failed' THEN
-            CONTINUE WHEN r_row.grp = ANY (v_failed);
-            v_failed := array_append(v_failed, r_row.grp);
+        IF r_row.status IN ('failed', 'busy') THEN
+            CONTINUE WHEN r_row.grp = ANY (v_unstored);
+            v_unstored := array_append(v_unstored, r_row.grp);
+            r_row.items := CASE WHEN r_spread.is_spread[v_part] THEN '{}'::integer[] END;
+        ELSIF r_spread.is_spread[v_part] AND r_row.items IS NULL THEN
+            v_first := v_starts[v_part] + r_row.first_item;
+            r_row.items := v_positions[v_first + 1 : v_first + r_row.frames];
         ELSIF r_spread.is_spread[v_part] THEN
-            r_row.items := ARRAY(
-                SELECT v_items[v_part_starts[v_part] + coalesce(r_row.items[k + 1], r_row.first_item + k) + 1]
-                    - v_call_starts[r_row.grp + 1]
-                FROM generate_series(0, coalesce(cardinality(r_row.items), r_row.frames) - 1) k);
+            r_row.items := ARRAY(SELECT v_positions[v_starts[v_part] + k + 1] FROM unnest(r_row.items) k);
         END IF;
         v_rows := array_append(v_rows, r_row);
     END LOOP;
     RETURN v_rows;
+END $$;
+
+-- Returns p_tids, which are the result of _lock_partitions for p_groups, or only NULLs if a part of a spread group has
+-- an unavailable partition. p_later has the groups that share a partition with one of p_groups.
+CREATE OR REPLACE FUNCTION queen._all_parts_or_none(
+    p_groups queen._push_group[],
+    p_later queen._push_group[],
+    p_tids tid[],
+    p_is_spread boolean[]
+) RETURNS tid[]
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_i integer;
+BEGIN
+    FOREACH v_i IN ARRAY array_positions(p_tids, NULL) LOOP
+        IF p_is_spread[p_groups[v_i].grp + 1] OR EXISTS (
+            SELECT FROM unnest(p_later) l WHERE l.partition_id = p_groups[v_i].partition_id AND p_is_spread[l.grp + 1])
+        THEN
+            RETURN array_fill(NULL::tid, ARRAY[cardinality(p_tids)]);
+        END IF;
+    END LOOP;
+    RETURN p_tids;
 END $$;

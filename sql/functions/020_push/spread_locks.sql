@@ -1,6 +1,7 @@
--- One push locks its partitions in id order, but the pushes of a transaction together follow no order. Once it holds a
--- spread partition of a queue, a transaction therefore sends the messages that can go anywhere only to partitions that
--- it can lock without waiting. A setting of the transaction lists those queues.
+-- A message without a key or transaction id can go to any spread partition, so it looks for one that it can lock
+-- without waiting. That takes locks out of id order, which is safe if the push waits for no other partition afterwards.
+-- It is also the lesser risk once the transaction holds a spread partition of the queue, because its pushes together
+-- follow no order anyway. A setting of the transaction lists those queues.
 
 CREATE OR REPLACE FUNCTION queen._has_spread(p_queue text) RETURNS boolean
 LANGUAGE sql VOLATILE AS $$
@@ -27,36 +28,60 @@ BEGIN
     RETURN array_position(queen._lock_partitions(v_groups, true), NULL) IS NULL;
 END $$;
 
-/*
- * Returns the numbers of the partitions among which p_messages without a key or id are dealt. They follow each other
- * from one that the nonce chooses. Returns NULL if the messages are not spread, and so p_width is NULL.
- *
- * Locks:     none in a transaction's first push to the queue; afterwards those partitions, as _try_lock_spread.
- */
-CREATE OR REPLACE FUNCTION queen._spread_numbers(
-    p_tenant_id uuid,
-    p_queue text,
-    p_width integer,
-    p_nonce bigint,
-    p_messages bigint
-) RETURNS integer[]
-LANGUAGE plpgsql VOLATILE STRICT AS $$
+-- Calls _try_lock_spread for one partition. Each push of a transaction may meet a partition that another transaction is
+-- creating, so it gives up on that after 1 ms, the shortest limit there is.
+CREATE OR REPLACE FUNCTION queen._try_lock_number(r_queue queen._spread_queue, p_number integer) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_numbers integer[];
-    v_number integer;
+    v_name text := queen._spread_name(p_number);
+    v_locked boolean;
     v_timeout text;
 BEGIN
-    IF queen._has_spread(p_queue) THEN
-        -- Every push of a long transaction may meet a partition that another transaction is creating.
+    SELECT (SELECT true FROM queen.log_partitions p WHERE p.id = n.id FOR NO KEY UPDATE SKIP LOCKED) INTO v_locked
+    FROM queen._named_partition(r_queue.id, v_name) n;
+    IF NOT FOUND THEN
         v_timeout := queen._limit_lock_wait('1ms');
-        FOR i IN 1..p_width LOOP
-            v_number := (p_nonce + i) % p_width;
-            CONTINUE WHEN NOT queen._try_lock_spread(ARRAY[p_queue], ARRAY[queen._spread_name(v_number)], p_tenant_id);
+        v_locked := queen._try_lock_spread(ARRAY[r_queue.name], ARRAY[v_name], r_queue.tenant_id);
+        v_timeout := set_config('lock_timeout', v_timeout, true);
+    END IF;
+    RETURN v_locked IS TRUE;
+END $$;
+
+/*
+ * Returns, in ascending order, the numbers of the partitions among which p_messages without a key or id are dealt. In
+ * an ordered queue they follow each other from one that the nonce chooses, without those that are locked. If all are,
+ * the push has to wait. p_alone says that the call locks no partition for other messages.
+ *
+ * Locks:     as _lock_pooled in an unordered queue. Otherwise those partitions without waiting, or none if this is the
+ *            transaction's first push to the queue and p_alone is false.
+ */
+CREATE OR REPLACE FUNCTION queen._free_numbers(
+    r_queue queen._spread_queue,
+    p_nonce bigint,
+    p_messages integer,
+    p_alone boolean
+) RETURNS integer[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_width integer := r_queue.spread + r_queue.numbered;
+    v_numbers integer[];
+    v_number integer;
+BEGIN
+    IF NOT r_queue.ordered THEN
+        RETURN ARRAY[queen._lock_pooled(r_queue, p_nonce)];
+    ELSIF p_alone OR queen._has_spread(r_queue.name) THEN
+        FOR i IN 1..v_width LOOP
+            v_number := (p_nonce + i) % v_width;
+            CONTINUE WHEN NOT queen._try_lock_number(r_queue, v_number);
             v_numbers := array_append(v_numbers, v_number);
             EXIT WHEN cardinality(v_numbers) = p_messages;
         END LOOP;
-        v_timeout := set_config('lock_timeout', v_timeout, true);
     END IF;
-    RETURN coalesce(v_numbers,
-        ARRAY(SELECT ((p_nonce + i) % p_width)::integer FROM generate_series(1, least(p_width, p_messages)) i));
+    IF cardinality(v_numbers) = 1 THEN
+        RETURN v_numbers;
+    END IF;
+    RETURN ARRAY(
+        SELECT n FROM unnest(coalesce(v_numbers,
+            ARRAY(SELECT ((p_nonce + i) % v_width)::integer FROM generate_series(1, least(v_width, p_messages)) i))) n
+        ORDER BY 1);
 END $$;

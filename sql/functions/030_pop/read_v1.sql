@@ -20,5 +20,5 @@ BEGIN
     FROM queen.read_v2(p_queue, p_partition, p_from_offset, p_max_rows, p_since) r;
 END $$;
 COMMENT ON FUNCTION queen.read_v1(text, text, bigint, integer, timestamptz) IS
-'Like read_v2, without the headers. If p_partition is omitted, it reads Default even if the queue has '
-'spreadPartitions or numberedPartitions.';
+'Like read_v2, without the headers. If p_partition is omitted, it reads Default even if the queue is unordered or '
+'has spreadPartitions or numberedPartitions.';

@@ -3,7 +3,7 @@
  *
  * Bounds:    p_max_rows messages, at most 10,000.
  * Raises:    QN404 for an unknown queue or partition, or QN503 if a standby cannot tell; QN400 if p_max_rows is
- *            below 1, or if p_partition is NULL and the queue has spreadPartitions or numberedPartitions.
+ *            below 1, or if p_partition is NULL and the queue is spread, numbered or unordered.
  */
 CREATE OR REPLACE FUNCTION queen.read_v2(
     p_queue text,
@@ -20,8 +20,7 @@ AS $$
 DECLARE
     r_head queen.partition_head;
     v_partition text := coalesce(p_partition, 'Default');
-    v_spread integer;
-    v_numbered integer;
+    v_is_spread boolean;
     v_from bigint := p_from_offset;
     v_max integer := least(p_max_rows, 10000);
 BEGIN
@@ -29,11 +28,11 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
     END IF;
     IF v_partition = 'Default' THEN
-        SELECT q.spread_partitions, q.numbered_partitions INTO v_spread, v_numbered
+        SELECT q.spread_partitions + q.numbered_partitions > 0 INTO v_is_spread
         FROM queen._named_queue(queen._current_tenant(), p_queue) q;
     END IF;
-    IF v_spread + v_numbered > 0 AND p_partition IS NULL THEN
-        PERFORM queen._raise_spread_read('QN400', p_queue, v_spread, v_numbered);
+    IF v_is_spread AND p_partition IS NULL THEN
+        PERFORM queen._raise_spread_read('QN400', queen._current_tenant(), p_queue);
     END IF;
     SELECT h.* INTO r_head
     FROM queen.queues q
@@ -43,8 +42,8 @@ BEGIN
     IF r_head.id IS NULL THEN
         IF queen._may_exist_elsewhere(queen._current_tenant(), p_queue, v_partition) THEN
             PERFORM queen._raise('QN503', 'the partition has not reached this standby, or does not exist');
-        ELSIF v_spread + v_numbered > 0 THEN
-            PERFORM queen._raise_spread_read('QN404', p_queue, v_spread, v_numbered);
+        ELSIF v_is_spread THEN
+            PERFORM queen._raise_spread_read('QN404', queen._current_tenant(), p_queue);
         END IF;
         PERFORM queen._raise('QN404', 'Queue or partition not found', 'p_queue');
     END IF;
@@ -78,5 +77,5 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.read_v2(text, text, bigint, integer, timestamptz) IS
 'Reads messages of a partition from an offset or a time, or the last ones if neither is given. Takes no lease and '
-'moves no cursor. p_partition is required if the queue has spreadPartitions or numberedPartitions, and is otherwise '
-'Default if omitted.';
+'moves no cursor. p_partition is required if the queue is unordered or has spreadPartitions or numberedPartitions, '
+'and is otherwise Default if omitted.';

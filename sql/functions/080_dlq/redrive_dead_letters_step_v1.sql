@@ -98,6 +98,7 @@ DECLARE
     r_queue queen.queues;
 BEGIN
     IF NOT p_dry_run THEN
+        p_partition_id := queen._same_or_pooled(p_partition_id);
         SELECT p.* INTO r_part FROM queen.log_partitions p WHERE p.id = p_partition_id FOR NO KEY UPDATE SKIP LOCKED;
     END IF;
     IF r_part.id IS NOT NULL THEN

@@ -72,7 +72,7 @@ COMMENT ON FUNCTION queen.replay_dead_letter_v1(uuid, text, text, uuid, text, bo
  * queue or partition is created if it is missing, and Default is spread as in a push. In another queue, a message that
  * was spread counts as one for Default.
  *
- * Locks:     a missing queue and partition by name.
+ * Locks:     a missing queue and partition by name, or as _same_or_pooled.
  * Isolation: READ COMMITTED.
  * Bounds:    one partition.
  * Raises:    QN400, 40001.
@@ -106,10 +106,12 @@ BEGIN
         CASE WHEN r_from.was_spread AND v_queue_id <> r_from.queue_id THEN 'Default' ELSE r_from.name END);
     IF p_partition IS NOT NULL OR v_queue_id <> r_from.queue_id THEN
         v_name := coalesce((
-            SELECT queen._spread_target(v_name, 'dlq:' || p_id, q.spread_partitions, q.numbered_partitions, d.key,
-                d.headers)
+            SELECT queen._spread_target(v_name, 'dlq:' || p_id, queen._spread_width(q.spread_partitions, q.ordered),
+                q.numbered_partitions, d.key, d.headers)
             FROM queen.queues q LEFT JOIN queen.log_dlq d ON d.id = p_id
             WHERE q.id = v_queue_id), v_name);
+    ELSE
+        v_name := queen._partition_name(queen._same_or_pooled(p_from_partition_id));
     END IF;
     IF p_queue IS NOT NULL OR p_partition IS NOT NULL THEN
         PERFORM queen._check_name(v_name, 'partition');

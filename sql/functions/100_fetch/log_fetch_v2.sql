@@ -7,8 +7,8 @@
  *            Per call, 64 MiB as stored and 64 MiB as returned. Only the first segment of a call may exceed the byte
  *            limits.
  * Raises:    QN400 for more than 1024 entries, arrays of unequal length, an invalid name or a negative offset, or a
- *            NULL partition of a spread or numbered queue. An unknown queue or an offset out of range is returned
- *            as the entry's error.
+ *            NULL partition of a spread, numbered or unordered queue. An unknown queue or an offset out of range is
+ *            returned as the entry's error.
  */
 CREATE OR REPLACE FUNCTION queen.log_fetch_v2(
     p_queues text[],
@@ -41,15 +41,15 @@ BEGIN
     FOR v_i IN 1 .. coalesce(cardinality(p_queues), 0)
     LOOP
         v_partition := coalesce(p_partitions[v_i], 'Default');
-        SELECT q.id AS queue_id, q.spread_partitions, q.numbered_partitions, h.id, h.log_start, h.head_offset
+        SELECT q.id AS queue_id, h.id, h.log_start, h.head_offset,
+               q.spread_partitions + q.numbered_partitions > 0 OR NOT q.ordered AS is_spread
         INTO r_head
         FROM queen.queues q
         LEFT JOIN LATERAL queen._named_partition(q.id, v_partition) p ON true
         LEFT JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = p.id OFFSET 0) h ON true
         WHERE q.tenant_id = queen._tenant(p_tenant_id) AND q.name = p_queues[v_i] AND q.deleted_at IS NULL;
-        IF p_partitions[v_i] IS NULL AND r_head.spread_partitions + r_head.numbered_partitions > 0 THEN
-            PERFORM queen._raise_spread_read('QN400', p_queues[v_i], r_head.spread_partitions,
-                r_head.numbered_partitions);
+        IF p_partitions[v_i] IS NULL AND r_head.is_spread THEN
+            PERFORM queen._raise_spread_read('QN400', queen._tenant(p_tenant_id), p_queues[v_i]);
         END IF;
         r_out := queen._fetch_bounds(v_i - 1, r_head.queue_id IS NOT NULL, r_head.log_start, r_head.head_offset,
             p_offsets[v_i]);
@@ -106,8 +106,8 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_fetch_v2(text[], text[], bigint[], integer[], uuid) IS
 'Reads messages from given offsets in several partitions, without taking a lease or moving a cursor. The first row '
-'for each entry has the bounds of its log. A NULL partition means Default, and is an error if the queue has '
-'spreadPartitions or numberedPartitions. From psql, read_v2 is more convenient.';
+'for each entry has the bounds of its log. A NULL partition means Default, and is an error if the queue is '
+'unordered or has spreadPartitions or numberedPartitions. From psql, read_v2 is more convenient.';
 
 -- Builds the first row of an entry: the log bounds and the error, if any.
 CREATE OR REPLACE FUNCTION queen._fetch_bounds(

@@ -1,7 +1,7 @@
 /*
- * Suggests spreadPartitions where a group's further consumers can only wait: the queue has just the default partition,
- * and at least ten messages are pending behind a lease or a retry back-off. Compacted queues are left out, because
- * spreading would leave the old value of every key in the default partition.
+ * Suggests an unordered queue where a group's further consumers can only wait: the queue has just the default
+ * partition, and at least ten messages are pending behind a lease or a retry back-off. Compacted queues are left out,
+ * because they cannot be unordered.
  *
  * Bounds:    a few index lookups per queue.
  */
@@ -11,9 +11,9 @@ SET enable_seqscan = off AS $$
     SELECT
         'single partition', 'note', queen._queue_label(q),
         format('%s wait behind one consumer of group %s. The queue has only the default partition, so other consumers '
-            'cannot take them. If their order does not matter, the statement spreads new messages over 16 partitions',
+            'cannot take them. If their order does not matter, the statement lets all consumers share them',
             queen._pluralize(w.messages, 'message'), w.consumer_group),
-        queen._configure_statement(q, '{"spreadPartitions": 16}')
+        queen._configure_statement(q, '{"ordered": false}')
     FROM queen.queues q
     CROSS JOIN LATERAL (
         SELECT c.consumer_group, h.head_offset - greatest(c.committed, c.batch_end, h.log_start - 1) AS messages
@@ -26,7 +26,7 @@ SET enable_seqscan = off AS $$
         LIMIT 1
     ) w
     WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id) AND q.spread_partitions = 0
-      AND q.numbered_partitions = 0 AND q.cleanup_policy = 'delete'
+      AND q.numbered_partitions = 0 AND q.ordered AND q.cleanup_policy = 'delete'
       AND CASE WHEN w.messages >= 10 THEN
           (SELECT true FROM queen.log_partitions p WHERE p.queue_id = q.id OFFSET 1 LIMIT 1) IS NULL END
     LIMIT 100

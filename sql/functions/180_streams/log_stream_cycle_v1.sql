@@ -65,7 +65,8 @@ BEGIN
     IF p_lock_timeout_ms > 0 THEN
         PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true);
     END IF;
-    r_targets := queen._spread(v_tenant, p_queues, p_partitions, p_counts, p_transaction_ids, p_keys, NULL, p_headers);
+    r_targets := queen._spread(v_tenant, p_queues, p_partitions, p_counts, p_transaction_ids, p_keys, NULL, p_headers,
+        p_may_lock => false);
     v_queue := queen._lock_stream_state(v_tenant, p_query_id, p_partition_id, r_targets.queues, r_targets.partitions);
 
     IF v_pushes THEN

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -60,4 +61,62 @@ func TestSpreadPushWaitsForALockedPartitionAndStoresNothingTwice(t *testing.T) {
 	require.Len(t, ts.StoredByPartition("q"), 1, "a part of the push is not visible before the rest")
 	release()
 	requireSpread(ts, <-results)
+}
+
+const unorderedQueue = `SELECT queen.configure_queue_v1('q', '{"ordered": false}')`
+
+func TestUnorderedPushWithLostResponseIsStoredOnce(t *testing.T) {
+	t.Parallel()
+	for _, items := range []int{1, 2, 50} {
+		t.Run(fmt.Sprint(items), func(t *testing.T) {
+			t.Parallel()
+			ts, faults := apitest.NewFaultyServer(t)
+			ts.Exec(unorderedQueue)
+			committed := 0
+			faults.DropNext(apitest.CallResponse, func() { committed = len(ts.StoredByPartition("q")) })
+
+			results := ts.Push(spreadItems(items))
+
+			require.Equal(t, items, committed, "the response was lost after the commit")
+			got := ts.Pop("q", "batch=1000&partitions=64")
+			require.Len(t, got.Messages, items)
+			for _, m := range got.Messages {
+				require.Equal(t, results[int(m.Data.(float64))].MessageID, m.ID)
+			}
+		})
+	}
+}
+
+func TestUnorderedPushesDoNotWaitForTransactionsThatHaveEnqueued(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.Exec(unorderedQueue)
+	for range 2 {
+		defer ts.LockPartition("q", "Default")()
+	}
+	for _, result := range slices.Concat(ts.Push(spreadItems(1)), ts.Push(spreadItems(50))) {
+		require.Equal(t, "queued", result.Status)
+	}
+	require.Len(t, ts.StoredByPartition("q"), 51)
+}
+
+// The push with ids is the first that the server sees of the queue.
+func TestAPushWithoutAnIDPassesOneThatWaits(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, apitest.WithLongLockWait)
+	ts.Exec(unorderedQueue)
+	release := ts.LockPartition("q", "Default-2")
+	defer release()
+	results := make(chan []apitest.PushResult, 1)
+	go func() { results <- ts.Push(spreadItems(50)) }()
+	require.Eventually(t, func() bool { // the short wait of the first attempt does not count
+		return ts.QueryInt(`SELECT count(*) FROM pg_locks l JOIN pg_stat_activity a USING (pid)
+			WHERE a.datname = current_database() AND l.waitstart < clock_timestamp() - interval '200 ms'`) > 0
+	}, 10*time.Second, 5*time.Millisecond)
+
+	require.Equal(t, "queued", ts.Push(spreadItems(1))[0].Status)
+	require.Len(t, ts.StoredByPartition("q"), 1)
+	release()
+	<-results
+	require.Len(t, ts.StoredByPartition("q"), 52)
 }
