@@ -715,7 +715,7 @@ components:
             - integer
             - "null"
         spreadPartitions:
-          description: Number of partitions over which messages for the default partition are spread, so that they run in parallel and in no particular order. Default 0, off.
+          description: "Number of partitions over which messages for the default partition are spread, so that they run in parallel and in no particular order. Default 0: off, or four partitions in an unordered queue."
           format: int32
           maximum: 1024
           minimum: 0
@@ -1808,7 +1808,7 @@ components:
           minimum: 0
           type: integer
         partition:
-          description: Partition name. Required if the queue has spreadPartitions or numberedPartitions; otherwise Default if omitted. A number is read as text.
+          description: Partition name. Required if the queue is unordered or has spreadPartitions or numberedPartitions; otherwise Default if omitted. A number is read as text.
           examples:
             - customer-17
           maxLength: 255
@@ -5246,7 +5246,7 @@ components:
           format: int32
           type: integer
         spreadPartitions:
-          description: "Number of partitions over which messages for the default partition are spread; 0 turns that off. Absent: 0."
+          description: "Number of partitions over which messages for the default partition are spread; 0 turns that off, or means four in an unordered queue. Absent: 0."
           format: int32
           type: integer
         task:
@@ -5537,7 +5537,7 @@ components:
           format: int32
           type: integer
         spreadPartitions:
-          description: "Number of partitions over which messages for the default partition are spread; 0 turns that off. Absent: 0."
+          description: "Number of partitions over which messages for the default partition are spread; 0 turns that off, or means four in an unordered queue. Absent: 0."
           format: int32
           type: integer
         ttl:

@@ -1113,7 +1113,7 @@ type ConfigureOptions struct {
 	// Example: 5
 	RetryLimit *int32 `json:"retryLimit,omitempty"`
 
-	// SpreadPartitions Number of partitions over which messages for the default partition are spread, so that they run in parallel and in no particular order. Default 0, off.
+	// SpreadPartitions Number of partitions over which messages for the default partition are spread, so that they run in parallel and in no particular order. Default 0: off, or four partitions in an unordered queue.
 	SpreadPartitions *int32 `json:"spreadPartitions,omitempty"`
 
 	// Task Second label to find queues by.
@@ -1789,7 +1789,7 @@ type FetchEntry struct {
 	// Example: 1400
 	Offset int64 `json:"offset"`
 
-	// Partition Partition name. Required if the queue has spreadPartitions or numberedPartitions; otherwise Default if omitted. A number is read as text.
+	// Partition Partition name. Required if the queue is unordered or has spreadPartitions or numberedPartitions; otherwise Default if omitted. A number is read as text.
 	//
 	// Example: customer-17
 	Partition *string `json:"partition,omitempty"`
@@ -3843,7 +3843,7 @@ type QueueOptions struct {
 	// Example: 3
 	RetryLimit int32 `json:"retryLimit"`
 
-	// SpreadPartitions Number of partitions over which messages for the default partition are spread; 0 turns that off. Absent: 0.
+	// SpreadPartitions Number of partitions over which messages for the default partition are spread; 0 turns that off, or means four in an unordered queue. Absent: 0.
 	SpreadPartitions *int32 `json:"spreadPartitions,omitempty"`
 
 	// Task Second label to find queues by.
@@ -4050,7 +4050,7 @@ type QueueSettings struct {
 	// Example: 3
 	RetryLimit int32 `json:"retryLimit"`
 
-	// SpreadPartitions Number of partitions over which messages for the default partition are spread; 0 turns that off. Absent: 0.
+	// SpreadPartitions Number of partitions over which messages for the default partition are spread; 0 turns that off, or means four in an unordered queue. Absent: 0.
 	SpreadPartitions *int32 `json:"spreadPartitions,omitempty"`
 
 	// TTL Stored but not enforced. In seconds.

@@ -426,7 +426,7 @@ export type ConfigureOptions = {
      */
     retryLimit?: number | null;
     /**
-     * Number of partitions over which messages for the default partition are spread, so that they run in parallel and in no particular order. Default 0, off.
+     * Number of partitions over which messages for the default partition are spread, so that they run in parallel and in no particular order. Default 0: off, or four partitions in an unordered queue.
      */
     spreadPartitions?: number | null;
     /**
@@ -1024,7 +1024,7 @@ export type FetchEntry = {
      */
     offset: number;
     /**
-     * Partition name. Required if the queue has spreadPartitions or numberedPartitions; otherwise Default if omitted. A number is read as text.
+     * Partition name. Required if the queue is unordered or has spreadPartitions or numberedPartitions; otherwise Default if omitted. A number is read as text.
      */
     partition?: string | null;
     queue: string;
@@ -2982,7 +2982,7 @@ export type QueueOptions = {
      */
     retryLimit: number;
     /**
-     * Number of partitions over which messages for the default partition are spread; 0 turns that off. Absent: 0.
+     * Number of partitions over which messages for the default partition are spread; 0 turns that off, or means four in an unordered queue. Absent: 0.
      */
     spreadPartitions?: number;
     /**
@@ -3157,7 +3157,7 @@ export type QueueSettings = {
      */
     retryLimit: number;
     /**
-     * Number of partitions over which messages for the default partition are spread; 0 turns that off. Absent: 0.
+     * Number of partitions over which messages for the default partition are spread; 0 turns that off, or means four in an unordered queue. Absent: 0.
      */
     spreadPartitions?: number;
     /**

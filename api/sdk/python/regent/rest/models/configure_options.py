@@ -51,7 +51,8 @@ class ConfigureOptions:
         retry_backoff_ms (int | None | Unset): Milliseconds that a partition waits after a failed ack; doubles with each
             failure. Default 0, no back-off.
         spread_partitions (int | None | Unset): Number of partitions over which messages for the default partition are
-            spread, so that they run in parallel and in no particular order. Default 0, off.
+            spread, so that they run in parallel and in no particular order. Default 0: off, or four partitions in an
+            unordered queue.
         numbered_partitions (int | None | Unset): Number of fixed partitions, Default-0 and up, among which a key
             selects as in Kafka's Java client. It can only grow, and excludes spreadPartitions. Default 0, off.
         feed_queue (None | str | Unset): Queue with numberedPartitions that receives a copy of every message, with the

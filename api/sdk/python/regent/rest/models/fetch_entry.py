@@ -19,7 +19,7 @@ class FetchEntry:
         queue (str):
         max_bytes (int | Unset): Payload bytes as they are stored, compressed; clamped to between 1 and 8388608. Whole
             segments of up to 1000 messages are read; only the first one of a call may be larger. Default: 1048576.
-        partition (None | str | Unset): Partition name. Required if the queue has spreadPartitions or
+        partition (None | str | Unset): Partition name. Required if the queue is unordered or has spreadPartitions or
             numberedPartitions; otherwise Default if omitted. A number is read as text.
     """
 

@@ -63,7 +63,7 @@ class QueueSettings:
         retry_backoff_ms (int | Unset): Time that a partition waits after a failed ack; doubles with each failure. In
             milliseconds. Absent: 0, no back-off.
         spread_partitions (int | Unset): Number of partitions over which messages for the default partition are spread;
-            0 turns that off. Absent: 0.
+            0 turns that off, or means four in an unordered queue. Absent: 0.
         numbered_partitions (int | Unset): Number of fixed partitions, among which a key selects as in Kafka's Java
             client; 0 if the queue has none. Absent: 0.
         feed_queue (str | Unset): Queue with numberedPartitions that receives a copy of every message. Absent: none.
