@@ -22,20 +22,22 @@ import (
 type fakeDatabase struct {
 	db.Querier
 
-	mu         sync.Mutex // held during a call, and by a test that changes or reads the fields below
-	random     *rand.Rand
-	latency    time.Duration // the longest time that a call spends before, and again after, it takes effect
-	stalls     bool          // one call in four takes up to ten times as long
-	afterCall  func()        // runs before the answer to a call other than the feed's is on its way
-	downUntil  time.Time
-	crashes    int
-	partitions map[uuid.UUID]*fakePartition
-	queues     map[string][]*fakePartition
-	controls   map[[2]string]*fakeControls // by queue and group
-	changes    []fakeChange
-	calls      map[string]int
-	rowsRead   int // partitions and groups that the calls have looked at
-	writes     int // counts every change to the data
+	mu          sync.Mutex // held during a call, and by a test that changes or reads the fields below
+	random      *rand.Rand
+	latency     time.Duration // the longest time that a call spends before, and again after, it takes effect
+	stalls      bool          // one call in four takes up to ten times as long
+	mixedLeases bool          // half of the leases are shorter
+	afterCall   func()        // runs before the answer to a call other than the feed's is on its way
+	downUntil   time.Time
+	crashes     int
+	partitions  map[uuid.UUID]*fakePartition
+	queues      map[string][]*fakePartition
+	unordered   map[string]bool             // by queue
+	controls    map[[2]string]*fakeControls // by queue and group
+	changes     []fakeChange
+	calls       map[string]int
+	rowsRead    int // partitions and groups that the calls have looked at
+	writes      int // counts every change to the data
 }
 
 type fakePartition struct {
@@ -46,12 +48,15 @@ type fakePartition struct {
 	cursors     map[string]*fakeCursor
 }
 
+// fakeCursor is a cursor, or an open message, which is like a cursor whose lease ends at that message.
 type fakeCursor struct {
 	committed, leasedTo int64
 	lease               string
 	claimedAt           time.Time
 	blockedUntil        time.Time // end of the lease or back-off
 	lockedUntil         time.Time // end of an open transaction
+	open                []*fakeCursor
+	nextDue             time.Time // no open message is due earlier; completions and extensions leave it as it is
 }
 
 type fakeControls struct {
@@ -71,7 +76,7 @@ var errDown = errors.New("the database is down")
 func newFakeDatabase(seed uint64) *fakeDatabase {
 	return &fakeDatabase{
 		random: rand.New(rand.NewPCG(seed, 1)), partitions: map[uuid.UUID]*fakePartition{}, queues: map[string][]*fakePartition{},
-		controls: map[[2]string]*fakeControls{}, calls: map[string]int{},
+		unordered: map[string]bool{}, controls: map[[2]string]*fakeControls{}, calls: map[string]int{},
 	}
 }
 
@@ -140,17 +145,63 @@ func (c *fakeCursor) isLeased() bool { return c.lease != "" && c.blockedUntil.Af
 func (c *fakeCursor) isLocked() bool { return !c.lockedUntil.IsZero() }
 func (c *fakeCursor) isLong() bool   { return time.Since(c.claimedAt) > 200*time.Millisecond }
 
+func (c *fakeCursor) isFree() bool { return !c.blockedUntil.After(time.Now()) && !c.isLocked() }
+
+// holders returns everything in a partition that can have a lease.
+func (c *fakeCursor) holders() []*fakeCursor { return append([]*fakeCursor{c}, c.open...) }
+
+// holder returns the cursor or open message that has a lease which has not expired, or nil.
+func (c *fakeCursor) holder(lease string) *fakeCursor {
+	for _, h := range c.holders() {
+		if h.lease == lease && h.isLeased() {
+			return h
+		}
+	}
+	return nil
+}
+
+func (c *fakeCursor) finish(message *fakeCursor) {
+	c.open = slices.DeleteFunc(c.open, func(other *fakeCursor) bool { return other == message })
+}
+
+func (c *fakeCursor) lowerNextDue(at time.Time) {
+	c.nextDue = earlier(cmp.Or(c.nextDue, at), at)
+}
+
+// updateNextDue is _update_next_due.
+func (c *fakeCursor) updateNextDue() {
+	c.nextDue = time.Time{}
+	for _, message := range c.open {
+		c.lowerNextDue(message.blockedUntil)
+	}
+}
+
+// leaveOrder is _leave_order for a cursor in a back-off.
+func (d *fakeDatabase) leaveOrder(p *fakePartition, group string) {
+	if c := p.cursor(group); d.unordered[p.queue] && c.lease == "" && c.blockedUntil.After(time.Now()) && !c.isLocked() {
+		c.committed++
+		c.open = append(c.open, &fakeCursor{leasedTo: c.committed, blockedUntil: c.blockedUntil})
+		c.lowerNextDue(c.blockedUntil)
+		c.blockedUntil = time.Time{}
+	}
+}
+
 // state is _pending_row.
 func (p *fakePartition) state(group string, item int) []db.PendingPartitionRow {
 	c := p.cursor(group)
-	if p.head == c.committed {
+	if p.head == c.committed && len(c.open) == 0 {
 		return nil
 	}
 	at := cmp.Or(c.claimedAt, p.writtenAt)
 	if c.blockedUntil.After(time.Now()) {
 		at = c.blockedUntil
+	} else if p.head == c.committed && c.nextDue.After(time.Now()) {
+		at = c.nextDue
 	}
-	row := db.PendingPartitionRow{Item: int32(item), PartitionID: p.id, HeadOffset: p.head, Leased: c.isLeased(), ReadyInSeconds: time.Until(at).Seconds()}
+	row := db.PendingPartitionRow{
+		Item: int32(item), PartitionID: p.id, HeadOffset: p.head, Leased: c.isLeased(), ReadyInSeconds: time.Until(at).Seconds(),
+		CaughtUp: p.head == c.committed,
+	}
 	if row.DueInSeconds = row.ReadyInSeconds; row.Leased && (!c.isLong() || c.isLocked()) {
 		row.DueInSeconds = min(row.DueInSeconds, 0.2)
 	}
@@ -170,7 +221,10 @@ func (d *fakeDatabase) refusal(queue, group string, leases bool) db.RefusalRow {
 	}
 	held, recorded, seconds := 0, 0, math.Inf(1)
 	for _, p := range d.queues[queue] {
-		if c := p.cursor(group); c.isLeased() {
+		for _, c := range p.cursor(group).holders() {
+			if !c.isLeased() {
+				continue
+			}
 			if held++; c.isLong() && !c.isLocked() {
 				recorded, seconds = recorded+1, min(seconds, time.Until(c.blockedUntil).Seconds())
 			}
@@ -184,34 +238,87 @@ func (d *fakeDatabase) refusal(queue, group string, leases bool) db.RefusalRow {
 	return db.RefusalRow{Seconds: seconds, LeasesOnly: true}
 }
 
-func (d *fakeDatabase) isDeliverable(p *fakePartition, group string, leases bool) bool {
-	c := p.cursor(group)
-	return p.head > c.committed && !c.blockedUntil.After(time.Now()) && !c.isLocked() && d.refusal(p.queue, group, leases).Seconds == 0
+func (d *fakeDatabase) leaseTime() time.Duration {
+	if d.mixedLeases && d.random.IntN(2) == 0 {
+		return time.Second
+	}
+	return 4 * time.Second
 }
 
-// deliver takes one message of each of up to limit partitions.
-func (d *fakeDatabase) deliver(from []*fakePartition, group string, leases bool, limit int) (rows []db.SliceRow) {
+// hasNew reports whether a new message may be delivered. After order has been turned on, it waits for the open ones.
+func (d *fakeDatabase) hasNew(p *fakePartition, group string) bool {
+	c := p.cursor(group)
+	return p.head > c.committed && (d.unordered[p.queue] || len(c.open) == 0)
+}
+
+func (d *fakeDatabase) isDeliverable(p *fakePartition, group string, leases bool) bool {
+	c := p.cursor(group)
+	return c.isFree() && (d.hasNew(p, group) || slices.ContainsFunc(c.open, (*fakeCursor).isFree)) &&
+		d.refusal(p.queue, group, leases).Seconds == 0
+}
+
+// deliver takes up to limit messages: one of each partition, or with several, any number of an unordered one.
+func (d *fakeDatabase) deliver(from []*fakePartition, group string, leases bool, limit int, several bool) (rows []db.SliceRow) {
 	for _, p := range from {
 		if len(rows) == limit {
 			break
 		}
-		if d.rowsRead++; !d.isDeliverable(p, group, leases) {
-			continue
-		}
-		d.writes++
+		d.rowsRead++
 		c := p.cursor(group)
-		c.claimedAt, c.leasedTo, c.lease = time.Now(), c.committed+1, ""
-		if leases {
-			c.lease, c.blockedUntil = fmt.Sprint(d.writes), time.Now().Add(4*time.Second)
-		} else {
-			c.committed++
+		visited := c.isFree() && d.refusal(p.queue, group, leases).Seconds == 0
+		if visited && !d.unordered[p.queue] {
+			c.updateNextDue()
 		}
-		if controls := d.controls[[2]string{p.queue, group}]; controls != nil {
-			controls.nextTokenAt = time.Now().Add(controls.tokenEvery)
+		for more := true; more && len(rows) < limit && d.isDeliverable(p, group, leases); {
+			rows = append(rows, d.deliverOne(p, group, leases))
+			more = several && IsUnordered(rows[len(rows)-1].LeaseID)
 		}
-		rows = append(rows, db.SliceRow{PartitionID: p.id, Partition: p.name, HeadOffset: p.head, LastOffset: c.leasedTo, LeaseID: c.lease})
+		if visited && !c.nextDue.After(time.Now()) {
+			c.updateNextDue()
+		}
 	}
 	return rows
+}
+
+// deliverOne takes the next message of a deliverable partition. Due and new messages take turns at random.
+func (d *fakeDatabase) deliverOne(p *fakePartition, group string, leases bool) db.SliceRow {
+	d.writes++
+	c, now := p.cursor(group), time.Now()
+	holder, lease, until := c, fmt.Sprint(d.writes), now.Add(d.leaseTime())
+	c.claimedAt, c.lease = now, ""
+	switch due := slices.IndexFunc(c.open, (*fakeCursor).isFree); {
+	case due >= 0 && (!d.hasNew(p, group) || d.random.IntN(2) == 0):
+		holder = c.open[due]
+	case d.unordered[p.queue] && (leases || !c.nextDue.IsZero()):
+		c.committed++
+		holder = &fakeCursor{leasedTo: c.committed}
+		c.open = append(c.open, holder)
+	default:
+		c.leasedTo = c.committed + 1
+	}
+	row := db.SliceRow{PartitionID: p.id, Partition: p.name, HeadOffset: p.head, LastOffset: holder.leasedTo}
+	if holder != c {
+		lease = fmt.Sprintf("00000000-0000-8001-8000-%012d", d.writes)
+		if leases {
+			c.lowerNextDue(until)
+		}
+		row.DueInSeconds = new(time.Until(c.nextDue).Seconds())
+	}
+	switch {
+	case leases:
+		row.LeaseID, holder.lease, holder.claimedAt, holder.blockedUntil = lease, lease, now, until
+	case holder == c:
+		c.committed++
+	default:
+		c.finish(holder)
+		if !d.unordered[p.queue] {
+			c.blockedUntil = now // the new messages have waited for it
+		}
+	}
+	if controls := d.controls[[2]string{p.queue, group}]; controls != nil {
+		controls.nextTokenAt = now.Add(controls.tokenEvery)
+	}
+	return row
 }
 
 // partitionsOf returns the partitions that a pop from a source can receive.
@@ -239,7 +346,7 @@ func (d *fakeDatabase) Claim(_ context.Context, args db.ClaimParams) ([]db.Slice
 			}
 		}
 	}
-	return d.deliver(from, args.ConsumerGroup, args.LeaseMode != NoLease, int(args.MaxPartitions)), nil
+	return d.deliver(from, args.ConsumerGroup, args.LeaseMode != NoLease, int(args.MaxPartitions), args.UnorderedBatch > 0), nil
 }
 
 func (d *fakeDatabase) CheckControlsV2(_ context.Context, args db.CheckControlsV2Params) (db.RefusalRow, error) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"strconv"
 	"testing"
 	"testing/synctest"
@@ -39,6 +40,7 @@ type model struct {
 	queues, groups, pushes, statuses []string
 	kinds                            []func(queue, group string) testPop
 	autoAck                          []bool
+	unorderedBatch                   []int32
 	steps                            []func(p *fakePartition, group string)
 	acks                             []func() // of the last leases
 }
@@ -129,14 +131,14 @@ func (m *model) push(p *fakePartition, _ string) {
 func (m *model) consume(pop testPop, rows []db.SliceRow, here bool) {
 	for _, row := range rows {
 		p := m.db.partitions[row.PartitionID]
-		m.log("deliver %s/%s to %s, lease %q, here %t", p.queue, p.name, pop.Group, row.LeaseID, here)
+		m.log("deliver %s/%s at %d to %s, lease %q, here %t", p.queue, p.name, row.LastOffset, pop.Group, row.LeaseID, here)
 		if row.LeaseID == "" || m.db.random.IntN(8) == 0 {
 			continue
 		}
 		if c := p.cursor(pop.Group); m.db.random.IntN(6) == 0 {
 			m.later(m.pause(), func() {
-				if c.lease == row.LeaseID && c.isLeased() {
-					c.blockedUntil = time.Now().Add(4 * time.Second)
+				if holder := c.holder(row.LeaseID); holder != nil {
+					holder.blockedUntil = time.Now().Add(4 * time.Second)
 				}
 			})
 		}
@@ -148,28 +150,30 @@ func (m *model) consume(pop testPop, rows []db.SliceRow, here bool) {
 
 func (m *model) ack(p *fakePartition, pop testPop, lease string, here bool) {
 	c, controls := p.cursor(pop.Group), m.db.controls[[2]string{p.queue, pop.Group}]
-	if c.lease != lease || !c.isLeased() || c.isLocked() {
+	holder, status := c.holder(lease), pick(m, m.statuses...)
+	locks := []*fakeCursor{holder}
+	if status != "completed" {
+		locks = append(locks, c)
+	}
+	if holder == nil || slices.ContainsFunc(locks, (*fakeCursor).isLocked) {
 		return
 	}
 	// As in the database, whether the feed reports the ack is decided now, and not when its transaction commits.
-	status, recorded := pick(m, m.statuses...), c.isLong()
+	recorded := holder.isLong() || holder != c && status != "completed"
 	commit := func() {
-		m.log("ack %s/%s of %s as %s, here %t", p.queue, p.name, pop.Group, status, here)
-		m.db.writes++
-		c.lease, c.blockedUntil, c.lockedUntil = "", time.Time{}, time.Time{}
-		switch {
-		case status == "completed":
-			c.committed = c.leasedTo
-		case status == "back-off":
-			c.blockedUntil = time.Now().Add(m.pause())
-		case status == "unstarted" && controls != nil && controls.tokenEvery > 0:
+		m.log("ack %s/%s at %d of %s as %s, here %t", p.queue, p.name, holder.leasedTo, pop.Group, status, here)
+		setLocks(locks, time.Time{})
+		m.endLease(p, pop.Group, holder, status)
+		if status == "unstarted" && controls != nil && controls.tokenEvery > 0 {
 			controls.nextTokenAt, recorded = time.Now(), true
 		}
 		if recorded {
 			m.db.record("lease", p, pop.Group)
 		}
 		within := afterOtherChange
-		if here {
+		if here && m.db.random.IntN(4) == 0 { // as an ack in a transaction is reported
+			m.report(func() { m.Released(pop.Group, p.id, "", false) })
+		} else if here {
 			m.report(func() { m.Released(pop.Group, p.id, lease, status == "completed") })
 		}
 		if here && len(m.kinds) == 1 && !(pop.Pinned && controls != nil) {
@@ -183,13 +187,42 @@ func (m *model) ack(p *fakePartition, pop testPop, lease string, here bool) {
 		return
 	}
 	open := m.pause()
-	c.lockedUntil = time.Now().Add(open)
+	setLocks(locks, time.Now().Add(open))
+	m.db.writes++
 	m.later(open, commit)
+}
+
+func setLocks(rows []*fakeCursor, until time.Time) {
+	for _, row := range rows {
+		row.lockedUntil = until
+	}
+}
+
+// endLease applies an ack to the cursor or open message that has the lease.
+func (m *model) endLease(p *fakePartition, group string, holder *fakeCursor, status string) {
+	c := p.cursor(group)
+	m.db.writes++
+	holder.lease, holder.blockedUntil = "", time.Now()
+	if status == "back-off" {
+		holder.blockedUntil = time.Now().Add(m.pause())
+	}
+	switch {
+	case holder == c && status == "completed":
+		c.committed, c.blockedUntil = c.leasedTo, time.Time{}
+	case holder == c && status == "back-off":
+		m.db.leaveOrder(p, group)
+	case holder == c:
+		c.blockedUntil = time.Time{}
+	case status == "completed":
+		c.finish(holder)
+	default:
+		c.lowerNextDue(holder.blockedUntil)
+	}
 }
 
 func (m *model) randomPop(p *fakePartition, group string) testPop {
 	pop := pick(m, m.kinds...)(p.queue, group)
-	pop.autoAck = pick(m, m.autoAck...)
+	pop.autoAck, pop.unorderedBatch = pick(m, m.autoAck...), pick(m, m.unorderedBatch...)
 	return pop
 }
 
@@ -229,7 +262,7 @@ func (m *model) popWithoutWaiting(p *fakePartition, group string) {
 }
 
 func (m *model) seek(p *fakePartition, group string) {
-	if c := p.cursor(group); !c.isLocked() {
+	if c := p.cursor(group); !slices.ContainsFunc(c.holders(), (*fakeCursor).isLocked) {
 		m.log("seek %s/%s of %s", p.queue, p.name, group)
 		*c = fakeCursor{committed: -1}
 		m.db.record("queue", p, "")
@@ -245,6 +278,24 @@ func (m *model) setControls(p *fakePartition, group string) {
 	m.happened(subject{p.queue, "", nil}, afterPush)
 }
 
+func (m *model) switchOrder(p *fakePartition, _ string) {
+	m.db.unordered[p.queue] = !m.db.unordered[p.queue]
+	m.log("%s is unordered: %t", p.queue, m.db.unordered[p.queue])
+	for _, p := range m.db.queues[p.queue] {
+		for _, group := range m.groups {
+			m.db.leaveOrder(p, group)
+		}
+	}
+	m.db.record("queue", p, "")
+	m.happened(subject{p.queue, "", nil}, afterPush)
+}
+
+func (m *model) pushSeveral(p *fakePartition, _ string) {
+	for range 3 {
+		m.push(p, "")
+	}
+}
+
 func (m *model) pushEverywhere(p *fakePartition, _ string) {
 	for _, p := range m.db.queues[p.queue] {
 		m.push(p, "")
@@ -252,7 +303,8 @@ func (m *model) pushEverywhere(p *fakePartition, _ string) {
 }
 
 func (m *model) popElsewhere(p *fakePartition, group string) {
-	m.consume(wholeQueue(p.queue, group), m.db.deliver(m.db.queues[p.queue], group, !pick(m, m.autoAck...), pick(m, 1, 8)), false)
+	rows := m.db.deliver(m.db.queues[p.queue], group, !pick(m, m.autoAck...), pick(m, 1, 8), pick(m, m.unorderedBatch...) > 0)
+	m.consume(wholeQueue(p.queue, group), rows, false)
 	m.happened(subject{p.queue, group, nil}, afterOtherChange)
 }
 
@@ -293,13 +345,29 @@ func (m *model) overtake() {
 	}
 }
 
+// unblockedAt returns the end of the last lease or back-off that a deliverable partition had to wait for.
+func (d *fakeDatabase) unblockedAt(p *fakePartition, group string) time.Time {
+	c, due := p.cursor(group), never
+	if d.hasNew(p, group) {
+		return c.blockedUntil
+	}
+	for _, message := range c.open {
+		if message.isFree() {
+			due = earlier(due, message.blockedUntil)
+		}
+	}
+	return due
+}
+
 // deadline returns by when a pop must have been served, given that a partition is available to it.
 func (m *model) deadline(pop testPop, p *fakePartition) time.Time {
-	subjects, times := []subject{{p.queue, pop.Group, p}, {p.queue, "", nil}}, []time.Time{p.cursor(pop.Group).blockedUntil}
+	subjects, times := []subject{{p.queue, pop.Group, p}, {p.queue, "", nil}}, []time.Time{m.db.unblockedAt(p, pop.Group)}
 	if controls := m.db.controls[[2]string{p.queue, pop.Group}]; controls != nil {
 		subjects, times = append(subjects, subject{p.queue, pop.Group, nil}), append(times, controls.nextTokenAt)
 		for _, other := range m.db.queues[p.queue] {
-			times = append(times, other.cursor(pop.Group).blockedUntil)
+			for _, holder := range other.cursor(pop.Group).holders() {
+				times = append(times, holder.blockedUntil)
+			}
 		}
 	}
 	other, deadline := afterOtherChange, m.db.downUntil.Add(afterOutage)
@@ -357,9 +425,14 @@ func runModel(t *testing.T, seed uint64) {
 	m.pushes, m.statuses = some(m, "here", "in a transaction", "elsewhere"), some(m, "completed", "completed", "retry", "back-off", "unstarted")
 	m.kinds = some(m, wholeQueue, wholeQueue, wholeQueue, func(queue, group string) testPop { return onePartition(queue, "p0", group) },
 		func(_, group string) testPop { return byLabels("n", "", group) }, func(_, group string) testPop { return byLabels("n", "t", group) })
-	m.steps = append(some(m, m.pushEverywhere, m.popWithoutWaiting, m.popElsewhere, m.popElsewhere, m.popAndRollBack, m.seek, m.setControls,
+	m.unorderedBatch, m.db.mixedLeases = some[int32](m, 0, 1), pick(m, false, true)
+	m.steps = append(some(m, m.pushEverywhere, m.pushSeveral, m.popWithoutWaiting, m.popElsewhere, m.popElsewhere, m.popAndRollBack, m.seek, m.setControls,
 		m.setControls, m.outage, m.startWaiting), m.push, m.startWaiting, m.startWaiting)
+	if m.db.random.IntN(3) == 0 {
+		m.steps = append(m.steps, m.switchOrder)
+	}
 	for _, queue := range m.queues {
+		m.db.unordered[queue] = pick(m, false, true)
 		for range pick(m, 1, 3, 8) {
 			m.db.addPartition(queue)
 		}

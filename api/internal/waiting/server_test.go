@@ -20,10 +20,11 @@ type testServer struct {
 	tasks sync.WaitGroup
 }
 
-// testPop is a pop of up to two partitions.
+// testPop is a pop of up to two leases.
 type testPop struct {
 	Key
-	autoAck bool
+	autoAck        bool
+	unorderedBatch int32
 }
 
 func newTestServer(d *fakeDatabase, repair time.Duration) *testServer {
@@ -63,12 +64,12 @@ func (s *testServer) attempt(p testPop, immediate bool) (rows []db.SliceRow, err
 	if p.isDirect() {
 		err = s.db.Call(s.ctx, func(context.Context, db.Querier) error {
 			s.db.calls["claim"]++
-			rows = s.db.deliver(s.db.partitionsOf(p.Source), p.Group, !p.autoAck, 2)
+			rows = s.db.deliver(s.db.partitionsOf(p.Source), p.Group, !p.autoAck, 2, false)
 			return nil
 		})
 		return rows, err
 	}
-	args := db.ClaimParams{Queue: p.Queue, ConsumerGroup: p.Group, Batch: 9, MaxPartitions: 2, LeaseMode: SeparateLeases}
+	args := db.ClaimParams{Queue: p.Queue, ConsumerGroup: p.Group, Batch: 9, MaxPartitions: 2, LeaseMode: SeparateLeases, UnorderedBatch: p.unorderedBatch}
 	if p.autoAck {
 		args.LeaseMode = NoLease
 	}
