@@ -36,6 +36,10 @@ BEGIN
     PERFORM pg_temp.finish('expired', '2c');
     PERFORM pg_temp.is(pg_temp.pop('expired', 1), '3', 'then the order applies');
     PERFORM pg_temp.is(pg_temp.pop('expired', 1), '', 'with one lease for the partition');
+
+    PERFORM pg_temp.jobs('last', 2, '{"maxDeliveries": 1}'), pg_temp.pop('last', 1), pg_temp.elapse('last', '1 hour');
+    PERFORM queen.configure_queue_v1('last', '{"ordered": true}');
+    PERFORM pg_temp.is(pg_temp.pop('last', 5), '1', 'the pop that dead-letters the last open message goes on in order');
 END $$;
 
 DO $$

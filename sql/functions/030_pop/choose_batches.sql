@@ -38,15 +38,18 @@ BEGIN
         EXIT WHEN NOT FOUND;
         -- A transaction can lock a cursor again, so a second scan may return a partition that is already chosen.
         CONTINUE WHEN r_batch.partition_id = ANY (v_earlier);
-        IF r_batch.next_due IS NOT NULL AND NOT r_pop.unordered THEN
-            PERFORM queen._update_next_due(r_pop, r_batch, p_deleted => 0);
-            r_batch := queen._reload_cursor(r_pop, r_batch);
-        END IF;
         IF r_batch.next_due IS NOT NULL OR r_pop.unordered AND r_pop.auto_ack IS NOT TRUE THEN
             v_runs := queen._choose_runs(r_pop, r_batch, CASE WHEN r_pop.unordered_batch IS NULL THEN 1
                 ELSE least(v_limit - v_leases, greatest((v_limit + 31) / 32,
                     ceil((v_limit - v_leases) / coalesce(p_candidates - r_batch.visited + 1, 8)::real)::integer)) END,
                 v_left);
+            IF NOT r_pop.unordered AND v_runs = '{}' THEN
+                -- The order applies again as soon as no open message is left.
+                PERFORM queen._update_next_due(r_pop, r_batch, p_deleted => 0);
+                r_batch := queen._reload_cursor(r_pop, r_batch);
+                CONTINUE WHEN r_batch.next_due IS NOT NULL;
+                v_runs := ARRAY[queen._prepare_batch(r_pop, r_batch, least(r_pop.batch, v_left))];
+            END IF;
         -- The last condition finds a missing cursor, and one that retention has passed.
         ELSIF v_has_options OR r_batch.has_gaps OR (r_batch.committed + 1 >= r_batch.log_start) IS NOT TRUE THEN
             v_runs := ARRAY[queen._prepare_batch(r_pop, r_batch, least(r_pop.batch, v_left))];

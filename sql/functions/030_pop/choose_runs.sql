@@ -36,7 +36,6 @@ BEGIN
         -- The scan may have returned the partition only for its open messages.
         IF queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, r_batch.partition_id, r_batch.log_start,
             r_batch.committed) THEN
-            r_pop.max_deliveries := 0; -- the cursor has no lease that could have expired
             r_batch := queen._prepare_batch(r_pop, r_batch, least(v_turn * v_size, p_messages));
         END IF;
     END IF;

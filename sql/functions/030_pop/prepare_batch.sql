@@ -19,7 +19,7 @@ BEGIN
             r_batch.partition_id, r_batch.log_start, r_batch.committed) THEN
             RETURN r_batch;
         END IF;
-    ELSIF r_pop.max_deliveries > 0 AND r_pop.auto_ack IS NOT TRUE THEN
+    ELSIF r_pop.max_deliveries > 0 AND (r_pop.auto_ack OR r_pop.unordered) IS NOT TRUE THEN
         SELECT * INTO r_cursor FROM queen.log_consumers c WHERE c.ctid = r_batch.cursor_tid;
         IF r_cursor.worker_id IS NOT NULL AND r_cursor.batch_end >= r_batch.first_offset THEN
             r_cursor := queen._expire_lease(r_cursor, r_pop.queue_id, queen._is_single(r_cursor));
