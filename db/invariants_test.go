@@ -37,7 +37,9 @@ var logInvariants = []invariant{
 		SELECT concat_ws(' ', p.id, w.consumer_group, p.last_write_at, w.last_empty_scan_at)
 		FROM queen.consumer_watermarks w JOIN queen.queues q ON q.id = w.queue_id AND q.deleted_at IS NULL JOIN part p ON p.queue_id = q.id
 		LEFT JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = w.consumer_group
-		WHERE (p.last_write_at, p.id) <= (w.last_empty_scan_at - interval '1 second', w.last_empty_scan_id) AND p.head_offset > coalesce(c.committed, -1)
+		WHERE (p.last_write_at, p.id) <= (w.last_empty_scan_at - interval '1 second', w.last_empty_scan_id)
+		  AND (p.head_offset > coalesce(c.committed, -1)
+		      OR EXISTS (SELECT FROM queen.log_open_messages m WHERE m.partition_id = p.id AND m.consumer_group = w.consumer_group))
 		  AND p.id <> ALL (w.held)`},
 	{"pending state: the scan agrees with the partition head", `
 		SELECT concat_ws(' ', g.consumer_group, o.id, o.head_offset, o.committed, h.head_offset, c.committed)
@@ -47,6 +49,10 @@ var logInvariants = []invariant{
 		LEFT JOIN queen.log_consumers c ON c.partition_id = o.id AND c.consumer_group = g.consumer_group
 		WHERE o.head_offset <> h.head_offset
 		   OR (o.blocked_until, o.committed) IS DISTINCT FROM (coalesce(c.lease_expires_at, c.retry_at), c.committed)`},
+	{"open messages: each is at or below its cursor, and not due before next_due", `
+		SELECT concat_ws(' ', m.partition_id, m.consumer_group, m."offset", m.due_at, c.committed, c.next_due)
+		FROM queen.log_open_messages m LEFT JOIN queen.log_consumers c USING (partition_id, consumer_group)
+		WHERE (m."offset" <= c.committed AND m.due_at >= c.next_due) IS NOT TRUE`},
 	{"lease ownership: a lease id belongs to one group", `
 		SELECT worker_id FROM queen.log_consumers WHERE worker_id IS NOT NULL
 		GROUP BY worker_id HAVING count(DISTINCT consumer_group) > 1`},
@@ -68,8 +74,9 @@ var logInvariants = []invariant{
 		    right(c.worker_id, 10) = left(replace(c.partition_id::text, '-', ''), 10))
 		UNION ALL
 		SELECT concat_ws(' ', 'members', m.lease_id) FROM queen.log_lease_members m
-		WHERE cardinality(m.partition_ids) < 2
-		   OR cardinality(m.partition_ids) <> (SELECT count(DISTINCT i) FROM unnest(m.partition_ids) i)
+		WHERE CASE WHEN m.spans IS NOT NULL THEN cardinality(m.spans) <> cardinality(m.partition_ids)
+		      ELSE cardinality(m.partition_ids) < 2
+		          OR cardinality(m.partition_ids) <> (SELECT count(DISTINCT i) FROM unnest(m.partition_ids) i) END
 		   OR m.expires_at < (SELECT max(c.lease_expires_at) FROM queen.log_consumers c WHERE c.worker_id = m.lease_id) - interval '1 second'`},
 }
 
@@ -132,6 +139,7 @@ func TestInvariantsCanFail(t *testing.T) {
 		`SELECT queen.push_v1('q', '3', 'A', 'aa', 'key')`,
 		`SELECT queen.pop_v1('q', 10, p_max_partitions => 2)`,
 		`SELECT queen.pop_v1('q', 1, 'g', p_max_partitions => 1)`,
+		`SELECT queen.configure_queue_v1('jobs', '{"ordered": false}'), queen.push_v1('jobs', '1', 'J'), queen.pop_v1('jobs', 1)`,
 		`INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id)
 			SELECT id, 'g', 0, gen_random_uuid(), 't' FROM queen.log_partitions WHERE name = 'A'`,
 	} {
@@ -140,6 +148,7 @@ func TestInvariantsCanFail(t *testing.T) {
 	}
 	checkInvariants(t, conn)
 	for _, c := range []struct{ name, violation string }{
+		{"open messages", `UPDATE queen.log_open_messages SET due_at = clock_timestamp()`},
 		{"lease ownership", `UPDATE queen.log_consumers SET worker_id = 'w'`},
 		{"verify", `UPDATE queen.log_txns SET hashes[1] = 5 WHERE base_offset = 0`},
 		{"verify", `UPDATE queen.log_partitions SET last_offset = 9 WHERE name = 'B'`},

@@ -10,8 +10,7 @@ import (
 
 // crash kills the backend during a call. A table lock stops the call at a chosen point. For calls whose outcome can be
 // looked up, the kill may instead race with the commit.
-func (r *modelRun) crash() {
-	call := r.draw()
+func (r *modelRun) crash(call modelCall) {
 	victim := r.connect()
 	defer func() { _ = victim.Close(r.ctx) }()
 	pid := victim.PgConn().PID()
@@ -28,7 +27,7 @@ func (r *modelRun) crash() {
 		call.apply()
 		return
 	}
-	table := r.pick("queues", "log_partitions", "log_segments", "log_segments", "log_txns", "log_txns", "log_consumers", "log_lease_members", "log_dlq", "consumer_groups_metadata")
+	table := r.pick("queues", "log_partitions", "log_segments", "log_segments", "log_txns", "log_txns", "log_consumers", "log_open_messages", "log_lease_members", "log_dlq", "consumer_groups_metadata")
 	mode := r.pick("SHARE", "EXCLUSIVE")
 	r.note("crash at %s of %s in: %s", mode, table, call.text)
 	blocker, err := r.conn.Begin(r.ctx)

@@ -90,7 +90,7 @@ func (r *modelRun) step() {
 	case roll < 8:
 		r.transaction()
 	case roll < 18:
-		r.crash()
+		r.crash(r.draw())
 	case roll < 21:
 		r.expire()
 	case roll < 24:
@@ -108,11 +108,14 @@ func (r *modelRun) step() {
 	case roll < 37:
 		r.mergeTogether()
 	default:
-		call := r.draw()
-		r.note("%s", call.text)
-		require.NoError(r.t, call.run(r.q), call.text)
-		call.apply()
+		r.do(r.draw())
 	}
+}
+
+func (r *modelRun) do(call modelCall) {
+	r.note("%s", call.text)
+	require.NoError(r.t, call.run(r.q), call.text)
+	call.apply()
 }
 
 // draw returns a random call that can be interrupted.
