@@ -71,7 +71,7 @@ WHERE c.relnamespace = 'queen'::regnamespace AND c.relkind = 'r'`
 
 // shortPathChoices has the values of the variables in shortPathOperations. $n is a number that rises with each statement.
 var shortPathChoices = map[string][]string{
-	"queue":     {"'plain'", "'varied'"},
+	"queue":     {"'plain'", "'varied'", "'unordered'"},
 	"spread":    {"'spread'", "'numbered'", "'unordered'"},
 	"partition": {"'a'", "'b'", "'Default'"},
 	"group":     {"'g'", "'g'", "'__QUEUE_MODE__'"},
@@ -89,6 +89,7 @@ var shortPathChoices = map[string][]string{
 		`'{}'`, `'{}'`, `'{"maxDeliveries": 2}'`, `'{"delayedProcessing": 1}'`, `'{"windowBuffer": 1}'`,
 		`'{"dedupWindowSeconds": $small}'`, `'{"retryBackoffMs": 500, "retryLimit": 1}'`, `'{"spreadPartitions": 2}'`,
 		`'{"cleanupPolicy": "compact"}'`, `'{"encryptionEnabled": true}'`, `'{"leaseTime": 1}'`,
+		`'{"ordered": false}'`, `'{"ordered": false}'`, `'{"ordered": false, "leaseTime": 1, "maxDeliveries": 2}'`,
 	},
 	"controls": {
 		`'{}'`, `'{}'`, `'{}'`, `'{}'`, `'{"paused": true}'`, `'{"maxConcurrency": 1}'`,
@@ -104,8 +105,9 @@ var shortPathChoices = map[string][]string{
 			SELECT m.transaction_id FROM log_segments s, _messages(s.id_base, s.message_ids, s.base_offset,
 				s.base_offset, s.payloads, s.transaction_ids, s.keys, s.offsets, s.headers) m
 			WHERE s.partition_id = c.partition_id AND m.at > c.committed AND m.at <= c.batch_end ORDER BY m.at) AS ids
-		FROM log_consumers c WHERE c.worker_id IS NOT NULL
-		ORDER BY c.lease_acquired_at DESC, c.partition_id LIMIT 1) l`},
+		FROM (SELECT * FROM log_consumers UNION ALL SELECT x.* FROM log_open_messages o, _as_cursor(o) x) c
+		WHERE c.worker_id IS NOT NULL
+		ORDER BY c.lease_acquired_at DESC, c.partition_id, c.consumer_group, c.committed LIMIT 1) l`},
 }
 
 // shortPathOperation is a statement with its relative frequency. Its short paths replace the calls of the functions
@@ -122,7 +124,7 @@ var startOfRun = shortPathOperation{sql: `
 	SELECT configure_queue_v1('plain', '{"namespace": "jobs", "leaseTime": 3}');
 	SELECT configure_queue_v1('varied', $options::jsonb || '{"namespace": "jobs"}', 'replace');
 	SELECT configure_queue_v1('spread', '{"spreadPartitions": 3}'), configure_queue_v1('numbered', '{"numberedPartitions": 2}'),
-		configure_queue_v1('unordered', '{"ordered": false}');
+		configure_queue_v1('unordered', '{"namespace": "jobs", "leaseTime": 3, "ordered": false}');
 	SELECT set_group_controls_v1('varied', $group, '{"paused": false, "maxConcurrency": null, "rateLimit": null}'::jsonb || $controls);
 	SELECT seek_consumer_group_v1($queue, $group, true) WHERE NOT $rarely AND $row IS NOT NULL;
 	SELECT log_push_v1(ARRAY[$queue], ARRAY[$partition], '{3}', '{1,2,$n}', ARRAY[NULL, $id, 'u$n'], ARRAY[$key, 'k1', NULL],
@@ -151,6 +153,9 @@ var shortPathOperations = []shortPathOperation{
 	{8, []string{"_scan_list", "_deliver"}, `SELECT pop_v2($queue, $batch, $group, $partition, $seconds)`},
 	{12, []string{"_scan_list", "_deliver"}, `SELECT log_claim_v1($queue, $group, ARRAY[$row], ARRAY[$small / 2.0], $batch,
 		1, $mode, $seconds, false, $tenant, ARRAY[coalesce($key, '')], $bool)`},
+	{6, []string{"_open_messages"}, `SELECT pop_v1($queue, 100, $group, p_auto_ack => true, p_max_partitions => 0) WHERE NOT $rarely;
+		SELECT push_v1($queue, '$n', $partition);
+		SELECT log_claim_v1($queue, $group, ARRAY[$row], NULL, $batch, $batch, $mode, $seconds, p_unordered_batch => $small)`},
 	{2, nil, `SELECT log_pop_v2($queue, NULL, $group, $batch, p_worker => $key)`},
 	{1, nil, `SELECT pop_discovery_v2('jobs', NULL, $batch, $group, p_max_partitions => 1 + $small)`},
 	// A pop advances the watermark only in a queue with many partitions.
@@ -312,7 +317,7 @@ func (w *twin) run(now time.Time, sql string) (o twinOutcome) {
 	} else {
 		require.NoError(w.t, err, sql)
 		o.rows = w.set(w.tables, false)
-		o.called = w.set(`SELECT f FROM unnest('{_append,_push_spread,_scan_queue,_scan_list,_deliver,_as_json_array,_advance_cursors}'::text[]) f
+		o.called = w.set(`SELECT f FROM unnest('{_append,_push_spread,_scan_queue,_scan_list,_deliver,_as_json_array,_advance_cursors,_open_messages}'::text[]) f
 			WHERE pg_stat_get_xact_function_calls(f::regproc) > 0`)
 	}
 	w.exec("COMMIT")

@@ -26,10 +26,11 @@ BEGIN
             r_needs.reason), CASE WHEN r_before.ordered THEN 'ordered' ELSE r_needs.option END);
     ELSIF FOUND AND NOT r_needs.was_set THEN
         PERFORM queen._raise('QN400', format('%s cannot be set until group %s has finished the messages that it received '
-            'while the queue was unordered', r_needs.option, to_json(c.consumer_group)), r_needs.option)
+            'while the queue was unordered', r_needs.option, to_json(min(c.consumer_group))), r_needs.option)
         FROM queen.log_partitions p
         JOIN queen.log_consumers c ON c.partition_id = p.id
-        WHERE p.queue_id = r_queue.id AND queen._first_due(p.id, c.consumer_group, c.next_due) IS NOT NULL;
+        WHERE p.queue_id = r_queue.id AND queen._first_due(p.id, c.consumer_group, c.next_due) IS NOT NULL
+        HAVING count(*) > 0;
     ELSIF r_before.ordered AND NOT r_queue.ordered THEN
         IF to_regnamespace('queen_streams') IS NOT NULL THEN
             SELECT min(s.name) INTO v_query FROM queen_streams.queries s

@@ -1,15 +1,16 @@
 -- Reports whether a request takes a lease, and no option or control affects what it may take. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._is_plain(r_pop queen._pop_request) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT (r_pop.auto_ack OR r_pop.conflates OR r_pop.has_controls OR r_pop.unordered
+    SELECT (r_pop.auto_ack OR r_pop.conflates OR r_pop.has_controls
         OR greatest(r_pop.delay_seconds, r_pop.window_seconds) > 0) IS NOT TRUE
 $$;
 
--- Reports whether a cursor is free, and nothing is recorded about the messages after it. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._is_clean(r_cursor queen.log_consumers) RETURNS boolean
+-- Reports whether a cursor is free, nothing is recorded about the messages after it, and no open message is due before
+-- p_due_before. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._is_clean(r_cursor queen.log_consumers, p_due_before timestamptz) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
     SELECT r_cursor.worker_id IS NULL AND r_cursor.retry_at IS NULL AND r_cursor.attempt_offset IS NULL
-       AND r_cursor.skipped IS NULL AND r_cursor.next_due IS NULL
+       AND r_cursor.skipped IS NULL AND (r_cursor.next_due <= p_due_before) IS NOT TRUE
        AND (greatest(r_cursor.isolated_to, r_cursor.handling_to) > r_cursor.committed) IS NOT TRUE
 $$;
 
@@ -24,9 +25,12 @@ RETURNS queen._batch
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r queen._batch;
+    v_due_before timestamptz := CASE WHEN r_pop.unordered THEN clock_timestamp() ELSE 'infinity' END;
+    -- Separate leases can take more than a batch from an unordered partition.
+    v_most integer := CASE WHEN (r_pop.unordered AND r_pop.separate_leases) IS NOT TRUE THEN r_pop.batch END;
 BEGIN
     SELECT p_id, p.name, p.log_start, p.head_offset, c.ctid, c.committed, c.committed + 1,
-           least(p.head_offset, c.committed + r_pop.batch)
+           least(p.head_offset, c.committed + v_most)
     INTO r.partition_id, r.partition, r.log_start, r.head_offset, r.cursor_tid, r.committed, r.first_offset,
         r.last_offset
     FROM (
@@ -41,7 +45,7 @@ BEGIN
     ) p
     CROSS JOIN LATERAL (
         SELECT x.ctid, x.committed FROM queen.log_consumers x
-        WHERE x.partition_id = p_id AND x.consumer_group = r_pop.consumer_group AND queen._is_clean(x)
+        WHERE x.partition_id = p_id AND x.consumer_group = r_pop.consumer_group AND queen._is_clean(x, v_due_before)
           AND x.committed >= greatest(p.log_start - 1, p.restricted_to) AND x.committed < p.head_offset
           AND (x.claimed_at BETWEEN p_listed_at AND clock_timestamp()) IS NOT TRUE
         FOR UPDATE SKIP LOCKED
