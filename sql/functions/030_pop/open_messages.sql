@@ -22,6 +22,7 @@ DECLARE
     v_n integer := 0;
     -- These have an element for each partition.
     v_ids uuid[];
+    v_tids tid[]; -- only a new batch knows the cursor's current place
     v_ends bigint[];
     v_new bigint[];
 BEGIN
@@ -37,6 +38,7 @@ BEGIN
         IF r_batch.kind = 'due' THEN
             v_due_slices := array_append(v_due_slices, v_slice);
         ELSE
+            v_tids[v_n] := r_batch.cursor_tid;
             v_ends[v_n] := p_slices[v_slice].last_offset;
             v_new[v_n] := v_new[v_n] + least(r_batch.messages, v_ends[v_n] - r_batch.first_offset + 1);
         END IF;
@@ -77,8 +79,9 @@ BEGIN
         skipped = NULL, next_due = CASE WHEN c.next_due <= p_now
             THEN queen._first_due(c.partition_id, c.consumer_group, c.next_due) ELSE least(c.next_due, v_until) END
     FROM (SELECT generate_series(1, v_n) AS i) n
-    WHERE c.ctid = (
-        SELECT x.ctid FROM queen.log_consumers x WHERE x.partition_id = v_ids[i] AND x.consumer_group = r_pop.consumer_group);
+    WHERE c.ctid = coalesce(v_tids[i], (
+        SELECT x.ctid FROM queen.log_consumers x
+        WHERE x.partition_id = v_ids[i] AND x.consumer_group = r_pop.consumer_group));
 END $$;
 
 -- Returns the offset and lease of each message in slices. slice is the position of its slice. The function is inlined.

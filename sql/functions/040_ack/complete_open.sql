@@ -11,45 +11,51 @@ CREATE OR REPLACE FUNCTION queen._complete_messages(
     p_lease_ids text[],
     p_offsets bigint[]
 ) RETURNS queen.completion_row[]
-LANGUAGE plpgsql VOLATILE
-SET enable_hashjoin = off -- so that the cache serves the owners of partitions that repeat
-AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_done record;
-    v_rows queen.completion_row[] := '{}';
+    v_rows queen.completion_row[];
+    v_queue_id uuid;
+    v_group text;
+    v_long_ids uuid[];
+    v_long_groups text[];
     v_now timestamptz := clock_timestamp();
 BEGIN
     FOR r_done IN
-        WITH done AS (
-            DELETE FROM queen.log_open_messages m
-            USING (
-                SELECT unnest(p_partition_ids) AS id, unnest(p_groups) AS consumer_group, unnest(p_lease_ids) AS lease_id,
-                       unnest(p_offsets) AS at, generate_series(0, cardinality(p_partition_ids) - 1) AS item
-            ) u
-            CROSS JOIN LATERAL queen._owner(u.id) o
-            CROSS JOIN LATERAL (
-                SELECT x.ctid FROM queen.log_open_messages x
-                WHERE x.partition_id = u.id AND x.consumer_group = u.consumer_group AND x."offset" = u.at
-                  AND o.tenant_id = coalesce(p_tenant_id, o.tenant_id)
-                  AND x.lease_id = u.lease_id COLLATE "C" AND x.due_at > v_now AND substr(x.lease_id, 16, 3) = '001'
-                FOR UPDATE SKIP LOCKED
-            ) l
-            WHERE m.ctid = l.ctid
-            RETURNING o.queue_id, m.consumer_group, m.partition_id, u.item,
-                queen._is_long_lease(m.leased_at, clock_timestamp()) AS was_long
-        )
-        SELECT d.queue_id, d.consumer_group,
-               array_agg(queen._completion_result(d.item, p_lease_released => true, p_completed => 1)) AS results,
-               array_agg(d.partition_id) FILTER (WHERE d.was_long) AS long_ids
-        FROM done d GROUP BY d.queue_id, d.consumer_group
+        DELETE FROM queen.log_open_messages m
+        USING (
+            -- Many elements have the same partition, whose owner is looked up once.
+            SELECT g.id, o.queue_id, unnest(g.items) AS i
+            FROM (
+                SELECT n.id, array_agg(n.i) AS items
+                FROM (SELECT unnest(p_partition_ids) AS id, generate_series(1, cardinality(p_partition_ids)) AS i) n
+                GROUP BY n.id
+            ) g
+            CROSS JOIN LATERAL queen._owner(g.id) o
+            WHERE o.tenant_id = coalesce(p_tenant_id, o.tenant_id)
+        ) u
+        CROSS JOIN LATERAL (
+            SELECT x.ctid FROM queen.log_open_messages x
+            WHERE x.partition_id = u.id AND x.consumer_group = p_groups[u.i] AND x."offset" = p_offsets[u.i]
+              AND x.lease_id = p_lease_ids[u.i] COLLATE "C" AND x.due_at > v_now AND substr(x.lease_id, 16, 3) = '001'
+            FOR UPDATE SKIP LOCKED
+        ) l
+        WHERE m.ctid = l.ctid
+        RETURNING u.i, u.id, u.queue_id, m.consumer_group, m.leased_at
     LOOP
-        v_rows := v_rows || r_done.results;
-        PERFORM queen._touch_group(r_done.queue_id, r_done.consumer_group);
-        IF r_done.long_ids IS NOT NULL THEN
-            PERFORM queen._record_lease_changes(r_done.long_ids,
-                array_fill(r_done.consumer_group, ARRAY[cardinality(r_done.long_ids)]));
+        v_rows := array_append(v_rows, queen._completion_result(r_done.i - 1, p_lease_released => true, p_completed => 1));
+        IF queen._is_long_lease(r_done.leased_at, clock_timestamp()) THEN
+            v_long_ids := array_append(v_long_ids, r_done.id);
+            v_long_groups := array_append(v_long_groups, r_done.consumer_group);
         END IF;
+        CONTINUE WHEN r_done.queue_id = v_queue_id AND r_done.consumer_group = v_group;
+        v_queue_id := r_done.queue_id;
+        v_group := r_done.consumer_group;
+        PERFORM queen._touch_group(v_queue_id, v_group);
     END LOOP;
+    IF v_long_ids IS NOT NULL THEN
+        PERFORM queen._record_lease_changes(v_long_ids, v_long_groups);
+    END IF;
     RETURN v_rows;
 END $$;
 
