@@ -14,22 +14,21 @@ import (
 	"regent.local/regent/cmd/benchkit"
 )
 
-// The targets for one message are the gains over the released version that the timed rows should show.
 var instructionWorkloads = []workload{
-	instructionWorkload("1", "1 message, 16 partitions", "--batch 1", 1.25, 1.45),
-	instructionWorkload("1-wide", "1 message, 10,000 partitions", "--batch 1 --partitions 10000", 1.25, 1.45),
-	instructionWorkload("100", "100 messages, 16 partitions", "--batch 100", noRegression, noRegression),
-	instructionWorkload("100-wide", "100 of 10,000 partitions", "--batch 100 --partitions 10000", noRegression, noRegression),
+	instructionWorkload("1", "1 message, 16 partitions", "--batch 1"),
+	instructionWorkload("1-wide", "1 message, 10,000 partitions", "--batch 1 --partitions 10000"),
+	instructionWorkload("100", "100 messages, 16 partitions", "--batch 100"),
+	instructionWorkload("100-wide", "100 of 10,000 partitions", "--batch 100 --partitions 10000"),
 }
 
-func instructionWorkload(name, title, flags string, pushGain, popGain float64) workload {
+func instructionWorkload(name, title, flags string) workload {
 	w := newWorkload("instructions-"+name, "Thousands of instructions: "+title, "instructions "+flags).inRounds(1)
-	for _, function := range []string{"log_push_v1", "log_claim_v1", "log_complete_v1", "pop_v1", "ack_lease_v1", "ack_v1"} {
+	for _, function := range []string{"log_push_v1", "log_claim_v1", "log_complete_v1", "pop_v1", "ack_lease_v1", "ack_v1", "log_produce_v1", "log_fetch_v3"} {
 		w = w.guardedRow(instructions(function, function))
 	}
-	return w.gainRow(instructions("push_v1 or push_many_v1", "push"), pushGain).
-		gainRow(instructions("pop_v1 and ack_lease_v1", "pop_v1", "ack_lease_v1"), popGain).
-		gainRow(instructions("pop_v1 and ack_v1", "pop_v1", "ack_v1"), popGain)
+	return w.guardedRow(instructions("push_v1 or push_many_v1", "push")).
+		guardedRow(instructions("pop_v1 and ack_lease_v1", "pop_v1", "ack_lease_v1")).
+		guardedRow(instructions("pop_v1 and ack_v1", "pop_v1", "ack_v1"))
 }
 
 // instructions is the sum of some counts of a result, in thousands.

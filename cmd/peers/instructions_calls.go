@@ -26,7 +26,6 @@ type countedCalls struct {
 	payloads      []string
 	partitions    []countedPartition
 	turn          int
-	hasTopic      bool // earlier releases have no Kafka listener
 	produced      int
 	fetched       int
 }
@@ -42,24 +41,20 @@ func newCountedCalls(ctx context.Context, first, second *pgx.Conn, batch int) (c
 	if c.partitions, err = pgx.CollectRows(rows, pgx.RowToStructByPos[countedPartition]); err != nil {
 		return nil, err
 	}
-	tag, err := first.Exec(ctx, `SELECT queen.configure_queue_v1('topic', '{"numberedPartitions": 1}')
-		WHERE to_regproc('queen.log_produce_v1') IS NOT NULL`)
-	c.hasTopic = tag.RowsAffected() > 0
+	_, err = first.Exec(ctx, `SELECT queen.configure_queue_v1('topic', '{"numberedPartitions": 1}')`)
 	return c, err
 }
 
 func (c *countedCalls) steps() []countedStep {
-	steps := []countedStep{
+	return []countedStep{
 		{[]string{"log_claim_v1", "log_complete_v1"}, c.claimAndComplete},
 		{[]string{"pop_v1", "ack_v1"}, func(ctx context.Context) error { return c.popAndAck(ctx, true) }},
 		{[]string{"pop_v1", "ack_lease_v1"}, func(ctx context.Context) error { return c.popAndAck(ctx, false) }},
 		{[]string{"push"}, c.push},
 		{[]string{"log_push_v1"}, c.pushAsServer},
+		{[]string{"log_produce_v1"}, c.produce},
+		{[]string{"log_fetch_v3"}, c.fetch},
 	}
-	if c.hasTopic {
-		steps = append(steps, countedStep{[]string{"log_produce_v1"}, c.produce}, countedStep{[]string{"log_fetch_v3"}, c.fetch})
-	}
-	return steps
 }
 
 // next returns the partitions of a call, and the messages for each: a partition for every message if the queue has

@@ -203,7 +203,7 @@ func (s *suite) commandLine(r run) []string {
 
 func (s *suite) runOnce(ctx context.Context, r run) (_ *benchkit.Result, err error) {
 	line := append(s.commandLine(r), "--dsn", s.dsn)
-	if line[1] == "kafka" && r.system != current {
+	if line[1] == "kafka" && r.system != current && !r.isReleased() {
 		if s.apache == nil {
 			if s.apache, err = startApache(ctx); err != nil {
 				return nil, err

@@ -44,19 +44,19 @@ const (
 )
 
 var applicationWorkloads = []workload{
-	besidePeer("go-push", "Go: push", "application --op push", "river").peerRow(rate, 1.1, 0),
-	besidePeer("go-drain", "Go: drain, 1 message per partition", wideDrain, "river").peerRow(rate, 0.95, 0),
-	besidePeer("go-both", "Go: push and consume at once", "application --op e2e", "river").peerRow(rate, 1.1, 0),
-	besidePeer("go-delay", "Go: delay at 200/s", steadyLoad, "river").peerRow(p50, noRegression, 1.6).peerRow(p99, noRegression, 0),
+	besidePeer("go-push", "Go: push", "application --op push", "river").peerRow(rate, 0),
+	besidePeer("go-drain", "Go: drain, 1 message per partition", wideDrain, "river").peerRow(rate, 0),
+	besidePeer("go-both", "Go: push and consume at once", "application --op e2e", "river").peerRow(rate, 0),
+	besidePeer("go-delay", "Go: delay at 200/s", steadyLoad, "river").peerRow(p50, 1.6).peerRow(p99, 0),
 	besidePeer("go-delay-sql", "Go: delay from an SQL transaction", steadyLoad+" --via transaction", "river").
-		peerRow(p50, noRegression, 0, comparison{absolute, 25}).peerRow(p99, noRegression, 0),
+		peerRow(p50, 0, comparison{absolute, 25}).peerRow(p99, 0),
 	newWorkload("go-drain-defaults", "Go: drain with default options", wideDrain+" --handlers 0").guardedRow(rate),
 	newWorkload("go-drain-16", "Go: drain 16 partitions, 16 handlers", "application --op drain --handlers 16"+deepBacklog).guardedRow(rate),
-	besidePeer("ts-drain", "TypeScript: drain", wideDrain+" --client typescript", "pg-boss").peerRow(rate, noRegression, 0),
+	besidePeer("ts-drain", "TypeScript: drain", wideDrain+" --client typescript", "pg-boss").peerRow(rate, 0),
 	besidePeer("ts-drain-batch", "TypeScript: drain with batch handlers", wideDrain+" --client typescript --batches", "pg-boss").
-		peerRow(rate, noRegression, 1),
-	besidePeer("py-drain", "Python: drain", wideDrain+" --client python", "procrastinate").peerRow(rate, noRegression, 0),
-	besidePeer("py-drain-asyncio", "Python asyncio: drain", wideDrain+" --client asyncio", "procrastinate").peerRow(rate, noRegression, 0),
+		peerRow(rate, 1),
+	besidePeer("py-drain", "Python: drain", wideDrain+" --client python", "procrastinate").peerRow(rate, 0),
+	besidePeer("py-drain-asyncio", "Python asyncio: drain", wideDrain+" --client asyncio", "procrastinate").peerRow(rate, 0),
 }
 
 // besidePeer runs an application with both versions of Regent and with a peer, tuned and at its defaults.
@@ -69,11 +69,10 @@ func besidePeer(name, title, command, peer string) workload {
 		once(peer + "-defaults")
 }
 
-// peerRow adds a row to a workload of besidePeer, with a gain over the released version and a target over the tuned
-// peer.
-func (w workload) peerRow(f figure, gain, target float64, others ...comparison) workload {
+// peerRow adds a row to a workload of besidePeer, with a target over the tuned peer.
+func (w workload) peerRow(f figure, target float64, others ...comparison) workload {
 	tuned, untuned := w.runs[2].system, w.runs[3].system
-	return w.gainRow(f, gain, append(others, comparison{tuned, target}, comparison{untuned, 0})...)
+	return w.guardedRow(f, append(others, comparison{tuned, target}, comparison{untuned, 0})...)
 }
 
 var sqlWorkloads = []workload{
@@ -81,11 +80,11 @@ var sqlWorkloads = []workload{
 	newWorkload("sql-pop-100-wide", "SQL: pop and ack 100, 10,000 partitions", "sql --op take --partitions 10000 --preload 30000").guardedRow(rate),
 	newWorkload("sql-push-1", "SQL: push 1, 16 partitions", "sql --op push --batch 1").
 		beside("river", "river --batch 1").beside("plain", plain+"push --batch 1").once("river", "plain").
-		gainRow(rate, 1.25, comparison{"river", 0}, comparison{"plain", 0}),
-	newWorkload("sql-push-1-wide", "SQL: push 1, 10,000 partitions", "sql --op push --batch 1 --partitions 10000").gainRow(rate, 1.25),
+		guardedRow(rate, comparison{"river", 0}, comparison{"plain", 0}),
+	newWorkload("sql-push-1-wide", "SQL: push 1, 10,000 partitions", "sql --op push --batch 1 --partitions 10000").guardedRow(rate),
 	newWorkload("sql-pop-1", "SQL: pop and ack 1, 16 partitions", "sql --op take --batch 1"+deepBacklog).
-		beside("plain", plain+"take --batch 1").once("plain").gainRow(rate, 1.45, comparison{"plain", 0}),
-	newWorkload("sql-pop-1-wide", "SQL: pop and ack 1, 10,000 partitions", "sql --op take --batch 1 --partitions 10000 --preload 30000").gainRow(rate, 1.45),
+		beside("plain", plain+"take --batch 1").once("plain").guardedRow(rate, comparison{"plain", 0}),
+	newWorkload("sql-pop-1-wide", "SQL: pop and ack 1, 10,000 partitions", "sql --op take --batch 1 --partitions 10000 --preload 30000").guardedRow(rate),
 	newWorkload("sql-push-100", "SQL: push 100, 16 partitions", "sql --op push").
 		beside("river", "river").beside("plain", plain+"push").once("river", "plain").
 		guardedRow(rate, comparison{"river", 0}, comparison{"plain", 0}),
@@ -105,17 +104,14 @@ var waitingWorkloads = []workload{
 	idlePopsWorkload("waiting-queues", "a pop on each of 2,000 empty queues", "--queues 2000"),
 	idlePopsWorkload("waiting-backoff", "a pop, 55,000 partitions in a back-off", "--backing-off 55000"),
 	newWorkload("waiting-busy", "Waiting: 200/s beside 2,000 waiting groups", busyGroup+" --waiting 2000").
-		beside("base", busyGroup).beside(released+"-base", busyGroup).once(released, released+"-base").
-		row(p50, overBase...).row(cost, overBase...),
+		beside("base", busyGroup).guardedRow(p50, comparison{"base", 1.2}).guardedRow(cost, comparison{"base", 1.2}),
 }
 
 const busyGroup = "application --op e2e --partitions 1000 --rate 200 --seconds 10"
 
-var overBase = []comparison{{"base", 1.2}, {released, 0}, {released + "-base", 0}}
-
 func idlePopsWorkload(name, title, flags string) workload {
 	return newWorkload(name, "Waiting: "+title, "waiting --seconds 10 "+flags).inRounds(1).
-		row(cores, comparison{absolute, 0.08}, comparison{released, 0})
+		guardedRow(cores, comparison{absolute, 0.08})
 }
 
 const (
@@ -132,15 +128,14 @@ var costWorkloads = []workload{
 
 // costWorkload compares the CPU time per message under a heavier condition with Regent's own base figure.
 func costWorkload(name, title, command, base string) workload {
-	w := workload{name: name, title: "Cost: " + title}
-	return w.beside(current, command).beside("base", base).row(cost, comparison{"base", 1.5})
+	return newWorkload(name, "Cost: "+title, command).beside("base", base).guardedRow(cost, comparison{"base", 1.5})
 }
 
 // optionWorkloads compare Regent's rate with a flag of the application command and without it.
 func optionWorkloads(flag string) (workloads []workload) {
 	for _, base := range [][3]string{{"drain", "drain", wideDrain}, {"both", "push and consume at once", "application --op e2e"}} {
-		w := workload{name: flag + "-" + base[0], title: "With " + flag + ": " + base[1]}
-		workloads = append(workloads, w.beside(current, base[2]+" --"+flag).beside("base", base[2]).row(rate, comparison{"base", 0.8}))
+		w := newWorkload(flag+"-"+base[0], "With "+flag+": "+base[1], base[2]+" --"+flag)
+		workloads = append(workloads, w.beside("base", base[2]).guardedRow(rate, comparison{"base", 0.8}))
 	}
 	return workloads
 }

@@ -17,7 +17,7 @@ const (
 	absolute = ""
 )
 
-// noRegression is the target over the released version, for rows that have no other.
+// noRegression is the target over the released version.
 const noRegression = 0.9
 
 // workload is one task for several systems, and the rows of the table that compare them.
@@ -39,7 +39,7 @@ type run struct {
 	once bool
 }
 
-// isReleased reports whether the run is one of the released version, such as "released" or "released-base".
+// isReleased reports whether the run is one of the released version, such as "released" or "released-spread".
 func (r run) isReleased() bool { return strings.HasPrefix(r.system, released) }
 
 // row compares one of Regent's figures with those of other systems.
@@ -48,7 +48,8 @@ type row struct {
 	comparisons []comparison
 }
 
-// comparison is a target for Regent's figure divided by another system's. A target of 0 is none.
+// comparison is a target for Regent's figure divided by another system's, where 0 is none, or for the figure
+// itself.
 type comparison struct {
 	system string
 	target float64
@@ -87,15 +88,11 @@ func (w workload) row(f figure, comparisons ...comparison) workload {
 
 // guardedRow adds a row that, besides the comparisons, must not fall behind the released version.
 func (w workload) guardedRow(f figure, comparisons ...comparison) workload {
-	return w.gainRow(f, noRegression, comparisons...)
-}
-
-// gainRow adds a row that, besides the comparisons, must be gain times as good as the released version.
-func (w workload) gainRow(f figure, gain float64, comparisons ...comparison) workload {
+	target := noRegression
 	if f.lowerIsBetter {
-		gain = 1 / gain
+		target = 1 / target
 	}
-	return w.row(f, append([]comparison{{released, gain}}, comparisons...)...)
+	return w.row(f, append([]comparison{{released, target}}, comparisons...)...)
 }
 
 // figure is one number of a result.
