@@ -42,6 +42,17 @@ type Result struct {
 
 	// Instructions has the mean instructions that PostgreSQL executed for a call, by function. Such a run has no times.
 	Instructions map[string]float64 `json:"instructions,omitempty"`
+	// Buffers has the mean shared buffers that PostgreSQL read for a call, by the number of its messages.
+	Buffers map[int]float64 `json:"buffers,omitempty"`
+	// Waits is set if the latencies are the waits of jobs for their first start.
+	Waits *Waits `json:"waits,omitempty"`
+}
+
+// Waits describes how long jobs waited for their first start.
+type Waits struct {
+	P90ms            float64 `json:"p90Ms"`
+	LatePercent      float64 `json:"latePercent"`      // of the jobs, including those that never started
+	UnstartedPercent float64 `json:"unstartedPercent"` // their waits end with the run, so percentiles may be too low
 }
 
 // Line is the result for a person.
@@ -85,7 +96,7 @@ func (r *Result) add(t tally) {
 	r.MessagesPerS = round(float64(t.messages)/t.elapsed.Seconds(), 1)
 	r.CallsPerS = round(float64(t.calls)/t.elapsed.Seconds(), 1)
 	slices.Sort(t.latencies)
-	r.P50ms, r.P99ms = percentile(t.latencies, 0.50), percentile(t.latencies, 0.99)
+	r.P50ms, r.P99ms = Percentile(t.latencies, 0.50), Percentile(t.latencies, 0.99)
 }
 
 // charge takes in what the database spent meanwhile.
@@ -115,8 +126,8 @@ func (r *Result) charge(before, after usage) {
 	}
 }
 
-// percentile of sorted durations, in milliseconds.
-func percentile(sorted []time.Duration, p float64) float64 {
+// Percentile returns a percentile of sorted durations, in milliseconds.
+func Percentile(sorted []time.Duration, p float64) float64 {
 	if len(sorted) == 0 {
 		return 0
 	}

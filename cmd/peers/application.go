@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -22,6 +23,7 @@ type application struct {
 	server  *server      // nil for a peer
 	pops    *waitingPops // nil for a peer
 	process *process
+	log     io.Writer // nil for standard error
 
 	steps       int   // progress reports so far
 	history     int64 // messages that the fixture had already acknowledged or stored
@@ -35,7 +37,7 @@ type count struct {
 }
 
 func (a *application) start(ctx context.Context, dsn string, o benchkit.Options) (_ benchkit.Target, err error) {
-	a.options, a.history = o, a.system.history(a.partitions)
+	a.options, a.history = o, a.system.history(a.contents(o).consumed())
 	cfg := a.processConfig(dsn, o)
 	if a.system.isRegent() {
 		if a.server, err = startServer(a.tree, dsn); err != nil {
@@ -44,7 +46,9 @@ func (a *application) start(ctx context.Context, dsn string, o benchkit.Options)
 		cfg.URL = a.server.url
 		a.pops = startWaitingPops(ctx, cfg.URL, emptyQueues(a.waiting))
 	}
-	if a.process, err = startProcess(ctx, a.command(), cfg); err != nil {
+	cmd := a.command(o.Op)
+	cmd.Stderr = a.log
+	if a.process, err = startProcess(ctx, cmd, cfg); err != nil {
 		a.Close()
 		return nil, err
 	}

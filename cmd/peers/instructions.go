@@ -56,6 +56,7 @@ CREATE FUNCTION queen.clock_timestamp() RETURNS timestamptz LANGUAGE sql VOLATIL
 type instructionRun struct {
 	tree, profiles    string
 	batch, partitions int
+	unordered         bool
 }
 
 func newInstructionsCmd() *cobra.Command {
@@ -67,6 +68,9 @@ func newInstructionsCmd() *cobra.Command {
 				return errors.New("--batch must be between 1 and 100")
 			} else if r.partitions < 1 {
 				return errors.New("--partitions must be at least 1")
+			}
+			if r.unordered {
+				r.partitions = 0
 			}
 			counts, err := r.run(cmd.Context())
 			if err != nil {
@@ -81,6 +85,8 @@ func newInstructionsCmd() *cobra.Command {
 	f.StringVar(&r.tree, "tree", ".", "built source tree of the Regent version to measure")
 	f.IntVar(&r.batch, "batch", 1, "messages per call")
 	f.IntVar(&r.partitions, "partitions", 16, "partitions of the queue")
+	f.BoolVar(&r.unordered, "unordered", false, "use an unordered queue, and name no partitions")
+	cmd.MarkFlagsMutuallyExclusive("partitions", "unordered")
 	f.StringVar(&r.profiles, "profiles", "", "write a file for callgrind_annotate for each function to this folder")
 	// The suite passes these to every command.
 	f.String("dsn", "", "")
@@ -116,8 +122,18 @@ func (r *instructionRun) run(ctx context.Context) (counts map[string]float64, er
 	if err != nil {
 		return nil, err
 	}
+	steps := calls.steps()
+	if r.unordered {
+		// A further connection looks up the leases, so that this is not counted.
+		third, err := pgx.Connect(ctx, server.DSN())
+		if err != nil {
+			return nil, err
+		}
+		defer third.Close(ctx)
+		steps = unorderedCalls{calls, third}.steps()
+	}
 	counts = map[string]float64{}
-	for _, step := range calls.steps() {
+	for _, step := range steps {
 		if err := r.measure(ctx, step, conns, counts); err != nil {
 			return nil, fmt.Errorf("%v: %w", step.names, err)
 		}
@@ -137,7 +153,7 @@ func (r *instructionRun) fill(ctx context.Context, dsn string) error {
 	if _, err := conn.Exec(ctx, steadyClock); err != nil {
 		return err
 	}
-	contents := queueContents{partitions: r.partitions, randomIDs: true}
+	contents := queueContents{partitions: r.partitions, unordered: r.unordered, randomIDs: true}
 	warmUp, counted := r.calls()
 	// Three steps consume. A narrow queue is filled with batches of 100, and every partition needs some.
 	contents.backlog = max(4*(warmUp+counted)*r.batch, 2*r.partitions, 10_000)

@@ -37,7 +37,8 @@ type countedPartition struct {
 
 func newCountedCalls(ctx context.Context, first, second *pgx.Conn, batch int) (c *countedCalls, err error) {
 	c = &countedCalls{first: first, second: second, payloads: payloads(benchkit.DefaultOptions(), batch)}
-	rows, _ := first.Query(ctx, `SELECT id, name FROM queen.log_partitions ORDER BY md5(name)`)
+	rows, _ := first.Query(ctx, `SELECT id, name FROM queen.log_partitions
+		WHERE queue_id = (SELECT id FROM queen.queues WHERE name = $1) ORDER BY md5(name)`, queue)
 	if c.partitions, err = pgx.CollectRows(rows, pgx.RowToStructByPos[countedPartition]); err != nil {
 		return nil, err
 	}
@@ -98,6 +99,11 @@ func (c *countedCalls) push(ctx context.Context) error {
 // pushAsServer gives the messages rising ids, as the clients do. The prefix puts them above the random ones.
 func (c *countedCalls) pushAsServer(ctx context.Context) error {
 	partitions, each := c.next()
+	return c.pushGroups(ctx, partitions, each)
+}
+
+// pushGroups makes a server's call that stores each messages in each of the partitions.
+func (c *countedCalls) pushGroups(ctx context.Context, partitions []countedPartition, each int) error {
 	var queues, names, ids []string
 	var counts, nonces []int
 	for _, p := range partitions {
@@ -142,16 +148,20 @@ func (c *countedCalls) claimAndComplete(ctx context.Context) error {
 		queue, consumerGroup, ids, make([]float64, len(ids)), each, len(ids), defaultTenant)
 	var lease string
 	var offset int64
-	var groups, leases []string
+	var leases []string
 	var offsets []int64
 	if _, err := pgx.ForEachRow(rows, []any{&lease, &offset, nil}, func() error {
-		groups, leases, offsets = append(groups, consumerGroup), append(leases, lease), append(offsets, offset)
+		leases, offsets = append(leases, lease), append(offsets, offset)
 		return nil
 	}); err != nil {
 		return err
 	}
+	return c.complete(ctx, ids, leases, offsets)
+}
+
+func (c *countedCalls) complete(ctx context.Context, partitions []uuid.UUID, leases []string, offsets []int64) error {
 	return c.expect(ctx, c.second, `SELECT coalesce(sum(completed), 0) FROM queen.log_complete_v1($1, $2, $3, $4, true, $5)`,
-		ids, groups, leases, offsets, defaultTenant)
+		partitions, slices.Repeat([]string{consumerGroup}, len(leases)), leases, offsets, defaultTenant)
 }
 
 // popAndAck acknowledges with one ack_lease_v1 call, or with one ack_v1 call per partition.

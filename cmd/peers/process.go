@@ -22,6 +22,9 @@ const processTimeout = 2 * time.Minute
 //     which delimit the measured part.
 //  3. It prints "progress" whenever it has handled another ReportEvery messages.
 //  4. When standard input is closed, it stops gracefully and prints its processReport.
+//
+// In the mixed workload, a program pushes each of the Payloads once, payload n at n/Rate seconds after "start", and
+// without waiting for earlier pushes. Its handler does what the payload's job says.
 type process struct {
 	cmd      *exec.Cmd
 	input    io.WriteCloser
@@ -42,19 +45,21 @@ type processConfig struct {
 	SDK         string            `json:"sdk"`
 	Payloads    []json.RawMessage `json:"payloads"`
 	Fill        int               `json:"fill"` // jobs that a peer stores before it is ready
+	Mixed       bool              `json:"mixed"`
 	Consume     bool              `json:"consume"`
 	Handlers    int               `json:"handlers"`
 	Batches     bool              `json:"batches"`
 	ReportEvery int               `json:"reportEvery"`
 	Callers     int               `json:"callers"`
 	Rate        int               `json:"rate"`
-	Partitions  int               `json:"partitions"`
+	Partitions  int               `json:"partitions"` // 0: pushes name none
 	Via         string            `json:"via"`
 	Headers     json.RawMessage   `json:"headers"`
 }
 
 type processReport struct {
 	Pushed, Handled, Distinct int64
+	Starts                    []jobStart // of every handler call in the mixed workload
 	// The remaining fields cover the time from "begin" to "end".
 	MeasuredPushes int64
 	Elapsed        time.Duration
@@ -64,7 +69,9 @@ type processReport struct {
 // startProcess returns when the program is ready.
 func startProcess(ctx context.Context, cmd *exec.Cmd, cfg processConfig) (_ *process, err error) {
 	p := &process{cmd: cmd, ready: make(chan struct{}), progress: make(chan struct{}, 2*progressSteps), exited: make(chan struct{})}
-	cmd.Stderr = os.Stderr
+	if cmd.Stderr == nil {
+		cmd.Stderr = os.Stderr
+	}
 	if p.input, err = cmd.StdinPipe(); err != nil {
 		return nil, err
 	}

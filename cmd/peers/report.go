@@ -76,7 +76,7 @@ func printReport(out io.Writer, outcomes []outcome) {
 }
 
 func movesMessages(r *benchkit.Result) bool {
-	return r.ClientCPUus != nil && slices.Contains([]string{"push", "take", "drain", "e2e"}, r.Op)
+	return r.ClientCPUus != nil && slices.Contains([]string{"push", "take", "drain", "e2e", "mixed"}, r.Op)
 }
 
 // comparisonLines returns the last five columns for each comparison of a row, and at least one line.
@@ -87,9 +87,12 @@ func (o outcome) comparisonLines(r row) (lines []string) {
 		switch {
 		case c.system == absolute && len(ours) > 0:
 			lines = append(lines, "\t\t\t"+verdict(median(ours), c.target, r.figure.lowerIsBetter))
-		case len(theirs) > 0 && len(ours) > 0:
-			value := ratio(ours, theirs)
-			lines = append(lines, fmt.Sprintf("%s\t%s\t%.2f\t%s", c.system, medianText(theirs), value, verdict(value, c.target, r.figure.lowerIsBetter)))
+		case len(theirs) > 0 && len(ours) > 0 && (c.target > 0 || median(theirs) > 0):
+			value, judgment := ratio(ours, theirs), "\t"
+			if c.target > 0 {
+				judgment = verdict(value, c.target, r.figure.lowerIsBetter)
+			}
+			lines = append(lines, fmt.Sprintf("%s\t%s\t%.2f\t%s", c.system, medianText(theirs), value, judgment))
 		case len(theirs) > 0:
 			lines = append(lines, fmt.Sprintf("%s\t%s\t\t\t", c.system, medianText(theirs)))
 		}
@@ -106,10 +109,7 @@ func verdict(value, target float64, lowerIsBetter bool) string {
 	if lowerIsBetter {
 		sign, met = "<=", value <= target
 	}
-	switch {
-	case target == 0:
-		return "\t"
-	case met:
+	if met {
 		return fmt.Sprintf("%s %.4g\tmet", sign, target)
 	}
 	return fmt.Sprintf("%s %.4g\tMISSED", sign, target)
@@ -133,9 +133,15 @@ func summary(r *benchkit.Result) string {
 	if r.Instructions != nil {
 		return fmt.Sprintf("counted %d functions", len(r.Instructions))
 	}
+	if r.Buffers != nil {
+		return "counted the buffers"
+	}
 	text := fmt.Sprintf("%s/s for %.2f s", number(r.MessagesPerS), r.Seconds)
 	if r.P50ms > 0 {
 		text += fmt.Sprintf(", median %s ms, p99 %s ms", number(r.P50ms), number(r.P99ms))
+	}
+	if r.Waits != nil {
+		text += fmt.Sprintf(", %s%% over %s", number(r.Waits.LatePercent), lateAfter)
 	}
 	cpu := cpuColumns([]*benchkit.Result{r})
 	return fmt.Sprintf("%s, CPU µs: PostgreSQL %s, server %s, client %s", text, cpu[0], cpu[1], cpu[2])

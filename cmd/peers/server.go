@@ -17,7 +17,7 @@ import (
 	"regent.local/regent/cmd/benchkit"
 )
 
-const queue, consumerGroup = "bench", "workers"
+const queue, consumerGroup, defaultPartition = "bench", "workers", "Default"
 
 // regentBinary returns the program that was built from a source tree.
 func regentBinary(tree string) string { return filepath.Join(tree, "bin/regent") }
@@ -67,7 +67,9 @@ func payloads(o benchkit.Options, n int) []string {
 // queueContents describes a queue that has been in use: the group has consumed one message of each partition.
 type queueContents struct {
 	tree       string
-	partitions int
+	partitions int // 0 with one of the next two options means that messages name none
+	unordered  bool
+	spread     int // the option spreadPartitions
 	backlog    int // messages that the group has not consumed, spread evenly
 	timers     int // due tomorrow
 	// randomIDs gives the messages ids like those of the SQL workloads, not the time-ordered ones of the clients.
@@ -76,7 +78,19 @@ type queueContents struct {
 	limits    bool // the group has unreachedLimits
 	// backingOff means that the first message of each partition has failed instead, and is retried tomorrow.
 	backingOff  bool
+	retrying    int // messages of an unordered queue that have failed, and are retried during the next day
 	emptyQueues int // further queues
+}
+
+// spreads reports whether the queue chooses the partitions of the messages.
+func (q queueContents) spreads() bool { return q.partitions == 0 && (q.unordered || q.spread > 0) }
+
+// consumed is the number of messages that the group has received.
+func (q queueContents) consumed() int {
+	if q.spreads() {
+		return 1000 + q.retrying
+	}
+	return q.partitions
 }
 
 const (
@@ -91,6 +105,12 @@ const (
 			array_agg(transaction_id), array_agg('failed'::text), p_retry_after_ms => array_agg(86400000))
 		FROM queen.pop_v1($1, 1000, $2, p_max_partitions => 1000)`
 )
+
+// reopenConsumed leaves the first $1 consumed messages as a failed ack would. A million real acks would take minutes.
+const reopenConsumed = `WITH cursors AS (UPDATE queen.log_consumers SET next_due = now() + '1 hour' RETURNING *)
+	INSERT INTO queen.log_open_messages (partition_id, consumer_group, "offset", due_at, failures, last_error_at, last_error)
+	SELECT partition_id, consumer_group, n, next_due + random() * interval '1 day', 1, now(), 'connection refused'
+	FROM cursors, generate_series(0, committed) n ORDER BY n LIMIT $1`
 
 func (q queueContents) fixture(o benchkit.Options) *benchkit.Fixture {
 	return &benchkit.Fixture{Key: fmt.Sprint(q, o.Payload, o.Seed), Fill: func(ctx context.Context, dsn string) error {
@@ -122,22 +142,11 @@ func (q queueContents) fill(ctx context.Context, conn *pgx.Conn, o benchkit.Opti
 	if err := createEmptyQueues(ctx, conn, q.emptyQueues); err != nil {
 		return err
 	}
-	if err := q.push(ctx, conn, q.partitions, 1, payloads(o, 1000)); err != nil {
+	if err := q.configure(ctx, conn); err != nil {
 		return err
 	}
-	consume := completeFirst
-	if q.backingOff {
-		consume = failFirst
-	}
-	for left := q.partitions; left > 0; {
-		tag, err := conn.Exec(ctx, consume, queue, consumerGroup)
-		if err != nil {
-			return err
-		}
-		if tag.RowsAffected() == 0 {
-			return fmt.Errorf("%d of the first messages were not delivered", left)
-		}
-		left -= int(tag.RowsAffected())
+	if err := q.fillConsumed(ctx, conn, o); err != nil {
+		return err
 	}
 	if q.limits {
 		if _, err := conn.Exec(ctx, `SELECT queen.set_group_controls_v1($1, $2, $3)`, queue, consumerGroup, unreachedLimits); err != nil {
@@ -146,7 +155,9 @@ func (q queueContents) fill(ctx context.Context, conn *pgx.Conn, o benchkit.Opti
 	}
 	// As in the push workloads, a batch of 100 goes to one partition unless there are more partitions than that.
 	var err error
-	if q.partitions > 100 {
+	if q.spreads() {
+		err = q.pushSingly(ctx, conn, q.backlog, payloads(o, 100))
+	} else if q.partitions > 100 {
 		err = q.push(ctx, conn, q.backlog, 1, payloads(o, 1000))
 	} else {
 		err = q.push(ctx, conn, q.backlog, 100, payloads(o, 100))
@@ -157,16 +168,82 @@ func (q queueContents) fill(ctx context.Context, conn *pgx.Conn, o benchkit.Opti
 	return insertTimers(ctx, conn, o, "1 day", []string{"{}"})
 }
 
+func (q queueContents) configure(ctx context.Context, conn *pgx.Conn) error {
+	options := map[string]any{}
+	if q.unordered {
+		options["ordered"] = false
+	}
+	if q.spread > 0 {
+		options["spreadPartitions"] = q.spread
+	}
+	if len(options) == 0 {
+		return nil
+	}
+	_, err := conn.Exec(ctx, `SELECT queen.configure_queue_v1($1, $2)`, queue, options)
+	return err
+}
+
+// fillConsumed pushes the messages that the group has received, and delivers them.
+func (q queueContents) fillConsumed(ctx context.Context, conn *pgx.Conn, o benchkit.Options) error {
+	if err := q.push(ctx, conn, q.consumed(), 1, payloads(o, 1000)); err != nil {
+		return err
+	}
+	consume := completeFirst
+	if q.backingOff {
+		consume = failFirst
+	}
+	for left := q.consumed(); left > 0; {
+		tag, err := conn.Exec(ctx, consume, queue, consumerGroup)
+		if err != nil {
+			return err
+		}
+		if tag.RowsAffected() == 0 {
+			return fmt.Errorf("%d of the first messages were not delivered", left)
+		}
+		left -= int(tag.RowsAffected())
+	}
+	if q.retrying == 0 {
+		return nil
+	}
+	_, err := conn.Exec(ctx, reopenConsumed, q.retrying)
+	return err
+}
+
+func (q queueContents) partitionName(n int) string {
+	if q.spreads() {
+		return defaultPartition
+	}
+	return strconv.Itoa(n % q.partitions)
+}
+
+func (q queueContents) newID() string {
+	if q.randomIDs {
+		return uuid.NewString()
+	}
+	return uuid.Must(uuid.NewV7()).String()
+}
+
+// pushSingly stores n messages without a partition. Each has a segment of its own, as jobs have that an application
+// pushes one at a time.
+func (q queueContents) pushSingly(ctx context.Context, conn *pgx.Conn, n int, batch []string) error {
+	for left := n; left > 0; left -= len(batch) {
+		var pushes pgx.Batch
+		for _, payload := range batch[:min(left, len(batch))] {
+			pushes.Queue(`SELECT FROM queen.push_v1($1, $2, p_transaction_id => $3)`, queue, payload, q.newID())
+		}
+		if err := conn.SendBatch(ctx, &pushes).Close(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // push stores n messages, and moves to the next partition after every stride messages.
 func (q queueContents) push(ctx context.Context, conn *pgx.Conn, n, stride int, batch []string) error {
-	newID := uuid.NewV7
-	if q.randomIDs {
-		newID = uuid.NewRandom
-	}
 	for first := 0; first < n; first += len(batch) {
 		var partitions, ids []string
 		for i := first; i < min(first+len(batch), n); i++ {
-			partitions, ids = append(partitions, strconv.Itoa(i/stride%q.partitions)), append(ids, uuid.Must(newID()).String())
+			partitions, ids = append(partitions, q.partitionName(i/stride)), append(ids, q.newID())
 		}
 		call, args := `push_many_v1($1, $2, $3, $4)`, []any{queue, batch[:len(ids)], partitions, ids}
 		if q.headers {

@@ -69,3 +69,28 @@ func TestRunFailsUnlessEveryMessageIsAccountedFor(t *testing.T) {
 	require.ErrorContains(t, processReport{Handled: 4, Distinct: 4}.check("drain", 5), "5 are acknowledged")
 	require.ErrorContains(t, processReport{Pushed: 5, Handled: 4, Distinct: 4}.check("e2e", 4), "4 were handled")
 }
+
+func TestReportHoldsTheMixedWorkloadToNoLateJob(t *testing.T) {
+	report := func(late float64) string {
+		var out strings.Builder
+		printReport(&out, []outcome{{besideJobQueue("name", "Title", "", "peer").waitRows(), map[string][]*benchkit.Result{
+			current: {{Waits: &benchkit.Waits{LatePercent: late}}}, "peer": {{Waits: &benchkit.Waits{}}},
+		}}})
+		return strings.Join(strings.Fields(out.String()), " ")
+	}
+	require.Contains(t, report(0), "% over 1s 0 <= 0 met peer 0 % never started")
+	require.Contains(t, report(0.03), "% over 1s 0.03 <= 0 MISSED peer 0 % never started")
+}
+
+func TestEveryRowThatTheReleaseCanRunIsComparedWithIt(t *testing.T) {
+	for _, topic := range topics {
+		for _, w := range topic.workloads {
+			if strings.Contains(topic.name, "unordered") || topic.name == "mixed" {
+				continue
+			}
+			require.True(t, slices.ContainsFunc(w.rows, func(r row) bool {
+				return slices.Contains(r.comparisons, comparison{released, 0.9}) || slices.Contains(r.comparisons, comparison{released, 1 / 0.9})
+			}), w.name)
+		}
+	}
+}

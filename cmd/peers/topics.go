@@ -15,6 +15,8 @@ type topic struct {
 // topics is everything that the suite can run, in the order of its table.
 var topics = []topic{
 	{"applications", true, applicationWorkloads},
+	{"unordered", true, unorderedWorkloads},
+	{"mixed", true, mixedWorkloads},
 	{"sql", true, sqlWorkloads},
 	{"status", true, statusWorkloads("10k", "10,000", 10_000)},
 	{"kv", true, kvWorkloads},
@@ -30,6 +32,7 @@ var topics = []topic{
 	{"upkeep", false, upkeepWorkloads},
 	{"counters", false, counterWorkloads},
 	{"instructions", false, instructionWorkloads},
+	{"unordered-instructions", false, unorderedInstructionWorkloads},
 }
 
 // everydayTopics are also selected by the name everyday, which they had together in release 2.

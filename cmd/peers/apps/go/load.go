@@ -71,9 +71,16 @@ func (l *load) call(ctx context.Context, caller int, started time.Time) {
 		}
 		o := l.Payloads[n%len(l.Payloads)]
 		o.Sent = time.Now().UnixNano()
-		check(l.client.push(context.Background(), strconv.Itoa(rand.IntN(l.Partitions)), o))
+		check(l.client.push(context.Background(), l.partition(), o))
 		l.pushed(o)
 	}
+}
+
+func (l *load) partition() string {
+	if l.Partitions == 0 {
+		return ""
+	}
+	return strconv.Itoa(rand.IntN(l.Partitions))
 }
 
 func (l *load) pushed(o order) {
@@ -89,7 +96,7 @@ func (l *load) pushed(o order) {
 	}
 }
 
-func (l *load) handle(id string, o order) {
+func (l *load) handle(id string, o order) error {
 	now := time.Now().UnixNano()
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -105,6 +112,7 @@ func (l *load) handle(id string, o order) {
 	case <-l.unhandled:
 	default: // a message of the backlog
 	}
+	return nil
 }
 
 func (l *load) measured(at int64) bool {

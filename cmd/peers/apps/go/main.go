@@ -19,12 +19,13 @@ const queue, consumerGroup = "bench", "workers"
 type config struct {
 	System, DSN, URL string
 	Payloads         []order
+	Mixed            bool
 	Consume          bool
 	Handlers         int // 0: the client's default
 	ReportEvery      int
 	Callers          int
-	Rate             int // pushes per second; 0: no limit
-	Partitions       int
+	Rate             int    // pushes per second; 0: no limit
+	Partitions       int    // 0: pushes name none
 	Via              string // client, transaction or timer
 	Headers          map[string]string
 }
@@ -35,14 +36,15 @@ type order struct {
 	Type     string `json:"type"`
 	Customer string `json:"customer"`
 	Note     string `json:"note"`
+	Job      *job   `json:"job,omitempty"` // only in the mixed workload
 }
 
 // client is one queue system.
 type client interface {
-	// push returns when the message is committed.
+	// push returns when the message is committed. The partition may be empty.
 	push(ctx context.Context, partition string, o order) error
 	// consume calls handle for each message until ctx is done, and returns when all of them are acknowledged.
-	consume(ctx context.Context, handle func(id string, o order)) error
+	consume(ctx context.Context, handle func(id string, o order) error) error
 }
 
 func main() {
@@ -57,6 +59,10 @@ func main() {
 	check(err)
 	fmt.Println("ready")
 
+	if cfg.Mixed {
+		check(json.NewEncoder(os.Stdout).Encode(runMixed(cfg, c, input)))
+		return
+	}
 	l := newLoad(cfg, c)
 	for command := ""; input.Decode(&command) == nil; {
 		switch command {

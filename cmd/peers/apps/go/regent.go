@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -27,14 +28,15 @@ func newRegent(cfg config) (client, error) {
 }
 
 func (c *regentClient) push(ctx context.Context, partition string, o order) error {
+	sqlPartition := cmp.Or(partition, "Default")
 	switch c.Via {
 	case "transaction":
 		return pgx.BeginFunc(ctx, c.pool, func(tx pgx.Tx) error {
-			_, err := tx.Exec(ctx, `SELECT queen.push_v1($1, $2, $3)`, queue, o, partition)
+			_, err := tx.Exec(ctx, `SELECT queen.push_v1($1, $2, $3)`, queue, o, sqlPartition)
 			return err
 		})
 	case "timer":
-		_, err := c.pool.Exec(ctx, `SELECT queen.schedule_v1($1, $2, now(), NULL, $3)`, queue, o, partition)
+		_, err := c.pool.Exec(ctx, `SELECT queen.schedule_v1($1, $2, now(), NULL, $3)`, queue, o, sqlPartition)
 		return err
 	}
 	item := regent.Item[order]{Value: o, Partition: partition}
@@ -48,10 +50,9 @@ func (c *regentClient) push(ctx context.Context, partition string, o order) erro
 	return err
 }
 
-func (c *regentClient) consume(ctx context.Context, handle func(string, order)) error {
+func (c *regentClient) consume(ctx context.Context, handle func(string, order) error) error {
 	return regent.Consume(ctx, c.client, queue, regent.Consumer{Group: consumerGroup, Concurrency: c.Handlers},
 		func(_ context.Context, m regent.Message[order]) error {
-			handle(m.TransactionID, m.Value)
-			return nil
+			return handle(m.TransactionID, m.Value)
 		})
 }

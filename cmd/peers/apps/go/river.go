@@ -37,7 +37,7 @@ type riverClient struct {
 	via    string
 	pool   *pgxpool.Pool
 	client *river.Client[pgx.Tx]
-	handle func(string, order)
+	handle func(string, order) error
 }
 
 func newRiver(cfg config) (client, error) {
@@ -74,7 +74,7 @@ func (c *riverClient) push(ctx context.Context, _ string, o order) error {
 	return err
 }
 
-func (c *riverClient) consume(ctx context.Context, handle func(string, order)) error {
+func (c *riverClient) consume(ctx context.Context, handle func(string, order) error) error {
 	c.handle = handle
 	if err := c.client.Start(context.Background()); err != nil {
 		return err
@@ -85,6 +85,5 @@ func (c *riverClient) consume(ctx context.Context, handle func(string, order)) e
 
 // Work implements river.Worker.
 func (c *riverClient) Work(_ context.Context, job *river.Job[order]) error {
-	c.handle(strconv.FormatInt(job.ID, 10), job.Args)
-	return nil
+	return c.handle(strconv.FormatInt(job.ID, 10), job.Args)
 }
