@@ -61,3 +61,6 @@ ALTER TABLE queen.group_refunds
     DROP CONSTRAINT group_refunds_pkey,
     ADD CONSTRAINT group_refunds_pkey
         PRIMARY KEY (queue_id, consumer_group, applied, token_position, partition_id, "offset");
+
+ALTER TABLE queen.stats ADD COLUMN open_messages bigint DEFAULT 0 NOT NULL;
+COMMENT ON COLUMN queen.stats.open_messages IS 'The queue''s rows in log_open_messages, which a refresh must read.';

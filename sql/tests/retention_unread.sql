@@ -123,7 +123,7 @@ BEGIN
     PERFORM queen.update_subscription_v1('audit', (SELECT max(created_at) FROM queen.log_segments)::text);
     PERFORM queen.log_refresh_all_stats_v1(true);
     ASSERT (SELECT lag FROM queen.group_stats WHERE consumer_group = 'audit') = 1;
-    ASSERT (SELECT sum(lag) FROM queen._group_lag(queen._tenant(NULL), 'audit')) = 1;
+    ASSERT (SELECT sum(lag) FROM queen._partition_lags(queen._tenant(NULL), 'audit')) = 1;
     ASSERT pg_temp.preview() = '1 messages, 0 unread' AND pg_temp.sweep() = 1;
     ASSERT pg_temp.pop('audit') = '2';
 END $$;

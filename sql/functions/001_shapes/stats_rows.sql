@@ -10,9 +10,23 @@ SELECT
     0::bigint AS dead,
     NULL::timestamptz AS oldest_pending_at,
     0::bigint AS pushed,
-    0::bigint AS size_bytes
+    0::bigint AS size_bytes,
+    0::bigint AS open_messages
 WHERE false;
 COMMENT ON VIEW queen.queue_count_row IS
 'The counts of a queue, summed over its partitions: retained messages, those pending for the slowest group, those '
 'under an active lease, completed messages, dead letters, the timestamp of the oldest pending message, the '
-'number of offsets assigned, and the size.';
+'number of offsets assigned, the size, and the open messages of all groups.';
+
+-- The open messages of a cursor; see _count_open. It is NULL if the cursor is known to have none.
+CREATE OR REPLACE VIEW queen._open_counts AS
+SELECT
+    NULL::bigint AS unfinished,   -- all rows, even those whose message retention has deleted
+    NULL::bigint AS pending,      -- those whose message is stored
+    NULL::bigint AS processing,   -- those of them that have an active lease
+    NULL::bigint AS leases,       -- the active leases
+    NULL::bigint AS first_offset, -- the oldest pending message
+    NULL::bigint AS lease_offset, -- a message of the oldest active lease
+    NULL::bigint AS stuck_offset, -- the oldest message whose handler is stuck, or else the oldest that keeps failing
+    NULL::bigint AS error_offset  -- the oldest pending message that has an error
+WHERE false;

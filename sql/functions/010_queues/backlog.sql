@@ -1,9 +1,9 @@
 /*
- * Returns the backlog of each partition of a queue for the group that _slowest_group defines.
+ * Returns the backlog of each partition of a queue for the groups that _counted_positions defines.
  *
  * Isolation: any; one statement.
- * Bounds:    partitions x groups rows, one segment lookup per unsettled partition, and _frames_after for compacted
- *            partitions.
+ * Bounds:    partitions x groups rows, the open messages, one segment lookup per unsettled partition, and
+ *            _frames_after for compacted partitions.
  */
 CREATE OR REPLACE FUNCTION queen._backlog(
     p_queue_id uuid,
@@ -21,8 +21,7 @@ LANGUAGE sql STABLE AS $$
         least(d.leased, d.pending)
     FROM (
         SELECT
-            h.*, c.leased, w.done,
-            queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, w.done) AS pending
+            h.*, c.leased + coalesce((w.open).processing, 0) AS leased, u.done, u.pending
         FROM queen.partition_head h
         CROSS JOIN LATERAL (
             SELECT
@@ -31,22 +30,22 @@ LANGUAGE sql STABLE AS $$
                     min(k.committed),
                     -1) AS committed,
                 count(*) FILTER (WHERE k.consumer_group = ANY ((SELECT s.groups FROM subscribed s)::text[])) AS started,
-                coalesce(sum(CASE
-                    WHEN h.removed_frames = 0 THEN greatest(k.batch_end - greatest(k.committed, h.log_start - 1), 0)
-                        ELSE queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames,
-                            greatest(k.committed, h.log_start - 1))
-                             - queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, k.batch_end) END)
-                    FILTER (WHERE k.lease_expires_at > statement_timestamp()), 0)::bigint AS leased
+                coalesce(sum(queen._leased(h.id, h.log_start, h.head_offset, h.removed_frames, k.committed, k.batch_end))
+                    FILTER (WHERE k.lease_expires_at > statement_timestamp()), 0)::bigint AS leased,
+                count(k.next_due) > 0 AS has_open
             FROM queen.log_consumers k
             WHERE k.partition_id = h.id
               AND (p_group IS NULL OR k.consumer_group = p_group COLLATE "C")
         ) c
         CROSS JOIN LATERAL (
-            SELECT greatest(h.log_start - 1, CASE WHEN c.started = (SELECT cardinality(s.groups) FROM subscribed s)
-                THEN c.committed ELSE (SELECT g.committed FROM queen._slowest_group(h.id, h.queue_id, p_group) g) END)
-                AS done
-            OFFSET 0 -- compute it once
+            SELECT
+                CASE WHEN c.started = (SELECT cardinality(s.groups) FROM subscribed s) THEN c.committed
+                    ELSE (SELECT min(g.committed) FROM queen._counted_positions(h.id, h.queue_id, p_group) g)
+                    END AS committed,
+                CASE WHEN c.has_open THEN queen._count_open_backlog(h.id, p_group, statement_timestamp()) END AS open
+            OFFSET 0 -- compute them once
         ) w
+        CROSS JOIN LATERAL queen._unread(h.id, h.log_start, h.head_offset, h.removed_frames, w.committed, w.open) u
         WHERE h.queue_id = p_queue_id
         OFFSET 0 -- compute pending once
     ) d

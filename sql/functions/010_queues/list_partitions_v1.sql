@@ -1,7 +1,7 @@
 /*
  * Builds the response of GET /api/v1/resources/queues/{queue}/partitions.
  *
- * Bounds:    one page when sorted by name; otherwise the matching partitions and their cursors.
+ * Bounds:    one page when sorted by name; otherwise the matching partitions, their cursors and open messages.
  * Raises:    QN400 for an invalid sort order, limit or cursor; QN404 for an unknown queue.
  */
 CREATE OR REPLACE FUNCTION queen.list_partitions_v1(
@@ -37,7 +37,7 @@ BEGIN
         ),
         cursors AS MATERIALIZED (
             SELECT h.id, h.name, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, h.head_stamp,
-                count(*) FILTER (WHERE k.consumer_group = ANY (v_subscribed)) AS started,
+                count(*) FILTER (WHERE k.consumer_group = ANY (v_subscribed)) AS started, count(k.next_due) > 0 AS has_open,
                 -- As a join condition, the group would be underestimated without statistics.
                 CASE WHEN p_consumer_group IS NULL
                     THEN coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'),
@@ -48,16 +48,19 @@ BEGIN
             GROUP BY h.id, h.name, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, h.head_stamp
         ),
         lagging AS (
-            SELECT c.*, o.lag
+            SELECT c.*, u.done, u.pending AS lag
             FROM (
-                SELECT x.*, greatest(x.log_start - 1, CASE WHEN x.started = cardinality(v_subscribed) THEN x.committed
-                    ELSE (SELECT g.committed FROM queen._slowest_group(x.id, v_queue_id, p_consumer_group) g) END)
-                    AS done
+                SELECT x.*,
+                    CASE WHEN x.started = cardinality(v_subscribed) THEN x.committed ELSE (
+                        SELECT min(g.committed) FROM queen._counted_positions(x.id, v_queue_id, p_consumer_group) g)
+                        END AS slowest,
+                    CASE WHEN x.has_open THEN queen._count_open_backlog(x.id, p_consumer_group, statement_timestamp())
+                        END AS open
                 FROM cursors x
-                OFFSET 0 -- compute it once
+                OFFSET 0 -- compute them once
             ) c
-            CROSS JOIN LATERAL (SELECT queen._owed(c.id, c.log_start, c.head_offset, c.removed_frames, c.done) AS lag) o
-            WHERE o.lag > 0
+            CROSS JOIN LATERAL queen._unread(c.id, c.log_start, c.head_offset, c.removed_frames, c.slowest, c.open) u
+            WHERE u.pending > 0
         ),
         ranked AS (
             SELECT l.id, l.name, -l.lag AS rank FROM lagging l WHERE p_sort IN ('pending', 'lag')
@@ -65,11 +68,15 @@ BEGIN
             SELECT h.id, h.name, queen._time_rank(k.lease_acquired_at)
             FROM matching h
             CROSS JOIN LATERAL (
-                SELECT x.worker_id, x.lease_acquired_at, x.lease_expires_at FROM queen.log_consumers x
+                SELECT CASE WHEN x.lease_expires_at > statement_timestamp() THEN x.lease_acquired_at
+                    ELSE (queen._open_cursor(h.id, x.consumer_group, x.next_due, (queen._count_open(h.id,
+                        x.consumer_group, x.next_due, statement_timestamp())).lease_offset)).lease_acquired_at
+                    END AS lease_acquired_at
+                FROM queen.log_consumers x
                 WHERE x.partition_id = h.id AND x.consumer_group = p_consumer_group
                 OFFSET 0 -- one key lookup per partition
             ) k
-            WHERE p_sort = 'leased' AND k.worker_id IS NOT NULL AND k.lease_expires_at > statement_timestamp()
+            WHERE p_sort = 'leased' AND k.lease_acquired_at IS NOT NULL
             UNION ALL
             SELECT l.id, l.name, queen._time_rank(s.at)
             FROM lagging l
@@ -101,60 +108,3 @@ COMMENT ON FUNCTION queen.list_partitions_v1(text, text, text, text, text, integ
 'pending (or lag, which is the same) or age; all but name return only partitions with pending messages. With a '
 'group, leased returns the partitions that its consumers hold, oldest lease first. Pass the result''s next as p_after '
 'to continue.';
-
-/*
- * Describes a partition and the position of p_group in it, or of the slowest group.
- *
- * Bounds:    the partition's cursors and dead letters, and a few segment lookups.
- */
-CREATE OR REPLACE FUNCTION queen._partition_state(
-    p_partition_id uuid,
-    p_group text
-) RETURNS json
-LANGUAGE sql STABLE AS $$
-    SELECT json_build_object(
-        'id', h.id,
-        'name', h.name,
-        'logStart', h.log_start,
-        'headOffset', h.head_offset,
-        'messages', h.head_offset - h.log_start + 1 - h.removed_frames,
-        'sizeBytes', (SELECT s.bytes FROM queen._partition_size(h.id, h.log_start, h.head_cum, h.removed_bytes) s),
-        'deadLetters', (
-            SELECT count(*) FROM queen.log_dlq l
-            WHERE l.partition_id = h.id AND (p_group IS NULL OR l.consumer_group = p_group)),
-        'lastPushAt', queen._utc_ms(h.head_stamp),
-        'consumerGroup', coalesce(p_group, g.consumer_group),
-        'nextOffset', n.at,
-        'lag', b.pending,
-        'oldestPendingAt', queen._utc_ms(b.since),
-        'deliveries', queen._deliveries(c, n.at),
-        'failures', coalesce(c.batch_retry_count, 0),
-        'leaseExpiresAt', CASE WHEN l.active THEN queen._utc_ms(c.lease_expires_at) END,
-        'leasedAt', CASE WHEN l.active THEN queen._utc_ms(c.lease_acquired_at) END,
-        'processing', CASE WHEN l.active AND c.batch_end >= n.at
-            THEN b.pending - queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, c.batch_end) ELSE 0 END,
-        'retryAt', CASE WHEN c.retry_at > statement_timestamp() THEN queen._utc_ms(c.retry_at) END,
-        'pending', b.pending,
-        'lagSeconds', queen._lag_seconds(b.since, statement_timestamp()),
-        'lastError', queen._last_error(c, greatest(c.committed, h.log_start - 1)),
-        'stuck', l.stuck_reason IS NOT NULL,
-        'stuckReason', l.stuck_reason,
-        'worker', CASE WHEN l.active THEN c.worker_name END)
-    FROM queen.partition_head h
-    LEFT JOIN LATERAL queen._slowest_group(h.id, h.queue_id, p_group) g ON true
-    LEFT JOIN LATERAL (
-        SELECT k.* FROM queen.log_consumers k WHERE k.partition_id = h.id AND k.consumer_group = g.consumer_group
-        OFFSET 0 -- one key lookup
-    ) c ON true
-    CROSS JOIN LATERAL (
-        SELECT c.worker_id IS NOT NULL AND c.lease_expires_at > statement_timestamp() AS active,
-            queen._stuck_reason(c, greatest(c.committed, h.log_start - 1), statement_timestamp()) AS stuck_reason
-    ) l
-    CROSS JOIN LATERAL queen._next_offset(h.id, h.log_start, h.head_offset, g.committed) n (at)
-    CROSS JOIN LATERAL (
-        SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, n.at - 1) AS pending,
-            (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, n.at) o) AS since
-        OFFSET 0 -- compute them once
-    ) b
-    WHERE h.id = p_partition_id
-$$;

@@ -1,5 +1,5 @@
 -- Counts the messages available to a pop, in one pass over the queue's partitions. Returns zeros for an unknown queue
--- or one without minPopWaitTime.
+-- or one without minPopWaitTime. Of the open messages that are due, it counts at most 10,000 in a partition.
 CREATE OR REPLACE FUNCTION queen.log_pop_fill_v1(
     p_queue text,
     p_partition text DEFAULT NULL,
@@ -22,8 +22,19 @@ BEGIN
     RETURN QUERY
     SELECT r_queue.min_pop_wait_time, coalesce(sum(o.pending), 0)::bigint
     FROM (
-        SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames,
-            greatest(coalesce(c.committed, -1), h.log_start - 1)) AS pending
+        -- Once the order applies again, new messages wait for the open ones.
+        SELECT CASE WHEN c.next_due IS NULL OR queen._is_unordered(h.id, c.consumer_group)
+                OR queen._first_due(h.id, c.consumer_group, c.next_due) IS NULL
+            THEN queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames,
+                greatest(coalesce(c.committed, -1), h.log_start - 1)) ELSE 0 END
+            + CASE WHEN c.next_due <= clock_timestamp() THEN (
+                SELECT count(*) FILTER (WHERE d."offset" >= h.log_start)
+                FROM (
+                    SELECT m."offset" FROM queen.log_open_messages m
+                    WHERE m.partition_id = h.id AND m.consumer_group = c.consumer_group AND m.attempts >= 0
+                      AND m.due_at BETWEEN c.next_due AND (SELECT clock_timestamp())
+                    ORDER BY m.due_at LIMIT 10000
+                ) d) ELSE 0 END AS pending
         FROM queen.partition_head h
         LEFT JOIN queen.log_consumers c
                ON c.partition_id = h.id AND c.consumer_group = coalesce(p_consumer_group, '__QUEUE_MODE__')

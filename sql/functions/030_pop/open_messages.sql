@@ -76,6 +76,7 @@ BEGIN
     -- next_due must not stay in the past, or every pop would look for due messages.
     UPDATE queen.log_consumers c
     SET committed = greatest(c.committed, v_ends[i]), total_consumed = c.total_consumed + v_new[i], claimed_at = p_now,
+        lease_acquired_at = CASE WHEN r_pop.auto_ack IS NOT TRUE THEN p_now END,
         skipped = NULL, next_due = CASE WHEN c.next_due <= p_now
             THEN queen._first_due(c.partition_id, c.consumer_group, c.next_due) ELSE least(c.next_due, v_until) END
     FROM (SELECT generate_series(1, v_n) AS i) n

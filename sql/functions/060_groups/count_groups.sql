@@ -1,10 +1,10 @@
 /*
  * Counts the lag of every group that has a subscription or a cursor, for one tenant or, if p_tenant_id is NULL, for
- * all. The result agrees with _group_positions, but uses joins instead of a lookup per partition. The rate is 0.
+ * all. The result agrees with _read_positions, but uses joins instead of a lookup per partition. The rate is 0.
  * Callers disable nested loops.
  *
  * Isolation: any; one statement.
- * Bounds:    partitions x groups; segment lookups only for unsettled partitions and lagging cursors.
+ * Bounds:    partitions x groups, and the open messages; segment lookups only for unsettled partitions and lagging cursors.
  */
 CREATE OR REPLACE FUNCTION queen._count_groups(
     p_tenant_id uuid,
@@ -23,22 +23,28 @@ LANGUAGE sql STABLE AS $$
     ),
     cursors AS (
         SELECT
-            h.queue_id, c.consumer_group,
+            c.queue_id, c.consumer_group,
             count(*) AS partitions,
-            count(*) FILTER (WHERE o.lag > 0) AS lagging,
-            sum(o.lag)::bigint AS lag,
+            count(*) FILTER (WHERE d.pending > 0) AS lagging,
+            sum(d.pending)::bigint AS lag,
             min((SELECT s.at FROM queen._pending_since(
-                h.id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, d.done) s))
-                FILTER (WHERE h.head_offset > d.done) AS oldest,
-            count(queen._stuck_reason(c, d.done, p_at)) AS stuck,
-            count(*) FILTER (WHERE c.worker_id IS NOT NULL AND c.lease_expires_at > p_at) AS leases,
-            sum(c.total_consumed)::bigint AS consumed
-        FROM queen.partition_head h
-        JOIN live q ON q.id = h.queue_id
-        JOIN queen.log_consumers c ON c.partition_id = h.id
-        CROSS JOIN LATERAL (SELECT greatest(c.committed, h.log_start - 1) AS done) d
-        CROSS JOIN LATERAL (SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, d.done) AS lag) o
-        GROUP BY h.queue_id, c.consumer_group
+                c.id, c.log_start, c.head_offset, c.removed_frames, c.oldest_live_at, d.done) s))
+                FILTER (WHERE c.head_offset > d.done) AS oldest,
+            count(*) FILTER (WHERE c.stuck OR (c.open).stuck_offset IS NOT NULL) AS stuck,
+            (count(*) FILTER (WHERE c.leased) + coalesce(sum((c.open).leases), 0))::bigint AS leases,
+            sum(c.total_consumed - coalesce((c.open).unfinished, 0))::bigint AS consumed
+        FROM (
+            SELECT h.id, h.queue_id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, k.consumer_group,
+                k.committed, k.total_consumed, k.worker_id IS NOT NULL AND k.lease_expires_at > p_at AS leased,
+                queen._stuck_reason(k, greatest(k.committed, h.log_start - 1), p_at) IS NOT NULL AS stuck,
+                queen._count_open(k.partition_id, k.consumer_group, k.next_due, p_at) AS open
+            FROM queen.partition_head h
+            JOIN live q ON q.id = h.queue_id
+            JOIN queen.log_consumers k ON k.partition_id = h.id
+            OFFSET 0 -- count the open messages once
+        ) c
+        CROSS JOIN LATERAL queen._unread(c.id, c.log_start, c.head_offset, c.removed_frames, c.committed, c.open) d
+        GROUP BY c.queue_id, c.consumer_group
     ),
     unread AS (
         SELECT

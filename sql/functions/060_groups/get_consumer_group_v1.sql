@@ -2,7 +2,7 @@
  * Returns a consumer group's lag, consumed count and lease state for each partition where it has a cursor.
  *
  * Isolation: any; one statement.
- * Bounds:    as _group_lag, for one group.
+ * Bounds:    as _partition_lags, for one group.
  * Raises:    QN400 for an invalid name.
  */
 CREATE OR REPLACE FUNCTION queen.get_consumer_group_v1(
@@ -25,33 +25,34 @@ BEGIN
         FROM (
             SELECT s.queue_id, s.queue, json_agg(json_build_object(
                 'partition', s.partition,
-                'workerId', s.worker_id,
+                'workerId', k.worker_id,
                 'lastConsumedAt', NULL,
                 'totalConsumed', s.total_consumed,
                 'offsetLag', s.lag,
                 'timeLagSeconds', queen._age_seconds(s.oldest_at),
-                'leaseActive', coalesce(s.worker_id IS NOT NULL AND s.lease_expires_at > clock_timestamp(), false),
+                'leaseActive', coalesce(k.worker_id IS NOT NULL AND k.lease_expires_at > clock_timestamp(), false),
                 'stuckOffset', CASE WHEN k.stuck_reason IS NOT NULL THEN k.next_offset END,
                 'stuckDeliveries', CASE WHEN k.stuck_reason IS NOT NULL THEN k.deliveries END,
                 'lastError', k.last_error,
                 'stuckReason', k.stuck_reason,
-                'worker', CASE WHEN s.lease_expires_at > clock_timestamp() THEN k.worker_name END)
+                'worker', CASE WHEN k.lease_expires_at > clock_timestamp() THEN k.worker_name END)
                 ORDER BY s.partition COLLATE "C") AS partitions
-            FROM queen._group_lag(v_tenant, p_group) s
+            FROM queen._partition_lags(v_tenant, p_group) s
             LEFT JOIN LATERAL (
-                SELECT greatest(c.attempt_offset, d.done + 1) AS next_offset, c.worker_name,
-                    CASE WHEN c.attempt_offset > d.done THEN c.attempt_count ELSE 1 END AS deliveries,
-                    queen._last_error(c, d.done) AS last_error,
-                    queen._stuck_reason(c, d.done, statement_timestamp()) AS stuck_reason
-                FROM queen.log_consumers c
-                CROSS JOIN LATERAL (
-                    SELECT greatest(c.committed, p.log_start - 1) AS done
-                    FROM queen.log_partitions p WHERE p.id = c.partition_id
-                ) d
-                WHERE (s.lag > 0 OR s.worker_id IS NOT NULL) AND c.partition_id = s.partition_id
-                  AND c.consumer_group = p_group
-                  AND (c.attempt_count > 1 OR c.last_error IS NOT NULL OR c.worker_id IS NOT NULL)
-                OFFSET 0 -- one key lookup per lagging partition
+                SELECT greatest((r.c).attempt_offset, s.done + 1) AS next_offset, (r.c).worker_id, (r.c).worker_name,
+                    (r.c).lease_expires_at,
+                    CASE WHEN (r.c).attempt_offset > s.done THEN (r.c).attempt_count ELSE 1 END AS deliveries,
+                    queen._last_error(r.c, s.done) AS last_error,
+                    queen._stuck_reason(r.c, s.done, statement_timestamp()) AS stuck_reason
+                FROM (
+                    SELECT coalesce(queen._reported_cursor(x, s.open, statement_timestamp()), x) AS c
+                    FROM queen.log_consumers x
+                    WHERE (s.lag > 0 OR s.worker_id IS NOT NULL) AND x.partition_id = s.partition_id
+                      AND x.consumer_group = p_group
+                      AND (x.attempt_count > 1 OR x.last_error IS NOT NULL OR x.worker_id IS NOT NULL
+                          OR x.next_due IS NOT NULL)
+                    OFFSET 0 -- one key lookup per lagging partition
+                ) r
             ) k ON true
             WHERE s.has_cursor
             GROUP BY s.queue_id, s.queue

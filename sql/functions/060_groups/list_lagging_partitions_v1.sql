@@ -3,7 +3,7 @@
  * first.
  *
  * Isolation: any; one statement.
- * Bounds:    as _group_lag.
+ * Bounds:    as _partition_lags.
  * Raises:    QN400 for a negative lag; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_lagging_partitions_v1(
@@ -34,7 +34,7 @@ BEGIN
             ORDER BY s.age DESC, s.consumer_group, s.queue COLLATE "C", s.partition COLLATE "C"), '[]')
         FROM (
             SELECT x.*, queen._age_seconds(x.oldest_at) AS age
-            FROM queen._group_lag(v_tenant, NULL) x
+            FROM queen._partition_lags(v_tenant, NULL) x
             WHERE x.lag > 0
             OFFSET 0
         ) s

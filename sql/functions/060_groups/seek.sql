@@ -1,5 +1,6 @@
 /*
- * Moves the cursors and returns their number. A NULL p_partition means all partitions.
+ * Moves the cursors and returns their number. A NULL p_partition means all partitions. Open messages end like
+ * leases, unless p_keep_open is set; p_expected_offset is then that of the next new message.
  *
  * Locks:     as seek_consumer_group_v1.
  * Isolation: READ COMMITTED.
@@ -12,7 +13,8 @@ CREATE OR REPLACE FUNCTION queen._seek(
     p_since timestamptz,
     p_partition text,
     p_offset bigint,
-    p_expected_offset bigint
+    p_expected_offset bigint,
+    p_keep_open boolean
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -43,8 +45,13 @@ BEGIN
     WHERE c.partition_id = ANY (v_ids) AND c.consumer_group = p_group
     ORDER BY c.partition_id
     FOR UPDATE;
-    PERFORM queen._check_seek_offsets(p_queue_id, p_group, p_partition, p_offset, p_expected_offset);
-    DELETE FROM queen.log_open_messages m WHERE m.partition_id = ANY (v_ids) AND m.consumer_group = p_group;
+    PERFORM queen._check_seek_offsets(p_queue_id, p_group, p_partition, p_offset, p_expected_offset, p_keep_open);
+    IF NOT p_keep_open THEN
+        PERFORM queen._delete_open(c.partition_id, p_group, -1, 9223372036854775807)
+        FROM unnest(v_ids) c (partition_id)
+        WHERE (SELECT true FROM queen.log_open_messages m
+               WHERE m.partition_id = c.partition_id AND m.consumer_group = p_group LIMIT 1);
+    END IF;
     UPDATE queen.log_consumers c
     SET (committed, sought_past) = (
             SELECT t.committed, queen._sought_past(c.sought_past, h.log_start, c.committed, t.committed)
@@ -52,7 +59,7 @@ BEGIN
         batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, lease_acquired_at = NULL, lease_conflated = false,
         batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0, retry_at = NULL, completed_lease_id = NULL,
         isolated_to = NULL, expired_offset = NULL, skipped = NULL, last_error = NULL, last_stack = NULL,
-        handling = NULL, kafka_metadata = NULL, next_due = NULL
+        handling = NULL, kafka_metadata = NULL, next_due = CASE WHEN p_keep_open THEN c.next_due END
     FROM queen.partition_head h
     WHERE h.id = ANY (v_ids) AND c.partition_id = h.id AND c.consumer_group = p_group;
     GET DIAGNOSTICS v_count = ROW_COUNT;
@@ -72,6 +79,31 @@ BEGIN
     RETURN v_count;
 END $$;
 
+/*
+ * Deletes a cursor's open messages in a range of offsets on an operator's behalf, and returns their number. They count as
+ * sought past and not as consumed.
+ *
+ * Locks:     the caller holds the cursor. Then the rows.
+ */
+CREATE OR REPLACE FUNCTION queen._delete_open(p_partition_id uuid, p_group text, p_from bigint, p_to bigint)
+RETURNS bigint
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_count bigint;
+    v_offsets int8multirange;
+BEGIN
+    WITH deleted AS (
+        DELETE FROM queen.log_open_messages m
+        WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" BETWEEN p_from AND p_to
+        RETURNING m."offset"
+    )
+    SELECT count(*), range_agg(int8range(d."offset", d."offset" + 1)) INTO v_count, v_offsets FROM deleted d;
+    UPDATE queen.log_consumers c
+    SET total_consumed = c.total_consumed - v_count, sought_past = coalesce(c.sought_past, '{}') + v_offsets
+    WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group AND v_count > 0;
+    RETURN v_count;
+END $$;
+
 -- Returns a cursor's sought_past after a seek from p_from to p_to, without the offsets that are deleted or pending again.
 CREATE OR REPLACE FUNCTION queen._sought_past(p_before int8multirange, p_log_start bigint, p_from bigint, p_to bigint)
 RETURNS int8multirange
@@ -86,7 +118,8 @@ CREATE OR REPLACE FUNCTION queen._check_seek_offsets(
     p_group text,
     p_partition text,
     p_offset bigint,
-    p_expected_offset bigint
+    p_expected_offset bigint,
+    p_keep_open boolean
 ) RETURNS void
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -95,46 +128,12 @@ BEGIN
     SELECT h.log_start, h.head_offset + 1 AS log_end, n.at INTO r
     FROM queen.partition_head h
     LEFT JOIN queen.log_consumers c ON c.partition_id = h.id AND c.consumer_group = p_group
-    CROSS JOIN LATERAL queen._next_offset(h.id, h.log_start, h.head_offset, c.committed) n
+    CROSS JOIN LATERAL queen._next_offset(h.id, h.log_start, h.head_offset, least(c.committed,
+        CASE WHEN NOT p_keep_open THEN queen._first_open(h.id, p_group, c.next_due) - 1 END)) n
     WHERE h.id = (SELECT p.id FROM queen._named_partition(p_queue_id, p_partition) p);
     IF p_expected_offset <> r.at THEN
         PERFORM queen._raise('QN409', format('the group is now at offset %s, not %s', r.at, p_expected_offset));
     ELSIF p_offset NOT BETWEEN r.log_start AND r.log_end THEN
         PERFORM queen._raise('QN400', format('offset must be from %s to %s', r.log_start, r.log_end), 'offset');
     END IF;
-END $$;
-
--- Counts the effects of a seek without taking locks. Returns NULL if no partition matches.
-CREATE OR REPLACE FUNCTION queen._preview_seek(
-    p_queue_id uuid,
-    p_group text,
-    p_since timestamptz,
-    p_partition text,
-    p_offset bigint
-) RETURNS json
-LANGUAGE plpgsql STABLE
-SET plan_cache_mode = force_custom_plan AS $$
-BEGIN
-    RETURN (
-        SELECT json_build_object(
-            'partitions', count(*) FILTER (WHERE x.skipped <> 0),
-            'skipped', sum(greatest(x.skipped, 0)),
-            'repeated', sum(greatest(-x.skipped, 0)),
-            'leasesEnded', count(*) FILTER (WHERE x.leased))
-        FROM (
-            SELECT
-                queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, greatest(c.committed, h.log_start - 1))
-                    - queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, t.committed) AS skipped,
-                c.worker_id IS NOT NULL AND c.lease_expires_at > statement_timestamp() AS leased
-            FROM queen.partition_head h
-            LEFT JOIN LATERAL (
-                SELECT k.committed, k.worker_id, k.lease_expires_at FROM queen.log_consumers k
-                WHERE k.partition_id = h.id AND k.consumer_group = p_group
-                OFFSET 0 -- one key lookup per partition
-            ) c ON true
-            CROSS JOIN LATERAL queen._position_before(h.id, h.log_start, h.head_offset, p_since, p_offset) t
-            WHERE h.queue_id = p_queue_id AND (p_partition IS NULL OR h.name = p_partition)
-            OFFSET 0
-        ) x
-        HAVING count(*) > 0);
 END $$;

@@ -57,11 +57,13 @@ BEGIN
     SELECT q.id INTO v_queue_id FROM queen.queues q
     WHERE q.tenant_id = v_tenant AND q.name = p_queue AND q.deleted_at IS NULL;
     IF p_dry_run THEN
-        PERFORM queen._check_seek_offsets(v_queue_id, p_group, p_partition, p_offset, p_expected_offset);
+        PERFORM queen._check_seek_offsets(v_queue_id, p_group, p_partition, p_offset, p_expected_offset,
+            p_keep_open => false);
         v_preview := queen._preview_seek(v_queue_id, p_group, v_since, p_partition, p_offset);
     ELSE
         PERFORM queen._kafka_evict(v_tenant, p_group, p_queue);
-        v_count := queen._seek(v_queue_id, p_group, v_since, p_partition, p_offset, p_expected_offset);
+        v_count := queen._seek(v_queue_id, p_group, v_since, p_partition, p_offset, p_expected_offset,
+            p_keep_open => false);
     END IF;
     IF v_count > 0 THEN
         PERFORM queen._touch_group(v_queue_id, p_group);
@@ -89,4 +91,4 @@ COMMENT ON FUNCTION queen.seek_consumer_group_v1(text, text, boolean, text, text
 'Moves a consumer group to the end of a queue or partition, to the first message stored at or after a timestamp, or '
 'to p_offset in one partition. Active leases end, so messages in flight may be delivered again. With '
 'p_expected_offset, fails unless that is the offset of the group''s next message. p_dry_run only counts the messages '
-'that would be skipped or repeated.';
+'that would be skipped or repeated. On an unordered queue, the next message is the oldest that is not finished.';

@@ -1,17 +1,35 @@
 /*
- * Returns why a cursor is stuck at time p_at, or NULL if it is not. p_done is the last offset that was consumed or
- * deleted. The function is inlined.
+ * Returns why a message is stuck at time p_at, or NULL if it is not. All functions in this file are inlined.
  *
  * timeout:     the holder of the lease has reported that its handler is still running after its timeout.
  * no_progress: the lease is being extended, but no message has been completed for five minutes.
- * deliveries:  the next message has been delivered five times, which is one more than the default retryLimit allows.
+ * deliveries:  the message has been delivered five times, which is one more than the default retryLimit allows.
  */
+CREATE OR REPLACE FUNCTION queen._why_stuck(
+    p_lease_expires_at timestamptz,
+    p_timed_out boolean,
+    p_stalled_since timestamptz,
+    p_deliveries integer,
+    p_at timestamptz
+) RETURNS text
+LANGUAGE sql STABLE AS $$
+    SELECT CASE
+        WHEN p_timed_out AND p_lease_expires_at > p_at THEN 'timeout'
+        WHEN p_stalled_since <= p_at - interval '5 minutes' AND p_lease_expires_at > p_at THEN 'no_progress'
+        WHEN p_deliveries >= 5 THEN 'deliveries' END
+$$;
+
+-- Applies _why_stuck to a cursor's next message. p_done is the last offset that was consumed or deleted.
 CREATE OR REPLACE FUNCTION queen._stuck_reason(r_cursor queen.log_consumers, p_done bigint, p_at timestamptz)
 RETURNS text
 LANGUAGE sql STABLE AS $$
-    SELECT CASE
-        WHEN r_cursor.lease_timed_out AND r_cursor.lease_expires_at > p_at THEN 'timeout'
-        WHEN r_cursor.stalled_since <= p_at - interval '5 minutes' AND r_cursor.lease_expires_at > p_at
-            THEN 'no_progress'
-        WHEN r_cursor.attempt_count >= 5 AND r_cursor.attempt_offset > p_done THEN 'deliveries' END
+    SELECT queen._why_stuck(r_cursor.lease_expires_at, r_cursor.lease_timed_out, r_cursor.stalled_since,
+        CASE WHEN r_cursor.attempt_offset > p_done THEN r_cursor.attempt_count END, p_at)
+$$;
+
+-- Applies _why_stuck to an open message. _as_cursor would take too long for a million of them.
+CREATE OR REPLACE FUNCTION queen._open_stuck_reason(r_message queen.log_open_messages, p_at timestamptz) RETURNS text
+LANGUAGE sql STABLE AS $$
+    SELECT queen._why_stuck(CASE WHEN r_message.lease_id IS NOT NULL THEN r_message.due_at END,
+        r_message.lease_timed_out, r_message.stalled_since, r_message.attempts, p_at)
 $$;

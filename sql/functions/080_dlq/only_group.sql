@@ -34,7 +34,7 @@ LANGUAGE plpgsql STABLE STRICT AS $$
 BEGIN
     RETURN CASE WHEN NOT EXISTS (
         SELECT FROM queen._owner(p_partition_id) o
-        CROSS JOIN LATERAL queen._group_positions(p_partition_id, o.queue_id) g
+        CROSS JOIN LATERAL queen._read_positions(p_partition_id, o.queue_id) g
         WHERE g.consumer_group = p_group
     ) THEN 'onlyGroup is set, but the group that failed does not consume the destination, so nobody would receive it' END;
 END $$;

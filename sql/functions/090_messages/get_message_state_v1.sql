@@ -37,16 +37,18 @@ BEGIN
             'consumerGroup', g.consumer_group,
             'status', s.state,
             'nextOffset', n.at,
-            'deliveries', CASE WHEN p_offset = n.at THEN queen._deliveries(c, n.at) ELSE 0 END,
-            'leaseExpiresAt', CASE WHEN s.state = 'processing' THEN queen._utc_ms(c.lease_expires_at) END,
+            'deliveries', CASE WHEN p_offset IN (n.at, (m.c).committed + 1) THEN queen._deliveries(m.c, p_offset)
+                ELSE 0 END,
+            'leaseExpiresAt', CASE WHEN s.state = 'processing' THEN queen._utc_ms((m.c).lease_expires_at) END,
             'deadLetterId', d.id,
             'errorMessage', d.error,
-            'lastError', CASE WHEN c.last_error_offset = p_offset THEN queen._last_error(c, c.committed) END,
+            'lastError', CASE WHEN (m.c).last_error_offset = p_offset THEN queen._last_error(m.c, (m.c).committed) END,
             'skipped', s.state = 'completed' AND coalesce(p_offset <@ c.sought_past, false),
             'forOtherGroup', coalesce(v_only_group <> g.consumer_group, false)) ORDER BY g.consumer_group), '[]'))
-        FROM queen._group_positions(r_part.id, r_part.queue_id) g
+        FROM queen._read_positions(r_part.id, r_part.queue_id) g
         LEFT JOIN queen.log_consumers c ON c.partition_id = r_part.id AND c.consumer_group = g.consumer_group
-        CROSS JOIN LATERAL queen._next_offset(r_part.id, r_part.log_start, r_part.head_offset, g.committed) n
+        CROSS JOIN LATERAL queen._next_offset(r_part.id, r_part.log_start, r_part.head_offset, g.finished_to) n
+        CROSS JOIN LATERAL (SELECT queen._cursor_at(c, p_offset) OFFSET 0) m (c)
         CROSS JOIN LATERAL queen._state_at(r_part.id, r_part.queue_id, p_offset, g.consumer_group) s
         LEFT JOIN LATERAL (
             SELECT x.id, x.error FROM queen.log_dlq x

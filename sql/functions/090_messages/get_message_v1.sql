@@ -48,12 +48,14 @@ BEGIN
            coalesce(json_agg(json_build_object(
                'name', c.consumer_group,
                'group', c.consumer_group,
-               'consumed', c.committed >= r_out."offset",
-               'leaseExpiresAt', queen._utc_ms(CASE WHEN s.state = 'processing' THEN c.lease_expires_at END),
+               'consumed', s.state NOT IN ('pending', 'processing'),
+               'leaseExpiresAt', queen._utc_ms(CASE WHEN s.state = 'processing' THEN coalesce(
+                   (queen._open_cursor(r_part.id, c.consumer_group, c.next_due, r_out."offset")).lease_expires_at,
+                   c.lease_expires_at) END),
                'state', s.state)
                ORDER BY c.consumer_group), '[]')
     INTO r_out.has_queue_mode, r_out.total_groups, r_out.groups
-    FROM queen._group_positions(r_part.id, r_queue.id) c
+    FROM queen._read_positions(r_part.id, r_queue.id) c
     CROSS JOIN LATERAL queen._state_at(r_part.id, r_queue.id, r_out."offset", c.consumer_group) s;
     RETURN NEXT r_out;
 END $$;

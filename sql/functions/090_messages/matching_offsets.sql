@@ -1,7 +1,8 @@
 /*
  * Returns the newest offsets of a partition that match a time range, a status, and a state for p_group.
  *
- * Bounds:    p_max_rows offsets and their segments; a binary search for each end of the range.
+ * Bounds:    p_max_rows offsets and their segments; a binary search for each end of the range. With a status or
+ *            state, also the open messages in the range.
  */
 CREATE OR REPLACE FUNCTION queen._matching_offsets(
     p_partition_id uuid,
@@ -18,45 +19,38 @@ SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off AS $$
 DECLARE
     r_head queen.partition_head;
-    r_cur queen.log_consumers;
     v_low bigint;
     v_high bigint;
-    v_leased bigint;
-    v_committed bigint;
-    v_leases int8multirange;
+    v_offsets int8multirange; -- those that can match
+    v_pending int8multirange;
+    v_leased int8multirange;
 BEGIN
     SELECT * INTO r_head FROM queen.partition_head h WHERE h.id = p_partition_id;
     IF p_group IS NOT NULL THEN
-        PERFORM FROM queen._slowest_group(p_partition_id, r_head.queue_id, p_group);
+        PERFORM FROM queen._counted_positions(p_partition_id, r_head.queue_id, p_group);
         IF NOT FOUND THEN
             RETURN;
         END IF;
     END IF;
-    SELECT * INTO r_cur FROM queen.log_consumers c
-    WHERE c.partition_id = p_partition_id AND c.consumer_group = '__QUEUE_MODE__';
-    v_leased := CASE WHEN r_cur.lease_expires_at > statement_timestamp() THEN r_cur.batch_end END;
     v_low := CASE WHEN r_head.oldest_live_at >= p_from THEN r_head.log_start
                   ELSE queen._first_base_since(p_partition_id, r_head.log_start, r_head.head_offset, p_from) END;
     v_high := CASE WHEN r_head.head_stamp < p_to THEN r_head.head_offset
                    ELSE coalesce(queen._first_base_since(p_partition_id, r_head.log_start, r_head.head_offset, p_to)
                        - 1, r_head.head_offset) END;
-    IF v_low IS NULL THEN
-        RETURN; -- no message is recent enough, and greatest would ignore the NULL
+    IF (v_low <= v_high) IS NOT TRUE THEN
+        RETURN; -- v_low is NULL if no message is recent enough
     END IF;
-    v_low := greatest(v_low, CASE p_status WHEN 'processing' THEN r_cur.committed + 1
-                                           WHEN 'pending' THEN coalesce(v_leased, r_cur.committed) + 1 END);
-    v_high := least(v_high, CASE p_status WHEN 'completed' THEN coalesce(r_cur.committed, -1)
-                                          WHEN 'processing' THEN coalesce(v_leased, -1) END);
+    v_offsets := int8multirange(int8range(v_low, v_high, '[]'));
+    IF p_status IN ('pending', 'processing', 'completed') THEN
+        SELECT v_offsets * queen._offsets_in_state(p_status, p.pending, p.leased) INTO v_offsets
+        FROM (SELECT * FROM queen._progress(p_partition_id, r_head.queue_id, '__QUEUE_MODE__', v_low, v_high) OFFSET 0) p;
+    END IF;
     IF p_state IS NOT NULL THEN
-        SELECT p.committed, p.leased INTO v_committed, v_leases
-        FROM queen._progress(p_partition_id, r_head.queue_id, p_group) p;
-        v_low := greatest(v_low, CASE p_state WHEN 'pending' THEN v_committed + 1
-                                              WHEN 'processing' THEN greatest(v_committed + 1, lower(v_leases)) END);
-        v_high := least(v_high, CASE p_state WHEN 'pending' THEN NULL
-                                             WHEN 'processing' THEN coalesce(upper(v_leases), 0) - 1
-                                             ELSE v_committed END);
+        SELECT p.pending, p.leased INTO v_pending, v_leased
+        FROM queen._progress(p_partition_id, r_head.queue_id, p_group, v_low, v_high) p;
+        v_offsets := v_offsets * queen._offsets_in_state(p_state, v_pending, v_leased);
     END IF;
-    IF v_low > v_high THEN
+    IF isempty(v_offsets) THEN
         RETURN;
     ELSIF p_status = 'dead_letter' OR p_state = 'dead_letter' AND p_status IS NULL THEN
         RETURN QUERY
@@ -65,7 +59,7 @@ BEGIN
               WHERE d.partition_id = p_partition_id AND d."offset" BETWEEN v_low AND v_high
                 AND (p_state IS NULL OR p_state = (
                     SELECT m.state
-                    FROM queen._message_state(p_partition_id, d."offset", p_group, v_committed, v_leases) m))
+                    FROM queen._message_state(p_partition_id, d."offset", p_group, v_pending, v_leased) m))
               ORDER BY 1 DESC LIMIT p_max_rows) o
         CROSS JOIN LATERAL (
             SELECT l.created_at FROM queen.log_segments l
@@ -75,21 +69,25 @@ BEGIN
     END IF;
     RETURN QUERY
     SELECT o.at, s.created_at
-    FROM (
+    FROM (SELECT lower(u) AS low, upper(u) - 1 AS high FROM unnest(v_offsets) u ORDER BY 1 DESC) r
+    CROSS JOIN LATERAL (
         SELECT l.base_offset, l.end_offset, l.created_at, l.offsets FROM queen.log_segments l
-        WHERE l.partition_id = p_partition_id
-          AND l.base_offset BETWEEN greatest(r_head.log_start, v_low - 1000) AND v_high
+        WHERE l.partition_id = p_partition_id AND l.base_offset <= r.high
+          AND l.base_offset >= greatest(r_head.log_start, (
+              SELECT x.base_offset FROM queen.log_segments x
+              WHERE x.partition_id = p_partition_id AND x.base_offset <= r.low
+              ORDER BY x.base_offset DESC LIMIT 1))
         ORDER BY l.base_offset DESC
     ) s
     CROSS JOIN LATERAL (
-        SELECT g AS at FROM generate_series(least(s.end_offset, v_high), greatest(s.base_offset, v_low), -1) g
+        SELECT g AS at FROM generate_series(least(s.end_offset, r.high), greatest(s.base_offset, r.low), -1) g
         WHERE s.offsets IS NULL
         UNION ALL
-        SELECT u FROM unnest(s.offsets) u WHERE u BETWEEN v_low AND v_high
+        SELECT u FROM unnest(s.offsets) u WHERE u BETWEEN r.low AND r.high
     ) o
     WHERE (p_status IS NULL
            OR NOT EXISTS (SELECT FROM queen.log_dlq d WHERE d.partition_id = p_partition_id AND d."offset" = o.at))
       AND (p_state IS NULL OR p_state = (
-          SELECT m.state FROM queen._message_state(p_partition_id, o.at, p_group, v_committed, v_leases) m))
+          SELECT m.state FROM queen._message_state(p_partition_id, o.at, p_group, v_pending, v_leased) m))
     LIMIT p_max_rows;
 END $$;

@@ -51,14 +51,14 @@ LANGUAGE sql STABLE AS $$
             coalesce(max(k.lease_expires_at) FILTER (WHERE k.leased AND k.consumer_group = '__QUEUE_MODE__'),
                      max(k.lease_expires_at) FILTER (WHERE k.leased)) AS lease_expires_at
         FROM (
-            SELECT l.consumer_group, l.committed, l.lease_expires_at,
-                   coalesce(p_offset > l.committed AND p_offset <= u.batch_end
-                       AND l.lease_expires_at > statement_timestamp(), false) AS leased
-            FROM queen._group_positions(p_partition_id, r_queue.id) l
+            SELECT l.consumer_group, coalesce((u.c).committed, l.committed) AS committed, (u.c).lease_expires_at,
+                   coalesce(p_offset > (u.c).committed AND p_offset <= (u.c).batch_end
+                       AND (u.c).lease_expires_at > statement_timestamp(), false) AS leased
+            FROM queen._read_positions(p_partition_id, r_queue.id) l
             LEFT JOIN LATERAL (
-                SELECT x.batch_end FROM queen.log_consumers x
+                SELECT queen._cursor_at(x, p_offset) AS c FROM queen.log_consumers x
                 WHERE x.partition_id = p_partition_id AND x.consumer_group = l.consumer_group
-                  AND l.lease_expires_at IS NOT NULL
+                  AND (l.lease_expires_at IS NOT NULL OR l.next_due IS NOT NULL)
                 OFFSET 0 -- one key lookup
             ) u ON true
         ) k

@@ -43,7 +43,7 @@ BEGIN
             -- Behind a lagging group, many partitions are due although their first segment cannot be deleted.
             WHERE l.oldest_live_at < greatest(r_rules.age_before, r_rules.evict_before)
                OR r_rules.max_bytes > 0 OR r_rules.max_messages > 0 OR cardinality(r_rules.idle_groups) > 0
-               OR (SELECT min(g.committed) FROM queen._group_positions(l.id, r_queue.id) g) >= (
+               OR (SELECT min(g.finished_to) FROM queen._read_positions(l.id, r_queue.id) g) >= (
                    SELECT s.end_offset FROM queen.log_segments s
                    WHERE s.partition_id = l.id AND s.base_offset >= l.log_start
                    ORDER BY s.base_offset LIMIT 1)

@@ -26,21 +26,21 @@ SET jit = off AS $$
         WHERE q.tenant_id = (SELECT queen._tenant(p_tenant_id)) AND q.deleted_at IS NULL
           AND (p_queue IS NULL OR q.name = p_queue COLLATE "C")
     )
-    SELECT q.name, h.name, c.consumer_group, greatest(c.committed + 1, h.log_start),
-        queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, d.done),
+    SELECT q.name, h.name, c.consumer_group, d.done + 1, d.pending,
         (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, d.done + 1) o), a.last_active_at,
-        CASE WHEN c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp() THEN c.lease_expires_at END,
+        CASE WHEN c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp() THEN c.lease_expires_at
+            ELSE (queen._open_cursor(h.id, c.consumer_group, c.next_due, (c.open).lease_offset)).lease_expires_at END,
         q.completes, h.id, q.id
     FROM queue q
     JOIN queen.partition_head h ON h.queue_id = q.id
     CROSS JOIN LATERAL (
         SELECT l.*, coalesce(
-            min(l.committed) FILTER (WHERE l.consumer_group <> ALL (q.idle)) OVER (),
-            min(l.committed) OVER ()) AS slowest,
+            min(l.finished_to) FILTER (WHERE l.consumer_group <> ALL (q.idle)) OVER (),
+            min(l.finished_to) OVER ()) AS slowest,
             bool_and(l.consumer_group = ANY (q.idle)) OVER () AS all_idle
-        FROM queen._group_positions(h.id, q.id) l
+        FROM queen._read_positions(h.id, q.id) l
     ) c
-    CROSS JOIN LATERAL (SELECT greatest(c.committed, h.log_start - 1) AS done) d
+    CROSS JOIN LATERAL queen._unread(h.id, h.log_start, h.head_offset, h.removed_frames, c.committed, c.open) d
     LEFT JOIN LATERAL (
         SELECT max(x.last_active_at) AS last_active_at FROM queen.group_activity x
         WHERE x.queue_id = q.id AND x.consumer_group = c.consumer_group COLLATE "C"

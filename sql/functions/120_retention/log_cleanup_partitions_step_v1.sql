@@ -70,8 +70,10 @@ BEGIN
             INSERT INTO queen.unreported_skips (queue_id, consumer_group, partition, partition_id, skipped)
             SELECT p.queue_id, g.consumer_group, p.name, p.id, n.skipped
             FROM queen.log_partitions p
-            CROSS JOIN LATERAL queen._group_positions(p.id, p.queue_id) g
-            CROSS JOIN LATERAL (SELECT coalesce(g.skipped, 0) + p.log_start - 1 - g.committed AS skipped) n
+            CROSS JOIN LATERAL queen._read_positions(p.id, p.queue_id) g
+            CROSS JOIN LATERAL (
+                SELECT coalesce(g.skipped, 0) + p.log_start - 1 - g.committed + coalesce((g.open).unfinished, 0) AS skipped
+            ) n
             WHERE p.id = v_id AND n.skipped > 0;
             DELETE FROM queen.log_txns t WHERE t.partition_id = v_id;
             DELETE FROM queen.log_partitions p WHERE p.id = v_id;
@@ -138,5 +140,6 @@ BEGIN
             SELECT FROM queen.log_consumers c
             WHERE c.partition_id = p_partition_id
               AND ((c.batch_end IS NOT NULL AND coalesce(c.lease_expires_at > p_now, true))
-                   OR c.created_at >= p_before OR c.lease_acquired_at >= p_before OR c.lease_expires_at >= p_before));
+                   OR c.created_at >= p_before OR c.lease_acquired_at >= p_before OR c.lease_expires_at >= p_before
+                   OR queen._has_open_lease(c.partition_id, c.consumer_group, c.next_due, p_before)));
 END $$;

@@ -78,5 +78,6 @@ LANGUAGE sql STABLE AS $$
     WHERE g.leased_until <= p_now OR NOT EXISTS (
         SELECT FROM queen.log_partitions p
         JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = g.consumer_group
-        WHERE p.queue_id = p_queue_id AND c.worker_id IS NOT NULL AND c.lease_expires_at > p_now)
+        WHERE p.queue_id = p_queue_id AND (c.worker_id IS NOT NULL AND c.lease_expires_at > p_now
+            OR queen._has_open_lease(c.partition_id, c.consumer_group, c.next_due, p_now)))
 $$;

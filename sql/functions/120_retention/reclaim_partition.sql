@@ -3,7 +3,7 @@
  * cursor, that cursor and the partition are left for a later step.
  *
  * Locks:     the caller must have locked the partition row FOR UPDATE in an earlier statement, which excludes pushes,
- *            cursor creation and seeks. Then cursors, dead letters and stream state, SKIP LOCKED.
+ *            cursor creation and seeks. Then open messages, cursors, dead letters and stream state, SKIP LOCKED.
  * Isolation: READ COMMITTED.
  * Bounds:    p_max rows.
  */
@@ -33,6 +33,15 @@ BEGIN
         FOR UPDATE SKIP LOCKED));
     GET DIAGNOSTICS v_rows = ROW_COUNT;
     v_left := v_left - v_rows;
+    -- A cursor would take all its open messages with it, however many there are.
+    DELETE FROM queen.log_open_messages m WHERE m.ctid = ANY (ARRAY(
+        SELECT x.ctid FROM queen.log_open_messages x WHERE x.partition_id = p_partition_id LIMIT v_left
+        FOR UPDATE SKIP LOCKED));
+    GET DIAGNOSTICS v_rows = ROW_COUNT;
+    v_left := v_left - v_rows;
+    IF EXISTS (SELECT FROM queen.log_open_messages m WHERE m.partition_id = p_partition_id) THEN
+        RETURN p_max - v_left;
+    END IF;
     -- Delete cursors first: an ack holds its cursor while it writes a dead letter.
     DELETE FROM queen.log_consumers c WHERE c.ctid = ANY (ARRAY(
         SELECT x.ctid FROM queen.log_consumers x WHERE x.partition_id = p_partition_id LIMIT v_left

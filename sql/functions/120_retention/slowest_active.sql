@@ -1,12 +1,12 @@
 /*
- * Returns the offset up to which completedRetentionSeconds may delete from a partition: the lowest of _group_positions,
+ * Returns the offset up to which completedRetentionSeconds may delete from a partition: the lowest of _read_positions,
  * or NULL if no group reads it. A group in p_idle_groups is ignored if it has been inactive since p_idle_before. If all
  * groups are idle, all count, so that unread messages are not treated as consumed.
  *
  * Locks:     the cursors and activity rows of idle groups, SKIP LOCKED; a locked row means that the group is active.
  *            None with p_no_lock.
  * Isolation: READ COMMITTED.
- * Bounds:    as _group_positions.
+ * Bounds:    as _read_positions.
  */
 CREATE OR REPLACE FUNCTION queen._slowest_active(
     p_partition_id uuid,
@@ -21,14 +21,15 @@ DECLARE
     v_started text[];
 BEGIN
     IF coalesce(cardinality(p_idle_groups), 0) = 0 THEN
-        RETURN (SELECT min(g.committed) FROM queen._group_positions(p_partition_id, p_queue_id) g);
+        RETURN (SELECT min(g.finished_to) FROM queen._read_positions(p_partition_id, p_queue_id) g);
     END IF;
     SELECT array_agg(g.consumer_group) FILTER (WHERE NOT g.has_cursor),
            array_agg(g.consumer_group) FILTER (WHERE g.has_cursor)
     INTO v_idle, v_started
-    FROM queen._group_positions(p_partition_id, p_queue_id) g
+    FROM queen._read_positions(p_partition_id, p_queue_id) g
     WHERE g.consumer_group = ANY (p_idle_groups)
-      AND coalesce(g.worker_id IS NULL OR g.lease_expires_at <= clock_timestamp(), true);
+      AND coalesce(g.worker_id IS NULL OR g.lease_expires_at <= clock_timestamp(), true)
+      AND queen._has_open_lease(p_partition_id, g.consumer_group, g.next_due, clock_timestamp()) IS NOT TRUE;
     IF NOT p_no_lock AND v_started IS NOT NULL THEN
         v_started := ARRAY(
             SELECT l.consumer_group FROM queen.log_consumers l
@@ -38,6 +39,6 @@ BEGIN
     v_idle := ARRAY(SELECT i.grp FROM unnest(v_idle || v_started) i (grp)
         WHERE queen._is_idle(p_queue_id, i.grp, p_idle_before, p_no_lock));
     RETURN (
-        SELECT coalesce(min(g.committed) FILTER (WHERE g.consumer_group <> ALL (v_idle)), min(g.committed))
-        FROM queen._group_positions(p_partition_id, p_queue_id) g);
+        SELECT coalesce(min(g.finished_to) FILTER (WHERE g.consumer_group <> ALL (v_idle)), min(g.finished_to))
+        FROM queen._read_positions(p_partition_id, p_queue_id) g);
 END $$;

@@ -1,32 +1,13 @@
 /*
- * Returns the timestamp of the oldest message after offset p_done, or NULL if there is none. STABLE allows inlining.
- *
- * Bounds:    two index lookups; none if nothing is pending, or if all of an uncompacted partition is.
- */
-CREATE OR REPLACE FUNCTION queen._pending_since(
-    p_partition_id uuid,
-    p_log_start bigint,
-    p_head bigint,
-    p_removed bigint,
-    p_oldest_live_at timestamptz,
-    p_done bigint
-) RETURNS TABLE (at timestamptz)
-LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN p_head <= p_done THEN NULL
-                WHEN p_done < p_log_start AND p_removed = 0 AND p_oldest_live_at IS NOT NULL THEN p_oldest_live_at
-                ELSE (SELECT o.at FROM queen._oldest_pending_at(p_partition_id, p_log_start, p_done + 1) o) END
-$$;
-
-/*
  * Counts the given queues and their groups in one snapshot, with the same arithmetic as _backlog and _count_groups.
  * With p_scan it reads the cursors and dead letters of all queues in sequence, which is faster than a lookup per
  * partition if the given queues hold a large share of them. Callers disable nested loops, and use a
  * custom plan, in which the queue ids are hashed.
  *
  * Isolation: any; one statement.
- * Bounds:    partitions x groups rows and the dead letters; two segment lookups per unsettled partition and per
- *            partly consumed cursor, one per partition that retention has shortened but not emptied, and _frames_after
- *            for compacted ones. Never scans all segments.
+ * Bounds:    partitions x groups rows, the open messages and the dead letters; two segment lookups per unsettled
+ *            partition and per partly consumed cursor, one per partition that retention has shortened but not emptied,
+ *            and _frames_after for compacted ones. Never scans all segments.
  */
 CREATE OR REPLACE FUNCTION queen._count_queues(p_queue_ids uuid[], p_scan boolean, p_at timestamptz)
 RETURNS TABLE (queues queen.queue_count_row[], groups queen.group_stats[])
@@ -47,25 +28,30 @@ LANGUAGE sql STABLE AS $$
     ),
     -- One row per cursor, and one without a group for each partition that has no cursor.
     cursors AS MATERIALIZED (
-        SELECT p.id, p.queue_id, c.consumer_group, c.total_consumed, p.total > 0 AS has_messages,
-            queen._owed(p.id, p.log_start, p.head, p.removed_frames, d.done) AS lag,
-            CASE WHEN p.head > d.done THEN (SELECT s.at FROM queen._pending_since(
-                p.id, p.log_start, p.head, p.removed_frames, p.oldest_live_at, d.done) s) END AS since,
-            CASE WHEN c.lease_expires_at > p_at THEN
-                CASE WHEN p.removed_frames = 0 THEN greatest(c.batch_end - d.done, 0)
-                     ELSE queen._owed(p.id, p.log_start, p.head, p.removed_frames, d.done)
-                        - queen._owed(p.id, p.log_start, p.head, p.removed_frames, c.batch_end) END END AS leased,
-            c.worker_id IS NOT NULL AND c.lease_expires_at > p_at AS has_lease,
-            queen._stuck_reason(c, d.done, p_at) IS NOT NULL AS stuck
-        FROM partitions p
-        LEFT JOIN (
-            SELECT k.* FROM queen.log_consumers k WHERE p_scan
-            UNION ALL
-            SELECT k.* FROM partitions x
-            CROSS JOIN LATERAL (SELECT * FROM queen.log_consumers y WHERE y.partition_id = x.id OFFSET 0) k
-            WHERE NOT p_scan
-        ) c ON c.partition_id = p.id
-        CROSS JOIN LATERAL (SELECT greatest(c.committed, p.log_start - 1) AS done) d
+        SELECT c.id, c.queue_id, c.consumer_group, c.total > 0 AS has_messages, c.open, d.pending AS lag,
+            CASE WHEN c.head > d.done THEN (SELECT s.at FROM queen._pending_since(
+                c.id, c.log_start, c.head, c.removed_frames, c.oldest_live_at, d.done) s) END AS since,
+            queen._leased(c.id, c.log_start, c.head, c.removed_frames, c.committed, c.leased_to)
+                + coalesce((c.open).processing, 0) AS leased,
+            num_nonnulls(c.leased_to) + coalesce((c.open).leases, 0) AS leases,
+            c.total_consumed - coalesce((c.open).unfinished, 0) AS consumed,
+            c.stuck OR (c.open).stuck_offset IS NOT NULL AS stuck
+        FROM (
+            SELECT p.*, k.consumer_group, k.committed, k.total_consumed,
+                CASE WHEN k.lease_expires_at > p_at THEN k.batch_end END AS leased_to,
+                queen._stuck_reason(k, greatest(k.committed, p.log_start - 1), p_at) IS NOT NULL AS stuck,
+                queen._count_open(p.id, k.consumer_group, k.next_due, p_at) AS open
+            FROM partitions p
+            LEFT JOIN (
+                SELECT y.* FROM queen.log_consumers y WHERE p_scan
+                UNION ALL
+                SELECT z.* FROM partitions x
+                CROSS JOIN LATERAL (SELECT * FROM queen.log_consumers y WHERE y.partition_id = x.id OFFSET 0) z
+                WHERE NOT p_scan
+            ) k ON k.partition_id = p.id
+            OFFSET 0 -- count the open messages once
+        ) c
+        CROSS JOIN LATERAL queen._unread(c.id, c.log_start, c.head, c.removed_frames, c.committed, c.open) d
     ),
     sizes AS MATERIALIZED (
         SELECT p.queue_id, count(*) AS partitions, count(*) FILTER (WHERE p.total > 0) AS with_messages,
@@ -79,7 +65,7 @@ LANGUAGE sql STABLE AS $$
         SELECT c.queue_id, c.consumer_group, count(*) AS partitions,
             count(*) FILTER (WHERE c.has_messages) AS with_messages, count(*) FILTER (WHERE c.lag > 0) AS lagging,
             sum(c.lag)::bigint AS lag, min(c.since) AS oldest, count(*) FILTER (WHERE c.stuck) AS stuck,
-            count(*) FILTER (WHERE c.has_lease) AS leases, sum(c.total_consumed)::bigint AS consumed
+            sum(c.leases)::bigint AS leases, sum(c.consumed)::bigint AS consumed, sum((c.open).unfinished) AS open
         FROM cursors c
         WHERE c.consumer_group IS NOT NULL
         GROUP BY c.queue_id, c.consumer_group
@@ -88,7 +74,7 @@ LANGUAGE sql STABLE AS $$
         SELECT m.queue_id, m.consumer_group, m AS subscription FROM queen.consumer_groups_metadata m
         WHERE m.queue_id = ANY (p_queue_ids) AND m.partition_name = '' AND m.namespace = '' AND m.task = ''
     ),
-    -- A registered group also lags in the partitions in which it has no cursor; see _group_positions.
+    -- A registered group also lags in the partitions in which it has no cursor; see _read_positions.
     incomplete AS MATERIALIZED (
         SELECT r.* FROM registered r
         JOIN sizes s USING (queue_id)
@@ -113,11 +99,17 @@ LANGUAGE sql STABLE AS $$
     ),
     -- The partitions that are not fully consumed, or have dead letters.
     backlog AS (
-        SELECT b.queue_id, max(b.lag) FILTER (WHERE b.counts) AS pending, min(b.since) FILTER (WHERE b.counts) AS since,
+        SELECT b.queue_id, min(b.since) FILTER (WHERE b.counts) AS since,
+            -- Groups can have different messages open, so the one with the most need not have all that are pending.
+            CASE WHEN count(*) FILTER (WHERE b.counts) > 1 AND max(b.open) FILTER (WHERE b.counts) > 0
+                THEN max(b.lag - coalesce(b.open, 0)) FILTER (WHERE b.counts)
+                    + (queen._count_open_backlog(b.id, NULL, p_at)).pending
+                ELSE max(b.lag) FILTER (WHERE b.counts) END AS pending,
             sum(b.leased) AS leased, max(b.dead) AS dead, max(b.total) AS total
         FROM (
             -- Queue mode, or the lack of any cursor, counts only in partitions that no named group reads.
-            SELECT c.id, c.queue_id, c.lag, c.since, c.leased, NULL::bigint AS dead, NULL::bigint AS total,
+            SELECT c.id, c.queue_id, c.lag, (c.open).pending AS open, c.since, c.leased, NULL::bigint AS dead,
+                NULL::bigint AS total,
                 (c.consumer_group <> '__QUEUE_MODE__') IS TRUE
                 OR c.queue_id NOT IN (SELECT r.queue_id FROM registered r WHERE r.consumer_group <> '__QUEUE_MODE__')
                     AND (c.consumer_group IS NULL OR g.groups = 1
@@ -126,10 +118,10 @@ LANGUAGE sql STABLE AS $$
             LEFT JOIN (SELECT x.queue_id, count(*) AS groups FROM by_group x GROUP BY x.queue_id) g USING (queue_id)
             WHERE c.lag > 0 OR c.leased > 0
             UNION ALL
-            SELECT u.id, u.queue_id, u.lag, u.since, NULL, NULL, NULL, true FROM unstarted u
+            SELECT u.id, u.queue_id, u.lag, NULL, u.since, NULL, NULL, NULL, true FROM unstarted u
             WHERE u.consumer_group <> '__QUEUE_MODE__'
             UNION ALL
-            SELECT p.id, p.queue_id, NULL, NULL, NULL, d.dead, p.total, false
+            SELECT p.id, p.queue_id, NULL, NULL, NULL, NULL, d.dead, p.total, false
             FROM partitions p
             JOIN (
                 SELECT l.partition_id, count(*) AS dead FROM queen.log_dlq l WHERE p_scan GROUP BY l.partition_id
@@ -144,9 +136,11 @@ LANGUAGE sql STABLE AS $$
         ARRAY(
             SELECT ROW(q.id, coalesce(s.partitions, 0), coalesce(s.total, 0), coalesce(b.pending, 0),
                 coalesce(b.processing, 0), coalesce(s.total, 0) - coalesce(b.pending, 0) - coalesce(b.not_completed, 0),
-                coalesce(b.dead, 0), b.oldest, coalesce(s.pushed, 0), coalesce(s.bytes, 0))::queen.queue_count_row
+                coalesce(b.dead, 0), b.oldest, coalesce(s.pushed, 0), coalesce(s.bytes, 0),
+                coalesce(o.open, 0))::queen.queue_count_row
             FROM unnest(p_queue_ids) q (id)
             LEFT JOIN sizes s ON s.queue_id = q.id
+            LEFT JOIN (SELECT g.queue_id, sum(g.open) AS open FROM by_group g GROUP BY g.queue_id) o ON o.queue_id = q.id
             LEFT JOIN (
                 SELECT x.queue_id, sum(x.pending) AS pending, sum(x.dead) AS dead, min(x.since) AS oldest,
                     sum(least(x.leased, coalesce(x.pending, 0))) FILTER (WHERE x.leased > 0) AS processing,

@@ -20,7 +20,7 @@ BEGIN
             SELECT b.*, c.consumed, c.active_at
             FROM queen._partition_details(r_queue.id) b
             CROSS JOIN LATERAL (
-                SELECT coalesce(sum(k.total_consumed), 0) AS consumed, max(k.lease_acquired_at) AS active_at
+                SELECT coalesce(sum(queen._consumed(k)), 0) AS consumed, max(k.lease_acquired_at) AS active_at
                 FROM queen.log_consumers k WHERE k.partition_id = b.id
             ) c
         )

@@ -3,7 +3,7 @@
  * throughput series.
  *
  * Isolation: any; each STABLE helper reads one snapshot.
- * Bounds:    the flushes in the range, all cursors and all dead letters.
+ * Bounds:    the flushes in the range, and all cursors, open messages and dead letters.
  * Raises:    QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_status_v1(
@@ -57,15 +57,19 @@ BEGIN
                     'ack', round(m.total_ack_messages::numeric / greatest(m.total_ack_requests, 1), 2))),
             'leases', (
                 SELECT json_build_object(
-                    'active', count(*),
-                    'partitionsWithLeases', count(DISTINCT c.partition_id),
-                    'totalBatchSize', coalesce(sum(greatest(c.batch_end - greatest(c.committed, p.log_start - 1), 0)),
-                        0),
+                    'active', count(DISTINCT (l.partition_id, l.consumer_group, l.lease_id)),
+                    'partitionsWithLeases', count(DISTINCT l.partition_id),
+                    'totalBatchSize', coalesce(sum(greatest(l.last - greatest(l.done, p.log_start - 1), 0)), 0),
                     'totalAcked', 0)
-                FROM queen.log_consumers c
-                JOIN queen.log_partitions p ON p.id = c.partition_id
-                JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL
-                WHERE c.lease_expires_at > v_now),
+                FROM (
+                    SELECT c.partition_id, c.consumer_group, c.worker_id, c.committed, c.batch_end
+                    FROM queen.log_consumers c WHERE c.lease_expires_at > v_now
+                    UNION ALL
+                    SELECT o.partition_id, o.consumer_group, o.lease_id, o."offset" - 1, o."offset"
+                    FROM queen.log_open_messages o WHERE o.lease_id IS NOT NULL AND o.due_at > v_now
+                ) l (partition_id, consumer_group, lease_id, done, last)
+                JOIN queen.log_partitions p ON p.id = l.partition_id
+                JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL),
             'deadLetterQueue', queen._status_dead_letters(),
             'workers', queen._status_workers(),
             'errors', (
@@ -96,7 +100,7 @@ LANGUAGE sql STABLE AS $$
     FROM queen.stats s
     JOIN queen.queues q ON q.id = s.queue_id AND q.deleted_at IS NULL
     LEFT JOIN (
-        SELECT p.queue_id, sum(k.total_consumed) AS consumed
+        SELECT p.queue_id, sum(queen._consumed(k)) AS consumed
         FROM queen.log_partitions p
         JOIN queen.log_consumers k ON k.partition_id = p.id
         GROUP BY p.queue_id

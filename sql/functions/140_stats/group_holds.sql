@@ -40,15 +40,12 @@ SET enable_seqscan = off AS $$
               AND (NOT s.registered OR s.consumer_group IN ( -- not deleted since the refresh
                   SELECT m.consumer_group FROM queen.consumer_groups_metadata m WHERE m.queue_id = q.id))
             UNION ALL
-            SELECT p.consumer_group, count(*) FILTER (WHERE o.pending > 0), sum(o.pending)::bigint,
+            SELECT p.consumer_group, count(*) FILTER (WHERE d.pending > 0), sum(d.pending)::bigint,
                 min((SELECT t.at FROM queen._pending_since(
                     h.id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, d.done) t))
             FROM queen.partition_head h
-            CROSS JOIN LATERAL queen._group_positions(h.id, h.queue_id) p
-            CROSS JOIN LATERAL (SELECT greatest(p.committed, h.log_start - 1) AS done) d
-            CROSS JOIN LATERAL (
-                SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, d.done) AS pending
-            ) o
+            CROSS JOIN LATERAL queen._read_positions(h.id, h.queue_id) p
+            CROSS JOIN LATERAL queen._unread(h.id, h.log_start, h.head_offset, h.removed_frames, p.committed, p.open) d
             WHERE p_current AND h.queue_id = q.id AND h.head_offset >= h.log_start
             GROUP BY p.consumer_group
         ) g (name, partitions, messages, since)

@@ -21,11 +21,12 @@ $$;
  * Decides which queues a refresh counts (all with p_all), and which of the others are outdated. scan says whether the
  * due queues hold enough of all rows to make a sequential scan worthwhile.
  *
- * Counting a queue reads all its partitions, cursors and dead letters, so the changed queues share an average of
- * 100,000 such rows per refresh interval. A queue waits as long as it would take to count it if all changed queues
- * were counted side by side at that rate. A small queue therefore does not wait for a large one, and none waits longer
- * than it would take to count all. Unchanged queues are counted a hundred times less often, which corrects the counts
- * after a manual edit.
+ * Counting a queue reads all its partitions, cursors, open messages and dead letters, so the changed queues share an
+ * average of 100,000 such rows per refresh interval. An open message counts as a tenth, because it needs no join.
+ *
+ * A queue waits as long as it would take to count it if all changed queues were counted side by side at that rate. A
+ * small queue therefore does not wait for a large one, and none waits longer than it would take to count all. Unchanged
+ * queues are counted a hundred times less often, which corrects the counts after a manual edit.
  *
  * Locks:     the caller holds the task's advisory lock.
  * Isolation: READ COMMITTED.
@@ -46,7 +47,8 @@ BEGIN
     WITH sized AS (
         SELECT q.id, s.counted_at,
             -- Storing the counts of a queue costs about as much as reading ten rows.
-            (10 + coalesce(s.child_count + s.dead_letter_messages, 0) + coalesce(g.cursors, 0))::float8 AS size,
+            (10 + coalesce(s.child_count + s.dead_letter_messages + s.open_messages / 10, 0)
+                + coalesce(g.cursors, 0))::float8 AS size,
             -- An earlier release did not store the size.
             (c.id IS NOT NULL OR s.outdated OR s.size_bytes IS NULL
                 OR s.pushed_per_second + s.ingested_per_second + s.processed_per_second > 0) IS TRUE AS changed

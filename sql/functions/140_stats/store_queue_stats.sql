@@ -64,6 +64,7 @@ BEGIN
     SET child_count = c.partitions,
         total_messages = c.total,
         size_bytes = c.size_bytes,
+        open_messages = c.open_messages,
         pending_messages = c.pending,
         processing_messages = c.processing,
         completed_messages = c.completed,

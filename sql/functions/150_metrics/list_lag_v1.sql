@@ -43,7 +43,7 @@ AS $$
          UNION ALL
          SELECT l.queue, l.consumer_group, l.lag
          FROM (SELECT DISTINCT q.tenant_id FROM visible q WHERE p_stored IS NOT TRUE) t
-         CROSS JOIN LATERAL queen._group_lag(t.tenant_id, NULL) l
+         CROSS JOIN LATERAL queen._partition_lags(t.tenant_id, NULL) l
      ) g
      GROUP BY g.queue, g.consumer_group
      ORDER BY 3 DESC, 1, 2

@@ -1,6 +1,6 @@
 /*
  * Reports the groups whose state needed attention at the last statistics refresh: the 100 with the oldest pending
- * messages. _doctor_deliveries reports stuck groups, with the message that blocks them.
+ * messages. Other checks report stuck groups, with the message concerned.
  *
  * Isolation: any; one statement.
  * Bounds:    one row per group and queue.

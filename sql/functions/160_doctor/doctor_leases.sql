@@ -10,15 +10,7 @@ LANGUAGE sql VOLATILE AS $$
     SELECT
         CASE WHEN s.is_stuck THEN 'stuck partition' ELSE 'long lease' END, 'warning',
         format('group %s on partition %s of %s', s.consumer_group, s.partition, queen._queue_label(s.queue)),
-        format('%s has held the lease since %s, and %s',
-            coalesce('worker ' || to_json(s.worker_name), 'a worker without a name'), queen._utc(s.lease_acquired_at),
-            CASE WHEN s.is_stuck THEN format(
-                '%s. Restart that worker, or run the statement, which makes the message a dead letter',
-                format(CASE s.reason
-                    WHEN 'timeout' THEN 'its handler of the message at offset %s is still running after its timeout'
-                    ELSE 'has not completed the message at offset %s for five minutes or more' END, o.at))
-            ELSE format('it does not expire before %s. If that worker has ended, run the statement, which ends the '
-                'lease', queen._utc(s.lease_expires_at)) END),
+        queen._describe_lease(s.worker_name, s.lease_acquired_at, s.lease_expires_at, nullif(s.reason, 'deliveries'), o.at),
         CASE WHEN s.is_stuck THEN queen._dead_letter_statement(s.queue, s.consumer_group, s.partition, o.at)
         ELSE format('SELECT queen.seek_consumer_group_v1(%L, %L, p_partition => %L, p_offset => %4$s, '
             'p_expected_offset => %4$s%s);', (s.queue).name, s.consumer_group, s.partition, s.next_offset,
@@ -40,4 +32,24 @@ LANGUAGE sql VOLATILE AS $$
             SELECT n.at FROM queen._message_offsets(s.partition_id, s.consumer_group, s.next_offset, 1) n),
             s.next_offset) END AS at
     ) o
+$$;
+
+-- Returns the finding about a lease whose handler is stuck for p_reason, or that is too long if that is NULL.
+CREATE OR REPLACE FUNCTION queen._describe_lease(
+    p_worker text,
+    p_acquired_at timestamptz,
+    p_expires_at timestamptz,
+    p_reason text,
+    p_offset bigint
+) RETURNS text
+LANGUAGE sql STABLE AS $$
+    SELECT format('%s has held the lease since %s, and %s',
+        coalesce('worker ' || to_json(p_worker), 'a worker without a name'), queen._utc(p_acquired_at),
+        CASE WHEN p_reason IS NOT NULL THEN format(
+            '%s. Restart that worker, or run the statement, which makes the message a dead letter',
+            format(CASE p_reason
+                WHEN 'timeout' THEN 'its handler of the message at offset %s is still running after its timeout'
+                ELSE 'has not completed the message at offset %s for five minutes or more' END, p_offset))
+        ELSE format('it does not expire before %s. If that worker has ended, run the statement, which ends the lease',
+            queen._utc(p_expires_at)) END)
 $$;

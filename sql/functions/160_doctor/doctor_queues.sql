@@ -24,13 +24,13 @@ SET work_mem = '32MB' AS $$
         SELECT
             q.id, q AS queue, p.consumer_group, q.group_idle_seconds,
             count(*) AS partitions,
-            sum(queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, greatest(p.committed, h.log_start - 1)))
-                AS behind,
+            sum(u.pending) AS behind,
             coalesce(min(a.last_active_at), max(greatest(c.created_at, c.lease_acquired_at))) AS active_at,
             greatest(max(c.lease_expires_at), min(a.leased_until)) AS leased_until
         FROM queen.queues q
         JOIN queen.partition_head h ON h.queue_id = q.id
-        CROSS JOIN LATERAL queen._group_positions(h.id, q.id) p
+        CROSS JOIN LATERAL queen._read_positions(h.id, q.id) p
+        CROSS JOIN LATERAL queen._unread(h.id, h.log_start, h.head_offset, h.removed_frames, p.committed, p.open) u
         LEFT JOIN queen.log_consumers c ON c.partition_id = h.id AND c.consumer_group = p.consumer_group
         LEFT JOIN (
             SELECT x.queue_id, x.consumer_group, max(x.last_active_at) AS last_active_at,
@@ -41,9 +41,9 @@ SET work_mem = '32MB' AS $$
         WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
           AND queen._deletes_completed(q)
           AND h.oldest_live_at < clock_timestamp() - q.completed_retention_seconds * interval '1 s'
-          AND p.committed < h.head_offset
+          AND u.pending > 0
           AND CASE WHEN a.last_active_at >= clock_timestamp() - p_stuck THEN false ELSE
-              (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, greatest(p.committed + 1, h.log_start)) o)
+              (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, u.done + 1) o)
               < clock_timestamp() - q.completed_retention_seconds * interval '1 s' END
         GROUP BY q.id, q.name, p.consumer_group
     ) g

@@ -22,6 +22,7 @@ LANGUAGE sql STABLE AS $$
             ('id range', 'the deduplication index records the wrong range of transaction ids'),
             ('ids', 'message ids do not follow the timestamps'),
             ('last write', 'the time of the last push is wrong, so pops can miss the partition'),
+            ('open message', 'a message that a group has received and not finished is recorded wrongly'),
             ('orphan', 'rows remain without their partition or queue'),
             ('running sum', 'the cumulative sizes of the segments do not add up'),
             ('size', 'the partition reports the wrong size'),

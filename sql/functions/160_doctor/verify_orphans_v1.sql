@@ -19,7 +19,7 @@ BEGIN
     FOR r IN
         SELECT * FROM (VALUES
             ('log_segments', 'segments'), ('log_txns', 'hash rows'), ('log_consumers', 'cursors'),
-            ('log_dlq', 'dead letters'),
+            ('log_open_messages', 'open messages'), ('log_dlq', 'dead letters'),
             ('log_keys', 'keys'), ('log_compaction', 'compaction progress'),
             ('log_dirty', 'segments to compact')) t (name, what)
     LOOP

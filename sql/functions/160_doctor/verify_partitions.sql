@@ -3,7 +3,7 @@
  * helpers that write the data.
  *
  * Isolation: any; one statement.
- * Bounds:    the segment rows of the partitions, without payloads; their cursors and dead letters.
+ * Bounds:    the segment rows of the partitions, without payloads; their cursors, open messages and dead letters.
  */
 CREATE OR REPLACE FUNCTION queen._verify_partitions(p_partition_ids uuid[]) RETURNS SETOF queen.verify_row
 LANGUAGE sql STABLE AS $$
@@ -101,6 +101,29 @@ LANGUAGE sql STABLE AS $$
            OR (c.batch_end <= c.committed AND c.lease_expires_at > statement_timestamp())
            OR num_nulls(c.batch_end, c.worker_id, c.lease_expires_at) NOT IN (0, 3)
            OR c.batch_retry_count < 0 OR c.attempt_count < 0 OR c.attempt_offset IS NULL AND c.attempt_count > 0)
+        UNION ALL
+        -- One finding for each group and rule, because a wrong cursor can affect a million messages.
+        SELECT 'open message', min(o."offset"),
+            format('group %s has %s %s', o.consumer_group, queen._pluralize(count(*), 'open message'), o.fault)
+        FROM (
+            SELECT m.consumer_group, m."offset", CASE
+                WHEN c.committed IS NULL THEN 'but no cursor'
+                WHEN m."offset" NOT BETWEEN 0 AND c.committed THEN format('beyond its cursor at %s', c.committed)
+                WHEN (c.next_due <= m.due_at) IS NOT TRUE THEN format('that pops do not find, because next_due is %s',
+                    coalesce(c.next_due::text, 'null'))
+                WHEN least(m.attempts, m.failures, m.expiries) < 0 THEN 'with a negative counter'
+                WHEN m.lease_id IS NULL THEN NULL
+                WHEN m.leased_at IS NULL OR NOT queen._is_open_lease(m.lease_id) THEN 'with an invalid lease'
+                WHEN queen._lease_length(m.lease_id) > 0
+                    AND m."offset" - queen._lease_first(m.lease_id) NOT BETWEEN 0 AND queen._lease_length(m.lease_id) - 1
+                    THEN 'with the lease of other offsets' END AS fault
+            FROM queen.log_open_messages m
+            LEFT JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = m.consumer_group
+            WHERE m.partition_id = p.id
+            OFFSET 0
+        ) o
+        WHERE o.fault IS NOT NULL
+        GROUP BY o.consumer_group, o.fault
         UNION ALL
         SELECT 'dead letter', d."offset",
             format('dead letter %s is of an offset above the head %s', d.id, p.head_offset)

@@ -31,7 +31,7 @@ LANGUAGE sql STABLE AS $$
         queen._tenant_argument(r_queue))
 $$;
 
--- Returns the statement that makes a group's next message a dead letter.
+-- Returns the statement that makes a group's next or open message a dead letter.
 CREATE OR REPLACE FUNCTION queen._dead_letter_statement(
     r_queue queen.queues,
     p_group text,

@@ -50,7 +50,7 @@ BEGIN
         SELECT greatest(g.committed + 1, CASE WHEN c.kafka_metadata IS NULL THEN p.log_start END) AS next_offset,
                c.kafka_metadata AS metadata
         FROM queen.log_partitions p
-        CROSS JOIN LATERAL queen._group_positions(p.id, p.queue_id) g
+        CROSS JOIN LATERAL queen._read_positions(p.id, p.queue_id) g
         LEFT JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = p_group
         WHERE p.id = r.partition_id AND g.consumer_group = p_group
         OFFSET 0

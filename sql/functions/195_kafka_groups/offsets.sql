@@ -88,7 +88,7 @@ DECLARE
         SELECT u.id
         FROM unnest(p_partition_ids, p_offsets) u (id, next_offset)
         CROSS JOIN LATERAL queen._owner(u.id) o
-        CROSS JOIN LATERAL queen._group_positions(u.id, o.queue_id) g
+        CROSS JOIN LATERAL queen._read_positions(u.id, o.queue_id) g
         WHERE g.consumer_group = p_group AND g.committed >= u.next_offset);
 BEGIN
     INSERT INTO queen.log_consumers AS c (partition_id, consumer_group, committed, total_consumed, kafka_metadata)

@@ -1,11 +1,11 @@
 /*
- * Returns the lag of a tenant's groups, with one row for each of _group_positions.
+ * Returns the lag of a tenant's groups, with one row for each of _read_positions.
  *
  * Isolation: any; one statement.
  * Bounds:    partitions x groups of the tenant; one segment lookup per unsettled partition and two per lagging
- *            cursor.
+ *            cursor; the open messages.
  */
-CREATE OR REPLACE FUNCTION queen._group_lag(
+CREATE OR REPLACE FUNCTION queen._partition_lags(
     p_tenant_id uuid,
     p_group text
 ) RETURNS TABLE (
@@ -16,20 +16,23 @@ CREATE OR REPLACE FUNCTION queen._group_lag(
     partition text,
     has_cursor boolean,
     worker_id text,
-    lease_expires_at timestamptz,
     total_consumed bigint,
     lag bigint,
-    oldest_at timestamptz
+    oldest_at timestamptz,
+    done bigint,
+    open queen._open_counts
 )
 LANGUAGE sql STABLE AS $$
-    SELECT q.id, q.name, g.consumer_group, h.id, h.name, g.has_cursor, g.worker_id, g.lease_expires_at,
-           g.total_consumed, queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, d.done),
+    SELECT q.id, q.name, g.consumer_group, h.id, h.name, g.has_cursor,
+           coalesce(g.worker_id, (queen._open_cursor(h.id, g.consumer_group, g.next_due, (g.open).lease_offset)).worker_id),
+           g.total_consumed - coalesce((g.open).unfinished, 0), d.pending,
            CASE WHEN h.head_offset > d.done
-               THEN (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, d.done + 1) o) END
+               THEN (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, d.done + 1) o) END,
+           d.done, g.open
     FROM queen.queues q
     JOIN queen.partition_head h ON h.queue_id = q.id
-    CROSS JOIN LATERAL queen._group_positions(h.id, q.id) g
-    CROSS JOIN LATERAL (SELECT greatest(g.committed, h.log_start - 1) AS done) d
+    CROSS JOIN LATERAL queen._read_positions(h.id, q.id) g
+    CROSS JOIN LATERAL queen._unread(h.id, h.log_start, h.head_offset, h.removed_frames, g.committed, g.open) d
     WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
       AND (p_group IS NULL OR g.consumer_group = p_group COLLATE "C")
     OFFSET 0 -- look up oldest_at once, however often the caller uses it
