@@ -1034,7 +1034,7 @@ components:
             - integer
             - "null"
         stuckOffset:
-          description: Offset of the next message if the partition is stuck, otherwise null.
+          description: Offset of the message that is stuck, or null.
           format: int64
           type:
             - integer
@@ -1092,6 +1092,9 @@ components:
           items:
             $ref: "#/components/schemas/ConsumerGroupPartition"
           type: array
+        unordered:
+          description: Whether the group receives the queue's messages without order.
+          type: boolean
       required:
         - conflation
         - partitions
@@ -1311,7 +1314,7 @@ components:
     DeadLetterMessageRequest:
       properties:
         offset:
-          description: Offset of the group's next message in the partition.
+          description: Offset of the group's next message in the partition or, on an unordered queue, of any that it has received and not finished.
           examples:
             - 1090
           format: int64
@@ -2016,7 +2019,7 @@ components:
             - string
             - "null"
         deliveries:
-          description: How often the message has been delivered, if it is the group's next message; otherwise 0.
+          description: How often the message has been delivered, if it is the group's next message or, on an unordered queue, is not finished; otherwise 0.
           examples:
             - 1
           format: int32
@@ -2031,7 +2034,7 @@ components:
           type: boolean
         lastError:
           $ref: "#/components/schemas/DeliveryError"
-          description: Null unless the message is pending or processing, and is the last that failed in the partition.
+          description: Null unless the message is pending or processing, and has failed. On an ordered queue, only the last failure in a partition is kept.
         leaseExpiresAt:
           description: Set while the status is processing.
           format: date-time
@@ -2044,6 +2047,12 @@ components:
             - 1090
           format: int64
           type: integer
+        retryAt:
+          description: End of the message's retry back-off; null without one.
+          format: date-time
+          type:
+            - string
+            - "null"
         skipped:
           description: The status is completed because a seek moved the group past the message.
           type: boolean
@@ -2055,6 +2064,9 @@ components:
             - completed
             - dead_letter
           type: string
+        unordered:
+          description: Whether the message is delivered without waiting for earlier ones to finish.
+          type: boolean
       required:
         - consumerGroup
         - status
@@ -2662,7 +2674,7 @@ components:
     LabelMessages:
       properties:
         pending:
-          description: Messages pending for the slowest group, including those being processed.
+          description: Messages that at least one group has not completed, including those being processed.
           examples:
             - 310
           format: int64
@@ -3642,7 +3654,7 @@ components:
           format: int64
           type: integer
         pending:
-          description: Pending for the slowest group of each partition, including those being processed.
+          description: Messages that at least one group has not completed, including those being processed.
           examples:
             - 310
           format: int64
@@ -3801,7 +3813,7 @@ components:
     PartitionState:
       properties:
         consumerGroup:
-          description: "The group that the remaining fields describe: the requested or the slowest one. Null if no group reads the partition."
+          description: "The group that the remaining fields describe: the requested one, or the one with the oldest pending message. Null if no group reads the partition."
           examples:
             - billing
           type:
@@ -3814,7 +3826,7 @@ components:
           format: int64
           type: integer
         deliveries:
-          description: How often the next message has been delivered.
+          description: How often the message at stuckOffset, or else the next, has been delivered.
           examples:
             - 1
           format: int32
@@ -3883,7 +3895,7 @@ components:
             - customer-17
           type: string
         nextOffset:
-          description: Offset of the group's next message; headOffset + 1 if there is none.
+          description: Offset of the group's next message, which is its oldest pending one; headOffset + 1 if there is none.
           examples:
             - 1090
           format: int64
@@ -3895,13 +3907,13 @@ components:
             - string
             - "null"
         pending:
-          description: Messages that the group has not completed.
+          description: Messages that the group has not completed; if none was requested, that any group has not.
           examples:
             - 310
           format: int64
           type: integer
         processing:
-          description: Messages under the active lease.
+          description: Messages under an active lease.
           examples:
             - 10
           format: int64
@@ -3921,6 +3933,12 @@ components:
         stuck:
           description: Whether there is a stuckReason.
           type: boolean
+        stuckOffset:
+          description: Offset of the message that is stuck, or null.
+          format: int64
+          type:
+            - integer
+            - "null"
         stuckReason:
           description: timeout, no_progress or deliveries; null if the partition is not stuck. Later versions may add reasons.
           examples:
@@ -3928,6 +3946,9 @@ components:
           type:
             - string
             - "null"
+        unordered:
+          description: Whether each message has its own lease and attempts. The lease fields then describe the stuck or else the oldest lease, and lastError the stuck or else the oldest failed message.
+          type: boolean
         worker:
           description: Name of the consumer that holds the active lease; null without one, or if it gave no name.
           examples:
@@ -4599,7 +4620,7 @@ components:
             - integer
             - "null"
         pending:
-          description: Messages pending for the slowest group, including those being processed.
+          description: Messages that at least one group has not completed, including those being processed.
           examples:
             - 310
           format: int64
@@ -5653,7 +5674,7 @@ components:
             - string
             - "null"
         pending:
-          description: Messages pending for the slowest group, including those being processed.
+          description: Messages that at least one group has not completed, including those being processed.
           examples:
             - 310
           format: int64
@@ -5936,7 +5957,7 @@ components:
     QueueTotalsList:
       properties:
         pending:
-          description: Messages pending for the slowest group, including those being processed.
+          description: Messages that at least one group has not completed, including those being processed.
           examples:
             - 310
           format: int64
@@ -7455,7 +7476,7 @@ components:
           format: int64
           type: integer
         pending:
-          description: Pending for the slowest group of each partition, including those being processed.
+          description: Messages that at least one group has not completed, including those being processed.
           examples:
             - 310
           format: int64
@@ -7552,7 +7573,7 @@ components:
           format: int64
           type: integer
         pending:
-          description: Messages pending for the slowest group, including those being processed.
+          description: Messages that at least one group has not completed, including those being processed.
           examples:
             - 310
           format: int64
@@ -12486,7 +12507,7 @@ paths:
       x-access-level: admin
   /api/v1/consumer-groups/{group}/queues/{queue}/partitions/{partition}/dead-letter:
     post:
-      description: Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+      description: Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. On an unordered queue, offset can also be any message that the group has received and not finished, and other leases stay valid. Other groups are not affected.
       operationId: dead-letter-message
       parameters:
         - description: Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
@@ -12640,7 +12661,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Make the message that blocks a partition a dead letter
+      summary: Make a group's failing or stuck message a dead letter
       tags:
         - groups
       x-access-level: admin

@@ -31,7 +31,7 @@ WITH size AS MATERIALIZED (
     CROSS JOIN LATERAL unnest(s.payloads) WITH ORDINALITY u (payload, ord)
 ), worst AS (
     SELECT p.id, p.queue_id, p.name, coalesce(
-        (SELECT min(c.committed) FROM queen._group_positions(p.id, p.queue_id) c WHERE c.consumer_group <> '__QUEUE_MODE__'),
+        (SELECT min(c.committed) FROM queen._read_positions(p.id, p.queue_id) c WHERE c.consumer_group <> '__QUEUE_MODE__'),
         (SELECT c.committed FROM queen.log_consumers c WHERE c.partition_id = p.id AND c.consumer_group = '__QUEUE_MODE__'), -1) AS done
     FROM queen.log_partitions p
 ), part AS (

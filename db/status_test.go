@@ -17,7 +17,7 @@ import (
 const recount = `
 WITH part AS (
     SELECT p.queue_id, p.id, p.log_start, h.head_offset,
-           coalesce((SELECT min(c.committed) FROM queen._group_positions(p.id, p.queue_id) c WHERE c.consumer_group <> '__QUEUE_MODE__'),
+           coalesce((SELECT min(c.committed) FROM queen._read_positions(p.id, p.queue_id) c WHERE c.consumer_group <> '__QUEUE_MODE__'),
                (SELECT min(c.committed) FROM queen.log_consumers c WHERE c.partition_id = p.id), -1) AS worst
     FROM queen.log_partitions p JOIN queen.partition_head h USING (id) JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL
 ), frame AS (

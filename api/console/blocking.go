@@ -24,18 +24,36 @@ func deadLetterMessageDialog(r *request) (ui.Dialog, error) {
 	if len(list.Partitions) == 0 {
 		return ui.Dialog{}, cmp.Or(err, notFound("The partition no longer exists."))
 	}
+	p, effect := list.Partitions[0], ", which continues with the following message. Other groups are not affected."
+	if p.Unordered {
+		effect = ". Other messages and other groups are not affected."
+		if p.LastError, err = lastErrorAt(r, p.ID, offset); err != nil {
+			return ui.Dialog{}, err
+		}
+	}
 	failure := ui.Paragraph("No error is recorded for this message.")
-	if e := list.Partitions[0].LastError; e != nil && e.Offset == offset {
+	if e := p.LastError; e != nil && e.Offset == offset {
 		failure = ui.Join(ui.Muted("It last failed "+ui.Relative(e.FailedAt)+":"), ui.Preformatted(e.Error))
 	}
 	return ui.Dialog{
 		Title: fmt.Sprintf("Dead-letter offset %d of %s", offset, ui.DisplayName(partition)), Submit: "Dead-letter", Danger: true,
 		Command: command("group dead-letter", []string{r.group(), r.queue()}, "--partition", partition, "--offset", fmt.Sprint(offset), "--yes"),
 		Body: ui.Join(
-			ui.Paragraph("The message becomes a dead letter of "+groupTitle(r)+", which continues with the following message. Other groups are not affected."),
+			ui.Paragraph("The message becomes a dead letter of "+groupTitle(r)+effect),
 			failure,
 			ui.Field{Name: "reason", Label: "Reason", Hint: "Optional. It is stored with the last error."}),
 	}, nil
+}
+
+// lastErrorAt returns the error of one message in the group of the URL. A partition reports that of only one.
+func lastErrorAt(r *request, partitionID string, offset int64) (*wire.DeliveryError, error) {
+	state, err := get[wire.MessageState](r, apiPath("partitions/%s/messages/%s", partitionID, fmt.Sprint(offset)), nil)
+	for _, g := range state.Groups {
+		if g.ConsumerGroup == r.group() {
+			return g.LastError, nil
+		}
+	}
+	return nil, err
 }
 
 func deadLetterMessage(r *request) (outcome, error) {

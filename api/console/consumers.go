@@ -27,6 +27,9 @@ func loadConsumers(r *request) (ui.Node, error) {
 			ui.Optional(p.LeasedAt, ui.Time), ui.Optional(p.LeaseExpiresAt, ui.Time))
 	}
 	note := "Each row is a partition that a worker holds, the longest held first. Idle workers are not listed."
+	if slices.ContainsFunc(list.Partitions, func(p wire.PartitionState) bool { return p.Unordered }) {
+		note = "Several workers can hold messages of one partition. Each row shows the stuck or else the oldest lease, and counts all."
+	}
 	if list.Next != "" {
 		note += fmt.Sprintf(" Only the first %d are shown.", pageRows)
 	}

@@ -46,7 +46,9 @@ func messageGroups(r *request, state wire.MessageState) (ui.Node, error) {
 			detail = ui.Join(detail, ui.Prose("Last error, "+ui.Relative(e.FailedAt)+": "+e.Error))
 		}
 		next := g.NextOffset == m.Offset && !g.ForOtherGroup
-		buttons := ui.Inline(ui.If(next || g.LastError != nil, deadLetterButton(r, scope, m.Offset)), ui.If(next, skipButton(r, scope, m.Offset)))
+		open := g.Unordered && g.Deliveries > 0
+		buttons := ui.Inline(ui.If(next || open || g.LastError != nil, deadLetterButton(r, scope, m.Offset)),
+			ui.If(next && !g.Unordered, skipButton(r, scope, m.Offset)))
 		table.Add(g.ConsumerGroup, groupLink(m.Queue, g.ConsumerGroup), badge, detail, offsetText(g.NextOffset), buttons)
 	}
 	return table.Or(ui.Paragraph("No group reads this partition.")), nil
@@ -66,6 +68,10 @@ func deliveryState(m wire.StoredMessage, g wire.GroupDelivery) (badge, detail ui
 	case g.Status == "processing":
 		return ui.Badge(ui.Accent, "Processing"), ui.Join(ui.If(g.Deliveries > 0, ui.Text(deliveries+". ")),
 			ui.Text("The lease ends "+ui.Relative(orZero(g.LeaseExpiresAt))))
+	case g.Unordered && g.RetryAt != nil:
+		return ui.Badge(ui.Warning, "Retrying"), ui.Text(deliveries + ". The next attempt is " + ui.Relative(*g.RetryAt))
+	case g.Unordered:
+		return ui.Badge(ui.Accent, "Pending"), ui.Text("Waiting for a consumer. " + deliveries)
 	case g.NextOffset == m.Offset:
 		return ui.Badge(ui.Accent, "Pending"), ui.Text("Next for this group. " + deliveries)
 	}

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 
@@ -49,18 +50,22 @@ func loadGroupPartitions(r *request) (ui.Node, error) {
 	table := ui.NewTable("Partitions", sort.by("name", ui.Col("Partition")), ui.Col("State"), sort.by("pending", ui.Num("Pending")),
 		sort.by("age", ui.Num("Lag")), ui.Col("Next message"), ui.Num("Deliveries"), ui.Num("Failures"), ui.Actions())
 	for _, p := range partitions {
-		next := nextMessage(p)
-		scope, blocking := with(r.scope("queue", "group"), "partition", p.Name), p.NextOffset
+		next, shown := nextMessage(p), shownOffset(p)
+		scope, failing := with(r.scope("queue", "group"), "partition", p.Name), shown
 		if e := p.LastError; e != nil {
 			label := "Last error: "
-			if blocking = e.Offset; blocking != p.NextOffset { // later in a batch, or the newest message of a conflating group
-				label = fmt.Sprintf("Last error, at offset %d: ", blocking)
+			if e.Offset != shown { // later in a batch, the newest message of a conflating group, or another open message
+				label = fmt.Sprintf("Last error, at offset %d: ", e.Offset)
+			}
+			if !p.Unordered || !p.Stuck {
+				failing = e.Offset
 			}
 			next = ui.Described(next, label+wire.Clip(e.Error, excerptBytes))
 		}
+		// Skipping is a seek, which on an unordered queue would repeat the later messages that are finished.
+		remove := ui.Join(deadLetterButton(r, scope, failing), ui.If(!p.Unordered, skipButton(r, scope, p.NextOffset)))
 		table.Add(p.ID, partitionLink(r.queue(), p.Name), partitionState(p), ui.Count(p.Pending), ui.Seconds(p.LagSeconds), next,
-			ui.Count(p.Deliveries), ui.Count(p.Failures),
-			ui.Inline(ui.If(p.Pending > 0, ui.Join(deadLetterButton(r, scope, blocking), skipButton(r, scope, p.NextOffset))), r.button(ui.Neutral, "Seek", "seek", scope)))
+			ui.Count(p.Deliveries), ui.Count(p.Failures), ui.Inline(ui.If(p.Pending > 0, remove), r.button(ui.Neutral, "Seek", "seek", scope)))
 	}
 	return ui.Join(table.Or(r.emptyList(ui.Empty("The group is up to date", ""), "prefix")), footer), err
 }
@@ -69,16 +74,22 @@ func nextMessage(p wire.PartitionState) ui.Node {
 	if p.Pending == 0 {
 		return ui.Muted(ui.Unknown)
 	}
-	return ui.Link(messageURL(p.ID, p.NextOffset), ui.Text(fmt.Sprint("Offset ", p.NextOffset)))
+	return ui.Link(messageURL(p.ID, shownOffset(p)), ui.Text(fmt.Sprint("Offset ", shownOffset(p))))
 }
+
+// shownOffset returns the message to which a partition's deliveries and failures refer.
+func shownOffset(p wire.PartitionState) int64 { return *cmp.Or(p.StuckOffset, &p.NextOffset) }
 
 func partitionState(p wire.PartitionState) ui.Node {
 	tone, state, detail := ui.Neutral, "Waiting", ""
 	switch {
 	case p.Pending == 0:
 		return ui.Badge(tone, "Up to date")
+	case p.Unordered && p.Processing > 0 && !p.Stuck:
+		tone, state, detail = ui.Accent, "Processing", ui.Plural(p.Processing, "message")+" leased"
 	case p.RetryAt != nil:
 		tone, state, detail = ui.Warning, "Retrying", "next attempt "+ui.Relative(*p.RetryAt)
+	case p.Unordered && orZero(p.StuckReason) == "deliveries": // the lease may be that of another message
 	case p.LeaseExpiresAt != nil:
 		tone, state, detail = ui.Accent, "Processing", "lease ends "+ui.Relative(*p.LeaseExpiresAt)
 		if p.Worker != nil {

@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -121,14 +122,25 @@ func queuePage(r *request) (ui.Heading, []panel) {
 	}
 }
 
+// unorderedNotice is empty unless the queue in the URL is unordered.
+func unorderedNotice(r *request) (ui.Node, error) {
+	options, err := queueOptions(r)
+	unordered := slices.ContainsFunc(options, func(o wire.QueueOption) bool { return o.Name == "ordered" && string(o.Value) == "false" })
+	return ui.If(unordered, ui.Notice(ui.Neutral, "The queue is unordered: a slow or failing message does not delay the others.")), err
+}
+
 func loadQueueCounts(r *request) (ui.Node, error) {
 	q, err := queueStats(r, r.queue())
 	if err != nil {
 		return nil, err
 	}
+	unordered, err := unorderedNotice(r)
+	if err != nil {
+		return nil, err
+	}
 	drain, err := loadTimeToDrain(r)
 	paused := ui.Notice(ui.Warning, "The queue has been paused since "+ui.UTC(orZero(q.PausedAt))+". No group receives messages.")
-	return ui.Join(ui.If(q.PausedAt != nil, paused), ui.Figures(
+	return ui.Join(ui.If(q.PausedAt != nil, paused), unordered, ui.Figures(
 		ui.Labeled("Pending", counted(q.CountedAt, ui.Count(q.Pending))),
 		ui.Labeled("Lag", counted(q.CountedAt, ui.Seconds(q.LagSeconds))),
 		ui.Labeled("Time to drain", drain),

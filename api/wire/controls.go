@@ -48,9 +48,9 @@ type DeliveryError struct {
 	FailedAt time.Time `json:"failedAt"`
 }
 
-// DeadLetterMessageRequest names the message that blocks a partition.
+// DeadLetterMessageRequest names the message that is to become a dead letter.
 type DeadLetterMessageRequest struct {
-	Offset int64  `json:"offset" minimum:"0" doc:"Offset of the group's next message in the partition." example:"1090"`
+	Offset int64  `json:"offset" minimum:"0" doc:"Offset of the group's next message in the partition or, on an unordered queue, of any that it has received and not finished." example:"1090"`
 	Reason string `json:"reason,omitempty" maxLength:"1000" doc:"Stored as the dead letter's error, followed by the last error of the message." example:"the customer was deleted"`
 }
 

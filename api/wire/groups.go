@@ -45,6 +45,7 @@ type ConsumerGroupQueue struct {
 	Partitions []ConsumerGroupPartition `json:"partitions" doc:"Those that the group has a cursor on, by name."`
 	Controls   *GroupControls           `json:"controls" required:"false" doc:"Null unless the group is paused or has a limit."`
 	Kafka      *KafkaGroup              `json:"kafka" required:"false" doc:"Null unless Kafka consumers of the group subscribe to the queue. While they do, the group's pops find nothing."`
+	Unordered  bool                     `json:"unordered" required:"false" doc:"Whether the group receives the queue's messages without order."`
 }
 
 // KafkaGroup describes the Kafka consumers of a group on a queue.
@@ -75,7 +76,7 @@ type ConsumerGroupPartition struct {
 	OffsetLag       int64          `json:"offsetLag" doc:"Messages not finished." example:"310"`
 	TimeLagSeconds  int64          `json:"timeLagSeconds" example:"12"`
 	LeaseActive     bool           `json:"leaseActive"`
-	StuckOffset     *int64         `json:"stuckOffset" required:"false" nullable:"true" doc:"Offset of the next message if the partition is stuck, otherwise null."`
+	StuckOffset     *int64         `json:"stuckOffset" required:"false" nullable:"true" doc:"Offset of the message that is stuck, or null."`
 	StuckDeliveries *int32         `json:"stuckDeliveries" required:"false" nullable:"true" doc:"Number of deliveries of the message at stuckOffset."`
 	LastError       *DeliveryError `json:"lastError" required:"false" doc:"Null unless a pending message has failed."`
 	StuckReason     *string        `json:"stuckReason" required:"false" nullable:"true" doc:"timeout, no_progress or deliveries; null if the partition is not stuck. Later versions may add reasons." example:"timeout"`

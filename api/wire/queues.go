@@ -145,7 +145,7 @@ type QueueSegments struct {
 // QueueTotalsList counts messages in a list.
 type QueueTotalsList struct {
 	Total      int64 `json:"total" doc:"Messages kept, consumed or not." example:"12904"`
-	Pending    int64 `json:"pending" doc:"Messages pending for the slowest group, including those being processed." example:"310"`
+	Pending    int64 `json:"pending" doc:"Messages that at least one group has not completed, including those being processed." example:"310"`
 	Processing int64 `json:"processing" doc:"Messages under an active lease, counted once for each group; at most pending." example:"24"`
 }
 
@@ -181,7 +181,7 @@ type QueuePartition struct {
 // QueueCounts counts messages of a queue or partition.
 type QueueCounts struct {
 	Total      int64  `json:"total" doc:"Messages kept, consumed or not." example:"12904"`
-	Pending    int64  `json:"pending" doc:"Messages pending for the slowest group, including those being processed." example:"310"`
+	Pending    int64  `json:"pending" doc:"Messages that at least one group has not completed, including those being processed." example:"310"`
 	Processing int64  `json:"processing" doc:"Messages under an active lease, counted once for each group; at most pending." example:"24"`
 	Completed  int64  `json:"completed" doc:"Total without pending and dead letters." example:"12594"`
 	Failed     *int64 `json:"failed" nullable:"true" doc:"Always null: there is no such state."`

@@ -18,7 +18,7 @@ type Overview struct {
 // OverviewMessages counts messages over queues.
 type OverviewMessages struct {
 	Total      int64 `json:"total" doc:"Pushed since installation; for another tenant than the default one, kept." example:"1290400"`
-	Pending    int64 `json:"pending" doc:"Pending for the slowest group of each partition, including those being processed." example:"310"`
+	Pending    int64 `json:"pending" doc:"Messages that at least one group has not completed, including those being processed." example:"310"`
 	Processing int64 `json:"processing" doc:"Under a live lease." example:"24"`
 	Completed  int64 `json:"completed" doc:"Acknowledged since installation; for another tenant, total without pending and dead letters." example:"1290090"`
 	Failed     int64 `json:"failed" doc:"Acks with status failed since installation; for another tenant 0." example:"7"`
@@ -74,7 +74,7 @@ type TaskNumbers struct {
 // LabelMessages counts the messages under a label.
 type LabelMessages struct {
 	Total   int64 `json:"total" doc:"Messages kept, consumed or not." example:"12904"`
-	Pending int64 `json:"pending" doc:"Messages pending for the slowest group, including those being processed." example:"310"`
+	Pending int64 `json:"pending" doc:"Messages that at least one group has not completed, including those being processed." example:"310"`
 }
 
 // StatsSummary is what a count of all queues did.
@@ -129,7 +129,7 @@ type QueueStatusItem struct {
 // StoredCounts are the counts of a queue as last stored.
 type StoredCounts struct {
 	Total      int64 `json:"total" doc:"Messages kept, consumed or not." example:"12904"`
-	Pending    int64 `json:"pending" doc:"Messages pending for the slowest group, including those being processed." example:"310"`
+	Pending    int64 `json:"pending" doc:"Messages that at least one group has not completed, including those being processed." example:"310"`
 	Processing int64 `json:"processing" doc:"Messages under a live lease." example:"24"`
 	Completed  int64 `json:"completed" doc:"Total without pending and dead letters." example:"12594"`
 	DeadLetter int64 `json:"deadLetter" example:"0"`

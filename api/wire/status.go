@@ -61,7 +61,7 @@ type ConsumedQueue struct {
 // StatusMessages counts messages over all queues.
 type StatusMessages struct {
 	Total           int64             `json:"total" doc:"Pushed since installation." example:"1290400"`
-	Pending         int64             `json:"pending" doc:"Pending for the slowest group of each partition, including those being processed." example:"310"`
+	Pending         int64             `json:"pending" doc:"Messages that at least one group has not completed, including those being processed." example:"310"`
 	Processing      int64             `json:"processing" doc:"Under a live lease." example:"24"`
 	Completed       int64             `json:"completed" doc:"Acknowledged since installation." example:"1290090"`
 	Failed          int64             `json:"failed" doc:"Acks with status failed since installation." example:"7"`

@@ -19,7 +19,7 @@ type QueueStats struct {
 	CountedAt         *time.Time `json:"countedAt" nullable:"true" doc:"Time of the counts. If null, the queue has not been counted yet and they are 0."`
 	Partitions        int64      `json:"partitions" example:"8"`
 	Messages          int64      `json:"messages" doc:"Retained messages, consumed or not." example:"12904"`
-	Pending           int64      `json:"pending" doc:"Messages pending for the slowest group, including those being processed." example:"310"`
+	Pending           int64      `json:"pending" doc:"Messages that at least one group has not completed, including those being processed." example:"310"`
 	Processing        int64      `json:"processing" doc:"Messages under an active lease, counted once for each group; at most pending." example:"24"`
 	DeadLetters       int64      `json:"deadLetters" example:"0"`
 	OldestPendingAt   *time.Time `json:"oldestPendingAt" nullable:"true" doc:"When the oldest pending message was stored."`

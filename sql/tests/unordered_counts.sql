@@ -65,8 +65,10 @@ END $$;
 DO $$
 BEGIN
     PERFORM pg_temp.known_state('two');
-    PERFORM queen.seek_consumer_group_v1('two', 'h', p_partition => 'p', p_offset => 20), queen.pop_v1('two', 2, 'h');
-    PERFORM queen.pop_v1('two', 36, 'h', p_auto_ack => true), queen.pop_v1('two', 1);
+    PERFORM queen.seek_consumer_group_v1('two', 'h', p_partition => 'p', p_offset => 20);
+    PERFORM queen.pop_v1('two', 2, 'h');
+    PERFORM queen.pop_v1('two', 36, 'h', p_auto_ack => true);
+    PERFORM queen.pop_v1('two', 1);
     -- h has 20 and 21 leased and needs everything from 58. g adds 3 and 57. Queue mode has 0 leased.
     PERFORM pg_temp.check_queue('two', p_total => 100, p_pending => 46, p_processing => 7, p_first => 3);
     PERFORM pg_temp.check_group('two', p_pending => 45, p_processing => 4, p_leases => 3, p_consumed => 55, p_first => 3);
@@ -109,7 +111,8 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.finish('dead', '59c'), '+R', 'the rest of the lease is still valid');
 
     -- Another group, which has one message open, does not wait for a message that is redriven to g.
-    PERFORM queen.pop_v1('dead', 1, 'h'), queen.pop_v1('dead', 99, 'h', p_auto_ack => true);
+    PERFORM queen.pop_v1('dead', 1, 'h');
+    PERFORM queen.pop_v1('dead', 99, 'h', p_auto_ack => true);
     PERFORM queen.retry_message_v1(pg_temp.partition_id('dead'), '20', p_only_group => true);
     PERFORM pg_temp.is(ARRAY(SELECT s.pending FROM queen.list_group_status_v1('dead') s), '{42,1}', 'pending after a redrive');
 END $$;

@@ -11,7 +11,7 @@ CREATE FUNCTION pg_temp.stuck(p_queue text) RETURNS text LANGUAGE plpgsql AS $$
 DECLARE
     p json := pg_temp.partition_row(p_queue);
     g json := queen.get_consumer_group_v1('g') -> p_queue #> '{partitions,0}';
-    v_state text := (SELECT s.state FROM queen.list_group_status_v1(p_queue) s);
+    v_state text := (SELECT s.group_state FROM queen.list_group_status_v1(p_queue) s);
     v_details text := concat_ws(' ', g ->> 'stuckReason', g ->> 'stuckOffset', g ->> 'stuckDeliveries');
 BEGIN
     PERFORM pg_temp.is(concat_ws(' ', p ->> 'stuckReason', p ->> 'stuckOffset', CASE WHEN p ->> 'stuck' = 'true' THEN p ->> 'deliveries' END),
@@ -28,7 +28,7 @@ DECLARE
 BEGIN
     SELECT * INTO STRICT r FROM queen.doctor_v1() d WHERE d.object LIKE 'group g on %queue ' || p_queue AND d.severity = 'warning';
     ASSERT r.check_name = p_check AND r.finding LIKE p_finding, r::text;
-    EXECUTE r.fix;
+    EXECUTE r.statement;
 END $$;
 
 DO $$
@@ -53,12 +53,13 @@ BEGIN
     END LOOP;
     PERFORM pg_temp.is(pg_temp.stuck('failing'), 'stuck deliveries 1 5', 'two messages keep failing');
     PERFORM pg_temp.follow('failing', 'stuck message', '2 messages have been delivered five times or more. Other messages are not held up. '
-        'The message at offset 1 of partition p was delivered 5 times. Its last error was "why 1f".%');
+        'The message at offset 1 of partition p was delivered 5 times.% Its last error was "why 1f".%');
     PERFORM queen.configure_queue_v1('failing', '{"ordered": true}');
     PERFORM pg_temp.follow('failing', 'stuck message', '1 message has been delivered five times or more. The queue is ordered again%offset 2%');
     PERFORM pg_temp.is(pg_temp.stuck('failing'), 'behind', 'after the remedies');
 
-    PERFORM pg_temp.known_state('long'), queen.log_extend_lease_v1(pg_temp.lease_of('long', 58), 86400);
+    PERFORM pg_temp.known_state('long');
+    PERFORM queen.log_extend_lease_v1(pg_temp.lease_of('long', 58), 86400);
     PERFORM pg_temp.follow('long', 'long lease', '%does not expire before%');
     PERFORM pg_temp.is(pg_temp.pop('long', 4), '58#2 59#2 60 61', 'only the messages of the long lease come again');
 END $$;

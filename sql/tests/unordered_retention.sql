@@ -24,7 +24,7 @@ BEGIN
 
     -- Another group has a lower cursor, but no older message.
     PERFORM queen.seek_consumer_group_v1('kept', 'h', p_partition => 'p', p_offset => 30);
-    PERFORM pg_temp.is((SELECT string_agg(concat_ws(' ', p.consumer_group, p.next_offset, p.pending, p.lease_expires_at IS NOT NULL), ', ')
+    PERFORM pg_temp.is((SELECT string_agg(concat_ws(' ', p.consumer_group, p.pinned_offset, p.behind, p.leased_until IS NOT NULL), ', ')
         FROM queen.list_partition_pins_v1('kept') p), 'g 20 44 t', 'the pin');
     PERFORM queen.configure_queue_v1('kept', '{"ordered": true}');
     PERFORM pg_temp.is(pg_temp.delete_completed('kept'), 20, 'also once the order applies again');

@@ -81,9 +81,10 @@ func (h *controlHandler) register(api *router) {
 	route(api, auth.Admin, huma.Operation{
 		OperationID: "dead-letter-message", Method: http.MethodPost, Path: group + "/partitions/{partition}/dead-letter", Tags: groups,
 		Errors:  []int{http.StatusNotFound, http.StatusConflict},
-		Summary: "Make the message that blocks a partition a dead letter",
+		Summary: "Make a group's failing or stuck message a dead letter",
 		Description: "Ends the group's lease on the partition, and the group continues with the following message. Returns 409 " +
-			"unless offset is still the group's next message. Other groups are not affected.",
+			"unless offset is still the group's next message. On an unordered queue, offset can also be any message that the " +
+			"group has received and not finished, and other leases stay valid. Other groups are not affected.",
 		RequestBody: requiredBody("The message.", map[string]any{"offset": 1090, "reason": "the customer was deleted"}),
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.DeadLetterMessageResponse](api, "It is a dead letter now.",
 			wire.DeadLetterMessageResponse{Queue: "orders", ConsumerGroup: "billing", Partition: "customer-17", Offset: 1090})},

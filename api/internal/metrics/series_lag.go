@@ -41,7 +41,7 @@ func writeLag(e *exposition, lag lagSnapshot) {
 	queue := func(r *db.LagRow) string { return label("queue", r.Queue) }
 	each(e, series{"queen_dlq_depth_by_queue", gauge, "Dead letters of the queue, as of the last statistics refresh."}, queues,
 		func(r *db.LagRow) (string, float64, bool) { return queue(r), float64(r.DeadLetters), r.DeadLetters > 0 })
-	each(e, series{"queen_queue_lag_messages", gauge, "Messages that the slowest group of the queue has not completed, as of the last statistics refresh."}, queues,
+	each(e, series{"queen_queue_lag_messages", gauge, "Messages that at least one group of the queue has not completed, as of the last statistics refresh."}, queues,
 		func(r *db.LagRow) (string, float64, bool) { return queue(r), float64(r.Pending), true })
 	each(e, series{"queen_queue_lag_seconds", gauge, "Age of the oldest pending message, as of the last statistics refresh."}, queues,
 		func(r *db.LagRow) (string, float64, bool) { return queue(r), float64(r.LagSeconds), true })

@@ -41,7 +41,8 @@ the output of "regent pop -o ndjson".
 
 Within a partition, the first message that is not completed ends the batch, and
 later messages are redelivered whatever their status. To dead-letter several
-messages, pop them one at a time.
+messages, pop them one at a time. On an unordered queue, each result applies
+only to its own message, and needs the lease.
 
 It prints one result per message and exits with code 1 if any was rejected.`,
 		Example: `  regent ack --group billing --partition-id $P --transaction-id $T --lease $L

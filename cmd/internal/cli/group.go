@@ -101,6 +101,7 @@ type groupOnQueue struct {
 	Conflation bool                `json:"conflation"`
 	Controls   *wire.GroupControls `json:"controls"`
 	Kafka      *wire.KafkaGroup    `json:"kafka"`
+	Unordered  bool                `json:"unordered"`
 }
 
 // partitionLag is a group's position on one partition.
@@ -118,7 +119,7 @@ type partitionLag struct {
 	notStarted      bool                // the group has no cursor on it yet
 }
 
-// stuck describes the message that blocks the partition, if there is one.
+// stuck describes the partition's stuck message, if there is one.
 func (p partitionLag) stuck() string {
 	switch {
 	case p.StuckReason == "timeout":
@@ -231,6 +232,10 @@ func groupDetailTable(detail groupDetail) term.Table {
 		if text := controlsCell(detail[queue].Controls); text != "" {
 			controls = append(controls, []string{queue, text})
 		}
+		name := queue
+		if detail[queue].Unordered {
+			name += " (unordered)"
+		}
 		for _, p := range detail[queue].Partitions {
 			lastErrors, workers = append(lastErrors, lastErrorCell(p.LastError)), append(workers, p.Worker)
 			leased, consumed := "no", humanize.Comma(p.TotalConsumed)
@@ -240,7 +245,7 @@ func groupDetailTable(detail groupDetail) term.Table {
 			case p.notStarted:
 				consumed = "not started"
 			}
-			t.Rows = append(t.Rows, []string{queue, p.Partition, humanize.Comma(p.OffsetLag), durationCell(&p.TimeLagSeconds), consumed, leased, p.stuck()})
+			t.Rows = append(t.Rows, []string{name, p.Partition, humanize.Comma(p.OffsetLag), durationCell(&p.TimeLagSeconds), consumed, leased, p.stuck()})
 		}
 	}
 	addColumn(&t, "WORKER", func(i int) string { return workers[i] })

@@ -1,10 +1,13 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/google/uuid"
 	"github.com/spf13/cobra"
 
 	"regent.local/regent/api/wire"
@@ -37,7 +40,7 @@ func lastErrorCell(e *wire.DeliveryError) string {
 func newGroupDeadLetterCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "dead-letter GROUP QUEUE",
-		Short: "Make the message that blocks a partition a dead letter",
+		Short: "Make a failing or stuck message a dead letter",
 		Long: `Dead-letter makes a failing message a dead letter of the group, which then
 continues with the following message. Its lease on the partition ends. Other
 groups are not affected.
@@ -46,6 +49,10 @@ The command finds the message. It needs --partition if messages fail in more
 than one, and --offset for a message that has not failed. With --offset, it
 changes nothing if the group has moved in the meantime.
 
+On an unordered queue, other leases stay valid. The command chooses the stuck
+message, or else the oldest that has failed, and --offset can name any message
+that the group has received and not finished.
+
 Requires --yes; --dry-run shows the message. Exits with code 4 if no message is
 failing.`,
 		Example: `  regent group dead-letter billing orders --dry-run
@@ -53,8 +60,8 @@ failing.`,
 		Args: cobra.ExactArgs(2),
 	}
 	fl := cmd.Flags()
-	partition := fl.String("partition", "", "the blocked partition (default: the only one with a failing message)")
-	offset := fl.Int("offset", 0, "offset of the group's next message (default: that of the failing one); requires --partition")
+	partition := fl.String("partition", "", "the message's partition (default: the only one with a failing message)")
+	offset := fl.Int("offset", 0, "offset of the message (default: that of the failing one); requires --partition")
 	reason := fl.String("reason", "", "stored as the dead letter's error, followed by the message's last error")
 	dryRun := fl.Bool("dry-run", false, "show the message and change nothing")
 	yes := fl.Bool("yes", false, "confirm the change")
@@ -106,6 +113,10 @@ func findBlockingMessage(cmd *cobra.Command, c client.Client, g client.GroupOnQu
 		return m, term.NothingToDo("%s has no pending message in partition %q", g, partition)
 	case offset == nil && p.LastError == nil && !p.Stuck:
 		return m, term.NothingToDo("the next message of partition %q has not failed; --offset %d selects it anyway", partition, m.Offset)
+	case p.Unordered:
+		m.Offset = *cmp.Or(offset, p.StuckOffset, &m.Offset)
+		m.LastError, err = readUnfinished(cmd, c, g, p, m.Offset)
+		return m, err
 	case offset == nil || *offset == m.Offset:
 		// The database decides, because the offsets in between may hold no message for this group.
 		if m.Offset > p.NextOffset && !on.Conflation {
@@ -117,6 +128,32 @@ func findBlockingMessage(cmd *cobra.Command, c client.Client, g client.GroupOnQu
 		return m, fmt.Errorf("the group's next message in partition %q has offset %d, not %d", partition, p.NextOffset, *offset)
 	}
 	return m, nil
+}
+
+// readUnfinished returns the last error of a message in an unordered partition, and fails if the group has finished it.
+func readUnfinished(cmd *cobra.Command, c client.Client, g client.GroupOnQueue, p wire.PartitionState, offset int64) (*wire.DeliveryError, error) {
+	id, err := uuid.Parse(p.ID)
+	if err != nil {
+		return nil, fmt.Errorf("read partition %q: %w", p.Name, err)
+	}
+	var state wire.MessageState
+	text, err := c.MessageState(cmd.Context(), id, offset)
+	if err == nil {
+		err = client.Decode(text, &state)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read offset %d of partition %q: %w", offset, p.Name, err)
+	}
+	i := slices.IndexFunc(state.Groups, func(d wire.GroupDelivery) bool {
+		return d.ConsumerGroup == g.Group && (d.Status == "pending" || d.Status == "processing")
+	})
+	if i < 0 {
+		return nil, fmt.Errorf("the group has already finished offset %d of partition %q", offset, p.Name)
+	}
+	if d := state.Groups[i]; d.Deliveries == 0 && offset != d.NextOffset {
+		cmd.PrintErrf("regent: warning: offset %d can become a dead letter only after the group has received the messages before it\n", offset)
+	}
+	return state.Groups[i].LastError, nil
 }
 
 func readGroupOnQueue(cmd *cobra.Command, c client.Client, g client.GroupOnQueue) (groupOnQueue, error) {

@@ -153,6 +153,9 @@ func readQueue(text json.RawMessage) (q queueInfo, parts []partitionInfo, err er
 
 func detailTable(q queueInfo, parts []partitionInfo) term.Table {
 	title := "queue " + q.Name + "  id " + q.ID + "  created " + q.CreatedAt
+	if string(q.Options["ordered"]) == "false" {
+		title += "  unordered"
+	}
 	if q.PausedAt != nil {
 		title += "  paused since " + q.PausedAt.UTC().Format(time.RFC3339)
 	}

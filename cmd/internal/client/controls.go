@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/google/uuid"
+
 	"regent.local/regent/api/sdk/go/rest"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
@@ -22,7 +24,9 @@ type ControlClient interface {
 	SetQueuePaused(ctx context.Context, queue string, paused bool) (json.RawMessage, error)
 	// Position returns a page that has the state of a group in one partition, or is empty if there is no such partition.
 	Position(ctx context.Context, g GroupOnQueue, partition string) (json.RawMessage, error)
-	// DeadLetterNext makes the group's next message in a partition a dead letter.
+	// MessageState returns the message at an offset with its state in every group.
+	MessageState(ctx context.Context, partitionID uuid.UUID, offset int64) (json.RawMessage, error)
+	// DeadLetterNext makes the group's next message in a partition, or one that it has open, a dead letter.
 	DeadLetterNext(ctx context.Context, g GroupOnQueue, partition string, r wire.DeadLetterMessageRequest) error
 }
 
@@ -71,6 +75,13 @@ func (c *HTTP) Position(ctx context.Context, g GroupOnQueue, partition string) (
 	})
 }
 
+// MessageState implements Client.
+func (c *HTTP) MessageState(ctx context.Context, partitionID uuid.UUID, offset int64) (json.RawMessage, error) {
+	return c.control(ctx, RetryIdempotent, nil, func(ctx context.Context) (*http.Response, error) {
+		return c.GetMessageState(ctx, partitionID.String(), offset)
+	})
+}
+
 // DeadLetterNext implements Client.
 func (c *HTTP) DeadLetterNext(ctx context.Context, g GroupOnQueue, partition string, r wire.DeadLetterMessageRequest) error {
 	_, err := c.control(ctx, RetryUnsent, []string{g.Group, g.Queue, partition}, func(ctx context.Context) (*http.Response, error) {
@@ -108,6 +119,13 @@ func (c *SQL) Position(ctx context.Context, g GroupOnQueue, partition string) (j
 	return document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) {
 		return c.Queries.ListPartitions(ctx, db.ListPartitionsParams{
 			Queue: g.Queue, ConsumerGroup: &g.Group, Partition: &partition, Sort: "name", MaxRows: 1, TenantID: OwnTenant()})
+	})
+}
+
+// MessageState implements Client.
+func (c *SQL) MessageState(ctx context.Context, partitionID uuid.UUID, offset int64) (json.RawMessage, error) {
+	return document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) {
+		return c.Queries.GetMessageState(ctx, db.GetMessageStateParams{PartitionID: partitionID, AtOffset: offset, TenantID: OwnTenant()})
 	})
 }
 

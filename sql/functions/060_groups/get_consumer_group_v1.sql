@@ -21,9 +21,10 @@ BEGIN
             'conflation', queen._conflates(queue_id, p_group),
             'controls', queen._controls_if_any(queue_id, p_group),
             'kafka', n.kafka,
+            'unordered', queen._is_unordered(d.any_partition, p_group),
             'partitions', coalesce(d.partitions, '[]')) ORDER BY queue COLLATE "C"), '{}')
         FROM (
-            SELECT s.queue_id, s.queue, json_agg(json_build_object(
+            SELECT s.queue_id, s.queue, (array_agg(s.partition_id))[1] AS any_partition, json_agg(json_build_object(
                 'partition', s.partition,
                 'workerId', k.worker_id,
                 'lastConsumedAt', NULL,

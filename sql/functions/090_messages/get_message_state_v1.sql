@@ -44,7 +44,11 @@ BEGIN
             'errorMessage', d.error,
             'lastError', CASE WHEN (m.c).last_error_offset = p_offset THEN queen._last_error(m.c, (m.c).committed) END,
             'skipped', s.state = 'completed' AND coalesce(p_offset <@ c.sought_past, false),
-            'forOtherGroup', coalesce(v_only_group <> g.consumer_group, false)) ORDER BY g.consumer_group), '[]'))
+            'forOtherGroup', coalesce(v_only_group <> g.consumer_group, false),
+            'retryAt', CASE WHEN p_offset IN (n.at, (m.c).committed + 1) AND (m.c).retry_at > statement_timestamp()
+                THEN queen._utc_ms((m.c).retry_at) END,
+            'unordered', queen._is_unordered(r_part.id, g.consumer_group) OR ((m.c).committed < c.committed) IS TRUE)
+            ORDER BY g.consumer_group), '[]'))
         FROM queen._read_positions(r_part.id, r_part.queue_id) g
         LEFT JOIN queen.log_consumers c ON c.partition_id = r_part.id AND c.consumer_group = g.consumer_group
         CROSS JOIN LATERAL queen._next_offset(r_part.id, r_part.log_start, r_part.head_offset, g.finished_to) n

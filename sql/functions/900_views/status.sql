@@ -15,7 +15,7 @@ COMMENT ON COLUMN queen.queue_status.task IS 'Task label for discovery; empty if
 COMMENT ON COLUMN queen.queue_status.partitions IS 'Number of partitions.';
 COMMENT ON COLUMN queen.queue_status.messages IS 'Number of retained messages.';
 COMMENT ON COLUMN queen.queue_status.pending IS
-'Messages not yet consumed by the slowest named group, including those being processed. Consumers without a group '
+'Messages not yet consumed by every named group, including those being processed. Consumers without a group '
 'count only in partitions that no named group reads.';
 COMMENT ON COLUMN queen.queue_status.processing IS
 'Messages under an active lease, counted once for each group; at most pending.';
@@ -78,7 +78,7 @@ COMMENT ON COLUMN queen.partition_status.log_start IS 'First retained offset.';
 COMMENT ON COLUMN queen.partition_status.head_offset IS 'Last assigned offset; -1 before the first push.';
 COMMENT ON COLUMN queen.partition_status.messages IS 'Number of retained messages.';
 COMMENT ON COLUMN queen.partition_status.pending IS
-'Messages not yet consumed by the slowest named group, including those being processed.';
+'Messages not yet consumed by every named group, including those being processed.';
 COMMENT ON COLUMN queen.partition_status.processing IS
 'Messages under an active lease, counted once for each group; at most pending.';
 COMMENT ON COLUMN queen.partition_status.ready IS 'pending minus processing.';
