@@ -11,7 +11,8 @@ import (
 )
 
 // The programs of each release run with that release's client against the current server, and with the current client
-// against every server. Subtests are named language, client, program and server.
+// against every server. The workers also run on an unordered queue, through the current server and that of release 4.
+// Subtests are named language, client, program and server.
 func TestClients(t *testing.T) {
 	t.Parallel()
 	servers := map[*tree]*installation{}
@@ -19,6 +20,7 @@ func TestClients(t *testing.T) {
 		servers[r] = install(t, r)
 		servers[r].serve(r)
 	}
+	onCurrentSchema := map[*tree]*installation{current: servers[current], releases[3]: servers[current].addServer(releases[3])}
 	for _, r := range releases[:2] {
 		t.Run("cli/client=current/server="+r.name, func(t *testing.T) { servers[r].session(t).requireNewerFeaturesFail() })
 	}
@@ -33,6 +35,12 @@ func TestClients(t *testing.T) {
 							servers[server].session(t).runProgram(p, server)
 						})
 					}
+					for _, server := range unorderedServersFor(p, client) {
+						t.Run(p.name()+"/server="+server.name+",unordered", func(t *testing.T) {
+							t.Parallel()
+							onCurrentSchema[server].session(t).runUnordered(p)
+						})
+					}
 				}
 			})
 		}
@@ -42,6 +50,8 @@ func TestClients(t *testing.T) {
 // serversFor returns the servers against which a program runs with a client.
 func serversFor(p program, client *tree) []*tree {
 	switch {
+	case p.kind() == "batch_worker":
+		return nil // features has a batch handler for ordered queues
 	case client != current:
 		return []*tree{current}
 	case p.kind() == "helpers":
@@ -49,6 +59,19 @@ func serversFor(p program, client *tree) []*tree {
 		return releases[len(releases)-1:]
 	}
 	return slices.DeleteFunc(allTrees(), func(server *tree) bool { return server.release < scripts[p.kind()].oldestServer })
+}
+
+// unorderedServersFor returns the servers through which a program consumes an unordered queue with a client.
+func unorderedServersFor(p program, client *tree) []*tree {
+	switch _, isScript := scripts[p.kind()]; {
+	case isScript:
+		return nil
+	case client.release < 4:
+		return []*tree{current}
+	case strings.HasPrefix(p.name(), "release1/"):
+		return nil // it would use the client like the program of release 2, with less concurrency
+	}
+	return []*tree{current, releases[3]}
 }
 
 // requireNewerFeaturesFail checks that the current CLI sends nothing that a server of release 1 or 2 would ignore.

@@ -133,6 +133,14 @@ func (in *installation) serve(r *tree, settings ...string) (stop func()) {
 	return stop
 }
 
+// addServer starts a further server on the database, and returns the installation as its clients see it.
+func (in *installation) addServer(r *tree) *installation {
+	other := newInstallation(in.t, in.dsn)
+	other.token = in.token
+	other.serve(r)
+	return other
+}
+
 // logPath returns the log file of the server that was started last.
 func (in *installation) logPath() string { return filepath.Join(in.dir, "server.log") }
 

@@ -36,7 +36,9 @@ func TestReleasedServerSurvivesMigration(t *testing.T) {
 		in.exec(`SELECT queen.configure_queue_v1('jsonl-encrypted', '{"encryptionEnabled": true}')`)
 		in.serve(released, append(sinkSettings("jsonl"), "LOG_LEVEL=debug", "RETENTION_INTERVAL=1000", "STATS_INTERVAL_MS=1000",
 			"RETAINED_BYTES_INTERVAL_MS=1000", "METRICS_FLUSH_MS=1000", "REGENT_COMPACTION_INTERVAL_MS=1000", "QUEEN_KV_USAGE_EVERY_MS=1000")...)
-		sources := slices.DeleteFunc(golang.sources(t, released), source.startsServer)
+		sources := slices.DeleteFunc(golang.sources(t, released), func(s source) bool {
+			return s.startsServer() || s.kind() == "batch_worker" // the schema has no unordered queues at first
+		})
 		programs := compileGo(t, released, sources...)
 		work := func(label string) {
 			in.useCLI(released, label)

@@ -16,6 +16,8 @@ import (
 //   - for a1, b1 and c1, waits for a first line of input;
 //   - for a2, fails once; for b2, always fails; for c2, asks for a dead letter;
 //   - for a3, b3 and c3, waits until the end of the input has stopped the consumer.
+//
+// A batch_worker pushes nothing. If a call with several messages has one that fails, it prints none of them.
 type worker struct {
 	*installation
 	queue  string
@@ -26,8 +28,15 @@ type worker struct {
 
 // startWorker returns when the program is handling the first message of all three partitions at once.
 func (in *installation) startWorker(p program) *worker {
-	w := &worker{installation: in, queue: newQueueName()}
-	in.exec(`SELECT queen.configure_queue_v1($1, '{"retryLimit": 1, "deadLetterQueue": true}')`, w.queue)
+	queue := newQueueName()
+	in.exec(`SELECT queen.configure_queue_v1($1, '{"retryLimit": 1, "deadLetterQueue": true}')`, queue)
+	w := in.launchWorker(p, queue)
+	w.requireDeliveries("a1", "b1", "c1")
+	return w
+}
+
+func (in *installation) launchWorker(p program, queue string) *worker {
+	w := &worker{installation: in, queue: queue}
 	w.cmd = p.command(in.t, in.url(), in.token, w.queue)
 	var stderr strings.Builder
 	w.cmd.Stderr = &stderr
@@ -43,7 +52,6 @@ func (in *installation) startWorker(p program) *worker {
 			in.t.Logf("standard error of %s:\n%s", p.name(), &stderr)
 		}
 	})
-	w.requireDeliveries("a1", "b1", "c1")
 	return w
 }
 
@@ -54,8 +62,7 @@ func (w *worker) finish() {
 	latest := w.query(`SELECT max(m.lease_expires_at)::text `+leases, w.queue)[0]
 	w.awaitRow("the renewal of all leases", `SELECT `+leases+` WHERE m.lease_expires_at > $2::text::timestamptz HAVING count(*) = 3`, w.queue, latest)
 
-	_, err := io.WriteString(w.input, "\n")
-	require.NoError(w.t, err)
+	w.resume()
 	w.requireDeliveries("a2", "a2", "a3", "b2", "b2", "b3", "c2", "c3")
 
 	require.NoError(w.t, w.input.Close())
@@ -64,6 +71,16 @@ func (w *worker) finish() {
 	require.Equal(w.t, []string{`"a4"`, `"b4"`, `"c4"`},
 		w.query(`SELECT payload::text FROM unnest('{a,b,c}'::text[]) p, LATERAL queen.pop_v1($1, 10, 'app', p) ORDER BY 1`, w.queue),
 		"a stop acknowledges the running handlers' messages and releases the rest")
+	w.requireDeadLetters()
+}
+
+// resume lets the handlers of a1, b1 and c1 return.
+func (w *worker) resume() {
+	_, err := io.WriteString(w.input, "\n")
+	require.NoError(w.t, err)
+}
+
+func (w *worker) requireDeadLetters() {
 	dead := w.query(`SELECT payload || ' ' || error FROM queen.list_dead_letters_v1($1) ORDER BY 1`, w.queue)
 	require.Regexp(w.t, `^"b2" .*fails always.*\n"c2" .*rejected.*$`, strings.Join(dead, "\n"))
 }
@@ -71,10 +88,15 @@ func (w *worker) finish() {
 // requireDeliveries reads as many messages as it is given. Their order matters only within a partition.
 func (w *worker) requireDeliveries(want ...string) {
 	w.t.Helper()
-	var got []string
-	for len(got) < len(want) && w.output.Scan() {
-		got = append(got, w.output.Text())
-	}
+	got := w.readUntil(func(got []string) bool { return len(got) == len(want) })
 	slices.SortStableFunc(got, func(a, b string) int { return strings.Compare(a[:min(1, len(a))], b[:min(1, len(b))]) })
 	require.Equal(w.t, want, got)
+}
+
+// readUntil returns the messages that the program prints until there are enough or it ends.
+func (w *worker) readUntil(enough func(got []string) bool) (got []string) {
+	for !enough(got) && w.output.Scan() {
+		got = append(got, w.output.Text())
+	}
+	return got
 }
