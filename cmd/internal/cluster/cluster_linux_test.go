@@ -58,6 +58,7 @@ type deployment struct {
 	servers []*server // the second has a spool
 	reader  *server
 	ledger  *ledger
+	jobs    *ledger // of the unordered queue
 	timings timings
 }
 
@@ -78,7 +79,7 @@ func TestCluster(t *testing.T) {
 	}
 	for round := range rounds {
 		for _, fault := range []func(){d.switchOver, d.killPrimary, d.freezePrimary, d.stopStandbys} {
-			d.ledger.awaitProgress()
+			d.awaitProgress()
 			d.awaitHealthy()
 			fault()
 		}
@@ -86,18 +87,23 @@ func TestCluster(t *testing.T) {
 	}
 	t.Logf("recovery, counted from the promotion where there is one:\n%s", &d.timings)
 
-	d.ledger.awaitProgress()
-	d.ledger.stopProducers()
-	d.ledger.producers.Wait()
+	d.awaitProgress()
+	for _, l := range []*ledger{d.ledger, d.jobs} {
+		l.stopProducers()
+		l.producers.Wait()
+	}
 	d.awaitHealthy()
 	await(t, "the last timers", func() bool { return d.primary.holds(`NOT EXISTS (SELECT FROM queen.log_timers)`) })
 	await(t, "an empty spool", func() bool {
 		_, body := request(d.servers[1].address, "/api/v1/system/maintenance", "")
 		return bytes.Contains(body, []byte(`"bufferedMessages":0`))
 	})
-	stored := readStored(t, d.primary)
+	stored := d.ledger.readStored(d.primary)
 	d.ledger.check(stored)
+	d.ledger.checkMirror(stored)
 	d.archive.check(t, stored)
+	d.jobs.check(d.jobs.readStored(d.primary))
+	await(t, "the last acks", func() bool { return d.primary.holds(`NOT EXISTS (SELECT FROM queen.log_open_messages)`) })
 	d.run(d.binary, "verify")
 }
 
@@ -107,7 +113,8 @@ func deploy(t *testing.T, released string) *deployment {
 	require.NoError(t, err)
 	folder := archive(t.TempDir())
 	d := &deployment{
-		cluster: startCluster(t), binary: binary, ledger: newLedger(t), timings: timings{seconds: map[string][]float64{}},
+		cluster: startCluster(t), binary: binary, timings: timings{seconds: map[string][]float64{}},
+		ledger: newLedger(t, queue), jobs: newLedger(t, unorderedQueue),
 		archive: folder, reader: newServer(t, "reader", folder.settings()...),
 		servers: []*server{
 			newServer(t, "one", folder.settings()...),
@@ -123,16 +130,26 @@ func deploy(t *testing.T, released string) *deployment {
 	return d
 }
 
-// upgrade migrates under the running servers and then replaces one after the other.
+// upgrade migrates under the running servers and then replaces one after the other. The unordered queue is used as soon
+// as the schema has the option, and so also through the released servers.
 func (d *deployment) upgrade() {
 	d.run(d.binary, "migrate", "up")
+	require.True(d.t, d.primary.holds(`queen.configure_queue_v1($1, '{"ordered": false, "retryLimit": 100}') IS NOT NULL`, unorderedQueue))
 	for _, s := range d.servers {
-		d.ledger.awaitProgress()
+		d.jobs.startClients(s)
+	}
+	for _, s := range d.servers {
+		d.awaitProgress()
 		began := time.Now()
 		s.stop(syscall.SIGTERM)
 		s.start(d.binary, d.dsn)
 		d.timings.add("server upgraded", "ready", time.Since(began))
 	}
+}
+
+func (d *deployment) awaitProgress() {
+	d.ledger.awaitProgress()
+	d.jobs.awaitProgress()
 }
 
 func (d *deployment) switchOver() { d.requestSwitchover(func() { d.awaitFailover("switchover") }) }

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -19,17 +20,19 @@ import (
 )
 
 const (
-	queue     = "ledger"
-	sendEvery = 100 * time.Millisecond
+	queue          = "ledger"
+	unorderedQueue = "jobs"
+	sendEvery      = 100 * time.Millisecond
 )
 
 // sequences holds message numbers by partition.
 type sequences map[string][]int
 
-// ledger runs the clients and records what they were told. Each producer numbers the messages of
+// ledger runs the clients of one queue and records what they were told. Each producer numbers the messages of
 // a partition of its own.
 type ledger struct {
 	t                  *testing.T
+	queue              string
 	producing, reading context.Context
 	stopProducers      func()
 	producers, readers sync.WaitGroup
@@ -39,8 +42,8 @@ type ledger struct {
 	confirmed, delivered, mirrored sequences
 }
 
-func newLedger(t *testing.T) *ledger {
-	l := &ledger{t: t, reading: t.Context(), confirmed: sequences{}, delivered: sequences{}, mirrored: sequences{}}
+func newLedger(t *testing.T, queue string) *ledger {
+	l := &ledger{t: t, queue: queue, reading: t.Context(), confirmed: sequences{}, delivered: sequences{}, mirrored: sequences{}}
 	l.producing, l.stopProducers = context.WithCancel(t.Context())
 	t.Cleanup(l.producers.Wait)
 	t.Cleanup(l.readers.Wait)
@@ -78,21 +81,35 @@ func (l *ledger) startClients(s *server) {
 	client, err := regent.New("http://"+s.address, regent.WithTries(1000))
 	require.NoError(l.t, err)
 	l.produce("sdk-"+s.name, func(partition string, n int) bool {
-		_, err := regent.Push(l.producing, client, queue, regent.Item[int]{Partition: partition, Value: n})
+		_, err := regent.Push(l.producing, client, l.queue, regent.Item[int]{Partition: partition, Value: n})
 		assert.True(l.t, err == nil || l.producing.Err() != nil, "the SDK gave up: %v", err)
 		return err == nil
 	})
 	l.produce("plain-"+s.name, func(partition string, n int) bool {
-		status := s.push(queue, partition, n)
+		status := s.push(l.queue, partition, n)
 		return status == "queued" || status == "buffered"
 	})
 	l.readers.Go(func() {
 		options := regent.Consumer{Group: "g", Lease: 5 * time.Second, Logger: slog.New(slog.DiscardHandler)}
-		assert.NoError(l.t, regent.Consume(l.reading, client, queue, options, func(_ context.Context, m regent.Message[int]) error {
-			l.record(l.delivered, m.Partition, m.Value)
-			return nil
-		}))
+		if l.queue == unorderedQueue {
+			options.Concurrency = 4
+		}
+		assert.NoError(l.t, regent.Consume(l.reading, client, l.queue, options, l.handle))
 	})
+}
+
+// handle records a message. On the unordered queue some messages fail at first and some are slow, so that each fault
+// meets messages that are leased or wait for a retry while later ones are finished.
+func (l *ledger) handle(_ context.Context, m regent.Message[int]) error {
+	if l.queue == unorderedQueue {
+		if m.Value%5 == 0 && m.Attempt == 1 {
+			return errors.New("the first attempt fails")
+		} else if m.Value%10 == 1 {
+			time.Sleep(5 * sendEvery)
+		}
+	}
+	l.record(l.delivered, m.Partition, m.Value)
+	return nil
 }
 
 // startMirror copies the queue by offset through a read-only server. A standby also shows pushes that were never
@@ -132,7 +149,7 @@ type fetchResponse struct {
 func (l *ledger) fetch(s *server, have sequences) (response fetchResponse) {
 	var entries []string
 	for _, partition := range l.partitions {
-		entries = append(entries, fmt.Sprintf(`{"queue":%q,"partition":%q,"offset":%d}`, queue, partition, len(have[partition])))
+		entries = append(entries, fmt.Sprintf(`{"queue":%q,"partition":%q,"offset":%d}`, l.queue, partition, len(have[partition])))
 	}
 	if status, body := request(s.address, "/api/v1/fetch", `{"entries":[`+strings.Join(entries, ",")+`]}`); status == http.StatusOK {
 		assert.NoError(l.t, json.Unmarshal(body, &response))
@@ -149,12 +166,12 @@ func (l *ledger) awaitProgress() {
 }
 
 // readStored reads the queue from the tables, without any of Regent's code.
-func readStored(t *testing.T, n *node) (stored sequences) {
-	require.True(t, n.scan(&stored, `
+func (l *ledger) readStored(n *node) (stored sequences) {
+	require.True(l.t, n.scan(&stored, `
 		SELECT json_object_agg(p.name, ARRAY(
 			SELECT m.payload::integer FROM queen.log_segments s, unnest(s.payloads) WITH ORDINALITY m (payload, i)
 			WHERE s.partition_id = p.id ORDER BY s.base_offset, m.i))
-		FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = $1`, queue))
+		FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = $1`, l.queue))
 	return stored
 }
 
@@ -180,14 +197,24 @@ func (l *ledger) check(stored sequences) {
 	for _, p := range l.partitions {
 		require.Equal(l.t, distinct(stored[p]), stored[p], "%s: stored twice", p)
 		require.Equal(l.t, l.confirmed[p], filter(stored[p], l.confirmed[p]), "%s: lost or reordered", p)
-		poll(func() bool {
-			return len(distinct(l.snapshot(l.delivered)[p])) >= len(stored[p]) && len(l.snapshot(l.mirrored)[p]) >= len(stored[p])
-		})
+		poll(func() bool { return len(distinct(l.snapshot(l.delivered)[p])) >= len(stored[p]) })
 		delivered := l.snapshot(l.delivered)[p]
-		require.Equal(l.t, stored[p], distinct(delivered), "%s: first deliveries", p)
-		require.Equal(l.t, stored[p], l.snapshot(l.mirrored)[p], "%s: mirror", p)
+		if l.queue == unorderedQueue {
+			require.ElementsMatch(l.t, stored[p], distinct(delivered), "%s: handled messages", p)
+			require.NotEqual(l.t, stored[p], distinct(delivered), "%s: no message has overtaken a failed one", p)
+		} else {
+			require.Equal(l.t, stored[p], distinct(delivered), "%s: first deliveries", p)
+		}
 		confirmed, total, deliveries = confirmed+len(l.confirmed[p]), total+len(stored[p]), deliveries+len(delivered)
 	}
-	l.t.Logf("%d confirmed messages, none lost, stored twice or reordered; %d stored without confirmation; %d redeliveries",
-		confirmed, total-confirmed, deliveries-total)
+	l.t.Logf("%s: %d confirmed messages, none lost, stored twice or reordered; %d stored without confirmation; %d redeliveries",
+		l.queue, confirmed, total-confirmed, deliveries-total)
+}
+
+// checkMirror waits until the mirror holds exactly the stored messages.
+func (l *ledger) checkMirror(stored sequences) {
+	for _, p := range l.partitions {
+		poll(func() bool { return len(l.snapshot(l.mirrored)[p]) >= len(stored[p]) })
+		require.Equal(l.t, stored[p], l.snapshot(l.mirrored)[p], "%s: mirror", p)
+	}
 }
