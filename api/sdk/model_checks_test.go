@@ -29,6 +29,11 @@ var modelChecks = []struct {
 	{"Isolation", false, checkContext},
 	{"Order", false, checkSequence},
 	{"Order", true, checkOverlap},
+	{"Order", false, checkKinds},
+	{"No waiting", true, checkWaiting},
+	{"Counts", true, checkFewestPending},
+	{"Counts", true, checkMostPending},
+	{"Counts", true, checkProcessing},
 	{"Exactly once", false, checkEffects},
 	{"Repetition", true, checkRepetitions},
 	{"Attempts", true, checkAttempts},
@@ -245,7 +250,7 @@ func checkContext(h *history, report reporter) {
 func (h *history) handled(n int, t moment) bool {
 	return slices.ContainsFunc(h.callsOf(n), func(c *call) bool {
 		return c.succeeded() && c.end < t && !h.timedOut(c) || slices.ContainsFunc(c.steps, func(s step) bool {
-			return (s.name == "ack" || s.name == "commit") && s.message >= n && s.at < t && h.effects[s.message] > 0
+			return c.acks(s, n) && s.at < t && h.effects[s.message] > 0
 		})
 	})
 }
@@ -255,7 +260,8 @@ func (h *history) settled(n int, t moment) bool {
 	return dead || h.handled(n, t)
 }
 
-// checkSequence: a call receives consecutive messages of one partition, after the message before them is settled.
+// checkSequence: a call receives consecutive messages of one partition. Under an ordered lease, all messages before
+// them are settled.
 func checkSequence(h *history, report reporter) {
 	for _, c := range h.calls {
 		first := c.messages[0]
@@ -264,18 +270,29 @@ func checkSequence(h *history, report reporter) {
 				report("%v is not a batch of one partition", c)
 			}
 		}
-		if first%h.PerPartition > 0 && !h.settled(first-1, c.start) {
-			report("%v started before message %d was handled", c, first-1)
+		for n := first - first%h.PerPartition; n < first && !c.unordered; n++ {
+			if !h.settled(n, c.start) {
+				report("%v started before message %d was handled", c, n)
+			}
 		}
 	}
 }
 
-// checkOverlap: a partition has one call at a time. The exceptions are a call that has committed its own ack, and an
-// abandoned one that the worker releases or whose consume call ends.
+// checkKinds: a lease is of a kind that the queue has had. The other checks rely on that.
+func checkKinds(h *history, report reporter) {
+	for _, c := range h.calls {
+		if !slices.ContainsFunc(h.changes, func(o change) bool { return o.Unordered == c.unordered && o.requested < c.start }) {
+			report("%v has a lease with unordered %t, but the queue has never had that setting", c, c.unordered)
+		}
+	}
+}
+
+// checkOverlap: an ordered partition, and an unordered message, has one call at a time. The exceptions are a call that
+// has committed its own ack, and an abandoned one that the worker releases or whose consume call ends.
 func checkOverlap(h *history, report reporter) {
 	for i, c := range h.calls {
 		for _, o := range h.calls[:i] {
-			if h.partitionOf(o.messages[0]) != h.partitionOf(c.messages[0]) || o.first("ack", "commit").at < c.start {
+			if !h.holdsUp(o, c.messages[0], c.unordered) || o.first("ack", "commit").at < c.start {
 				continue
 			}
 			overdue, returned := h.mayHaveTimedOut(o, c.start), o.returned(o.consumer)
@@ -303,22 +320,21 @@ func checkEffects(h *history, report reporter) {
 	}
 }
 
-// ackedUpTo returns the last message whose own ack the call had committed before t, or -1.
-func (c *call) ackedUpTo(t moment) int {
-	last := -1
-	for _, s := range c.steps {
-		if s.name == "acked" && s.at < t {
-			last = s.message
+// hasAcked reports whether the call had committed an own ack of one of its messages before t.
+func (c *call) hasAcked(n int, t moment) bool {
+	for i, s := range c.steps {
+		if s.name == "acked" && s.at < t && c.acks(c.steps[i-1], n) {
+			return true
 		}
 	}
-	return last
+	return false
 }
 
 // checkRepetitions: no message is called again after its own ack, or after a success unless its ack may have been lost.
 func checkRepetitions(h *history, report reporter) {
 	for _, c := range h.calls {
 		for _, o := range filter(h.callsOf(c.messages[0]), func(o *call) bool { return o.start < c.start }) {
-			if o.ackedUpTo(c.start) >= c.messages[0] {
+			if o.hasAcked(c.messages[0], c.start) {
 				report("%v came after %v had committed its own ack", c, o)
 			} else if o.succeeded() && !h.mayHaveTimedOut(o, never) && !h.leftLeases(o.process) {
 				report("%v came after %v had succeeded", c, o)

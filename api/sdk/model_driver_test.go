@@ -41,8 +41,8 @@ type driver struct {
 	running  sync.WaitGroup
 	ending   bool     // workers are no longer started again
 	current  controls // as last set
-	// unfinished has the partitions in which the group has not passed the last message.
-	unfinished []string
+	// unfinished has the messages that the group has not finished, according to the tables.
+	unfinished []int
 	violations []violation
 }
 
@@ -132,13 +132,14 @@ func (d *driver) run() {
 	}
 	finished := d.await(func() bool { return len(d.unfinished) == 0 }) && !d.endless()
 	if !finished {
-		d.violated("At least once", d.endless(), fmt.Sprintf("the partitions %v were not finished after %d calls in %d processes",
+		d.violated("At least once", d.endless(), fmt.Sprintf("the messages %v were not finished after %d calls in %d processes",
 			d.unfinished, len(d.calls), len(d.processes)-1))
 	}
 	d.ending = true
 	for i := range d.workers {
 		d.act(action{Do: "stop", N: i})
 	}
+	d.readCount()
 	d.readResults()
 	for n := range d.size() {
 		if finished && !d.settled(n, never) {
@@ -150,9 +151,12 @@ func (d *driver) run() {
 // recordExpiries lets the test tell whether a slow machine has cost a lease. No promise is checked against it.
 const recordExpiries = `CREATE TABLE public.expiries (at timestamptz);
 	CREATE FUNCTION public.record_expiry() RETURNS trigger LANGUAGE plpgsql
-		AS 'BEGIN INSERT INTO public.expiries VALUES (OLD.lease_expires_at); RETURN NULL; END';
+		AS 'BEGIN INSERT INTO public.expiries VALUES ((to_json(OLD)->>TG_ARGV[0])::timestamptz); RETURN NULL; END';
 	CREATE TRIGGER record_expiry AFTER UPDATE ON queen.log_consumers FOR EACH ROW
-		WHEN (OLD.worker_id IS NOT NULL AND OLD.lease_expires_at < clock_timestamp()) EXECUTE FUNCTION public.record_expiry()`
+		WHEN (OLD.worker_id IS NOT NULL AND OLD.lease_expires_at < clock_timestamp())
+		EXECUTE FUNCTION public.record_expiry('lease_expires_at');
+	CREATE TRIGGER record_expiry AFTER UPDATE OR DELETE ON queen.log_open_messages FOR EACH ROW
+		WHEN (OLD.lease_id IS NOT NULL AND OLD.due_at < clock_timestamp()) EXECUTE FUNCTION public.record_expiry('due_at')`
 
 func (d *driver) prepareQueue() {
 	d.sql.configure(fmt.Sprintf(`{"retryLimit":%d,"maxDeliveries":%d}`, d.RetryLimit, d.MaxDeliveries))
@@ -195,12 +199,15 @@ func (d *driver) act(a action) {
 	case "limit rate":
 		next.Rate = a.Rate
 		d.set(next)
+	case "switch order":
+		next.Unordered = !next.Unordered
+		d.set(next)
 	case "stop", "kill":
 		d.end(a.N%len(d.workers), a.Do)
 	}
 }
 
-// set pauses or resumes the queue, or else changes the controls of the group.
+// set pauses or resumes the queue, or else changes its order and the controls of the group.
 func (d *driver) set(c controls) {
 	changes := map[string]any{"paused": c.GroupPaused, "maxConcurrency": nil, "rateLimit": nil}
 	if c.MaxConcurrency > 0 {
@@ -216,6 +223,7 @@ func (d *driver) set(c controls) {
 	case d.current.QueuePaused:
 		d.sql.query(`SELECT queen.resume_queue_v1('q')::text`)
 	case c != d.current:
+		d.sql.configure(fmt.Sprintf(`{"ordered":%t}`, !c.Unordered))
 		d.sql.query(`SELECT queen.set_group_controls_v1('q', 'g', $1)::text`, changes)
 	}
 	d.log.add(event{Kind: "changed"})
@@ -225,7 +233,7 @@ func (d *driver) set(c controls) {
 
 // end stops or kills a worker, and waits for its process to end.
 func (d *driver) end(i int, how string) {
-	if !d.await(func() bool { return d.processes[d.workers[i].id].ready }) {
+	if !d.await(func() bool { return d.processes[d.workers[i].id].ready != never }) {
 		how = "kill"
 	}
 	w := d.workers[i]
@@ -258,17 +266,17 @@ func (d *driver) spendTokens() {
 // It then lets them return.
 func (d *driver) outlastHangingCalls() {
 	d.act(action{Do: "limit concurrency"}) // their leases would count against it
-	var waiting []string
+	var waiting []int
 	if !d.await(func() bool {
 		waiting = slices.Clone(d.unfinished)
 		for _, c := range d.calls {
-			if partition, _ := d.plan.names(c.messages[0]); c.end == never && c.did("hang") && !d.Options.ReleaseAbandoned {
-				waiting = filter(waiting, func(name string) bool { return name != partition })
+			if c.end == never && c.did("hang") && !d.Options.ReleaseAbandoned {
+				waiting = filter(waiting, func(n int) bool { return !d.holdsUp(c, n, d.current.Unordered) })
 			}
 		}
 		return len(waiting) == 0 && (len(d.unfinished) == 0 || d.idle(callTimeout+gracePeriod+leaseTime+time.Second))
 	}) {
-		d.violated("Hang", d.endless(), fmt.Sprintf("the partitions %v were not finished while calls were hanging", waiting))
+		d.violated("Hang", d.endless(), fmt.Sprintf("the messages %v were not finished while calls were hanging", waiting))
 	}
 	d.act(d.AfterHang)
 	require.NoError(d, os.WriteFile(filepath.Join(d.Dir, "gate"), nil, 0o600))
@@ -311,9 +319,17 @@ func (d *driver) endless() bool {
 
 // poll updates the history and starts the workers that are not running. Its tick also shows a slow database.
 func (d *driver) poll() {
-	d.unfinished = d.sql.query(`SELECT p.name FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id
-		LEFT JOIN queen.log_consumers c ON c.partition_id = p.id
-		WHERE q.name = 'q' AND coalesce(c.committed, -1) + 1 < $1 ORDER BY 1`, d.PerPartition)
+	d.unfinished = nil
+	for _, n := range d.sql.query(`SELECT (substr(p.name, 2)::int * $1 + o)::text
+		FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id
+		LEFT JOIN queen.log_consumers c ON c.partition_id = p.id, generate_series(0, $1::int - 1) o
+		WHERE q.name = 'q' AND (o > coalesce(c.committed, -1)
+			OR EXISTS (SELECT FROM queen.log_open_messages m WHERE m.partition_id = p.id AND m."offset" = o))`, d.PerPartition) {
+		d.unfinished = append(d.unfinished, must(strconv.Atoi(n)))
+	}
+	if len(d.calls) > 0 && (len(d.counts) == 0 || d.latest-d.counts[len(d.counts)-1].to > popWait) {
+		d.readCount()
+	}
 	d.log.add(event{Kind: "tick"})
 	d.readLog()
 	for i, w := range d.workers {
@@ -330,6 +346,19 @@ func (d *driver) poll() {
 			d.spawn(i)
 		}
 	}
+}
+
+// readCount logs the numbers that an operator would see.
+func (d *driver) readCount() {
+	began := time.Now()
+	response := must(http.Get(d.urls[0] + "/api/v1/resources/queues/q/depth?group=g"))
+	defer response.Body.Close()
+	require.Equal(d, http.StatusOK, response.StatusCode)
+	e := event{Kind: "count"}
+	require.NoError(d, json.NewDecoder(response.Body).Decode(&e.Depth))
+	e.Ms = int(time.Since(began).Milliseconds()) + 1
+	d.log.add(e)
+	d.readLog()
 }
 
 func (d *driver) readLog() {

@@ -13,7 +13,7 @@ import (
 // An event is a line of the log that the workers and the driver share.
 //
 //	tick     a process is running; the driver is process 0
-//	start    a call of a handler begins; Text names who has set its context
+//	start    a call of a handler begins; Text names who has set its context, and Unordered is the kind of lease
 //	step     the call is about to perform the step in Text
 //	end      the call ends, with the error in Text if any
 //	return   a consume call ends, with the error in Text if any
@@ -21,17 +21,29 @@ import (
 //	exit     the process has ended
 //	change, changed    the driver is about to set Controls, and has done so
 //	slow     a server has taken Ms to answer a request
+//	count    a request that took Ms has returned the group's Depth
 type event struct {
-	Kind     string    `json:"kind"`
-	At       int64     `json:"at"` // Unix time in milliseconds
-	Process  int       `json:"process,omitempty"`
-	Consumer int       `json:"consumer,omitempty"`
-	Call     int       `json:"call,omitempty"`
-	Messages []int     `json:"messages,omitempty"`
-	Attempt  int       `json:"attempt,omitempty"`
-	Text     string    `json:"text,omitempty"`
-	Controls *controls `json:"controls,omitempty"`
-	Ms       int       `json:"ms,omitempty"`
+	Kind      string    `json:"kind"`
+	At        int64     `json:"at"` // Unix time in milliseconds
+	Process   int       `json:"process,omitempty"`
+	Consumer  int       `json:"consumer,omitempty"`
+	Call      int       `json:"call,omitempty"`
+	Messages  []int     `json:"messages,omitempty"`
+	Attempt   int       `json:"attempt,omitempty"`
+	Text      string    `json:"text,omitempty"`
+	Controls  *controls `json:"controls,omitempty"`
+	Ms        int       `json:"ms,omitempty"`
+	Unordered bool      `json:"unordered,omitempty"`
+	Depth     depth     `json:"depth,omitzero"`
+}
+
+// depth has the numbers of messages that the server reports for the group.
+type depth struct{ Pending, Processing int }
+
+// A count is a depth that was read between from and to.
+type count struct {
+	depth
+	from, to moment
 }
 
 // eventLog appends each event with one write, so the file has the events of all processes in the order of their occurrence.
@@ -64,6 +76,7 @@ type history struct {
 	processes []*process // the first is the driver
 	calls     []*call
 	changes   []change
+	counts    []count
 	// slow tells for each millisecond whether a process or a request was late.
 	slow []bool
 	// expiries has the times at which leases expired.
@@ -76,7 +89,7 @@ type history struct {
 type process struct {
 	id                                       int
 	spawned, ticked, stopped, killed, exited moment
-	ready                                    bool // it has ticked
+	ready                                    moment // its first tick
 	calls                                    map[int]*call
 	returns                                  map[int]result // by consumer
 }
@@ -102,6 +115,7 @@ type call struct {
 	consumer, attempt int
 	messages          []int
 	context           string
+	unordered         bool
 	// If the process has ended first, end is the time of that, and finished is false.
 	start, end moment
 	finished   bool
@@ -125,6 +139,20 @@ func (c *call) succeeded() bool          { return c.finished && c.err == "" }
 func (c *call) single() bool             { return len(c.messages) == 1 }
 func (c *call) did(names ...string) bool { return c.first(names...).at != never }
 
+// holdsUp reports whether a message may have to wait for the call to end, while the queue is of one kind.
+func (h *history) holdsUp(c *call, n int, unordered bool) bool {
+	if c.unordered && unordered {
+		return slices.Contains(c.messages, n)
+	}
+	return h.partitionOf(n) == h.partitionOf(c.messages[0])
+}
+
+// acks reports whether a step of the call is an own ack of one of its messages. An ack includes the earlier messages,
+// unless it is for an unordered lease and is sent over HTTP.
+func (c *call) acks(s step, n int) bool {
+	return s.name == "ack" && s.message >= n || s.name == "commit" && (s.message == n || s.message > n && !c.unordered)
+}
+
 // first returns the first step with one of the names.
 func (c *call) first(names ...string) step {
 	for _, s := range c.steps {
@@ -146,7 +174,7 @@ func (h *history) add(e event) {
 	now := h.latest
 	if e.Kind == "spawn" {
 		h.processes = append(h.processes, &process{
-			id: e.Process, spawned: now, ticked: now, stopped: never, killed: never, exited: never,
+			id: e.Process, spawned: now, ticked: now, ready: never, stopped: never, killed: never, exited: never,
 			calls: map[int]*call{}, returns: map[int]result{},
 		})
 	}
@@ -157,7 +185,7 @@ func (h *history) add(e event) {
 	case "start":
 		c = &call{
 			process: p, consumer: e.Consumer, attempt: e.Attempt, messages: e.Messages, context: e.Text,
-			start: now, end: never,
+			unordered: e.Unordered, start: now, end: never,
 		}
 		p.calls[e.Call], h.calls = c, append(h.calls, c)
 	case "step":
@@ -180,18 +208,20 @@ func (h *history) add(e event) {
 		h.changes = append(h.changes, change{*e.Controls, now, never})
 	case "changed":
 		h.changes[len(h.changes)-1].done = now
+	case "count":
+		h.counts = append(h.counts, count{e.Depth, now - millis(e.Ms+1), now})
 	case "slow":
 		h.markSlow(now - millis(e.Ms))
 	}
 }
 
 func (h *history) tick(p *process) {
-	if !p.ready {
+	if p.ready == never {
 		h.lastReady = h.latest
 	} else if h.latest-p.ticked > 2*tickInterval {
 		h.markSlow(p.ticked)
 	}
-	p.ready, p.ticked = true, h.latest
+	p.ready, p.ticked = min(p.ready, h.latest), h.latest
 }
 
 func (h *history) markSlow(since moment) {

@@ -37,7 +37,9 @@ type plan struct {
 	AfterHang action `json:",omitzero"`
 }
 
+// controls are the settings that can change during a run.
 type controls struct {
+	Unordered                bool
 	GroupPaused, QueuePaused bool
 	MaxConcurrency           int
 	Rate                     rate
@@ -57,7 +59,7 @@ func (r rate) refill(d time.Duration) float64 {
 // hourly reports whether the refill is so slow that the limit gives an exact number of calls.
 func (r rate) hourly() bool { return r.PerSeconds == 3600 }
 
-// An action is "pause group", "pause queue", "limit concurrency", "limit rate", "stop" or "kill".
+// An action is "pause group", "pause queue", "limit concurrency", "limit rate", "switch order", "stop" or "kill".
 type action struct {
 	Do   string
 	N    int  // the concurrency, or which worker
@@ -127,6 +129,20 @@ var themes = []theme{
 		d.Scripts[9], d.Scripts[12], d.Scripts[25], d.Scripts[35] = "ack acked fail", "ack acked", "commit acked", "exit"
 		d.RetryLimit = 1
 	}},
+	{"slow and failing jobs beside a free handler", func(d *draw) {
+		d.shape(d.pick(1, 2), 60, d.pick(20, 100))
+		d.Controls.Unordered, d.Batches, d.Usual = true, false, "sleep:5"
+		d.Workers, d.Consumers, d.Options.Concurrency = 2, 1, 2
+		d.scatter(6, "fail|", "fail", "postpone|", "ack acked")
+		// These fill all slots of one worker, which has leased ahead by then, and leave one slot to the other.
+		d.Scripts[20], d.Scripts[21], d.Scripts[22] = "sleep:4000|", "sleep:4000|", "sleep:4000|"
+	}},
+	{"the order is switched under load", func(d *draw) {
+		d.shape(3, 180, d.pick(2, 5))
+		d.Usual, d.Consumers, d.Options.Concurrency = "sleep:60", 1, 3
+		d.scatter(30, "fail|", "fail|fail|", "fail", "postpone|", "sleep:400", "ack acked", "commit acked fail")
+		d.Actions = slices.Repeat([]action{{Do: "switch order"}}, 4)
+	}},
 }
 
 type draw struct {
@@ -137,8 +153,9 @@ type draw struct {
 func pick[T any](d *draw, values ...T) T { return values[d.random.IntN(len(values))] }
 func (d *draw) pick(values ...int) int   { return pick(d, values...) }
 
-// drawPlan returns the plan of a seed. The seeds from 1 have one theme each. Of the later ones, half have a theme, and
-// all have random controls, behaviors and actions.
+// drawPlan returns the plan of a seed. Seeds come in rounds that have one for each theme. The first round has the themes
+// as they are, and the second has them on an unordered queue. In later rounds, every other one without themes, the kind
+// of queue is random, and so are further controls, behaviors and actions.
 func drawPlan(seed uint64) plan {
 	d := &draw{random: rand.New(rand.NewPCG(seed, 0))}
 	d.Servers, d.Workers, d.Consumers, d.Batches = d.pick(1, 2), d.pick(1, 2), d.pick(1, 1, 2), pick(d, false, true)
@@ -148,12 +165,13 @@ func drawPlan(seed uint64) plan {
 		LeaseMs: int(leaseTime.Milliseconds()), GraceMs: int(gracePeriod.Milliseconds()),
 	}
 	d.shape(d.pick(1, 3, 10, 60), d.pick(60, 120), d.pick(1, 5, 20, 100))
-	i := (seed - 1) % uint64(2*len(themes))
-	if i < uint64(len(themes)) {
-		d.Theme = themes[i].name
-		themes[i].apply(d)
+	round, t := roundOf(seed), themes[(seed-1)%uint64(len(themes))]
+	d.Controls.Unordered = round == 1 || round > 1 && pick(d, false, true)
+	if round < 2 || round%2 == 1 {
+		d.Theme = t.name
+		t.apply(d)
 	}
-	if seed > uint64(len(themes)) {
+	if round > 1 {
 		d.mix()
 	}
 	if d.has("hang") {
@@ -164,6 +182,8 @@ func drawPlan(seed uint64) plan {
 	}
 	return d.plan
 }
+
+func roundOf(seed uint64) uint64 { return (seed - 1) / uint64(len(themes)) }
 
 // mix adds random features to those that the plan has.
 func (d *draw) mix() {
@@ -179,7 +199,7 @@ func (d *draw) mix() {
 	}
 	d.scatter(d.pick(2, 4, 6), behaviors...)
 	for range d.pick(0, 1, 2, 3) {
-		do := pick(d, "pause group", "pause queue", "limit concurrency", "limit rate", "stop", "kill")
+		do := pick(d, "pause group", "pause queue", "limit concurrency", "limit rate", "switch order", "switch order", "stop", "kill")
 		d.Actions = append(d.Actions, action{do, d.pick(1, 2), pick(d, rates...)})
 	}
 	if d.has("hang") {

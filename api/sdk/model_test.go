@@ -36,7 +36,11 @@ func TestModelOfWorkers(t *testing.T) {
 	var runs errgroup.Group
 	runs.SetLimit(5) // more than t.Parallel would allow, because a run mostly waits
 	for _, seed := range modelSeeds(t) {
-		for _, l := range modelLanguages {
+		for i, l := range modelLanguages {
+			// To save time, the languages take turns with the themes on an unordered queue.
+			if roundOf(seed) == 1 && int(seed)%len(modelLanguages) != i && !dbtest.IsLong() && os.Getenv("REGENT_MODEL_SEED") == "" {
+				continue
+			}
 			runs.Go(func() error {
 				t.Run(fmt.Sprintf("%d/%s", seed, l.name), func(t *testing.T) { runModel(t, l, seed) })
 				return nil
@@ -46,8 +50,8 @@ func TestModelOfWorkers(t *testing.T) {
 	require.NoError(t, runs.Wait())
 }
 
-// modelSeeds returns a seed for each theme and one without, many random ones in a long run, or REGENT_MODEL_SEED.
-// A seed fixes the plan, but not how the processes interleave.
+// modelSeeds returns two seeds for each theme and one without, many random ones in a long run, or
+// REGENT_MODEL_SEED. A seed fixes the plan, but not how the processes interleave.
 func modelSeeds(t *testing.T) (seeds []uint64) {
 	if text := os.Getenv("REGENT_MODEL_SEED"); text != "" {
 		for word := range strings.SplitSeq(text, ",") {
@@ -57,10 +61,10 @@ func modelSeeds(t *testing.T) (seeds []uint64) {
 		}
 		return seeds
 	}
-	for i := range len(themes) + 1 {
+	for i := range 2*len(themes) + 1 {
 		seeds = append(seeds, uint64(i+1))
 	}
-	for dbtest.IsLong() && len(seeds) < 70 {
+	for dbtest.IsLong() && len(seeds) < 80 {
 		seeds = append(seeds, uint64(rand.Uint32()))
 	}
 	return seeds

@@ -58,7 +58,8 @@ async function perform(step: string, message: Delivered): Promise<void> {
 async function handle(consumer: number, messages: Delivered[]): Promise<void> {
   const call = ++calls;
   const numbers = messages.map((m) => m.value.n);
-  log('start', { call, consumer, messages: numbers, attempt: messages[0].attempt, text: contextOwner.getStore() });
+  const [{ attempt, unordered }] = messages;
+  log('start', { call, consumer, messages: numbers, attempt, unordered, text: contextOwner.getStore() });
   contextOwner.enterWith(`call ${call}`);
   try {
     for (const message of messages) {

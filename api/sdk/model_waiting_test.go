@@ -1,0 +1,62 @@
+package sdk
+
+import (
+	"slices"
+	"time"
+)
+
+// longestWait is how long a ready message of an unordered queue may wait beside a free handler. It covers a lease that
+// another worker has taken ahead, the longest back-off of a plan, and the time until a server notices their end.
+const longestWait = 1500 * time.Millisecond
+
+// checkWaiting: while the queue is unordered and has no controls, no ready message waits beside a free handler. A
+// message can wait for its turn while quick handlers work through a backlog, so this looks only at the intervals in
+// which no call starts.
+func checkWaiting(h *history, report reporter) {
+	for _, p := range periods(h, func(c controls) bool { return c == controls{Unordered: true} }) {
+		for from := p.done; from < min(p.until, h.latest); from += tickInterval {
+			to := from + longestWait
+			for h.elapsed(from, to) < longestWait {
+				to += tickInterval
+			}
+			if to > min(p.until, h.latest) || h.started(from) > h.started(to) || h.recovering(from, to) {
+				continue
+			}
+			free := slices.IndexFunc(h.processes[1:], func(p *process) bool { return h.hasFreeSlot(p, from, to) }) + 1
+			for n := 0; n < h.size() && free > 0; n++ {
+				if h.ready(n, from) {
+					report("message %d was ready from %v to %v, while process %d had a free handler",
+						n, from.Round(time.Millisecond), to.Round(time.Millisecond), free)
+				}
+			}
+		}
+	}
+}
+
+// recovering reports whether, in an interval, a message may wait for the lease of a process that has ended, or for a
+// last attempt that runs alone.
+func (h *history) recovering(from, to moment) bool {
+	return h.MaxDeliveries > 0 && h.losses(to) > 0 || slices.ContainsFunc(h.processes[1:], func(p *process) bool {
+		abandoned := slices.ContainsFunc(h.calls, func(c *call) bool { return c.process == p && c.end > p.returned(c.consumer) })
+		return (h.leftLeases(p) || abandoned) && min(h.stopping(p), p.exited) < to && from < p.exited+leaseTime
+	})
+}
+
+// hasFreeSlot reports whether a process could have started a call at any time of an interval in which none started.
+func (h *history) hasFreeSlot(p *process, from, to moment) bool {
+	if p.ready > from || h.elapsed(p.ready, from) < time.Second || min(h.stopping(p), p.exited) < to {
+		return false
+	}
+	for consumer := range h.Consumers {
+		if len(filter(h.callsIn(p, consumer), func(c *call) bool { return c.runningAt(from) })) < h.Options.Concurrency {
+			return true
+		}
+	}
+	return false
+}
+
+// ready reports whether a message of an unordered queue needed a call at t, and no running call held it up.
+func (h *history) ready(n int, t moment) bool {
+	needed := !h.settled(n, never) || slices.ContainsFunc(h.callsOf(n), func(c *call) bool { return c.start > t })
+	return needed && !slices.ContainsFunc(h.calls, func(c *call) bool { return c.runningAt(t) && h.holdsUp(c, n, true) })
+}
