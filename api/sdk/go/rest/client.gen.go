@@ -1311,7 +1311,7 @@ type ConsumerGroupPartition struct {
 	// StuckDeliveries Number of deliveries of the message at stuckOffset.
 	StuckDeliveries *int32 `json:"stuckDeliveries,omitempty"`
 
-	// StuckOffset Offset of the next message if the partition is stuck, otherwise null.
+	// StuckOffset Offset of the message that is stuck, or null.
 	StuckOffset *int64 `json:"stuckOffset,omitempty"`
 
 	// StuckReason timeout, no_progress or deliveries; null if the partition is not stuck. Later versions may add reasons.
@@ -1342,6 +1342,9 @@ type ConsumerGroupQueue struct {
 
 	// Partitions Those that the group has a cursor on, by name.
 	Partitions []ConsumerGroupPartition `json:"partitions"`
+
+	// Unordered Whether the group receives the queue's messages without order.
+	Unordered *bool `json:"unordered,omitempty"`
 }
 
 // CronTimes defines model for CronTimes.
@@ -1492,7 +1495,7 @@ type DeadLetterList struct {
 
 // DeadLetterMessageRequest defines model for DeadLetterMessageRequest.
 type DeadLetterMessageRequest struct {
-	// Offset Offset of the group's next message in the partition.
+	// Offset Offset of the group's next message in the partition or, on an unordered queue, of any that it has received and not finished.
 	//
 	// Example: 1090
 	Offset int64 `json:"offset"`
@@ -1914,7 +1917,7 @@ type GroupDelivery struct {
 	ConsumerGroup string              `json:"consumerGroup"`
 	DeadLetterID  *openapi_types.UUID `json:"deadLetterId"`
 
-	// Deliveries How often the message has been delivered, if it is the group's next message; otherwise 0.
+	// Deliveries How often the message has been delivered, if it is the group's next message or, on an unordered queue, is not finished; otherwise 0.
 	//
 	// Example: 1
 	Deliveries int32 `json:"deliveries"`
@@ -1934,11 +1937,17 @@ type GroupDelivery struct {
 	// Example: 1090
 	NextOffset int64 `json:"nextOffset"`
 
+	// RetryAt End of the message's retry back-off; null without one.
+	RetryAt *time.Time `json:"retryAt,omitempty"`
+
 	// Skipped The status is completed because a seek moved the group past the message.
 	Skipped *bool `json:"skipped,omitempty"`
 
 	// Status completed means that the group is past the message, by an ack, a seek or its subscription.
 	Status GroupDeliveryStatus `json:"status"`
+
+	// Unordered Whether the message is delivered without waiting for earlier ones to finish.
+	Unordered *bool `json:"unordered,omitempty"`
 }
 
 // GroupDeliveryStatus completed means that the group is past the message, by an ack, a seek or its subscription.
@@ -2351,7 +2360,7 @@ type KeptDeadLetterResult string
 
 // LabelMessages defines model for LabelMessages.
 type LabelMessages struct {
-	// Pending Messages pending for the slowest group, including those being processed.
+	// Pending Messages that at least one group has not completed, including those being processed.
 	//
 	// Example: 310
 	Pending int64 `json:"pending"`
@@ -2906,7 +2915,7 @@ type OverviewMessages struct {
 	// Example: 7
 	Failed int64 `json:"failed"`
 
-	// Pending Pending for the slowest group of each partition, including those being processed.
+	// Pending Messages that at least one group has not completed, including those being processed.
 	//
 	// Example: 310
 	Pending int64 `json:"pending"`
@@ -2995,7 +3004,7 @@ type PartitionPage struct {
 
 // PartitionState defines model for PartitionState.
 type PartitionState struct {
-	// ConsumerGroup The group that the remaining fields describe: the requested or the slowest one. Null if no group reads the partition.
+	// ConsumerGroup The group that the remaining fields describe: the requested one, or the one with the oldest pending message. Null if no group reads the partition.
 	//
 	// Example: billing
 	ConsumerGroup *string `json:"consumerGroup"`
@@ -3005,7 +3014,7 @@ type PartitionState struct {
 	// Example: 0
 	DeadLetters int64 `json:"deadLetters"`
 
-	// Deliveries How often the next message has been delivered.
+	// Deliveries How often the message at stuckOffset, or else the next, has been delivered.
 	//
 	// Example: 1
 	Deliveries int32 `json:"deliveries"`
@@ -3052,7 +3061,7 @@ type PartitionState struct {
 	// Name Example: customer-17
 	Name string `json:"name"`
 
-	// NextOffset Offset of the group's next message; headOffset + 1 if there is none.
+	// NextOffset Offset of the group's next message, which is its oldest pending one; headOffset + 1 if there is none.
 	//
 	// Example: 1090
 	NextOffset int64 `json:"nextOffset"`
@@ -3060,12 +3069,12 @@ type PartitionState struct {
 	// OldestPendingAt When the next message was stored.
 	OldestPendingAt *time.Time `json:"oldestPendingAt"`
 
-	// Pending Messages that the group has not completed.
+	// Pending Messages that the group has not completed; if none was requested, that any group has not.
 	//
 	// Example: 310
 	Pending *int64 `json:"pending,omitempty"`
 
-	// Processing Messages under the active lease.
+	// Processing Messages under an active lease.
 	//
 	// Example: 10
 	Processing *int64 `json:"processing,omitempty"`
@@ -3081,10 +3090,16 @@ type PartitionState struct {
 	// Stuck Whether there is a stuckReason.
 	Stuck *bool `json:"stuck,omitempty"`
 
+	// StuckOffset Offset of the message that is stuck, or null.
+	StuckOffset *int64 `json:"stuckOffset,omitempty"`
+
 	// StuckReason timeout, no_progress or deliveries; null if the partition is not stuck. Later versions may add reasons.
 	//
 	// Example: timeout
 	StuckReason *string `json:"stuckReason,omitempty"`
+
+	// Unordered Whether each message has its own lease and attempts. The lease fields then describe the stuck or else the oldest lease, and lastError the stuck or else the oldest failed message.
+	Unordered *bool `json:"unordered,omitempty"`
 
 	// Worker Name of the consumer that holds the active lease; null without one, or if it gave no name.
 	//
@@ -3446,7 +3461,7 @@ type QueueCounts struct {
 	// Failed Always null: there is no such state.
 	Failed *int64 `json:"failed"`
 
-	// Pending Messages pending for the slowest group, including those being processed.
+	// Pending Messages that at least one group has not completed, including those being processed.
 	//
 	// Example: 310
 	Pending int64 `json:"pending"`
@@ -4117,7 +4132,7 @@ type QueueStats struct {
 	// PausedAt When the queue was paused for all groups; null if it is not paused.
 	PausedAt *time.Time `json:"pausedAt,omitempty"`
 
-	// Pending Messages pending for the slowest group, including those being processed.
+	// Pending Messages that at least one group has not completed, including those being processed.
 	//
 	// Example: 310
 	Pending int64 `json:"pending"`
@@ -4282,7 +4297,7 @@ type QueueSummary struct {
 
 // QueueTotalsList defines model for QueueTotalsList.
 type QueueTotalsList struct {
-	// Pending Messages pending for the slowest group, including those being processed.
+	// Pending Messages that at least one group has not completed, including those being processed.
 	//
 	// Example: 310
 	Pending int64 `json:"pending"`
@@ -5199,7 +5214,7 @@ type StatusMessages struct {
 	// Example: 7
 	Failed int64 `json:"failed"`
 
-	// Pending Pending for the slowest group of each partition, including those being processed.
+	// Pending Messages that at least one group has not completed, including those being processed.
 	//
 	// Example: 310
 	Pending int64 `json:"pending"`
@@ -5255,7 +5270,7 @@ type StoredCounts struct {
 	// DeadLetter Example: 0
 	DeadLetter int64 `json:"deadLetter"`
 
-	// Pending Messages pending for the slowest group, including those being processed.
+	// Pending Messages that at least one group has not completed, including those being processed.
 	//
 	// Example: 310
 	Pending int64 `json:"pending"`
@@ -7961,18 +7976,18 @@ type ClientInterface interface {
 	// Corresponds with PUT /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `SetGroupControls` operationId).
 	SetGroupControls(ctx context.Context, group string, queue string, body SetGroupControlsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// DeadLetterMessageWithBody Make the message that blocks a partition a dead letter
+	// DeadLetterMessageWithBody Make a group's failing or stuck message a dead letter
 	//
-	// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+	// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. On an unordered queue, offset can also be any message that the group has received and not finished, and other leases stay valid. Other groups are not affected.
 	//
 	// Takes any type of body and a specified content type.
 	//
 	// Corresponds with POST /api/v1/consumer-groups/{group}/queues/{queue}/partitions/{partition}/dead-letter (the `DeadLetterMessage` operationId).
 	DeadLetterMessageWithBody(ctx context.Context, group string, queue string, partition string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// DeadLetterMessage Make the message that blocks a partition a dead letter
+	// DeadLetterMessage Make a group's failing or stuck message a dead letter
 	//
-	// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+	// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. On an unordered queue, offset can also be any message that the group has received and not finished, and other leases stay valid. Other groups are not affected.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -9393,9 +9408,9 @@ func (c *Client) SetGroupControls(ctx context.Context, group string, queue strin
 	return c.Client.Do(req)
 }
 
-// DeadLetterMessageWithBody Make the message that blocks a partition a dead letter
+// DeadLetterMessageWithBody Make a group's failing or stuck message a dead letter
 //
-// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. On an unordered queue, offset can also be any message that the group has received and not finished, and other leases stay valid. Other groups are not affected.
 //
 // Takes any type of body and a specified content type.
 //
@@ -9412,9 +9427,9 @@ func (c *Client) DeadLetterMessageWithBody(ctx context.Context, group string, qu
 	return c.Client.Do(req)
 }
 
-// DeadLetterMessage Make the message that blocks a partition a dead letter
+// DeadLetterMessage Make a group's failing or stuck message a dead letter
 //
-// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. On an unordered queue, offset can also be any message that the group has received and not finished, and other leases stay valid. Other groups are not affected.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -19166,18 +19181,18 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with PUT /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `SetGroupControls` operationId).
 	SetGroupControlsWithResponse(ctx context.Context, group string, queue string, body SetGroupControlsJSONRequestBody, reqEditors ...RequestEditorFn) (*SetGroupControlsReply, error)
 
-	// DeadLetterMessageWithBodyWithResponse Make the message that blocks a partition a dead letter
+	// DeadLetterMessageWithBodyWithResponse Make a group's failing or stuck message a dead letter
 	//
-	// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+	// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. On an unordered queue, offset can also be any message that the group has received and not finished, and other leases stay valid. Other groups are not affected.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /api/v1/consumer-groups/{group}/queues/{queue}/partitions/{partition}/dead-letter (the `DeadLetterMessage` operationId).
 	DeadLetterMessageWithBodyWithResponse(ctx context.Context, group string, queue string, partition string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*DeadLetterMessageReply, error)
 
-	// DeadLetterMessageWithResponse Make the message that blocks a partition a dead letter
+	// DeadLetterMessageWithResponse Make a group's failing or stuck message a dead letter
 	//
-	// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+	// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. On an unordered queue, offset can also be any message that the group has received and not finished, and other leases stay valid. Other groups are not affected.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -32969,9 +32984,9 @@ func (c *ClientWithResponses) SetGroupControlsWithResponse(ctx context.Context, 
 	return ParseSetGroupControlsReply(rsp)
 }
 
-// DeadLetterMessageWithBodyWithResponse Make the message that blocks a partition a dead letter
+// DeadLetterMessageWithBodyWithResponse Make a group's failing or stuck message a dead letter
 //
-// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. On an unordered queue, offset can also be any message that the group has received and not finished, and other leases stay valid. Other groups are not affected.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -32984,9 +32999,9 @@ func (c *ClientWithResponses) DeadLetterMessageWithBodyWithResponse(ctx context.
 	return ParseDeadLetterMessageReply(rsp)
 }
 
-// DeadLetterMessageWithResponse Make the message that blocks a partition a dead letter
+// DeadLetterMessageWithResponse Make a group's failing or stuck message a dead letter
 //
-// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. On an unordered queue, offset can also be any message that the group has received and not finished, and other leases stay valid. Other groups are not affected.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //

@@ -255,9 +255,9 @@ export const setGroupControls = <ThrowOnError extends boolean = false>(options: 
 });
 
 /**
- * Make the message that blocks a partition a dead letter
+ * Make a group's failing or stuck message a dead letter
  *
- * Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+ * Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. On an unordered queue, offset can also be any message that the group has received and not finished, and other leases stay valid. Other groups are not affected.
  */
 export const deadLetterMessage = <ThrowOnError extends boolean = false>(options: Options<DeadLetterMessageData, ThrowOnError>): RequestResult<DeadLetterMessageResponses, DeadLetterMessageErrors, ThrowOnError> => (options.client ?? client).post<DeadLetterMessageResponses, DeadLetterMessageErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

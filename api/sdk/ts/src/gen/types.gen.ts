@@ -585,7 +585,7 @@ export type ConsumerGroupPartition = {
      */
     stuckDeliveries?: number | null;
     /**
-     * Offset of the next message if the partition is stuck, otherwise null.
+     * Offset of the message that is stuck, or null.
      */
     stuckOffset?: number | null;
     /**
@@ -618,6 +618,10 @@ export type ConsumerGroupQueue = {
      * Those that the group has a cursor on, by name.
      */
     partitions: Array<ConsumerGroupPartition>;
+    /**
+     * Whether the group receives the queue's messages without order.
+     */
+    unordered?: boolean;
 };
 
 export type CronTimes = {
@@ -759,7 +763,7 @@ export type DeadLetterList = {
 
 export type DeadLetterMessageRequest = {
     /**
-     * Offset of the group's next message in the partition.
+     * Offset of the group's next message in the partition or, on an unordered queue, of any that it has received and not finished.
      */
     offset: number;
     /**
@@ -1153,7 +1157,7 @@ export type GroupDelivery = {
     consumerGroup: string;
     deadLetterId: string | null;
     /**
-     * How often the message has been delivered, if it is the group's next message; otherwise 0.
+     * How often the message has been delivered, if it is the group's next message or, on an unordered queue, is not finished; otherwise 0.
      */
     deliveries: number;
     /**
@@ -1165,7 +1169,7 @@ export type GroupDelivery = {
      */
     forOtherGroup?: boolean;
     /**
-     * Null unless the message is pending or processing, and is the last that failed in the partition.
+     * Null unless the message is pending or processing, and has failed. On an ordered queue, only the last failure in a partition is kept.
      */
     lastError?: DeliveryError;
     /**
@@ -1177,6 +1181,10 @@ export type GroupDelivery = {
      */
     nextOffset: number;
     /**
+     * End of the message's retry back-off; null without one.
+     */
+    retryAt?: string | null;
+    /**
      * The status is completed because a seek moved the group past the message.
      */
     skipped?: boolean;
@@ -1184,6 +1192,10 @@ export type GroupDelivery = {
      * completed means that the group is past the message, by an ack, a seek or its subscription.
      */
     status: 'pending' | 'processing' | 'completed' | 'dead_letter';
+    /**
+     * Whether the message is delivered without waiting for earlier ones to finish.
+     */
+    unordered?: boolean;
 };
 
 export type GroupStats = {
@@ -1613,7 +1625,7 @@ export type KeptDeadLetter = {
 
 export type LabelMessages = {
     /**
-     * Messages pending for the slowest group, including those being processed.
+     * Messages that at least one group has not completed, including those being processed.
      */
     pending: number;
     /**
@@ -2076,7 +2088,7 @@ export type OverviewMessages = {
      */
     failed: number;
     /**
-     * Pending for the slowest group of each partition, including those being processed.
+     * Messages that at least one group has not completed, including those being processed.
      */
     pending: number;
     /**
@@ -2148,7 +2160,7 @@ export type PartitionPage = {
 
 export type PartitionState = {
     /**
-     * The group that the remaining fields describe: the requested or the slowest one. Null if no group reads the partition.
+     * The group that the remaining fields describe: the requested one, or the one with the oldest pending message. Null if no group reads the partition.
      */
     consumerGroup: string | null;
     /**
@@ -2156,7 +2168,7 @@ export type PartitionState = {
      */
     deadLetters: number;
     /**
-     * How often the next message has been delivered.
+     * How often the message at stuckOffset, or else the next, has been delivered.
      */
     deliveries: number;
     /**
@@ -2199,7 +2211,7 @@ export type PartitionState = {
     messages: number;
     name: string;
     /**
-     * Offset of the group's next message; headOffset + 1 if there is none.
+     * Offset of the group's next message, which is its oldest pending one; headOffset + 1 if there is none.
      */
     nextOffset: number;
     /**
@@ -2207,11 +2219,11 @@ export type PartitionState = {
      */
     oldestPendingAt: string | null;
     /**
-     * Messages that the group has not completed.
+     * Messages that the group has not completed; if none was requested, that any group has not.
      */
     pending?: number;
     /**
-     * Messages under the active lease.
+     * Messages under an active lease.
      */
     processing?: number;
     /**
@@ -2227,9 +2239,17 @@ export type PartitionState = {
      */
     stuck?: boolean;
     /**
+     * Offset of the message that is stuck, or null.
+     */
+    stuckOffset?: number | null;
+    /**
      * timeout, no_progress or deliveries; null if the partition is not stuck. Later versions may add reasons.
      */
     stuckReason?: string | null;
+    /**
+     * Whether each message has its own lease and attempts. The lease fields then describe the stuck or else the oldest lease, and lastError the stuck or else the oldest failed message.
+     */
+    unordered?: boolean;
     /**
      * Name of the consumer that holds the active lease; null without one, or if it gave no name.
      */
@@ -2639,7 +2659,7 @@ export type QueueCounts = {
      */
     failed: number | null;
     /**
-     * Messages pending for the slowest group, including those being processed.
+     * Messages that at least one group has not completed, including those being processed.
      */
     pending: number;
     /**
@@ -3211,7 +3231,7 @@ export type QueueStats = {
      */
     pausedAt?: string | null;
     /**
-     * Messages pending for the slowest group, including those being processed.
+     * Messages that at least one group has not completed, including those being processed.
      */
     pending: number;
     /**
@@ -3332,7 +3352,7 @@ export type QueueSummary = {
 
 export type QueueTotalsList = {
     /**
-     * Messages pending for the slowest group, including those being processed.
+     * Messages that at least one group has not completed, including those being processed.
      */
     pending: number;
     /**
@@ -4105,7 +4125,7 @@ export type StatusMessages = {
      */
     failed: number;
     /**
-     * Pending for the slowest group of each partition, including those being processed.
+     * Messages that at least one group has not completed, including those being processed.
      */
     pending: number;
     /**
@@ -4146,7 +4166,7 @@ export type StoredCounts = {
     completed: number;
     deadLetter: number;
     /**
-     * Messages pending for the slowest group, including those being processed.
+     * Messages that at least one group has not completed, including those being processed.
      */
     pending: number;
     /**

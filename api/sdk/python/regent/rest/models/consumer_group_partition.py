@@ -28,7 +28,7 @@ class ConsumerGroupPartition:
         total_consumed (int):
         worker_id (None | str): The lease on it, live or not.
         stuck_deliveries (int | None | Unset): Number of deliveries of the message at stuckOffset.
-        stuck_offset (int | None | Unset): Offset of the next message if the partition is stuck, otherwise null.
+        stuck_offset (int | None | Unset): Offset of the message that is stuck, or null.
         last_error (DeliveryErrorType0 | None | Unset):
         stuck_reason (None | str | Unset): timeout, no_progress or deliveries; null if the partition is not stuck. Later
             versions may add reasons.

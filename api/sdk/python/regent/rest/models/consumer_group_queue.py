@@ -25,12 +25,14 @@ class ConsumerGroupQueue:
         partitions (list[ConsumerGroupPartition]): Those that the group has a cursor on, by name.
         controls (GroupControlsType0 | None | Unset):
         kafka (KafkaGroupType0 | None | Unset):
+        unordered (bool | Unset): Whether the group receives the queue's messages without order.
     """
 
     conflation: bool
     partitions: list[ConsumerGroupPartition]
     controls: GroupControlsType0 | None | Unset = UNSET
     kafka: KafkaGroupType0 | None | Unset = UNSET
+    unordered: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -60,6 +62,8 @@ class ConsumerGroupQueue:
         else:
             kafka = self.kafka
 
+        unordered = self.unordered
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -72,6 +76,8 @@ class ConsumerGroupQueue:
             field_dict["controls"] = controls
         if kafka is not UNSET:
             field_dict["kafka"] = kafka
+        if unordered is not UNSET:
+            field_dict["unordered"] = unordered
 
         return field_dict
 
@@ -129,11 +135,14 @@ class ConsumerGroupQueue:
 
         kafka = _parse_kafka(d.pop("kafka", UNSET))
 
+        unordered = d.pop("unordered", UNSET)
+
         consumer_group_queue = cls(
             conflation=conflation,
             partitions=partitions,
             controls=controls,
             kafka=kafka,
+            unordered=unordered,
         )
 
         consumer_group_queue.additional_properties = d

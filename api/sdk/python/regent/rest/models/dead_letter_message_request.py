@@ -15,7 +15,8 @@ T = TypeVar("T", bound="DeadLetterMessageRequest")
 class DeadLetterMessageRequest:
     """
     Attributes:
-        offset (int): Offset of the group's next message in the partition.
+        offset (int): Offset of the group's next message in the partition or, on an unordered queue, of any that it has
+            received and not finished.
         reason (str | Unset): Stored as the dead letter's error, followed by the last error of the message.
     """
 

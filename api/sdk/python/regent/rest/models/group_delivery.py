@@ -24,7 +24,8 @@ class GroupDelivery:
     Attributes:
         consumer_group (str):
         dead_letter_id (None | UUID):
-        deliveries (int): How often the message has been delivered, if it is the group's next message; otherwise 0.
+        deliveries (int): How often the message has been delivered, if it is the group's next message or, on an
+            unordered queue, is not finished; otherwise 0.
         error_message (None | str): The dead letter's error.
         lease_expires_at (datetime.datetime | None): Set while the status is processing.
         next_offset (int): Offset of the group's next message in the partition.
@@ -34,6 +35,8 @@ class GroupDelivery:
             it.
         last_error (DeliveryErrorType0 | None | Unset):
         skipped (bool | Unset): The status is completed because a seek moved the group past the message.
+        retry_at (datetime.datetime | None | Unset): End of the message's retry back-off; null without one.
+        unordered (bool | Unset): Whether the message is delivered without waiting for earlier ones to finish.
     """
 
     consumer_group: str
@@ -46,6 +49,8 @@ class GroupDelivery:
     for_other_group: bool | Unset = UNSET
     last_error: DeliveryErrorType0 | None | Unset = UNSET
     skipped: bool | Unset = UNSET
+    retry_at: datetime.datetime | None | Unset = UNSET
+    unordered: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -86,6 +91,16 @@ class GroupDelivery:
 
         skipped = self.skipped
 
+        retry_at: None | str | Unset
+        if isinstance(self.retry_at, Unset):
+            retry_at = UNSET
+        elif isinstance(self.retry_at, datetime.datetime):
+            retry_at = self.retry_at.isoformat()
+        else:
+            retry_at = self.retry_at
+
+        unordered = self.unordered
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -105,6 +120,10 @@ class GroupDelivery:
             field_dict["lastError"] = last_error
         if skipped is not UNSET:
             field_dict["skipped"] = skipped
+        if retry_at is not UNSET:
+            field_dict["retryAt"] = retry_at
+        if unordered is not UNSET:
+            field_dict["unordered"] = unordered
 
         return field_dict
 
@@ -181,6 +200,25 @@ class GroupDelivery:
 
         skipped = d.pop("skipped", UNSET)
 
+        def _parse_retry_at(data: object) -> datetime.datetime | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            try:
+                if not isinstance(data, str):
+                    raise TypeError()
+                retry_at_type_0 = datetime.datetime.fromisoformat(data)
+
+                return retry_at_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(datetime.datetime | None | Unset, data)
+
+        retry_at = _parse_retry_at(d.pop("retryAt", UNSET))
+
+        unordered = d.pop("unordered", UNSET)
+
         group_delivery = cls(
             consumer_group=consumer_group,
             dead_letter_id=dead_letter_id,
@@ -192,6 +230,8 @@ class GroupDelivery:
             for_other_group=for_other_group,
             last_error=last_error,
             skipped=skipped,
+            retry_at=retry_at,
+            unordered=unordered,
         )
 
         group_delivery.additional_properties = d

@@ -13,7 +13,7 @@ T = TypeVar("T", bound="LabelMessages")
 class LabelMessages:
     """
     Attributes:
-        pending (int): Messages pending for the slowest group, including those being processed.
+        pending (int): Messages that at least one group has not completed, including those being processed.
         total (int): Messages kept, consumed or not.
     """
 

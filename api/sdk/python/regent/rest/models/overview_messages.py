@@ -16,7 +16,7 @@ class OverviewMessages:
         completed (int): Acknowledged since installation; for another tenant, total without pending and dead letters.
         dead_letter (int): Dead-lettered since installation; for another tenant, dead letters now.
         failed (int): Acks with status failed since installation; for another tenant 0.
-        pending (int): Pending for the slowest group of each partition, including those being processed.
+        pending (int): Messages that at least one group has not completed, including those being processed.
         processing (int): Under a live lease.
         total (int): Pushed since installation; for another tenant than the default one, kept.
     """

@@ -21,10 +21,10 @@ T = TypeVar("T", bound="PartitionState")
 class PartitionState:
     """
     Attributes:
-        consumer_group (None | str): The group that the remaining fields describe: the requested or the slowest one.
-            Null if no group reads the partition.
+        consumer_group (None | str): The group that the remaining fields describe: the requested one, or the one with
+            the oldest pending message. Null if no group reads the partition.
         dead_letters (int): Dead letters of the requested group, or of all groups.
-        deliveries (int): How often the next message has been delivered.
+        deliveries (int): How often the message at stuckOffset, or else the next, has been delivered.
         failures (int): Failed acks that count toward retryLimit.
         head_offset (int): Last assigned offset; -1 before the first push.
         id (UUID):
@@ -34,20 +34,24 @@ class PartitionState:
         log_start (int): First retained offset.
         messages (int): Retained messages, consumed or not.
         name (str):
-        next_offset (int): Offset of the group's next message; headOffset + 1 if there is none.
+        next_offset (int): Offset of the group's next message, which is its oldest pending one; headOffset + 1 if there
+            is none.
         oldest_pending_at (datetime.datetime | None): When the next message was stored.
         retry_at (datetime.datetime | None): End of the current retry back-off.
         size_bytes (int): Size of the retained messages as pushed: payloads, headers, transaction ids and keys.
         lag_seconds (int | Unset): Age of the oldest pending message; 0 if there is none.
-        pending (int | Unset): Messages that the group has not completed.
+        pending (int | Unset): Messages that the group has not completed; if none was requested, that any group has not.
         stuck (bool | Unset): Whether there is a stuckReason.
         last_error (DeliveryErrorType0 | None | Unset):
         leased_at (datetime.datetime | None | Unset): When the active lease began; null without one.
-        processing (int | Unset): Messages under the active lease.
+        processing (int | Unset): Messages under an active lease.
         stuck_reason (None | str | Unset): timeout, no_progress or deliveries; null if the partition is not stuck. Later
             versions may add reasons.
         worker (None | str | Unset): Name of the consumer that holds the active lease; null without one, or if it gave
             no name.
+        stuck_offset (int | None | Unset): Offset of the message that is stuck, or null.
+        unordered (bool | Unset): Whether each message has its own lease and attempts. The lease fields then describe
+            the stuck or else the oldest lease, and lastError the stuck or else the oldest failed message.
     """
 
     consumer_group: None | str
@@ -74,6 +78,8 @@ class PartitionState:
     processing: int | Unset = UNSET
     stuck_reason: None | str | Unset = UNSET
     worker: None | str | Unset = UNSET
+    stuck_offset: int | None | Unset = UNSET
+    unordered: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -164,6 +170,14 @@ class PartitionState:
         else:
             worker = self.worker
 
+        stuck_offset: int | None | Unset
+        if isinstance(self.stuck_offset, Unset):
+            stuck_offset = UNSET
+        else:
+            stuck_offset = self.stuck_offset
+
+        unordered = self.unordered
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -202,6 +216,10 @@ class PartitionState:
             field_dict["stuckReason"] = stuck_reason
         if worker is not UNSET:
             field_dict["worker"] = worker
+        if stuck_offset is not UNSET:
+            field_dict["stuckOffset"] = stuck_offset
+        if unordered is not UNSET:
+            field_dict["unordered"] = unordered
 
         return field_dict
 
@@ -362,6 +380,17 @@ class PartitionState:
 
         worker = _parse_worker(d.pop("worker", UNSET))
 
+        def _parse_stuck_offset(data: object) -> int | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(int | None | Unset, data)
+
+        stuck_offset = _parse_stuck_offset(d.pop("stuckOffset", UNSET))
+
+        unordered = d.pop("unordered", UNSET)
+
         partition_state = cls(
             consumer_group=consumer_group,
             dead_letters=dead_letters,
@@ -387,6 +416,8 @@ class PartitionState:
             processing=processing,
             stuck_reason=stuck_reason,
             worker=worker,
+            stuck_offset=stuck_offset,
+            unordered=unordered,
         )
 
         partition_state.additional_properties = d

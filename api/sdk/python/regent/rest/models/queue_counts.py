@@ -16,7 +16,7 @@ class QueueCounts:
         completed (int): Total without pending and dead letters.
         dead_letter (int):
         failed (int | None): Always null: there is no such state.
-        pending (int): Messages pending for the slowest group, including those being processed.
+        pending (int): Messages that at least one group has not completed, including those being processed.
         processing (int): Messages under an active lease, counted once for each group; at most pending.
         total (int): Messages kept, consumed or not.
     """

@@ -28,7 +28,7 @@ class QueueStats:
         namespace (str):
         oldest_pending_at (datetime.datetime | None): When the oldest pending message was stored.
         partitions (int):
-        pending (int): Messages pending for the slowest group, including those being processed.
+        pending (int): Messages that at least one group has not completed, including those being processed.
         processing (int): Messages under an active lease, counted once for each group; at most pending.
         pushed_per_second (float): Between the last two refreshes, over HTTP and SQL.
         retained_bytes (int | None): Stored size: the space that the payloads take in PostgreSQL, after compression and

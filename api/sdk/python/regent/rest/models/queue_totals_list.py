@@ -13,7 +13,7 @@ T = TypeVar("T", bound="QueueTotalsList")
 class QueueTotalsList:
     """
     Attributes:
-        pending (int): Messages pending for the slowest group, including those being processed.
+        pending (int): Messages that at least one group has not completed, including those being processed.
         processing (int): Messages under an active lease, counted once for each group; at most pending.
         total (int): Messages kept, consumed or not.
     """

@@ -22,7 +22,7 @@ class StatusMessages:
         completed (int): Acknowledged since installation.
         dead_letter (int): Dead-lettered since installation.
         failed (int): Acks with status failed since installation.
-        pending (int): Pending for the slowest group of each partition, including those being processed.
+        pending (int): Messages that at least one group has not completed, including those being processed.
         processing (int): Under a live lease.
         requests (RequestCounts):
         total (int): Pushed since installation.

@@ -15,7 +15,7 @@ class StoredCounts:
     Attributes:
         completed (int): Total without pending and dead letters.
         dead_letter (int):
-        pending (int): Messages pending for the slowest group, including those being processed.
+        pending (int): Messages that at least one group has not completed, including those being processed.
         processing (int): Messages under a live lease.
         total (int): Messages kept, consumed or not.
     """

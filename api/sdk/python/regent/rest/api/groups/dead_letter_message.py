@@ -121,10 +121,12 @@ def sync_detailed(
     client: AuthenticatedClient,
     body: DeadLetterMessageRequest,
 ) -> Response[DeadLetterMessageResponse | Error]:
-    """Make the message that blocks a partition a dead letter
+    """Make a group's failing or stuck message a dead letter
 
      Ends the group's lease on the partition, and the group continues with the following message. Returns
-    409 unless offset is still the group's next message. Other groups are not affected.
+    409 unless offset is still the group's next message. On an unordered queue, offset can also be any
+    message that the group has received and not finished, and other leases stay valid. Other groups are
+    not affected.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
@@ -163,10 +165,12 @@ def sync(
     client: AuthenticatedClient,
     body: DeadLetterMessageRequest,
 ) -> DeadLetterMessageResponse | Error | None:
-    """Make the message that blocks a partition a dead letter
+    """Make a group's failing or stuck message a dead letter
 
      Ends the group's lease on the partition, and the group continues with the following message. Returns
-    409 unless offset is still the group's next message. Other groups are not affected.
+    409 unless offset is still the group's next message. On an unordered queue, offset can also be any
+    message that the group has received and not finished, and other leases stay valid. Other groups are
+    not affected.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
@@ -200,10 +204,12 @@ async def asyncio_detailed(
     client: AuthenticatedClient,
     body: DeadLetterMessageRequest,
 ) -> Response[DeadLetterMessageResponse | Error]:
-    """Make the message that blocks a partition a dead letter
+    """Make a group's failing or stuck message a dead letter
 
      Ends the group's lease on the partition, and the group continues with the following message. Returns
-    409 unless offset is still the group's next message. Other groups are not affected.
+    409 unless offset is still the group's next message. On an unordered queue, offset can also be any
+    message that the group has received and not finished, and other leases stay valid. Other groups are
+    not affected.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
@@ -240,10 +246,12 @@ async def asyncio(
     client: AuthenticatedClient,
     body: DeadLetterMessageRequest,
 ) -> DeadLetterMessageResponse | Error | None:
-    """Make the message that blocks a partition a dead letter
+    """Make a group's failing or stuck message a dead letter
 
      Ends the group's lease on the partition, and the group continues with the following message. Returns
-    409 unless offset is still the group's next message. Other groups are not affected.
+    409 unless offset is still the group's next message. On an unordered queue, offset can also be any
+    message that the group has received and not finished, and other leases stay valid. Other groups are
+    not affected.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
