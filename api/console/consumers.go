@@ -27,13 +27,13 @@ func loadConsumers(r *request) (ui.Node, error) {
 			ui.Optional(p.LeasedAt, ui.Time), ui.Optional(p.LeaseExpiresAt, ui.Time))
 	}
 	note := "Each row is a partition that a worker holds, the longest held first. Idle workers are not listed."
-	if slices.ContainsFunc(list.Partitions, func(p wire.PartitionState) bool { return p.Unordered }) {
+	if anyUnordered(list) {
 		note = "Several workers can hold messages of one partition. Each row shows the stuck or else the oldest lease, and counts all."
 	}
 	if list.Next != "" {
 		note += fmt.Sprintf(" Only the first %d are shown.", pageRows)
 	}
-	asOf, live := liveIfSmall(q.Partitions)
+	asOf, live := liveIfSmall(q.Partitions + openRows(q, list))
 	return ui.Join(table.Or(ui.Paragraph("No consumer holds a lease at the moment.")), ui.Footer(note+asOf), live), err
 }
 

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"net/url"
+	"slices"
+	"strings"
 
 	"regent.local/regent/api/console/internal/ui"
 	"regent.local/regent/api/wire"
@@ -21,11 +23,25 @@ func listPartitions(r *request, sort sorting, query url.Values) (partitions []wi
 	}
 	list, err := get[wire.PartitionPage](r, apiPath("resources/queues/%s/partitions", q.Name), with(query, "sort", sort.key))
 	if sort.key == "name" {
-		return list.Partitions, ui.Join(r.pager("", list.Next), ui.KeepLive()), err
+		note, live := liveIfSmall(openRows(q, list))
+		return list.Partitions, ui.Join(r.pager(strings.TrimSpace(note), list.Next), live), err
 	}
-	note, live := liveIfSmall(q.Partitions)
+	note, live := liveIfSmall(q.Partitions + openRows(q, list))
 	all := ui.LinkButton(r.here("sort", "name"), "All partitions")
 	return list.Partitions, ui.Join(r.pager("Only partitions with pending messages are listed."+note, list.Next, all), live), err
+}
+
+// openRows estimates the work that open messages add to a list. On an unordered queue, every pending message may be in
+// back-off and have a row, which is read much faster than that of a partition.
+func openRows(q wire.QueueStats, list wire.PartitionPage) int64 {
+	if anyUnordered(list) {
+		return q.Pending / 100
+	}
+	return 0
+}
+
+func anyUnordered(list wire.PartitionPage) bool {
+	return slices.ContainsFunc(list.Partitions, func(p wire.PartitionState) bool { return p.Unordered })
 }
 
 func loadPartitions(r *request) (ui.Node, error) {

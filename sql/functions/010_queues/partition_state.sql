@@ -38,7 +38,9 @@ LANGUAGE sql STABLE AS $$
         'stuckReason', l.stuck_reason,
         'worker', CASE WHEN l.active THEN (r.c).worker_name END,
         'stuckOffset', CASE WHEN l.stuck_reason IS NOT NULL THEN m.at END,
-        'unordered', queen._is_unordered(h.id, coalesce(p_group, g.consumer_group, '')) OR coalesce((o.open).pending, 0) > 0)
+        'unordered', coalesce((o.open).pending, 0) > 0 OR (
+            SELECT NOT q.ordered AND queen._is_unordered(h.id, coalesce(p_group, g.consumer_group, ''))
+            FROM queen.queues q WHERE q.id = h.queue_id))
     FROM queen.partition_head h
     LEFT JOIN LATERAL (
         SELECT x.*, min(x.committed) OVER () AS lowest_cursor, count(x.next_due) OVER () AS open_groups

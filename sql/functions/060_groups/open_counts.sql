@@ -91,8 +91,12 @@ BEGIN
 END $$;
 
 -- Reports whether one of a cursor's open messages has a lease that ends after p_at.
-CREATE OR REPLACE FUNCTION queen._has_open_lease(p_partition_id uuid, p_group text, p_next_due timestamptz, p_at timestamptz)
-RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._has_open_lease(
+    p_partition_id uuid,
+    p_group text,
+    p_next_due timestamptz,
+    p_at timestamptz
+) RETURNS boolean
 LANGUAGE plpgsql STABLE STRICT
 SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off AS $$

@@ -86,5 +86,6 @@ $$;
 -- Returns what has the lease, attempts and last error of a message: its open row if there is one, or else the cursor.
 CREATE OR REPLACE FUNCTION queen._cursor_at(r_cursor queen.log_consumers, p_offset bigint) RETURNS queen.log_consumers
 LANGUAGE sql STABLE AS $$
-    SELECT coalesce(queen._open_cursor(r_cursor.partition_id, r_cursor.consumer_group, r_cursor.next_due, p_offset), r_cursor)
+    SELECT coalesce(queen._open_cursor(r_cursor.partition_id, r_cursor.consumer_group, r_cursor.next_due, p_offset),
+        r_cursor)
 $$;
