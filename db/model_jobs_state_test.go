@@ -56,10 +56,11 @@ type job struct {
 // jobReader is a group in one partition.
 type jobReader struct {
 	*jobPartition
-	group    string
-	tasks    []*task // by offset
-	consumed int64
-	reported int64 // as skipped, since the last seek
+	group         string
+	tasks         []*task // by offset
+	consumed      int64
+	reported      int64 // as skipped, since the last seek
+	passedEarlier int64 // the sum of passed at each seek
 }
 
 // task is what a group has done with a job since the last seek.
@@ -136,6 +137,7 @@ func (r *jobReader) count(matches func(*task) bool) (n int64) {
 
 // seek forgets everything about the messages from an offset on, and finishes those before it.
 func (r *jobReader) seek(offset int64) {
+	r.passedEarlier += r.passed()
 	for _, t := range r.tasks {
 		*t = task{job: t.job, reader: r, finished: t.offset < offset}
 	}

@@ -30,6 +30,9 @@ func TestModelJobs(t *testing.T) {
 		}()
 		for n := range 200 {
 			r.step()
+			if n%3 == 0 {
+				r.checkCounts()
+			}
 			if n%20 == 0 {
 				checkInvariants(t, r.conn)
 			}
