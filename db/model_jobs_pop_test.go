@@ -13,6 +13,7 @@ import (
 type jobPop struct {
 	group, mode, partition       string // mode is a lease mode of a claim; an empty partition means any
 	plain, listed, isolate       bool
+	byLabel                      bool // for a plain pop of any partition
 	batch, limit, unorderedBatch int32
 	leaseTime                    time.Duration
 }
@@ -30,7 +31,7 @@ func (r *jobsRun) drawJobPop(group string) jobPop {
 	if a.separate() {
 		a.unorderedBatch, a.isolate = oneOf[int32](r, 0, 1, 1, 3), a.mode == "separate" && r.chance(25)
 	} else {
-		a.plain = r.chance(60)
+		a.plain, a.byLabel = r.chance(60), a.partition == "" && r.chance(25)
 	}
 	return a
 }
@@ -82,17 +83,25 @@ func (r *jobsRun) runPop(q *Queries, a jobPop) (rows []SliceRow, err error) {
 		}
 		return q.Claim(r.ctx, arg)
 	}
-	arg := PopParams{Queue: jobsQueue, ConsumerGroup: &a.group, Batch: a.batch, MaxPartitions: a.limit, LeaseSeconds: &seconds,
-		AutoAck: a.mode == "none", TenantID: modelTenant}
-	if a.partition != "" {
-		arg.Partition = &a.partition
-	}
-	popped, err := q.Pop(r.ctx, arg)
+	popped, err := r.plainPop(q, a, seconds)
 	for _, p := range popped {
 		rows = append(rows, SliceRow{PartitionID: p.PartitionID, Skipped: p.Skipped, LeaseID: p.LeaseID, DeliveryAttempt: p.DeliveryAttempt,
 			FirstOffset: p.FirstOffset, LastOffset: p.LastOffset, TransactionIds: p.TransactionIds})
 	}
 	return rows, err
+}
+
+func (r *jobsRun) plainPop(q *Queries, a jobPop, seconds int32) ([]PopRow, error) {
+	if a.byLabel {
+		return q.PopDiscovery(r.ctx, PopDiscoveryParams{Namespace: r.options.Namespace, ConsumerGroup: &a.group, Batch: a.batch,
+			MaxPartitions: a.limit, LeaseSeconds: &seconds, AutoAck: a.mode == "none", SubscriptionMode: new("all"), TenantID: modelTenant})
+	}
+	arg := PopParams{Queue: jobsQueue, ConsumerGroup: &a.group, Batch: a.batch, MaxPartitions: a.limit, LeaseSeconds: &seconds,
+		AutoAck: a.mode == "none", TenantID: modelTenant}
+	if a.partition != "" {
+		arg.Partition = &a.partition
+	}
+	return q.Pop(r.ctx, arg)
 }
 
 func (r *jobsRun) checkNothingReady(a jobPop) {

@@ -13,16 +13,17 @@ import (
 
 // jobOptions are the options of the queue. Only Ordered changes during a run.
 type jobOptions struct {
-	Ordered       bool `json:"ordered"`
-	RetryLimit    int  `json:"retryLimit"`
-	BackoffMs     int  `json:"retryBackoffMs"`
-	BackoffMaxMs  int  `json:"retryBackoffMaxMs"`
-	MaxDeliveries int  `json:"maxDeliveries"`
-	Delay         int  `json:"delayedProcessing"`
-	Retention     bool `json:"retentionEnabled"`
-	Completed     int  `json:"completedRetentionSeconds"`
-	Age           int  `json:"retentionSeconds"`
-	Messages      int  `json:"retentionMessages"`
+	Ordered       bool   `json:"ordered"`
+	Namespace     string `json:"namespace"`
+	RetryLimit    int    `json:"retryLimit"`
+	BackoffMs     int    `json:"retryBackoffMs"`
+	BackoffMaxMs  int    `json:"retryBackoffMaxMs"`
+	MaxDeliveries int    `json:"maxDeliveries"`
+	Delay         int    `json:"delayedProcessing"`
+	Retention     bool   `json:"retentionEnabled"`
+	Completed     int    `json:"completedRetentionSeconds"`
+	Age           int    `json:"retentionSeconds"`
+	Messages      int    `json:"retentionMessages"`
 }
 
 type jobQueue struct {

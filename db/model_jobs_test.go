@@ -21,7 +21,7 @@ const jobsQueue = "jobs"
 func TestModelJobs(t *testing.T) {
 	dbtest.Slow(t)
 	t.Parallel()
-	forSeeds(t, sized(6, 40), func(t *testing.T, seed uint64) {
+	forSeeds(t, sized(6, 50), func(t *testing.T, seed uint64) {
 		r := newJobsRun(t, seed)
 		defer func() {
 			if t.Failed() {
@@ -61,7 +61,7 @@ func newJobsRun(t *testing.T, seed uint64) *jobsRun {
 	r.q, r.slots = New(r.conn), map[string]int{}
 	r.exec("SELECT setseed($1)", float64(seed%1000)/1000)
 	r.options = jobOptions{
-		RetryLimit: r.rng.IntN(4), BackoffMs: oneOf(r, 0, hourMs), BackoffMaxMs: 3 * hourMs, MaxDeliveries: oneOf(r, 0, 1, 2, 3),
+		Namespace: "n", RetryLimit: r.rng.IntN(4), BackoffMs: oneOf(r, 0, hourMs), BackoffMaxMs: 3 * hourMs, MaxDeliveries: oneOf(r, 0, 1, 2, 3),
 		Delay: oneOf(r, 0, 0, 0, 3600), Retention: true, Completed: oneOf(r, 0, 1800, 1800), Age: oneOf(r, 0, 0, 16200), Messages: oneOf(r, 0, 0, 8),
 	}
 	r.setOrder(r.switches && r.chance(50))
@@ -118,8 +118,10 @@ func (r *jobsRun) drawCall() modelCall {
 		return r.ackItems(r.someLease())
 	case roll < 90:
 		return r.ackPosition(r.someLease())
-	case roll < 98:
+	case roll < 96:
 		return r.extendLease(r.someLease())
+	case roll < 98:
+		return r.deadLetterJob(oneOf(r, r.someLease().tasks...))
 	}
 	return r.seekJobs()
 }
@@ -169,6 +171,24 @@ func (r *jobsRun) seekJobs() modelCall {
 			return err
 		},
 		apply: func() { p.readers[group].seek(to) },
+	}
+}
+
+// deadLetterJob lets an operator set an open message aside, which must not affect the others.
+func (r *jobsRun) deadLetterJob(t *task) modelCall {
+	if !t.open || !t.isPending() {
+		return r.seekJobs()
+	}
+	return modelCall{
+		text: fmt.Sprint("dead-letter ", t),
+		run: func(q *Queries) error {
+			_, err := q.db.Exec(r.ctx, `SELECT queen.dead_letter_message_v1($1, $2, $3, $4)`, jobsQueue, t.reader.group, t.reader.name, t.offset)
+			return err
+		},
+		apply: func() {
+			require.Equal(r.t, []*task{t}, r.newDeadLetters())
+			t.finished, t.lease = true, nil // like a seek, it does not count as consumed
+		},
 	}
 }
 
