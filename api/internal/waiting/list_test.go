@@ -36,3 +36,27 @@ func TestListDiscardsAnAnswerThatALaterOneOvertook(t *testing.T) {
 	l.observed(first, nil, now) // drained, before offset 4 was pushed
 	require.Contains(t, l.entries, id)
 }
+
+const unorderedLease = "00000000-0000-8001-8000-000000000000"
+
+func TestListKeepsAFailureThatOvertookAClaim(t *testing.T) {
+	t.Parallel()
+	l, now, id := newList(), time.Unix(1e9, 0), uuid.UUID{1}
+	l.written(id, 1, now)
+	tried := l.take(1, now)
+	l.released(id, unorderedLease, false, now)
+	l.claimed(tried, []db.SliceRow{{PartitionID: id, HeadOffset: 1, LastOffset: 1, LeaseID: unorderedLease, DueInSeconds: new(60.0)}}, false, now)
+	require.Equal(t, 1, l.ready(now, 9), "the failed message is due before the time that the claim reports")
+}
+
+// After order has been turned on, a partition with new messages seems ready, but gives none until no message is open.
+func TestListChecksAtOnceWhenAnOpenMessageHasHeldBackOthers(t *testing.T) {
+	t.Parallel()
+	l, now, id := newList(), time.Unix(1e9, 0), uuid.UUID{1}
+	l.written(id, 1, now)
+	missed := l.claimed(l.take(1, now), nil, false, now)
+	l.observed(missed[0], &db.PendingPartitionRow{PartitionID: id, HeadOffset: 1, ReadyInSeconds: -1}, now)
+	require.Zero(t, l.ready(now, 9))
+	l.released(id, unorderedLease, true, now)
+	require.Len(t, l.dueForCheck(9, now), 1)
+}
