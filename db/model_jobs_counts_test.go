@@ -15,14 +15,14 @@ type jobCounts struct {
 }
 
 // counts returns the counts of some groups in a partition. A message that was redriven to another group may count as
-// pending until the group has passed it, which withForeign assumes that it has not.
+// pending or processing until the group has passed it, and does so with withForeign.
 func (q *jobQueue) counts(p *jobPartition, withForeign bool, groups ...string) (c jobCounts) {
 	for _, j := range p.jobs[p.start:] {
 		pending := false
 		for _, group := range groups {
 			t := p.readers[group].tasks[j.offset]
 			pending = pending || t.isPending() || withForeign && t.isForeign()
-			if q.isLeased(t) {
+			if q.isLeased(t) || withForeign && t.isForeign() {
 				c.processing++
 			}
 		}
@@ -44,10 +44,8 @@ func (r *jobsRun) requireCounts(what string, got jobCounts, partitions []*jobPar
 		add(&least, r.counts(p, false, groups...))
 		add(&most, r.counts(p, true, groups...))
 	}
-	// An ordered lease includes the offsets between its messages.
-	foreign := most.pending - least.pending
 	nearest := jobCounts{
-		min(max(got.pending, least.pending), most.pending), min(max(got.processing, least.processing), most.processing+foreign),
+		min(max(got.pending, least.pending), most.pending), min(max(got.processing, least.processing), most.processing),
 		min(max(got.lag, least.lag), most.lag),
 	}
 	require.Equal(r.t, nearest, got, "%s of %v", what, groups)
