@@ -20,7 +20,7 @@ BEGIN
     SELECT queen._unstarted_position(m, r_batch.partition_id) INTO v_position
     FROM queen.consumer_groups_metadata m
     WHERE m.tenant_id = r_pop.tenant_id AND m.consumer_group = v_group AND m.queue_id = r_pop.queue_id
-      AND m.partition_name = '' AND m.namespace = '' AND m.task = '';
+      AND m.partition_name = '' AND m.namespace = '' AND m.task = '' AND NOT m.kafka_only;
     IF NOT FOUND AND r_pop.subscription_mode IS NULL THEN
         RETURN r_batch;
     ELSIF NOT FOUND THEN

@@ -1,6 +1,6 @@
 /*
  * Registers a group on a queue and creates its cursor in every existing partition. The first caller's subscription and
- * conflation settings are kept.
+ * conflation settings are kept. They replace a subscription that a Kafka commit has made.
  *
  * Locks:     the group's shared lock and watermark lock, or beyond the limit of _count_lock its exclusive lock; the
  *            registration row; then the new cursors.
@@ -22,6 +22,8 @@ BEGIN
         PERFORM queen._raise('55P03', 'another transaction is using the group; retry the call');
     END IF;
     r_start := queen._subscription(r_pop);
+    DELETE FROM queen.consumer_groups_metadata m
+    WHERE m.tenant_id = r_pop.tenant_id AND m.consumer_group = v_group AND m.queue_id = r_pop.queue_id AND m.kafka_only;
     INSERT INTO queen.consumer_groups_metadata (tenant_id, consumer_group, queue_id, subscription_mode,
         subscription_timestamp, conflation)
     VALUES (r_pop.tenant_id, v_group, r_pop.queue_id, r_start.mode, r_start.since, p_conflation)

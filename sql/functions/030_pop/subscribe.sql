@@ -9,7 +9,7 @@ BEGIN
            q.has_controls OR queen._may_have_kafka_members(q.kafka_group_hashes, r_pop.consumer_group), (
                SELECT m.conflation FROM queen.consumer_groups_metadata m
                WHERE m.tenant_id = q.tenant_id AND m.consumer_group = r_pop.consumer_group AND m.queue_id = q.id
-                 AND m.partition_name = '' AND m.namespace = '' AND m.task = '')
+                 AND m.partition_name = '' AND m.namespace = '' AND m.task = '' AND NOT m.kafka_only)
     INTO r_pop.queue_id, r_pop.lease_seconds, r_pop.delay_seconds, r_pop.window_seconds, r_pop.min_pop_wait_time,
         r_pop.max_deliveries, r_pop.unordered, r_pop.has_controls, r_pop.conflates
     FROM queen.queues q

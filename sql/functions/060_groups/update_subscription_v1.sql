@@ -33,7 +33,7 @@ BEGIN
     ORDER BY m.id
     FOR NO KEY UPDATE;
     UPDATE queen.consumer_groups_metadata m
-    SET subscription_mode = 'timestamp', subscription_timestamp = v_since
+    SET subscription_mode = 'timestamp', subscription_timestamp = v_since, kafka_only = false
     WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group
       AND NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = m.queue_id AND q.deleted_at IS NOT NULL);
     GET DIAGNOSTICS v_rows = ROW_COUNT;

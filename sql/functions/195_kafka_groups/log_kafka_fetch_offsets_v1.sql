@@ -52,7 +52,9 @@ BEGIN
         FROM queen.log_partitions p
         CROSS JOIN LATERAL queen._read_positions(p.id, p.queue_id) g
         LEFT JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = p_group
-        WHERE p.id = r.partition_id AND g.consumer_group = p_group
+        WHERE p.id = r.partition_id AND g.consumer_group = p_group AND (g.has_cursor OR NOT EXISTS (
+            SELECT FROM queen.consumer_groups_metadata m
+            WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group AND m.queue_id = p.queue_id AND m.kafka_only))
         OFFSET 0
     ) o ON true
     WHERE NOT v_all OR o.next_offset IS NOT NULL
