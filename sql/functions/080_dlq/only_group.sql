@@ -36,7 +36,9 @@ BEGIN
         SELECT FROM queen._owner(p_partition_id) o
         CROSS JOIN LATERAL queen._read_positions(p_partition_id, o.queue_id) g
         WHERE g.consumer_group = p_group
-    ) THEN 'onlyGroup is set, but the group that failed does not consume the destination, so nobody would receive it' END;
+    ) THEN 'onlyGroup is set, but the group that failed does not consume the destination, so nobody would receive it'
+    WHEN (SELECT queen._kafka_hold_seconds(o.queue_id, p_group) FROM queen._owner(p_partition_id) o) > 0
+        THEN 'onlyGroup is set, but the group has Kafka consumers, which cannot receive a message for one group' END;
 END $$;
 
 -- Returns the headers of a redriven message. One that has been redriven before keeps its first transaction id.

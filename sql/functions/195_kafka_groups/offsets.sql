@@ -91,6 +91,7 @@ DECLARE
         CROSS JOIN LATERAL queen._read_positions(u.id, o.queue_id) g
         WHERE g.consumer_group = p_group AND g.committed >= u.next_offset);
 BEGIN
+    PERFORM queen._kafka_keep_redrives(p_group, p_partition_ids, p_offsets);
     INSERT INTO queen.log_consumers AS c (partition_id, consumer_group, committed, total_consumed, kafka_metadata)
     SELECT p.id, p_group, u.next_offset - 1, greatest(u.next_offset - p.log_start, 0), coalesce(u.metadata, '')
     FROM unnest(p_partition_ids, p_offsets, p_metadata) u (id, next_offset, metadata)
