@@ -109,4 +109,18 @@ DO $$ BEGIN
     PERFORM pg_temp.is(pg_temp.offsets(), '5 1');
     PERFORM pg_temp.reset();
 END $$;
+
+-- Deleting a topic removes the members, once, even if it was created after they had joined or its row is gone.
+DO $$ BEGIN
+    PERFORM pg_temp.join('a'), pg_temp.sync('a', 1), queen.delete_queue_v1('named');
+    PERFORM pg_temp.is(pg_temp.beat('a', 1), '');
+    PERFORM queen.delete_queue_v1('t');
+    PERFORM pg_temp.is(pg_temp.beat('a', 1), 'UNKNOWN_MEMBER_ID');
+    PERFORM pg_temp.is(pg_temp.join('b'), '3 range b 1');
+    PERFORM queen.configure_queue_v1('t', '{"numberedPartitions": 1}'), pg_temp.sync('b', 3);
+    PERFORM pg_temp.is(pg_temp.beat('b', 3), '');
+    DELETE FROM queen.queues WHERE name = 't';
+    PERFORM queen.configure_queue_v1('t', '{"numberedPartitions": 1}'), queen.push_v1('t', '1');
+    PERFORM pg_temp.is(pg_temp.commit('b', 3, 1), 'UNKNOWN_MEMBER_ID');
+END $$;
 ROLLBACK;

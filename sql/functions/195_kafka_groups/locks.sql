@@ -32,6 +32,10 @@ DECLARE
     v_timeline bigint := queen.get_timeline_v1();
     -- After a failover, members may be ahead of the log. They must join again and read the cursors. 0 means unknown.
     v_failed_over boolean := v_timeline <> r_group.timeline AND 0 NOT IN (v_timeline, r_group.timeline);
+    -- Members would also keep their positions in a deleted topic, and skip the first records of its successor. The
+    -- deletion cannot remove them itself, because groups are locked before queues.
+    v_lost_topic boolean := cardinality(r_group.queue_ids) > (
+        SELECT count(*) FROM queen.queues q WHERE q.id = ANY (r_group.queue_ids) AND q.deleted_at IS NULL);
 BEGIN
     IF v_timeline NOT IN (0, r_group.timeline) THEN
         UPDATE queen.kafka_groups g SET timeline = v_timeline WHERE g.id = r_group.id RETURNING * INTO r_group;
@@ -40,7 +44,7 @@ BEGIN
     UPDATE queen.kafka_members m SET last_seen_at = v_now WHERE m.group_id = r_group.id AND m.last_seen_at > v_now;
     RETURN queen._kafka_remove(r_group, ARRAY(
         SELECT m.member_id FROM queen.kafka_members m
-        WHERE m.group_id = r_group.id AND (v_failed_over OR m.last_seen_at + m.session_timeout <= v_now
+        WHERE m.group_id = r_group.id AND (v_failed_over OR v_lost_topic OR m.last_seen_at + m.session_timeout <= v_now
             OR m.state = 'joined' AND r_group.state <> 'PreparingRebalance' AND r_group.deadline <= v_now)));
 END $$;
 

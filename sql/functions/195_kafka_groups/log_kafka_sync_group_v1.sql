@@ -2,7 +2,7 @@
  * Answers SyncGroup. The leader passes an element of p_assignments for each of p_member_ids. A follower that must wait
  * for them repeats the call, which keeps it alive.
  *
- * Locks:     as _kafka_lock_group, at most once a second while the member must wait.
+ * Locks:     as _kafka_lock_group, at most once a second while the member must wait; then as _kafka_claim_queues.
  * Isolation: READ COMMITTED only.
  * Raises:    QN400 for mismatched arrays; 55P03 if a lock is unavailable for 5 s; QN403 as _tenant.
  */
@@ -93,6 +93,12 @@ BEGIN
         UPDATE queen.kafka_members m SET assignment = coalesce(u.assignment, '')
         FROM unnest(p_member_ids, p_assignments) u (member_id, assignment)
         WHERE m.group_id = r_group.id AND m.member_id = u.member_id AND m.state <> 'pending';
+        -- The leader may have assigned a topic that was created after the members had joined.
+        r_group := queen._kafka_claim_queues(r_group, ARRAY(
+            SELECT t.id
+            FROM queen._kafka_named_topics(r_group.tenant_id,
+                ARRAY(SELECT unnest(m.topics) FROM queen.kafka_members m WHERE m.group_id = r_group.id)) t
+            WHERE t.id <> ALL (r_group.queue_ids) AND NOT queen._has_native_consumers(t.id, r_group.name)));
         r_group.assigned_generation := r_group.generation;
         PERFORM queen._kafka_enter(r_group, 'Stable');
     END IF;

@@ -65,7 +65,8 @@ END $$;
 
 /*
  * Gives up the claims of a locked group on the queues to which no member subscribes any more, and wakes the pops that
- * wait there. The hash stays in a queue row that is locked. That only makes the group's pops check in vain.
+ * wait there. The hash stays in a queue row that is locked. That only makes the group's pops check in vain. A
+ * deleted queue stays claimed until _kafka_advance has noticed it and removed its subscribers.
  *
  * Locks:     those queues, FOR NO KEY UPDATE SKIP LOCKED.
  */
@@ -74,7 +75,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_kept uuid[] := ARRAY(
         SELECT q.id FROM queen.queues q
-        WHERE q.id = ANY (r_group.queue_ids) AND q.deleted_at IS NULL AND q.name COLLATE "C" IN (
+        WHERE q.id = ANY (r_group.queue_ids) AND q.name COLLATE "C" IN (
             SELECT unnest(m.topics) FROM queen.kafka_members m WHERE m.group_id = r_group.id));
     v_released uuid[] := ARRAY(SELECT unnest(r_group.queue_ids) EXCEPT SELECT unnest(v_kept));
 BEGIN

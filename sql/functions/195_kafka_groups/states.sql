@@ -31,7 +31,8 @@
  *   joined               synced               it syncs
  *   any                  (removed)            it leaves; its session expires; it misses the deadline to sync or,
  *                                             unless it is static, to join; the timeline changes; a seek or a deletion
- *                                             changes the cursors of one of the group's topics
+ *                                             changes the cursors of one of the group's topics; one of those topics is
+ *                                             deleted
  *
  * The functions in this file require the lock on the group's row, take the row as it is now, and return it as it has
  * become.
