@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"slices"
 	"strconv"
 	"time"
 
@@ -45,17 +46,27 @@ func lookupName(topic string) string {
 	return topic
 }
 
-// readWhenAvailable is read, repeated during an outage until the connection ends.
-func (r *request) readWhenAvailable(fn func(context.Context, db.Querier) error) error {
+// listTopics repeats its call during an outage, until the connection ends.
+func (r *request) listTopics(args db.ListTopicsParams) (rows []db.TopicRow, err error) {
+	run := r.read
+	if args.CreateMissing {
+		run = r.call
+	}
 	for {
-		err := r.read(fn)
-		if r.code(err, "") != r.api.errors.unavailable.Code || !pool.Sleep(r.ctx, 500*time.Millisecond) {
+		err = run(func(ctx context.Context, q db.Querier) (err error) {
+			rows, err = q.ListTopics(ctx, args)
 			return err
+		})
+		if r.code(err, "") != r.api.errors.unavailable.Code || !pool.Sleep(r.ctx, 500*time.Millisecond) {
+			return rows, err
 		}
 	}
 }
 
-// metadata waits if the database cannot answer. A response without a topic would tell clients that it has been deleted.
+// metadata answers Metadata, versions 0 to 12. Unlike in Kafka, there is one broker, leader epochs are -1, and a topic
+// that the request creates is ready at once.
+//
+// It waits if the database cannot answer. A response without a topic would tell clients that it has been deleted.
 // If a new connection were closed instead, franz-go would suspect its settings and fail the records that it holds.
 func (r *request) metadata(in *kmsg.MetadataRequest, out *kmsg.MetadataResponse) error {
 	host, port := r.broker()
@@ -65,7 +76,6 @@ func (r *request) metadata(in *kmsg.MetadataRequest, out *kmsg.MetadataResponse)
 		return fmt.Errorf("a Metadata request names more than %d topics", maxPartitions)
 	}
 	args := db.ListTopicsParams{TenantID: r.tenant()}
-	args.CreateMissing = (in.AllowAutoTopicCreation || in.Version < 4) && r.caller.Satisfies(auth.WriteOnly)
 	if all := in.Topics == nil || in.Version == 0 && len(in.Topics) == 0; !all {
 		args.Topics = []*string{}
 	}
@@ -83,11 +93,12 @@ func (r *request) metadata(in *kmsg.MetadataRequest, out *kmsg.MetadataResponse)
 			args.Topics, args.TopicIds = append(args.Topics, name), append(args.TopicIds, topic.TopicID)
 		}
 	}
-	var rows []db.TopicRow
-	err := r.readWhenAvailable(func(ctx context.Context, q db.Querier) (err error) {
-		rows, err = q.ListTopics(ctx, args)
-		return err
-	})
+	rows, err := r.listTopics(args)
+	// Creating a topic may wait for a lock and for the standby, so it is a second call that most requests do not need.
+	args.CreateMissing = (in.AllowAutoTopicCreation || in.Version < 4) && r.caller.Satisfies(auth.WriteOnly)
+	if err == nil && args.CreateMissing && slices.ContainsFunc(rows, func(row db.TopicRow) bool { return row.Error != nil }) {
+		rows, err = r.listTopics(args)
+	}
 	for i, row := range rows {
 		topic := kmsg.NewMetadataResponseTopic()
 		if topic.Topic, topic.TopicID = &row.Topic, row.TopicID; row.Error != nil {

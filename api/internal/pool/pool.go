@@ -13,10 +13,10 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
+	"golang.org/x/sync/semaphore"
 
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
-	"regent.local/regent/db/connect"
 	"regent.local/regent/db/dberr"
 	"regent.local/regent/db/session"
 )
@@ -26,24 +26,19 @@ type Pool struct {
 	pgx       *pgxpool.Pool
 	cfg       Config
 	observe   func(error)
-	lastReset atomic.Int64 // Unix nanoseconds
+	waitSlots *semaphore.Weighted // see CallLocking
+	lastReset atomic.Int64        // Unix nanoseconds
 }
 
 // New wraps an open pool. observe receives the final result of every Call, CallConn and Read.
 func New(cfg Config, conns *pgxpool.Pool, observe func(error)) *Pool {
-	return &Pool{pgx: conns, cfg: cfg, observe: observe}
+	p := &Pool{pgx: conns, cfg: cfg, observe: observe}
+	p.waitSlots = semaphore.NewWeighted(int64(p.WaitSlots()))
+	return p
 }
 
 // Pgx returns the underlying pool.
 func (p *Pool) Pgx() *pgxpool.Pool { return p.pgx }
-
-// WaitSlots returns how many connections may wait for locks: a quarter of the pool.
-func (p *Pool) WaitSlots() int {
-	if p.pgx == nil {
-		return 1
-	}
-	return max(1, int(p.pgx.Config().MaxConns)/4)
-}
 
 // Call runs fn on a pooled connection. It retries when nothing was done and a retry can help: lock
 // conflicts within the lock timeout, and once after a stale plan or a connection that died unused.
@@ -52,8 +47,10 @@ func (p *Pool) WaitSlots() int {
 // ctx and the acquire timeout limit the wait for a connection. A running statement is not canceled
 // with ctx, which would cost a connection and leave its outcome unknown. The statement and lock
 // timeouts limit it.
+//
+// Call is for reads, and for callers that skip locked rows or have slots of their own. Other changes use Write.
 func (p *Pool) Call(ctx context.Context, fn func(context.Context, db.Querier) error) error {
-	return p.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error { return fn(ctx, db.New(connect.UTF8(conn))) })
+	return p.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error { return fn(ctx, queries(conn, 0)) })
 }
 
 // CallConn is Call for work that needs the connection itself.
@@ -71,11 +68,11 @@ func (p *Pool) CallConn(ctx context.Context, fn func(context.Context, *pgx.Conn)
 	}
 }
 
-// Write is Call for a change that may find its work already done, such as a repeated delete. Such a
-// call writes nothing and so does not wait for the standby; Write always does.
+// Write is Call for a change. It waits for locks as CallLocking does. A change that finds its work already done, such
+// as a repeated delete, writes nothing and so does not wait for the standby; Write always does.
 func (p *Pool) Write(ctx context.Context, fn func(context.Context, db.Querier) error) error {
-	return p.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error {
-		if err := fn(ctx, db.New(connect.UTF8(conn))); err != nil {
+	return p.CallLocking(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) error {
+		if err := fn(ctx, queries(conn, lockTimeoutMs)); err != nil {
 			return err
 		}
 		return p.AwaitReplication(ctx, conn)
@@ -88,12 +85,12 @@ func (p *Pool) Write(ctx context.Context, fn func(context.Context, db.Querier) e
 func (p *Pool) Transact(ctx context.Context, fn func(context.Context, db.Querier) error) error {
 	// A server that hangs must not keep its locks. A standby refuses to assign a transaction id.
 	options := pgx.TxOptions{BeginQuery: `BEGIN; SET LOCAL idle_in_transaction_session_timeout = '10s'; SELECT pg_catalog.pg_current_xact_id()`}
-	return p.CallConn(ctx, func(running context.Context, conn *pgx.Conn) error {
+	return p.CallLocking(ctx, func(running context.Context, conn *pgx.Conn, lockTimeoutMs int32) error {
 		return pgx.BeginTxFunc(running, conn, options, func(pgx.Tx) error {
 			if err := session.AwaitReplication(running, conn); err != nil { // takes effect at the commit
 				return err
 			}
-			if err := fn(running, db.New(connect.UTF8(conn))); err != nil {
+			if err := fn(running, queries(conn, lockTimeoutMs)); err != nil {
 				return err
 			}
 			return ctx.Err()

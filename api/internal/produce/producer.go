@@ -93,16 +93,6 @@ func (p *Producer) CanSpool() bool {
 // Waiting returns the number of push groups that wait for a database call.
 func (p *Producer) Waiting() int { return len(p.pushes.Waiting()) }
 
-// WithWaitSlot runs a call that may wait for locks, in one of the slots that blocked pushes use. It returns
-// batch.ErrBusy if none becomes free in time.
-func (p *Producer) WithWaitSlot(call func() error) error {
-	if !p.pushes.AcquireWaitSlot() {
-		return batch.ErrBusy
-	}
-	defer p.pushes.ReleaseWaitSlot()
-	return call()
-}
-
 // ListenerConnected reloads the encrypted queues during an outage, since notifications were missed.
 func (p *Producer) ListenerConnected() {
 	p.keyring.Queues.ResetBackoff()

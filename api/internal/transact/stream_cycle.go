@@ -26,7 +26,7 @@ func (c *Committer) CommitCycle(ctx context.Context, cycle *Cycle, tenant uuid.U
 	var document []byte
 	err := c.withEncryptionRetries(tenant, cycle.args.Queues, func() ([]bool, error) {
 		args := cycle.arguments(c.keyring)
-		return args.Sealed, c.withLockWait(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
+		return args.Sealed, c.pool.CallLocking(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
 			args.LockTimeoutMs = lockTimeoutMs
 			document, err = db.New(connect.UTF8(conn)).StreamCycle(ctx, args)
 			// A conflict may result from an earlier attempt that committed.

@@ -54,7 +54,7 @@ func (c *Committer) applyTimers(ctx context.Context, t *Timers, args db.ApplyTim
 		if args.Operations, encrypted, err = t.argument(c.keyring, args.TenantID, 0); err != nil {
 			return nil, err
 		}
-		err = c.withLockWait(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
+		err = c.pool.CallLocking(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
 			args.LockTimeoutMs = lockTimeoutMs
 			rows, err = db.New(connect.UTF8(conn)).ApplyTimers(ctx, args)
 			if schedules, _ := t.Counts(); err == nil && schedules == 0 {

@@ -59,7 +59,7 @@ func (c *Committer) transact(ctx context.Context, t *Transaction) (rows []db.Tra
 		if err != nil {
 			return nil, err
 		}
-		err = c.withLockWait(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
+		err = c.pool.CallLocking(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
 			args.RequireLease, args.LockTimeoutMs = c.cfg.AckRequireLease, lockTimeoutMs
 			rows, err = db.New(connect.UTF8(conn)).TransactionV2(ctx, args)
 			// Clients take a duplicate or a failed precondition as proof of an earlier commit, and a call without

@@ -1,0 +1,60 @@
+package pool
+
+import (
+	"context"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"regent.local/regent/db"
+	"regent.local/regent/db/connect"
+	"regent.local/regent/db/dberr"
+	"regent.local/regent/db/session"
+)
+
+// shortLockTimeout is how long a call without a slot waits for a lock. An ordinary call of another server ends within it.
+const shortLockTimeout = 50 * time.Millisecond
+
+// WaitSlots returns how many connections may wait for locks: a quarter of the pool.
+func (p *Pool) WaitSlots() int {
+	if p.pgx == nil {
+		return 1
+	}
+	return max(1, int(p.pgx.Config().MaxConns)/4)
+}
+
+// CallLocking is CallConn for work that may wait for a lock, which an application's transaction can hold for any time.
+// Only the calls in the WaitSlots wait for the session's lock timeout, and their fn gets lockTimeoutMs 0. Any other must
+// apply the short timeout that it gets. If that expires, the call waits for a slot without a connection, so blocked
+// calls cannot fill the pool, and do not delay calls that need no lock.
+func (p *Pool) CallLocking(ctx context.Context, fn func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) error) error {
+	if !p.waitSlots.TryAcquire(1) {
+		var locked error
+		err := p.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error {
+			err := fn(ctx, conn, int32(shortLockTimeout.Milliseconds()))
+			if err != nil && dberr.From(err).Code == "55P03" {
+				locked = err
+				return nil // CallConn would repeat the call at once, and count it as a failure
+			}
+			return err
+		})
+		if err != nil || locked == nil {
+			return err
+		}
+		waiting, cancel := context.WithTimeout(ctx, p.cfg.AcquireTimeout)
+		defer cancel()
+		if p.waitSlots.Acquire(waiting, 1) != nil {
+			return locked
+		}
+	}
+	defer p.waitSlots.Release(1)
+	return p.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error { return fn(ctx, conn, 0) })
+}
+
+// queries returns the generated queries with a lock timeout of CallLocking.
+func queries(conn *pgx.Conn, lockTimeoutMs int32) db.Querier {
+	if lockTimeoutMs == 0 {
+		return db.New(connect.UTF8(conn))
+	}
+	return db.New(connect.UTF8(session.LockTimeout{Conn: conn, Millis: lockTimeoutMs}))
+}
