@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"fmt"
+	"net"
 	"net/http"
 	"sync"
 	"syscall"
@@ -12,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
@@ -195,4 +197,30 @@ func TestDoctorReportsThatTheWaitForAStandbyIsDenied(t *testing.T) {
 	rs.Exec(fix)
 	require.Equal(t, "duplicate", ts.Push(pushWithID)[0].Status)
 	require.Zero(t, rs.QueryInt(`SELECT count(*) `+finding))
+}
+
+// A sink such as Flink's commits after its checkpoint, and cannot repeat the transaction.
+func TestAKafkaTransactionCommitsAfterASynchronousSwitchover(t *testing.T) {
+	dbtest.Slow(t)
+	t.Parallel()
+	rs := newReplicaSet(t)
+	rs.Exec(`SELECT queen.configure_queue_v1('t', '{"numberedPartitions": 1}')`)
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	go rs.ServeKafka(listener)
+	client, err := kgo.NewClient(kgo.SeedBrokers(listener.Addr().String()), kgo.TransactionalID("x"), kgo.TransactionTimeout(10*time.Minute))
+	require.NoError(t, err)
+	defer client.Close()
+	require.NoError(t, client.BeginTransaction())
+	require.NoError(t, client.ProduceSync(t.Context(), &kgo.Record{Topic: "t", Value: []byte("1")}).FirstErr())
+	id, epoch, err := client.ProducerID(t.Context())
+	require.NoError(t, err)
+
+	after := apitest.NewServerOn(t, rs.standbyDatabase())
+	rs.Drain()
+	after.Exec(`SELECT pg_promote()`)
+	var failure string
+	require.NoError(t, after.DB.Pool.QueryRow(t.Context(), `SELECT error FROM queen.log_kafka_end_transaction_v1('x', $1, $2, true)`, id, epoch).Scan(&failure))
+	require.Empty(t, failure)
+	require.Equal(t, []string{"1"}, after.StoredByPartition("t"))
 }

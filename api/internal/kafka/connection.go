@@ -29,6 +29,8 @@ const (
 // on meanwhile, pipelined Produce requests share a commit, and a waiting request notices that its client has gone.
 type connection struct {
 	*Listener
+	software string // the client's library, if ApiVersions has named it; used only by the answering goroutine
+
 	socket net.Conn
 	ctx    context.Context // ends when no further request will be read
 	cancel context.CancelFunc

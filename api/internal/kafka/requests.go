@@ -211,6 +211,7 @@ func encodeResponse(correlationID int32, out kmsg.Response) []byte {
 
 var softwareName = regexp.MustCompile(`^[a-zA-Z0-9]([a-zA-Z0-9.-]*[a-zA-Z0-9])?$`)
 
+// apiVersions answers ApiVersions, versions 0 to 4. Unlike Kafka, it reports no features.
 func (r *request) apiVersions(in *kmsg.ApiVersionsRequest, out *kmsg.ApiVersionsResponse) error {
 	keys := slices.Sorted(maps.Keys(apis))
 	switch {
@@ -220,6 +221,7 @@ func (r *request) apiVersions(in *kmsg.ApiVersionsRequest, out *kmsg.ApiVersions
 		err := refuse(kerr.InvalidRequest, "the client's software name and version may have only letters, digits, dots and hyphens")
 		out.ErrorCode, keys = r.code(err, in.ClientSoftwareName), nil
 	}
+	r.software = in.ClientSoftwareName
 	for _, key := range keys {
 		out.ApiKeys = append(out.ApiKeys, kmsg.ApiVersionsResponseApiKey{
 			ApiKey: key.Int16(), MinVersion: apis[key].minVersion, MaxVersion: apis[key].maxVersion,

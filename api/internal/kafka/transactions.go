@@ -19,6 +19,11 @@ func (r *request) transactionCode(id string, knowsFenced bool, err error, name, 
 	if knowsFenced && name == kerr.InvalidProducerEpoch.Message {
 		name = kerr.ProducerFenced.Message
 	}
+	// Only Flink needs this error, and it uses the Java client. franz-go would treat it as fatal, and librdkafka would keep
+	// sequences that a failover has lost. After UNKNOWN_PRODUCER_ID, both abort and begin a new epoch.
+	if name == kerr.TransactionAbortable.Message && r.software != "" && r.software != "apache-kafka-java" {
+		name = kerr.UnknownProducerID.Message
+	}
 	return r.code(groupError(err, name, reason), id)
 }
 
@@ -133,6 +138,8 @@ func (r *request) stageOffsets(in *kmsg.TxnOffsetCommitRequest, out *kmsg.TxnOff
 	return nil
 }
 
+// endTransaction answers EndTxn, versions 0 to 3. Unlike in Kafka, the records get their offsets only now, so a commit
+// can wait for a partition and can fail. log_kafka_end_transaction_v1 says what clients do after each failure.
 func (r *request) endTransaction(in *kmsg.EndTxnRequest, out *kmsg.EndTxnResponse) error {
 	err := r.authorize()
 	if r.Pause.Refresh(r.ctx); err == nil && in.Commit && r.Pause.PushPaused() {

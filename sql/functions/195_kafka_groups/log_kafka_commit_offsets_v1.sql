@@ -39,10 +39,10 @@ BEGIN
     PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics), queen._list_length(p_partitions),
         queen._list_length(p_offsets), queen._list_length(p_metadata));
     IF r_refusal.error IS NULL AND p_transactional_id IS NOT NULL THEN
-        r_txn := queen._kafka_lock_transaction(v_tenant, p_transactional_id);
+        r_txn := queen._kafka_lock_producer(v_tenant, p_transactional_id, p_producer_id, p_epoch);
         r_refusal := coalesce(queen._kafka_check_producer(r_txn, p_producer_id, p_epoch), CASE
-            WHEN NOT r_txn.has_offsets
-                THEN queen._kafka_outcome('INVALID_TXN_STATE', 'no open transaction has announced offsets') END);
+            WHEN NOT r_txn.has_offsets THEN coalesce(queen._kafka_check_failover(r_txn, p_producer_id),
+                queen._kafka_outcome('INVALID_TXN_STATE', 'no open transaction has announced offsets')) END);
     END IF;
     IF r_refusal.error IS NULL THEN
         r_group := queen._kafka_lock_group(v_tenant, p_group);

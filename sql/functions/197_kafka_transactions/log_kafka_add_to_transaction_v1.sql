@@ -29,7 +29,7 @@ BEGIN
     SELECT r.item, r.error, '' FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
     WHERE r.error IS NOT NULL ORDER BY r.item;
     IF NOT FOUND THEN
-        r_txn := queen._kafka_lock_transaction(v_tenant, p_transactional_id);
+        r_txn := queen._kafka_lock_producer(v_tenant, p_transactional_id, p_producer_id, p_epoch);
         v_ids := ARRAY(
             SELECT r.partition_id FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
             UNION SELECT unnest(r_txn.partition_ids));

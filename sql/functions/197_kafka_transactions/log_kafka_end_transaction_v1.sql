@@ -4,6 +4,10 @@
  * A transaction that cannot commit is aborted, with UNKNOWN_PRODUCER_ID. After that error, the Java client, librdkafka
  * and franz-go abort and go on with a new epoch. kafkajs needs a new producer after any commit that has failed.
  *
+ * But Flink's sink logs that error and goes on without the records, as after INVALID_TXN_STATE and PRODUCER_FENCED. The
+ * failures that a sink can meet, a failover and a change of encryption, are therefore TRANSACTION_ABORTABLE. That fails
+ * Flink's job. Java clients that know the code abort, and older ones stop. The listener changes it for other clients.
+ *
  * Locks:     as _kafka_lock_transaction and _kafka_prepare_commit, then as _kafka_store_cursors.
  * Bounds:    the limit on the size of a transaction.
  * Isolation: READ COMMITTED only.
@@ -25,19 +29,27 @@ SET jit = off
 AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
-    r_txn queen.kafka_transactions := queen._kafka_lock_transaction(queen._tenant(p_tenant_id), p_transactional_id);
-    r_refusal queen.kafka_outcome_row := queen._kafka_check_producer(r_txn, p_producer_id, p_epoch);
+    r_txn queen.kafka_transactions := queen._kafka_lock_producer(queen._tenant(p_tenant_id), p_transactional_id,
+        p_producer_id, p_epoch);
+    -- The failover comes first, so that a sink which keeps restarting does not get another error after the timeout.
+    r_refusal queen.kafka_outcome_row := coalesce(
+        CASE WHEN p_commit THEN queen._kafka_check_failover(r_txn, p_producer_id) END,
+        queen._kafka_check_producer(r_txn, p_producer_id, p_epoch));
 BEGIN
     IF r_refusal.error IS NOT NULL OR p_commit AND r_txn.state = 'committed' THEN
         NULL;
-    ELSIF NOT p_commit AND r_txn.state IN ('open', 'aborted') THEN
+    ELSIF NOT p_commit AND (r_txn.state IN ('open', 'aborted') OR r_txn.failed_over) THEN
         r_txn := queen._kafka_close_transaction(r_txn.id, 'aborted');
+        UPDATE queen.kafka_transactions t SET failed_over = false WHERE t.id = r_txn.id AND t.failed_over;
     ELSIF r_txn.state = 'aborted' AND r_txn.failure IS NOT NULL THEN
-        r_refusal := queen._kafka_outcome('UNKNOWN_PRODUCER_ID', 'the transaction was aborted: ' || r_txn.failure);
+        r_refusal := queen._kafka_outcome(coalesce(r_txn.failure_error, 'UNKNOWN_PRODUCER_ID'),
+            'the transaction was aborted: ' || r_txn.failure);
     ELSIF r_txn.state <> 'open' OR p_commit IS NULL THEN
         r_refusal := queen._kafka_outcome('INVALID_TXN_STATE', 'no transaction is open');
     ELSE
         r_refusal.reason := coalesce(r_txn.failure, queen._kafka_prepare_commit(r_txn));
+        r_refusal := CASE WHEN r_refusal.reason IS NULL THEN queen._kafka_check_encryption(r_txn)
+            ELSE queen._kafka_outcome('UNKNOWN_PRODUCER_ID', r_refusal.reason) END;
         IF r_refusal.reason IS NULL THEN
             RETURN QUERY SELECT * FROM queen._kafka_commit_batches(r_txn);
             PERFORM queen._kafka_store_cursors(o.consumer_group, array_agg(o.partition_id), array_agg(o.next_offset),
@@ -47,9 +59,9 @@ BEGIN
         ELSE
             -- The failure stays, so that a repeated commit gets the same answer. An abort removes it.
             r_txn := queen._kafka_close_transaction(r_txn.id, 'aborted');
-            UPDATE queen.kafka_transactions t SET failure = r_refusal.reason WHERE t.id = r_txn.id;
-            r_refusal := queen._kafka_outcome('UNKNOWN_PRODUCER_ID',
-                'the transaction was aborted: ' || r_refusal.reason);
+            UPDATE queen.kafka_transactions t SET failure = r_refusal.reason, failure_error = r_refusal.error
+            WHERE t.id = r_txn.id;
+            r_refusal.reason := 'the transaction was aborted: ' || r_refusal.reason;
         END IF;
     END IF;
     IF r_refusal.error IS NOT NULL THEN
@@ -72,7 +84,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 /*
- * Locks all that a commit changes. Returns the reason why the transaction must not commit, or NULL.
+ * Locks all that a commit changes. Returns the reason why the transaction's offsets must not be committed, or NULL.
  *
  * Kafka lets a member commit after it has lost its partitions, because there the end of the log includes open
  * transactions, so that a successor which restores its state waits for them. Here it would miss their records.
@@ -97,10 +109,6 @@ BEGIN
         WHERE o.transaction_id = r_txn.id AND o.consumer_group = g.name))
     FROM unnest(v_groups) g;
     RETURN coalesce((
-        SELECT format('the encryption of topic %s was changed', to_json(b.topic))
-        FROM queen._kafka_live_batches(r_txn) b CROSS JOIN LATERAL queen._find_topic(r_txn.tenant_id, b.topic) t
-        WHERE t.encrypted <> b.sealed LIMIT 1
-    ), (
         SELECT format('group %s was moved by a seek, deleted or taken over by other workers', to_json(g.name))
         FROM unnest(v_groups) g
         CROSS JOIN LATERAL (
@@ -120,6 +128,17 @@ BEGIN
         WHERE g.state <> 'Empty' AND o.member_id <> ''
           AND NOT EXISTS (SELECT FROM queen.kafka_members m WHERE m.group_id = g.id AND m.member_id = o.member_id)
         LIMIT 1));
+END $$;
+
+-- Returns the refusal for batches whose encryption no longer fits their topic, or NULL. The partitions must be locked.
+CREATE OR REPLACE FUNCTION queen._kafka_check_encryption(r_txn queen.kafka_transactions) RETURNS queen.kafka_outcome_row
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN (
+        SELECT queen._kafka_outcome('TRANSACTION_ABORTABLE',
+            format('the encryption of topic %s was changed', to_json(b.topic)))
+        FROM queen._kafka_live_batches(r_txn) b CROSS JOIN LATERAL queen._find_topic(r_txn.tenant_id, b.topic) t
+        WHERE t.encrypted <> b.sealed LIMIT 1);
 END $$;
 
 -- Pushes the staged batches after _kafka_prepare_commit, and returns a row for each partition.

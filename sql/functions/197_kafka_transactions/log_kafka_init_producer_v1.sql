@@ -37,7 +37,7 @@ BEGIN
         r_out.reason := format('transaction.timeout.ms must be from 1 to %s', queen._kafka_limit('max_transaction_ms'));
     ELSE
         LOOP
-            r_txn := queen._kafka_lock_transaction(v_tenant, p_transactional_id);
+            r_txn := queen._kafka_lock_producer(v_tenant, p_transactional_id, p_producer_id, p_epoch);
             EXIT WHEN r_txn.id IS NOT NULL;
             INSERT INTO queen.kafka_transactions (tenant_id, name, producer_id, epoch, timeout, timeline)
             VALUES (v_tenant, p_transactional_id, queen._kafka_new_producer_id(), -1, '0', queen.get_timeline_v1())
@@ -47,6 +47,8 @@ BEGIN
             AND r_txn.epoch <= c_last_epoch THEN
             -- The call is a repetition, or follows a timeout. Nobody else has been given the current epoch.
             r_out := ROW('', '', r_txn.producer_id, r_txn.epoch);
+            UPDATE queen.kafka_transactions t SET failed_over = false
+            WHERE t.id = r_txn.id AND t.failed_over AND t.state <> 'open';
         ELSIF p_epoch = -1 OR r_txn.epoch = -1 OR (p_producer_id, p_epoch) IN (
             (r_txn.producer_id, r_txn.epoch), (r_txn.previous_producer_id, r_txn.previous_epoch)) THEN
             r_txn := queen._kafka_close_transaction(r_txn.id, 'empty');
@@ -56,7 +58,8 @@ BEGIN
             END IF;
             UPDATE queen.kafka_transactions t
             SET producer_id = r_out.producer_id, epoch = r_out.epoch, timeout = p_timeout_ms * interval '1 ms',
-                previous_producer_id = nullif(p_producer_id, -1), previous_epoch = nullif(p_epoch, -1)
+                previous_producer_id = nullif(p_producer_id, -1), previous_epoch = nullif(p_epoch, -1),
+                failed_over = false
             WHERE t.id = r_txn.id;
         ELSE
             r_out.error := 'INVALID_PRODUCER_EPOCH';

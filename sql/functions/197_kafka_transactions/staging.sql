@@ -15,7 +15,8 @@ CREATE OR REPLACE FUNCTION queen._kafka_stage_batch(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     c_record_bytes CONSTANT integer := 64; -- bounds the number of records
-    r_txn queen.kafka_transactions := queen._kafka_lock_transaction(p_tenant_id, p_transactional_id);
+    r_txn queen.kafka_transactions := queen._kafka_lock_producer(p_tenant_id, p_transactional_id, p_producer_id,
+        p_epoch);
     r_refusal queen.kafka_outcome_row := coalesce(queen._kafka_check_producer(r_txn, p_producer_id, p_epoch),
         CASE WHEN NOT r_out.partition_id = ANY (r_txn.partition_ids)
             THEN queen._kafka_outcome('INVALID_TXN_STATE', 'the partition is not part of an open transaction') END);

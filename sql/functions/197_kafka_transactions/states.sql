@@ -5,6 +5,7 @@
 --   all but open -> open       AddPartitionsToTxn or AddOffsetsToTxn
 --   open         -> committed  EndTxn, unless the transaction has a failure
 --   open         -> aborted    any other EndTxn; or the timeout, which raises the epoch so that a late commit fails
+--   any state    -> aborted    an abort after a failover; see failovers.sql
 --
 -- The last two states remain until the next transaction, so that a repeated EndTxn gets the same answer.
 
@@ -19,19 +20,11 @@ RETURNS queen.kafka_transactions
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_txn queen.kafka_transactions;
-    v_timeline bigint := queen.get_timeline_v1();
 BEGIN
     PERFORM queen._require_read_committed();
     SELECT * INTO r_txn FROM queen.kafka_transactions t
     WHERE t.tenant_id = p_tenant_id AND t.name = p_name COLLATE "C" FOR UPDATE;
-    -- A failover may have lost the beginning of a transaction together with its first batches, so the state cannot tell
-    -- whether the client is in one. The timeline 0 is unknown.
-    IF v_timeline NOT IN (0, r_txn.timeline) THEN
-        UPDATE queen.kafka_transactions t
-        SET timeline = v_timeline, failure = CASE WHEN t.timeline = 0 THEN t.failure
-            ELSE 'the database has failed over, and may have lost a part of it' END
-        WHERE t.id = r_txn.id RETURNING * INTO r_txn;
-    END IF;
+    r_txn := queen._kafka_notice_failover(r_txn);
     IF queen._kafka_has_timed_out(r_txn) THEN
         UPDATE queen.kafka_transactions t
         SET previous_producer_id = t.producer_id, previous_epoch = t.epoch, epoch = t.epoch + 1
@@ -57,7 +50,7 @@ BEGIN
     DELETE FROM queen.kafka_staged_offsets o WHERE o.transaction_id = p_id;
     UPDATE queen.kafka_transactions t
     SET state = p_state, changed_at = clock_timestamp(), partition_ids = '{}', has_offsets = false, bytes = 0,
-        failure = NULL
+        failure = NULL, failure_error = NULL
     WHERE t.id = p_id RETURNING * INTO r_txn;
     RETURN r_txn;
 END $$;

@@ -168,13 +168,7 @@ func TestACommitAfterTheTimeoutFails(t *testing.T) {
 
 func TestATransactionCommitsWhollyOrNotAtAll(t *testing.T) {
 	t.Parallel()
-	const aborted = "UNKNOWN_PRODUCER_ID"
 	for name, meanwhile := range map[string]func(*broker, *transactor){
-		"failover": func(b *broker, _ *transactor) { b.Exec(`UPDATE queen.kafka_transactions SET timeline = timeline + 1`) },
-		"failover that lost the beginning": func(b *broker, x *transactor) {
-			b.Exec(`DELETE FROM queen.kafka_staged_batches; UPDATE queen.kafka_transactions SET timeline = timeline + 1, state = 'committed'`)
-			require.Empty(b.T, x.consumed(2))
-		},
 		"seek": func(b *broker, _ *transactor) {
 			b.Exec(`SELECT queen.seek_consumer_group_v1('t', 'g', p_partition => 'Default-0', p_offset => 0)`)
 		},
@@ -196,6 +190,10 @@ func TestATransactionCommitsWhollyOrNotAtAll(t *testing.T) {
 			x := newTransactor(b.dial(), "x")
 			require.Empty(t, x.write("out", "1")+x.consumed(2))
 			meanwhile(b, x)
+			aborted := "UNKNOWN_PRODUCER_ID"
+			if name == "encryption" {
+				aborted = "TRANSACTION_ABORTABLE"
+			}
 			require.Equal(t, []string{aborted, aborted}, []string{x.commit(), x.commit()})
 			require.Empty(t, b.output())
 			require.Contains(t, []string{"-1", "0"}, b.position(true))
@@ -206,7 +204,7 @@ func TestATransactionCommitsWhollyOrNotAtAll(t *testing.T) {
 	}
 }
 
-func TestACommitSurvivesAFailoverAPauseAndADeletedTopic(t *testing.T) {
+func TestACommitSurvivesAPauseAndADeletedTopic(t *testing.T) {
 	t.Parallel()
 	b := newPipeline(t, apitest.WithKeys(apitest.KeyA, ""))
 	b.SetEncryption("out", true)
@@ -220,7 +218,6 @@ func TestACommitSurvivesAFailoverAPauseAndADeletedTopic(t *testing.T) {
 	require.Equal(t, "COORDINATOR_LOAD_IN_PROGRESS", x.commit())
 	b.SetPaused(apitest.PushSwitch, false)
 	require.Empty(t, x.commit())
-	b.Exec(`UPDATE queen.kafka_transactions SET timeline = timeline + 1`)
 	require.Empty(t, x.commit(), "the client has not received the first answer")
 	require.Equal(t, []string{`"secret"`}, b.output())
 	require.Empty(t, b.PopPayloads("t", "workers"))

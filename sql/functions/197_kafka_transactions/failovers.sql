@@ -1,0 +1,72 @@
+-- A failover to an asynchronous standby can lose any of a producer's latest requests: a batch, the beginning of a
+-- transaction, a new epoch, or the whole row. What is left looks valid, and a commit could even pass for the repetition
+-- of an earlier one. So after such a failover no commit succeeds until the producer has aborted or restarted.
+
+-- Reports whether the operator has declared that failovers lose nothing, as with replicated storage.
+CREATE OR REPLACE FUNCTION queen._kafka_failovers_are_lossless() RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce(nullif(current_setting('regent.lossless_failover', true), ''), 'off')::boolean
+$$;
+
+-- Records in a locked transaction whether a failover may have lost its requests, and whether the next one could.
+CREATE OR REPLACE FUNCTION queen._kafka_notice_failover(r_txn queen.kafka_transactions) RETURNS queen.kafka_transactions
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_timeline bigint := coalesce(nullif(queen.get_timeline_v1(), 0), r_txn.timeline); -- 0 is unknown
+    v_synchronous boolean := current_setting('synchronous_standby_names') <> ''
+        AND current_setting('synchronous_commit') NOT IN ('off', 'local');
+    -- The settings of the former primary count, so they are stored. A lower timeline means a copy in another cluster.
+    v_failed_over boolean := NOT queen._kafka_failovers_are_lossless() AND (r_txn.failed_over
+        OR v_timeline < r_txn.timeline OR r_txn.timeline NOT IN (0, v_timeline) AND NOT r_txn.synchronous);
+BEGIN
+    IF (v_timeline, v_synchronous, v_failed_over) <> (r_txn.timeline, r_txn.synchronous, r_txn.failed_over) THEN
+        UPDATE queen.kafka_transactions t
+        SET timeline = v_timeline, synchronous = v_synchronous, failed_over = v_failed_over
+        WHERE t.id = r_txn.id RETURNING * INTO r_txn;
+    END IF;
+    RETURN r_txn;
+END $$;
+
+/*
+ * Is _kafka_lock_transaction for a request that names its producer. If a failover has lost the InitProducerId that made
+ * this producer, it is restored. It would otherwise count as fenced or expired, and Flink would discard its commit.
+ *
+ * Locks:     as _kafka_lock_transaction.
+ */
+CREATE OR REPLACE FUNCTION queen._kafka_lock_producer(
+    p_tenant_id uuid,
+    p_name text,
+    p_producer_id bigint,
+    p_epoch integer
+) RETURNS queen.kafka_transactions
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_txn queen.kafka_transactions := queen._kafka_lock_transaction(p_tenant_id, p_name);
+BEGIN
+    IF (p_epoch BETWEEN coalesce(r_txn.epoch + 1, 0) AND 32766) IS NOT TRUE THEN
+        RETURN r_txn;
+    ELSIF r_txn.producer_id = p_producer_id AND (r_txn.failed_over OR r_txn.timeline > 1) THEN
+        r_txn := queen._kafka_close_transaction(r_txn.id, 'empty');
+        UPDATE queen.kafka_transactions t
+        SET epoch = p_epoch, previous_producer_id = NULL, previous_epoch = NULL, failed_over = true
+        WHERE t.id = r_txn.id RETURNING * INTO r_txn;
+    -- A producer id begins with the second in which it was made. The row of a recent one cannot have expired.
+    ELSIF r_txn.id IS NULL AND queen.get_timeline_v1() > 1 AND p_name <> '' AND NOT queen._is_bad_name(p_name)
+        AND to_timestamp(greatest(p_producer_id, 0) >> 31) > clock_timestamp() - interval '168 hours' THEN
+        INSERT INTO queen.kafka_transactions (tenant_id, name, producer_id, epoch, timeout, timeline, failed_over)
+        VALUES (p_tenant_id, p_name, p_producer_id, p_epoch, queen._kafka_limit('max_transaction_ms') * interval '1 ms',
+            queen.get_timeline_v1(), true)
+        ON CONFLICT DO NOTHING;
+        r_txn := queen._kafka_lock_transaction(p_tenant_id, p_name);
+    END IF;
+    RETURN r_txn;
+END $$;
+
+-- Returns the refusal for a request that a failover has made unsafe, or NULL.
+CREATE OR REPLACE FUNCTION queen._kafka_check_failover(r_txn queen.kafka_transactions, p_producer_id bigint)
+RETURNS queen.kafka_outcome_row
+LANGUAGE sql STABLE AS $$
+    SELECT CASE WHEN r_txn.failed_over AND r_txn.producer_id = p_producer_id
+        THEN queen._kafka_outcome('TRANSACTION_ABORTABLE', 'the database has failed over without synchronous '
+            'replication, and may have lost a part of the transaction; abort and repeat it') END
+$$;
