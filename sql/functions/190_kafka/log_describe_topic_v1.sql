@@ -9,7 +9,9 @@ BEGIN
     RETURN QUERY
     SELECT t.topic, t.topic_id, t.partitions, (
         SELECT json_agg(json_build_object('name', s.name, 'value', s.value, 'type', s.type,
-            'isDefault', s.value = s.default_value AND (q.kafka_settings ? s.name) IS NOT TRUE) ORDER BY s.name)
+            -- A mirror leaves out defaults, and Kafka's default for retention.ms would delete the copy after a week.
+            'isDefault', s.value = s.default_value AND (q.kafka_settings ? s.name) IS NOT TRUE
+                AND s.name <> 'retention.ms') ORDER BY s.name)
         FROM queen.queues q CROSS JOIN LATERAL queen._topic_settings(q) s
         WHERE q.id = t.topic_id AND t.error IS NULL
     ), CASE WHEN t.error IS NOT NULL AND NOT queen._is_topic_name(p_topic) THEN 'INVALID_TOPIC_EXCEPTION'

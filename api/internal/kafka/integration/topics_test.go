@@ -98,7 +98,8 @@ func TestTopicSettingsAreQueueOptions(t *testing.T) {
 	b := newBroker(t)
 	b.createTopic("t", 1)
 	b.Exec(`SELECT queen.configure_queue_v1('t', '{"retentionSeconds": 5, "retentionMessages": 5}')`)
-	require.Empty(t, b.settings("t"), "retention is off")
+	keepsAll := map[string]string{"retention.ms": "-1"} // never a default, which a mirror would not copy
+	require.Equal(t, keepsAll, b.settings("t"), "retention is off")
 	alter := func(changes ...kadm.AlterConfig) error {
 		altered, err := b.admin().AlterTopicConfigs(b.ctx(), changes, "t")
 		require.NoError(t, err)
@@ -108,21 +109,21 @@ func TestTopicSettingsAreQueueOptions(t *testing.T) {
 	require.NoError(t, alter(
 		kadm.AlterConfig{Name: "retention.bytes", Value: new("1000000")}, kadm.AlterConfig{Name: "segment.ms", Value: new("5")},
 		kadm.AlterConfig{Name: "cleanup.policy", Value: new("compact"), Op: kadm.AppendConfig}))
-	require.Equal(t, map[string]string{"retention.bytes": "1000000", "segment.ms": "5", "cleanup.policy": "compact,delete"}, b.settings("t"))
+	require.Equal(t, map[string]string{"retention.bytes": "1000000", "retention.ms": "-1", "segment.ms": "5", "cleanup.policy": "compact,delete"}, b.settings("t"))
 	options := b.Options("t")
 	require.Equal(t, []any{true, 0.0, nil}, []any{options["retentionEnabled"], options["retentionSeconds"], options["retentionMessages"]},
 		"limits that had no effect must not begin to delete")
 
 	require.ErrorIs(t, alter(kadm.AlterConfig{Name: "segment.ms", Value: new("6")}, kadm.AlterConfig{Name: "retention.ms", Value: new("-2")}), kerr.InvalidConfig)
 	require.Equal(t, "5", b.settings("t")["segment.ms"])
-	for given, want := range map[string]string{"0": "1000", "1001": "2000", "-1": ""} {
+	for given, want := range map[string]string{"0": "1000", "1001": "2000", "-1": "-1"} {
 		require.NoError(t, alter(kadm.AlterConfig{Name: "retention.ms", Value: &given}))
 		require.Equal(t, want, b.settings("t")["retention.ms"])
 	}
 	require.NoError(t, alter(
 		kadm.AlterConfig{Name: "retention.bytes", Op: kadm.DeleteConfig}, kadm.AlterConfig{Name: "retention.ms", Op: kadm.DeleteConfig},
 		kadm.AlterConfig{Name: "segment.ms", Op: kadm.DeleteConfig}, kadm.AlterConfig{Name: "cleanup.policy", Value: new("compact"), Op: kadm.SubtractConfig}))
-	require.Empty(t, b.settings("t"))
+	require.Equal(t, keepsAll, b.settings("t"))
 }
 
 func TestDeleteRecordsRemovesWholeSegments(t *testing.T) {
