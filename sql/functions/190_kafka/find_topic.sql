@@ -1,4 +1,16 @@
--- A Kafka topic is a queue with numberedPartitions. These functions return one row and are inlined.
+-- Reports whether a queue is as the pop of a worker has created it: without partitions, and with the options that
+-- _ensure_queue gives it. To Kafka clients it is a missing topic, so that they can create the topic in its place.
+CREATE OR REPLACE FUNCTION queen._is_unused_queue(p_queue_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN NOT EXISTS (SELECT FROM queen.log_partitions p WHERE p.queue_id = p_queue_id) AND (
+        SELECT to_jsonb(q) @> ((SELECT jsonb_object_agg(o.column_name, o.default_value) FROM queen._option_catalog() o)
+            || jsonb_build_object('lease_time', 60, 'namespace', split_part(q.name, '.', 1),
+                'task', split_part(q.name, '.', 2)))
+        FROM queen.queues q WHERE q.id = p_queue_id);
+END $$;
+
+-- A Kafka topic is a queue with numberedPartitions. The following functions return one row and are inlined.
 
 CREATE OR REPLACE FUNCTION queen._find_topic(p_tenant_id uuid, p_topic text)
 RETURNS TABLE (queue_id uuid, partitions integer, encrypted boolean, max_batch_bytes integer, error text, message text)
@@ -14,6 +26,7 @@ LANGUAGE sql STABLE AS $$
     LEFT JOIN LATERAL (
         SELECT x.id, x.numbered_partitions, x.encryption_enabled, x.kafka_settings FROM queen.queues x
         WHERE x.tenant_id = p_tenant_id AND x.name = p_topic AND x.deleted_at IS NULL
+          AND (x.numbered_partitions > 0 OR NOT queen._is_unused_queue(x.id))
         OFFSET 0
     ) q ON true
 $$;

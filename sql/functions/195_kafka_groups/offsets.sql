@@ -7,7 +7,7 @@ CREATE OR REPLACE FUNCTION queen._kafka_requested_partitions(p_tenant_id uuid, p
 RETURNS TABLE (item integer, topic text, number integer, queue_id uuid, partition_id uuid, error text)
 LANGUAGE sql STABLE AS $$
     SELECT (u.ord - 1)::integer, u.topic, u.number, q.id, p.id, CASE
-        WHEN q.numbered_partitions = 0 THEN 'INVALID_TOPIC_EXCEPTION'
+        WHEN q.numbered_partitions = 0 AND NOT queen._is_unused_queue(q.id) THEN 'INVALID_TOPIC_EXCEPTION'
         WHEN p.id IS NULL THEN 'UNKNOWN_TOPIC_OR_PARTITION' END
     FROM unnest(p_topics, p_partitions) WITH ORDINALITY u (topic, number, ord)
     LEFT JOIN LATERAL queen._named_queue(p_tenant_id, u.topic) q ON true

@@ -11,6 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"regent.local/regent/api/internal/apitest"
 )
 
 func (b *broker) settings(topic string) map[string]string {
@@ -91,6 +93,29 @@ func TestConcurrentClientsCreateATopicOnce(t *testing.T) {
 		{Topic: new("__consumer_offsets")}, {Topic: new("a b")},
 	}})
 	require.Equal(t, []string{"UNKNOWN_TOPIC_OR_PARTITION", "INVALID_TOPIC_EXCEPTION"}, []string{named(response.Topics[0].ErrorCode), named(response.Topics[1].ErrorCode)})
+}
+
+func TestATopicTakesOverTheQueueOfAWorkerThatStartedFirst(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	admin, ctx := b.admin(), b.ctx()
+	for _, queue := range []string{"created", "on.first.use", "configured"} {
+		require.Empty(t, b.Pop(queue, "consumerGroup=workers").Messages)
+	}
+	b.Exec(`SELECT queen.configure_queue_v1('configured', '{"retryLimit": 9}'), queen.configure_queue_v1('declared')`)
+	for _, queue := range []string{"configured", "declared"} {
+		_, err := admin.CreateTopic(ctx, 2, 1, nil, queue)
+		require.ErrorIs(t, err, kerr.InvalidTopicException, queue)
+	}
+	listed, err := admin.ListTopics(ctx, "created")
+	require.NoError(t, err)
+	require.ErrorIs(t, listed["created"].Err, kerr.UnknownTopicOrPartition, "tools create a topic only after this answer")
+	_, err = admin.CreateTopic(ctx, 2, 1, nil, "created")
+	require.NoError(t, err)
+	for _, topic := range []string{"created", "on.first.use"} {
+		require.NoError(t, b.client(kgo.AllowAutoTopicCreation()).ProduceSync(ctx, &kgo.Record{Topic: topic, Value: []byte("1")}).FirstErr())
+		require.Equal(t, []string{"1"}, apitest.Payloads(b.Pop(topic, "consumerGroup=workers&wait=true&timeout=120000")))
+	}
 }
 
 func TestTopicSettingsAreQueueOptions(t *testing.T) {
