@@ -35,6 +35,7 @@ type Config struct {
 	Kafka           bool   // set by REGENT_KAFKA_PORT: the server process also listens for Kafka clients
 	KafkaPort       int    // REGENT_KAFKA_PORT: 0 picks a free one
 	KafkaAdvertised string // REGENT_KAFKA_ADVERTISED: host:port for Kafka clients; empty is the address that they connected to
+	KafkaAutoCreate bool   // REGENT_KAFKA_AUTO_CREATE_TOPICS: a client that asks for a missing topic creates it
 
 	MaxItems         int   // REGENT_MAX_ITEMS: messages or acknowledgments per request; 0 is no limit
 	MaxInflightBytes int64 // REGENT_MAX_INFLIGHT_BYTES: total size of the large requests in progress; 0 is no limit
@@ -142,7 +143,7 @@ func DefaultConfig() Config {
 		CompactEvery: 15 * time.Second, KV: defaultKV(),
 		MetricsFlush: time.Minute, MetricsLimit: 1000,
 		StatsEvery: 10 * time.Second, RetainedEvery: 10 * time.Minute,
-		Flushers: 2, Listen: true,
+		Flushers: 2, Listen: true, KafkaAutoCreate: true,
 	}
 }
 

@@ -36,16 +36,20 @@ func (s setting) source() kmsg.ConfigSource {
 	return kmsg.ConfigSourceDynamicTopicConfig
 }
 
-// brokerSettings are those that tools read from the broker. None can be changed.
-var brokerSettings = []setting{
-	{"auto.create.topics.enable", new("true"), "boolean", true},
-	{"default.replication.factor", new("1"), "int", true},
-	{"log.cleanup.policy", new("delete"), "list", true},
-	{"log.message.timestamp.type", new("CreateTime"), "string", true},
-	{"log.retention.ms", new("-1"), "long", true},
-	{"num.partitions", new("4"), "int", true},
+// brokerSettings returns those that tools read from the broker. No client can change them.
+func (l *Listener) brokerSettings() []setting {
+	return []setting{
+		{"auto.create.topics.enable", new(strconv.FormatBool(l.cfg.AutoCreate)), "boolean", true},
+		{"default.replication.factor", new("1"), "int", true},
+		{"log.cleanup.policy", new("delete"), "list", true},
+		{"log.message.timestamp.type", new("CreateTime"), "string", true},
+		{"log.retention.ms", new("-1"), "long", true},
+		{"num.partitions", new("4"), "int", true},
+	}
 }
 
+// describeConfigs answers DescribeConfigs, versions 1 to 4. Unlike in Kafka, only topics and the broker have settings,
+// the broker has few, and none has documentation or a synonym other than itself.
 func (r *request) describeConfigs(in *kmsg.DescribeConfigsRequest, out *kmsg.DescribeConfigsResponse) error {
 	for _, resource := range in.Resources {
 		result := kmsg.DescribeConfigsResponseResource{ResourceType: resource.ResourceType, ResourceName: resource.ResourceName}
@@ -78,7 +82,7 @@ func (r *request) settings(resource kmsg.DescribeConfigsRequestResource) ([]sett
 	case resource.ResourceType == kmsg.ConfigResourceTypeBroker && resource.ResourceName != strconv.Itoa(nodeID):
 		return nil, refuse(kerr.InvalidRequest, "the only broker has the id %d", nodeID)
 	case resource.ResourceType == kmsg.ConfigResourceTypeBroker:
-		return brokerSettings, nil
+		return r.brokerSettings(), nil
 	case resource.ResourceType != kmsg.ConfigResourceTypeTopic:
 		return nil, refuse(kerr.InvalidRequest, "only topics and the broker have settings")
 	}

@@ -27,6 +27,7 @@ import (
 type Config struct {
 	Host         string      // advertised to clients; empty means the address that the client connected to
 	Port         int         // advertised with Host
+	AutoCreate   bool        // Metadata creates missing topics
 	TLS          *tls.Config // nil for plain connections
 	MaxBytes     int64       // of a Produce request
 	LoginTimeout time.Duration

@@ -95,7 +95,7 @@ func (r *request) metadata(in *kmsg.MetadataRequest, out *kmsg.MetadataResponse)
 	}
 	rows, err := r.listTopics(args)
 	// Creating a topic may wait for a lock and for the standby, so it is a second call that most requests do not need.
-	args.CreateMissing = (in.AllowAutoTopicCreation || in.Version < 4) && r.caller.Satisfies(auth.WriteOnly)
+	args.CreateMissing = r.cfg.AutoCreate && (in.AllowAutoTopicCreation || in.Version < 4) && r.caller.Satisfies(auth.WriteOnly)
 	if err == nil && args.CreateMissing && slices.ContainsFunc(rows, func(row db.TopicRow) bool { return row.Error != nil }) {
 		rows, err = r.listTopics(args)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
 )
 
@@ -93,6 +94,24 @@ func TestConcurrentClientsCreateATopicOnce(t *testing.T) {
 		{Topic: new("__consumer_offsets")}, {Topic: new("a b")},
 	}})
 	require.Equal(t, []string{"UNKNOWN_TOPIC_OR_PARTITION", "INVALID_TOPIC_EXCEPTION"}, []string{named(response.Topics[0].ErrorCode), named(response.Topics[1].ErrorCode)})
+}
+
+func TestAutomaticCreationCanBeTurnedOff(t *testing.T) {
+	t.Parallel()
+	cfg, err := api.ConfigFromEnv(apitest.Env("REGENT_KAFKA_AUTO_CREATE_TOPICS", "false"))
+	require.NoError(t, err)
+	b := newBroker(t, func(c *api.Config) { c.KafkaAutoCreate = cfg.KafkaAutoCreate })
+	for _, version := range []int16{1, 12} {
+		response := ask[*kmsg.MetadataResponse](b.dial(), &kmsg.MetadataRequest{
+			Version: version, AllowAutoTopicCreation: true, Topics: []kmsg.MetadataRequestTopic{{Topic: new("typo")}},
+		})
+		require.Equal(t, "UNKNOWN_TOPIC_OR_PARTITION", named(response.Topics[0].ErrorCode))
+	}
+	described, err := b.admin().DescribeBrokerConfigs(b.ctx(), 0)
+	require.NoError(t, err)
+	require.Equal(t, "auto.create.topics.enable=false", described[0].Configs[0].Key+"="+described[0].Configs[0].MaybeValue())
+	_, err = b.admin().CreateTopic(b.ctx(), 1, 1, nil, "typo")
+	require.NoError(t, err)
 }
 
 func TestATopicTakesOverTheQueueOfAWorkerThatStartedFirst(t *testing.T) {
