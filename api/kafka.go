@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"regexp"
 	"strconv"
 
 	"regent.local/regent/api/internal/batch"
@@ -51,12 +52,15 @@ func readKafka(env *environment, c *Config) {
 	}
 }
 
+// hostName matches names and IP addresses, but not a variable that was left unexpanded, such as $(POD_IP).
+var hostName = regexp.MustCompile(`^([\pL\pN._-]+|[0-9a-fA-F.]*:[0-9a-fA-F:.]+(%[\w.-]+)?)$`)
+
 func (c Config) kafkaAdvertised() (host string, port int, err error) {
 	if c.KafkaAdvertised == "" {
 		return "", 0, nil
 	}
 	host, digits, _ := net.SplitHostPort(c.KafkaAdvertised)
-	if port, _ = strconv.Atoi(digits); host == "" || net.ParseIP(host).IsUnspecified() || port < 1 || port > 65535 {
+	if port, _ = strconv.Atoi(digits); !hostName.MatchString(host) || net.ParseIP(host).IsUnspecified() || port < 1 || port > 65535 {
 		return "", 0, fmt.Errorf("REGENT_KAFKA_ADVERTISED must be the host:port at which clients reach the server, got %q", c.KafkaAdvertised)
 	}
 	return host, port, nil

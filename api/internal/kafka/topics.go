@@ -3,12 +3,15 @@ package kafka
 import (
 	"context"
 	"encoding/json"
+	"regexp"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
 
@@ -19,11 +22,17 @@ type settingChange struct {
 	Operation int8    `json:"operation"`
 }
 
-// configure creates or changes a topic.
+var listSeparator = regexp.MustCompile(`\s*,\s*`)
+
+// configure creates or changes a topic. Like Kafka, it ignores white space around a value and its elements.
 func (r *request) configure(args db.ConfigureTopicParams, changes []settingChange) (row db.TopicRow, err error) {
-	for _, change := range changes {
+	for i, change := range changes {
+		if change.Value != nil {
+			change.Value = new(strings.Trim(listSeparator.ReplaceAllString(*change.Value, ","), " \t\r\n"))
+			changes[i] = change
+		}
 		if codec.CheckName(change.Name) != "" || codec.CheckKey(codec.Deref(change.Value)) != "" {
-			return row, refuse(kerr.InvalidConfig, "a setting has a name or value that is too long or is not plain text")
+			return row, refuse(kerr.InvalidConfig, "the name or value of the setting %q is too long or is not plain text", wire.Clip(change.Name, 255))
 		}
 	}
 	args.Topic, args.TenantID = lookupName(args.Topic), r.tenant()

@@ -160,7 +160,11 @@ func TestTopicSettingsAreQueueOptions(t *testing.T) {
 
 	require.ErrorIs(t, alter(kadm.AlterConfig{Name: "segment.ms", Value: new("6")}, kadm.AlterConfig{Name: "retention.ms", Value: new("-2")}), kerr.InvalidConfig)
 	require.Equal(t, "5", b.settings("t")["segment.ms"])
-	for given, want := range map[string]string{"0": "1000", "1001": "2000", "-1": "-1"} {
+	require.NoError(t, alter(kadm.AlterConfig{Name: "cleanup.policy", Value: new("compact,\n  delete\n")}))
+	altered, err := b.admin().AlterTopicConfigs(b.ctx(), []kadm.AlterConfig{{Name: "segment.ms", Value: new("1\n2")}}, "t")
+	require.NoError(t, err)
+	require.Contains(t, altered[0].ErrMessage, "segment.ms")
+	for given, want := range map[string]string{"0": "1000", "1001": "2000", "\t3000\r\n": "3000", "-1": "-1"} {
 		require.NoError(t, alter(kadm.AlterConfig{Name: "retention.ms", Value: &given}))
 		require.Equal(t, want, b.settings("t")["retention.ms"])
 	}
