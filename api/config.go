@@ -37,6 +37,8 @@ type Config struct {
 	KafkaAdvertised string // REGENT_KAFKA_ADVERTISED: host:port for Kafka clients; empty is the address that they connected to
 	KafkaAutoCreate bool   // REGENT_KAFKA_AUTO_CREATE_TOPICS: a client that asks for a missing topic creates it
 
+	KafkaRebalanceDelay time.Duration // REGENT_KAFKA_INITIAL_REBALANCE_DELAY_MS: how long an empty group waits for more members
+
 	MaxItems         int   // REGENT_MAX_ITEMS: messages or acknowledgments per request; 0 is no limit
 	MaxInflightBytes int64 // REGENT_MAX_INFLIGHT_BYTES: total size of the large requests in progress; 0 is no limit
 
@@ -143,7 +145,7 @@ func DefaultConfig() Config {
 		CompactEvery: 15 * time.Second, KV: defaultKV(),
 		MetricsFlush: time.Minute, MetricsLimit: 1000,
 		StatsEvery: 10 * time.Second, RetainedEvery: 10 * time.Minute,
-		Flushers: 2, Listen: true, KafkaAutoCreate: true,
+		Flushers: 2, Listen: true, KafkaAutoCreate: true, KafkaRebalanceDelay: 3 * time.Second,
 	}
 }
 

@@ -27,7 +27,7 @@ func (s *Server) buildKafka(batching batch.Config) {
 	c, p := s.cfg, &s.parts
 	cfg := kafka.Config{MaxBytes: c.MaxBodyBytes, LoginTimeout: c.HeaderTimeout, BodyTimeout: c.BodyTimeout}
 	cfg.Host, cfg.Port, _ = c.kafkaAdvertised()
-	cfg.AutoCreate = c.KafkaAutoCreate
+	cfg.AutoCreate, cfg.RebalanceDelay = c.KafkaAutoCreate, c.KafkaRebalanceDelay
 	if s.certificate != nil {
 		cfg.TLS = &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: s.certificate.get}
 	}
@@ -44,6 +44,7 @@ func readKafka(env *environment, c *Config) {
 	var port string
 	env.text("REGENT_KAFKA_ADVERTISED", &c.KafkaAdvertised)
 	env.boolean("REGENT_KAFKA_AUTO_CREATE_TOPICS", &c.KafkaAutoCreate)
+	env.millis("REGENT_KAFKA_INITIAL_REBALANCE_DELAY_MS", &c.KafkaRebalanceDelay, 0)
 	if env.text("REGENT_KAFKA_PORT", &port); port != "" {
 		number, err := strconv.ParseUint(port, 10, 16)
 		if c.Kafka, c.KafkaPort = true, int(number); err != nil {

@@ -286,7 +286,8 @@ SELECT error, reason, waiting, member_id, generation, protocol_type, protocol, l
     p_require_member_id => $10::boolean,
     p_client_id => $11::text,
     p_client_host => $12::text,
-    p_tenant_id => $13::uuid)
+    p_tenant_id => $13::uuid,
+    p_initial_delay_ms => $14::integer)
 `
 
 type KafkaJoinGroupParams struct {
@@ -303,6 +304,7 @@ type KafkaJoinGroupParams struct {
 	ClientID           string
 	ClientHost         string
 	TenantID           uuid.UUID
+	InitialDelayMs     int32
 }
 
 // KafkaJoinGroup answers JoinGroup. If the result is Waiting, continue with KafkaAwaitJoin.
@@ -321,6 +323,7 @@ func (q *Queries) KafkaJoinGroup(ctx context.Context, arg KafkaJoinGroupParams) 
 		arg.ClientID,
 		arg.ClientHost,
 		arg.TenantID,
+		arg.InitialDelayMs,
 	)
 	var i KafkaJoinRow
 	err := row.Scan(

@@ -13,7 +13,8 @@ SELECT * FROM queen.log_kafka_join_group_v1(
     p_require_member_id => @require_member_id::boolean,
     p_client_id => @client_id::text,
     p_client_host => @client_host::text,
-    p_tenant_id => @tenant_id::uuid);
+    p_tenant_id => @tenant_id::uuid,
+    p_initial_delay_ms => @initial_delay_ms::integer);
 
 -- name: KafkaAwaitJoin :one
 -- KafkaAwaitJoin continues a join that is waiting, and keeps its member alive.

@@ -99,7 +99,7 @@ func (ts *Server) Shutdown() {
 
 func configure(database *dbtest.Database, poolSize int, change []func(*api.Config)) api.Config {
 	cfg := api.DefaultConfig()
-	cfg.DatabaseURL, cfg.PoolSize = database.DSN, poolSize
+	cfg.DatabaseURL, cfg.PoolSize, cfg.KafkaRebalanceDelay = database.DSN, poolSize, 0
 	for _, c := range change {
 		c(&cfg)
 	}

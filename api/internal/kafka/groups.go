@@ -81,6 +81,8 @@ func subscribedTopics(in *kmsg.JoinGroupRequest) (topics []string) {
 	return topics
 }
 
+// joinGroup answers JoinGroup, versions 0 to 7. Unlike Kafka, it refuses a group that workers are using on one of the
+// topics, and it may notice the end of the initial delay up to a second late.
 func (r *request) joinGroup(in *kmsg.JoinGroupRequest, out *kmsg.JoinGroupResponse) error {
 	host, _, _ := net.SplitHostPort(r.socket.RemoteAddr().String())
 	args := db.KafkaJoinGroupParams{
@@ -88,6 +90,7 @@ func (r *request) joinGroup(in *kmsg.JoinGroupRequest, out *kmsg.JoinGroupRespon
 		ProtocolType: storable(in.ProtocolType), Topics: subscribedTopics(in), RequireMemberID: in.Version >= 4,
 		SessionTimeoutMs: in.SessionTimeoutMillis, RebalanceTimeoutMs: in.RebalanceTimeoutMillis,
 		ClientID: storable(r.clientID), ClientHost: "/" + host, TenantID: r.tenant(),
+		InitialDelayMs: int32(r.cfg.RebalanceDelay.Milliseconds()),
 	}
 	for _, protocol := range in.Protocols {
 		args.Protocols = append(args.Protocols, storable(protocol.Name))

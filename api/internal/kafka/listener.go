@@ -32,6 +32,8 @@ type Config struct {
 	MaxBytes     int64       // of a Produce request
 	LoginTimeout time.Duration
 	BodyTimeout  time.Duration // to receive the rest of a request, or to send a response
+
+	RebalanceDelay time.Duration // how long the first rebalance of an empty group waits for another member
 }
 
 // Deps holds the components that a Listener uses.

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"os"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -51,6 +52,9 @@ input is closed, it stops and deletes its data.
 			cfg, err := listen.config(cmd)
 			if err != nil {
 				return err
+			}
+			if os.Getenv("REGENT_KAFKA_INITIAL_REBALANCE_DELAY_MS") == "" {
+				cfg.KafkaRebalanceDelay = 0
 			}
 			switch port := options.DatabasePort; {
 			case port < 0 || port > 65535:

@@ -89,7 +89,8 @@ func deployKafka(t *testing.T, seeds *rand.Rand) *kafkaDeployment {
 	d.proxy = startKafkaProxy(t, fork(seeds), d.brokers[0].kafkaAddress, d.brokers[1].kafkaAddress)
 	for _, b := range d.brokers {
 		_, port, _ := net.SplitHostPort(b.kafkaAddress)
-		b.settings = append(b.settings, "REGENT_KAFKA_PORT="+port, "REGENT_KAFKA_ADVERTISED="+d.proxy.address, "REGENT_COMPACTION_INTERVAL_MS=1000")
+		b.settings = append(b.settings, "REGENT_KAFKA_PORT="+port, "REGENT_KAFKA_ADVERTISED="+d.proxy.address,
+			"REGENT_KAFKA_INITIAL_REBALANCE_DELAY_MS=0", "REGENT_COMPACTION_INTERVAL_MS=1000")
 		b.start(binary, b.dsn)
 	}
 	d.clients = startKafkaClients(t, d.proxy.address, seeds)

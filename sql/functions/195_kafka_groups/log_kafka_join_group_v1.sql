@@ -1,7 +1,8 @@
 /*
  * Answers JoinGroup. p_metadata has an element for each of p_protocols. p_topics are the topics that are named in
  * that metadata. With p_require_member_id, a new dynamic member first gets only its id, so that a client that gives up
- * and retries does not leave members behind.
+ * and retries does not leave members behind. The first rebalance of an empty group waits until no member has been added
+ * for p_initial_delay_ms, or until its deadline, so that members that start together get their partitions at once.
  *
  * Locks:     as _kafka_lock_group, then as _kafka_claim_queues.
  * Isolation: READ COMMITTED only.
@@ -20,7 +21,8 @@ CREATE OR REPLACE FUNCTION queen.log_kafka_join_group_v1(
     p_require_member_id boolean DEFAULT false,
     p_client_id text DEFAULT '',
     p_client_host text DEFAULT '',
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_initial_delay_ms integer DEFAULT 0
 ) RETURNS SETOF queen.kafka_join_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -72,11 +74,16 @@ BEGIN
             r_join.rebalance_timeout);
         RETURN NEXT queen._kafka_refuse_join(queen._kafka_outcome('MEMBER_ID_REQUIRED'), r_join.member_id);
     ELSE
+        IF p_initial_delay_ms > 0 AND (r_group.state = 'Empty' OR r_group.delayed_until > clock_timestamp()
+            AND queen._kafka_member_error(r_group.id, v_known_id, NULL) <> '') THEN
+            UPDATE queen.kafka_groups g SET delayed_until = clock_timestamp() + p_initial_delay_ms * interval '1 ms'
+            WHERE g.id = r_group.id RETURNING * INTO r_group;
+        END IF;
         RETURN NEXT queen._kafka_join(r_group, r_join, v_known_id);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.log_kafka_join_group_v1(text, text, text, text, text[], bytea[], text[], integer, integer,
-    boolean, text, text, uuid) IS
+    boolean, text, text, uuid, integer) IS
 'Adds a member to a Kafka consumer group, or joins it to the next generation. If the result is waiting, call '
 'log_kafka_await_join_v1 until it is not.';

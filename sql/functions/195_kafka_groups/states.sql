@@ -10,8 +10,8 @@
  *
  * From                 To                   When
  *   Empty                PreparingRebalance   a member joins
- *   PreparingRebalance   CompletingRebalance  all members are joining and none is pending, or the deadline passes and
- *                                             at least one is joining; the generation rises
+ *   PreparingRebalance   CompletingRebalance  all members are joining, none is pending and any initial delay is over;
+ *                                             or the deadline passes and at least one is joining; the generation rises
  *   PreparingRebalance   Empty                the last member is removed; the generation rises
  *   CompletingRebalance  Stable               the leader syncs
  *   CompletingRebalance  PreparingRebalance   a member is added, replaced or removed, or joins with other metadata
@@ -69,6 +69,7 @@ BEGIN
     SET state = p_state, generation = r_group.generation, assigned_generation = r_group.assigned_generation,
         protocol_type = r_group.protocol_type, protocol = r_group.protocol, leader = r_group.leader,
         changed_at = clock_timestamp(),
+        delayed_until = CASE WHEN p_state = 'PreparingRebalance' THEN g.delayed_until END,
         deadline = CASE WHEN p_state <> 'Empty' THEN clock_timestamp() + (
             SELECT coalesce(max(m.rebalance_timeout), '0') FROM queen.kafka_members m
             WHERE m.group_id = g.id AND m.state <> 'pending') END
@@ -118,7 +119,8 @@ BEGIN
     ELSIF r_group.deadline <= clock_timestamp() THEN
         DELETE FROM queen.kafka_members m
         WHERE m.group_id = r_group.id AND m.state IN ('joined', 'synced') AND m.instance_id IS NULL;
-    ELSIF EXISTS (SELECT FROM queen.kafka_members m WHERE m.group_id = r_group.id AND m.state <> 'joining')
+    ELSIF (r_group.delayed_until > clock_timestamp()
+        OR EXISTS (SELECT FROM queen.kafka_members m WHERE m.group_id = r_group.id AND m.state <> 'joining'))
         AND EXISTS (SELECT FROM queen.kafka_members m WHERE m.group_id = r_group.id AND m.state <> 'pending') THEN
         RETURN r_group;
     END IF;

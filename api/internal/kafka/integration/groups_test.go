@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/wire"
 )
@@ -88,6 +89,23 @@ func TestConsumersOfTwoServersShareAndHandOverPartitions(t *testing.T) {
 			require.Len(t, lags["g"].Lag["t"], 2)
 			require.Zero(t, lags["g"].Lag.Total())
 		})
+	}
+}
+
+func TestMembersThatStartTogetherShareTheFirstGeneration(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t, func(c *api.Config) { c.KafkaRebalanceDelay = 5 * time.Minute })
+	sockets := []socket{b.dial(), b.dial(), b.dial()}
+	for i, s := range sockets {
+		// Each member arrives when two minutes of the delay are left, and starts it again.
+		b.Exec(`UPDATE queen.kafka_groups SET delayed_until = delayed_until - interval '3 min'`)
+		s.send(joinRequest(3))
+		b.Await("the member waits", func() bool { return b.QueryInt(`SELECT count(*) FROM queen.kafka_members`) == i+1 })
+	}
+	b.Exec(`UPDATE queen.kafka_groups SET delayed_until = delayed_until - interval '5 min'`)
+	for _, s := range sockets {
+		joined := s.receive(joinRequest(3)).(*kmsg.JoinGroupResponse)
+		require.Equal(t, []any{"", int32(1)}, []any{named(joined.ErrorCode), joined.Generation})
 	}
 }
 
