@@ -47,7 +47,7 @@ BEGIN
         WITH moved AS (
             UPDATE queen.log_consumers c
             SET committed = v_offset, total_consumed = c.total_consumed + 1, claimed_at = v_now,
-                next_due = least(c.next_due, r.lease_expires_at)
+                lease_acquired_at = v_now, next_due = least(c.next_due, r.lease_expires_at)
             WHERE c.ctid = r_batch.cursor_tid AND c.committed = r_batch.committed AND queen._is_clean(c, v_now)
             RETURNING c.next_due
         )
