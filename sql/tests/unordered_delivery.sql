@@ -100,6 +100,9 @@ BEGIN
     PERFORM queen.configure_queue_v1('windowed', '{"windowBuffer": 1}');
     PERFORM pg_temp.is(pg_temp.pop('windowed', 5) IN ('0#2', '1#2'), true, 'isolation also applies with a window or delay');
 
+    PERFORM pg_temp.jobs('once', 1, '{"maxDeliveries": 1}'), pg_temp.pop('once', 1), pg_temp.elapse('once', '1 hour');
+    PERFORM pg_temp.is(pg_temp.pop('once', 1, true), '0', 'autoAck cannot crash on it again');
+
     PERFORM pg_temp.jobs('shared', 1, '{"maxDeliveries": 1}'), pg_temp.claim('shared', 1, 1, true), pg_temp.elapse('shared', '1 hour');
     PERFORM pg_temp.is(pg_temp.claim('shared', 1, 1, true), '0#2:alone', 'a shared lease proves nothing');
     PERFORM queen.log_extend_leases_v1(ARRAY[pg_temp.lease_of('shared', 0)], 10, p_alone => true), pg_temp.elapse('shared', '1 hour');

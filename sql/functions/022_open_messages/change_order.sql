@@ -1,7 +1,7 @@
 /*
  * Validates the option ordered against the others. When it is turned off, also lets the messages behind a back-off go on.
  *
- * Locks:     the caller holds the queue row. Then the cursors that are in a back-off, SKIP LOCKED.
+ * Locks:     the caller holds the queue row. Then the cursors that have a lease or a back-off, FOR UPDATE.
  * Isolation: READ COMMITTED.
  * Bounds:    the queue's cursors, if ordered, numberedPartitions or cleanupPolicy changes.
  * Raises:    QN400 with the option name as detail.
@@ -40,12 +40,17 @@ BEGIN
             PERFORM queen._raise('QN400', format('ordered cannot be false, because stream query %s reads this queue and '
                 'needs its order', to_json(v_query)), 'ordered');
         END IF;
+        -- A lease may be ending in a back-off, in a transaction that has seen the queue as ordered.
+        PERFORM FROM queen.log_partitions p
+        JOIN queen.log_consumers c ON c.partition_id = p.id
+        WHERE p.queue_id = r_queue.id AND (c.retry_at > clock_timestamp() OR c.worker_id IS NOT NULL)
+        ORDER BY c.partition_id, c.consumer_group FOR UPDATE OF c;
         PERFORM queen._leave_order(c.partition_id, c.consumer_group)
         FROM unnest(ARRAY(
             SELECT x FROM queen.log_partitions p
             JOIN queen.log_consumers x ON x.partition_id = p.id
             WHERE p.queue_id = r_queue.id AND x.retry_at > clock_timestamp()
-            FOR UPDATE OF x SKIP LOCKED)) c;
+            FOR UPDATE OF x)) c;
     END IF;
 END $$;
 

@@ -115,7 +115,7 @@ BEGIN
             v_deleted := v_deleted + 1;
             r_cursor.committed := r_message."offset";
             PERFORM queen._store_open_message(r_cursor, r_message."offset");
-        ELSIF r_message.lease_id IS NOT NULL THEN
+        ELSIF r_message.lease_id IS NOT NULL AND r_pop.auto_ack IS NOT TRUE THEN
             r_cursor := queen._expire_lease(r_cursor, r_pop.queue_id, queen._lease_length(r_message.lease_id) = 1);
             r_cursor.retry_at := r_message.due_at;
             PERFORM queen._store_open_message(r_cursor, r_message."offset");

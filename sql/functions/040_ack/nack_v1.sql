@@ -34,6 +34,6 @@ BEGIN
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.nack_v1(uuid, text[], text, text, text, text, integer, text, text[]) IS
-'Reports delivered messages as failed (counts against retryLimit), retry (does not count) or dlq. The group receives '
-'nothing from the partition for p_retry_after_ms, which overrides the queue''s retryBackoffMs. A dead letter keeps '
-'p_stack. p_unstarted_ids are later messages of the batch, which return their tokens to a rate limit.';
+'Reports delivered messages as failed (counts against retryLimit), retry (does not count) or dlq. They, and in an '
+'ordered queue their partition, wait for p_retry_after_ms, which overrides the queue''s retryBackoffMs. A dead letter '
+'keeps p_stack. p_unstarted_ids are later messages of the batch, which return their tokens to a rate limit.';

@@ -152,3 +152,20 @@ func TestOpenTransactionsDelayNoOtherUnorderedMessage(t *testing.T) {
 	ts.Exec(`UPDATE queen.log_open_messages SET due_at = now()`)
 	require.Equal(t, 2, ts.QueryInt(`SELECT count(*) FROM queen.pop_v1('q', 9, 'g') WHERE "offset" < 6`), "only the failed and the last message are open")
 }
+
+func TestBackOffThatCommitsWhileOrderIsTurnedOffBlocksNothing(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.Fill("q", 1, 2)
+	m := ts.Pop("q", apitest.GroupG+"batch=1").Messages[0]
+	failure := beginWith(t, ts, `SELECT queen.nack_v1($1, ARRAY[$2], $3, 'g', p_retry_after_ms => 86400000)`, m.PartitionID, m.TransactionID, m.LeaseID)
+	configured := make(chan struct{})
+	go func() {
+		defer close(configured)
+		ts.Configure(`{"queue":"q","options":{"ordered":false}}`)
+	}()
+	ts.WaitForBlockedSession()
+	require.NoError(t, failure.Commit(t.Context()))
+	<-configured
+	require.Equal(t, []int64{1}, offsetsOf(ts.Pop("q", apitest.GroupG)))
+}
