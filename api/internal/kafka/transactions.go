@@ -19,9 +19,9 @@ func (r *request) transactionCode(id string, knowsFenced bool, err error, name, 
 	if knowsFenced && name == kerr.InvalidProducerEpoch.Message {
 		name = kerr.ProducerFenced.Message
 	}
-	// Only Flink needs this error, and it uses the Java client. franz-go would treat it as fatal, and librdkafka would keep
-	// sequences that a failover has lost. After UNKNOWN_PRODUCER_ID, both abort and begin a new epoch.
-	if name == kerr.TransactionAbortable.Message && r.software != "" && r.software != "apache-kafka-java" {
+	// Only Flink needs this error, and it uses the Java client. kafkajs does not know it, franz-go would treat it as fatal,
+	// and librdkafka would keep sequences that a failover has lost. UNKNOWN_PRODUCER_ID makes the latter two begin a new epoch.
+	if name == kerr.TransactionAbortable.Message && r.software != "apache-kafka-java" {
 		name = kerr.UnknownProducerID.Message
 	}
 	return r.code(groupError(err, name, reason), id)

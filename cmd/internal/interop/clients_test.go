@@ -161,7 +161,11 @@ func testClientTransactions(t *testing.T, r *installation, topic string, produce
 	has(3, "a", "c")
 
 	r.exec(t, "UPDATE queen.kafka_transactions SET timeline = timeline + 1 WHERE name = $1", topic)
-	require.Regexp(t, "UNKNOWN_PRODUCER_ID|UnknownProducerId", producer.ask("commit"))
+	refusal := "UNKNOWN_PRODUCER_ID"
+	if strings.HasPrefix(topic, "java") {
+		refusal = "TransactionAbortableException" // Flink would discard the records after the other error
+	}
+	require.Contains(t, producer.ask("commit"), refusal)
 	if strings.HasPrefix(topic, "kafkajs") {
 		// kafkajs cannot abort after any commit that has failed.
 		require.Contains(t, producer.ask("abort"), "Cannot continue to use transaction once ended")

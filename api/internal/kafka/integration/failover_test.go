@@ -9,6 +9,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
+// dialAsJava returns a connection that has introduced itself as the Java client, which Flink uses.
+func (b *broker) dialAsJava() socket {
+	s := b.dial()
+	request := &kmsg.ApiVersionsRequest{Version: 3, ClientSoftwareName: "apache-kafka-java", ClientSoftwareVersion: "4.3.1"}
+	require.Zero(b.T, ask[*kmsg.ApiVersionsResponse](s, request).ErrorCode)
+	return s
+}
+
 // lagBehind stops an imaginary asynchronous standby. Its result fails over to it, which returns the transactions and
 // their sequences to their present state on the next timeline.
 func (b *broker) lagBehind() (failOver func()) {
@@ -31,13 +39,13 @@ func TestNoCommitSucceedsAfterAnAsynchronousFailoverUntilAnAbort(t *testing.T) {
 	b := newPipeline(t)
 	producers := map[string]*transactor{}
 	for _, lost := range []string{"batch", "beginning", "beginning, and sends more", "epoch", "time"} {
-		producers[lost] = newTransactor(b.dial(), lost)
+		producers[lost] = newTransactor(b.dialAsJava(), lost)
 		require.Empty(t, producers[lost].write("t", "0")+producers[lost].commit())
 	}
 	require.Empty(t, producers["batch"].write("out", "1")+producers["time"].write("out", "1"))
 	failOver := b.lagBehind()
 	require.Empty(t, producers["epoch"].init())
-	producers["row"] = newTransactor(b.dial(), "row")
+	producers["row"] = newTransactor(b.dialAsJava(), "row")
 	for _, x := range producers {
 		require.Empty(t, x.write("out", "2"))
 	}
@@ -85,8 +93,7 @@ func TestAClientRepeatsATransactionAfterAFailover(t *testing.T) {
 func TestACommitSucceedsOnceFailoversAreDeclaredLossless(t *testing.T) {
 	t.Parallel()
 	b := newPipeline(t)
-	x := newTransactor(b.dial(), "x")
-	require.Empty(t, x.firstError(&kmsg.ApiVersionsRequest{Version: 3, ClientSoftwareName: "apache-kafka-java", ClientSoftwareVersion: "4.3.1"}))
+	x := newTransactor(b.dialAsJava(), "x")
 	require.Empty(t, x.write("out", "1"))
 	b.lagBehind()()
 	require.Equal(t, "TRANSACTION_ABORTABLE", x.commit())

@@ -187,7 +187,7 @@ func TestATransactionCommitsWhollyOrNotAtAll(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			b := newPipeline(t, apitest.WithKeys(apitest.KeyA, ""))
-			x := newTransactor(b.dial(), "x")
+			x := newTransactor(b.dialAsJava(), "x")
 			require.Empty(t, x.write("out", "1")+x.consumed(2))
 			meanwhile(b, x)
 			aborted := "UNKNOWN_PRODUCER_ID"
