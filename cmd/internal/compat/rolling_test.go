@@ -61,8 +61,9 @@ func TestReleasedServerSurvivesMigration(t *testing.T) {
 			kafka = in.startKafka()
 		}
 		migrate(in)
-		migrated := len(readFile(t, in.logPath()))
 		running.finish()
+		// A maintenance step that was running while the functions were replaced may have failed, and has now logged that.
+		migrated := len(readFile(t, in.logPath()))
 		work("after")
 		if released.release >= 3 {
 			in.requireEveryTick()
