@@ -43,6 +43,12 @@ func (w *HeaderWriter) Add(name, value string) string {
 	case slices.Contains(w.names, name):
 		return "has the same name twice"
 	}
+	w.AddUnchecked(name, value)
+	return ""
+}
+
+// AddUnchecked adds a header that the caller knows to be valid, even if it exceeds the limits.
+func (w *HeaderWriter) AddUnchecked(name, value string) {
 	separator := byte(',')
 	if len(w.names) == 0 {
 		separator = '{'
@@ -50,7 +56,6 @@ func (w *HeaderWriter) Add(name, value string) string {
 	w.names = append(w.names, name)
 	w.text = slices.Grow(w.text, len(name)+len(value)+len(`,"":""}`))
 	w.text = AppendText(append(AppendText(append(w.text, separator), name), ':'), value)
-	return ""
 }
 
 // Finish returns the JSON text, or nil if there are no headers. The writer can then be used again.

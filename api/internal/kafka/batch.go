@@ -93,9 +93,7 @@ func decodeBatch(raw []byte, charge *admission.Reader) (*recordBatch, error) {
 			return nil, refuse(kerr.InvalidRecord, "record %d of the batch is malformed", i)
 		}
 		m := &b.messages[i]
-		if *m, err = toMessage(r, &headers); err != nil {
-			return nil, refuse(kerr.InvalidRecord, "record %d of the batch: %s", i, err)
-		}
+		*m = toMessage(r, &headers)
 		b.bytes += len(m.payload) + len(codec.Deref(m.key)) + len(codec.Deref(m.headers)) + ident.ItemOverhead
 	}
 	if len(in.Src) > 0 {

@@ -90,20 +90,18 @@ func TestBatchesAreRefusedWithKafkasCodes(t *testing.T) {
 		batch []byte
 		want  *kerr.Error
 	}{
-		"empty":           {nil, kerr.InvalidRecord},
-		"two batches":     {bytes.Repeat(valid, 2), kerr.InvalidRecord},
-		"cut short":       {valid[:len(valid)-1], kerr.InvalidRecord},
-		"checksum":        {append(bytes.Clone(valid[:len(valid)-1]), 9), kerr.CorruptMessage},
-		"old format":      {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.Magic = 1 }), kerr.InvalidRecord},
-		"control":         {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.Attributes = control }), kerr.InvalidRecord},
-		"unknown codec":   {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.Attributes = 5 }), kerr.CorruptMessage},
-		"not gzip":        {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.Attributes = codecGzip }), kerr.CorruptMessage},
-		"missing record":  {encodeBatch(2, one, unchanged), kerr.InvalidRecord},
-		"surplus record":  {encodeBatch(1, bytes.Repeat(one, 2), unchanged), kerr.InvalidRecord},
-		"too many":        {encodeBatch(maxBatchRecords+1, one, unchanged), kerr.MessageTooLarge},
-		"no sequence":     {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.ProducerID, b.FirstSequence = 1, -1 }), kerr.InvalidRecord},
-		"large header":    {encodeBatch(1, encodeRecords(kmsg.Record{Headers: []kmsg.Header{{Key: "h", Value: bytes.Repeat([]byte("x"), 16380)}}}), unchanged), kerr.InvalidRecord},
-		"large other key": {encodeBatch(1, encodeRecords(kmsg.Record{Key: make([]byte, 13_000)}), unchanged), kerr.InvalidRecord},
+		"empty":          {nil, kerr.InvalidRecord},
+		"two batches":    {bytes.Repeat(valid, 2), kerr.InvalidRecord},
+		"cut short":      {valid[:len(valid)-1], kerr.InvalidRecord},
+		"checksum":       {append(bytes.Clone(valid[:len(valid)-1]), 9), kerr.CorruptMessage},
+		"old format":     {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.Magic = 1 }), kerr.InvalidRecord},
+		"control":        {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.Attributes = control }), kerr.InvalidRecord},
+		"unknown codec":  {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.Attributes = 5 }), kerr.CorruptMessage},
+		"not gzip":       {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.Attributes = codecGzip }), kerr.CorruptMessage},
+		"missing record": {encodeBatch(2, one, unchanged), kerr.InvalidRecord},
+		"surplus record": {encodeBatch(1, bytes.Repeat(one, 2), unchanged), kerr.InvalidRecord},
+		"too many":       {encodeBatch(maxBatchRecords+1, one, unchanged), kerr.MessageTooLarge},
+		"no sequence":    {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.ProducerID, b.FirstSequence = 1, -1 }), kerr.InvalidRecord},
 	} {
 		_, err := decodeBatch(c.batch, unlimited())
 		require.Equal(t, c.want, kindOf(err), "%s: %v", name, err)

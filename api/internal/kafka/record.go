@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
-	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -42,15 +41,11 @@ type message struct {
 	key, headers *string
 }
 
-var errHeadersTooLarge = errors.New("its headers, with those that Regent adds, exceed 128 members or 16384 bytes")
-
-// toMessage converts a record so that toRecord returns the same bytes.
-func toMessage(r record, headers *codec.HeaderWriter) (m message, err error) {
-	if len(r.headers) > 2*codec.MaxHeaderBytes || len(r.key) > codec.MaxHeaderBytes {
-		return m, errHeadersTooLarge
-	}
-	fits := addHeaders(headers, r.headers)
-	add := func(name, value string) { fits = fits && headers.Add(name, value) == "" }
+// toMessage converts a record so that toRecord returns the same bytes. The reserved headers do not count toward the
+// limits of a message's headers, because Kafka limits only the size of a batch.
+func toMessage(r record, headers *codec.HeaderWriter) (m message) {
+	addHeaders(headers, r.headers)
+	add := headers.AddUnchecked
 	switch {
 	case r.value == nil:
 		m.payload = "null"
@@ -70,20 +65,18 @@ func toMessage(r record, headers *codec.HeaderWriter) (m message, err error) {
 		m.key = new(digestPrefix + hex.EncodeToString(digest[:]))
 		add(keyHeader, base64.StdEncoding.EncodeToString(r.key))
 	}
-	if add(timestampHeader, strconv.FormatInt(r.timestamp, 10)); !fits {
-		return m, errHeadersTooLarge
-	}
+	add(timestampHeader, strconv.FormatInt(r.timestamp, 10))
 	m.headers = headers.Finish()
-	return m, nil
+	return m
 }
 
 func isNull(payload []byte) bool { return string(bytes.TrimSpace(payload)) == "null" }
 
 func isText(b []byte) bool { return utf8.Valid(b) && bytes.IndexByte(b, 0) < 0 }
 
-// addHeaders adds the last acceptable value of each header, and the whole list if that has left anything out. It
-// reports whether they fit.
-func addHeaders(w *codec.HeaderWriter, list []byte) (fits bool) {
+// addHeaders adds the last acceptable value of each header as far as the limits of a message allow, and the whole list
+// if that has left anything out.
+func addHeaders(w *codec.HeaderWriter, list []byte) {
 	var kept [][2]string
 	complete := true
 	eachHeader(list, func(key, value []byte) {
@@ -92,14 +85,24 @@ func addHeaders(w *codec.HeaderWriter, list []byte) (fits bool) {
 			complete = false
 		} else if i := slices.IndexFunc(kept, func(h [2]string) bool { return h[0] == name }); i >= 0 {
 			complete, kept[i][1] = false, string(value)
-		} else if len(kept) <= codec.MaxHeaders {
+		} else if len(kept) < codec.MaxHeaders {
 			kept = append(kept, [2]string{name, string(value)})
+		} else {
+			complete = false
 		}
 	})
-	if !complete {
-		kept = append(kept, [2]string{listHeader, base64.StdEncoding.EncodeToString(list)})
+	room := codec.MaxHeaderBytes
+	for _, h := range kept {
+		if size := len(h[0]) + len(h[1]); size <= room {
+			room -= size
+			w.AddUnchecked(h[0], h[1])
+		} else {
+			complete = false
+		}
 	}
-	return !slices.ContainsFunc(kept, func(h [2]string) bool { return w.Add(h[0], h[1]) != "" })
+	if !complete {
+		w.AddUnchecked(listHeader, base64.StdEncoding.EncodeToString(list))
+	}
 }
 
 // eachHeader visits the headers of a list in wire format, and reports whether that is well formed.

@@ -61,6 +61,43 @@ func TestEveryRecordReturnsByteForByte(t *testing.T) {
 	require.Zero(t, b.QueryInt(`SELECT count(*) FROM queen.verify_v1()`))
 }
 
+func TestHeadersAndKeysAreLimitedOnlyByTheBatch(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	b.createTopic("t", 1)
+	header := func(name, value string) kgo.RecordHeader { return kgo.RecordHeader{Key: name, Value: []byte(value)} }
+	numbered := func(n int) (headers []kgo.RecordHeader) {
+		for i := range n {
+			headers = append(headers, header(fmt.Sprint("h", i), "v"))
+		}
+		return headers
+	}
+	sent := []*kgo.Record{
+		// Spring Kafka's dead letters have a stack trace and binary numbers.
+		{Headers: []kgo.RecordHeader{header("trace", strings.Repeat("at Main\n", 1200)), header("partition", "\x00\x00\x00\x01")}},
+		{Headers: []kgo.RecordHeader{header("trace", strings.Repeat("x", 500_000))}},
+		{Headers: []kgo.RecordHeader{header(strings.Repeat("n", 20_000), "v")}},
+		{Headers: numbered(127)}, {Headers: numbered(128)}, {Headers: numbered(5000)},
+		{Key: make([]byte, 500_000)},
+	}
+	for _, r := range sent {
+		r.Value, r.Headers = []byte("text"), append(r.Headers, header("h", "last"))
+	}
+	client := b.client(kgo.DefaultProduceTopic("t"), kgo.ConsumeTopics("t"))
+	require.NoError(t, client.ProduceSync(b.ctx(), sent...).FirstErr())
+	for i, got := range b.poll(client, len(sent)) {
+		require.Equal(t, []any{sent[i].Key, sent[i].Value, sent[i].Headers}, []any{got.Key, got.Value, got.Headers}, "record %d", i)
+	}
+	popped := b.Pop("t", "batch=100").Messages
+	require.Len(t, popped, len(sent))
+	require.Equal(t, "last", (*popped[1].Headers)["h"], "a worker sees the headers that fit")
+
+	b.DeadLetterNext("t", "g", "failed")
+	b.Exec(`SELECT queen.replay_dead_letter_v1(id) FROM queen.log_dlq`)
+	require.Subset(t, b.poll(client, 1)[0].Headers, sent[0].Headers, "a redrive keeps them")
+	require.Zero(t, b.QueryInt(`SELECT count(*) FROM queen.verify_v1()`))
+}
+
 func TestKafkaAndNativeProducersAgree(t *testing.T) {
 	t.Parallel()
 	b := newBroker(t)
