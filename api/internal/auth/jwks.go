@@ -32,6 +32,7 @@ type remoteKeys struct {
 	client *http.Client
 	log    *slog.Logger
 	keys   atomic.Pointer[[]jwkset.JWK]
+	failed atomic.Bool // the latest fetch has failed
 
 	refetching sync.Mutex // one fetch for unknown key ids at a time
 	throttle   *rate.Limiter
@@ -64,6 +65,7 @@ func watchKeys(cfg JWTConfig, log *slog.Logger) (k *remoteKeys, stop func()) {
 func (k *remoteKeys) refresh(ctx context.Context) {
 	entries, err := k.fetch(ctx)
 	if err != nil {
+		k.failed.Store(true)
 		k.log.ErrorContext(ctx, "cannot fetch the key set of JWT_JWKS_URL", "error", wire.Clip(err.Error(), 300))
 		return
 	}
@@ -77,6 +79,7 @@ func (k *remoteKeys) refresh(ctx context.Context) {
 		}
 	}
 	k.keys.Store(&keys)
+	k.failed.Store(false)
 }
 
 func forSignatures(key jwkset.JWKMarshal) bool {

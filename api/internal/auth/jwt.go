@@ -39,6 +39,9 @@ var (
 	}
 )
 
+// ErrNoKeySet rejects a token that may be valid, because its key is unknown and the key set cannot be fetched.
+var ErrNoKeySet = unauthorized("Unknown key ID")
+
 func unauthorized(text string) *wire.Error { return wire.NewError(http.StatusUnauthorized, "", text) }
 
 // verifier verifies JSON web tokens. The key's type must match the token's algorithm, so a public
@@ -132,8 +135,11 @@ func (t *verifier) key(ctx context.Context, algorithm string, kid any) (any, err
 		return nil, errAlgorithm
 	}
 	id, _ := kid.(string)
+	failed := t.set.failed.Load() // another fetch may succeed just after the search
 	found := t.set.find(ctx, id)
-	if found == nil {
+	if found == nil && (failed || t.set.failed.Load()) {
+		return nil, ErrNoKeySet
+	} else if found == nil {
 		return nil, errKeyID
 	}
 	var candidates jwt.VerificationKeySet

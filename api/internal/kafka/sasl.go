@@ -59,6 +59,7 @@ func (c *connection) identify() (*auth.Caller, error) {
 	return caller, nil
 }
 
+// saslHandshake serves SaslHandshake, versions 0 and 1. Unlike Kafka, it has no SCRAM or GSSAPI.
 func (r *request) saslHandshake(in *kmsg.SASLHandshakeRequest, out *kmsg.SASLHandshakeResponse) (err error) {
 	out.SupportedMechanisms = mechanisms
 	next := awaitingToken
@@ -74,6 +75,8 @@ func (r *request) saslHandshake(in *kmsg.SASLHandshakeRequest, out *kmsg.SASLHan
 	return err
 }
 
+// saslAuthenticate serves SaslAuthenticate, versions 0 to 2. Unlike Kafka, it allows no second login, and it closes the
+// connection without a response if the credential cannot be checked now.
 func (r *request) saslAuthenticate(in *kmsg.SASLAuthenticateRequest, out *kmsg.SASLAuthenticateResponse) error {
 	err := refuse(kerr.IllegalSaslState, "SaslAuthenticate must directly follow SaslHandshake")
 	if r.login.state == awaitingToken {
@@ -109,6 +112,9 @@ func (c *connection) authenticate(message string) error {
 	}
 	c.login.state = failed
 	_, err := c.Auth.Verify(context.Background(), credential, c.socket.RemoteAddr().String())
+	if errors.Is(err, auth.ErrNoKeySet) {
+		return errors.New("the token cannot be checked, because the key set of JWT_JWKS_URL cannot be fetched")
+	}
 	if rejected, ok := errors.AsType[*wire.Error](err); ok && slices.Contains([]int{http.StatusUnauthorized, http.StatusForbidden}, rejected.GetStatus()) {
 		return refuse(kerr.SaslAuthenticationFailed, "%s; the password must be an API key or a token", rejected.Error())
 	} else if err != nil {

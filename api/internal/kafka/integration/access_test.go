@@ -1,9 +1,14 @@
 package integration
 
 import (
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
 	"encoding/binary"
 	"io"
 	"log/slog"
+	"net/http"
+	"net/http/httptest"
 	"reflect"
 	"slices"
 	"testing"
@@ -191,6 +196,33 @@ func TestAnOutageIsNotAWrongPassword(t *testing.T) {
 	ask[*kmsg.SASLHandshakeResponse](s, &kmsg.SASLHandshakeRequest{Version: 1, Mechanism: "PLAIN"})
 	s.send(login)
 	require.Nil(t, s.receive(login))
+}
+
+// Clients give up after SASL_AUTHENTICATION_FAILED, and connect again after a closed connection.
+func TestAnUnreachableKeySetIsNotAWrongPassword(t *testing.T) {
+	t.Parallel()
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	require.NoError(t, err)
+	token, err := jwt.NewWithClaims(jwt.SigningMethodES256, jwt.MapClaims{"role": "admin"}).SignedString(key)
+	require.NoError(t, err)
+	for status, answered := range map[int]bool{http.StatusOK: true, http.StatusBadGateway: false} {
+		provider := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(status)
+			_, _ = io.WriteString(w, `{"keys": []}`)
+		}))
+		t.Cleanup(provider.Close)
+		b := newBroker(t, apitest.WithJWT, func(c *api.Config) {
+			c.JWT.Algorithm, c.JWT.KeySetURL, c.JWT.KeySetWait = "auto", provider.URL, time.Minute
+		})
+		s, login := b.dial(), &kmsg.SASLAuthenticateRequest{Version: 2, SASLAuthBytes: []byte("\x00any\x00" + token)}
+		ask[*kmsg.SASLHandshakeResponse](s, &kmsg.SASLHandshakeRequest{Version: 1, Mechanism: "PLAIN"})
+		s.send(login)
+		if response := s.receive(login); answered {
+			require.Equal(t, []string{"SASL_AUTHENTICATION_FAILED"}, errorsIn(reflect.ValueOf(response)))
+		} else {
+			require.Nil(t, response)
+		}
+	}
 }
 
 // Over HTTP, a proxy names the tenant of a token. No proxy does so for a Kafka client.
