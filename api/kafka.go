@@ -25,7 +25,7 @@ func (s *Server) ServeKafka(listener net.Listener) error {
 
 func (s *Server) buildKafka(batching batch.Config) {
 	c, p := s.cfg, &s.parts
-	cfg := kafka.Config{MaxBytes: c.MaxBodyBytes, LoginTimeout: c.HeaderTimeout, BodyTimeout: c.BodyTimeout}
+	cfg := kafka.Config{MaxBytes: c.MaxBodyBytes, LoginTimeout: c.HeaderTimeout, BodyTimeout: c.BodyTimeout, StallTimeout: c.HeaderTimeout}
 	cfg.Host, cfg.Port, _ = c.kafkaAdvertised()
 	cfg.AutoCreate, cfg.RebalanceDelay = c.KafkaAutoCreate, c.KafkaRebalanceDelay
 	if s.certificate != nil {

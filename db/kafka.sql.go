@@ -132,7 +132,8 @@ SELECT entry, high_watermark, log_start, error, message, created_at, first_offse
     p_max_bytes => $4::integer[],
     p_call_bytes => $5::integer,
     p_whole_first => $6::boolean,
-    p_tenant_id => $7::uuid)
+    p_tenant_id => $7::uuid,
+    p_whole_bytes => $8::integer)
 `
 
 type FetchV3Params struct {
@@ -143,6 +144,7 @@ type FetchV3Params struct {
 	CallBytes  int32
 	WholeFirst bool
 	TenantID   uuid.UUID
+	WholeBytes int32
 }
 
 // FetchV3 reads partitions of topics by offset, up to a number of bytes. Each entry has at least one row.
@@ -155,6 +157,7 @@ func (q *Queries) FetchV3(ctx context.Context, arg FetchV3Params) ([]FetchRowV3,
 		arg.CallBytes,
 		arg.WholeFirst,
 		arg.TenantID,
+		arg.WholeBytes,
 	)
 	if err != nil {
 		return nil, err

@@ -72,4 +72,5 @@ SELECT * FROM queen.log_fetch_v3(
     p_max_bytes => @max_bytes::integer[],
     p_call_bytes => @call_bytes::integer,
     p_whole_first => @whole_first::boolean,
-    p_tenant_id => @tenant_id::uuid);
+    p_tenant_id => @tenant_id::uuid,
+    p_whole_bytes => @whole_bytes::integer);

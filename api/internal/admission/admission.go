@@ -1,6 +1,6 @@
-// Package admission limits the memory that large requests use at the same time. It charges a body
-// while it is read, so a client cannot reserve memory without sending the data, and it never makes
-// a request wait.
+// Package admission limits the memory that large requests use at the same time. A Reader charges a body while it is
+// read, so a client cannot reserve memory without sending the data, and never waits. A Hold waits instead of being
+// rejected, for clients whose later requests would overtake a rejected one.
 package admission
 
 import (
@@ -33,6 +33,7 @@ type Budget struct {
 	mu       sync.Mutex
 	used     int64
 	rejected int64
+	shares   []*Share
 }
 
 // New returns a budget of limit bytes; 0 means no limit. A request is charged for at most maxItems
@@ -41,11 +42,15 @@ func New(limit int64, maxItems int) *Budget {
 	return &Budget{limit: limit, maxObjects: cmp.Or(maxItems, math.MaxInt)}
 }
 
-// Stats returns the limit, the cost of the running requests and the number of rejected requests.
+// Stats returns the limit, the cost of the running requests and of all shares, and the number of rejected requests.
 func (b *Budget) Stats() (limit, used, rejected int64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.limit, b.used, b.rejected
+	used = b.used
+	for _, s := range b.shares {
+		used += s.inUse()
+	}
+	return b.limit, used, b.rejected
 }
 
 // Reader charges the request body that it reads.
@@ -66,26 +71,11 @@ func (b *Budget) Reader(body io.Reader) *Reader { return &Reader{budget: b, body
 func (r *Reader) Read(p []byte) (int, error) {
 	n, err := r.body.Read(p)
 	r.objects = min(r.objects+bytes.Count(p[:n], []byte{'{'}), r.budget.maxObjects)
-	if over := r.Reserve(n); over != nil {
-		return 0, over
+	r.bytes += int64(n)
+	if cost := r.bytes + int64(r.objects)*objectCost; r.rejected || cost > smallRequest && !r.charge(cost) {
+		return 0, ErrOverBudget
 	}
 	return n, err
-}
-
-// Reserve charges memory that the request is about to use beside its body. It fails as Read does.
-func (r *Reader) Reserve(bytes int) error {
-	r.bytes += int64(bytes)
-	if cost := r.bytes + int64(r.objects)*objectCost; r.rejected || cost > smallRequest && !r.charge(cost) {
-		return ErrOverBudget
-	}
-	return nil
-}
-
-// Refund returns a part of what Reserve has charged.
-func (r *Reader) Refund(bytes int) {
-	if r.bytes -= int64(bytes); r.charged > 0 {
-		r.charge(max(r.charged-int64(bytes), 0))
-	}
 }
 
 // charge sets the cost of the request. If that does not fit, it frees the request's share in the

@@ -46,6 +46,7 @@ type recordBatch struct {
 	producer      *string // the authenticated subject
 	maxTimestamp  int64
 	transactional bool
+	order         *batchOrder // of its connection
 
 	// These are set when it has been stored.
 	baseOffset, logStart int64
@@ -53,7 +54,7 @@ type recordBatch struct {
 }
 
 // decodeBatch checks a batch and converts its records.
-func decodeBatch(raw []byte, charge *admission.Reader) (*recordBatch, error) {
+func decodeBatch(raw []byte, charge *admission.Hold) (*recordBatch, error) {
 	var head kmsg.RecordBatch
 	switch {
 	case head.ReadFrom(raw) != nil || head.Magic < 2:
@@ -86,18 +87,22 @@ func decodeBatch(raw []byte, charge *admission.Reader) (*recordBatch, error) {
 		producerID: head.ProducerID, epoch: head.ProducerEpoch, sequence: head.FirstSequence, logStart: -1,
 		transactional: head.Attributes&transactional != 0,
 	}
-	in, headers := kbin.Reader{Src: records}, codec.HeaderWriter{}
+	in, writer := kbin.Reader{Src: records}, recordWriter{}
 	for i := range b.messages {
 		r, ok := readRecord(in.VarintBytes(), int32(i), head.FirstTimestamp)
 		if !ok {
 			return nil, refuse(kerr.InvalidRecord, "record %d of the batch is malformed", i)
 		}
 		m := &b.messages[i]
-		*m = toMessage(r, &headers)
+		*m = writer.toMessage(r)
 		b.bytes += len(m.payload) + len(codec.Deref(m.key)) + len(codec.Deref(m.headers)) + ident.ItemOverhead
 	}
 	if len(in.Src) > 0 {
 		return nil, refuse(kerr.InvalidRecord, "the batch has more records than it announces")
+	}
+	// JSON escapes and base64 can make the text several times as long as the records.
+	if err := charge.Reserve(2 * (b.bytes - len(records) - recordCost/2*len(b.messages))); err != nil {
+		return nil, err
 	}
 	return b, nil
 }

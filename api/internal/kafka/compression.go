@@ -29,7 +29,7 @@ const (
 var errBatchTooLarge = refuse(kerr.MessageTooLarge, "a batch has more than %d bytes before compression; lower batch.size", maxBatchBytes)
 
 // decompress returns the records of a batch. It stops at maxBatchBytes, and charges the memory before it takes it.
-func decompress(codec int16, data []byte, charge *admission.Reader) (records []byte, err error) {
+func decompress(codec int16, data []byte, charge *admission.Hold) (records []byte, err error) {
 	switch codec {
 	case codecNone:
 		records = data
@@ -64,7 +64,7 @@ var decompressors = sync.Pool{New: func() any {
 	return &decompressor{lz4: lz4.NewReader(nil), zstd: z}
 }}
 
-func (d *decompressor) expand(codec int16, data []byte, charge *admission.Reader) (out []byte, err error) {
+func (d *decompressor) expand(codec int16, data []byte, charge *admission.Hold) (out []byte, err error) {
 	var in io.Reader
 	switch source := bytes.NewReader(data); codec {
 	case codecGzip:
@@ -94,7 +94,7 @@ func (d *decompressor) expand(codec int16, data []byte, charge *admission.Reader
 // The Java client frames Snappy blocks with this prefix and two version numbers. Other clients send one bare block.
 const xerialPrefix, xerialHeaderBytes = "\x82SNAPPY\x00", 16
 
-func expandSnappy(data []byte, charge *admission.Reader) (out []byte, err error) {
+func expandSnappy(data []byte, charge *admission.Hold) (out []byte, err error) {
 	if len(data) < xerialHeaderBytes || !bytes.HasPrefix(data, []byte(xerialPrefix)) {
 		return appendSnappyBlock(nil, data, charge)
 	}
@@ -109,7 +109,7 @@ func expandSnappy(data []byte, charge *admission.Reader) (out []byte, err error)
 	return out, err
 }
 
-func appendSnappyBlock(out, block []byte, charge *admission.Reader) ([]byte, error) {
+func appendSnappyBlock(out, block []byte, charge *admission.Hold) ([]byte, error) {
 	n, err := s2.DecodedLen(block)
 	if err != nil {
 		return nil, err

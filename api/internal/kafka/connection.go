@@ -2,7 +2,6 @@ package kafka
 
 import (
 	"bufio"
-	"bytes"
 	"context"
 	"crypto/tls"
 	"encoding/binary"
@@ -23,6 +22,8 @@ const (
 	maxAnonymousBytes = 64 << 10
 	// idleTimeout is Kafka's connections.max.idle.ms. Clients close their idle connections a minute earlier.
 	idleTimeout = 10 * time.Minute
+	// lingerTimeout limits the wait for a producer to read its last responses.
+	lingerTimeout = time.Second
 )
 
 // connection is one client. One goroutine reads its requests, and another answers them in order. Because reading goes
@@ -35,21 +36,33 @@ type connection struct {
 	ctx    context.Context // ends when no further request will be read
 	cancel context.CancelFunc
 	login  login // used only by the reading goroutine
+	order  batchOrder
+
+	allowance admission.Allowance
+	response  *admission.Hold // the memory of the response that is being built or sent
 }
+
+var errStalled = errors.New("the client is slow to send a request or to read a response, and others wait for its memory")
 
 // reply produces the response to a request, or nil if there is none. An error closes the connection, after the response.
 type reply func() (frame []byte, err error)
 
-func (l *Listener) serveConnection(ctx context.Context, socket net.Conn) {
+func (l *Listener) serveConnection(ctx context.Context, plain net.Conn) {
+	socket := plain
 	if l.cfg.TLS != nil {
-		socket = tls.Server(socket, l.cfg.TLS)
+		socket = tls.Server(plain, l.cfg.TLS)
 	}
 	defer socket.Close()
 	l.stats.connections.Inc()
 	defer l.stats.connections.Dec()
 	c := &connection{Listener: l, socket: socket, login: login{deadline: time.Now().Add(l.cfg.LoginTimeout)}}
 	c.ctx, c.cancel = context.WithCancel(ctx)
-	context.AfterFunc(c.ctx, func() { _ = socket.SetReadDeadline(time.Unix(1, 0)) })
+	c.response = c.hold(l.memory.responses)
+	interrupted := make(chan struct{})
+	context.AfterFunc(c.ctx, func() {
+		_ = socket.SetReadDeadline(time.Unix(1, 0))
+		close(interrupted)
+	})
 	_ = socket.SetWriteDeadline(c.login.deadline) // for the TLS handshake
 	replies := make(chan reply, maxPipelined)
 	go func() {
@@ -59,6 +72,13 @@ func (l *Listener) serveConnection(ctx context.Context, socket net.Conn) {
 	}()
 	for next := range replies {
 		c.closeOn(func() error { return c.send(next) })
+	}
+	// Closing a socket that has unread requests resets it. A producer can then lose the last responses, and would send
+	// batches again that are stored. So it is told of the end first, and has a moment to close its side.
+	if writer, ok := socket.(interface{ CloseWrite() error }); ok && c.order.latest != nil && writer.CloseWrite() == nil {
+		<-interrupted
+		_ = plain.SetReadDeadline(time.Now().Add(lingerTimeout))
+		_, _ = io.Copy(io.Discard, plain)
 	}
 }
 
@@ -83,8 +103,11 @@ func (c *connection) closeOn(f func() error) {
 // send answers one request. After a failure the remaining requests still run, because the client may not expect an
 // answer, but none is sent: the client would take it for that of the failed request.
 func (c *connection) send(next reply) error {
+	defer c.response.Release()
 	frame, err := next()
 	if frame != nil {
+		c.response.Refund(c.response.Bytes() - cap(frame))
+		defer c.watchTransfer(c.response, func() { c.socket.Close() })()
 		_ = c.socket.SetWriteDeadline(time.Now().Add(c.cfg.BodyTimeout))
 		if _, failure := c.socket.Write(frame); failure != nil {
 			err = failure
@@ -99,25 +122,41 @@ func (c *connection) send(next reply) error {
 func (c *connection) readRequests(replies chan<- reply) error {
 	in := bufio.NewReader(c.socket)
 	for {
-		frame, charge, err := c.readFrame(in)
-		var next reply
-		if err == nil {
-			next, err = c.begin(frame, charge)
-		}
-		if err != nil {
-			charge.Release()
+		if err := c.readRequest(in, replies); err != nil {
 			return err
-		}
-		replies <- func() ([]byte, error) {
-			defer charge.Release()
-			return next()
 		}
 	}
 }
 
-// readFrame reads one request. Memory is allocated, and charged to the budget, only as the bytes arrive.
-func (c *connection) readFrame(in *bufio.Reader) (frame []byte, charge *admission.Reader, err error) {
-	charge = c.Budget.Reader(in)
+// readRequest begins the next request. Its reply takes over its memory.
+func (c *connection) readRequest(in *bufio.Reader, replies chan<- reply) error {
+	raw, decoded := c.hold(c.memory.frames), c.hold(c.memory.decoded)
+	release := func() {
+		raw.Release()
+		decoded.Release()
+	}
+	var next reply
+	defer func() {
+		if next == nil {
+			release()
+		}
+	}()
+	frame, err := c.readFrame(in, raw)
+	if err != nil {
+		return err
+	}
+	if next, err = c.begin(frame, decoded); err != nil {
+		return err
+	}
+	replies <- func() ([]byte, error) {
+		defer release()
+		return next()
+	}
+	return nil
+}
+
+// readFrame reads one request, as soon as there is memory for it.
+func (c *connection) readFrame(in *bufio.Reader, charge *admission.Hold) ([]byte, error) {
 	limit, deadline, bodyDeadline := c.cfg.MaxBytes, time.Now().Add(idleTimeout), never
 	if c.isAnonymous() {
 		limit, deadline, bodyDeadline = maxAnonymousBytes, c.login.deadline, c.login.deadline
@@ -125,20 +164,24 @@ func (c *connection) readFrame(in *bufio.Reader) (frame []byte, charge *admissio
 	var prefix [4]byte
 	c.readUntil(deadline)
 	if _, err := io.ReadFull(in, prefix[:]); err != nil {
-		return nil, charge, err
+		return nil, err
 	}
 	size := int64(binary.BigEndian.Uint32(prefix[:]))
 	if size > limit {
-		return nil, charge, fmt.Errorf("a request of %d bytes exceeds the limit of %d; check that the client speaks "+
+		return nil, fmt.Errorf("a request of %d bytes exceeds the limit of %d; check that the client speaks "+
 			"Kafka's protocol with the right security.protocol, or lower max.request.size", size, limit)
 	}
+	if err := charge.Reserve(int(size)); err != nil {
+		return nil, err
+	}
+	defer c.watchTransfer(charge, c.cancel)()
 	if end := time.Now().Add(c.cfg.BodyTimeout); end.Before(bodyDeadline) {
 		bodyDeadline = end
 	}
 	c.readUntil(bodyDeadline)
-	body := bytes.NewBuffer(make([]byte, 0, min(size, 256<<10)+bytes.MinRead))
-	_, err = io.CopyN(body, charge, size)
-	return body.Bytes(), charge, err
+	frame := make([]byte, size)
+	_, err := io.ReadFull(in, frame)
+	return frame, err
 }
 
 var never = time.Unix(1<<40, 0)

@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"bytes"
+	"context"
 	"encoding/binary"
 	"errors"
 	"hash/crc32"
@@ -22,7 +23,14 @@ import (
 	"regent.local/regent/api/internal/codec"
 )
 
-func unlimited() *admission.Reader { return admission.New(0, 0).Reader(nil) }
+// impatient returns a Hold that fails instead of waiting.
+func impatient(share *admission.Share) *admission.Hold {
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	return share.Hold(ctx, new(admission.Allowance))
+}
+
+func unlimited() *admission.Hold { return impatient(admission.New(0, 0).NewShare()) }
 
 // compressors has each codec's attribute and encoder. Snappy has two framings.
 var compressors = []struct {
@@ -113,6 +121,16 @@ func TestBatchesAreRefusedWithKafkasCodes(t *testing.T) {
 	}
 }
 
+func TestControlCharactersDoNotMultiplyABatch(t *testing.T) {
+	text := bytes.Repeat([]byte{1}, 8000)
+	records := encodeRecords(slices.Repeat([]kmsg.Record{{Value: text, Headers: []kmsg.Header{{Key: "h", Value: text}}}}, 500)...)
+	raw := encodeBatch(500, records, func(*kmsg.RecordBatch) {})
+	decoded, err := decodeBatch(raw, unlimited())
+	require.NoError(t, err)
+	require.Less(t, decoded.bytes, 3*len(raw))
+	checkBatch(t, raw)
+}
+
 // allocated returns the bytes that f allocates. The tests of this package do not run in parallel.
 func allocated(f func()) int {
 	var before, after runtime.MemStats
@@ -136,9 +154,9 @@ func TestDecompressionStopsAtTheLimitAndTheBudget(t *testing.T) {
 		require.NoError(t, err)
 		require.Len(t, records, maxBatchBytes)
 
-		budget := admission.New(2<<20, 0)
-		require.NoError(t, budget.Reader(nil).Reserve(1<<20))
-		_, err = decompress(c.attribute, data, budget.Reader(nil))
+		share := admission.New(2<<20, 0).NewShare()
+		require.NoError(t, impatient(share).Reserve(2<<20))
+		_, err = decompress(c.attribute, data, impatient(share))
 		require.ErrorIs(t, err, admission.ErrOverBudget)
 	}
 }
@@ -176,7 +194,7 @@ func checkBatch(t *testing.T, raw []byte) {
 func checkRequest(t *testing.T, frame []byte) {
 	const uncharged = 512 << 10
 	budget := admission.New(1<<40, 0)
-	used := allocated(func() { _, _, _ = decodeRequest(frame, budget.Reader(nil)) })
+	used := allocated(func() { _, _, _ = decodeRequest(frame, impatient(budget.NewShare())) })
 	_, charged, _ := budget.Stats()
 	require.Less(t, used, int(charged)+uncharged)
 }

@@ -3,6 +3,7 @@ package kafka
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"sync"
 	"time"
 
@@ -47,25 +48,65 @@ func refusalOf(name, message *string) error {
 	return &refusal{errorsByName[*name], *message}
 }
 
-// describe returns the code and message with which a response reports err, and logs it. subject is the topic or group.
-// A failure of the database is always reported as one that clients retry, and never as something that is missing.
-func (r *request) describe(err error, subject string) (code int16, message *string) {
-	if err == nil {
-		return 0, nil
-	}
+// classify returns the refusal with which a response reports err. A failure of the database is always one that clients
+// retry, and never something that is missing. That includes an internal error, which an upgrade can cause.
+//
+// What a client does next decides whether an error loses, repeats or reorders records:
+//
+//	Produce
+//	REQUEST_TIMED_OUT             Java and librdkafka send the batch again. librdkafka takes it as possibly stored, and
+//	                              as stored if a later one succeeds. Both may have sent later ones: see batchOrder.
+//	a closed connection           Both send every unanswered batch again.
+//	UNKNOWN_TOPIC_OR_PARTITION    Both ask for metadata and send it again. As with Kafka, only idempotence keeps the order
+//	                              if the topic appears meanwhile.
+//	CORRUPT_MESSAGE               Both send it again.
+//	MESSAGE_TOO_LARGE             Java splits a batch of several records and sends the parts. librdkafka fails it.
+//	OUT_OF_ORDER_SEQUENCE_NUMBER  librdkafka stops for good if no earlier batch is missing. Otherwise it raises its epoch
+//	                              and sends the unconfirmed batches of all partitions again, even stored ones. So this
+//	                              must never follow a temporary failure. Java sends the batch again, or aborts.
+//	INVALID_PRODUCER_EPOCH        A transactional librdkafka is fenced. Java fails the batch.
+//	all others                    Both fail the batch, and with it a transaction: INVALID_RECORD, INVALID_TOPIC_EXCEPTION,
+//	                              INVALID_REQUIRED_ACKS, INVALID_TXN_STATE, RECORD_LIST_TOO_LARGE and a denied access.
+//
+//	Fetch
+//	NOT_LEADER_OR_FOLLOWER        Both ask for metadata and fetch again, as after UNKNOWN_TOPIC_OR_PARTITION.
+//	OFFSET_OUT_OF_RANGE           Both apply auto.offset.reset, which skips or repeats records.
+//	all others                    Both report an error to the application, except that Java only logs UNKNOWN_SERVER_ERROR.
+//
+//	Groups, transactions and logins
+//	COORDINATOR_NOT_AVAILABLE     Both look for the coordinator and ask again.
+//	COORDINATOR_LOAD_IN_PROGRESS  Both ask again.
+//	UNKNOWN_PRODUCER_ID           Java lets the application abort, as after INVALID_PRODUCER_ID_MAPPING.
+//	PRODUCER_FENCED               Fatal for Java's producer, as are INVALID_TXN_STATE and UNKNOWN_SERVER_ERROR.
+//	SASL_AUTHENTICATION_FAILED    Java gives up. After a closed connection, both log in again.
+func (r *request) classify(err error) *refusal {
 	var refused *refusal
 	var busy *wire.Error
 	switch failure := dberr.From(err); {
 	case errors.As(err, &refused):
+		return refused
 	case errors.As(err, &busy):
-		refused = &refusal{r.api.errors.unavailable, busy.Error()}
+		return &refusal{r.api.errors.unavailable, busy.Error()}
 	case errors.Is(failure, dberr.ErrInvalid):
-		refused = &refusal{kerr.InvalidRequest, failure.Message}
-	case errors.Is(failure, dberr.ErrUnavailable), errors.Is(failure, dberr.ErrRetry), dberr.Unknown(err):
-		refused = &refusal{r.api.errors.unavailable, failure.Message}
+		return &refusal{kerr.InvalidRequest, failure.Message}
+	case dberr.Retryable(err), dberr.Unknown(err), dberr.HTTPStatus(err) == http.StatusInternalServerError:
+		return &refusal{r.api.errors.unavailable, failure.Message}
 	default:
-		refused = &refusal{kerr.UnknownServerError, failure.Message}
+		return &refusal{kerr.UnknownServerError, failure.Message}
 	}
+}
+
+// isTemporary reports whether err is a failure of the server, after which the client repeats its request.
+func (r *request) isTemporary(err error) bool {
+	return err != nil && r.classify(err).kind == r.api.errors.unavailable
+}
+
+// describe returns the code and message with which a response reports err, and logs it. subject is the topic or group.
+func (r *request) describe(err error, subject string) (code int16, message *string) {
+	if err == nil {
+		return 0, nil
+	}
+	refused := r.classify(err)
 	r.stats.errors.WithLabelValues(refused.kind.Message).Inc()
 	r.logRefusal("refused a Kafka request", err, "request", r.key.Name(), "code", refused.kind.Message,
 		"name", wire.Clip(subject, 300), "client", wire.Clip(r.clientID, 300))

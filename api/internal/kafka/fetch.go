@@ -3,6 +3,7 @@ package kafka
 import (
 	"context"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -19,6 +20,15 @@ import (
 const (
 	// maxFetchBytes limits a response, apart from its first batch.
 	maxFetchBytes = 16 << 20
+	// minFetchBytes is the size to which a response shrinks when memory is short. It fits into a connection's
+	// allowance, so a consumer that has little to read does not wait for those that have much.
+	minFetchBytes = 64 << 10
+	// fetchCopies is how often a record is in memory while its response is built: in a row, a batch and the frame.
+	fetchCopies = 3
+	// segmentBytes is about the size of a full segment in a response.
+	segmentBytes = 1<<20 + 16<<10
+	// maxGapCalls limits the calls with which one read looks for a record. Each passes up to 2,000 segments.
+	maxGapCalls = 50
 	// maxFetchWait limits a wait, so that the credential is checked again in time.
 	maxFetchWait = 10 * time.Second
 )
@@ -27,11 +37,18 @@ const (
 type fetchedPartition struct {
 	*kmsg.FetchResponseTopicPartition
 	source   waiting.Source
+	first    int64 // the offset that was asked for
+	previous int64 // next before the latest call
 	next     int64 // the first offset that the response does not cover
 	maxBytes int32
 }
 
-// fetch reads all partitions once. While the response is too small, it waits without a database connection, and reads
+// fetch serves Fetch, versions 4 to 12. It differs from Kafka in these ways:
+//   - It has no sessions, leader epochs or preferred replicas, and the last stable offset is the high watermark.
+//   - Batches are uncompressed, and need not be those that were produced.
+//   - A response is limited by maxFetchBytes, maxFetchWait and the free memory, whatever the request allows.
+//
+// It reads all partitions once. While the response is too small, it waits without a database connection, and reads
 // only the partitions that have been written since.
 func (r *request) fetch(in *kmsg.FetchRequest, out *kmsg.FetchResponse) error {
 	if in.SessionID != 0 && in.SessionEpoch > 0 {
@@ -50,20 +67,38 @@ func (r *request) fetch(in *kmsg.FetchRequest, out *kmsg.FetchResponse) error {
 		bySource[p.source] = append(bySource[p.source], p)
 		reader.Await(p.source, p.next)
 	}
-	for size := 0; len(partitions) > 0; {
-		added, final := r.readPartitions(partitions, min(int(in.MaxBytes), maxFetchBytes)-size, size == 0)
+	for size, due := 0, partitions; len(due) > 0; {
+		added, final := r.readPastGaps(due, min(int(in.MaxBytes), maxFetchBytes)-size, size == 0)
 		if size += added; final || size >= int(in.MinBytes) {
 			break
 		}
-		for _, p := range partitions {
+		for _, p := range due {
 			reader.Await(p.source, p.next)
 		}
-		partitions = nil
+		due = nil
 		for _, source := range reader.Wait(wait) {
-			partitions = append(partitions, bySource[source]...)
+			due = append(due, bySource[source]...)
+		}
+	}
+	for _, p := range partitions {
+		if p.ErrorCode == 0 && p.isPassedOver() {
+			p.coverGap()
 		}
 	}
 	return nil
+}
+
+// isPassedOver reports whether the offsets that have been read have no record for a Kafka consumer.
+func (p *fetchedPartition) isPassedOver() bool { return len(p.RecordBatches) == 0 && p.next > p.first }
+
+// coverGap moves a consumer past offsets that have no records, so that it reaches the end of the log. An empty batch
+// would say the same, but kafka-go starts again at offset 1 after it. So the batch has a blank record just before the
+// requested offset. Every client drops such a record, because Kafka sends whole batches wherever a fetch begins.
+func (p *fetchedPartition) coverGap() {
+	first := p.first - 1
+	w := newBatchWriter(nil, first, min(p.next-1, first+math.MaxInt32))
+	w.add(first, record{headers: []byte{0}})
+	p.RecordBatches = w.finish()
 }
 
 // fetchedPartitions lays out the response. The result starts at a random partition, because only the first with
@@ -83,7 +118,7 @@ func (r *request) fetchedPartitions(in *kmsg.FetchRequest, out *kmsg.FetchRespon
 				seen[key] = &fetchedPartition{FetchResponseTopicPartition: result, source: source}
 				all = append(all, seen[key])
 			}
-			seen[key].next, seen[key].maxBytes = p.FetchOffset, p.PartitionMaxBytes
+			seen[key].first, seen[key].next, seen[key].maxBytes = p.FetchOffset, p.FetchOffset, p.PartitionMaxBytes
 		}
 		if len(results) > 0 {
 			out.Topics = append(out.Topics, kmsg.FetchResponseTopic{Topic: topic.Topic, Partitions: results})
@@ -93,25 +128,26 @@ func (r *request) fetchedPartitions(in *kmsg.FetchRequest, out *kmsg.FetchRespon
 	return slices.Concat(all[first:], all[:first])
 }
 
+// readPastGaps is readPartitions, but goes on in partitions where a call has ended among segments without records. Some
+// clients advance by only one offset after a response without records.
+func (r *request) readPastGaps(partitions []*fetchedPartition, maxBytes int, isEmpty bool) (added int, final bool) {
+	for calls := 0; len(partitions) > 0 && calls < maxGapCalls; calls++ {
+		for _, p := range partitions {
+			p.previous = p.next
+		}
+		more, last := r.readPartitions(partitions, maxBytes-added, isEmpty && added == 0)
+		added, final = added+more, final || last
+		partitions = slices.DeleteFunc(slices.Clone(partitions), func(p *fetchedPartition) bool {
+			return !p.isPassedOver() || p.next == p.previous || p.next == p.HighWatermark
+		})
+	}
+	return added, final
+}
+
 // readPartitions adds to the response. final reports that waiting is useless, because of an error or a limit.
 func (r *request) readPartitions(partitions []*fetchedPartition, maxBytes int, isEmpty bool) (added int, final bool) {
-	args := db.FetchV3Params{CallBytes: int32(maxBytes), WholeFirst: isEmpty, TenantID: r.tenant()}
-	for _, p := range partitions {
-		args.Topics, args.Partitions = append(args.Topics, p.source.Queue), append(args.Partitions, p.Partition)
-		args.Offsets, args.MaxBytes = append(args.Offsets, p.next), append(args.MaxBytes, p.maxBytes-int32(len(p.RecordBatches)))
-	}
-	var rows []db.FetchRowV3
-	fetch := func(ctx context.Context, q db.Querier) (err error) {
-		rows, err = q.FetchV3(ctx, args)
-		return err
-	}
-	err := r.read(fetch)
-	// A consumer that is beyond the end resets its position, so that answer must not come from a replaced primary.
-	if err == nil && slices.ContainsFunc(rows, func(row db.FetchRowV3) bool {
-		return row.HighWatermark >= 0 && args.Offsets[row.Entry] > row.HighWatermark
-	}) {
-		err = r.callIfAwaited(fetch)
-	}
+	held := r.response.Bytes()
+	rows, err := r.readWithinBudget(partitions, maxBytes, isEmpty)
 	if err != nil {
 		for _, p := range partitions {
 			if len(p.RecordBatches) == 0 {
@@ -133,10 +169,58 @@ func (r *request) readPartitions(partitions []*fetchedPartition, maxBytes int, i
 			added += len(p.RecordBatches) - before
 		}
 	}
-	return added, final || slices.ContainsFunc(partitions, func(p *fetchedPartition) bool { return p.next < p.HighWatermark })
+	r.response.Refund(r.response.Bytes() - held - fetchCopies*added)
+	return added, final || r.response.Delays() ||
+		slices.ContainsFunc(partitions, func(p *fetchedPartition) bool { return p.next < p.HighWatermark || p.isPassedOver() })
 }
 
-// appendSlice adds a batch to a partition's response. A row without bytes only covers offsets.
+// readWithinBudget reads as much as half of the free memory allows. If the first slice alone is larger, the database
+// only reports its size, and it is read when there is memory for it.
+func (r *request) readWithinBudget(partitions []*fetchedPartition, maxBytes int, isEmpty bool) ([]db.FetchRowV3, error) {
+	held := r.response.Bytes()
+	var wanted int64
+	for _, p := range partitions {
+		wanted += int64(p.maxBytes)
+	}
+	wanted = max(min(wanted, int64(maxBytes)), segmentBytes)
+	granted := int(max(min(wanted, r.memory.responses.Free()/(2*fetchCopies)), minFetchBytes))
+	for {
+		if err := r.response.Reserve(fetchCopies * granted); err != nil {
+			return nil, err
+		}
+		rows, err := r.readRows(partitions, db.FetchV3Params{
+			CallBytes: int32(min(maxBytes, granted)), WholeFirst: isEmpty, WholeBytes: int32(granted), TenantID: r.tenant(),
+		})
+		withheld := slices.IndexFunc(rows, func(row db.FetchRowV3) bool { return int(row.Bytes) > granted })
+		if err != nil || withheld < 0 {
+			return rows, err
+		}
+		granted = int(rows[withheld].Bytes)
+		r.response.Refund(r.response.Bytes() - held)
+	}
+}
+
+func (r *request) readRows(partitions []*fetchedPartition, args db.FetchV3Params) ([]db.FetchRowV3, error) {
+	for _, p := range partitions {
+		args.Topics, args.Partitions = append(args.Topics, p.source.Queue), append(args.Partitions, p.Partition)
+		args.Offsets, args.MaxBytes = append(args.Offsets, p.next), append(args.MaxBytes, p.maxBytes-int32(len(p.RecordBatches)))
+	}
+	var rows []db.FetchRowV3
+	fetch := func(ctx context.Context, q db.Querier) (err error) {
+		rows, err = q.FetchV3(ctx, args)
+		return err
+	}
+	err := r.read(fetch)
+	// A consumer that is beyond the end resets its position, so that answer must not come from a replaced primary.
+	if err == nil && slices.ContainsFunc(rows, func(row db.FetchRowV3) bool {
+		return row.HighWatermark >= 0 && args.Offsets[row.Entry] > row.HighWatermark
+	}) {
+		err = r.callIfAwaited(fetch)
+	}
+	return rows, err
+}
+
+// appendSlice adds a batch to a partition's response, unless it would be empty. A row without bytes only covers offsets.
 func (r *request) appendSlice(p *fetchedPartition, row *db.FetchRowV3, reader *recordReader) {
 	cipher, messages := r.Keyring.For(r.tenant()), len(row.Offsets)
 	if row.Offsets == nil && row.Bytes > 0 {
@@ -156,7 +240,10 @@ func (r *request) appendSlice(p *fetchedPartition, row *db.FetchRowV3, reader *r
 		r.Log.Warn("a Kafka fetch passed over lost messages; run regent verify",
 			"queue", p.source.Queue, "partition", p.source.Partition, "from", row.FirstOffset, "messages", lost)
 	}
-	p.RecordBatches, p.next = w.finish(), row.LastOffset+1
+	p.next = row.LastOffset + 1
+	if w.head.NumRecords > 0 {
+		p.RecordBatches = w.finish()
+	}
 }
 
 // fetchedBytes returns about the size of an encoded response.

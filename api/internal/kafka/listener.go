@@ -32,6 +32,7 @@ type Config struct {
 	MaxBytes     int64       // of a Produce request
 	LoginTimeout time.Duration
 	BodyTimeout  time.Duration // to receive the rest of a request, or to send a response
+	StallTimeout time.Duration // replaces BodyTimeout while others wait for the memory of the request or response
 
 	RebalanceDelay time.Duration // how long the first rebalance of an empty group waits for another member
 }
@@ -57,6 +58,7 @@ type Listener struct {
 	Deps
 	cfg      Config
 	batches  *batch.Dispatcher[*recordBatch]
+	memory   memory
 	stats    stats
 	refusals refusalLog
 	groups   groupSignals
@@ -64,7 +66,7 @@ type Listener struct {
 
 // New returns a Listener. It does nothing until Serve is called.
 func New(cfg Config, deps Deps) *Listener {
-	l := &Listener{Deps: deps, cfg: cfg, stats: newStats()}
+	l := &Listener{Deps: deps, cfg: cfg, memory: newMemory(deps.Budget), stats: newStats()}
 	l.batches = batch.NewDispatcher(deps.Batch, batch.Handler[*recordBatch]{
 		Send: func(partitions []*batch.Batch[*recordBatch], wait bool) (map[*batch.Batch[*recordBatch]]batch.Retry, error) {
 			return l.store(partitions, wait, nil)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/google/uuid"
@@ -18,14 +19,22 @@ import (
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/metrics"
+	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/db"
+)
+
+const (
+	// partBytes is the memory from which on a part of a request takes no further batch. It fills about one call.
+	partBytes = 2 * batch.MaxBytes
+	// repeatPause keeps attempts apart that fail at once.
+	repeatPause = 10 * time.Millisecond
 )
 
 type produceEntry = batch.Entry[*recordBatch]
 
 // checkProduceCounts walks through a Produce request before it is decoded, because a few bytes can announce an element
 // that needs far more memory.
-func checkProduceCounts(b kbin.Reader, flexible bool, charge *admission.Reader) error {
+func checkProduceCounts(b kbin.Reader, flexible bool, charge *admission.Hold) error {
 	const elementBytes = 512
 	elements := 0
 	length := func(fixed int) int {
@@ -66,45 +75,136 @@ func checkProduceCounts(b kbin.Reader, flexible bool, charge *admission.Reader) 
 	return cmp.Or(b.Complete(), charge.Reserve(elements*elementBytes))
 }
 
-// beginProduce hands the batches to the batcher, in the order of the connection's requests. Those of a transaction
-// lock no partition and so gain little from it. They are staged in their turn.
+// sentBatch is a partition of a Produce request. Its Work has messages only while it is on its way to the database.
+type sentBatch struct {
+	produceEntry
+	partition int32
+	records   []byte
+}
+
+// beginProduce serves Produce, versions 3 to 9. It differs from Kafka in these ways:
+//   - Every acks setting waits for the commit.
+//   - A batch waits for locks and connections for about half of the request's timeout. If it then fails, or the
+//     database does, it gets REQUEST_TIMED_OUT and the connection ends, as batchOrder explains.
+//   - A batch in a transaction has no offset yet.
+//
+// It hands the batches to the batcher, in the order of the connection's requests. Those of a transaction lock no
+// partition and so gain little from it. They are staged in their turn.
 func (r *request) beginProduce(message kmsg.Request) func() (kmsg.Response, error) {
 	in := message.(*kmsg.ProduceRequest)
+	// The last attempt should end before the client gives up, or the client's repetition would be stored as well.
+	lastAttempt := time.Now().Add(time.Duration(in.TimeoutMillis) * time.Millisecond / 2)
+	if r.order.repeating.Load() {
+		<-r.order.latest
+		r.order.repeating.Store(false)
+	}
 	refused := r.checkProduce(in)
-	var all, valid, staged []*produceEntry
+	var all, unsent []*sentBatch
 	for _, topic := range in.Topics {
 		for _, p := range topic.Partitions {
-			entry := &produceEntry{Key: ident.PartitionKey{Tenant: r.tenant(), Queue: lookupName(topic.Topic), Name: partitionName(p.Partition)}}
-			if entry.Err = refused; refused == nil {
-				entry.Work, entry.Err = decodeBatch(p.Records, r.charge)
-			}
-			if all = append(all, entry); entry.Err != nil {
-				continue
-			}
-			entry.Work.partition, entry.Work.producer = p.Partition, r.caller.Subject()
-			entry.Items, entry.Bytes = len(entry.Work.messages), r.Keyring.MaxSize(entry.Work.bytes)
-			switch {
-			case !entry.Work.transactional:
-				valid = append(valid, entry)
-			case in.TransactionID == nil:
-				entry.Work, entry.Err = nil, refuse(kerr.TransactionalIDAuthorizationFailed, "a transactional batch needs a transactional id")
-			default:
-				staged = append(staged, entry)
+			b := &sentBatch{partition: p.Partition, records: p.Records}
+			b.Key, b.Err = ident.PartitionKey{Tenant: r.tenant(), Queue: lookupName(topic.Topic), Name: partitionName(p.Partition)}, refused
+			all = append(all, b)
+			if refused == nil || r.isTemporary(refused) {
+				r.order.add(&b.produceEntry)
 			}
 		}
 	}
-	stored := batch.NewCompletion(len(valid))
-	for _, entry := range valid {
-		entry.Completion = stored
+	var calls sync.WaitGroup
+	switch {
+	case refused != nil:
+	case in.TransactionID == nil:
+		r.submit(nil, all, &calls)
+	default:
+		unsent = all
 	}
-	r.batches.Submit(valid)
+	answered := make(chan struct{})
+	r.order.latest = answered
 	return func() (kmsg.Response, error) {
-		if len(valid) > 0 {
-			<-stored.Done()
+		defer close(answered)
+		for {
+			r.submit(in.TransactionID, unsent, &calls)
+			calls.Wait()
+			if unsent = r.unsettled(all); len(unsent) == 0 {
+				break
+			}
+			hopeless := slices.ContainsFunc(unsent, func(b *sentBatch) bool { return !isCongestion(b.Err) })
+			if hopeless || !time.Now().Before(lastAttempt) || !pool.Sleep(r.ctx, repeatPause) {
+				r.cancel()
+				break
+			}
+			r.order.repeating.Store(true)
 		}
-		r.stage(in.TransactionID, staged)
+		for _, b := range all {
+			b.records = nil // the queue of a busy partition refers to finished entries, and would keep the whole request
+		}
 		return r.produceResponse(in, all)
 	}
+}
+
+// unsettled returns the batches that must be sent again, and settles those that have failed for good.
+func (r *request) unsettled(batches []*sentBatch) (again []*sentBatch) {
+	for _, b := range batches {
+		if r.isTemporary(b.Err) {
+			again = append(again, b)
+		} else if b.Err != nil {
+			r.order.settle(&b.produceEntry)
+		}
+	}
+	return again
+}
+
+// submit expands batches and sends them to the database. It does so in parts, each of which waits for its memory and
+// returns it when it is done, so a request may expand to any size.
+func (r *request) submit(transactionalID *string, batches []*sentBatch, calls *sync.WaitGroup) {
+	for len(batches) > 0 {
+		batches = r.submitPart(transactionalID, batches, calls)
+	}
+}
+
+func (r *request) submitPart(transactionalID *string, batches []*sentBatch, calls *sync.WaitGroup) (rest []*sentBatch) {
+	charge := r.hold(r.memory.batches)
+	var direct, staged []*produceEntry
+	var stored *batch.Completion
+	// The memory must not wait for the request's turn, because an earlier request may be waiting for the memory.
+	defer calls.Go(func() {
+		if stored != nil {
+			<-stored.Done()
+		}
+		for _, entry := range slices.Concat(direct, staged) {
+			entry.Work.messages = nil
+		}
+		charge.Release()
+	})
+	for ; len(batches) > 0 && charge.Bytes() < partBytes; batches = batches[1:] {
+		b := batches[0]
+		b.Work, b.Err = decodeBatch(b.records, charge)
+		if b.Err == nil && b.Work.transactional && transactionalID == nil {
+			b.Work, b.Err = nil, refuse(kerr.TransactionalIDAuthorizationFailed, "a transactional batch needs a transactional id")
+		}
+		if b.Err != nil {
+			if !r.isTemporary(b.Err) {
+				r.order.settle(&b.produceEntry)
+			}
+			continue
+		}
+		b.Work.partition, b.Work.producer, b.Work.order = b.partition, r.caller.Subject(), &r.order
+		b.Items, b.Bytes = len(b.Work.messages), r.Keyring.MaxSize(b.Work.bytes)
+		if b.Work.transactional {
+			staged = append(staged, &b.produceEntry)
+		} else {
+			direct = append(direct, &b.produceEntry)
+		}
+	}
+	if len(direct) > 0 {
+		stored = batch.NewCompletion(len(direct))
+		for _, entry := range direct {
+			entry.Completion = stored
+		}
+		r.batches.Submit(direct)
+	}
+	r.stage(transactionalID, staged)
+	return batches
 }
 
 func (r *request) checkProduce(in *kmsg.ProduceRequest) error {
@@ -119,7 +219,7 @@ func (r *request) checkProduce(in *kmsg.ProduceRequest) error {
 
 var errUnacknowledged = errors.New("a Produce request with acks=0 failed, which only a closed connection can tell its client")
 
-func (r *request) produceResponse(in *kmsg.ProduceRequest, entries []*produceEntry) (kmsg.Response, error) {
+func (r *request) produceResponse(in *kmsg.ProduceRequest, entries []*sentBatch) (kmsg.Response, error) {
 	r.Counters.Add(metrics.PushRequests, 1)
 	out := in.ResponseKind().(*kmsg.ProduceResponse)
 	var failure error
@@ -152,7 +252,11 @@ func (r *request) produceResponse(in *kmsg.ProduceRequest, entries []*produceEnt
 // store makes one call for the batches of several partitions. It does not repeat a call whose outcome is unknown. The
 // client does, and the sequence numbers of an idempotent one then prevent duplicates.
 func (l *Listener) store(partitions []*batch.Batch[*recordBatch], wait bool, transactionalID *string) (map[*batch.Batch[*recordBatch]]batch.Retry, error) {
-	args, began := l.produceArguments(partitions), time.Now()
+	parts := inOrder(partitions)
+	if len(parts) == 0 {
+		return nil, nil
+	}
+	args, began := l.produceArguments(parts), time.Now()
 	args.SkipLocked, args.TransactionalID = !wait, transactionalID
 	var rows []db.ProduceRow
 	err := l.Pool.Call(context.Background(), func(ctx context.Context, q db.Querier) (err error) {
@@ -164,27 +268,28 @@ func (l *Listener) store(partitions []*batch.Batch[*recordBatch], wait bool, tra
 	}
 	l.Counters.ObserveCall(metrics.PushCall, began, len(args.Payloads))
 	retry, sealed := map[*batch.Batch[*recordBatch]]batch.Retry{}, args.Sealed
-	for _, p := range partitions {
+	for _, p := range parts {
 		queue := ident.QueueKey{Tenant: p.Key.Tenant, Queue: p.Key.Queue}
 		switch rows[0].Status {
 		case "busy":
-			retry[p] = batch.RetryWaiting
+			retry[p.Batch] = batch.RetryWaiting
 		case "encryption":
 			if l.Keyring.Queues.Correct(queue, sealed[0]); sealed[0] || l.Keyring.RequireKey() == nil {
-				retry[p] = batch.RetryWaiting
+				retry[p.Batch] = batch.RetryWaiting
 			} else {
 				p.Fail(refuse(kerr.RequestTimedOut, "the topic is encrypted, and this server has no QUEEN_ENCRYPTION_KEY"))
 			}
 		default:
-			l.applyRows(queue, p, rows)
+			l.applyRows(queue, p.entries, rows)
 		}
-		rows, sealed = rows[len(p.Entries):], sealed[len(p.Entries):]
+		rows, sealed = rows[len(p.entries):], sealed[len(p.entries):]
 	}
 	return retry, nil
 }
 
-func (l *Listener) applyRows(queue ident.QueueKey, p *batch.Batch[*recordBatch], rows []db.ProduceRow) {
-	for i, entry := range p.Entries {
+func (l *Listener) applyRows(queue ident.QueueKey, entries []*produceEntry, rows []db.ProduceRow) {
+	for i, entry := range entries {
+		entry.Work.order.settle(entry)
 		row := &rows[i]
 		entry.Err, entry.Work.baseOffset, entry.Work.logStart = refusalOf(row.Error, row.Message), row.BaseOffset, row.LogStart
 		if entry.Work.duplicate = row.Status == "duplicate"; row.Status == "stored" {
@@ -200,12 +305,12 @@ func (l *Listener) written(queue ident.QueueKey, partition int32, partitionID uu
 	l.Notifier.Pushed(queue.Tenant, queue.Queue)
 }
 
-func (l *Listener) produceArguments(partitions []*batch.Batch[*recordBatch]) db.ProduceParams {
+func (l *Listener) produceArguments(partitions []callPart) db.ProduceParams {
 	args := db.ProduceParams{TenantID: partitions[0].Key.Tenant}
 	cipher := l.Keyring.For(args.TenantID)
 	for _, p := range partitions {
 		sealed := l.Keyring.ShouldEncrypt(ident.QueueKey{Tenant: p.Key.Tenant, Queue: p.Key.Queue})
-		for _, entry := range p.Entries {
+		for _, entry := range p.entries {
 			b := entry.Work
 			args.Topics, args.Partitions = append(args.Topics, p.Key.Queue), append(args.Partitions, b.partition)
 			args.Counts, args.Sizes = append(args.Counts, int32(len(b.messages))), append(args.Sizes, b.wireBytes)

@@ -41,17 +41,27 @@ type message struct {
 	key, headers *string
 }
 
+// maxEscapeBytes limits what JSON escapes add to one batch. A control character takes six bytes, so a batch could
+// otherwise grow to 96 MiB, of which a call makes several copies. Text beyond the limit is stored as bytes are.
+const maxEscapeBytes = 8 << 20
+
+// recordWriter converts the records of one batch.
+type recordWriter struct {
+	headers     codec.HeaderWriter
+	escapeBytes int
+}
+
 // toMessage converts a record so that toRecord returns the same bytes. The reserved headers do not count toward the
 // limits of a message's headers, because Kafka limits only the size of a batch.
-func toMessage(r record, headers *codec.HeaderWriter) (m message) {
-	addHeaders(headers, r.headers)
-	add := headers.AddUnchecked
+func (w *recordWriter) toMessage(r record) (m message) {
+	w.addHeaders(r.headers)
+	add := w.headers.AddUnchecked
 	switch {
 	case r.value == nil:
 		m.payload = "null"
 	case codec.IsPayload(r.value) && !isNull(r.value):
 		m.payload = string(r.value)
-	case isText(r.value):
+	case w.takeText(r.value):
 		m.payload = string(codec.AppendText(nil, string(r.value)))
 		add(encodingHeader, "text")
 	default:
@@ -66,22 +76,44 @@ func toMessage(r record, headers *codec.HeaderWriter) (m message) {
 		add(keyHeader, base64.StdEncoding.EncodeToString(r.key))
 	}
 	add(timestampHeader, strconv.FormatInt(r.timestamp, 10))
-	m.headers = headers.Finish()
+	m.headers = w.headers.Finish()
 	return m
 }
 
 func isNull(payload []byte) bool { return string(bytes.TrimSpace(payload)) == "null" }
 
-func isText(b []byte) bool { return utf8.Valid(b) && bytes.IndexByte(b, 0) < 0 }
+// takeText reports whether bytes can be stored as a JSON string, and if so counts its escapes.
+func (w *recordWriter) takeText(b []byte) bool {
+	if !utf8.Valid(b) || bytes.IndexByte(b, 0) >= 0 {
+		return false
+	}
+	total := w.escapeBytes
+	for _, c := range b {
+		total += int(escapeBytes[c])
+	}
+	if total > maxEscapeBytes {
+		return false
+	}
+	w.escapeBytes = total
+	return true
+}
+
+// escapeBytes is how much longer each byte is in a JSON string.
+var escapeBytes = func() (extra [256]uint8) {
+	for c := range utf8.RuneSelf {
+		extra[c] = uint8(len(codec.AppendText(nil, string(rune(c)))) - len(`"c"`))
+	}
+	return extra
+}()
 
 // addHeaders adds the last acceptable value of each header as far as the limits of a message allow, and the whole list
 // if that has left anything out.
-func addHeaders(w *codec.HeaderWriter, list []byte) {
+func (w *recordWriter) addHeaders(list []byte) {
 	var kept [][2]string
 	complete := true
 	eachHeader(list, func(key, value []byte) {
 		name := string(key)
-		if value == nil || !isText(value) || name == "" || codec.CheckText(name) != "" || slices.Contains(reservedHeaders, name) {
+		if value == nil || !w.takeText(value) || name == "" || codec.CheckText(name) != "" || slices.Contains(reservedHeaders, name) {
 			complete = false
 		} else if i := slices.IndexFunc(kept, func(h [2]string) bool { return h[0] == name }); i >= 0 {
 			complete, kept[i][1] = false, string(value)
@@ -95,13 +127,13 @@ func addHeaders(w *codec.HeaderWriter, list []byte) {
 	for _, h := range kept {
 		if size := len(h[0]) + len(h[1]); size <= room {
 			room -= size
-			w.AddUnchecked(h[0], h[1])
+			w.headers.AddUnchecked(h[0], h[1])
 		} else {
 			complete = false
 		}
 	}
 	if !complete {
-		w.AddUnchecked(listHeader, base64.StdEncoding.EncodeToString(list))
+		w.headers.AddUnchecked(listHeader, base64.StdEncoding.EncodeToString(list))
 	}
 }
 

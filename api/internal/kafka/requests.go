@@ -118,11 +118,11 @@ type request struct {
 	key      kmsg.Key
 	clientID string
 	caller   *auth.Caller // nil before authentication
-	charge   *admission.Reader
+	charge   *admission.Hold
 }
 
 // begin decodes a request and starts its handler.
-func (c *connection) begin(frame []byte, charge *admission.Reader) (reply, error) {
+func (c *connection) begin(frame []byte, charge *admission.Hold) (reply, error) {
 	if c.login.state == awaitingRawToken {
 		return c.authenticateRaw(frame), nil
 	}
@@ -156,7 +156,7 @@ type requestHeader struct {
 }
 
 // decodeRequest returns the request in a frame. An ApiVersions request that is too new has only its version.
-func decodeRequest(frame []byte, charge *admission.Reader) (kmsg.Request, requestHeader, error) {
+func decodeRequest(frame []byte, charge *admission.Hold) (kmsg.Request, requestHeader, error) {
 	b := kbin.Reader{Src: frame}
 	key, version := kmsg.Key(b.Int16()), b.Int16()
 	head := requestHeader{correlationID: b.Int32()}

@@ -36,8 +36,9 @@ func TestKafka(t *testing.T) {
 		t.Skip("run make test-kafka")
 	}
 	r := startRegent(t)
-	// These tests have short deadlines of their own, so nothing runs beside them.
+	// The first tests have short deadlines of their own and the second fills the machine, so nothing runs beside them.
 	t.Run("Franz", func(t *testing.T) { testFranz(t, r) })
+	t.Run("Memory", func(t *testing.T) { testMemory(t, r) })
 	for name, test := range map[string]func(*testing.T, *installation){
 		"Comparison": testComparison, "Clients": testClients, "Example": testExample,
 		"Streams": testStreams, "Connect": testConnect, "Tools": testTools,

@@ -1,7 +1,9 @@
 /*
  * Reads partitions of Kafka topics by offset, in the order of the entries. Unlike log_fetch_v2, it limits uncompressed
  * bytes, per entry and per call, and omits the messages that are redriven for one group. With p_whole_first, the first
- * slice is returned even if it exceeds the limits, so that a consumer always makes progress.
+ * slice is returned even if it exceeds the limits, so that a consumer always makes progress. If it also exceeds
+ * p_whole_bytes, its row has only its size and an empty range, and no later entry has messages. The caller can then
+ * make room for it and ask again.
  *
  * A whole segment is returned as it is stored, and decompressed only when it is sent. Checking its payloads here would
  * copy them several times, so the caller must pass over any that a manual edit has removed.
@@ -16,7 +18,8 @@ CREATE OR REPLACE FUNCTION queen.log_fetch_v3(
     p_max_bytes integer[],
     p_call_bytes integer,
     p_whole_first boolean DEFAULT true,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_whole_bytes integer DEFAULT NULL
 ) RETURNS SETOF queen.fetch_row_v3
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -78,6 +81,13 @@ BEGIN
             IF v_first <= r_segment.frames AND r_segment.only_group IS NULL THEN
                 v_bytes := 61 + (r_segment.frames - v_first + 1) * (c_overhead + r_segment.bytes / r_segment.frames);
                 EXIT WHEN v_bytes > v_left AND NOT v_whole;
+                IF v_whole AND v_bytes > p_whole_bytes THEN
+                    r_out.bytes := v_bytes;
+                    RETURN NEXT r_out;
+                    v_call_left := 0;
+                    v_whole := false;
+                    EXIT;
+                END IF;
                 r_out.created_at := r_segment.created_at;
                 r_out.first_offset := coalesce(r_segment.offsets[v_first], r_segment.base_offset + v_first - 1);
                 r_out.last_offset := coalesce(r_segment.offsets[r_segment.frames], r_segment.end_offset);
@@ -103,7 +113,7 @@ BEGIN
         END IF;
     END LOOP;
 END $$;
-COMMENT ON FUNCTION queen.log_fetch_v3(text[], integer[], bigint[], integer[], integer, boolean, uuid) IS
+COMMENT ON FUNCTION queen.log_fetch_v3(text[], integer[], bigint[], integer[], integer, boolean, uuid, integer) IS
 'Reads messages from given offsets in partitions of Kafka topics, up to a number of bytes.';
 
 -- Returns an array from a position on. Unlike a slice, it does not read an array that it returns whole. It is inlined.

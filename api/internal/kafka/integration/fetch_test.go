@@ -139,6 +139,49 @@ func TestFetchPassesOverWhatIsNotForIt(t *testing.T) {
 	}
 }
 
+// requireNoEmptyBatch checks a partition of a response. After an empty batch, kafka-go starts again at offset 1.
+func requireNoEmptyBatch(t *testing.T, response *kmsg.FetchResponse, partition int) {
+	t.Helper()
+	for raw := response.Topics[0].Partitions[partition].RecordBatches; len(raw) > 0; {
+		var batch kmsg.RecordBatch
+		require.NoError(t, batch.ReadFrom(raw))
+		require.Positive(t, batch.NumRecords)
+		raw = raw[12+batch.Length:]
+	}
+}
+
+func TestFetchReachesTheEndWithoutEmptyBatches(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	s := b.dial()
+	b.createTopic("redriven", 1)
+	b.Exec(`SELECT queen.push_v1('redriven', '0')`)
+	b.DeadLetterNext("redriven", "g", "failed")
+	b.Exec(`SELECT queen.replay_dead_letter_v1(id, p_only_group => true) FROM queen.log_dlq`)
+	b.createTopic("lost", 1)
+	b.Exec(`SELECT queen.push_v1('lost', '"lost"')`)
+	b.Exec(`UPDATE queen.log_segments SET payloads[1] = NULL WHERE payloads[1] = '"lost"'`)
+	b.createTopic("overwritten", 1)
+	b.Exec(`SELECT queen.configure_queue_v1('overwritten', '{"cleanupPolicy": "compact"}')`)
+	before := b.StoredCount()
+	b.Exec(`SELECT queen.push_v1('overwritten', to_json(i), p_key => 'k') FROM generate_series(1, 2100) i`)
+	for ctx := b.ctx(); b.StoredCount() > before+1; require.NoError(t, ctx.Err()) {
+		b.Exec(`SELECT queen.log_compact_step_v1(p.id) FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id
+			WHERE q.name = 'overwritten'`)
+	}
+	for topic, c := range map[string]struct {
+		from, end int64
+		want      []string
+	}{"redriven": {1, 2, nil}, "lost": {0, 1, nil}, "overwritten": {0, 2100, []string{"2100"}}} {
+		response := ask[*kmsg.FetchResponse](s, fetchRequest(topic, c.from))
+		requireNoEmptyBatch(t, response, 0)
+		partition, next := fetched(response, 0, c.from)
+		require.NoError(t, partition.Err, topic)
+		require.Equal(t, c.want, values(partition.Records), topic)
+		require.Equal(t, c.end, next, topic)
+	}
+}
+
 func TestAnOutageDoesNotResetAConsumer(t *testing.T) {
 	t.Parallel()
 	ts, link := apitest.NewServerWithLink(t)
@@ -150,7 +193,7 @@ func TestAnOutageDoesNotResetAConsumer(t *testing.T) {
 
 	link.SetDown(true)
 	s := b.dial()
-	require.Equal(t, "REQUEST_TIMED_OUT", s.produce("t", notIdempotent, "9").error)
+	require.Equal(t, "REQUEST_TIMED_OUT", b.dial().produce("t", notIdempotent, "9").error)
 	require.Equal(t, "NOT_LEADER_FOR_PARTITION", named(ask[*kmsg.FetchResponse](s, fetchRequest("t", 1)).Topics[0].Partitions[0].ErrorCode))
 	offsets := ask[*kmsg.ListOffsetsResponse](s, &kmsg.ListOffsetsRequest{Version: 6, Topics: []kmsg.ListOffsetsRequestTopic{
 		{Topic: "t", Partitions: []kmsg.ListOffsetsRequestTopicPartition{{Timestamp: -1}}},

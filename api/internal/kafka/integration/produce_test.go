@@ -246,18 +246,17 @@ func TestProduceRefusalsNameTheRemedy(t *testing.T) {
 	b.createTopic("t", 1)
 	b.createTopic("secret", 1)
 	b.Exec(`SELECT queen.push_v1('named', '1', 'customer'), queen.configure_queue_v1('secret', '{"encryptionEnabled": true}')`)
-	s := b.dial()
 	for topic, want := range map[string][2]string{
 		"named":   {"INVALID_TOPIC_EXCEPTION", "feedQueue"},
 		"missing": {"UNKNOWN_TOPIC_OR_PARTITION", "does not exist"},
 		"nul\x00": {"UNKNOWN_TOPIC_OR_PARTITION", "does not exist"},
 		"secret":  {"REQUEST_TIMED_OUT", "QUEEN_ENCRYPTION_KEY"},
 	} {
-		require.Equal(t, produced{want[0], -1}, s.produce(topic, notIdempotent, "1"))
+		require.Equal(t, produced{want[0], -1}, b.dial().produce(topic, notIdempotent, "1"))
 		require.Contains(t, log.String(), want[1])
 	}
 	b.SetPaused(apitest.PushSwitch, true)
-	require.Equal(t, produced{"REQUEST_TIMED_OUT", -1}, s.produce("t", notIdempotent, "1"))
+	require.Equal(t, produced{"REQUEST_TIMED_OUT", -1}, b.dial().produce("t", notIdempotent, "1"))
 	require.Equal(t, 1, b.StoredCount())
 	require.Contains(t, string(b.Get("/metrics/prometheus").Body), `queen_kafka_errors_total{code="INVALID_TOPIC_EXCEPTION"} 1`)
 }

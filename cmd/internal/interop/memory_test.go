@@ -1,0 +1,120 @@
+package interop
+
+import (
+	"bytes"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"golang.org/x/sync/errgroup"
+
+	"regent.local/regent/cmd/internal/clitest"
+)
+
+// The memory limit in docs/deploy/kubernetes.yaml.
+const podMemory = 1 << 30
+
+// testMemory has a server of its own, because it measures the most memory that the process has ever had.
+func testMemory(t *testing.T, r *installation) {
+	if runtime.GOOS != "linux" {
+		t.Skip("it reads /proc")
+	}
+	dir, err := clitest.NewDir()
+	require.NoError(t, err)
+	defer os.RemoveAll(dir)
+	address := freeAddress()
+	_, port, _ := net.SplitHostPort(address)
+	cmd := exec.Command(filepath.Join(r.bin, "regent"), "dev", "--data-dir", dir, "--port", "0")
+	cmd.Env = append(clitest.Program(t).Env, "REGENT_KAFKA_PORT="+port)
+	defer clitest.LaunchCmd(t, cmd).Signal(t, syscall.SIGTERM)
+	connect := func(options ...kgo.Opt) *kgo.Client {
+		client, err := kgo.NewClient(append(options, kgo.SeedBrokers(address), kgo.RequestTimeoutOverhead(patience), kgo.RetryTimeout(patience))...)
+		require.NoError(t, err)
+		t.Cleanup(client.Close)
+		return client
+	}
+	// together runs clients at the same time, and checks the most memory that the server has had so far.
+	together := func(what string, clients int, run func(*kgo.Client) error, options ...kgo.Opt) {
+		var all errgroup.Group
+		for range clients {
+			client := connect(options...)
+			all.Go(func() error { return run(client) })
+		}
+		require.NoError(t, all.Wait(), what)
+		peak := peakMemory(t, cmd.Process.Pid)
+		t.Logf("%d MiB after %s", peak>>20, what)
+		require.Less(t, peak, podMemory, what)
+	}
+	const partitions = 16
+	_, err = kadm.NewClient(connect()).CreateTopic(t.Context(), partitions, 1, nil, "t")
+	require.NoError(t, err)
+
+	value := bytes.Repeat([]byte("x"), 50_000)
+	together("50 producers", 50, func(client *kgo.Client) error {
+		var records []*kgo.Record
+		for range 10 * partitions {
+			records = append(records, &kgo.Record{Topic: "t", Value: value})
+		}
+		return client.ProduceSync(t.Context(), records...).FirstErr()
+	}, kgo.RecordPartitioner(kgo.RoundRobinPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()))
+
+	together("200 consumers", 200, func(client *kgo.Client) error {
+		request := kmsg.NewPtrFetchRequest()
+		request.MaxBytes, request.Topics = 50<<20, []kmsg.FetchRequestTopic{{Topic: "t"}}
+		for n := range int32(partitions) {
+			request.Topics[0].Partitions = append(request.Topics[0].Partitions, kmsg.FetchRequestTopicPartition{Partition: n, PartitionMaxBytes: 1 << 20})
+		}
+		_, err := client.SeedBrokers()[0].RetriableRequest(t.Context(), request)
+		return err
+	})
+
+	// JSON needs six bytes for a control character, so these expand a second time when they are converted.
+	for what, batches := range map[string][]kmsg.ProduceRequestTopicPartition{
+		"48 batches of 15 MiB":          expandingBatches(t, 48, 'x'),
+		"batches of control characters": expandingBatches(t, 3, 1),
+	} {
+		together(what, 1, func(client *kgo.Client) error {
+			request := &kmsg.ProduceRequest{Topics: []kmsg.ProduceRequestTopic{{Topic: "unknown", Partitions: batches}}}
+			response, err := request.RequestWith(t.Context(), client.SeedBrokers()[0])
+			if err == nil && !kerr.IsRetriable(kerr.ErrorForCode(response.Topics[0].Partitions[0].ErrorCode)) {
+				err = fmt.Errorf("the batches did not reach the database: %+v", response.Topics[0].Partitions[0])
+			}
+			return err
+		})
+	}
+}
+
+// expandingBatches returns gzip batches, each for another partition and with one record of 15 MiB.
+func expandingBatches(t *testing.T, n int32, fill byte) (batches []kmsg.ProduceRequestTopicPartition) {
+	raw := encodeRecords(func(b *kmsg.RecordBatch) {
+		compressor, err := kgo.DefaultCompressor(kgo.GzipCompression())
+		require.NoError(t, err)
+		b.Records, _ = compressor.Compress(new(bytes.Buffer), b.Records)
+		b.Attributes = 1
+	}, kmsg.Record{Value: bytes.Repeat([]byte{fill}, 15<<20)})
+	for partition := range n {
+		batches = append(batches, kmsg.ProduceRequestTopicPartition{Partition: partition, Records: raw})
+	}
+	return batches
+}
+
+// peakMemory returns the most bytes that a process has had in memory.
+func peakMemory(t *testing.T, pid int) (kib int) {
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	require.NoError(t, err)
+	_, line, _ := strings.Cut(string(status), "VmHWM:")
+	_, err = fmt.Sscan(line, &kib)
+	require.NoError(t, err)
+	return kib << 10
+}
