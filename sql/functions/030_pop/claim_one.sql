@@ -26,8 +26,9 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r queen._batch;
     v_due_before timestamptz := CASE WHEN r_pop.unordered THEN clock_timestamp() ELSE 'infinity' END;
-    -- Separate leases can take more than a batch from an unordered partition.
-    v_most integer := CASE WHEN (r_pop.unordered AND r_pop.separate_leases) IS NOT TRUE THEN r_pop.batch END;
+    -- In an unordered partition, it only matters whether the pop can take more than one message.
+    v_most integer := CASE WHEN (r_pop.unordered AND r_pop.separate_leases) IS NOT TRUE THEN r_pop.batch
+        WHEN r_pop.unordered_batch IS NULL THEN 1 ELSE greatest(r_pop.unordered_batch, r_pop.max_partitions) END;
 BEGIN
     SELECT p_id, p.name, p.log_start, p.head_offset, c.ctid, c.committed, c.committed + 1,
            least(p.head_offset, c.committed + v_most)
