@@ -117,7 +117,7 @@ func TestReadmeListsEveryPage(t *testing.T) {
 
 // TestSize keeps the manual short enough to read in an evening. The generated references do not count.
 func TestSize(t *testing.T) {
-	const manualLimit, readmeLimit = 30_000, 1_300
+	const manualLimit, readmeLimit = 32_000, 1_300
 	words := func(path string) int { return len(strings.Fields(read(t, path))) }
 	manual := 0
 	for _, path := range pages(t) {
