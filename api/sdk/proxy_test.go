@@ -56,7 +56,7 @@ func (f *fixture) proxy(server http.Handler, w http.ResponseWriter, r *http.Requ
 		r.URL.RawQuery = query.Encode()
 		fallthrough
 	case f.ungoverned.Load():
-		r.URL.RawQuery = strings.Replace(r.URL.RawQuery, "isolateCrashes", "unknown", 1)
+		r.URL.RawQuery = strings.NewReplacer("isolateCrashes", "unknown", "unorderedBatch", "unknownBatch").Replace(r.URL.RawQuery)
 		r.Header.Del("Accept-Encoding")
 		server.ServeHTTP(withoutWaitedMs{w}, r)
 	default:
