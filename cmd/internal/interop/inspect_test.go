@@ -11,6 +11,14 @@ import (
 
 // These methods prepare and inspect topics for the tests of other projects' programs.
 
+func (b broker) newClient(t *testing.T, options ...kgo.Opt) *kgo.Client {
+	t.Helper()
+	client, err := kgo.NewClient(append(options, kgo.SeedBrokers(b.open))...)
+	require.NoError(t, err)
+	t.Cleanup(client.Close)
+	return client
+}
+
 func (r *installation) createTopic(t *testing.T, topic string, partitions int32) {
 	t.Helper()
 	_, err := r.admin.CreateTopic(t.Context(), partitions, 1, nil, topic)
@@ -37,6 +45,39 @@ func (r *installation) records(t *testing.T, topic string, partition int32) (all
 			return all
 		}
 	}
+}
+
+// topicRecords returns the records of each partition, or nothing if the topic is missing.
+func (r *installation) topicRecords(t *testing.T, topic string) (partitions [][]*kgo.Record) {
+	t.Helper()
+	for partition := range r.ends(t, topic) {
+		partitions = append(partitions, r.records(t, topic, int32(partition)))
+	}
+	return partitions
+}
+
+// ends returns the offset at which each partition ends, or nothing if the topic is missing.
+func (r *installation) ends(t *testing.T, topic string) []int64 {
+	t.Helper()
+	listed, err := r.admin.ListEndOffsets(t.Context(), topic)
+	if err != nil || listed.Error() != nil {
+		return nil
+	}
+	ends := make([]int64, len(listed[topic]))
+	listed.Each(func(end kadm.ListedOffset) { ends[end.Partition] = end.Offset })
+	return ends
+}
+
+// hasReadAll tells whether a group has committed the end of every partition.
+func (r *installation) hasReadAll(t *testing.T, group, topic string) bool {
+	t.Helper()
+	ends, committed := r.ends(t, topic), r.committed(t, group, topic)
+	for partition, end := range ends {
+		if offset, found := committed[int32(partition)]; !found || offset.At != end {
+			return false
+		}
+	}
+	return len(ends) > 0
 }
 
 func (r *installation) values(t *testing.T, topic string, partition int32) (values []string) {

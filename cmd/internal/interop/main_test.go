@@ -41,7 +41,7 @@ func TestKafka(t *testing.T) {
 	t.Run("Memory", func(t *testing.T) { testMemory(t, r) })
 	for name, test := range map[string]func(*testing.T, *installation){
 		"Comparison": testComparison, "Clients": testClients, "Example": testExample,
-		"Streams": testStreams, "Connect": testConnect, "Tools": testTools,
+		"Streams": testStreams, "Connect": testConnect, "Tools": testTools, "Spring": testSpring,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -94,9 +94,7 @@ func startRegent(t *testing.T) *installation {
 	launch(r.sasl, []string{"REGENT_API_KEYS=true"}, "serve", "--dsn", r.dsn)
 	launch(r.tls, []string{"REGENT_API_KEYS=true", "REGENT_TLS_CERT=" + r.certificate, "REGENT_TLS_KEY=" + r.certificate + ".key"},
 		"serve", "--dsn", r.dsn)
-	r.client, err = kgo.NewClient(kgo.SeedBrokers(r.open))
-	require.NoError(t, err)
-	t.Cleanup(r.client.Close)
+	r.client = r.newClient(t, kgo.MetadataMinAge(10*time.Millisecond)) // so that a topic is seen as soon as it exists
 	r.admin = kadm.NewClient(r.client)
 	return r
 }

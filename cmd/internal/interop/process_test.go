@@ -27,9 +27,10 @@ func run(t *testing.T, input string, env []string, command ...string) string {
 	return string(out)
 }
 
-// java returns the command line for a class, with options that shorten the start.
+// java returns the command line for a class, with options that shorten the start. It logs warnings to its standard error.
 func java(classes string, args ...string) []string {
-	return append([]string{"java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m", "-cp", peers + "/lib/*:" + classes}, args...)
+	return append([]string{"java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m",
+		"-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp", peers + "/lib/*:" + classes}, args...)
 }
 
 // compile returns the command line for a Java program in testdata.

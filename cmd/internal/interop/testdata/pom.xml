@@ -1,4 +1,4 @@
-<!-- Apache Kafka's broker, Java client, tools, Streams and Connect, for make test-kafka. -->
+<!-- Apache Kafka's broker, Java client, tools, Streams, Connect and MirrorMaker, and Spring Kafka, for make test-kafka. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>local.regent</groupId>
@@ -29,6 +29,21 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-file</artifactId>
       <version>4.3.1</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>connect-mirror</artifactId>
+      <version>4.3.1</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.kafka</groupId>
+      <artifactId>spring-kafka</artifactId>
+      <version>4.2.0</version>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <version>1.7.36</version>
     </dependency>
   </dependencies>
 </project>
