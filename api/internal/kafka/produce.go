@@ -235,6 +235,9 @@ func (r *request) produceResponse(in *kmsg.ProduceRequest, entries []*sentBatch)
 				failure = errUnacknowledged
 			} else {
 				partition.BaseOffset = entries[i].Work.baseOffset
+				if entries[i].Work.transactional {
+					partition.BaseOffset = r.stagedOffset(entries[i].Items)
+				}
 				if entries[i].Work.duplicate {
 					partition.LogAppendTime = entries[i].Work.maxTimestamp // as in Kafka, whatever the type of the timestamps
 				}

@@ -13,6 +13,9 @@ import (
 	"regent.local/regent/db"
 )
 
+// These are the names with which clients introduce themselves in ApiVersions.
+const javaClient, franzGoClient = "apache-kafka-java", "kgo"
+
 // transactionCode is code for the outcome of a transaction's function. Later versions of these requests have an error
 // of their own for a producer that has been fenced.
 func (r *request) transactionCode(id string, knowsFenced bool, err error, name, reason string) int16 {
@@ -21,7 +24,7 @@ func (r *request) transactionCode(id string, knowsFenced bool, err error, name, 
 	}
 	// Only Flink needs this error, and it uses the Java client. kafkajs does not know it, franz-go would treat it as fatal,
 	// and librdkafka would keep sequences that a failover has lost. UNKNOWN_PRODUCER_ID makes the latter two begin a new epoch.
-	if name == kerr.TransactionAbortable.Message && r.software != "apache-kafka-java" {
+	if name == kerr.TransactionAbortable.Message && r.software != javaClient {
 		name = kerr.UnknownProducerID.Message
 	}
 	return r.code(groupError(err, name, reason), id)
@@ -111,6 +114,17 @@ func (r *request) stage(transactionalID *string, entries []*produceEntry) {
 		}
 		batches = slices.DeleteFunc(batches, func(b *batch.Batch[*recordBatch]) bool { _, found := again[b]; return !found })
 	}
+}
+
+// stagedOffset returns the base offset for a batch in a transaction, whose records have no offsets yet. The Java client
+// and franz-go know that -1 means none. librdkafka, sarama and others count up from the base, and applications would
+// store the results 0, 1 and so on as positions in the log. Such clients cannot be recognized, because every binding of
+// librdkafka has its own name, so all others get a base that leaves each record's offset negative.
+func (r *request) stagedOffset(records int) int64 {
+	if r.software == javaClient || r.software == franzGoClient {
+		return -1
+	}
+	return -int64(records)
 }
 
 func (r *request) stageOffsets(in *kmsg.TxnOffsetCommitRequest, out *kmsg.TxnOffsetCommitResponse) error {

@@ -18,7 +18,7 @@ func code(kafka, regent string) string {
 }
 
 var accepted = []difference{
-	{"transactions", "Produce in a transaction", `\.BaseOffset: Kafka \d+, Regent -1$`},
+	{"transactions", "Produce in a transaction", `\.BaseOffset: Kafka \d+, Regent -[12]$`},
 	{"transactions", "Produce in a transaction after a deletion", `\.LogStartOffset: Kafka 7, Regent 3$`},
 	{"transactions", "ListOffsets of the end after transactions", `\.Offset: Kafka 7, Regent 3$`},
 	{"transactions", "Fetch of values", `^uncommitted: Kafka (a b, Regent |a b aborted, Regent a b|a b aborted c, Regent a b c|fenced, Regent |fenced a, Regent a)$`},

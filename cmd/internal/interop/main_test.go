@@ -40,7 +40,7 @@ func TestKafka(t *testing.T) {
 	t.Run("Franz", func(t *testing.T) { testFranz(t, r) })
 	t.Run("Memory", func(t *testing.T) { testMemory(t, r) })
 	for name, test := range map[string]func(*testing.T, *installation){
-		"Comparison": testComparison, "Clients": testClients, "Example": testExample,
+		"Comparison": testComparison, "Clients": testClients, "Example": testExample, "Producers": testProducers,
 		"Streams": testStreams, "Connect": testConnect, "Tools": testTools, "Spring": testSpring,
 	} {
 		t.Run(name, func(t *testing.T) {

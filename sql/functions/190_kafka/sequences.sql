@@ -7,6 +7,10 @@
  * batch fails while the second is under way, the two then change places. That is ruled out here for every producer that
  * is too young to have been forgotten. One that is older than the partition may have counted in a deleted topic.
  *
+ * A gap that a failover has left gets the same error as any other, which stops an idempotent librdkafka producer.
+ * UNKNOWN_PRODUCER_ID would stop it too if the batch is a repetition, as is likely after an outage. Otherwise it would
+ * raise its epoch and send the unconfirmed batches of all partitions again, including those that are stored.
+ *
  * Locks:     the caller must have locked the partition in an earlier statement; then the producer's row.
  */
 CREATE OR REPLACE FUNCTION queen._check_sequence(
@@ -47,7 +51,8 @@ BEGIN
             'the batch is not transactional, and would overtake those of the open transaction');
     ELSIF p_sequence <> v_expected THEN
         r_out := ROW('refused', r_out.partition_id, -1, r_out.log_start, 'OUT_OF_ORDER_SEQUENCE_NUMBER',
-            'an earlier batch of the producer is missing; the client must send that first');
+            'an earlier batch of the producer is missing; the client must send that first. If it was acknowledged, a '
+            'failover or restore of the database has lost it, and a producer that has stopped must be restarted');
     ELSIF r_last.epoch IS NULL THEN
         INSERT INTO queen.kafka_producers
             (partition_id, producer_id, epoch, next_sequence, sequences, counts, base_offsets, used_at, check_at)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -66,7 +67,7 @@ func TestNoReaderSeesATransactionUntilItCommits(t *testing.T) {
 	require.Equal(t, "INVALID_TXN_STATE", x.firstError(x.produceRequest("out", 1, "late")))
 
 	require.Empty(t, x.write("out", "2", "3")+x.consumed(3)+x.write("out", "4"))
-	require.Equal(t, produced{"", -1}, resultOf(ask[kmsg.Response](x.socket, x.produceRequest("out", 1, "2", "3"))), "a repeated batch")
+	require.Equal(t, produced{"", -2}, resultOf(ask[kmsg.Response](x.socket, x.produceRequest("out", 1, "2", "3"))), "a repeated batch")
 	require.Equal(t, "OUT_OF_ORDER_SEQUENCE_NUMBER", x.firstError(x.produceRequest("out", 9, "9")))
 	require.Equal(t, "INVALID_TXN_STATE", x.firstError(x.produceRequest("t", 0, "9")), "the partition has not been added")
 	require.Empty(t, b.output())
@@ -84,6 +85,28 @@ func TestNoReaderSeesATransactionUntilItCommits(t *testing.T) {
 	require.Equal(t, []string{"0", "2", "3", "4"}, b.PopPayloads("out", "workers"))
 	require.Equal(t, "3", b.position(true))
 	require.Zero(t, b.staged())
+}
+
+func TestNoRecordOfATransactionGetsAnOffsetThatLooksValid(t *testing.T) {
+	t.Parallel()
+	b := newPipeline(t)
+	baseOffset := func(s socket, records int) int64 {
+		x := newTransactor(s, "x")
+		require.Empty(t, x.firstError(x.addRequest("out", 0)))
+		result := resultOf(ask[kmsg.Response](s, x.produceRequest("out", 0, slices.Repeat([]string{"1"}, records)...)))
+		require.Empty(t, result.error)
+		return result.offset
+	}
+	for _, records := range []int{1, 2, 10_000} {
+		require.Negative(t, baseOffset(b.dial(), records)+int64(records)-1, "librdkafka and sarama count up from the base")
+		require.EqualValues(t, -1, baseOffset(b.dialAsJava(), records), "RecordMetadata.hasOffset is true for any other value")
+	}
+	client := b.client(kgo.TransactionalID("x"), kgo.DefaultProduceTopic("out"))
+	require.NoError(t, client.BeginTransaction())
+	for _, result := range client.ProduceSync(b.ctx(), kgo.StringRecord("1"), kgo.StringRecord("2"), kgo.StringRecord("3")) {
+		require.NoError(t, result.Err)
+		require.EqualValues(t, -1, result.Record.Offset)
+	}
 }
 
 func TestAClientTransformsEachRecordOnce(t *testing.T) {
