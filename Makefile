@@ -89,9 +89,10 @@ test-plain: ## Run the rest of "make test ALL=1"
 test-compat: build extension ## Check that programs and data of every release still work (needs npm and python3)
 	GO='$(GO)' REGENT_TEST_COMPAT=1 $(TEST) -timeout 20m -count=1 -parallel 8 ./cmd/internal/compat
 
-test-cluster: build ## Fail over a Patroni cluster under load and account for every message (Linux)
+test-cluster: build ## Fail over a Patroni cluster under load and account for every message (Linux; needs npm and python3)
 	.tools/install-cluster
-	dir=$$(GO='$(GO)' .tools/released) && REGENT_RELEASED_DIR=$$dir $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/cluster
+	dir=$$(GO='$(GO)' .tools/released) && kafka=$$(.tools/install-kafka) && \
+		REGENT_RELEASED_DIR=$$dir REGENT_TEST_KAFKA_DIR=$$kafka $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/cluster
 
 test-kafka: build ## Test Kafka clients and tools, and compare responses with Apache Kafka's (needs npm and python3)
 	dir=$$(.tools/install-kafka) && REGENT_TEST_KAFKA_DIR=$$dir $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/interop

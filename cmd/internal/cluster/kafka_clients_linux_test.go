@@ -27,33 +27,31 @@ const readers, copiers = "readers", "copiers"
 
 var topicsOf = map[string][]string{readers: {input, output, compacted, trimmed}, copiers: {input}}
 
-// kafkaClients runs franz-go clients, which tell the ledger what they send, are told and receive.
+// kafkaClients runs clients of franz-go and of other libraries, which tell the ledger what they send, are told and receive.
 type kafkaClients struct {
 	t                    *testing.T
 	address              string
 	admin                *kadm.Client
 	ledger               *kafkaLedger
 	progress             *counts
+	libraries            map[string]*library
 	activities           []string // the counts of progress that must keep rising
 	producing            context.Context
 	stopProducers        func()
 	producers, consumers sync.WaitGroup
 }
 
-func startKafkaClients(t *testing.T, address string, seeds *rand.Rand) *kafkaClients {
-	c := &kafkaClients{t: t, address: address, ledger: newKafkaLedger(t), progress: newCounts()}
+func startKafkaClients(t *testing.T, address string, ledger *kafkaLedger, seeds *rand.Rand) *kafkaClients {
+	c := &kafkaClients{t: t, address: address, ledger: ledger, progress: newCounts()}
 	c.producing, c.stopProducers = context.WithCancel(t.Context())
 	c.admin = kadm.NewClient(c.newClient())
 	t.Cleanup(c.admin.Close)
 	t.Cleanup(c.producers.Wait)
 	t.Cleanup(c.consumers.Wait)
 	for group, topics := range topicsOf {
-		var start kadm.Offsets
-		for _, p := range partitionsOf(topics...) {
-			start.AddOffset(p.topic, p.partition, 0, -1)
-		}
-		await(t, "the first commit of "+group, func() bool { return c.admin.CommitAllOffsets(t.Context(), group, start) == nil })
+		c.commitStart(group, topics...)
 	}
+	c.libraries = c.startLibraries(seeds)
 	start := func(in *sync.WaitGroup, kind string, n int, run func(name string, random *rand.Rand)) {
 		for i := range n {
 			name, random := fmt.Sprint(kind, "-", i), fork(seeds)
@@ -72,6 +70,14 @@ func startKafkaClients(t *testing.T, address string, seeds *rand.Rand) *kafkaCli
 	start(&c.consumers, "offsets", 1, c.watchOffsets)
 	c.activities = append(c.activities, string(aborted))
 	return c
+}
+
+func (c *kafkaClients) commitStart(group string, topics ...string) {
+	var start kadm.Offsets
+	for _, p := range partitionsOf(topics...) {
+		start.AddOffset(p.topic, p.partition, 0, -1)
+	}
+	await(c.t, "the first commit of "+group, func() bool { return c.admin.CommitAllOffsets(c.t.Context(), group, start) == nil })
 }
 
 // options shortens the clients' pauses. Without AlwaysRetryEOF, a client takes a connection that ends before its first
@@ -188,5 +194,8 @@ func (c *kafkaClients) finish() {
 			}
 			return reached
 		})
+	}
+	for _, l := range c.libraries {
+		await(c.t, "the consumer of "+l.name+" to reach the end", func() bool { return l.hasReceived(c.ledger.committedOffsets(readers)) })
 	}
 }

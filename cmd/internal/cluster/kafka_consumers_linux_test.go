@@ -66,7 +66,7 @@ func (c *kafkaClients) copy(name string, random *rand.Rand) {
 			records := c.receive(name, session.PollFetches).Records()
 			var copies []*kgo.Record
 			for _, r := range records {
-				copies = append(copies, &kgo.Record{Topic: output, Partition: r.Partition, Key: r.Key, Value: r.Value})
+				copies = append(copies, &kgo.Record{Topic: output, Partition: r.Partition, Value: r.Value})
 			}
 			sent, done := c.send(session.Client(), copies), false
 			if done, err = session.End(ctx, kgo.TransactionEndTry(sent && random.IntN(8) > 0)); done && len(records) > 0 {

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 
@@ -46,12 +47,32 @@ const (
 	unknown   outcome = "unknown"
 )
 
-// write is a transaction, or one record of an idempotent producer. The value of a record is its number in the ledger.
+// incident is a reason for a producer to send its unconfirmed records again.
+type incident int
+
+const (
+	reconnection incident = iota
+	lostOutcome           // a response was lost, or the server did not know whether it had stored a batch
+)
+
+// write is a transaction, or one record outside transactions. The value of a record is its number in the ledger.
 type write struct {
 	producer string
 	first    int // the number of the first record
 	records  []*kgo.Record
 	outcome  outcome
+	met      [2]bool // by incident, whether one happened while the producer waited for the outcome
+}
+
+// mayRepeat reports whether a record may be stored more than once. Load and locks alone must never cause that.
+func (w *write) mayRepeat() bool {
+	return (w.producer == librdkafka || w.producer == plainJava) && w.met[lostOutcome]
+}
+
+// mayBeOvertaken reports whether a record may first appear after a later one of its producer. When a connection ends,
+// the Java client without idempotence sends the unanswered batches again in reverse order, to any broker.
+func (w *write) mayBeOvertaken() bool {
+	return w.producer == plainJava && (w.met[reconnection] || w.outcome == unknown)
 }
 
 // logs holds the numbers of records by partition and offset.
@@ -73,14 +94,15 @@ type kafkaLedger struct {
 
 	mu        sync.Mutex
 	writes    []*write
-	writeOf   []*write // by the number of a record
+	writeOf   []*write                   // by the number of a record
+	pending   map[string]map[*write]bool // by producer, the writes whose outcome it has not reported
 	delivered logs
 	offsets   map[string]map[topicPartition]int64 // the highest that a group is known to have committed
 	latest    map[partitionKey]int64              // the offset of each key's last confirmed record in the compacted topic
 }
 
 func newKafkaLedger(t *testing.T) *kafkaLedger {
-	return &kafkaLedger{t: t, delivered: logs{}, latest: map[partitionKey]int64{},
+	return &kafkaLedger{t: t, pending: map[string]map[*write]bool{}, delivered: logs{}, latest: map[partitionKey]int64{},
 		offsets: map[string]map[topicPartition]int64{readers: {}, copiers: {}}}
 }
 
@@ -94,7 +116,10 @@ func (l *kafkaLedger) newWrite(producer string, random *rand.Rand, size int, top
 			Key: fmt.Append(nil, "key-", random.IntN(5)), Value: fmt.Append(nil, w.first+i)})
 		l.writeOf = append(l.writeOf, w)
 	}
-	l.writes = append(l.writes, w)
+	if l.writes = append(l.writes, w); l.pending[producer] == nil {
+		l.pending[producer] = map[*write]bool{}
+	}
+	l.pending[producer][w] = true
 	return w
 }
 
@@ -102,9 +127,34 @@ func (l *kafkaLedger) settle(w *write, result outcome) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	w.outcome = result
+	delete(l.pending[w.producer], w)
 	if r := w.records[0]; r.Topic == compacted {
 		key := partitionKey{r.Partition, string(r.Key)}
 		l.latest[key] = max(l.latest[key], r.Offset)
+	}
+}
+
+// settleAt is settle for a record of another program. It returns the producer.
+func (l *kafkaLedger) settleAt(number int, result outcome, offset int64) string {
+	l.mu.Lock()
+	w := l.writeOf[number]
+	w.records[0].Offset = offset
+	l.mu.Unlock()
+	l.settle(w, result)
+	return w.producer
+}
+
+func (l *kafkaLedger) unsettled(producer string) int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return len(l.pending[producer])
+}
+
+func (l *kafkaLedger) note(producer string, what incident) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for w := range l.pending[producer] {
+		w.met[what] = true
 	}
 }
 
@@ -113,7 +163,8 @@ func (l *kafkaLedger) deliver(records []*kgo.Record) {
 	defer l.mu.Unlock()
 	for _, r := range records {
 		p := topicPartition{r.Topic, r.Partition}
-		number, err := strconv.Atoi(string(r.Value))
+		digits, _, _ := strings.Cut(string(r.Value), ".")
+		number, err := strconv.Atoi(digits)
 		assert.NoError(l.t, err)
 		assert.True(l.t, l.delivered.put(p, r.Offset, number), "%v: consumers received different records at offset %d", p, r.Offset)
 	}
@@ -148,7 +199,7 @@ func readTopics(t *testing.T, n *node) logs {
 	await(t, "the stored records", func() bool {
 		return n.scan(&rows, `
 			SELECT json_agg(json_build_object('topic', q.name, 'partition', split_part(p.name, '-', 2)::integer,
-				'offset', coalesce(s.offsets[m.i], s.base_offset + m.i - 1), 'number', m.payload::integer))
+				'offset', coalesce(s.offsets[m.i], s.base_offset + m.i - 1), 'number', m.payload::numeric::integer))
 			FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id JOIN queen.log_segments s ON s.partition_id = p.id,
 				unnest(s.payloads) WITH ORDINALITY m (payload, i)
 			WHERE s.base_offset >= p.log_start`)
@@ -169,7 +220,7 @@ func fetchAll(t *testing.T, s *server, p topicPartition) map[int64]int {
 				HighWatermark int
 				Records       []struct {
 					Offset  int64
-					Payload int
+					Payload float64
 				}
 			}
 		}
@@ -177,7 +228,7 @@ func fetchAll(t *testing.T, s *server, p topicPartition) map[int64]int {
 			fmt.Sprintf(`{"entries":[{"queue":%q,"partition":"Default-%d","offset":%d}]}`, p.topic, p.partition, len(got)))
 		_ = json.Unmarshal(body, &response)
 		for _, r := range response.Entries[0].Records {
-			got[r.Offset] = r.Payload
+			got[r.Offset] = int(r.Payload)
 		}
 		return len(got) > 0 && len(got) == response.Entries[0].HighWatermark
 	})
@@ -199,7 +250,7 @@ func (l *kafkaLedger) check(stored logs, s *server) {
 		expect(maps.Equal(stored[p], fetchAll(l.t, s, p)), "HTTP and SQL differ", "%v", p)
 		expect(maps.Equal(stored[p], stored[topicPartition{input, p.partition}]), "not copied exactly once", "%v", p)
 	}
-	offsetOf := map[int]int64{}
+	offsetsOf, totals := map[int][]int64{}, totals{}
 	for _, p := range partitionsOf(input, compacted, trimmed) {
 		for offset, number := range stored[p] {
 			expect(l.delivered.put(p, offset, number), "Kafka and SQL differ", "%v at %d", p, offset)
@@ -209,27 +260,43 @@ func (l *kafkaLedger) check(stored logs, s *server) {
 			number := l.delivered[p][offset]
 			w := l.writeOf[number]
 			r := w.records[number-w.first]
-			_, twice := offsetOf[number]
-			expect(!twice, "stored twice", "%v at %d", p, offset)
-			expect(twice || number >= last[w.producer], "reordered", "%v at %d", p, offset)
+			if len(offsetsOf[number]) > 0 {
+				expect(w.mayRepeat(), w.producer+": stored twice", "%v at %d", p, offset)
+				totals.add(w.producer, "repeated", 1)
+			} else if number < last[w.producer] {
+				expect(w.mayBeOvertaken(), w.producer+": reordered", "%v at %d", p, offset)
+				totals.add(w.producer, "overtaken", 1)
+			}
 			expect(p == topicPartition{r.Topic, r.Partition}, "in the wrong partition", "%v at %d", p, offset)
 			expect(p.topic == compacted || offset == int64(i), "after a gap", "%v at %d", p, offset)
-			offsetOf[number], last[w.producer] = offset, number
+			offsetsOf[number], last[w.producer] = append(offsetsOf[number], offset), max(last[w.producer], number)
 		}
 	}
-	l.checkWrites(offsetOf, expect)
+	l.checkWrites(offsetsOf, totals, expect)
+	for _, producer := range slices.Sorted(maps.Keys(totals)) {
+		l.t.Logf("records of %-22s %v", producer, totals[producer])
+	}
 	for kind, places := range violations {
 		l.t.Errorf("%s: %d times, first %s", kind, len(places), places[0])
 	}
 }
 
+// totals holds numbers of records by producer, and by what became of them.
+type totals map[string]map[string]int
+
+func (t totals) add(producer, label string, records int) {
+	if t[producer] == nil {
+		t[producer] = map[string]int{}
+	}
+	t[producer][label] += records
+}
+
 // checkWrites compares what each producer was told with the offsets at which its records were found.
-func (l *kafkaLedger) checkWrites(offsetOf map[int]int64, expect func(bool, string, string, ...any)) {
-	writes, records := map[string]int{}, map[string]int{}
+func (l *kafkaLedger) checkWrites(offsetsOf map[int][]int64, totals totals, expect func(bool, string, string, ...any)) {
 	for _, w := range l.writes {
 		found, r, label := 0, w.records[0], string(w.outcome)
 		for i := range w.records {
-			if _, is := offsetOf[w.first+i]; is {
+			if len(offsetsOf[w.first+i]) > 0 {
 				found++
 			}
 		}
@@ -238,7 +305,7 @@ func (l *kafkaLedger) checkWrites(offsetOf map[int]int64, expect func(bool, stri
 		case confirmed:
 			superseded := r.Topic == compacted && r.Offset < l.latest[partitionKey{r.Partition, string(r.Key)}]
 			expect(found == 1 || superseded, "confirmed and lost", "%s", what)
-			expect(found == 0 || offsetOf[w.first] == r.Offset, "confirmed with another offset", "%s", what)
+			expect(found == 0 || slices.Contains(offsetsOf[w.first], r.Offset), "confirmed with another offset", "%s", what)
 		case committed:
 			expect(found == len(w.records), "committed and lost", "%s", what)
 		case unknown:
@@ -247,10 +314,9 @@ func (l *kafkaLedger) checkWrites(offsetOf map[int]int64, expect func(bool, stri
 		default:
 			expect(found == 0, "aborted and visible", "%s", what)
 		}
-		writes[label]++
-		records[label] += len(w.records)
-	}
-	for _, label := range slices.Sorted(maps.Keys(writes)) {
-		l.t.Logf("%-22s %6d writes %7d records", label, writes[label], records[label])
+		totals.add(w.producer, label, len(w.records))
+		if w.met[lostOutcome] {
+			totals.add(w.producer, "in doubt", 1)
+		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -31,12 +32,14 @@ type kafkaDeployment struct {
 	binary  string
 	brokers []*broker // the second reaches the database through pgbouncer
 	proxy   *kafkaProxy
+	network databaseProxy
+	random  *rand.Rand
 	clients *kafkaClients
 	faults  *counts
 }
 
 func TestKafkaClients(t *testing.T) {
-	if os.Getenv("REGENT_RELEASED_DIR") == "" {
+	if os.Getenv("REGENT_TEST_KAFKA_DIR") == "" {
 		t.Skip("run make test-cluster")
 	}
 	seed, rounds := uint64(1), 1
@@ -49,7 +52,7 @@ func TestKafkaClients(t *testing.T) {
 	seeds := rand.New(rand.NewPCG(seed, 0))
 	d := deployKafka(t, seeds)
 
-	faults := []func(){d.dropResponses, d.killServers, d.killPrimary, d.freezePrimary}
+	faults := []func(){d.overload, d.hangCommits, d.dropResponses, d.killServers, d.killPrimary, d.freezePrimary}
 	if dbtest.IsLong() {
 		faults = append(faults, d.switchOver)
 	}
@@ -63,7 +66,8 @@ func TestKafkaClients(t *testing.T) {
 	}
 
 	d.clients.finish()
-	t.Logf("faults: %v\ndropped responses: %v\nprogress: %v", d.faults.snapshot(), d.proxy.dropped.snapshot(), d.clients.progress.snapshot())
+	t.Logf("faults: %v\ndropped responses: %v\nrefused requests: %v\nprogress: %v",
+		d.faults.snapshot(), d.proxy.dropped.snapshot(), d.proxy.refused.snapshot(), d.clients.progress.snapshot())
 	d.awaitHealthy()
 	d.clients.ledger.check(readTopics(t, d.primary), d.brokers[0].server)
 	var movedBack int
@@ -75,32 +79,37 @@ func TestKafkaClients(t *testing.T) {
 func deployKafka(t *testing.T, seeds *rand.Rand) *kafkaDeployment {
 	binary, err := filepath.Abs(root + "/bin/regent")
 	require.NoError(t, err)
-	d := &kafkaDeployment{cluster: startCluster(t), binary: binary, faults: newCounts()}
+	d := &kafkaDeployment{cluster: startCluster(t), binary: binary, random: fork(seeds), faults: newCounts()}
 	d.run(binary, "migrate", "up")
 	d.createTopics()
 
-	primary, err := pgx.ParseConfig(fmt.Sprintf("postgres://app:%s@%s/postgres", d.primary.Password, d.forwardToPrimary()))
+	primary, err := pgx.ParseConfig(fmt.Sprintf("postgres://app:%s@%s/postgres", d.primary.Password, d.forwardToPrimary(d.network.relay)))
 	require.NoError(t, err)
 	pooler := dbtest.StartPooler(t, primary)
+	direct := d.dsn
+	for _, n := range d.nodes {
+		direct = strings.Replace(direct, n.Address, forward(t, func() []string { return []string{n.Address} }, d.network.relay), 1)
+	}
 	d.brokers = []*broker{
-		{newServer(t, "direct"), reserveAddress(t), d.dsn},
+		{newServer(t, "direct"), reserveAddress(t), direct},
 		{newServer(t, "pooled", "REGENT_EXEC_MODE=cache_describe", "REGENT_LISTEN="+d.dsn), reserveAddress(t), pooler.DSN("postgres")},
 	}
-	d.proxy = startKafkaProxy(t, fork(seeds), d.brokers[0].kafkaAddress, d.brokers[1].kafkaAddress)
+	d.proxy = startKafkaProxy(t, newKafkaLedger(t), fork(seeds), d.brokers[0].kafkaAddress, d.brokers[1].kafkaAddress)
 	for _, b := range d.brokers {
 		_, port, _ := net.SplitHostPort(b.kafkaAddress)
 		b.settings = append(b.settings, "REGENT_KAFKA_PORT="+port, "REGENT_KAFKA_ADVERTISED="+d.proxy.address,
-			"REGENT_KAFKA_INITIAL_REBALANCE_DELAY_MS=0", "REGENT_COMPACTION_INTERVAL_MS=1000")
+			"REGENT_KAFKA_INITIAL_REBALANCE_DELAY_MS=0", "REGENT_COMPACTION_INTERVAL_MS=1000",
+			"REGENT_LOCK_TIMEOUT_MS=2000", fmt.Sprint("REGENT_MAX_INFLIGHT_BYTES=", memoryBudget))
 		b.start(binary, b.dsn)
 	}
-	d.clients = startKafkaClients(t, d.proxy.address, seeds)
+	d.clients = startKafkaClients(t, d.proxy.address, d.proxy.ledger, seeds)
 	d.awaitProgress(d.brokers...)
 	return d
 }
 
 func fork(seeds *rand.Rand) *rand.Rand { return rand.New(rand.NewPCG(seeds.Uint64(), 0)) }
 
-// createTopics also adds a trigger that notes every cursor that moves back, which no client of this test asks for.
+// createTopics also adds a trigger that notes every cursor that moves back, which no member of these groups asks for.
 func (d *kafkaDeployment) createTopics() {
 	_, err := d.primary.admin.Exec(d.t.Context(), fmt.Sprintf(`
 		SELECT queen.configure_queue_v1(name, options::jsonb || '{"numberedPartitions": %d}') FROM (VALUES
@@ -110,8 +119,9 @@ func (d *kafkaDeployment) createTopics() {
 		CREATE FUNCTION public.note_moved_back() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER
 			AS 'BEGIN INSERT INTO public.moved_back DEFAULT VALUES; RETURN NULL; END';
 		CREATE TRIGGER moved_back AFTER UPDATE ON queen.log_consumers
-			FOR EACH ROW WHEN (new.committed < old.committed) EXECUTE FUNCTION public.note_moved_back()`,
-		partitions, input, output, compacted, trimmed))
+			FOR EACH ROW WHEN (new.committed < old.committed AND new.consumer_group IN ('%s', '%s'))
+			EXECUTE FUNCTION public.note_moved_back()`,
+		partitions, input, output, compacted, trimmed, readers, copiers))
 	require.NoError(d.t, err)
 }
 

@@ -1,8 +1,10 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"os/exec"
@@ -68,11 +70,25 @@ func (p *process) dropRoot() {
 
 // launch starts the program without the test's environment.
 func (p *process) launch(env []string, program string, args ...string) {
+	p.launchCmd(exec.Command(program, args...), env)
+}
+
+// launchWithPipes returns the program's input and output.
+func (p *process) launchWithPipes(program string, args ...string) (io.Writer, io.Reader) {
+	cmd := exec.Command(program, args...)
+	in, err := cmd.StdinPipe()
+	require.NoError(p.t, err)
+	out, err := cmd.StdoutPipe()
+	require.NoError(p.t, err)
+	p.launchCmd(cmd, nil)
+	return in, out
+}
+
+func (p *process) launchCmd(cmd *exec.Cmd, env []string) {
 	log, err := os.OpenFile(p.Dir+"/log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	require.NoError(p.t, err)
 	defer log.Close()
-	cmd := exec.Command(program, args...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = p.Dir, log, log
+	cmd.Dir, cmd.Stdout, cmd.Stderr = p.Dir, cmp.Or[io.Writer](cmd.Stdout, log), log
 	cmd.Env = append([]string{"PATH=/usr/bin:/bin", "HOME=" + p.Dir}, env...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: p.as, Pdeathsig: syscall.SIGTERM}
 	require.NoError(p.t, cmd.Start())
