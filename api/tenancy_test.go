@@ -225,7 +225,7 @@ var functionArguments = map[string]string{
 
 // serverWideFunctions work on all tenants, so a tenant's session must not call them.
 var serverWideFunctions = []string{"log_retention_step_v1", "log_evict_max_wait_step_v1", "log_purge_hashes_step_v1",
-	"log_feed_step_v1", "log_list_feeds_v1",
+	"log_feed_step_v1", "log_list_feeds_v1", "log_index_times_step_v1",
 	"log_fire_timers_step_v1", "get_timer_backlog_v1", "get_schedule_backlog_v1", "delete_sink_v1",
 	"log_compact_step_v1", "log_purge_dead_letters_step_v1", "get_maintenance_v1", "set_maintenance_v1", "log_expire_stream_state_step_v1",
 	"set_kv_quota_v1", "get_kv_switches_v1", "set_kv_switches_v1", "get_kv_backlog_v1", "log_expire_kv_step_v1", "log_refresh_kv_usage_step_v1",

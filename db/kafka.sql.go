@@ -125,7 +125,7 @@ func (q *Queries) DescribeTopic(ctx context.Context, topic string, tenantID uuid
 }
 
 const fetchV3 = `-- name: FetchV3 :many
-SELECT entry, high_watermark, log_start, error, message, created_at, first_offset, last_offset, bytes, payloads, offsets, keys, headers FROM queen.log_fetch_v3(
+SELECT entry, high_watermark, log_start, error, message, created_at, first_offset, last_offset, bytes, payloads, offsets, keys, headers, is_append_time FROM queen.log_fetch_v3(
     p_topics => $1::text[],
     p_partitions => $2::integer[],
     p_offsets => $3::bigint[],
@@ -133,7 +133,8 @@ SELECT entry, high_watermark, log_start, error, message, created_at, first_offse
     p_call_bytes => $5::integer,
     p_whole_first => $6::boolean,
     p_tenant_id => $7::uuid,
-    p_whole_bytes => $8::integer)
+    p_whole_bytes => $8::integer,
+    p_topic_ids => $9::uuid[])
 `
 
 type FetchV3Params struct {
@@ -145,6 +146,7 @@ type FetchV3Params struct {
 	WholeFirst bool
 	TenantID   uuid.UUID
 	WholeBytes int32
+	TopicIds   []uuid.UUID
 }
 
 // FetchV3 reads partitions of topics by offset, up to a number of bytes. Each entry has at least one row.
@@ -158,6 +160,7 @@ func (q *Queries) FetchV3(ctx context.Context, arg FetchV3Params) ([]FetchRowV3,
 		arg.WholeFirst,
 		arg.TenantID,
 		arg.WholeBytes,
+		arg.TopicIds,
 	)
 	if err != nil {
 		return nil, err
@@ -180,6 +183,7 @@ func (q *Queries) FetchV3(ctx context.Context, arg FetchV3Params) ([]FetchRowV3,
 			&i.Offsets,
 			&i.Keys,
 			&i.Headers,
+			&i.IsAppendTime,
 		); err != nil {
 			return nil, err
 		}
@@ -189,6 +193,18 @@ func (q *Queries) FetchV3(ctx context.Context, arg FetchV3Params) ([]FetchRowV3,
 		return nil, err
 	}
 	return items, nil
+}
+
+const indexTimesStep = `-- name: IndexTimesStep :one
+SELECT worked, done FROM queen.log_index_times_step_v1(p_max_rows => $1::integer)
+`
+
+// IndexTimesStep indexes the timestamps of new messages in topics.
+func (q *Queries) IndexTimesStep(ctx context.Context, maxRows int32) (StepRow, error) {
+	row := q.db.QueryRow(ctx, indexTimesStep, maxRows)
+	var i StepRow
+	err := row.Scan(&i.Worked, &i.Done)
+	return i, err
 }
 
 const listTopicOffsets = `-- name: ListTopicOffsets :many
@@ -311,7 +327,7 @@ func (q *Queries) ListTopics(ctx context.Context, arg ListTopicsParams) ([]Topic
 }
 
 const produce = `-- name: Produce :many
-SELECT status, partition_id, base_offset, log_start, error, message FROM queen.log_produce_v1(
+SELECT status, partition_id, base_offset, log_start, error, message, append_time FROM queen.log_produce_v1(
     p_topics => $1::text[],
     p_partitions => $2::integer[],
     p_counts => $3::integer[],
@@ -326,7 +342,9 @@ SELECT status, partition_id, base_offset, log_start, error, message FROM queen.l
     p_producer_subs => ($12::varchar[])::text[],
     p_skip_locked => $13::boolean,
     p_transactional_id => $14::text,
-    p_tenant_id => $15::uuid)
+    p_tenant_id => $15::uuid,
+    p_min_times => $16::bigint[],
+    p_max_times => $17::bigint[])
 `
 
 type ProduceParams struct {
@@ -345,6 +363,8 @@ type ProduceParams struct {
 	SkipLocked      bool
 	TransactionalID *string
 	TenantID        uuid.UUID
+	MinTimes        []int64
+	MaxTimes        []int64
 }
 
 // Produce stores record batches, and returns the result of each in order.
@@ -365,6 +385,8 @@ func (q *Queries) Produce(ctx context.Context, arg ProduceParams) ([]ProduceRow,
 		arg.SkipLocked,
 		arg.TransactionalID,
 		arg.TenantID,
+		arg.MinTimes,
+		arg.MaxTimes,
 	)
 	if err != nil {
 		return nil, err
@@ -380,6 +402,7 @@ func (q *Queries) Produce(ctx context.Context, arg ProduceParams) ([]ProduceRow,
 			&i.LogStart,
 			&i.Error,
 			&i.Message,
+			&i.AppendTime,
 		); err != nil {
 			return nil, err
 		}

@@ -197,7 +197,7 @@ type FetchRowV2 struct {
 	Headers        []*string
 }
 
-// The messages from first_offset to last_offset for the request entry with the zero-based index entry. Message i has offset first_offset + i, or offsets[i] after compaction. An entry without messages has one row, whose range is empty or covers offsets that have nothing to deliver.
+// The messages from first_offset to last_offset for the request entry with the zero-based index entry. Message i has offset first_offset + i, or offsets[i] after compaction. An entry without messages has one row, whose range is empty or covers offsets that have nothing to deliver. With is_append_time, created_at is the timestamp of all the records.
 type FetchRowV3 struct {
 	Entry         int32
 	HighWatermark int64
@@ -212,6 +212,7 @@ type FetchRowV3 struct {
 	Offsets       []int64
 	Keys          []*string
 	Headers       []*string
+	IsAppendTime  bool
 }
 
 // A segment stored by a push whose commit outcome was unknown. Message k has id id_base + k and transaction id transaction_ids[k + 1], or its message id if that is null.
@@ -534,7 +535,7 @@ type PoppedMessageV2 struct {
 	Headers         json.RawMessage
 }
 
-// The result of a Kafka record batch: stored, staged (in a transaction), duplicate (with its original offset) or refused. All batches of a partition are busy if it is locked, or have the status encryption if p_sealed disagrees with its queue.
+// The result of a Kafka record batch: stored, staged (in a transaction), duplicate (with its original offset) or refused. All batches of a partition are busy if it is locked, or have the status encryption if p_sealed disagrees with its queue. append_time is the timestamp of its records in milliseconds, if the topic has assigned it.
 type ProduceRow struct {
 	Status      string
 	PartitionID *uuid.UUID
@@ -542,6 +543,7 @@ type ProduceRow struct {
 	LogStart    int64
 	Error       *string
 	Message     *string
+	AppendTime  *int64
 }
 
 // The result of one step of a purge, and the position from which to continue; null if the purge is complete.

@@ -217,6 +217,8 @@ type Querier interface {
 	// GetWorkload returns activity over a time range and the current backlog, by namespace, task or queue and for
 	// the whole tenant.
 	GetWorkload(ctx context.Context, arg GetWorkloadParams) ([]byte, error)
+	// IndexTimesStep indexes the timestamps of new messages in topics.
+	IndexTimesStep(ctx context.Context, maxRows int32) (StepRow, error)
 	// KafkaAddToTransaction opens a transaction or adds partitions. It returns only refusals; Item -1 is the whole request.
 	KafkaAddToTransaction(ctx context.Context, arg KafkaAddToTransactionParams) ([]KafkaOutcomeRow, error)
 	// KafkaAwaitJoin continues a join that is waiting, and keeps its member alive.

@@ -153,7 +153,7 @@ func runLoops(t *testing.T, conn *pgx.Conn) {
 		workers.Compaction(q, time.Second, quiet), workers.Retention(q, workers.RetentionConfig{}, quiet),
 		workers.Stats(conn, time.Hour, quiet), workers.RetainedBytes(conn, time.Hour, quiet),
 		workers.Timers(q, workers.TimerConfig{}, nil, quiet), workers.KVExpiry(q, time.Second, 1000, quiet),
-		workers.KVUsage(q, time.Second, time.Second, 80, quiet),
+		workers.KVUsage(q, time.Second, time.Second, 80, quiet), workers.TimeIndex(q, quiet),
 	} {
 		runStep(t, loop)
 	}

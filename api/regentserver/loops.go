@@ -33,7 +33,7 @@ func startLoops(ctx context.Context, pool *pgxpool.Pool, server *api.Server, cfg
 			},
 		})
 	}
-	loops = append(loops, workers.StreamExpiry(q, log), workers.Feeds(q, server.WatchFeed, log))
+	loops = append(loops, workers.StreamExpiry(q, log), workers.TimeIndex(q, log), workers.Feeds(q, server.WatchFeed, log))
 	if cfg.Uncounted {
 		return workers.Start(ctx, loops...)
 	}

@@ -61,7 +61,9 @@ SELECT * FROM queen.log_produce_v1(
     p_producer_subs => (@producer_subs::varchar[])::text[],
     p_skip_locked => @skip_locked::boolean,
     p_transactional_id => sqlc.narg('transactional_id')::text,
-    p_tenant_id => @tenant_id::uuid);
+    p_tenant_id => @tenant_id::uuid,
+    p_min_times => @min_times::bigint[],
+    p_max_times => @max_times::bigint[]);
 
 -- name: FetchV3 :many
 -- FetchV3 reads partitions of topics by offset, up to a number of bytes. Each entry has at least one row.
@@ -73,4 +75,9 @@ SELECT * FROM queen.log_fetch_v3(
     p_call_bytes => @call_bytes::integer,
     p_whole_first => @whole_first::boolean,
     p_tenant_id => @tenant_id::uuid,
-    p_whole_bytes => @whole_bytes::integer);
+    p_whole_bytes => @whole_bytes::integer,
+    p_topic_ids => @topic_ids::uuid[]);
+
+-- name: IndexTimesStep :one
+-- IndexTimesStep indexes the timestamps of new messages in topics.
+SELECT * FROM queen.log_index_times_step_v1(p_max_rows => @max_rows::integer);

@@ -3,6 +3,7 @@ package kafka
 import (
 	"encoding/binary"
 	"hash/crc32"
+	"math"
 
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -19,6 +20,8 @@ const (
 	maxBatchRecords = 10_000
 	// recordCost is the memory that a record needs until it is stored, apart from its content.
 	recordCost = 256
+	// noTimestamp is the time of a record that has none.
+	noTimestamp = -1
 
 	// Positions in the header of a batch.
 	lengthEnd   = 12 // the length counts the bytes from here
@@ -28,6 +31,7 @@ const (
 
 	// Bits of a batch's attributes.
 	codecMask     = 0x07
+	appendTime    = 0x08
 	transactional = 0x10
 	control       = 0x20
 )
@@ -36,20 +40,22 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // recordBatch is the batch of one partition in a Produce request.
 type recordBatch struct {
-	messages      []message
-	bytes         int // of the messages
-	wireBytes     int32
-	producerID    int64
-	epoch         int16
-	sequence      int32
-	partition     int32
-	producer      *string // the authenticated subject
-	maxTimestamp  int64
-	transactional bool
-	order         *batchOrder // of its connection
+	messages         []message
+	bytes            int // of the messages
+	wireBytes        int32
+	producerID       int64
+	epoch            int16
+	sequence         int32
+	partition        int32
+	producer         *string // the authenticated subject
+	maxTimestamp     int64   // as its header says
+	minTime, maxTime int64   // of the records that have a timestamp
+	transactional    bool
+	order            *batchOrder // of its connection
 
 	// These are set when it has been stored.
 	baseOffset, logStart int64
+	appendTime           *int64
 	duplicate            bool
 }
 
@@ -85,13 +91,16 @@ func decodeBatch(raw []byte, charge *admission.Hold) (*recordBatch, error) {
 	b := &recordBatch{
 		messages: make([]message, head.NumRecords), wireBytes: int32(len(raw)), maxTimestamp: head.MaxTimestamp,
 		producerID: head.ProducerID, epoch: head.ProducerEpoch, sequence: head.FirstSequence, logStart: -1,
-		transactional: head.Attributes&transactional != 0,
+		transactional: head.Attributes&transactional != 0, minTime: math.MaxInt64, maxTime: math.MinInt64,
 	}
 	in, writer := kbin.Reader{Src: records}, recordWriter{}
 	for i := range b.messages {
 		r, ok := readRecord(in.VarintBytes(), int32(i), head.FirstTimestamp)
 		if !ok {
 			return nil, refuse(kerr.InvalidRecord, "record %d of the batch is malformed", i)
+		}
+		if r.timestamp != noTimestamp {
+			b.minTime, b.maxTime = min(b.minTime, r.timestamp), max(b.maxTime, r.timestamp)
 		}
 		m := &b.messages[i]
 		*m = writer.toMessage(r)

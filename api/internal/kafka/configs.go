@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strconv"
@@ -48,8 +49,10 @@ func (l *Listener) brokerSettings() []setting {
 	}
 }
 
-// describeConfigs answers DescribeConfigs, versions 1 to 4. Unlike in Kafka, only topics and the broker have settings,
-// the broker has few, and none has documentation or a synonym other than itself.
+// describeConfigs answers DescribeConfigs, versions 1 to 4.
+//
+// Differences from Kafka: only topics and the broker have settings, the broker has few, and none has documentation or
+// a synonym other than itself.
 func (r *request) describeConfigs(in *kmsg.DescribeConfigsRequest, out *kmsg.DescribeConfigsResponse) error {
 	for _, resource := range in.Resources {
 		result := kmsg.DescribeConfigsResponseResource{ResourceType: resource.ResourceType, ResourceName: resource.ResourceName}
@@ -93,13 +96,18 @@ func (r *request) settings(resource kmsg.DescribeConfigsRequestResource) ([]sett
 	return settingsOf(row), refusalOf(row.Error, row.Message)
 }
 
+// configResource identifies what a request configures.
+type configResource struct {
+	kind kmsg.ConfigResourceType
+	name string
+}
+
+// alterConfigs answers IncrementalAlterConfigs, versions 0 to 1.
+//
+// Differences from Kafka: only topics can be changed, and times that are queue options are rounded up to seconds.
 func (r *request) alterConfigs(in *kmsg.IncrementalAlterConfigsRequest, out *kmsg.IncrementalAlterConfigsResponse) error {
-	type resourceKey struct {
-		kind kmsg.ConfigResourceType
-		name string
-	}
-	key := func(resource kmsg.IncrementalAlterConfigsRequestResource) resourceKey {
-		return resourceKey{resource.ResourceType, resource.ResourceName}
+	key := func(resource kmsg.IncrementalAlterConfigsRequestResource) configResource {
+		return configResource{resource.ResourceType, resource.ResourceName}
 	}
 	_, repeated := distinct(in.Resources, key)
 	for _, resource := range in.Resources {
@@ -107,23 +115,69 @@ func (r *request) alterConfigs(in *kmsg.IncrementalAlterConfigsRequest, out *kms
 		for _, config := range resource.Configs {
 			changes = append(changes, settingChange{config.Name, config.Value, int8(config.Op)})
 		}
-		var err error
-		switch once, _ := distinct(changes, func(c settingChange) string { return c.Name }); {
-		case repeated[key(resource)] || len(once) < len(changes):
-			err = errRepeated
-		case resource.ResourceType != kmsg.ConfigResourceTypeTopic:
-			err = refuse(kerr.InvalidRequest, "only the settings of topics can be changed")
-		case slices.ContainsFunc(changes, func(c settingChange) bool {
-			return c.Value == nil && c.Operation != int8(kmsg.IncrementalAlterConfigOpDelete)
-		}):
-			err = refuse(kerr.InvalidRequest, "a setting needs a value, unless it is deleted")
-		default:
+		err := checkChanges(key(resource), repeated, changes)
+		if err == nil {
 			_, err = r.configure(db.ConfigureTopicParams{Topic: resource.ResourceName, DryRun: in.ValidateOnly}, changes)
 		}
 		code, message := r.describe(err, resource.ResourceName)
 		out.Resources = append(out.Resources, kmsg.IncrementalAlterConfigsResponseResource{
 			ResourceType: resource.ResourceType, ResourceName: resource.ResourceName, ErrorCode: code, ErrorMessage: message,
 		})
+	}
+	return nil
+}
+
+// replaceConfigs answers AlterConfigs, versions 0 to 2.
+//
+// Differences from Kafka: only topics can be changed, and times that are queue options are rounded up to seconds.
+func (r *request) replaceConfigs(in *kmsg.AlterConfigsRequest, out *kmsg.AlterConfigsResponse) error {
+	key := func(resource kmsg.AlterConfigsRequestResource) configResource {
+		return configResource{resource.ResourceType, resource.ResourceName}
+	}
+	_, repeated := distinct(in.Resources, key)
+	for _, resource := range in.Resources {
+		var changes []settingChange
+		for _, config := range resource.Configs {
+			changes = append(changes, settingChange{Name: config.Name, Value: config.Value})
+		}
+		err := checkChanges(key(resource), repeated, changes)
+		if err == nil {
+			err = r.replaceSettings(db.ConfigureTopicParams{Topic: resource.ResourceName, DryRun: in.ValidateOnly}, changes)
+		}
+		code, message := r.describe(err, resource.ResourceName)
+		out.Resources = append(out.Resources, kmsg.AlterConfigsResponseResource{
+			ResourceType: resource.ResourceType, ResourceName: resource.ResourceName, ErrorCode: code, ErrorMessage: message,
+		})
+	}
+	return nil
+}
+
+// replaceSettings applies changes and restores the defaults of all other settings. It names even those that have their
+// default now, so that a concurrent change cannot survive in part.
+func (r *request) replaceSettings(args db.ConfigureTopicParams, changes []settingChange) error {
+	row, err := r.describeTopic(args.Topic)
+	if err = cmp.Or(err, refusalOf(row.Error, row.Message)); err != nil {
+		return err
+	}
+	for _, s := range settingsOf(row) {
+		if !slices.ContainsFunc(changes, func(c settingChange) bool { return c.Name == s.Name }) {
+			changes = append(changes, settingChange{Name: s.Name, Operation: int8(kmsg.IncrementalAlterConfigOpDelete)})
+		}
+	}
+	_, err = r.configure(args, changes)
+	return err
+}
+
+func checkChanges(resource configResource, repeated map[configResource]bool, changes []settingChange) error {
+	switch once, _ := distinct(changes, func(c settingChange) string { return c.Name }); {
+	case repeated[resource] || len(once) < len(changes):
+		return errRepeated
+	case resource.kind != kmsg.ConfigResourceTypeTopic:
+		return refuse(kerr.InvalidRequest, "only the settings of topics can be changed")
+	case slices.ContainsFunc(changes, func(c settingChange) bool {
+		return c.Value == nil && c.Operation != int8(kmsg.IncrementalAlterConfigOpDelete)
+	}):
+		return refuse(kerr.InvalidRequest, "a setting needs a value, unless it is deleted")
 	}
 	return nil
 }

@@ -12,6 +12,8 @@ import (
 	"runtime/debug"
 	"time"
 
+	"github.com/google/uuid"
+
 	"regent.local/regent/api/internal/admission"
 )
 
@@ -31,6 +33,8 @@ const (
 type connection struct {
 	*Listener
 	software string // the client's library, if ApiVersions has named it; used only by the answering goroutine
+
+	topicNames map[uuid.UUID]string // of the ids in its Fetch requests; used only by the answering goroutine
 
 	socket net.Conn
 	ctx    context.Context // ends when no further request will be read

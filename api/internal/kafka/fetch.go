@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -37,13 +38,16 @@ const (
 type fetchedPartition struct {
 	*kmsg.FetchResponseTopicPartition
 	source   waiting.Source
-	first    int64 // the offset that was asked for
-	previous int64 // next before the latest call
-	next     int64 // the first offset that the response does not cover
+	topicID  *uuid.UUID // nil if the request has the topic's name
+	first    int64      // the offset that was asked for
+	previous int64      // next before the latest call
+	next     int64      // the first offset that the response does not cover
 	maxBytes int32
 }
 
-// fetch serves Fetch, versions 4 to 12. It differs from Kafka in these ways:
+// fetch answers Fetch, versions 4 to 17.
+//
+// Differences from Kafka:
 //   - It has no sessions, leader epochs or preferred replicas, and the last stable offset is the high watermark.
 //   - Batches are uncompressed, and need not be those that were produced.
 //   - A response is limited by maxFetchBytes, maxFetchWait and the free memory, whatever the request allows.
@@ -55,9 +59,18 @@ func (r *request) fetch(in *kmsg.FetchRequest, out *kmsg.FetchResponse) error {
 		out.ErrorCode = kerr.FetchSessionIDNotFound.Code
 		return nil
 	}
-	partitions, bySource := r.fetchedPartitions(in, out), map[waiting.Source][]*fetchedPartition{}
-	if len(partitions) > maxPartitions {
+	named := len(in.Topics)
+	for _, topic := range in.Topics {
+		named += max(len(topic.Partitions)-1, 0)
+	}
+	if named > maxPartitions {
 		return fmt.Errorf("a Fetch request names more than %d partitions", maxPartitions)
+	}
+	failure := r.nameTopics(in)
+	partitions, bySource := r.fetchedPartitions(in, out), map[waiting.Source][]*fetchedPartition{}
+	if failure != nil {
+		r.failUnread(partitions, failure)
+		return nil
 	}
 	wait, cancel := context.WithTimeout(r.ctx, min(time.Duration(in.MaxWaitMillis)*time.Millisecond, maxFetchWait))
 	defer cancel()
@@ -88,6 +101,48 @@ func (r *request) fetch(in *kmsg.FetchRequest, out *kmsg.FetchResponse) error {
 	return nil
 }
 
+// firstVersionWithIDs is the version of Fetch from which topics have ids instead of names.
+const firstVersionWithIDs = 13
+
+// nameTopics fills in the names for the ids of a request, or leaves them empty. An id never gets another name, so the
+// connection remembers them. Each read checks that the topic of that name still has the id.
+func (r *request) nameTopics(in *kmsg.FetchRequest) (err error) {
+	if in.Version < firstVersionWithIDs {
+		return nil
+	}
+	if r.topicNames == nil || len(r.topicNames) > maxPartitions {
+		r.topicNames = map[uuid.UUID]string{}
+	}
+	args := db.ListTopicsParams{TenantID: r.tenant()}
+	for _, topic := range in.Topics {
+		if r.topicNames[topic.TopicID] == "" {
+			args.Topics, args.TopicIds = append(args.Topics, nil), append(args.TopicIds, topic.TopicID)
+		}
+	}
+	if len(args.Topics) > 0 {
+		err = r.read(func(ctx context.Context, q db.Querier) error {
+			rows, err := q.ListTopics(ctx, args)
+			for _, row := range rows {
+				r.topicNames[row.TopicID] = row.Topic
+			}
+			return err
+		})
+	}
+	for i := range in.Topics {
+		in.Topics[i].Topic = r.topicNames[in.Topics[i].TopicID]
+	}
+	return err
+}
+
+// failUnread reports an error for the partitions that have no records in the response.
+func (r *request) failUnread(partitions []*fetchedPartition, err error) {
+	for _, p := range partitions {
+		if len(p.RecordBatches) == 0 {
+			p.ErrorCode = r.code(err, p.source.Queue)
+		}
+	}
+}
+
 // isPassedOver reports whether the offsets that have been read have no record for a Kafka consumer.
 func (p *fetchedPartition) isPassedOver() bool { return len(p.RecordBatches) == 0 && p.next > p.first }
 
@@ -104,24 +159,32 @@ func (p *fetchedPartition) coverGap() {
 // fetchedPartitions lays out the response. The result starts at a random partition, because only the first with
 // messages is certain to deliver any. A partition that is named twice is read once, as its last mention asks.
 func (r *request) fetchedPartitions(in *kmsg.FetchRequest, out *kmsg.FetchResponse) (all []*fetchedPartition) {
-	seen := map[topicPartition]*fetchedPartition{}
+	type mention struct {
+		topicPartition
+		id uuid.UUID
+	}
+	seen := map[mention]*fetchedPartition{}
 	for _, topic := range in.Topics {
+		var id *uuid.UUID
+		if in.Version >= firstVersionWithIDs {
+			id = new(uuid.UUID(topic.TopicID))
+		}
 		results := make([]kmsg.FetchResponseTopicPartition, 0, len(topic.Partitions))
 		queue := ident.QueueKey{Tenant: r.tenant(), Queue: lookupName(topic.Topic)}
 		for _, p := range topic.Partitions {
-			key := topicPartition{topic.Topic, p.Partition}
+			key := mention{topicPartition{topic.Topic, p.Partition}, topic.TopicID}
 			if seen[key] == nil {
 				results = append(results, kmsg.NewFetchResponseTopicPartition())
 				result := &results[len(results)-1]
 				result.Partition, result.HighWatermark, result.RecordBatches = p.Partition, -1, []byte{}
 				source := waiting.Source{QueueKey: queue, Partition: partitionName(p.Partition), Pinned: true}
-				seen[key] = &fetchedPartition{FetchResponseTopicPartition: result, source: source}
+				seen[key] = &fetchedPartition{FetchResponseTopicPartition: result, source: source, topicID: id}
 				all = append(all, seen[key])
 			}
 			seen[key].first, seen[key].next, seen[key].maxBytes = p.FetchOffset, p.FetchOffset, p.PartitionMaxBytes
 		}
 		if len(results) > 0 {
-			out.Topics = append(out.Topics, kmsg.FetchResponseTopic{Topic: topic.Topic, Partitions: results})
+			out.Topics = append(out.Topics, kmsg.FetchResponseTopic{Topic: topic.Topic, TopicID: topic.TopicID, Partitions: results})
 		}
 	}
 	first := rand.IntN(len(all) + 1)
@@ -149,11 +212,7 @@ func (r *request) readPartitions(partitions []*fetchedPartition, maxBytes int, i
 	held := r.response.Bytes()
 	rows, err := r.readWithinBudget(partitions, maxBytes, isEmpty)
 	if err != nil {
-		for _, p := range partitions {
-			if len(p.RecordBatches) == 0 {
-				p.ErrorCode = r.code(err, p.source.Queue)
-			}
-		}
+		r.failUnread(partitions, err)
 		return 0, true
 	}
 	var reader recordReader
@@ -204,6 +263,9 @@ func (r *request) readRows(partitions []*fetchedPartition, args db.FetchV3Params
 	for _, p := range partitions {
 		args.Topics, args.Partitions = append(args.Topics, p.source.Queue), append(args.Partitions, p.Partition)
 		args.Offsets, args.MaxBytes = append(args.Offsets, p.next), append(args.MaxBytes, p.maxBytes-int32(len(p.RecordBatches)))
+		if p.topicID != nil {
+			args.TopicIds = append(args.TopicIds, *p.topicID)
+		}
 	}
 	var rows []db.FetchRowV3
 	fetch := func(ctx context.Context, q db.Querier) (err error) {
@@ -227,13 +289,20 @@ func (r *request) appendSlice(p *fetchedPartition, row *db.FetchRowV3, reader *r
 		messages = int(row.LastOffset - row.FirstOffset + 1)
 	}
 	w := newBatchWriter(slices.Grow(p.RecordBatches, int(row.Bytes)), row.FirstOffset, row.LastOffset)
+	if row.IsAppendTime {
+		w.head.Attributes = appendTime
+	}
 	for i := range messages {
 		offset := row.FirstOffset + int64(i)
 		if row.Offsets != nil {
 			offset = row.Offsets[i]
 		}
 		if payload := codec.At(row.Payloads, i); payload != nil {
-			w.add(offset, reader.toRecord(message{cipher.Decrypt(*payload), codec.At(row.Keys, i), codec.At(row.Headers, i)}, row.CreatedAt))
+			record := reader.toRecord(message{cipher.Decrypt(*payload), codec.At(row.Keys, i), codec.At(row.Headers, i)}, row.CreatedAt)
+			if row.IsAppendTime {
+				record.timestamp = row.CreatedAt.UnixMilli()
+			}
+			w.add(offset, record)
 		}
 	}
 	if lost := messages - int(w.head.NumRecords); lost > 0 {
@@ -254,47 +323,4 @@ func fetchedBytes(out *kmsg.FetchResponse) (size int) {
 		}
 	}
 	return size
-}
-
-func (r *request) listOffsets(in *kmsg.ListOffsetsRequest, out *kmsg.ListOffsetsResponse) error {
-	args := db.ListTopicOffsetsParams{TenantID: r.tenant()}
-	mentions := map[topicPartition]int{}
-	for _, topic := range in.Topics {
-		for _, p := range topic.Partitions {
-			mentions[topicPartition{topic.Topic, p.Partition}]++
-			args.Topics, args.Partitions = append(args.Topics, lookupName(topic.Topic)), append(args.Partitions, p.Partition)
-			args.Timestamps = append(args.Timestamps, p.Timestamp)
-		}
-	}
-	if len(args.Topics) > maxPartitions {
-		return fmt.Errorf("a ListOffsets request names more than %d partitions", maxPartitions)
-	}
-	var rows []db.TopicOffsetRow
-	failure := r.read(func(ctx context.Context, q db.Querier) (err error) {
-		rows, err = q.ListTopicOffsets(ctx, args)
-		return err
-	})
-	for _, topic := range in.Topics {
-		result := kmsg.ListOffsetsResponseTopic{Topic: topic.Topic}
-		for _, p := range topic.Partitions {
-			partition, err := kmsg.NewListOffsetsResponseTopicPartition(), failure
-			if err == nil {
-				partition.Offset, partition.Timestamp = rows[0].Offset, rows[0].Timestamp
-				err, rows = refusalOf(rows[0].Error, rows[0].Message), rows[1:]
-			}
-			key := topicPartition{topic.Topic, p.Partition}
-			if mentions[key] == 0 {
-				continue // it has been answered
-			} else if mentions[key] > 1 {
-				partition, err = kmsg.NewListOffsetsResponseTopicPartition(), errRepeated
-			}
-			delete(mentions, key)
-			partition.Partition, partition.ErrorCode = p.Partition, r.code(err, topic.Topic)
-			result.Partitions = append(result.Partitions, partition)
-		}
-		if len(result.Partitions) > 0 {
-			out.Topics = append(out.Topics, result)
-		}
-	}
-	return nil
 }

@@ -82,11 +82,16 @@ type sentBatch struct {
 	records   []byte
 }
 
-// beginProduce serves Produce, versions 3 to 9. It differs from Kafka in these ways:
+// beginProduce answers Produce, versions 3 to 11. Version 12 would add partitions to a transaction by itself, which
+// belongs to Kafka 4's second protocol for transactions.
+//
+// Differences from Kafka:
 //   - Every acks setting waits for the commit.
 //   - A batch waits for locks and connections for about half of the request's timeout. If it then fails, or the
 //     database does, it gets REQUEST_TIMED_OUT and the connection ends, as batchOrder explains.
-//   - A batch in a transaction has no offset yet.
+//   - A batch may expand to maxBatchBytes.
+//   - A batch in a transaction has no offset and no log append time yet.
+//   - A compacted topic accepts records without a key.
 //
 // It hands the batches to the batcher, in the order of the connection's requests. Those of a transaction lock no
 // partition and so gain little from it. They are staged in their turn.
@@ -238,7 +243,9 @@ func (r *request) produceResponse(in *kmsg.ProduceRequest, entries []*sentBatch)
 				if entries[i].Work.transactional {
 					partition.BaseOffset = r.stagedOffset(entries[i].Items)
 				}
-				if entries[i].Work.duplicate {
+				if entries[i].Work.appendTime != nil {
+					partition.LogAppendTime = *entries[i].Work.appendTime
+				} else if entries[i].Work.duplicate {
 					partition.LogAppendTime = entries[i].Work.maxTimestamp // as in Kafka, whatever the type of the timestamps
 				}
 			}
@@ -295,6 +302,7 @@ func (l *Listener) applyRows(queue ident.QueueKey, entries []*produceEntry, rows
 		entry.Work.order.settle(entry)
 		row := &rows[i]
 		entry.Err, entry.Work.baseOffset, entry.Work.logStart = refusalOf(row.Error, row.Message), row.BaseOffset, row.LogStart
+		entry.Work.appendTime = row.AppendTime
 		if entry.Work.duplicate = row.Status == "duplicate"; row.Status == "stored" {
 			l.written(queue, entry.Work.partition, *row.PartitionID, entry.Items, row.BaseOffset+int64(entry.Items)-1)
 		}
@@ -319,6 +327,7 @@ func (l *Listener) produceArguments(partitions []callPart) db.ProduceParams {
 			args.Counts, args.Sizes = append(args.Counts, int32(len(b.messages))), append(args.Sizes, b.wireBytes)
 			args.ProducerIds, args.Epochs = append(args.ProducerIds, b.producerID), append(args.Epochs, int32(b.epoch))
 			args.Sequences, args.Sealed = append(args.Sequences, b.sequence), append(args.Sealed, sealed)
+			args.MinTimes, args.MaxTimes = append(args.MinTimes, b.minTime), append(args.MaxTimes, b.maxTime)
 			n := len(b.messages)
 			args.Payloads, args.Keys = slices.Grow(args.Payloads, n), slices.Grow(args.Keys, n)
 			args.Headers, args.ProducerSubs = slices.Grow(args.Headers, n), slices.Grow(args.ProducerSubs, n)

@@ -201,7 +201,9 @@ func reading(s *session) {
 
 	s.ask("of the end", listOffsets(t, -1, 0, 1))
 	s.ask("of the start", listOffsets(t, -2, 0, 1))
-	s.ask("of a newer kind", listOffsets(t, -3, 0))
+	for timestamp := int64(-3); timestamp >= -6; timestamp-- {
+		s.ask(fmt.Sprint("of the special timestamp ", timestamp), listOffsets(t, timestamp, 0, 1))
+	}
 	s.ask("by a time before the first", listOffsets(t, 0, 0, 1))
 	s.ask("by a time after the last", listOffsets(t, time.Now().Add(time.Hour).UnixMilli(), 0, 1))
 	s.ask("by the highest time", listOffsets(t, math.MaxInt64, 0))

@@ -1,6 +1,7 @@
 package interop
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -58,6 +59,9 @@ func (s *session) send(request kmsg.Request) func() kmsg.Response {
 	if version, listed := s.versions[request.Key()]; listed && request.GetVersion() == 0 {
 		request.SetVersion(version)
 	}
+	if fetch, ok := request.(*kmsg.FetchRequest); ok && fetch.Version >= 13 {
+		s.addTopicIDs(fetch)
+	}
 	_, _ = conn.Write(kmsg.NewRequestFormatter(kmsg.FormatterClientID("test")).AppendRequest(nil, request, 7))
 	return func() kmsg.Response {
 		var size uint32
@@ -77,6 +81,15 @@ func (s *session) send(request kmsg.Request) func() kmsg.Response {
 		}
 		require.NoError(s.t, response.ReadFrom(frame))
 		return response
+	}
+}
+
+// addTopicIDs asks on another connection, because requests on this one may be waiting.
+func (s *session) addTopicIDs(fetch *kmsg.FetchRequest) {
+	other := &session{t: s.t, address: s.broker.open}
+	for i, topic := range fetch.Topics {
+		found := other.send(&kmsg.MetadataRequest{Version: 12, Topics: []kmsg.MetadataRequestTopic{{Topic: &topic.Topic}}})()
+		fetch.Topics[i].TopicID = cmp.Or(found.(*kmsg.MetadataResponse).Topics[0].TopicID, [16]byte{9})
 	}
 }
 

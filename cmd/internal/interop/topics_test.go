@@ -206,4 +206,21 @@ func settings(s *session) {
 	alter("deleting", false, changes(t, 1, "segment.ms"))
 	s.settle()
 	describe("after the changes", topic(t, "retention.ms", "retention.bytes", "min.compaction.lag.ms", "cleanup.policy", "segment.ms"))
+
+	replace := func(label, name string, dry bool, settings ...string) {
+		resource := kmsg.AlterConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: name}
+		for _, setting := range settings {
+			name, value := splitSetting(setting)
+			resource.Configs = append(resource.Configs, kmsg.AlterConfigsRequestResourceConfig{Name: name, Value: value})
+		}
+		s.ask(label, &kmsg.AlterConfigsRequest{Resources: []kmsg.AlterConfigsRequestResource{resource}, ValidateOnly: dry})
+	}
+	replace("of an unknown topic", unknown, false, "retention.ms=1000")
+	replace("of an unknown setting", t, false, "colour=red")
+	replace("without a value", t, false, "retention.ms")
+	replace("of a setting twice", t, false, "retention.ms=1000", "retention.ms=2000")
+	replace("plain", t, false, "retention.ms=5000", "segment.ms=800000")
+	replace("validating", t, true, "retention.ms=6000")
+	s.settle()
+	describe("after a replacement", topic(t, "retention.ms", "retention.bytes", "min.compaction.lag.ms", "cleanup.policy", "segment.ms"))
 }

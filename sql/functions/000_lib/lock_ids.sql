@@ -7,6 +7,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         WHEN 'retention' THEN 737001
         WHEN 'stats' THEN 737002
         WHEN 'retained_bytes' THEN 737003
+        WHEN 'times' THEN 737004
     END::bigint
 $$;
 

@@ -37,12 +37,13 @@ SELECT
     0::bigint AS base_offset,
     0::bigint AS log_start,
     NULL::text AS error,
-    NULL::text AS message
+    NULL::text AS message,
+    NULL::bigint AS append_time
 WHERE false;
 COMMENT ON VIEW queen.produce_row IS
 'The result of a Kafka record batch: stored, staged (in a transaction), duplicate (with its original offset) or '
 'refused. All batches of a partition are busy if it is locked, or have the status encryption if p_sealed disagrees '
-'with its queue.';
+'with its queue. append_time is the timestamp of its records in milliseconds, if the topic has assigned it.';
 
 CREATE OR REPLACE VIEW queen.fetch_row_v3 AS
 SELECT
@@ -58,9 +59,10 @@ SELECT
     ARRAY[]::text[] AS payloads,
     NULL::bigint[] AS offsets,
     NULL::text[] AS keys,
-    NULL::text[] AS headers
+    NULL::text[] AS headers,
+    false AS is_append_time
 WHERE false;
 COMMENT ON VIEW queen.fetch_row_v3 IS
 'The messages from first_offset to last_offset for the request entry with the zero-based index entry. Message i has '
 'offset first_offset + i, or offsets[i] after compaction. An entry without messages has one row, whose range is empty '
-'or covers offsets that have nothing to deliver.';
+'or covers offsets that have nothing to deliver. With is_append_time, created_at is the timestamp of all the records.';

@@ -82,5 +82,6 @@ BEGIN
     PERFORM queen._record_sink_losses(p_partition_id, p_boundary);
     p_boundary := queen._move_log_start(p_partition_id, p_boundary);
     PERFORM queen._schedule_pruning(p_partition_id);
+    DELETE FROM queen.log_times t WHERE t.partition_id = p_partition_id AND t.next_offset <= p_boundary;
     RETURN p_boundary;
 END $$;

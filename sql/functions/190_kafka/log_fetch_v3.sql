@@ -3,7 +3,7 @@
  * bytes, per entry and per call, and omits the messages that are redriven for one group. With p_whole_first, the first
  * slice is returned even if it exceeds the limits, so that a consumer always makes progress. If it also exceeds
  * p_whole_bytes, its row has only its size and an empty range, and no later entry has messages. The caller can then
- * make room for it and ask again.
+ * make room for it and ask again. With p_topic_ids, a topic must also have the given id.
  *
  * A whole segment is returned as it is stored, and decompressed only when it is sent. Checking its payloads here would
  * copy them several times, so the caller must pass over any that a manual edit has removed.
@@ -19,7 +19,8 @@ CREATE OR REPLACE FUNCTION queen.log_fetch_v3(
     p_call_bytes integer,
     p_whole_first boolean DEFAULT true,
     p_tenant_id uuid DEFAULT NULL,
-    p_whole_bytes integer DEFAULT NULL
+    p_whole_bytes integer DEFAULT NULL,
+    p_topic_ids uuid[] DEFAULT NULL
 ) RETURNS SETOF queen.fetch_row_v3
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -46,17 +47,22 @@ BEGIN
         queen._list_length(p_offsets), queen._list_length(p_max_bytes));
     -- A loop, because the remaining limit depends on the entries already read.
     FOR r_entry IN
-        SELECT u.ord, p_offsets[u.ord] AS first_offset, t.partition_id, t.error, t.message, h.log_start, h.head_offset
+        SELECT u.ord, p_offsets[u.ord] AS first_offset, t.partition_id, t.error, t.message, h.log_start, h.head_offset,
+               t.queue_id, t.append_times
         FROM unnest(p_topics) WITH ORDINALITY u (topic, ord)
-        CROSS JOIN LATERAL queen._find_topic_partition(v_tenant, u.topic, p_partitions[u.ord]) t
+        CROSS JOIN LATERAL queen._topic_partition_details(v_tenant, u.topic, p_partitions[u.ord]) t
         LEFT JOIN LATERAL (
             SELECT x.log_start, x.head_offset FROM queen.partition_head x WHERE x.id = t.partition_id OFFSET 0
         ) h ON true
         ORDER BY u.ord
     LOOP
         r_out := ROW(r_entry.ord - 1, coalesce(r_entry.head_offset + 1, -1), coalesce(r_entry.log_start, -1),
-            r_entry.error, r_entry.message, 'epoch', 0, -1, 0, '{}', NULL, NULL, NULL);
-        IF r_out.error IS NULL
+            r_entry.error, r_entry.message, 'epoch', 0, -1, 0, '{}', NULL, NULL, NULL, false);
+        IF p_topic_ids IS NOT NULL AND p_topic_ids[r_entry.ord] IS DISTINCT FROM r_entry.queue_id THEN
+            r_out.error := 'UNKNOWN_TOPIC_ID';
+            r_out.message := 'the topic does not exist, or has been deleted and created again';
+            r_out.high_watermark := -1;
+        ELSIF r_out.error IS NULL
            AND (r_entry.first_offset BETWEEN r_out.log_start AND r_out.high_watermark) IS NOT TRUE THEN
             r_out.error := 'OFFSET_OUT_OF_RANGE';
             r_out.message := 'the offset is outside the log, so auto.offset.reset decides where the consumer continues';
@@ -89,6 +95,7 @@ BEGIN
                     EXIT;
                 END IF;
                 r_out.created_at := r_segment.created_at;
+                r_out.is_append_time := r_entry.append_times @> r_segment.created_at;
                 r_out.first_offset := coalesce(r_segment.offsets[v_first], r_segment.base_offset + v_first - 1);
                 r_out.last_offset := coalesce(r_segment.offsets[r_segment.frames], r_segment.end_offset);
                 r_out.bytes := v_bytes;
@@ -113,7 +120,8 @@ BEGIN
         END IF;
     END LOOP;
 END $$;
-COMMENT ON FUNCTION queen.log_fetch_v3(text[], integer[], bigint[], integer[], integer, boolean, uuid, integer) IS
+COMMENT ON FUNCTION queen.log_fetch_v3(text[], integer[], bigint[], integer[], integer, boolean, uuid, integer,
+    uuid[]) IS
 'Reads messages from given offsets in partitions of Kafka topics, up to a number of bytes.';
 
 -- Returns an array from a position on. Unlike a slice, it does not read an array that it returns whole. It is inlined.

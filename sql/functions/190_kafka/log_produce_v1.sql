@@ -2,7 +2,8 @@
  * Stores the record batches of Kafka producers, and returns one row for each, in order. Batch b is p_counts[b]
  * consecutive messages, and had p_sizes[b] bytes on the wire. The batches of a partition must be adjacent. A negative
  * producer id means that the producer is not idempotent. The server has validated the messages. With a transactional
- * id, all batches belong to that transaction, and have no offset yet.
+ * id, all batches belong to that transaction, and have no offset yet. p_min_times and p_max_times have the range
+ * of each batch's timestamps.
  *
  * Locks:     the partitions in id order, FOR NO KEY UPDATE; then as _check_sequence. Or as _kafka_stage_batch.
  * Isolation: READ COMMITTED only.
@@ -23,7 +24,9 @@ CREATE OR REPLACE FUNCTION queen.log_produce_v1(
     p_producer_subs text[],
     p_skip_locked boolean DEFAULT false,
     p_transactional_id text DEFAULT NULL,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_min_times bigint[] DEFAULT NULL,
+    p_max_times bigint[] DEFAULT NULL
 ) RETURNS SETOF queen.produce_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -43,6 +46,7 @@ DECLARE
     v_first integer;
     v_last integer := 0;
     v_stored uuid[] := '{}'; -- the partition of each batch, or NULL if it is not stored
+    v_held queen.produce_row[]; -- the results from the first that may need the time of storage
 BEGIN
     PERFORM queen._require_read_committed(), queen._check_lengths('p_topics', queen._list_length(p_topics),
         queen._list_length(p_partitions), queen._list_length(p_sizes), queen._list_length(p_producer_ids),
@@ -56,7 +60,7 @@ BEGIN
     FOR r_batch IN
         SELECT u.b::integer, t.*, h.log_start, h.head_offset
         FROM unnest(p_topics) WITH ORDINALITY u (topic, b)
-        CROSS JOIN LATERAL queen._find_topic_partition(v_tenant, u.topic, p_partitions[u.b]) t
+        CROSS JOIN LATERAL queen._topic_partition_details(v_tenant, u.topic, p_partitions[u.b]) t
         LEFT JOIN LATERAL (
             SELECT x.log_start, x.head_offset FROM queen.partition_head x WHERE x.id = t.partition_id OFFSET 0
         ) h ON true
@@ -68,9 +72,9 @@ BEGIN
         END IF;
         v_first := v_last + 1;
         v_last := v_last + p_counts[r_batch.b];
-        r_out := ROW('stored', r_batch.partition_id, v_next, r_batch.log_start, NULL, NULL);
+        r_out := ROW('stored', r_batch.partition_id, v_next, r_batch.log_start, NULL, NULL, NULL);
         IF r_batch.error IS NOT NULL THEN
-            r_out := ROW('refused', NULL, -1, -1, r_batch.error, r_batch.message);
+            r_out := ROW('refused', NULL, -1, -1, r_batch.error, r_batch.message, NULL);
         ELSIF p_transactional_id IS NULL AND NOT r_batch.partition_id = ANY (v_locked) THEN
             r_out.status := 'busy';
         ELSIF r_batch.encrypted IS DISTINCT FROM p_sealed[r_batch.b]
@@ -78,9 +82,14 @@ BEGIN
             r_out.status := 'encryption';
         ELSIF p_sizes[r_batch.b] > r_batch.max_batch_bytes THEN
             r_out := ROW('refused', NULL, -1, -1, 'MESSAGE_TOO_LARGE', format('a batch exceeds %s bytes; raise the '
-                'topic''s max.message.bytes or lower batch.size', r_batch.max_batch_bytes));
+                'topic''s max.message.bytes or lower batch.size', r_batch.max_batch_bytes), NULL);
+        ELSIF r_batch.settings IS NOT NULL
+          AND queen._is_untimely(r_batch.settings, p_min_times[r_batch.b], p_max_times[r_batch.b]) THEN
+            r_out := ROW('refused', NULL, -1, -1, 'INVALID_TIMESTAMP', 'the time of a record is further from now than '
+                'the topic''s message.timestamp.before.max.ms or message.timestamp.after.max.ms allows', NULL);
         ELSIF p_transactional_id IS NOT NULL THEN
-            r_out := queen._kafka_stage_batch(ROW('staged', r_batch.partition_id, -1, r_batch.log_start, NULL, NULL),
+            r_out := queen._kafka_stage_batch(
+                ROW('staged', r_batch.partition_id, -1, r_batch.log_start, NULL, NULL, NULL),
                 ROW(NULL, NULL, r_batch.partition_id, p_topics[r_batch.b], p_partitions[r_batch.b], r_batch.encrypted,
                     p_counts[r_batch.b], p_payloads[v_first:v_last], p_keys[v_first:v_last], p_headers[v_first:v_last],
                     p_producer_subs[v_first:v_last]),
@@ -93,10 +102,20 @@ BEGIN
         IF r_out.status = 'stored' THEN
             v_next := v_next + p_counts[r_batch.b];
         END IF;
-        RETURN NEXT r_out;
+        IF v_held IS NULL AND isempty(r_batch.append_times) IS NOT FALSE THEN
+            RETURN NEXT r_out;
+        ELSE
+            v_held := array_append(v_held, r_out);
+        END IF;
     END LOOP;
     PERFORM queen._store_batches(v_stored, p_counts, p_payloads, p_keys, p_headers, p_producer_subs);
+    IF v_held IS NOT NULL THEN
+        RETURN QUERY
+        SELECT r.status, r.partition_id, r.base_offset, r.log_start, r.error, r.message,
+               queen._append_time(r.partition_id, r.base_offset)
+        FROM unnest(v_held) r;
+    END IF;
 END $$;
 COMMENT ON FUNCTION queen.log_produce_v1(text[], integer[], integer[], integer[], bigint[], integer[], integer[],
-    boolean[], text[], text[], text[], text[], boolean, text, uuid) IS
+    boolean[], text[], text[], text[], text[], boolean, text, uuid, bigint[], bigint[]) IS
 'Stores the record batches of Kafka producers, each once and in the order of their sequence numbers.';

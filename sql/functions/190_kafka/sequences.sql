@@ -45,14 +45,14 @@ BEGIN
         WHERE k.partition_id = r_out.partition_id AND k.producer_id = p_producer_id;
     ELSIF p_epoch < r_last.epoch THEN
         r_out := ROW('refused', r_out.partition_id, -1, r_out.log_start, 'INVALID_PRODUCER_EPOCH',
-            format('the producer has already sent epoch %s', r_last.epoch));
+            format('the producer has already sent epoch %s', r_last.epoch), NULL);
     ELSIF r_out.status = 'stored' AND r_last.base_offsets[1] = -1 AND queen._kafka_is_staging(r_last) THEN
         r_out := ROW('refused', r_out.partition_id, -1, r_out.log_start, 'INVALID_TXN_STATE',
-            'the batch is not transactional, and would overtake those of the open transaction');
+            'the batch is not transactional, and would overtake those of the open transaction', NULL);
     ELSIF p_sequence <> v_expected THEN
         r_out := ROW('refused', r_out.partition_id, -1, r_out.log_start, 'OUT_OF_ORDER_SEQUENCE_NUMBER',
             'an earlier batch of the producer is missing; the client must send that first. If it was acknowledged, a '
-            'failover or restore of the database has lost it, and a producer that has stopped must be restarted');
+            'failover or restore of the database has lost it, and a producer that has stopped must be restarted', NULL);
     ELSIF r_last.epoch IS NULL THEN
         INSERT INTO queen.kafka_producers
             (partition_id, producer_id, epoch, next_sequence, sequences, counts, base_offsets, used_at, check_at)

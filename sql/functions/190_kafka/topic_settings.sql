@@ -1,12 +1,13 @@
--- Returns the settings of a topic, with Kafka's names and types. The first five are queue options, and
--- max.message.bytes limits a batch. The others are only stored, because Kafka Connect and Kafka Streams send them.
+-- Returns the settings of a topic, with Kafka's names and types. The first five are queue options.
+-- max.message.bytes and message.timestamp.* act as in Kafka. The others concern a broker's files and replicas, and are
+-- only stored, because tools send them.
 CREATE OR REPLACE FUNCTION queen._topic_settings(r_queue queen.queues)
 RETURNS TABLE (name text, type text, default_value text, value text, is_option boolean, pattern text, bounds numrange)
 LANGUAGE sql STABLE AS $$
     SELECT s.name, s.type, s.default_value, coalesce(s.option, r_queue.kafka_settings ->> s.name, s.default_value),
            s.option IS NOT NULL,
-           coalesce(s.pattern, CASE s.type WHEN 'boolean' THEN 'true|false' WHEN 'double' THEN '[01]?[.]?[0-9]+'
-               WHEN 'list' THEN '.*' ELSE '-?[0-9]{1,19}' END),
+           coalesce(s.pattern, CASE s.type WHEN 'boolean' THEN 'true|false' WHEN 'double'
+               THEN '([01][.]?|[0-9]?[.][0-9]+)([eE]-?[0-9]{1,3})?' WHEN 'list' THEN '.*' ELSE '-?[0-9]{1,19}' END),
            coalesce(s.bounds::numrange, '(,)') * CASE s.type WHEN 'int' THEN '[-2147483648,2147483647]'
                ELSE '[-9223372036854775808,9223372036854775807]' END::numrange
     FROM (VALUES
@@ -34,8 +35,11 @@ LANGUAGE sql STABLE AS $$
         ('local.retention.bytes', 'long', '-2', NULL, '[-2,)', NULL),
         ('local.retention.ms', 'long', '-2', NULL, '[-2,)', NULL),
         ('max.compaction.lag.ms', 'long', '9223372036854775807', NULL, '[1,)', NULL),
+        ('message.downconversion.enable', 'boolean', 'true', NULL, NULL, NULL),
+        ('message.format.version', 'string', '3.0-IV1', '[0-9]+([.][0-9]+)+(-IV[0-9]+)?', NULL, NULL),
         ('message.timestamp.after.max.ms', 'long', '9223372036854775807', NULL, '[0,)', NULL),
         ('message.timestamp.before.max.ms', 'long', '9223372036854775807', NULL, '[0,)', NULL),
+        ('message.timestamp.difference.max.ms', 'long', '9223372036854775807', NULL, '[0,)', NULL),
         ('message.timestamp.type', 'string', 'CreateTime', 'CreateTime|LogAppendTime', NULL, NULL),
         ('min.cleanable.dirty.ratio', 'double', '0.5', NULL, '[0,1]', NULL),
         ('min.insync.replicas', 'int', '1', NULL, '[1,)', NULL),
@@ -43,7 +47,7 @@ LANGUAGE sql STABLE AS $$
         ('remote.log.copy.disable', 'boolean', 'false', NULL, NULL, NULL),
         ('remote.log.delete.on.disable', 'boolean', 'false', NULL, NULL, NULL),
         ('remote.storage.enable', 'boolean', 'false', NULL, NULL, NULL),
-        ('segment.bytes', 'int', '1073741824', NULL, '[1048576,)', NULL),
+        ('segment.bytes', 'int', '1073741824', NULL, '[14,)', NULL),
         ('segment.index.bytes', 'int', '10485760', NULL, '[4,)', NULL),
         ('segment.jitter.ms', 'long', '0', NULL, '[0,)', NULL),
         ('segment.ms', 'long', '604800000', NULL, '[1,)', NULL),
@@ -97,7 +101,10 @@ BEGIN
         ELSE
             UPDATE queen.queues q
             SET kafka_settings = jsonb_strip_nulls(coalesce(q.kafka_settings, '{}')
-                || jsonb_build_object(r_change.name, CASE WHEN r_change.operation <> 1 THEN v_value END))
+                || jsonb_build_object(r_change.name, CASE WHEN r_change.operation <> 1 THEN v_value END)),
+                append_times = CASE WHEN r_change.name <> 'message.timestamp.type' THEN q.append_times
+                    WHEN v_value = 'LogAppendTime' THEN q.append_times + multirange(tstzrange(clock_timestamp(), NULL))
+                    ELSE q.append_times - multirange(tstzrange(clock_timestamp(), NULL)) END
             WHERE q.id = r_queue.id;
         END IF;
     END LOOP;
@@ -123,3 +130,16 @@ BEGIN
         ELSE jsonb_build_object('retentionBytes', CASE WHEN v_number >= 0 THEN greatest(v_number, 1) ELSE 0 END)
     END;
 END $$;
+
+-- Reports whether a topic refuses a batch for the range of its timestamps. As in Kafka, the deprecated
+-- message.timestamp.difference.max.ms applies where the two newer settings have their default.
+CREATE OR REPLACE FUNCTION queen._is_untimely(p_settings jsonb, p_min_ms bigint, p_max_ms bigint) RETURNS boolean
+LANGUAGE sql VOLATILE AS $$
+    SELECT NOT p_settings @> '{"message.timestamp.type": "LogAppendTime"}' AND (
+        coalesce(nullif(p_settings ->> 'message.timestamp.before.max.ms', '9223372036854775807'),
+            p_settings ->> 'message.timestamp.difference.max.ms')::numeric
+            + p_min_ms < queen._epoch_ms(clock_timestamp())
+        OR coalesce(nullif(p_settings ->> 'message.timestamp.after.max.ms', '9223372036854775807'),
+            p_settings ->> 'message.timestamp.difference.max.ms')::numeric
+            + queen._epoch_ms(clock_timestamp()) < p_max_ms)
+$$;

@@ -38,7 +38,8 @@ BEGIN
         WHERE t.id = r_txn.id;
     END IF;
     IF r_refusal.error IS NOT NULL THEN
-        RETURN ROW('refused'::text, r_out.partition_id, -1::bigint, -1::bigint, r_refusal.error, r_refusal.reason);
+        RETURN ROW('refused'::text, r_out.partition_id, -1::bigint, -1::bigint, r_refusal.error, r_refusal.reason,
+            NULL::bigint);
     END IF;
     INSERT INTO queen.kafka_staged_batches SELECT r_batch.*;
     RETURN r_out;

@@ -246,3 +246,36 @@ func TestFetchStartsAtAnyOffsetAndPassesOverLostMessages(t *testing.T) {
 		}
 	}
 }
+
+func TestFetchByIDNeverReadsAnotherTopicOfTheSameName(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	s := b.dial()
+	create := func(value string) [16]byte {
+		created, err := b.admin().CreateTopic(b.ctx(), 1, 1, nil, "t")
+		require.NoError(t, err)
+		s.produce("t", notIdempotent, value)
+		return created.ID
+	}
+	fetch := func(version int16, ids ...[16]byte) (got []string) {
+		request := fetchRequest("")
+		request.Version, request.Topics = version, nil
+		for _, id := range ids {
+			request.Topics = append(request.Topics, kmsg.FetchRequestTopic{TopicID: id, Partitions: fetchRequest("", 0).Topics[0].Partitions})
+		}
+		for i, topic := range ask[*kmsg.FetchResponse](s, request).Topics {
+			require.Equal(t, ids[i], topic.TopicID)
+			partition, _ := fetched(&kmsg.FetchResponse{Topics: []kmsg.FetchResponseTopic{topic}}, 0, 0)
+			got = append(got, named(topic.Partitions[0].ErrorCode)+strings.Join(values(partition.Records), ""))
+		}
+		return got
+	}
+	const unknown = "UNKNOWN_TOPIC_ID"
+	old := create("old")
+	for version := int16(13); version <= 17; version++ {
+		require.Equal(t, []string{unknown, "old", unknown}, fetch(version, [16]byte{1}, old, [16]byte{}))
+	}
+	b.Exec(`SELECT queen.delete_queue_v1('t')`)
+	require.Equal(t, []string{unknown}, fetch(17, old))
+	require.Equal(t, []string{unknown, "new"}, fetch(17, old, create("new")))
+}

@@ -3,7 +3,6 @@ package integration
 import (
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -180,16 +179,12 @@ func TestDeleteRecordsRemovesWholeSegments(t *testing.T) {
 	b.createTopic("t", 1)
 	s, admin, ctx := b.dial(), b.admin(), b.ctx()
 	s.produce("t", notIdempotent, "0", "1")
-	b.Exec(`SELECT pg_sleep(0.002)`)
 	s.produce("t", notIdempotent, "2", "3")
 	offset := func(listed kadm.ListedOffsets, err error) int64 {
 		require.NoError(t, err)
 		require.NoError(t, listed.Error())
 		return listed["t"][0].Offset
 	}
-	second := int64(b.QueryInt(`SELECT floor(extract(epoch FROM max(created_at)) * 1000)::bigint FROM queen.log_segments`))
-	require.EqualValues(t, 2, offset(admin.ListOffsetsAfterMilli(ctx, second, "t")))
-	require.EqualValues(t, 4, offset(admin.ListOffsetsAfterMilli(ctx, second+time.Hour.Milliseconds(), "t")))
 	dirs, err := admin.DescribeAllLogDirs(ctx, nil)
 	require.NoError(t, err)
 	require.Positive(t, dirs[0].Size())
