@@ -39,6 +39,9 @@ type Config struct {
 
 	KafkaRebalanceDelay time.Duration // REGENT_KAFKA_INITIAL_REBALANCE_DELAY_MS: how long an empty group waits for more members
 
+	KafkaTransactionMaxBytes   int64         // REGENT_KAFKA_TRANSACTION_MAX_BYTES: largest Kafka transaction
+	KafkaTransactionMaxTimeout time.Duration // REGENT_KAFKA_TRANSACTION_MAX_TIMEOUT_MS: longest transaction.timeout.ms
+
 	MaxItems         int   // REGENT_MAX_ITEMS: messages or acknowledgments per request; 0 is no limit
 	MaxInflightBytes int64 // REGENT_MAX_INFLIGHT_BYTES: total size of the large requests in progress; 0 is no limit
 
@@ -146,6 +149,7 @@ func DefaultConfig() Config {
 		MetricsFlush: time.Minute, MetricsLimit: 1000,
 		StatsEvery: 10 * time.Second, RetainedEvery: 10 * time.Minute,
 		Flushers: 2, Listen: true, KafkaAutoCreate: true, KafkaRebalanceDelay: 3 * time.Second,
+		KafkaTransactionMaxBytes: 1 << 30, KafkaTransactionMaxTimeout: 24 * time.Hour,
 	}
 }
 

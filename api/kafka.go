@@ -28,6 +28,7 @@ func (s *Server) buildKafka(batching batch.Config) {
 	cfg := kafka.Config{MaxBytes: c.MaxBodyBytes, LoginTimeout: c.HeaderTimeout, BodyTimeout: c.BodyTimeout, StallTimeout: c.HeaderTimeout}
 	cfg.Host, cfg.Port, _ = c.kafkaAdvertised()
 	cfg.AutoCreate, cfg.RebalanceDelay = c.KafkaAutoCreate, c.KafkaRebalanceDelay
+	cfg.MaxTransactionBytes, cfg.MaxTransactionTimeout = c.KafkaTransactionMaxBytes, c.KafkaTransactionMaxTimeout
 	if s.certificate != nil {
 		cfg.TLS = &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: s.certificate.get}
 	}
@@ -45,6 +46,9 @@ func readKafka(env *environment, c *Config) {
 	env.text("REGENT_KAFKA_ADVERTISED", &c.KafkaAdvertised)
 	env.boolean("REGENT_KAFKA_AUTO_CREATE_TOPICS", &c.KafkaAutoCreate)
 	env.millis("REGENT_KAFKA_INITIAL_REBALANCE_DELAY_MS", &c.KafkaRebalanceDelay, 0)
+	env.millis("REGENT_KAFKA_TRANSACTION_MAX_TIMEOUT_MS", &c.KafkaTransactionMaxTimeout, 1)
+	// The bound keeps the number of a transaction's records within 32 bits.
+	c.KafkaTransactionMaxBytes = env.integer("REGENT_KAFKA_TRANSACTION_MAX_BYTES", c.KafkaTransactionMaxBytes, 1, 64<<30)
 	if env.text("REGENT_KAFKA_PORT", &port); port != "" {
 		number, err := strconv.ParseUint(port, 10, 16)
 		if c.Kafka, c.KafkaPort = true, int(number); err != nil {

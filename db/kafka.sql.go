@@ -344,30 +344,32 @@ SELECT status, partition_id, base_offset, log_start, error, message, append_time
     p_transactional_id => $14::text,
     p_tenant_id => $15::uuid,
     p_min_times => $16::bigint[],
-    p_max_times => $17::bigint[])
+    p_max_times => $17::bigint[],
+    p_max_transaction_bytes => coalesce(nullif($18::bigint, 0), 67108864))
 `
 
 type ProduceParams struct {
-	Topics          []string
-	Partitions      []int32
-	Counts          []int32
-	Sizes           []int32
-	ProducerIds     []int64
-	Epochs          []int32
-	Sequences       []int32
-	Sealed          []bool
-	Payloads        []string
-	Keys            []*string
-	Headers         []*string
-	ProducerSubs    []*string
-	SkipLocked      bool
-	TransactionalID *string
-	TenantID        uuid.UUID
-	MinTimes        []int64
-	MaxTimes        []int64
+	Topics              []string
+	Partitions          []int32
+	Counts              []int32
+	Sizes               []int32
+	ProducerIds         []int64
+	Epochs              []int32
+	Sequences           []int32
+	Sealed              []bool
+	Payloads            []string
+	Keys                []*string
+	Headers             []*string
+	ProducerSubs        []*string
+	SkipLocked          bool
+	TransactionalID     *string
+	TenantID            uuid.UUID
+	MinTimes            []int64
+	MaxTimes            []int64
+	MaxTransactionBytes int64
 }
 
-// Produce stores record batches, and returns the result of each in order.
+// Produce stores record batches, and returns the result of each in order. A MaxTransactionBytes of 0 means 64 MiB.
 func (q *Queries) Produce(ctx context.Context, arg ProduceParams) ([]ProduceRow, error) {
 	rows, err := q.db.Query(ctx, produce,
 		arg.Topics,
@@ -387,6 +389,7 @@ func (q *Queries) Produce(ctx context.Context, arg ProduceParams) ([]ProduceRow,
 		arg.TenantID,
 		arg.MinTimes,
 		arg.MaxTimes,
+		arg.MaxTransactionBytes,
 	)
 	if err != nil {
 		return nil, err

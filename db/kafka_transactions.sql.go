@@ -116,7 +116,8 @@ SELECT error, reason, producer_id, epoch FROM queen.log_kafka_init_producer_v1(
     p_timeout_ms => $2::integer,
     p_producer_id => $3::bigint,
     p_epoch => $4::integer,
-    p_tenant_id => $5::uuid)
+    p_tenant_id => $5::uuid,
+    p_max_timeout_ms => coalesce(nullif($6::integer, 0), 900000))
 `
 
 type KafkaInitProducerParams struct {
@@ -125,9 +126,10 @@ type KafkaInitProducerParams struct {
 	ProducerID      int64
 	Epoch           int32
 	TenantID        uuid.UUID
+	MaxTimeoutMs    int32
 }
 
-// KafkaInitProducer answers InitProducerId.
+// KafkaInitProducer answers InitProducerId. A MaxTimeoutMs of 0 means 15 minutes.
 func (q *Queries) KafkaInitProducer(ctx context.Context, arg KafkaInitProducerParams) (KafkaProducerRow, error) {
 	row := q.db.QueryRow(ctx, kafkaInitProducer,
 		arg.TransactionalID,
@@ -135,6 +137,7 @@ func (q *Queries) KafkaInitProducer(ctx context.Context, arg KafkaInitProducerPa
 		arg.ProducerID,
 		arg.Epoch,
 		arg.TenantID,
+		arg.MaxTimeoutMs,
 	)
 	var i KafkaProducerRow
 	err := row.Scan(
@@ -144,4 +147,18 @@ func (q *Queries) KafkaInitProducer(ctx context.Context, arg KafkaInitProducerPa
 		&i.Epoch,
 	)
 	return i, err
+}
+
+const kafkaLockTransaction = `-- name: KafkaLockTransaction :one
+SELECT queen.log_kafka_lock_transaction_v1(
+    p_transactional_id => $1::text,
+    p_tenant_id => $2::uuid)
+`
+
+// KafkaLockTransaction precedes KafkaEndTransaction, and returns the factor by which it has raised statement_timeout.
+func (q *Queries) KafkaLockTransaction(ctx context.Context, transactionalID string, tenantID uuid.UUID) (int32, error) {
+	row := q.db.QueryRow(ctx, kafkaLockTransaction, transactionalID, tenantID)
+	var log_kafka_lock_transaction_v1 int32
+	err := row.Scan(&log_kafka_lock_transaction_v1)
+	return log_kafka_lock_transaction_v1, err
 }

@@ -237,7 +237,7 @@ type Querier interface {
 	KafkaFetchOffsets(ctx context.Context, arg KafkaFetchOffsetsParams) ([]KafkaOffsetRow, error)
 	// KafkaHeartbeat answers Heartbeat.
 	KafkaHeartbeat(ctx context.Context, arg KafkaHeartbeatParams) (KafkaOutcomeRow, error)
-	// KafkaInitProducer answers InitProducerId.
+	// KafkaInitProducer answers InitProducerId. A MaxTimeoutMs of 0 means 15 minutes.
 	KafkaInitProducer(ctx context.Context, arg KafkaInitProducerParams) (KafkaProducerRow, error)
 	// KafkaJoinGroup answers JoinGroup. If the result is Waiting, continue with KafkaAwaitJoin.
 	KafkaJoinGroup(ctx context.Context, arg KafkaJoinGroupParams) (KafkaJoinRow, error)
@@ -245,6 +245,8 @@ type Querier interface {
 	KafkaLeaveGroup(ctx context.Context, arg KafkaLeaveGroupParams) ([]KafkaOutcomeRow, error)
 	// KafkaListGroups answers ListGroups. Empty States select all groups.
 	KafkaListGroups(ctx context.Context, states []string, tenantID uuid.UUID) ([]KafkaGroupRow, error)
+	// KafkaLockTransaction precedes KafkaEndTransaction, and returns the factor by which it has raised statement_timeout.
+	KafkaLockTransaction(ctx context.Context, transactionalID string, tenantID uuid.UUID) (int32, error)
 	// KafkaSyncGroup answers SyncGroup. If the result is Waiting, call it again with Repeated.
 	KafkaSyncGroup(ctx context.Context, arg KafkaSyncGroupParams) (KafkaSyncRow, error)
 	// LimitTransaction sets the statement and idle timeouts for the rest of the transaction, in milliseconds.
@@ -384,7 +386,7 @@ type Querier interface {
 	PopMessagesV2(ctx context.Context, arg PopMessagesV2Params) ([]PoppedMessageV2, error)
 	// PopV2 is Pop with the headers of each message. It returns at least one row.
 	PopV2(ctx context.Context, arg PopV2Params) ([]PopRowV2, error)
-	// Produce stores record batches, and returns the result of each in order.
+	// Produce stores record batches, and returns the result of each in order. A MaxTransactionBytes of 0 means 64 MiB.
 	Produce(ctx context.Context, arg ProduceParams) ([]ProduceRow, error)
 	// PurgeDeadLettersStep deletes dead letters older than their queue's deadLetterRetentionSeconds.
 	PurgeDeadLettersStep(ctx context.Context, maxRows int32) (StepRow, error)

@@ -45,7 +45,7 @@ SELECT * FROM queen.log_list_topic_offsets_v1(
 SELECT * FROM queen.log_list_topic_sizes_v1(p_topics => @topics::text[], p_tenant_id => @tenant_id::uuid);
 
 -- name: Produce :many
--- Produce stores record batches, and returns the result of each in order.
+-- Produce stores record batches, and returns the result of each in order. A MaxTransactionBytes of 0 means 64 MiB.
 SELECT * FROM queen.log_produce_v1(
     p_topics => @topics::text[],
     p_partitions => @partitions::integer[],
@@ -63,7 +63,8 @@ SELECT * FROM queen.log_produce_v1(
     p_transactional_id => sqlc.narg('transactional_id')::text,
     p_tenant_id => @tenant_id::uuid,
     p_min_times => @min_times::bigint[],
-    p_max_times => @max_times::bigint[]);
+    p_max_times => @max_times::bigint[],
+    p_max_transaction_bytes => coalesce(nullif(@max_transaction_bytes::bigint, 0), 67108864));
 
 -- name: FetchV3 :many
 -- FetchV3 reads partitions of topics by offset, up to a number of bytes. Each entry has at least one row.

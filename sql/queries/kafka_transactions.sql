@@ -1,11 +1,12 @@
 -- name: KafkaInitProducer :one
--- KafkaInitProducer answers InitProducerId.
+-- KafkaInitProducer answers InitProducerId. A MaxTimeoutMs of 0 means 15 minutes.
 SELECT * FROM queen.log_kafka_init_producer_v1(
     p_transactional_id => sqlc.narg('transactional_id')::text,
     p_timeout_ms => @timeout_ms::integer,
     p_producer_id => @producer_id::bigint,
     p_epoch => @epoch::integer,
-    p_tenant_id => @tenant_id::uuid);
+    p_tenant_id => @tenant_id::uuid,
+    p_max_timeout_ms => coalesce(nullif(@max_timeout_ms::integer, 0), 900000));
 
 -- name: KafkaAddToTransaction :many
 -- KafkaAddToTransaction opens a transaction or adds partitions. It returns only refusals; Item -1 is the whole request.
@@ -15,6 +16,12 @@ SELECT * FROM queen.log_kafka_add_to_transaction_v1(
     p_epoch => @epoch::integer,
     p_topics => @topics::text[],
     p_partitions => @partitions::integer[],
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: KafkaLockTransaction :one
+-- KafkaLockTransaction precedes KafkaEndTransaction, and returns the factor by which it has raised statement_timeout.
+SELECT queen.log_kafka_lock_transaction_v1(
+    p_transactional_id => @transactional_id::text,
     p_tenant_id => @tenant_id::uuid);
 
 -- name: KafkaEndTransaction :many

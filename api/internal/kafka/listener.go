@@ -35,6 +35,9 @@ type Config struct {
 	StallTimeout time.Duration // replaces BodyTimeout while others wait for the memory of the request or response
 
 	RebalanceDelay time.Duration // how long the first rebalance of an empty group waits for another member
+
+	MaxTransactionBytes   int64
+	MaxTransactionTimeout time.Duration
 }
 
 // Deps holds the components that a Listener uses.

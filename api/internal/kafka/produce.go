@@ -267,7 +267,7 @@ func (l *Listener) store(partitions []*batch.Batch[*recordBatch], wait bool, tra
 		return nil, nil
 	}
 	args, began := l.produceArguments(parts), time.Now()
-	args.SkipLocked, args.TransactionalID = !wait, transactionalID
+	args.SkipLocked, args.TransactionalID, args.MaxTransactionBytes = !wait, transactionalID, l.cfg.MaxTransactionBytes
 	var rows []db.ProduceRow
 	err := l.Pool.Call(context.Background(), func(ctx context.Context, q db.Querier) (err error) {
 		rows, err = q.Produce(ctx, args)

@@ -60,11 +60,11 @@ func init() {
 		kmsg.SASLAuthenticate:        {0, 2, auth.Public, errorCodes{}, atOnce((*request).saslAuthenticate)},
 		kmsg.Metadata:                {0, 12, auth.AnyRole, readErrors, inTurn((*request).metadata)},
 		kmsg.DescribeCluster:         {0, 1, auth.AnyRole, readErrors, inTurn((*request).describeCluster)},
-		kmsg.InitProducerID:          {0, 4, auth.WriteOnly, errorCodes{kerr.ClusterAuthorizationFailed, kerr.CoordinatorLoadInProgress}, inTurn((*request).initProducerID)},
+		kmsg.InitProducerID:          {0, 5, auth.WriteOnly, errorCodes{kerr.ClusterAuthorizationFailed, kerr.CoordinatorLoadInProgress}, inTurn((*request).initProducerID)},
 		kmsg.AddPartitionsToTxn:      {0, 3, auth.WriteOnly, transactionErrors, inTurn((*request).addPartitions)},
-		kmsg.AddOffsetsToTxn:         {0, 3, auth.ReadWrite, groupErrors, inTurn((*request).addOffsets)},
-		kmsg.TxnOffsetCommit:         {0, 3, auth.ReadWrite, groupErrors, inTurn((*request).stageOffsets)},
-		kmsg.EndTxn:                  {0, 3, auth.WriteOnly, transactionErrors, inTurn((*request).endTransaction)},
+		kmsg.AddOffsetsToTxn:         {0, 4, auth.ReadWrite, groupErrors, inTurn((*request).addOffsets)},
+		kmsg.TxnOffsetCommit:         {0, 4, auth.ReadWrite, groupErrors, inTurn((*request).stageOffsets)},
+		kmsg.EndTxn:                  {0, 4, auth.WriteOnly, transactionErrors, inTurn((*request).endTransaction)},
 		kmsg.Produce:                 {0, 11, auth.WriteOnly, writeErrors, (*request).beginProduce},
 		kmsg.Fetch:                   {4, 17, auth.ReadOnly, readErrors, inTurn((*request).fetch)},
 		kmsg.ListOffsets:             {1, 9, auth.ReadOnly, readErrors, inTurn((*request).listOffsets)},
@@ -281,7 +281,11 @@ func (r *request) callIfAwaited(fn func(context.Context, db.Querier) error) erro
 	if err := r.authorize(); err != nil {
 		return err
 	}
-	err := r.Pool.Transact(r.ctx, fn)
+	return r.explainDropped(r.Pool.Transact(r.ctx, fn))
+}
+
+// explainDropped replaces the error of a transaction that was rolled back because its client had gone.
+func (r *request) explainDropped(err error) error {
 	if errors.Is(err, context.Canceled) {
 		return refuse(r.api.errors.unavailable, "the connection ended first, so the request was dropped")
 	}

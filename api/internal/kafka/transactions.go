@@ -30,6 +30,10 @@ func (r *request) transactionCode(id string, knowsFenced bool, err error, name, 
 	return r.code(groupError(err, name, reason), id)
 }
 
+// initProducerID answers InitProducerId, versions 0 to 5.
+//
+// Differences from Kafka: a transactional id has at most 255 characters. An open transaction is aborted at once, so the
+// answer is never CONCURRENT_TRANSACTIONS. The longest timeout is a day by default, because a transaction delays nobody.
 func (r *request) initProducerID(in *kmsg.InitProducerIDRequest, out *kmsg.InitProducerIDResponse) error {
 	if in.TransactionalID != nil {
 		r.api.errors.denied = transactionErrors.denied
@@ -39,6 +43,7 @@ func (r *request) initProducerID(in *kmsg.InitProducerIDRequest, out *kmsg.InitP
 		row, err = q.KafkaInitProducer(ctx, db.KafkaInitProducerParams{
 			TransactionalID: storableOrNil(in.TransactionalID), TimeoutMs: in.TransactionTimeoutMillis,
 			ProducerID: in.ProducerID, Epoch: int32(in.ProducerEpoch), TenantID: r.tenant(),
+			MaxTimeoutMs: int32(r.cfg.MaxTransactionTimeout.Milliseconds()),
 		})
 		return err
 	})
@@ -65,6 +70,10 @@ func (r *request) addToTransaction(version int16, args db.KafkaAddToTransactionP
 	return kerr.OperationNotAttempted.Code, refused
 }
 
+// addPartitions answers AddPartitionsToTxn, versions 0 to 3.
+//
+// Differences from Kafka: a transaction has at most 10,000 partitions. Later versions are missing, because only brokers
+// send them to each other.
 func (r *request) addPartitions(in *kmsg.AddPartitionsToTxnRequest, out *kmsg.AddPartitionsToTxnResponse) error {
 	args := db.KafkaAddToTransactionParams{
 		TransactionalID: in.TransactionalID, ProducerID: in.ProducerID, Epoch: int32(in.ProducerEpoch),
@@ -91,6 +100,9 @@ func (r *request) addPartitions(in *kmsg.AddPartitionsToTxnRequest, out *kmsg.Ad
 	return nil
 }
 
+// addOffsets answers AddOffsetsToTxn, versions 0 to 4.
+//
+// Differences from Kafka: the transaction may then commit offsets for any group, not only for the one that is named.
 func (r *request) addOffsets(in *kmsg.AddOffsetsToTxnRequest, out *kmsg.AddOffsetsToTxnResponse) error {
 	out.ErrorCode, _ = r.addToTransaction(in.Version, db.KafkaAddToTransactionParams{
 		TransactionalID: in.TransactionalID, ProducerID: in.ProducerID, Epoch: int32(in.ProducerEpoch),
@@ -127,6 +139,9 @@ func (r *request) stagedOffset(records int) int64 {
 	return -int64(records)
 }
 
+// stageOffsets answers TxnOffsetCommit, versions 0 to 4.
+//
+// Differences from Kafka: those of OffsetCommit. The transaction cannot commit once the member has been replaced.
 func (r *request) stageOffsets(in *kmsg.TxnOffsetCommitRequest, out *kmsg.TxnOffsetCommitResponse) error {
 	args := db.KafkaCommitOffsetsParams{
 		ConsumerGroup: storable(in.Group), MemberID: storable(in.MemberID), InstanceID: storableOrNil(in.InstanceID),
@@ -152,8 +167,10 @@ func (r *request) stageOffsets(in *kmsg.TxnOffsetCommitRequest, out *kmsg.TxnOff
 	return nil
 }
 
-// endTransaction answers EndTxn, versions 0 to 3. Unlike in Kafka, the records get their offsets only now, so a commit
-// can wait for a partition and can fail. log_kafka_end_transaction_v1 says what clients do after each failure.
+// endTransaction answers EndTxn, versions 0 to 4.
+//
+// Differences from Kafka: the records get their offsets only now, so a commit takes time in proportion to its size, can
+// wait for a partition and can fail. log_kafka_end_transaction_v1 says what clients do after each failure.
 func (r *request) endTransaction(in *kmsg.EndTxnRequest, out *kmsg.EndTxnResponse) error {
 	err := r.authorize()
 	if r.Pause.Refresh(r.ctx); err == nil && in.Commit && r.Pause.PushPaused() {
@@ -161,13 +178,16 @@ func (r *request) endTransaction(in *kmsg.EndTxnRequest, out *kmsg.EndTxnRespons
 	}
 	var rows []db.KafkaCommitRow
 	if err == nil {
-		err = r.callIfAwaited(func(ctx context.Context, q db.Querier) (err error) {
+		id := storable(in.TransactionalID)
+		lock := func(ctx context.Context, q db.Querier) (int32, error) {
+			return q.KafkaLockTransaction(ctx, id, r.tenant())
+		}
+		err = r.explainDropped(r.Pool.TransactLong(r.ctx, lock, func(ctx context.Context, q db.Querier) (err error) {
 			rows, err = q.KafkaEndTransaction(ctx, db.KafkaEndTransactionParams{
-				TransactionalID: storable(in.TransactionalID), ProducerID: in.ProducerID, Epoch: int32(in.ProducerEpoch),
-				Commit: in.Commit, TenantID: r.tenant(),
+				TransactionalID: id, ProducerID: in.ProducerID, Epoch: int32(in.ProducerEpoch), Commit: in.Commit, TenantID: r.tenant(),
 			})
 			return err
-		})
+		}))
 	}
 	if out.ErrorCode = r.code(err, in.TransactionalID); err != nil {
 		return nil

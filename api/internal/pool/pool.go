@@ -3,6 +3,7 @@
 package pool
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -83,18 +84,35 @@ func (p *Pool) Write(ctx context.Context, fn func(context.Context, db.Querier) e
 // locks then, nothing that began after the end of ctx can have overtaken it. Success also shows that fn ran on a
 // primary that its synchronous standby still follows, even if a pooler has connections to several nodes.
 func (p *Pool) Transact(ctx context.Context, fn func(context.Context, db.Querier) error) error {
+	lock := func(ctx context.Context, q db.Querier) (int32, error) { return 1, fn(ctx, q) }
+	return p.TransactLong(ctx, lock, func(context.Context, db.Querier) error { return nil })
+}
+
+// TransactLong is Transact for work that can take longer than its client waits, and so would never commit. ctx counts
+// only until lock returns. lock also returns the factor by which it has raised the statement timeout for fn.
+func (p *Pool) TransactLong(ctx context.Context, lock func(context.Context, db.Querier) (int32, error), fn func(context.Context, db.Querier) error) error {
 	// A server that hangs must not keep its locks. A standby refuses to assign a transaction id.
 	options := pgx.TxOptions{BeginQuery: `BEGIN; SET LOCAL idle_in_transaction_session_timeout = '10s'; SELECT pg_catalog.pg_current_xact_id()`}
 	return p.CallLocking(ctx, func(running context.Context, conn *pgx.Conn, lockTimeoutMs int32) error {
-		return pgx.BeginTxFunc(running, conn, options, func(pgx.Tx) error {
-			if err := session.AwaitReplication(running, conn); err != nil { // takes effect at the commit
-				return err
-			}
-			if err := fn(running, queries(conn, lockTimeoutMs)); err != nil {
-				return err
-			}
-			return ctx.Err()
-		})
+		tx, err := conn.BeginTx(running, options)
+		if err != nil {
+			return err
+		}
+		defer func() { _ = tx.Rollback(running) }() // a rollback that fails closes the connection
+		// The wait for the standby takes effect at the commit.
+		if err := session.AwaitReplication(running, conn); err != nil {
+			return err
+		}
+		factor, err := lock(running, queries(conn, lockTimeoutMs))
+		if err = cmp.Or(err, ctx.Err()); err != nil {
+			return err
+		}
+		extended, cancel := p.detached(ctx, factor)
+		defer cancel()
+		if err := fn(extended, queries(conn, lockTimeoutMs)); err != nil {
+			return err
+		}
+		return tx.Commit(extended)
 	})
 }
 
@@ -132,7 +150,7 @@ func (p *Pool) CallOnce(ctx context.Context, fn func(context.Context, *pgx.Conn)
 		return err
 	}
 	defer conn.Release()
-	running, cancel := p.detached(ctx)
+	running, cancel := p.detached(ctx, 1)
 	defer cancel()
 	if err = fn(running, conn.Conn()); err == nil {
 		return session.CheckReplicated(running, conn.Conn())
@@ -143,14 +161,14 @@ func (p *Pool) CallOnce(ctx context.Context, fn func(context.Context, *pgx.Conn)
 	return err
 }
 
-// detached returns a context that ignores the client's cancellation and expires shortly after the
+// detached returns a context that ignores the client's cancellation and expires shortly after factor times the
 // statement timeout. PostgreSQL's own timeout should fire first, because it keeps the connection.
-func (p *Pool) detached(ctx context.Context) (context.Context, context.CancelFunc) {
+func (p *Pool) detached(ctx context.Context, factor int32) (context.Context, context.CancelFunc) {
 	ctx = context.WithoutCancel(ctx)
 	if p.cfg.StatementTimeout <= 0 {
 		return context.WithCancel(ctx)
 	}
-	return context.WithTimeout(ctx, p.cfg.StatementTimeout+5*time.Second)
+	return context.WithTimeout(ctx, time.Duration(factor)*p.cfg.StatementTimeout+5*time.Second)
 }
 
 // ErrNoConnection reports that no connection became free within the acquire timeout.

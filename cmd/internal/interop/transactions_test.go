@@ -136,7 +136,7 @@ func (x *transactor) visible(label string) {
 
 func transactions(s *session) {
 	x := newTransactor(s)
-	for _, x.timeout = range []int32{-1, 0, 900_001, 900_000} {
+	for _, x.timeout = range []int32{-1, 0, 86_400_001, 900_000} {
 		x.init(fmt.Sprint("with a timeout of ", x.timeout), -1, -1)
 	}
 	x.end("before the first transaction", true)

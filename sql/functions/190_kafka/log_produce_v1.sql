@@ -26,7 +26,8 @@ CREATE OR REPLACE FUNCTION queen.log_produce_v1(
     p_transactional_id text DEFAULT NULL,
     p_tenant_id uuid DEFAULT NULL,
     p_min_times bigint[] DEFAULT NULL,
-    p_max_times bigint[] DEFAULT NULL
+    p_max_times bigint[] DEFAULT NULL,
+    p_max_transaction_bytes bigint DEFAULT 67108864
 ) RETURNS SETOF queen.produce_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -93,7 +94,8 @@ BEGIN
                 ROW(NULL, NULL, r_batch.partition_id, p_topics[r_batch.b], p_partitions[r_batch.b], r_batch.encrypted,
                     p_counts[r_batch.b], p_payloads[v_first:v_last], p_keys[v_first:v_last], p_headers[v_first:v_last],
                     p_producer_subs[v_first:v_last]),
-                v_tenant, p_transactional_id, p_producer_ids[r_batch.b], p_epochs[r_batch.b], p_sequences[r_batch.b]);
+                v_tenant, p_transactional_id, p_producer_ids[r_batch.b], p_epochs[r_batch.b], p_sequences[r_batch.b],
+                p_max_transaction_bytes);
         ELSIF p_producer_ids[r_batch.b] >= 0 THEN
             r_out := queen._check_sequence(r_out, p_producer_ids[r_batch.b], p_epochs[r_batch.b],
                 p_sequences[r_batch.b], p_counts[r_batch.b]);
@@ -117,5 +119,5 @@ BEGIN
     END IF;
 END $$;
 COMMENT ON FUNCTION queen.log_produce_v1(text[], integer[], integer[], integer[], bigint[], integer[], integer[],
-    boolean[], text[], text[], text[], text[], boolean, text, uuid, bigint[], bigint[]) IS
+    boolean[], text[], text[], text[], text[], boolean, text, uuid, bigint[], bigint[], bigint) IS
 'Stores the record batches of Kafka producers, each once and in the order of their sequence numbers.';

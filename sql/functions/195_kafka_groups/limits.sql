@@ -1,4 +1,4 @@
--- Returns a limit of Kafka groups and transactions. Only the 255 characters of a name are defined elsewhere.
+-- Returns a limit of Kafka groups and transactions. A name's 255 characters and the server's settings are elsewhere.
 CREATE OR REPLACE FUNCTION queen._kafka_limit(p_name text) RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE p_name
@@ -10,9 +10,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         WHEN 'group_bytes' THEN 33554432         -- the same for all members together
         WHEN 'partitions' THEN 10000             -- in a request for offsets, and in a transaction
         WHEN 'offset_metadata_bytes' THEN 4096
-        WHEN 'transaction_bytes' THEN 67108864   -- its commit holds all records in memory
-        WHEN 'max_transaction_ms' THEN 900000    -- these three are Kafka's defaults
-        WHEN 'min_session_ms' THEN 6000
+        WHEN 'min_session_ms' THEN 6000          -- these two are Kafka's defaults
         WHEN 'max_session_ms' THEN 1800000
     END
 $$;

@@ -53,9 +53,9 @@ BEGIN
     -- A producer id begins with the second in which it was made. The row of a recent one cannot have expired.
     ELSIF r_txn.id IS NULL AND queen.get_timeline_v1() > 1 AND p_name <> '' AND NOT queen._is_bad_name(p_name)
         AND to_timestamp(greatest(p_producer_id, 0) >> 31) > clock_timestamp() - interval '168 hours' THEN
+        -- The producer's timeout was lost with the row. Flink's is the longest default of any client.
         INSERT INTO queen.kafka_transactions (tenant_id, name, producer_id, epoch, timeout, timeline, failed_over)
-        VALUES (p_tenant_id, p_name, p_producer_id, p_epoch, queen._kafka_limit('max_transaction_ms') * interval '1 ms',
-            queen.get_timeline_v1(), true)
+        VALUES (p_tenant_id, p_name, p_producer_id, p_epoch, interval '1 hour', queen.get_timeline_v1(), true)
         ON CONFLICT DO NOTHING;
         r_txn := queen._kafka_lock_transaction(p_tenant_id, p_name);
     END IF;

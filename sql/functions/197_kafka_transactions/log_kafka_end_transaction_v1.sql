@@ -9,7 +9,7 @@
  * Flink's job. Java clients that know the code abort, and older ones stop. The listener changes it for other clients.
  *
  * Locks:     as _kafka_lock_transaction and _kafka_prepare_commit, then as _kafka_store_cursors.
- * Bounds:    the limit on the size of a transaction.
+ * Bounds:    time in proportion to the size of the transaction; memory for 4 MiB of it and one batch.
  * Isolation: READ COMMITTED only.
  * Raises:    55P03 if a lock is unavailable for 5 s; 40001 as _lock_partitions; QN403 as _tenant.
  */
@@ -71,94 +71,3 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_kafka_end_transaction_v1(text, bigint, integer, boolean, uuid) IS
 'Aborts a Kafka transaction, or pushes its records and moves its cursors in one commit.';
-
--- Returns the staged batches in the order in which they are stored. As in Kafka, those of a topic that has been deleted
--- meanwhile are gone with it. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._kafka_live_batches(r_txn queen.kafka_transactions)
-RETURNS SETOF queen.kafka_staged_batches
-LANGUAGE sql STABLE AS $$
-    SELECT b.* FROM queen.kafka_staged_batches b
-    CROSS JOIN LATERAL queen._find_topic_partition(r_txn.tenant_id, b.topic, b.partition) t
-    WHERE b.transaction_id = r_txn.id AND t.partition_id = b.partition_id
-    ORDER BY b.partition_id, b.position
-$$;
-
-/*
- * Locks all that a commit changes. Returns the reason why the transaction's offsets must not be committed, or NULL.
- *
- * Kafka lets a member commit after it has lost its partitions, because there the end of the log includes open
- * transactions, so that a successor which restores its state waits for them. Here it would miss their records.
- *
- * Locks:     the groups in name order, their advisory locks, the partitions as a push does, and then the cursors.
- */
-CREATE OR REPLACE FUNCTION queen._kafka_prepare_commit(r_txn queen.kafka_transactions) RETURNS text
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_groups queen.kafka_groups[] := ARRAY(
-        SELECT queen._kafka_lock_group(r_txn.tenant_id, g.name, true)
-        FROM (
-            SELECT DISTINCT o.consumer_group AS name FROM queen.kafka_staged_offsets o
-            WHERE o.transaction_id = r_txn.id ORDER BY 1
-        ) g);
-BEGIN
-    PERFORM pg_advisory_xact_lock(queen._tenant_group_lock(r_txn.tenant_id, g.name)) FROM unnest(v_groups) g;
-    PERFORM queen._lock_topic_partitions(r_txn.tenant_id, array_agg(b.topic), array_agg(b.partition), false)
-    FROM queen._kafka_live_batches(r_txn) b HAVING count(*) > 0;
-    PERFORM queen._kafka_lock_cursors(r_txn.tenant_id, g.name, ARRAY(
-        SELECT o.partition_id FROM queen.kafka_staged_offsets o
-        WHERE o.transaction_id = r_txn.id AND o.consumer_group = g.name))
-    FROM unnest(v_groups) g;
-    RETURN coalesce((
-        SELECT format('group %s was moved by a seek, deleted or taken over by other workers', to_json(g.name))
-        FROM unnest(v_groups) g
-        CROSS JOIN LATERAL (
-            SELECT p.queue_id, bool_or(o.overridden OR c.worker_id IS NOT NULL
-                AND c.lease_expires_at > clock_timestamp()) AS lost
-            FROM queen.kafka_staged_offsets o
-            JOIN queen.log_partitions p ON p.id = o.partition_id
-            LEFT JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = g.name
-            WHERE o.transaction_id = r_txn.id AND o.consumer_group = g.name
-            GROUP BY p.queue_id
-        ) q
-        WHERE q.lost OR q.queue_id <> ALL (g.queue_ids) AND queen._has_native_consumers(q.queue_id, g.name) LIMIT 1
-    ), (
-        SELECT format('its consumer is no longer a member of group %s', to_json(g.name))
-        FROM unnest(v_groups) g
-        JOIN queen.kafka_staged_offsets o ON o.transaction_id = r_txn.id AND o.consumer_group = g.name
-        WHERE g.state <> 'Empty' AND o.member_id <> ''
-          AND NOT EXISTS (SELECT FROM queen.kafka_members m WHERE m.group_id = g.id AND m.member_id = o.member_id)
-        LIMIT 1));
-END $$;
-
--- Returns the refusal for batches whose encryption no longer fits their topic, or NULL. The partitions must be locked.
-CREATE OR REPLACE FUNCTION queen._kafka_check_encryption(r_txn queen.kafka_transactions) RETURNS queen.kafka_outcome_row
-LANGUAGE plpgsql VOLATILE AS $$
-BEGIN
-    RETURN (
-        SELECT queen._kafka_outcome('TRANSACTION_ABORTABLE',
-            format('the encryption of topic %s was changed', to_json(b.topic)))
-        FROM queen._kafka_live_batches(r_txn) b CROSS JOIN LATERAL queen._find_topic(r_txn.tenant_id, b.topic) t
-        WHERE t.encrypted <> b.sealed LIMIT 1);
-END $$;
-
--- Pushes the staged batches after _kafka_prepare_commit, and returns a row for each partition.
-CREATE OR REPLACE FUNCTION queen._kafka_commit_batches(r_txn queen.kafka_transactions)
-RETURNS SETOF queen.kafka_commit_row
-LANGUAGE plpgsql VOLATILE AS $$
-BEGIN
-    PERFORM queen._store_batches(b.ids, b.counts, m.payloads, m.keys, m.headers, m.producer_subs)
-    FROM (
-        SELECT array_agg(x.partition_id) AS ids, array_agg(x.messages) AS counts FROM queen._kafka_live_batches(r_txn) x
-    ) b, (
-        SELECT array_agg(u.payload) AS payloads, array_agg(u.key) AS keys, array_agg(u.headers) AS headers,
-               array_agg(u.sub) AS producer_subs
-        FROM queen._kafka_live_batches(r_txn) x
-        CROSS JOIN LATERAL unnest(x.payloads, x.keys, x.headers, x.producer_subs) u (payload, key, headers, sub)
-    ) m
-    WHERE b.ids IS NOT NULL;
-    RETURN QUERY
-    SELECT ''::text, ''::text, b.topic, b.partition, b.partition_id, sum(b.messages)::integer,
-           (SELECT h.head_offset FROM queen.partition_head h WHERE h.id = b.partition_id)
-    FROM queen._kafka_live_batches(r_txn) b
-    GROUP BY b.topic, b.partition, b.partition_id;
-END $$;

@@ -12,7 +12,8 @@ CREATE OR REPLACE FUNCTION queen.log_kafka_init_producer_v1(
     p_timeout_ms integer DEFAULT 60000,
     p_producer_id bigint DEFAULT -1,
     p_epoch integer DEFAULT -1,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_max_timeout_ms integer DEFAULT 900000
 ) RETURNS SETOF queen.kafka_producer_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -32,9 +33,10 @@ BEGIN
         r_out.reason := 'a producer id and its epoch must be given together';
     ELSIF p_transactional_id IS NULL THEN
         r_out := ROW('', '', queen._kafka_new_producer_id(), 0);
-    ELSIF (p_timeout_ms BETWEEN 1 AND queen._kafka_limit('max_transaction_ms')) IS NOT TRUE THEN
+    ELSIF (p_timeout_ms BETWEEN 1 AND p_max_timeout_ms) IS NOT TRUE THEN
         r_out.error := 'INVALID_TRANSACTION_TIMEOUT';
-        r_out.reason := format('transaction.timeout.ms must be from 1 to %s', queen._kafka_limit('max_transaction_ms'));
+        r_out.reason := format('transaction.timeout.ms must be from 1 to %s, which is the server''s '
+            'REGENT_KAFKA_TRANSACTION_MAX_TIMEOUT_MS', p_max_timeout_ms);
     ELSE
         LOOP
             r_txn := queen._kafka_lock_producer(v_tenant, p_transactional_id, p_producer_id, p_epoch);
@@ -69,7 +71,7 @@ BEGIN
     RETURN NEXT r_out;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
-COMMENT ON FUNCTION queen.log_kafka_init_producer_v1(text, integer, bigint, integer, uuid) IS
+COMMENT ON FUNCTION queen.log_kafka_init_producer_v1(text, integer, bigint, integer, uuid, integer) IS
 'Returns the id and epoch of an idempotent or transactional Kafka producer.';
 
 -- The upper bits of a producer id are the second in which it was made, for _check_sequence. The lower 31 come from the

@@ -10,7 +10,8 @@ CREATE OR REPLACE FUNCTION queen._kafka_stage_batch(
     p_transactional_id text,
     p_producer_id bigint,
     p_epoch integer,
-    p_sequence integer
+    p_sequence integer,
+    p_max_bytes bigint
 ) RETURNS queen.produce_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -31,8 +32,10 @@ BEGIN
             SELECT sum(c_record_bytes + octet_length(m.payload) + coalesce(octet_length(m.key), 0)
                 + coalesce(octet_length(m.headers), 0))
             FROM unnest(r_batch.payloads, r_batch.keys, r_batch.headers) m (payload, key, headers));
-        r_refusal := queen._kafka_over_limit('transaction_bytes', r_batch.position, 'the bytes of the transaction',
-            'RECORD_LIST_TOO_LARGE');
+        IF r_batch.position > p_max_bytes THEN
+            r_refusal := queen._kafka_outcome('RECORD_LIST_TOO_LARGE', format('the transaction exceeds %s bytes; '
+                'commit more often, or raise the server''s REGENT_KAFKA_TRANSACTION_MAX_BYTES', p_max_bytes));
+        END IF;
         -- The sequence of a refused batch counts as used, so the transaction must not commit after a repetition of it.
         UPDATE queen.kafka_transactions t SET bytes = r_batch.position, failure = coalesce(t.failure, r_refusal.reason)
         WHERE t.id = r_txn.id;

@@ -201,7 +201,7 @@ func TestATransactionCommitsWhollyOrNotAtAll(t *testing.T) {
 		},
 		"encryption": func(b *broker, _ *transactor) { b.SetEncryption("out", true) },
 		"size limit": func(b *broker, x *transactor) {
-			for range 67 {
+			for range 2 {
 				require.Empty(b.T, x.write("out", strings.Repeat("1", 1_000_000)))
 			}
 			require.Equal(b.T, "RECORD_LIST_TOO_LARGE", x.write("out", strings.Repeat("1", 1_000_000)))
@@ -209,7 +209,7 @@ func TestATransactionCommitsWhollyOrNotAtAll(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			b := newPipeline(t, apitest.WithKeys(apitest.KeyA, ""))
+			b := newPipeline(t, apitest.WithKeys(apitest.KeyA, ""), func(c *api.Config) { c.KafkaTransactionMaxBytes = 2_500_000 })
 			x := newTransactor(b.dialAsJava(), "x")
 			require.Empty(t, x.write("out", "1")+x.consumed(2))
 			meanwhile(b, x)
