@@ -48,18 +48,24 @@ func storableOrNil(s *string) *string {
 	return new(storable(*s))
 }
 
-// findCoordinator names the only broker. Any server can answer for any group or transaction.
+// findCoordinator answers FindCoordinator, versions 0 to 6.
+//
+// Differences from Kafka: it always names the only broker, because any server can answer for any group or transaction.
+// Share groups have no coordinator.
 func (r *request) findCoordinator(in *kmsg.FindCoordinatorRequest, out *kmsg.FindCoordinatorResponse) error {
-	err := r.authorize()
+	host, port := r.broker()
+	out.NodeID, out.Host, out.Port = nodeID, host, port
 	if in.CoordinatorType != 0 && in.CoordinatorType != 1 {
-		err = refuse(kerr.InvalidRequest, "coordinator type %d is not supported", in.CoordinatorType)
+		err := refuse(kerr.InvalidRequest, "coordinator type %d is not supported", in.CoordinatorType)
+		out.ErrorCode, out.ErrorMessage = r.describe(err, in.CoordinatorKey)
+		out.NodeID, out.Host, out.Port = -1, "", -1
 	}
-	if out.ErrorCode, out.ErrorMessage = r.describe(err, in.CoordinatorKey); err != nil {
-		out.NodeID, out.Port = -1, -1
-		return nil
+	// From version 4 on, the same answer is sent for each key instead.
+	for _, key := range in.CoordinatorKeys {
+		out.Coordinators = append(out.Coordinators, kmsg.FindCoordinatorResponseCoordinator{
+			Key: key, NodeID: out.NodeID, Host: out.Host, Port: out.Port, ErrorCode: out.ErrorCode, ErrorMessage: out.ErrorMessage,
+		})
 	}
-	out.NodeID = nodeID
-	out.Host, out.Port = r.broker()
 	return nil
 }
 
@@ -81,8 +87,10 @@ func subscribedTopics(in *kmsg.JoinGroupRequest) (topics []string) {
 	return topics
 }
 
-// joinGroup answers JoinGroup, versions 0 to 7. Unlike Kafka, it refuses a group that workers are using on one of the
-// topics, and it may notice the end of the initial delay up to a second late.
+// joinGroup answers JoinGroup, versions 0 to 9.
+//
+// Differences from Kafka: it refuses a group that workers are using on one of the topics, and it may notice the end of
+// the initial delay up to a second late. The reason for the join is not logged.
 func (r *request) joinGroup(in *kmsg.JoinGroupRequest, out *kmsg.JoinGroupResponse) error {
 	host, _, _ := net.SplitHostPort(r.socket.RemoteAddr().String())
 	args := db.KafkaJoinGroupParams{
@@ -96,21 +104,16 @@ func (r *request) joinGroup(in *kmsg.JoinGroupRequest, out *kmsg.JoinGroupRespon
 		args.Protocols = append(args.Protocols, storable(protocol.Name))
 		args.Metadata = append(args.Metadata, protocol.Metadata)
 	}
-	var row db.KafkaJoinRow
-	err := r.untilAnswered(in.Group, func(ctx context.Context, q db.Querier, repeated bool) (_ bool, err error) {
-		var next db.KafkaJoinRow
-		if repeated {
-			next, err = q.KafkaAwaitJoin(ctx, db.KafkaAwaitJoinParams{
-				ConsumerGroup: args.ConsumerGroup, MemberID: row.MemberID, InstanceID: args.InstanceID, TenantID: args.TenantID,
-			})
-		} else {
-			next, err = q.KafkaJoinGroup(ctx, args)
+	row, err := r.join(args)
+	// A static leader that restarts without a rebalance is answered as a follower, so that it does not assign. But only
+	// a leader watches the topics of all members for new partitions. From version 9 on it can be told both.
+	if err == nil && row.Error == "" && in.Version >= 9 && in.InstanceID != nil && in.MemberID == "" && row.Leader != row.MemberID {
+		var current db.KafkaJoinRow
+		current, err = r.awaitJoin(args, row.MemberID)
+		if err == nil && current.Generation == row.Generation && current.Leader == row.MemberID {
+			row, out.SkipAssignment = current, true
 		}
-		if err == nil {
-			row = next
-		}
-		return row.Waiting, err
-	})
+	}
 	if out.ErrorCode = r.groupCode(in.Group, err, row.Error, row.Reason); err != nil {
 		out.Generation, out.MemberID = -1, in.MemberID
 		return nil
@@ -125,6 +128,36 @@ func (r *request) joinGroup(in *kmsg.JoinGroupRequest, out *kmsg.JoinGroupRespon
 	return nil
 }
 
+// join returns the answer to a join, which may take until the end of a rebalance.
+func (r *request) join(args db.KafkaJoinGroupParams) (row db.KafkaJoinRow, err error) {
+	err = r.untilAnswered(args.ConsumerGroup, func(repeated bool) (_ bool, err error) {
+		if repeated {
+			row, err = r.awaitJoin(args, row.MemberID)
+			return row.Waiting, err
+		}
+		err = r.call(func(ctx context.Context, q db.Querier) (err error) {
+			row, err = q.KafkaJoinGroup(ctx, args)
+			return err
+		})
+		return row.Waiting, err
+	})
+	return row, err
+}
+
+// awaitJoin returns the current answer to the join of a member.
+func (r *request) awaitJoin(args db.KafkaJoinGroupParams, memberID string) (row db.KafkaJoinRow, err error) {
+	err = r.call(func(ctx context.Context, q db.Querier) (err error) {
+		row, err = q.KafkaAwaitJoin(ctx, db.KafkaAwaitJoinParams{
+			ConsumerGroup: args.ConsumerGroup, MemberID: memberID, InstanceID: args.InstanceID, TenantID: args.TenantID,
+		})
+		return err
+	})
+	return row, err
+}
+
+// syncGroup answers SyncGroup, versions 0 to 5.
+//
+// Differences from Kafka: a member receives its assignment even if the next rebalance has begun.
 func (r *request) syncGroup(in *kmsg.SyncGroupRequest, out *kmsg.SyncGroupResponse) error {
 	if in.Version >= 5 && (in.ProtocolType == nil || in.Protocol == nil) {
 		err := refuse(kerr.InconsistentGroupProtocol, "this version of SyncGroup needs a protocol type and a protocol")
@@ -141,11 +174,14 @@ func (r *request) syncGroup(in *kmsg.SyncGroupRequest, out *kmsg.SyncGroupRespon
 		args.Assignments = append(args.Assignments, member.MemberAssignment)
 	}
 	var row db.KafkaSyncRow
-	err := r.untilAnswered(in.Group, func(ctx context.Context, q db.Querier, repeated bool) (_ bool, err error) {
+	err := r.untilAnswered(in.Group, func(repeated bool) (bool, error) {
 		if args.Repeated = repeated; repeated {
 			args.MemberIds, args.Assignments = nil, nil // only a follower waits, and its assignments are ignored
 		}
-		row, err = q.KafkaSyncGroup(ctx, args)
+		err := r.call(func(ctx context.Context, q db.Querier) (err error) {
+			row, err = q.KafkaSyncGroup(ctx, args)
+			return err
+		})
 		return row.Waiting, err
 	})
 	if out.ErrorCode = r.groupCode(in.Group, err, row.Error, row.Reason); out.ErrorCode == 0 {
@@ -154,6 +190,9 @@ func (r *request) syncGroup(in *kmsg.SyncGroupRequest, out *kmsg.SyncGroupRespon
 	return nil
 }
 
+// heartbeat answers Heartbeat, versions 0 to 4.
+//
+// Differences from Kafka: a seek, a failover or the deletion of a topic removes the members, which then join again.
 func (r *request) heartbeat(in *kmsg.HeartbeatRequest, out *kmsg.HeartbeatResponse) error {
 	var row db.KafkaOutcomeRow
 	err := r.call(func(ctx context.Context, q db.Querier) (err error) {
@@ -167,6 +206,9 @@ func (r *request) heartbeat(in *kmsg.HeartbeatRequest, out *kmsg.HeartbeatRespon
 	return nil
 }
 
+// leaveGroup answers LeaveGroup, versions 0 to 5.
+//
+// Differences from Kafka: the reason for leaving is not logged.
 func (r *request) leaveGroup(in *kmsg.LeaveGroupRequest, out *kmsg.LeaveGroupResponse) error {
 	members := in.Members
 	if in.Version < 3 {

@@ -3,6 +3,8 @@ package kafka
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -10,6 +12,8 @@ import (
 )
 
 const (
+	// groupType is what Kafka calls a group of JoinGroup and SyncGroup.
+	groupType = "classic"
 	// maxGroups limits the groups that one request names.
 	maxGroups = 10_000
 	// maxDescribedBytes limits the metadata and assignments in a response to DescribeGroups.
@@ -34,6 +38,9 @@ func (r *request) eachGroup(groups []string, fn func(context.Context, db.Querier
 	return nil
 }
 
+// describeGroups answers DescribeGroups, versions 0 to 5.
+//
+// Differences from Kafka: it reports no authorized operations, and a group that only workers use is Empty.
 func (r *request) describeGroups(in *kmsg.DescribeGroupsRequest, out *kmsg.DescribeGroupsResponse) error {
 	var row db.KafkaDescriptionRow
 	size := 0
@@ -60,6 +67,9 @@ func (r *request) describeGroups(in *kmsg.DescribeGroupsRequest, out *kmsg.Descr
 	})
 }
 
+// listGroups answers ListGroups, versions 0 to 5.
+//
+// Differences from Kafka: it includes the groups of workers that read topics. Every group has the type classic.
 func (r *request) listGroups(in *kmsg.ListGroupsRequest, out *kmsg.ListGroupsResponse) error {
 	var states []string
 	for _, state := range in.StatesFilter {
@@ -71,14 +81,20 @@ func (r *request) listGroups(in *kmsg.ListGroupsRequest, out *kmsg.ListGroupsRes
 		return err
 	})
 	out.ErrorCode = r.code(err, "")
+	if len(in.TypesFilter) > 0 && !slices.ContainsFunc(in.TypesFilter, func(name string) bool { return strings.EqualFold(name, groupType) }) {
+		return nil
+	}
 	for _, row := range rows {
 		out.Groups = append(out.Groups, kmsg.ListGroupsResponseGroup{
-			Group: row.Name, ProtocolType: row.ProtocolType, GroupState: row.State,
+			Group: row.Name, ProtocolType: row.ProtocolType, GroupState: row.State, GroupType: groupType,
 		})
 	}
 	return nil
 }
 
+// deleteGroups answers DeleteGroups, versions 0 to 2.
+//
+// Differences from Kafka: an empty group id is invalid.
 func (r *request) deleteGroups(in *kmsg.DeleteGroupsRequest, out *kmsg.DeleteGroupsResponse) error {
 	var row db.KafkaOutcomeRow
 	groups, _ := distinct(in.Groups, itself)

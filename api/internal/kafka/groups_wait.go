@@ -1,15 +1,12 @@
 package kafka
 
 import (
-	"context"
 	"hash/crc32"
 	"sync"
 	"time"
 
 	"github.com/google/uuid"
 	"github.com/twmb/franz-go/pkg/kerr"
-
-	"regent.local/regent/db"
 )
 
 // askInterval is how often a waiting join or sync asks again. That finds the changes made through other servers and the
@@ -49,13 +46,10 @@ func (s *groupSignals) signal(tenant uuid.UUID, group string) {
 
 // untilAnswered repeats a call for as long as it reports that it must wait. It holds no database connection in between.
 // If the client has gone or the server stops, it returns an error that makes a client look for its coordinator again.
-func (r *request) untilAnswered(group string, ask func(ctx context.Context, q db.Querier, repeated bool) (bool, error)) error {
+func (r *request) untilAnswered(group string, ask func(repeated bool) (bool, error)) error {
 	for repeated := false; ; repeated = true {
-		changed, waiting := r.groups.next(r.tenant(), group), false
-		err := r.call(func(ctx context.Context, q db.Querier) (err error) {
-			waiting, err = ask(ctx, q, repeated)
-			return err
-		})
+		changed := r.groups.next(r.tenant(), group)
+		waiting, err := ask(repeated)
 		if err != nil || !waiting {
 			if err == nil && !repeated {
 				r.groups.signal(r.tenant(), group) // this may have been the request that the others wait for

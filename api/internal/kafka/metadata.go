@@ -63,8 +63,10 @@ func (r *request) listTopics(args db.ListTopicsParams) (rows []db.TopicRow, err 
 	}
 }
 
-// metadata answers Metadata, versions 0 to 12. Unlike in Kafka, there is one broker, leader epochs are -1, and a topic
-// that the request creates is ready at once.
+// metadata answers Metadata, versions 0 to 12.
+//
+// Differences from Kafka: there is one broker, leader epochs are -1, authorized operations are not reported, and a
+// topic that the request creates is ready at once.
 //
 // It waits if the database cannot answer. A response without a topic would tell clients that it has been deleted.
 // If a new connection were closed instead, franz-go would suspect its settings and fail the records that it holds.
@@ -115,6 +117,9 @@ func (r *request) metadata(in *kmsg.MetadataRequest, out *kmsg.MetadataResponse)
 	return err
 }
 
+// describeCluster answers DescribeCluster, versions 0 to 1.
+//
+// Differences from Kafka: all installations have the same cluster id, and authorized operations are not reported.
 func (r *request) describeCluster(in *kmsg.DescribeClusterRequest, out *kmsg.DescribeClusterResponse) error {
 	if in.EndpointType != 1 {
 		kind := kerr.UnsupportedEndpointType
@@ -130,6 +135,9 @@ func (r *request) describeCluster(in *kmsg.DescribeClusterRequest, out *kmsg.Des
 	return nil
 }
 
+// describeLogDirs answers DescribeLogDirs, versions 1 to 4.
+//
+// Differences from Kafka: there is one directory, without a capacity, and sizes are those of the uncompressed messages.
 func (r *request) describeLogDirs(in *kmsg.DescribeLogDirsRequest, out *kmsg.DescribeLogDirsResponse) error {
 	var names []string
 	if in.Topics != nil {

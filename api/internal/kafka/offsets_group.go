@@ -11,6 +11,10 @@ import (
 	"regent.local/regent/db"
 )
 
+// commitOffsets answers OffsetCommit, versions 2 to 9.
+//
+// Differences from Kafka: an offset that is negative or beyond the end of the log is refused. Offsets never expire, and
+// leader epochs are not kept. A member of an unknown group gets ILLEGAL_GENERATION also in version 9, and joins again.
 func (r *request) commitOffsets(in *kmsg.OffsetCommitRequest, out *kmsg.OffsetCommitResponse) error {
 	args := db.KafkaCommitOffsetsParams{
 		ConsumerGroup: storable(in.Group), MemberID: storable(in.MemberID), InstanceID: storableOrNil(in.InstanceID),
@@ -51,52 +55,115 @@ func (r *request) commit(args db.KafkaCommitOffsetsParams) (nextCode func() int1
 	}
 }
 
-// fetchOffsets reports a failure for the request and for each partition, because version 1 has only the latter, and
-// because a client would take the offset -1 without an error for a reason to reset its position.
+// fetchOffsets answers OffsetFetch, versions 1 to 9.
+//
+// Differences from Kafka: leader epochs are -1, and the cursors of workers are reported as committed offsets.
 func (r *request) fetchOffsets(in *kmsg.OffsetFetchRequest, out *kmsg.OffsetFetchResponse) error {
-	args := db.KafkaFetchOffsetsParams{ConsumerGroup: storable(in.Group), RequireStable: in.RequireStable, TenantID: r.tenant()}
-	if in.Topics != nil || in.Version < 2 {
+	groups := in.Groups
+	if in.Version < 8 {
+		groups = []kmsg.OffsetFetchRequestGroup{onlyGroup(in)}
+	}
+	// After a failure of the database the remaining groups fail at once, instead of each waiting for it.
+	var outage error
+	for _, group := range groups {
+		args, asked := r.offsetQuery(group, in.RequireStable)
+		rows, err := asked, outage
+		if err == nil {
+			rows, err = r.readOffsets(args)
+		}
+		if r.isTemporary(err) {
+			outage = err
+		}
+		// A failure is reported for the group and for each partition, because version 1 has only the latter, and because
+		// a client would take the offset -1 without an error for a reason to reset its position.
+		if err != nil {
+			rows = asked
+		}
+		for i := range asked {
+			rows[i].Topic = asked[i].Topic // even if it is not a valid name
+		}
+		out.Groups = append(out.Groups, r.groupOffsets(group, rows, r.code(err, group.Group)))
+	}
+	if in.Version < 8 {
+		out.ErrorCode, out.Topics = out.Groups[0].ErrorCode, ungrouped(out.Groups[0].Topics)
+	}
+	return nil
+}
+
+// offsetQuery returns the arguments that read the offsets of a group, and a row without an offset for each partition.
+func (r *request) offsetQuery(group kmsg.OffsetFetchRequestGroup, stable bool) (args db.KafkaFetchOffsetsParams, asked []db.KafkaOffsetRow) {
+	args = db.KafkaFetchOffsetsParams{ConsumerGroup: storable(group.Group), RequireStable: stable, TenantID: r.tenant()}
+	if group.Topics != nil {
 		args.Topics, args.Partitions = []string{}, []int32{}
 	}
-	var asked []db.KafkaOffsetRow
-	for _, topic := range in.Topics {
+	for _, topic := range group.Topics {
 		for _, n := range topic.Partitions {
 			args.Topics, args.Partitions = append(args.Topics, lookupName(topic.Topic)), append(args.Partitions, n)
 			asked = append(asked, db.KafkaOffsetRow{Topic: topic.Topic, Partition: n, NextOffset: -1})
 		}
 	}
-	var rows []db.KafkaOffsetRow
-	err := r.callForPartitions(args.Topics, func(ctx context.Context, q db.Querier) (err error) {
+	return args, asked
+}
+
+func (r *request) readOffsets(args db.KafkaFetchOffsetsParams) (rows []db.KafkaOffsetRow, err error) {
+	err = r.callForPartitions(args.Topics, func(ctx context.Context, q db.Querier) (err error) {
 		rows, err = q.KafkaFetchOffsets(ctx, args)
 		return err
 	})
 	if len(rows) > 0 && rows[0].Error != kerr.UnstableOffsetCommit.Message {
 		err = groupError(err, rows[0].Error, "")
 	}
-	if out.ErrorCode = r.code(err, in.Group); err != nil {
-		rows = asked
-	}
-	for i, row := range rows {
-		if asked != nil {
-			row.Topic = asked[i].Topic // even if it is not a valid name
-		}
-		if i == 0 || out.Topics[len(out.Topics)-1].Topic != row.Topic {
-			out.Topics = append(out.Topics, kmsg.OffsetFetchResponseTopic{Topic: row.Topic})
-		}
-		topic := &out.Topics[len(out.Topics)-1]
-		topic.Partitions = append(topic.Partitions, kmsg.OffsetFetchResponseTopicPartition{
-			Partition: row.Partition, Offset: row.NextOffset, LeaderEpoch: -1, Metadata: new(string(row.Metadata)),
-			ErrorCode: cmp.Or(out.ErrorCode, r.groupCode(in.Group, nil, row.Error, "")),
-		})
-	}
-	for _, topic := range in.Topics {
-		if len(topic.Partitions) == 0 {
-			out.Topics = append(out.Topics, kmsg.OffsetFetchResponseTopic{Topic: topic.Topic})
-		}
-	}
-	return nil
+	return rows, err
 }
 
+// groupOffsets returns the part of a response for one group. code is the error of the whole group.
+func (r *request) groupOffsets(group kmsg.OffsetFetchRequestGroup, rows []db.KafkaOffsetRow, code int16) kmsg.OffsetFetchResponseGroup {
+	var topics []kmsg.OffsetFetchResponseGroupTopic
+	for i, row := range rows {
+		if i == 0 || rows[i-1].Topic != row.Topic {
+			topics = append(topics, kmsg.OffsetFetchResponseGroupTopic{Topic: row.Topic})
+		}
+		topic := &topics[len(topics)-1]
+		topic.Partitions = append(topic.Partitions, kmsg.OffsetFetchResponseGroupTopicPartition{
+			Partition: row.Partition, Offset: row.NextOffset, LeaderEpoch: -1, Metadata: new(string(row.Metadata)),
+			ErrorCode: cmp.Or(code, r.groupCode(group.Group, nil, row.Error, "")),
+		})
+	}
+	for _, topic := range group.Topics {
+		if len(topic.Partitions) == 0 {
+			topics = append(topics, kmsg.OffsetFetchResponseGroupTopic{Topic: topic.Topic})
+		}
+	}
+	return kmsg.OffsetFetchResponseGroup{Group: group.Group, Topics: topics, ErrorCode: code}
+}
+
+// onlyGroup converts a request of a version below 8. From version 2 on, a null list of topics stands for all.
+func onlyGroup(in *kmsg.OffsetFetchRequest) kmsg.OffsetFetchRequestGroup {
+	group := kmsg.OffsetFetchRequestGroup{Group: in.Group}
+	if in.Topics != nil || in.Version < 2 {
+		group.Topics = []kmsg.OffsetFetchRequestGroupTopic{}
+	}
+	for _, topic := range in.Topics {
+		group.Topics = append(group.Topics, kmsg.OffsetFetchRequestGroupTopic{Topic: topic.Topic, Partitions: topic.Partitions})
+	}
+	return group
+}
+
+// ungrouped converts the topics of a response for a version below 8.
+func ungrouped(topics []kmsg.OffsetFetchResponseGroupTopic) (converted []kmsg.OffsetFetchResponseTopic) {
+	for _, topic := range topics {
+		partitions := make([]kmsg.OffsetFetchResponseTopicPartition, len(topic.Partitions))
+		for i, p := range topic.Partitions {
+			partitions[i] = kmsg.OffsetFetchResponseTopicPartition(p)
+		}
+		converted = append(converted, kmsg.OffsetFetchResponseTopic{Topic: topic.Topic, Partitions: partitions})
+	}
+	return converted
+}
+
+// deleteOffsets answers OffsetDelete, version 0.
+//
+// Differences from Kafka: it also deletes the cursors of workers.
 func (r *request) deleteOffsets(in *kmsg.OffsetDeleteRequest, out *kmsg.OffsetDeleteResponse) error {
 	args := db.KafkaDeleteOffsetsParams{ConsumerGroup: storable(in.Group), TenantID: r.tenant()}
 	for _, topic := range in.Topics {

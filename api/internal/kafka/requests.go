@@ -74,19 +74,31 @@ func init() {
 		kmsg.IncrementalAlterConfigs: {0, 1, auth.ReadWrite, writeErrors, inTurn((*request).alterConfigs)},
 		kmsg.CreateTopics:            {2, 7, auth.ReadWrite, writeErrors, inTurn((*request).createTopics)},
 		kmsg.CreatePartitions:        {0, 3, auth.ReadWrite, writeErrors, inTurn((*request).createPartitions)},
-		kmsg.DeleteTopics:            {1, 5, auth.Admin, writeErrors, inTurn((*request).deleteTopics)},
+		kmsg.DeleteTopics:            {1, 6, auth.Admin, writeErrors, inTurn((*request).deleteTopics)},
 		kmsg.DeleteRecords:           {0, 2, auth.Admin, writeErrors, inTurn((*request).deleteRecords)},
-		kmsg.FindCoordinator:         {0, 3, auth.AnyRole, groupErrors, inTurn((*request).findCoordinator)},
-		kmsg.JoinGroup:               {0, 7, auth.ReadWrite, groupErrors, inTurn((*request).joinGroup)},
+		kmsg.FindCoordinator:         {0, 6, auth.AnyRole, groupErrors, inTurn((*request).findCoordinator)},
+		kmsg.JoinGroup:               {0, 9, auth.ReadWrite, groupErrors, inTurn((*request).joinGroup)},
 		kmsg.SyncGroup:               {0, 5, auth.ReadWrite, groupErrors, inTurn((*request).syncGroup)},
 		kmsg.Heartbeat:               {0, 4, auth.ReadWrite, groupErrors, inTurn((*request).heartbeat)},
-		kmsg.LeaveGroup:              {0, 4, auth.ReadWrite, groupErrors, inTurn((*request).leaveGroup)},
-		kmsg.OffsetCommit:            {2, 8, auth.ReadWrite, groupErrors, inTurn((*request).commitOffsets)},
-		kmsg.OffsetFetch:             {1, 7, auth.ReadOnly, groupErrors, inTurn((*request).fetchOffsets)},
+		kmsg.LeaveGroup:              {0, 5, auth.ReadWrite, groupErrors, inTurn((*request).leaveGroup)},
+		kmsg.OffsetCommit:            {2, 9, auth.ReadWrite, groupErrors, inTurn((*request).commitOffsets)},
+		kmsg.OffsetFetch:             {1, 9, auth.ReadOnly, groupErrors, inTurn((*request).fetchOffsets)},
 		kmsg.DescribeGroups:          {0, 5, auth.ReadOnly, groupErrors, inTurn((*request).describeGroups)},
-		kmsg.ListGroups:              {0, 4, auth.ReadOnly, groupErrors, inTurn((*request).listGroups)},
+		kmsg.ListGroups:              {0, 5, auth.ReadOnly, groupErrors, inTurn((*request).listGroups)},
 		kmsg.OffsetDelete:            {0, 0, auth.Admin, groupErrors, inTurn((*request).deleteOffsets)},
 		kmsg.DeleteGroups:            {0, 2, auth.Admin, groupErrors, inTurn((*request).deleteGroups)},
+
+		kmsg.DescribeACLs:                 {1, 3, auth.AnyRole, errorCodes{}, inTurn((*request).describeACLs)},
+		kmsg.CreateACLs:                   {1, 3, auth.AnyRole, errorCodes{}, inTurn((*request).createACLs)},
+		kmsg.DeleteACLs:                   {1, 3, auth.AnyRole, errorCodes{}, inTurn((*request).deleteACLs)},
+		kmsg.DescribeClientQuotas:         {0, 1, auth.AnyRole, errorCodes{}, inTurn((*request).describeQuotas)},
+		kmsg.AlterClientQuotas:            {0, 1, auth.AnyRole, errorCodes{}, inTurn((*request).alterQuotas)},
+		kmsg.DescribeUserSCRAMCredentials: {0, 0, auth.AnyRole, errorCodes{}, inTurn((*request).describeSCRAM)},
+		kmsg.AlterUserSCRAMCredentials:    {0, 0, auth.AnyRole, errorCodes{}, inTurn((*request).alterSCRAM)},
+		kmsg.ListPartitionReassignments:   {0, 0, auth.AnyRole, errorCodes{}, inTurn((*request).listReassignments)},
+		kmsg.AlterPartitionAssignments:    {0, 0, auth.AnyRole, errorCodes{}, inTurn((*request).alterReassignments)},
+		kmsg.ElectLeaders:                 {0, 2, auth.AnyRole, errorCodes{}, inTurn((*request).electLeaders)},
+		kmsg.ConsumerGroupHeartbeat:       {0, 1, auth.AnyRole, errorCodes{}, inTurn((*request).consumerGroupHeartbeat)},
 	}
 }
 
@@ -161,14 +173,12 @@ func decodeRequest(frame []byte, charge *admission.Hold) (kmsg.Request, requestH
 	b := kbin.Reader{Src: frame}
 	key, version := kmsg.Key(b.Int16()), b.Int16()
 	head := requestHeader{correlationID: b.Int32()}
-	kind, known := apis[key]
-	supported := known && version >= kind.minVersion && version <= kind.maxVersion && (key != kmsg.Produce || version >= 3)
-	if !supported && key != kmsg.ApiVersions {
-		return nil, head, fmt.Errorf("request %d (%s) of version %d is not supported; use a client for Kafka 2.1 or "+
-			"later, and group.protocol=classic", key, key.Name(), version)
+	unsupported := checkVersion(key, version)
+	if unsupported != nil && key != kmsg.ApiVersions {
+		return nil, head, unsupported
 	}
 	in := key.Request()
-	if in.SetVersion(version); !supported {
+	if in.SetVersion(version); unsupported != nil {
 		return in, head, nil
 	}
 	if id := b.NullableString(); id != nil {
@@ -196,6 +206,19 @@ func decodeRequest(frame []byte, charge *admission.Hold) (kmsg.Request, requestH
 	return in, head, nil
 }
 
+// checkVersion returns an error with the remedy for a request that is not served. The protocol has no response for it.
+func checkVersion(key kmsg.Key, version int16) error {
+	switch kind, known := apis[key]; {
+	case !known:
+		return fmt.Errorf("request %d (%s) is not supported in any version; turn off the feature of the client that sends it", key, key.Name())
+	case version < kind.minVersion || key == kmsg.Produce && version < 3:
+		return fmt.Errorf("version %d of %s is too old; use a client for Kafka 2.1 or later, or raise the Kafka version in its settings", version, key.Name())
+	case version > kind.maxVersion:
+		return fmt.Errorf("version %d of %s is too new; set the Kafka version in the client's settings to 3.9 or lower", version, key.Name())
+	}
+	return nil
+}
+
 func encodeResponse(correlationID int32, out kmsg.Response) []byte {
 	size := 256
 	if fetched, ok := out.(*kmsg.FetchResponse); ok {
@@ -212,7 +235,9 @@ func encodeResponse(correlationID int32, out kmsg.Response) []byte {
 
 var softwareName = regexp.MustCompile(`^[a-zA-Z0-9]([a-zA-Z0-9.-]*[a-zA-Z0-9])?$`)
 
-// apiVersions answers ApiVersions, versions 0 to 4. Unlike Kafka, it reports no features.
+// apiVersions answers ApiVersions, versions 0 to 4.
+//
+// Differences from Kafka: it reports no features.
 func (r *request) apiVersions(in *kmsg.ApiVersionsRequest, out *kmsg.ApiVersionsResponse) error {
 	keys := slices.Sorted(maps.Keys(apis))
 	switch {

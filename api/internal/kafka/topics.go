@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/google/uuid"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -57,7 +58,10 @@ func (r *request) describeTopic(name string) (row db.TopicRow, err error) {
 	return row, err
 }
 
-// createTopics accepts any replication factor, because PostgreSQL replicates the data.
+// createTopics answers CreateTopics, versions 2 to 7.
+//
+// Differences from Kafka: any replication factor is accepted, because PostgreSQL replicates the data. A topic has at
+// most 1,024 partitions, and is ready at once.
 func (r *request) createTopics(in *kmsg.CreateTopicsRequest, out *kmsg.CreateTopicsResponse) error {
 	topics, repeated := distinct(in.Topics, func(t kmsg.CreateTopicsRequestTopic) string { return t.Topic })
 	for _, topic := range topics {
@@ -118,6 +122,9 @@ func (r *request) checkAddedAssignment(topic kmsg.CreatePartitionsRequestTopic) 
 	return err
 }
 
+// createPartitions answers CreatePartitions, versions 0 to 3.
+//
+// Differences from Kafka: the brokers of an assignment are ignored, and the target of a feed cannot grow.
 func (r *request) createPartitions(in *kmsg.CreatePartitionsRequest, out *kmsg.CreatePartitionsResponse) error {
 	topics, repeated := distinct(in.Topics, func(t kmsg.CreatePartitionsRequestTopic) string { return t.Topic })
 	for _, topic := range topics {
@@ -133,28 +140,62 @@ func (r *request) createPartitions(in *kmsg.CreatePartitionsRequest, out *kmsg.C
 	return nil
 }
 
+// deleteTopics answers DeleteTopics, versions 1 to 6.
+//
+// Differences from Kafka: the target of a feed cannot be deleted.
 func (r *request) deleteTopics(in *kmsg.DeleteTopicsRequest, out *kmsg.DeleteTopicsResponse) error {
-	topics, repeated := distinct(in.TopicNames, itself)
+	for _, name := range in.TopicNames { // only versions below 6 have these
+		in.Topics = append(in.Topics, kmsg.DeleteTopicsRequestTopic{Topic: &name})
+	}
+	key := func(t kmsg.DeleteTopicsRequestTopic) string { return string(t.TopicID[:]) + codec.Deref(t.Topic) }
+	topics, repeated := distinct(in.Topics, key)
 	for _, topic := range topics {
 		var row db.TopicRow
-		err := errRepeated
-		if !repeated[topic] {
+		var err error
+		switch {
+		case (topic.Topic == nil) == (topic.TopicID == uuid.Nil):
+			err = refuse(kerr.InvalidRequest, "a topic must have either a name or an id")
+		case repeated[key(topic)]:
+			err = errRepeated
+		case topic.Topic == nil:
+			row, err = r.deleteTopicByID(topic.TopicID)
+		default:
 			err = r.call(func(ctx context.Context, q db.Querier) (err error) {
-				row, err = q.DeleteTopic(ctx, lookupName(topic), r.tenant())
+				row, err = q.DeleteTopic(ctx, lookupName(*topic.Topic), r.tenant())
 				return err
 			})
 		}
 		if err == nil {
 			err = refusalOf(row.Error, row.Message)
 		}
-		if gone := (ident.QueueKey{Tenant: r.tenant(), Queue: topic}); err == nil {
+		result := kmsg.DeleteTopicsResponseTopic{Topic: topic.Topic, TopicID: topic.TopicID}
+		if gone := (ident.QueueKey{Tenant: r.tenant(), Queue: row.Topic}); err == nil {
 			r.Waiting.Deleted(gone.Hash())
 			r.Notifier.Deleted(gone)
+			result.Topic, result.TopicID = &row.Topic, row.TopicID
 		}
-		code, message := r.describe(err, topic)
-		out.Topics = append(out.Topics, kmsg.DeleteTopicsResponseTopic{Topic: &topic, ErrorCode: code, ErrorMessage: message})
+		result.ErrorCode, result.ErrorMessage = r.describe(err, codec.Deref(topic.Topic))
+		out.Topics = append(out.Topics, result)
 	}
 	return nil
+}
+
+// deleteTopicByID rolls its deletion back if another topic has taken the name since it was looked up.
+func (r *request) deleteTopicByID(id uuid.UUID) (row db.TopicRow, err error) {
+	unknown := refuse(kerr.UnknownTopicID, "no topic has the id %s", id)
+	err = r.callIfAwaited(func(ctx context.Context, q db.Querier) error {
+		found, err := q.ListTopics(ctx, db.ListTopicsParams{Topics: []*string{nil}, TopicIds: []uuid.UUID{id}, TenantID: r.tenant()})
+		if err != nil {
+			return err
+		} else if found[0].Error != nil {
+			return unknown
+		}
+		if row, err = q.DeleteTopic(ctx, found[0].Topic, r.tenant()); err == nil && row.TopicID != id {
+			return unknown
+		}
+		return err
+	})
+	return row, err
 }
 
 func (r *request) deleteRecords(in *kmsg.DeleteRecordsRequest, out *kmsg.DeleteRecordsResponse) error {

@@ -22,13 +22,14 @@ func TestWhatCannotBeAnsweredClosesTheConnection(t *testing.T) {
 	b := listen(apitest.NewLoggingServer(t, &log, slog.LevelWarn), "127.0.0.1:0")
 	frame := func(r kmsg.Request) []byte { return kmsg.NewRequestFormatter().AppendRequest(nil, r, 1) }
 	for remedy, sent := range map[string][]byte{
-		"security.protocol":          []byte("GET / HTTP/1.1\r\n\r\n"),
-		"group.protocol=classic":     frame(&kmsg.ConsumerGroupHeartbeatRequest{}),
-		"(Produce) of version 2":     frame(&kmsg.ProduceRequest{Version: 2}),
-		"cannot read a Fetch":        {0, 0, 0, 10, 0, 1, 0, 4, 0, 0, 0, 1, 0xff, 0xff},
-		"more than 10000 topics and": frame(&kmsg.ProduceRequest{Version: 9, Topics: make([]kmsg.ProduceRequestTopic, 10_001)}),
-		"more than 2097152 bytes":    frame(&kmsg.DeleteTopicsRequest{Version: 5, TopicNames: make([]string, 3<<20)}),
-		"more than 10000 partitions": frame(fetchRequest("t", make([]int64, 10_001)...)),
+		"security.protocol": []byte("GET / HTTP/1.1\r\n\r\n"),
+		"(DescribeQuorum) is not supported in any version": frame(&kmsg.DescribeQuorumRequest{}),
+		"version 2 of Produce is too old":                  frame(&kmsg.ProduceRequest{Version: 2}),
+		"version 13 of Metadata is too new":                frame(&kmsg.MetadataRequest{Version: 13}),
+		"cannot read a Fetch":                              {0, 0, 0, 10, 0, 1, 0, 4, 0, 0, 0, 1, 0xff, 0xff},
+		"more than 10000 topics and":                       frame(&kmsg.ProduceRequest{Version: 9, Topics: make([]kmsg.ProduceRequestTopic, 10_001)}),
+		"more than 2097152 bytes":                          frame(&kmsg.DeleteTopicsRequest{Version: 5, TopicNames: make([]string, 3<<20)}),
+		"more than 10000 partitions":                       frame(fetchRequest("t", make([]int64, 10_001)...)),
 	} {
 		s, before := b.dial(), &kmsg.MetadataRequest{Version: 12}
 		s.send(before)
