@@ -29,6 +29,7 @@ transaction.state.log.num.partitions=1
 transaction.state.log.replication.factor=1
 transaction.state.log.min.isr=1
 transaction.abort.timed.out.transaction.cleanup.interval.ms=100
+group.coordinator.rebalance.protocols=classic
 group.initial.rebalance.delay.ms=0
 broker.session.timeout.ms=300000
 initial.broker.registration.timeout.ms=300000

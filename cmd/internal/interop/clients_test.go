@@ -22,8 +22,8 @@ import (
 //	                     describes it, and sends the lines "CODEC KEY VALUE" of its input
 //	consume TOPIC COUNT  prints lines "PARTITION OFFSET KEY VALUE" as a member of the group TOPIC, and commits
 //
-// All but kcat also have the command "transact TOPIC", which answers each of these lines with "ok" or an error. TOPIC is
-// also the transactional id and the group.
+// All but kcat and platformatic also have the command "transact TOPIC", which answers each of these lines with "ok" or an
+// error. TOPIC is also the transactional id and the group.
 //
 //	begin VALUE OFFSET  begins a transaction, sends a record to partition 0, and adds an offset for partition 1
 //	commit, abort       end it
@@ -34,15 +34,31 @@ var allCodecs = []string{"none", "gzip", "snappy", "lz4", "zstd"}
 
 func testClients(t *testing.T, r *installation) {
 	program := func(t *testing.T, address string, codecs []string, command ...string) {
-		env := []string{"BROKER=" + address, "API_KEY=" + r.key, "CERTIFICATE=" + r.certificate, "NODE_PATH=" + peers + "/node_modules"}
-		testClient(t, r, codecs, func(input string, args ...string) string { return run(t, input, env, slices.Concat(command, args)...) })
+		testClient(t, r, codecs, r.program(t, address, command...))
 		topic := path.Base(t.Name()) + "-transactions"
-		testClientTransactions(t, r, topic, start(t, env, append(command, "transact", topic)...))
+		testClientTransactions(t, r, topic, start(t, r.clientEnv(address), append(command, "transact", topic)...))
 	}
 	t.Run("confluent-kafka", func(t *testing.T) { program(t, r.tls, allCodecs, peers+"/python/bin/python", "testdata/client.py") })
 	t.Run("kafkajs", func(t *testing.T) { program(t, r.sasl, allCodecs[:2], "node", "testdata/client.mjs") })
 	t.Run("kcat", func(t *testing.T) { testClient(t, r, allCodecs, kcat(t, r)) })
+		testClient(t, r, allCodecs[:4], r.program(t, r.sasl, "node", "testdata/platformatic.mjs"))
+	})
+	t.Run("platformatic", func(t *testing.T) {
+	t.Run("group.protocol=consumer", func(t *testing.T) {
+		out := r.program(t, r.tls, peers+"/python/bin/python", "testdata/client.py")("", "new-protocol", "new-protocol")
+		require.Contains(t, out, "ConsumerGroupHeartbeat fatal error")
+	})
 	t.Run("java", func(t *testing.T) { program(t, r.tls, allCodecs, compile(t, "Client")...) })
+}
+
+func (r *installation) clientEnv(address string) []string {
+	return []string{"BROKER=" + address, "API_KEY=" + r.key, "CERTIFICATE=" + r.certificate, "NODE_PATH=" + peers + "/node_modules"}
+}
+
+func (r *installation) program(t *testing.T, address string, command ...string) client {
+	return func(input string, args ...string) string {
+		return run(t, input, r.clientEnv(address), slices.Concat(command, args)...)
+	}
 }
 
 func kcat(t *testing.T, r *installation) client {

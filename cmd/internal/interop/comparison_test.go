@@ -14,7 +14,7 @@ import (
 )
 
 var scenarios = map[string]func(*session){
-	"connections": connections, "metadata": metadata, "topics": topics, "settings": settings,
+	"connections": connections, "metadata": metadata, "topics": topics, "settings": settings, "absent": absentFeatures,
 	"batches": batches, "sequences": sequences, "reading": reading,
 	"membership": membership, "static": staticMembership, "offsets": offsets,
 	"transactions": transactions, "fencing": fencing, "pending": transactionalOffsets,

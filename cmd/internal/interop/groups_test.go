@@ -61,7 +61,10 @@ func describeGroups(groups ...string) kmsg.Request {
 func deleteGroups(groups ...string) kmsg.Request { return &kmsg.DeleteGroupsRequest{Groups: groups} }
 
 func (s *session) listGroups(label string, states ...string) {
-	request := &kmsg.ListGroupsRequest{StatesFilter: states}
+	s.listGroupsWith(label, &kmsg.ListGroupsRequest{StatesFilter: states})
+}
+
+func (s *session) listGroupsWith(label string, request *kmsg.ListGroupsRequest) {
 	all := s.send(request)().(*kmsg.ListGroupsResponse)
 	all.Groups = slices.DeleteFunc(all.Groups, func(g kmsg.ListGroupsResponseGroup) bool { return !strings.HasPrefix(g.Group, s.prefix) })
 	s.record(label, request, all)
@@ -73,6 +76,8 @@ func membership(s *session) {
 	s.ask("of an empty name", &kmsg.FindCoordinatorRequest{})
 	s.ask("of a transaction", &kmsg.FindCoordinatorRequest{CoordinatorKey: g, CoordinatorType: 1})
 	s.ask("of an unknown type", &kmsg.FindCoordinatorRequest{CoordinatorKey: g, CoordinatorType: 9})
+	s.ask("of several", &kmsg.FindCoordinatorRequest{CoordinatorKeys: []string{g, unknown, g}})
+	s.ask("of an empty list", &kmsg.FindCoordinatorRequest{CoordinatorKeys: []string{}})
 	strangers := func(label, group string) {
 		s.ask("of a stranger "+label, join(group, "stranger", t))
 		s.ask("of a stranger "+label, syncGroup(group, "stranger", 1))
@@ -120,6 +125,8 @@ func membership(s *session) {
 	s.listGroups("all")
 	s.listGroups("stable", "stable")
 	s.listGroups("in other states", "Empty", "unheard of")
+	s.listGroupsWith("classic", &kmsg.ListGroupsRequest{TypesFilter: []string{"share", "Classic"}})
+	s.listGroupsWith("of other types", &kmsg.ListGroupsRequest{TypesFilter: []string{"consumer", "unheard of"}})
 
 	second := s.identifyMember(join(g, "", t))
 	joined := s.send(second)
@@ -213,6 +220,13 @@ func offsets(s *session) {
 	if s.has(kmsg.OffsetFetch, 2) {
 		s.ask("of all", &kmsg.OffsetFetchRequest{Group: g})
 		s.ask("of all in an unknown group", &kmsg.OffsetFetchRequest{Group: unknown})
+	}
+	if s.has(kmsg.OffsetFetch, 8) {
+		first := []kmsg.OffsetFetchRequestGroupTopic{{Topic: t, Partitions: []int32{0}}}
+		s.ask("of several groups", &kmsg.OffsetFetchRequest{Groups: []kmsg.OffsetFetchRequestGroup{
+			{Group: g, MemberEpoch: -1}, {Group: unknown, MemberEpoch: -1, Topics: first}, {Group: g, MemberID: new("any"), Topics: first},
+		}})
+		s.ask("of no groups", &kmsg.OffsetFetchRequest{Groups: []kmsg.OffsetFetchRequestGroup{}})
 	}
 	s.ask("with only offsets", describeGroups(g))
 

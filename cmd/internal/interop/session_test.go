@@ -62,6 +62,7 @@ func (s *session) send(request kmsg.Request) func() kmsg.Response {
 	if fetch, ok := request.(*kmsg.FetchRequest); ok && fetch.Version >= 13 {
 		s.addTopicIDs(fetch)
 	}
+	fillLists(request)
 	_, _ = conn.Write(kmsg.NewRequestFormatter(kmsg.FormatterClientID("test")).AppendRequest(nil, request, 7))
 	return func() kmsg.Response {
 		var size uint32
@@ -90,6 +91,31 @@ func (s *session) addTopicIDs(fetch *kmsg.FetchRequest) {
 	for i, topic := range fetch.Topics {
 		found := other.send(&kmsg.MetadataRequest{Version: 12, Topics: []kmsg.MetadataRequestTopic{{Topic: &topic.Topic}}})()
 		fetch.Topics[i].TopicID = cmp.Or(found.(*kmsg.MetadataResponse).Topics[0].TopicID, [16]byte{9})
+	}
+}
+
+// fillLists copies the only group or the names of a request into the lists that replace them in later versions.
+func fillLists(request kmsg.Request) {
+	switch r := request.(type) {
+	case *kmsg.FindCoordinatorRequest:
+		if r.CoordinatorKeys == nil {
+			r.CoordinatorKeys = []string{r.CoordinatorKey}
+		}
+	case *kmsg.DeleteTopicsRequest:
+		for _, name := range r.TopicNames {
+			r.Topics = append(r.Topics, kmsg.DeleteTopicsRequestTopic{Topic: &name})
+		}
+	case *kmsg.OffsetFetchRequest:
+		group := kmsg.OffsetFetchRequestGroup{Group: r.Group, MemberEpoch: -1}
+		if r.Topics != nil {
+			group.Topics = []kmsg.OffsetFetchRequestGroupTopic{}
+		}
+		for _, topic := range r.Topics {
+			group.Topics = append(group.Topics, kmsg.OffsetFetchRequestGroupTopic{Topic: topic.Topic, Partitions: topic.Partitions})
+		}
+		if r.Groups == nil {
+			r.Groups = []kmsg.OffsetFetchRequestGroup{group}
+		}
 	}
 }
 
@@ -178,7 +204,7 @@ func (s *session) flatten(fields map[string]string, path, name string, v reflect
 
 // identify names an element of a list, because the order of lists has no meaning.
 func (s *session) identify(element reflect.Value) string {
-	for _, name := range []string{"Topic", "Partition", "Group", "ResourceName", "Name", "MemberID", "ApiKey"} {
+	for _, name := range []string{"Topic", "Partition", "Group", "ResourceName", "Name", "Key", "User", "MemberID", "ApiKey"} {
 		if field := element.FieldByName(name); field.IsValid() {
 			id := map[string]string{}
 			s.flatten(id, "", name, field)

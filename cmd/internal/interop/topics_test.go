@@ -144,6 +144,20 @@ func topics(s *session) {
 	remove("that were not created", s.name("twice"), s.name("dry"), s.name("b"), s.name("gap"), "a b", "")
 	remove("plain", t)
 	remove("of nothing")
+	if s.has(kmsg.DeleteTopics, 6) {
+		var ids []kmsg.DeleteTopicsRequestTopic
+		for _, name := range []string{"assigned", "once"} {
+			ids = append(ids, kmsg.DeleteTopicsRequestTopic{TopicID: s.send(describeTopics(false, s.name(name)))().(*kmsg.MetadataResponse).Topics[0].TopicID})
+		}
+		removeByID := func(label string, topics ...kmsg.DeleteTopicsRequestTopic) {
+			s.ask(label, &kmsg.DeleteTopicsRequest{Topics: topics, TimeoutMillis: timeoutMillis})
+		}
+		removeByID("by id", ids[0])
+		removeByID("by a deleted id", ids[0])
+		removeByID("by id twice", ids[1], ids[1])
+		removeByID("by id and name", kmsg.DeleteTopicsRequestTopic{Topic: new(s.name("once")), TopicID: ids[1].TopicID})
+		removeByID("by neither", kmsg.DeleteTopicsRequestTopic{})
+	}
 	s.settle()
 	s.ask("to a deleted topic", produce(t, 0, encode(plain, "1")))
 }

@@ -65,7 +65,15 @@ def transact() -> None:
             print(error, flush=True)
 
 
-if command == "produce":
+def print_error_of_new_protocol() -> None:
+    consumer = Consumer(common | {"group.id": topic, "group.protocol": "consumer"})
+    consumer.subscribe([topic])
+    print(consumer.consume(1)[0].error())
+
+
+if command == "new-protocol":
+    print_error_of_new_protocol()
+elif command == "produce":
     produce()
 elif command == "transact":
     transact()
