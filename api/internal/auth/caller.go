@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -17,6 +18,15 @@ type Caller struct {
 	roles   roles
 	tenant  uuid.UUID
 	bound   bool // an API key fixes the tenant
+	expires time.Time
+}
+
+// Expires returns when the caller's token will no longer be accepted, or the zero time if it does not expire.
+func (c *Caller) Expires() time.Time { return c.expires }
+
+// Is reports whether two callers have the same subject and tenant. Their roles may differ.
+func (c *Caller) Is(other *Caller) bool {
+	return c.subject == other.subject && c.tenant == other.tenant
 }
 
 // Tenant returns the tenant that the caller works for.

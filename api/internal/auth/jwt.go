@@ -162,6 +162,9 @@ func (t *verifier) callerOf(claims jwt.MapClaims) (*Caller, error) {
 		return nil, errSubject
 	}
 	c.roles = t.rolesIn(claimAt(claims, t.cfg.RoleClaim)) | t.rolesIn(claimAt(claims, t.cfg.RolesClaim))
+	if expiry, _ := claims.GetExpirationTime(); expiry != nil {
+		c.expires = expiry.Add(t.cfg.ClockSkew)
+	}
 	return c, nil
 }
 

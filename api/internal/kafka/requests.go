@@ -115,12 +115,17 @@ func inTurn[In kmsg.Request, Out kmsg.Response](handle func(*request, In, Out) e
 	}
 }
 
-// atOnce adapts a handler that decides how the next request is read. Its response is sent even if it fails.
+// atOnce adapts a handler that decides how the next request is read. Its response is sent also after a refusal.
 func atOnce[In kmsg.Request, Out kmsg.Response](handle func(*request, In, Out) error) func(*request, kmsg.Request) func() (kmsg.Response, error) {
 	return func(r *request, in kmsg.Request) func() (kmsg.Response, error) {
 		out := in.ResponseKind().(Out)
 		err := handle(r, in.(In), out)
-		return func() (kmsg.Response, error) { return out, err }
+		return func() (kmsg.Response, error) {
+			if err != nil && !errors.As(err, new(*refusal)) {
+				return nil, err
+			}
+			return out, err
+		}
 	}
 }
 
