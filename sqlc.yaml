@@ -66,6 +66,8 @@ sql:
           - {column: queen.kafka_description_row.instance_ids, go_type: {type: string, pointer: true, slice: true}}
         rename:
           queen_feed_row: FeedRow
+          queen_job_row: JobRow
+          queen_canceled_message_row: CanceledMessageRow
           queen_feed_step_row: FeedStepRow
           queen_found_push_row: FoundPushRow
           queen_changes_row_v2: ChangesRowV2

@@ -33,6 +33,12 @@ type AckRow struct {
 	Conflated     *int64
 }
 
+// A message that has been canceled for a group.
+type CanceledMessageRow struct {
+	PartitionID uuid.UUID
+	Offset      int64
+}
+
 // A partition or an error for the request entry with the zero-based index entry. The first row has entry -1 and describes the call. All rows have the same safe time. next is set on the last row of a full page.
 type ChangedRow struct {
 	Entry            int32
@@ -231,6 +237,24 @@ type FoundPushRowV2 struct {
 	TransactionIds []*string
 	Keys           []*string
 	Spread         bool
+}
+
+// What has become of a message. state is scheduled, pending, running, retrying, canceling, canceled, completed, dead_letter or unknown. run_at is the time of a timer or of the next retry. limited means that a limit of its partition holds the job back. A completed job has attempts and worker only if it has an output. After a redrive, queue, partition and offset are those of the new message.
+type JobRow struct {
+	State         string
+	Queue         string
+	Partition     string
+	TransactionID string
+	PartitionID   *uuid.UUID
+	Offset        *int64
+	ConsumerGroup *string
+	Attempts      *int32
+	LastError     *string
+	Worker        *string
+	RunAt         *time.Time
+	Limited       bool
+	DeadLetterID  *uuid.UUID
+	Output        []byte
 }
 
 // The expired keys that have not been deleted yet, and the time since the oldest expired.

@@ -30,6 +30,8 @@ type Querier interface {
 	ApplyKVWithLimits(ctx context.Context, arg ApplyKVWithLimitsParams) (json.RawMessage, error)
 	// ApplyTimers schedules and cancels timers for a server. LockTimeoutMs 0 keeps the session's timeout.
 	ApplyTimers(ctx context.Context, arg ApplyTimersParams) ([]TimerResultRow, error)
+	// CancelJob cancels a job for one group or for all, and returns its status.
+	CancelJob(ctx context.Context, arg CancelJobParams) (JobRow, error)
 	// CancelTimer deletes a timer of the session's tenant.
 	CancelTimer(ctx context.Context, queue string, timerKey string) (TimerResultRow, error)
 	// CheckControls returns the seconds until the controls of a group allow a delivery: 0 if they do now, infinity while it
@@ -99,6 +101,8 @@ type Querier interface {
 	// Doctor checks the installation and returns one row per finding, most severe first, with statements that fix
 	// it.
 	Doctor(ctx context.Context, sizeBytes int64) ([]DoctorRow, error)
+	// EnqueueJob pushes or schedules a job, and returns its reference.
+	EnqueueJob(ctx context.Context, arg EnqueueJobParams) (string, error)
 	// EvictMaxWaitStep enforces maxWaitTimeSeconds on one partition by deleting a batch of segments older than the
 	// cutoff.
 	EvictMaxWaitStep(ctx context.Context, arg EvictMaxWaitStepParams) (RetentionStepRow, error)
@@ -148,6 +152,8 @@ type Querier interface {
 	GetDeadLetterSignatures(ctx context.Context, arg GetDeadLetterSignaturesParams) ([]byte, error)
 	// GetGroupControls returns the pause and the limits of a group on a queue.
 	GetGroupControls(ctx context.Context, arg GetGroupControlsParams) ([]byte, error)
+	// GetJob returns the status of the job with a reference.
+	GetJob(ctx context.Context, arg GetJobParams) (JobRow, error)
 	// GetKVBacklog counts the expired keys that have not been deleted yet.
 	GetKVBacklog(ctx context.Context) (KVBacklogRow, error)
 	// GetKVPage returns a page of the keys of a namespace.
@@ -219,6 +225,8 @@ type Querier interface {
 	GetWorkload(ctx context.Context, arg GetWorkloadParams) ([]byte, error)
 	// IndexTimesStep indexes the timestamps of new messages in topics.
 	IndexTimesStep(ctx context.Context, maxRows int32) (StepRow, error)
+	// JobReference returns the reference of a pushed or scheduled message.
+	JobReference(ctx context.Context, arg JobReferenceParams) (string, error)
 	// KafkaAddToTransaction opens a transaction or adds partitions. It returns only refusals; Item -1 is the whole request.
 	KafkaAddToTransaction(ctx context.Context, arg KafkaAddToTransactionParams) ([]KafkaOutcomeRow, error)
 	// KafkaAwaitJoin continues a join that is waiting, and keeps its member alive.
@@ -253,6 +261,8 @@ type Querier interface {
 	LimitTransaction(ctx context.Context, milliseconds int64) error
 	// ListAPIKeys returns a tenant's API keys, including revoked ones, without their secrets.
 	ListAPIKeys(ctx context.Context, tenantID *uuid.UUID) ([]APIKeyRow, error)
+	// ListCanceled returns the canceled messages in ranges of offsets.
+	ListCanceled(ctx context.Context, arg ListCanceledParams) ([]CanceledMessageRow, error)
 	// ListChanges returns the segments and queue changes that were committed since the position of an earlier call.
 	ListChanges(ctx context.Context, arg ListChangesParams) (ChangesRow, error)
 	// ListChangesV2 returns the writes, ends of long leases and queue changes since the position of an earlier call.
@@ -461,6 +471,8 @@ type Querier interface {
 	// RetentionStep deletes a batch of a partition's oldest segments by age and size; a null cutoff or limit
 	// disables its rule.
 	RetentionStep(ctx context.Context, arg RetentionStepParams) (RetentionStepRow, error)
+	// RetryJob ends the back-off of a job, and returns its status.
+	RetryJob(ctx context.Context, arg RetryJobParams) (JobRow, error)
 	// RetryMessage moves a message's newest dead letter back to the end of its partition, or returns no row if it
 	// has none.
 	RetryMessage(ctx context.Context, arg RetryMessageParams) ([]ReplayRow, error)
@@ -488,6 +500,8 @@ type Querier interface {
 	SetKVSwitches(ctx context.Context, arg SetKVSwitchesParams) (KVSwitchesRow, error)
 	// SetMaintenance pauses or resumes pushes and pops on all servers; a null argument leaves its flag unchanged.
 	SetMaintenance(ctx context.Context, pushPaused *bool, popPaused *bool) (MaintenanceRow, error)
+	// SetOutput stores the output of a leased message.
+	SetOutput(ctx context.Context, arg SetOutputParams) error
 	// SetSchedule creates or replaces a schedule of the session's tenant. A nil argument selects the default.
 	SetSchedule(ctx context.Context, arg SetScheduleParams) (ScheduleRow, error)
 	// SettleHeadsStep copies the head of idle partitions to their partition rows, which saves readers a segment

@@ -23,7 +23,8 @@ const (
 //
 //	queued  It is or will be ready at its time.
 //	taken   A claim is trying it.
-//	leased  It has a lease, and is checked at its time: when the lease has become long, and then when it expires.
+//	leased  It has a lease, or as many as partitionConcurrency allows. It is checked at its time: when the lease has
+//	        become long, and then when it expires.
 //	missed  A claim has passed over it, and a check is to find out why.
 //
 //	(new)            → queued          it is written or listed
@@ -146,7 +147,8 @@ func (l *list) written(id uuid.UUID, end int64, now time.Time) {
 // released records the end of a lease through this server. completed means that all its messages were completed.
 func (l *list) released(id uuid.UUID, lease string, completed bool, now time.Time) {
 	switch e := l.entries[id]; {
-	case completed && IsUnordered(lease) && (e == nil || e.misses == 0): // no other message has waited for it
+	case completed && IsUnordered(lease) && (e == nil || e.misses == 0 && e.state != leased && e.state != missed):
+		// No other message has waited for it, as one would at partitionConcurrency.
 	case e == nil || IsUnordered(lease):
 		l.leaseChanged(id, now)
 	case e.state == taken: // if the running claim still saw the lease, the check that follows will not
@@ -198,6 +200,10 @@ func (l *list) take(n int, now time.Time) (found []candidate) {
 // claimed records the outcome of a claim, whose rows are in the order of its candidates. It returns those that the claim
 // passed over. Those after the last delivery may not have been tried, and none was if the whole claim was refused.
 func (l *list) claimed(tried []candidate, rows []db.SliceRow, refused bool, now time.Time) (passed []candidate) {
+	if !followsOrder(rows, tried) {
+		// The database has preferred a higher priority. A later claim or check shows what remains in those partitions.
+		rows, refused = nil, true
+	}
 	found := len(rows) > 0
 	for _, c := range tried {
 		switch {
@@ -213,6 +219,16 @@ func (l *list) claimed(tried []candidate, rows []db.SliceRow, refused bool, now 
 		}
 	}
 	return passed
+}
+
+// followsOrder reports whether all rows belong to the candidates, and are in their order.
+func followsOrder(rows []db.SliceRow, tried []candidate) bool {
+	for _, c := range tried {
+		if len(rows) > 0 && rows[0].PartitionID == c.id {
+			rows = rows[SamePartition(rows):]
+		}
+	}
+	return len(rows) == 0
 }
 
 // delivered records a delivery from a taken partition. last is its last slice.

@@ -1,5 +1,5 @@
 -- Returns the advisory lock id for a name, or NULL for an unknown name. This file defines all advisory lock ids. The
--- locks are transaction-level, except 'schema', which db/migrate takes as a session lock.
+-- locks are transaction-level, except 'schema', which db/migrate takes as a session lock, and the tests of _is_locked.
 CREATE OR REPLACE FUNCTION queen._lock_id(p_name text) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE p_name
@@ -92,4 +92,22 @@ $$;
 CREATE OR REPLACE FUNCTION queen._pooled_lock(p_queue_id uuid, p_number integer) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_queue_id::text || ':' || p_number::text COLLATE "C", 21)
+$$;
+
+-- Shows that a cancellation on a queue has not committed. 027_cancellations/locks.sql describes this lock and the next two.
+CREATE OR REPLACE FUNCTION queen._cancellation_lock(p_queue_id uuid) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT uuid_hash_extended(p_queue_id, -2)
+$$;
+
+-- Orders cancellations and the pops that deliver from a cursor for the first time.
+CREATE OR REPLACE FUNCTION queen._first_delivery_lock(p_queue_id uuid) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT uuid_hash_extended(p_queue_id, -3)
+$$;
+
+-- Guards a message that is being canceled. With a queue's id and the offset -1, it stands for all its messages.
+CREATE OR REPLACE FUNCTION queen._message_lock(p_partition_id uuid, p_offset bigint) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT uuid_hash_extended(p_partition_id, p_offset)
 $$;

@@ -28,5 +28,6 @@ SELECT
     NULL::bigint AS stop_offset,    -- the item at which the ack stops, or NULL
     NULL::text AS stop_status,
     NULL::integer AS stop_item,     -- its position, from 1
-    NULL::integer AS backoff_ms     -- the queue's delay before the retry, which doubles with each failure, plus jitter
+    NULL::integer AS backoff_ms,    -- the queue's delay before the retry, which doubles with each failure, plus jitter
+    NULL::boolean AS canceled       -- the message at stop_offset is canceled, so the next pop drops it
 WHERE false;

@@ -75,7 +75,10 @@ SELECT
     NULL::boolean AS lease_shared,     -- the consumer runs other handlers too; see _expire_lease
     NULL::bigint AS token_position,    -- set by _deliver_within_limits; see _apply_refunds
     NULL::boolean AS unordered,        -- set by _load_queue; false if the group conflates
-    NULL::integer AS unordered_batch   -- see log_claim_v1
+    NULL::integer AS unordered_batch,  -- see log_claim_v1
+    NULL::queen.partition_controls AS partition_controls, -- set by _load_controls
+    NULL::boolean AS by_priority,      -- _pop_by_priority has chosen the priority
+    NULL::uuid[] AS excluded           -- the ready partitions of a lower one
 WHERE false;
 
 -- A range of offsets that a pop is about to deliver from one partition. Only an unordered partition can have several.
@@ -107,7 +110,12 @@ SELECT
     NULL::timestamptz AS next_due,         -- that of the cursor
     -- _choose_runs sets these. In a due batch, the columns of the cursor describe its open message.
     NULL::text AS kind,                    -- new or due; NULL in an ordered partition
-    NULL::integer AS leases                -- how many it adds to the pop; NULL means 1
+    NULL::integer AS leases,               -- how many it adds to the pop; NULL means 1
+    -- The cursor's has_cancellations. A scan sets NULL if the cursor has never delivered, or does not exist.
+    NULL::boolean AS may_be_canceled,
+    -- What the group's limits in this partition allow; see _restrict_batch.
+    NULL::integer AS max_messages,
+    NULL::integer AS max_leases
 WHERE false;
 
 -- The batches that a pop has chosen so far. is_full means that it stopped choosing before the scan ended.

@@ -13,12 +13,18 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_nonce bigint := coalesce(p_nonce, queen._draw_nonce()) & 4398046511103;
     v_number integer := queen._message_number(p_id, p_key, p_headers, r_queue.spread, r_queue.numbered);
+    v_base integer := 0;
     v_name text;
     r_locked record;
     r_row queen.push_row;
 BEGIN
+    IF p_headers IS NOT NULL THEN
+        v_base := CASE WHEN r_queue.ordered THEN 0 ELSE queen._priority_base(p_headers) END;
+        v_number := v_number + v_base;
+    END IF;
     IF v_number IS NULL THEN
-        v_number := (queen._free_numbers(r_queue, v_nonce, 1, true))[1];
+        v_number := CASE WHEN r_queue.ordered THEN (queen._free_numbers(r_queue, v_nonce, 1, true))[1]
+            ELSE queen._lock_pooled(r_queue, v_nonce, v_base) END;
     END IF;
     v_name := queen._spread_name(v_number);
     -- An ordered range forces the name index.

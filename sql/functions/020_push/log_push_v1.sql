@@ -13,8 +13,8 @@
  * Locks:     missing queues in name order, missing partitions, then partitions in id order, FOR NO KEY UPDATE. Before
  *            them, without waiting, those of _free_numbers.
  * Isolation: any; above READ COMMITTED, a concurrent push causes 40001.
- * Raises:    QN400 for mismatched arrays, invalid names or a partition that a numbered queue does not have; 40001 if a
- *            partition is deleted concurrently; QN503 if the call has been abandoned.
+ * Raises:    QN400 for mismatched arrays, invalid names, a partition that a numbered queue does not have, and as
+ *            _check_priorities; 40001 if a partition is deleted concurrently; QN503 if the call has been abandoned.
  */
 CREATE OR REPLACE FUNCTION queen.log_push_v1(
     p_queues text[],
@@ -43,6 +43,10 @@ DECLARE
     r_row queen.push_row;
     v_rows queen.push_row[];
 BEGIN
+    IF p_headers IS NOT NULL THEN
+        PERFORM queen._check_priorities(queen._tenant(p_tenant_id), p_queues, p_partitions, p_counts, p_headers)
+        WHERE queen._check_push(p_queues, p_partitions, p_counts, p_payloads, NULL, NULL, NULL, NULL, NULL, NULL, p_headers);
+    END IF;
     IF cardinality(p_queues) = 1 AND p_counts[1] > 0 AND p_sealed[1] IS NOT TRUE
        AND queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids,
            p_producer_subs, p_nonces, p_sealed, p_headers) THEN

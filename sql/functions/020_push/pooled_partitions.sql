@@ -14,46 +14,49 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT 2255
 $$;
 
--- Reports whether a name is that of a pooled partition. The function is inlined, and its range can bound an index scan.
-CREATE OR REPLACE FUNCTION queen._is_pooled(p_partition text) RETURNS boolean
+-- Reports whether a name is that of a pooled partition of the priority with this base. The function is inlined, and its
+-- range can bound an index scan.
+CREATE OR REPLACE FUNCTION queen._is_pooled(p_partition text, p_base integer) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT p_partition COLLATE "C" >= queen._spread_name(queen._first_pooled())
-        AND p_partition COLLATE "C" <= queen._spread_name(queen._last_pooled())
-        AND p_partition COLLATE "C" ~ '^Default-[0-9]{4}$'
+    SELECT p_partition COLLATE "C" >= queen._spread_name(p_base + queen._first_pooled())
+        AND p_partition COLLATE "C" <= queen._spread_name(p_base + queen._last_pooled())
+        AND p_partition COLLATE "C" ~ '^Default-(high-|low-)?[0-9]{4}$'
 $$;
 
 /*
- * Returns the number of the pooled partition that this transaction holds in a queue, after taking one if necessary. A
- * setting of the transaction remembers it; a rollback to a savepoint undoes the setting together with the lock. If no
- * partition can be taken, the nonce chooses one for the caller to wait for.
+ * Returns the number of the pooled partition that this transaction holds in a queue for the priority with p_base, after
+ * taking one if necessary. A setting of the transaction remembers it; a rollback to a savepoint undoes the setting
+ * together with the lock. If no partition can be taken, the nonce chooses one for the caller to wait for.
  *
  * Locks:     that partition FOR NO KEY UPDATE SKIP LOCKED, or as _try_take_pooled. No push waits for a pooled partition
  *            while another is free, so this lock may be taken out of order.
  */
-CREATE OR REPLACE FUNCTION queen._lock_pooled(r_queue queen._spread_queue, p_nonce bigint) RETURNS integer
+CREATE OR REPLACE FUNCTION queen._lock_pooled(r_queue queen._spread_queue, p_nonce bigint, p_base integer)
+RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_held text := coalesce(current_setting('regent.pooled_partitions', true), ''); -- queue ids, each with its number
-    v_number integer := nullif(left(split_part(v_held, r_queue.id::text, 2), 4), '');
+    v_held text := coalesce(current_setting('regent.pooled_partitions', true), ''); -- pools, each with its number
+    v_pool text := r_queue.id::text || p_base::text;
+    v_number integer := nullif(left(split_part(v_held, v_pool, 2), 4), '');
 BEGIN
     IF v_number IS NOT NULL THEN
         RETURN v_number;
     ELSIF current_setting('transaction_isolation') = 'read committed' THEN
-        SELECT substr(p.name, 9)::integer INTO v_number FROM queen.log_partitions p
-        WHERE p.queue_id = r_queue.id AND queen._is_pooled(p.name)
+        SELECT p_base + right(p.name, 4)::integer INTO v_number FROM queen.log_partitions p
+        WHERE p.queue_id = r_queue.id AND queen._is_pooled(p.name, p_base)
         ORDER BY p.name LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED;
     END IF;
     IF v_number IS NULL THEN
-        FOR n IN queen._first_pooled() .. queen._last_pooled() LOOP
+        FOR n IN p_base + queen._first_pooled() .. p_base + queen._last_pooled() LOOP
             CONTINUE WHEN NOT queen._try_take_pooled(r_queue, n);
             v_number := n;
             EXIT;
         END LOOP;
     END IF;
     IF v_number IS NULL THEN
-        RETURN queen._first_pooled() + p_nonce % (queen._last_pooled() - queen._first_pooled() + 1);
+        RETURN p_base + queen._first_pooled() + p_nonce % (queen._last_pooled() - queen._first_pooled() + 1);
     END IF;
-    v_held := set_config('regent.pooled_partitions', v_held || r_queue.id::text || v_number::text || ' ', true);
+    v_held := set_config('regent.pooled_partitions', v_held || v_pool || v_number::text || ' ', true);
     RETURN v_number;
 END $$;
 
@@ -107,11 +110,13 @@ CREATE OR REPLACE FUNCTION queen._same_or_pooled(p_partition_id uuid) RETURNS uu
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_queue queen._spread_queue;
-    v_name text;
+    v_name text := queen._partition_name(p_partition_id);
+    v_base integer := CASE WHEN queen._is_default_or_spread(v_name) AND v_name <> 'Default'
+        THEN queen._number_of(v_name) / 3000 * 3000 END;
 BEGIN
     SELECT q.id, q.tenant_id, q.name, queen._spread_width(q.spread_partitions, q.ordered), 0, q.ordered INTO r_queue
     FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id
-    WHERE p.id = p_partition_id AND queen._is_pooled(p.name) AND NOT q.ordered AND q.deleted_at IS NULL;
+    WHERE p.id = p_partition_id AND queen._is_pooled(p.name, v_base) AND NOT q.ordered AND q.deleted_at IS NULL;
     IF NOT FOUND THEN
         RETURN p_partition_id;
     END IF;
@@ -119,6 +124,6 @@ BEGIN
     IF FOUND THEN
         RETURN p_partition_id;
     END IF;
-    v_name := queen._spread_name(queen._lock_pooled(r_queue, 0));
+    v_name := queen._spread_name(queen._lock_pooled(r_queue, 0, v_base));
     RETURN coalesce((SELECT p.id FROM queen._named_partition(r_queue.id, v_name) p), p_partition_id);
 END $$;

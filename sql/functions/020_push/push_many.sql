@@ -36,6 +36,9 @@ BEGIN
         RETURN;
     ELSIF array_position(v_payloads, NULL) IS NOT NULL THEN
         PERFORM queen._raise('QN400', 'a payload must not be null; write the JSON null', 'p_payloads');
+    ELSIF v_headers IS NOT NULL THEN
+        PERFORM queen._check_priorities(queen._current_tenant(), array_fill(p_queue, ARRAY[cardinality(v_partitions)]),
+            v_partitions, array_fill(v_items / cardinality(v_partitions), ARRAY[cardinality(v_partitions)]), v_headers);
     END IF;
 
     v_timeout := queen._limit_lock_wait();

@@ -11,6 +11,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     r_row queen.push_row;
+    v_headers text[];
     v_id uuid;
 BEGIN
     -- Skip the full checks when they cannot fail.
@@ -22,9 +23,12 @@ BEGIN
     IF p_payload IS NULL THEN
         PERFORM queen._raise('QN400', 'a payload must not be null; write the JSON null', 'p_payloads');
     END IF;
+    IF p_headers IS NOT NULL THEN
+        v_headers := ARRAY[queen._headers_text(p_headers)];
+        PERFORM queen._check_priorities(queen._current_tenant(), ARRAY[p_queue], ARRAY[p_partition], '{1}', v_headers);
+    END IF;
     r_row := (queen._push_partition(queen._current_tenant(), p_queue, p_partition, ARRAY[p_payload::text],
-        queen._array_of(p_transaction_id), queen._array_of(p_key),
-        p_headers => CASE WHEN p_headers IS NOT NULL THEN ARRAY[queen._headers_text(p_headers)] END))[1];
+        queen._array_of(p_transaction_id), queen._array_of(p_key), p_headers => v_headers))[1];
     IF r_row.code IS NOT NULL THEN
         PERFORM queen._raise(r_row.code, r_row.error);
     ELSIF r_row.items IS NOT NULL THEN

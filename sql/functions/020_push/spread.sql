@@ -2,9 +2,17 @@
 -- partition Default go to Default-0, Default-1 and so on. An unordered queue has further partitions for the messages
 -- that have neither a key nor a transaction id; see pooled_partitions.sql.
 
+-- Returns the name of a spread partition. The number includes the base of its priority; see priorities.sql.
 CREATE OR REPLACE FUNCTION queen._spread_name(p_number integer) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT 'Default-' || p_number::text
+    SELECT ('{Default-,Default-high-,Default-low-}'::text[])[p_number / 3000 + 1] || (p_number % 3000)::text
+$$;
+
+-- The inverse of _spread_name. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._number_of(p_partition text) RETURNS integer
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT split_part(p_partition, '-', -1)::integer
+        + CASE split_part(p_partition, '-', 2) WHEN 'high' THEN 3000 WHEN 'low' THEN 6000 ELSE 0 END
 $$;
 
 -- Returns the partition number for a key or transaction id. Stored data depends on this function never changing.
@@ -35,18 +43,20 @@ CREATE OR REPLACE FUNCTION queen._spread_target(
     p_partition text,
     p_id text,
     p_spread integer,
-    p_numbered integer DEFAULT 0,
-    p_key text DEFAULT NULL,
-    p_headers text DEFAULT NULL
+    p_numbered integer,
+    p_key text,
+    p_headers text,
+    p_ordered boolean
 ) RETURNS text
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
-    SELECT coalesce(CASE WHEN p_partition = 'Default'
-        THEN queen._spread_name(queen._message_number(p_id, p_key, p_headers, p_spread, p_numbered)) END, p_partition)
+    SELECT coalesce(CASE WHEN p_partition = 'Default' THEN queen._spread_name(
+        queen._message_number(p_id, p_key, p_headers, p_spread, p_numbered)
+            + CASE WHEN p_ordered THEN 0 ELSE queen._priority_base(p_headers) END) END, p_partition)
 $$;
 
 CREATE OR REPLACE FUNCTION queen._is_default_or_spread(p_partition text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT p_partition ~ '^Default(-[0-9]{1,4})?$'
+    SELECT p_partition ~ '^Default((-high|-low)?-[0-9]{1,4})?$'
 $$;
 
 -- Raises the error for a read of a spread queue that has no partition to read.
@@ -66,7 +76,8 @@ END $$;
 -- Returns the partitions of a queue that have a name of _spread_name. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._spread_partitions(p_queue_id uuid) RETURNS TABLE (id uuid, number integer)
 LANGUAGE sql STABLE AS $$
-    SELECT p.id, substr(p.name, 9)::integer FROM queen.log_partitions p
-    WHERE p.queue_id = p_queue_id AND p.name BETWEEN 'Default-0' AND 'Default-9999' AND p.name ~ '^Default-[0-9]{1,4}$'
+    SELECT p.id, queen._number_of(p.name) FROM queen.log_partitions p
+    WHERE p.queue_id = p_queue_id AND p.name BETWEEN 'Default-0' AND 'Default-low-9999'
+      AND queen._is_default_or_spread(p.name)
     ORDER BY p.name -- an ordered range forces the name index
 $$;

@@ -142,9 +142,16 @@ DECLARE
     v_numbers integer[] := ARRAY(
         SELECT queen._message_number(p_ids[u.i], p_keys[u.i], p_headers[u.i], r_queue.spread, r_queue.numbered)
         FROM (SELECT generate_series(p_skip + 1, p_skip + p_count) AS i) u);
-    v_unplaced integer[] := array_positions(v_numbers, NULL);
+    v_base integer;
+    v_unplaced integer[];
     v_free integer[];
 BEGIN
+    FOR i IN 1..CASE WHEN p_headers IS NULL OR r_queue.ordered THEN 0 ELSE p_count END LOOP
+        v_base := queen._priority_base(p_headers[p_skip + i]);
+        CONTINUE WHEN v_base = 0;
+        v_numbers[i] := coalesce(v_numbers[i] + v_base, queen._lock_pooled(r_queue, p_nonce, v_base));
+    END LOOP;
+    v_unplaced := array_positions(v_numbers, NULL);
     IF v_unplaced = '{}' THEN
         RETURN v_numbers;
     END IF;

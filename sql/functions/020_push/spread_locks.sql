@@ -68,7 +68,7 @@ DECLARE
     v_number integer;
 BEGIN
     IF NOT r_queue.ordered THEN
-        RETURN ARRAY[queen._lock_pooled(r_queue, p_nonce)];
+        RETURN ARRAY[queen._lock_pooled(r_queue, p_nonce, 0)];
     ELSIF p_alone OR queen._has_spread(r_queue.name) THEN
         FOR i IN 1..v_width LOOP
             v_number := (p_nonce + i) % v_width;

@@ -37,6 +37,7 @@ BEGIN
     r.last_error_offset := r_message."offset";
     r.last_error_at := r_message.last_error_at;
     r.last_stack := r_message.last_stack;
+    r.has_cancellations := true;
     RETURN r;
 END $$;
 

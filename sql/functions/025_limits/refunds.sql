@@ -18,6 +18,7 @@ CREATE OR REPLACE FUNCTION queen._refund_tokens(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_from bigint;
+    v_tokens bigint;
 BEGIN
     WITH items AS (
         SELECT u.at, u.status = 'unstarted' AND (u.delay >= 0) IS NOT TRUE AS unstarted
@@ -28,11 +29,12 @@ BEGIN
     IF v_from IS NULL OR r_cursor.lease_expires_at <= clock_timestamp() THEN
         RETURN;
     END IF;
+    SELECT count(*) INTO v_tokens
+    FROM queen._message_offsets(r_cursor.partition_id, r_cursor.consumer_group, v_from, r_cursor.batch_end - v_from + 1) m
+    WHERE m.at <= r_cursor.batch_end;
+    PERFORM queen._refund_partition(r_cursor, v_tokens);
     INSERT INTO queen.group_refunds (queue_id, consumer_group, token_position, partition_id, "offset", tokens)
-    SELECT b.queue_id, b.consumer_group, r_cursor.token_position, r_cursor.partition_id, r_cursor.batch_end, (
-        SELECT count(*)
-        FROM queen._message_offsets(r_cursor.partition_id, b.consumer_group, v_from, r_cursor.batch_end - v_from + 1) m
-        WHERE m.at <= r_cursor.batch_end)
+    SELECT b.queue_id, b.consumer_group, r_cursor.token_position, r_cursor.partition_id, r_cursor.batch_end, v_tokens
     FROM queen._owner(r_cursor.partition_id) o
     JOIN queen.group_buckets b ON b.queue_id = o.queue_id AND b.consumer_group = r_cursor.consumer_group
     ON CONFLICT DO NOTHING; -- positions repeat if the limit has been removed and set again
@@ -50,14 +52,18 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._refund_waiting(r_cursor queen.log_consumers, p_queue_id uuid, p_messages integer)
 RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_tokens bigint;
 BEGIN
+    SELECT CASE WHEN p_messages = count(*) AND r_cursor.committed >= r_cursor.attempt_offset THEN p_messages
+        ELSE least(p_messages, greatest(count(*) - 1, 0)) END
+    INTO v_tokens
+    FROM queen._message_offsets(r_cursor.partition_id, r_cursor.consumer_group, r_cursor.committed + 1,
+        r_cursor.batch_end - r_cursor.committed) m
+    WHERE m.at <= r_cursor.batch_end;
+    PERFORM queen._refund_partition(r_cursor, v_tokens);
     INSERT INTO queen.group_refunds (queue_id, consumer_group, token_position, partition_id, tokens)
-    SELECT b.queue_id, b.consumer_group, r_cursor.token_position, r_cursor.partition_id, (
-        SELECT CASE WHEN p_messages = count(*) AND r_cursor.committed >= r_cursor.attempt_offset THEN p_messages
-            ELSE least(p_messages, greatest(count(*) - 1, 0)) END
-        FROM queen._message_offsets(r_cursor.partition_id, b.consumer_group, r_cursor.committed + 1,
-            r_cursor.batch_end - r_cursor.committed) m
-        WHERE m.at <= r_cursor.batch_end)
+    SELECT b.queue_id, b.consumer_group, r_cursor.token_position, r_cursor.partition_id, v_tokens
     FROM queen.group_buckets b
     WHERE b.queue_id = p_queue_id AND b.consumer_group = r_cursor.consumer_group
     ON CONFLICT DO NOTHING;

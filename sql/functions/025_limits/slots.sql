@@ -88,9 +88,30 @@ BEGIN
 END $$;
 
 /*
+ * Confirms that a lease which has expired is over. It may be in the middle of an extension that began in time; its row
+ * is then locked, or has the new expiry.
+ *
+ * Locks:     its cursor or open messages, FOR UPDATE SKIP LOCKED.
+ */
+CREATE OR REPLACE FUNCTION queen._has_ended(p_lease_id text, p_partition_id uuid, p_group text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    IF queen._is_open_lease(p_lease_id) THEN
+        RETURN NOT EXISTS (
+            SELECT FROM queen._leased_messages(p_lease_id, p_partition_id, p_group) m
+            WHERE (SELECT x.due_at > clock_timestamp() FROM queen.log_open_messages x
+                   WHERE x.partition_id = m.partition_id AND x.consumer_group = m.consumer_group AND x."offset" = m."offset"
+                   FOR UPDATE SKIP LOCKED) IS NOT FALSE);
+    END IF;
+    RETURN (
+        SELECT c.lease_expires_at > clock_timestamp() FROM queen.log_consumers c
+        WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group FOR UPDATE SKIP LOCKED) IS FALSE;
+END $$;
+
+/*
  * Locks and returns up to p_wanted slots that are certainly free.
  *
- * Locks:     as _free_slots, and the cursors or open messages of the slots' expired leases. Never waits.
+ * Locks:     as _free_slots and _has_ended. Never waits.
  */
 CREATE OR REPLACE FUNCTION queen._lock_slots(r_controls queen.group_controls, p_wanted integer) RETURNS integer[]
 LANGUAGE plpgsql VOLATILE AS $$
@@ -100,23 +121,13 @@ DECLARE
 BEGIN
     FOR v_try IN 1..3 LOOP
         v_slots := queen._free_slots(r_controls, p_wanted, true);
-        -- Another pop may have committed just before the lock. An expired lease may also be in the middle of an
-        -- extension that began in time; its row is then locked, or has the new expiry.
+        -- Another pop may have committed just before the lock.
         v_taken := ARRAY(
             SELECT l.slot FROM queen._slot_holders(r_controls.queue_id, r_controls.consumer_group) l
             WHERE l.slot BETWEEN v_slots[1] AND v_slots[cardinality(v_slots)]
               AND l.slot = v_slots[width_bucket(l.slot, v_slots)] -- a binary search
               AND CASE WHEN l.expires_at IS NULL THEN false WHEN l.expires_at > clock_timestamp() THEN true
-              WHEN queen._is_open_lease(l.lease_id) THEN (
-                SELECT bool_or((
-                    SELECT x.due_at > clock_timestamp() FROM queen.log_open_messages x
-                    WHERE x.partition_id = m.partition_id AND x.consumer_group = m.consumer_group
-                      AND x."offset" = m."offset" FOR UPDATE SKIP LOCKED) IS NOT FALSE)
-                FROM queen._leased_messages(l.lease_id, l.partition_id, r_controls.consumer_group) m)
-              ELSE (
-                SELECT c.lease_expires_at > clock_timestamp() FROM queen.log_consumers c
-                WHERE c.partition_id = l.partition_id AND c.consumer_group = r_controls.consumer_group
-                FOR UPDATE SKIP LOCKED) IS NOT FALSE END);
+                  ELSE NOT queen._has_ended(l.lease_id, l.partition_id, r_controls.consumer_group) END);
         IF v_taken = '{}' THEN
             RETURN v_slots;
         END IF;

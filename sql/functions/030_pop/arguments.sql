@@ -17,6 +17,9 @@ DECLARE
 BEGIN
     IF current_setting('regent.counted_locks', true) <> '' THEN
         PERFORM set_config('regent.counted_locks', '', true);
+        IF current_setting('regent.cancellations', true) <> '' THEN
+            SET CONSTRAINTS queen.log_cancellations_apply IMMEDIATE; -- a transaction cannot detect its own locks
+        END IF;
     END IF;
     r_pop.tenant_id := queen._tenant(p_tenant_id);
     r_pop.consumer_group := coalesce(p_group, '__QUEUE_MODE__');

@@ -6,7 +6,7 @@
  * With unordered_batch, unordered partitions take turns for the leases. p_candidates is the number of partitions in the
  * scan, if known. A turn is at least a 32nd of the leases, because each partition adds to the cost of a pop.
  *
- * Locks:     as the scan, _prepare_batch and _choose_runs.
+ * Locks:     as the scan, _begin_first_deliveries, _restrict_batch, _prepare_batch and _choose_runs.
  * Bounds:    1024 partitions, or 20,000 until it has a batch. The scan returns a partition without deliverable
  *            messages only if its cursor must be created or moved, so only once. With separate leases, stops at
  *            10,000 messages.
@@ -26,6 +26,9 @@ DECLARE
     v_limit integer := queen._partition_limit(r_pop.max_partitions, r_pop.conflates, r_pop.batch);
     v_left integer := least(r_pop.max_messages,
         CASE WHEN r_pop.separate_leases THEN greatest(r_pop.batch, 10000) ELSE r_pop.batch END);
+    v_room integer; -- the messages that this partition may add
+    v_check_first boolean; -- the result of _begin_first_deliveries
+    v_cancellation_lock bigint := queen._cancellation_lock(r_pop.queue_id);
     v_has_options boolean := r_pop.conflates OR greatest(r_pop.delay_seconds, r_pop.max_deliveries) > 0;
 BEGIN
     IF p_batches IS NOT NULL THEN
@@ -37,26 +40,42 @@ BEGIN
         FETCH p_scan INTO r_batch;
         EXIT WHEN NOT FOUND;
         -- A transaction can lock a cursor again, so a second scan may return a partition that is already chosen.
-        CONTINUE WHEN r_batch.partition_id = ANY (v_earlier);
+        CONTINUE WHEN r_batch.partition_id = ANY (v_earlier) OR r_batch.partition_id = ANY (r_pop.excluded);
+        IF r_batch.may_be_canceled IS NULL THEN
+            v_check_first := coalesce(v_check_first, queen._begin_first_deliveries(r_pop.queue_id));
+            CONTINUE WHEN v_check_first IS NULL;
+            r_batch.may_be_canceled := v_check_first;
+        ELSIF queen._is_locked(v_cancellation_lock) THEN
+            r_batch.may_be_canceled := true;
+        END IF;
+        v_room := v_left;
+        IF r_batch.may_be_canceled OR (r_pop.partition_controls).queue_id IS NOT NULL THEN
+            r_batch := queen._restrict_batch(r_pop, r_batch);
+            v_room := least(v_left, r_batch.max_messages);
+            CONTINUE WHEN v_room <= 0;
+        END IF;
         IF r_batch.next_due IS NOT NULL OR r_pop.unordered AND r_pop.auto_ack IS NOT TRUE THEN
             v_runs := queen._choose_runs(r_pop, r_batch, CASE WHEN r_pop.unordered_batch IS NULL THEN 1
-                ELSE least(v_limit - v_leases, greatest((v_limit + 31) / 32,
+                ELSE least(v_limit - v_leases, r_batch.max_leases, greatest((v_limit + 31) / 32,
                     ceil((v_limit - v_leases) / coalesce(p_candidates - r_batch.visited + 1, 8)::real)::integer)) END,
-                v_left);
+                v_room);
             IF NOT r_pop.unordered AND v_runs = '{}' THEN
                 -- The order applies again as soon as no open message is left.
                 PERFORM queen._update_next_due(r_pop, r_batch, p_deleted => 0);
                 r_batch := queen._reload_cursor(r_pop, r_batch);
                 CONTINUE WHEN r_batch.next_due IS NOT NULL;
-                v_runs := ARRAY[queen._prepare_batch(r_pop, r_batch, least(r_pop.batch, v_left))];
+                v_runs := ARRAY[queen._prepare_batch(r_pop, r_batch, least(r_pop.batch, v_room))];
             END IF;
         -- The last condition finds a missing cursor, and one that retention has passed.
         ELSIF v_has_options OR r_batch.has_gaps OR (r_batch.committed + 1 >= r_batch.log_start) IS NOT TRUE THEN
-            v_runs := ARRAY[queen._prepare_batch(r_pop, r_batch, least(r_pop.batch, v_left))];
+            v_runs := ARRAY[queen._prepare_batch(r_pop, r_batch, least(r_pop.batch, v_room))];
         ELSE
-            r_batch.messages := least(r_batch.head_offset - r_batch.committed, r_pop.batch, v_left);
+            r_batch.messages := least(r_batch.head_offset - r_batch.committed, r_pop.batch, v_room);
             r_batch.last_offset := r_batch.committed + r_batch.messages;
             v_runs := ARRAY[r_batch];
+        END IF;
+        IF r_batch.may_be_canceled THEN
+            v_runs := queen._without_canceled(r_pop, v_runs);
         END IF;
         CONTINUE WHEN (v_runs[1].messages > 0) IS NOT TRUE;
         -- A shared lease cannot have both kinds of messages, or an isolated one with others. If it already has other

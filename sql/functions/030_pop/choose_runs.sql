@@ -80,7 +80,8 @@ END $$;
 
 /*
  * Returns a batch for each of up to p_limit open messages that are due. It clears expired leases, and deletes the rows
- * of messages that retention has deleted. Under a shared lease, an isolated message is returned only by itself.
+ * of messages that are canceled or that retention has deleted. Under a shared lease, an isolated message is returned only
+ * by itself.
  *
  * Locks:     the caller holds the cursor. Then the rows, FOR UPDATE SKIP LOCKED.
  * Bounds:    1000 rows more than it returns.
@@ -115,6 +116,11 @@ BEGIN
             v_deleted := v_deleted + 1;
             r_cursor.committed := r_message."offset";
             PERFORM queen._store_open_message(r_cursor, r_message."offset");
+        ELSIF queen._is_being_canceled(r_pop.queue_id, r_batch.partition_id, r_message."offset") THEN
+            CONTINUE;
+        ELSIF queen._is_canceled(r_batch.partition_id, r_pop.consumer_group, r_message."offset") THEN
+            PERFORM queen._drop_open_message(r_message);
+            CONTINUE;
         ELSIF r_message.lease_id IS NOT NULL AND r_pop.auto_ack IS NOT TRUE THEN
             r_cursor := queen._expire_lease(r_cursor, r_pop.queue_id, queen._lease_length(r_message.lease_id) = 1);
             r_cursor.retry_at := r_message.due_at;

@@ -1,15 +1,16 @@
 -- Reports whether a request takes a lease, and no option or control affects what it may take. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._is_plain(r_pop queen._pop_request) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT (r_pop.auto_ack OR r_pop.conflates OR r_pop.has_controls
+    SELECT (r_pop.auto_ack OR r_pop.conflates OR r_pop.has_controls OR r_pop.by_priority
         OR greatest(r_pop.delay_seconds, r_pop.window_seconds) > 0) IS NOT TRUE
 $$;
 
--- Reports whether a cursor is free, nothing is recorded about the messages after it, and no open message is due before
--- p_due_before. The function is inlined.
+-- Reports whether a cursor is free and has delivered before, nothing is recorded about the messages after it, and no open
+-- message is due before p_due_before. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._is_clean(r_cursor queen.log_consumers, p_due_before timestamptz) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
     SELECT r_cursor.worker_id IS NULL AND r_cursor.retry_at IS NULL AND r_cursor.attempt_offset IS NULL
+       AND r_cursor.claimed_at IS NOT NULL AND r_cursor.has_cancellations IS NULL
        AND r_cursor.skipped IS NULL AND (r_cursor.next_due <= p_due_before) IS NOT TRUE
        AND (greatest(r_cursor.isolated_to, r_cursor.handling_to) > r_cursor.committed) IS NOT TRUE
 $$;

@@ -26,6 +26,9 @@ BEGIN
         r_pop.max_messages := CASE WHEN r_pop.max_partitions > 0 THEN r_pop.max_messages ELSE 0 END;
     END IF;
     r_pop.controls := r_controls;
+    r_pop.partition_controls := (
+        SELECT l FROM queen.partition_controls l
+        WHERE l.queue_id = r_pop.queue_id AND l.consumer_group = r_pop.consumer_group);
     RETURN r_pop;
 END $$;
 
@@ -46,7 +49,8 @@ DECLARE
     v_paid bigint;
     v_messages bigint := 0;
 BEGIN
-    IF p_batches IS NULL OR coalesce(r_controls.max_concurrency, r_controls.rate_messages) IS NULL THEN
+    IF p_batches IS NULL OR coalesce(r_controls.max_concurrency, r_controls.rate_messages) IS NULL
+       AND (r_pop.partition_controls).queue_id IS NULL THEN
         RETURN queen._deliver(r_pop, p_batches);
     ELSIF r_controls.rate_messages IS NOT NULL THEN
         IF NOT queen._lock_bucket(r_pop.queue_id, r_pop.consumer_group) THEN
@@ -63,6 +67,8 @@ BEGIN
     ELSIF r_controls.rate_messages IS NOT NULL THEN
         v_paid := (SELECT sum(b.messages) FROM unnest(p_batches) b);
         r_pop.token_position := queen._spend_tokens(r_controls, v_paid);
+    ELSIF (r_pop.partition_controls).rate_messages IS NOT NULL THEN
+        r_pop.token_position := -1; -- makes acks return tokens
     END IF;
     v_slices := queen._deliver(r_pop, p_batches);
     FOREACH r_slice IN ARRAY coalesce(v_slices, '{}') LOOP
@@ -74,6 +80,9 @@ BEGIN
     IF v_messages > 0 AND r_controls.max_concurrency IS NOT NULL THEN
         PERFORM queen._fill_slots(r_controls, v_slots, l.partition_ids, l.lease_ids)
         FROM queen._slice_leases(v_slices) l;
+    END IF;
+    IF v_messages > 0 AND (r_pop.partition_controls).queue_id IS NOT NULL THEN
+        PERFORM queen._charge_partitions(r_pop.partition_controls, v_slices);
     END IF;
     RETURN v_slices;
 END $$;

@@ -16,7 +16,13 @@ BEGIN
     -- Only a pop of named partitions that says where to start can do without a registration.
     IF r_pop.queue_id IS NULL OR r_pop.conflates IS NULL AND (p_ids IS NULL OR r_pop.subscription_mode IS NULL) THEN
         RETURN NULL;
-    ELSIF cardinality(p_ids) > 1 THEN
+    ELSIF r_pop.unordered THEN
+        -- A pop that names its partition has no times of a list.
+        IF r_pop.by_priority IS NULL AND (p_ids IS NULL OR p_listed_at IS NOT NULL) AND queen._has_priorities(r_pop.queue_id) THEN
+            RETURN queen._pop_by_priority(r_pop, p_ids, p_listed_at);
+        END IF;
+    END IF;
+    IF cardinality(p_ids) > 1 THEN
         -- A repeated partition becomes NULL, so that the others keep their positions.
         p_ids := ARRAY(
             SELECT CASE WHEN row_number() OVER (PARTITION BY u.id ORDER BY u.ord) = 1 THEN u.id END
@@ -36,7 +42,8 @@ BEGIN
     ELSE
         IF cardinality(p_ids) = 1 AND queen._is_plain(r_pop) THEN
             r_one := queen._claim_one(r_pop, p_ids[1], p_listed_at[1]);
-            v_slices := CASE WHEN r_one.last_offset = r_one.first_offset THEN queen._lease_one(r_pop, r_one)
+            v_slices := CASE WHEN queen._is_locked(queen._cancellation_lock(r_pop.queue_id)) THEN NULL
+                WHEN r_one.last_offset = r_one.first_offset THEN queen._lease_one(r_pop, r_one)
                 WHEN r_one.last_offset IS NOT NULL AND NOT r_pop.unordered THEN queen._deliver(r_pop, ARRAY[r_one]) END;
             IF v_slices IS NOT NULL THEN
                 RETURN v_slices;

@@ -71,7 +71,12 @@ BEGIN
             INTO r_queue.lease_id, r_queue.batch, r_queue.max_partitions
             FROM unnest(slices) s;
         END IF;
-        IF r_queue.has_controls THEN
+        IF r_queue.unordered AND queen._has_priorities(r_queue.queue_id) THEN
+            CONTINUE WHEN slices IS NOT NULL; -- an open lease cannot continue another
+            slices := nullif(queen._pop(r_queue, NULL), '{}');
+            CONTINUE WHEN slices IS NULL;
+            RETURN;
+        ELSIF r_queue.has_controls THEN
             r_queue := queen._load_controls(r_queue);
             CONTINUE WHEN r_queue.max_messages = 0;
         END IF;

@@ -11,7 +11,8 @@ $$;
 
 /*
  * Returns every partition with a group's state in it, for the caller to filter; the function is inlined. committed is
- * NULL without a cursor; see also _is_pending. blocked_until is the end of the cursor's lease or retry back-off.
+ * NULL without a cursor; see also _is_pending. blocked_until is the end of the cursor's lease or retry back-off, or
+ * the result of _limited_until.
  * locker is the last transaction that locked the cursor without updating it, or without a cursor, the partition.
  *
  * Bounds:    one index lookup per row, and a second if the partition row does not have the head.
@@ -32,8 +33,11 @@ LANGUAGE sql STABLE AS $$
            nullif(CASE WHEN c.committed IS NULL THEN p.xmax ELSE c.locker END, '0'), c.next_due
     FROM queen.log_partitions p
     LEFT JOIN LATERAL (
-        SELECT x.committed, x.next_due, x.claimed_at, nullif(x.xmax, x.xmin) AS locker, x.worker_id IS NOT NULL AS leased,
-               CASE WHEN x.worker_id IS NULL THEN x.retry_at ELSE x.lease_expires_at END AS blocked_until
+        SELECT x.committed, x.next_due, x.claimed_at, nullif(x.xmax, x.xmin) AS locker,
+               x.worker_id IS NOT NULL OR x.counted_leases IS NOT NULL AS leased,
+               greatest(CASE WHEN x.worker_id IS NULL THEN x.retry_at ELSE x.lease_expires_at END,
+                   CASE WHEN x.rate_tokens IS NOT NULL OR x.counted_leases IS NOT NULL THEN queen._limited_until(p.queue_id,
+                       x.partition_id, p_group, x.rate_tokens, x.rate_counted_at, x.counted_leases) END) AS blocked_until
         FROM queen.log_consumers x
         WHERE x.partition_id = p.id AND x.consumer_group = p_group
         OFFSET 0 -- one lookup per partition, whatever the statistics say

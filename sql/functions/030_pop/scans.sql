@@ -24,7 +24,8 @@ BEGIN
            NULL::integer AS messages, false AS isolated,
            c.ctid, c.committed, c.skipped, c.attempt_offset, c.attempt_end, c.attempt_count, s.locker,
            s.listed_at, s.visited, NULL::timestamptz AS last_write_at, NULL::timestamptz AS last_stamp, c.handling,
-           c.next_due, NULL::text AS kind, NULL::integer AS leases
+           c.next_due, NULL::text AS kind, NULL::integer AS leases, c.may_be_canceled, NULL::integer AS max_messages,
+           NULL::integer AS max_leases
     FROM (
         SELECT o.id, o.name, o.log_start, o.head_offset, o.has_gaps, o.committed, o.locker, u.listed_at, u.visited
         FROM (
@@ -40,7 +41,8 @@ BEGIN
     ) s
     LEFT JOIN LATERAL (
         SELECT x.ctid, x.committed, x.skipped, x.attempt_offset, x.attempt_end, x.attempt_count, x.next_due,
-               CASE WHEN x.handling_to > x.committed THEN x.handling END AS handling
+               CASE WHEN x.handling_to > x.committed THEN x.handling END AS handling,
+               CASE WHEN x.claimed_at IS NOT NULL THEN x.has_cancellations IS TRUE END AS may_be_canceled
         FROM queen.log_consumers x
         WHERE x.partition_id = s.id AND x.consumer_group = r_pop.consumer_group
           AND queen._is_free(x.worker_id, x.lease_expires_at, x.retry_at, v_now)
@@ -64,7 +66,8 @@ BEGIN
            NULL::integer AS messages, false AS isolated,
            c.ctid, c.committed, c.skipped, c.attempt_offset, c.attempt_end, c.attempt_count, s.locker,
            r_round.started_at, s.visited::integer, s.last_write_at, s.last_stamp, c.handling,
-           c.next_due, NULL::text AS kind, NULL::integer AS leases
+           c.next_due, NULL::text AS kind, NULL::integer AS leases, c.may_be_canceled, NULL::integer AS max_messages,
+           NULL::integer AS max_leases
     FROM (
         SELECT o.*, row_number() OVER (ORDER BY o.last_write_at, o.last_stamp ROWS CURRENT ROW) AS visited
         FROM queen._partition_states(r_pop.consumer_group) o
@@ -72,7 +75,8 @@ BEGIN
     ) s
     LEFT JOIN LATERAL (
         SELECT x.ctid, x.committed, x.skipped, x.attempt_offset, x.attempt_end, x.attempt_count, x.next_due,
-               CASE WHEN x.handling_to > x.committed THEN x.handling END AS handling
+               CASE WHEN x.handling_to > x.committed THEN x.handling END AS handling,
+               CASE WHEN x.claimed_at IS NOT NULL THEN x.has_cancellations IS TRUE END AS may_be_canceled
         FROM queen.log_consumers x
         WHERE x.partition_id = s.id AND x.consumer_group = r_pop.consumer_group
           AND queen._is_free(x.worker_id, x.lease_expires_at, x.retry_at, v_now)

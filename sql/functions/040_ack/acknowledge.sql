@@ -25,6 +25,9 @@ BEGIN
     IF r_cursor.token_position IS NOT NULL AND r_decision.stop_status IS NOT NULL THEN
         PERFORM queen._refund_tokens(r_cursor, p_offsets, p_statuses, r_ack.retry_after_ms);
     END IF;
+    IF r_decision.finished AND r_decision.stop_status IS NOT NULL THEN
+        PERFORM queen._record_outcome(r_cursor, r_decision.stop_offset, 'dead_letter', v_error);
+    END IF;
     IF r_decision.dead_lettered THEN
         PERFORM queen._file_dead_letter(r.partition_id, r.consumer_group, r_decision.stop_offset,
             r_ack.transaction_ids[v_item], v_error, r_cursor.batch_retry_count, v_stack);
@@ -34,7 +37,8 @@ BEGIN
     r.committed := r_decision.committed;
     r.batch_retry_count := r_decision.retries;
     r.stalled_since := NULL;
-    r.retry_at := CASE WHEN r_decision.released AND NOT r_decision.finished THEN clock_timestamp() + interval '1 ms'
+    r.retry_at := CASE WHEN r_decision.released AND NOT r_decision.finished AND NOT r_decision.canceled
+        THEN clock_timestamp() + interval '1 ms'
         * nullif(coalesce(v_delay, nullif(r_decision.backoff_ms, 0), greatest(r_ack.default_retry_after_ms[v_item], 0)), 0)
         END;
     IF r_decision.released THEN

@@ -37,7 +37,9 @@ BEGIN
         RETURN r;
     END IF;
     r.released := true;
-    IF r.stop_status IN ('retry', 'split', 'unstarted') THEN
+    r.canceled := r_cursor.has_cancellations IS TRUE
+        AND queen._is_canceled(r_cursor.partition_id, r_cursor.consumer_group, r.stop_offset);
+    IF r.stop_status IN ('retry', 'split', 'unstarted') OR r.canceled THEN
         RETURN r;
     ELSIF r.stop_status = 'failed' THEN
         SELECT coalesce(q.retry_limit, 3) AS retry_limit, q.retry_backoff_ms,

@@ -59,7 +59,8 @@ BEGIN
         batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, lease_acquired_at = NULL, lease_conflated = false,
         batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0, retry_at = NULL, completed_lease_id = NULL,
         isolated_to = NULL, expired_offset = NULL, skipped = NULL, last_error = NULL, last_stack = NULL,
-        handling = NULL, kafka_metadata = NULL, next_due = CASE WHEN p_keep_open THEN c.next_due END
+        handling = NULL, kafka_metadata = NULL, next_due = CASE WHEN p_keep_open THEN c.next_due END,
+        has_cancellations = (SELECT true FROM queen.log_cancellations x WHERE x.partition_id = c.partition_id LIMIT 1)
     FROM queen.partition_head h
     WHERE h.id = ANY (v_ids) AND c.partition_id = h.id AND c.consumer_group = p_group;
     GET DIAGNOSTICS v_count = ROW_COUNT;

@@ -55,6 +55,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._delete_controls(p_queue_ids uuid[], p_group text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
+    DELETE FROM queen.partition_controls l WHERE l.queue_id = ANY (p_queue_ids) AND l.consumer_group = p_group;
     PERFORM queen._store_controls(c, ROW(c.queue_id, p_group, NULL, NULL, NULL, NULL)),
         queen._record_queue_changes(ARRAY[c.queue_id])
     FROM queen.group_controls c

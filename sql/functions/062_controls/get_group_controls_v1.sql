@@ -34,8 +34,12 @@ BEGIN
             'pausedAt', queen._utc_ms(least(q.paused_at, c.paused_at)),
             'maxConcurrency', c.max_concurrency,
             'rateLimit', CASE WHEN c.rate_messages IS NOT NULL
-                THEN json_build_object('messages', c.rate_messages, 'perSeconds', c.rate_seconds) END)
+                THEN json_build_object('messages', c.rate_messages, 'perSeconds', c.rate_seconds) END,
+            'partitionConcurrency', l.concurrency,
+            'partitionRate', CASE WHEN l.rate_messages IS NOT NULL
+                THEN json_build_object('messages', l.rate_messages, 'perSeconds', l.rate_seconds) END)
         FROM queen.queues q
+        CROSS JOIN LATERAL queen._partition_controls(q.id, p_group) l
         LEFT JOIN queen.group_controls c ON c.queue_id = q.id AND c.consumer_group = p_group
         WHERE q.id = p_queue_id);
 END $$;

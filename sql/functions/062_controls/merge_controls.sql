@@ -6,10 +6,9 @@
  */
 CREATE OR REPLACE FUNCTION queen._merge_controls(r queen.group_controls, p_changes jsonb) RETURNS queen.group_controls
 LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_rate jsonb := nullif(p_changes -> 'rateLimit', 'null');
 BEGIN
-    PERFORM queen._check_members(p_changes, 'controls', '', '{paused,maxConcurrency,rateLimit}',
+    PERFORM queen._check_members(p_changes, 'controls', '',
+        '{paused,maxConcurrency,rateLimit,partitionConcurrency,partitionRate}',
         '{queue,consumerGroup,subscribed,pausedAt,queuePaused}');
     IF jsonb_typeof(p_changes -> 'paused') NOT IN ('boolean', 'null') THEN
         PERFORM queen._raise('QN400', 'paused must be true, false or null', 'paused');
@@ -21,15 +20,22 @@ BEGIN
     ELSIF p_changes ? 'maxConcurrency' THEN
         r.max_concurrency := queen._limit_value(p_changes -> 'maxConcurrency', 'maxConcurrency', 1000000);
     END IF;
-    IF v_rate IS NOT NULL THEN
-        PERFORM queen._check_members(v_rate, 'rateLimit', 'rateLimit.', '{messages,perSeconds}', '{}');
-        r.rate_messages := queen._limit_value(v_rate -> 'messages', 'rateLimit.messages', 1000000000);
-        r.rate_seconds := queen._limit_value(v_rate -> 'perSeconds', 'rateLimit.perSeconds', 31536000);
-    ELSIF p_changes ? 'rateLimit' THEN
-        r.rate_messages := NULL;
-        r.rate_seconds := NULL;
+    IF p_changes ? 'rateLimit' THEN
+        SELECT v.messages, v.seconds INTO r.rate_messages, r.rate_seconds
+        FROM queen._rate_value(p_changes -> 'rateLimit', 'rateLimit') v;
     END IF;
     RETURN r;
+END $$;
+
+-- Returns the numbers of a rate limit, which are NULL for the JSON null. Raises QN400 for an invalid one.
+CREATE OR REPLACE FUNCTION queen._rate_value(p_value jsonb, p_field text, OUT messages integer, OUT seconds integer)
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    IF p_value <> 'null' THEN
+        PERFORM queen._check_members(p_value, p_field, p_field || '.', '{messages,perSeconds}', '{}');
+        messages := queen._limit_value(p_value -> 'messages', p_field || '.messages', 1000000000);
+        seconds := queen._limit_value(p_value -> 'perSeconds', p_field || '.perSeconds', 31536000);
+    END IF;
 END $$;
 
 -- Raises QN400 unless a value is an object whose members are all in p_names or p_ignored. Ignoring a misspelled limit

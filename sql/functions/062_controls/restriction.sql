@@ -1,7 +1,8 @@
 /*
  * Returns paused or limited if the controls of a group are what holds it back, and otherwise NULL. A limit counts only
  * while it is reached, and for a minute after, so a limited group whose consumers have stopped still shows as lagging.
- * Pops take the lowest free slot, and therefore use the highest one only when all others are taken.
+ * Pops take the lowest free slot, and therefore use the highest one only when all others are taken. Limits in each
+ * partition count unless another partition has been waiting for that minute.
  */
 CREATE OR REPLACE FUNCTION queen._restriction(p_queue_id uuid, p_group text) RETURNS text
 LANGUAGE plpgsql STABLE AS $$
@@ -22,6 +23,17 @@ BEGIN
         SELECT count(*) FROM queen._slot_holders(p_queue_id, p_group) l WHERE l.expires_at > v_since
     ) THEN
         RETURN 'limited';
+    ELSIF EXISTS (SELECT FROM queen.partition_controls l WHERE l.queue_id = p_queue_id AND l.consumer_group = p_group) THEN
+        RETURN (
+            SELECT CASE WHEN bool_or(s.limited) AND bool_and(s.limited OR s.served) THEN 'limited' END
+            FROM (
+                SELECT (queen._limited_until(p_queue_id, o.id, p_group, c.rate_tokens, c.rate_counted_at,
+                           c.counted_leases) > v_since) IS TRUE AS limited,
+                       greatest(o.blocked_until, coalesce(o.claimed_at, o.last_stamp)) > v_since AS served
+                FROM queen._partition_states(p_group) o
+                LEFT JOIN queen.log_consumers c ON c.partition_id = o.id AND c.consumer_group = p_group
+                WHERE o.queue_id = p_queue_id AND o.head_offset > coalesce(o.committed, -1)
+            ) s);
     END IF;
     RETURN NULL;
 END $$;

@@ -2,7 +2,7 @@
  * Changes the controls of a group. The group need not exist yet, so that a limit can precede its first pop.
  *
  * Locks:     the queue row FOR NO KEY UPDATE; the group's bucket if the rate limit changes, and its slots if
- *            maxConcurrency is added or removed. Waits up to 5 s for each.
+ *            maxConcurrency is added or removed; and as _store_partition_controls. Waits up to 5 s for each.
  * Isolation: READ COMMITTED only.
  * Bounds:    adding maxConcurrency reads the group's cursor in every partition.
  * Raises:    QN400 with the member as detail; QN404 for an unknown queue; 55P03.
@@ -22,13 +22,17 @@ DECLARE
     v_queue_id uuid := queen._lock_queue_controls(p_queue, queen._tenant(p_tenant_id));
     r_old queen.group_controls;
     r_new queen.group_controls;
+    r_old_limits queen.partition_controls := (SELECT l FROM queen._partition_controls(v_queue_id, v_group) l);
+    r_new_limits queen.partition_controls;
 BEGIN
     PERFORM queen._check_name(v_group, 'consumerGroup');
     SELECT * INTO r_old FROM queen.group_controls c WHERE c.queue_id = v_queue_id AND c.consumer_group = v_group;
     r_old.queue_id := v_queue_id;
     r_old.consumer_group := v_group;
     r_new := queen._merge_controls(r_old, p_controls);
-    IF r_new IS DISTINCT FROM r_old THEN
+    r_new_limits := queen._merge_partition_controls(r_old_limits, p_controls);
+    IF r_new IS DISTINCT FROM r_old OR r_new_limits IS DISTINCT FROM r_old_limits THEN
+        PERFORM queen._store_partition_controls(r_old_limits, r_new_limits);
         PERFORM queen._store_controls(r_old, r_new);
         PERFORM queen._controls_changed(v_queue_id, v_group);
     END IF;
@@ -37,8 +41,8 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.set_group_controls_v1(text, text, jsonb, uuid) IS
 'Pauses, resumes or limits a consumer group on a queue, or queue mode if p_group is NULL. p_controls has any of '
-'paused, maxConcurrency and rateLimit, such as {"messages": 10, "perSeconds": 1}. Omitted members are kept, and null '
-'resets one.';
+'paused, maxConcurrency, partitionConcurrency, rateLimit and partitionRate. A rate looks like {"messages": 10, '
+'"perSeconds": 1}. Omitted members are kept, and null resets one.';
 
 -- Writes the controls of a group, and adapts its bucket and slots to them.
 CREATE OR REPLACE FUNCTION queen._store_controls(r_old queen.group_controls, r_new queen.group_controls) RETURNS void
@@ -80,5 +84,6 @@ BEGIN
     END IF;
     DELETE FROM queen.group_controls c WHERE c.queue_id = r_new.queue_id AND c.consumer_group = r_new.consumer_group;
     INSERT INTO queen.group_controls
-    SELECT r_new.* WHERE num_nonnulls(r_new.paused_at, r_new.max_concurrency, r_new.rate_messages) > 0;
+    SELECT r_new.* WHERE num_nonnulls(r_new.paused_at, r_new.max_concurrency, r_new.rate_messages) > 0 OR EXISTS (
+        SELECT FROM queen.partition_controls l WHERE l.queue_id = r_new.queue_id AND l.consumer_group = r_new.consumer_group);
 END $$;

@@ -37,7 +37,7 @@ BEGIN
             SELECT queen._spread_target(
                        CASE WHEN queen._rejects_partition(q.numbered_partitions, r.partition) THEN 'Default'
                            ELSE r.partition END,
-                       t.transaction_id, q.spread_partitions, q.numbered_partitions, NULL, t.headers) AS name,
+                       t.transaction_id, q.spread_partitions, q.numbered_partitions, NULL, t.headers, q.ordered) AS name,
                    array_agg(t.ctid) AS timers
             FROM queen.log_timers t
             LEFT JOIN queen._named_queue(r.tenant_id, r.queue) q ON true

@@ -17,7 +17,7 @@ BEGIN
         SELECT t.ctid AS id, t.queue, t.message_id, t.transaction_id, t.payload, t.producer_sub, t.headers,
                coalesce(CASE WHEN t.partition = 'Default' THEN (
                    SELECT queen._spread_target(t.partition, t.transaction_id, q.spread_partitions,
-                       q.numbered_partitions, NULL, t.headers)
+                       q.numbered_partitions, NULL, t.headers, q.ordered)
                    FROM queen._named_queue(p_tenant_id, t.queue) q) END,
                    t.partition) AS partition,
                CASE WHEN t.encrypted THEN queen._are_envelopes(ARRAY[t.payload]) ELSE false END AS sealed

@@ -33,6 +33,9 @@ BEGIN
         PERFORM queen._check_numbered(r.queue, q.numbered_partitions, r.partition)
         FROM queen._named_queue(r.tenant_id, r.queue) q WHERE q.numbered_partitions > 0;
     END IF;
+    IF r.headers IS NOT NULL THEN
+        PERFORM queen._check_priorities(r.tenant_id, ARRAY[r.queue], ARRAY[r.partition], '{1}', ARRAY[r.headers]);
+    END IF;
     IF strpos(r.payload, E'\\u') > 0 THEN
         PERFORM queen._check_surrogates(ARRAY[r.payload::json]);
     END IF;

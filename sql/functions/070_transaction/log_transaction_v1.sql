@@ -54,6 +54,7 @@ BEGIN
         + coalesce(cardinality(p_counts), 0) > 0 THEN
         PERFORM queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids,
             NULL, p_nonces, p_sealed, p_headers);
+        PERFORM queen._check_priorities(v_tenant, p_queues, p_partitions, p_counts, p_headers);
     END IF;
     IF NOT queen._is_list(p_required_leases) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_required_leases');

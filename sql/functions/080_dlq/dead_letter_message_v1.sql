@@ -63,7 +63,7 @@ BEGIN
             p_expected_offset => CASE WHEN p_offset = r.next_message OR queen._conflates(v_queue_id, p_group)
                 THEN least(r.next_offset, p_offset) ELSE p_offset END);
     END IF;
-    PERFORM queen._touch_group(v_queue_id, p_group);
+    PERFORM queen._touch_group(v_queue_id, p_group), queen._record_outcome(r_cursor, p_offset, 'dead_letter', p_reason);
     PERFORM queen._file_dead_letter(r.id, p_group, p_offset, '',
         concat(coalesce(nullif(p_reason, ''), 'dead-lettered by an operator'), '; last error: ' || CASE
             WHEN r_cursor.lease_timed_out AND r_cursor.lease_expires_at > clock_timestamp()

@@ -62,7 +62,12 @@ BEGIN
         ORDER BY u.ord
     LOOP
         IF r_out.result = 'moved' THEN
-            DELETE FROM queen.log_dlq d WHERE d.id = r_out.dlq_id;
+            WITH moved AS (DELETE FROM queen.log_dlq d WHERE d.id = r_out.dlq_id RETURNING d.*)
+            INSERT INTO queen.log_redrives (partition_id, "offset", origin_partition_id, origin_offset, origin_hash,
+                consumer_group)
+            SELECT r_part.id, r_out."offset", d.partition_id, d."offset", hashtextextended(d.transaction_id, 0),
+                   d.consumer_group
+            FROM moved d;
         ELSIF r_out.result = 'failed' THEN
             SELECT CASE WHEN e.error IS NULL THEN 'QN409' ELSE 'QN400' END,
                    coalesce(e.error, queen._replay_error(d.payload, v_encrypted))

@@ -1,3 +1,41 @@
+-- Returns the offset of the newest message with a transaction id that the deduplication index has, or NULL.
+CREATE OR REPLACE FUNCTION queen._find_hashed(p_partition_id uuid, p_log_start bigint, p_transaction_id text) RETURNS bigint
+LANGUAGE plpgsql STABLE
+SET gin_fuzzy_search_limit = 0 AS $$
+DECLARE
+    v_hash bigint := hashtextextended(p_transaction_id COLLATE "C", queen._id_seed(p_partition_id));
+BEGIN
+    RETURN (
+        SELECT max(h.base_offset + array_position(h.hashes, v_hash) - 1)
+        FROM queen._hashed_segments(p_partition_id, p_transaction_id, v_hash) h
+        JOIN queen.log_segments s ON s.partition_id = p_partition_id AND s.base_offset = h.base_offset
+        WHERE h.base_offset + array_position(h.hashes, v_hash) > p_log_start
+          AND queen._stored_id(s.transaction_ids, s.offsets, s.id_base, s.base_offset, array_position(h.hashes, v_hash) - 1)
+              = p_transaction_id COLLATE "C");
+END $$;
+
+-- Returns the offsets at which a segment with these columns has a transaction id. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._offsets_of_id(
+    p_base bigint,
+    p_end bigint,
+    p_id_base uuid,
+    p_ids text[],
+    p_offsets bigint[],
+    p_id text
+) RETURNS TABLE (at bigint)
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce(p_offsets[u.ord], p_base + u.ord - 1)
+    FROM unnest(array_positions(p_ids COLLATE "C", p_id)) u (ord)
+    UNION ALL
+    -- A generated id encodes its segment and its position in it.
+    SELECT p_base + k.n
+    FROM (SELECT CASE WHEN left(p_id, 31) = left(p_id_base::text, 31) COLLATE "C"
+                           AND p_id COLLATE "C" ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$'
+                      THEN ('x' || lpad(right(p_id, 5), 8, '0'))::bit(32)::integer END AS n) k
+    WHERE k.n <= p_end - p_base
+      AND p_ids[CASE WHEN p_offsets IS NULL THEN k.n + 1 ELSE array_position(p_offsets, p_base + k.n) END] IS NULL
+$$;
+
 /*
  * Returns the offset of the newest message with a transaction id in a partition, or NULL. Uses the deduplication
  * index, then searches the newest 5000 segments whose hash rows have been purged.
@@ -9,23 +47,9 @@ CREATE OR REPLACE FUNCTION queen._find_message(
     p_log_start bigint,
     p_transaction_id text
 ) RETURNS bigint
-LANGUAGE plpgsql STABLE
-SET gin_fuzzy_search_limit = 0 AS $$
-DECLARE
-    v_hash bigint := hashtextextended(p_transaction_id COLLATE "C", queen._id_seed(p_partition_id));
-    v_at bigint;
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    SELECT max(h.base_offset + array_position(h.hashes, v_hash) - 1) INTO v_at
-    FROM queen._hashed_segments(p_partition_id, p_transaction_id, v_hash) h
-    JOIN queen.log_segments s ON s.partition_id = p_partition_id AND s.base_offset = h.base_offset
-    WHERE h.base_offset >= p_log_start
-      AND array_position(h.hashes, v_hash) IS NOT NULL
-      AND queen._stored_id(s.transaction_ids, s.offsets, s.id_base, s.base_offset, array_position(h.hashes, v_hash) - 1)
-          = p_transaction_id COLLATE "C";
-    IF v_at IS NOT NULL THEN
-        RETURN v_at;
-    END IF;
-    RETURN (
+    RETURN coalesce(queen._find_hashed(p_partition_id, p_log_start, p_transaction_id), (
         SELECT max(f.at)
         FROM (
             SELECT s.base_offset, s.end_offset, s.id_base, s.transaction_ids, s.offsets
@@ -36,20 +60,8 @@ BEGIN
             ORDER BY s.base_offset DESC
             LIMIT 5000
         ) s
-        CROSS JOIN LATERAL (
-            SELECT coalesce(s.offsets[u.ord], s.base_offset + u.ord - 1) AS at
-            FROM unnest(s.transaction_ids) WITH ORDINALITY u (txn, ord)
-            WHERE u.txn = p_transaction_id COLLATE "C"
-            UNION ALL
-            -- A generated id encodes its segment and its position in it.
-            SELECT s.base_offset + k.n
-            FROM (SELECT CASE WHEN p_transaction_id COLLATE "C" ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$'
-                                   AND left(p_transaction_id, 31) = left(s.id_base::text, 31) COLLATE "C"
-                              THEN ('x' || lpad(right(p_transaction_id, 5), 8, '0'))::bit(32)::integer END AS n) k
-            WHERE k.n <= s.end_offset - s.base_offset
-              AND s.transaction_ids[CASE WHEN s.offsets IS NULL THEN k.n + 1
-                  ELSE array_position(s.offsets, s.base_offset + k.n) END] IS NULL
-        ) f);
+        CROSS JOIN LATERAL queen._offsets_of_id(s.base_offset, s.end_offset, s.id_base, s.transaction_ids, s.offsets,
+            p_transaction_id) f));
 END $$;
 
 -- Returns the array position of an offset in a segment, or NULL if the segment does not hold it.

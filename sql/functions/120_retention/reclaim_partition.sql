@@ -60,6 +60,7 @@ BEGIN
         FOR UPDATE SKIP LOCKED));
     GET DIAGNOSTICS v_rows = ROW_COUNT;
     v_left := v_left - v_rows;
+    v_left := v_left - queen._forget_jobs(p_partition_id, 9223372036854775807, greatest(v_left, 0));
     IF v_left <= 0
        OR EXISTS (SELECT FROM queen_streams.state s WHERE s.partition_id = p_partition_id)
        OR EXISTS (SELECT FROM queen.log_dlq d WHERE d.partition_id = p_partition_id)

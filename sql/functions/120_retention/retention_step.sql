@@ -35,6 +35,7 @@ BEGIN
     END IF;
     r_out.reclaimed := queen._reclaim_prefix(p_partition_id, v_rows);
     IF r_out.reclaimed > 0 THEN
+        PERFORM queen._forget_jobs(p.id, p.reclaimed_to, NULL) FROM queen.log_partitions p WHERE p.id = p_partition_id;
         SELECT * INTO r_part FROM queen.log_partitions p WHERE p.id = p_partition_id FOR NO KEY UPDATE SKIP LOCKED;
         IF r_part.id IS NULL THEN
             r_out.done := false;

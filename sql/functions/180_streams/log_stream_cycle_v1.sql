@@ -61,6 +61,7 @@ BEGIN
     ELSIF v_pushes THEN
         PERFORM queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, NULL, NULL,
             NULL, p_sealed, p_headers);
+        PERFORM queen._check_priorities(v_tenant, p_queues, p_partitions, p_counts, p_headers);
     END IF;
     IF p_lock_timeout_ms > 0 THEN
         PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true);

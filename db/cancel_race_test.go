@@ -1,0 +1,171 @@
+package db
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+	"golang.org/x/sync/errgroup"
+)
+
+const (
+	pushFive     = `SELECT queen.push_v1('q', '1', 'p', i::text) FROM generate_series(0, 4) i`
+	takeFirst    = `SELECT queen.pop_v1('q', 1, 'g', p_auto_ack => true)`
+	takeRest     = `SELECT "offset" FROM generate_series(1, 5) i, queen.pop_v1('q', 10 + i, 'g', p_auto_ack => true)`
+	leaseOne     = `SELECT "offset" FROM queen.pop_v1('q', 1, 'g')`
+	configureQ   = `SELECT queen.configure_queue_v1('q', '{"ordered": %t}')`
+	cancelOffset = `SELECT state FROM queen.cancel_job_v1(queen.reference_v1('q', 'p', '%[1]d', %[1]d))`
+)
+
+func offsets(all ...int64) (values []any) {
+	for _, offset := range all {
+		values = append(values, offset)
+	}
+	return values
+}
+
+func TestOpenCancellationDelaysOnlyWhatMustWait(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		ordered, started bool
+		end              string
+		during, after    []any
+	}{
+		"unordered, committed":       {false, true, commit, offsets(1, 3, 4), nil},
+		"unordered, rolled back":     {false, true, rollBack, offsets(1, 3, 4), offsets(2)},
+		"unordered, new group":       {false, false, commit, offsets(0, 1, 3, 4), nil},
+		"ordered, committed":         {true, true, commit, offsets(1), offsets(3, 4)},
+		"ordered, rolled back":       {true, true, rollBack, offsets(1), offsets(2, 3, 4)},
+		"ordered, new group commits": {true, false, commit, offsets(0, 1), offsets(3, 4)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRace(t, fmt.Sprintf(configureQ, c.ordered), pushFive)
+			if c.started {
+				r.exec(takeFirst)
+			}
+			r.a.Exec(t, begin)
+			r.wants(r.a, fmt.Sprintf(cancelOffset, 2), "canceled")
+			r.b.Exec(t, failOnWait)
+			r.b.Exec(t, `SELECT queen.push_v1('q', '1', 'other'), queen.pop_v1('q', 1, 'g', 'other', p_auto_ack => true)`)
+			r.wants(r.b, takeRest, c.during...)
+			r.a.Exec(t, c.end)
+			r.wants(r.b, takeRest, c.after...)
+			r.check()
+		})
+	}
+}
+
+// The pop has not committed, and in the first case neither has the cursor that it created.
+func TestCancellationWaitsForAPopThatHasTheMessage(t *testing.T) {
+	t.Parallel()
+	for _, ordered := range []bool{true, false} {
+		t.Run(fmt.Sprint("ordered=", ordered), func(t *testing.T) {
+			r := newRace(t, fmt.Sprintf(configureQ, ordered), pushFive)
+			for offset := range 2 {
+				r.a.Exec(t, begin)
+				r.a.Exec(t, `SELECT queen.pop_v1('q', 1, 'g', p_auto_ack => $1)`, offset == 0)
+				r.blocked(r.b, fmt.Sprintf(cancelOffset, offset))
+				r.a.Exec(t, commit)
+				r.done(r.b)
+				r.got(r.b, []string{"completed", "canceling"}[offset])
+			}
+			r.check()
+		})
+	}
+}
+
+func TestCancellationThatCommitsBeforeANewCursorHolds(t *testing.T) {
+	r := newRace(t, pushFive)
+	r.a.Exec(t, begin)
+	r.wants(r.a, fmt.Sprintf(cancelOffset, 1), "canceled")
+	r.b.Exec(t, begin)
+	r.b.Exec(t, takeFirst)
+	r.a.Exec(t, commit)
+	r.b.Exec(t, commit)
+	r.wants(r.b, takeRest, offsets(2, 3, 4)...)
+}
+
+func TestOneTransactionCancelsThousandsOfJobs(t *testing.T) {
+	r := newRace(t, fmt.Sprintf(configureQ, false))
+	r.exec(`CREATE TABLE jobs AS SELECT queen.reference_v1('q', partition, transaction_id, "offset") AS reference
+		FROM queen.push_many_v1('q', array_fill('1'::json, '{2000}'), '{p}')`)
+	r.a.Exec(t, begin)
+	r.wants(r.a, `SELECT DISTINCT state FROM jobs, queen.cancel_job_v1(reference)`, "canceled")
+	r.wants(r.a, `SELECT count(*) < 110 FROM pg_locks WHERE pid = pg_backend_pid() AND locktype = 'advisory'`, true)
+	r.wants(r.b, leaseOne)
+	r.a.Exec(t, commit)
+	r.wants(r.b, takeRest)
+	r.check()
+}
+
+func TestPreparedCancellationHolds(t *testing.T) {
+	r := newRace(t, pushFive, takeFirst)
+	r.a.Exec(t, begin)
+	r.wants(r.a, fmt.Sprintf(cancelOffset, 1), "canceled")
+	r.a.Exec(t, `PREPARE TRANSACTION 'cancel'`)
+	r.wants(r.b, takeRest)
+	r.a.Exec(t, `COMMIT PREPARED 'cancel'`)
+	r.wants(r.b, takeRest, offsets(2, 3, 4)...)
+}
+
+// Two consumers race with a caller that cancels the messages just ahead of them.
+func TestCanceledMessagesAreNeverDelivered(t *testing.T) {
+	t.Parallel()
+	for _, ordered := range []bool{true, false} {
+		t.Run(fmt.Sprint("ordered=", ordered), func(t *testing.T) {
+			r := newRace(t, fmt.Sprintf(configureQ, ordered))
+			random := rand.New(rand.NewPCG(1, 2))
+			for round := range 60 {
+				partition := fmt.Sprint("p", round/4)
+				rows, _ := r.db.Pool.Query(t.Context(), `SELECT queen.enqueue_v1('q', '1', $1) FROM generate_series(1, 4)`, partition)
+				references, err := pgx.CollectRows(rows, pgx.RowTo[string])
+				require.NoError(t, err)
+				var delivered sync.Map
+				consume := func() error {
+					rows, _ := r.db.Pool.Query(t.Context(), `SELECT queen.reference_v1('q', partition, transaction_id, "offset")
+						FROM queen.pop_v1('q', 2, 'g', p_auto_ack => true)`)
+					got, err := pgx.CollectRows(rows, pgx.RowTo[string])
+					for _, reference := range got {
+						delivered.Store(reference, true)
+					}
+					return err
+				}
+				var answer JobRow
+				target := references[random.IntN(3)]
+				var group errgroup.Group
+				group.Go(consume)
+				group.Go(func() (err error) {
+					answer, err = New(r.db.Pool).CancelJob(t.Context(), CancelJobParams{Reference: target})
+					return err
+				})
+				group.Go(consume)
+				require.NoError(t, group.Wait())
+				for range 3 {
+					require.NoError(t, consume())
+				}
+				for _, reference := range references {
+					_, got := delivered.Load(reference)
+					require.Equal(t, reference != target || answer.State != "canceled", got, "round %d, answer %s", round, answer.State)
+				}
+			}
+			r.check()
+		})
+	}
+}
+
+func TestLowerPriorityWaitsWhileAnotherPopTakesAHigherOne(t *testing.T) {
+	r := newRace(t, fmt.Sprintf(configureQ, false), `SELECT queen.log_subscribe_v1('q', 'g', 'all')`,
+		`SELECT queen.enqueue_v1('q', to_json(p), p_priority => p) FROM unnest('{low,normal,normal,high,high}'::text[]) p`)
+	const pop = `SELECT payload FROM queen.pop_v1('q', 1, 'g')`
+	for _, priority := range []string{"high", "normal"} {
+		r.a.Exec(t, begin)
+		r.wants(r.a, pop, priority)
+		r.wants(r.b, pop)
+		r.a.Exec(t, commit)
+		r.wants(r.b, pop, priority)
+	}
+	r.wants(r.b, pop, "low")
+}

@@ -1,0 +1,119 @@
+-- partitionRate and partitionConcurrency keep their state on the cursor, whose lock every pop holds anyway. A partition
+-- at a limit counts as blocked, like one in a back-off, so scans and servers pass over it.
+
+-- Returns the tokens of a cursor at p_now, or NULL without partitionRate. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._partition_tokens(
+    r_controls queen.partition_controls,
+    r_cursor queen.log_consumers,
+    p_now timestamptz
+) RETURNS double precision
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT CASE WHEN r_controls.rate_messages IS NOT NULL THEN least(r_controls.rate_messages, r_cursor.rate_tokens
+        + greatest(date_part('epoch', p_now - r_cursor.rate_counted_at), 0) * r_controls.rate_messages
+            / r_controls.rate_seconds) END
+$$;
+
+-- Takes tokens from a cursor that the caller holds, or gives some back if the number is negative.
+CREATE OR REPLACE FUNCTION queen._spend_partition_tokens(
+    r_controls queen.partition_controls,
+    p_partition_id uuid,
+    p_tokens double precision
+) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_now timestamptz := clock_timestamp();
+BEGIN
+    UPDATE queen.log_consumers c
+    SET rate_tokens = queen._partition_tokens(r_controls, c, v_now) - p_tokens, rate_counted_at = v_now
+    WHERE c.partition_id = p_partition_id AND c.consumer_group = r_controls.consumer_group
+      AND r_controls.rate_messages IS NOT NULL;
+END $$;
+
+-- Returns the tokens of unstarted messages to their partition. Beside a lease on open messages, other leases may have
+-- used the refill. What was refilled after its first second is therefore deducted, or it could pay for a second burst.
+CREATE OR REPLACE FUNCTION queen._refund_partition(r_cursor queen.log_consumers, p_messages bigint) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._spend_partition_tokens(l, r_cursor.partition_id, -greatest(p_messages
+        - CASE WHEN queen._is_open_lease(r_cursor.worker_id)
+            THEN greatest(date_part('epoch', clock_timestamp() - r_cursor.lease_acquired_at) - 1, 0)
+                * l.rate_messages / l.rate_seconds ELSE 0 END, 0))
+    FROM queen._owner(r_cursor.partition_id) o
+    JOIN queen.partition_controls l ON l.queue_id = o.queue_id AND l.consumer_group = r_cursor.consumer_group;
+END $$;
+
+-- Returns those of a cursor's counted leases that have not ended. Locks are those of _has_ended.
+CREATE OR REPLACE FUNCTION queen._live_leases(r_cursor queen.log_consumers) RETURNS text[]
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN ARRAY(
+        SELECT u.id FROM unnest(r_cursor.counted_leases) u (id)
+        CROSS JOIN LATERAL queen._held_lease(u.id, r_cursor.partition_id, r_cursor.consumer_group) l
+        WHERE l.expires_at > clock_timestamp()
+            OR NOT queen._has_ended(u.id, r_cursor.partition_id, r_cursor.consumer_group));
+END $$;
+
+-- Counts what a pop has delivered against the limits of each partition. The pop holds the cursors.
+CREATE OR REPLACE FUNCTION queen._charge_partitions(r_controls queen.partition_controls, p_slices queen.slice_row[])
+RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_now timestamptz := clock_timestamp();
+BEGIN
+    UPDATE queen.log_consumers c
+    SET rate_tokens = queen._partition_tokens(r_controls, c, v_now) - d.messages,
+        rate_counted_at = CASE WHEN r_controls.rate_messages IS NOT NULL THEN v_now END,
+        counted_leases = CASE WHEN r_controls.concurrency IS NOT NULL
+            THEN nullif(queen._live_leases(c) || d.leases, '{}') END
+    FROM (
+        SELECT m.partition_id, count(*) AS messages,
+               array_agg(DISTINCT m.lease_id) FILTER (WHERE m.is_open AND m.lease_id <> '') AS leases
+        FROM queen._slice_messages(p_slices) m GROUP BY 1
+    ) d
+    WHERE c.ctid = (
+        SELECT x.ctid FROM queen.log_consumers x
+        WHERE x.partition_id = d.partition_id AND x.consumer_group = r_controls.consumer_group);
+END $$;
+
+/*
+ * Returns when a cursor will be below its limits at the latest, or NULL. A lease usually ends sooner. A bucket from the
+ * future does not block, so that a pop can correct it.
+ *
+ * Bounds:    one index lookup for each counted lease, if there are as many as the limit.
+ */
+CREATE OR REPLACE FUNCTION queen._limited_until(
+    p_queue_id uuid,
+    p_partition_id uuid,
+    p_group text,
+    p_tokens double precision,
+    p_counted_at timestamptz,
+    p_leases text[]
+) RETURNS timestamptz
+LANGUAGE plpgsql STABLE
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off AS $$
+DECLARE
+    r_controls queen.partition_controls;
+    v_until timestamptz;
+BEGIN
+    SELECT * INTO r_controls FROM queen.partition_controls l WHERE l.queue_id = p_queue_id AND l.consumer_group = p_group;
+    IF cardinality(p_leases) >= r_controls.concurrency THEN
+        SELECT l.expires_at INTO v_until
+        FROM unnest(p_leases) u (id) CROSS JOIN LATERAL queen._held_lease(u.id, p_partition_id, p_group) l
+        ORDER BY 1 DESC OFFSET r_controls.concurrency - 1 LIMIT 1;
+    END IF;
+    -- The millisecond makes up for rounding, so that the token is there when a pop comes for it.
+    RETURN greatest(v_until, CASE WHEN p_tokens < 1 AND p_counted_at <= statement_timestamp() + interval '1 minute'
+        THEN p_counted_at + make_interval(secs => (1 - p_tokens) * r_controls.rate_seconds / r_controls.rate_messages + 0.001)
+    END);
+END $$;
+
+-- Reports whether one of a cursor's counted leases could end without a record for the servers; see _end_is_recorded.
+CREATE OR REPLACE FUNCTION queen._has_unrecorded_lease(p_partition_id uuid, p_group text, p_leases text[], p_now timestamptz)
+RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN EXISTS (
+        SELECT FROM unnest(p_leases) u (id) CROSS JOIN LATERAL queen._held_lease(u.id, p_partition_id, p_group) l
+        WHERE NOT queen._end_is_recorded(l.acquired_at, l.locker, p_now));
+END $$;

@@ -1,0 +1,91 @@
+/*
+ * Prepares a partition for _choose_batches if it may have canceled messages, or if the group has limits in each
+ * partition. Creates a missing cursor, moves it past canceled messages, and sets max_messages and max_leases. In the
+ * result, may_be_canceled tells whether the batches must pass through _without_canceled.
+ *
+ * Locks:     the caller holds the cursor if there is one; otherwise as _create_cursor. Then as _live_leases.
+ */
+CREATE OR REPLACE FUNCTION queen._restrict_batch(r_pop queen._pop_request, r_batch queen._batch) RETURNS queen._batch
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_cursor queen.log_consumers;
+    v_open boolean;
+    v_flag boolean;
+BEGIN
+    IF r_batch.committed IS NULL THEN
+        r_batch := queen._create_cursor(r_pop, r_batch);
+        IF r_batch.committed IS NULL OR NOT queen._is_due(r_pop.window_seconds, r_pop.delay_seconds,
+            r_batch.partition_id, r_batch.log_start, r_batch.committed) THEN
+            r_batch.max_messages := 0;
+            RETURN r_batch;
+        END IF;
+    END IF;
+    IF r_batch.may_be_canceled THEN
+        v_open := queen._is_locked(queen._cancellation_lock(r_pop.queue_id));
+        PERFORM queen._pass_canceled(r_pop.queue_id, r_batch.partition_id, r_pop.consumer_group, r_pop.unordered);
+    END IF;
+    SELECT * INTO r_cursor FROM queen.log_consumers c
+    WHERE c.partition_id = r_batch.partition_id AND c.consumer_group = r_pop.consumer_group;
+    IF r_batch.may_be_canceled THEN
+        -- A cancellation that commits before this pop does not see a cursor that the pop has created.
+        v_flag := v_open AND (r_cursor.claimed_at IS NULL OR r_cursor.has_cancellations IS TRUE) OR EXISTS (
+            SELECT FROM queen.log_cancellations x
+            WHERE x.partition_id = r_batch.partition_id AND x."offset" > r_cursor.committed
+              AND x.consumer_group IN ('', r_pop.consumer_group));
+        UPDATE queen.log_consumers c SET has_cancellations = nullif(v_flag, false)
+        WHERE c.partition_id = r_batch.partition_id AND c.consumer_group = r_pop.consumer_group
+          AND (c.has_cancellations IS TRUE) <> v_flag;
+        r_batch.may_be_canceled := v_flag OR v_open;
+    END IF;
+    r_batch.max_messages := floor(queen._partition_tokens(r_pop.partition_controls, r_cursor, clock_timestamp()));
+    IF r_cursor.rate_counted_at > clock_timestamp() THEN
+        -- The clock has stepped back, and the bucket would otherwise stay as it is until the clock has caught up.
+        PERFORM queen._spend_partition_tokens(r_pop.partition_controls, r_batch.partition_id, 0);
+    END IF;
+    IF r_pop.unordered AND (r_pop.partition_controls).concurrency IS NOT NULL THEN
+        r_batch.max_leases := (r_pop.partition_controls).concurrency - cardinality(queen._live_leases(r_cursor));
+    END IF;
+    IF r_batch.max_leases <= 0 THEN
+        r_batch.max_messages := 0;
+    END IF;
+    RETURN queen._reload_cursor(r_pop, r_batch);
+END $$;
+
+-- Ends the batches of a partition before the first new message that is canceled, or that an open transaction has
+-- canceled. A conflating group gets the newest message before it instead. _due_batches has checked the open messages.
+CREATE OR REPLACE FUNCTION queen._without_canceled(r_pop queen._pop_request, p_runs queen._batch[]) RETURNS queen._batch[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_batch queen._batch;
+    r_earlier queen._batch;
+    v_runs queen._batch[] := '{}';
+    v_offset bigint;
+    v_clear integer;
+BEGIN
+    FOREACH r_batch IN ARRAY p_runs LOOP
+        v_clear := 0;
+        FOR v_offset IN
+            SELECT m.at FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group, r_batch.first_offset,
+                CASE WHEN r_batch.kind = 'due' THEN 0 ELSE coalesce(r_batch.messages, 0) END) m
+            WHERE m.at <= r_batch.last_offset
+        LOOP
+            -- In this order, a cancellation that commits between the two tests is found by the second.
+            IF NOT queen._is_being_canceled(r_pop.queue_id, r_batch.partition_id, v_offset) THEN
+                v_clear := v_clear + 1;
+                CONTINUE WHEN NOT queen._is_canceled(r_batch.partition_id, r_pop.consumer_group, v_offset);
+                v_clear := v_clear - 1;
+            END IF;
+            IF r_pop.conflates IS NOT TRUE THEN
+                RETURN v_runs || queen._trim_batches(r_pop, ARRAY[r_batch], v_clear, NULL);
+            END IF;
+            r_earlier := r_batch;
+            r_earlier.first_offset := r_batch.committed + 1;
+            r_earlier.head_offset := v_offset - 1;
+            r_batch.last_offset := queen._latest_offset(r_earlier, NULL, r_pop.consumer_group);
+            r_batch.first_offset := r_batch.last_offset;
+            RETURN CASE WHEN r_batch.last_offset IS NOT NULL THEN queen._without_canceled(r_pop, ARRAY[r_batch]) END;
+        END LOOP;
+        v_runs := array_append(v_runs, r_batch);
+    END LOOP;
+    RETURN v_runs;
+END $$;

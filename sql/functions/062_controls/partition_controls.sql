@@ -1,0 +1,64 @@
+-- Returns the limits of a group in each partition, which are NULL if it has none. Returns one row, and is inlined.
+CREATE OR REPLACE FUNCTION queen._partition_controls(p_queue_id uuid, p_group text) RETURNS SETOF queen.partition_controls
+LANGUAGE sql STABLE AS $$
+    SELECT p_queue_id, p_group, l.concurrency, l.rate_messages, l.rate_seconds
+    FROM (SELECT 1) one
+    LEFT JOIN queen.partition_controls l ON l.queue_id = p_queue_id AND l.consumer_group = p_group
+$$;
+
+-- Works like _merge_controls, which has checked the names of the members.
+CREATE OR REPLACE FUNCTION queen._merge_partition_controls(r queen.partition_controls, p_changes jsonb)
+RETURNS queen.partition_controls
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    IF p_changes ? 'partitionConcurrency' THEN
+        r.concurrency := CASE WHEN p_changes -> 'partitionConcurrency' <> 'null'
+            THEN queen._limit_value(p_changes -> 'partitionConcurrency', 'partitionConcurrency', 1000) END;
+    END IF;
+    IF p_changes ? 'partitionRate' THEN
+        SELECT v.messages, v.seconds INTO r.rate_messages, r.rate_seconds
+        FROM queen._rate_value(p_changes -> 'partitionRate', 'partitionRate') v;
+    END IF;
+    RETURN r;
+END $$;
+
+/*
+ * Writes the limits of a group in each partition. Running leases count against a new partitionConcurrency, and a changed
+ * partitionRate keeps the tokens. Call _store_controls afterwards.
+ *
+ * Locks:     the cursors with open leases if partitionConcurrency is added; those that it clears, SKIP LOCKED.
+ * Bounds:    the group's cursors, if a limit is added or removed.
+ */
+CREATE OR REPLACE FUNCTION queen._store_partition_controls(r_old queen.partition_controls, r_new queen.partition_controls)
+RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_id uuid;
+BEGIN
+    DELETE FROM queen.partition_controls l WHERE l.queue_id = r_new.queue_id AND l.consumer_group = r_new.consumer_group;
+    INSERT INTO queen.partition_controls SELECT r_new.* WHERE num_nonnulls(r_new.concurrency, r_new.rate_messages) > 0;
+    IF r_old.concurrency IS NOT NULL AND r_new.concurrency IS NULL
+       OR r_old.rate_messages IS NOT NULL AND r_new.rate_messages IS NULL THEN
+        UPDATE queen.log_consumers c
+        SET counted_leases = CASE WHEN r_new.concurrency IS NOT NULL THEN c.counted_leases END,
+            rate_tokens = CASE WHEN r_new.rate_messages IS NOT NULL THEN c.rate_tokens END,
+            rate_counted_at = CASE WHEN r_new.rate_messages IS NOT NULL THEN c.rate_counted_at END
+        WHERE c.ctid = ANY (ARRAY(
+            SELECT x.ctid FROM queen.log_partitions p
+            JOIN queen.log_consumers x ON x.partition_id = p.id AND x.consumer_group = r_new.consumer_group
+            WHERE p.queue_id = r_new.queue_id AND (x.counted_leases IS NOT NULL OR x.rate_tokens IS NOT NULL)
+            FOR UPDATE OF x SKIP LOCKED));
+    END IF;
+    FOR v_id IN
+        SELECT p.id FROM queen.log_partitions p
+        JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = r_new.consumer_group
+        WHERE p.queue_id = r_new.queue_id AND r_old.concurrency IS NULL AND r_new.concurrency IS NOT NULL
+          AND queen._has_open_lease(p.id, c.consumer_group, c.next_due, clock_timestamp())
+        ORDER BY p.id FOR UPDATE OF c
+    LOOP
+        UPDATE queen.log_consumers c SET counted_leases = (
+            SELECT array_agg(DISTINCT m.lease_id) FROM queen.log_open_messages m
+            WHERE m.partition_id = v_id AND m.consumer_group = r_new.consumer_group AND m.lease_id IS NOT NULL)
+        WHERE c.partition_id = v_id AND c.consumer_group = r_new.consumer_group;
+    END LOOP;
+END $$;

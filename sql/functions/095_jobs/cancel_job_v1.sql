@@ -1,0 +1,70 @@
+/*
+ * Cancels a job in the caller's transaction. 027_cancellations/locks.sql describes how pops learn of it.
+ *
+ * Locks:     the timer row, or as _stop_deliveries; waits at most 5 s for each. At the commit, as _apply_cancellation.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    as get_job_v1.
+ * Raises:    as get_job_v1 and _check_cancelable; 55P03.
+ */
+CREATE OR REPLACE FUNCTION queen.cancel_job_v1(p_reference text, p_group text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL)
+RETURNS SETOF queen.job_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET jit = off AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    r_ref queen._reference := queen._parse_reference(p_reference);
+    r_timer queen.log_timers := queen._timer_of(v_tenant, r_ref);
+    r_job record;
+BEGIN
+    PERFORM queen._require_read_committed();
+    -- If the timer is being fired, this waits, and the message is canceled instead.
+    DELETE FROM queen.log_timers t
+    WHERE t.tenant_id = v_tenant AND t.queue = r_timer.queue AND t.timer_key = r_timer.timer_key
+      AND t.transaction_id = r_timer.transaction_id;
+    IF FOUND THEN
+        PERFORM queen._kv_put(v_tenant, 'regent.jobs', queen._canceled_timer_key(r_ref), 'true',
+            greatest(r_timer.deliver_at, clock_timestamp()) + interval '7 days', NULL, clock_timestamp());
+    END IF;
+    -- There is one message, unless a group's dead letter has been redriven.
+    FOR r_job IN
+        SELECT DISTINCT j.partition_id, j."offset", o.queue_id
+        FROM queen._jobs(v_tenant, r_ref, p_group) j CROSS JOIN LATERAL queen._owner(j.partition_id) o
+        WHERE j.state IN ('pending', 'running', 'retrying')
+        ORDER BY 1, 2
+    LOOP
+        PERFORM queen._check_cancelable(r_job.queue_id, r_job.partition_id, p_group);
+        PERFORM queen._stop_deliveries(r_job.queue_id, r_job.partition_id, r_job."offset", p_group);
+        INSERT INTO queen.log_cancellations (partition_id, "offset", queue_id, consumer_group)
+        VALUES (r_job.partition_id, r_job."offset", r_job.queue_id, coalesce(p_group, ''))
+        ON CONFLICT DO NOTHING;
+    END LOOP;
+    RETURN QUERY SELECT * FROM queen._job(v_tenant, r_ref, p_group);
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+END $$;
+COMMENT ON FUNCTION queen.cancel_job_v1(text, text, uuid) IS
+'Cancels a job for a consumer group, or without p_group for all, and returns its status. After canceled, it is not '
+'delivered again. canceling means that a consumer has it, and that it will not be retried. A finished job keeps its '
+'state. A scheduled job is canceled for all groups.';
+
+/*
+ * Rejects a cancellation that some consumer would ignore.
+ *
+ * Raises:    QN404 for a group that does not read the queue although others do; QN409 if Kafka consumers could be meant.
+ */
+CREATE OR REPLACE FUNCTION queen._check_cancelable(p_queue_id uuid, p_partition_id uuid, p_group text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    IF NOT (SELECT bool_or(g.consumer_group = p_group COLLATE "C") FROM queen._read_positions(p_partition_id, p_queue_id) g) THEN
+        PERFORM queen._raise('QN404', format('consumerGroup %s does not read this queue', to_json(p_group)), 'consumerGroup');
+    ELSIF p_group IS NULL AND (SELECT q.numbered_partitions > 0 FROM queen.queues q WHERE q.id = p_queue_id)
+       OR queen._kafka_hold_seconds(p_queue_id, p_group) > 0 OR EXISTS (
+        SELECT FROM queen.consumer_groups_metadata m
+        WHERE m.queue_id = p_queue_id AND m.consumer_group = p_group AND m.kafka_only) THEN
+        PERFORM queen._raise('QN409', 'Kafka consumers read every record of a topic, so consumerGroup must name a group '
+            'of workers', 'consumerGroup');
+    END IF;
+END $$;

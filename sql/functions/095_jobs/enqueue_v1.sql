@@ -1,0 +1,33 @@
+/*
+ * Pushes one message, or with p_deliver_at schedules it, in the caller's transaction.
+ *
+ * Locks:     as push_v2 or schedule_v2.
+ * Raises:    as they do.
+ */
+CREATE OR REPLACE FUNCTION queen.enqueue_v1(
+    p_queue text,
+    p_payload json,
+    p_partition text DEFAULT 'Default',
+    p_transaction_id text DEFAULT NULL,
+    p_headers jsonb DEFAULT NULL,
+    p_priority text DEFAULT NULL,
+    p_deliver_at timestamptz DEFAULT NULL
+) RETURNS text
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp AS $$
+BEGIN
+    IF p_priority IS NOT NULL THEN
+        p_headers := coalesce(nullif(p_headers, 'null'), '{}') || jsonb_build_object('regent-priority', p_priority);
+    END IF;
+    IF p_deliver_at IS NULL THEN
+        RETURN (
+            SELECT queen.reference_v1(p_queue, p.partition, p.transaction_id, p."offset")
+            FROM queen.push_v2(p_queue, p_payload, p_partition, p_transaction_id, NULL, p_headers) p);
+    END IF;
+    RETURN (
+        SELECT queen.reference_v1(p_queue, p_partition, t.transaction_id, p_deliver_at => t.deliver_at)
+        FROM queen.schedule_v2(p_queue, p_payload, p_deliver_at, NULL, p_partition, p_transaction_id, p_headers) t);
+END $$;
+COMMENT ON FUNCTION queen.enqueue_v1(text, json, text, text, jsonb, text, timestamptz) IS
+'Pushes a job now or at p_deliver_at, and returns its reference for get_job_v1, cancel_job_v1 and retry_job_v1. '
+'p_priority is high, normal or low, and needs an unordered queue.';

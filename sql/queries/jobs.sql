@@ -1,0 +1,60 @@
+-- name: GetJob :one
+-- GetJob returns the status of the job with a reference.
+SELECT * FROM queen.get_job_v1(
+    p_reference => @reference::text,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid);
+
+-- name: CancelJob :one
+-- CancelJob cancels a job for one group or for all, and returns its status.
+SELECT * FROM queen.cancel_job_v1(
+    p_reference => @reference::text,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid);
+
+-- name: RetryJob :one
+-- RetryJob ends the back-off of a job, and returns its status.
+SELECT * FROM queen.retry_job_v1(
+    p_reference => @reference::text,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid);
+
+-- name: SetOutput :exec
+-- SetOutput stores the output of a leased message.
+SELECT queen.set_output_v1(
+    p_partition_id => @partition_id::uuid,
+    p_offset => @message_offset::bigint,
+    p_lease_id => @lease_id::text,
+    p_output => @output::json,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_ttl_seconds => sqlc.narg('ttl_seconds')::integer,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid);
+
+-- name: ListCanceled :many
+-- ListCanceled returns the canceled messages in ranges of offsets.
+SELECT * FROM queen.log_list_canceled_v1(
+    p_group => sqlc.narg('consumer_group')::text,
+    p_partition_ids => @partition_ids::uuid[],
+    p_first_offsets => @first_offsets::bigint[],
+    p_last_offsets => @last_offsets::bigint[],
+    p_tenant_id => sqlc.narg('tenant_id')::uuid);
+
+-- name: EnqueueJob :one
+-- EnqueueJob pushes or schedules a job, and returns its reference.
+SELECT queen.enqueue_v1(
+    p_queue => @queue::text,
+    p_payload => @payload::json,
+    p_partition => coalesce(sqlc.narg('partition')::text, 'Default'),
+    p_transaction_id => sqlc.narg('transaction_id')::text,
+    p_headers => sqlc.narg('headers')::jsonb,
+    p_priority => sqlc.narg('priority')::text,
+    p_deliver_at => sqlc.narg('deliver_at')::timestamptz)::text AS reference;
+
+-- name: JobReference :one
+-- JobReference returns the reference of a pushed or scheduled message.
+SELECT queen.reference_v1(
+    p_queue => @queue::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_transaction_id => @transaction_id::text,
+    p_offset => sqlc.narg('message_offset')::bigint,
+    p_deliver_at => sqlc.narg('deliver_at')::timestamptz)::text AS reference;
