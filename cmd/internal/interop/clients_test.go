@@ -41,9 +41,9 @@ func testClients(t *testing.T, r *installation) {
 	t.Run("confluent-kafka", func(t *testing.T) { program(t, r.tls, allCodecs, peers+"/python/bin/python", "testdata/client.py") })
 	t.Run("kafkajs", func(t *testing.T) { program(t, r.sasl, allCodecs[:2], "node", "testdata/client.mjs") })
 	t.Run("kcat", func(t *testing.T) { testClient(t, r, allCodecs, kcat(t, r)) })
+	t.Run("platformatic", func(t *testing.T) {
 		testClient(t, r, allCodecs[:4], r.program(t, r.sasl, "node", "testdata/platformatic.mjs"))
 	})
-	t.Run("platformatic", func(t *testing.T) {
 	t.Run("group.protocol=consumer", func(t *testing.T) {
 		out := r.program(t, r.tls, peers+"/python/bin/python", "testdata/client.py")("", "new-protocol", "new-protocol")
 		require.Contains(t, out, "ConsumerGroupHeartbeat fatal error")
