@@ -15,9 +15,12 @@ import (
 )
 
 const (
-	// A batch may expand to these sizes.
-	maxBatchBytes   = 16 << 20
-	maxBatchRecords = 10_000
+	// maxBatchBytes is the size to which a batch may expand.
+	maxBatchBytes = 16 << 20
+	// sliceRecords is how many records of a batch are converted at a time. A record of a few bytes needs a hundred times
+	// that as a message, and a batch can have two million. A repeated batch is recognized by the size of its first
+	// slice, so all servers must use the same number.
+	sliceRecords = 10_000
 	// recordCost is the memory that a record needs until it is stored, apart from its content.
 	recordCost = 256
 	// noTimestamp is the time of a record that has none.
@@ -38,10 +41,19 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
+// recordSlice is up to sliceRecords consecutive records of a batch.
+type recordSlice struct {
+	messages []message
+	bytes    int    // of the messages
+	end      int    // the position in the batch after them
+	rest     []byte // the records from there on
+}
+
 // recordBatch is the batch of one partition in a Produce request.
 type recordBatch struct {
-	messages         []message
-	bytes            int // of the messages
+	recordSlice      // the first
+	count            int
+	firstTimestamp   int64
 	wireBytes        int32
 	producerID       int64
 	epoch            int16
@@ -59,7 +71,7 @@ type recordBatch struct {
 	duplicate            bool
 }
 
-// decodeBatch checks a batch and converts its records.
+// decodeBatch checks all records of a batch, and keeps the first slice of them converted.
 func decodeBatch(raw []byte, charge *admission.Hold) (*recordBatch, error) {
 	var head kmsg.RecordBatch
 	switch {
@@ -77,44 +89,64 @@ func decodeBatch(raw []byte, charge *admission.Hold) (*recordBatch, error) {
 		return nil, refuse(kerr.InvalidRecord, "the offsets of the record batch do not match its number of records")
 	case head.ProducerID >= 0 && (head.FirstSequence < 0 || head.ProducerEpoch < 0):
 		return nil, refuse(kerr.InvalidRecord, "a batch with a producer id needs an epoch and a sequence number")
-	case head.NumRecords > maxBatchRecords:
-		return nil, refuse(kerr.MessageTooLarge, "a batch has more than %d records; lower batch.size or batch.num.messages", maxBatchRecords)
 	}
 	records, err := decompress(head.Attributes&codecMask, head.Records, charge)
 	if err == nil {
 		// The converted text, and the call that carries it, each take about as much memory again.
-		err = charge.Reserve(2*len(records) + recordCost*int(head.NumRecords))
+		err = charge.Reserve(2*len(records) + recordCost*min(int(head.NumRecords), 2*sliceRecords))
 	}
 	if err != nil {
 		return nil, err
 	}
 	b := &recordBatch{
-		messages: make([]message, head.NumRecords), wireBytes: int32(len(raw)), maxTimestamp: head.MaxTimestamp,
+		count: int(head.NumRecords), firstTimestamp: head.FirstTimestamp, wireBytes: int32(len(raw)), maxTimestamp: head.MaxTimestamp,
 		producerID: head.ProducerID, epoch: head.ProducerEpoch, sequence: head.FirstSequence, logStart: -1,
 		transactional: head.Attributes&transactional != 0, minTime: math.MaxInt64, maxTime: math.MinInt64,
 	}
-	in, writer := kbin.Reader{Src: records}, recordWriter{}
-	for i := range b.messages {
-		r, ok := readRecord(in.VarintBytes(), int32(i), head.FirstTimestamp)
-		if !ok {
-			return nil, refuse(kerr.InvalidRecord, "record %d of the batch is malformed", i)
-		}
-		if r.timestamp != noTimestamp {
-			b.minTime, b.maxTime = min(b.minTime, r.timestamp), max(b.maxTime, r.timestamp)
-		}
-		m := &b.messages[i]
-		*m = writer.toMessage(r)
-		b.bytes += len(m.payload) + len(codec.Deref(m.key)) + len(codec.Deref(m.headers)) + ident.ItemOverhead
+	if b.recordSlice, err = b.convertAfter(recordSlice{rest: records}); err != nil {
+		return nil, err
 	}
-	if len(in.Src) > 0 {
+	laterBytes := 0 // of the largest other slice, which is in memory together with the first
+	last := b.recordSlice
+	for last.end < b.count {
+		if last, err = b.convertAfter(last); err != nil {
+			return nil, err
+		}
+		laterBytes = max(laterBytes, last.bytes)
+	}
+	if len(last.rest) > 0 {
 		return nil, refuse(kerr.InvalidRecord, "the batch has more records than it announces")
 	}
 	// JSON escapes and base64 can make the text several times as long as the records.
-	if err := charge.Reserve(2 * (b.bytes - len(records) - recordCost/2*len(b.messages))); err != nil {
+	if err := charge.Reserve(2 * (b.bytes + laterBytes - len(records) - recordCost/2*len(b.messages))); err != nil {
 		return nil, err
 	}
 	return b, nil
 }
+
+// convertAfter returns the slice that follows another, and includes its timestamps in the batch's range.
+func (b *recordBatch) convertAfter(previous recordSlice) (s recordSlice, err error) {
+	s.end = min(previous.end+sliceRecords, b.count)
+	s.messages = make([]message, s.end-previous.end)
+	in, writer := kbin.Reader{Src: previous.rest}, recordWriter{}
+	for i := range s.messages {
+		r, ok := readRecord(in.VarintBytes(), int32(previous.end+i), b.firstTimestamp)
+		if !ok {
+			return s, refuse(kerr.InvalidRecord, "record %d of the batch is malformed", previous.end+i)
+		}
+		if r.timestamp != noTimestamp {
+			b.minTime, b.maxTime = min(b.minTime, r.timestamp), max(b.maxTime, r.timestamp)
+		}
+		m := &s.messages[i]
+		*m = writer.toMessage(r)
+		s.bytes += len(m.payload) + len(codec.Deref(m.key)) + len(codec.Deref(m.headers)) + ident.ItemOverhead
+	}
+	s.rest = in.Src
+	return s, nil
+}
+
+// isSliced reports whether the batch needs more than one call.
+func (b *recordBatch) isSliced() bool { return b.count > sliceRecords }
 
 // readRecord reads the record at a position in its batch, without allocating.
 func readRecord(raw []byte, position int32, firstTimestamp int64) (r record, ok bool) {

@@ -66,14 +66,14 @@ var decompressors = sync.Pool{New: func() any {
 
 func (d *decompressor) expand(codec int16, data []byte, charge *admission.Hold) (out []byte, err error) {
 	var in io.Reader
-	switch source := bytes.NewReader(data); codec {
+	switch codec {
 	case codecGzip:
-		in, err = &d.gzip, d.gzip.Reset(source)
+		in, err = &d.gzip, d.gzip.Reset(bytes.NewReader(data))
 	case codecZstd:
-		in, err = d.zstd, d.zstd.Reset(source)
+		in, err = d.zstd, d.zstd.Reset(withSmallWindow(data))
 	default:
 		in = d.lz4
-		d.lz4.Reset(source)
+		d.lz4.Reset(bytes.NewReader(data))
 	}
 	for n := 0; err == nil && len(out) <= maxBatchBytes; out = out[:len(out)+n] {
 		if len(out) == cap(out) {
@@ -89,6 +89,16 @@ func (d *decompressor) expand(codec int16, data []byte, charge *admission.Hold) 
 		err = nil
 	}
 	return out, err
+}
+
+// withSmallWindow lowers the window that a Zstandard frame asks for to maxBatchBytes. The highest levels of compression
+// ask for up to 128 MiB whatever the size of the data, but nothing can refer further back than the batch is long.
+func withSmallWindow(data []byte) io.Reader {
+	const magic, singleSegment, windowAt, largest = "\x28\xb5\x2f\xfd", 0x20, 5, (24 - 10) << 3
+	if len(data) <= windowAt || !bytes.HasPrefix(data, []byte(magic)) || data[windowAt-1]&singleSegment != 0 || data[windowAt] <= largest {
+		return bytes.NewReader(data)
+	}
+	return io.MultiReader(bytes.NewReader(data[:windowAt]), bytes.NewReader([]byte{largest}), bytes.NewReader(data[windowAt+1:]))
 }
 
 // The Java client frames Snappy blocks with this prefix and two version numbers. Other clients send one bare block.

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"hash/crc32"
+	"math"
 	"math/rand/v2"
 	"runtime"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"time"
 
 	"github.com/klauspost/compress/snappy/xerial"
+	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -108,7 +110,7 @@ func TestBatchesAreRefusedWithKafkasCodes(t *testing.T) {
 		"not gzip":       {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.Attributes = codecGzip }), kerr.CorruptMessage},
 		"missing record": {encodeBatch(2, one, unchanged), kerr.InvalidRecord},
 		"surplus record": {encodeBatch(1, bytes.Repeat(one, 2), unchanged), kerr.InvalidRecord},
-		"too many":       {encodeBatch(maxBatchRecords+1, one, unchanged), kerr.MessageTooLarge},
+		"too many":       {encodeBatch(math.MaxInt32, one, unchanged), kerr.InvalidRecord},
 		"no sequence":    {encodeBatch(1, one, func(b *kmsg.RecordBatch) { b.ProducerID, b.FirstSequence = 1, -1 }), kerr.InvalidRecord},
 	} {
 		_, err := decodeBatch(c.batch, unlimited())
@@ -159,6 +161,32 @@ func TestDecompressionStopsAtTheLimitAndTheBudget(t *testing.T) {
 		_, err = decompress(c.attribute, data, impatient(share))
 		require.ErrorIs(t, err, admission.ErrOverBudget)
 	}
+}
+
+func TestTheWindowOfZstandardDoesNotLimitABatch(t *testing.T) {
+	var compressed bytes.Buffer
+	w, err := zstd.NewWriter(&compressed, zstd.WithWindowSize(2*maxBatchBytes), zstd.WithEncoderConcurrency(1))
+	require.NoError(t, err)
+	records := bytes.Repeat([]byte("record"), 100_000)
+	_, err = w.Write(records)
+	require.NoError(t, errors.Join(err, w.Close()))
+	expanded, err := decompress(codecZstd, compressed.Bytes(), unlimited())
+	require.NoError(t, err)
+	require.True(t, bytes.Equal(records, expanded))
+}
+
+func TestTheMemoryOfABatchDoesNotGrowWithItsRecords(t *testing.T) {
+	const n = 200_000
+	raw := encodeBatch(n, encodeRecords(slices.Repeat([]kmsg.Record{{Key: []byte{}}}, n)...), func(*kmsg.RecordBatch) {})
+	charge := unlimited()
+	decoded, err := decodeBatch(raw, charge)
+	require.NoError(t, err)
+	require.Less(t, charge.Bytes(), 20<<20)
+	require.Less(t, decoded.bytes, charge.Bytes())
+
+	raw[len(raw)-1] = 2 // the last record announces a header
+	_, err = decodeBatch(withChecksum(raw), unlimited())
+	require.Equal(t, kerr.InvalidRecord, kindOf(err), "every record is checked before the first is stored")
 }
 
 // checkBatch requires that any bytes are refused with a code, or are stored in a form that returns the same records.

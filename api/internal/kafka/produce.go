@@ -177,11 +177,11 @@ func (r *request) submitPart(transactionalID *string, batches []*sentBatch, call
 			<-stored.Done()
 		}
 		for _, entry := range slices.Concat(direct, staged) {
-			entry.Work.messages = nil
+			entry.Work.recordSlice = recordSlice{}
 		}
 		charge.Release()
 	})
-	for ; len(batches) > 0 && charge.Bytes() < partBytes; batches = batches[1:] {
+	for sliced := false; len(batches) > 0 && charge.Bytes() < partBytes && !sliced; batches = batches[1:] {
 		b := batches[0]
 		b.Work, b.Err = decodeBatch(b.records, charge)
 		if b.Err == nil && b.Work.transactional && transactionalID == nil {
@@ -194,7 +194,8 @@ func (r *request) submitPart(transactionalID *string, batches []*sentBatch, call
 			continue
 		}
 		b.Work.partition, b.Work.producer, b.Work.order = b.partition, r.caller.Subject(), &r.order
-		b.Items, b.Bytes = len(b.Work.messages), r.Keyring.MaxSize(b.Work.bytes)
+		b.Items, b.Bytes = b.Work.count, r.Keyring.MaxSize(b.Work.bytes)
+		sliced = b.Work.isSliced() // it must be the last of its call, and the batcher gives it one of its own
 		if b.Work.transactional {
 			staged = append(staged, &b.produceEntry)
 		} else {
@@ -269,8 +270,15 @@ func (l *Listener) store(partitions []*batch.Batch[*recordBatch], wait bool, tra
 	args, began := l.produceArguments(parts), time.Now()
 	args.SkipLocked, args.TransactionalID, args.MaxTransactionBytes = !wait, transactionalID, l.cfg.MaxTransactionBytes
 	var rows []db.ProduceRow
-	err := l.Pool.Call(context.Background(), func(ctx context.Context, q db.Querier) (err error) {
-		rows, err = q.Produce(ctx, args)
+	last := parts[len(parts)-1].entries[len(parts[len(parts)-1].entries)-1]
+	run := l.Pool.Call
+	if last.Work.isSliced() {
+		run = l.Pool.Transact
+	}
+	err := run(context.Background(), func(ctx context.Context, q db.Querier) (err error) {
+		if rows, err = q.Produce(ctx, args); err == nil && last.Work.isSliced() && isAccepted(rows[len(rows)-1]) {
+			return l.storeRest(ctx, q, last, transactionalID)
+		}
 		return err
 	})
 	if err != nil {
@@ -295,6 +303,30 @@ func (l *Listener) store(partitions []*batch.Batch[*recordBatch], wait bool, tra
 		rows, sealed = rows[len(p.entries):], sealed[len(p.entries):]
 	}
 	return retry, nil
+}
+
+func isAccepted(row db.ProduceRow) bool { return row.Status == "stored" || row.Status == "staged" }
+
+// storeRest follows the first slice of a batch with the others. Its transaction still has the lock that the first has
+// taken, so nothing can come between them.
+func (l *Listener) storeRest(ctx context.Context, q db.Querier, entry *produceEntry, transactionalID *string) (err error) {
+	next := *entry.Work
+	next.sequence = -1
+	part := callPart{&batch.Batch[*recordBatch]{Key: entry.Key}, []*produceEntry{{Work: &next}}}
+	for next.end < next.count {
+		if next.recordSlice, err = next.convertAfter(next.recordSlice); err != nil {
+			return err
+		}
+		args := l.produceArguments([]callPart{part})
+		args.TransactionalID = transactionalID
+		rows, err := q.Produce(ctx, args)
+		if err != nil {
+			return err
+		} else if !isAccepted(rows[0]) { // the topic has changed, or the Kafka transaction is full
+			return cmp.Or(refusalOf(rows[0].Error, rows[0].Message), error(batch.ErrBusy))
+		}
+	}
+	return nil
 }
 
 func (l *Listener) applyRows(queue ident.QueueKey, entries []*produceEntry, rows []db.ProduceRow) {

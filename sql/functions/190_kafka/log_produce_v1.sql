@@ -3,7 +3,8 @@
  * consecutive messages, and had p_sizes[b] bytes on the wire. The batches of a partition must be adjacent. A negative
  * producer id means that the producer is not idempotent. The server has validated the messages. With a transactional
  * id, all batches belong to that transaction, and have no offset yet. p_min_times and p_max_times have the range
- * of each batch's timestamps.
+ * of each batch's timestamps. A negative sequence continues the batch that the caller has just stored in the same
+ * database transaction, which must roll back unless all parts are stored.
  *
  * Locks:     the partitions in id order, FOR NO KEY UPDATE; then as _check_sequence. Or as _kafka_stage_batch.
  * Isolation: READ COMMITTED only.

@@ -28,6 +28,12 @@ DECLARE
     v_repeated integer;
     v_expected integer;
 BEGIN
+    IF p_sequence < 0 THEN
+        -- The batch continues, and its first part is enough to recognize a repetition.
+        UPDATE queen.kafka_producers k SET next_sequence = (k.next_sequence::bigint + p_count) & 2147483647
+        WHERE k.partition_id = r_out.partition_id AND k.producer_id = p_producer_id;
+        RETURN r_out;
+    END IF;
     SELECT * INTO r_last FROM queen.kafka_producers k
     WHERE k.partition_id = r_out.partition_id AND k.producer_id = p_producer_id FOR NO KEY UPDATE;
     IF FOUND THEN
