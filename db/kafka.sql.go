@@ -68,7 +68,7 @@ type DeleteRecordsParams struct {
 	TenantID  uuid.UUID
 }
 
-// DeleteRecords deletes the whole segments below an offset, and returns the new start of the log.
+// DeleteRecords deletes the messages below an offset, and returns the new start of the log.
 func (q *Queries) DeleteRecords(ctx context.Context, arg DeleteRecordsParams) (TopicOffsetRow, error) {
 	row := q.db.QueryRow(ctx, deleteRecords,
 		arg.Topic,

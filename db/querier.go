@@ -88,7 +88,7 @@ type Querier interface {
 	DeleteMessage(ctx context.Context, arg DeleteMessageParams) (int32, error)
 	// DeleteQueue deletes a queue with its messages, cursors and dead letters.
 	DeleteQueue(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error)
-	// DeleteRecords deletes the whole segments below an offset, and returns the new start of the log.
+	// DeleteRecords deletes the messages below an offset, and returns the new start of the log.
 	DeleteRecords(ctx context.Context, arg DeleteRecordsParams) (TopicOffsetRow, error)
 	// DeleteSchedule deletes a schedule and reports whether it existed.
 	DeleteSchedule(ctx context.Context, arg DeleteScheduleParams) (bool, error)

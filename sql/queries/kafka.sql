@@ -25,7 +25,7 @@ SELECT * FROM queen.log_configure_topic_v1(
 SELECT * FROM queen.log_delete_topic_v1(p_topic => @topic::text, p_tenant_id => @tenant_id::uuid);
 
 -- name: DeleteRecords :one
--- DeleteRecords deletes the whole segments below an offset, and returns the new start of the log.
+-- DeleteRecords deletes the messages below an offset, and returns the new start of the log.
 SELECT * FROM queen.log_delete_records_v1(
     p_topic => @topic::text,
     p_partition => @partition::integer,

@@ -38,7 +38,6 @@ var accepted = []difference{
 	{"time", "DescribeConfigs|CreateTopics", `\[message\.timestamp\.after\.max\.ms\]\.Value: Kafka 3600000, Regent 9223372036854775807$`},
 	{"fetches", "Fetch opening a session", `^\.SessionID: Kafka \d+, Regent 0$`},
 	{"compaction", "Produce without a key to a compacted topic", code("INVALID_RECORD", "NONE") + stored},
-	{"deleting records", "DeleteRecords within a batch", `\.LowWatermark: Kafka 4, Regent 3$`},
 	{"new topics", "Metadata that creates a topic", code("UNKNOWN_TOPIC_OR_PARTITION", "NONE") + `|\.Partitions\[[0-3]\]: Kafka , Regent present$|\.TopicID: `},
 	{"broker", "DescribeConfigs|CreateTopics", `\[min\.insync\.replicas\]\.Source: Kafka (3|4|DYNAMIC_DEFAULT_BROKER_CONFIG), Regent (5|DEFAULT_CONFIG)$`},
 	{"broker", "DescribeConfigs|CreateTopics", `\[retention\.ms\]\.Source: Kafka \w+, Regent (1|DYNAMIC_TOPIC_CONFIG)$`},

@@ -9,7 +9,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT (left(p_id_base::text, 31) || lpad(to_hex(p_k), 5, '0'))::uuid
 $$;
 
--- Returns the id of the message p_k offsets into a segment. Segments written by timers store their ids. They also have
+-- Returns the id of the message p_k offsets into a segment. Segments of timers and _split_segment store their ids, and
 -- a transaction id for every message, so _frame_id alone gives the default transaction id.
 CREATE OR REPLACE FUNCTION queen._message_id(p_id_base uuid, p_message_ids uuid[], p_k bigint) RETURNS uuid
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$

@@ -3,7 +3,7 @@
  * the same key, and expired tombstones that are the newest frame of their key. Keeps frames that have no key or are
  * not in the key index. The tombstones of _needed_tombstones are kept like values, so they cause no further work.
  *
- * Only segments below p_upto (the base of the newest) and not newer than p_compact_until (NULL: no limit) are
+ * Only segments below p_upto (the newest or the first spared) and not newer than p_compact_until (NULL: no limit) are
  * considered. Tombstones older than p_expire_before (NULL: all) have expired. Also returns examined_to, the new
  * compacted_to; untouched, the number of frames in segments that need no rewrite; and more, which is true if a limit
  * was reached.

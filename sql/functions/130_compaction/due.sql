@@ -3,11 +3,10 @@
 CREATE OR REPLACE FUNCTION queen._compacted_queues()
 RETURNS TABLE (id uuid, tenant_id uuid, lag integer, grace integer, settings text, scanned_to timestamptz)
 LANGUAGE sql STABLE AS $$
-    SELECT q.id, q.tenant_id, q.min_compaction_lag_seconds, q.delete_retention_seconds, o.settings, s.scanned_to
+    SELECT q.id, q.tenant_id, l.lag, l.grace, o.settings, s.scanned_to
     FROM queen.queues q
-    CROSS JOIN LATERAL (
-        SELECT concat_ws(' ', q.cleanup_policy, q.min_compaction_lag_seconds, q.delete_retention_seconds) AS settings
-    ) o
+    CROSS JOIN LATERAL queen._spared_limits(q) l
+    CROSS JOIN LATERAL (SELECT concat_ws(' ', q.cleanup_policy, l.lag, l.grace) AS settings) o
     CROSS JOIN LATERAL (SELECT * FROM queen._task_position('compaction', q.id, o.settings) OFFSET 0) s
     WHERE q.cleanup_policy <> 'delete' AND q.deleted_at IS NULL
 $$;

@@ -31,10 +31,10 @@ AS $$
         ) p
         WHERE p.id > coalesce(p_after, '00000000-0000-0000-0000-000000000000')
         UNION
-        SELECT d.partition_id, q.min_compaction_lag_seconds, q.delete_retention_seconds
+        SELECT d.partition_id, q.lag, q.grace
         FROM queen.log_compaction d
         CROSS JOIN LATERAL (
-            SELECT u.* FROM queen.queues u
+            SELECT u.id, l.lag, l.grace FROM queen.queues u CROSS JOIN LATERAL queen._spared_limits(u) l
             WHERE u.id = (SELECT x.queue_id FROM queen.log_partitions x WHERE x.id = d.partition_id)
             OFFSET 0
         ) q

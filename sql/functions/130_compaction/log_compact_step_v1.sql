@@ -36,9 +36,10 @@ BEGIN
     PERFORM queen._require_whole_server();
     PERFORM queen._require_read_committed();
     SELECT h.log_start, h.head_offset, q.min_compaction_lag_seconds AS lag,
-        q.delete_retention_seconds AS grace INTO r_rule
+        q.delete_retention_seconds AS grace, l.lag AS longest_lag, l.grace AS longest_grace INTO r_rule
     FROM queen.partition_head h
     JOIN queen.queues q ON q.id = h.queue_id
+    CROSS JOIN LATERAL queen._spared_limits(q) l
     WHERE h.id = p_partition_id AND q.deleted_at IS NULL AND q.cleanup_policy <> 'delete';
     IF FOUND AND pg_try_advisory_xact_lock_shared(queen._lock_id('retention')) THEN
         SELECT * INTO r_at FROM queen.log_compaction c WHERE c.partition_id = p_partition_id;
@@ -52,7 +53,7 @@ BEGIN
                 r_out := queen._prune_keys(p_partition_id, 5000);
             END IF;
             IF coalesce(r_out.done, true) THEN
-                r_out.done := queen._schedule_compaction(p_partition_id, r_rule.lag, r_rule.grace);
+                r_out.done := queen._schedule_compaction(p_partition_id, r_rule.longest_lag, r_rule.longest_grace);
             END IF;
         END IF;
     END IF;
@@ -74,7 +75,7 @@ COMMENT ON FUNCTION queen.log_compact_step_v1(uuid, integer, timestamptz) IS
  *
  * Locks:     as _try_lock_compaction; does nothing if they are unavailable.
  * Isolation: READ COMMITTED.
- * Bounds:    the dirty segments of the partition.
+ * Bounds:    the dirty segments of the partition, up to the first with an obsolete frame.
  */
 CREATE OR REPLACE FUNCTION queen._schedule_compaction(
     p_partition_id uuid,
@@ -98,7 +99,11 @@ BEGIN
     SELECT min(d.created_at) FILTER (WHERE d.obsolete) AS obsolete,
         min(d.created_at) FILTER (WHERE d.tombstones) AS tombstones INTO r_due
     FROM queen.log_dirty d
-    WHERE d.partition_id = p_partition_id AND d.base_offset >= r_at.log_start AND d.base_offset < r_at.newest;
+    WHERE d.partition_id = p_partition_id AND d.base_offset >= r_at.log_start AND d.base_offset < least(r_at.newest, (
+        -- Later segments are due later, and a topic may have a week of them.
+        SELECT x.base_offset + 1 FROM queen.log_dirty x
+        WHERE x.partition_id = p_partition_id AND x.base_offset >= r_at.log_start AND x.obsolete
+        ORDER BY x.base_offset LIMIT 1));
     UPDATE queen.log_compaction c
     SET lag_seconds = p_lag_seconds, grace_seconds = p_grace_seconds, key_steps = 0,
         due_at = least(r_due.obsolete + make_interval(secs => greatest(p_lag_seconds, 0)),

@@ -1,10 +1,11 @@
 /*
- * Deletes the whole segments below an offset, or all if it is -1, and returns the new log start. Like retention, it
- * hides them and leaves their rows to maintenance.
+ * Deletes the messages below an offset, or all if it is -1, and returns the new log start. Like retention, it hides
+ * segments and leaves their rows to maintenance.
  *
- * Locks:     the partition row.
+ * Locks:     the partition row, then as _split_segment.
  * Isolation: READ COMMITTED only.
- * Bounds:    reads the deleted segments.
+ * Bounds:    reads the deleted segments, and rewrites one.
+ * Raises:    as _split_segment.
  */
 CREATE OR REPLACE FUNCTION queen.log_delete_records_v1(
     p_topic text,
@@ -42,11 +43,8 @@ BEGIN
     IF FOUND THEN
         RETURN;
     END IF;
-    r_cut := queen._measure_cut(r_head.id, 'delete_records', r_head.log_start, coalesce((
-        SELECT s.base_offset FROM queen.log_segments s
-        WHERE s.partition_id = r_head.id AND s.base_offset >= greatest(r_head.log_start, v_before - 999)
-          AND s.end_offset >= v_before
-        ORDER BY s.base_offset LIMIT 1), r_head.head_offset + 1));
+    PERFORM queen._split_segment(r_head.id, r_head.log_start, v_before);
+    r_cut := queen._measure_cut(r_head.id, 'delete_records', r_head.log_start, v_before);
     IF r_cut.segments > 0 THEN
         PERFORM queen._record_cut(r_head.queue_id, r_head.id, r_cut);
         r_head.log_start := queen._apply_cut(r_head.id, r_cut.boundary);
@@ -54,4 +52,4 @@ BEGIN
     RETURN QUERY SELECT r_head.log_start, -1::bigint, NULL::text, NULL::text;
 END $$;
 COMMENT ON FUNCTION queen.log_delete_records_v1(text, integer, bigint, uuid) IS
-'Deletes the whole segments below an offset in a partition of a Kafka topic, and returns the new start of its log.';
+'Deletes the messages below an offset in a partition of a Kafka topic, and returns the new start of its log.';

@@ -1,6 +1,6 @@
 -- Returns the settings of a topic, with Kafka's names and types. The first five are queue options.
--- max.message.bytes and message.timestamp.* act as in Kafka. The others concern a broker's files and replicas, and are
--- only stored, because tools send them.
+-- max.message.bytes and message.timestamp.* act as in Kafka, and _spared_limits reads three more. The others concern a
+-- broker's files and replicas, and are only stored, because tools send them.
 CREATE OR REPLACE FUNCTION queen._topic_settings(r_queue queen.queues)
 RETURNS TABLE (name text, type text, default_value text, value text, is_option boolean, pattern text, bounds numrange)
 LANGUAGE sql STABLE AS $$
@@ -98,10 +98,13 @@ BEGIN
         ELSIF r_setting.is_option THEN
             PERFORM queen.configure_queue_v1(p_topic, queen._topic_options(r_queue, r_change.name, v_value),
                 p_tenant_id => p_tenant_id);
-        ELSE
+        END IF;
+        -- The stored cleanup.policy only tells _spared_limits that a Kafka client has asked for compaction.
+        IF NOT r_setting.is_option OR r_change.name = 'cleanup.policy' THEN
             UPDATE queen.queues q
             SET kafka_settings = jsonb_strip_nulls(coalesce(q.kafka_settings, '{}')
-                || jsonb_build_object(r_change.name, CASE WHEN r_change.operation <> 1 THEN v_value END)),
+                || jsonb_build_object(r_change.name, CASE WHEN r_change.operation <> 1
+                    AND (r_change.name, v_value) <> ('cleanup.policy', 'delete') THEN v_value END)),
                 append_times = CASE WHEN r_change.name <> 'message.timestamp.type' THEN q.append_times
                     WHEN v_value = 'LogAppendTime' THEN q.append_times + multirange(tstzrange(clock_timestamp(), NULL))
                     ELSE q.append_times - multirange(tstzrange(clock_timestamp(), NULL)) END

@@ -173,7 +173,7 @@ func TestTopicSettingsAreQueueOptions(t *testing.T) {
 	require.Equal(t, keepsAll, b.settings("t"))
 }
 
-func TestDeleteRecordsRemovesWholeSegments(t *testing.T) {
+func TestDeleteRecordsMovesTheStartOfTheLog(t *testing.T) {
 	t.Parallel()
 	b := newBroker(t)
 	b.createTopic("t", 1)
@@ -192,7 +192,7 @@ func TestDeleteRecordsRemovesWholeSegments(t *testing.T) {
 	for _, c := range []struct {
 		before, start int64
 		want          error
-	}{{5, 0, kerr.OffsetOutOfRange}, {1, 0, nil}, {3, 2, nil}, {0, 2, nil}, {-1, 4, nil}} {
+	}{{5, 0, kerr.OffsetOutOfRange}, {1, 1, nil}, {3, 3, nil}, {0, 3, nil}, {-1, 4, nil}} {
 		deleted, err := admin.DeleteRecords(ctx, kadm.Offsets{"t": {0: {Topic: "t", At: c.before}}})
 		require.NoError(t, err)
 		require.ErrorIs(t, deleted["t"][0].Err, c.want)
