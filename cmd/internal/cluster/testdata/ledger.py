@@ -52,8 +52,9 @@ producers = {
     name: Producer(common | {"client.id": name}),
     other: Producer(common | {"client.id": other, "enable.idempotence": True}),
 }
-for task in [consume, *(partial(poll, producer) for producer in producers.values())]:
-    Thread(target=task, daemon=True).start()
+Thread(target=consume, daemon=True).start()
+for each in producers.values():
+    Thread(target=poll, args=[each], daemon=True).start()
 for sender, partition, value in (line.split() for line in sys.stdin):
     on_delivery = partial(settle, value.split(".")[0])
     producers[sender].produce(topic, value, sender + ":", int(partition), on_delivery=on_delivery)
