@@ -47,8 +47,14 @@ var logInvariants = []invariant{
 		CROSS JOIN LATERAL queen._partition_states(g.consumer_group) o
 		JOIN queen.partition_head h ON h.id = o.id
 		LEFT JOIN queen.log_consumers c ON c.partition_id = o.id AND c.consumer_group = g.consumer_group
-		WHERE o.head_offset <> h.head_offset
-		   OR (o.blocked_until, o.committed) IS DISTINCT FROM (coalesce(c.lease_expires_at, c.retry_at), c.committed)`},
+		WHERE o.head_offset <> h.head_offset OR o.committed IS DISTINCT FROM c.committed
+		   OR o.blocked_until IS DISTINCT FROM coalesce(c.lease_expires_at, c.retry_at)
+		      AND c.rate_tokens IS NULL AND c.counted_leases IS NULL`},
+	{"cancellations: a cursor that has delivered knows of those after it", `
+		SELECT concat_ws(' ', x.partition_id, c.consumer_group, x."offset")
+		FROM queen.log_cancellations x
+		JOIN queen.log_consumers c ON c.partition_id = x.partition_id AND x.consumer_group IN ('', c.consumer_group)
+		WHERE x."offset" > c.committed AND c.claimed_at IS NOT NULL AND c.has_cancellations IS NULL`},
 	{"open messages: each is at or below its cursor, and not due before next_due", `
 		SELECT concat_ws(' ', m.partition_id, m.consumer_group, m."offset", m.due_at, c.committed, c.next_due)
 		FROM queen.log_open_messages m LEFT JOIN queen.log_consumers c USING (partition_id, consumer_group)

@@ -49,6 +49,27 @@ func (q *Queries) CancelJob(ctx context.Context, arg CancelJobParams) (JobRow, e
 	return i, err
 }
 
+const countJobs = `-- name: CountJobs :one
+SELECT queen.count_jobs_v1(
+    p_queue => $1::text,
+    p_group => $2::text,
+    p_tenant_id => $3::uuid)::json AS result
+`
+
+type CountJobsParams struct {
+	Queue         string
+	ConsumerGroup *string
+	TenantID      *uuid.UUID
+}
+
+// CountJobs counts the jobs of a queue by their state in a group.
+func (q *Queries) CountJobs(ctx context.Context, arg CountJobsParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, countJobs, arg.Queue, arg.ConsumerGroup, arg.TenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const enqueueJob = `-- name: EnqueueJob :one
 SELECT queen.enqueue_v1(
     p_queue => $1::text,
@@ -195,6 +216,74 @@ func (q *Queries) ListCanceled(ctx context.Context, arg ListCanceledParams) ([]C
 		return nil, err
 	}
 	return items, nil
+}
+
+const listJobs = `-- name: ListJobs :one
+SELECT queen.list_jobs_v1(
+    p_queue => $1::text,
+    p_state => $2::text,
+    p_group => $3::text,
+    p_partition => $4::text,
+    p_limit => $5::integer,
+    p_after => $6::text,
+    p_tenant_id => $7::uuid)::json AS result
+`
+
+type ListJobsParams struct {
+	Queue         string
+	State         string
+	ConsumerGroup *string
+	Partition     *string
+	MaxRows       int32
+	After         *string
+	TenantID      *uuid.UUID
+}
+
+// ListJobs returns a page of the jobs that have a state in a group.
+func (q *Queries) ListJobs(ctx context.Context, arg ListJobsParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, listJobs,
+		arg.Queue,
+		arg.State,
+		arg.ConsumerGroup,
+		arg.Partition,
+		arg.MaxRows,
+		arg.After,
+		arg.TenantID,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
+const listLimitedPartitions = `-- name: ListLimitedPartitions :one
+SELECT queen.list_limited_partitions_v1(
+    p_queue => $1::text,
+    p_group => $2::text,
+    p_limit => $3::integer,
+    p_after => $4::text,
+    p_tenant_id => $5::uuid)::json AS result
+`
+
+type ListLimitedPartitionsParams struct {
+	Queue         string
+	ConsumerGroup *string
+	MaxRows       int32
+	After         *string
+	TenantID      *uuid.UUID
+}
+
+// ListLimitedPartitions returns a page of the partitions that are at a limit of a group.
+func (q *Queries) ListLimitedPartitions(ctx context.Context, arg ListLimitedPartitionsParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, listLimitedPartitions,
+		arg.Queue,
+		arg.ConsumerGroup,
+		arg.MaxRows,
+		arg.After,
+		arg.TenantID,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
 }
 
 const retryJob = `-- name: RetryJob :one

@@ -60,6 +60,7 @@ func (r *jobsRun) checkCounts() {
 	p, group := oneOf(r, r.partitions...), r.someGroup()
 	r.checkGroupCounts(group)
 	r.checkStates(p, group)
+	r.checkStatus(p, group)
 	var got jobCounts
 	var lag int64
 	require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT pending, processing, lag_seconds FROM queen.queue_status`).Scan(&got.pending, &got.processing, &lag))
@@ -107,6 +108,27 @@ func (r *jobsRun) checkStates(p *jobPartition, group string) {
 	for _, row := range rows {
 		if t := p.readers[group].tasks[row.Offset]; !t.isForeign() {
 			require.Equal(r.t, r.state(t), row.State, "state of %s", t)
+		}
+	}
+}
+
+// checkStatus compares the status of each job that has not been redriven with the model.
+func (r *jobsRun) checkStatus(p *jobPartition, group string) {
+	for _, t := range p.readers[group].tasks[p.start:] {
+		got := jobStatus(r.t, r.conn, jobsQueue, p.name, t.id, t.offset, group)
+		if t.isForeign() || *got.Offset != t.offset {
+			continue
+		}
+		want := map[string][]string{
+			"processing": {"running"}, "pending": {"pending", "retrying"}, "dead_letter": {"dead_letter"},
+			"completed": {"completed", "canceled", "dead_letter", "unknown"}, // the model does not tell seeks and redrives apart
+		}[r.state(t)]
+		if r.isLeased(t) && t.lease.ordered {
+			want = append(want, "pending")
+		}
+		require.Contains(r.t, want, got.State, "status of %s", t)
+		if !t.inexact && t.isPending() && !r.wasOrdered {
+			require.EqualValues(r.t, t.attempts, *got.Attempts, "attempts of %s", t)
 		}
 	}
 }

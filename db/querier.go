@@ -60,6 +60,8 @@ type Querier interface {
 	ConfigureQueue(ctx context.Context, arg ConfigureQueueParams) (json.RawMessage, error)
 	// ConfigureTopic creates a topic, or changes its number of partitions or its settings.
 	ConfigureTopic(ctx context.Context, arg ConfigureTopicParams) (TopicRow, error)
+	// CountJobs counts the jobs of a queue by their state in a group.
+	CountJobs(ctx context.Context, arg CountJobsParams) ([]byte, error)
 	// CountPushed pushes messages like PushMany and returns only the number stored.
 	CountPushed(ctx context.Context, arg CountPushedParams) (int64, error)
 	// CountTimers counts the timers of a queue whose key has a prefix.
@@ -279,6 +281,8 @@ type Querier interface {
 	ListGroupPins(ctx context.Context, arg ListGroupPinsParams) ([]byte, error)
 	// ListGroupStats returns a page of consumer groups with their stored lag.
 	ListGroupStats(ctx context.Context, arg ListGroupStatsParams) ([]byte, error)
+	// ListJobs returns a page of the jobs that have a state in a group.
+	ListJobs(ctx context.Context, arg ListJobsParams) ([]byte, error)
 	// ListKVNamespaces returns the key-value namespaces with their number of keys.
 	ListKVNamespaces(ctx context.Context, tenantID *uuid.UUID) ([]KVNamespaceRow, error)
 	// ListKVQuotas returns the limits and the measured usage of the tenants that the session may see.
@@ -289,6 +293,8 @@ type Querier interface {
 	// ListLaggingPartitions returns the partitions where a group lags by at least the given time, longest lag
 	// first.
 	ListLaggingPartitions(ctx context.Context, minLagSeconds int32, tenantID uuid.UUID) ([]byte, error)
+	// ListLimitedPartitions returns a page of the partitions that are at a limit of a group.
+	ListLimitedPartitions(ctx context.Context, arg ListLimitedPartitionsParams) ([]byte, error)
 	// ListMaintenanceStatus returns the last run and next due time of each maintenance task, as in
 	// maintenance_status.
 	ListMaintenanceStatus(ctx context.Context) ([]MaintenanceStatusRow, error)

@@ -58,3 +58,30 @@ SELECT queen.reference_v1(
     p_transaction_id => @transaction_id::text,
     p_offset => sqlc.narg('message_offset')::bigint,
     p_deliver_at => sqlc.narg('deliver_at')::timestamptz)::text AS reference;
+
+-- name: CountJobs :one
+-- CountJobs counts the jobs of a queue by their state in a group.
+SELECT queen.count_jobs_v1(
+    p_queue => @queue::text,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;
+
+-- name: ListJobs :one
+-- ListJobs returns a page of the jobs that have a state in a group.
+SELECT queen.list_jobs_v1(
+    p_queue => @queue::text,
+    p_state => @state::text,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_limit => @max_rows::integer,
+    p_after => sqlc.narg('after')::text,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;
+
+-- name: ListLimitedPartitions :one
+-- ListLimitedPartitions returns a page of the partitions that are at a limit of a group.
+SELECT queen.list_limited_partitions_v1(
+    p_queue => @queue::text,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_limit => @max_rows::integer,
+    p_after => sqlc.narg('after')::text,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;

@@ -13,6 +13,10 @@ CREATE FUNCTION pg_temp.wait(p_queue text) RETURNS text LANGUAGE sql AS $$
     SELECT CASE WHEN s.leased THEN 'leased' WHEN s.ready_in_seconds > 0 THEN round(s.ready_in_seconds / 60) || ' min' ELSE 'ready' END
     FROM queen.log_check_partitions_v1(ARRAY[pg_temp.partition_id(p_queue)], '{g}') s
 $$;
+CREATE FUNCTION pg_temp.listed(p_queue text) RETURNS text LANGUAGE sql AS $$
+    SELECT string_agg(concat_ws(' ', p ->> 'partition', p ->> 'limit', p ->> 'waiting'), ', ')
+    FROM json_array_elements(queen.list_limited_partitions_v1(p_queue, 'g') -> 'partitions') p
+$$;
 DO $$
 DECLARE
     q text := 'concurrency';
@@ -26,6 +30,7 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.wait(q), 'leased', q);
     ASSERT (SELECT j.limited AND j.state = 'pending' FROM queen.get_job_v1(pg_temp.ref(q, 3)) j);
     PERFORM pg_temp.is(queen._restriction((SELECT id FROM queen.queues WHERE name = q), 'g'), 'limited', q);
+    PERFORM pg_temp.is(pg_temp.listed(q), 'p partitionConcurrency 17', q);
     PERFORM queen.push_v1(q, '1', 'another');
     PERFORM pg_temp.is(m.partition, 'another', 'another customer') FROM queen.pop_v1(q, 10, 'g', p_auto_ack => true) m;
     PERFORM pg_temp.finish(q, '0c'), pg_temp.finish(q, '1f');
@@ -46,6 +51,7 @@ BEGIN
             '{completed,unstarted,unstarted}');
         PERFORM pg_temp.is(cardinality(string_to_array(pg_temp.drain(q), ' ')), 2, q || ': unstarted messages return their tokens');
         PERFORM pg_temp.is(pg_temp.wait(q), '20 min', q);
+        PERFORM pg_temp.is(pg_temp.listed(q), 'p partitionRate 17', q);
         ASSERT (SELECT j.limited AND j.state = 'pending' FROM queen.get_job_v1(pg_temp.ref(q, 9)) j), q;
         PERFORM queen.push_v1(q, '1', 'another');
         PERFORM pg_temp.is(string_agg(m.partition, ' '), 'another', q) FROM queen.pop_v1(q, 10, 'g', p_auto_ack => true) m;

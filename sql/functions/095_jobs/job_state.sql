@@ -34,7 +34,7 @@ BEGIN
         WHEN v_next THEN queen._deliveries(c, p_offset) ELSE 0 END;
     r.worker := CASE WHEN r.attempts > 0 THEN c.worker_name END;
     r.last_error := CASE WHEN r.attempts > 0 AND c.lease_expires_at <= p_now THEN 'the lease expired'
-        WHEN p_offset = c.last_error_offset THEN c.last_error END;
+        WHEN p_offset = c.last_error_offset AND v_next THEN c.last_error END;
     IF queen._is_canceled(r_part.id, p_group, p_offset) THEN
         r.state := CASE WHEN v_leased THEN 'canceling' ELSE 'canceled' END;
     ELSIF v_leased THEN
@@ -47,6 +47,23 @@ BEGIN
             r_cursor.rate_counted_at, r_cursor.counted_leases) > greatest(p_now, r.run_at)) IS TRUE;
     END IF;
     RETURN r;
+END $$;
+
+-- Returns an offset below which a group has received nothing, because it subscribed later. After a seek that is unknown.
+CREATE OR REPLACE FUNCTION queen._first_received(r_part queen.log_partitions, p_group text, r_cursor queen.log_consumers)
+RETURNS bigint
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF r_cursor.partition_id IS NULL THEN
+        RETURN 9223372036854775807;
+    ELSIF r_cursor.sought_past IS NOT NULL OR r_cursor.committed - r_cursor.total_consumed < r_part.log_start THEN
+        RETURN 0;
+    END IF;
+    RETURN coalesce((
+        SELECT least(queen._position_since(r_part.id, m.subscription_timestamp, NULL), r_cursor.committed - r_cursor.total_consumed) + 1
+        FROM queen.consumer_groups_metadata m
+        WHERE m.queue_id = r_part.queue_id AND m.consumer_group = p_group AND m.subscription_mode <> 'all' AND NOT m.kafka_only
+        LIMIT 1), 0);
 END $$;
 
 -- The part of _job_state for a message that the group has passed, or that has been deleted.
@@ -78,13 +95,7 @@ BEGIN
         WHEN r.state IS NOT NULL THEN r.state
         WHEN p_offset < r_part.log_start THEN 'unknown'
         WHEN p_offset <@ r_cursor.sought_past THEN 'canceled'
-        -- The group has subscribed after the message.
-        WHEN r_cursor.partition_id IS NULL OR r_cursor.sought_past IS NULL
-            AND p_offset <= r_cursor.committed - r_cursor.total_consumed AND EXISTS (
-                SELECT FROM queen.consumer_groups_metadata m
-                WHERE m.queue_id = r_part.queue_id AND m.consumer_group = r.consumer_group AND NOT m.kafka_only
-                  AND m.subscription_mode <> 'all'
-                  AND queen._position_since(r_part.id, m.subscription_timestamp, NULL) >= p_offset) THEN 'unknown'
+        WHEN p_offset < queen._first_received(r_part, r.consumer_group, r_cursor) THEN 'unknown'
         ELSE 'completed' END;
     RETURN r;
 END $$;

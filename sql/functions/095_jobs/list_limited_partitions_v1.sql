@@ -1,0 +1,52 @@
+/*
+ * Returns a page of the partitions in which a group's messages wait for partitionConcurrency or partitionRate.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the queue's partitions, until the page is full, and the open messages of those on it.
+ * Raises:    QN400 for an invalid argument; QN404 for an unknown queue; QN403 as _tenant.
+ */
+CREATE OR REPLACE FUNCTION queen.list_limited_partitions_v1(
+    p_queue text,
+    p_group text DEFAULT NULL,
+    p_limit integer DEFAULT 100,
+    p_after text DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS json
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET jit = off AS $$
+DECLARE
+    v_group text := coalesce(p_group, '__QUEUE_MODE__');
+    v_queue_id uuid := queen._jobs_queue(p_queue, v_group, p_tenant_id);
+    v_after text := (queen._parse_page('name', '{name}', p_limit, p_after)).name;
+    v_now timestamptz := clock_timestamp();
+BEGIN
+    RETURN (
+        SELECT queen._page_document('partitions', array_agg(json_build_object(
+                'partition', s.name, 'partitionId', s.id,
+                'waiting', s.waiting + coalesce((s.open).pending - (s.open).processing, 0),
+                'limit', CASE WHEN s.is_full THEN 'partitionConcurrency' ELSE 'partitionRate' END,
+                'nextTokenAt', CASE WHEN s.token_at > v_now THEN queen._utc_ms(s.token_at) END) ORDER BY s.name),
+            array_agg(queen._page_cursor('name', 0, s.name, '') ORDER BY s.name), p_limit)
+        FROM (
+            SELECT h.id, h.name, l.is_full, l.token_at, l.waiting, queen._count_open(h.id, v_group, c.next_due, v_now) AS open
+            FROM queen.partition_head h
+            JOIN queen.log_consumers c ON c.partition_id = h.id AND c.consumer_group = v_group
+            CROSS JOIN LATERAL (
+                SELECT queen._limited_until(h.queue_id, h.id, v_group, NULL, NULL, c.counted_leases) > v_now AS is_full,
+                       queen._limited_until(h.queue_id, h.id, v_group, c.rate_tokens, c.rate_counted_at, NULL) AS token_at,
+                       queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames,
+                           greatest(c.committed, c.batch_end, h.log_start - 1)) AS waiting
+                WHERE c.counted_leases IS NOT NULL OR c.rate_tokens IS NOT NULL
+                OFFSET 0
+            ) l
+            WHERE h.queue_id = v_queue_id AND (h.name > v_after OR v_after IS NULL) AND (l.is_full OR l.token_at > v_now)
+              AND (l.waiting > 0 OR queen._first_due(h.id, v_group, c.next_due) <= v_now)
+            ORDER BY h.name LIMIT p_limit + 1
+        ) s);
+END $$;
+COMMENT ON FUNCTION queen.list_limited_partitions_v1(text, text, integer, text, uuid) IS
+'Lists by name the partitions that partitionConcurrency or partitionRate holds back for a consumer group, each with the '
+'number of its messages that wait. Pass the result''s next as p_after for the next page.';
