@@ -41,7 +41,7 @@ func TestKafka(t *testing.T) {
 	t.Run("Memory", func(t *testing.T) { testMemory(t, r) })
 	for name, test := range map[string]func(*testing.T, *installation){
 		"Comparison": testComparison, "Clients": testClients, "Example": testExample, "Producers": testProducers,
-		"Streams": testStreams, "Connect": testConnect, "Tools": testTools, "Spring": testSpring,
+		"Streams": testStreams, "Connect": testConnect, "Tools": testTools, "Spring": testSpring, "GoClients": testGoClients,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
