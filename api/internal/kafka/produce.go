@@ -268,7 +268,7 @@ func (l *Listener) store(partitions []*batch.Batch[*recordBatch], wait bool, tra
 		return nil, nil
 	}
 	args, began := l.produceArguments(parts), time.Now()
-	args.SkipLocked, args.TransactionalID, args.MaxTransactionBytes = !wait, transactionalID, l.cfg.MaxTransactionBytes
+	args.SkipLocked, args.TransactionalID = !wait, transactionalID
 	var rows []db.ProduceRow
 	last := parts[len(parts)-1].entries[len(parts[len(parts)-1].entries)-1]
 	run := l.Pool.Call
@@ -314,6 +314,7 @@ func (l *Listener) storeRest(ctx context.Context, q db.Querier, entry *produceEn
 	next.sequence = -1
 	part := callPart{&batch.Batch[*recordBatch]{Key: entry.Key}, []*produceEntry{{Work: &next}}}
 	for next.end < next.count {
+		next.maxTime = noTimestamp // a lookup by time passes over the slice if this is low enough
 		if next.recordSlice, err = next.convertAfter(next.recordSlice); err != nil {
 			return err
 		}
@@ -349,7 +350,7 @@ func (l *Listener) written(queue ident.QueueKey, partition int32, partitionID uu
 }
 
 func (l *Listener) produceArguments(partitions []callPart) db.ProduceParams {
-	args := db.ProduceParams{TenantID: partitions[0].Key.Tenant}
+	args := db.ProduceParams{TenantID: partitions[0].Key.Tenant, MaxTransactionBytes: l.cfg.MaxTransactionBytes}
 	cipher := l.Keyring.For(args.TenantID)
 	for _, p := range partitions {
 		sealed := l.Keyring.ShouldEncrypt(ident.QueueKey{Tenant: p.Key.Tenant, Queue: p.Key.Queue})
