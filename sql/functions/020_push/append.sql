@@ -1,7 +1,8 @@
 /*
  * Stores groups of messages without their duplicates. Returns a row for each segment, and one for the duplicates of
  * each group. p_partition_tids has the locked row of each group's partition, or NULL to leave the group out. No
- * partition may occur twice. For p_message_ids, see _push_groups.
+ * partition may occur twice. For p_message_ids, see _push_groups. p_max_times has, for each item, the max_time of
+ * a segment that begins with it.
  *
  * A timestamp is never below the transaction's start, the previous segment, the newest clock mark or _clock_floor, so
  * a clock that steps back cannot undercut a safe time or a scan watermark. The groups are a microsecond apart, because
@@ -20,7 +21,8 @@ CREATE OR REPLACE FUNCTION queen._append(
     p_trace_ids text[],
     p_producer_subs text[],
     p_message_ids uuid[] DEFAULT NULL,
-    p_headers text[] DEFAULT NULL
+    p_headers text[] DEFAULT NULL,
+    p_max_times bigint[] DEFAULT NULL
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -69,5 +71,5 @@ BEGIN
         END IF;
     END IF;
     RETURN queen._write_segments(v_groups, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs,
-        nullif(p_message_ids, '{}'), p_headers);
+        nullif(p_message_ids, '{}'), p_headers, p_max_times);
 END $$;

@@ -17,7 +17,8 @@ CREATE OR REPLACE FUNCTION queen._write_segments(
     p_trace_ids text[],
     p_producer_subs text[],
     p_message_ids uuid[],
-    p_headers text[]
+    p_headers text[],
+    p_max_times bigint[] DEFAULT NULL
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -52,11 +53,12 @@ BEGIN
     WITH segments AS (
         INSERT INTO queen.log_segments (
             partition_id, base_offset, end_offset, created_at, id_base, frames, bytes, orig_bytes, cum_bytes,
-            payloads, transaction_ids, keys, headers, trace_ids, producer_subs, message_ids)
+            payloads, transaction_ids, keys, headers, trace_ids, producer_subs, message_ids, max_time)
         SELECT s.partition_id, s.base_offset, s.base_offset + s.frames - 1, s.created_at, s.id_base, s.frames, s.bytes,
                s.bytes, s.cum_bytes, s.payloads, s.transaction_ids, s.keys, s.headers,
                queen._elements(p_trace_ids, s.first_item, s.last_item)::uuid[],
-               queen._elements(p_producer_subs, s.first_item, s.last_item), p_message_ids[s.first_item : s.last_item]
+               queen._elements(p_producer_subs, s.first_item, s.last_item), p_message_ids[s.first_item : s.last_item],
+               p_max_times[s.first_item]
         FROM unnest(v_segments) s
     )
     INSERT INTO queen.log_txns (partition_id, base_offset, end_offset, created_at, hashes, lo, hi, high, out_of_order)

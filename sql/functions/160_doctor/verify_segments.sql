@@ -47,7 +47,7 @@ LANGUAGE sql STABLE AS $$
             format('%s frames for %s offsets%s', s.frames, s.span, CASE WHEN s.rewritten THEN ', rewritten' END)
         WHERE s.frames > s.span OR s.frames < 0 OR (NOT s.rewritten AND s.frames <> s.span) OR s.frames > 1000
             -- _split_segment adds an id of 36 bytes to each frame.
-            OR (s.frames > 1 AND s.bytes > 1048576 + CASE WHEN s.base_offset = s.log_start THEN 36 * s.frames ELSE 0 END)
+            OR (s.frames > 1 AND s.bytes > 1048576 + 36 * s.frames * (s.base_offset = s.log_start)::integer)
         UNION ALL
         SELECT 'T-2 hole', format('begins at %s, but the segment before it ends at %s', s.base_offset, s.before_end)
         WHERE s.before_end < s.base_offset - 1

@@ -78,9 +78,9 @@ BEGIN
     WHILE v_rows < p_max_rows AND p_head + 1 - r_span.next_offset >= queen._time_span() LOOP
         r_span.first_offset := r_span.next_offset;
         r_span.next_offset := r_span.first_offset + queen._time_span();
-        SELECT greatest(max(r.ms), -1), greatest(max(r.at) + 1, r_span.next_offset)
+        SELECT greatest(max(s.max_time), -1), greatest(max(s.end_offset) + 1, r_span.next_offset)
         INTO r_span.max_time, r_span.next_offset
-        FROM queen._record_times(p_partition_id, r_span.first_offset, r_span.next_offset, p_append_times) r;
+        FROM queen._timed_segments(p_partition_id, r_span.first_offset, r_span.next_offset, p_append_times) s;
         r_span.running_max := greatest(r_span.running_max, r_span.max_time);
         INSERT INTO queen.log_times SELECT r_span.*;
         v_rows := v_rows + 1;

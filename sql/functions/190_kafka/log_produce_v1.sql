@@ -111,7 +111,7 @@ BEGIN
             v_held := array_append(v_held, r_out);
         END IF;
     END LOOP;
-    PERFORM queen._store_batches(v_stored, p_counts, p_payloads, p_keys, p_headers, p_producer_subs);
+    PERFORM queen._store_batches(v_stored, p_counts, p_payloads, p_keys, p_headers, p_producer_subs, p_max_times);
     IF v_held IS NOT NULL THEN
         RETURN QUERY
         SELECT r.status, r.partition_id, r.base_offset, r.log_start, r.error, r.message,

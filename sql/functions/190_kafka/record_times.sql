@@ -1,5 +1,5 @@
 -- The timestamps of records are their producers' choice and can be in any order. Maintenance summarizes them in
--- log_times, so that pushes do no work for it. A lookup reads the part of the log that it does not cover yet.
+-- log_times, so that pushes need not. A lookup reads the part of the log that it does not cover yet.
 
 -- Returns how many offsets a row of log_times covers, before it is extended to the end of a segment.
 CREATE OR REPLACE FUNCTION queen._time_span() RETURNS integer
@@ -19,33 +19,49 @@ DECLARE
     v_text text COLLATE "C" := p_headers::json ->> 'regent-timestamp';
 BEGIN
     RETURN CASE
-        WHEN octet_length(v_text) BETWEEN 1 AND 18 AND ltrim(v_text, '0123456789') = '' THEN v_text::bigint
         WHEN v_text !~ '^[+-]?0*[0-9]{1,19}$' THEN NULL
-        WHEN v_text::numeric BETWEEN -9223372036854775808 AND 9223372036854775807 THEN v_text::bigint END;
+        WHEN octet_length(v_text) < 19 OR v_text::numeric BETWEEN -9223372036854775808 AND 9223372036854775807
+            THEN v_text::bigint END;
 END $$;
 
--- Returns the records of the segments that begin from p_from to before p_to, with the timestamps that a Kafka consumer
--- sees. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._record_times(
+-- Returns the segments that begin from p_from to before p_to and have records for Kafka consumers. No record is later
+-- than max_time. headers is NULL if all records have the time of storage. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._timed_segments(
     p_partition_id uuid,
     p_from bigint,
     p_to bigint,
     p_append_times tstzmultirange
+) RETURNS TABLE (
+    base_offset bigint, end_offset bigint, offsets bigint[], headers text[], stored_ms bigint, max_time bigint
+)
+LANGUAGE sql STABLE AS $$
+    SELECT s.base_offset, s.end_offset, s.offsets, s.headers, s.stored_ms,
+           CASE WHEN s.headers IS NULL THEN s.stored_ms ELSE coalesce(s.max_time, (
+               SELECT max(coalesce(
+                   CASE WHEN h.headers LIKE '%"regent-timestamp"%' THEN queen._header_time(h.headers) END, s.stored_ms))
+               FROM (SELECT DISTINCT unnest(s.headers) COLLATE "C" AS headers) h)) END
+    FROM (
+        SELECT x.base_offset, x.end_offset, x.offsets, x.max_time, queen._epoch_ms(x.created_at) AS stored_ms,
+               CASE WHEN NOT p_append_times @> x.created_at THEN x.headers END AS headers
+        FROM queen.log_segments x
+        WHERE x.partition_id = p_partition_id AND x.base_offset >= p_from AND x.base_offset < p_to
+          AND x.only_group IS NULL AND x.frames > 0
+        ORDER BY x.base_offset
+        OFFSET 0 -- computes the time of storage once per segment
+    ) s
+$$;
+
+-- Returns the records of a row of _timed_segments in order, with the timestamps that a Kafka consumer sees. Without
+-- headers the first stands for all. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._record_times(
+    p_base_offset bigint,
+    p_offsets bigint[],
+    p_headers text[],
+    p_stored_ms bigint
 ) RETURNS TABLE (at bigint, ms bigint)
 LANGUAGE sql STABLE AS $$
-    SELECT coalesce(r.kept, r.counted), coalesce(queen._header_time(r.headers), r.stored_ms)
-    FROM (
-        SELECT s.stored_ms, unnest(s.headers) AS headers, unnest(s.offsets) AS kept,
-               generate_series(s.base_offset, s.base_offset + s.frames - 1) AS counted
-        FROM (
-            SELECT x.base_offset, x.frames, x.offsets, queen._epoch_ms(x.created_at) AS stored_ms,
-                   CASE WHEN NOT p_append_times @> x.created_at THEN x.headers END AS headers
-            FROM queen.log_segments x
-            WHERE x.partition_id = p_partition_id AND x.base_offset >= p_from AND x.base_offset < p_to
-              AND x.only_group IS NULL
-            OFFSET 0 -- computes the time of storage once per segment
-        ) s
-    ) r
+    SELECT coalesce(r.kept, p_base_offset + r.n - 1), coalesce(queen._header_time(r.headers), p_stored_ms)
+    FROM unnest(coalesce(p_headers, ARRAY[NULL]), p_offsets) WITH ORDINALITY r (headers, kept, n)
     OFFSET 0 -- reads each header once
 $$;
 
@@ -61,70 +77,6 @@ LANGUAGE sql STABLE AS $$
         ORDER BY x.next_offset DESC LIMIT 1
     ) t ON true
 $$;
-
-/*
- * Returns the first record with a timestamp of at least p_ms, or NULL.
- *
- * Bounds:    the records of one row of log_times, and those that it does not cover yet. If the latest records have been
- *            deleted, the maximums are too high: then also the rows that they affect.
- */
-CREATE OR REPLACE FUNCTION queen._first_record_since(
-    p_partition_id uuid,
-    p_log_start bigint,
-    p_head bigint,
-    p_append_times tstzmultirange,
-    p_ms bigint,
-    OUT at bigint,
-    OUT ms bigint
-)
-LANGUAGE plpgsql STABLE STRICT AS $$
-DECLARE
-    r_span record;
-BEGIN
-    FOR r_span IN
-        (SELECT greatest(t.first_offset, p_log_start) AS first_offset, t.next_offset FROM queen.log_times t
-         WHERE t.partition_id = p_partition_id AND t.running_max >= p_ms
-           -- As a condition of its own, this could choose another index.
-           AND (t.max_time >= p_ms AND t.next_offset > p_log_start) IS TRUE
-         ORDER BY t.running_max, t.next_offset)
-        UNION ALL
-        SELECT x.first_offset, x.first_offset + queen._time_span()
-        FROM (
-            SELECT generate_series(e.next_offset, p_head, queen._time_span()) AS first_offset
-            FROM queen._time_index_end(p_partition_id, p_log_start) e
-        ) x
-    LOOP
-        SELECT r.at, r.ms INTO at, ms
-        FROM queen._record_times(p_partition_id, r_span.first_offset, r_span.next_offset, p_append_times) r
-        WHERE r.ms >= p_ms
-        ORDER BY r.at LIMIT 1;
-        EXIT WHEN FOUND;
-    END LOOP;
-END $$;
-
--- Returns the highest timestamp in a partition, or NULL if no record has one. Its bounds are as above.
-CREATE OR REPLACE FUNCTION queen._max_record_time(
-    p_partition_id uuid,
-    p_log_start bigint,
-    p_head bigint,
-    p_append_times tstzmultirange
-) RETURNS bigint
-LANGUAGE plpgsql STABLE AS $$
-DECLARE
-    r_span queen.log_times;
-    v_max bigint;
-BEGIN
-    SELECT greatest(max(r.ms), -1) INTO v_max
-    FROM queen._time_index_end(p_partition_id, p_log_start) e
-    CROSS JOIN LATERAL queen._record_times(p_partition_id, e.next_offset, p_head + 1, p_append_times) r;
-    FOR r_span IN SELECT * FROM queen.log_times t WHERE t.partition_id = p_partition_id ORDER BY t.max_time DESC LOOP
-        EXIT WHEN r_span.max_time <= v_max;
-        SELECT greatest(max(r.ms), v_max) INTO v_max
-        FROM queen._record_times(p_partition_id, greatest(r_span.first_offset, p_log_start), r_span.next_offset,
-            p_append_times) r;
-    END LOOP;
-    RETURN nullif(v_max, -1);
-END $$;
 
 -- Returns the timestamp of a record if its topic has assigned it, or else NULL.
 CREATE OR REPLACE FUNCTION queen._append_time(p_partition_id uuid, p_offset bigint) RETURNS bigint

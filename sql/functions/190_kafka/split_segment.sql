@@ -33,7 +33,8 @@ BEGIN
     r_rest.message_ids := ARRAY(
         SELECT queen._message_id(r_whole.id_base, r_whole.message_ids, o - r_whole.base_offset)
         FROM generate_series(p_offset, r_whole.end_offset) o);
-    SELECT array_agg(coalesce(f.id, queen._frame_id(r_whole.id_base, coalesce(f.at - r_whole.base_offset, f.n - 1))::text)
+    SELECT array_agg(
+               coalesce(f.id, queen._frame_id(r_whole.id_base, coalesce(f.at - r_whole.base_offset, f.n - 1))::text)
                ORDER BY f.n) FILTER (WHERE f.n > v_frames),
            coalesce(sum(octet_length(concat(f.payload, f.id, f.key, f.headers))) FILTER (WHERE f.n <= v_frames), 0)
     INTO r_rest.transaction_ids, v_bytes
@@ -50,7 +51,8 @@ BEGIN
         trace_ids = s.trace_ids[:v_frames], producer_subs = s.producer_subs[:v_frames]
     WHERE s.partition_id = p_partition_id AND s.base_offset = r_whole.base_offset;
     INSERT INTO queen.log_segments SELECT r_rest.*;
-    PERFORM queen._split_hash_row(r_whole.base_offset, r_rest), queen._split_compaction_state(r_whole.base_offset, r_rest);
+    PERFORM queen._split_hash_row(r_whole.base_offset, r_rest);
+    PERFORM queen._split_compaction_state(r_whole.base_offset, r_rest);
 END $$;
 
 -- Gives the second part of a segment its own row in the deduplication index. The first row keeps the range of all ids,
@@ -94,6 +96,7 @@ BEGIN
     WHERE k.partition_id = r_rest.partition_id AND k.key = ANY (r_rest.keys)
       AND k."offset" BETWEEN r_rest.base_offset AND r_rest.end_offset;
     UPDATE queen.log_dirty d
-    SET base_offset = r_rest.base_offset, gone = substring(d.gone FROM (r_rest.base_offset - p_base_offset + 1)::integer)
+    SET base_offset = r_rest.base_offset,
+        gone = substring(d.gone FROM (r_rest.base_offset - p_base_offset + 1)::integer)
     WHERE d.partition_id = r_rest.partition_id AND d.base_offset = p_base_offset;
 END $$;

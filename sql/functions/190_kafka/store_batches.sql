@@ -24,14 +24,15 @@ BEGIN
 END $$;
 
 -- Appends batches to partitions that the caller has locked. The batches of a partition must be adjacent, and become one
--- group. A batch whose partition id is NULL is left out.
+-- group. A batch whose partition id is NULL is left out. p_max_times has the highest timestamp of each batch, if known.
 CREATE OR REPLACE FUNCTION queen._store_batches(
     p_partition_ids uuid[],
     p_counts integer[],
     p_payloads text[],
     p_keys text[],
     p_headers text[],
-    p_producer_subs text[]
+    p_producer_subs text[],
+    p_max_times bigint[] DEFAULT NULL
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE
 SET enable_sort = off
@@ -41,6 +42,8 @@ DECLARE
     v_items integer[];
     v_groups queen._push_group[];
     r_group queen._push_group := ROW(-1, NULL, 1, 0, 0, NULL, NULL);
+    v_max_time bigint;
+    v_max_times bigint[];
 BEGIN
     IF array_position(p_partition_ids, NULL) IS NOT NULL THEN
         v_ends := queen._running_sums(p_counts);
@@ -58,13 +61,19 @@ BEGIN
             r_group.grp := r_group.grp + 1;
             r_group.partition_id := p_partition_ids[b];
             r_group.first_item := r_group.last_item + 1;
+            v_max_time := NULL;
         END IF;
         r_group.last_item := r_group.last_item + p_counts[b];
         v_groups[r_group.grp + 1] := r_group;
+        CONTINUE WHEN p_max_times IS NULL;
+        -- A segment can hold several batches of its group, so all items get the highest time so far.
+        v_max_time := greatest(v_max_time, p_max_times[b]);
+        v_max_times := v_max_times[:r_group.first_item - 1]
+            || array_fill(v_max_time, ARRAY[r_group.last_item - r_group.first_item + 1]);
     END LOOP;
     IF v_groups IS NOT NULL THEN
-        -- The rows are locked already, so this only finds their locations.
-        PERFORM queen._append(v_groups, queen._lock_partitions(v_groups, false), p_payloads, NULL, p_keys, NULL,
-            p_producer_subs, NULL, p_headers);
+        PERFORM queen._append(v_groups, ARRAY(
+                SELECT (SELECT p.ctid FROM queen.log_partitions p WHERE p.id = g.partition_id) FROM unnest(v_groups) g),
+            p_payloads, NULL, p_keys, NULL, p_producer_subs, NULL, p_headers, v_max_times);
     END IF;
 END $$;

@@ -137,12 +137,14 @@ END $$;
 -- Reports whether a topic refuses a batch for the range of its timestamps. As in Kafka, the deprecated
 -- message.timestamp.difference.max.ms applies where the two newer settings have their default.
 CREATE OR REPLACE FUNCTION queen._is_untimely(p_settings jsonb, p_min_ms bigint, p_max_ms bigint) RETURNS boolean
-LANGUAGE sql VOLATILE AS $$
-    SELECT NOT p_settings @> '{"message.timestamp.type": "LogAppendTime"}' AND (
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    -- Inlined, this would be prepared for every call of log_produce_v1, even for topics without settings.
+    RETURN NOT p_settings @> '{"message.timestamp.type": "LogAppendTime"}' AND (
         coalesce(nullif(p_settings ->> 'message.timestamp.before.max.ms', '9223372036854775807'),
             p_settings ->> 'message.timestamp.difference.max.ms')::numeric
             + p_min_ms < queen._epoch_ms(clock_timestamp())
         OR coalesce(nullif(p_settings ->> 'message.timestamp.after.max.ms', '9223372036854775807'),
             p_settings ->> 'message.timestamp.difference.max.ms')::numeric
-            + queen._epoch_ms(clock_timestamp()) < p_max_ms)
-$$;
+            + queen._epoch_ms(clock_timestamp()) < p_max_ms);
+END $$;
