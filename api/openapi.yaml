@@ -391,6 +391,48 @@ components:
         - consumedBy
         - totalGroups
       type: object
+    CanceledMessage:
+      properties:
+        offset:
+          format: int64
+          type: integer
+        partitionId:
+          examples:
+            - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+          type: string
+      required:
+        - partitionId
+        - offset
+      type: object
+    CancellationsRequest:
+      properties:
+        consumerGroup:
+          description: Group that received the messages.
+          examples:
+            - billing
+          maxLength: 255
+          type:
+            - string
+            - "null"
+        ranges:
+          description: One range for each lease.
+          items:
+            $ref: "#/components/schemas/OffsetRange"
+          maxItems: 10000
+          type: array
+      required:
+        - ranges
+      type: object
+    CancellationsResponse:
+      properties:
+        canceled:
+          description: At most 10000.
+          items:
+            $ref: "#/components/schemas/CanceledMessage"
+          type: array
+      required:
+        - canceled
+      type: object
     ChangedEntry:
       properties:
         error:
@@ -1941,6 +1983,17 @@ components:
           type:
             - integer
             - "null"
+        partitionConcurrency:
+          description: Leases that one partition of an unordered queue may have at once; null for no limit.
+          examples:
+            - 2
+          format: int32
+          type:
+            - integer
+            - "null"
+        partitionRate:
+          $ref: "#/components/schemas/RateLimit"
+          description: The limit for each partition; null for none.
         paused:
           description: Whether the group itself is paused.
           type: boolean
@@ -1987,6 +2040,19 @@ components:
           type:
             - integer
             - "null"
+        partitionConcurrency:
+          description: Leases that one partition of an unordered queue may have at once.
+          examples:
+            - 2
+          format: int32
+          maximum: 1000
+          minimum: 1
+          type:
+            - integer
+            - "null"
+        partitionRate:
+          $ref: "#/components/schemas/RateLimit"
+          description: Limits the deliveries from each partition.
         paused:
           description: Pops find nothing while the group is paused. Pushes and acks continue.
           type:
@@ -2268,6 +2334,101 @@ components:
         - accessLevels
         - tenant
         - serverWide
+      type: object
+    Job:
+      properties:
+        attempts:
+          description: Deliveries so far. A completed job has attempts and worker only if it has an output.
+          format: int32
+          type:
+            - integer
+            - "null"
+        consumerGroup:
+          description: The group whose state this is. __QUEUE_MODE__ means consumers without a group.
+          examples:
+            - billing
+          type:
+            - string
+            - "null"
+        deadLetterId:
+          type:
+            - string
+            - "null"
+        lastError:
+          type:
+            - string
+            - "null"
+        limited:
+          description: Whether partitionConcurrency or partitionRate holds it back.
+          type: boolean
+        offset:
+          description: Null unless the message was found.
+          format: int64
+          type:
+            - integer
+            - "null"
+        output:
+          description: The JSON value that its handler has stored. Absent if there is none or it has expired.
+        partition:
+          examples:
+            - customer-17
+          type: string
+        partitionId:
+          description: Null unless the message was found.
+          type:
+            - string
+            - "null"
+        queue:
+          description: After a redrive, queue, partition and offset are those of the new message.
+          examples:
+            - orders
+          type: string
+        reference:
+          description: Identifies the job in later calls.
+          type: string
+        runAt:
+          description: The time of its timer or of its next retry.
+          format: date-time
+          type:
+            - string
+            - "null"
+        state:
+          description: "canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted."
+          enum:
+            - scheduled
+            - pending
+            - running
+            - retrying
+            - canceling
+            - canceled
+            - completed
+            - dead_letter
+            - unknown
+          type: string
+        transactionId:
+          examples:
+            - order-4711
+          type: string
+        worker:
+          description: Name of the worker that has it or had it last.
+          type:
+            - string
+            - "null"
+      required:
+        - reference
+        - state
+        - queue
+        - partition
+        - transactionId
+        - partitionId
+        - offset
+        - consumerGroup
+        - attempts
+        - lastError
+        - worker
+        - runAt
+        - limited
+        - deadLetterId
       type: object
     KVDeleteRequest:
       properties:
@@ -3570,6 +3731,65 @@ components:
         - partitions
         - messages
       type: object
+    OffsetRange:
+      properties:
+        firstOffset:
+          format: int64
+          minimum: 0
+          type: integer
+        lastOffset:
+          description: The range includes it.
+          format: int64
+          minimum: 0
+          type: integer
+        partitionId:
+          examples:
+            - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+          type: string
+      required:
+        - partitionId
+        - firstOffset
+        - lastOffset
+      type: object
+    OutputRequest:
+      properties:
+        consumerGroup:
+          description: Group that received the message.
+          examples:
+            - billing
+          maxLength: 255
+          type:
+            - string
+            - "null"
+        leaseId:
+          description: The value from the popped message.
+          type: string
+        offset:
+          description: The value from the popped message.
+          format: int64
+          minimum: 0
+          type: integer
+        output:
+          description: Any JSON value of at most 64 KiB.
+        partitionId:
+          description: The value from the popped message.
+          examples:
+            - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+          type: string
+        ttlSeconds:
+          description: Seconds until it expires; a day by default.
+          format: int32
+          maximum: 31536000
+          minimum: 1
+          type:
+            - integer
+            - "null"
+      required:
+        - partitionId
+        - offset
+        - leaseId
+        - output
+      type: object
     Overview:
       properties:
         lag:
@@ -4564,6 +4784,9 @@ components:
           format: uuid
           type: string
         queueName:
+          type: string
+        reference:
+          description: Identifies the job for status, cancel and retry. Absent if it failed.
           type: string
         status:
           description: "queued: stored. duplicate: already stored. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored."
@@ -8710,6 +8933,9 @@ components:
           type: boolean
         queue:
           type: string
+        reference:
+          description: Identifies the scheduled job for status, cancel and retry, also after the timer has fired.
+          type: string
         status:
           description: A timer that has already fired is absent.
           enum:
@@ -9187,6 +9413,9 @@ components:
           type: string
         reason:
           description: "kv: why it did not."
+          type: string
+        reference:
+          description: "push, scheduled timer: identifies the job for status, cancel and retry."
           type: string
         rows:
           description: "kv: the keys that getMany found."
@@ -11568,6 +11797,122 @@ paths:
       tags:
         - numbers
       x-access-level: read-only
+  /api/v1/cancellations:
+    post:
+      description: Changes nothing. Acknowledge a canceled message as failed or unstarted; it is neither retried nor made a dead letter.
+      operationId: list-cancellations
+      requestBody:
+        content:
+          application/json:
+            example:
+              consumerGroup: billing
+              ranges:
+                - partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                  firstOffset: 1090
+                  lastOffset: 1099
+            schema:
+              $ref: "#/components/schemas/CancellationsRequest"
+        description: The messages that the consumer holds.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                canceled:
+                  - partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                    offset: 1090
+              schema:
+                $ref: "#/components/schemas/CancellationsResponse"
+          description: The canceled ones.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Find out which leased messages have been canceled
+      tags:
+        - jobs
+      x-access-level: read-write
   /api/v1/configure:
     post:
       description: Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
@@ -12275,6 +12620,8 @@ paths:
                 rateLimit:
                   messages: 10
                   perSeconds: 1
+                partitionConcurrency: null
+                partitionRate: null
               schema:
                 $ref: "#/components/schemas/GroupControls"
           description: The controls.
@@ -12405,6 +12752,8 @@ paths:
                 rateLimit:
                   messages: 10
                   perSeconds: 1
+                partitionConcurrency: null
+                partitionRate: null
               schema:
                 $ref: "#/components/schemas/GroupControls"
           description: The controls after the change.
@@ -14599,6 +14948,540 @@ paths:
       tags:
         - messages
       x-access-level: read-only
+  /api/v1/jobs:
+    get:
+      description: Finds a message within the deduplication window or among the newest 5000 segments of its partition.
+      operationId: find-job
+      parameters:
+        - description: Name of the queue.
+          explode: false
+          in: query
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue.
+            examples:
+              - orders
+            type: string
+        - description: The id of the push, or the txn of the timer.
+          explode: false
+          in: query
+          name: transactionId
+          required: true
+          schema:
+            description: The id of the push, or the txn of the timer.
+            examples:
+              - order-4711
+            type: string
+        - description: The partition that the push named. Defaults to Default, which includes all spread partitions.
+          explode: false
+          in: query
+          name: partition
+          schema:
+            description: The partition that the push named. Defaults to Default, which includes all spread partitions.
+            examples:
+              - customer-17
+            type: string
+        - description: Selects one group. __QUEUE_MODE__ means consumers without a group.
+          explode: false
+          in: query
+          name: consumerGroup
+          schema:
+            description: Selects one group. __QUEUE_MODE__ means consumers without a group.
+            examples:
+              - billing
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                reference: b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA
+                state: running
+                queue: orders
+                partition: customer-17
+                transactionId: order-4711
+                partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                offset: 1090
+                consumerGroup: billing
+                attempts: 1
+                lastError: card declined
+                worker: worker-1
+                runAt: null
+                limited: false
+                deadLetterId: null
+              schema:
+                $ref: "#/components/schemas/Job"
+          description: The status, with a reference.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Get the status of a job by its id
+      tags:
+        - jobs
+      x-access-level: read-only
+  /api/v1/jobs/{reference}:
+    get:
+      description: Without consumerGroup, it reports the group that is furthest from having completed the job. A job that is not found has the state unknown.
+      operationId: get-job
+      parameters:
+        - description: The reference from the result of a push or timer.
+          in: path
+          name: reference
+          required: true
+          schema:
+            description: The reference from the result of a push or timer.
+            examples:
+              - b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA
+            type: string
+        - description: Selects one group. __QUEUE_MODE__ means consumers without a group.
+          explode: false
+          in: query
+          name: consumerGroup
+          schema:
+            description: Selects one group. __QUEUE_MODE__ means consumers without a group.
+            examples:
+              - billing
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                reference: b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA
+                state: running
+                queue: orders
+                partition: customer-17
+                transactionId: order-4711
+                partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                offset: 1090
+                consumerGroup: billing
+                attempts: 1
+                lastError: card declined
+                worker: worker-1
+                runAt: null
+                limited: false
+                deadLetterId: null
+              schema:
+                $ref: "#/components/schemas/Job"
+          description: The status.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Get the status of a job
+      tags:
+        - jobs
+      x-access-level: read-only
+  /api/v1/jobs/{reference}/cancel:
+    post:
+      description: Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the state canceled, the job is not delivered again. A finished job keeps its state. The request is safe to retry.
+      operationId: cancel-job
+      parameters:
+        - description: The reference from the result of a push or timer.
+          in: path
+          name: reference
+          required: true
+          schema:
+            description: The reference from the result of a push or timer.
+            examples:
+              - b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA
+            type: string
+        - description: Selects one group. __QUEUE_MODE__ means consumers without a group.
+          explode: false
+          in: query
+          name: consumerGroup
+          schema:
+            description: Selects one group. __QUEUE_MODE__ means consumers without a group.
+            examples:
+              - billing
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                reference: b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA
+                state: canceling
+                queue: orders
+                partition: customer-17
+                transactionId: order-4711
+                partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                offset: 1090
+                consumerGroup: billing
+                attempts: 1
+                lastError: card declined
+                worker: worker-1
+                runAt: null
+                limited: false
+                deadLetterId: null
+              schema:
+                $ref: "#/components/schemas/Job"
+          description: The status afterward.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Cancel a job
+      tags:
+        - jobs
+      x-access-level: read-write
+  /api/v1/jobs/{reference}/retry:
+    post:
+      description: Applies to all groups unless consumerGroup is given. A job in another state than retrying is left as it is; redrive a dead letter instead.
+      operationId: retry-job
+      parameters:
+        - description: The reference from the result of a push or timer.
+          in: path
+          name: reference
+          required: true
+          schema:
+            description: The reference from the result of a push or timer.
+            examples:
+              - b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA
+            type: string
+        - description: Selects one group. __QUEUE_MODE__ means consumers without a group.
+          explode: false
+          in: query
+          name: consumerGroup
+          schema:
+            description: Selects one group. __QUEUE_MODE__ means consumers without a group.
+            examples:
+              - billing
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                reference: b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA
+                state: retrying
+                queue: orders
+                partition: customer-17
+                transactionId: order-4711
+                partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                offset: 1090
+                consumerGroup: billing
+                attempts: 1
+                lastError: card declined
+                worker: worker-1
+                runAt: null
+                limited: false
+                deadLetterId: null
+              schema:
+                $ref: "#/components/schemas/Job"
+          description: The status afterward.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: End the back-off of a job
+      tags:
+        - jobs
+      x-access-level: read-write
   /api/v1/kv:
     post:
       description: Executes the operations in one transaction. A write whose condition fails returns applied false. If it is required, nothing is written and the response has ok false instead of results.
@@ -16338,6 +17221,124 @@ paths:
       summary: Move the newest dead letter of a message back to its queue
       tags:
         - dead letters
+      x-access-level: read-write
+  /api/v1/outputs:
+    post:
+      description: Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of an encrypted queue is encrypted.
+      operationId: set-output
+      requestBody:
+        content:
+          application/json:
+            example:
+              partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+              offset: 1090
+              leaseId: 01890a5d-ac96-7000-8000-7d9f3b1e4a52
+              consumerGroup: billing
+              output:
+                invoice: A-17
+            schema:
+              $ref: "#/components/schemas/OutputRequest"
+        description: The message and its output.
+        required: true
+      responses:
+        "204":
+          description: No Content
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Store the output of a job
+      tags:
+        - jobs
       x-access-level: read-write
   /api/v1/partitions/changed:
     post:
@@ -24792,6 +25793,8 @@ servers:
 tags:
   - description: Push, pop, acknowledge.
     name: messages
+  - description: Get the status of a single message, cancel it or retry it.
+    name: jobs
   - description: Schedule messages for later.
     name: timers
   - description: Push messages at the times of a cron expression.

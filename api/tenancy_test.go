@@ -148,6 +148,8 @@ var routeBodies = map[string]string{
 	"seek-partition":      `{"toEnd":true}`,
 	"record-trace":        `{"partitionId":"{partitionId}","transactionId":"{transactionId}","data":{"b":1},"traceNames":["{traceName}"]}`,
 	"retry-message":       `{}`,
+	"set-output":          `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","output":1}`,
+	"list-cancellations":  `{"consumerGroup":"{group}","ranges":[{"partitionId":"{partitionId}","firstOffset":0,"lastOffset":9}]}`,
 }
 
 // routeParameters holds values for the query parameters that select objects.

@@ -22,6 +22,9 @@ type GroupControls struct {
 	PausedAt       *time.Time `json:"pausedAt" nullable:"true" doc:"When the earlier of the two pauses began."`
 	MaxConcurrency *int32     `json:"maxConcurrency" nullable:"true" doc:"Partitions that may be leased at once; null for no limit." example:"4"`
 	RateLimit      *RateLimit `json:"rateLimit" doc:"Null for no limit."`
+
+	PartitionConcurrency *int32     `json:"partitionConcurrency" required:"false" nullable:"true" doc:"Leases that one partition of an unordered queue may have at once; null for no limit." example:"2"`
+	PartitionRate        *RateLimit `json:"partitionRate" required:"false" doc:"The limit for each partition; null for none."`
 }
 
 // GroupControlsRequest changes the controls of a group. An absent member is kept, and null resets it.
@@ -29,6 +32,9 @@ type GroupControlsRequest struct {
 	Paused         *bool      `json:"paused,omitempty" nullable:"true" doc:"Pops find nothing while the group is paused. Pushes and acks continue."`
 	MaxConcurrency *int32     `json:"maxConcurrency,omitempty" nullable:"true" minimum:"1" maximum:"1000000" doc:"Partitions that may be leased at once." example:"4"`
 	RateLimit      *RateLimit `json:"rateLimit,omitempty" doc:"Limits deliveries, including repeated ones."`
+
+	PartitionConcurrency *int32     `json:"partitionConcurrency,omitempty" nullable:"true" minimum:"1" maximum:"1000" doc:"Leases that one partition of an unordered queue may have at once." example:"2"`
+	PartitionRate        *RateLimit `json:"partitionRate,omitempty" doc:"Limits the deliveries from each partition."`
 }
 
 // QueuePause is the result of pausing or resuming a queue.

@@ -23,4 +23,5 @@ type PushResult struct {
 	QueueName     string `json:"queueName"`
 	Status        string `json:"status" enum:"queued,duplicate,buffered,failed" doc:"queued: stored. duplicate: already stored. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored."`
 	Error         string `json:"error,omitempty" doc:"Why it failed."`
+	Reference     string `json:"reference,omitempty" doc:"Identifies the job for status, cancel and retry. Absent if it failed."`
 }

@@ -34,6 +34,7 @@ type TimerResult struct {
 	Txn       *string `json:"txn" nullable:"true" doc:"The timer's transaction id; for an absent timer, the one in the request."`
 	MessageID string  `json:"messageId,omitempty" format:"uuid" doc:"The id that the message will have."`
 	DeliverAt string  `json:"deliverAt,omitempty" format:"date-time" doc:"The message is not pushed before this time."`
+	Reference string  `json:"reference,omitempty" doc:"Identifies the scheduled job for status, cancel and retry, also after the timer has fired."`
 }
 
 // Timer is a pending timer without its payload.

@@ -81,4 +81,6 @@ type TransactionResult struct {
 	TimerKey  string  `json:"timerKey,omitempty" doc:"timer: its key."`
 	Txn       *string `json:"txn,omitempty" nullable:"true" doc:"timer: the transactionId of its message."`
 	DeliverAt string  `json:"deliverAt,omitempty" format:"date-time" doc:"timer: when it is due."`
+
+	Reference string `json:"reference,omitempty" doc:"push, scheduled timer: identifies the job for status, cancel and retry."`
 }

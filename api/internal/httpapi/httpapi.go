@@ -122,6 +122,8 @@ func resources(b *base, d Deps) []resource {
 		&streamHandler{b, d.Committer},
 		&groupHandler{b, d.Waiting, d.Notifier},
 		&controlHandler{b, d.Waiting},
+		&jobHandler{b, d.Keyring, d.Waiting},
+		&jobWorkerHandler{b, d.Keyring},
 		&traceHandler{b},
 		&maintenanceHandler{b, d.Pause, d.Spool, d.Producer},
 		&statsHandler{b, semaphore.NewWeighted(1)},
@@ -138,6 +140,7 @@ func newAPI(cfg Config, mux humago.Mux) huma.API {
 	config.Servers = []*huma.Server{{URL: "/", Description: "The server that offers this document."}}
 	config.Tags = []*huma.Tag{
 		{Name: "messages", Description: "Push, pop, acknowledge."},
+		{Name: "jobs", Description: "Get the status of a single message, cancel it or retry it."},
 		{Name: "timers", Description: "Schedule messages for later."},
 		{Name: "schedules", Description: "Push messages at the times of a cron expression."},
 		{Name: "queues", Description: "Configure, list and delete queues."},

@@ -7,6 +7,8 @@ actions:
     update: {x-go-type: json.RawMessage}
   - target: $.components.schemas[*].properties.data
     update: {x-go-type: json.RawMessage}
+  - target: $.components.schemas['Job','OutputRequest'].properties.output
+    update: {x-go-type: json.RawMessage, x-go-type-skip-optional-pointer: true}
   - target: $.components.schemas.TimerOperation.properties.payload # base64
     update: {x-go-type: string}
   - target: $.components.schemas.TimerLookup.properties.payload # base64
@@ -23,3 +25,6 @@ actions:
     update: {x-enum-varnames: [ScheduleCatchUpLatest, ScheduleCatchUpAll, ScheduleCatchUpNone]}
   - target: $.components.schemas.PeriodicSchedule.properties.status
     update: {x-enum-varnames: [ScheduleCreated, ScheduleUpdated, ScheduleUnchanged]}
+  - target: $.components.schemas.Job.properties.state
+    update:
+      x-enum-varnames: [JobScheduled, JobPending, JobRunning, JobRetrying, JobCanceling, JobCanceled, JobCompleted, JobDeadLetter, JobUnknown]

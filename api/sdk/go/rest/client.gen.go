@@ -255,6 +255,45 @@ func (e HealthStatus) Valid() bool {
 	}
 }
 
+// Defines values for JobState.
+const (
+	JobCanceled   JobState = "canceled"
+	JobCanceling  JobState = "canceling"
+	JobCompleted  JobState = "completed"
+	JobDeadLetter JobState = "dead_letter"
+	JobPending    JobState = "pending"
+	JobRetrying   JobState = "retrying"
+	JobRunning    JobState = "running"
+	JobScheduled  JobState = "scheduled"
+	JobUnknown    JobState = "unknown"
+)
+
+// Valid indicates whether the value is a known member of the JobState enum.
+func (e JobState) Valid() bool {
+	switch e {
+	case JobCanceled:
+		return true
+	case JobCanceling:
+		return true
+	case JobCompleted:
+		return true
+	case JobDeadLetter:
+		return true
+	case JobPending:
+		return true
+	case JobRetrying:
+		return true
+	case JobRunning:
+		return true
+	case JobScheduled:
+		return true
+	case JobUnknown:
+		return true
+	default:
+		return false
+	}
+}
+
 // Defines values for KVOperationOp.
 const (
 	Delete      KVOperationOp = "delete"
@@ -935,6 +974,31 @@ type Buffers struct {
 type BusStatus struct {
 	ConsumedBy  int32 `json:"consumedBy"`
 	TotalGroups int32 `json:"totalGroups"`
+}
+
+// CanceledMessage defines model for CanceledMessage.
+type CanceledMessage struct {
+	Offset int64 `json:"offset"`
+
+	// PartitionID Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+	PartitionID string `json:"partitionId"`
+}
+
+// CancellationsRequest defines model for CancellationsRequest.
+type CancellationsRequest struct {
+	// ConsumerGroup Group that received the messages.
+	//
+	// Example: billing
+	ConsumerGroup *string `json:"consumerGroup,omitempty"`
+
+	// Ranges One range for each lease.
+	Ranges []OffsetRange `json:"ranges"`
+}
+
+// CancellationsResponse defines model for CancellationsResponse.
+type CancellationsResponse struct {
+	// Canceled At most 10000.
+	Canceled []CanceledMessage `json:"canceled"`
 }
 
 // ChangedEntry defines model for ChangedEntry.
@@ -1876,6 +1940,12 @@ type GroupControls struct {
 	// Example: 4
 	MaxConcurrency *int32 `json:"maxConcurrency"`
 
+	// PartitionConcurrency Leases that one partition of an unordered queue may have at once; null for no limit.
+	//
+	// Example: 2
+	PartitionConcurrency *int32     `json:"partitionConcurrency,omitempty"`
+	PartitionRate        *RateLimit `json:"partitionRate,omitempty"`
+
 	// Paused Whether the group itself is paused.
 	Paused bool `json:"paused"`
 
@@ -1899,6 +1969,12 @@ type GroupControlsRequest struct {
 	//
 	// Example: 4
 	MaxConcurrency *int32 `json:"maxConcurrency,omitempty"`
+
+	// PartitionConcurrency Leases that one partition of an unordered queue may have at once.
+	//
+	// Example: 2
+	PartitionConcurrency *int32     `json:"partitionConcurrency,omitempty"`
+	PartitionRate        *RateLimit `json:"partitionRate,omitempty"`
 
 	// Paused Pops find nothing while the group is paused. Pushes and acks continue.
 	Paused    *bool      `json:"paused,omitempty"`
@@ -2079,6 +2155,57 @@ type Identity struct {
 	Subject *string            `json:"subject"`
 	Tenant  openapi_types.UUID `json:"tenant"`
 }
+
+// Job defines model for Job.
+type Job struct {
+	// Attempts Deliveries so far. A completed job has attempts and worker only if it has an output.
+	Attempts *int32 `json:"attempts"`
+
+	// ConsumerGroup The group whose state this is. __QUEUE_MODE__ means consumers without a group.
+	//
+	// Example: billing
+	ConsumerGroup *string `json:"consumerGroup"`
+	DeadLetterID  *string `json:"deadLetterId"`
+	LastError     *string `json:"lastError"`
+
+	// Limited Whether partitionConcurrency or partitionRate holds it back.
+	Limited bool `json:"limited"`
+
+	// Offset Null unless the message was found.
+	Offset *int64 `json:"offset"`
+
+	// Output The JSON value that its handler has stored. Absent if there is none or it has expired.
+	Output json.RawMessage `json:"output,omitempty"`
+
+	// Partition Example: customer-17
+	Partition string `json:"partition"`
+
+	// PartitionID Null unless the message was found.
+	PartitionID *string `json:"partitionId"`
+
+	// Queue After a redrive, queue, partition and offset are those of the new message.
+	//
+	// Example: orders
+	Queue string `json:"queue"`
+
+	// Reference Identifies the job in later calls.
+	Reference string `json:"reference"`
+
+	// RunAt The time of its timer or of its next retry.
+	RunAt *time.Time `json:"runAt"`
+
+	// State canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted.
+	State JobState `json:"state"`
+
+	// TransactionID Example: order-4711
+	TransactionID string `json:"transactionId"`
+
+	// Worker Name of the worker that has it or had it last.
+	Worker *string `json:"worker"`
+}
+
+// JobState canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted.
+type JobState string
 
 // KVDeleteRequest defines model for KVDeleteRequest.
 type KVDeleteRequest struct {
@@ -2865,6 +2992,42 @@ type NamespaceNumbers struct {
 	Queues int64 `json:"queues"`
 }
 
+// OffsetRange defines model for OffsetRange.
+type OffsetRange struct {
+	FirstOffset int64 `json:"firstOffset"`
+
+	// LastOffset The range includes it.
+	LastOffset int64 `json:"lastOffset"`
+
+	// PartitionID Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+	PartitionID string `json:"partitionId"`
+}
+
+// OutputRequest defines model for OutputRequest.
+type OutputRequest struct {
+	// ConsumerGroup Group that received the message.
+	//
+	// Example: billing
+	ConsumerGroup *string `json:"consumerGroup,omitempty"`
+
+	// LeaseID The value from the popped message.
+	LeaseID string `json:"leaseId"`
+
+	// Offset The value from the popped message.
+	Offset int64 `json:"offset"`
+
+	// Output Any JSON value of at most 64 KiB.
+	Output json.RawMessage `json:"output"`
+
+	// PartitionID The value from the popped message.
+	//
+	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+	PartitionID string `json:"partitionId"`
+
+	// TTLSeconds Seconds until it expires; a day by default.
+	TTLSeconds *int32 `json:"ttlSeconds,omitempty"`
+}
+
 // Overview defines model for Overview.
 type Overview struct {
 	Lag      OverviewLag      `json:"lag"`
@@ -3429,6 +3592,9 @@ type PushResult struct {
 	// MessageID The message id. For a duplicate, the id of the original, or all zeros if that was deleted. For a buffered message, the generated transaction id, or all zeros if the client sent one.
 	MessageID openapi_types.UUID `json:"message_id"`
 	QueueName string             `json:"queueName"`
+
+	// Reference Identifies the job for status, cancel and retry. Absent if it failed.
+	Reference *string `json:"reference,omitempty"`
 
 	// Status queued: stored. duplicate: already stored. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored.
 	Status PushResultStatus `json:"status"`
@@ -5954,6 +6120,9 @@ type TimerResult struct {
 	Ok    bool   `json:"ok"`
 	Queue string `json:"queue"`
 
+	// Reference Identifies the scheduled job for status, cancel and retry, also after the timer has fired.
+	Reference *string `json:"reference,omitempty"`
+
 	// Status A timer that has already fired is absent.
 	Status   TimerResultStatus `json:"status"`
 	TimerKey string            `json:"timerKey"`
@@ -6276,6 +6445,9 @@ type TransactionResult struct {
 
 	// Reason kv: why it did not.
 	Reason *string `json:"reason,omitempty"`
+
+	// Reference push, scheduled timer: identifies the job for status, cancel and retry.
+	Reference *string `json:"reference,omitempty"`
 
 	// Rows kv: the keys that getMany found.
 	Rows *[]KVEntry `json:"rows,omitempty"`
@@ -6829,6 +7001,39 @@ type RunDoctorParams struct {
 	SizeBytes *int64 `form:"sizeBytes,omitempty" json:"sizeBytes,omitempty"`
 }
 
+// FindJobParams defines parameters for FindJob.
+type FindJobParams struct {
+	// Queue Name of the queue.
+	Queue string `form:"queue" json:"queue"`
+
+	// TransactionID The id of the push, or the txn of the timer.
+	TransactionID string `form:"transactionId" json:"transactionId"`
+
+	// Partition The partition that the push named. Defaults to Default, which includes all spread partitions.
+	Partition *string `form:"partition,omitempty" json:"partition,omitempty"`
+
+	// ConsumerGroup Selects one group. __QUEUE_MODE__ means consumers without a group.
+	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
+}
+
+// GetJobParams defines parameters for GetJob.
+type GetJobParams struct {
+	// ConsumerGroup Selects one group. __QUEUE_MODE__ means consumers without a group.
+	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
+}
+
+// CancelJobParams defines parameters for CancelJob.
+type CancelJobParams struct {
+	// ConsumerGroup Selects one group. __QUEUE_MODE__ means consumers without a group.
+	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
+}
+
+// RetryJobParams defines parameters for RetryJob.
+type RetryJobParams struct {
+	// ConsumerGroup Selects one group. __QUEUE_MODE__ means consumers without a group.
+	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
+}
+
 // ListMessagesParams defines parameters for ListMessages.
 type ListMessagesParams struct {
 	// Queue Only of this queue.
@@ -7324,6 +7529,9 @@ type AckJSONRequestBody = AckRequest
 // AckBatchJSONRequestBody defines body for AckBatch for application/json ContentType.
 type AckBatchJSONRequestBody = AckBatchRequest
 
+// ListCancellationsJSONRequestBody defines body for ListCancellations for application/json ContentType.
+type ListCancellationsJSONRequestBody = CancellationsRequest
+
 // ConfigureQueueJSONRequestBody defines body for ConfigureQueue for application/json ContentType.
 type ConfigureQueueJSONRequestBody = ConfigureRequest
 
@@ -7368,6 +7576,9 @@ type ExtendLeaseJSONRequestBody = ExtendRequest
 
 // ExtendLeasesJSONRequestBody defines body for ExtendLeases for application/json ContentType.
 type ExtendLeasesJSONRequestBody = ExtendLeasesRequest
+
+// SetOutputJSONRequestBody defines body for SetOutput for application/json ContentType.
+type SetOutputJSONRequestBody = OutputRequest
 
 // PartitionsChangedJSONRequestBody defines body for PartitionsChanged for application/json ContentType.
 type PartitionsChangedJSONRequestBody = ChangedRequest
@@ -7898,6 +8109,24 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/analytics/workload (the `GetWorkload` operationId).
 	GetWorkload(ctx context.Context, params *GetWorkloadParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// ListCancellationsWithBody Find out which leased messages have been canceled
+	//
+	// Changes nothing. Acknowledge a canceled message as failed or unstarted; it is neither retried nor made a dead letter.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/cancellations (the `ListCancellations` operationId).
+	ListCancellationsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListCancellations Find out which leased messages have been canceled
+	//
+	// Changes nothing. Acknowledge a canceled message as failed or unstarted; it is neither retried nor made a dead letter.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/cancellations (the `ListCancellations` operationId).
+	ListCancellations(ctx context.Context, body ListCancellationsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// ConfigureQueueWithBody Create a queue or edit its options
 	//
 	// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
@@ -8176,6 +8405,34 @@ type ClientInterface interface {
 	// Corresponds with POST /api/v1/fetch (the `Fetch` operationId).
 	Fetch(ctx context.Context, body FetchJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// FindJob Get the status of a job by its id
+	//
+	// Finds a message within the deduplication window or among the newest 5000 segments of its partition.
+	//
+	// Corresponds with GET /api/v1/jobs (the `FindJob` operationId).
+	FindJob(ctx context.Context, params *FindJobParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// GetJob Get the status of a job
+	//
+	// Without consumerGroup, it reports the group that is furthest from having completed the job. A job that is not found has the state unknown.
+	//
+	// Corresponds with GET /api/v1/jobs/{reference} (the `GetJob` operationId).
+	GetJob(ctx context.Context, reference string, params *GetJobParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// CancelJob Cancel a job
+	//
+	// Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the state canceled, the job is not delivered again. A finished job keeps its state. The request is safe to retry.
+	//
+	// Corresponds with POST /api/v1/jobs/{reference}/cancel (the `CancelJob` operationId).
+	CancelJob(ctx context.Context, reference string, params *CancelJobParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// RetryJob End the back-off of a job
+	//
+	// Applies to all groups unless consumerGroup is given. A job in another state than retrying is left as it is; redrive a dead letter instead.
+	//
+	// Corresponds with POST /api/v1/jobs/{reference}/retry (the `RetryJob` operationId).
+	RetryJob(ctx context.Context, reference string, params *RetryJobParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// ApplyKvWithBody Read and write keys
 	//
 	// Executes the operations in one transaction. A write whose condition fails returns applied false. If it is required, nothing is written and the response has ok false instead of results.
@@ -8314,6 +8571,24 @@ type ClientInterface interface {
 	//
 	// Corresponds with POST /api/v1/messages/{partitionId}/{transactionId}/retry (the `RetryMessage` operationId).
 	RetryMessage(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// SetOutputWithBody Store the output of a job
+	//
+	// Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of an encrypted queue is encrypted.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/outputs (the `SetOutput` operationId).
+	SetOutputWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// SetOutput Store the output of a job
+	//
+	// Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of an encrypted queue is encrypted.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/outputs (the `SetOutput` operationId).
+	SetOutput(ctx context.Context, body SetOutputJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// PartitionsChangedWithBody List partitions, all or those written since a time
 	//
@@ -9230,6 +9505,44 @@ func (c *Client) GetWorkload(ctx context.Context, params *GetWorkloadParams, req
 	return c.Client.Do(req)
 }
 
+// ListCancellationsWithBody Find out which leased messages have been canceled
+//
+// Changes nothing. Acknowledge a canceled message as failed or unstarted; it is neither retried nor made a dead letter.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/cancellations (the `ListCancellations` operationId).
+func (c *Client) ListCancellationsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListCancellationsRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListCancellations Find out which leased messages have been canceled
+//
+// Changes nothing. Acknowledge a canceled message as failed or unstarted; it is neither retried nor made a dead letter.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/cancellations (the `ListCancellations` operationId).
+func (c *Client) ListCancellations(ctx context.Context, body ListCancellationsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListCancellationsRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // ConfigureQueueWithBody Create a queue or edit its options
 //
 // Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
@@ -9848,6 +10161,74 @@ func (c *Client) Fetch(ctx context.Context, body FetchJSONRequestBody, reqEditor
 	return c.Client.Do(req)
 }
 
+// FindJob Get the status of a job by its id
+//
+// Finds a message within the deduplication window or among the newest 5000 segments of its partition.
+//
+// Corresponds with GET /api/v1/jobs (the `FindJob` operationId).
+func (c *Client) FindJob(ctx context.Context, params *FindJobParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewFindJobRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// GetJob Get the status of a job
+//
+// Without consumerGroup, it reports the group that is furthest from having completed the job. A job that is not found has the state unknown.
+//
+// Corresponds with GET /api/v1/jobs/{reference} (the `GetJob` operationId).
+func (c *Client) GetJob(ctx context.Context, reference string, params *GetJobParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetJobRequest(c.Server, reference, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// CancelJob Cancel a job
+//
+// Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the state canceled, the job is not delivered again. A finished job keeps its state. The request is safe to retry.
+//
+// Corresponds with POST /api/v1/jobs/{reference}/cancel (the `CancelJob` operationId).
+func (c *Client) CancelJob(ctx context.Context, reference string, params *CancelJobParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewCancelJobRequest(c.Server, reference, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// RetryJob End the back-off of a job
+//
+// Applies to all groups unless consumerGroup is given. A job in another state than retrying is left as it is; redrive a dead letter instead.
+//
+// Corresponds with POST /api/v1/jobs/{reference}/retry (the `RetryJob` operationId).
+func (c *Client) RetryJob(ctx context.Context, reference string, params *RetryJobParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewRetryJobRequest(c.Server, reference, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // ApplyKvWithBody Read and write keys
 //
 // Executes the operations in one transaction. A write whose condition fails returns applied false. If it is required, nothing is written and the response has ok false instead of results.
@@ -10147,6 +10528,44 @@ func (c *Client) GetMessage(ctx context.Context, partitionID string, transaction
 // Corresponds with POST /api/v1/messages/{partitionId}/{transactionId}/retry (the `RetryMessage` operationId).
 func (c *Client) RetryMessage(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewRetryMessageRequest(c.Server, partitionID, transactionID)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// SetOutputWithBody Store the output of a job
+//
+// Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of an encrypted queue is encrypted.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/outputs (the `SetOutput` operationId).
+func (c *Client) SetOutputWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewSetOutputRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// SetOutput Store the output of a job
+//
+// Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of an encrypted queue is encrypted.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/outputs (the `SetOutput` operationId).
+func (c *Client) SetOutput(ctx context.Context, body SetOutputJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewSetOutputRequest(c.Server, body)
 	if err != nil {
 		return nil, err
 	}
@@ -12598,6 +13017,46 @@ func NewGetWorkloadRequest(server string, params *GetWorkloadParams) (*http.Requ
 	return req, nil
 }
 
+// NewListCancellationsRequest calls the generic ListCancellations builder with application/json body
+func NewListCancellationsRequest(server string, body ListCancellationsJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewListCancellationsRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewListCancellationsRequestWithBody constructs an http.Request for the ListCancellations method, with any body, and a specified content type
+func NewListCancellationsRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/cancellations")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
 // NewConfigureQueueRequest calls the generic ConfigureQueue builder with application/json body
 func NewConfigureQueueRequest(server string, body ConfigureQueueJSONRequestBody) (*http.Request, error) {
 	var bodyReader io.Reader
@@ -14019,6 +14478,271 @@ func NewFetchRequestWithBody(server string, contentType string, body io.Reader) 
 	return req, nil
 }
 
+// NewFindJobRequest constructs an http.Request for the FindJob method
+func NewFindJobRequest(server string, params *FindJobParams) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/jobs")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if queryFrag, err := runtime.StyleParamWithOptions("form", false, "queue", params.Queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+			return nil, err
+		} else {
+			for _, qp := range strings.Split(queryFrag, "&") {
+				rawQueryFragments = append(rawQueryFragments, qp)
+			}
+		}
+
+		if queryFrag, err := runtime.StyleParamWithOptions("form", false, "transactionId", params.TransactionID, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+			return nil, err
+		} else {
+			for _, qp := range strings.Split(queryFrag, "&") {
+				rawQueryFragments = append(rawQueryFragments, qp)
+			}
+		}
+
+		if params.Partition != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "partition", *params.Partition, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.ConsumerGroup != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "consumerGroup", *params.ConsumerGroup, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewGetJobRequest constructs an http.Request for the GetJob method
+func NewGetJobRequest(server string, reference string, params *GetJobParams) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "reference", reference, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/jobs/%s", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.ConsumerGroup != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "consumerGroup", *params.ConsumerGroup, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewCancelJobRequest constructs an http.Request for the CancelJob method
+func NewCancelJobRequest(server string, reference string, params *CancelJobParams) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "reference", reference, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/jobs/%s/cancel", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.ConsumerGroup != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "consumerGroup", *params.ConsumerGroup, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewRetryJobRequest constructs an http.Request for the RetryJob method
+func NewRetryJobRequest(server string, reference string, params *RetryJobParams) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "reference", reference, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/jobs/%s/retry", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.ConsumerGroup != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "consumerGroup", *params.ConsumerGroup, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewApplyKvRequest calls the generic ApplyKv builder with application/json body
 func NewApplyKvRequest(server string, body ApplyKvJSONRequestBody) (*http.Request, error) {
 	var bodyReader io.Reader
@@ -14844,6 +15568,46 @@ func NewRetryMessageRequest(server string, partitionID string, transactionID str
 	if err != nil {
 		return nil, err
 	}
+
+	return req, nil
+}
+
+// NewSetOutputRequest calls the generic SetOutput builder with application/json body
+func NewSetOutputRequest(server string, body SetOutputJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewSetOutputRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewSetOutputRequestWithBody constructs an http.Request for the SetOutput method, with any body, and a specified content type
+func NewSetOutputRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/outputs")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
 
 	return req, nil
 }
@@ -19091,6 +19855,24 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/analytics/workload (the `GetWorkload` operationId).
 	GetWorkloadWithResponse(ctx context.Context, params *GetWorkloadParams, reqEditors ...RequestEditorFn) (*GetWorkloadReply, error)
 
+	// ListCancellationsWithBodyWithResponse Find out which leased messages have been canceled
+	//
+	// Changes nothing. Acknowledge a canceled message as failed or unstarted; it is neither retried nor made a dead letter.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/cancellations (the `ListCancellations` operationId).
+	ListCancellationsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ListCancellationsReply, error)
+
+	// ListCancellationsWithResponse Find out which leased messages have been canceled
+	//
+	// Changes nothing. Acknowledge a canceled message as failed or unstarted; it is neither retried nor made a dead letter.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/cancellations (the `ListCancellations` operationId).
+	ListCancellationsWithResponse(ctx context.Context, body ListCancellationsJSONRequestBody, reqEditors ...RequestEditorFn) (*ListCancellationsReply, error)
+
 	// ConfigureQueueWithBodyWithResponse Create a queue or edit its options
 	//
 	// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
@@ -19397,6 +20179,42 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /api/v1/fetch (the `Fetch` operationId).
 	FetchWithResponse(ctx context.Context, body FetchJSONRequestBody, reqEditors ...RequestEditorFn) (*FetchReply, error)
 
+	// FindJobWithResponse Get the status of a job by its id
+	//
+	// Finds a message within the deduplication window or among the newest 5000 segments of its partition.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/jobs (the `FindJob` operationId).
+	FindJobWithResponse(ctx context.Context, params *FindJobParams, reqEditors ...RequestEditorFn) (*FindJobReply, error)
+
+	// GetJobWithResponse Get the status of a job
+	//
+	// Without consumerGroup, it reports the group that is furthest from having completed the job. A job that is not found has the state unknown.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/jobs/{reference} (the `GetJob` operationId).
+	GetJobWithResponse(ctx context.Context, reference string, params *GetJobParams, reqEditors ...RequestEditorFn) (*GetJobReply, error)
+
+	// CancelJobWithResponse Cancel a job
+	//
+	// Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the state canceled, the job is not delivered again. A finished job keeps its state. The request is safe to retry.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/jobs/{reference}/cancel (the `CancelJob` operationId).
+	CancelJobWithResponse(ctx context.Context, reference string, params *CancelJobParams, reqEditors ...RequestEditorFn) (*CancelJobReply, error)
+
+	// RetryJobWithResponse End the back-off of a job
+	//
+	// Applies to all groups unless consumerGroup is given. A job in another state than retrying is left as it is; redrive a dead letter instead.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/jobs/{reference}/retry (the `RetryJob` operationId).
+	RetryJobWithResponse(ctx context.Context, reference string, params *RetryJobParams, reqEditors ...RequestEditorFn) (*RetryJobReply, error)
+
 	// ApplyKvWithBodyWithResponse Read and write keys
 	//
 	// Executes the operations in one transaction. A write whose condition fails returns applied false. If it is required, nothing is written and the response has ok false instead of results.
@@ -19549,6 +20367,24 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with POST /api/v1/messages/{partitionId}/{transactionId}/retry (the `RetryMessage` operationId).
 	RetryMessageWithResponse(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*RetryMessageReply, error)
+
+	// SetOutputWithBodyWithResponse Store the output of a job
+	//
+	// Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of an encrypted queue is encrypted.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/outputs (the `SetOutput` operationId).
+	SetOutputWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*SetOutputReply, error)
+
+	// SetOutputWithResponse Store the output of a job
+	//
+	// Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of an encrypted queue is encrypted.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/outputs (the `SetOutput` operationId).
+	SetOutputWithResponse(ctx context.Context, body SetOutputJSONRequestBody, reqEditors ...RequestEditorFn) (*SetOutputReply, error)
 
 	// PartitionsChangedWithBodyWithResponse List partitions, all or those written since a time
 	//
@@ -21536,6 +22372,117 @@ func (r GetWorkloadReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r GetWorkloadReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ListCancellationsReply429Headers the declared response headers of an HTTP 429 response for ListCancellations
+type ListCancellationsReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListCancellationsReply503Headers the declared response headers of an HTTP 503 response for ListCancellations
+type ListCancellationsReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListCancellationsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *CancellationsResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListCancellationsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListCancellationsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListCancellationsReply) GetJSON200() *CancellationsResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListCancellationsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListCancellationsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListCancellationsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r ListCancellationsReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r ListCancellationsReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListCancellationsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListCancellationsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListCancellationsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListCancellationsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListCancellationsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListCancellationsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListCancellationsReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -24087,6 +25034,436 @@ func (r FetchReply) ContentType() string {
 	return ""
 }
 
+// FindJobReply429Headers the declared response headers of an HTTP 429 response for FindJob
+type FindJobReply429Headers struct {
+	RetryAfter *int
+}
+
+// FindJobReply503Headers the declared response headers of an HTTP 503 response for FindJob
+type FindJobReply503Headers struct {
+	RetryAfter *int
+}
+
+type FindJobReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *Job
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *FindJobReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *FindJobReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r FindJobReply) GetJSON200() *Job {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r FindJobReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r FindJobReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r FindJobReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r FindJobReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r FindJobReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r FindJobReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r FindJobReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r FindJobReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r FindJobReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r FindJobReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// GetJobReply429Headers the declared response headers of an HTTP 429 response for GetJob
+type GetJobReply429Headers struct {
+	RetryAfter *int
+}
+
+// GetJobReply503Headers the declared response headers of an HTTP 503 response for GetJob
+type GetJobReply503Headers struct {
+	RetryAfter *int
+}
+
+type GetJobReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *Job
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *GetJobReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *GetJobReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r GetJobReply) GetJSON200() *Job {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r GetJobReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r GetJobReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r GetJobReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r GetJobReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r GetJobReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r GetJobReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r GetJobReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r GetJobReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r GetJobReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r GetJobReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// CancelJobReply429Headers the declared response headers of an HTTP 429 response for CancelJob
+type CancelJobReply429Headers struct {
+	RetryAfter *int
+}
+
+// CancelJobReply503Headers the declared response headers of an HTTP 503 response for CancelJob
+type CancelJobReply503Headers struct {
+	RetryAfter *int
+}
+
+type CancelJobReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *Job
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *CancelJobReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *CancelJobReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r CancelJobReply) GetJSON200() *Job {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r CancelJobReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r CancelJobReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r CancelJobReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r CancelJobReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r CancelJobReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r CancelJobReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r CancelJobReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r CancelJobReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r CancelJobReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r CancelJobReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r CancelJobReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r CancelJobReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r CancelJobReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r CancelJobReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// RetryJobReply429Headers the declared response headers of an HTTP 429 response for RetryJob
+type RetryJobReply429Headers struct {
+	RetryAfter *int
+}
+
+// RetryJobReply503Headers the declared response headers of an HTTP 503 response for RetryJob
+type RetryJobReply503Headers struct {
+	RetryAfter *int
+}
+
+type RetryJobReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *Job
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *RetryJobReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *RetryJobReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r RetryJobReply) GetJSON200() *Job {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r RetryJobReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r RetryJobReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r RetryJobReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r RetryJobReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r RetryJobReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r RetryJobReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r RetryJobReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r RetryJobReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r RetryJobReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r RetryJobReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r RetryJobReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r RetryJobReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // ApplyKvReply429Headers the declared response headers of an HTTP 429 response for ApplyKv
 type ApplyKvReply429Headers struct {
 	RetryAfter *int
@@ -25378,6 +26755,117 @@ func (r RetryMessageReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r RetryMessageReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// SetOutputReply429Headers the declared response headers of an HTTP 429 response for SetOutput
+type SetOutputReply429Headers struct {
+	RetryAfter *int
+}
+
+// SetOutputReply503Headers the declared response headers of an HTTP 503 response for SetOutput
+type SetOutputReply503Headers struct {
+	RetryAfter *int
+}
+
+type SetOutputReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *SetOutputReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *SetOutputReply503Headers
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r SetOutputReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r SetOutputReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r SetOutputReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r SetOutputReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r SetOutputReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r SetOutputReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r SetOutputReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r SetOutputReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r SetOutputReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r SetOutputReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r SetOutputReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r SetOutputReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r SetOutputReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -32834,6 +34322,36 @@ func (c *ClientWithResponses) GetWorkloadWithResponse(ctx context.Context, param
 	return ParseGetWorkloadReply(rsp)
 }
 
+// ListCancellationsWithBodyWithResponse Find out which leased messages have been canceled
+//
+// Changes nothing. Acknowledge a canceled message as failed or unstarted; it is neither retried nor made a dead letter.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/cancellations (the `ListCancellations` operationId).
+func (c *ClientWithResponses) ListCancellationsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ListCancellationsReply, error) {
+	rsp, err := c.ListCancellationsWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListCancellationsReply(rsp)
+}
+
+// ListCancellationsWithResponse Find out which leased messages have been canceled
+//
+// Changes nothing. Acknowledge a canceled message as failed or unstarted; it is neither retried nor made a dead letter.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/cancellations (the `ListCancellations` operationId).
+func (c *ClientWithResponses) ListCancellationsWithResponse(ctx context.Context, body ListCancellationsJSONRequestBody, reqEditors ...RequestEditorFn) (*ListCancellationsReply, error) {
+	rsp, err := c.ListCancellations(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListCancellationsReply(rsp)
+}
+
 // ConfigureQueueWithBodyWithResponse Create a queue or edit its options
 //
 // Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
@@ -33344,6 +34862,66 @@ func (c *ClientWithResponses) FetchWithResponse(ctx context.Context, body FetchJ
 	return ParseFetchReply(rsp)
 }
 
+// FindJobWithResponse Get the status of a job by its id
+//
+// Finds a message within the deduplication window or among the newest 5000 segments of its partition.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/jobs (the `FindJob` operationId).
+func (c *ClientWithResponses) FindJobWithResponse(ctx context.Context, params *FindJobParams, reqEditors ...RequestEditorFn) (*FindJobReply, error) {
+	rsp, err := c.FindJob(ctx, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseFindJobReply(rsp)
+}
+
+// GetJobWithResponse Get the status of a job
+//
+// Without consumerGroup, it reports the group that is furthest from having completed the job. A job that is not found has the state unknown.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/jobs/{reference} (the `GetJob` operationId).
+func (c *ClientWithResponses) GetJobWithResponse(ctx context.Context, reference string, params *GetJobParams, reqEditors ...RequestEditorFn) (*GetJobReply, error) {
+	rsp, err := c.GetJob(ctx, reference, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetJobReply(rsp)
+}
+
+// CancelJobWithResponse Cancel a job
+//
+// Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the state canceled, the job is not delivered again. A finished job keeps its state. The request is safe to retry.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/jobs/{reference}/cancel (the `CancelJob` operationId).
+func (c *ClientWithResponses) CancelJobWithResponse(ctx context.Context, reference string, params *CancelJobParams, reqEditors ...RequestEditorFn) (*CancelJobReply, error) {
+	rsp, err := c.CancelJob(ctx, reference, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseCancelJobReply(rsp)
+}
+
+// RetryJobWithResponse End the back-off of a job
+//
+// Applies to all groups unless consumerGroup is given. A job in another state than retrying is left as it is; redrive a dead letter instead.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/jobs/{reference}/retry (the `RetryJob` operationId).
+func (c *ClientWithResponses) RetryJobWithResponse(ctx context.Context, reference string, params *RetryJobParams, reqEditors ...RequestEditorFn) (*RetryJobReply, error) {
+	rsp, err := c.RetryJob(ctx, reference, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseRetryJobReply(rsp)
+}
+
 // ApplyKvWithBodyWithResponse Read and write keys
 //
 // Executes the operations in one transaction. A write whose condition fails returns applied false. If it is required, nothing is written and the response has ok false instead of results.
@@ -33597,6 +35175,36 @@ func (c *ClientWithResponses) RetryMessageWithResponse(ctx context.Context, part
 		return nil, err
 	}
 	return ParseRetryMessageReply(rsp)
+}
+
+// SetOutputWithBodyWithResponse Store the output of a job
+//
+// Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of an encrypted queue is encrypted.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/outputs (the `SetOutput` operationId).
+func (c *ClientWithResponses) SetOutputWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*SetOutputReply, error) {
+	rsp, err := c.SetOutputWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseSetOutputReply(rsp)
+}
+
+// SetOutputWithResponse Store the output of a job
+//
+// Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of an encrypted queue is encrypted.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/outputs (the `SetOutput` operationId).
+func (c *ClientWithResponses) SetOutputWithResponse(ctx context.Context, body SetOutputJSONRequestBody, reqEditors ...RequestEditorFn) (*SetOutputReply, error) {
+	rsp, err := c.SetOutput(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseSetOutputReply(rsp)
 }
 
 // PartitionsChangedWithBodyWithResponse List partitions, all or those written since a time
@@ -36046,6 +37654,111 @@ func ParseGetWorkloadReply(rsp *http.Response) (*GetWorkloadReply, error) {
 	return response, nil
 }
 
+// ParseListCancellationsReply parses an HTTP response from a ListCancellationsWithResponse call
+func ParseListCancellationsReply(rsp *http.Response) (*ListCancellationsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListCancellationsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest CancellationsResponse
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListCancellationsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListCancellationsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
 // ParseConfigureQueueReply parses an HTTP response from a ConfigureQueueWithResponse call
 func ParseConfigureQueueReply(rsp *http.Response) (*ConfigureQueueReply, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -38447,6 +40160,412 @@ func ParseFetchReply(rsp *http.Response) (*FetchReply, error) {
 	return response, nil
 }
 
+// ParseFindJobReply parses an HTTP response from a FindJobWithResponse call
+func ParseFindJobReply(rsp *http.Response) (*FindJobReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &FindJobReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest Job
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers FindJobReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers FindJobReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseGetJobReply parses an HTTP response from a GetJobWithResponse call
+func ParseGetJobReply(rsp *http.Response) (*GetJobReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &GetJobReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest Job
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers GetJobReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers GetJobReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseCancelJobReply parses an HTTP response from a CancelJobWithResponse call
+func ParseCancelJobReply(rsp *http.Response) (*CancelJobReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &CancelJobReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest Job
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers CancelJobReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers CancelJobReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseRetryJobReply parses an HTTP response from a RetryJobWithResponse call
+func ParseRetryJobReply(rsp *http.Response) (*RetryJobReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &RetryJobReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest Job
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers RetryJobReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers RetryJobReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
 // ParseApplyKvReply parses an HTTP response from a ApplyKvWithResponse call
 func ParseApplyKvReply(rsp *http.Response) (*ApplyKvReply, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -39662,6 +41781,114 @@ func ParseRetryMessageReply(rsp *http.Response) (*RetryMessageReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers RetryMessageReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseSetOutputReply parses an HTTP response from a SetOutputWithResponse call
+func ParseSetOutputReply(rsp *http.Response) (*SetOutputReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &SetOutputReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case rsp.StatusCode == 204:
+		break // No content-type
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers SetOutputReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers SetOutputReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

@@ -231,6 +231,29 @@ export type BusStatus = {
     totalGroups: number;
 };
 
+export type CanceledMessage = {
+    offset: number;
+    partitionId: string;
+};
+
+export type CancellationsRequest = {
+    /**
+     * Group that received the messages.
+     */
+    consumerGroup?: string | null;
+    /**
+     * One range for each lease.
+     */
+    ranges: Array<OffsetRange>;
+};
+
+export type CancellationsResponse = {
+    /**
+     * At most 10000.
+     */
+    canceled: Array<CanceledMessage>;
+};
+
 export type ChangedEntry = {
     /**
      * The queue does not exist, or after is not valid for this queue and mode. A standby reports a queue that it has not received as REPLICA_LAG.
@@ -1111,6 +1134,14 @@ export type GroupControls = {
      */
     maxConcurrency: number | null;
     /**
+     * Leases that one partition of an unordered queue may have at once; null for no limit.
+     */
+    partitionConcurrency?: number | null;
+    /**
+     * The limit for each partition; null for none.
+     */
+    partitionRate?: RateLimit;
+    /**
      * Whether the group itself is paused.
      */
     paused: boolean;
@@ -1138,6 +1169,14 @@ export type GroupControlsRequest = {
      * Partitions that may be leased at once.
      */
     maxConcurrency?: number | null;
+    /**
+     * Leases that one partition of an unordered queue may have at once.
+     */
+    partitionConcurrency?: number | null;
+    /**
+     * Limits the deliveries from each partition.
+     */
+    partitionRate?: RateLimit;
     /**
      * Pops find nothing while the group is paused. Pushes and acks continue.
      */
@@ -1304,6 +1343,57 @@ export type Identity = {
      */
     subject: string | null;
     tenant: string;
+};
+
+export type Job = {
+    /**
+     * Deliveries so far. A completed job has attempts and worker only if it has an output.
+     */
+    attempts: number | null;
+    /**
+     * The group whose state this is. __QUEUE_MODE__ means consumers without a group.
+     */
+    consumerGroup: string | null;
+    deadLetterId: string | null;
+    lastError: string | null;
+    /**
+     * Whether partitionConcurrency or partitionRate holds it back.
+     */
+    limited: boolean;
+    /**
+     * Null unless the message was found.
+     */
+    offset: number | null;
+    /**
+     * The JSON value that its handler has stored. Absent if there is none or it has expired.
+     */
+    output?: unknown;
+    partition: string;
+    /**
+     * Null unless the message was found.
+     */
+    partitionId: string | null;
+    /**
+     * After a redrive, queue, partition and offset are those of the new message.
+     */
+    queue: string;
+    /**
+     * Identifies the job in later calls.
+     */
+    reference: string;
+    /**
+     * The time of its timer or of its next retry.
+     */
+    runAt: string | null;
+    /**
+     * canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted.
+     */
+    state: 'scheduled' | 'pending' | 'running' | 'retrying' | 'canceling' | 'canceled' | 'completed' | 'dead_letter' | 'unknown';
+    transactionId: string;
+    /**
+     * Name of the worker that has it or had it last.
+     */
+    worker: string | null;
 };
 
 export type KvDeleteRequest = {
@@ -2048,6 +2138,42 @@ export type NamespaceNumbers = {
     queues: number;
 };
 
+export type OffsetRange = {
+    firstOffset: number;
+    /**
+     * The range includes it.
+     */
+    lastOffset: number;
+    partitionId: string;
+};
+
+export type OutputRequest = {
+    /**
+     * Group that received the message.
+     */
+    consumerGroup?: string | null;
+    /**
+     * The value from the popped message.
+     */
+    leaseId: string;
+    /**
+     * The value from the popped message.
+     */
+    offset: number;
+    /**
+     * Any JSON value of at most 64 KiB.
+     */
+    output: unknown;
+    /**
+     * The value from the popped message.
+     */
+    partitionId: string;
+    /**
+     * Seconds until it expires; a day by default.
+     */
+    ttlSeconds?: number | null;
+};
+
 export type Overview = {
     lag: OverviewLag;
     messages: OverviewMessages;
@@ -2631,6 +2757,10 @@ export type PushResult = {
      */
     message_id: string;
     queueName: string;
+    /**
+     * Identifies the job for status, cancel and retry. Absent if it failed.
+     */
+    reference?: string;
     /**
      * queued: stored. duplicate: already stored. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored.
      */
@@ -4847,6 +4977,10 @@ export type TimerResult = {
     ok: boolean;
     queue: string;
     /**
+     * Identifies the scheduled job for status, cancel and retry, also after the timer has fired.
+     */
+    reference?: string;
+    /**
      * A timer that has already fired is absent.
      */
     status: 'scheduled' | 'rescheduled' | 'cancelled' | 'absent';
@@ -5185,6 +5319,10 @@ export type TransactionResult = {
      * kv: why it did not.
      */
     reason?: string;
+    /**
+     * push, scheduled timer: identifies the job for status, cancel and retry.
+     */
+    reference?: string;
     /**
      * kv: the keys that getMany found.
      */
@@ -6168,6 +6306,62 @@ export type GetWorkloadResponses = {
 };
 
 export type GetWorkloadResponse = GetWorkloadResponses[keyof GetWorkloadResponses];
+
+export type ListCancellationsData = {
+    /**
+     * The messages that the consumer holds.
+     */
+    body: CancellationsRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/cancellations';
+};
+
+export type ListCancellationsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListCancellationsError = ListCancellationsErrors[keyof ListCancellationsErrors];
+
+export type ListCancellationsResponses = {
+    /**
+     * The canceled ones.
+     */
+    200: CancellationsResponse;
+};
+
+export type ListCancellationsResponse = ListCancellationsResponses[keyof ListCancellationsResponses];
 
 export type ConfigureQueueData = {
     /**
@@ -7630,6 +7824,257 @@ export type FetchResponses = {
 
 export type FetchResponse2 = FetchResponses[keyof FetchResponses];
 
+export type FindJobData = {
+    body?: never;
+    path?: never;
+    query: {
+        /**
+         * Name of the queue.
+         */
+        queue: string;
+        /**
+         * The id of the push, or the txn of the timer.
+         */
+        transactionId: string;
+        /**
+         * The partition that the push named. Defaults to Default, which includes all spread partitions.
+         */
+        partition?: string;
+        /**
+         * Selects one group. __QUEUE_MODE__ means consumers without a group.
+         */
+        consumerGroup?: string;
+    };
+    url: '/api/v1/jobs';
+};
+
+export type FindJobErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type FindJobError = FindJobErrors[keyof FindJobErrors];
+
+export type FindJobResponses = {
+    /**
+     * The status, with a reference.
+     */
+    200: Job;
+};
+
+export type FindJobResponse = FindJobResponses[keyof FindJobResponses];
+
+export type GetJobData = {
+    body?: never;
+    path: {
+        /**
+         * The reference from the result of a push or timer.
+         */
+        reference: string;
+    };
+    query?: {
+        /**
+         * Selects one group. __QUEUE_MODE__ means consumers without a group.
+         */
+        consumerGroup?: string;
+    };
+    url: '/api/v1/jobs/{reference}';
+};
+
+export type GetJobErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type GetJobError = GetJobErrors[keyof GetJobErrors];
+
+export type GetJobResponses = {
+    /**
+     * The status.
+     */
+    200: Job;
+};
+
+export type GetJobResponse = GetJobResponses[keyof GetJobResponses];
+
+export type CancelJobData = {
+    body?: never;
+    path: {
+        /**
+         * The reference from the result of a push or timer.
+         */
+        reference: string;
+    };
+    query?: {
+        /**
+         * Selects one group. __QUEUE_MODE__ means consumers without a group.
+         */
+        consumerGroup?: string;
+    };
+    url: '/api/v1/jobs/{reference}/cancel';
+};
+
+export type CancelJobErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type CancelJobError = CancelJobErrors[keyof CancelJobErrors];
+
+export type CancelJobResponses = {
+    /**
+     * The status afterward.
+     */
+    200: Job;
+};
+
+export type CancelJobResponse = CancelJobResponses[keyof CancelJobResponses];
+
+export type RetryJobData = {
+    body?: never;
+    path: {
+        /**
+         * The reference from the result of a push or timer.
+         */
+        reference: string;
+    };
+    query?: {
+        /**
+         * Selects one group. __QUEUE_MODE__ means consumers without a group.
+         */
+        consumerGroup?: string;
+    };
+    url: '/api/v1/jobs/{reference}/retry';
+};
+
+export type RetryJobErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type RetryJobError = RetryJobErrors[keyof RetryJobErrors];
+
+export type RetryJobResponses = {
+    /**
+     * The status afterward.
+     */
+    200: Job;
+};
+
+export type RetryJobResponse = RetryJobResponses[keyof RetryJobResponses];
+
 export type ApplyKvData = {
     /**
      * The operations.
@@ -8427,6 +8872,66 @@ export type RetryMessageResponses = {
 };
 
 export type RetryMessageResponse = RetryMessageResponses[keyof RetryMessageResponses];
+
+export type SetOutputData = {
+    /**
+     * The message and its output.
+     */
+    body: OutputRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/outputs';
+};
+
+export type SetOutputErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type SetOutputError = SetOutputErrors[keyof SetOutputErrors];
+
+export type SetOutputResponses = {
+    /**
+     * No Content
+     */
+    204: void;
+};
+
+export type SetOutputResponse = SetOutputResponses[keyof SetOutputResponses];
 
 export type PartitionsChangedData = {
     /**

@@ -18,6 +18,9 @@ _MODULES = {
     "BufferStats": "buffer_stats",
     "Buffers": "buffers",
     "BusStatus": "bus_status",
+    "CanceledMessage": "canceled_message",
+    "CancellationsRequest": "cancellations_request",
+    "CancellationsResponse": "cancellations_response",
     "ChangedEntry": "changed_entry",
     "ChangedEntryError": "changed_entry_error",
     "ChangedPartition": "changed_partition",
@@ -81,6 +84,8 @@ _MODULES = {
     "HealthDatabase": "health_database",
     "HealthStatus": "health_status",
     "Identity": "identity",
+    "Job": "job",
+    "JobState": "job_state",
     "KafkaGroupType0": "kafka_group_type_0",
     "KafkaMember": "kafka_member",
     "KeptDeadLetter": "kept_dead_letter",
@@ -131,6 +136,8 @@ _MODULES = {
     "NamedTraceList": "named_trace_list",
     "NamespaceList": "namespace_list",
     "NamespaceNumbers": "namespace_numbers",
+    "OffsetRange": "offset_range",
+    "OutputRequest": "output_request",
     "Overview": "overview",
     "OverviewLag": "overview_lag",
     "OverviewMessages": "overview_messages",
@@ -344,6 +351,9 @@ __all__ = (
     "Buffers",
     "BufferStats",
     "BusStatus",
+    "CanceledMessage",
+    "CancellationsRequest",
+    "CancellationsResponse",
     "ChangedEntry",
     "ChangedEntryError",
     "ChangedPartition",
@@ -407,6 +417,8 @@ __all__ = (
     "HealthDatabase",
     "HealthStatus",
     "Identity",
+    "Job",
+    "JobState",
     "KafkaGroupType0",
     "KafkaMember",
     "KeptDeadLetter",
@@ -457,6 +469,8 @@ __all__ = (
     "NamedTraceList",
     "NamespaceList",
     "NamespaceNumbers",
+    "OffsetRange",
+    "OutputRequest",
     "Overview",
     "OverviewLag",
     "OverviewMessages",
@@ -670,6 +684,9 @@ if TYPE_CHECKING:
     from .buffer_stats import BufferStats
     from .buffers import Buffers
     from .bus_status import BusStatus
+    from .canceled_message import CanceledMessage
+    from .cancellations_request import CancellationsRequest
+    from .cancellations_response import CancellationsResponse
     from .changed_entry import ChangedEntry
     from .changed_entry_error import ChangedEntryError
     from .changed_partition import ChangedPartition
@@ -733,6 +750,8 @@ if TYPE_CHECKING:
     from .health_database import HealthDatabase
     from .health_status import HealthStatus
     from .identity import Identity
+    from .job import Job
+    from .job_state import JobState
     from .kafka_group_type_0 import KafkaGroupType0
     from .kafka_member import KafkaMember
     from .kept_dead_letter import KeptDeadLetter
@@ -783,6 +802,8 @@ if TYPE_CHECKING:
     from .named_trace_list import NamedTraceList
     from .namespace_list import NamespaceList
     from .namespace_numbers import NamespaceNumbers
+    from .offset_range import OffsetRange
+    from .output_request import OutputRequest
     from .overview import Overview
     from .overview_lag import OverviewLag
     from .overview_messages import OverviewMessages

@@ -22,11 +22,15 @@ class GroupControlsRequest:
         max_concurrency (int | None | Unset): Partitions that may be leased at once.
         paused (bool | None | Unset): Pops find nothing while the group is paused. Pushes and acks continue.
         rate_limit (None | RateLimitType0 | Unset):
+        partition_concurrency (int | None | Unset): Leases that one partition of an unordered queue may have at once.
+        partition_rate (None | RateLimitType0 | Unset):
     """
 
     max_concurrency: int | None | Unset = UNSET
     paused: bool | None | Unset = UNSET
     rate_limit: None | RateLimitType0 | Unset = UNSET
+    partition_concurrency: int | None | Unset = UNSET
+    partition_rate: None | RateLimitType0 | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -52,6 +56,20 @@ class GroupControlsRequest:
         else:
             rate_limit = self.rate_limit
 
+        partition_concurrency: int | None | Unset
+        if isinstance(self.partition_concurrency, Unset):
+            partition_concurrency = UNSET
+        else:
+            partition_concurrency = self.partition_concurrency
+
+        partition_rate: dict[str, Any] | None | Unset
+        if isinstance(self.partition_rate, Unset):
+            partition_rate = UNSET
+        elif isinstance(self.partition_rate, RateLimitType0):
+            partition_rate = self.partition_rate.to_dict()
+        else:
+            partition_rate = self.partition_rate
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
@@ -61,6 +79,10 @@ class GroupControlsRequest:
             field_dict["paused"] = paused
         if rate_limit is not UNSET:
             field_dict["rateLimit"] = rate_limit
+        if partition_concurrency is not UNSET:
+            field_dict["partitionConcurrency"] = partition_concurrency
+        if partition_rate is not UNSET:
+            field_dict["partitionRate"] = partition_rate
 
         return field_dict
 
@@ -105,10 +127,40 @@ class GroupControlsRequest:
 
         rate_limit = _parse_rate_limit(d.pop("rateLimit", UNSET))
 
+        def _parse_partition_concurrency(data: object) -> int | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(int | None | Unset, data)
+
+        partition_concurrency = _parse_partition_concurrency(
+            d.pop("partitionConcurrency", UNSET)
+        )
+
+        def _parse_partition_rate(data: object) -> None | RateLimitType0 | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            try:
+                if not isinstance(data, dict):
+                    raise TypeError()
+                componentsschemas_rate_limit_type_0 = RateLimitType0.from_dict(data)
+
+                return componentsschemas_rate_limit_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(None | RateLimitType0 | Unset, data)
+
+        partition_rate = _parse_partition_rate(d.pop("partitionRate", UNSET))
+
         group_controls_request = cls(
             max_concurrency=max_concurrency,
             paused=paused,
             rate_limit=rate_limit,
+            partition_concurrency=partition_concurrency,
+            partition_rate=partition_rate,
         )
 
         group_controls_request.additional_properties = d

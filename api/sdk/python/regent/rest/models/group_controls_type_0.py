@@ -7,6 +7,8 @@ from typing import TYPE_CHECKING, Any, TypeVar, cast
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 if TYPE_CHECKING:
     from ..models.rate_limit_type_0 import RateLimitType0
 
@@ -26,6 +28,9 @@ class GroupControlsType0:
         queue_paused (bool): Whether the whole queue is paused.
         rate_limit (None | RateLimitType0):
         subscribed (bool): Whether the group has popped from the queue. Controls can be set before that.
+        partition_concurrency (int | None | Unset): Leases that one partition of an unordered queue may have at once;
+            null for no limit.
+        partition_rate (None | RateLimitType0 | Unset):
     """
 
     consumer_group: str
@@ -36,6 +41,8 @@ class GroupControlsType0:
     queue_paused: bool
     rate_limit: None | RateLimitType0
     subscribed: bool
+    partition_concurrency: int | None | Unset = UNSET
+    partition_rate: None | RateLimitType0 | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -66,6 +73,20 @@ class GroupControlsType0:
 
         subscribed = self.subscribed
 
+        partition_concurrency: int | None | Unset
+        if isinstance(self.partition_concurrency, Unset):
+            partition_concurrency = UNSET
+        else:
+            partition_concurrency = self.partition_concurrency
+
+        partition_rate: dict[str, Any] | None | Unset
+        if isinstance(self.partition_rate, Unset):
+            partition_rate = UNSET
+        elif isinstance(self.partition_rate, RateLimitType0):
+            partition_rate = self.partition_rate.to_dict()
+        else:
+            partition_rate = self.partition_rate
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -80,6 +101,10 @@ class GroupControlsType0:
                 "subscribed": subscribed,
             }
         )
+        if partition_concurrency is not UNSET:
+            field_dict["partitionConcurrency"] = partition_concurrency
+        if partition_rate is not UNSET:
+            field_dict["partitionRate"] = partition_rate
 
         return field_dict
 
@@ -135,6 +160,34 @@ class GroupControlsType0:
 
         subscribed = d.pop("subscribed")
 
+        def _parse_partition_concurrency(data: object) -> int | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(int | None | Unset, data)
+
+        partition_concurrency = _parse_partition_concurrency(
+            d.pop("partitionConcurrency", UNSET)
+        )
+
+        def _parse_partition_rate(data: object) -> None | RateLimitType0 | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            try:
+                if not isinstance(data, dict):
+                    raise TypeError()
+                componentsschemas_rate_limit_type_0 = RateLimitType0.from_dict(data)
+
+                return componentsschemas_rate_limit_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(None | RateLimitType0 | Unset, data)
+
+        partition_rate = _parse_partition_rate(d.pop("partitionRate", UNSET))
+
         group_controls_type_0 = cls(
             consumer_group=consumer_group,
             max_concurrency=max_concurrency,
@@ -144,6 +197,8 @@ class GroupControlsType0:
             queue_paused=queue_paused,
             rate_limit=rate_limit,
             subscribed=subscribed,
+            partition_concurrency=partition_concurrency,
+            partition_rate=partition_rate,
         )
 
         group_controls_type_0.additional_properties = d

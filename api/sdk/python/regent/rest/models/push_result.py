@@ -25,6 +25,7 @@ class PushResult:
             stored exactly once when the database accepts it. failed: not stored.
         transaction_id (str): The deduplication key that was used.
         error (str | Unset): Why it failed.
+        reference (str | Unset): Identifies the job for status, cancel and retry. Absent if it failed.
     """
 
     index: int
@@ -33,6 +34,7 @@ class PushResult:
     status: PushResultStatus
     transaction_id: str
     error: str | Unset = UNSET
+    reference: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -48,6 +50,8 @@ class PushResult:
 
         error = self.error
 
+        reference = self.reference
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -61,6 +65,8 @@ class PushResult:
         )
         if error is not UNSET:
             field_dict["error"] = error
+        if reference is not UNSET:
+            field_dict["reference"] = reference
 
         return field_dict
 
@@ -79,6 +85,8 @@ class PushResult:
 
         error = d.pop("error", UNSET)
 
+        reference = d.pop("reference", UNSET)
+
         push_result = cls(
             index=index,
             message_id=message_id,
@@ -86,6 +94,7 @@ class PushResult:
             status=status,
             transaction_id=transaction_id,
             error=error,
+            reference=reference,
         )
 
         push_result.additional_properties = d

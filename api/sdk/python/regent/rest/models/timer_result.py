@@ -25,6 +25,8 @@ class TimerResult:
         txn (None | str): The timer's transaction id; for an absent timer, the one in the request.
         deliver_at (datetime.datetime | Unset): The message is not pushed before this time.
         message_id (UUID | Unset): The id that the message will have.
+        reference (str | Unset): Identifies the scheduled job for status, cancel and retry, also after the timer has
+            fired.
     """
 
     ok: bool
@@ -34,6 +36,7 @@ class TimerResult:
     txn: None | str
     deliver_at: datetime.datetime | Unset = UNSET
     message_id: UUID | Unset = UNSET
+    reference: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -56,6 +59,8 @@ class TimerResult:
         if not isinstance(self.message_id, Unset):
             message_id = str(self.message_id)
 
+        reference = self.reference
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -71,6 +76,8 @@ class TimerResult:
             field_dict["deliverAt"] = deliver_at
         if message_id is not UNSET:
             field_dict["messageId"] = message_id
+        if reference is not UNSET:
+            field_dict["reference"] = reference
 
         return field_dict
 
@@ -106,6 +113,8 @@ class TimerResult:
         else:
             message_id = UUID(_message_id)
 
+        reference = d.pop("reference", UNSET)
+
         timer_result = cls(
             ok=ok,
             queue=queue,
@@ -114,6 +123,7 @@ class TimerResult:
             txn=txn,
             deliver_at=deliver_at,
             message_id=message_id,
+            reference=reference,
         )
 
         timer_result.additional_properties = d

@@ -51,6 +51,7 @@ class TransactionResult:
         updated_at (datetime.datetime | Unset): kv: the time of the last write.
         value (Any | Unset): kv: the value.
         version (int | Unset): kv: the version.
+        reference (str | Unset): push, scheduled timer: identifies the job for status, cancel and retry.
     """
 
     index: int
@@ -81,6 +82,7 @@ class TransactionResult:
     updated_at: datetime.datetime | Unset = UNSET
     value: Any | Unset = UNSET
     version: int | Unset = UNSET
+    reference: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -167,6 +169,8 @@ class TransactionResult:
 
         version = self.version
 
+        reference = self.reference
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -225,6 +229,8 @@ class TransactionResult:
             field_dict["value"] = value
         if version is not UNSET:
             field_dict["version"] = version
+        if reference is not UNSET:
+            field_dict["reference"] = reference
 
         return field_dict
 
@@ -340,6 +346,8 @@ class TransactionResult:
 
         version = d.pop("version", UNSET)
 
+        reference = d.pop("reference", UNSET)
+
         transaction_result = cls(
             index=index,
             success=success,
@@ -369,6 +377,7 @@ class TransactionResult:
             updated_at=updated_at,
             value=value,
             version=version,
+            reference=reference,
         )
 
         transaction_result.additional_properties = d

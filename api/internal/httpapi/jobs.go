@@ -1,0 +1,137 @@
+package httpapi
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/google/uuid"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/waiting"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+type jobHandler struct {
+	*base
+	keyring *encryption.Keyring
+	waiting *waiting.Tracker
+}
+
+type jobInput struct {
+	Reference     string `path:"reference" doc:"The reference from the result of a push or timer." example:"b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA"`
+	ConsumerGroup string `query:"consumerGroup" doc:"Selects one group. __QUEUE_MODE__ means consumers without a group." example:"billing"`
+}
+
+type findJobInput struct {
+	Queue         string `query:"queue" required:"true" doc:"Name of the queue." example:"orders"`
+	TransactionID string `query:"transactionId" required:"true" doc:"The id of the push, or the txn of the timer." example:"order-4711"`
+	Partition     string `query:"partition" doc:"The partition that the push named. Defaults to Default, which includes all spread partitions." example:"customer-17"`
+	ConsumerGroup string `query:"consumerGroup" doc:"Selects one group. __QUEUE_MODE__ means consumers without a group." example:"billing"`
+}
+
+func (h *jobHandler) register(api *router) {
+	const one = "/api/v1/jobs/{reference}"
+	tags := []string{"jobs"}
+	reply := func(description, state string) map[string]*huma.Response {
+		return map[string]*huma.Response{"200": jsonReply[wire.Job](api, description, wire.Job{
+			Reference: ident.Reference("orders", "customer-17", "order-4711", ident.AtOffset(1090)), State: state, Queue: "orders",
+			Partition: "customer-17", TransactionID: "order-4711", PartitionID: new(examplePartitionID), Offset: new(int64(1090)),
+			ConsumerGroup: new("billing"), Attempts: new(int32(1)), LastError: new("card declined"), Worker: new("worker-1")})}
+	}
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "get-job", Method: http.MethodGet, Path: one, Tags: tags, Summary: "Get the status of a job",
+		Description: "Without consumerGroup, it reports the group that is furthest from having completed the job. A job that " +
+			"is not found has the state unknown.",
+		Responses: reply("The status.", "running"),
+	}, h.get)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "find-job", Method: http.MethodGet, Path: "/api/v1/jobs", Tags: tags, Summary: "Get the status of a job by its id",
+		Description: "Finds a message within the deduplication window or among the newest 5000 segments of its partition.",
+		Responses:   reply("The status, with a reference.", "running"),
+	}, h.find)
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "cancel-job", Method: http.MethodPost, Path: one + "/cancel", Tags: tags, Summary: "Cancel a job",
+		Errors: []int{http.StatusNotFound, http.StatusConflict},
+		Description: "Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the " +
+			"state canceled, the job is not delivered again. A finished job keeps its state. The request is safe to retry.",
+		Responses: reply("The status afterward.", "canceling"),
+	}, h.cancel)
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "retry-job", Method: http.MethodPost, Path: one + "/retry", Tags: tags, Summary: "End the back-off of a job",
+		Description: "Applies to all groups unless consumerGroup is given. A job in another state than retrying is left as it is; " +
+			"redrive a dead letter instead.",
+		Responses: reply("The status afterward.", "retrying"),
+	}, h.retry)
+}
+
+func (h *jobHandler) get(ctx context.Context, in *jobInput) (*typedReply[wire.Job], error) {
+	return h.call(ctx, "get a job", in, h.pool.Read, db.Querier.GetJob)
+}
+
+func (h *jobHandler) find(ctx context.Context, in *findJobInput) (*typedReply[wire.Job], error) {
+	if invalid := checkNames(named{"queue", in.Queue}, named{"partition", in.Partition}); invalid != nil {
+		return nil, invalid
+	}
+	if reason := codec.CheckID(in.TransactionID); reason != "" {
+		return nil, wire.BadField("transactionId", reason)
+	}
+	reference := ident.Reference(in.Queue, cmp.Or(in.Partition, ident.DefaultPartition), in.TransactionID, ident.Position{})
+	return h.get(ctx, &jobInput{reference, in.ConsumerGroup})
+}
+
+func (h *jobHandler) cancel(ctx context.Context, in *jobInput) (*typedReply[wire.Job], error) {
+	defer h.waiting.Poke() // the messages behind it may be ready now
+	return h.call(ctx, "cancel a job", in, h.pool.Write, func(q db.Querier, ctx context.Context, args db.GetJobParams) (db.JobRow, error) {
+		return q.CancelJob(ctx, db.CancelJobParams(args))
+	})
+}
+
+func (h *jobHandler) retry(ctx context.Context, in *jobInput) (*typedReply[wire.Job], error) {
+	defer h.waiting.Poke()
+	return h.call(ctx, "retry a job", in, h.pool.Write, func(q db.Querier, ctx context.Context, args db.GetJobParams) (db.JobRow, error) {
+		return q.RetryJob(ctx, db.RetryJobParams(args))
+	})
+}
+
+type jobQuery func(db.Querier, context.Context, db.GetJobParams) (db.JobRow, error)
+
+// call responds with the job that query returns. run is the pool's Read or Write.
+func (h *jobHandler) call(ctx context.Context, what string, in *jobInput,
+	run func(context.Context, func(context.Context, db.Querier) error) error, query jobQuery) (*typedReply[wire.Job], error) {
+	if invalid := checkName("consumerGroup", in.ConsumerGroup); invalid != nil {
+		return nil, invalid
+	}
+	if _, err := base64.RawURLEncoding.DecodeString(in.Reference); err != nil {
+		return nil, wire.BadField("reference", "is not one that a push has returned")
+	}
+	tenant := auth.Tenant(ctx)
+	var row db.JobRow
+	err := run(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		row, err = query(q, ctx, db.GetJobParams{Reference: in.Reference, ConsumerGroup: codec.NilIfEmpty(in.ConsumerGroup), TenantID: &tenant})
+		return err
+	})
+	if err != nil {
+		return nil, h.fail(ctx, what, err)
+	}
+	return &typedReply[wire.Job]{wire.Job{
+		Reference: in.Reference, State: row.State, Queue: row.Queue, Partition: row.Partition, TransactionID: row.TransactionID,
+		PartitionID: optionalID(row.PartitionID), Offset: row.Offset, ConsumerGroup: row.ConsumerGroup, Attempts: row.Attempts,
+		LastError: row.LastError, Worker: row.Worker, RunAt: inUTC(row.RunAt), Limited: row.Limited,
+		DeadLetterID: optionalID(row.DeadLetterID), Output: json.RawMessage(h.keyring.For(tenant).Decrypt(string(row.Output))),
+	}}, nil
+}
+
+func optionalID(id *uuid.UUID) *string {
+	if id == nil {
+		return nil
+	}
+	return new(id.String())
+}

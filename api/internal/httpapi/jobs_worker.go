@@ -1,0 +1,110 @@
+package httpapi
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/google/uuid"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+	"regent.local/regent/db/dberr"
+)
+
+// maxOutput is the size limit of an output before encryption.
+const maxOutput = 64 << 10
+
+// jobWorkerHandler serves the calls that a worker makes about the jobs that it holds.
+type jobWorkerHandler struct {
+	*base
+	keyring *encryption.Keyring
+}
+
+type outputInput struct{ Body wire.OutputRequest }
+
+type cancellationsInput struct{ Body wire.CancellationsRequest }
+
+func (h *jobWorkerHandler) register(api *router) {
+	tags := []string{"jobs"}
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "set-output", Method: http.MethodPost, Path: "/api/v1/outputs", Tags: tags, Errors: []int{http.StatusConflict},
+		Summary: "Store the output of a job",
+		Description: "Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of " +
+			"an encrypted queue is encrypted.",
+		RequestBody: requiredBody("The message and its output.", wire.OutputRequest{PartitionID: examplePartitionID, Offset: 1090,
+			LeaseID: exampleLeaseID, ConsumerGroup: new("billing"), Output: json.RawMessage(`{"invoice":"A-17"}`)}),
+	}, h.setOutput)
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "list-cancellations", Method: http.MethodPost, Path: "/api/v1/cancellations", Tags: tags,
+		Summary:     "Find out which leased messages have been canceled",
+		Description: "Changes nothing. Acknowledge a canceled message as failed or unstarted; it is neither retried nor made a dead letter.",
+		RequestBody: requiredBody("The messages that the consumer holds.", wire.CancellationsRequest{ConsumerGroup: new("billing"),
+			Ranges: []wire.OffsetRange{{PartitionID: examplePartitionID, FirstOffset: 1090, LastOffset: 1099}}}),
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.CancellationsResponse](api, "The canceled ones.",
+			wire.CancellationsResponse{Canceled: []wire.CanceledMessage{{PartitionID: examplePartitionID, Offset: 1090}}})},
+	}, h.cancellations)
+}
+
+func (h *jobWorkerHandler) setOutput(ctx context.Context, in *outputInput) (*struct{}, error) {
+	body, tenant := &in.Body, auth.Tenant(ctx)
+	partition, err := uuid.Parse(body.PartitionID)
+	if err != nil {
+		return nil, wire.BadField("partitionId", "must be a UUID")
+	}
+	if invalid := checkName("consumerGroup", codec.Deref(body.ConsumerGroup)); invalid != nil {
+		return nil, invalid
+	}
+	if reason := codec.CheckID(body.LeaseID); reason != "" {
+		return nil, wire.BadField("leaseId", reason)
+	}
+	if len(body.Output) > maxOutput {
+		return nil, wire.NewError(http.StatusRequestEntityTooLarge, "", "output is larger than 64 KiB")
+	}
+	store := func(encrypted bool) error {
+		args := db.SetOutputParams{
+			PartitionID: partition, MessageOffset: body.Offset, LeaseID: body.LeaseID, TtlSeconds: body.TTLSeconds, TenantID: &tenant,
+			ConsumerGroup: codec.NilIfEmpty(codec.Deref(body.ConsumerGroup)),
+			Output:        []byte(h.keyring.For(tenant).Prepare(string(body.Output), encrypted)),
+		}
+		return h.pool.Write(ctx, func(ctx context.Context, q db.Querier) error { return q.SetOutput(ctx, args) })
+	}
+	if err = store(false); err != nil && dberr.From(err).Code == "QN409" && dberr.From(err).Detail == "output" {
+		if err = h.keyring.RequireKey(); err == nil {
+			err = store(true)
+		}
+	}
+	if err != nil {
+		return nil, h.fail(ctx, "store an output", err)
+	}
+	return nil, nil
+}
+
+func (h *jobWorkerHandler) cancellations(ctx context.Context, in *cancellationsInput) (*typedReply[wire.CancellationsResponse], error) {
+	group := codec.Deref(in.Body.ConsumerGroup)
+	if invalid := checkName("consumerGroup", group); invalid != nil {
+		return nil, invalid
+	}
+	args := db.ListCanceledParams{ConsumerGroup: codec.NilIfEmpty(group), TenantID: new(auth.Tenant(ctx))}
+	for i, r := range in.Body.Ranges {
+		partition, err := uuid.Parse(r.PartitionID)
+		if err != nil {
+			return nil, wire.BadField(fmt.Sprintf("ranges[%d].partitionId", i), "must be a UUID")
+		}
+		args.PartitionIds = append(args.PartitionIds, partition)
+		args.FirstOffsets, args.LastOffsets = append(args.FirstOffsets, r.FirstOffset), append(args.LastOffsets, r.LastOffset)
+	}
+	rows, err := readValue(ctx, h.base, "list cancellations", func(ctx context.Context, q db.Querier) ([]db.CanceledMessageRow, error) {
+		return q.ListCanceled(ctx, args)
+	})
+	canceled := make([]wire.CanceledMessage, len(rows))
+	for i, row := range rows {
+		canceled[i] = wire.CanceledMessage{PartitionID: row.PartitionID.String(), Offset: row.Offset}
+	}
+	return &typedReply[wire.CancellationsResponse]{wire.CancellationsResponse{Canceled: canceled}}, err
+}

@@ -1,0 +1,59 @@
+package wire
+
+import (
+	"encoding/json"
+	"time"
+)
+
+// Job tells what has become of a message in one consumer group.
+type Job struct {
+	Reference     string          `json:"reference" doc:"Identifies the job in later calls."`
+	State         string          `json:"state" enum:"scheduled,pending,running,retrying,canceling,canceled,completed,dead_letter,unknown" doc:"canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted."`
+	Queue         string          `json:"queue" doc:"After a redrive, queue, partition and offset are those of the new message." example:"orders"`
+	Partition     string          `json:"partition" example:"customer-17"`
+	TransactionID string          `json:"transactionId" example:"order-4711"`
+	PartitionID   *string         `json:"partitionId" nullable:"true" doc:"Null unless the message was found."`
+	Offset        *int64          `json:"offset" nullable:"true" doc:"Null unless the message was found."`
+	ConsumerGroup *string         `json:"consumerGroup" nullable:"true" doc:"The group whose state this is. __QUEUE_MODE__ means consumers without a group." example:"billing"`
+	Attempts      *int32          `json:"attempts" nullable:"true" doc:"Deliveries so far. A completed job has attempts and worker only if it has an output."`
+	LastError     *string         `json:"lastError" nullable:"true"`
+	Worker        *string         `json:"worker" nullable:"true" doc:"Name of the worker that has it or had it last."`
+	RunAt         *time.Time      `json:"runAt" nullable:"true" doc:"The time of its timer or of its next retry."`
+	Limited       bool            `json:"limited" doc:"Whether partitionConcurrency or partitionRate holds it back."`
+	DeadLetterID  *string         `json:"deadLetterId" nullable:"true"`
+	Output        json.RawMessage `json:"output,omitempty" doc:"The JSON value that its handler has stored. Absent if there is none or it has expired."`
+}
+
+// OutputRequest stores the output of a leased message.
+type OutputRequest struct {
+	PartitionID   string          `json:"partitionId" doc:"The value from the popped message." example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
+	Offset        int64           `json:"offset" minimum:"0" doc:"The value from the popped message."`
+	LeaseID       string          `json:"leaseId" doc:"The value from the popped message."`
+	ConsumerGroup *string         `json:"consumerGroup,omitempty" nullable:"true" maxLength:"255" doc:"Group that received the message." example:"billing"`
+	Output        json.RawMessage `json:"output" doc:"Any JSON value of at most 64 KiB."`
+	TTLSeconds    *int32          `json:"ttlSeconds,omitempty" nullable:"true" minimum:"1" maximum:"31536000" doc:"Seconds until it expires; a day by default."`
+}
+
+// CancellationsRequest names the messages that a consumer holds.
+type CancellationsRequest struct {
+	ConsumerGroup *string       `json:"consumerGroup,omitempty" nullable:"true" maxLength:"255" doc:"Group that received the messages." example:"billing"`
+	Ranges        []OffsetRange `json:"ranges" maxItems:"10000" doc:"One range for each lease."`
+}
+
+// OffsetRange is a run of messages in a partition.
+type OffsetRange struct {
+	PartitionID string `json:"partitionId" example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
+	FirstOffset int64  `json:"firstOffset" minimum:"0"`
+	LastOffset  int64  `json:"lastOffset" minimum:"0" doc:"The range includes it."`
+}
+
+// CancellationsResponse lists the canceled messages among those that a consumer holds.
+type CancellationsResponse struct {
+	Canceled []CanceledMessage `json:"canceled" doc:"At most 10000."`
+}
+
+// CanceledMessage identifies a message that has been canceled.
+type CanceledMessage struct {
+	PartitionID string `json:"partitionId" example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
+	Offset      int64  `json:"offset"`
+}
