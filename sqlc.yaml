@@ -148,6 +148,9 @@ sql:
           queen_kafka_outcome_row: KafkaOutcomeRow
           queen_kafka_producer_row: KafkaProducerRow
           queen_kafka_commit_row: KafkaCommitRow
+          queen_kafka_transaction_row: KafkaTransactionRow
+          queen_kafka_transaction_description_row: KafkaTransactionDescriptionRow
+          queen_kafka_producer_state_row: KafkaProducerStateRow
           queen_kafka_join_row: KafkaJoinRow
           queen_kafka_sync_row: KafkaSyncRow
           queen_kafka_offset_row: KafkaOffsetRow

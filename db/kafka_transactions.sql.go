@@ -58,6 +58,93 @@ func (q *Queries) KafkaAddToTransaction(ctx context.Context, arg KafkaAddToTrans
 	return items, nil
 }
 
+const kafkaDescribeProducers = `-- name: KafkaDescribeProducers :many
+SELECT item, error, reason, producer_id, epoch, last_sequence, used_ms, transaction_offset FROM queen.log_kafka_describe_producers_v1(
+    p_topics => $1::text[],
+    p_partitions => $2::integer[],
+    p_max_rows => $3::integer,
+    p_tenant_id => $4::uuid)
+`
+
+type KafkaDescribeProducersParams struct {
+	Topics     []string
+	Partitions []int32
+	MaxRows    int32
+	TenantID   uuid.UUID
+}
+
+// KafkaDescribeProducers returns a row for each producer of each partition, or one with the partition's error.
+func (q *Queries) KafkaDescribeProducers(ctx context.Context, arg KafkaDescribeProducersParams) ([]KafkaProducerStateRow, error) {
+	rows, err := q.db.Query(ctx, kafkaDescribeProducers,
+		arg.Topics,
+		arg.Partitions,
+		arg.MaxRows,
+		arg.TenantID,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []KafkaProducerStateRow
+	for rows.Next() {
+		var i KafkaProducerStateRow
+		if err := rows.Scan(
+			&i.Item,
+			&i.Error,
+			&i.Reason,
+			&i.ProducerID,
+			&i.Epoch,
+			&i.LastSequence,
+			&i.UsedMs,
+			&i.TransactionOffset,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
+const kafkaDescribeTransactions = `-- name: KafkaDescribeTransactions :many
+SELECT error, reason, state, producer_id, epoch, timeout_ms, started_ms, topics, partitions FROM queen.log_kafka_describe_transactions_v1(
+    p_transactional_ids => $1::text[],
+    p_tenant_id => $2::uuid)
+`
+
+// KafkaDescribeTransactions returns a row for each transactional id, in order.
+func (q *Queries) KafkaDescribeTransactions(ctx context.Context, transactionalIds []string, tenantID uuid.UUID) ([]KafkaTransactionDescriptionRow, error) {
+	rows, err := q.db.Query(ctx, kafkaDescribeTransactions, transactionalIds, tenantID)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []KafkaTransactionDescriptionRow
+	for rows.Next() {
+		var i KafkaTransactionDescriptionRow
+		if err := rows.Scan(
+			&i.Error,
+			&i.Reason,
+			&i.State,
+			&i.ProducerID,
+			&i.Epoch,
+			&i.TimeoutMs,
+			&i.StartedMs,
+			&i.Topics,
+			&i.Partitions,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const kafkaEndTransaction = `-- name: KafkaEndTransaction :many
 SELECT error, reason, topic, partition, partition_id, messages, last_offset FROM queen.log_kafka_end_transaction_v1(
     p_transactional_id => $1::text,
@@ -147,6 +234,50 @@ func (q *Queries) KafkaInitProducer(ctx context.Context, arg KafkaInitProducerPa
 		&i.Epoch,
 	)
 	return i, err
+}
+
+const kafkaListTransactions = `-- name: KafkaListTransactions :many
+SELECT transactional_id, producer_id, state FROM queen.log_kafka_list_transactions_v1(
+    p_states => $1::text[],
+    p_producer_ids => $2::bigint[],
+    p_older_than_ms => $3::bigint,
+    p_max_rows => $4::integer,
+    p_tenant_id => $5::uuid)
+`
+
+type KafkaListTransactionsParams struct {
+	States      []string
+	ProducerIds []int64
+	OlderThanMs int64
+	MaxRows     int32
+	TenantID    uuid.UUID
+}
+
+// KafkaListTransactions answers ListTransactions.
+func (q *Queries) KafkaListTransactions(ctx context.Context, arg KafkaListTransactionsParams) ([]KafkaTransactionRow, error) {
+	rows, err := q.db.Query(ctx, kafkaListTransactions,
+		arg.States,
+		arg.ProducerIds,
+		arg.OlderThanMs,
+		arg.MaxRows,
+		arg.TenantID,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []KafkaTransactionRow
+	for rows.Next() {
+		var i KafkaTransactionRow
+		if err := rows.Scan(&i.TransactionalID, &i.ProducerID, &i.State); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
 }
 
 const kafkaLockTransaction = `-- name: KafkaLockTransaction :one

@@ -366,6 +366,18 @@ type KafkaProducerRow struct {
 	Epoch      int32
 }
 
+// A producer of the partition with the index item in DescribeProducers. transaction_offset is -1 if nothing is staged.
+type KafkaProducerStateRow struct {
+	Item              int32
+	Error             string
+	Reason            string
+	ProducerID        int64
+	Epoch             int32
+	LastSequence      int32
+	UsedMs            int64
+	TransactionOffset int64
+}
+
 // The answer to SyncGroup, unless waiting is true.
 type KafkaSyncRow struct {
 	Error        string
@@ -374,6 +386,26 @@ type KafkaSyncRow struct {
 	ProtocolType *string
 	Protocol     *string
 	Assignment   []byte
+}
+
+// A transactional id in the answer to DescribeTransactions, with an element per partition. started_ms is -1 unless open.
+type KafkaTransactionDescriptionRow struct {
+	Error      string
+	Reason     string
+	State      string
+	ProducerID int64
+	Epoch      int32
+	TimeoutMs  int32
+	StartedMs  int64
+	Topics     []string
+	Partitions []int32
+}
+
+// A transactional id in the answer to ListTransactions.
+type KafkaTransactionRow struct {
+	TransactionalID string
+	ProducerID      int64
+	State           string
 }
 
 // The lag of a queue as of the last statistics refresh (consumer_group is null), or the current lag of a group (lag_seconds and dead_letters are 0). series is the number of rows of that kind before the limit is applied.

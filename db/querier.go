@@ -241,6 +241,10 @@ type Querier interface {
 	KafkaDeleteOffsets(ctx context.Context, arg KafkaDeleteOffsetsParams) ([]KafkaOutcomeRow, error)
 	// KafkaDescribeGroup answers DescribeGroups for one group.
 	KafkaDescribeGroup(ctx context.Context, consumerGroup string, tenantID uuid.UUID) (KafkaDescriptionRow, error)
+	// KafkaDescribeProducers returns a row for each producer of each partition, or one with the partition's error.
+	KafkaDescribeProducers(ctx context.Context, arg KafkaDescribeProducersParams) ([]KafkaProducerStateRow, error)
+	// KafkaDescribeTransactions returns a row for each transactional id, in order.
+	KafkaDescribeTransactions(ctx context.Context, transactionalIds []string, tenantID uuid.UUID) ([]KafkaTransactionDescriptionRow, error)
 	// KafkaEndTransaction commits or aborts. It returns a row for each partition written, or one with an error.
 	KafkaEndTransaction(ctx context.Context, arg KafkaEndTransactionParams) ([]KafkaCommitRow, error)
 	// KafkaFetchOffsets answers OffsetFetch, with a row for each partition in order. Nil Topics select all offsets.
@@ -255,6 +259,8 @@ type Querier interface {
 	KafkaLeaveGroup(ctx context.Context, arg KafkaLeaveGroupParams) ([]KafkaOutcomeRow, error)
 	// KafkaListGroups answers ListGroups. Empty States select all groups.
 	KafkaListGroups(ctx context.Context, states []string, tenantID uuid.UUID) ([]KafkaGroupRow, error)
+	// KafkaListTransactions answers ListTransactions.
+	KafkaListTransactions(ctx context.Context, arg KafkaListTransactionsParams) ([]KafkaTransactionRow, error)
 	// KafkaLockTransaction precedes KafkaEndTransaction, and returns the factor by which it has raised statement_timeout.
 	KafkaLockTransaction(ctx context.Context, transactionalID string, tenantID uuid.UUID) (int32, error)
 	// KafkaSyncGroup answers SyncGroup. If the result is Waiting, call it again with Repeated.

@@ -32,3 +32,26 @@ SELECT * FROM queen.log_kafka_end_transaction_v1(
     p_epoch => @epoch::integer,
     p_commit => @commit::boolean,
     p_tenant_id => @tenant_id::uuid);
+
+-- name: KafkaListTransactions :many
+-- KafkaListTransactions answers ListTransactions.
+SELECT * FROM queen.log_kafka_list_transactions_v1(
+    p_states => @states::text[],
+    p_producer_ids => @producer_ids::bigint[],
+    p_older_than_ms => @older_than_ms::bigint,
+    p_max_rows => @max_rows::integer,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: KafkaDescribeTransactions :many
+-- KafkaDescribeTransactions returns a row for each transactional id, in order.
+SELECT * FROM queen.log_kafka_describe_transactions_v1(
+    p_transactional_ids => @transactional_ids::text[],
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: KafkaDescribeProducers :many
+-- KafkaDescribeProducers returns a row for each producer of each partition, or one with the partition's error.
+SELECT * FROM queen.log_kafka_describe_producers_v1(
+    p_topics => @topics::text[],
+    p_partitions => @partitions::integer[],
+    p_max_rows => @max_rows::integer,
+    p_tenant_id => @tenant_id::uuid);

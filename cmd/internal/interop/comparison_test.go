@@ -17,7 +17,7 @@ var scenarios = map[string]func(*session){
 	"connections": connections, "metadata": metadata, "topics": topics, "settings": settings, "absent": absentFeatures,
 	"batches": batches, "sequences": sequences, "reading": reading,
 	"membership": membership, "static": staticMembership, "offsets": offsets,
-	"transactions": transactions, "fencing": fencing, "pending": transactionalOffsets,
+	"transactions": transactions, "fencing": fencing, "pending": transactionalOffsets, "inspection": inspection,
 }
 
 // testComparison runs every scenario against both brokers, with the lowest and the highest versions that Regent advertises.

@@ -1,12 +1,17 @@
 package interop
 
 import (
+	"fmt"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// testProducers checks what librdkafka makes of the answers that only Regent gives.
+// testProducers checks what librdkafka and Kafka's tools make of the answers that only Regent gives.
 func testProducers(t *testing.T, r *installation) {
 	producer := func(t *testing.T, args ...string) *process {
 		r.createTopic(t, args[0], 1)
@@ -18,6 +23,27 @@ func testProducers(t *testing.T, r *installation) {
 			require.Equal(t, count+" delivered, 0 with an offset", p.ask(count))
 		}
 		require.Len(t, r.values(t, "no-offsets", 0), 10004)
+	})
+	t.Run("kafka-transactions.sh shows and ends a transaction", func(t *testing.T) {
+		tool := func(args string) string {
+			command := append([]string{"org.apache.kafka.tools.TransactionsCommand", "--bootstrap-server", r.open}, strings.Fields(args)...)
+			return strings.Join(strings.Fields(run(t, "", nil, java("", command...)...)), " ")
+		}
+		r.createTopic(t, "inspected", 1)
+		client, err := kgo.NewClient(kgo.SeedBrokers(r.open), kgo.TransactionalID("inspected"), kgo.TransactionTimeout(time.Hour))
+		require.NoError(t, err)
+		defer client.Close()
+		require.NoError(t, client.BeginTransaction())
+		record, err := client.ProduceSync(t.Context(), &kgo.Record{Topic: "inspected"}).First()
+		require.NoError(t, err)
+		id := fmt.Sprint(record.ProducerID)
+
+		require.Contains(t, tool("list"), "inspected 0 "+id+" Ongoing")
+		require.Regexp(t, "0 inspected "+id+` 0 Ongoing 3600000 \d+ \d+ inspected-0$`, tool("describe --transactional-id inspected"))
+		require.Regexp(t, id+` 0 -1 0 \d+ 0$`, tool("describe-producers --topic inspected --partition 0"))
+		require.NotContains(t, tool("find-hanging --topic inspected --partition 0 --max-transaction-timeout 0"), id)
+		tool("forceTerminateTransaction --transactionalId inspected")
+		require.ErrorIs(t, client.EndTransaction(t.Context(), kgo.TryCommit), kerr.ProducerFenced)
 	})
 	t.Run("an idempotent producer stops when its batches have been lost", func(t *testing.T) {
 		p := producer(t, "lost-batches")

@@ -134,6 +134,40 @@ func (x *transactor) visible(label string) {
 	x.steps = append(x.steps, step{"Fetch of values " + label, kmsg.Fetch.Int16(), x.versions[kmsg.Fetch.Int16()], fields})
 }
 
+// inspect records what an administrator sees of the producer. Times are recorded only as present or not.
+func (x *transactor) inspect(label string) {
+	list := &kmsg.ListTransactionsRequest{ProducerIDFilters: []int64{x.producer}, DurationFilterMillis: -1}
+	x.ask(label, list)
+	list.StateFilters = []string{"Ongoing", "PrepareAbort", "unheard of"}
+	x.ask(label+", by state", list)
+	describe := &kmsg.DescribeTransactionsRequest{TransactionalIDs: []string{x.id, x.name("unknown")}}
+	transactions := x.retry(describe).(*kmsg.DescribeTransactionsResponse)
+	transactions.TransactionStates[0].StartTimestamp = min(transactions.TransactionStates[0].StartTimestamp, 1)
+	x.record(label, describe, transactions)
+	partitions := &kmsg.DescribeProducersRequest{Topics: []kmsg.DescribeProducersRequestTopic{{Topic: x.topic, Partitions: []int32{0, 1, 2}}}}
+	producers := x.retry(partitions).(*kmsg.DescribeProducersResponse)
+	for _, partition := range producers.Topics[0].Partitions {
+		for i := range partition.ActiveProducers {
+			partition.ActiveProducers[i].LastTimestamp = min(partition.ActiveProducers[i].LastTimestamp, 1)
+		}
+	}
+	x.record(label, partitions, producers)
+}
+
+func inspection(s *session) {
+	x := newTransactor(s)
+	x.init("first", -1, -1)
+	x.inspect("before the first transaction")
+	x.ask("plain", x.add(0, 1))
+	x.ask("in a transaction", x.batch(0, 0, "a", "b"))
+	x.inspect("in a transaction")
+	x.end("plain", true)
+	x.inspect("after a commit")
+	x.ask("of the next transaction", x.add(0))
+	x.end("plain", false)
+	x.inspect("after an abort")
+}
+
 func transactions(s *session) {
 	x := newTransactor(s)
 	for _, x.timeout = range []int32{-1, 0, 86_400_001, 900_000} {

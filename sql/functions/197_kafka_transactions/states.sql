@@ -40,6 +40,17 @@ LANGUAGE sql VOLATILE AS $$
     SELECT r_txn.state = 'open' AND clock_timestamp() - r_txn.changed_at NOT BETWEEN -r_txn.timeout AND r_txn.timeout
 $$;
 
+-- Returns Kafka's name for the state that the producer would find with its next request.
+CREATE OR REPLACE FUNCTION queen._kafka_reported_state(r_txn queen.kafka_transactions) RETURNS text
+LANGUAGE sql VOLATILE AS $$
+    SELECT CASE r_txn.state
+        WHEN 'empty' THEN 'Empty'
+        WHEN 'open' THEN CASE WHEN queen._kafka_has_timed_out(r_txn) THEN 'CompleteAbort' ELSE 'Ongoing' END
+        WHEN 'committed' THEN 'CompleteCommit'
+        WHEN 'aborted' THEN 'CompleteAbort'
+    END
+$$;
+
 -- Puts a locked transaction into a state other than open, and deletes what it has staged.
 CREATE OR REPLACE FUNCTION queen._kafka_close_transaction(p_id uuid, p_state text) RETURNS queen.kafka_transactions
 LANGUAGE plpgsql VOLATILE AS $$

@@ -1,0 +1,134 @@
+package kafka
+
+import (
+	"context"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"regent.local/regent/db"
+)
+
+// maxListed bounds the memory of a response. Flink's sink uses a new producer for each task and checkpoint.
+const maxListed = 500_000
+
+// transactionStates are the states that Kafka knows. Here a transaction ends in one step, so only the first four occur.
+var transactionStates = []string{
+	"Empty", "Ongoing", "CompleteCommit", "CompleteAbort", "PrepareCommit", "PrepareAbort", "PrepareEpochFence", "Dead",
+}
+
+// listTransactions answers ListTransactions, versions 0 and 1.
+//
+// Differences from Kafka: the filter by duration matches only open transactions. More than 500,000 results are refused.
+func (r *request) listTransactions(in *kmsg.ListTransactionsRequest, out *kmsg.ListTransactionsResponse) error {
+	args := db.KafkaListTransactionsParams{
+		ProducerIds: in.ProducerIDFilters, OlderThanMs: in.DurationFilterMillis, MaxRows: maxListed + 1, TenantID: r.tenant(),
+	}
+	for _, state := range in.StateFilters {
+		args.States = append(args.States, storable(state))
+		if !slices.Contains(transactionStates, state) {
+			out.UnknownStateFilters = append(out.UnknownStateFilters, state)
+		}
+	}
+	var rows []db.KafkaTransactionRow
+	err := r.read(func(ctx context.Context, q db.Querier) (err error) {
+		rows, err = q.KafkaListTransactions(ctx, args)
+		return err
+	})
+	if len(rows) > maxListed {
+		rows, err = nil, refuse(kerr.InvalidRequest, "more than %d transactional ids match; filter them by state or producer", maxListed)
+	}
+	out.ErrorCode = r.code(err, "")
+	for _, row := range rows {
+		out.TransactionStates = append(out.TransactionStates, kmsg.ListTransactionsResponseTransactionState{
+			TransactionalID: row.TransactionalID, ProducerID: row.ProducerID, TransactionState: row.State,
+		})
+	}
+	return nil
+}
+
+// describeTransactions answers DescribeTransactions, version 0.
+//
+// Differences from Kafka: only an open transaction has a start time. Its partitions do not include __consumer_offsets.
+// An id that is repeated is described once.
+func (r *request) describeTransactions(in *kmsg.DescribeTransactionsRequest, out *kmsg.DescribeTransactionsResponse) error {
+	ids, _ := distinct(in.TransactionalIDs, itself)
+	var names []string
+	for _, id := range ids {
+		names = append(names, storable(id))
+	}
+	var rows []db.KafkaTransactionDescriptionRow
+	err := refuse(kerr.InvalidRequest, "a request may name at most %d transactional ids", maxPartitions)
+	if len(ids) <= maxPartitions {
+		err = r.read(func(ctx context.Context, q db.Querier) (err error) {
+			rows, err = q.KafkaDescribeTransactions(ctx, names, r.tenant())
+			return err
+		})
+	}
+	for i, id := range ids {
+		var row db.KafkaTransactionDescriptionRow
+		if err == nil {
+			row = rows[i]
+		}
+		state := kmsg.DescribeTransactionsResponseTransactionState{TransactionalID: id}
+		if state.ErrorCode = r.code(groupError(err, row.Error, row.Reason), id); state.ErrorCode == 0 {
+			state.State, state.TimeoutMillis, state.StartTimestamp = row.State, row.TimeoutMs, row.StartedMs
+			state.ProducerID, state.ProducerEpoch = row.ProducerID, int16(row.Epoch)
+		}
+		for n, topic := range row.Topics {
+			if n == 0 || topic != row.Topics[n-1] {
+				state.Topics = append(state.Topics, kmsg.DescribeTransactionsResponseTransactionStateTopic{Topic: topic})
+			}
+			last := &state.Topics[len(state.Topics)-1]
+			last.Partitions = append(last.Partitions, row.Partitions[n])
+		}
+		out.TransactionStates = append(out.TransactionStates, state)
+	}
+	return nil
+}
+
+// describeProducers answers DescribeProducers, version 0.
+//
+// Differences from Kafka: the last timestamp is the time of storage. An open transaction starts at the end of the log,
+// wherever that is by now. There are no markers, so there is no coordinator epoch, and a producer's epoch is that of its
+// last batch. More than 500,000 results are refused.
+func (r *request) describeProducers(in *kmsg.DescribeProducersRequest, out *kmsg.DescribeProducersResponse) error {
+	args := db.KafkaDescribeProducersParams{MaxRows: maxListed + 1, TenantID: r.tenant()}
+	for _, topic := range in.Topics {
+		for _, n := range topic.Partitions {
+			args.Topics, args.Partitions = append(args.Topics, lookupName(topic.Topic)), append(args.Partitions, n)
+		}
+	}
+	var rows []db.KafkaProducerStateRow
+	err := refuse(kerr.InvalidRequest, "a request may name at most %d partitions", maxPartitions)
+	if len(args.Topics) <= maxPartitions {
+		err = r.read(func(ctx context.Context, q db.Querier) (err error) {
+			rows, err = q.KafkaDescribeProducers(ctx, args)
+			return err
+		})
+	}
+	if len(rows) > maxListed {
+		rows, err = nil, refuse(kerr.InvalidRequest, "the partitions have more than %d producers; ask for fewer at a time", maxListed)
+	}
+	item := int32(0)
+	for _, topic := range in.Topics {
+		answer := kmsg.DescribeProducersResponseTopic{Topic: topic.Topic}
+		for _, n := range topic.Partitions {
+			partition, failure := kmsg.DescribeProducersResponseTopicPartition{Partition: n}, err
+			for ; len(rows) > 0 && rows[0].Item == item; rows = rows[1:] {
+				row := &rows[0]
+				if failure = groupError(err, row.Error, row.Reason); failure == nil {
+					partition.ActiveProducers = append(partition.ActiveProducers, kmsg.DescribeProducersResponseTopicPartitionActiveProducer{
+						ProducerID: row.ProducerID, ProducerEpoch: row.Epoch, LastSequence: row.LastSequence, LastTimestamp: row.UsedMs,
+						CoordinatorEpoch: -1, CurrentTxnStartOffset: row.TransactionOffset,
+					})
+				}
+			}
+			partition.ErrorCode, partition.ErrorMessage = r.describe(failure, topic.Topic)
+			answer.Partitions, item = append(answer.Partitions, partition), item+1
+		}
+		out.Topics = append(out.Topics, answer)
+	}
+	return nil
+}

@@ -1,0 +1,43 @@
+/*
+ * Answers DescribeProducers with up to p_max_rows rows, in the order of the elements. An element has a row for each
+ * producer that has used its partition in the last day, or one with an error.
+ *
+ * Tools tell by the first offset of a transaction that it is open. Staged records have none, so the end of the log
+ * stands for it. They cannot get a lower one.
+ *
+ * Bounds:    the producers of the partitions, one scan of the tenant's transactional ids, and their staged batches.
+ * Raises:    QN400 for mismatched arrays; QN403 as _tenant.
+ */
+CREATE OR REPLACE FUNCTION queen.log_kafka_describe_producers_v1(
+    p_topics text[],
+    p_partitions integer[],
+    p_max_rows integer DEFAULT 1000,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS SETOF queen.kafka_producer_state_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET jit = off AS $$
+DECLARE
+    v_tenant uuid := queen._tenant(p_tenant_id);
+BEGIN
+    PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics), queen._list_length(p_partitions));
+    RETURN QUERY
+    WITH staging AS MATERIALIZED (
+        SELECT DISTINCT t.producer_id, b.partition_id
+        FROM queen.kafka_transactions t
+        JOIN queen.kafka_staged_batches b ON b.transaction_id = t.id
+        WHERE t.tenant_id = v_tenant AND t.state = 'open' AND NOT queen._kafka_has_timed_out(t)
+    )
+    SELECT r.item, coalesce(r.error, ''), '', coalesce(k.producer_id, -1), coalesce(k.epoch, -1),
+           coalesce((k.next_sequence - 1) & 2147483647, -1),
+           coalesce(floor(extract(epoch FROM k.used_at) * 1000)::bigint, -1),
+           coalesce((SELECT h.head_offset + 1 FROM queen.partition_head h WHERE h.id = s.partition_id), -1)
+    FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
+    LEFT JOIN queen.kafka_producers k ON k.partition_id = r.partition_id
+    LEFT JOIN staging s ON s.producer_id = k.producer_id AND s.partition_id = k.partition_id
+    WHERE r.error IS NOT NULL OR k.producer_id IS NOT NULL
+    ORDER BY r.item, k.producer_id
+    LIMIT greatest(p_max_rows, 0);
+END $$;
+COMMENT ON FUNCTION queen.log_kafka_describe_producers_v1(text[], integer[], integer, uuid) IS
+'Returns the idempotent and transactional Kafka producers that have recently sent to the given partitions.';
