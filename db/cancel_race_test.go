@@ -169,3 +169,22 @@ func TestLowerPriorityWaitsWhileAnotherPopTakesAHigherOne(t *testing.T) {
 	}
 	r.wants(r.b, pop, "low")
 }
+
+// A pop holds the first commit back after it has locked one cursor, until the second commit has begun.
+func TestCancellationsInOppositeOrderBothCommit(t *testing.T) {
+	r := newRace(t, `SELECT queen.push_v1('q', '1', p, i::text) FROM unnest('{p,r,s}'::text[]) p, generate_series(0, 4) i`,
+		`SELECT queen.log_subscribe_v1('q', 'g', 'all')`)
+	const cancelIn = `SELECT queen.cancel_job_v1(queen.reference_v1('q', p, $2)) FROM unnest($1::text[]) p`
+	r.a.Exec(t, begin)
+	r.a.Exec(t, cancelIn, []string{"p", "r", "s"}, "3")
+	r.b.Exec(t, begin)
+	r.b.Exec(t, cancelIn, []string{"s", "p"}, "4")
+	consumer := r.db.Session(t, "consumer")
+	consumer.Exec(t, begin)
+	consumer.Exec(t, `SELECT queen.pop_v1('q', 1, 'g', 'r')`)
+	r.blocked(r.a, commit)
+	r.blocked(r.b, commit)
+	consumer.Exec(t, commit)
+	r.done(r.a)
+	r.done(r.b)
+}

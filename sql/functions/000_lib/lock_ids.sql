@@ -111,3 +111,9 @@ CREATE OR REPLACE FUNCTION queen._message_lock(p_partition_id uuid, p_offset big
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT uuid_hash_extended(p_partition_id, p_offset)
 $$;
+
+-- Lets one transaction at a time commit several cancellations on a queue.
+CREATE OR REPLACE FUNCTION queen._cancellation_commit_lock(p_queue_id uuid) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT uuid_hash_extended(p_queue_id, -4)
+$$;

@@ -12,7 +12,7 @@ END $$;
  * Tells the cursors about a cancellation when it commits. A leased message is left to its consumer, and is dropped by
  * the first pop after its lease has ended.
  *
- * Locks:     the cursors FOR UPDATE, then the open message. Waits up to 5 s for each.
+ * Locks:     _cancellation_commit_lock, the cursors FOR UPDATE, then the open message. Waits up to 5 s for each.
  */
 CREATE OR REPLACE FUNCTION queen._apply_cancellation(r queen.log_cancellations) RETURNS void
 LANGUAGE plpgsql VOLATILE
@@ -22,6 +22,9 @@ DECLARE
     r_cursor queen.log_consumers;
     r_message queen.log_open_messages;
 BEGIN
+    -- A transaction with several cancellations locks their cursors in any order, so those take turns.
+    PERFORM pg_advisory_xact_lock(queen._cancellation_commit_lock(r.queue_id))
+    WHERE current_setting('regent.cancellations', true) NOT IN ('', '1');
     FOR r_cursor IN
         SELECT * FROM queen.log_consumers c
         WHERE c.partition_id = r.partition_id AND r.consumer_group IN ('', c.consumer_group)
