@@ -16,7 +16,8 @@ SELECT error, reason, waiting, member_id, generation, protocol_type, protocol, l
     p_group => $1::text,
     p_member_id => $2::text,
     p_instance_id => $3::text,
-    p_tenant_id => $4::uuid)
+    p_tenant_id => $4::uuid) j
+WHERE $5::integer = 0 OR pg_column_size(j) <= $5::integer
 `
 
 type KafkaAwaitJoinParams struct {
@@ -24,15 +25,17 @@ type KafkaAwaitJoinParams struct {
 	MemberID      string
 	InstanceID    *string
 	TenantID      uuid.UUID
+	MaxBytes      int32
 }
 
-// KafkaAwaitJoin continues a join that is waiting, and keeps its member alive.
+// KafkaAwaitJoin continues a join that is waiting, and keeps its member alive. MaxBytes is as in KafkaJoinGroup.
 func (q *Queries) KafkaAwaitJoin(ctx context.Context, arg KafkaAwaitJoinParams) (KafkaJoinRow, error) {
 	row := q.db.QueryRow(ctx, kafkaAwaitJoin,
 		arg.ConsumerGroup,
 		arg.MemberID,
 		arg.InstanceID,
 		arg.TenantID,
+		arg.MaxBytes,
 	)
 	var i KafkaJoinRow
 	err := row.Scan(
@@ -191,13 +194,43 @@ func (q *Queries) KafkaDescribeGroup(ctx context.Context, consumerGroup string, 
 	return i, err
 }
 
+const kafkaDescribeGroupUpTo = `-- name: KafkaDescribeGroupUpTo :one
+SELECT state, protocol_type, protocol, member_ids, instance_ids, client_ids, client_hosts, metadata, assignments FROM queen.log_kafka_describe_group_v1(p_group => $1::text, p_tenant_id => $2::uuid) d
+WHERE pg_column_size(d) <= $3::integer
+`
+
+type KafkaDescribeGroupUpToParams struct {
+	ConsumerGroup string
+	TenantID      uuid.UUID
+	MaxBytes      int32
+}
+
+// KafkaDescribeGroupUpTo is KafkaDescribeGroup, but returns no row instead of one with more than MaxBytes.
+func (q *Queries) KafkaDescribeGroupUpTo(ctx context.Context, arg KafkaDescribeGroupUpToParams) (KafkaDescriptionRow, error) {
+	row := q.db.QueryRow(ctx, kafkaDescribeGroupUpTo, arg.ConsumerGroup, arg.TenantID, arg.MaxBytes)
+	var i KafkaDescriptionRow
+	err := row.Scan(
+		&i.State,
+		&i.ProtocolType,
+		&i.Protocol,
+		&i.MemberIds,
+		&i.InstanceIds,
+		&i.ClientIds,
+		&i.ClientHosts,
+		&i.Metadata,
+		&i.Assignments,
+	)
+	return i, err
+}
+
 const kafkaFetchOffsets = `-- name: KafkaFetchOffsets :many
 SELECT error, topic, partition, next_offset, metadata FROM queen.log_kafka_fetch_offsets_v1(
     p_group => $1::text,
     p_topics => $2::text[],
     p_partitions => $3::integer[],
     p_require_stable => $4::boolean,
-    p_tenant_id => $5::uuid)
+    p_tenant_id => $5::uuid,
+    p_max_bytes => nullif($6::integer, 0))
 `
 
 type KafkaFetchOffsetsParams struct {
@@ -206,6 +239,7 @@ type KafkaFetchOffsetsParams struct {
 	Partitions    []int32
 	RequireStable bool
 	TenantID      uuid.UUID
+	MaxBytes      int32
 }
 
 // KafkaFetchOffsets answers OffsetFetch, with a row for each partition in order. Nil Topics select all offsets.
@@ -216,6 +250,7 @@ func (q *Queries) KafkaFetchOffsets(ctx context.Context, arg KafkaFetchOffsetsPa
 		arg.Partitions,
 		arg.RequireStable,
 		arg.TenantID,
+		arg.MaxBytes,
 	)
 	if err != nil {
 		return nil, err
@@ -287,7 +322,8 @@ SELECT error, reason, waiting, member_id, generation, protocol_type, protocol, l
     p_client_id => $11::text,
     p_client_host => $12::text,
     p_tenant_id => $13::uuid,
-    p_initial_delay_ms => $14::integer)
+    p_initial_delay_ms => $14::integer) j
+WHERE $15::integer = 0 OR pg_column_size(j) <= $15::integer
 `
 
 type KafkaJoinGroupParams struct {
@@ -305,9 +341,11 @@ type KafkaJoinGroupParams struct {
 	ClientHost         string
 	TenantID           uuid.UUID
 	InitialDelayMs     int32
+	MaxBytes           int32
 }
 
-// KafkaJoinGroup answers JoinGroup. If the result is Waiting, continue with KafkaAwaitJoin.
+// KafkaJoinGroup answers JoinGroup. If the result is Waiting, continue with KafkaAwaitJoin. Do the same
+// if there is no row, because it has more than MaxBytes. Zero is no limit.
 func (q *Queries) KafkaJoinGroup(ctx context.Context, arg KafkaJoinGroupParams) (KafkaJoinRow, error) {
 	row := q.db.QueryRow(ctx, kafkaJoinGroup,
 		arg.ConsumerGroup,
@@ -324,6 +362,7 @@ func (q *Queries) KafkaJoinGroup(ctx context.Context, arg KafkaJoinGroupParams) 
 		arg.ClientHost,
 		arg.TenantID,
 		arg.InitialDelayMs,
+		arg.MaxBytes,
 	)
 	var i KafkaJoinRow
 	err := row.Scan(

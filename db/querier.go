@@ -231,7 +231,7 @@ type Querier interface {
 	JobReference(ctx context.Context, arg JobReferenceParams) (string, error)
 	// KafkaAddToTransaction opens a transaction or adds partitions. It returns only refusals; Item -1 is the whole request.
 	KafkaAddToTransaction(ctx context.Context, arg KafkaAddToTransactionParams) ([]KafkaOutcomeRow, error)
-	// KafkaAwaitJoin continues a join that is waiting, and keeps its member alive.
+	// KafkaAwaitJoin continues a join that is waiting, and keeps its member alive. MaxBytes is as in KafkaJoinGroup.
 	KafkaAwaitJoin(ctx context.Context, arg KafkaAwaitJoinParams) (KafkaJoinRow, error)
 	// KafkaCommitOffsets answers OffsetCommit and TxnOffsetCommit, with a row for each partition in order.
 	KafkaCommitOffsets(ctx context.Context, arg KafkaCommitOffsetsParams) ([]KafkaOutcomeRow, error)
@@ -241,6 +241,8 @@ type Querier interface {
 	KafkaDeleteOffsets(ctx context.Context, arg KafkaDeleteOffsetsParams) ([]KafkaOutcomeRow, error)
 	// KafkaDescribeGroup answers DescribeGroups for one group.
 	KafkaDescribeGroup(ctx context.Context, consumerGroup string, tenantID uuid.UUID) (KafkaDescriptionRow, error)
+	// KafkaDescribeGroupUpTo is KafkaDescribeGroup, but returns no row instead of one with more than MaxBytes.
+	KafkaDescribeGroupUpTo(ctx context.Context, arg KafkaDescribeGroupUpToParams) (KafkaDescriptionRow, error)
 	// KafkaDescribeProducers returns a row for each producer of each partition, or one with the partition's error.
 	KafkaDescribeProducers(ctx context.Context, arg KafkaDescribeProducersParams) ([]KafkaProducerStateRow, error)
 	// KafkaDescribeTransactions returns a row for each transactional id, in order.
@@ -253,7 +255,8 @@ type Querier interface {
 	KafkaHeartbeat(ctx context.Context, arg KafkaHeartbeatParams) (KafkaOutcomeRow, error)
 	// KafkaInitProducer answers InitProducerId. A MaxTimeoutMs of 0 means 15 minutes.
 	KafkaInitProducer(ctx context.Context, arg KafkaInitProducerParams) (KafkaProducerRow, error)
-	// KafkaJoinGroup answers JoinGroup. If the result is Waiting, continue with KafkaAwaitJoin.
+	// KafkaJoinGroup answers JoinGroup. If the result is Waiting, continue with KafkaAwaitJoin. Do the same
+	// if there is no row, because it has more than MaxBytes. Zero is no limit.
 	KafkaJoinGroup(ctx context.Context, arg KafkaJoinGroupParams) (KafkaJoinRow, error)
 	// KafkaLeaveGroup answers LeaveGroup, with a row for each member in order.
 	KafkaLeaveGroup(ctx context.Context, arg KafkaLeaveGroupParams) ([]KafkaOutcomeRow, error)

@@ -1,5 +1,6 @@
 -- name: KafkaJoinGroup :one
--- KafkaJoinGroup answers JoinGroup. If the result is Waiting, continue with KafkaAwaitJoin.
+-- KafkaJoinGroup answers JoinGroup. If the result is Waiting, continue with KafkaAwaitJoin. Do the same
+-- if there is no row, because it has more than MaxBytes. Zero is no limit.
 SELECT * FROM queen.log_kafka_join_group_v1(
     p_group => @consumer_group::text,
     p_member_id => @member_id::text,
@@ -14,15 +15,17 @@ SELECT * FROM queen.log_kafka_join_group_v1(
     p_client_id => @client_id::text,
     p_client_host => @client_host::text,
     p_tenant_id => @tenant_id::uuid,
-    p_initial_delay_ms => @initial_delay_ms::integer);
+    p_initial_delay_ms => @initial_delay_ms::integer) j
+WHERE @max_bytes::integer = 0 OR pg_column_size(j) <= @max_bytes::integer;
 
 -- name: KafkaAwaitJoin :one
--- KafkaAwaitJoin continues a join that is waiting, and keeps its member alive.
+-- KafkaAwaitJoin continues a join that is waiting, and keeps its member alive. MaxBytes is as in KafkaJoinGroup.
 SELECT * FROM queen.log_kafka_await_join_v1(
     p_group => @consumer_group::text,
     p_member_id => @member_id::text,
     p_instance_id => sqlc.narg('instance_id')::text,
-    p_tenant_id => @tenant_id::uuid);
+    p_tenant_id => @tenant_id::uuid) j
+WHERE @max_bytes::integer = 0 OR pg_column_size(j) <= @max_bytes::integer;
 
 -- name: KafkaSyncGroup :one
 -- KafkaSyncGroup answers SyncGroup. If the result is Waiting, call it again with Repeated.
@@ -78,7 +81,8 @@ SELECT * FROM queen.log_kafka_fetch_offsets_v1(
     p_topics => @topics::text[],
     p_partitions => @partitions::integer[],
     p_require_stable => @require_stable::boolean,
-    p_tenant_id => @tenant_id::uuid);
+    p_tenant_id => @tenant_id::uuid,
+    p_max_bytes => nullif(@max_bytes::integer, 0));
 
 -- name: KafkaDeleteOffsets :many
 -- KafkaDeleteOffsets answers OffsetDelete, with a row for each partition in order, or one with Item -1 for the request.
@@ -91,6 +95,11 @@ SELECT * FROM queen.log_kafka_delete_offsets_v1(
 -- name: KafkaDescribeGroup :one
 -- KafkaDescribeGroup answers DescribeGroups for one group.
 SELECT * FROM queen.log_kafka_describe_group_v1(p_group => @consumer_group::text, p_tenant_id => @tenant_id::uuid);
+
+-- name: KafkaDescribeGroupUpTo :one
+-- KafkaDescribeGroupUpTo is KafkaDescribeGroup, but returns no row instead of one with more than MaxBytes.
+SELECT * FROM queen.log_kafka_describe_group_v1(p_group => @consumer_group::text, p_tenant_id => @tenant_id::uuid) d
+WHERE pg_column_size(d) <= @max_bytes::integer;
 
 -- name: KafkaListGroups :many
 -- KafkaListGroups answers ListGroups. Empty States select all groups.

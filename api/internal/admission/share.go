@@ -41,6 +41,18 @@ func (b *Budget) NewShare() *Share {
 	return s
 }
 
+// Waiting returns the number of Holds that wait for any of the budget's shares.
+func (b *Budget) Waiting() (holds int) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, s := range b.shares {
+		s.mu.Lock()
+		holds += len(s.waiting)
+		s.mu.Unlock()
+	}
+	return holds
+}
+
 // Free returns the bytes that can be reserved without exceeding the limit or passing anyone who waits.
 func (s *Share) Free() int64 {
 	s.mu.Lock()

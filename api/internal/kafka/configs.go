@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/db"
 )
 
@@ -29,6 +30,8 @@ func settingsOf(row db.TopicRow) (settings []setting) {
 	_ = json.Unmarshal(row.Settings, &settings) // they are NULL for a topic with an error
 	return settings
 }
+
+var settingsBytes = sumOf(func(s setting) int { return len(codec.Deref(s.Value)) })
 
 func (s setting) source() kmsg.ConfigSource {
 	if s.IsDefault {
@@ -58,6 +61,9 @@ func (r *request) describeConfigs(in *kmsg.DescribeConfigsRequest, out *kmsg.Des
 		result := kmsg.DescribeConfigsResponseResource{ResourceType: resource.ResourceType, ResourceName: resource.ResourceName}
 		settings, err := r.settings(resource)
 		result.ErrorCode, result.ErrorMessage = r.describe(err, resource.ResourceName)
+		if err := r.reserve(settingsBytes(settings)); err != nil {
+			return err
+		}
 		for _, s := range settings {
 			if len(resource.ConfigNames) > 0 && !slices.Contains(resource.ConfigNames, s.Name) {
 				continue

@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"context"
+	"errors"
 	"net"
 	"strings"
 	"unicode/utf8"
@@ -130,29 +131,48 @@ func (r *request) joinGroup(in *kmsg.JoinGroupRequest, out *kmsg.JoinGroupRespon
 
 // join returns the answer to a join, which may take until the end of a rebalance.
 func (r *request) join(args db.KafkaJoinGroupParams) (row db.KafkaJoinRow, err error) {
+	// A leader's answer has the metadata of all members. If it is large, awaitJoin reads it again when there is memory.
+	// That needs the id of a new member, so the database must not withhold its first answer.
+	if row.MemberID = args.MemberID; row.MemberID != "" {
+		args.MaxBytes = firstGrant
+	}
 	err = r.untilAnswered(args.ConsumerGroup, func(repeated bool) (_ bool, err error) {
-		if repeated {
-			row, err = r.awaitJoin(args, row.MemberID)
-			return row.Waiting, err
+		if !repeated {
+			var first db.KafkaJoinRow
+			err = r.callOrWithhold(func(ctx context.Context, q db.Querier) (err error) {
+				first, err = q.KafkaJoinGroup(ctx, args)
+				return err
+			})
+			switch {
+			case errors.Is(err, errWithheld):
+			case joinBytes(first) > firstGrant:
+				row.MemberID = first.MemberID
+			default:
+				row = first
+				return row.Waiting, err
+			}
 		}
-		err = r.call(func(ctx context.Context, q db.Querier) (err error) {
-			row, err = q.KafkaJoinGroup(ctx, args)
-			return err
-		})
+		row, err = r.awaitJoin(args, row.MemberID)
 		return row.Waiting, err
 	})
 	return row, err
 }
 
 // awaitJoin returns the current answer to the join of a member.
-func (r *request) awaitJoin(args db.KafkaJoinGroupParams, memberID string) (row db.KafkaJoinRow, err error) {
-	err = r.call(func(ctx context.Context, q db.Querier) (err error) {
-		row, err = q.KafkaAwaitJoin(ctx, db.KafkaAwaitJoinParams{
-			ConsumerGroup: args.ConsumerGroup, MemberID: memberID, InstanceID: args.InstanceID, TenantID: args.TenantID,
+func (r *request) awaitJoin(args db.KafkaJoinGroupParams, memberID string) (db.KafkaJoinRow, error) {
+	return readCharged(r, joinBytes, func(maxBytes int32) (row db.KafkaJoinRow, err error) {
+		err = r.callOrWithhold(func(ctx context.Context, q db.Querier) (err error) {
+			row, err = q.KafkaAwaitJoin(ctx, db.KafkaAwaitJoinParams{
+				ConsumerGroup: args.ConsumerGroup, MemberID: memberID, InstanceID: args.InstanceID, MaxBytes: maxBytes, TenantID: args.TenantID,
+			})
+			return err
 		})
-		return err
+		return row, err
 	})
-	return row, err
+}
+
+func joinBytes(row db.KafkaJoinRow) int {
+	return elementBytes*len(row.MemberIds) + lengths(row.MemberIds) + lengths(row.Metadata)
 }
 
 // syncGroup answers SyncGroup, versions 0 to 5.
@@ -187,7 +207,7 @@ func (r *request) syncGroup(in *kmsg.SyncGroupRequest, out *kmsg.SyncGroupRespon
 	if out.ErrorCode = r.groupCode(in.Group, err, row.Error, row.Reason); out.ErrorCode == 0 {
 		out.ProtocolType, out.Protocol, out.MemberAssignment = row.ProtocolType, row.Protocol, row.Assignment
 	}
-	return nil
+	return r.reserve(len(out.MemberAssignment))
 }
 
 // heartbeat answers Heartbeat, versions 0 to 4.

@@ -46,6 +46,9 @@ func lookupName(topic string) string {
 	return topic
 }
 
+// metadataBytes returns the size of a topic in a response to Metadata.
+func metadataBytes(row db.TopicRow) int { return len(row.Topic) + 34*int(row.Partitions) }
+
 // listTopics repeats its call during an outage, until the connection ends.
 func (r *request) listTopics(args db.ListTopicsParams) (rows []db.TopicRow, err error) {
 	run := r.read
@@ -53,9 +56,12 @@ func (r *request) listTopics(args db.ListTopicsParams) (rows []db.TopicRow, err 
 		run = r.call
 	}
 	for {
-		err = run(func(ctx context.Context, q db.Querier) (err error) {
-			rows, err = q.ListTopics(ctx, args)
-			return err
+		rows, err = readCharged(r, sumOf(metadataBytes), func(int32) (rows []db.TopicRow, err error) {
+			err = run(func(ctx context.Context, q db.Querier) (err error) {
+				rows, err = q.ListTopics(ctx, args)
+				return err
+			})
+			return rows, err
 		})
 		if r.code(err, "") != r.api.errors.unavailable.Code || !pool.Sleep(r.ctx, 500*time.Millisecond) {
 			return rows, err
@@ -101,17 +107,19 @@ func (r *request) metadata(in *kmsg.MetadataRequest, out *kmsg.MetadataResponse)
 	if err == nil && args.CreateMissing && slices.ContainsFunc(rows, func(row db.TopicRow) bool { return row.Error != nil }) {
 		rows, err = r.listTopics(args)
 	}
+	var partitions []kmsg.MetadataResponseTopicPartition // shared, because they are the same in every topic
 	for i, row := range rows {
 		topic := kmsg.NewMetadataResponseTopic()
 		if topic.Topic, topic.TopicID = &row.Topic, row.TopicID; row.Error != nil {
 			topic.Topic, topic.TopicID = asked[i].Topic, asked[i].TopicID
 			topic.ErrorCode = r.code(refusalOf(row.Error, row.Message), codec.Deref(topic.Topic))
 		}
-		for n := range row.Partitions {
-			topic.Partitions = append(topic.Partitions, kmsg.MetadataResponseTopicPartition{
+		for n := int32(len(partitions)); n < row.Partitions; n++ {
+			partitions = append(partitions, kmsg.MetadataResponseTopicPartition{
 				Partition: n, Leader: nodeID, LeaderEpoch: -1, Replicas: onlyNode, ISR: onlyNode,
 			})
 		}
+		topic.Partitions = partitions[:row.Partitions]
 		out.Topics = append(out.Topics, topic)
 	}
 	return err
@@ -150,10 +158,13 @@ func (r *request) describeLogDirs(in *kmsg.DescribeLogDirsRequest, out *kmsg.Des
 			wanted[topicPartition{topic.Topic, n}] = true
 		}
 	}
-	var rows []db.TopicSizeRow
-	err := r.read(func(ctx context.Context, q db.Querier) (err error) {
-		rows, err = q.ListTopicSizes(ctx, names, r.tenant())
-		return err
+	size := func(row db.TopicSizeRow) int { return len(row.Topic) + 32*len(row.Bytes) }
+	rows, err := readCharged(r, sumOf(size), func(int32) (rows []db.TopicSizeRow, err error) {
+		err = r.read(func(ctx context.Context, q db.Querier) (err error) {
+			rows, err = q.ListTopicSizes(ctx, names, r.tenant())
+			return err
+		})
+		return rows, err
 	})
 	if out.ErrorCode = r.code(err, ""); err != nil {
 		return nil

@@ -3,6 +3,7 @@ package kafka
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -63,16 +64,16 @@ func (r *request) fetchOffsets(in *kmsg.OffsetFetchRequest, out *kmsg.OffsetFetc
 	if in.Version < 8 {
 		groups = []kmsg.OffsetFetchRequestGroup{onlyGroup(in)}
 	}
-	// After a failure of the database the remaining groups fail at once, instead of each waiting for it.
-	var outage error
+	// After a failure that is not a group's own, the remaining groups fail at once, instead of each waiting for the database.
+	var failure error
 	for _, group := range groups {
 		args, asked := r.offsetQuery(group, in.RequireStable)
-		rows, err := asked, outage
+		rows, err := asked, failure
 		if err == nil {
 			rows, err = r.readOffsets(args)
 		}
-		if r.isTemporary(err) {
-			outage = err
+		if r.isTemporary(err) || errors.Is(err, errResponseTooLarge) {
+			failure = err
 		}
 		// A failure is reported for the group and for each partition, because version 1 has only the latter, and because
 		// a client would take the offset -1 without an error for a reason to reset its position.
@@ -105,15 +106,22 @@ func (r *request) offsetQuery(group kmsg.OffsetFetchRequestGroup, stable bool) (
 	return args, asked
 }
 
-func (r *request) readOffsets(args db.KafkaFetchOffsetsParams) (rows []db.KafkaOffsetRow, err error) {
-	err = r.callForPartitions(args.Topics, func(ctx context.Context, q db.Querier) (err error) {
-		rows, err = q.KafkaFetchOffsets(ctx, args)
-		return err
+func (r *request) readOffsets(args db.KafkaFetchOffsetsParams) ([]db.KafkaOffsetRow, error) {
+	size := func(row db.KafkaOffsetRow) int { return len(row.Topic) + len(row.Metadata) }
+	return readCharged(r, sumOf(size), func(maxBytes int32) (rows []db.KafkaOffsetRow, err error) {
+		args.MaxBytes = maxBytes
+		err = r.callForPartitions(args.Topics, func(ctx context.Context, q db.Querier) (err error) {
+			rows, err = q.KafkaFetchOffsets(ctx, args)
+			return err
+		})
+		switch {
+		case err != nil || len(rows) == 0 || rows[0].Error == kerr.UnstableOffsetCommit.Message:
+			return rows, err
+		case rows[0].Error == kerr.MessageTooLarge.Message:
+			return nil, errWithheld
+		}
+		return rows, groupError(nil, rows[0].Error, "")
 	})
-	if len(rows) > 0 && rows[0].Error != kerr.UnstableOffsetCommit.Message {
-		err = groupError(err, rows[0].Error, "")
-	}
-	return rows, err
 }
 
 // groupOffsets returns the part of a response for one group. code is the error of the whole group.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"regexp"
 	"slices"
 
@@ -109,6 +110,11 @@ func init() {
 func inTurn[In kmsg.Request, Out kmsg.Response](handle func(*request, In, Out) error) func(*request, kmsg.Request) func() (kmsg.Response, error) {
 	return func(r *request, in kmsg.Request) func() (kmsg.Response, error) {
 		return func() (kmsg.Response, error) {
+			if r.key != kmsg.Fetch { // it has its own limits, and is too frequent to be counted
+				if err := r.reserve(elementBytes * elementsIn(reflect.ValueOf(in))); err != nil {
+					return nil, err
+				}
+			}
 			out := in.ResponseKind().(Out)
 			if err := handle(r, in.(In), out); err != nil {
 				return nil, err
@@ -165,7 +171,7 @@ func (c *connection) begin(frame []byte, charge *admission.Hold) (reply, error) 
 	return func() (frame []byte, err error) {
 		out, err := respond()
 		if out != nil {
-			frame = encodeResponse(head.correlationID, out)
+			frame = encodeResponse(head.correlationID, out, r.response.Bytes()/responseCopies)
 		}
 		return frame, err
 	}, nil
@@ -227,12 +233,12 @@ func checkVersion(key kmsg.Key, version int16) error {
 	return nil
 }
 
-func encodeResponse(correlationID int32, out kmsg.Response) []byte {
-	size := 256
+// encodeResponse returns a frame. It is copied as it grows if it has more than the expected bytes.
+func encodeResponse(correlationID int32, out kmsg.Response, expected int) []byte {
 	if fetched, ok := out.(*kmsg.FetchResponse); ok {
-		size += fetchedBytes(fetched)
+		expected = fetchedBytes(fetched)
 	}
-	frame := kbin.AppendInt32(make([]byte, 4, size), correlationID)
+	frame := kbin.AppendInt32(make([]byte, 4, 256+expected), correlationID)
 	if out.IsFlexible() && out.Key() != kmsg.ApiVersions.Int16() {
 		frame = append(frame, 0) // no tagged fields
 	}

@@ -86,7 +86,11 @@ func (r *request) createTopics(in *kmsg.CreateTopicsRequest, out *kmsg.CreateTop
 		result.Topic = topic.Topic
 		if result.ErrorCode, result.ErrorMessage = r.describe(err, topic.Topic); err == nil {
 			result.TopicID, result.NumPartitions, result.ReplicationFactor = row.TopicID, row.Partitions, 1
-			for _, s := range settingsOf(row) {
+			settings := settingsOf(row)
+			if err := r.reserve(settingsBytes(settings)); err != nil {
+				return err
+			}
+			for _, s := range settings {
 				result.Configs = append(result.Configs, kmsg.CreateTopicsResponseTopicConfig{Name: s.Name, Value: s.Value, Source: int8(s.source())})
 			}
 		}

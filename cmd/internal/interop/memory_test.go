@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -79,6 +80,13 @@ func testMemory(t *testing.T, r *installation) {
 		return err
 	})
 
+	for what, request := range largeAnswers(t, address) {
+		together(what, 8, func(client *kgo.Client) error {
+			_, err := client.SeedBrokers()[0].Request(t.Context(), request())
+			return err
+		})
+	}
+
 	// JSON needs six bytes for a control character, so these expand a second time when they are converted.
 	for what, batches := range map[string][]kmsg.ProduceRequestTopicPartition{
 		"48 batches of 15 MiB":          expandingBatches(t, 48, 'x'),
@@ -92,6 +100,24 @@ func testMemory(t *testing.T, r *installation) {
 			}
 			return err
 		})
+	}
+}
+
+// largeAnswers makes a group and an offset that have the most metadata, and returns small requests that ask for them
+// very often.
+func largeAnswers(t *testing.T, address string) map[string]func() kmsg.Request {
+	s, member, offset := &session{t: t, address: address}, join("g", ""), commit("h", "", -1, "t", 0, 0)
+	member.Protocols[0].Metadata, offset.Version = make([]byte, 1<<20), 8
+	id := s.send(member)().(*kmsg.JoinGroupResponse).MemberID
+	require.Zero(t, s.send(syncGroup("g", id, 1, id))().(*kmsg.SyncGroupResponse).ErrorCode)
+	offset.Topics[0].Partitions[0].Metadata = new(strings.Repeat("m", 4096))
+	require.Zero(t, s.send(offset)().(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode)
+	return map[string]func() kmsg.Request{
+		"descriptions of 64 MiB": func() kmsg.Request { return describeGroups(slices.Repeat([]string{"g"}, 64)...) },
+		"offsets of 40 MB": func() kmsg.Request {
+			topics := []kmsg.OffsetFetchRequestGroupTopic{{Topic: "t", Partitions: make([]int32, 10_000)}}
+			return &kmsg.OffsetFetchRequest{Groups: []kmsg.OffsetFetchRequestGroup{{Group: "h", Topics: topics}}}
+		},
 	}
 }
 

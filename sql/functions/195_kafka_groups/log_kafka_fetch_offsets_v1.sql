@@ -2,6 +2,7 @@
  * Answers OffsetFetch, with a row for each element in order, or if p_topics is NULL for each position of the group. As
  * in Kafka, an unknown topic has no offset. A request that is refused has a single row with the error. With
  * p_require_stable, a partition whose offset an open transaction is about to change has UNSTABLE_OFFSET_COMMIT.
+ * If the metadata has more than p_max_bytes, the error is MESSAGE_TOO_LARGE, and the server asks again with more.
  *
  * Native consumers continue at the log start if retention has passed their cursor. Their position is therefore reported
  * as the log start, because a Kafka client would otherwise apply auto.offset.reset and might skip stored messages.
@@ -16,7 +17,8 @@ CREATE OR REPLACE FUNCTION queen.log_kafka_fetch_offsets_v1(
     p_topics text[] DEFAULT NULL,
     p_partitions integer[] DEFAULT NULL,
     p_require_stable boolean DEFAULT false,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_max_bytes integer DEFAULT NULL
 ) RETURNS SETOF queen.kafka_offset_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -35,6 +37,15 @@ BEGIN
         FROM queen._kafka_read_topics(v_tenant) t
         CROSS JOIN LATERAL queen._spread_partitions(t.queue_id) p
         WHERE t.consumer_group = p_group;
+    END IF;
+    IF cardinality(p_topics)::bigint * queen._kafka_limit('offset_metadata_bytes') > p_max_bytes AND p_max_bytes < (
+        SELECT sum((
+            SELECT octet_length(c.kafka_metadata) FROM queen.log_consumers c
+            WHERE c.partition_id = r.partition_id AND c.consumer_group = p_group))
+        FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
+    ) THEN
+        RETURN QUERY SELECT 'MESSAGE_TOO_LARGE', '', 0, -1::bigint, ''::bytea;
+        RETURN;
     END IF;
     PERFORM queen._kafka_expire_staged_offsets(v_tenant, p_group) WHERE p_require_stable;
     RETURN QUERY
@@ -60,5 +71,5 @@ BEGIN
     WHERE NOT v_all OR o.next_offset IS NOT NULL
     ORDER BY r.item;
 END $$;
-COMMENT ON FUNCTION queen.log_kafka_fetch_offsets_v1(text, text[], integer[], boolean, uuid) IS
+COMMENT ON FUNCTION queen.log_kafka_fetch_offsets_v1(text, text[], integer[], boolean, uuid, integer) IS
 'Returns the cursors of a consumer group as the committed offsets of a Kafka client.';

@@ -26,7 +26,8 @@ if (command === 'produce') {
   const [created] = await admin.createTopics({ topics: [topic], partitions: 5, configs });
   stdout.write(`${created.partitions}\n`);
   await admin.close();
-  const producer = new kafka.Producer({ ...common, idempotent: true, serializers: kafka.stringSerializers });
+  const partitioner = kafka.compatibilityPartitioner; // the default one disagrees with the Java client for half of all keys
+  const producer = new kafka.Producer({ ...common, idempotent: true, partitioner, serializers: kafka.stringSerializers });
   const rows = readFileSync(0, 'utf8').trim().split('\n').map((line) => line.split(' '));
   for (const compression of new Set(rows.map((row) => row[0]))) {
     const messages = rows.filter((row) => row[0] === compression).map(([, key, value]) => ({ topic, key, value }));
