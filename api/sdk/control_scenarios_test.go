@@ -15,7 +15,8 @@ import (
 // beyondHold is longer than a worker may rely on a response of the server.
 const beyondHold = 600 * time.Millisecond
 
-// controlScenarios count the handler calls under a pause or a limit.
+// controlScenarios count the handler calls under a pause or a limit. Those with slow calls set Batch, because the rest
+// of a lease would otherwise be released whatever the controls are.
 var controlScenarios = []scenario{
 	{name: "a failure returns the tokens of the rest of its batch", run: func(f *fixture) {
 		f.push("a", "fail once")
@@ -52,7 +53,7 @@ var controlScenarios = []scenario{
 	{name: "tokens that waited behind a slow handler allow no burst", run: func(f *fixture) {
 		f.push("a", "wait", "ok", "ok", "ok", "ok")
 		f.limitCalls(5)
-		f.start(workerConfig{Concurrency: 2})
+		f.start(workerConfig{Batch: 100, Concurrency: 2})
 		f.await(1, "run 1")
 		f.query(`UPDATE queen.group_buckets SET counted_at = counted_at - interval '1 year'`)
 		f.push("b", "ok", "ok", "ok", "ok", "ok")
@@ -64,7 +65,7 @@ var controlScenarios = []scenario{
 	{name: "the messages behind a handler that does not end return their tokens to other partitions", run: func(f *fixture) {
 		f.push("a", "ok", "wait", "ok", "ok", "ok", "ok")
 		f.limitCalls(6)
-		f.start(workerConfig{Concurrency: 2, LeaseMs: hourMs})
+		f.start(workerConfig{Batch: 100, Concurrency: 2, LeaseMs: hourMs})
 		f.await(1, "run 2")
 		f.push("b", "ok", "ok", "ok", "ok", "ok")
 		f.await(6, "run ")
@@ -84,7 +85,7 @@ var controlScenarios = []scenario{
 	}},
 	{name: "a pause lets the running call finish and releases the rest", run: func(f *fixture) {
 		f.push("a", "wait", "ok", "ok")
-		f.start(workerConfig{})
+		f.start(workerConfig{Batch: 100})
 		f.await(1, "run 1")
 		f.query(`SELECT queen.pause_queue_v1('q')::text`)
 		time.Sleep(beyondHold)
@@ -100,7 +101,7 @@ var controlScenarios = []scenario{
 		f.push("b", "wait", "stay")
 		f.push("c", "wait", "stay")
 		f.setControls(`{"maxConcurrency":3}`)
-		f.start(workerConfig{Concurrency: 3})
+		f.start(workerConfig{Batch: 100, Concurrency: 3})
 		f.await(3, "run ")
 		f.setControls(`{"maxConcurrency":1}`)
 		time.Sleep(beyondHold)
@@ -168,9 +169,9 @@ var controlScenarios = []scenario{
 		f.awaitDone(2)
 		require.Contains(f, f.acked(), "2=unstarted")
 	}},
-	{name: "a group without controls keeps its batch while the handler is slow", run: func(f *fixture) {
+	{name: "a group without controls keeps a batch of a given size while the handler is slow", run: func(f *fixture) {
 		f.push("a", "slow", "slow", "slow", "slow")
-		f.start(workerConfig{})
+		f.start(workerConfig{Batch: 100})
 		f.awaitDone(4)
 		require.Zero(f, f.count("acks", ".*unstarted.*"))
 		require.Positive(f, f.count("request", ".*/controls"))
@@ -178,7 +179,7 @@ var controlScenarios = []scenario{
 	{name: "under a rate limit, slow handlers lease only what they can start", run: func(f *fixture) {
 		f.push("a", "wait", "ok", "ok")
 		f.limitCalls(100)
-		f.start(workerConfig{})
+		f.start(workerConfig{Batch: 100})
 		f.await(1, "run 1")
 		var batch atomic.Pointer[string]
 		f.onRequest(func(_ http.ResponseWriter, r *request) bool {

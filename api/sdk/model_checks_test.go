@@ -1,6 +1,7 @@
 package sdk
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -31,6 +32,8 @@ var modelChecks = []struct {
 	{"Order", true, checkOverlap},
 	{"Order", false, checkKinds},
 	{"No waiting", true, checkWaiting},
+	{"Turns", true, checkTurns},
+	{"Conflation", true, checkConflation},
 	{"Counts", true, checkFewestPending},
 	{"Counts", true, checkMostPending},
 	{"Counts", true, checkProcessing},
@@ -115,6 +118,9 @@ func checkDeadLetters(h *history, report reporter) {
 	for n, text := range h.deadLetters {
 		calls := h.callsOf(n)
 		asked := slices.ContainsFunc(calls, func(c *call) bool { return c.did("dead") && c.single() })
+		if h.Options.Conflation { // a message inherits the failures of those that it replaces
+			calls = filter(h.calls, func(c *call) bool { return h.holdsUp(c, n, false) && c.messages[0] <= n })
+		}
 		failures := len(filter(calls, h.mayHaveFailed))
 		crashed := h.MaxDeliveries > 0 && slices.ContainsFunc(h.processes, func(p *process) bool { return h.diedAlone(p, n) })
 		if !asked && failures <= h.RetryLimit && !crashed {
@@ -261,16 +267,16 @@ func (h *history) settled(n int, t moment) bool {
 }
 
 // checkSequence: a call receives consecutive messages of one partition. Under an ordered lease, all messages before
-// them are settled.
+// them are settled, unless the group conflates.
 func checkSequence(h *history, report reporter) {
 	for _, c := range h.calls {
 		first := c.messages[0]
 		for i, n := range c.messages {
-			if n != first+i || h.partitionOf(n) != h.partitionOf(first) || i >= h.Options.Batch {
+			if n != first+i || h.partitionOf(n) != h.partitionOf(first) || i >= cmp.Or(h.Options.Batch, 100) {
 				report("%v is not a batch of one partition", c)
 			}
 		}
-		for n := first - first%h.PerPartition; n < first && !c.unordered; n++ {
+		for n := first - first%h.PerPartition; n < first && !c.unordered && !h.Options.Conflation; n++ {
 			if !h.settled(n, c.start) {
 				report("%v started before message %d was handled", c, n)
 			}
@@ -281,7 +287,9 @@ func checkSequence(h *history, report reporter) {
 // checkKinds: a lease is of a kind that the queue has had. The other checks rely on that.
 func checkKinds(h *history, report reporter) {
 	for _, c := range h.calls {
-		if !slices.ContainsFunc(h.changes, func(o change) bool { return o.Unordered == c.unordered && o.requested < c.start }) {
+		if !slices.ContainsFunc(h.changes, func(o change) bool {
+			return (o.Unordered && !h.Options.Conflation) == c.unordered && o.requested < c.start
+		}) {
 			report("%v has a lease with unordered %t, but the queue has never had that setting", c, c.unordered)
 		}
 	}
@@ -303,6 +311,24 @@ func checkOverlap(h *history, report reporter) {
 			case o.end > returned && o.messages[0] == c.messages[0] && c.start < returned+leaseTime/3:
 				report("%v did not wait for the lease time after %v was abandoned", c, o)
 			}
+		}
+	}
+}
+
+// checkConflation: a call has one message, and none that was newer when the partition's previous call ended. So however
+// many are pushed during a call, only one more is made for them. The driver checks that the last one gets its call.
+func checkConflation(h *history, report reporter) {
+	for _, c := range filter(h.calls, func(*call) bool { return h.Options.Conflation }) {
+		n, previous := c.messages[0], h.previous(c)
+		if !c.single() {
+			report("%v has several messages", c)
+		}
+		if previous == nil || h.mayHaveTimedOut(previous, never) {
+			continue
+		}
+		pushed, ok := h.pushed[n+1]
+		if ok && h.partitionOf(n+1) == h.partitionOf(n) && pushed < min(previous.end, previous.first("ack", "commit").at) {
+			report("%v came after %v, although message %d was pushed before that ended", c, previous, n+1)
 		}
 	}
 }
@@ -345,6 +371,9 @@ func checkRepetitions(h *history, report reporter) {
 
 // checkAttempts: a failure counts an attempt, up to retryLimit, and a release, a postponement or a failed batch does not.
 func checkAttempts(h *history, report reporter) {
+	if h.Options.Conflation {
+		return // attempts then belong to the partition, and the log does not always show when they begin again
+	}
 	for _, c := range h.calls {
 		earlier := filter(h.callsOf(c.messages[0]), func(o *call) bool { return o.start < c.start })
 		failures := len(filter(earlier, h.failed))

@@ -34,9 +34,10 @@ func checkFewestPending(h *history, report reporter) {
 			_, dead := h.deadLetters[n]
 			switch {
 			case last == nil:
-				return !dead // a kill can be blamed on a message whose call has not logged its start
+				// A kill can be blamed on a message whose call has not logged its start, and conflation skips messages.
+				return !dead && !h.Options.Conflation
 			case last.start > count.to:
-				return true
+				return h.pushed[n] < count.from
 			}
 			// An abandoned call can outlast a message that it has made a dead letter.
 			return last.end > count.to && !dead && last.first("ack", "commit").at > count.to

@@ -2,6 +2,7 @@ package sdk
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -59,7 +60,7 @@ type worker struct {
 func newDriver(t *testing.T, l language, p plan) *driver {
 	d := &driver{T: t, language: l, sql: &fixture{T: t, db: dbtest.New(t)}, workers: make([]worker, p.Workers)}
 	p.Program, p.Dir, p.Database = "model", t.TempDir(), d.sql.databaseURL()
-	d.history = &history{plan: p, python: l.tools == &python, began: time.Now()}
+	d.history = &history{plan: p, python: l.tools == &python, began: time.Now(), pushed: map[int]moment{}}
 	d.log = openEventLog(p.Dir, 0)
 	reader := must(os.Open(d.log.Name()))
 	d.unread = bufio.NewReader(reader)
@@ -88,23 +89,30 @@ func (d *driver) keepLog() {
 	d.Logf("the log, which begins at %d, is in %s", d.began.UnixMilli(), kept.Name())
 }
 
-type statusRecorder struct {
+// emptyRecorder notes the response to a pop without messages. It has a body only if the group conflates.
+type emptyRecorder struct {
 	http.ResponseWriter
-	status int
+	empty bool
 }
 
-func (r *statusRecorder) WriteHeader(status int) {
-	r.status = status
+func (r *emptyRecorder) WriteHeader(status int) {
+	r.empty = status == http.StatusNoContent
 	r.ResponseWriter.WriteHeader(status)
 }
-func (r *statusRecorder) Unwrap() http.ResponseWriter { return r.ResponseWriter }
+
+func (r *emptyRecorder) Write(body []byte) (int, error) {
+	r.empty = r.empty || bytes.Contains(body, []byte(`"messages":[]`))
+	return r.ResponseWriter.Write(body)
+}
+
+func (r *emptyRecorder) Unwrap() http.ResponseWriter { return r.ResponseWriter }
 
 // timeRequest logs a slow request. A pop that delivers may have taken its leases at any time while it waited.
 func (d *driver) timeRequest(server http.Handler, w http.ResponseWriter, r *http.Request) {
-	began, response := time.Now(), &statusRecorder{ResponseWriter: w}
+	began, response := time.Now(), &emptyRecorder{ResponseWriter: w}
 	server.ServeHTTP(response, r)
 	took := time.Since(began)
-	if response.status == http.StatusNoContent {
+	if response.empty {
 		took -= popWait
 	}
 	if took > popWait {
@@ -142,7 +150,8 @@ func (d *driver) run() {
 	d.readCount()
 	d.readResults()
 	for n := range d.size() {
-		if finished && !d.settled(n, never) {
+		replaced := d.Options.Conflation && (n+1)%d.PerPartition > 0
+		if finished && !replaced && !d.settled(n, never) {
 			d.violated("At least once", false, fmt.Sprintf("message %d was neither handled nor dead-lettered", n))
 		}
 	}
@@ -161,13 +170,38 @@ const recordExpiries = `CREATE TABLE public.expiries (at timestamptz);
 func (d *driver) prepareQueue() {
 	d.sql.configure(fmt.Sprintf(`{"retryLimit":%d,"maxDeliveries":%d}`, d.RetryLimit, d.MaxDeliveries))
 	must(d.sql.db.Pool.Exec(d.Context(), recordExpiries))
-	var tasks, partitions, ids []string
+	var messages []int
 	for n := range d.size() {
+		if !d.Options.Conflation || n%d.PerPartition == 0 {
+			messages = append(messages, n)
+		}
+	}
+	d.push(messages)
+}
+
+// pushMore gives a conflating group its messages while it runs: the next one of each partition that has begun, unless
+// four are unfinished. Some therefore arrive during a call or a back-off, and some after their partition is empty.
+func (d *driver) pushMore() {
+	messages := filter(d.unfinished, func(n int) bool {
+		first := n - n%d.PerPartition
+		begun := len(d.callsOf(first)) > 0 || !slices.Contains(d.unfinished, first)
+		return d.pushed[n] == 0 && d.pushed[n-1] > 0 && begun && (n-4 < first || !slices.Contains(d.unfinished, n-4))
+	})
+	if len(messages) > 0 {
+		d.push(messages)
+	}
+}
+
+func (d *driver) push(messages []int) {
+	var tasks, partitions, ids []string
+	for _, n := range messages {
 		partition, id := d.plan.names(n)
 		tasks = append(tasks, string(must(json.Marshal(d.task(n)))))
 		partitions, ids = append(partitions, partition), append(ids, id)
 	}
 	d.sql.query(`SELECT status FROM queen.push_many_v1('q', $1::text[]::json[], $2, $3)`, tasks, partitions, ids)
+	d.log.add(event{Kind: "pushed", Messages: messages})
+	d.readLog()
 }
 
 func (d *driver) readResults() {
@@ -329,6 +363,9 @@ func (d *driver) poll() {
 	}
 	if len(d.calls) > 0 && (len(d.counts) == 0 || d.latest-d.counts[len(d.counts)-1].to > popWait) {
 		d.readCount()
+	}
+	if d.Options.Conflation {
+		d.pushMore()
 	}
 	d.log.add(event{Kind: "tick"})
 	d.readLog()

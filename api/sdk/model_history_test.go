@@ -20,6 +20,7 @@ import (
 //	spawn, stop, kill  the driver is about to do this to a process
 //	exit     the process has ended
 //	change, changed    the driver is about to set Controls, and has done so
+//	pushed   the driver has pushed Messages
 //	slow     a server has taken Ms to answer a request
 //	count    a request that took Ms has returned the group's Depth
 type event struct {
@@ -77,6 +78,8 @@ type history struct {
 	calls     []*call
 	changes   []change
 	counts    []count
+	// pushed has the time by which each message was stored, if it is.
+	pushed map[int]moment
 	// slow tells for each millisecond whether a process or a request was late.
 	slow []bool
 	// expiries has the times at which leases expired.
@@ -208,6 +211,10 @@ func (h *history) add(e event) {
 		h.changes = append(h.changes, change{*e.Controls, now, never})
 	case "changed":
 		h.changes[len(h.changes)-1].done = now
+	case "pushed":
+		for _, n := range e.Messages {
+			h.pushed[n] = now
+		}
 	case "count":
 		h.counts = append(h.counts, count{e.Depth, now - millis(e.Ms+1), now})
 	case "slow":
@@ -307,6 +314,16 @@ func (h *history) timedOut(c *call) bool {
 // callsOf returns the calls that received a message.
 func (h *history) callsOf(n int) []*call {
 	return filter(h.calls, func(c *call) bool { return slices.Contains(c.messages, n) })
+}
+
+// previous returns the call of the same partition that started last before c, or nil.
+func (h *history) previous(c *call) (previous *call) {
+	for _, o := range h.calls {
+		if o.start < c.start && h.holdsUp(o, c.messages[0], false) {
+			previous = o
+		}
+	}
+	return previous
 }
 
 // callsIn returns the calls that one consume call has made.

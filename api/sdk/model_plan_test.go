@@ -143,6 +143,22 @@ var themes = []theme{
 		d.scatter(30, "fail|", "fail|fail|", "fail", "postpone|", "sleep:400", "ack acked", "commit acked fail")
 		d.Actions = slices.Repeat([]action{{Do: "switch order"}}, 4)
 	}},
+	{"more slow backlogs than slots", func(d *draw) {
+		d.shape(d.Workers+1, 24*(d.Workers+1), 0)
+		d.Batches, d.Usual, d.Consumers, d.Options.Concurrency = false, "sleep:100", 1, 1
+		for n := range d.size() {
+			if n%d.PerPartition < 4 {
+				d.Scripts[n] = "" // each partition begins with quick calls
+			}
+		}
+	}},
+	{"conflation with failures, a crash and a pause", func(d *draw) {
+		d.shape(3, 45, d.pick(0, 1, 100))
+		d.Usual, d.Workers, d.Options.Conflation = "sleep:100", 2, true
+		d.scatter(15, "sleep:100 fail|", "sleep:100 fail", "postpone|", "ack acked")
+		d.Scripts[0] = "sleep:100 crash|"
+		d.Actions = []action{{Do: pick(d, "pause group", "pause queue")}}
+	}},
 }
 
 type draw struct {
@@ -197,17 +213,24 @@ func (d *draw) mix() {
 	if d.random.IntN(4) == 0 {
 		d.Options.TimeoutMs = int(callTimeout.Milliseconds())
 	}
+	if d.Options.Batch == 100 {
+		d.Options.Batch = d.pick(0, 100)
+	}
+	if d.Theme == "" && d.random.IntN(4) == 0 {
+		d.Options.Conflation = true
+	}
 	d.scatter(d.pick(2, 4, 6), behaviors...)
 	for range d.pick(0, 1, 2, 3) {
 		do := pick(d, "pause group", "pause queue", "limit concurrency", "limit rate", "switch order", "switch order", "stop", "kill")
 		d.Actions = append(d.Actions, action{do, d.pick(1, 2), pick(d, rates...)})
 	}
 	if d.has("hang") {
-		d.Options.ReleaseAbandoned, d.Options.MaxAbandoned = pick(d, false, true), d.pick(0, 0, 1, 2)
+		d.Options.ReleaseAbandoned, d.Options.MaxAbandoned = pick(d, false, !d.Options.Conflation), d.pick(0, 0, 1, 2)
 		d.AfterHang = action{Do: pick(d, "", "stop", "kill"), N: d.pick(1, 2)}
 	}
 }
 
+// shape sets the size of the backlog. A batch of 0 leaves the option unset.
 func (d *draw) shape(partitions, messages, batch int) {
 	d.Partitions, d.PerPartition, d.Options.Batch = partitions, messages/partitions, batch
 }

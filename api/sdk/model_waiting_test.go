@@ -2,6 +2,8 @@ package sdk
 
 import (
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 )
 
@@ -13,7 +15,7 @@ const longestWait = 1500 * time.Millisecond
 // message can wait for its turn while quick handlers work through a backlog, so this looks only at the intervals in
 // which no call starts.
 func checkWaiting(h *history, report reporter) {
-	for _, p := range periods(h, func(c controls) bool { return c == controls{Unordered: true} }) {
+	for _, p := range periods(h, func(c controls) bool { return c == controls{Unordered: true} && !h.Options.Conflation }) {
 		for from := p.done; from < min(p.until, h.latest); from += tickInterval {
 			to := from + longestWait
 			for h.elapsed(from, to) < longestWait {
@@ -31,6 +33,44 @@ func checkWaiting(h *history, report reporter) {
 			}
 		}
 	}
+}
+
+// checkTurns: while the queue is ordered and has no controls, and unless the workers have set a batch, a ready partition
+// waits for at most about a second of another's calls, plus one call. Calls count with the time that their scripts
+// sleep, so a slow machine cannot add to it.
+func checkTurns(h *history, report reporter) {
+	for _, p := range periods(h, func(c controls) bool { return c == controls{} && h.Options.Batch == 0 && !h.Options.Conflation }) {
+		for _, c := range p.calls(h) {
+			ready := p.done
+			if previous := h.previous(c); previous != nil {
+				if !previous.succeeded() || h.mayHaveTimedOut(previous, never) {
+					continue // it has waited for a back-off or a lease
+				}
+				ready = max(ready, previous.end)
+			}
+			total, longest := map[int]time.Duration{}, map[int]time.Duration{}
+			for _, o := range h.calls {
+				if other := h.partitionOf(o.messages[0]); o.start > ready && o.end < c.start && h.lag(o.start, o.end) == 0 {
+					total[other], longest[other] = total[other]+o.slept(), max(longest[other], o.slept())
+				}
+			}
+			for other := range total {
+				if total[other]-longest[other] > longestWait && !h.recovering(ready, c.start) {
+					report("%v had waited for %v of calls in partition %d", c, total[other], other)
+				}
+			}
+		}
+	}
+}
+
+// slept returns for how long the script of a call has slept.
+func (c *call) slept() (total time.Duration) {
+	for _, s := range c.steps {
+		if ms, ok := strings.CutPrefix(s.name, "sleep:"); ok {
+			total += millis(must(strconv.Atoi(ms)))
+		}
+	}
+	return total
 }
 
 // recovering reports whether, in an interval, a message may wait for the lease of a process that has ended, or for a

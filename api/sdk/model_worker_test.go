@@ -38,7 +38,7 @@ type modelConfig struct {
 // modelOptions are the options of a consume call, with their names in TypeScript.
 type modelOptions struct {
 	Concurrency      int  `json:"concurrency"`
-	Batch            int  `json:"batch"`
+	Batch            int  `json:"batch,omitempty"`
 	WaitMs           int  `json:"waitMs"`
 	LeaseMs          int  `json:"leaseMs"`
 	BackoffMs        int  `json:"backoffMs"`
@@ -46,6 +46,7 @@ type modelOptions struct {
 	TimeoutMs        int  `json:"timeoutMs,omitempty"`
 	ReleaseAbandoned bool `json:"releaseAbandoned,omitempty"`
 	MaxAbandoned     int  `json:"maxAbandoned,omitempty"`
+	Conflation       bool `json:"conflation,omitempty"`
 }
 
 // A task is the payload of a message. Script has the steps of its first call, its second call, and so on; the last

@@ -164,7 +164,7 @@ var scenarios = []scenario{
 	}},
 	{name: "a stop lets the handler finish and releases the rest", run: func(f *fixture) {
 		f.push("a", "wait", "ok", "ok")
-		f.start(workerConfig{GraceMs: hourMs})
+		f.start(workerConfig{Batch: 100, GraceMs: hourMs})
 		f.await(1, "run 1")
 		f.terminate()
 		f.await(1, "stopping")
@@ -183,7 +183,7 @@ var scenarios = []scenario{
 	}},
 	{name: "a lost lease is logged and ends the batch", run: func(f *fixture) {
 		f.push("a", "wait", "ok")
-		f.start(workerConfig{LeaseMs: 2000})
+		f.start(workerConfig{Batch: 100, LeaseMs: 2000})
 		f.await(1, "run 1")
 		f.expireLeases()
 		f.await(1, "regent: lease lost")
@@ -254,7 +254,7 @@ func (f *fixture) requireDelays(want ...int) {
 func TestScenarios(t *testing.T) {
 	t.Parallel()
 	for _, scenario := range slices.Concat(scenarios, leaseScenarios, deliveryScenarios, inputScenarios, handlerScenarios, transactionScenarios,
-		controlScenarios, blameScenarios, supervisorScenarios, bytesScenarios, unorderedScenarios) {
+		controlScenarios, blameScenarios, supervisorScenarios, bytesScenarios, unorderedScenarios, rotationScenarios, conflationScenarios) {
 		if testing.Short() && !scenario.quick {
 			continue
 		}

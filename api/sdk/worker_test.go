@@ -49,6 +49,8 @@ type workerConfig struct {
 	Name             string `json:"name,omitempty"`
 	ReleaseAbandoned bool   `json:"releaseAbandoned,omitempty"`
 	MaxAbandoned     int    `json:"maxAbandoned,omitempty"`
+	Batch            int    `json:"batch,omitempty"`
+	Conflation       bool   `json:"conflation,omitempty"`
 	// Loop is "batch" or "stream" for a worker whose handler takes batches, or "several" for runSeveral.
 	Loop string `json:"loop,omitempty"`
 	// Cron is that of runSeveral's schedule. Linger makes it sleep afterwards, as a program whose clean-up is blocked.
@@ -101,6 +103,7 @@ func runGoWorker(config string) error {
 	o := regent.Consumer{
 		Timeout: ms(cfg.TimeoutMs), Name: cfg.Name, ReleaseAbandoned: cfg.ReleaseAbandoned, MaxAbandoned: cfg.MaxAbandoned,
 		Group: "g", Wait: time.Hour, Concurrency: cfg.Concurrency, Backoff: ms(cfg.BackoffMs), Grace: ms(cfg.GraceMs), Lease: ms(cfg.LeaseMs),
+		Batch: cfg.Batch, Conflation: cfg.Conflation,
 		OnError: regent.ErrorHandlerFunc(func(_ error, m *rest.PoppedMessage) {
 			if m != nil {
 				fmt.Println("hook", m.TransactionID)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"sync/atomic"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -15,6 +16,8 @@ const (
 	// slowAck is how long a request holds back the next one. A cursor that a transaction has locked
 	// can delay the response by seconds.
 	slowAck = 50 * time.Millisecond
+	// popHeadStart is how long a deferred request waits, so that the pop for a free slot reaches the server first.
+	popHeadStart = 20 * time.Millisecond
 	// finalAckTimeout is how long an ack may take once the grace period is over.
 	finalAckTimeout = 5 * time.Second
 	// invalidLease is the error of an ack whose lease has expired or has been taken over.
@@ -28,6 +31,8 @@ type acker struct {
 	wake  signal
 	next  []*lease    // leases that are due and not being sent
 	timer *time.Timer // for the progress of running leases
+
+	deferred atomic.Bool // the next request waits for popHeadStart
 }
 
 // leaseAcks is one lease's part of a request.
@@ -41,6 +46,9 @@ func newAcker(w *worker) *acker { return &acker{worker: w, wake: newSignal()} }
 // run sends requests until ctx is done.
 func (a *acker) run(ctx context.Context) {
 	for a.wake.wait(ctx) {
+		if a.deferred.Swap(false) {
+			time.Sleep(popHeadStart)
+		}
 		parts := a.collect()
 		if len(parts) == 0 {
 			continue

@@ -28,8 +28,8 @@ type Message[T any] struct {
 type Consumer struct {
 	// Group is the consumer group. Empty means queue mode.
 	Group string
-	// Batch is the maximum number of messages that a pop takes from one partition.
-	// The default is 100.
+	// Batch is the maximum number of messages that a pop takes from one partition. By default it takes up to 100,
+	// and a partition gives way to the others after half a second. If Batch is set, each batch runs to its end.
 	Batch int
 	// Wait is how long one pop waits for messages. The default is 20 seconds.
 	Wait time.Duration
@@ -64,6 +64,9 @@ type Consumer struct {
 	MaxAbandoned int
 	// Name is what operators see as the holder of the worker's leases. The default is the host name and the process id.
 	Name string
+	// Conflation delivers only the newest message of each partition, whose success also completes the earlier ones.
+	// It needs a Group that is new or already conflates, and cannot be combined with ReleaseAbandoned.
+	Conflation bool
 }
 
 // ErrorHandler receives the errors that Consume recovers from.
@@ -133,19 +136,32 @@ func batchHandler[T any](handle func(context.Context, []Message[T]) error) func(
 }
 
 func consume(ctx context.Context, c *Client, queue string, o Consumer, batches bool, newHandler func(*worker) handler) (err error) {
-	if o.From, err = subscriptionMode(o.From); err != nil {
+	if o, err = o.checked(); err != nil {
 		return err
 	}
 	return newLoop(ctx, c, registration{o, queue, batches, newHandler}).run()
 }
 
-// newLoop returns the loop for a handler whose option From has been checked.
+// newLoop returns the loop for a handler whose options have been checked.
 func newLoop(ctx context.Context, c *Client, r registration) *worker {
 	o := r.withDefaults()
 	o.Logger = o.Logger.With("queue", r.queue, "group", o.Group)
 	w := newWorker(ctx, c, r.queue, o)
 	w.handle, w.batches = r.newHandler(w), r.batches
+	w.rotates = r.Batch <= 0
 	return w
+}
+
+// checked returns the options with the server's word for From, or the reason why they are invalid.
+func (o Consumer) checked() (_ Consumer, err error) {
+	switch {
+	case o.Conflation && cmp.Or(o.Group, queueMode) == queueMode:
+		return o, errors.New("the option Conflation needs a Group")
+	case o.Conflation && o.ReleaseAbandoned:
+		return o, errors.New("the option Conflation cannot be combined with ReleaseAbandoned, which lets calls for one partition overlap")
+	}
+	o.From, err = subscriptionMode(o.From)
+	return o, err
 }
 
 // subscriptionMode returns the server's word for a value of From. The server would take an unknown one as "all".

@@ -28,7 +28,8 @@ type fetcher struct {
 	// onePerPop means that the latest messages came from a server that ignores the parameter leases.
 	// Each free slot then needs a pop of its own, and nothing is leased ahead.
 	onePerPop bool
-	batch     int // the messages per lease to ask for; see fitBatch
+	// A pop asks for the lower of these numbers of messages per lease; see fitBatch.
+	permitted, timely int
 }
 
 // popSize is what one pop asks for.
@@ -38,7 +39,9 @@ type popSize struct {
 	ahead  bool // there are more leases than free slots
 }
 
-func newFetcher(w *worker) *fetcher { return &fetcher{worker: w, wake: newSignal(), batch: w.Batch} }
+func newFetcher(w *worker) *fetcher {
+	return &fetcher{worker: w, wake: newSignal(), permitted: w.Batch, timely: w.Batch}
+}
 
 // run returns when the worker is stopping and its last pop has ended.
 func (f *fetcher) run() {
@@ -50,7 +53,7 @@ func (f *fetcher) run() {
 		f.mu.Lock()
 		for size := f.plan(); size.leases > 0; size = f.plan() {
 			f.inFlight++
-			size.batch = f.batch
+			size.batch = min(f.permitted, f.timely)
 			pops.Go(func() { f.fetch(ctx, size) })
 		}
 		f.mu.Unlock()
@@ -86,14 +89,20 @@ func (f *fetcher) plan() popSize {
 }
 
 // fitBatch adapts the batch size after a lease has run. If the controls have ended it early, the messages that it did
-// not start have kept their tokens from other partitions, so further leases ask only for as many as it did. The mutex
-// must be held.
+// not start have kept their tokens from other partitions, so further leases ask only for as many as it did.
+//
+// Nor do they ask for more than would have run within rotationTime, since the rest would be sent only to be released.
+// A batch handler keeps its size, because a smaller call need not be a faster one. The mutex must be held.
 func (f *fetcher) fitBatch(l *lease) {
 	switch {
 	case l.call == callRefused && l.completed > 0 && !f.batches:
-		f.batch = l.completed
-	case f.batch < f.Batch && l.completed >= f.batch && time.Since(l.granted) < holdTime/2:
-		f.batch = min(2*f.batch, f.Batch)
+		f.permitted = l.completed
+	case f.permitted < f.Batch && l.completed >= f.permitted && time.Since(l.granted) < holdTime/2:
+		f.permitted = min(2*f.permitted, f.Batch)
+	}
+	if f.rotates && !f.batches && l.completed > 0 {
+		perCall := max(time.Since(l.firstCall)/time.Duration(l.completed), 1)
+		f.timely = max(int(rotationTime/perCall), 1)
 	}
 }
 
@@ -115,6 +124,10 @@ func (f *fetcher) fetch(ctx context.Context, size popSize) {
 		f.fail(err)
 	}
 	leases := f.split(&popped, size, granted)
+	if f.Conflation && !orZero(popped.Conflation) && (len(leases) > 0 || orZero(popped.ConflationConflict)) {
+		// The scheduler releases the leases of a worker that is stopping.
+		f.fail(fmt.Errorf("the option Conflation needs a new group, because group %q of queue %q was created without it", f.Group, f.queue))
+	}
 	if len(leases) == 0 {
 		// A paused server responds immediately.
 		sleep(f.stopping, min(f.Wait, time.Second)-time.Since(started))
@@ -138,6 +151,9 @@ func (f *fetcher) pop(ctx context.Context, size popSize) (popped rest.PopRespons
 	params.UnorderedBatch = new(1) // a job must not wait for another one in its lease
 	if f.batches {
 		params.UnorderedBatch = &size.batch
+	}
+	if f.Conflation {
+		params.Conflation = &f.Conflation
 	}
 	if size.ahead {
 		params.LeaseAhead = &size.ahead

@@ -29,10 +29,15 @@ type lease struct {
 	distinct bool
 	// unordered means that an ack affects only its own message, except for a completion by offset.
 	unordered bool
+	// conflated means that the lease has the newest message of its partition, and stands for all before it.
+	conflated bool
 
 	// Only the lease's runner uses these fields.
 	latest delivery
 	pass   pass
+	// firstCall is when the first call began. The wait for the controls before it is left out of rotationTime, or a slow
+	// server would reduce each lease to one call.
+	firstCall time.Time
 
 	// The worker's mutex guards the remaining fields. See leaseState for the first four.
 	state leaseState
@@ -76,7 +81,7 @@ func newLease(messages []rest.PoppedMessage, popped *rest.PopResponse, ahead boo
 	l := &lease{
 		id: messages[0].LeaseID, lane: lane{messages[0].PartitionID, -1}, messages: messages, granted: granted, renewed: granted,
 		governed: governed, separate: separate, ahead: ahead, counts: !governed && !ahead, distinct: distinctIDs(messages),
-		unordered: orZero(messages[0].Unordered),
+		unordered: orZero(messages[0].Unordered), conflated: orZero(popped.Conflation),
 	}
 	if l.unordered {
 		l.lane.offset = orZero(messages[0].Offset)
@@ -113,10 +118,11 @@ func (w *worker) callSize(l *lease) int {
 	return 1
 }
 
-// follows reports whether l begins after message i of an earlier lease of its lane.
+// follows reports whether l shows that message i of an earlier lease of its lane is finished. With conflation, a later
+// message can also be another attempt at it.
 func (l *lease) follows(earlier *lease, i int) bool {
 	first, last := l.messages[0].Offset, earlier.messages[i].Offset
-	return first != nil && last != nil && *first > *last
+	return first != nil && last != nil && *first > *last && !(l.conflated && l.redelivered())
 }
 
 // endTurn lets other handlers start if the lease has kept them waiting. The worker's mutex must be held.

@@ -7,6 +7,9 @@ const (
 	aheadTime = 100 * time.Millisecond
 	// maxAhead limits the number of those leases.
 	maxAhead = 800
+	// rotationTime is how long a partition keeps a slot. The server may serve it once more before a partition that has
+	// become ready meanwhile, which therefore waits for up to twice this time.
+	rotationTime = 500 * time.Millisecond
 )
 
 // pace estimates how many waiting leases a worker can start within aheadTime.

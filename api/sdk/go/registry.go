@@ -65,7 +65,7 @@ func HandleBatch[T any](w *Worker, queue string, o Consumer, handle func(context
 
 func (w *Worker) addConsumer(r registration) {
 	w.register(func() (err error) {
-		if r.From, err = subscriptionMode(r.From); err != nil {
+		if r.Consumer, err = r.checked(); err != nil {
 			return fmt.Errorf("%s: %w", r.describe(), err)
 		}
 		for _, other := range w.consumers {

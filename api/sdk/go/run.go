@@ -51,8 +51,13 @@ func (w *worker) runLease(l *lease) {
 		if l.ending = ending; ending == nil {
 			l.completed = len(l.messages)
 		}
-		w.scheduler.pace.observe(time.Since(started))
+		elapsed := time.Since(started)
+		w.scheduler.pace.observe(elapsed)
 		w.fetcher.fitBatch(l)
+		if w.rotates && elapsed > 2*rotationTime && !l.unordered && w.scheduler.free() == 0 {
+			// A second turn of this length would be too long. The next pop cannot get the partition while it is leased.
+			w.acker.deferred.Store(true)
+		}
 		w.scheduler.finish(l)
 	}()
 	if ending = w.prepare(l); ending == nil {
@@ -90,11 +95,14 @@ func (w *worker) prepare(l *lease) []rest.AckItem {
 func (w *worker) handleAll(l *lease) []rest.AckItem {
 	size, attempt := w.callSize(l), int(l.messages[0].DeliveryAttempt)
 	for i := 0; i < len(l.messages); i += size {
-		if i > 0 && !w.acker.progress(l) {
+		if i > 0 && (!w.acker.progress(l) || w.mustGiveWay(l)) {
 			return l.release(i)
 		}
 		if !w.controls.permit(l, i) || w.stopping.Err() != nil || !w.enter(l) {
 			return l.release(i)
+		}
+		if i == 0 {
+			l.firstCall = time.Now()
 		}
 		l.latest = delivery{l, i, i + size, attempt}
 		err := w.handle(w.canceled, l.latest)
@@ -107,6 +115,12 @@ func (w *worker) handleAll(l *lease) []rest.AckItem {
 		attempt = 1 // a failure ends its lease, so only the first message can have failed before
 	}
 	return nil
+}
+
+// mustGiveWay reports whether a lease has had its slot for so long that other partitions come before its next call. The
+// batch size cannot prevent that for the first lease, or if the handler has become slower.
+func (w *worker) mustGiveWay(l *lease) bool {
+	return w.rotates && l.governed && time.Since(l.firstCall) >= rotationTime
 }
 
 // enter reports whether the gate lets a call of the lease start.

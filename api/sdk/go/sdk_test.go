@@ -211,3 +211,10 @@ func TestErrorsNameTheField(t *testing.T) {
 	require.Contains(t, response.Text, "queue")
 	require.False(t, response.Retryable)
 }
+
+func TestConflationNeedsAGroup(t *testing.T) {
+	t.Parallel()
+	w := regent.NewWorker(nil)
+	regent.Handle(w, "orders", regent.Consumer{Conflation: true}, func(context.Context, regent.Message[order]) error { return nil })
+	require.EqualError(t, w.Run(t.Context()), `queue "orders": the option Conflation needs a Group`)
+}

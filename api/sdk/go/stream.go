@@ -33,6 +33,7 @@ type Stream[T, S any] struct {
 	client           *Client
 	id, name, source string
 	consumer         Consumer
+	batch            int // as the application gave it, without the default
 }
 
 // NewStream registers a stream query that consumes the queue source from its start, as group "streams.<name>".
@@ -46,7 +47,7 @@ func NewStream[T, S any](ctx context.Context, c *Client, name, source string, o 
 		return nil, err
 	}
 	consumer := Consumer{Group: "streams." + name, Batch: o.Batch, Wait: o.Wait, Lease: o.Lease}.withDefaults()
-	return &Stream[T, S]{client: c, id: r.QueryID, name: name, source: source, consumer: consumer}, nil
+	return &Stream[T, S]{client: c, id: r.QueryID, name: name, source: source, consumer: consumer, batch: o.Batch}, nil
 }
 
 // Next leases a batch of one partition and reads its state. It returns nil if no message arrives in time.

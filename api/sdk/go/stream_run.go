@@ -15,10 +15,13 @@ const cyclePause = time.Second
 // and treats errors as ConsumeBatch does, so handle must have no effects outside the cycle. A cycle that cannot be
 // committed because of an outage or a conflict is repeated without counting a failure.
 //
-// The options Group and From are ignored. Batch, Wait and Lease default to those of the stream.
+// The options Group and From are ignored, and Conflation is refused. Batch, Wait and Lease default to those of the stream.
 func (s *Stream[T, S]) Run(ctx context.Context, o Consumer, handle func(context.Context, *Cycle[T, S]) error) error {
+	if o.Conflation {
+		return errors.New("the option Conflation cannot be used with a stream, whose state needs every message")
+	}
 	o.Group, o.From = s.consumer.Group, ""
-	o.Batch, o.Wait, o.Lease = cmp.Or(o.Batch, s.consumer.Batch), cmp.Or(o.Wait, s.consumer.Wait), cmp.Or(o.Lease, s.consumer.Lease)
+	o.Batch, o.Wait, o.Lease = cmp.Or(o.Batch, s.batch), cmp.Or(o.Wait, s.consumer.Wait), cmp.Or(o.Lease, s.consumer.Lease)
 	return consume(ctx, s.client, s.source, o, true, func(w *worker) handler {
 		return recovering(func(ctx context.Context, d delivery) error { return s.runCycle(ctx, w, d, handle) })
 	})

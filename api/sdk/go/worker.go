@@ -24,6 +24,8 @@ type worker struct {
 	handle handler
 	// batches means that handle can take a whole lease.
 	batches bool
+	// rotates means that the application has set no Batch, so leases are kept within rotationTime.
+	rotates bool
 
 	// stopping is done when no further handler may start, and canceled when the grace period is over.
 	stopping, canceled context.Context

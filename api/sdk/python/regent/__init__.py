@@ -119,7 +119,7 @@ class Regent:
         handle: Handler,
         *,
         group: str | None = None,
-        batch: int = 100,
+        batch: int | None = None,
         wait: float = 20,
         lease: float = 60,
         start: str = "all",
@@ -133,6 +133,7 @@ class Regent:
         name: str | None = None,
         release_abandoned: bool = False,
         max_abandoned: int | None = None,
+        conflation: bool = False,
     ) -> None:
         """Call handle for each message of a queue until stop is set. An ordered queue keeps each partition in order.
 
@@ -147,7 +148,7 @@ class Regent:
             queue=queue, handle=handle, group=group, batch=batch, wait=wait, lease=lease, start=start, stop=stop,
             concurrency=concurrency, backoff=backoff, grace=grace, on_error=on_error, tries=self._tries,
             timeout=timeout, value_type=value_type, middleware=self._middleware.handler, name=name,
-            release_abandoned=release_abandoned, max_abandoned=max_abandoned,
+            release_abandoned=release_abandoned, max_abandoned=max_abandoned, conflation=conflation,
         )
         BlockingWorker(options, self.rest.get_httpx_client(), Calls(options)).run_blocking()
 

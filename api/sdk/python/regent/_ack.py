@@ -19,6 +19,8 @@ _SLOW_ACK = 0.05
 # The least time between requests while leases are waiting for a slot. A request takes as much processor time as dozens
 # of short calls.
 _BUSY_GAP = 0.02
+# How long a deferred request waits, so that the pop for a free slot reaches the server first.
+_POP_HEAD_START = 0.02
 _FINAL_ACK_TIMEOUT = 5  # how long an ack may take once the grace period is over
 _INVALID_LEASE = "invalid or expired lease"  # the error of an ack whose lease has expired or has been taken over
 
@@ -52,6 +54,10 @@ class Acker:
         if self._pausing and self._next_request and not self._scheduler.waiting:
             self._next_request.cancel()
             self._next_request, self._pausing = self._worker.loop.call_soon(self._send_next), False
+
+    def defer(self) -> None:
+        """Make the next request wait for _POP_HEAD_START, unless it is already scheduled."""
+        self._next_request = self._next_request or self._worker.loop.call_later(_POP_HEAD_START, self._send_next)
 
     async def progress(self, lease: Lease) -> None:
         """Record that a message other than the last has been completed."""

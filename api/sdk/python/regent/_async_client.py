@@ -84,7 +84,7 @@ class AsyncRegent:
         handle: Handler,
         *,
         group: str | None = None,
-        batch: int = 100,
+        batch: int | None = None,
         wait: float = 20,
         lease: float = 60,
         start: str = "all",
@@ -98,6 +98,7 @@ class AsyncRegent:
         name: str | None = None,
         release_abandoned: bool = False,
         max_abandoned: int | None = None,
+        conflation: bool = False,
     ) -> None:
         """Call handle for each message of a queue until stop is set. An ordered queue keeps each partition in order.
 
@@ -112,7 +113,8 @@ class AsyncRegent:
             queue: The queue's name.
             handle: The handler. It must not block the event loop, which also renews the leases.
             group: The consumer group, or None for queue mode.
-            batch: The maximum number of messages that a pop takes from one partition.
+            batch: The maximum number of messages that a pop takes from one partition. By default it takes up to 100,
+                and a partition gives way to the others after half a second. If set, each batch runs to its end.
             wait: How long one pop waits for messages.
             lease: How long a batch stays reserved if the process dies.
             start: Where a new group starts: "all" or "earliest", or else "new" or "latest".
@@ -132,6 +134,8 @@ class AsyncRegent:
                 and is no longer in order if that handler ever continues.
             max_abandoned: The number of abandoned handlers that are still running at which consume stops, by default
                 concurrency + 10.
+            conflation: Delivers only the newest message of each partition, whose success also completes the earlier
+                ones. It needs a group that is new or already conflates, and cannot be combined with release_abandoned.
 
         Raises:
             HandlersAbandoned: consume has stopped while abandoned handlers are running. End the process.
@@ -140,7 +144,7 @@ class AsyncRegent:
             queue=queue, handle=handle, group=group, batch=batch, wait=wait, lease=lease, start=start, stop=stop,
             concurrency=concurrency, backoff=backoff, grace=grace, on_error=on_error, tries=self._tries,
             timeout=timeout, value_type=value_type, middleware=self._middleware.handler, name=name,
-            release_abandoned=release_abandoned, max_abandoned=max_abandoned,
+            release_abandoned=release_abandoned, max_abandoned=max_abandoned, conflation=conflation,
         )  # fmt: skip
         await Worker(options, self.rest.get_async_httpx_client().request, Calls(options)).run()
 

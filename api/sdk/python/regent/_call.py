@@ -128,6 +128,8 @@ class Call(RunningCall):
             return False
         lease.call = "started"
         self._began, self._result = time.monotonic(), Outcome.REPEAT  # until it has a result
+        if not self._start:
+            lease.first_call = self._began
         return True
 
     def _fail(self, error: BaseException) -> None:

@@ -10,6 +10,7 @@ from . import _slashes
 from ._controls import HOLD_TIME, SHARE_INTERVAL, Controls
 from ._decode import decode_pop
 from ._lease import Lease
+from ._pace import ROTATION_TIME
 from ._schedule import Scheduler
 from ._steps import segment
 from ._waiting import Interrupted
@@ -19,6 +20,7 @@ MAX_LEASES_PER_POP = 1000  # the server's limit
 # Fetching pauses at this number of finished leases without an answered ack. It limits the work that is repeated if
 # acks stall and the process then dies.
 _MAX_UNACKNOWLEDGED = 1000
+_DEFAULT_BATCH = 100
 
 
 class Fetcher:
@@ -33,7 +35,8 @@ class Fetcher:
         # The latest messages came from a server that ignores the parameter leases. Each free slot then needs a pop of
         # its own, and nothing is leased ahead.
         self._one_per_pop = False
-        self._batch = worker.options.batch  # the messages per lease to ask for; see fit_batch
+        # A pop asks for the lower of these numbers of messages per lease; see fit_batch.
+        self._permitted = self._timely = worker.options.batch or _DEFAULT_BATCH
         self._unchecked_slashes = "/" in worker.options.queue
 
     def reconsider(self) -> None:
@@ -51,12 +54,18 @@ class Fetcher:
 
         If the controls have ended it early, the messages that it did not start have kept their tokens from other
         partitions, so further leases ask only for as many as it did.
+
+        Nor do they ask for more than would have run within ROTATION_TIME, since the rest would be sent only to be
+        released. A batch handler keeps its size, because a smaller call need not be a faster one.
         """
-        most = self._worker.options.batch
-        if lease.call == "refused" and lease.completed and not self._worker.batches:
-            self._batch = lease.completed
-        elif self._batch < most and lease.completed >= self._batch and time.monotonic() - lease.granted < HOLD_TIME / 2:
-            self._batch = min(2 * self._batch, most)
+        batch, batches, now = self._worker.options.batch, self._worker.batches, time.monotonic()
+        most = batch or _DEFAULT_BATCH
+        if lease.call == "refused" and lease.completed and not batches:
+            self._permitted = lease.completed
+        elif self._permitted < most and lease.completed >= self._permitted and now - lease.granted < HOLD_TIME / 2:
+            self._permitted = min(2 * self._permitted, most)
+        if batch is None and not batches and lease.completed:
+            self._timely = max(int(ROTATION_TIME * lease.completed / max(now - lease.first_call, 1e-9)), 1)
 
     async def close(self) -> None:
         """Wait for the last pop of a worker that is stopping."""
@@ -114,8 +123,9 @@ class Fetcher:
                 )
             self._unchecked_slashes = False
         path = "/api/v1/pop/queue/" + segment(options.queue)
+        batch = min(self._permitted, self._timely)
         params = {
-            "batch": self._batch,
+            "batch": batch,
             "partitions": 1,
             "leases": count,
             "wait": True,
@@ -124,8 +134,9 @@ class Fetcher:
             "subscriptionMode": options.subscription_mode,
             "worker": options.name,
             "isolateCrashes": True,
-            "unorderedBatch": self._batch if worker.batches else 1,  # a job must not wait for another one in its lease
+            "unorderedBatch": batch if worker.batches else 1,  # a job must not wait for another one in its lease
             **({"leaseAhead": True} if ahead else {}),
+            **({"conflation": True} if options.conflation else {}),
             **({} if options.group is None else {"consumerGroup": options.group}),
         }
 
@@ -141,6 +152,11 @@ class Fetcher:
         """Divide a response into its leases, and report the messages that they skip."""
         runs = itertools.groupby(popped.get("messages", ()), operator.itemgetter("partitionId", "leaseId"))
         leases = [Lease(list(messages), popped, ahead, granted) for _, messages in runs]
+        options = self._worker.options
+        if options.conflation and not popped.get("conflation") and (leases or popped.get("conflationConflict")):
+            # The scheduler releases the leases of a worker that is stopping.
+            owner = f"group {options.group!r} of queue {options.queue!r}"
+            self._worker.fail(ValueError(f"conflation needs a new group, because {owner} was created without it"))
         for lease in leases:
             first = lease.messages[0]
             if skipped := (first if lease.separate else popped).get("skipped"):

@@ -44,6 +44,9 @@ class Lease:
     hold: HoldState = "valid"
 
     started: float  # when it got a slot
+    # When the first call began. The wait for the controls before it is left out of ROTATION_TIME, or a slow server
+    # would reduce each lease to one call.
+    first_call: float
     task: asyncio.Task[None]  # the runner's latest
     has_turn = False  # no other handler can run in the process; see Gate
     reads = 0  # of the controls, for the next call
@@ -65,6 +68,8 @@ class Lease:
         self.partition: str = messages[0]["partitionId"]
         # An ack affects only its own message, except for a completion by offset.
         self.unordered: bool = messages[0].get("unordered", False)
+        # The lease has the newest message of its partition, and stands for all before it.
+        self.conflated: bool = response.get("conflation", False)
         self.lane: Lane = (self.partition, messages[0]["offset"] if self.unordered else -1)
         self.messages = messages
         self.granted = self.renewed = granted  # the earliest time at which the server can have sent the lease
@@ -98,9 +103,12 @@ class Lease:
         return len(self.messages) if batches and not self.redelivered and self.handling != "singly" else 1
 
     def follows(self, earlier: "Lease", index: int = -1) -> bool:
-        """Report whether this lease begins after a message of an earlier lease of its lane."""
+        """Report whether this lease shows that a message of an earlier lease of its lane is finished.
+
+        With conflation, a later message can also be another attempt at it.
+        """
         first, last = self.messages[0].get("offset"), earlier.messages[index].get("offset")
-        return first is not None and last is not None and first > last
+        return first is not None and last is not None and first > last and not (self.conflated and self.redelivered)
 
     def passed_by_own_ack(self) -> bool:
         """Report whether the handler's own ack can be the reason why the server no longer accepts the lease."""

@@ -14,6 +14,7 @@ from typing import Any, TypedDict
 
 from ._middleware import HandlerMiddleware
 from ._numbers import check_numbers, parsed
+from ._queues import QUEUE_MODE
 from ._types import ErrorHook
 
 _ALL = " *(|all|earliest) *"
@@ -28,7 +29,7 @@ def default_name() -> str:
 
 
 class _CommonOptions(TypedDict, total=False):
-    batch: int
+    batch: int | None
     wait: float
     lease: float
     concurrency: int
@@ -53,6 +54,7 @@ class HandleOptions(_CommonOptions, total=False):
 
     group: str | None
     start: str
+    conflation: bool
 
 
 class ConsumeOptions(LoopOptions, HandleOptions):
@@ -68,7 +70,7 @@ class Options:
     tries: int | None
     middleware: Sequence[HandlerMiddleware]
     group: str | None = None
-    batch: int = 100
+    batch: int | None = None
     wait: float = 20
     lease: float = 60
     start: str = "all"
@@ -82,6 +84,7 @@ class Options:
     name: str | None = None
     release_abandoned: bool = False
     max_abandoned: int | None = None
+    conflation: bool = False
 
     def __post_init__(self) -> None:
         handle = self.handle
@@ -95,9 +98,21 @@ class Options:
             raise TypeError(f"release_abandoned must be True or False, not {self.release_abandoned!r}")
         if not re.fullmatch(f"{_ALL}|{_NEW}", self.start or "", re.IGNORECASE):
             raise ValueError(f"start must be all, earliest, new or latest, not {self.start!r}")
+        self._check_conflation()
+
+    def _check_conflation(self) -> None:
+        if self.conflation not in (True, False):
+            raise TypeError(f"conflation must be True or False, not {self.conflation!r}")
+        if self.conflation and (self.group or QUEUE_MODE) == QUEUE_MODE:
+            raise ValueError("conflation needs a group")
+        if self.conflation and self.release_abandoned:
+            raise ValueError(
+                "conflation cannot be combined with release_abandoned, which lets calls for one partition overlap"
+            )
 
     def _check_numbers(self) -> None:
-        self.batch = max(_whole("batch", parsed(self.batch)), 1)
+        if self.batch is not None:
+            self.batch = max(_whole("batch", parsed(self.batch)), 1)
         self.lease = max(int(_number("lease", parsed(self.lease), -math.inf)), 1)
         self.wait = min(_number("wait", self.wait, unlimited=True), _MAX_WAIT)
         self.concurrency = _whole("concurrency", self.concurrency, 1)

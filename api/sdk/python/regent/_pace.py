@@ -3,6 +3,13 @@
 _AHEAD_TIME = 0.1  # how many seconds of work that is
 _MAX_AHEAD = 800
 
+ROTATION_TIME = 0.5
+"""How many seconds a partition keeps a slot, unless the application has set a batch.
+
+The server may serve it once more before a partition that has become ready meanwhile, which therefore waits for up to
+twice this time.
+"""
+
 
 class Pace:
     """Estimates how many waiting leases a worker can start within _AHEAD_TIME."""

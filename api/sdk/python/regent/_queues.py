@@ -13,10 +13,12 @@ from .rest.models.queue_pause import QueuePause
 from .rest.models.redrive_response import RedriveResponse
 from .rest.types import UNSET, Unset
 
+QUEUE_MODE = "__QUEUE_MODE__"  # the server's name for the absence of a group
+
 
 def group_path(queue: str, group: str | None) -> str:
     """Return the path of a group on a queue."""
-    return f"/api/v1/consumer-groups/{segment(group or '__QUEUE_MODE__')}/queues/{segment(queue)}"
+    return f"/api/v1/consumer-groups/{segment(group or QUEUE_MODE)}/queues/{segment(queue)}"
 
 
 class _Group(Resource):

@@ -11,6 +11,7 @@ from ._calls import Calls
 from ._encoding import encode_json
 from ._options import HandleOptions, Options
 from ._periodic import set_request
+from ._queues import QUEUE_MODE
 from ._steps import Caller, Request
 from ._supervisor import AsyncSupervisor, BlockingSupervisor, Consumer
 from ._types import Message
@@ -83,7 +84,7 @@ class _Registry:
         arguments: dict[str, Any] = {**options, "queue": queue, "handle": handle}
         arguments |= {"tries": client._tries, "middleware": client._middleware.handler}
         group, name = Options(**arguments).group, f"queue {_quote(queue)}"
-        if group and group != "__QUEUE_MODE__":
+        if group and group != QUEUE_MODE:
             name = f"group {_quote(group)} of {name}"
         if name in self._handlers:
             raise ValueError(f"{name} already has a handler")

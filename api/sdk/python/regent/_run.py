@@ -12,6 +12,7 @@ from ._exits import ends_consume, is_interrupt
 from ._fetch import Fetcher
 from ._lease import Ack, Lease, error_text, stack_text
 from ._outcome import MAX_DELAY_MS, Delayed, Postpone, RetryAfter
+from ._pace import ROTATION_TIME
 from ._renew import Renewer
 from ._schedule import Scheduler
 from ._types import DeadLetter
@@ -45,6 +46,7 @@ class Runner:
         self._fetcher = fetcher
         self._renewer = renewer
         self._acker = acker
+        self._rotates = worker.options.batch is None  # leases are kept within ROTATION_TIME
         self._tasks: dict[asyncio.Task[None], Lease] = {}
 
     def start(self, lease: Lease, i: int = 0) -> None:
@@ -75,8 +77,12 @@ class Runner:
             if i < count:
                 return self.start(lease, i)
             lease.completed = count
-        self._scheduler.pace.observe(time.monotonic() - lease.started)
+        elapsed = time.monotonic() - lease.started
+        self._scheduler.pace.observe(elapsed)
         self._fetcher.fit_batch(lease)
+        if self._rotates and elapsed > 2 * ROTATION_TIME and not (lease.unordered or self._scheduler.free):
+            # A second turn of this length would be too long. The next pop cannot get the partition while it is leased.
+            self._acker.defer()
         self._scheduler.finish(lease)
 
     def _clean_up(self, task: asyncio.Task[None]) -> None:
@@ -106,7 +112,7 @@ class Runner:
     async def _call(self, lease: Lease, start: int, end: int) -> list[Ack]:
         """Call the handler, and return the acks that end the lease unless it succeeds."""
         worker = self._worker
-        if lease.hold == "dropped" or worker.stopping.is_set():
+        if lease.hold == "dropped" or worker.stopping.is_set() or (start and self._must_give_way(lease)):
             return lease.release(start)
         # A failure ends its lease, so only the first message can have failed before.
         attempt = 1 if start else lease.messages[0]["deliveryAttempt"]
@@ -115,6 +121,13 @@ class Runner:
         except (Exception, asyncio.CancelledError) as error:  # a payload or a stream cycle is invalid
             result = error
         return [] if result is None else await self._ending(result, lease, start, end, attempt)
+
+    def _must_give_way(self, lease: Lease) -> bool:
+        """Report whether a lease has had its slot for so long that other partitions come before its next call.
+
+        The batch size cannot prevent that for the first lease, or if the handler has become slower.
+        """
+        return self._rotates and lease.governed and time.monotonic() - lease.first_call >= ROTATION_TIME
 
     async def _ending(
         self, why: BaseException | Outcome, lease: Lease, start: int, end: int, attempt: int

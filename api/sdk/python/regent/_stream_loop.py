@@ -58,6 +58,8 @@ class _CycleCalls(Calls):
 
 
 def _options(query: Query, handle: Callable[[Cycle], object], options: LoopOptions) -> Options:
+    if options.get("conflation"):
+        raise ValueError("conflation cannot be used with a stream, whose state needs every message")
     return Options(
         queue=query.source,
         handle=handle,

@@ -15,6 +15,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+import no_httpx_command  # noqa: F401
+
 import regent
 from regent import AsyncRegent, Item, Message, Regent, Transaction
 

@@ -85,7 +85,7 @@ class Numbers(unittest.TestCase):
             lambda **o: drain_batch(regent, "numbers", print, **o),
         ]
         invalid: dict[str, list[object]] = {
-            "batch": ["many", 1.5, math.inf, None],
+            "batch": ["many", 1.5, math.inf],
             "lease": ["long", math.inf, None],
             "wait": ["5", -1, None],
             "concurrency": ["5", 0, 1.5, math.inf, None],
@@ -101,6 +101,13 @@ class Numbers(unittest.TestCase):
                 for loop in loops[:-1] if name == "wait" else loops:
                     with self.subTest(name=name, value=value), self.assertRaisesRegex(Exception, f"^{name} must be"):
                         loop(**{name: value})
+
+    def test_conflation_is_a_boolean_and_needs_a_group(self) -> None:
+        text: Any = "false"
+        with self.assertRaisesRegex(TypeError, "^conflation must be"):
+            regent.consume("numbers", print, group="g", conflation=text)
+        with self.assertRaisesRegex(ValueError, "^conflation needs a group"):
+            regent.worker().handle("numbers", print, conflation=True)
 
     def test_a_loop_accepts_the_values_that_released_clients_could_use(self) -> None:
         regent.push(self.id(), Item(1), Item(2))

@@ -14,6 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Any
 
+import no_httpx_command  # noqa: F401
 from bytes_programs import BYTES_PROGRAMS
 from input_programs import INPUT_PROGRAMS
 from middleware import client_options
@@ -27,6 +28,8 @@ CONFIG = json.loads(os.environ["REGENT_TEST_WORKER"])
 ITEMS = [Item(['é"\\'], id="a", key="k"), Item(None, partition="p"), Item(1, id="a"), Item("text")]
 OPTIONS = {
     "concurrency": "concurrency",
+    "batch": "batch",
+    "conflation": "conflation",
     "name": "name",
     "releaseAbandoned": "release_abandoned",
     "maxAbandoned": "max_abandoned",

@@ -133,3 +133,8 @@ await test("a stream's next names its process as the holder of the lease", async
   const listed = check(await api.listPartitions({ client: regent.client, path: { queue }, query: { consumerGroup: stream.group } }));
   assert.equal(listed?.partitions[0].worker, `${hostname()}:${process.pid}`);
 });
+
+await test('conflation is a boolean and needs a group', async () => {
+  await assert.rejects(regent.consume('q', { group: 'g', conflation: 'false' as never }, () => {}), /conflation must be a boolean/);
+  assert.throws(() => regent.worker().handle('q', { conflation: true }, () => {}), /conflation needs a group/);
+});

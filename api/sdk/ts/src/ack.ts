@@ -3,7 +3,7 @@ import { ackBatch } from './gen/sdk.gen.js';
 import type { AckItem, AckResult } from './gen/types.gen.js';
 import type { Lease } from './lease.js';
 import type { Renewer } from './renew.js';
-import { bounded, hasStatus, RESPONSE_TIMEOUT_MS } from './retry.js';
+import { bounded, hasStatus, RESPONSE_TIMEOUT_MS, sleep } from './retry.js';
 import type { Scheduler } from './schedule.js';
 import { settlesWithin, Signal } from './waiting.js';
 import type { WorkerBase } from './worker-base.js';
@@ -12,6 +12,8 @@ import type { WorkerBase } from './worker-base.js';
 const ACK_INTERVAL_MS = 100;
 /** How long a request holds back the next one. A cursor that a transaction has locked can delay the response by seconds. */
 const SLOW_ACK_MS = 50;
+/** How long a deferred request waits, so that the pop for a free slot reaches the server first. */
+const POP_HEAD_START_MS = 20;
 /** How long an ack may take once the grace period is over. */
 const FINAL_ACK_TIMEOUT_MS = 5000;
 /** The error of an ack whose lease has expired or has been taken over. */
@@ -28,6 +30,8 @@ interface LeaseAcks {
  * at most one request at a time, so its acks arrive in order.
  */
 export class Acker {
+  /** The next request waits for POP_HEAD_START_MS. */
+  deferred = false;
   private readonly wake = new Signal();
   /** The leases that are due and not being sent. */
   private next: Lease[] = [];
@@ -44,6 +48,8 @@ export class Acker {
   async run(finished: AbortSignal): Promise<void> {
     finished.addEventListener('abort', () => this.wake.send());
     for (; !finished.aborted; await this.wake.wait()) {
+      if (this.deferred) await sleep(POP_HEAD_START_MS, finished);
+      this.deferred = false;
       const parts = this.collect();
       if (parts.length > 0) await settlesWithin(this.send(parts), SLOW_ACK_MS);
     }

@@ -3,6 +3,7 @@ import { isGeneratorFunction } from 'node:util/types';
 import { toText } from './encoding.js';
 import type { PoppedMessage } from './gen/types.gen.js';
 import { toNumber } from './numbers.js';
+import { QUEUE_MODE } from './queue.js';
 import type { Delivered, Message } from './types.js';
 
 /** Processes one message. Its signal is aborted when the grace period after a stop is over. */
@@ -21,7 +22,10 @@ export type BatchHandler<T> = (messages: Delivered<T>[]) => Promise<void> | void
 export interface ConsumeOptions {
   /** The consumer group. Without it the consumer runs in queue mode. */
   group?: string;
-  /** The maximum number of messages that a pop takes from one partition. Default 100. */
+  /**
+   * The maximum number of messages that a pop takes from one partition. By default it takes up to 100, and a partition
+   * gives way to the others after half a second. If batch is set, each batch runs to its end.
+   */
   batch?: number;
   /** How long one pop waits for messages. Default 20000. */
   waitMs?: number;
@@ -55,6 +59,11 @@ export interface ConsumeOptions {
   maxAbandoned?: number;
   /** What operators see as the holder of the worker's leases. The default is the host name and the process id. */
   name?: string;
+  /**
+   * Delivers only the newest message of each partition, whose success also completes the earlier ones. It needs a group
+   * that is new or already conflates, and cannot be combined with releaseAbandoned.
+   */
+  conflation?: boolean;
   /** Receives the errors that the loop recovers from. Default console. */
   logger?: { warn(text: string, error?: unknown): void };
   /** Also receives those errors, with the message if its handler failed. */
@@ -67,10 +76,13 @@ export interface WorkerOptions extends Omit<ConsumeOptions, 'from'> {
   from?: ConsumeOptions['from'] | 'earliest' | 'latest';
 }
 
-/** Options that are checked and complete. Without a timeout, timeoutMs is Infinity. */
+/**
+ * Options that are checked and complete. Without a timeout, timeoutMs is Infinity. rotates means that the application
+ * has set no batch, so leases are kept within ROTATION_MS.
+ */
 export type Settings = Omit<WorkerOptions, 'from' | 'leaseMs'> &
   Required<Omit<WorkerOptions, 'group' | 'from' | 'leaseMs' | 'signal' | 'logger' | 'onError'>> &
-  { subscriptionMode: string; leaseSeconds: number };
+  { subscriptionMode: string; leaseSeconds: number; rotates: boolean };
 
 /** Checks options and adds the defaults. */
 export function toSettings(options: WorkerOptions): Settings {
@@ -78,10 +90,18 @@ export function toSettings(options: WorkerOptions): Settings {
   const leaseMs = toNumber('leaseMs', options.leaseMs ?? 60_000, { finite: true });
   const releaseAbandoned = options.releaseAbandoned ?? false;
   if (typeof releaseAbandoned !== 'boolean') throw new TypeError('releaseAbandoned must be a boolean');
+  const conflation = options.conflation ?? false;
+  if (typeof conflation !== 'boolean') throw new TypeError('conflation must be a boolean');
+  if (conflation && (options.group || QUEUE_MODE) === QUEUE_MODE) throw new TypeError('conflation needs a group');
+  if (conflation && releaseAbandoned) {
+    throw new TypeError('conflation cannot be combined with releaseAbandoned, which lets calls for one partition overlap');
+  }
   return {
     ...options,
     concurrency,
     releaseAbandoned,
+    conflation,
+    rotates: (options.batch ?? undefined) === undefined,
     subscriptionMode: subscriptionMode(options.from),
     name: toText('name', options.name) || defaultName(),
     batch: Math.max(Math.floor(toNumber('batch', options.batch ?? 100, { finite: true })), 1),

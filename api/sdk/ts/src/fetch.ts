@@ -3,6 +3,7 @@ import { HOLD_MS, type Controls } from './controls.js';
 import { check } from './errors.js';
 import type { PopResponse } from './gen/types.gen.js';
 import { Lease } from './lease.js';
+import { ROTATION_MS } from './pace.js';
 import { pop } from './pop.js';
 import { bounded, RESPONSE_TIMEOUT_MS, sleep } from './retry.js';
 import type { Scheduler } from './schedule.js';
@@ -31,15 +32,16 @@ export class Fetcher {
    * own, and nothing is leased ahead.
    */
   private onePerPop = false;
-  /** The messages per lease to ask for; see fitBatch. */
-  private batch: number;
+  // A pop asks for the lower of these numbers of messages per lease; see fitBatch.
+  private permitted: number;
+  private timely: number;
 
   constructor(
     private readonly worker: WorkerBase,
     private readonly scheduler: Scheduler,
     private readonly controls: Controls,
   ) {
-    this.batch = worker.options.batch;
+    this.permitted = this.timely = worker.options.batch;
   }
 
   /** Resolves when the worker is stopping and its last pop has ended. */
@@ -65,12 +67,18 @@ export class Fetcher {
   /**
    * Adapts the batch size after a lease has run. If the controls have ended it early, the messages that it did not start
    * have kept their tokens from other partitions, so further leases ask only for as many as it did.
+   *
+   * Nor do they ask for more than would have run within ROTATION_MS, since the rest would be sent only to be released.
+   * A batch handler keeps its size, because a smaller call need not be a faster one.
    */
-  fitBatch({ call, completed, granted }: Lease): void {
+  fitBatch({ call, completed, granted, firstCall }: Lease): void {
     const { options, batches } = this.worker;
-    if (call === 'refused' && completed > 0 && !batches) this.batch = completed;
-    else if (this.batch < options.batch && completed >= this.batch && performance.now() - granted < HOLD_MS / 2) {
-      this.batch = Math.min(2 * this.batch, options.batch);
+    if (call === 'refused' && completed > 0 && !batches) this.permitted = completed;
+    else if (this.permitted < options.batch && completed >= this.permitted && performance.now() - granted < HOLD_MS / 2) {
+      this.permitted = Math.min(2 * this.permitted, options.batch);
+    }
+    if (options.rotates && !batches && completed > 0) {
+      this.timely = Math.max(Math.floor((ROTATION_MS * completed) / (performance.now() - firstCall)), 1);
     }
   }
 
@@ -116,11 +124,12 @@ export class Fetcher {
 
   private async pop(leases: number, ahead: boolean): Promise<Lease[]> {
     const { caller, client, queue, options, stopping } = this.worker;
-    const { group, name, subscriptionMode, leaseSeconds, waitMs } = options;
+    const { group, name, subscriptionMode, leaseSeconds, waitMs, conflation } = options;
+    const batch = Math.min(this.permitted, this.timely);
     const query = {
-      consumerGroup: group, subscriptionMode, batch: this.batch, partitions: 1, leases, leaseAhead: ahead || undefined,
-      wait: true, timeout: waitMs, leaseSeconds, worker: name, isolateCrashes: true,
-      unorderedBatch: this.worker.batches ? this.batch : 1, // a job must not wait for another one in its lease
+      consumerGroup: group, subscriptionMode, batch, partitions: 1, leases, leaseAhead: ahead || undefined,
+      wait: true, timeout: waitMs, leaseSeconds, worker: name, isolateCrashes: true, conflation: conflation || undefined,
+      unorderedBatch: this.worker.batches ? batch : 1, // a job must not wait for another one in its lease
     };
     const limits = { timeoutMs: waitMs + RESPONSE_TIMEOUT_MS, signal: stopping.signal, lingerMs: POP_LINGER_MS };
     let sent = 0;
@@ -132,6 +141,11 @@ export class Fetcher {
       }),
     );
     const popped: Partial<PopResponse> = response ?? {};
+    if (conflation && !popped.conflation && (popped.messages?.length || popped.conflationConflict)) {
+      // The scheduler releases the leases of a worker that is stopping.
+      const owner = `group ${JSON.stringify(group)} of queue ${JSON.stringify(queue)}`;
+      this.worker.fail(new Error(`conflation needs a new group, because ${owner} was created without it`));
+    }
     // The response may have been under way for long, for example while a handler blocked the event loop.
     return this.split(popped, ahead, popped.waitedMs === undefined ? performance.now() : sent + popped.waitedMs);
   }

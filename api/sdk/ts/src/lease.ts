@@ -24,6 +24,8 @@ export class Lease {
   readonly partition: string;
   /** An ack affects only its own message, except for a completion by offset. */
   readonly unordered: boolean;
+  /** The lease has the newest message of its partition, and stands for all before it. */
+  readonly conflated: boolean;
   /**
    * Identifies the leases that must not run at the same time: those of an ordered partition, or those that begin with the
    * same unordered message.
@@ -53,6 +55,11 @@ export class Lease {
   acks: AcksState = 'settled';
   hold: HoldState = 'valid';
 
+  /**
+   * When the first call began. The wait for the controls before it is left out of ROTATION_MS, or a slow server would
+   * reduce each lease to one call.
+   */
+  firstCall = 0;
   /** No other handler can run in the process; see Gate. */
   hasTurn = false;
   /** Aborts the signal of the current call, unless the worker is plain and all calls share one. */
@@ -92,6 +99,7 @@ export class Lease {
     this.id = messages[0].leaseId;
     this.partition = messages[0].partitionId;
     this.unordered = messages[0].unordered ?? false;
+    this.conflated = popped.conflation ?? false;
     this.lane = this.unordered ? `${this.partition} ${messages[0].offset}` : this.partition;
     this.distinct = messages.length === 1 || new Set(messages.map((m) => m.transactionId)).size === messages.length;
     this.redelivered = messages[0].deliveryAttempt > 1;
@@ -118,8 +126,12 @@ export class Lease {
     return batches && !this.redelivered && this.handling !== 'singly' ? this.messages.length : 1;
   }
 
-  /** Reports whether this lease begins after message i of an earlier lease of its lane. */
+  /**
+   * Reports whether this lease shows that message i of an earlier lease of its lane is finished. With conflation, a later
+   * message can also be another attempt at it.
+   */
   follows(earlier: Lease, i: number): boolean {
+    if (this.conflated && this.redelivered) return false;
     return (this.messages[0].offset ?? -Infinity) > (earlier.messages[i].offset ?? Infinity);
   }
 

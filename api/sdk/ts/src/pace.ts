@@ -2,6 +2,11 @@
 const AHEAD_MS = 100;
 /** Limits the number of those leases. */
 const MAX_AHEAD = 800;
+/**
+ * How long a partition keeps a slot. The server may serve it once more before a partition that has become ready
+ * meanwhile, which therefore waits for up to twice this time.
+ */
+export const ROTATION_MS = 500;
 
 /** Estimates how many waiting leases a worker can start within AHEAD_MS. */
 export class Pace {

@@ -8,6 +8,7 @@ import type { Fetcher } from './fetch.js';
 import type { AckItem } from './gen/types.gen.js';
 import type { Lease } from './lease.js';
 import { runningLeases } from './own-ack.js';
+import { ROTATION_MS } from './pace.js';
 import type { Renewer } from './renew.js';
 import type { Scheduler } from './schedule.js';
 import { TimeSlice } from './waiting.js';
@@ -28,7 +29,7 @@ export class Runner {
   ) {}
 
   async run(lease: Lease): Promise<void> {
-    const { scheduler, fetcher } = this.parts;
+    const { scheduler, fetcher, acker } = this.parts;
     const started = performance.now();
     await Promise.resolve(); // no handler may run inside the scheduler
     runningLeases.set(lease.id, lease);
@@ -40,8 +41,11 @@ export class Runner {
     }
     runningLeases.delete(lease.id);
     if (!lease.ending) lease.completed = lease.messages.length;
-    scheduler.pace.observe(performance.now() - started);
+    const elapsedMs = performance.now() - started;
+    scheduler.pace.observe(elapsedMs);
     fetcher.fitBatch(lease);
+    // A second turn of this length would be too long. The next pop cannot get the partition while it is leased.
+    if (this.worker.options.rotates && elapsedMs > 2 * ROTATION_MS && !lease.unordered && scheduler.free === 0) acker.deferred = true;
     scheduler.finish(lease);
   }
 
@@ -64,7 +68,7 @@ export class Runner {
     for (let start = 0; start < messages.length; start += size) {
       const answered = start > 0 ? acker.progress(lease) : undefined;
       if (answered) await answered;
-      if (!active()) return lease.release(start);
+      if (!active() || (start > 0 && this.mustGiveWay(lease))) return lease.release(start);
       // A failure ends its lease, so only the first message can have failed before.
       const span = { lease, start, end: start + size, attempt: start === 0 ? messages[0].deliveryAttempt : 1 };
       try {
@@ -76,6 +80,7 @@ export class Runner {
         if (!permitted) lease.call = 'refused';
         if (!permitted || !active() || !gate.enter(lease)) return lease.release(start);
         lease.call = 'started';
+        if (start === 0) lease.firstCall = performance.now();
         await this.isolated(() => calls.handle(worker, span, prepared));
       } catch (error) {
         return failureAcks(worker, span, error);
@@ -85,6 +90,14 @@ export class Runner {
       }
     }
     return undefined;
+  }
+
+  /**
+   * Reports whether a lease has had its slot for so long that other partitions come before its next call. The batch size
+   * cannot prevent that for the first lease, or if the handler has become slower.
+   */
+  private mustGiveWay(lease: Lease): boolean {
+    return this.worker.options.rotates && lease.governed && performance.now() - lease.firstCall >= ROTATION_MS;
   }
 
   /** Waits until a lease can run alone. Returns the acks that release it if it cannot. */

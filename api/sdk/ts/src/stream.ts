@@ -46,6 +46,7 @@ export class Stream<T, S> {
    * committed because of an outage or a conflict is repeated without counting a failure.
    */
   async run(options: Omit<ConsumeOptions, 'group' | 'from'> & SchemaOptions<T>, handle: CycleHandler<T, S>): Promise<void> {
+    if (options?.conflation) throw new TypeError('conflation cannot be used with a stream, whose state needs every message');
     const requests = { open: this.readCycle.bind(this), commit: this.send.bind(this) };
     const calls = cycleCalls(requests, requireFunction(handle), options?.schema);
     const worker = new Worker(this.caller, this.source, { ...options, group: this.group, from: 'all' }, calls);

@@ -28,7 +28,7 @@ class DrainOptions(TypedDict, total=False):
     give_up_after: float
     group: str | None
     start: str
-    batch: int
+    batch: int | None
     lease: float
     concurrency: int
     backoff: float
@@ -37,6 +37,7 @@ class DrainOptions(TypedDict, total=False):
     timeout: float | None
     value_type: Any
     name: str | None
+    conflation: bool
     release_abandoned: bool
     max_abandoned: int | None
 
