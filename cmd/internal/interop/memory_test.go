@@ -37,7 +37,7 @@ func testMemory(t *testing.T, r *installation) {
 	address := freeAddress()
 	_, port, _ := net.SplitHostPort(address)
 	cmd := exec.Command(filepath.Join(r.bin, "regent"), "dev", "--data-dir", dir, "--port", "0")
-	cmd.Env = append(clitest.Program(t).Env, "REGENT_KAFKA_PORT="+port)
+	cmd.Env = append(clitest.Program(t).Env, "REGENT_KAFKA_PORT="+port, "QUEEN_STMT_TIMEOUT_MS=0")
 	defer clitest.LaunchCmd(t, cmd).Signal(t, syscall.SIGTERM)
 	connect := func(options ...kgo.Opt) *kgo.Client {
 		client, err := kgo.NewClient(append(options, kgo.SeedBrokers(address), kgo.RequestTimeoutOverhead(patience), kgo.RetryTimeout(patience))...)
@@ -101,6 +101,23 @@ func testMemory(t *testing.T, r *installation) {
 			return err
 		})
 	}
+
+	// An empty key is stored as a digest and a header, so these are the records that grow the most.
+	const records = 1_750_000
+	together("a batch of 1.75 million records", 1, func(client *kgo.Client) error {
+		tiny := make([]kmsg.Record, records)
+		for i := range tiny {
+			tiny[i] = kmsg.Record{OffsetDelta: int32(i), Key: []byte{}}
+		}
+		if _, err := kadm.NewClient(client).CreateTopic(t.Context(), 1, 1, map[string]*string{"max.message.bytes": new("20000000")}, "tiny"); err != nil {
+			return err
+		}
+		response, err := produce("tiny", 0, encodeRecords(plain, tiny...)).RequestWith(t.Context(), client.SeedBrokers()[0])
+		if err != nil {
+			return err
+		}
+		return kerr.ErrorForCode(response.Topics[0].Partitions[0].ErrorCode)
+	})
 }
 
 // largeAnswers makes a group and an offset that have the most metadata, and returns small requests that ask for them
