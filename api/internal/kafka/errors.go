@@ -66,8 +66,8 @@ func refusalOf(name, message *string) error {
 //	                              must never follow a temporary failure. Java sends the batch again, or aborts.
 //	INVALID_PRODUCER_EPOCH        A transactional librdkafka is fenced. Java fails the batch.
 //	all others                    Both fail the batch, and with it a transaction: INVALID_RECORD, INVALID_TOPIC_EXCEPTION,
-//	                              INVALID_REQUIRED_ACKS, INVALID_TXN_STATE, RECORD_LIST_TOO_LARGE, INVALID_TIMESTAMP and
-//	                              a denied access.
+//	                              INVALID_REQUIRED_ACKS, INVALID_TXN_STATE, RECORD_LIST_TOO_LARGE, INVALID_TIMESTAMP,
+//	                              TRANSACTION_ABORTABLE and a denied access.
 //
 //	Fetch
 //	NOT_LEADER_OR_FOLLOWER        Both ask for metadata and fetch again, as after UNKNOWN_TOPIC_OR_PARTITION and

@@ -237,7 +237,11 @@ func (r *request) produceResponse(in *kmsg.ProduceRequest, entries []*sentBatch)
 			if entries[i].Work != nil {
 				partition.LogStartOffset = entries[i].Work.logStart
 			}
-			if partition.ErrorCode, partition.ErrorMessage = r.describe(entries[i].Err, topic.Topic); partition.ErrorCode != 0 {
+			partition.ErrorCode, partition.ErrorMessage = r.describe(entries[i].Err, topic.Topic)
+			if partition.ErrorCode == kerr.InvalidTxnState.Code && in.Version >= 11 && entries[i].Work.transactional {
+				partition.ErrorCode = kerr.TransactionAbortable.Code // as in Kafka, for clients that know it
+			}
+			if partition.ErrorCode != 0 {
 				failure = errUnacknowledged
 			} else {
 				partition.BaseOffset = entries[i].Work.baseOffset

@@ -31,7 +31,6 @@ SET enable_memoize = off
 SET jit = off
 AS $$
 DECLARE
-    c_overhead CONSTANT integer := 12; -- about the bytes that a record has beside its content
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_call_left bigint := p_call_bytes;
     v_whole boolean := p_whole_first;
@@ -43,8 +42,11 @@ DECLARE
     v_first integer;
     v_bytes bigint;
 BEGIN
-    PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics), queen._list_length(p_partitions),
-        queen._list_length(p_offsets), queen._list_length(p_max_bytes));
+    IF concat(array_dims(p_topics), array_dims(p_partitions), array_dims(p_offsets), array_dims(p_max_bytes),
+        array_dims(p_topic_ids)) <> queen._list_dims(p_topics,
+            num_nonnulls(p_topics, p_partitions, p_offsets, p_max_bytes, p_topic_ids)) THEN
+        PERFORM queen._raise_unequal('p_topics');
+    END IF;
     -- A loop, because the remaining limit depends on the entries already read.
     FOR r_entry IN
         SELECT u.ord, p_offsets[u.ord] AS first_offset, t.partition_id, t.error, t.message, h.log_start, h.head_offset,
@@ -57,7 +59,7 @@ BEGIN
         ORDER BY u.ord
     LOOP
         r_out := ROW(r_entry.ord - 1, coalesce(r_entry.head_offset + 1, -1), coalesce(r_entry.log_start, -1),
-            r_entry.error, r_entry.message, 'epoch', 0, -1, 0, '{}', NULL, NULL, NULL, false);
+            r_entry.error, r_entry.message, 'epoch', 0, -1, 0, '{}', NULL, NULL, NULL, false)::queen.fetch_row_v3;
         IF p_topic_ids IS NOT NULL AND p_topic_ids[r_entry.ord] IS DISTINCT FROM r_entry.queue_id THEN
             r_out.error := 'UNKNOWN_TOPIC_ID';
             r_out.message := 'the topic does not exist, or has been deleted and created again';
@@ -85,7 +87,8 @@ BEGIN
         LOOP
             v_first := queen._frames_up_to(r_segment.base_offset, r_segment.offsets, r_entry.first_offset - 1) + 1;
             IF v_first <= r_segment.frames AND r_segment.only_group IS NULL THEN
-                v_bytes := 61 + (r_segment.frames - v_first + 1) * (c_overhead + r_segment.bytes / r_segment.frames);
+                -- A batch has 61 bytes of its own, and each record about 12.
+                v_bytes := 61 + (r_segment.frames - v_first + 1) * (12 + r_segment.bytes / r_segment.frames);
                 EXIT WHEN v_bytes > v_left AND NOT v_whole;
                 IF v_whole AND v_bytes > p_whole_bytes THEN
                     r_out.bytes := v_bytes;

@@ -50,11 +50,15 @@ DECLARE
     v_stored uuid[] := '{}'; -- the partition of each batch, or NULL if it is not stored
     v_held queen.produce_row[]; -- the results from the first that may need the time of storage
 BEGIN
-    PERFORM queen._require_read_committed(), queen._check_lengths('p_topics', queen._list_length(p_topics),
-        queen._list_length(p_partitions), queen._list_length(p_sizes), queen._list_length(p_producer_ids),
-        queen._list_length(p_epochs), queen._list_length(p_sequences)),
-        queen._check_push(p_topics, p_partitions::text[], p_counts, p_payloads, NULL, p_keys, NULL, p_producer_subs,
-            NULL, p_sealed, p_headers);
+    PERFORM queen._require_read_committed();
+    IF concat(array_dims(p_topics), array_dims(p_partitions), array_dims(p_counts), array_dims(p_sizes),
+        array_dims(p_producer_ids), array_dims(p_epochs), array_dims(p_sequences), array_dims(p_sealed),
+        array_dims(p_min_times), array_dims(p_max_times)) <> queen._list_dims(p_topics, num_nonnulls(p_topics,
+            p_partitions, p_counts, p_sizes, p_producer_ids, p_epochs, p_sequences, p_sealed, p_min_times, p_max_times))
+    OR concat(array_dims(p_payloads), array_dims(p_keys), array_dims(p_headers), array_dims(p_producer_subs))
+        <> queen._list_dims(p_payloads, num_nonnulls(p_payloads, p_keys, p_headers, p_producer_subs)) THEN
+        PERFORM queen._raise_unequal('p_topics');
+    END IF;
     IF p_transactional_id IS NULL THEN
         v_locked := queen._lock_topic_partitions(v_tenant, p_topics, p_partitions, p_skip_locked);
     END IF;
@@ -74,7 +78,7 @@ BEGIN
         END IF;
         v_first := v_last + 1;
         v_last := v_last + p_counts[r_batch.b];
-        r_out := ROW('stored', r_batch.partition_id, v_next, r_batch.log_start, NULL, NULL, NULL);
+        r_out := ROW('stored', r_batch.partition_id, v_next, r_batch.log_start, NULL, NULL, NULL)::queen.produce_row;
         IF r_batch.error IS NOT NULL THEN
             r_out := ROW('refused', NULL, -1, -1, r_batch.error, r_batch.message, NULL);
         ELSIF p_transactional_id IS NULL AND NOT r_batch.partition_id = ANY (v_locked) THEN
@@ -111,6 +115,11 @@ BEGIN
             v_held := array_append(v_held, r_out);
         END IF;
     END LOOP;
+    IF v_last IS DISTINCT FROM cardinality(p_payloads) OR 0 > ANY (p_counts)
+       OR array_position(p_payloads, NULL) IS NOT NULL THEN
+        PERFORM queen._raise('QN400', 'p_counts must add up to the number of payloads, and none may be null',
+            'p_counts');
+    END IF;
     PERFORM queen._store_batches(v_stored, p_counts, p_payloads, p_keys, p_headers, p_producer_subs, p_max_times);
     IF v_held IS NOT NULL THEN
         RETURN QUERY

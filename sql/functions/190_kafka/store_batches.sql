@@ -41,7 +41,7 @@ DECLARE
     v_ends integer[];
     v_items integer[];
     v_groups queen._push_group[];
-    r_group queen._push_group := ROW(-1, NULL, 1, 0, 0, NULL, NULL);
+    r_group queen._push_group := ROW(-1, NULL, 1, 0, 0, NULL, NULL)::queen._push_group;
     v_max_time bigint;
     v_max_times bigint[];
 BEGIN
