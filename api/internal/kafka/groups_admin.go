@@ -74,12 +74,8 @@ func (r *request) listGroups(in *kmsg.ListGroupsRequest, out *kmsg.ListGroupsRes
 		states = append(states, storable(state))
 	}
 	size := func(row db.KafkaGroupRow) int { return len(row.Name) + len(row.ProtocolType) }
-	rows, err := readCharged(r, sumOf(size), func(int32) (rows []db.KafkaGroupRow, err error) {
-		err = r.call(func(ctx context.Context, q db.Querier) (err error) {
-			rows, err = q.KafkaListGroups(ctx, states, r.tenant())
-			return err
-		})
-		return rows, err
+	rows, err := readList(r, r.call, size, func(ctx context.Context, q db.Querier, _ int32) ([]db.KafkaGroupRow, error) {
+		return q.KafkaListGroups(ctx, states, r.tenant())
 	})
 	out.ErrorCode = r.code(err, "")
 	if len(in.TypesFilter) > 0 && !slices.ContainsFunc(in.TypesFilter, func(name string) bool { return strings.EqualFold(name, groupType) }) {

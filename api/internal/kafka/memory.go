@@ -102,6 +102,24 @@ func readCharged[T any](r *request, size func(T) int, read func(maxBytes int32) 
 	}
 }
 
+// readList is readCharged for a query with a row for each element of a list. run is r.read or r.call, and size returns
+// the bytes of a row beyond elementBytes. The query may stop at maxRows, which is more than the reservation allows.
+func readList[T any](r *request, run func(func(context.Context, db.Querier) error) error, size func(T) int,
+	query func(ctx context.Context, q db.Querier, maxRows int32) ([]T, error),
+) ([]T, error) {
+	return readCharged(r, sumOf(size), func(maxBytes int32) (rows []T, err error) {
+		maxRows := maxBytes/elementBytes + 1
+		err = run(func(ctx context.Context, q db.Querier) (err error) {
+			rows, err = query(ctx, q, maxRows)
+			return err
+		})
+		if len(rows) == int(maxRows) {
+			return nil, errWithheld
+		}
+		return rows, err
+	})
+}
+
 // callOrWithhold is call for a query that returns no row instead of one that is too large.
 func (r *request) callOrWithhold(fn func(context.Context, db.Querier) error) error {
 	var withheld error

@@ -56,12 +56,8 @@ func (r *request) listTopics(args db.ListTopicsParams) (rows []db.TopicRow, err 
 		run = r.call
 	}
 	for {
-		rows, err = readCharged(r, sumOf(metadataBytes), func(int32) (rows []db.TopicRow, err error) {
-			err = run(func(ctx context.Context, q db.Querier) (err error) {
-				rows, err = q.ListTopics(ctx, args)
-				return err
-			})
-			return rows, err
+		rows, err = readList(r, run, metadataBytes, func(ctx context.Context, q db.Querier, _ int32) ([]db.TopicRow, error) {
+			return q.ListTopics(ctx, args)
 		})
 		if r.code(err, "") != r.api.errors.unavailable.Code || !pool.Sleep(r.ctx, 500*time.Millisecond) {
 			return rows, err
@@ -159,12 +155,8 @@ func (r *request) describeLogDirs(in *kmsg.DescribeLogDirsRequest, out *kmsg.Des
 		}
 	}
 	size := func(row db.TopicSizeRow) int { return len(row.Topic) + 32*len(row.Bytes) }
-	rows, err := readCharged(r, sumOf(size), func(int32) (rows []db.TopicSizeRow, err error) {
-		err = r.read(func(ctx context.Context, q db.Querier) (err error) {
-			rows, err = q.ListTopicSizes(ctx, names, r.tenant())
-			return err
-		})
-		return rows, err
+	rows, err := readList(r, r.read, size, func(ctx context.Context, q db.Querier, _ int32) ([]db.TopicSizeRow, error) {
+		return q.ListTopicSizes(ctx, names, r.tenant())
 	})
 	if out.ErrorCode = r.code(err, ""); err != nil {
 		return nil

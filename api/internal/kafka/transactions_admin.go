@@ -10,9 +10,6 @@ import (
 	"regent.local/regent/db"
 )
 
-// maxListed bounds the memory of a response. Flink's sink uses a new producer for each task and checkpoint.
-const maxListed = 500_000
-
 // transactionStates are the states that Kafka knows. Here a transaction ends in one step, so only the first four occur.
 var transactionStates = []string{
 	"Empty", "Ongoing", "CompleteCommit", "CompleteAbort", "PrepareCommit", "PrepareAbort", "PrepareEpochFence", "Dead",
@@ -20,25 +17,20 @@ var transactionStates = []string{
 
 // listTransactions answers ListTransactions, versions 0 and 1.
 //
-// Differences from Kafka: the filter by duration matches only open transactions. More than 500,000 results are refused.
+// Differences from Kafka: the filter by duration matches only open transactions.
 func (r *request) listTransactions(in *kmsg.ListTransactionsRequest, out *kmsg.ListTransactionsResponse) error {
-	args := db.KafkaListTransactionsParams{
-		ProducerIds: in.ProducerIDFilters, OlderThanMs: in.DurationFilterMillis, MaxRows: maxListed + 1, TenantID: r.tenant(),
-	}
+	args := db.KafkaListTransactionsParams{ProducerIds: in.ProducerIDFilters, OlderThanMs: in.DurationFilterMillis, TenantID: r.tenant()}
 	for _, state := range in.StateFilters {
 		args.States = append(args.States, storable(state))
 		if !slices.Contains(transactionStates, state) {
 			out.UnknownStateFilters = append(out.UnknownStateFilters, state)
 		}
 	}
-	var rows []db.KafkaTransactionRow
-	err := r.read(func(ctx context.Context, q db.Querier) (err error) {
-		rows, err = q.KafkaListTransactions(ctx, args)
-		return err
+	size := func(row db.KafkaTransactionRow) int { return len(row.TransactionalID) }
+	rows, err := readList(r, r.read, size, func(ctx context.Context, q db.Querier, maxRows int32) ([]db.KafkaTransactionRow, error) {
+		args.MaxRows = maxRows
+		return q.KafkaListTransactions(ctx, args)
 	})
-	if len(rows) > maxListed {
-		rows, err = nil, refuse(kerr.InvalidRequest, "more than %d transactional ids match; filter them by state or producer", maxListed)
-	}
 	out.ErrorCode = r.code(err, "")
 	for _, row := range rows {
 		out.TransactionStates = append(out.TransactionStates, kmsg.ListTransactionsResponseTransactionState{
@@ -61,9 +53,9 @@ func (r *request) describeTransactions(in *kmsg.DescribeTransactionsRequest, out
 	var rows []db.KafkaTransactionDescriptionRow
 	err := refuse(kerr.InvalidRequest, "a request may name at most %d transactional ids", maxPartitions)
 	if len(ids) <= maxPartitions {
-		err = r.read(func(ctx context.Context, q db.Querier) (err error) {
-			rows, err = q.KafkaDescribeTransactions(ctx, names, r.tenant())
-			return err
+		size := func(row db.KafkaTransactionDescriptionRow) int { return lengths(row.Topics) + 8*len(row.Partitions) }
+		rows, err = readList(r, r.read, size, func(ctx context.Context, q db.Querier, _ int32) ([]db.KafkaTransactionDescriptionRow, error) {
+			return q.KafkaDescribeTransactions(ctx, names, r.tenant())
 		})
 	}
 	for i, id := range ids {
@@ -92,9 +84,9 @@ func (r *request) describeTransactions(in *kmsg.DescribeTransactionsRequest, out
 //
 // Differences from Kafka: the last timestamp is the time of storage. An open transaction starts at the end of the log,
 // wherever that is by now. There are no markers, so there is no coordinator epoch, and a producer's epoch is that of its
-// last batch. More than 500,000 results are refused.
+// last batch.
 func (r *request) describeProducers(in *kmsg.DescribeProducersRequest, out *kmsg.DescribeProducersResponse) error {
-	args := db.KafkaDescribeProducersParams{MaxRows: maxListed + 1, TenantID: r.tenant()}
+	args := db.KafkaDescribeProducersParams{TenantID: r.tenant()}
 	for _, topic := range in.Topics {
 		for _, n := range topic.Partitions {
 			args.Topics, args.Partitions = append(args.Topics, lookupName(topic.Topic)), append(args.Partitions, n)
@@ -103,13 +95,11 @@ func (r *request) describeProducers(in *kmsg.DescribeProducersRequest, out *kmsg
 	var rows []db.KafkaProducerStateRow
 	err := refuse(kerr.InvalidRequest, "a request may name at most %d partitions", maxPartitions)
 	if len(args.Topics) <= maxPartitions {
-		err = r.read(func(ctx context.Context, q db.Querier) (err error) {
-			rows, err = q.KafkaDescribeProducers(ctx, args)
-			return err
+		size := func(db.KafkaProducerStateRow) int { return 0 }
+		rows, err = readList(r, r.read, size, func(ctx context.Context, q db.Querier, maxRows int32) ([]db.KafkaProducerStateRow, error) {
+			args.MaxRows = maxRows
+			return q.KafkaDescribeProducers(ctx, args)
 		})
-	}
-	if len(rows) > maxListed {
-		rows, err = nil, refuse(kerr.InvalidRequest, "the partitions have more than %d producers; ask for fewer at a time", maxListed)
 	}
 	item := int32(0)
 	for _, topic := range in.Topics {

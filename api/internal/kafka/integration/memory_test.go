@@ -6,6 +6,7 @@ import (
 	"net"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -93,10 +94,15 @@ func TestEveryLargeResponseWaitsForMemory(t *testing.T) {
 	b.Exec(`SELECT queen.push_v1('t', to_json(repeat('x', 16000000)))`) // more than the buffers of a socket take
 	b.Exec(`SELECT queen.configure_queue_v1('wide' || n, '{"numberedPartitions": 1024}') FROM generate_series(1, 4) n`)
 	b.Exec(`SELECT queen.log_kafka_commit_offsets_v1(repeat('g', 250) || n, '', NULL, -1, '{t}', '{0}', '{0}', '{""}') FROM generate_series(1, 300) n`)
+	setUp := b.dial()
+	for n := range 700 {
+		ask[kmsg.Response](setUp, &kmsg.InitProducerIDRequest{Version: 4, TransactionalID: new(strconv.Itoa(n)), TransactionTimeoutMillis: 1, ProducerID: -1, ProducerEpoch: -1})
+	}
 	join, commit := b.largeGroup(), commitRequest("h")
 	commit.Topics[0].Partitions[0].Metadata = new(strings.Repeat("m", 4096))
-	ask[kmsg.Response](b.dial(), commit)
+	ask[kmsg.Response](setUp, commit)
 	requests := []kmsg.Request{
+		&kmsg.ListTransactionsRequest{DurationFilterMillis: -1},
 		&kmsg.MetadataRequest{Version: 12}, &kmsg.DescribeLogDirsRequest{Version: 4}, &kmsg.ListGroupsRequest{Version: 5},
 		&kmsg.DescribeGroupsRequest{Version: 5, Groups: []string{"g"}},
 		&kmsg.OffsetFetchRequest{Version: 7, Group: "h", Topics: []kmsg.OffsetFetchRequestTopic{{Topic: "t", Partitions: make([]int32, 30)}}},
@@ -108,6 +114,7 @@ func TestEveryLargeResponseWaitsForMemory(t *testing.T) {
 		want = append(want, ask[kmsg.Response](b.dial(), request))
 		require.Empty(t, errorsIn(reflect.ValueOf(want[len(want)-1])))
 	}
+	require.Len(t, want[0].(*kmsg.ListTransactionsResponse).TransactionStates, 700)
 
 	consumer := b.dial()
 	require.NoError(t, consumer.Conn.(*net.TCPConn).SetReadBuffer(4096))
