@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/db/dbtest"
@@ -25,7 +26,8 @@ func TestAnOutdatedDatabaseDoesNotResetAKafkaConsumer(t *testing.T) {
 		listener, err := net.Listen("tcp", "127.0.0.1:0")
 		require.NoError(t, err)
 		go func() { _ = ts.ServeKafka(listener) }()
-		client, err := kgo.NewClient(kgo.SeedBrokers(listener.Addr().String()))
+		// The requests below name their topic and their only group, which later versions do not.
+		client, err := kgo.NewClient(kgo.SeedBrokers(listener.Addr().String()), kgo.MaxVersions(kversion.V2_8_0()))
 		require.NoError(t, err)
 		t.Cleanup(client.Close)
 		return client.SeedBrokers()[0]
@@ -46,7 +48,7 @@ func TestAnOutdatedDatabaseDoesNotResetAKafkaConsumer(t *testing.T) {
 	assert.Equal(t, kerr.NotLeaderForPartition, fetchBeyondEnd(standby))
 	offsets, err := (&kmsg.OffsetFetchRequest{Group: "g"}).RequestWith(t.Context(), standby)
 	require.NoError(t, err)
-	assert.Equal(t, kerr.CoordinatorNotAvailable, kerr.ErrorForCode(offsets.ErrorCode))
+	assert.Equal(t, kerr.CoordinatorLoadInProgress, kerr.ErrorForCode(offsets.ErrorCode))
 
 	behind.Exec(`SELECT pg_promote()`)
 	rs.interrupted("pg_cancel_backend", func() { assert.Equal(t, kerr.NotLeaderForPartition, fetchBeyondEnd(primary)) })

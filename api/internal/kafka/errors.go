@@ -14,6 +14,68 @@ import (
 	"regent.local/regent/db/dberr"
 )
 
+// What a client does next decides whether an error loses, repeats or reorders records. These are all errors that the
+// listener returns, with the reactions of the Java client 4.3 and librdkafka 2.12. "Reports" means to the application.
+//
+//	Produce
+//	REQUEST_TIMED_OUT             Both send the batch again. librdkafka takes it as possibly stored, and if it is
+//	                              idempotent, as stored when a later one succeeds. See batchOrder.
+//	a closed connection           Both send every unanswered batch again.
+//	UNKNOWN_TOPIC_OR_PARTITION    Both ask for metadata and send it again, and after CORRUPT_MESSAGE they just send it
+//	                              again. As with Kafka, only idempotence then keeps the order.
+//	MESSAGE_TOO_LARGE             Java splits a batch of several records and sends the parts. librdkafka fails it.
+//	OUT_OF_ORDER_SEQUENCE_NUMBER  If no earlier batch is unconfirmed, librdkafka stops for good, and Java raises its epoch
+//	                              and sends the batch again, or fails its transaction. Otherwise Java sends it again, but
+//	                              librdkafka raises its epoch and sends the unconfirmed batches of all partitions again,
+//	                              even stored ones. So this error must never follow a temporary failure.
+//	INVALID_PRODUCER_EPOCH        A transactional librdkafka is fenced. Otherwise as below.
+//	all others                    Both fail the batch, and with it a transaction. An idempotent producer raises its epoch
+//	                              and goes on: INVALID_RECORD, INVALID_TOPIC_EXCEPTION, INVALID_REQUIRED_ACKS,
+//	                              INVALID_TXN_STATE, RECORD_LIST_TOO_LARGE, INVALID_TIMESTAMP, TOPIC_AUTHORIZATION_FAILED,
+//	                              TRANSACTION_ABORTABLE.
+//
+//	Fetch, ListOffsets and Metadata
+//	NOT_LEADER_FOR_PARTITION      Both ask for metadata and try again, as after LEADER_NOT_AVAILABLE, and in Fetch after
+//	                              UNKNOWN_TOPIC_OR_PARTITION and UNKNOWN_TOPIC_ID.
+//	OFFSET_OUT_OF_RANGE           Both apply auto.offset.reset, which skips or repeats records.
+//	FETCH_SESSION_ID_NOT_FOUND    Java sends a full request. librdkafka uses no sessions.
+//	all others                    Both report them, except that Java only logs UNKNOWN_SERVER_ERROR. After one in
+//	                              ListOffsets, librdkafka also applies auto.offset.reset.
+//
+//	Groups
+//	COORDINATOR_NOT_AVAILABLE     Both look for the coordinator and ask again, except for librdkafka's OffsetFetch.
+//	COORDINATOR_LOAD_IN_PROGRESS  Both ask again. Java does not expect it in SyncGroup or Heartbeat.
+//	MEMBER_ID_REQUIRED            Both join again, as after REBALANCE_IN_PROGRESS. After UNKNOWN_MEMBER_ID and
+//	                              ILLEGAL_GENERATION they first give up their partitions. A commit fails.
+//	UNSTABLE_OFFSET_COMMIT        Both ask again.
+//	FENCED_INSTANCE_ID            Both stop, as after UNSUPPORTED_VERSION in ConsumerGroupHeartbeat.
+//	all others                    Both report them: GROUP_AUTHORIZATION_FAILED, GROUP_MAX_SIZE_REACHED, INVALID_GROUP_ID,
+//	                              INCONSISTENT_GROUP_PROTOCOL, INVALID_SESSION_TIMEOUT, OFFSET_METADATA_TOO_LARGE,
+//	                              OFFSET_OUT_OF_RANGE. librdkafka fails a commit only if every partition has an error.
+//	                              After an error in OffsetFetch it does not read the partition until it is assigned again.
+//
+//	Transactions, in which both repeat a request after either error of the coordinator
+//	UNKNOWN_PRODUCER_ID           Both let the application abort, and raise their epoch. Flink discards its records.
+//	TRANSACTION_ABORTABLE         Java lets the application abort, but stops if an abort gets it. Flink's job fails. Other
+//	                              clients get UNKNOWN_PRODUCER_ID instead: see transactionCode.
+//	INVALID_PRODUCER_ID_MAPPING   Java stops. librdkafka lets the application abort, except in TxnOffsetCommit.
+//	PRODUCER_FENCED               Both stop, as after INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE,
+//	                              INVALID_TRANSACTION_TIMEOUT and TRANSACTIONAL_ID_AUTHORIZATION_FAILED.
+//	OPERATION_NOT_ATTEMPTED       Both act on the error of another partition.
+//	all others                    Both let the application abort after a denied topic or group, a member that has been
+//	                              replaced, and any error in AddPartitionsToTxn. After the rest, librdkafka does the same
+//	                              and Java stops. CLUSTER_AUTHORIZATION_FAILED fails every send of an idempotent producer.
+//
+//	Logins
+//	SASL_AUTHENTICATION_FAILED    Java fails its calls, as after UNSUPPORTED_SASL_MECHANISM and ILLEGAL_SASL_STATE.
+//	                              librdkafka reports it and connects again. After a closed connection, both log in again.
+//
+//	Administration, in which clients report the error or repeat the request
+//	ELECTION_NOT_NEEDED, GROUP_ID_NOT_FOUND, GROUP_SUBSCRIBED_TO_TOPIC, INVALID_CONFIG, INVALID_PARTITIONS,
+//	INVALID_REPLICA_ASSIGNMENT, INVALID_REQUEST, KAFKA_STORAGE_ERROR, MISMATCHED_ENDPOINT_TYPE, NON_EMPTY_GROUP,
+//	POLICY_VIOLATION, RESOURCE_NOT_FOUND, SECURITY_DISABLED, TOPIC_ALREADY_EXISTS, TRANSACTIONAL_ID_NOT_FOUND,
+//	UNSUPPORTED_ENDPOINT_TYPE
+
 // refusal is an error with the code that Kafka has for it. Its message names the remedy.
 type refusal struct {
 	kind    *kerr.Error
@@ -50,37 +112,6 @@ func refusalOf(name, message *string) error {
 
 // classify returns the refusal with which a response reports err. A failure of the database is always one that clients
 // retry, and never something that is missing. That includes an internal error, which an upgrade can cause.
-//
-// What a client does next decides whether an error loses, repeats or reorders records:
-//
-//	Produce
-//	REQUEST_TIMED_OUT             Java and librdkafka send the batch again. librdkafka takes it as possibly stored, and
-//	                              as stored if a later one succeeds. Both may have sent later ones: see batchOrder.
-//	a closed connection           Both send every unanswered batch again.
-//	UNKNOWN_TOPIC_OR_PARTITION    Both ask for metadata and send it again. As with Kafka, only idempotence keeps the order
-//	                              if the topic appears meanwhile.
-//	CORRUPT_MESSAGE               Both send it again.
-//	MESSAGE_TOO_LARGE             Java splits a batch of several records and sends the parts. librdkafka fails it.
-//	OUT_OF_ORDER_SEQUENCE_NUMBER  librdkafka stops for good if no earlier batch is missing. Otherwise it raises its epoch
-//	                              and sends the unconfirmed batches of all partitions again, even stored ones. So this
-//	                              must never follow a temporary failure. Java sends the batch again, or aborts.
-//	INVALID_PRODUCER_EPOCH        A transactional librdkafka is fenced. Java fails the batch.
-//	all others                    Both fail the batch, and with it a transaction: INVALID_RECORD, INVALID_TOPIC_EXCEPTION,
-//	                              INVALID_REQUIRED_ACKS, INVALID_TXN_STATE, RECORD_LIST_TOO_LARGE, INVALID_TIMESTAMP,
-//	                              TRANSACTION_ABORTABLE and a denied access.
-//
-//	Fetch
-//	NOT_LEADER_OR_FOLLOWER        Both ask for metadata and fetch again, as after UNKNOWN_TOPIC_OR_PARTITION and
-//	                              UNKNOWN_TOPIC_ID.
-//	OFFSET_OUT_OF_RANGE           Both apply auto.offset.reset, which skips or repeats records.
-//	all others                    Both report an error to the application, except that Java only logs UNKNOWN_SERVER_ERROR.
-//
-//	Groups, transactions and logins
-//	COORDINATOR_NOT_AVAILABLE     Both look for the coordinator and ask again.
-//	COORDINATOR_LOAD_IN_PROGRESS  Both ask again.
-//	UNKNOWN_PRODUCER_ID           Java lets the application abort, as after INVALID_PRODUCER_ID_MAPPING.
-//	PRODUCER_FENCED               Fatal for Java's producer, as are INVALID_TXN_STATE and UNKNOWN_SERVER_ERROR.
-//	SASL_AUTHENTICATION_FAILED    Java gives up. After a closed connection, both log in again.
 func (r *request) classify(err error) *refusal {
 	var refused *refusal
 	var busy *wire.Error

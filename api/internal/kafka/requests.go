@@ -28,6 +28,8 @@ const (
 	decodingFactor, decodedFactor = 128, 16
 	// maxPartitions limits the topics and partitions that one request names.
 	maxPartitions = 10_000
+	// minProduceVersion is the first with the current format of records.
+	minProduceVersion = 3
 )
 
 // api describes one kind of request.
@@ -48,6 +50,8 @@ var (
 	readErrors        = errorCodes{kerr.TopicAuthorizationFailed, kerr.NotLeaderForPartition}
 	groupErrors       = errorCodes{kerr.GroupAuthorizationFailed, kerr.CoordinatorNotAvailable}
 	transactionErrors = errorCodes{kerr.TransactionalIDAuthorizationFailed, kerr.CoordinatorNotAvailable}
+	// After COORDINATOR_NOT_AVAILABLE in OffsetFetch, librdkafka keeps its partitions but never reads them.
+	offsetErrors = errorCodes{kerr.GroupAuthorizationFailed, kerr.CoordinatorLoadInProgress}
 )
 
 var apis map[kmsg.Key]api
@@ -86,7 +90,7 @@ func init() {
 		kmsg.Heartbeat:               {0, 4, auth.ReadWrite, groupErrors, inTurn((*request).heartbeat)},
 		kmsg.LeaveGroup:              {0, 5, auth.ReadWrite, groupErrors, inTurn((*request).leaveGroup)},
 		kmsg.OffsetCommit:            {2, 9, auth.ReadWrite, groupErrors, inTurn((*request).commitOffsets)},
-		kmsg.OffsetFetch:             {1, 9, auth.ReadOnly, groupErrors, inTurn((*request).fetchOffsets)},
+		kmsg.OffsetFetch:             {1, 9, auth.ReadOnly, offsetErrors, inTurn((*request).fetchOffsets)},
 		kmsg.DescribeGroups:          {0, 5, auth.ReadOnly, groupErrors, inTurn((*request).describeGroups)},
 		kmsg.ListGroups:              {0, 5, auth.ReadOnly, groupErrors, inTurn((*request).listGroups)},
 		kmsg.OffsetDelete:            {0, 0, auth.Admin, groupErrors, inTurn((*request).deleteOffsets)},
@@ -225,7 +229,7 @@ func checkVersion(key kmsg.Key, version int16) error {
 	switch kind, known := apis[key]; {
 	case !known:
 		return fmt.Errorf("request %d (%s) is not supported in any version; turn off the feature of the client that sends it", key, key.Name())
-	case version < kind.minVersion || key == kmsg.Produce && version < 3:
+	case version < kind.minVersion || key == kmsg.Produce && version < minProduceVersion:
 		return fmt.Errorf("version %d of %s is too old; use a client for Kafka 2.1 or later, or raise the Kafka version in its settings", version, key.Name())
 	case version > kind.maxVersion:
 		return fmt.Errorf("version %d of %s is too new; set the Kafka version in the client's settings to 3.9 or lower", version, key.Name())

@@ -202,6 +202,9 @@ func (r *request) deleteTopicByID(id uuid.UUID) (row db.TopicRow, err error) {
 	return row, err
 }
 
+// deleteRecords answers DeleteRecords, versions 0 to 2.
+//
+// Differences from Kafka: the messages are gone for workers too.
 func (r *request) deleteRecords(in *kmsg.DeleteRecordsRequest, out *kmsg.DeleteRecordsResponse) error {
 	for _, topic := range in.Topics {
 		result := kmsg.DeleteRecordsResponseTopic{Topic: topic.Topic}

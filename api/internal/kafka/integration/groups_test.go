@@ -226,7 +226,8 @@ func TestOffsetsAreReturnedOrReportedAsUnavailable(t *testing.T) {
 		$$ BEGIN RAISE SQLSTATE '57P03'; END $$`)
 	for version := int16(1); version <= 7; version++ {
 		got := ask[*kmsg.OffsetFetchResponse](s, offsetRequest(version, "g"))
-		require.Equal(t, "COORDINATOR_NOT_AVAILABLE", named(got.Topics[0].Partitions[0].ErrorCode), fmt.Sprint("version ", version))
+		// This is the only error of the coordinator after which librdkafka asks again.
+		require.Equal(t, "COORDINATOR_LOAD_IN_PROGRESS", named(got.Topics[0].Partitions[0].ErrorCode), fmt.Sprint("version ", version))
 		require.Equal(t, version > 1, got.ErrorCode != 0)
 	}
 	require.Equal(t, []string{"COORDINATOR_NOT_AVAILABLE"}, errorsIn(reflect.ValueOf(ask[kmsg.Response](s, commitRequest("g")))))

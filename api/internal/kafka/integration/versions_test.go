@@ -36,7 +36,7 @@ func TestOneRequestReadsTheOffsetsOfSeveralGroups(t *testing.T) {
 	}
 	require.Equal(t, []any{"a", "", 1, "unknown", "", -1, "b", "", 2}, read())
 	link.SetDown(true)
-	const away = "COORDINATOR_NOT_AVAILABLE"
+	const away = "COORDINATOR_LOAD_IN_PROGRESS"
 	require.Equal(t, []any{"a", away, -1, "unknown", away, -1, "b", away}, read())
 }
 
