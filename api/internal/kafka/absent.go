@@ -113,9 +113,18 @@ func (r *request) listReassignments(*kmsg.ListPartitionReassignmentsRequest, *km
 
 // alterReassignments answers AlterPartitionReassignments, version 0.
 //
-// Differences from Kafka: the request is refused as a whole.
-func (r *request) alterReassignments(_ *kmsg.AlterPartitionAssignmentsRequest, out *kmsg.AlterPartitionAssignmentsResponse) error {
-	out.ErrorCode, out.ErrorMessage = r.describe(errNoReplicas, "")
+// Differences from Kafka: every change is refused.
+func (r *request) alterReassignments(in *kmsg.AlterPartitionAssignmentsRequest, out *kmsg.AlterPartitionAssignmentsResponse) error {
+	for _, topic := range in.Topics {
+		code, message := r.describe(errNoReplicas, topic.Topic)
+		result := kmsg.AlterPartitionAssignmentsResponseTopic{Topic: topic.Topic}
+		for _, p := range topic.Partitions {
+			result.Partitions = append(result.Partitions, kmsg.AlterPartitionAssignmentsResponseTopicPartition{
+				Partition: p.Partition, ErrorCode: code, ErrorMessage: message,
+			})
+		}
+		out.Topics = append(out.Topics, result)
+	}
 	return nil
 }
 

@@ -30,7 +30,6 @@ var accepted = []difference{
 	{"other protocols", `\w+ with operations`, `AuthorizedOperations: Kafka \d+, Regent -2147483648$`},
 	{"other protocols", "AlterClientQuotas", code("NONE", "INVALID_REQUEST")},
 	{"other protocols", "AlterUserSCRAMCredentials", code("RESOURCE_NOT_FOUND", "UNSUPPORTED_SASL_MECHANISM")},
-	{"other protocols", "AlterPartitionAssignments", code("NONE", "INVALID_REPLICA_ASSIGNMENT") + `|^\.Topics\[t\]: Kafka present, Regent $`},
 	{"commits", "OffsetCommit of a stranger in an unknown group", code("GROUP_ID_NOT_FOUND", "ILLEGAL_GENERATION")},
 	{"durability", "CreateTopics with (three replicas|invalid numbers)", code("INVALID_REPLICATION_FACTOR", "NONE") + `|^\.Topics\[r(3|0|-2)\](` + created[1:] + `)`},
 	{"failover", "Metadata|ListOffsets|OffsetFetch with a leader epoch", `LeaderEpoch: Kafka 0, Regent -1$`},

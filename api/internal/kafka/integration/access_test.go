@@ -112,7 +112,9 @@ func accessCases(x *transactor) []accessCase {
 		{&kmsg.DescribeUserSCRAMCredentialsRequest{Users: []kmsg.DescribeUserSCRAMCredentialsRequestUser{{}}}, everyone, "RESOURCE_NOT_FOUND"},
 		{&kmsg.AlterUserSCRAMCredentialsRequest{Upsertions: []kmsg.AlterUserSCRAMCredentialsRequestUpsertion{{}}}, everyone, "UNSUPPORTED_SASL_MECHANISM"},
 		{&kmsg.ListPartitionReassignmentsRequest{}, everyone, ""},
-		{&kmsg.AlterPartitionAssignmentsRequest{}, everyone, "INVALID_REPLICA_ASSIGNMENT"},
+		{&kmsg.AlterPartitionAssignmentsRequest{Topics: []kmsg.AlterPartitionAssignmentsRequestTopic{{
+			Topic: "t", Partitions: []kmsg.AlterPartitionAssignmentsRequestTopicPartition{{}},
+		}}}, everyone, "INVALID_REPLICA_ASSIGNMENT"},
 		{&kmsg.ElectLeadersRequest{Topics: []kmsg.ElectLeadersRequestTopic{{Topic: "t", Partitions: []int32{0}}}}, everyone, "ELECTION_NOT_NEEDED"},
 		{&kmsg.ConsumerGroupHeartbeatRequest{Version: 1, Group: "g"}, everyone, "UNSUPPORTED_VERSION"},
 		{&kmsg.DeleteRecordsRequest{Version: 2, Topics: []kmsg.DeleteRecordsRequestTopic{{Topic: "t", Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{}}}}}, nil, unknown},
