@@ -33,4 +33,11 @@ SELECT pg_temp.fill('current', 405, true), pg_temp.fill('earlier', 405, false);
 SELECT pg_temp.look_up(t, c.ms, c.at)
 FROM unnest('{current,earlier}'::text[]) t,
     (VALUES (0, 0), (20001000, 20002), (39997500, 39998), (40400000, 40400), (40499000, -1), (-3, 40498)) c (ms, at);
+
+-- Nor does it read the segments that compaction has emptied.
+SELECT queen.configure_queue_v1('compacted', '{"numberedPartitions": 1, "cleanupPolicy": "compact"}');
+SELECT count(*) FROM generate_series(1, 61) i, queen.push_many_v2('compacted', array_fill(to_json(i), '{100}'), p_keys => array_fill('k'::text, '{100}'));
+SELECT queen.log_index_times_step_v1();
+SELECT count(*) FROM generate_series(1, 3) i, queen.log_compact_due_v1(i) d, queen.log_compact_step_v1(d.partition_id);
+SELECT pg_temp.look_up('compacted', 0, 6000);
 ROLLBACK;
