@@ -158,7 +158,11 @@ func (r *request) stageOffsets(in *kmsg.TxnOffsetCommitRequest, out *kmsg.TxnOff
 	for _, topic := range in.Topics {
 		answer := kmsg.TxnOffsetCommitResponseTopic{Topic: topic.Topic}
 		for _, p := range topic.Partitions {
-			answer.Partitions = append(answer.Partitions, kmsg.TxnOffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: nextCode()})
+			code := nextCode()
+			if code == kerr.InvalidTxnState.Code && in.Version >= 4 {
+				code = kerr.TransactionAbortable.Code // as in Kafka, for clients that know it
+			}
+			answer.Partitions = append(answer.Partitions, kmsg.TxnOffsetCommitResponseTopicPartition{Partition: p.Partition, ErrorCode: code})
 		}
 		if len(answer.Partitions) > 0 {
 			out.Topics = append(out.Topics, answer)

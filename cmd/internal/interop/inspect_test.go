@@ -35,8 +35,12 @@ func (r *installation) write(t *testing.T, topic string, partition int32, values
 // records returns a whole partition, as a consumer of uncommitted records receives it.
 func (r *installation) records(t *testing.T, topic string, partition int32) (all []*kgo.Record) {
 	t.Helper()
+	listed, err := r.admin.ListTopics(t.Context(), topic)
+	require.NoError(t, err)
 	for next := int64(0); ; {
-		response, err := fetch(topic, next, partition).RequestWith(t.Context(), r.client.SeedBrokers()[0])
+		request := fetch(topic, next, partition)
+		request.Topics[0].TopicID = listed[topic].ID
+		response, err := request.RequestWith(t.Context(), r.client.SeedBrokers()[0])
 		require.NoError(t, err)
 		var p kgo.FetchPartition
 		p, next = kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{Offset: next}, &response.Topics[0].Partitions[0], kgo.DefaultDecompressor(), nil)

@@ -58,7 +58,7 @@ func testMemory(t *testing.T, r *installation) {
 		require.Less(t, peak, podMemory, what)
 	}
 	const partitions = 16
-	_, err = kadm.NewClient(connect()).CreateTopic(t.Context(), partitions, 1, nil, "t")
+	created, err := kadm.NewClient(connect()).CreateTopic(t.Context(), partitions, 1, nil, "t")
 	require.NoError(t, err)
 
 	value := bytes.Repeat([]byte("x"), 50_000)
@@ -72,12 +72,15 @@ func testMemory(t *testing.T, r *installation) {
 
 	together("200 consumers", 200, func(client *kgo.Client) error {
 		request := kmsg.NewPtrFetchRequest()
-		request.MaxBytes, request.Topics = 50<<20, []kmsg.FetchRequestTopic{{Topic: "t"}}
+		request.MaxBytes, request.Topics = 50<<20, []kmsg.FetchRequestTopic{{TopicID: created.ID}}
 		for n := range int32(partitions) {
 			request.Topics[0].Partitions = append(request.Topics[0].Partitions, kmsg.FetchRequestTopicPartition{Partition: n, PartitionMaxBytes: 1 << 20})
 		}
-		_, err := client.SeedBrokers()[0].RetriableRequest(t.Context(), request)
-		return err
+		response, err := client.SeedBrokers()[0].RetriableRequest(t.Context(), request)
+		if err != nil {
+			return err
+		}
+		return kerr.ErrorForCode(response.(*kmsg.FetchResponse).Topics[0].Partitions[0].ErrorCode)
 	})
 
 	for what, request := range largeAnswers(t, address) {
