@@ -1205,6 +1205,9 @@ components:
         isEncrypted:
           description: Whether it is stored encrypted; absent when not.
           type: boolean
+        key:
+          description: The message key. Absent if the message has none.
+          type: string
         offset:
           description: Offset of the original message. Absent from GET /api/v1/dlq.
           examples:
@@ -2807,6 +2810,11 @@ components:
           examples:
             - billing-7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
           type: string
+        partitions:
+          description: The partitions of this queue that are assigned to it.
+          items:
+            type: string
+          type: array
       required:
         - memberId
         - instanceId
@@ -12584,7 +12592,7 @@ paths:
       x-access-level: admin
   /api/v1/consumer-groups/{group}/queues/{queue}/controls:
     get:
-      description: The queue must exist, but the group need not.
+      description: The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
       operationId: get-group-controls
       parameters:
         - description: Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
@@ -12802,6 +12810,15 @@ paths:
               schema:
                 $ref: "#/components/schemas/Error"
           description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
         "413":
           content:
             application/json:

@@ -39,6 +39,32 @@ func (q *Queries) DeadLetterHeaders(ctx context.Context, tenantID uuid.UUID, ids
 	return items, nil
 }
 
+const deadLetterKeys = `-- name: DeadLetterKeys :many
+SELECT coalesce(queen.get_dead_letter_key_v1(p_id => u.id, p_tenant_id => $1::uuid), '')::text AS key
+FROM unnest($2::uuid[]) AS u (id)
+`
+
+// DeadLetterKeys returns the message key of each dead letter, or the empty string for one that has none.
+func (q *Queries) DeadLetterKeys(ctx context.Context, tenantID uuid.UUID, ids []uuid.UUID) ([]string, error) {
+	rows, err := q.db.Query(ctx, deadLetterKeys, tenantID, ids)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []string
+	for rows.Next() {
+		var key string
+		if err := rows.Scan(&key); err != nil {
+			return nil, err
+		}
+		items = append(items, key)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const deadLetterMessage = `-- name: DeadLetterMessage :exec
 SELECT queen.dead_letter_message_v1(
     p_queue => $1::text,

@@ -125,7 +125,7 @@ func (q *Queries) DescribeTopic(ctx context.Context, topic string, tenantID uuid
 }
 
 const fetchV3 = `-- name: FetchV3 :many
-SELECT entry, high_watermark, log_start, error, message, created_at, first_offset, last_offset, bytes, payloads, offsets, keys, headers, is_append_time FROM queen.log_fetch_v3(
+SELECT entry, high_watermark, log_start, error, message, created_at, first_offset, last_offset, bytes, payloads, offsets, keys, headers, is_append_time, is_held, is_encrypted FROM queen.log_fetch_v3(
     p_topics => $1::text[],
     p_partitions => $2::integer[],
     p_offsets => $3::bigint[],
@@ -184,6 +184,8 @@ func (q *Queries) FetchV3(ctx context.Context, arg FetchV3Params) ([]FetchRowV3,
 			&i.Keys,
 			&i.Headers,
 			&i.IsAppendTime,
+			&i.IsHeld,
+			&i.IsEncrypted,
 		); err != nil {
 			return nil, err
 		}

@@ -203,7 +203,7 @@ type FetchRowV2 struct {
 	Headers        []*string
 }
 
-// The messages from first_offset to last_offset for the request entry with the zero-based index entry. Message i has offset first_offset + i, or offsets[i] after compaction. An entry without messages has one row, whose range is empty or covers offsets that have nothing to deliver. With is_append_time, created_at is the timestamp of all the records.
+// The messages from first_offset to last_offset for the request entry with the zero-based index entry. Message i has offset first_offset + i, or offsets[i] after compaction. An entry without messages has one row, whose range is empty or covers offsets that have nothing to deliver. With is_append_time, created_at is the timestamp of all the records. is_held means that a pause or a delay holds the next message back. is_encrypted is the option of the topic.
 type FetchRowV3 struct {
 	Entry         int32
 	HighWatermark int64
@@ -219,6 +219,8 @@ type FetchRowV3 struct {
 	Keys          []*string
 	Headers       []*string
 	IsAppendTime  bool
+	IsHeld        bool
+	IsEncrypted   bool
 }
 
 // A segment stored by a push whose commit outcome was unknown. Message k has id id_base + k and transaction id transaction_ids[k + 1], or its message id if that is null.

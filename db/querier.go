@@ -74,6 +74,8 @@ type Querier interface {
 	DatabaseClock(ctx context.Context) (time.Time, error)
 	// DeadLetterHeaders returns the headers of each dead letter as JSON, or nil for one that has none.
 	DeadLetterHeaders(ctx context.Context, tenantID uuid.UUID, ids []uuid.UUID) ([]json.RawMessage, error)
+	// DeadLetterKeys returns the message key of each dead letter, or the empty string for one that has none.
+	DeadLetterKeys(ctx context.Context, tenantID uuid.UUID, ids []uuid.UUID) ([]string, error)
 	// DeadLetterMessage makes a group's next message in a partition a dead letter.
 	DeadLetterMessage(ctx context.Context, arg DeadLetterMessageParams) error
 	// DeadLetterStacks returns the stack trace of each dead letter, or the empty string for one that has none.

@@ -36,6 +36,7 @@ type DeadLetter struct {
 	Offset        *int64          `json:"offset,omitempty" doc:"Offset of the original message. Absent from GET /api/v1/dlq." example:"1090"`
 	Headers       Headers         `json:"headers,omitempty" doc:"Absent if the message has none. Names that start with regent- are added by Regent."`
 	Stack         string          `json:"stack,omitempty" doc:"Stack trace of the last failure. Absent if the consumer sent none."`
+	Key           *string         `json:"key,omitempty" nullable:"false" doc:"The message key. Absent if the message has none."`
 }
 
 // DeleteDeadLettersResponse reports how many dead letters were deleted.

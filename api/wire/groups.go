@@ -65,6 +65,7 @@ type KafkaMember struct {
 	ClientID   string    `json:"clientId" example:"billing"`
 	Host       string    `json:"host" doc:"The address from which it joined, as Kafka writes it." example:"/10.0.0.7"`
 	LastSeenAt time.Time `json:"lastSeenAt" example:"2026-07-30T09:12:44.011Z"`
+	Partitions []string  `json:"partitions" required:"false" doc:"The partitions of this queue that are assigned to it."`
 }
 
 // ConsumerGroupPartition is the position of a group for a partition.

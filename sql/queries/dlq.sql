@@ -137,6 +137,11 @@ SELECT queen.delete_dead_letter_v1(
 SELECT queen.get_dead_letter_headers_v1(p_id => u.id, p_tenant_id => @tenant_id::uuid)::jsonb AS headers
 FROM unnest(@ids::uuid[]) AS u (id);
 
+-- name: DeadLetterKeys :many
+-- DeadLetterKeys returns the message key of each dead letter, or the empty string for one that has none.
+SELECT coalesce(queen.get_dead_letter_key_v1(p_id => u.id, p_tenant_id => @tenant_id::uuid), '')::text AS key
+FROM unnest(@ids::uuid[]) AS u (id);
+
 -- name: DeadLetterStacks :many
 -- DeadLetterStacks returns the stack trace of each dead letter, or the empty string for one that has none.
 SELECT coalesce(queen.get_dead_letter_stack_v1(p_id => u.id, p_tenant_id => @tenant_id::uuid), '')::text AS stack

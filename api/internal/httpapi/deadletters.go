@@ -163,6 +163,9 @@ func openDeadLetter(out []byte, s encryption.Cipher, row *deadLetter) []byte {
 	if row.stack != "" {
 		out = codec.AppendText(append(out, `,"stack":`...), row.stack)
 	}
+	if row.key != "" {
+		out = codec.AppendText(append(out, `,"key":`...), row.key)
+	}
 	payload, encrypted := s.Display(row.Payload)
 	out = codec.AppendData(append(out, `,"data":`...), payload)
 	out = append(out, `,"producerSub":null,"createdAt":"`+failed+`","failedAt":"`+failed+`"`...)

@@ -12,11 +12,12 @@ import (
 
 // The functions that look up messages and dead letters do not return headers, so a second query adds them.
 
-// deadLetter is a dead letter with its headers as JSON and its stack trace.
+// deadLetter is a dead letter with its headers as JSON, its stack trace and its key.
 type deadLetter struct {
 	db.DeadLetterRow
 	headers json.RawMessage
 	stack   string
+	key     string
 }
 
 // withLetterDetails returns a database call that adds the headers and stack traces to the dead letters that find returns.
@@ -34,10 +35,14 @@ func withLetterDetails(find func(context.Context, db.Querier) ([]db.DeadLetterRo
 		if err != nil {
 			return nil, err
 		}
+		keys, err := q.DeadLetterKeys(ctx, auth.Tenant(ctx), ids)
+		if err != nil {
+			return nil, err
+		}
 		stacks, err := q.DeadLetterStacks(ctx, auth.Tenant(ctx), ids)
 		letters := make([]deadLetter, len(stacks))
 		for i := range stacks {
-			letters[i] = deadLetter{rows[i], headers[i], stacks[i]}
+			letters[i] = deadLetter{rows[i], headers[i], stacks[i], keys[i]}
 		}
 		return letters, err
 	}

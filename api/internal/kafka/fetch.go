@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/db"
@@ -43,6 +44,8 @@ type fetchedPartition struct {
 	previous int64      // next before the latest call
 	next     int64      // the first offset that the response does not cover
 	maxBytes int32
+	held     bool // a pause or a delay holds the record at next back
+	stopped  bool // the record at next cannot be decrypted
 }
 
 // fetch answers Fetch, versions 4 to 17.
@@ -51,6 +54,8 @@ type fetchedPartition struct {
 //   - It has no sessions, leader epochs or preferred replicas, and the last stable offset is the high watermark.
 //   - Batches are uncompressed, and need not be those that were produced.
 //   - A response is limited by maxFetchBytes, maxFetchWait and the free memory, whatever the request allows.
+//   - A pause or a delay of the topic holds records back, while the high watermark includes them.
+//   - A record that the server cannot decrypt is CORRUPT_MESSAGE.
 //
 // It reads all partitions once. While the response is too small, it waits without a database connection, and reads
 // only the partitions that have been written since.
@@ -223,14 +228,16 @@ func (r *request) readPartitions(partitions []*fetchedPartition, maxBytes int, i
 			continue
 		}
 		p.HighWatermark, p.LastStableOffset, p.LogStartOffset = row.HighWatermark, row.HighWatermark, row.LogStart
-		if before := len(p.RecordBatches); row.LastOffset >= p.next {
+		p.held = row.IsHeld
+		if before := len(p.RecordBatches); row.LastOffset >= p.next && !p.stopped {
 			r.appendSlice(p, row, &reader)
 			added += len(p.RecordBatches) - before
 		}
 	}
 	r.response.Refund(r.response.Bytes() - held - fetchCopies*added)
-	return added, final || r.response.Delays() ||
-		slices.ContainsFunc(partitions, func(p *fetchedPartition) bool { return p.next < p.HighWatermark || p.isPassedOver() })
+	return added, final || r.response.Delays() || slices.ContainsFunc(partitions, func(p *fetchedPartition) bool {
+		return p.next < p.HighWatermark && !p.held || p.stopped || p.isPassedOver()
+	})
 }
 
 // readWithinBudget reads as much as half of the free memory allows. If the first slice alone is larger, the database
@@ -298,7 +305,15 @@ func (r *request) appendSlice(p *fetchedPartition, row *db.FetchRowV3, reader *r
 			offset = row.Offsets[i]
 		}
 		if payload := codec.At(row.Payloads, i); payload != nil {
-			record := reader.toRecord(message{cipher.Decrypt(*payload), codec.At(row.Keys, i), codec.At(row.Headers, i)}, row.CreatedAt)
+			text := cipher.Decrypt(*payload)
+			// A consumer would take the envelope for the value, and commit past a record that it has never seen.
+			if row.IsEncrypted && text == *payload && encryption.IsEnvelope(text) {
+				p.stopped = true
+				r.failUnread([]*fetchedPartition{p}, refuse(kerr.CorruptMessage, "no key of this server decrypts offset %d "+
+					"of %s; add the key to REGENT_ENCRYPTION_KEYS, or move the consumer past it", offset, p.source.Partition))
+				return
+			}
+			record := reader.toRecord(message{text, codec.At(row.Keys, i), codec.At(row.Headers, i)}, row.CreatedAt)
 			if row.IsAppendTime {
 				record.timestamp = row.CreatedAt.UnixMilli()
 			}

@@ -174,11 +174,33 @@ func (rr *recordReader) toRecord(m message, stored time.Time) record {
 			ordinary, rr.list = ordinary+1, kbin.AppendVarintString(kbin.AppendVarintString(rr.list, name), value)
 		}
 	}
+	rr.headers = append(kbin.AppendVarint(rr.headers[:0], ordinary), rr.list...)
 	if r.headers == nil {
-		rr.headers = append(kbin.AppendVarint(rr.headers[:0], ordinary), rr.list...)
 		r.headers = rr.headers
+	} else {
+		r.headers = withAddedHeaders(r.headers, rr.headers)
 	}
 	return r
+}
+
+// addedHeaders are set by a feed or a redrive, which leave listHeader as it is.
+var addedHeaders = []string{"regent-key", "regent-original-kafka-key", "regent-original-transaction-id"}
+
+// withAddedHeaders appends to a producer's list of headers the addedHeaders that only the message has.
+func withAddedHeaders(list, ofMessage []byte) []byte {
+	eachHeader(ofMessage, func(name, value []byte) {
+		if !slices.Contains(addedHeaders, string(name)) {
+			return
+		}
+		isNew := true
+		eachHeader(list, func(n, v []byte) { isNew = isNew && !(bytes.Equal(n, name) && bytes.Equal(v, value)) })
+		if isNew {
+			count, size := kbin.Varint(list)
+			list = append(kbin.AppendVarint(nil, count+1), list[size:]...)
+			list = kbin.AppendVarintBytes(kbin.AppendVarintBytes(list, name), value)
+		}
+	})
+	return list
 }
 
 // cutString returns the value of the first string in JSON text, and the text after it. The stored headers of a message

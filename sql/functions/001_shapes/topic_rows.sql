@@ -60,9 +60,12 @@ SELECT
     NULL::bigint[] AS offsets,
     NULL::text[] AS keys,
     NULL::text[] AS headers,
-    false AS is_append_time
+    false AS is_append_time,
+    false AS is_held,
+    false AS is_encrypted
 WHERE false;
 COMMENT ON VIEW queen.fetch_row_v3 IS
 'The messages from first_offset to last_offset for the request entry with the zero-based index entry. Message i has '
 'offset first_offset + i, or offsets[i] after compaction. An entry without messages has one row, whose range is empty '
-'or covers offsets that have nothing to deliver. With is_append_time, created_at is the timestamp of all the records.';
+'or covers offsets that have nothing to deliver. With is_append_time, created_at is the timestamp of all the records. '
+'is_held means that a pause or a delay holds the next message back. is_encrypted is the option of the topic.';

@@ -1,5 +1,6 @@
 /*
- * Returns a consumer group's lag, consumed count and lease state for each partition where it has a cursor.
+ * Returns a consumer group's lag, consumed count and lease state for each partition where it has a cursor, and for
+ * all partitions of the Kafka topics to which it is subscribed.
  *
  * Isolation: any; one statement.
  * Bounds:    as _partition_lags, for one group.
@@ -55,10 +56,10 @@ BEGIN
                     OFFSET 0 -- one key lookup per lagging partition
                 ) r
             ) k ON true
-            WHERE s.has_cursor
+            -- A Kafka group has no cursor in a partition until it commits there.
+            WHERE s.has_cursor OR (SELECT q.numbered_partitions > 0 FROM queen.queues q WHERE q.id = s.queue_id)
             GROUP BY s.queue_id, s.queue
         ) d
-        -- Kafka members have no cursors until they commit.
         FULL JOIN (
             SELECT q.id AS queue_id, q.name AS queue, queen._kafka_document(q.id, p_group) AS kafka
             FROM queen.kafka_groups g

@@ -5,7 +5,7 @@
  *            maxConcurrency is added or removed; and as _store_partition_controls. Waits up to 5 s for each.
  * Isolation: READ COMMITTED only.
  * Bounds:    adding maxConcurrency reads the group's cursor in every partition.
- * Raises:    QN400 with the member as detail; QN404 for an unknown queue; 55P03.
+ * Raises:    QN400 with the member as detail; QN404 for an unknown queue; QN409 if Kafka consumers use the group; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.set_group_controls_v1(
     p_queue text,
@@ -36,6 +36,7 @@ BEGIN
         PERFORM queen._store_controls(r_old, r_new);
         PERFORM queen._controls_changed(v_queue_id, v_group);
     END IF;
+    PERFORM queen._require_no_kafka_consumers(v_queue_id, v_group, p_controls);
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN queen.get_group_controls_v1(p_queue, v_group, p_tenant_id);
 END $$;

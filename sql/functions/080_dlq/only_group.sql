@@ -41,11 +41,18 @@ BEGIN
         THEN 'onlyGroup is set, but the group has Kafka consumers, which cannot receive a message for one group' END;
 END $$;
 
--- Returns the headers of a redriven message. One that has been redriven before keeps its first transaction id.
+-- Returns the headers of a redriven message, in their original order, which Kafka consumers see. One that has been
+-- redriven before keeps its first transaction id.
 CREATE OR REPLACE FUNCTION queen._redrive_headers(r_letter queen.log_dlq, p_group text) RETURNS text
 LANGUAGE sql STABLE AS $$
-    SELECT (h.headers || jsonb_strip_nulls(jsonb_build_object('regent-only-group', p_group,
-        'regent-original-transaction-id', coalesce(CASE WHEN starts_with(r_letter.transaction_id, 'dlq:')
-            THEN h.headers ->> 'regent-original-transaction-id' END, r_letter.transaction_id))))::text
-    FROM (SELECT coalesce(r_letter.headers::jsonb, '{}') - 'regent-only-group' AS headers) h
+    SELECT '{' || string_agg(to_json(h.name)::text || ':' || h.value::text, ',') || '}'
+    FROM (
+        SELECT e.key, e.value FROM json_each(r_letter.headers::json) e
+        WHERE e.key NOT IN ('regent-only-group', 'regent-original-transaction-id')
+        UNION ALL
+        SELECT 'regent-only-group', to_json(p_group)
+        UNION ALL
+        SELECT 'regent-original-transaction-id', to_json(coalesce(CASE WHEN starts_with(r_letter.transaction_id, 'dlq:')
+            THEN r_letter.headers::json ->> 'regent-original-transaction-id' END, r_letter.transaction_id))
+    ) h (name, value)
 $$;

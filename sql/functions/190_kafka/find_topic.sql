@@ -15,7 +15,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._topic_details(p_tenant_id uuid, p_topic text)
 RETURNS TABLE (
     queue_id uuid, partitions integer, encrypted boolean, max_batch_bytes integer, error text, message text,
-    settings jsonb, append_times tstzmultirange
+    settings jsonb, append_times tstzmultirange, paused boolean, delay_seconds integer, window_seconds integer
 )
 LANGUAGE sql STABLE AS $$
     SELECT q.id, coalesce(q.numbered_partitions, 0), q.encryption_enabled,
@@ -25,10 +25,12 @@ LANGUAGE sql STABLE AS $$
            CASE WHEN q.id IS NULL THEN 'the topic does not exist'
                WHEN q.numbered_partitions = 0 THEN 'this queue is not a topic: set its option numberedPartitions, or '
                    'copy its messages to a topic with the option feedQueue' END,
-           q.kafka_settings, q.append_times
+           q.kafka_settings, q.append_times, q.paused_at IS NOT NULL, q.delayed_processing, q.window_buffer
     FROM (SELECT) one
     LEFT JOIN LATERAL (
-        SELECT x.id, x.numbered_partitions, x.encryption_enabled, x.kafka_settings, x.append_times FROM queen.queues x
+        SELECT x.id, x.numbered_partitions, x.encryption_enabled, x.kafka_settings, x.append_times, x.paused_at,
+               x.delayed_processing, x.window_buffer
+        FROM queen.queues x
         WHERE x.tenant_id = p_tenant_id AND x.name = p_topic AND x.deleted_at IS NULL
           AND (x.numbered_partitions > 0 OR NOT queen._is_unused_queue(x.id))
         OFFSET 0
@@ -38,13 +40,13 @@ $$;
 CREATE OR REPLACE FUNCTION queen._topic_partition_details(p_tenant_id uuid, p_topic text, p_partition integer)
 RETURNS TABLE (
     queue_id uuid, partition_id uuid, encrypted boolean, max_batch_bytes integer, error text, message text,
-    settings jsonb, append_times tstzmultirange
+    settings jsonb, append_times tstzmultirange, paused boolean, delay_seconds integer, window_seconds integer
 )
 LANGUAGE sql STABLE AS $$
     SELECT t.queue_id, p.id, t.encrypted, t.max_batch_bytes,
            coalesce(t.error, CASE WHEN p.id IS NULL THEN 'UNKNOWN_TOPIC_OR_PARTITION' END),
            coalesce(t.message, CASE WHEN p.id IS NULL THEN 'the topic does not have this partition' END),
-           t.settings, t.append_times
+           t.settings, t.append_times, t.paused, t.delay_seconds, t.window_seconds
     FROM queen._topic_details(p_tenant_id, p_topic) t
     LEFT JOIN LATERAL queen._named_partition(t.queue_id, 'Default-' || p_partition::text) p
         ON p_partition BETWEEN 0 AND t.partitions - 1

@@ -5,6 +5,8 @@
  * p_whole_bytes, its row has only its size and an empty range, and no later entry has messages. The caller can then
  * make room for it and ask again. With p_topic_ids, a topic must also have the given id.
  *
+ * A pause of all pops or of the queue, delayedProcessing and windowBuffer hold messages back as they do for a pop.
+ *
  * A whole segment is returned as it is stored, and decompressed only when it is sent. Checking its payloads here would
  * copy them several times, so the caller must pass over any that a manual edit has removed.
  *
@@ -39,6 +41,7 @@ DECLARE
     r_segment queen.log_segments;
     v_left bigint;
     v_passed bigint;
+    v_held_after timestamptz;
     v_first integer;
     v_bytes bigint;
 BEGIN
@@ -50,7 +53,8 @@ BEGIN
     -- A loop, because the remaining limit depends on the entries already read.
     FOR r_entry IN
         SELECT u.ord, p_offsets[u.ord] AS first_offset, t.partition_id, t.error, t.message, h.log_start, h.head_offset,
-               t.queue_id, t.append_times
+               t.queue_id, t.append_times, t.encrypted, t.delay_seconds, t.window_seconds,
+               t.paused OR (SELECT queen._is_paused('pop_maintenance_mode')) AS paused
         FROM unnest(p_topics) WITH ORDINALITY u (topic, ord)
         CROSS JOIN LATERAL queen._topic_partition_details(v_tenant, u.topic, p_partitions[u.ord]) t
         LEFT JOIN LATERAL (
@@ -59,7 +63,8 @@ BEGIN
         ORDER BY u.ord
     LOOP
         r_out := ROW(r_entry.ord - 1, coalesce(r_entry.head_offset + 1, -1), coalesce(r_entry.log_start, -1),
-            r_entry.error, r_entry.message, 'epoch', 0, -1, 0, '{}', NULL, NULL, NULL, false)::queen.fetch_row_v3;
+            r_entry.error, r_entry.message, 'epoch', 0, -1, 0, '{}', NULL, NULL, NULL, false, false,
+            r_entry.encrypted IS TRUE)::queen.fetch_row_v3;
         IF p_topic_ids IS NOT NULL AND p_topic_ids[r_entry.ord] IS DISTINCT FROM r_entry.queue_id THEN
             r_out.error := 'UNKNOWN_TOPIC_ID';
             r_out.message := 'the topic does not exist, or has been deleted and created again';
@@ -75,6 +80,10 @@ BEGIN
         END IF;
         v_left := least(p_max_bytes[r_entry.ord], v_call_left);
         v_passed := r_entry.first_offset - 1;
+        v_held_after := CASE WHEN r_entry.paused THEN '-infinity'
+            WHEN r_entry.window_seconds > 0 AND queen._due_at(r_entry.window_seconds, 0, r_entry.partition_id,
+                r_out.log_start, v_passed) > clock_timestamp() THEN '-infinity'
+            WHEN r_entry.delay_seconds > 0 THEN clock_timestamp() - r_entry.delay_seconds * interval '1 second' END;
         FOR r_segment IN
             SELECT s.* FROM queen.log_segments s
             WHERE s.partition_id = r_entry.partition_id AND s.base_offset >= coalesce((
@@ -85,6 +94,8 @@ BEGIN
             ORDER BY s.base_offset
             LIMIT 2000
         LOOP
+            r_out.is_held := (r_segment.created_at > v_held_after) IS TRUE;
+            EXIT WHEN r_out.is_held;
             v_first := queen._frames_up_to(r_segment.base_offset, r_segment.offsets, r_entry.first_offset - 1) + 1;
             IF v_first <= r_segment.frames AND r_segment.only_group IS NULL THEN
                 -- A batch has 61 bytes of its own, and each record about 12.

@@ -72,7 +72,7 @@ BEGIN
 END $$;
 
 -- Returns the refusal for a join that does not fit its locked group, or NULL. p_known_id is the id under which the
--- group knows the member, if it does.
+-- group knows the member, if it does. It locks the topics that the join would claim, so that it sees their controls.
 CREATE OR REPLACE FUNCTION queen._kafka_check_fit(
     r_group queen.kafka_groups,
     r_join queen._kafka_join_request,
@@ -81,6 +81,11 @@ CREATE OR REPLACE FUNCTION queen._kafka_check_fit(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_others record;
+    v_unclaimed uuid[] := ARRAY(
+        SELECT q.id FROM queen.queues q
+        WHERE q.id = ANY (ARRAY(SELECT t.id FROM queen._kafka_named_topics(r_group.tenant_id, r_join.topics) t))
+          AND q.id <> ALL (r_group.queue_ids)
+        ORDER BY q.id FOR NO KEY UPDATE);
 BEGIN
     IF r_group.state <> 'Empty' AND (r_group.protocol_type <> r_join.protocol_type
         OR NOT r_join.protocols && queen._kafka_common_protocols(r_group.id)) THEN
@@ -93,6 +98,8 @@ BEGIN
         queen._kafka_over_limit('members', r_others.members + 1, 'the group''s members', 'GROUP_MAX_SIZE_REACHED'),
         queen._kafka_over_limit('group_bytes', r_others.bytes + r_join.metadata_bytes,
             'the bytes of all members'' metadata', 'GROUP_MAX_SIZE_REACHED'),
-        (SELECT queen._kafka_in_native_use(t.name) FROM queen._kafka_named_topics(r_group.tenant_id, r_join.topics) t
-         WHERE t.id <> ALL (r_group.queue_ids) AND queen._has_native_consumers(t.id, r_group.name) LIMIT 1));
+        (SELECT c FROM unnest(v_unclaimed) q (id), queen._kafka_check_controls(q.id, r_group.name, true) c
+         WHERE c.error IS NOT NULL LIMIT 1),
+        (SELECT queen._kafka_in_native_use(q.name) FROM queen.queues q
+         WHERE q.id = ANY (v_unclaimed) AND queen._has_native_consumers(q.id, r_group.name) LIMIT 1));
 END $$;

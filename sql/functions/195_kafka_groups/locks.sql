@@ -30,15 +30,23 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();
     v_timeline bigint := queen.get_timeline_v1();
-    -- After a failover, members may be ahead of the log. They must join again and read the cursors. 0 means unknown.
-    v_failed_over boolean := v_timeline <> r_group.timeline AND 0 NOT IN (v_timeline, r_group.timeline);
+    v_database_id text := queen._kafka_database_id();
+    -- After a failover or a restore, members may be ahead of the log. They must join again and read the cursors. The
+    -- timeline 0 is unknown.
+    v_failed_over boolean := v_timeline <> r_group.timeline AND 0 NOT IN (v_timeline, r_group.timeline)
+        OR v_database_id <> r_group.database_id;
     -- Members would also keep their positions in a deleted topic, and skip the first records of its successor. The
-    -- deletion cannot remove them itself, because groups are locked before queues.
+    -- deletion cannot remove them itself, because groups are locked before queues. A paused group has members only if
+    -- the pause is from an earlier release, or the queue has become a topic after they had joined.
     v_lost_topic boolean := cardinality(r_group.queue_ids) > (
-        SELECT count(*) FROM queen.queues q WHERE q.id = ANY (r_group.queue_ids) AND q.deleted_at IS NULL);
+        SELECT count(*) FROM queen.queues q
+        WHERE q.id = ANY (r_group.queue_ids) AND q.deleted_at IS NULL AND NOT (q.has_controls AND EXISTS (
+            SELECT FROM queen.group_controls c
+            WHERE c.queue_id = q.id AND c.consumer_group = r_group.name AND c.paused_at IS NOT NULL)));
 BEGIN
-    IF v_timeline NOT IN (0, r_group.timeline) THEN
-        UPDATE queen.kafka_groups g SET timeline = v_timeline WHERE g.id = r_group.id RETURNING * INTO r_group;
+    IF v_timeline NOT IN (0, r_group.timeline) OR v_database_id IS DISTINCT FROM r_group.database_id THEN
+        UPDATE queen.kafka_groups g SET timeline = coalesce(nullif(v_timeline, 0), g.timeline), database_id = v_database_id
+        WHERE g.id = r_group.id RETURNING * INTO r_group;
     END IF;
     -- If the clock has been set back, a dead member must still expire after one session timeout.
     UPDATE queen.kafka_members m SET last_seen_at = v_now WHERE m.group_id = r_group.id AND m.last_seen_at > v_now;

@@ -33,6 +33,7 @@ DECLARE
     r_refusal queen.kafka_outcome_row := coalesce(queen._kafka_check_name(p_group),
         queen._kafka_over_limit('partitions', cardinality(p_topics), 'the partitions of a commit', 'INVALID_REQUEST'));
     v_in_native_use uuid[];
+    v_controlled uuid[];
     v_outcomes queen.kafka_outcome_row[];
     r_valid record;
 BEGIN
@@ -58,10 +59,14 @@ BEGIN
     v_in_native_use := ARRAY(
         SELECT t.id FROM queen._kafka_named_topics(v_tenant, p_topics) t
         WHERE (t.id = ANY (r_group.queue_ids)) IS NOT TRUE AND queen._has_native_consumers(t.id, p_group));
+    v_controlled := ARRAY(
+        SELECT t.id FROM queen._kafka_named_topics(v_tenant, p_topics) t
+        WHERE (t.id = ANY (r_group.queue_ids)) IS NOT TRUE
+          AND (queen._kafka_check_controls(t.id, p_group, false)).error IS NOT NULL);
     -- A topic that was created after the member had joined has not been claimed yet.
     PERFORM queen._kafka_claim_queues(r_group, ARRAY(
         SELECT t.id FROM queen._kafka_named_topics(v_tenant, p_topics) t
-        WHERE t.id <> ALL (v_in_native_use) AND t.name = ANY (m.topics)))
+        WHERE t.id <> ALL (v_in_native_use || v_controlled) AND t.name = ANY (m.topics)))
     FROM queen.kafka_members m WHERE m.group_id = r_group.id AND m.member_id = p_member_id;
     PERFORM queen._kafka_lock_cursors(v_tenant, p_group,
         ARRAY(SELECT r.partition_id FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r));
@@ -74,6 +79,7 @@ BEGIN
             WHEN (u.next_offset BETWEEN 0 AND h.head_offset + 1) IS NOT TRUE THEN queen._kafka_outcome(
                 'OFFSET_OUT_OF_RANGE', format('the offset for partition %s of %s must be from 0 to %s', r.number,
                     to_json(r.topic), h.head_offset + 1))
+            WHEN r.queue_id = ANY (v_controlled) THEN queen._kafka_check_controls(r.queue_id, p_group, false)
             WHEN r.queue_id = ANY (v_in_native_use)
                 OR c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp()
                 THEN queen._kafka_in_native_use(r.topic)
@@ -104,6 +110,8 @@ BEGIN
     ELSIF r_valid.ids IS NOT NULL THEN
         PERFORM queen._kafka_store_cursors(p_group, r_valid.ids, r_valid.offsets, r_valid.metadata);
     END IF;
+    PERFORM queen._kafka_record_commit(p.queue_id, p_group) FROM queen.log_partitions p
+    WHERE p_generation < 0 AND p.id = ANY (r_valid.ids) GROUP BY p.queue_id;
     RETURN QUERY
     SELECT (o.ord - 1)::integer, o.error, o.reason FROM unnest(v_outcomes) WITH ORDINALITY o (item, error, reason, ord);
     v_timeout := set_config('lock_timeout', v_timeout, true);

@@ -41,13 +41,8 @@ BEGIN
             WHERE r.error IS NULL AND r.queue_id <> ALL (v_in_use));
         PERFORM queen._kafka_lock_cursors(v_tenant, p_group, v_ids);
         DELETE FROM queen.log_consumers c WHERE c.partition_id = ANY (v_ids) AND c.consumer_group = p_group;
-        DELETE FROM queen.consumer_groups_metadata m
-        WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group AND m.kafka_only
-          AND m.queue_id IN (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = ANY (v_ids))
-          AND NOT EXISTS (
-            SELECT FROM queen.log_partitions p
-            JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = p_group
-            WHERE p.queue_id = m.queue_id);
+        PERFORM queen._kafka_unsubscribe(v_tenant, p_group,
+            ARRAY(SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = ANY (v_ids)));
         PERFORM queen._kafka_drop_staged_offsets(p_group, v_ids);
         PERFORM queen._kafka_moved_back(p_group, v_ids);
         RETURN QUERY

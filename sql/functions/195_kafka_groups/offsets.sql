@@ -107,17 +107,10 @@ BEGIN
         isolated_to = NULL, expired_offset = NULL, skipped = NULL, last_error = NULL, last_stack = NULL, handling = NULL
     -- Some clients commit all their partitions every few seconds, whether they have moved or not.
     WHERE (c.committed, c.kafka_metadata) IS DISTINCT FROM (excluded.committed, excluded.kafka_metadata);
-    -- The subscription makes retention wait for the group in the other partitions too, including later ones.
-    INSERT INTO queen.consumer_groups_metadata (tenant_id, consumer_group, queue_id, subscription_mode,
-        subscription_timestamp, kafka_only)
-    SELECT q.tenant_id, p_group, q.id, 'all', 'epoch', true
-    FROM queen.queues q
-    WHERE q.id = ANY (ARRAY(SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = ANY (p_partition_ids)))
-      AND q.deleted_at IS NULL
-    ON CONFLICT (tenant_id, consumer_group, queue_id, partition_name, namespace, task) DO NOTHING;
+    PERFORM queen._kafka_subscribe(p_group,
+        ARRAY(SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = ANY (p_partition_ids)));
     PERFORM queen._kafka_drop_staged_offsets(p_group, p_partition_ids, p_staged_at);
     IF v_back <> '{}' THEN
         PERFORM queen._kafka_moved_back(p_group, v_back);
     END IF;
-    PERFORM queen._touch_partition_groups(p_partition_ids, array_fill(p_group, ARRAY[cardinality(p_partition_ids)]));
 END $$;

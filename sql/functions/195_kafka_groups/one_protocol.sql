@@ -41,8 +41,8 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 /*
- * Makes the pops of a locked group check for its Kafka members on the given queues. The trigger on queues tells the
- * servers.
+ * Subscribes a locked group to the given queues, and makes its pops check for its Kafka members there. The trigger on
+ * queues tells the servers.
  *
  * Locks:     the queues that were not claimed yet, FOR NO KEY UPDATE in id order.
  */
@@ -57,6 +57,7 @@ BEGIN
     IF v_ids <> '{}' THEN
         UPDATE queen.queues q SET kafka_group_hashes = q.kafka_group_hashes || queen._kafka_group_hash(r_group.name)
         WHERE q.id = ANY (v_ids);
+        PERFORM queen._kafka_subscribe(r_group.name, v_ids);
         UPDATE queen.kafka_groups g SET queue_ids = g.queue_ids || v_ids WHERE g.id = r_group.id
         RETURNING * INTO r_group;
     END IF;
@@ -68,7 +69,7 @@ END $$;
  * wait there. The hash stays in a queue row that is locked. That only makes the group's pops check in vain. A
  * deleted queue stays claimed until _kafka_advance has noticed it and removed its subscribers.
  *
- * Locks:     those queues, FOR NO KEY UPDATE SKIP LOCKED.
+ * Locks:     those queues, FOR NO KEY UPDATE SKIP LOCKED; then as _kafka_unsubscribe.
  */
 CREATE OR REPLACE FUNCTION queen._kafka_release_queues(r_group queen.kafka_groups) RETURNS queen.kafka_groups
 LANGUAGE plpgsql VOLATILE AS $$
@@ -84,6 +85,7 @@ BEGIN
         SET kafka_group_hashes = nullif(array_remove(q.kafka_group_hashes, queen._kafka_group_hash(r_group.name)), '{}')
         WHERE q.id = ANY (ARRAY(
             SELECT x.id FROM queen.queues x WHERE x.id = ANY (v_released) FOR NO KEY UPDATE SKIP LOCKED));
+        PERFORM queen._kafka_unsubscribe(r_group.tenant_id, r_group.name, v_released);
         PERFORM queen._record_queue_changes(v_released);
         UPDATE queen.kafka_groups g SET queue_ids = v_kept WHERE g.id = r_group.id RETURNING * INTO r_group;
     END IF;
@@ -119,24 +121,4 @@ BEGIN
             ARRAY(SELECT m.member_id FROM queen.kafka_members m WHERE m.group_id = r_group.id));
         UPDATE queen.kafka_groups g SET protocol_type = NULL WHERE g.id = r_group.id AND p_queue IS NULL;
     END IF;
-END $$;
-
--- Describes the Kafka members of a group on a queue for operators, or returns NULL if it has none.
-CREATE OR REPLACE FUNCTION queen._kafka_document(p_queue_id uuid, p_group text) RETURNS json
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN (
-        SELECT json_build_object(
-            'state', g.state,
-            'generation', g.generation,
-            'protocol', g.protocol,
-            'members', json_agg(json_build_object(
-                'memberId', m.member_id,
-                'instanceId', m.instance_id,
-                'clientId', m.client_id,
-                'host', m.client_host,
-                'lastSeenAt', queen._utc_ms(m.last_seen_at)) ORDER BY m.member_id))
-        FROM queen._kafka_subscribers(p_queue_id, p_group, statement_timestamp()) m
-        JOIN queen.kafka_groups g ON g.id = m.group_id
-        GROUP BY g.id);
 END $$;

@@ -30,9 +30,9 @@
  *   any but pending      joined               a generation begins; only static members get here without joining
  *   joined               synced               it syncs
  *   any                  (removed)            it leaves; its session expires; it misses the deadline to sync or,
- *                                             unless it is static, to join; the timeline changes; a seek or a deletion
- *                                             changes the cursors of one of the group's topics; one of those topics is
- *                                             deleted
+ *                                             unless it is static, to join; the database fails over or is restored; a
+ *                                             seek or a deletion changes the cursors of one of the group's topics; one
+ *                                             of those topics is deleted, or the group is paused on it
  *
  * The functions in this file require the lock on the group's row, take the row as it is now, and return it as it has
  * become.

@@ -1,6 +1,21 @@
 -- A failover to an asynchronous standby can lose any of a producer's latest requests: a batch, the beginning of a
 -- transaction, a new epoch, or the whole row. What is left looks valid, and a commit could even pass for the repetition
--- of an earlier one. So after such a failover no commit succeeds until the producer has aborted or restarted.
+-- of an earlier one. So after such a failover no commit succeeds until the producer has aborted or restarted. The
+-- restore of a dump counts as such a failover.
+
+-- Returns a value that differs in a restored dump or a copied database, but not on a standby. A restore creates the
+-- tables again, which gives them other object ids unless the cluster is another one too.
+CREATE OR REPLACE FUNCTION queen._kafka_database_id() RETURNS text
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_id text := (
+        SELECT d.oid || '/' || 'queen.kafka_groups'::regclass::oid FROM pg_catalog.pg_database d
+        WHERE d.datname = current_database());
+BEGIN
+    RETURN (pg_catalog.pg_control_system()).system_identifier || '/' || v_id;
+EXCEPTION WHEN insufficient_privilege OR undefined_function OR feature_not_supported THEN
+    RETURN v_id; -- a managed service may withhold the function
+END $$;
 
 -- Reports whether the operator has declared that failovers lose nothing, as with replicated storage.
 CREATE OR REPLACE FUNCTION queen._kafka_failovers_are_lossless() RETURNS boolean
@@ -15,13 +30,16 @@ DECLARE
     v_timeline bigint := coalesce(nullif(queen.get_timeline_v1(), 0), r_txn.timeline); -- 0 is unknown
     v_synchronous boolean := current_setting('synchronous_standby_names') <> ''
         AND current_setting('synchronous_commit') NOT IN ('off', 'local');
+    v_database_id text := queen._kafka_database_id();
     -- The settings of the former primary count, so they are stored. A lower timeline means a copy in another cluster.
     v_failed_over boolean := NOT queen._kafka_failovers_are_lossless() AND (r_txn.failed_over
+        OR coalesce(v_database_id <> r_txn.database_id, false)
         OR v_timeline < r_txn.timeline OR r_txn.timeline NOT IN (0, v_timeline) AND NOT r_txn.synchronous);
 BEGIN
-    IF (v_timeline, v_synchronous, v_failed_over) <> (r_txn.timeline, r_txn.synchronous, r_txn.failed_over) THEN
+    IF (v_timeline, v_synchronous, v_failed_over) <> (r_txn.timeline, r_txn.synchronous, r_txn.failed_over)
+        OR r_txn.id IS NOT NULL AND v_database_id IS DISTINCT FROM r_txn.database_id THEN
         UPDATE queen.kafka_transactions t
-        SET timeline = v_timeline, synchronous = v_synchronous, failed_over = v_failed_over
+        SET timeline = v_timeline, synchronous = v_synchronous, failed_over = v_failed_over, database_id = v_database_id
         WHERE t.id = r_txn.id RETURNING * INTO r_txn;
     END IF;
     RETURN r_txn;
@@ -67,6 +85,6 @@ CREATE OR REPLACE FUNCTION queen._kafka_check_failover(r_txn queen.kafka_transac
 RETURNS queen.kafka_outcome_row
 LANGUAGE sql STABLE AS $$
     SELECT CASE WHEN r_txn.failed_over AND r_txn.producer_id = p_producer_id
-        THEN queen._kafka_outcome('TRANSACTION_ABORTABLE', 'the database has failed over without synchronous '
-            'replication, and may have lost a part of the transaction; abort and repeat it') END
+        THEN queen._kafka_outcome('TRANSACTION_ABORTABLE', 'the database was restored or has failed over without '
+            'synchronous replication, and may have lost a part of the transaction; abort and repeat it') END
 $$;

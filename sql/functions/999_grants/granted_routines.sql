@@ -9,6 +9,7 @@ LANGUAGE sql STABLE AS $$
             ('queen_reader', ARRAY[
                 'count_jobs_v1', 'count_timers_v1', 'cron_times_v1', 'get_consumer_group_v1',
                 'get_dead_letter_headers_v1', 'get_dead_letter_signatures_v1', 'get_dead_letter_stack_v1',
+                'get_dead_letter_key_v1',
                 'get_dead_letter_v1', 'get_group_controls_v1', 'get_job_v1', 'get_kv_page_v1', 'get_latest_v1',
                 'get_message_headers_v1', 'get_message_series_v1', 'get_message_state_v1', 'get_message_v1',
                 'get_overview_v1', 'get_partition_liveness_v1', 'get_queue_lag_v1', 'get_queue_ops_v1',
@@ -47,6 +48,7 @@ LANGUAGE sql STABLE AS $$
                 'delete_sink_v1', 'delete_stream_query_v1', 'doctor_v1', 'enqueue_v1', 'fire_schedule_v1',
                 'get_cluster_metrics_v1', 'get_consumer_group_v1', 'get_dead_letter_headers_v1',
                 'get_dead_letter_signatures_v1', 'get_dead_letter_stack_v1', 'get_dead_letter_v1',
+                'get_dead_letter_key_v1',
                 'get_group_controls_v1', 'get_job_v1', 'get_kv_backlog_v1', 'get_kv_page_v1', 'get_kv_switches_v1',
                 'get_latest_v1', 'get_maintenance_v1', 'get_message_headers_v1', 'get_message_series_v1',
                 'get_message_state_v1', 'get_message_v1', 'get_overview_v1', 'get_partition_liveness_v1',

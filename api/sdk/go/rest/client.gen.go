@@ -1456,6 +1456,9 @@ type DeadLetter struct {
 	// IsEncrypted Whether it is stored encrypted; absent when not.
 	IsEncrypted *bool `json:"isEncrypted,omitempty"`
 
+	// Key The message key. Absent if the message has none.
+	Key *string `json:"key,omitempty"`
+
 	// Offset Offset of the original message. Absent from GET /api/v1/dlq.
 	//
 	// Example: 1090
@@ -2473,6 +2476,9 @@ type KafkaMember struct {
 
 	// MemberID Example: billing-7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
 	MemberID string `json:"memberId"`
+
+	// Partitions The partitions of this queue that are assigned to it.
+	Partitions *[]string `json:"partitions,omitempty"`
 }
 
 // KeptDeadLetter defines model for KeptDeadLetter.
@@ -8182,7 +8188,7 @@ type ClientInterface interface {
 
 	// GetGroupControls Get the pause and limits of a group
 	//
-	// The queue must exist, but the group need not.
+	// The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
 	//
 	// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `GetGroupControls` operationId).
 	GetGroupControls(ctx context.Context, group string, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -9668,7 +9674,7 @@ func (c *Client) DeleteConsumerGroupOnQueue(ctx context.Context, group string, q
 
 // GetGroupControls Get the pause and limits of a group
 //
-// The queue must exist, but the group need not.
+// The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
 //
 // Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `GetGroupControls` operationId).
 func (c *Client) GetGroupControls(ctx context.Context, group string, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -19938,7 +19944,7 @@ type ClientWithResponsesInterface interface {
 
 	// GetGroupControlsWithResponse Get the pause and limits of a group
 	//
-	// The queue must exist, but the group need not.
+	// The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -23221,6 +23227,8 @@ type SetGroupControlsReply struct {
 	JSON404 *Error
 	// JSON408 the response for an HTTP 408 `application/json` response
 	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
 	// JSON413 the response for an HTTP 413 `application/json` response
 	JSON413 *Error
 	// JSON429 the response for an HTTP 429 `application/json` response
@@ -23263,6 +23271,11 @@ func (r SetGroupControlsReply) GetJSON404() *Error {
 // GetJSON408 returns the response for an HTTP 408 `application/json` response
 func (r SetGroupControlsReply) GetJSON408() *Error {
 	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r SetGroupControlsReply) GetJSON409() *Error {
+	return r.JSON409
 }
 
 // GetJSON413 returns the response for an HTTP 413 `application/json` response
@@ -34459,7 +34472,7 @@ func (c *ClientWithResponses) DeleteConsumerGroupOnQueueWithResponse(ctx context
 
 // GetGroupControlsWithResponse Get the pause and limits of a group
 //
-// The queue must exist, but the group need not.
+// The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -38479,6 +38492,13 @@ func ParseSetGroupControlsReply(rsp *http.Response) (*SetGroupControlsReply, err
 			return nil, err
 		}
 		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
 
 	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
 		var dest Error

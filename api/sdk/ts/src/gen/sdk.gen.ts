@@ -246,7 +246,7 @@ export const deleteConsumerGroupOnQueue = <ThrowOnError extends boolean = false>
 /**
  * Get the pause and limits of a group
  *
- * The queue must exist, but the group need not.
+ * The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
  */
 export const getGroupControls = <ThrowOnError extends boolean = false>(options: Options<GetGroupControlsData, ThrowOnError>): RequestResult<GetGroupControlsResponses, GetGroupControlsErrors, ThrowOnError> => (options.client ?? client).get<GetGroupControlsResponses, GetGroupControlsErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

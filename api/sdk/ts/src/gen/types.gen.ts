@@ -689,6 +689,10 @@ export type DeadLetter = {
      */
     isEncrypted?: boolean;
     /**
+     * The message key. Absent if the message has none.
+     */
+    key?: string;
+    /**
      * Offset of the original message. Absent from GET /api/v1/dlq.
      */
     offset?: number;
@@ -1705,6 +1709,10 @@ export type KafkaMember = {
     instanceId: string | null;
     lastSeenAt: string;
     memberId: string;
+    /**
+     * The partitions of this queue that are assigned to it.
+     */
+    partitions?: Array<string>;
 };
 
 export type KeptDeadLetter = {
@@ -6782,6 +6790,10 @@ export type SetGroupControlsErrors = {
      * Request Timeout
      */
     408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
     /**
      * Request Entity Too Large
      */

@@ -33,6 +33,7 @@ class DeadLetter:
         offset (int | Unset): Offset of the original message. Absent from GET /api/v1/dlq.
         headers (Any | Unset): Absent if the message has none. Names that start with regent- are added by Regent.
         stack (str | Unset): Stack trace of the last failure. Absent if the consumer sent none.
+        key (str | Unset): The message key. Absent if the message has none.
     """
 
     consumer_group: str
@@ -51,6 +52,7 @@ class DeadLetter:
     offset: int | Unset = UNSET
     headers: Any | Unset = UNSET
     stack: str | Unset = UNSET
+    key: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -88,6 +90,8 @@ class DeadLetter:
 
         stack = self.stack
 
+        key = self.key
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -114,6 +118,8 @@ class DeadLetter:
             field_dict["headers"] = headers
         if stack is not UNSET:
             field_dict["stack"] = stack
+        if key is not UNSET:
+            field_dict["key"] = key
 
         return field_dict
 
@@ -162,6 +168,8 @@ class DeadLetter:
 
         stack = d.pop("stack", UNSET)
 
+        key = d.pop("key", UNSET)
+
         dead_letter = cls(
             consumer_group=consumer_group,
             created_at=created_at,
@@ -179,6 +187,7 @@ class DeadLetter:
             offset=offset,
             headers=headers,
             stack=stack,
+            key=key,
         )
 
         dead_letter.additional_properties = d

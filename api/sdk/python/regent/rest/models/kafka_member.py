@@ -7,6 +7,8 @@ from typing import Any, TypeVar, cast
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 T = TypeVar("T", bound="KafkaMember")
 
 
@@ -19,6 +21,7 @@ class KafkaMember:
         instance_id (None | str): The group.instance.id of a static member.
         last_seen_at (datetime.datetime):
         member_id (str):
+        partitions (list[str] | Unset): The partitions of this queue that are assigned to it.
     """
 
     client_id: str
@@ -26,6 +29,7 @@ class KafkaMember:
     instance_id: None | str
     last_seen_at: datetime.datetime
     member_id: str
+    partitions: list[str] | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -40,6 +44,10 @@ class KafkaMember:
 
         member_id = self.member_id
 
+        partitions: list[str] | Unset = UNSET
+        if not isinstance(self.partitions, Unset):
+            partitions = self.partitions
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -51,6 +59,8 @@ class KafkaMember:
                 "memberId": member_id,
             }
         )
+        if partitions is not UNSET:
+            field_dict["partitions"] = partitions
 
         return field_dict
 
@@ -72,12 +82,15 @@ class KafkaMember:
 
         member_id = d.pop("memberId")
 
+        partitions = cast(list[str], d.pop("partitions", UNSET))
+
         kafka_member = cls(
             client_id=client_id,
             host=host,
             instance_id=instance_id,
             last_seen_at=last_seen_at,
             member_id=member_id,
+            partitions=partitions,
         )
 
         kafka_member.additional_properties = d

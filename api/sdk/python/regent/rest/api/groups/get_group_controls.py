@@ -110,7 +110,8 @@ def sync_detailed(
 ) -> Response[Error | GroupControlsType0 | None]:
     """Get the pause and limits of a group
 
-     The queue must exist, but the group need not.
+     The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use
+    the group.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
@@ -145,7 +146,8 @@ def sync(
 ) -> Error | GroupControlsType0 | None | None:
     """Get the pause and limits of a group
 
-     The queue must exist, but the group need not.
+     The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use
+    the group.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
@@ -175,7 +177,8 @@ async def asyncio_detailed(
 ) -> Response[Error | GroupControlsType0 | None]:
     """Get the pause and limits of a group
 
-     The queue must exist, but the group need not.
+     The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use
+    the group.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
@@ -208,7 +211,8 @@ async def asyncio(
 ) -> Error | GroupControlsType0 | None | None:
     """Get the pause and limits of a group
 
-     The queue must exist, but the group need not.
+     The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use
+    the group.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
