@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -49,12 +50,12 @@ func kafkaGroup(r *request, queue string) (*wire.KafkaGroup, error) {
 }
 
 func kafkaMembers(g wire.KafkaGroup) ui.Node {
-	table := ui.NewTable("Kafka members", ui.Col("Member"), ui.Col("Client"), ui.Col("Instance"), ui.Col("Host"), ui.Col("Last seen"))
+	table := ui.NewTable("Kafka members", ui.Col("Member"), ui.Col("Partitions"), ui.Col("Client"), ui.Col("Instance"), ui.Col("Host"), ui.Col("Last seen"))
 	for _, m := range g.Members {
-		table.Add(m.MemberID, ui.Name(m.MemberID), ui.Name(m.ClientID), ui.Optional(m.InstanceID, ui.Name),
+		table.Add(m.MemberID, ui.Name(m.MemberID), ui.Prose(cmp.Or(strings.Join(m.Partitions, ", "), "None")), ui.Name(m.ClientID), ui.Optional(m.InstanceID, ui.Name),
 			ui.Text(strings.TrimPrefix(m.Host, "/")), ui.Time(m.LastSeenAt))
 	}
-	return ui.Join(ui.Notice(ui.Neutral, "Kafka consumers are using this group, so its pops find nothing. A seek or a deletion makes them join again."),
+	return ui.Join(ui.Notice(ui.Neutral, "Kafka consumers are using this group, so its pops find nothing, and it cannot be paused or limited. A seek or a deletion makes them join again."),
 		table, ui.Footer(fmt.Sprintf("Kafka state: %s, generation %d.", g.State, g.Generation)))
 }
 

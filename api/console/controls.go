@@ -36,7 +36,7 @@ func pauseQueueDialog(r *request) (ui.Dialog, error) {
 	name, names := ui.DisplayName(r.queue()), []string{r.queue()}
 	if paused {
 		return ui.Dialog{Title: "Pause queue " + name, Submit: "Pause", Danger: true, Command: command("queue pause", names),
-			Body: ui.Paragraph("No group receives messages. " + pauseEffect)}, nil
+			Body: ui.Paragraph("No group and no Kafka consumer receives messages. " + pauseEffect)}, nil
 	}
 	return ui.Dialog{Title: "Resume queue " + name, Submit: "Resume", Command: command("queue resume", names),
 		Body: ui.Paragraph("Groups that were paused separately stay paused.")}, err

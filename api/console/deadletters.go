@@ -111,8 +111,12 @@ func errorExcerpt(text *string) ui.Node {
 }
 
 func deadLetter(r *request) (wire.DeadLetter, error) {
-	return get[wire.DeadLetter](r, apiPath("dlq/%s", r.query.Get("id")), nil)
+	letter, data, err := getWithData[wire.DeadLetter](r, apiPath("dlq/%s", r.query.Get("id")), "/data")
+	letter.Data = data
+	return letter, err
 }
+
+func letterRecord(l wire.DeadLetter) wire.Record { return wire.DecodeRecord(l.Data, l.Key, l.Headers) }
 
 func deadLetterPage(r *request) (ui.Heading, []panel) {
 	show, scope := shared(r, deadLetter), with(r.scope("id"), "return", "list")
@@ -129,12 +133,13 @@ func deadLetterPage(r *request) (ui.Heading, []panel) {
 
 func deadLetterDetails(_ *request, letter wire.DeadLetter) (ui.Node, error) {
 	original := func(offset int64) ui.Node { return ui.Link(messageURL(letter.PartitionID, offset), offsetText(offset)) }
-	return ui.Join(ui.Facts(
+	record := letterRecord(letter)
+	return recordDetails(record,
 		ui.Labeled("Transaction id", ui.Code(letter.TransactionID)), ui.Labeled("Dead letter id", ui.Code(letter.ID)),
 		ui.Labeled("Queue", queueLink(letter.Queue)), ui.Labeled("Group", groupLink(letter.Queue, letter.ConsumerGroup)),
 		ui.Labeled("Partition", partitionLink(letter.Queue, letter.Partition)), ui.Labeled("Failed", ui.Time(letter.FailedAt)),
-		ui.Labeled("Offset", ui.Optional(letter.Offset, original)), ui.Labeled("Retries", ui.Count(letter.RetryCount)),
-	), headerTable(letter.Headers)), nil
+		ui.Labeled("Offset", ui.Optional(letter.Offset, original)), ui.Labeled("Retries", ui.Count(letter.RetryCount)), keyFact(record),
+	), nil
 }
 
 func deadLetterError(_ *request, letter wire.DeadLetter) (ui.Node, error) {
@@ -146,10 +151,10 @@ func deadLetterError(_ *request, letter wire.DeadLetter) (ui.Node, error) {
 }
 
 func deadLetterPayload(r *request, letter wire.DeadLetter) (ui.Node, error) {
-	return payloadView(r, letter.Data, letter.IsEncrypted, "dead-letter-payload"), nil
+	return payloadView(r, letterRecord(letter), letter.IsEncrypted, "dead-letter-payload"), nil
 }
 
 func downloadDeadLetter(w http.ResponseWriter, r *request) error {
 	letter, err := deadLetter(r)
-	return sendPayload(w, letter.Data, err)
+	return sendPayload(w, letterRecord(letter), err)
 }

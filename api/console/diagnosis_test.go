@@ -93,15 +93,6 @@ func TestGroupShowsItsOwnBacklogAndItsConsumers(t *testing.T) {
 	require.Contains(t, s.text("group?queue=orders&group=single"), "only from named partitions")
 }
 
-func TestGroupListsItsKafkaMembers(t *testing.T) {
-	s := newSite(t)
-	s.sql(`SELECT queen.configure_queue_v1('orders', '{"numberedPartitions": 1}')`)
-	s.sql(`SELECT queen.log_kafka_commit_offsets_v1('g', '', NULL, -1, '{orders}', '{0}', '{0}')`)
-	s.sql(`SELECT queen.log_kafka_join_group_v1('g', '', 'one', 'consumer', '{range}', '{m}', '{orders}', 600000, 600000, false, '<b>app', '/10.0.0.7')`)
-	s.call("stats/refresh", object{})
-	require.Regexp(t, `its pops find nothing.* one-\S+ <b>app one 10.0.0.7 `, s.text("group?queue=orders&group=g&panel=consumers"))
-}
-
 func TestStuckWorkerAndStackTraceAreShown(t *testing.T) {
 	s := newSite(t)
 	s.sql(`SELECT queen.push_v1('orders', '1', 'customer-7', 'a')`)

@@ -91,7 +91,7 @@ func groupCounts(r *request, g wire.GroupStats) (ui.Node, error) {
 		return nil, err
 	}
 	drain, err := loadTimeToDrain(r)
-	unsubscribed := ui.Notice(ui.Neutral, "The group reads through Kafka or pops only from named partitions, and its counts cover only the partitions that it has started. The list below also has the others.")
+	unsubscribed := ui.Notice(ui.Neutral, "The group pops only from named partitions, and its counts cover only the partitions that it has started. The list below also has the others.")
 	return ui.Join(ui.If(g.SubscriptionMode == nil && g.ConsumerGroup != queueMode, unsubscribed), unordered, ui.Figures(
 		ui.Labeled("State", ui.Badge(groupState(g))),
 		ui.Labeled("Pending", counted(g.CountedAt, ui.Count(g.Pending))),

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -14,21 +15,46 @@ import (
 	"regent.local/regent/api/wire"
 )
 
-// headerTable lists the headers of a message. It renders nothing if there are none.
-func headerTable(headers wire.Headers) ui.Node {
-	table := ui.NewTable("Headers", ui.Col("Header"), ui.Col("Value"))
-	for _, name := range slices.Sorted(maps.Keys(headers)) {
-		table.Add(name, ui.Excerpt(ui.DisplayName(name)), ui.Excerpt(ui.DisplayName(headers[name])))
+// keyFact shows the key of a record.
+func keyFact(record wire.Record) ui.Fact {
+	if record.Key == nil {
+		return ui.Labeled("Key", ui.Muted(ui.Unknown))
 	}
-	return ui.If(len(headers) > 0, table)
+	return ui.Labeled("Key", ui.Code(wire.Clip(bytesText(record.Key), headerBytes)))
 }
 
-// headersField proposes the headers of a message that is being copied. It leaves out those that Regent added, because
-// the copy comes from no redrive or schedule.
+// headerBytes limits the text of a key or header. Only a Kafka record has longer ones.
+const headerBytes = 64 << 10
+
+// recordDetails shows facts about a message, then the timestamp of a Kafka record, and the headers.
+func recordDetails(record wire.Record, facts ...ui.Fact) ui.Node {
+	if record.Time != nil {
+		facts = append(facts, ui.Labeled("Record time", ui.Time(*record.Time)))
+	}
+	return ui.Join(ui.Facts(facts...), headerTable(record.Headers))
+}
+
+// headerTable lists the headers of a message. It renders nothing if there are none.
+func headerTable(headers []wire.RecordHeader) ui.Node {
+	const maxRows = 200
+	table := ui.NewTable("Headers", ui.Col("Header"), ui.Col("Value"))
+	for i, h := range headers[:min(len(headers), maxRows)] {
+		table.Add(fmt.Sprint(i), ui.Excerpt(wire.Clip(bytesText(h.Name), headerBytes)), ui.Excerpt(wire.Clip(bytesText(h.Value), headerBytes)))
+	}
+	return ui.Join(ui.If(len(headers) > 0, table), ui.If(len(headers) > maxRows, ui.Footer(ui.Plural(len(headers)-maxRows, "more header")+" not shown.")))
+}
+
+// recordParts are the reserved headers without which a copy would have another value, key or headers.
+var recordParts = []string{"regent-encoding", "regent-kafka-key", "regent-kafka-headers"}
+
+// headersField proposes the headers of a message that is being copied. It leaves out the others that Regent added,
+// because the copy comes from no redrive or schedule.
 func headersField(copied wire.Headers) ui.Node {
 	field := ui.Field{Name: "headers", Label: "Headers", Hint: `Optional. A JSON object of strings, such as {"source": "support"}. Headers are never encrypted.`}
 	copied = maps.Clone(copied)
-	maps.DeleteFunc(copied, func(name, _ string) bool { return strings.HasPrefix(name, "regent-") })
+	maps.DeleteFunc(copied, func(name, _ string) bool {
+		return strings.HasPrefix(name, "regent-") && !slices.Contains(recordParts, name)
+	})
 	if len(copied) > 0 {
 		var text bytes.Buffer
 		encoder := json.NewEncoder(&text)

@@ -88,12 +88,12 @@ func keyDetails(_ *request, entry wire.KVEntry) (ui.Node, error) {
 }
 
 func keyValue(r *request, entry wire.KVEntry) (ui.Node, error) {
-	return payloadView(r, entry.Value, false, "key-payload"), nil
+	return payloadView(r, plain(entry.Value), false, "key-payload"), nil
 }
 
 func downloadKey(w http.ResponseWriter, r *request) error {
 	entry, err := kvEntry(r)
-	return sendPayload(w, entry.Value, err)
+	return sendPayload(w, plain(entry.Value), err)
 }
 
 func confirmKey(r *request) string { return ui.DisplayName(r.query.Get("key")) }

@@ -9,7 +9,13 @@ import (
 )
 
 func messageState(r *request) (wire.MessageState, error) {
-	return get[wire.MessageState](r, apiPath("partitions/%s/messages/%s", r.query.Get("partitionId"), r.query.Get("offset")), nil)
+	state, data, err := getWithData[wire.MessageState](r, apiPath("partitions/%s/messages/%s", r.query.Get("partitionId"), r.query.Get("offset")), "/message/data")
+	state.Message.Data = data
+	return state, err
+}
+
+func messageRecord(m wire.StoredMessage) wire.Record {
+	return wire.DecodeRecord(m.Data, m.Key, m.Headers)
 }
 
 func messagePage(r *request) (ui.Heading, []panel) {
@@ -27,13 +33,13 @@ func messagePage(r *request) (ui.Heading, []panel) {
 }
 
 func messageDetails(_ *request, state wire.MessageState) (ui.Node, error) {
-	m := state.Message
-	return ui.Join(ui.Facts(
+	m, record := state.Message, messageRecord(state.Message)
+	return recordDetails(record,
 		ui.Labeled("Transaction id", ui.Code(m.TransactionID)), ui.Labeled("Message id", ui.Code(m.ID)),
 		ui.Labeled("Queue", queueLink(m.Queue)), ui.Labeled("Stored", ui.Time(m.CreatedAt)),
-		ui.Labeled("Partition", partitionLink(m.Queue, m.Partition)), ui.Labeled("Key", ui.Optional(m.Key, ui.Code)),
+		ui.Labeled("Partition", partitionLink(m.Queue, m.Partition)), keyFact(record),
 		ui.Labeled("Offset", offsetText(m.Offset)), ui.Labeled("Producer", ui.Optional(m.ProducerSub, ui.Name)),
-	), headerTable(m.Headers)), nil
+	), nil
 }
 
 func messageGroups(r *request, state wire.MessageState) (ui.Node, error) {
@@ -79,12 +85,12 @@ func deliveryState(m wire.StoredMessage, g wire.GroupDelivery) (badge, detail ui
 }
 
 func messagePayload(r *request, state wire.MessageState) (ui.Node, error) {
-	return payloadView(r, state.Message.Data, state.Message.IsEncrypted, "message-payload"), nil
+	return payloadView(r, messageRecord(state.Message), state.Message.IsEncrypted, "message-payload"), nil
 }
 
 func downloadMessage(w http.ResponseWriter, r *request) error {
 	state, err := messageState(r)
-	return sendPayload(w, state.Message.Data, err)
+	return sendPayload(w, messageRecord(state.Message), err)
 }
 
 // maxTraces is the number of trace events that a message page shows.

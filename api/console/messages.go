@@ -90,7 +90,7 @@ func loadNewestMessages(r *request) (ui.Node, error) {
 	for _, m := range list.Messages {
 		messages = append(messages, wire.StoredMessage{
 			Queue: m.Queue, Partition: m.Partition, PartitionID: m.PartitionID, Offset: m.Segment.Seq + m.Segment.FrameIdx,
-			TransactionID: orZero(m.TransactionID), CreatedAt: m.CreatedAt, IsEncrypted: m.IsEncrypted, Data: m.Data,
+			TransactionID: orZero(m.TransactionID), CreatedAt: m.CreatedAt, IsEncrypted: m.IsEncrypted, Data: m.Data, Headers: m.Headers,
 		})
 	}
 	return ui.Join(messageTable(messages, ""), ui.Footer("The newest messages of the 10,000 partitions written last. A search covers all partitions.",
@@ -106,7 +106,7 @@ func messageTable(messages []wire.StoredMessage, searched string) ui.Node {
 	for _, m := range messages {
 		address := messageURL(m.PartitionID, m.Offset)
 		table.Add(address, ui.Link(address, idExcerpt(m.TransactionID)), ui.Name(m.Queue), partitionLink(m.Queue, m.Partition),
-			offsetText(m.Offset), payloadExcerpt(m.Data, m.IsEncrypted, searched), ui.Time(m.CreatedAt))
+			offsetText(m.Offset), recordExcerpt(m, searched), ui.Time(m.CreatedAt))
 	}
 	return table
 }

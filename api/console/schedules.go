@@ -98,7 +98,7 @@ func scheduleDetails(r *request, s wire.PeriodicSchedule) (ui.Node, error) {
 	for _, warning := range s.Warnings {
 		warnings = append(warnings, ui.Notice(ui.Warning, warning))
 	}
-	return ui.Join(ui.Join(warnings...), facts, headerTable(s.Headers), ui.Footer("", pauseScheduleButton(r, s))), nil
+	return ui.Join(ui.Join(warnings...), facts, headerTable(wire.DecodeRecord(s.Payload, nil, s.Headers).Headers), ui.Footer("", pauseScheduleButton(r, s))), nil
 }
 
 func scheduleTimes(_ *request, s wire.PeriodicSchedule) (ui.Node, error) {
@@ -119,10 +119,10 @@ func timesTable(times []time.Time, zone string) *ui.Table {
 }
 
 func schedulePayload(r *request, s wire.PeriodicSchedule) (ui.Node, error) {
-	return payloadView(r, s.Payload, s.Encrypted, "schedule-payload"), nil
+	return payloadView(r, wire.DecodeRecord(s.Payload, nil, s.Headers), s.Encrypted, "schedule-payload"), nil
 }
 
 func downloadSchedule(w http.ResponseWriter, r *request) error {
 	s, err := findSchedule(r)
-	return sendPayload(w, s.Payload, err)
+	return sendPayload(w, wire.DecodeRecord(s.Payload, nil, s.Headers), err)
 }

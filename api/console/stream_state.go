@@ -59,7 +59,7 @@ func streamKeyDetails(_ *request, state wire.StreamStatePage) (ui.Node, error) {
 }
 
 func streamKeyValue(r *request, state wire.StreamStatePage) (ui.Node, error) {
-	return payloadView(r, state.Rows[0].Value, false, "stream-payload"), nil
+	return payloadView(r, plain(state.Rows[0].Value), false, "stream-payload"), nil
 }
 
 func downloadStreamKey(w http.ResponseWriter, r *request) error {
@@ -67,5 +67,5 @@ func downloadStreamKey(w http.ResponseWriter, r *request) error {
 	if err != nil {
 		return err
 	}
-	return sendPayload(w, state.Rows[0].Value, nil)
+	return sendPayload(w, plain(state.Rows[0].Value), nil)
 }

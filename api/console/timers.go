@@ -92,23 +92,24 @@ func timerPage(r *request) (ui.Heading, []panel) {
 }
 
 func timerDetails(_ *request, t pendingTimer) (ui.Node, error) {
-	return ui.Join(ui.Facts(
+	record := wire.DecodeRecord(t.Payload, nil, t.Headers)
+	return recordDetails(record,
 		ui.Labeled("Due", timeText(t.DeliverAt)), ui.Labeled("State", timerState(t.Timer)),
 		ui.Labeled("Scheduled", timeText(t.UpdatedAt)), ui.Labeled("Producer", ui.Optional(t.ProducerSub, ui.Name)),
-		ui.Labeled("Partition", ui.Name(t.Partition)), ui.Labeled("Transaction id", ui.Code(t.Txn)),
-	), headerTable(t.Headers)), nil
+		ui.Labeled("Partition", ui.Name(t.Partition)), ui.Labeled("Transaction id", ui.Code(t.Txn)), keyFact(record),
+	), nil
 }
 
 func timerPayload(r *request, t pendingTimer) (ui.Node, error) {
 	if t.Encrypted {
 		return ui.Paragraph("The payload is stored encrypted and cannot be shown here."), nil
 	}
-	return payloadView(r, t.Payload, false, "timer-payload"), nil
+	return payloadView(r, wire.DecodeRecord(t.Payload, nil, t.Headers), false, "timer-payload"), nil
 }
 
 func downloadTimer(w http.ResponseWriter, r *request) error {
 	t, err := findTimer(r)
-	return sendPayload(w, t.Payload, err)
+	return sendPayload(w, wire.DecodeRecord(t.Payload, nil, t.Headers), err)
 }
 
 func cancelTimerDialog(r *request) (ui.Dialog, error) {

@@ -26,7 +26,8 @@ func newGroupPauseCmd() *cobra.Command {
 		Use:   "pause GROUP QUEUE",
 		Short: "Stop deliveries to a group",
 		Long: `Pause makes the group's pops find nothing, on every server and in SQL. Waiting
-pops keep waiting, and pushes and acks continue.
+pops keep waiting, and pushes and acks continue. It is refused while Kafka
+consumers use the group.
 ` + queueModeText,
 	})
 }
@@ -161,7 +162,7 @@ func newQueuePauseCmd() *cobra.Command {
 		Use:   "pause NAME",
 		Short: "Stop deliveries to all groups of a queue",
 		Long: `Pause makes every pop from the queue find nothing, on every server and in SQL.
-Waiting pops keep waiting, and pushes and acks continue.`,
+Waiting pops keep waiting, and so do Kafka consumers. Pushes and acks continue.`,
 	})
 }
 

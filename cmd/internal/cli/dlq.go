@@ -74,7 +74,7 @@ func printLetters(cmd *cobra.Command, format term.Format, letters []client.DeadL
 			t.Rows = append(t.Rows, []string{l.ID, l.FailedAt.Format(client.TimestampLayout), l.Queue, l.Partition, l.ConsumerGroup,
 				term.OneLine(l.TransactionID, 40), humanize.Comma(int64(l.RetryCount)), term.OneLine(client.Deref(l.ErrorMessage), 60)})
 		}
-		addColumn(&t, "HEADERS", func(i int) string { return headersCell(letters[i].Headers, 60) })
+		addColumn(&t, "HEADERS", func(i int) string { return headersCell(letters[i].Data, letters[i].Headers, 60) })
 		return t
 	})
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -254,7 +255,7 @@ func groupDetailTable(detail groupDetail) term.Table {
 		t.Rows = slices.Concat(t.Rows, [][]string{{""}, {"QUEUE", "CONTROLS"}}, controls)
 	}
 	if len(members) > 0 {
-		t.Rows = slices.Concat(t.Rows, [][]string{{""}, {"QUEUE", "KAFKA MEMBER", "HOST", "STATE", "POPS"}}, members)
+		t.Rows = slices.Concat(t.Rows, [][]string{{""}, {"QUEUE", "KAFKA MEMBER", "HOST", "STATE", "POPS", "PARTITIONS"}}, members)
 	}
 	return t
 }
@@ -266,7 +267,8 @@ func kafkaMemberRows(queue string, group *wire.KafkaGroup) (rows [][]string) {
 		return nil
 	}
 	for _, m := range group.Members {
-		rows = append(rows, []string{queue, m.MemberID, strings.TrimPrefix(m.Host, "/"), group.State, "blocked"})
+		rows = append(rows, []string{queue, m.MemberID, strings.TrimPrefix(m.Host, "/"), group.State, "blocked",
+			cmp.Or(strings.Join(m.Partitions, ", "), unknown)})
 	}
 	return rows
 }

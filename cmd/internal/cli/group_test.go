@@ -136,10 +136,43 @@ func TestGroupShowListsKafkaMembers(t *testing.T) {
 	require.NoError(t, err)
 	defer conn.Close(t.Context())
 	_, err = conn.Exec(t.Context(), `SELECT queen.configure_queue_v1('members', '{"numberedPartitions": 1}');
-		SELECT queen.log_kafka_join_group_v1('kafka-crew', '', NULL, 'consumer', '{range}', '{m}', '{members}', 1800000, 1800000, false, 'app', '/10.0.0.7')`)
+		SELECT queen.push_v1('members', '1') FROM generate_series(1, 7);
+		SELECT queen.log_kafka_sync_group_v1('kafka-crew', j.member_id, NULL, 1, p_member_ids => ARRAY[j.member_id],
+			p_assignments => ARRAY['\x0000000000010007'::bytea || 'members'::bytea || '\x0000000100000000'::bytea])
+		FROM queen.log_kafka_join_group_v1('kafka-crew', '', NULL, 'consumer', '{range}', '{m}', '{members}', 1800000, 1800000, false, 'app', '/10.0.0.7') j`)
 	require.NoError(t, err)
 	for _, backend := range clitest.Backends(t, s) {
 		got := clitest.Call(t, "", clitest.With(backend, "group", "show", "kafka-crew", "-o", "table")...)
-		require.Regexp(t, `members +app-\S+ +10.0.0.7 +CompletingRebalance +blocked`, got.Out, got.Err)
+		require.Regexp(t, `(?s)members +Default-0 +7 .*members +app-\S+ +10.0.0.7 +Stable +blocked +Default-0`, got.Out, got.Err)
+		require.Regexp(t, `kafka-crew +members +Behind +7 `, clitest.Call(t, "", clitest.With(backend, "group", "list", "-o", "table")...).Out)
+		for _, args := range [][]string{{"group", "pause", "kafka-crew", "members"}, {"group", "limit", "kafka-crew", "members", "--rate", "1/s"}} {
+			got = clitest.Call(t, "", clitest.With(backend, args...)...)
+			require.Equal(t, 1, got.Code)
+			require.Contains(t, got.Err, "Kafka consumers are using group")
+		}
+	}
+}
+
+func TestTablesShowKafkaRecordsAsTheirBytes(t *testing.T) {
+	t.Parallel()
+	s := clitest.Shared(t)
+	conn, err := pgx.Connect(t.Context(), s.DSN(t))
+	require.NoError(t, err)
+	defer conn.Close(t.Context())
+	for name, backend := range clitest.Backends(t, s) {
+		queue, partitionID := "records-"+name, ""
+		// The value would clear a terminal. The list has one header, h with the byte 0xff.
+		_, err = conn.Exec(t.Context(), `SELECT queen.push_v2($1, '"\u001b[2J"', p_transaction_id => 'a', p_key => 'sha256:1',
+			p_headers => '{"regent-encoding": "text", "regent-kafka-key": "AAc=", "regent-kafka-headers": "AgJoAv8="}')`, queue)
+		require.NoError(t, err)
+		require.NoError(t, conn.QueryRow(t.Context(), `SELECT p.id::text FROM queen.log_partitions p
+			JOIN queen.queues q ON q.id = p.queue_id AND q.name = $1`, queue).Scan(&partitionID))
+		for _, args := range [][]string{{"message", "list", queue}, {"message", "show", partitionID, "a"}, {"pop", queue}, {"tail", queue}} {
+			if args[0] == "tail" { // it has no HTTP backend
+				backend = []string{"--dsn", s.DSN(t)}
+			}
+			got := clitest.Call(t, "", clitest.With(backend, append(args, "-o", "table")...)...)
+			require.Regexp(t, `(?s)hex:1b5b324a.*h[= ]+hex:ff.*regent-kafka-key[= ]+hex:0007`, got.Out, "%v: %s", args, got.Err)
+		}
 	}
 }

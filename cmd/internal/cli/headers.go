@@ -3,7 +3,6 @@ package cli
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -36,25 +35,46 @@ func (f headerFlag) Set(text string) error {
 	return client.CheckHeaders(*f.headers)
 }
 
-func (f headerFlag) String() string { return headersCell(*f.headers, 200) }
+func (f headerFlag) String() string { return headersCell(nil, *f.headers, 200) }
 func (f headerFlag) Type() string   { return "NAME=VALUE" }
 
-// headersCell shows as many headers as fit, by name.
-func headersCell(headers wire.Headers, width int) string {
+// valueCell shows the payload of a message, or the bytes that it stands for.
+func valueCell(data []byte, headers wire.Headers, width int) string {
+	if record := wire.DecodeRecord(data, nil, headers); record.IsEncoded {
+		return term.OneLine(wire.TextOrHex(record.Value), width)
+	}
+	return term.OneLine(string(data), width)
+}
+
+// headerRows returns the headers of a message as its producer sent them. Tables have no column for the key and the
+// time of a Kafka record, so those stay headers.
+func headerRows(data []byte, headers wire.Headers) (rows [][]string) {
+	record := wire.DecodeRecord(data, nil, headers)
+	for _, h := range record.Headers {
+		rows = append(rows, []string{term.OneLine(wire.TextOrHex(h.Name), wholeLine), term.OneLine(wire.TextOrHex(h.Value), wholeLine)})
+	}
+	if record.Key != nil {
+		rows = append(rows, []string{"regent-kafka-key", term.OneLine(wire.TextOrHex(record.Key), wholeLine)})
+	}
+	if record.Time != nil {
+		rows = append(rows, []string{"regent-timestamp", headers["regent-timestamp"]})
+	}
+	return rows
+}
+
+// headersCell shows as many headers of a message as fit.
+func headersCell(data []byte, headers wire.Headers, width int) string {
 	var pairs []string
-	for _, name := range slices.Sorted(maps.Keys(headers)) {
-		pairs = append(pairs, name+"="+headers[name])
+	for _, row := range headerRows(data, headers) {
+		pairs = append(pairs, strings.Join(row, "="))
 	}
 	return term.OneLine(strings.Join(pairs, ", "), width)
 }
 
 // withHeaderRows lists the headers of one message in full below a table.
-func withHeaderRows(t term.Table, headers wire.Headers) term.Table {
-	if len(headers) > 0 {
-		t.Rows = append(t.Rows, []string{""}, []string{"HEADER", "VALUE"})
-	}
-	for _, name := range slices.Sorted(maps.Keys(headers)) {
-		t.Rows = append(t.Rows, []string{term.OneLine(name, wholeLine), term.OneLine(headers[name], wholeLine)})
+func withHeaderRows(t term.Table, data []byte, headers wire.Headers) term.Table {
+	if rows := headerRows(data, headers); len(rows) > 0 {
+		t.Rows = slices.Concat(t.Rows, [][]string{{""}, {"HEADER", "VALUE"}}, rows)
 	}
 	return t
 }

@@ -49,7 +49,7 @@ message is no longer in the log.
 }
 
 func messageDetailTable(m client.BrowsedMessage) term.Table {
-	t := withHeaderRows(browsedTable([]client.BrowsedMessage{m}, client.BrowseRequest{}), m.Headers)
+	t := withHeaderRows(browsedTable([]client.BrowsedMessage{m}, client.BrowseRequest{}), m.Data, m.Headers)
 	var groups []wire.MessageConsumer
 	if json.Unmarshal(m.ConsumerGroups, &groups) != nil || len(groups) == 0 {
 		return t

@@ -87,7 +87,7 @@ func listMessages(cmd *cobra.Command, c client.Client, format term.Format, r cli
 	}
 	return format.PrintList(cmd, messages, items, func() term.Table {
 		t := browsedTable(messages, r)
-		addColumn(&t, "HEADERS", func(i int) string { return headersCell(messages[i].Headers, 60) })
+		addColumn(&t, "HEADERS", func(i int) string { return headersCell(messages[i].Data, messages[i].Headers, 60) })
 		if r.From == nil && len(messages) < r.Limit {
 			t.Rows = append(t.Rows, []string{"messages of the last hour; --from earliest lists older ones"})
 		}
@@ -121,7 +121,7 @@ func browsedTable(messages []client.BrowsedMessage, r client.BrowseRequest) term
 			m.State = m.Status
 		}
 		t.Rows = append(t.Rows, slices.Concat([]string{m.CreatedAt, m.Queue, m.Partition}, group,
-			[]string{m.State, term.OneLine(client.Deref(m.TransactionID), 40), m.PartitionID, term.OneLine(string(m.Data), 60)}))
+			[]string{m.State, term.OneLine(client.Deref(m.TransactionID), 40), m.PartitionID, valueCell(m.Data, m.Headers, 60)}))
 	}
 	return t
 }

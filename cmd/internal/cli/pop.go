@@ -143,9 +143,9 @@ func messageTable(messages []client.Message) term.Table {
 	t := term.Table{Header: []string{"PARTITION", "TRANSACTION ID", "CREATED", "ATTEMPT", "DATA"}}
 	for _, m := range messages {
 		t.Rows = append(t.Rows, []string{m.Partition, term.OneLine(m.TransactionID, 40), m.CreatedAt,
-			fmt.Sprint(m.DeliveryAttempt), term.OneLine(string(m.Data), 80)})
+			fmt.Sprint(m.DeliveryAttempt), valueCell(m.Data, m.Headers, 80)})
 	}
-	addColumn(&t, "HEADERS", func(i int) string { return headersCell(messages[i].Headers, 60) })
+	addColumn(&t, "HEADERS", func(i int) string { return headersCell(messages[i].Data, messages[i].Headers, 60) })
 	leases := leaseIDs(messages)
 	for i, id := range leases {
 		if i == 0 {

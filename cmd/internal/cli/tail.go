@@ -3,7 +3,6 @@ package cli
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -277,14 +276,11 @@ func (t *tailer) show(messages []client.Message) error {
 	}
 	var lines []string
 	for _, m := range messages {
-		line := fmt.Sprintf("%s  %s@%d  %s  %s", m.CreatedAt, m.Partition, *m.Offset, m.TransactionID, compact(m.Data))
-		if len(m.Headers) > 0 {
-			line += "  " + headersCell(m.Headers, wholeLine)
+		line := fmt.Sprintf("%s  %s@%d  %s  %s", m.CreatedAt, m.Partition, *m.Offset, m.TransactionID, valueCell(m.Data, m.Headers, wholeLine))
+		if headers := headersCell(m.Data, m.Headers, wholeLine); headers != "" {
+			line += "  " + headers
 		}
 		lines = append(lines, line)
 	}
 	return term.Lines(lines...).Write(t.cmd.OutOrStdout())
 }
-
-// compact is a payload without its line breaks and control characters.
-func compact(data json.RawMessage) string { return term.OneLine(string(data), wholeLine) }

@@ -114,8 +114,8 @@ func newTimerShowCmd() *cobra.Command {
 		}
 		return format.Print(cmd, t, func() term.Table {
 			table := timerTable(*t)
-			table.Header, table.Rows[0] = append(table.Header, "DATA"), append(table.Rows[0], term.OneLine(string(t.Data), 60))
-			return withHeaderRows(table, t.Headers)
+			table.Header, table.Rows[0] = append(table.Header, "DATA"), append(table.Rows[0], valueCell(t.Data, t.Headers, 60))
+			return withHeaderRows(table, t.Data, t.Headers)
 		})
 	})
 }

@@ -2,6 +2,7 @@ package ui
 
 import (
 	"bytes"
+	"encoding/hex"
 	"fmt"
 	"io"
 	"math"
@@ -93,9 +94,19 @@ func DisplayName(name string) string {
 // payloadLimit is the number of bytes of a payload that a page shows.
 const payloadLimit = 64 << 10
 
-// indent formats JSON without changing its numbers or strings. It stops at payloadLimit, because
+// AsText returns the beginning of a text, and whether there is more.
+func AsText(payload []byte) (text string, cut bool) {
+	return strings.ToValidUTF8(string(payload[:min(len(payload), payloadLimit)]), "\uFFFD"), len(payload) > payloadLimit
+}
+
+// AsHex returns the beginning of a payload as hexdump -C prints it, and whether there is more.
+func AsHex(payload []byte) (text string, cut bool) {
+	return hex.Dump(payload[:min(len(payload), payloadLimit)]), len(payload) > payloadLimit
+}
+
+// AsJSON formats JSON without changing its numbers or strings. It stops at payloadLimit, because
 // indentation grows with the square of the nesting depth.
-func indent(payload []byte) (text string, cut bool) {
+func AsJSON(payload []byte) (text string, cut bool) {
 	var out strings.Builder
 	lenient := []jsontext.Options{jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true)}
 	decoder := jsontext.NewDecoder(bytes.NewReader(payload), lenient...)
@@ -111,5 +122,5 @@ func indent(payload []byte) (text string, cut bool) {
 	if err != nil && err != io.EOF {
 		text = string(payload)
 	}
-	return strings.ToValidUTF8(text[:min(len(text), payloadLimit)], "\uFFFD"), len(text) > payloadLimit
+	return AsText([]byte(text))
 }

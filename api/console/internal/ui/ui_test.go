@@ -19,11 +19,11 @@ func TestIndent(t *testing.T) {
 		`{"a":1e400,"a":"\ud800<"}`: "{\n  \"a\": 1e400,\n  \"a\": \"\\ud800<\"\n}",
 		`{"a": not JSON`:            `{"a": not JSON`,
 	} {
-		text, cut := indent([]byte(payload))
+		text, cut := AsJSON([]byte(payload))
 		require.Equal(t, want, text)
 		require.False(t, cut)
 	}
-	text, cut := indent([]byte(strings.Repeat("[", 9000) + strings.Repeat("]", 9000)))
+	text, cut := AsJSON([]byte(strings.Repeat("[", 9000) + strings.Repeat("]", 9000)))
 	require.Len(t, text, payloadLimit)
 	require.True(t, cut)
 }
