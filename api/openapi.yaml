@@ -12592,7 +12592,7 @@ paths:
       x-access-level: admin
   /api/v1/consumer-groups/{group}/queues/{queue}/controls:
     get:
-      description: The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
+      description: The queue must exist, but the group need not.
       operationId: get-group-controls
       parameters:
         - description: Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
@@ -12713,7 +12713,7 @@ paths:
         - groups
       x-access-level: read-only
     put:
-      description: The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+      description: The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
       operationId: set-group-controls
       parameters:
         - description: Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.

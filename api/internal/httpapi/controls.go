@@ -54,15 +54,15 @@ func (h *controlHandler) register(api *router) {
 		RateLimit: &wire.RateLimit{Messages: 10, PerSeconds: 1}}
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "get-group-controls", Method: http.MethodGet, Path: group + "/controls", Tags: groups, Errors: missing,
-		Summary: "Get the pause and limits of a group", Description: "The queue must exist, but the group need not. A pause or limit is refused while " +
-			"Kafka consumers use the group.",
+		Summary: "Get the pause and limits of a group", Description: "The queue must exist, but the group need not.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.GroupControls](api, "The controls.", controls)},
 	}, h.get)
 	route(api, auth.Admin, huma.Operation{
 		OperationID: "set-group-controls", Method: http.MethodPut, Path: group + "/controls", Tags: groups,
 		Summary: "Pause, resume or limit a group", Errors: append([]int{http.StatusConflict}, missing...),
 		Description: "The controls apply to all consumers of the group together, on every server and in SQL. An absent member " +
-			"is kept, and null resets it. The queue must exist, but the group need not.",
+			"is kept, and null resets it. The queue must exist, but the group need not. A pause or limit is refused while " +
+			"Kafka consumers use the group.",
 		RequestBody: requiredBody("The controls to change.", map[string]any{"rateLimit": controls.RateLimit}),
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.GroupControls](api, "The controls after the change.", controls)},
 	}, h.set)

@@ -8188,14 +8188,14 @@ type ClientInterface interface {
 
 	// GetGroupControls Get the pause and limits of a group
 	//
-	// The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
+	// The queue must exist, but the group need not.
 	//
 	// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `GetGroupControls` operationId).
 	GetGroupControls(ctx context.Context, group string, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// SetGroupControlsWithBody Pause, resume or limit a group
 	//
-	// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+	// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -8204,7 +8204,7 @@ type ClientInterface interface {
 
 	// SetGroupControls Pause, resume or limit a group
 	//
-	// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+	// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -9674,7 +9674,7 @@ func (c *Client) DeleteConsumerGroupOnQueue(ctx context.Context, group string, q
 
 // GetGroupControls Get the pause and limits of a group
 //
-// The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
+// The queue must exist, but the group need not.
 //
 // Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `GetGroupControls` operationId).
 func (c *Client) GetGroupControls(ctx context.Context, group string, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -9691,7 +9691,7 @@ func (c *Client) GetGroupControls(ctx context.Context, group string, queue strin
 
 // SetGroupControlsWithBody Pause, resume or limit a group
 //
-// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
 //
 // Takes any type of body and a specified content type.
 //
@@ -9710,7 +9710,7 @@ func (c *Client) SetGroupControlsWithBody(ctx context.Context, group string, que
 
 // SetGroupControls Pause, resume or limit a group
 //
-// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -19944,7 +19944,7 @@ type ClientWithResponsesInterface interface {
 
 	// GetGroupControlsWithResponse Get the pause and limits of a group
 	//
-	// The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
+	// The queue must exist, but the group need not.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -19953,7 +19953,7 @@ type ClientWithResponsesInterface interface {
 
 	// SetGroupControlsWithBodyWithResponse Pause, resume or limit a group
 	//
-	// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+	// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -19962,7 +19962,7 @@ type ClientWithResponsesInterface interface {
 
 	// SetGroupControlsWithResponse Pause, resume or limit a group
 	//
-	// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+	// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -34472,7 +34472,7 @@ func (c *ClientWithResponses) DeleteConsumerGroupOnQueueWithResponse(ctx context
 
 // GetGroupControlsWithResponse Get the pause and limits of a group
 //
-// The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
+// The queue must exist, but the group need not.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -34487,7 +34487,7 @@ func (c *ClientWithResponses) GetGroupControlsWithResponse(ctx context.Context, 
 
 // SetGroupControlsWithBodyWithResponse Pause, resume or limit a group
 //
-// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -34502,7 +34502,7 @@ func (c *ClientWithResponses) SetGroupControlsWithBodyWithResponse(ctx context.C
 
 // SetGroupControlsWithResponse Pause, resume or limit a group
 //
-// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //

@@ -246,7 +246,7 @@ export const deleteConsumerGroupOnQueue = <ThrowOnError extends boolean = false>
 /**
  * Get the pause and limits of a group
  *
- * The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
+ * The queue must exist, but the group need not.
  */
 export const getGroupControls = <ThrowOnError extends boolean = false>(options: Options<GetGroupControlsData, ThrowOnError>): RequestResult<GetGroupControlsResponses, GetGroupControlsErrors, ThrowOnError> => (options.client ?? client).get<GetGroupControlsResponses, GetGroupControlsErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -257,7 +257,7 @@ export const getGroupControls = <ThrowOnError extends boolean = false>(options: 
 /**
  * Pause, resume or limit a group
  *
- * The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+ * The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use the group.
  */
 export const setGroupControls = <ThrowOnError extends boolean = false>(options: Options<SetGroupControlsData, ThrowOnError>): RequestResult<SetGroupControlsResponses, SetGroupControlsErrors, ThrowOnError> => (options.client ?? client).put<SetGroupControlsResponses, SetGroupControlsErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

@@ -110,8 +110,7 @@ def sync_detailed(
 ) -> Response[Error | GroupControlsType0 | None]:
     """Get the pause and limits of a group
 
-     The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use
-    the group.
+     The queue must exist, but the group need not.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
@@ -146,8 +145,7 @@ def sync(
 ) -> Error | GroupControlsType0 | None | None:
     """Get the pause and limits of a group
 
-     The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use
-    the group.
+     The queue must exist, but the group need not.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
@@ -177,8 +175,7 @@ async def asyncio_detailed(
 ) -> Response[Error | GroupControlsType0 | None]:
     """Get the pause and limits of a group
 
-     The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use
-    the group.
+     The queue must exist, but the group need not.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
@@ -211,8 +208,7 @@ async def asyncio(
 ) -> Error | GroupControlsType0 | None | None:
     """Get the pause and limits of a group
 
-     The queue must exist, but the group need not. A pause or limit is refused while Kafka consumers use
-    the group.
+     The queue must exist, but the group need not.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers

@@ -137,7 +137,8 @@ def sync_detailed(
     """Pause, resume or limit a group
 
      The controls apply to all consumers of the group together, on every server and in SQL. An absent
-    member is kept, and null resets it. The queue must exist, but the group need not.
+    member is kept, and null resets it. The queue must exist, but the group need not. A pause or limit
+    is refused while Kafka consumers use the group.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
@@ -176,7 +177,8 @@ def sync(
     """Pause, resume or limit a group
 
      The controls apply to all consumers of the group together, on every server and in SQL. An absent
-    member is kept, and null resets it. The queue must exist, but the group need not.
+    member is kept, and null resets it. The queue must exist, but the group need not. A pause or limit
+    is refused while Kafka consumers use the group.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
@@ -210,7 +212,8 @@ async def asyncio_detailed(
     """Pause, resume or limit a group
 
      The controls apply to all consumers of the group together, on every server and in SQL. An absent
-    member is kept, and null resets it. The queue must exist, but the group need not.
+    member is kept, and null resets it. The queue must exist, but the group need not. A pause or limit
+    is refused while Kafka consumers use the group.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
@@ -247,7 +250,8 @@ async def asyncio(
     """Pause, resume or limit a group
 
      The controls apply to all consumers of the group together, on every server and in SQL. An absent
-    member is kept, and null resets it. The queue must exist, but the group need not.
+    member is kept, and null resets it. The queue must exist, but the group need not. A pause or limit
+    is refused while Kafka consumers use the group.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
