@@ -254,7 +254,8 @@ func (f *fixture) requireDelays(want ...int) {
 func TestScenarios(t *testing.T) {
 	t.Parallel()
 	for _, scenario := range slices.Concat(scenarios, leaseScenarios, deliveryScenarios, inputScenarios, handlerScenarios, transactionScenarios,
-		controlScenarios, blameScenarios, supervisorScenarios, bytesScenarios, unorderedScenarios, rotationScenarios, conflationScenarios) {
+		controlScenarios, blameScenarios, supervisorScenarios, bytesScenarios, unorderedScenarios, rotationScenarios, conflationScenarios,
+		cancelScenarios) {
 		if testing.Short() && !scenario.quick {
 			continue
 		}

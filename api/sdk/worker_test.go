@@ -150,6 +150,14 @@ func (cfg workerConfig) handle(ctx context.Context, c *regent.Client, m regent.M
 	case "stay": // until it is canceled
 		<-ctx.Done()
 		return ctx.Err()
+	case "cause": // says why it is canceled
+		<-ctx.Done()
+		fmt.Println("canceled", errors.Is(context.Cause(ctx), regent.ErrJobCanceled))
+		return ctx.Err()
+	case "finish": // succeeds although it is canceled
+		<-ctx.Done()
+	case "output":
+		return cfg.storeOutputs(ctx, c, m.PoppedMessage)
 	case "headers":
 		fmt.Println("via", cmp.Or(m.Headers["via"], "-"))
 	case "postpone", "retry after":
@@ -174,6 +182,28 @@ func (cfg workerConfig) handle(ctx context.Context, c *regent.Client, m regent.M
 		return ctx.Err()
 	}
 	return nil
+}
+
+// storeOutputs prints the status of each attempt, and ends with an output and an ack in a transaction.
+func (cfg workerConfig) storeOutputs(ctx context.Context, c *regent.Client, m rest.PoppedMessage) error {
+	store := func(value any, ttl time.Duration) {
+		if refusal, ok := errors.AsType[*regent.Error](regent.SetOutput(ctx, c, m, value, ttl)); ok {
+			fmt.Println("output", refusal.Status, refusal.Text)
+		}
+	}
+	store(strings.Repeat("x", 70_000), 0)
+	store(1, -time.Second)
+	store(map[string]int{"done": 50}, 0)
+	if err := cfg.handle(ctx, c, regent.Message[job]{Value: job{Do: "wait"}}); err != nil {
+		return err
+	}
+	conn := must(pgx.Connect(ctx, cfg.Database))
+	defer conn.Close(ctx)
+	defer store("late", 0)
+	return pgx.BeginFunc(ctx, conn, func(own pgx.Tx) error {
+		tx := regent.WithinPgx(c, own)
+		return errors.Join(tx.SetOutput(ctx, m, []any{`é"`, nil}, 90*time.Second), tx.Ack(ctx, m))
+	})
 }
 
 func (cfg workerConfig) pushConcurrently(ctx context.Context, c *regent.Client) error {

@@ -33,23 +33,24 @@ func (e *AbandonedError) Error() string {
 
 // hangError is the failure of an abandoned call.
 type hangError struct {
-	timeout time.Duration
-	stack   string
+	cause error // the timeout or the cancellation
+	stack string
 }
 
-func (e *hangError) Error() string {
-	return fmt.Sprintf("%v after %v, and was abandoned", ErrTimeout, e.timeout)
-}
+func (e *hangError) Error() string { return fmt.Sprintf("%v, and was abandoned", e.cause) }
 
-func (e *hangError) Unwrap() error { return ErrTimeout }
+func (e *hangError) Unwrap() error { return e.cause }
 
 // errGoexit is the failure of a handler that calls runtime.Goexit, as testing.T.FailNow does.
 var errGoexit = errors.New("the handler called runtime.Goexit")
 
+var errHandlerCanceled = fmt.Errorf("the handler went on after %w", ErrJobCanceled)
+
 // leaseLabel is the profiler label by which the goroutines of a call are found.
 const leaseLabel = "regent.lease"
 
-// abandoning returns a handler that runs h in another goroutine, and abandons it after the timeout and the grace period.
+// abandoning returns a handler that runs h in another goroutine, and abandons it when the grace period has
+// passed after its timeout or its cancellation.
 func (w *worker) abandoning(h handler) handler {
 	return func(ctx context.Context, d delivery) error {
 		ctx, cancel := context.WithCancelCause(ctx)
@@ -59,17 +60,35 @@ func (w *worker) abandoning(h handler) handler {
 			defer close(returned)
 			err = h(ctx, d)
 		})
-		if !closesWithin(returned, w.Timeout) {
+		if cause := w.awaitCall(ctx, returned); cause != nil {
 			w.setCall(d.lease, callTimedOut)
 			if !closesWithin(returned, w.Grace) {
 				cancel(ErrTimeout) // the call may still be in its middleware, to which the timeout does not apply
-				return w.abandon(d, returned)
+				return w.abandon(d, returned, cause)
 			}
 		}
 		if err == errGoexit {
 			runtime.Goexit()
 		}
 		return err
+	}
+}
+
+// awaitCall returns nil when a call has returned, or else the reason why its grace period begins.
+func (w *worker) awaitCall(ctx context.Context, returned <-chan struct{}) error {
+	timeout, done := time.After(w.Timeout), ctx.Done()
+	for {
+		select {
+		case <-returned:
+			return nil
+		case <-timeout:
+			return fmt.Errorf("%w after %v", ErrTimeout, w.Timeout)
+		case <-done:
+			if context.Cause(ctx) == ErrJobCanceled {
+				return errHandlerCanceled
+			}
+			done = nil // after a stop, the handler still has its timeout
+		}
 	}
 }
 
@@ -83,9 +102,9 @@ func closesWithin(c <-chan struct{}, d time.Duration) bool {
 
 // abandon gives up a call and returns its failure. With ReleaseAbandoned it returns at once. Otherwise it hands the slot
 // to another runner and keeps the lease, until the handler returns or the scheduler lets the partition go.
-func (w *worker) abandon(d delivery, returned <-chan struct{}) error {
+func (w *worker) abandon(d delivery, returned <-chan struct{}, cause error) error {
 	l, m := d.lease, &d.lease.messages[d.from]
-	failure := &hangError{timeout: w.Timeout, stack: stackOfLease(l.id)}
+	failure := &hangError{cause: cause, stack: stackOfLease(l.id)}
 	w.setCall(l, callAbandoned)
 	w.report("handler abandoned", failure, nil, "partition", m.Partition, "transactionId", m.TransactionID)
 	w.trackAbandoned(m, returned)

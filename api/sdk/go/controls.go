@@ -28,6 +28,9 @@ type limits struct {
 	paused         bool
 	maxConcurrency int32
 	rate           rest.RateLimit
+
+	partitionConcurrency int32
+	partitionRate        rest.RateLimit
 }
 
 // controls is what a worker knows of its group's controls.
@@ -42,7 +45,7 @@ type controls struct {
 
 // permit reports whether the call that begins with message i of a lease may start now.
 //
-// Under a rate limit, or if the read has failed, only the first call may be late. That lets a slow connection make
+// Under either rate limit, or if the read has failed, only the first call may be late. That lets a slow connection make
 // progress, and exceeds the limit by at most one call for each slot.
 func (c *controls) permit(l *lease, i int) bool {
 	if !l.governed || time.Since(l.granted) < holdTime {
@@ -51,7 +54,7 @@ func (c *controls) permit(l *lease, i int) bool {
 	c.refresh(holdTime)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.limits.paused || !l.granted.After(c.changedAt) || i > 0 && (c.failed || c.limits.rate.Messages != 0) {
+	if c.limits.paused || !l.granted.After(c.changedAt) || i > 0 && (c.failed || c.limits.rate.Messages != 0 || c.limits.partitionRate.Messages != 0) {
 		l.call = callRefused
 	}
 	return l.call != callRefused
@@ -76,7 +79,10 @@ func (c *controls) refresh(maxAge time.Duration) bool {
 	defer cancel()
 	// An older server has no controls and rejects the request. The next pop or ack reports any other problem.
 	read, err := receive[rest.GroupControls](c.client.GetGroupControls(ctx, cmp.Or(c.Group, queueMode), c.queue))
-	found := limits{read.Paused || read.QueuePaused, orZero(read.MaxConcurrency), orZero(read.RateLimit)}
+	found := limits{
+		read.Paused || read.QueuePaused, orZero(read.MaxConcurrency), orZero(read.RateLimit),
+		orZero(read.PartitionConcurrency), orZero(read.PartitionRate),
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.readAt, c.failed = time.Now(), err != nil && !rejected(err)

@@ -45,6 +45,9 @@ type lease struct {
 	acks  acksState
 	hold  holdState
 
+	context  *callContext // of its runner
+	canceled []bool       // for each message; nil until a cancellation is found
+
 	hasTurn   bool           // no other handler can run in the process; see gate
 	letGo     chan struct{}  // while the lease is aside, closing this ends the wait for its handler
 	completed int            // the number of messages whose handler has succeeded

@@ -1,6 +1,7 @@
 package regent
 
 import (
+	"context"
 	"errors"
 	"math"
 	"math/rand/v2"
@@ -24,20 +25,21 @@ var (
 
 // runLeases is a runner: it runs one lease after another until the scheduler or until is closed.
 func (w *worker) runLeases(until <-chan struct{}) {
+	calls := new(callContext)
 	for {
 		select {
 		case l, open := <-w.scheduler.starts:
 			if !open {
 				return
 			}
-			w.runLease(l)
+			w.runLease(l, calls)
 		case <-until:
 			return
 		}
 	}
 }
 
-func (w *worker) runLease(l *lease) {
+func (w *worker) runLease(l *lease, calls *callContext) {
 	started := time.Now()
 	var ending []rest.AckItem
 	defer func() {
@@ -61,7 +63,7 @@ func (w *worker) runLease(l *lease) {
 		w.scheduler.finish(l)
 	}()
 	if ending = w.prepare(l); ending == nil {
-		ending = w.handleAll(l)
+		ending = w.handleAll(l, calls)
 	}
 }
 
@@ -92,20 +94,20 @@ func (w *worker) prepare(l *lease) []rest.AckItem {
 
 // handleAll calls the handler until it fails or may not start again. It returns the acks that end the lease then, or nil
 // if all messages were completed.
-func (w *worker) handleAll(l *lease) []rest.AckItem {
+func (w *worker) handleAll(l *lease, calls *callContext) []rest.AckItem {
 	size, attempt := w.callSize(l), int(l.messages[0].DeliveryAttempt)
 	for i := 0; i < len(l.messages); i += size {
 		if i > 0 && (!w.acker.progress(l) || w.mustGiveWay(l)) {
 			return l.release(i)
 		}
-		if !w.controls.permit(l, i) || w.stopping.Err() != nil || !w.enter(l) {
+		if !w.controls.permit(l, i) || w.stopping.Err() != nil || !w.enter(l, i, i+size, calls) {
 			return l.release(i)
 		}
 		if i == 0 {
 			l.firstCall = time.Now()
 		}
 		l.latest = delivery{l, i, i + size, attempt}
-		err := w.handle(w.canceled, l.latest)
+		err := w.handle(calls.Context, l.latest)
 		process.leave(&l.pass)
 		if err == errUnstarted {
 			return l.release(i)
@@ -123,14 +125,17 @@ func (w *worker) mustGiveWay(l *lease) bool {
 	return w.rotates && l.governed && time.Since(l.firstCall) >= rotationTime
 }
 
-// enter reports whether the gate lets a call of the lease start.
-func (w *worker) enter(l *lease) bool {
+// enter reports whether the gate and the cancellations let the call from message i to before end start.
+func (w *worker) enter(l *lease, i, end int, calls *callContext) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if l.has("alone") && !l.hasTurn || !process.enter(&l.pass, l.hasTurn) {
+	if l.hasCanceled(i, end) || l.has("alone") && !l.hasTurn || !process.enter(&l.pass, l.hasTurn) {
 		return false
 	}
-	l.call = callStarted
+	if calls.Context == nil || calls.Err() != nil {
+		calls.Context, calls.cancel = context.WithCancelCause(w.canceled)
+	}
+	l.call, l.context = callStarted, calls
 	return true
 }
 
@@ -142,7 +147,13 @@ func (w *worker) setCall(l *lease, to callState) {
 
 // failureAcks returns the acks that end a lease after a call has failed.
 func (w *worker) failureAcks(err error, d delivery) []rest.AckItem {
-	l, ack := d.lease, w.failureAck(err, d)
+	l := d.lease
+	w.mu.Lock()
+	ack := l.canceledAck(d.from, d.to)
+	w.mu.Unlock()
+	if ack == nil {
+		ack = w.failureAck(err, d)
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if l.call == callOutlived {

@@ -32,9 +32,9 @@ func (s *Stream[T, S]) runCycle(ctx context.Context, w *worker, d delivery, hand
 	if err != nil {
 		return err
 	}
-	cycle, err := s.openBatch(ctx, messages, d.lease.messages[d.to:])
+	cycle, err := s.openBatch(w.canceled, messages, d.lease.messages[d.to:])
 	if err == nil {
-		if !w.controls.permit(d.lease, d.from) {
+		if !w.controls.permit(d.lease, d.from) || context.Cause(ctx) == ErrJobCanceled {
 			return errUnstarted // reading the state can take long
 		}
 		if err := w.surround(func(ctx context.Context, _ delivery) error { return handle(ctx, cycle) })(ctx, d); err != nil {
@@ -43,7 +43,7 @@ func (s *Stream[T, S]) runCycle(ctx context.Context, w *worker, d delivery, hand
 		w.mu.Lock()
 		d.lease.ownAcks = d.to
 		w.mu.Unlock()
-		_, err = s.commit(ctx, cycle)
+		_, err = s.commit(w.canceled, cycle)
 		if _, invalid := errors.AsType[encodingError](err); invalid || hasStatus(err, http.StatusBadRequest) || hasStatus(err, http.StatusRequestEntityTooLarge) {
 			return err // the handler has made a cycle that can never be committed
 		}

@@ -62,6 +62,7 @@ func (w *worker) run() error {
 	var others sync.WaitGroup
 	others.Go(func() { w.acker.run(active) })
 	others.Go(func() { w.renewer.run(active) })
+	others.Go(func() { w.watchCancellations(active) })
 	others.Go(func() {
 		defer w.cancel()
 		defer finish()

@@ -10,7 +10,7 @@ import threading
 from collections.abc import Callable, Sequence
 from typing import Any, Self, Unpack
 
-from . import _fork, _http, _push, _steps, _transaction
+from . import _fork, _http, _output, _push, _steps, _transaction
 from ._abandon import HandlersAbandoned
 from ._async_client import AsyncRegent
 from ._batcher import Batcher
@@ -22,7 +22,7 @@ from ._kv import KV, AsyncKV, Entry, WriteResult
 from ._middleware import Delivery, HandlerMiddleware, Middleware, Outgoing, PushMiddleware
 from ._options import ConsumeOptions, Options
 from ._outbox import push_in_transaction, push_in_transaction_async
-from ._outcome import HandlerTimeout, Postpone, RetryAfter
+from ._outcome import HandlerTimeout, JobCanceled, Postpone, RetryAfter
 from ._periodic import AsyncSchedules, Schedules
 from ._queues import AsyncGroup, AsyncQueue, Group, Queue
 from ._registry import AsyncWorker, Worker
@@ -35,7 +35,7 @@ from ._timers import AsyncTimers, Timers
 from ._transaction import Transaction
 from ._types import DeadLetter, ErrorHook, Handler, Item, LeaseLost, Message, RegentError, RolledBack
 from ._within import AsyncDatabaseTransaction, DatabaseTransaction
-from ._worker import canceled
+from ._worker import canceled, job_canceled
 from .rest.models.configure_options import ConfigureOptions
 from .rest.models.popped_message import PoppedMessage
 from .rest.models.push_result import PushResult
@@ -47,7 +47,7 @@ __all__ = [
     "RolledBack", "Schedules", "AsyncSchedules",
     "Queue", "AsyncQueue", "Group", "AsyncGroup", "ConfigureOptions", "Delivery", "Outgoing", "HandlerTimeout",
     "Postpone", "RetryAfter", "DatabaseTransaction", "AsyncDatabaseTransaction", "Scheduled", "HandlersAbandoned",
-    "Worker", "AsyncWorker", "StopForced", "encode_bytes", "key_bytes", "value_bytes",
+    "Worker", "AsyncWorker", "StopForced", "encode_bytes", "key_bytes", "value_bytes", "JobCanceled", "job_canceled",
 ]
 
 
@@ -206,3 +206,4 @@ class Regent:
         return Stream(self, name, source, version, reset, state_ttl)
 
     commit = _steps.blocking(_transaction.commit)
+    set_output = _steps.blocking(_output.set_output)

@@ -1,4 +1,4 @@
-"""Gives up the handlers that have outlived their timeout and the grace period."""
+"""Gives up the handlers that have outlived the grace period after their timeout or their cancellation."""
 
 import asyncio
 import json
@@ -11,7 +11,7 @@ from collections.abc import Coroutine, Generator
 from typing import Any
 
 from ._lease import RunningCall
-from ._outcome import HandlerTimeout
+from ._outcome import HandlerTimeout, JobCanceled
 from ._renew import Renewer
 from ._schedule import Scheduler
 from ._worker_base import WorkerBase
@@ -52,14 +52,16 @@ class Abandoned:
         self._calls: list[RunningCall] = []  # they may still be running
         self._too_many: list[RunningCall] = []  # those that reached max_abandoned
 
-    async def add(self, call: RunningCall) -> HandlerTimeout:
+    async def add(self, call: RunningCall) -> Exception:
         """Give up a call and return its failure.
 
         With release_abandoned this returns at once. Otherwise it frees the slot and keeps the lease, until the handler
         returns or the scheduler lets the partition go.
         """
         worker, lease, options = self._worker, call.lease, self._worker.options
-        failure = HandlerTimeout(f"the handler timed out after {options.timeout:g} s, and was abandoned")
+        failure: Exception = HandlerTimeout(f"the handler timed out after {options.timeout:g} s, and was abandoned")
+        if call.job_canceled:
+            failure = JobCanceled("the handler went on after the job was canceled, and was abandoned")
         failure.__traceback__ = _waiting_place(call)
         self._calls = [*self.running(), call]
         if len(self._calls) >= (options.max_abandoned or options.concurrency + 10):

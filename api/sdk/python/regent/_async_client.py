@@ -7,7 +7,7 @@ from typing import Any, Self, Unpack
 
 import httpx
 
-from . import _fork, _http, _push, _steps, _transaction
+from . import _fork, _http, _output, _push, _steps, _transaction
 from ._calls import Calls
 from ._embed import URL, ChildTransport, ClientOptions
 from ._kv import AsyncKV
@@ -202,6 +202,7 @@ class AsyncRegent:
         return AsyncStream(self, name, source, version, reset, state_ttl)
 
     commit = _steps.awaitable(_transaction.commit)
+    set_output = _steps.awaitable(_output.set_output)
 
 
 async def _raise_for_error_page(response: httpx.Response) -> None:

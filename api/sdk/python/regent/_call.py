@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import contextvars
 import enum
 import functools
 import inspect
@@ -17,12 +18,14 @@ from ._controls import Controls
 from ._exits import is_interrupt
 from ._lease import Lease, RunningCall
 from ._middleware import Delivery
-from ._outcome import time_limit
+from ._outcome import JobCanceled, time_limit
 from ._types import Message
 from ._waiting import Interrupted
 from ._worker_base import WorkerBase
 
 _Work = Callable[[], Coroutine[Any, Any, None]]
+
+current_call: contextvars.ContextVar[RunningCall] = contextvars.ContextVar("regent.call")
 
 
 class Outcome(enum.Enum):
@@ -53,6 +56,7 @@ class Call(RunningCall):
     def __init__(self, worker: CallingWorker, lease: Lease, start: int, messages: list[Message], argument: object):
         self.lease, self.info = lease, messages[0].info
         self._worker, self._start, self._messages, self._argument = worker, start, messages, argument
+        self._end = start + len(messages)
 
     async def run(self) -> Result:
         """Make the call. If the worker is inline, the handler uses the current task and its context."""
@@ -99,25 +103,26 @@ class Call(RunningCall):
             proceed(self._on_loop)
 
     async def _ends_in_time(self, timeout: float) -> bool:
-        """Wait for the timeout and then for the grace period, which a blocked event loop thus cannot shorten."""
-        while (left := self._began + timeout - time.monotonic()) > 0:
-            if await self._wait(min(left, timeout)):
+        """Wait for the timeout or a cancellation, and then for the grace period, which blocking cannot shorten."""
+        self._canceling = self._worker.loop.create_future()
+        while not self.job_canceled and (left := self._began + timeout - time.monotonic()) > 0:
+            if await self._wait(min(left, timeout), self._canceling):
                 return True
         self.lease.call = "timed_out"
         return await self._wait(self._worker.options.grace)
 
-    async def _wait(self, seconds: float) -> bool:
+    async def _wait(self, seconds: float, *others: asyncio.Future[None]) -> bool:
         try:
-            await asyncio.wait([self.ended], timeout=seconds)
+            await asyncio.wait([self.ended, *others], timeout=seconds, return_when=asyncio.FIRST_COMPLETED)
         except asyncio.CancelledError:  # the event loop is shutting down
             self._worker.cancel()
-            return await self._wait(seconds)
+            return await self._wait(seconds, *others)
         return self.ended.done()
 
     def _admit(self) -> bool:
         """Decide whether the call may start. Nothing may suspend between this and the start."""
         worker, lease = self._worker, self.lease
-        if lease.hold == "dropped" or worker.is_stopping():
+        if lease.hold == "dropped" or worker.is_stopping() or lease.has_canceled(self._start, self._end):
             return False
         if (permitted := worker.controls.permit(lease, self._start)) is None:
             self._result = Outcome.STALE
@@ -127,6 +132,7 @@ class Call(RunningCall):
         if not permitted or not worker.gate.enter(lease):
             return False
         lease.call = "started"
+        current_call.set(self)
         self._began, self._result = time.monotonic(), Outcome.REPEAT  # until it has a result
         if not self._start:
             lease.first_call = self._began
@@ -211,6 +217,8 @@ class Call(RunningCall):
         canceled, self._suspended = self._worker.canceled, True
         if canceled.is_set():
             self.cancel()
+        if self.job_canceled:  # while its middleware was waiting
+            self._worker.loop.call_soon(self._interrupt)
         try:
             if end is None:
                 await result
@@ -221,9 +229,13 @@ class Call(RunningCall):
             if canceled.is_set() and self.task:
                 self.task.uncancel()
                 raise Interrupted("the consumer is stopping") from None
+            if self._interrupted and self.task and self.task.cancelling() == 1:
+                raise JobCanceled("the job was canceled") from None
             raise
         finally:
             self._suspended = False
+            if self._interrupted and self.task:
+                self.task.uncancel()
 
 
 def _is_async(manager: object) -> bool:

@@ -37,6 +37,8 @@ class _Limits(NamedTuple):
     paused: bool = False
     max_concurrency: int | None = None
     rate: object = None
+    partition_concurrency: int | None = None
+    partition_rate: object = None
 
 
 class Controls:
@@ -53,15 +55,16 @@ class Controls:
     def permit(self, lease: Lease, i: int) -> bool | None:
         """Report, in any thread, whether a call from message i may start now. None means that it needs a refresh.
 
-        Under a rate limit, or if the read has failed, only the first call may be late. That lets a slow connection make
-        progress, and exceeds the limit by at most one call for each slot.
+        Under either rate limit, or if the read has failed, only the first call may be late. That lets a slow connection
+        make progress, and exceeds the limit by at most one call for each slot.
         """
         if not lease.governed or time.monotonic() - lease.granted < HOLD_TIME:
             return True
         if self.older_than(HOLD_TIME) and lease.reads < _MAX_READS:
             return None
         limits = self._limits
-        return not (limits.paused or lease.granted <= self._changed_at or (i and (self._failed or limits.rate)))
+        only_first = self._failed or limits.rate or limits.partition_rate
+        return not (limits.paused or lease.granted <= self._changed_at or (i and only_first))
 
     def older_than(self, age: float) -> bool:
         return time.monotonic() - self._read_at >= age
@@ -93,4 +96,5 @@ class Controls:
         except (RegentError, httpx.TransportError, Interrupted) as error:
             # An older server has no controls and rejects the request. The next pop or ack reports any other problem.
             return _Limits() if rejected(error) else None
-        return _Limits(read["paused"] or read["queuePaused"], read["maxConcurrency"], read["rateLimit"])
+        names = ("maxConcurrency", "rateLimit", "partitionConcurrency", "partitionRate")
+        return _Limits(read["paused"] or read["queuePaused"], *map(read.get, names))

@@ -3,7 +3,7 @@
 import asyncio
 import re
 import traceback
-from collections.abc import Coroutine
+from collections.abc import Coroutine, Sequence
 from typing import Any, Literal
 
 from ._types import DeadLetter
@@ -54,6 +54,7 @@ class Lease:
     completed = 0  # the number of messages whose handler has succeeded
     own_acks = 0  # the number of messages that the handler has acknowledged, perhaps without committing
     sent = 0  # the number of messages whose completion has been put in a request, or committed by a stream cycle
+    canceled: Sequence[bool] = ()  # for each message, once a cancellation is found
     answered: asyncio.Event | None = None  # set when the acks are settled
 
     # Only the renewer writes these fields, and counts and renewed.
@@ -110,6 +111,10 @@ class Lease:
         first, last = self.messages[0].get("offset"), earlier.messages[index].get("offset")
         return first is not None and last is not None and first > last and not (self.conflated and self.redelivered)
 
+    def has_canceled(self, start: int, end: int) -> bool:
+        """Report whether a message from start to before end is known to be canceled."""
+        return True in self.canceled[start:end]
+
     def passed_by_own_ack(self) -> bool:
         """Report whether the handler's own ack can be the reason why the server no longer accepts the lease."""
         return self.own_acks == len(self.messages) or self.own_acks > self.completed
@@ -154,7 +159,24 @@ class RunningCall:
     coroutine: Coroutine[Any, Any, None] | None = None  # that the task awaits
     thread: int | None = None  # that runs its blocking code
     orphaned = False  # the call is abandoned, and consume has ended
+    job_canceled = False  # one of its messages has been canceled
+    _start: int  # the index of its first message
+    _end: int
     _suspended = False  # the task is awaiting the handler
+    _interrupted = False  # the task has been canceled because of job_canceled
+    _canceling: asyncio.Future[None] | None = None  # with a timeout, this begins the grace period early
+
+    def check_canceled(self) -> None:
+        """Cancel the call if it has a canceled message."""
+        if not self.job_canceled and self.lease.has_canceled(self._start, self._end):
+            self.job_canceled = True
+            self._interrupt()
+            if self._canceling:
+                self._canceling.set_result(None)
+
+    def _interrupt(self) -> None:
+        if self.task and self._suspended and not self._interrupted:
+            self._interrupted = self.task.cancel()
 
     def cancel(self) -> None:
         """Cancel the handler if it is asynchronous."""

@@ -48,6 +48,12 @@ class HandlerTimeout(TimeoutError):
     __module__ = "regent"  # dead letters show it
 
 
+class JobCanceled(Exception):
+    """Takes the place of the CancelledError of a handler whose job has been canceled. A plain handler can raise it."""
+
+    __module__ = "regent"
+
+
 @contextlib.contextmanager
 def time_limit(seconds: float) -> Iterator[float]:
     """Yield the deadline, and raise HandlerTimeout if the block ends after it, however it ends."""

@@ -137,7 +137,15 @@ class Runner:
             self._worker.cancel()  # the event loop is shutting down
         if why is Outcome.REFUSED:
             return lease.release(start)
-        if isinstance(why, BaseException):
+        if lease.has_canceled(start, end):
+            if isinstance(why, BaseException) and ends_consume(why):
+                self._worker.fail(why)
+            # The server drops a canceled message. Any other is postponed for no time, which counts no attempt but keeps
+            # its token.
+            first = lease.ack(start, "retry")
+            if not lease.canceled[start]:
+                first.update(unstarted=True, retryAfterMs=0)
+        elif isinstance(why, BaseException):
             first = await self._failure_ack(why, lease, start, end, attempt)
         else:
             first = lease.ack(start, "retry")

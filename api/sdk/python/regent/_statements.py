@@ -41,6 +41,13 @@ SELECT count(*)::text
 FROM json_to_record(CAST($1 AS text)::json) AS i (partition uuid, position bigint, lease text, consumers text),
      queen.ack_offset_v1(i.partition, i.position, i.lease, i.consumers)"""
 
+_SET_OUTPUT = """
+SELECT count(*)::text
+FROM json_to_record(CAST($1 AS text)::json)
+         AS i ("partitionId" uuid, "offset" bigint, "leaseId" text, output text, "consumerGroup" text,
+               "ttlSeconds" integer),
+     queen.set_output_v1(i."partitionId", i."offset", i."leaseId", i.output::json, i."consumerGroup", i."ttlSeconds")"""
+
 
 class Statement(NamedTuple):
     """SQL and the value of its parameter."""
@@ -134,6 +141,10 @@ def ack(message: Message) -> Operation[None]:
     yield from _query(
         _ACK, partition=info.partition_id, position=info.offset, lease=info.lease_id, consumers=info.consumer_group
     )
+
+
+def set_output(members: dict[str, Any], value: Any) -> Operation[None]:
+    yield from _query(_SET_OUTPUT, **members, output=encode_json(value).decode())
 
 
 def _query(sql: str, **members: object) -> Operation[Any]:

@@ -8,6 +8,7 @@ from typing import Any, Concatenate
 
 from . import _drivers, _statements
 from ._headers import with_middleware
+from ._output import output_members
 from ._own_ack import note_own_ack
 from ._statements import Operation, Pushed, Scheduled, Statement
 from ._steps import Caller, P, T, drive, drive_async
@@ -63,6 +64,11 @@ def _ack(self: _Within, message: Message) -> Operation[None]:
     note_own_ack(message.info)
 
 
+def _set_output(self: _Within, message: Message, value: Any, *, ttl: float | None = None) -> Operation[None]:
+    """Do the same as Regent.set_output in the transaction. Call it before ack, which ends the lease."""
+    return _statements.set_output(output_members(message, ttl), value)
+
+
 def _blocking(operation: Callable[Concatenate[_Within, P], Operation[T]]) -> Callable[Concatenate[_Within, P], T]:
     @functools.wraps(operation)
     def method(self: _Within, /, *args: P.args, **kwargs: P.kwargs) -> T:
@@ -91,6 +97,7 @@ class DatabaseTransaction(_Within):
     schedule = _blocking(_schedule)
     cancel = _blocking(_cancel)
     ack = _blocking(_ack)
+    set_output = _blocking(_set_output)
 
 
 class AsyncDatabaseTransaction(_Within):
@@ -103,3 +110,4 @@ class AsyncDatabaseTransaction(_Within):
     schedule = _awaitable(_schedule)
     cancel = _awaitable(_cancel)
     ack = _awaitable(_ack)
+    set_output = _awaitable(_set_output)

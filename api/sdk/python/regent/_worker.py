@@ -9,8 +9,9 @@ import httpx
 
 from ._abandon import Abandoned
 from ._ack import Acker
-from ._call import CallingWorker
+from ._call import CallingWorker, current_call
 from ._calls import Calls
+from ._cancel import Cancellations
 from ._controls import Controls
 from ._exits import ends_consume
 from ._fetch import Fetcher
@@ -27,13 +28,19 @@ _current: contextvars.ContextVar["Worker"] = contextvars.ContextVar("regent.work
 
 
 def canceled() -> bool:
-    """Report, inside a handler, whether its timeout or the grace period after a stop is over.
+    """Report, inside a handler, whether its job is canceled, or its timeout or the grace period after a stop is over.
 
     Python cannot interrupt a plain function. One that runs for long should check this and raise any
     exception. After a stop, its message is then released without counting as a failure.
     """
     worker = _current.get(None)
-    return worker is not None and (worker.canceled.is_set() or time.monotonic() >= deadline.get())
+    return worker is not None and (worker.canceled.is_set() or time.monotonic() >= deadline.get() or job_canceled())
+
+
+def job_canceled() -> bool:
+    """Report, inside a handler, whether one of its messages has been canceled."""
+    call = current_call.get(None)
+    return call is not None and call.job_canceled
 
 
 class Worker(CallingWorker):
@@ -56,6 +63,7 @@ class Worker(CallingWorker):
         )
         self.fetcher: Fetcher = Fetcher(self, self.scheduler, self.controls)
         self.renewer = Renewer(self, self.scheduler)
+        self.cancellations = Cancellations(self, self.scheduler)
         self.acker: Acker = Acker(self, self.scheduler, self.renewer)
         self.abandoned = Abandoned(self, self.scheduler, self.renewer)
         self.runner: Runner = Runner(self, calls, self.scheduler, self.fetcher, self.renewer, self.acker)
@@ -68,6 +76,7 @@ class Worker(CallingWorker):
         self.inline = not self.threads and not self.options.timeout
         schedulers.add(self.scheduler)
         self.renewer.start()
+        self.cancellations.start()
         try:
             # Neither a threading.Event nor the gate, which other threads open, can be awaited.
             while not self.stop_requested():
@@ -82,6 +91,7 @@ class Worker(CallingWorker):
         finally:
             schedulers.discard(self.scheduler)
             self.renewer.close()
+            self.cancellations.close()
             self.django.close()
             for lease in self.scheduler.held:  # only if the task was canceled twice
                 self.gate.leave(lease)
@@ -98,6 +108,7 @@ class Worker(CallingWorker):
             await self.fetcher.close()
             await self.scheduler.close()
             self.renewer.close()
+            self.cancellations.close()
             while self._tasks:
                 await asyncio.wait(self._tasks)
         finally:

@@ -10,6 +10,7 @@ import signal
 import sys
 import threading
 import time
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Any
@@ -70,7 +71,20 @@ def begin(m: Message) -> None:
 
 
 def must_wait(m: Message) -> bool:
-    return m.value["do"] == "stay" or (m.value["do"] in ("wait", "ignore") and not os.path.exists(CONFIG["gate"]))
+    return m.value["do"] in ("stay", "cause", "finish") or (
+        m.value["do"] in ("wait", "ignore") and not os.path.exists(CONFIG["gate"])
+    )
+
+
+@contextlib.contextmanager
+def waiting(m: Message) -> Iterator[None]:
+    try:
+        yield
+    except (InterruptedError, asyncio.CancelledError):
+        if m.value["do"] == "cause":
+            emit("canceled", str(regent.job_canceled()).lower())
+        if m.value["do"] != "finish":
+            raise
 
 
 def handle(client: Regent, m: Message) -> None:
@@ -81,10 +95,13 @@ def handle(client: Regent, m: Message) -> None:
         client.commit(Transaction().ack(m))
     if m.value["do"].startswith("own:"):
         handle_in_transaction(client, m)
-    while must_wait(m):
-        if regent.canceled() and m.value["do"] != "ignore":
-            raise InterruptedError
-        time.sleep(0.01)
+    if m.value["do"] == "output":
+        store_outputs(client, m)
+    with waiting(m):
+        while must_wait(m):
+            if regent.canceled() and m.value["do"] != "ignore":
+                raise InterruptedError
+            time.sleep(0.01)
 
 
 async def handle_async(client: AsyncRegent, m: Message) -> None:
@@ -95,9 +112,51 @@ async def handle_async(client: AsyncRegent, m: Message) -> None:
         await client.commit(Transaction().ack(m))
     if m.value["do"].startswith("own:"):
         await handle_in_transaction_async(client, m)
-    while must_wait(m):
-        with contextlib.suppress(asyncio.CancelledError) if m.value["do"] == "ignore" else contextlib.nullcontext():
-            await asyncio.sleep(0.01)
+    if m.value["do"] == "output":
+        await store_outputs_async(client, m)
+    with waiting(m):
+        while must_wait(m):
+            with contextlib.suppress(asyncio.CancelledError) if m.value["do"] == "ignore" else contextlib.nullcontext():
+                await asyncio.sleep(0.01)
+
+
+OUTPUTS = [("x" * 70_000, None), (1, -1), ({"done": 50}, None)]
+
+
+@contextlib.contextmanager
+def showing_refusal() -> Iterator[None]:
+    try:
+        yield
+    except regent.RegentError as error:
+        emit("output", error.status, error.text)
+
+
+def store_outputs(client: Regent, m: Message) -> None:
+    import psycopg
+
+    for value, ttl in OUTPUTS:
+        with showing_refusal():
+            client.set_output(m, value, ttl=ttl)
+    handle(client, dataclasses.replace(m, value={"do": "wait"}))
+    with psycopg.connect(CONFIG["database"]) as connection:
+        client.within(connection).set_output(m, ['é"', None], ttl=90)
+        client.within(connection).ack(m)
+    with showing_refusal():
+        client.set_output(m, "late")
+
+
+async def store_outputs_async(client: AsyncRegent, m: Message) -> None:
+    import psycopg
+
+    for value, ttl in OUTPUTS:
+        with showing_refusal():
+            await client.set_output(m, value, ttl=ttl)
+    await handle_async(client, dataclasses.replace(m, value={"do": "wait"}))
+    async with await psycopg.AsyncConnection.connect(CONFIG["database"]) as connection:
+        await client.within(connection).set_output(m, ['é"', None], ttl=90)
+        await client.within(connection).ack(m)
+    with showing_refusal():
+        await client.set_output(m, "late")
 
 
 def actions(m: Message) -> list[Message]:

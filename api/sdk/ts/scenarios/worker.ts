@@ -2,8 +2,8 @@
 import { existsSync, mkdirSync, statSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
-  DeadLetter, Postpone, pushInTransaction, Regent, RetryAfter, Transaction,
-  type BatchHandler, type ConsumeHandler, type ConsumeOptions, type HandlerMiddleware, type Item, type PushMiddleware,
+  DeadLetter, JobCanceled, Postpone, pushInTransaction, Regent, RetryAfter, Transaction,
+  type BatchHandler, type ConsumeHandler, type ConsumeOptions, type HandlerMiddleware, type Item, type PushMiddleware, type RegentError,
 } from '../src/index.js';
 import { bytesPrograms } from './bytes-programs.js';
 import { inputPrograms } from './input-programs.js';
@@ -42,6 +42,12 @@ const handle: ConsumeHandler<Job> = async (message) => {
   if (value.do === 'crash') process.exit(9);
   if (value.do === 'slow crash') await sleep(100).then(() => process.exit(9));
   if (value.do === 'stay') await sleep(3_600_000, undefined, { signal });
+  if (value.do === 'cause' || value.do === 'finish') await sleep(3_600_000, undefined, { signal }).catch(() => {});
+  if (value.do === 'cause') {
+    print('canceled', String(signal.reason instanceof JobCanceled));
+    signal.throwIfAborted();
+  }
+  if (value.do === 'output') await storeOutputs(message);
   if (value.do === 'headers') print('via', message.headers?.via ?? '-');
   if (value.do === 'block') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1300);
   if (value.do === 'postpone' && !existsSync(config.gate)) throw new Postpone(20);
@@ -71,6 +77,24 @@ const handleInTransaction: ConsumeHandler<Job> = async (message) => {
     await client.end();
   }
   await perform(after);
+};
+
+const storeOutputs: ConsumeHandler<Job> = async (message) => {
+  const store = (value: unknown, ttlMs?: number) =>
+    regent.setOutput(message, value, { ttlMs }).catch((error: RegentError) => print('output', error.status, error.message));
+  await store('x'.repeat(70_000));
+  await store(1, -1000);
+  await store({ done: 50 });
+  await handle({ ...message, signal: message.signal, value: { do: 'wait' } });
+  const { Client } = await import('pg');
+  const client = new Client(config.database);
+  await client.connect();
+  await client.query('BEGIN');
+  await regent.within(client).setOutput(message, ['é"', null], { ttlMs: 90_000 });
+  await regent.within(client).ack(message);
+  await client.query('COMMIT');
+  await client.end();
+  await store('late');
 };
 
 const handleAll: BatchHandler<Job> = async (messages) => {

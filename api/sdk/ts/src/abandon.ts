@@ -1,7 +1,7 @@
 import { gate } from './alone.js';
 import type { PoppedMessage } from './gen/types.gen.js';
 import type { Span } from './lease.js';
-import { HandlerTimeout } from './outcome.js';
+import { HandlerTimeout, JobCanceled } from './outcome.js';
 import type { Renewer } from './renew.js';
 import type { Scheduler } from './schedule.js';
 import { settlesWithin } from './waiting.js';
@@ -24,7 +24,7 @@ export class HandlersAbandoned extends Error {
   }
 }
 
-/** Gives up the calls that outlive their timeout and the grace period. */
+/** Gives up the calls that outlive the grace period after their timeout or their cancellation. */
 export class Abandoner {
   /** The abandoned calls that are still running. */
   private readonly running = new Set<Span>();
@@ -40,10 +40,15 @@ export class Abandoner {
   /** Has the outcome of call, unless it abandons it. The controller is that of the call's signal. */
   async supervise(span: Span, call: Promise<void>, controller: AbortController): Promise<void> {
     const { timeoutMs, graceMs } = this.worker.options;
-    if (await settlesWithin(call, timeoutMs)) return call;
+    const { signal } = controller;
+    const canceled = () => signal.reason instanceof JobCanceled;
+    const cancellation = new Promise<void>((resolve) => signal.addEventListener('abort', () => canceled() && resolve()));
+    if (!canceled() && (await settlesWithin(Promise.race([call, cancellation]), timeoutMs)) && !canceled()) return call;
     span.lease.call = 'timedOut';
     if (await settlesWithin(call, graceMs)) return call;
-    const hang = new HandlerTimeout(`the handler timed out after ${timeoutMs} ms, and was abandoned`);
+    const hang = canceled()
+      ? new JobCanceled('the handler went on after the job was canceled, and was abandoned')
+      : new HandlerTimeout(`the handler timed out after ${timeoutMs} ms, and was abandoned`);
     controller.abort(hang); // the call may still be in its middleware, to which the timeout does not apply
     await this.abandon(span, call, hang);
     throw hang;
@@ -58,7 +63,7 @@ export class Abandoner {
    * With releaseAbandoned, it does not wait for the call. Otherwise it frees the slot and keeps the lease, until the
    * call ends or the scheduler lets the partition go.
    */
-  private async abandon(span: Span, call: Promise<void>, hang: HandlerTimeout): Promise<void> {
+  private async abandon(span: Span, call: Promise<void>, hang: Error): Promise<void> {
     const { worker } = this;
     const { lease } = span;
     const { partition, transactionId } = lease.messages[span.start];

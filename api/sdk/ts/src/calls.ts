@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import type { Abandoner } from './abandon.js';
 import { chainHandler } from './chain.js';
 import { requireFunction, type BatchHandler, type ConsumeHandler } from './consumer.js';
@@ -32,9 +33,15 @@ export function singleCalls<T>(handler: ConsumeHandler<T>, options?: SchemaOptio
     batches: false,
     handle: (worker, span) =>
       worker.plain
-        ? handle(toMessage(span.lease.messages[span.start], span.attempt, worker.canceled))
+        ? handle(toMessage(span.lease.messages[span.start], span.attempt, (span.lease.controller = worker.idleControllers.pop() ?? reusableController())))
         : surround(worker, span, ([message]) => handle(message)),
   };
+}
+
+function reusableController(): AbortController {
+  const controller = new AbortController();
+  setMaxListeners(0, controller.signal);
+  return controller;
 }
 
 /** Returns the calls of a batch handler. */

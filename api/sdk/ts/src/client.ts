@@ -8,6 +8,7 @@ import type { StartOptions } from './embed.js';
 import { sending } from './headers.js';
 import { KV } from './kv.js';
 import { checkNumbers, fromText } from './numbers.js';
+import { outputRequest, sendOutput, type OutputOptions } from './output.js';
 import { Schedules } from './periodic.js';
 import { encodeItems, pushEncoded } from './push.js';
 import { Queue } from './queue.js';
@@ -16,7 +17,7 @@ import type { SchemaOptions } from './schema.js';
 import { Stream, type StreamOptions } from './stream.js';
 import { Timers } from './timers.js';
 import { commit, type Transaction } from './transaction.js';
-import type { Item } from './types.js';
+import type { Item, Message } from './types.js';
 import { DatabaseTransaction } from './within.js';
 import { Worker as Loop } from './worker.js';
 
@@ -83,6 +84,14 @@ export class Regent {
    */
   async consumeBatch<T>(queue: string, options: WorkerOptions & SchemaOptions<T>, handle: BatchHandler<T>): Promise<void> {
     await new Loop(this.caller, queue, { ...options }, batchCalls(handle, options)).run();
+  }
+
+  /**
+   * Stores up to 64 KiB of JSON as the output of a delivered message, in place of any earlier one, and resolves when it is
+   * durable. If the lease is lost or the message is already acknowledged, the RegentError has the status 409.
+   */
+  async setOutput(message: Message<unknown>, value: unknown, options: OutputOptions = {}): Promise<void> {
+    return sendOutput(this.caller, outputRequest(message, value, options));
   }
 
   /** Returns a worker for several queues. Register handlers and schedules with it, and then call its run. */

@@ -52,15 +52,15 @@ export class Controls {
    * Reports whether the call that begins with message i of a lease may start now, or returns undefined if the controls
    * must be read first.
    *
-   * Under a rate limit, or if the read has failed, only the first call may be late. That lets a slow connection make
+   * Under either rate limit, or if the read has failed, only the first call may be late. That lets a slow connection make
    * progress, and exceeds the limit by at most one call for each slot.
    */
   permit(lease: Lease, i: number): boolean | undefined {
     const oldest = performance.now() - HOLD_MS;
     if (!lease.governed || lease.granted > oldest) return true;
     if (this.readAt <= oldest) return undefined;
-    const { paused, rateLimit } = this.limits;
-    return !paused && lease.granted > this.changedAt && (i === 0 || (!this.failed && !rateLimit));
+    const { paused, rateLimit, partitionRate } = this.limits;
+    return !paused && lease.granted > this.changedAt && (i === 0 || (!this.failed && !rateLimit && !partitionRate));
   }
 
   /** Reads the controls, or waits for the read that is in flight. */
@@ -92,10 +92,20 @@ export class Controls {
   }
 }
 
-function toLimits(controls?: GroupControls): { paused: boolean; maxConcurrency: number; rateLimit?: object } {
+interface Limits {
+  paused: boolean;
+  maxConcurrency: number;
+  rateLimit?: object;
+  partitionConcurrency?: number;
+  partitionRate?: object;
+}
+
+function toLimits(controls?: GroupControls): Limits {
   return {
     paused: Boolean(controls?.paused || controls?.queuePaused),
     maxConcurrency: controls?.maxConcurrency ?? Infinity,
     rateLimit: controls?.rateLimit ?? undefined,
+    partitionConcurrency: controls?.partitionConcurrency ?? undefined,
+    partitionRate: controls?.partitionRate ?? undefined,
   };
 }

@@ -22,6 +22,8 @@ export function failureAcks(worker: WorkerBase, span: Span, error: unknown): Ack
 /** Reports the error of a call, and returns how the ack of its first message differs from a plain retry. */
 function decide(worker: WorkerBase, { lease, start, end, attempt }: Span, error: unknown): Partial<AckItem> {
   const m = lease.messages[start];
+  // The server drops a canceled message. Any other is postponed for no time, which counts no attempt but keeps its token.
+  if (lease.hasCanceled(start, end)) return lease.canceled?.[start] ? {} : { unstarted: true, retryAfterMs: 0 };
   if (error instanceof Repeat) return {};
   if (error instanceof Postpone) return { unstarted: true, retryAfterMs: delayMs(error) };
   if (worker.canceled.signal.aborted && lease.call !== 'abandoned' && lease.call !== 'outlived') {

@@ -16,7 +16,8 @@ export type { BatchHandler, ConsumeHandler, ConsumeOptions, Handler, WorkerOptio
 export type { StartOptions } from './embed.js';
 export { check, DeadLetter, LeaseLost, RegentError, RolledBack } from './errors.js';
 export type { Delivery, HandlerMiddleware, Outgoing, PushMiddleware } from './middleware.js';
-export { HandlerTimeout, Postpone, RetryAfter } from './outcome.js';
+export { HandlerTimeout, JobCanceled, Postpone, RetryAfter } from './outcome.js';
+export type { OutputOptions } from './output.js';
 export type { Cycle, CycleHandler } from './stream-run.js';
 export type { Group, Queue, RedriveOptions } from './queue.js';
 export { pushInTransaction, type Pushed, type Queryable } from './outbox.js';

@@ -62,8 +62,10 @@ export class Lease {
   firstCall = 0;
   /** No other handler can run in the process; see Gate. */
   hasTurn = false;
-  /** Aborts the signal of the current call, unless the worker is plain and all calls share one. */
+  /** Aborts the signal of the current call. */
   controller?: AbortController;
+  /** Whether each message has been canceled, once a cancellation is found. */
+  canceled?: boolean[];
   /** While the lease is aside, this ends the wait for its handler. */
   letGo?: () => void;
   /** The number of messages whose handler has succeeded. */
@@ -119,6 +121,11 @@ export class Lease {
   /** Whether the latest call has outlived its timeout. */
   get timedOut(): boolean {
     return this.call === 'timedOut' || this.call === 'abandoned' || this.call === 'outlived';
+  }
+
+  /** Reports whether a message from start to before end is known to be canceled. */
+  hasCanceled(start: number, end: number): boolean {
+    return this.canceled?.slice(start, end).includes(true) ?? false;
   }
 
   /** Returns the number of messages in each call. */

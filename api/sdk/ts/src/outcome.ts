@@ -28,6 +28,15 @@ export class HandlerTimeout extends Error {
   override name = 'HandlerTimeout';
 }
 
+/** The reason of a handler's signal if one of its messages has been canceled. */
+export class JobCanceled extends Error {
+  override name = 'JobCanceled';
+
+  constructor(message = 'the job was canceled') {
+    super(message);
+  }
+}
+
 /** Returns a delay within the range that the server accepts, which ends at 24 days. */
 export function delayMs(request: { delayMs: number }): number {
   return Math.ceil(Math.min(Math.max(request.delayMs || 0, 0), 2 ** 31 - 1));

@@ -78,13 +78,14 @@ export class Runner {
         while ((permitted = controls.permit(lease, start)) === undefined) await controls.refresh();
         // Nothing may be awaited from the last check to the call, because another handler could block the event loop.
         if (!permitted) lease.call = 'refused';
-        if (!permitted || !active() || !gate.enter(lease)) return lease.release(start);
+        if (!permitted || !active() || lease.hasCanceled(start, span.end) || !gate.enter(lease)) return lease.release(start);
         lease.call = 'started';
         if (start === 0) lease.firstCall = performance.now();
         await this.isolated(() => calls.handle(worker, span, prepared));
       } catch (error) {
         return failureAcks(worker, span, error);
       } finally {
+        if (worker.plain && !calls.batches && lease.controller?.signal.aborted === false) worker.idleControllers.push(lease.controller);
         lease.controller = undefined;
         gate.leave(lease);
       }

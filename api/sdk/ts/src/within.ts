@@ -4,6 +4,7 @@ import { encodeValue, toText } from './encoding.js';
 import { throughMiddleware } from './headers.js';
 import { members } from './items.js';
 import { pushStatement, toRows, type Pushed, type Statement } from './outbox.js';
+import { outputRequest, type OutputOptions } from './output.js';
 import { noteOwnAck } from './own-ack.js';
 import { deliverAt, type TimerOptions } from './timers.js';
 import type { Item, Message } from './types.js';
@@ -91,6 +92,16 @@ export class DatabaseTransaction {
       argument: JSON.stringify({ partition_id: partitionId, offset, lease_id: leaseId, consumer_group: consumerGroup }),
     });
     noteOwnAck(message);
+  }
+
+  /** Is Regent.setOutput in the transaction. Call it before ack, which ends the lease. */
+  async setOutput(message: Message<unknown>, value: unknown, options: OutputOptions = {}): Promise<void> {
+    await this.run({
+      text: `SELECT queen.set_output_v1(i."partitionId", i."offset", i."leaseId", i.output::json, i."consumerGroup", i."ttlSeconds")::text
+        FROM json_to_record($1::text::json)
+          AS i ("partitionId" uuid, "offset" bigint, "leaseId" text, output text, "consumerGroup" text, "ttlSeconds" integer)`,
+      argument: JSON.stringify({ ...outputRequest(message, value, options), output: encodeValue(value) }),
+    });
   }
 
   /**

@@ -14,6 +14,8 @@ export class WorkerBase {
   readonly client: Client;
   /** Whether there is neither a timeout nor handler middleware. */
   readonly plain: boolean;
+  /** The plain calls of single messages reuse their controllers, because a new signal costs more than the rest of a call. */
+  readonly idleControllers: AbortController[] = [];
   readonly options: Settings;
   /** The error that run is going to throw. */
   failure?: { error: unknown };

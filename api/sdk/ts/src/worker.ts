@@ -3,6 +3,7 @@ import { Abandoner, HandlersAbandoned } from './abandon.js';
 import { Acker } from './ack.js';
 import type { Caller } from './caller.js';
 import type { Calls } from './calls.js';
+import { watchCancellations } from './cancel.js';
 import type { WorkerOptions } from './consumer.js';
 import { Controls } from './controls.js';
 import { Fetcher } from './fetch.js';
@@ -43,10 +44,13 @@ export class Worker extends WorkerBase {
   async run(): Promise<void> {
     const { signal, graceMs } = this.options;
     const links = [forwardAbort(signal, this.stopping), forwardAbort(this.stopping.signal, this.canceled, graceMs)];
-    this.canceled.signal.addEventListener('abort', () => this.scheduler.running.forEach((lease) => lease.controller?.abort()));
+    this.canceled.signal.addEventListener('abort', () => {
+      for (const lease of this.scheduler.running.values()) lease.controller?.abort();
+      for (const controller of this.idleControllers) controller.abort();
+    });
     const finished = new AbortController();
     setMaxListeners(0, finished.signal);
-    const others = Promise.all([this.acker.run(finished.signal), this.renewer.run(finished.signal)]);
+    const others = Promise.all([this.acker.run(finished.signal), this.renewer.run(finished.signal), watchCancellations(this, this.scheduler, finished.signal)]);
     await this.fetcher.run();
     await this.scheduler.close();
     finished.abort();

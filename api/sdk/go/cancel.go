@@ -1,0 +1,103 @@
+package regent
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+const (
+	// cancelInterval is how often a worker asks whether the messages of its leases have been canceled.
+	cancelInterval = 2 * time.Second
+	// cancelAge is the age from which it asks about a lease, so that quick handlers cause no requests.
+	cancelAge = 1500 * time.Millisecond
+	// cancelTimeout limits a request, so that a lost one does not delay the next for long.
+	cancelTimeout = 3 * time.Second
+	// cancelPause is how long it does not ask after a server has rejected the request, as an older one does.
+	cancelPause = time.Minute
+	// maxRanges is the server's limit for one request.
+	maxRanges = 10000
+)
+
+// ErrJobCanceled is the cause of a handler's context if one of its messages has been canceled.
+var ErrJobCanceled = errors.New("the job was canceled")
+
+// callContext is the context of a runner's calls. It is replaced only when it has been canceled, so it costs a call nothing.
+type callContext struct {
+	context.Context
+	cancel context.CancelCauseFunc
+}
+
+// hasCanceled reports whether a message from i to before end is known to be canceled. The mutex must be held.
+func (l *lease) hasCanceled(i, end int) bool {
+	return l.canceled != nil && slices.Contains(l.canceled[i:end], true)
+}
+
+// watchCancellations runs until ctx is done. It reports no errors, because the pops and renewals report an outage.
+func (w *worker) watchCancellations(ctx context.Context) {
+	for sleep(ctx, cancelInterval) {
+		var held []*lease
+		w.mu.Lock()
+		for _, l := range w.scheduler.running {
+			if l.governed && time.Since(l.granted) >= cancelAge {
+				held = append(held, l)
+			}
+		}
+		w.mu.Unlock()
+		for leases := range slices.Chunk(held, maxRanges) {
+			if rejected(w.readCancellations(ctx, leases)) {
+				sleep(ctx, cancelPause)
+				break
+			}
+		}
+	}
+}
+
+// readCancellations marks the canceled messages of some leases, and cancels the calls that have one.
+func (w *worker) readCancellations(ctx context.Context, leases []*lease) error {
+	ctx, cancel := context.WithTimeout(ctx, cancelTimeout)
+	defer cancel()
+	body := rest.CancellationsRequest{ConsumerGroup: optional(w.Group)}
+	for _, l := range leases {
+		body.Ranges = append(body.Ranges, rest.OffsetRange{
+			PartitionID: l.lane.partition.String(), FirstOffset: orZero(l.messages[0].Offset), LastOffset: orZero(l.messages[len(l.messages)-1].Offset),
+		})
+	}
+	response, err := receive[rest.CancellationsResponse](w.client.ListCancellations(ctx, body))
+	if len(response.Canceled) == 0 {
+		return err
+	}
+	canceled := map[rest.CanceledMessage]bool{}
+	for _, m := range response.Canceled {
+		canceled[m] = true
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for k, l := range leases {
+		l.canceled = make([]bool, len(l.messages))
+		for i := range l.messages {
+			l.canceled[i] = canceled[rest.CanceledMessage{PartitionID: body.Ranges[k].PartitionID, Offset: orZero(l.messages[i].Offset)}]
+		}
+		if !l.finished() && l.call >= callStarted && l.hasCanceled(l.completed, l.completed+w.callSize(l)) {
+			l.context.cancel(ErrJobCanceled)
+		}
+	}
+	return nil
+}
+
+// canceledAck returns the ack for the first message of a call that had a canceled message and has not succeeded, or else
+// nil. The server drops a canceled message. Any other is postponed for no time, which counts no attempt but keeps its
+// token. The mutex must be held.
+func (l *lease) canceledAck(i, end int) *rest.AckItem {
+	if !l.hasCanceled(i, end) {
+		return nil
+	}
+	ack := l.newAck(i, "retry")
+	if !l.canceled[i] {
+		ack.Unstarted, ack.RetryAfterMs = new(true), new(int32(0))
+	}
+	return ack
+}
