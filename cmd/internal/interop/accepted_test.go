@@ -42,7 +42,6 @@ var accepted = []difference{
 	{"new topics", "Metadata that creates a topic", code("UNKNOWN_TOPIC_OR_PARTITION", "NONE") + `|\.Partitions\[[0-3]\]: Kafka , Regent present$|\.TopicID: `},
 	{"broker", "DescribeConfigs|CreateTopics", `\[min\.insync\.replicas\]\.Source: Kafka (3|4|DYNAMIC_DEFAULT_BROKER_CONFIG), Regent (5|DEFAULT_CONFIG)$`},
 	{"broker", "DescribeConfigs|CreateTopics", `\[retention\.ms\]\.Source: Kafka \w+, Regent (1|DYNAMIC_TOPIC_CONFIG)$`},
-	{"broker", "DescribeConfigs|CreateTopics", `\[message\.(downconversion\.enable|format\.version|timestamp\.difference\.max\.ms)\]: Kafka , Regent present$`},
 	{"broker", "DescribeLogDirs", `\.(Total|Usable)Bytes: Kafka \d+, Regent -1$`},
 	{"group ids", "(OffsetCommit of a stranger|DeleteGroups) in a group without a name", code("(ILLEGAL_GENERATION|GROUP_ID_NOT_FOUND)", "INVALID_GROUP_ID")},
 	{"commits", "OffsetCommit (beyond the end|of a negative offset)", code("NONE", "OFFSET_OUT_OF_RANGE")},

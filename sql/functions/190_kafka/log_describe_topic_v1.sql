@@ -14,6 +14,9 @@ BEGIN
                 AND s.name <> 'retention.ms') ORDER BY s.name)
         FROM queen.queues q CROSS JOIN LATERAL queen._topic_settings(q) s
         WHERE q.id = t.topic_id AND t.error IS NULL
+            -- Kafka 4 no longer knows these settings, and would refuse to create a copy of the topic that has them.
+            AND (s.value <> s.default_value OR s.name NOT IN (
+                'message.downconversion.enable', 'message.format.version', 'message.timestamp.difference.max.ms'))
     ), CASE WHEN t.error IS NOT NULL AND NOT queen._is_topic_name(p_topic) THEN 'INVALID_TOPIC_EXCEPTION'
         ELSE t.error END, t.message
     FROM queen._topic_row(queen._tenant(p_tenant_id), p_topic) t;

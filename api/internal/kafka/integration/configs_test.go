@@ -38,3 +38,18 @@ func TestAlterConfigsReplacesAllSettings(t *testing.T) {
 	require.Empty(t, replace("t", false, all...))
 	require.Equal(t, "1000", b.settings("t")["retention.bytes"])
 }
+
+func TestSettingsThatKafka4RefusesAreReportedOnlyIfChanged(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	// A mirror from Kafka 3 sends the defaults too.
+	_, err := b.admin().CreateTopic(b.ctx(), 1, 1,
+		map[string]*string{"message.format.version": new("3.0-IV1"), "message.timestamp.difference.max.ms": new("1000")}, "t")
+	require.NoError(t, err)
+	described, err := b.admin().DescribeTopicConfigs(b.ctx(), "t")
+	require.NoError(t, err)
+	for _, c := range described[0].Configs {
+		require.NotContains(t, []string{"message.downconversion.enable", "message.format.version"}, c.Key)
+	}
+	require.Equal(t, "1000", b.settings("t")["message.timestamp.difference.max.ms"])
+}
