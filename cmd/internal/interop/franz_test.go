@@ -31,7 +31,7 @@ var franzExcluded = map[string]string{
 
 var (
 	// franzSkips matches the reasons for which a test may skip itself. Like Apache Kafka, Regent advertises Produce 2.
-	franzSkips = regexp.MustCompile(`broker (does not support (share groups|KIP-848)|still takes produce v2).*`)
+	franzSkips = regexp.MustCompile(`broker (does not support share groups|still takes produce v2).*`)
 	// franzOffsets matches the only complaint that TestTxnEtl may have, because Produce reports no offset in a transaction.
 	// Its subtests, which check that each record is transformed exactly once, must pass.
 	franzOffsets = regexp.MustCompile(` *txn_test.go:\d+: partition \d+ produced offsets out of order, got -1 != exp 0\n`)
@@ -81,6 +81,7 @@ func testFranz(t *testing.T, r *installation) {
 		records, timeout = "", 12*patience // franz-go's default is 500,000
 	}
 	cmd := exec.Command(program, "-test.v=test2json", "-test.parallel=8", "-test.timeout="+timeout.String(), "-test.run=^("+strings.Join(names, "|")+")$")
+	cmd.Args = append(cmd.Args, "-test.skip=/848|//848") // with the new group protocol, they would only fall back to the classic one
 	cmd.Dir, cmd.Env = dir, append(clitest.Program(t).Env, "KGO_SEEDS="+r.open, "KGO_TEST_RECORDS="+records, "KGO_LOG_LEVEL=none")
 	raw, _ := cmd.CombinedOutput() // the results decide, because TestTxnEtl fails
 	convert := exec.Command("go", "tool", "test2json")
