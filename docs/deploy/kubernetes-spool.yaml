@@ -62,6 +62,9 @@ spec:
               value: regent:9092
             - name: REGENT_STOP_TIMEOUT_MS
               value: "20000"
+            # Three quarters of the memory limit. Near it, the server collects garbage more often.
+            - name: GOMEMLIMIT
+              value: 768MiB
             - name: QUEEN_LOG_JSON
               value: "true"
           ports:

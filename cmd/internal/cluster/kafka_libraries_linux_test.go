@@ -60,7 +60,8 @@ func (c *kafkaClients) startLibraries(seeds *rand.Rand) map[string]*library {
 		c.activities = append(c.activities, name, other, name+" consumer")
 	}
 	start(librdkafka, idempotentLibrdkafka, peers+"/python/bin/python", testdata+"/ledger.py")
-	start(java, plainJava, "java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m", "-cp", peers+"/lib/*", testdata+"/Ledger.java")
+	start(java, plainJava, "java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m",
+		"-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp", peers+"/lib/*", testdata+"/Ledger.java")
 	return byProducer
 }
 

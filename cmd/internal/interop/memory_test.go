@@ -2,17 +2,14 @@ package interop
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
-	"net"
-	"os"
-	"os/exec"
-	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
-	"strings"
-	"syscall"
 	"testing"
 
+	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -20,147 +17,194 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sync/errgroup"
 
-	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/db/dbtest"
 )
 
-// The memory limit in docs/deploy/kubernetes.yaml.
-const podMemory = 1 << 30
+const podPartitions = 16
 
-// testMemory has a server of its own, because it measures the most memory that the process has ever had.
+// testMemory checks that a server within the memory limit of its pod survives many clients, and any single request.
 func testMemory(t *testing.T, r *installation) {
 	if runtime.GOOS != "linux" {
 		t.Skip("it reads /proc")
 	}
-	dir, err := clitest.NewDir()
+	p := startPod(t, r)
+	client := p.connect()
+	defer client.Close()
+	var err error
+	p.topics, err = kadm.NewClient(client).CreateTopics(t.Context(), podPartitions, 1, map[string]*string{"max.message.bytes": new("16777216")}, "t", "large")
 	require.NoError(t, err)
-	defer os.RemoveAll(dir)
-	address := freeAddress()
-	_, port, _ := net.SplitHostPort(address)
-	cmd := exec.Command(filepath.Join(r.bin, "regent"), "dev", "--data-dir", dir, "--port", "0")
-	cmd.Env = append(clitest.Program(t).Env, "REGENT_KAFKA_PORT="+port, "QUEEN_STMT_TIMEOUT_MS=0")
-	defer clitest.LaunchCmd(t, cmd).Signal(t, syscall.SIGTERM)
-	connect := func(options ...kgo.Opt) *kgo.Client {
-		client, err := kgo.NewClient(append(options, kgo.SeedBrokers(address), kgo.RequestTimeoutOverhead(patience), kgo.RetryTimeout(patience))...)
-		require.NoError(t, err)
-		t.Cleanup(client.Close)
-		return client
-	}
-	// together runs clients at the same time, and checks the most memory that the server has had so far.
-	together := func(what string, clients int, run func(*kgo.Client) error, options ...kgo.Opt) {
-		var all errgroup.Group
-		for range clients {
-			client := connect(options...)
-			all.Go(func() error { return run(client) })
-		}
-		require.NoError(t, all.Wait(), what)
-		peak := peakMemory(t, cmd.Process.Pid)
-		t.Logf("%d MiB after %s", peak>>20, what)
-		require.Less(t, peak, podMemory, what)
-	}
-	const partitions = 16
-	created, err := kadm.NewClient(connect()).CreateTopic(t.Context(), partitions, 1, nil, "t")
-	require.NoError(t, err)
+	p.serveManyClients()
+	p.serveLargeBatches()
+	p.serveLargeGroup()
+	p.serveLongRequests(client)
+}
 
+// together runs clients at the same time, and checks the most memory that the server has had so far.
+func (p *pod) together(what string, clients int, run func(*kgo.Client) error, options ...kgo.Opt) {
+	var all errgroup.Group
+	for range clients {
+		client := p.connect(options...)
+		defer client.Close()
+		all.Go(func() error { return run(client) })
+	}
+	ended := make(chan error, 1)
+	go func() { ended <- all.Wait() }()
+	p.await(what, func() bool { return len(ended) > 0 })
+	p.t.Logf("%d MiB after %s", p.peakMemory(what)>>20, what)
+	require.NoError(p.t, <-ended, what)
+}
+
+func (p *pod) serveManyClients() {
 	value := bytes.Repeat([]byte("x"), 50_000)
-	together("50 producers", 50, func(client *kgo.Client) error {
+	p.together("50 producers", 50, func(client *kgo.Client) error {
 		var records []*kgo.Record
-		for range 10 * partitions {
+		for range 10 * podPartitions {
 			records = append(records, &kgo.Record{Topic: "t", Value: value})
 		}
-		return client.ProduceSync(t.Context(), records...).FirstErr()
+		return client.ProduceSync(p.t.Context(), records...).FirstErr()
 	}, kgo.RecordPartitioner(kgo.RoundRobinPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()))
 
-	together("200 consumers", 200, func(client *kgo.Client) error {
-		request := kmsg.NewPtrFetchRequest()
-		request.MaxBytes, request.Topics = 50<<20, []kmsg.FetchRequestTopic{{TopicID: created.ID}}
-		for n := range int32(partitions) {
-			request.Topics[0].Partitions = append(request.Topics[0].Partitions, kmsg.FetchRequestTopicPartition{Partition: n, PartitionMaxBytes: 1 << 20})
-		}
-		response, err := client.SeedBrokers()[0].RetriableRequest(t.Context(), request)
+	var all []int32
+	for n := range int32(podPartitions) {
+		all = append(all, n)
+	}
+	p.together("200 consumers", 200, func(client *kgo.Client) error { return p.fetchSome(client, "t", all...) })
+}
+
+// fetchSome makes one fetch with the default limits of the Java client and librdkafka, which must return records.
+func (p *pod) fetchSome(client *kgo.Client, topic string, partitions ...int32) error {
+	request := fetch(topic, 0, partitions...)
+	request.MaxBytes, request.Topics[0].TopicID = 50<<20, p.topics[topic].ID
+	for p.t.Context().Err() == nil {
+		response, err := client.SeedBrokers()[0].RetriableRequest(p.t.Context(), request)
 		if err != nil {
 			return err
 		}
-		return kerr.ErrorForCode(response.(*kmsg.FetchResponse).Topics[0].Partitions[0].ErrorCode)
-	})
-
-	for what, request := range largeAnswers(t, address) {
-		together(what, 8, func(client *kgo.Client) error {
-			_, err := client.SeedBrokers()[0].Request(t.Context(), request())
-			return err
-		})
+		results := response.(*kmsg.FetchResponse).Topics[0].Partitions
+		if slices.ContainsFunc(results, func(p kmsg.FetchResponseTopicPartition) bool { return len(p.RecordBatches) > 0 }) {
+			return nil
+		} else if err := kerr.ErrorForCode(results[0].ErrorCode); !kerr.IsRetriable(err) {
+			return errors.Join(errors.New("a fetch has returned no records"), err)
+		}
 	}
+	return p.t.Context().Err()
+}
 
-	// JSON needs six bytes for a control character, so these expand a second time when they are converted.
-	for what, batches := range map[string][]kmsg.ProduceRequestTopicPartition{
-		"48 batches of 15 MiB":          expandingBatches(t, 48, 'x'),
-		"batches of control characters": expandingBatches(t, 3, 1),
-	} {
-		together(what, 1, func(client *kgo.Client) error {
-			request := &kmsg.ProduceRequest{Topics: []kmsg.ProduceRequestTopic{{Topic: "unknown", Partitions: batches}}}
-			response, err := request.RequestWith(t.Context(), client.SeedBrokers()[0])
-			if err == nil && !kerr.IsRetriable(kerr.ErrorForCode(response.Topics[0].Partitions[0].ErrorCode)) {
-				err = fmt.Errorf("the batches did not reach the database: %+v", response.Topics[0].Partitions[0])
+// serveLargeBatches stores and fetches the batches that need the most memory when they are converted to messages.
+func (p *pod) serveLargeBatches() {
+	const size = 15 << 20
+	send := func(topic string, first, count int32, batch []byte, want error) func(*kgo.Client) error {
+		request := produce(topic, first, batch)
+		for n := range count - 1 {
+			request.Topics[0].Partitions = append(request.Topics[0].Partitions, kmsg.ProduceRequestTopicPartition{Partition: first + 1 + n, Records: batch})
+		}
+		return func(client *kgo.Client) error {
+			response, err := request.RequestWith(p.t.Context(), client.SeedBrokers()[0])
+			if err == nil && kerr.ErrorForCode(response.Topics[0].Partitions[0].ErrorCode) != want {
+				err = fmt.Errorf("the response is %+v", response.Topics[0].Partitions[0])
 			}
 			return err
-		})
+		}
 	}
+	// JSON needs six bytes for a control character.
+	letters, controls := kmsg.Record{Value: bytes.Repeat([]byte("x"), size)}, kmsg.Record{Value: bytes.Repeat([]byte{1}, size)}
+	p.together("48 compressed batches of 15 MiB", 1, send("unknown", 0, 48, encodeRecords(p.gzip, letters), kerr.UnknownTopicOrPartition))
+	p.together("a request of 60 MiB", 1, send("unknown", 0, 4, encodeRecords(plain, controls), kerr.UnknownTopicOrPartition))
+
+	// A stream announces its window, for which the decoder needs memory before it returns anything.
+	p.together("100 batches with a zstd window of 16 MiB", 100, send("unknown", 0, 1, encodeRecords(func(b *kmsg.RecordBatch) {
+		var stream bytes.Buffer
+		encoder, err := zstd.NewWriter(&stream, zstd.WithWindowSize(16<<20))
+		require.NoError(p.t, err)
+		_, err = encoder.Write(b.Records)
+		require.NoError(p.t, errors.Join(err, encoder.Close()))
+		b.Records, b.Attributes = stream.Bytes(), 4
+	}, kmsg.Record{Value: letters.Value[:1<<20]}), kerr.UnknownTopicOrPartition))
 
 	// An empty key is stored as a digest and a header, so these are the records that grow the most.
-	const records = 1_750_000
-	together("a batch of 1.75 million records", 1, func(client *kgo.Client) error {
-		tiny := make([]kmsg.Record, records)
-		for i := range tiny {
-			tiny[i] = kmsg.Record{OffsetDelta: int32(i), Key: []byte{}}
-		}
-		if _, err := kadm.NewClient(client).CreateTopic(t.Context(), 1, 1, map[string]*string{"max.message.bytes": new("20000000")}, "tiny"); err != nil {
+	empty := make([]kmsg.Record, size/9)
+	for i := range empty {
+		empty[i] = kmsg.Record{OffsetDelta: int32(i), Key: []byte{}}
+	}
+	for n, batch := range []struct {
+		what    string
+		records []kmsg.Record
+	}{
+		{"a value of control characters", []kmsg.Record{controls}},
+		{"a key of control characters", []kmsg.Record{{Key: controls.Value}}},
+		{"millions of empty headers", []kmsg.Record{{Headers: make([]kmsg.Header, size/2)}}},
+		{"millions of empty records", empty},
+	} {
+		p.together("storing "+batch.what, 1, send("large", int32(n), 1, encodeRecords(p.gzip, batch.records...), nil))
+		p.together("fetching them", 4, func(client *kgo.Client) error { return p.fetchSome(client, "large", int32(n)) })
+	}
+}
+
+func (p *pod) gzip(b *kmsg.RecordBatch) {
+	compressor, err := kgo.DefaultCompressor(kgo.GzipCompression())
+	require.NoError(p.t, err)
+	b.Records, _ = compressor.Compress(new(bytes.Buffer), b.Records)
+	b.Attributes = 1
+}
+
+// serveLargeGroup gives the group g an offset and a member with the most metadata, and asks for many copies.
+func (p *pod) serveLargeGroup() {
+	p.together("making a large group", 1, func(client *kgo.Client) error {
+		ctx, broker := p.t.Context(), client.SeedBrokers()[0]
+		offsets := kadm.Offsets{"t": {0: {Topic: "t", Metadata: string(bytes.Repeat([]byte("x"), 4096))}}}
+		if err := kadm.NewClient(client).CommitAllOffsets(ctx, "g", offsets); err != nil {
 			return err
 		}
-		response, err := produce("tiny", 0, encodeRecords(plain, tiny...)).RequestWith(t.Context(), client.SeedBrokers()[0])
+		join := &kmsg.JoinGroupRequest{Group: "g", InstanceID: new("member"), SessionTimeoutMillis: 1_800_000, RebalanceTimeoutMillis: 300_000,
+			ProtocolType: "other", Protocols: []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: make([]byte, 1<<20)}}}
+		joined, err := join.RequestWith(ctx, broker)
 		if err != nil {
 			return err
 		}
-		return kerr.ErrorForCode(response.Topics[0].Partitions[0].ErrorCode)
+		sync := syncGroup("g", joined.MemberID, joined.Generation, joined.MemberID)
+		sync.InstanceID, sync.ProtocolType = join.InstanceID, &join.ProtocolType
+		_, err = sync.RequestWith(ctx, broker)
+		return err
 	})
-}
-
-// largeAnswers makes a group and an offset that have the most metadata, and returns small requests that ask for them
-// very often.
-func largeAnswers(t *testing.T, address string) map[string]func() kmsg.Request {
-	s, member, offset := &session{t: t, address: address}, join("g", ""), commit("h", "", -1, "t", 0, 0)
-	member.Protocols[0].Metadata, offset.Version = make([]byte, 1<<20), 8
-	id := s.send(member)().(*kmsg.JoinGroupResponse).MemberID
-	require.Zero(t, s.send(syncGroup("g", id, 1, id))().(*kmsg.SyncGroupResponse).ErrorCode)
-	offset.Topics[0].Partitions[0].Metadata = new(strings.Repeat("m", 4096))
-	require.Zero(t, s.send(offset)().(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode)
-	return map[string]func() kmsg.Request{
-		"descriptions of 64 MiB": func() kmsg.Request { return describeGroups(slices.Repeat([]string{"g"}, 64)...) },
-		"offsets of 40 MB": func() kmsg.Request {
-			topics := []kmsg.OffsetFetchRequestGroupTopic{{Topic: "t", Partitions: make([]int32, 10_000)}}
-			return &kmsg.OffsetFetchRequest{Groups: []kmsg.OffsetFetchRequestGroup{{Group: "h", Topics: topics}}}
-		},
+	p.together("descriptions of 64 MiB", 8, func(client *kgo.Client) error {
+		described, err := (&kmsg.DescribeGroupsRequest{Groups: slices.Repeat([]string{"g"}, 64)}).RequestWith(p.t.Context(), client.SeedBrokers()[0])
+		if err == nil && len(described.Groups[63].Members) != 1 {
+			err = fmt.Errorf("the description is %+v", described.Groups[63])
+		}
+		return err
+	})
+	group := kmsg.OffsetFetchRequestGroup{Group: "g", Topics: []kmsg.OffsetFetchRequestGroupTopic{{Topic: "t", Partitions: make([]int32, 10_000)}}}
+	for what, groups := range map[string]int{"offsets of 40 MB": 1, "asking for offsets of 2 GB": 50} {
+		p.together(what, max(8/groups, 1), func(client *kgo.Client) error {
+			request := &kmsg.OffsetFetchRequest{Groups: slices.Repeat([]kmsg.OffsetFetchRequestGroup{group}, groups)}
+			_, err := client.SeedBrokers()[0].Request(p.t.Context(), request)
+			return err
+		})
 	}
 }
 
-// expandingBatches returns gzip batches, each for another partition and with one record of 15 MiB.
-func expandingBatches(t *testing.T, n int32, fill byte) (batches []kmsg.ProduceRequestTopicPartition) {
-	raw := encodeRecords(func(b *kmsg.RecordBatch) {
-		compressor, err := kgo.DefaultCompressor(kgo.GzipCompression())
-		require.NoError(t, err)
-		b.Records, _ = compressor.Compress(new(bytes.Buffer), b.Records)
-		b.Attributes = 1
-	}, kmsg.Record{Value: bytes.Repeat([]byte{fill}, 15<<20)})
-	for partition := range n {
-		batches = append(batches, kmsg.ProduceRequestTopicPartition{Partition: partition, Records: raw})
-	}
-	return batches
-}
+// slowLists matches the long lists for which the server may make a database call for each element.
+var slowLists = regexp.MustCompile(`DeleteRecords|OffsetFetch.Groups,|distinct: true`)
 
-// peakMemory returns the most bytes that a process has had in memory.
-func peakMemory(t *testing.T, pid int) (kib int) {
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-	require.NoError(t, err)
-	_, line, _ := strings.Cut(string(status), "VmHWM:")
-	_, err = fmt.Sscan(line, &kib)
-	require.NoError(t, err)
-	return kib << 10
+// serveLongRequests sends the longest lists that fit into a request, for every request that the server advertises. The
+// server may close the connection instead of answering.
+func (p *pod) serveLongRequests(client *kgo.Client) {
+	versions, err := kmsg.NewPtrApiVersionsRequest().RequestWith(p.t.Context(), client)
+	require.NoError(p.t, err)
+	sent, answered, peak := 0, 0, 0
+	for _, api := range versions.ApiKeys {
+		longRequests(kmsg.Key(api.ApiKey), api.MaxVersion, func(what string, request kmsg.Request) {
+			if slowLists.MatchString(what) && !dbtest.IsLong() {
+				return
+			}
+			client := p.connect()
+			defer client.Close()
+			if _, err := client.SeedBrokers()[0].Request(p.t.Context(), request); err == nil {
+				answered++
+			}
+			sent, peak = sent+1, p.peakMemory(what)
+		})
+	}
+	p.t.Logf("%d MiB after %d requests with long lists, of which %d were answered", peak>>20, sent, answered)
+	require.Greater(p.t, answered, sent/3, "the requests do not reach their handlers")
 }
