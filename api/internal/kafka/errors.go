@@ -38,6 +38,7 @@ import (
 //	NOT_LEADER_FOR_PARTITION      Both ask for metadata and try again, as after LEADER_NOT_AVAILABLE, and in Fetch after
 //	                              UNKNOWN_TOPIC_OR_PARTITION and UNKNOWN_TOPIC_ID.
 //	OFFSET_OUT_OF_RANGE           Both apply auto.offset.reset, which skips or repeats records.
+//	CORRUPT_MESSAGE               Both report it and keep their position.
 //	FETCH_SESSION_ID_NOT_FOUND    Java sends a full request. librdkafka uses no sessions.
 //	all others                    Both report them, except that Java only logs UNKNOWN_SERVER_ERROR. After one in
 //	                              ListOffsets, librdkafka also applies auto.offset.reset.
@@ -51,8 +52,9 @@ import (
 //	FENCED_INSTANCE_ID            Both stop, as after UNSUPPORTED_VERSION in ConsumerGroupHeartbeat.
 //	all others                    Both report them: GROUP_AUTHORIZATION_FAILED, GROUP_MAX_SIZE_REACHED, INVALID_GROUP_ID,
 //	                              INCONSISTENT_GROUP_PROTOCOL, INVALID_SESSION_TIMEOUT, OFFSET_METADATA_TOO_LARGE,
-//	                              OFFSET_OUT_OF_RANGE. librdkafka fails a commit only if every partition has an error.
-//	                              After an error in OffsetFetch it does not read the partition until it is assigned again.
+//	                              OFFSET_OUT_OF_RANGE, POLICY_VIOLATION. librdkafka fails a commit only if every partition
+//	                              has an error. After an error in OffsetFetch it does not read the partition until it is
+//	                              assigned again.
 //
 //	Transactions, in which both repeat a request after either error of the coordinator
 //	UNKNOWN_PRODUCER_ID           Both let the application abort, and raise their epoch. Flink discards its records.
