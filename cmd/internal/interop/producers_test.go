@@ -19,10 +19,10 @@ func testProducers(t *testing.T, r *installation) {
 	}
 	t.Run("a transaction reports no offsets", func(t *testing.T) {
 		p := producer(t, "no-offsets", "no-offsets")
-		for _, count := range []string{"1", "3", "10000"} {
+		for _, count := range []string{"1", "3", "50000"} {
 			require.Equal(t, count+" delivered, 0 with an offset", p.ask(count))
 		}
-		require.Len(t, r.values(t, "no-offsets", 0), 10004)
+		require.Len(t, r.values(t, "no-offsets", 0), 50004)
 	})
 	t.Run("kafka-transactions.sh shows and ends a transaction", func(t *testing.T) {
 		tool := func(args string) string {
