@@ -83,8 +83,8 @@ func (r *request) describeTransactions(in *kmsg.DescribeTransactionsRequest, out
 // describeProducers answers DescribeProducers, version 0.
 //
 // Differences from Kafka: the last timestamp is the time of storage. An open transaction starts at the end of the log,
-// wherever that is by now. There are no markers, so there is no coordinator epoch, and a producer's epoch is that of its
-// last batch.
+// wherever that is by now. There are no markers, so there is no coordinator epoch, and a producer is known only by its
+// batches.
 func (r *request) describeProducers(in *kmsg.DescribeProducersRequest, out *kmsg.DescribeProducersResponse) error {
 	args := db.KafkaDescribeProducersParams{TenantID: r.tenant()}
 	for _, topic := range in.Topics {

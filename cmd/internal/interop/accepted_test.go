@@ -22,7 +22,7 @@ var accepted = []difference{
 	{"transactions", "Produce in a transaction after a deletion", `\.LogStartOffset: Kafka 7, Regent 3$`},
 	{"transactions", "ListOffsets of the end after transactions", `\.Offset: Kafka 7, Regent 3$`},
 	{"transactions", "DescribeTransactions after", `\.StartTimestamp: Kafka 1, Regent -1$`},
-	{"transactions", "DescribeProducers after", `\.CoordinatorEpoch: Kafka 0, Regent -1$`},
+	{"transactions", "DescribeProducers after", `\.CoordinatorEpoch: Kafka 0, Regent -1$|\[1\]\.ActiveProducers\[\]: Kafka present, Regent $`},
 	{"transactions", "Fetch of values", `^uncommitted: Kafka (a b, Regent |a b aborted, Regent a b|a b aborted c, Regent a b c|fenced, Regent |fenced a, Regent a)$`},
 	{"transactions", "EndTxn that commits after a successor has joined", code("NONE", "UNKNOWN_PRODUCER_ID")},
 	{"commits", "OffsetFetch of a superseded offset", code("UNSTABLE_OFFSET_COMMIT", "NONE") + `|\.Offset: Kafka -1, Regent 3$`},

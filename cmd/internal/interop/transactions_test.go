@@ -143,6 +143,9 @@ func (x *transactor) inspect(label string) {
 	describe := &kmsg.DescribeTransactionsRequest{TransactionalIDs: []string{x.id, x.name("unknown")}}
 	transactions := x.retry(describe).(*kmsg.DescribeTransactionsResponse)
 	transactions.TransactionStates[0].StartTimestamp = min(transactions.TransactionStates[0].StartTimestamp, 1)
+	for _, topic := range transactions.TransactionStates[0].Topics {
+		slices.Sort(topic.Partitions)
+	}
 	x.record(label, describe, transactions)
 	partitions := &kmsg.DescribeProducersRequest{Topics: []kmsg.DescribeProducersRequestTopic{{Topic: x.topic, Partitions: []int32{0, 1, 2}}}}
 	producers := x.retry(partitions).(*kmsg.DescribeProducersResponse)

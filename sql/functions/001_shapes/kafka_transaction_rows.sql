@@ -20,7 +20,7 @@ SELECT
     ARRAY[]::integer[] AS partitions
 WHERE false;
 COMMENT ON VIEW queen.kafka_transaction_description_row IS
-'A transactional id in the answer to DescribeTransactions, with an element per partition. started_ms is -1 unless open.';
+'A transactional id in the answer to DescribeTransactions, with an element per partition.';
 
 CREATE OR REPLACE VIEW queen.kafka_producer_state_row AS
 SELECT
