@@ -17,8 +17,8 @@ import (
 func (b *broker) compactAfter(topic, interval string) string {
 	b.T.Helper()
 	b.Await("compaction ends", func() bool {
-		return 0 == b.QueryInt(`SELECT count(*) FROM queen.log_compact_due_v1(p_now => now() + $1::text::interval) d,
-			queen.log_compact_step_v1(d.partition_id, p_now => now() + $1::text::interval)`, interval)
+		return b.QueryInt(`SELECT count(*) FROM queen.log_compact_due_v1(p_now => now() + $1::text::interval) d,
+			queen.log_compact_step_v1(d.partition_id, p_now => now() + $1::text::interval)`, interval) == 0
 	})
 	var all []string
 	for _, r := range b.dial().readAll(topic) {
