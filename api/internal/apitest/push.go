@@ -20,6 +20,7 @@ type PushResult struct {
 	QueueName     string `json:"queueName"`
 	Status        string `json:"status"`
 	Error         string `json:"error"`
+	Reference     string `json:"reference"`
 }
 
 // Push sends a push request, which must succeed and have a result for each item.

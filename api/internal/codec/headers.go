@@ -83,8 +83,9 @@ func EncodeHeaders(headers wire.Headers) (text *string, reason string) {
 
 // OptionalHeaders is the member headers of a message.
 type OptionalHeaders struct {
-	Text *string // as it is stored; nil if the member is absent, null or empty
-	seen bool
+	Text     *string // as it is stored; nil if the member is absent, null or empty
+	Priority *string // the value of wire.PriorityHeader
+	seen     bool
 }
 
 // Scan reads the member. Header names are the user's data, so they are taken as they are spelled.
@@ -113,6 +114,9 @@ func (h *OptionalHeaders) Scan(s *Scanner) error {
 		}
 		if reason := w.Add(name, value); reason != "" {
 			return s.Bad(reason)
+		}
+		if name == wire.PriorityHeader {
+			h.Priority = new(value)
 		}
 	}
 	h.Text = w.Finish()

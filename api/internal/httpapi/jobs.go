@@ -42,7 +42,7 @@ func (h *jobHandler) register(api *router) {
 	tags := []string{"jobs"}
 	reply := func(description, state string) map[string]*huma.Response {
 		return map[string]*huma.Response{"200": jsonReply[wire.Job](api, description, wire.Job{
-			Reference: ident.Reference("orders", "customer-17", "order-4711", ident.AtOffset(1090)), State: state, Queue: "orders",
+			Reference: wire.Reference("orders", "customer-17", "order-4711", wire.AtOffset(1090)), State: state, Queue: "orders",
 			Partition: "customer-17", TransactionID: "order-4711", PartitionID: new(examplePartitionID), Offset: new(int64(1090)),
 			ConsumerGroup: new("billing"), Attempts: new(int32(1)), LastError: new("card declined"), Worker: new("worker-1")})}
 	}
@@ -83,7 +83,7 @@ func (h *jobHandler) find(ctx context.Context, in *findJobInput) (*typedReply[wi
 	if reason := codec.CheckID(in.TransactionID); reason != "" {
 		return nil, wire.BadField("transactionId", reason)
 	}
-	reference := ident.Reference(in.Queue, cmp.Or(in.Partition, ident.DefaultPartition), in.TransactionID, ident.Position{})
+	reference := wire.Reference(in.Queue, cmp.Or(in.Partition, ident.DefaultPartition), in.TransactionID, 0)
 	return h.get(ctx, &jobInput{reference, in.ConsumerGroup})
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -181,13 +182,13 @@ func (p *Producer) spoolRecords(b *pushBatch, commit *spool.UnknownCommit) []*sp
 // markBuffered marks the pending items of a batch, whose records start at index at, and returns the
 // next index. The message id of an item with a client's transaction id is not known yet.
 func markBuffered(b *pushBatch, records []*spool.Record, at int, joined bool) int {
-	k := 0
+	k, position := 0, storedSince(time.Now())
 	for n, entry := range b.Entries {
 		if n > 0 && !joined {
 			at, k = at+1, 0
 		}
 		entry.Work.eachPending(func(_ *pushItem, v *result) {
-			v.status = pushBuffered
+			v.status, v.at = pushBuffered, position
 			if item := &records[at].Items[k]; item.GeneratedID {
 				v.id = uuid.MustParse(item.TransactionID)
 			}

@@ -5,11 +5,12 @@ import (
 
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
 
 // applyFound marks the items that were found in the log as queued. rows are in the order of their groups.
-func (p *Producer) applyFound(batches []*pushBatch, slots [][]*result, rows []db.FoundPushRowV2) error {
+func (p *Producer) applyFound(batches []*pushBatch, slots [][]*result, rows []db.FoundPushRowV2, at wire.JobPosition) error {
 	for len(rows) > 0 {
 		group, n := rows[0].Grp, 1
 		for n < len(rows) && rows[n].Grp == group {
@@ -25,7 +26,7 @@ func (p *Producer) applyFound(batches []*pushBatch, slots [][]*result, rows []db
 		}
 		for _, row := range rows[:n] {
 			for k, item := range matched[:row.Frames] {
-				*slots[group][item] = result{ident.FrameID(row.IDBase, int64(k)), pushQueued}
+				*slots[group][item] = result{ident.FrameID(row.IDBase, int64(k)), pushQueued, at}
 			}
 			matched = matched[row.Frames:]
 		}
@@ -55,7 +56,8 @@ func matchGroup(rows []db.FoundPushRowV2, items []*pushItem) (matched []int) {
 }
 
 // matchSpread is matchGroup for messages that went to several partitions. An id occurs only once in a group. Among the
-// messages without one, those with the same key or with none are found in the order in which they were sent.
+// messages without one, those with the same key or with none are found by priority, and then in the order in which they
+// were sent.
 func matchSpread(rows []db.FoundPushRowV2, items []*pushItem) (matched []int) {
 	type identity struct {
 		id, key       string
@@ -68,9 +70,13 @@ func matchSpread(rows []db.FoundPushRowV2, items []*pushItem) (matched []int) {
 		return identity{key: codec.Deref(key), hasKey: key != nil}
 	}
 	unmatched := map[identity][]int{}
-	for i, item := range items {
-		which := identify(item.id, item.key)
-		unmatched[which] = append(unmatched[which], i)
+	for rank := range priorities {
+		for i, item := range items {
+			if int(item.rank) == rank {
+				which := identify(item.id, item.key)
+				unmatched[which] = append(unmatched[which], i)
+			}
+		}
 	}
 	for _, row := range rows {
 		for k := range int(row.Frames) {

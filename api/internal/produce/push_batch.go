@@ -13,6 +13,7 @@ import (
 	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/metrics"
+	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
 
@@ -215,7 +216,7 @@ func applyRow(row *db.PushRow, into []*result) bool {
 	switch {
 	case duplicate:
 		n = len(row.Items)
-		if len(row.ItemIds) != n {
+		if len(row.ItemIds) != n || len(row.ItemOffsets) != n {
 			return false
 		}
 	case row.Status != "queued" || row.IDBase == nil || row.Items != nil && len(row.Items) != n:
@@ -230,9 +231,9 @@ func applyRow(row *db.PushRow, into []*result) bool {
 			return false
 		}
 		if duplicate {
-			*into[at] = result{row.ItemIds[k], pushDuplicate}
+			*into[at] = result{row.ItemIds[k], pushDuplicate, wire.AtOffset(row.ItemOffsets[k])}
 		} else {
-			*into[at] = result{ident.FrameID(*row.IDBase, int64(k)), pushQueued}
+			*into[at] = result{ident.FrameID(*row.IDBase, int64(k)), pushQueued, wire.AtOffset(row.BaseOffset + int64(k))}
 		}
 	}
 	return true

@@ -1,6 +1,9 @@
 package produce
 
 import (
+	"fmt"
+	"slices"
+
 	"github.com/google/uuid"
 
 	"regent.local/regent/api/internal/batch"
@@ -29,6 +32,7 @@ type pushItem struct {
 	group   *pushGroup
 	slot    int32 // position in the group
 	repeat  bool  // the item repeats the id of the item at slot
+	rank    int8  // index of its priority in priorities
 }
 
 // pushGroup holds items of one request for one partition, up to the limits of a call.
@@ -112,9 +116,33 @@ func (r *PushRequest) scanItem(s *codec.Scanner) error {
 	case !hasPayload:
 		return s.Missing("payload")
 	}
+	if headers.Priority != nil {
+		if item.rank, err = rankOf(*headers.Priority, partition.Text, len(r.items)); err != nil {
+			return err
+		}
+	}
 	item.id, item.key, item.headers = id.Pointer(), key.Pointer(), headers.Text
 	r.place(item, queue.Text, partition.Text)
 	return nil
+}
+
+// priorities are in the order of their partitions' numbers.
+var priorities = []string{"normal", "high", "low"}
+
+// rankOf returns the index of an item's priority. It rejects what no queue accepts, so that it is not spooled either.
+func rankOf(priority, partition string, item int) (int8, error) {
+	rank, reason := slices.Index(priorities, priority), ""
+	switch {
+	case rank < 0:
+		reason = "priority (the header regent-priority) must be high, normal or low"
+	case rank > 0 && partition != ident.DefaultPartition:
+		reason = "a priority cannot be combined with a partition"
+	default:
+		return int8(rank), nil
+	}
+	refusal := wire.BadRequest(fmt.Sprintf("items[%d]: %s", item, reason))
+	refusal.Invalid = "priority"
+	return 0, refusal
 }
 
 // place adds an item to its group. An item that repeats an id for the same partition is not sent

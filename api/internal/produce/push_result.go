@@ -13,6 +13,7 @@ import (
 type result struct {
 	id     uuid.UUID
 	status pushStatus
+	at     wire.JobPosition
 }
 
 type pushStatus uint8
@@ -63,7 +64,7 @@ func (r *PushRequest) NotSpooled() bool {
 
 // Render returns the response body: one result per item, in request order.
 func (r *PushRequest) Render() []byte {
-	out := make([]byte, 0, 2+len(r.items)*160)
+	out := make([]byte, 0, 2+len(r.items)*288)
 	out = append(out, '[')
 	for i := range r.items {
 		if i > 0 {
@@ -84,6 +85,7 @@ func (item *pushItem) render(out []byte, index int) []byte {
 	out = append(out, `,"message_id":"`...)
 	out = codec.AppendUUID(out, v.id)
 	out = append(out, `","transaction_id":`...)
+	var generated []byte
 	switch {
 	case item.id != nil:
 		out = codec.AppendText(out, *item.id)
@@ -91,15 +93,21 @@ func (item *pushItem) render(out []byte, index int) []byte {
 		out = append(out, `""`...)
 	default:
 		out = append(codec.AppendUUID(append(out, '"'), v.id), '"')
+		generated = out[len(out)-37 : len(out)-1]
 	}
 	out = append(out, `,"queueName":`...)
 	out = codec.AppendText(out, item.group.queue)
 	out = append(out, `,"status":"`...)
 	out = append(out, v.status.String()...)
 	out = append(out, '"')
-	if v.status == pushFailed {
+	switch g := item.group; {
+	case v.status == pushFailed:
 		out = append(out, `,"error":`...)
-		out = codec.AppendText(out, failedText(item.group.failure))
+		out = codec.AppendText(out, failedText(g.failure))
+	case generated != nil:
+		out = append(wire.AppendReference(append(out, `,"reference":"`...), g.queue, g.partition, generated, v.at), '"')
+	case *item.id != "":
+		out = append(wire.AppendReference(append(out, `,"reference":"`...), g.queue, g.partition, *item.id, v.at), '"')
 	}
 	return append(out, '}')
 }

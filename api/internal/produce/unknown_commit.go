@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"regent.local/regent/api/internal/pool"
+	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 	"regent.local/regent/db/connect"
 	"regent.local/regent/db/dberr"
@@ -40,6 +41,9 @@ func (e *unknownCommitError) Unwrap() error { return io.ErrUnexpectedEOF }
 
 // clockLeeway is how far the database clock may jump forward without hiding a push from findStored.
 const clockLeeway = 2 * time.Minute
+
+// storedSince returns the position of a message whose offset is not known. The database's clock may be behind.
+func storedSince(at time.Time) wire.JobPosition { return wire.NotBefore(at.Add(-time.Minute)) }
 
 // maxPushTries limits the attempts of a push whose responses are lost.
 const maxPushTries = 3
@@ -142,7 +146,7 @@ func (p *Producer) resolve(batches []*pushBatch, slots [][]*result, e *unknownCo
 	for {
 		rows, err := p.findStored(ctx, batches[0].Key.Tenant, groups, e.call)
 		if err == nil {
-			return p.applyFound(batches, slots, rows)
+			return p.applyFound(batches, slots, rows, storedSince(e.call.started))
 		}
 		if p.spool != nil || !pool.Sleep(ctx, 50*time.Millisecond) {
 			return fmt.Errorf("look up the outcome: %w", err)

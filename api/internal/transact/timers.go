@@ -31,7 +31,7 @@ func (c *Committer) ApplyTimers(ctx context.Context, t *Timers, tenant uuid.UUID
 	}
 	results := make([]wire.TimerResult, len(rows))
 	for i, row := range rows {
-		results[i] = timerResult(row)
+		results[i] = timerResult(row, t.operations[i].Partition)
 	}
 	return results, err
 }
@@ -101,10 +101,11 @@ func (t *Timers) rejectEncrypted(err error, firstGroup int) error {
 	return err
 }
 
-func timerResult(row db.TimerResultRow) wire.TimerResult {
+func timerResult(row db.TimerResultRow, partition string) wire.TimerResult {
 	result := wire.TimerResult{OK: row.Status != "absent", Status: row.Status, Queue: row.Queue, TimerKey: row.TimerKey, Txn: row.TransactionID}
 	if row.MessageID != nil && row.DeliverAt != nil {
 		result.MessageID, result.DeliverAt = row.MessageID.String(), row.DeliverAt.UTC().Format(codec.TimeLayout)
+		result.Reference = wire.Reference(row.Queue, partition, codec.Deref(row.TransactionID), wire.NotBefore(*row.DeliverAt))
 	}
 	return result
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 	"regent.local/regent/db/dberr"
 )
@@ -76,7 +77,7 @@ func (t *Transaction) Explain(err error) (reason, where string) {
 
 // Render returns the response body of a committed transaction.
 func (t *Transaction) Render(id uuid.UUID) []byte {
-	out := make([]byte, 0, 128+len(t.operations)*200)
+	out := make([]byte, 0, 128+len(t.operations)*320)
 	out = append(out, `{"transactionId":"`+id.String()+`","success":true,"results":[`...)
 	for i := range t.operations {
 		if i > 0 {
@@ -96,15 +97,18 @@ func (r *operation) render(out []byte, index int) []byte {
 		out = append(codec.AppendText(out, r.id), `,"error":null,"dlq":`...)
 		return append(strconv.AppendBool(out, r.row.Dlq), '}')
 	}
-	if r.id != "" {
-		out = codec.AppendText(out, r.id)
-	} else {
-		out = append(codec.AppendUUID(append(out, '"'), *r.row.MessageID), '"')
+	id, at := r.id, wire.JobPosition(0)
+	if id == "" {
+		id = r.row.MessageID.String()
 	}
+	if r.row.Offset != nil {
+		at = wire.AtOffset(*r.row.Offset)
+	}
+	out = codec.AppendText(out, id)
 	out = append(codec.AppendUUID(append(out, `,"messageId":"`...), *r.row.MessageID), '"')
 	out = codec.AppendText(append(out, `,"queueName":`...), r.push.queue)
 	if r.row.Duplicate {
 		out = append(out, `,"duplicate":true`...)
 	}
-	return append(out, '}')
+	return append(wire.AppendReference(append(out, `,"reference":"`...), r.push.queue, r.push.partition, id, at), `"}`...)
 }

@@ -80,7 +80,7 @@ func (t *Transaction) applyStateRow(row db.TransactionResultRow) error {
 		return t.addStateResult(row.Kind, int(row.Item), timerResult(db.TimerResultRow{
 			Status: *row.TimerStatus, Queue: op.Queue, TimerKey: op.Key,
 			TransactionID: row.TransactionID, MessageID: row.MessageID, DeliverAt: row.DeliverAt,
-		}))
+		}, op.Partition))
 	}
 	t.kvResults = row.KvResults
 	var results []map[string]json.RawMessage

@@ -26,7 +26,7 @@ func TestPushResponseFormat(t *testing.T) {
 		for key := range item {
 			keys = append(keys, key)
 		}
-		require.ElementsMatch(t, []string{"index", "message_id", "transaction_id", "queueName", "status"}, keys)
+		require.ElementsMatch(t, []string{"index", "message_id", "transaction_id", "queueName", "status", "reference"}, keys)
 	}
 }
 

@@ -43,14 +43,16 @@ func TestTransactionResponseFormat(t *testing.T) {
 	out := ts.Pop("out", "consumerGroup=g&subscriptionMode=all")
 	require.Len(t, out.Messages, 2, "a repeat inside the call is stored once")
 	other := ts.Pop("other", "consumerGroup=g&subscriptionMode=all").Messages[0]
+	first := wire.Reference("out", "p", "o1", wire.AtOffset(0))
 	require.Equal(t, fmt.Sprintf(`{"transactionId":%q,"success":true,"results":[`+
-		`{"index":0,"type":"push","success":true,"transactionId":"o1","messageId":%q,"queueName":"out"},`+
-		`{"index":1,"type":"push","success":true,"transactionId":%q,"messageId":%q,"queueName":"out"},`+
+		`{"index":0,"type":"push","success":true,"transactionId":"o1","messageId":%q,"queueName":"out","reference":%q},`+
+		`{"index":1,"type":"push","success":true,"transactionId":%q,"messageId":%q,"queueName":"out","reference":%q},`+
 		`{"index":2,"type":"ack","success":true,"transactionId":"i1","error":null,"dlq":false},`+
-		`{"index":3,"type":"push","success":true,"transactionId":"o1","messageId":%q,"queueName":"out","duplicate":true},`+
-		`{"index":4,"type":"push","success":true,"transactionId":%q,"messageId":%q,"queueName":"other"},`+
+		`{"index":3,"type":"push","success":true,"transactionId":"o1","messageId":%q,"queueName":"out","duplicate":true,"reference":%q},`+
+		`{"index":4,"type":"push","success":true,"transactionId":%q,"messageId":%q,"queueName":"other","reference":%q},`+
 		`{"index":5,"type":"ack","success":true,"transactionId":"i2","error":null,"dlq":true}]}`,
-		response.TransactionID, out.Messages[0].ID, out.Messages[1].ID, out.Messages[1].ID, out.Messages[0].ID, other.ID, other.ID), string(r.Body))
+		response.TransactionID, out.Messages[0].ID, first, out.Messages[1].ID, out.Messages[1].ID, wire.Reference("out", "p", out.Messages[1].ID, wire.AtOffset(1)),
+		out.Messages[0].ID, first, other.ID, other.ID, wire.Reference("other", "Default", other.ID, wire.AtOffset(0))), string(r.Body))
 	require.Equal(t, []any{map[string]any{"z": 1.0, "a": 1.5}, []any{2.0}, map[string]any{}}, []any{out.Messages[0].Data, out.Messages[1].Data, other.Data})
 	require.Equal(t, []*string{&trace, nil, nil}, []*string{out.Messages[0].TraceID, out.Messages[1].TraceID, other.TraceID}, "what is no UUID is dropped")
 	require.Equal(t, 1, ts.QueryInt(`SELECT count(*) FROM queen.log_dlq WHERE error = 'bad' AND transaction_id = 'i2'`))
