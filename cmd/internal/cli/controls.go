@@ -68,6 +68,8 @@ the command shows the current controls.
 	}
 	limitFlag("max-concurrency", "maxConcurrency", "maximum `number` of partitions leased at once, or none", func(text string) (any, error) { return parseLimit(text) })
 	limitFlag("rate", "rateLimit", "maximum deliveries in `messages/period`, such as 10/s or 500/15m, or none", func(text string) (any, error) { return parseRate(text) })
+	limitFlag("partition-concurrency", "partitionConcurrency", "maximum `number` of leases in each partition of an unordered queue, or none", func(text string) (any, error) { return parseLimit(text) })
+	limitFlag("partition-rate", "partitionRate", "maximum deliveries from each partition in `messages/period`, or none", func(text string) (any, error) { return parseRate(text) })
 	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		return changeControls(cmd, c, format, client.GroupOnQueue{Group: args[0], Queue: args[1]}, change)
 	})
@@ -150,11 +152,21 @@ func controlsCell(c *wire.GroupControls) string {
 	if c.MaxConcurrency != nil {
 		parts = append(parts, "max concurrency "+humanize.Comma(int64(*c.MaxConcurrency)))
 	}
-	if r := c.RateLimit; r != nil {
-		period := term.DurationFlag(time.Duration(r.PerSeconds) * time.Second)
-		parts = append(parts, fmt.Sprintf("rate %d/%s", r.Messages, &period))
+	if c.RateLimit != nil {
+		parts = append(parts, "rate "+formatRate(c.RateLimit))
+	}
+	if c.PartitionConcurrency != nil {
+		parts = append(parts, "partition concurrency "+humanize.Comma(int64(*c.PartitionConcurrency)))
+	}
+	if c.PartitionRate != nil {
+		parts = append(parts, "partition rate "+formatRate(c.PartitionRate))
 	}
 	return strings.Join(parts, ", ")
+}
+
+func formatRate(r *wire.RateLimit) string {
+	period := term.DurationFlag(time.Duration(r.PerSeconds) * time.Second)
+	return fmt.Sprintf("%d/%s", r.Messages, &period)
 }
 
 func newQueuePauseCmd() *cobra.Command {

@@ -11,13 +11,22 @@ import (
 	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/input"
 )
 
 // headerFlag collects the values of --header.
 type headerFlag struct{ headers *wire.Headers }
 
-func addHeaderFlag(cmd *cobra.Command, into *wire.Headers) {
+// addHeaderFlags adds --header, and --priority, which sets one.
+func addHeaderFlags(cmd *cobra.Command, into *wire.Headers) {
 	cmd.Flags().Var(headerFlag{into}, "header", "message header, which is never encrypted; may be repeated")
+	cmd.Flags().Func("priority", "`priority` in an unordered queue: high, normal or low", func(text string) error {
+		priority, err := input.Enum(text, "high", "normal", "low")
+		if err != nil {
+			return err
+		}
+		return headerFlag{into}.Set(wire.PriorityHeader + "=" + priority)
+	})
 }
 
 func (f headerFlag) Set(text string) error {

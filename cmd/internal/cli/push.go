@@ -32,6 +32,8 @@ record number. Pushing the same content twice within the queue's dedup window
 therefore stores it once. A changed file and standard input get new IDs. JSON
 paths follow RFC 9535; a.b is short for $.a.b.
 
+The report of a single message has its reference, for regent job.
+
 With --dsn, an encrypted queue rejects plaintext: only a server has the key.`,
 		Example: `  regent push orders events.ndjson --partition-key customer.id --id-key event_id
   tail -F app.log | regent push logs --header source=web-1
@@ -56,7 +58,7 @@ With --dsn, an encrypted queue rejects plaintext: only a server has the key.`,
 	fl.StringVar(&f.Key, "key", "", "JSON path of the message key, for compacted, spread and numbered queues")
 	fl.StringVar(&f.HeadersKey, "headers-key", "", "JSON path of the message's headers, an object of strings that a record may lack")
 	fl.StringVar(&f.PayloadKey, "payload-key", "", "JSON path of the payload (default: the whole record)")
-	addHeaderFlag(cmd, &f.Headers)
+	addHeaderFlags(cmd, &f.Headers)
 	fl.IntVar(&f.Batch, "batch", 500, "maximum messages per request")
 	f.BatchBytes = ingest.DefaultBatchBytes
 	fl.Var(&f.BatchBytes, "batch-bytes", "maximum payload bytes per request, unless one message is larger")

@@ -37,7 +37,7 @@ replaces a pending timer with the same --key.`,
 	fl.StringVar(&t.Key, "key", "", "key by which to replace or cancel the timer (default: a random UUID)")
 	fl.StringVar(&t.Partition, "partition", "", "partition of the message (default: Default)")
 	fl.StringVar(&t.TransactionID, "id", "", "transactionId of the message (default: its message id)")
-	addHeaderFlag(cmd, &t.Headers)
+	addHeaderFlags(cmd, &t.Headers)
 	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) (err error) {
 		if fl.Changed("in") == fl.Changed("at") {
 			return errors.New("give either --in or --at")
@@ -54,7 +54,11 @@ replaces a pending timer with the same --key.`,
 			return err
 		}
 		return format.Print(cmd, result, func() term.Table {
-			return term.Lines(fmt.Sprintf("%s timer %q for %s", result.Status, result.TimerKey, result.DeliverAt))
+			line := fmt.Sprintf("%s timer %q for %s", result.Status, result.TimerKey, result.DeliverAt)
+			if result.Reference != "" { // an earlier server returns none
+				line += "; reference " + result.Reference
+			}
+			return term.Lines(line)
 		})
 	})
 }

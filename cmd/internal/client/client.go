@@ -26,6 +26,7 @@ type Client interface {
 	TimerClient
 	ScheduleClient
 	ControlClient
+	JobClient
 	// Push stores items in order and returns one result per item.
 	Push(ctx context.Context, items []PushItem) ([]PushResult, error)
 	// Pop claims messages; none is not an error.
@@ -83,7 +84,7 @@ type PushItem struct {
 	Payload       []byte // JSON text, sent byte for byte
 }
 
-// PushResult is the result for one PushItem. Over SQL, only Status and TransactionID are set.
+// PushResult is the result for one PushItem. Over SQL, only Status, TransactionID and Reference are set.
 type PushResult = wire.PushResult
 
 // PopRequest holds the parameters of a pop.

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"regent.local/regent/api"
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/term"
 	"regent.local/regent/db"
 	"regent.local/regent/db/connect"
@@ -169,6 +170,9 @@ func (c *SQL) Push(ctx context.Context, items []PushItem) ([]PushResult, error) 
 	results := make([]PushResult, len(rows))
 	for i, r := range rows {
 		results[i] = PushResult{Status: r.Status, TransactionID: r.TransactionID}
+		if r.Offset != nil {
+			results[i].Reference = wire.Reference(arg.Queue, items[i].Partition, r.TransactionID, wire.AtOffset(*r.Offset))
+		}
 	}
 	return results, CheckResultCount(len(items), len(results))
 }

@@ -1,17 +1,19 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"time"
 
+	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
 
 // ScheduleTimer implements Client.
 func (c *SQL) ScheduleTimer(ctx context.Context, t NewTimer) (TimerResult, error) {
-	return c.applyTimer(ctx, "schedule", func() (db.TimerResultRow, error) {
+	return c.applyTimer(ctx, "schedule", cmp.Or(t.Partition, "Default"), func() (db.TimerResultRow, error) {
 		return c.Queries.Schedule(ctx, db.ScheduleParams{
 			Queue: t.Queue, TimerKey: &t.Key, Partition: Optional(t.Partition), TransactionID: Optional(t.TransactionID),
 			Payload: t.Payload, DeliverAt: t.At, DelayMs: t.Delay.Milliseconds(), Headers: encodeHeaders(t.Headers),
@@ -21,10 +23,10 @@ func (c *SQL) ScheduleTimer(ctx context.Context, t NewTimer) (TimerResult, error
 
 // DeleteTimer implements Client.
 func (c *SQL) DeleteTimer(ctx context.Context, queue, key string) (TimerResult, error) {
-	return c.applyTimer(ctx, "cancel", func() (db.TimerResultRow, error) { return c.Queries.CancelTimer(ctx, queue, key) })
+	return c.applyTimer(ctx, "cancel", "", func() (db.TimerResultRow, error) { return c.Queries.CancelTimer(ctx, queue, key) })
 }
 
-func (c *SQL) applyTimer(ctx context.Context, verb string, call func() (db.TimerResultRow, error)) (TimerResult, error) {
+func (c *SQL) applyTimer(ctx context.Context, verb, partition string, call func() (db.TimerResultRow, error)) (TimerResult, error) {
 	var row db.TimerResultRow
 	err := c.write(ctx, RetryUnsent, func() (err error) {
 		row, err = call()
@@ -36,6 +38,7 @@ func (c *SQL) applyTimer(ctx context.Context, verb string, call func() (db.Timer
 	result := TimerResult{OK: row.Status != "absent", Status: row.Status, Queue: row.Queue, TimerKey: row.TimerKey, Txn: row.TransactionID}
 	if row.MessageID != nil && row.DeliverAt != nil {
 		result.MessageID, result.DeliverAt = row.MessageID.String(), timerTime(*row.DeliverAt)
+		result.Reference = wire.Reference(row.Queue, partition, Deref(row.TransactionID), wire.NotBefore(*row.DeliverAt))
 	}
 	return result, nil
 }

@@ -144,5 +144,8 @@ func (r Report) String() string {
 	if r.Skipped > 0 {
 		text += fmt.Sprintf(", %s skipped", term.Count(r.Skipped, "invalid record"))
 	}
+	if r.Reference != "" {
+		text += "; reference " + r.Reference
+	}
 	return text
 }

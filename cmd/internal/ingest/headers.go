@@ -30,6 +30,15 @@ func (m *itemMaker) headersOf(doc any) (wire.Headers, error) {
 	return headers, client.CheckHeaders(headers)
 }
 
+// partitionFor returns the partition to name in a push. An exported message with a priority has the partition that this
+// priority selected, which a push must leave to the queue.
+func partitionFor(partition string, headers wire.Headers) string {
+	if priority := headers[wire.PriorityHeader]; priority != "" && strings.HasPrefix(partition, DefaultPartName+"-"+priority+"-") {
+		return DefaultPartName
+	}
+	return partition
+}
+
 // stringMembers reads null or an object of strings. Either may be given as JSON text, as in a CSV field, where an empty
 // field means null.
 func stringMembers(value any) (headers wire.Headers, ok bool) {

@@ -200,6 +200,7 @@ type Report struct {
 	Skipped    int64   `json:"skipped"`
 	Seconds    float64 `json:"seconds"`
 	PerSecond  float64 `json:"linesPerSecond"`
+	Reference  string  `json:"reference,omitempty"` // of the message, if there is only one
 }
 
 func (r *pushRun) report(took time.Duration) error {
@@ -210,6 +211,9 @@ func (r *pushRun) report(took time.Duration) error {
 		Queued: c.queued.Load(), Duplicates: c.duplicates.Load(), Buffered: c.buffered.Load(),
 		Failed: c.failed.Load(), Skipped: c.skipped.Load(),
 		Seconds: round2(took.Seconds()), PerSecond: round2(float64(lines) / max(took.Seconds(), 1e-9)),
+	}
+	if rep.Queued+rep.Duplicates+rep.Buffered == 1 {
+		rep.Reference = client.Deref(c.reference.Load())
 	}
 	return r.flags.Format.Print(r.cmd, rep, func() term.Table { return term.Lines(rep.String()) })
 }

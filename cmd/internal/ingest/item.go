@@ -79,6 +79,7 @@ func (m *itemMaker) item(l records.Record) (client.PushItem, error) {
 	} else if err := m.keys(l, &it); err != nil {
 		return client.PushItem{}, err
 	}
+	it.Partition = partitionFor(it.Partition, it.Headers)
 	if why := whyRejected(l.Data, it); why != "" {
 		return client.PushItem{}, &records.Error{Line: l.Line, Reason: why}
 	}

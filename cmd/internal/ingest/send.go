@@ -37,6 +37,8 @@ type counts struct {
 	lines, queued, duplicates, buffered, failed, skipped atomic.Int64
 	// bytes is the input size of the acknowledged lines.
 	bytes atomic.Int64
+	// reference is that of the latest message.
+	reference atomic.Pointer[string]
 }
 
 // pusher moves lines from the reader to the client. A partition belongs to one
@@ -236,6 +238,7 @@ func (p *pusher) sendOnce(ctx context.Context, batch []job) (rest []job, why str
 			rest, why = append(rest, batch[i]), v.Error
 			continue
 		}
+		p.counts.reference.Store(&results[i].Reference)
 		p.memory.Release(batch[i].weight)
 		p.settle(batch[i])
 	}

@@ -1,0 +1,103 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"regent.local/regent/api/wire"
+	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/term"
+)
+
+func newJobCmd() *cobra.Command {
+	return parentCmd("job", "Show, cancel or retry a single message",
+		jobCmd(client.JobStatus, &cobra.Command{
+			Short: "Show what has become of a job",
+			Long: `Status finds a job by the reference that its push or timer returned, or by --queue
+and --id. Without --group, it reports the group that is furthest behind. It exits
+with 4 if the state is unknown.`,
+			Example: `  regent job status --queue orders --partition customer-17 --id order-4711`,
+		}),
+		jobCmd(client.JobCancel, &cobra.Command{
+			Short: "Cancel a job for one group or for all",
+			Long: `Cancel stops further deliveries of a job. The state canceling means that a consumer
+has it. It exits with 4 if the job is unknown or had already finished.`,
+		}),
+		jobCmd(client.JobRetry, &cobra.Command{
+			Short: "End the back-off of a job",
+			Long:  `Retry makes a failed job ready now. It exits with 4 unless the job is retrying.`,
+		}))
+}
+
+func jobCmd(action client.JobAction, cmd *cobra.Command) *cobra.Command {
+	cmd.Use, cmd.Args = string(action)+" [REFERENCE]", cobra.MaximumNArgs(1)
+	fl := cmd.Flags()
+	queue := fl.String("queue", "", "queue of the job, instead of REFERENCE")
+	partition := fl.String("partition", "Default", "partition that its push named")
+	id := fl.String("id", "", "its transactionId")
+	group := fl.String("group", "", "consumer group, or __QUEUE_MODE__ (default: all)")
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+		reference := cmp.Or(args...)
+		switch named := fl.Changed("queue") || fl.Changed("partition") || fl.Changed("id"); {
+		case reference == "" && fl.Changed("queue") && *id != "":
+			reference = wire.Reference(*queue, *partition, *id, 0)
+		case reference == "" || named:
+			return errors.New("give either REFERENCE, or --queue and --id")
+		}
+		job, err := c.Job(cmd.Context(), action, reference, *group)
+		if err != nil {
+			return fmt.Errorf("job %s: %w", action, err)
+		}
+		if err := format.Print(cmd, job, func() term.Table { return jobTable(job) }); err != nil {
+			return err
+		}
+		return withoutEffect(action, job.State)
+	})
+}
+
+// withoutEffect returns an error if the state of a job shows that an action did not apply to it.
+func withoutEffect(action client.JobAction, state string) error {
+	switch {
+	case state == "unknown":
+		return term.NothingToDo("the job was not found; retention may have deleted it")
+	case action == client.JobCancel && state != "canceled" && state != "canceling":
+		return term.NothingToDo("the job had already finished")
+	case action == client.JobRetry && state == "dead_letter":
+		return term.NothingToDo("the job is a dead letter; regent dlq redrive delivers it again")
+	case action == client.JobRetry && state != "retrying":
+		return term.NothingToDo("the job is %s, so it has no back-off", state)
+	}
+	return nil
+}
+
+func jobTable(job wire.Job) term.Table {
+	var table term.Table
+	row := func(name, value string) {
+		if value != "" {
+			table.Rows = append(table.Rows, []string{name + ":", term.OneLine(value, wholeLine)})
+		}
+	}
+	row("state", job.State)
+	if job.Limited {
+		row("limited", "its partition is at a limit")
+	}
+	row("queue", job.Queue)
+	row("partition", job.Partition)
+	row("id", job.TransactionID)
+	row("group", client.Deref(job.ConsumerGroup))
+	if job.Attempts != nil {
+		row("attempts", fmt.Sprint(*job.Attempts))
+	}
+	if job.RunAt != nil {
+		row("run at", job.RunAt.Format(time.RFC3339))
+	}
+	row("worker", client.Deref(job.Worker))
+	row("last error", client.Deref(job.LastError))
+	row("dead letter", client.Deref(job.DeadLetterID))
+	row("output", string(job.Output))
+	return table
+}

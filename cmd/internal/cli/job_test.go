@@ -1,0 +1,63 @@
+package cli
+
+import (
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func (s session) reference(output string) string {
+	s.t.Helper()
+	found := regexp.MustCompile(`reference:? (\S+)`).FindStringSubmatch(output)
+	require.NotNil(s.t, found, output)
+	return found[1]
+}
+
+func TestJobCommands(t *testing.T) {
+	eachBackend(t, func(s session) {
+		t := s.t
+		pushed := s.reference(s.pipe(0, `{"id":"a"}`, "push Q --partition p --id-key id -o table"))
+		require.Regexp(t, `state: +pending`, s.run(0, "job status -o table", pushed))
+		require.Contains(t, s.run(4, "job retry", pushed), "no back-off")
+		require.Regexp(t, `"state": ?"canceled"`, s.run(0, "job cancel --queue Q --partition p --id a -o json"))
+		require.Regexp(t, `state: +canceled`, s.run(0, "job status -o table", pushed))
+
+		timer := s.reference(s.run(0, "timer schedule Q 1 --in 1h -o table"))
+		require.Regexp(t, `state: +scheduled(.|\n)*run at:`, s.run(0, "job status -o table", timer))
+		require.Regexp(t, `state: +canceled`, s.run(0, "job cancel -o table", timer))
+
+		require.Contains(t, s.run(4, "job status --queue Q --id b"), "not found")
+		require.Contains(t, s.run(1, "job status abcd"), "reference")
+		require.Contains(t, s.run(1, "job status --queue Q"), "either REFERENCE")
+		require.Contains(t, s.run(1, "job cancel --id a", pushed), "either REFERENCE")
+	})
+}
+
+func TestPriorityFlagAndCopy(t *testing.T) {
+	eachBackend(t, func(s session) {
+		t := s.t
+		const want = `"regent-priority": ?"high"`
+		require.Contains(t, s.pipe(1, "1\n", "push Q --priority high"), "unordered queue")
+		require.Contains(t, s.pipe(1, "1\n", "push Q --priority urgent"), "high")
+		s.run(0, "queue configure Q --ordered=false")
+		s.run(0, "queue configure Q-copy --ordered=false")
+		s.pipe(0, "1\n", "push Q --priority HIGH")
+		s.run(0, "timer schedule Q 2 --in 1h --key k --priority high")
+		require.Regexp(t, want, s.run(0, "timer show Q k -o json"))
+		require.Regexp(t, want, s.run(0, "schedule set Q n @yearly 3 --priority high -o json"))
+
+		exported := regexp.MustCompile(`(?m)^\{.*`).FindString(s.run(0, "pop Q -o ndjson"))
+		s.pipe(0, exported, "push Q-copy --partition-key partition --payload-key data --headers-key headers")
+		require.Contains(t, s.run(0, "pop Q-copy -o ndjson"), "Default-high-")
+	})
+}
+
+func TestPartitionLimitFlags(t *testing.T) {
+	eachBackend(t, func(s session) {
+		s.run(0, "queue configure Q --ordered=false")
+		require.Contains(s.t, s.run(0, "group limit G Q --partition-concurrency 2 --partition-rate 10/m -o table"),
+			"partition concurrency 2, partition rate 10/1m")
+		require.Contains(s.t, s.run(0, "group limit G Q --partition-concurrency none --partition-rate none -o table"), "no limits")
+	})
+}

@@ -1,0 +1,81 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"time"
+
+	"regent.local/regent/api/sdk/go/rest"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+// JobClient is the part of Client that works with single jobs.
+type JobClient interface {
+	// Job applies an action to a job and returns its status. An empty group means all groups.
+	Job(ctx context.Context, action JobAction, reference, group string) (wire.Job, error)
+}
+
+// JobAction is what to do with a job.
+type JobAction string
+
+// The actions, by the names of their commands.
+const (
+	JobStatus JobAction = "status"
+	JobCancel JobAction = "cancel"
+	JobRetry  JobAction = "retry"
+)
+
+// Job implements Client.
+func (c *HTTP) Job(ctx context.Context, action JobAction, reference, group string) (job wire.Job, err error) {
+	body, err := c.control(ctx, RetryIdempotent, []string{reference}, func(ctx context.Context) (*http.Response, error) {
+		switch action {
+		case JobCancel:
+			return c.ClientWithResponses.CancelJob(ctx, reference, &rest.CancelJobParams{ConsumerGroup: Optional(group)})
+		case JobRetry:
+			return c.ClientWithResponses.RetryJob(ctx, reference, &rest.RetryJobParams{ConsumerGroup: Optional(group)})
+		}
+		return c.GetJob(ctx, reference, &rest.GetJobParams{ConsumerGroup: Optional(group)})
+	})
+	if err == nil {
+		err = Decode(body, &job)
+	}
+	return job, err
+}
+
+// Job implements Client.
+func (c *SQL) Job(ctx context.Context, action JobAction, reference, group string) (wire.Job, error) {
+	args, run := db.GetJobParams{Reference: reference, ConsumerGroup: Optional(group)}, c.write
+	if action == JobStatus {
+		run = c.Run
+	}
+	var row db.JobRow
+	err := run(ctx, RetryIdempotent, func() (err error) {
+		switch action {
+		case JobCancel:
+			row, err = c.Queries.CancelJob(ctx, db.CancelJobParams(args))
+		case JobRetry:
+			row, err = c.Queries.RetryJob(ctx, db.RetryJobParams(args))
+		default:
+			row, err = c.Queries.GetJob(ctx, args)
+		}
+		return err
+	})
+	job := wire.Job{
+		Reference: reference, State: row.State, Queue: row.Queue, Partition: row.Partition, TransactionID: row.TransactionID,
+		PartitionID: optionalText(row.PartitionID), Offset: row.Offset, ConsumerGroup: row.ConsumerGroup, Attempts: row.Attempts,
+		LastError: row.LastError, Worker: row.Worker, Limited: row.Limited, DeadLetterID: optionalText(row.DeadLetterID), Output: row.Output,
+	}
+	if row.RunAt != nil {
+		job.RunAt = new(row.RunAt.UTC().Truncate(time.Millisecond))
+	}
+	return job, err
+}
+
+func optionalText[T fmt.Stringer](value *T) *string {
+	if value == nil {
+		return nil
+	}
+	return new((*value).String())
+}
