@@ -25,7 +25,7 @@ const (
 func EncodeBytes(item Item[[]byte]) Item[any] {
 	headers := Headers{}
 	maps.Copy(headers, orZero(item.Headers))
-	encoded := Item[any]{Partition: item.Partition, ID: item.ID, Key: item.Key, Headers: &headers}
+	encoded := Item[any]{Partition: item.Partition, ID: item.ID, Key: item.Key, Headers: &headers, Priority: item.Priority}
 	switch {
 	case item.Value == nil:
 		delete(headers, encodingHeader)

@@ -28,8 +28,9 @@ type Client struct {
 
 // checks records what a client has found out about its server.
 type checks struct {
-	headers atomic.Bool // it stores headers
-	slashes atomic.Bool // no proxy decodes the slashes in paths
+	headers    atomic.Bool // it stores headers
+	priorities atomic.Bool // it applies priorities
+	slashes    atomic.Bool // no proxy decodes the slashes in paths
 }
 
 type settings struct {

@@ -42,6 +42,20 @@ func RateLimit(messages, perSeconds int) Control {
 // NoRateLimit removes that limit.
 func NoRateLimit() Control { return control("rateLimit", nil) }
 
+// PartitionConcurrency limits the leases that one partition of an unordered queue may have at once, on all consumers together.
+func PartitionConcurrency(leases int) Control { return control("partitionConcurrency", leases) }
+
+// NoPartitionConcurrency removes that limit.
+func NoPartitionConcurrency() Control { return control("partitionConcurrency", nil) }
+
+// PartitionRate limits the deliveries from each partition.
+func PartitionRate(messages, perSeconds int) Control {
+	return control("partitionRate", map[string]int{"messages": messages, "perSeconds": perSeconds})
+}
+
+// NoPartitionRate removes that limit.
+func NoPartitionRate() Control { return control("partitionRate", nil) }
+
 func control(name string, value any) Control {
 	return func(members map[string]any) { members[name] = value }
 }

@@ -13,7 +13,7 @@ import (
 // are comparable: &regent.Headers{"tenant": "acme"}.
 type Headers = map[string]string
 
-// CodeUnsupported is the Code of an *Error for headers, OnlyGroup or Timer.At on a server that is too old for them.
+// CodeUnsupported is the Code of an *Error for a feature, such as headers or priorities, that the server is too old for.
 const CodeUnsupported = "unsupported"
 
 // copyHeaders returns a copy that the caller cannot change, or nil if there are no headers.

@@ -63,6 +63,11 @@ func (c *Client) sending(ctx context.Context, messages []outgoing, send func(con
 				return err
 			}
 		}
+		for _, m := range messages {
+			if err := c.requirePriorities(ctx, *m.headers); err != nil {
+				return err
+			}
+		}
 		return explainRefusedTime(send(ctx))
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+	"strconv"
 
 	"regent.local/regent/api/sdk/go/rest"
 )
@@ -33,6 +34,8 @@ type Pushed struct {
 	Partition string `json:"partition"`
 	// Offset is the message's position in the partition.
 	Offset int64 `json:"offset"`
+	// Reference identifies the job for its status, cancellation and retry.
+	Reference string `json:"reference"`
 }
 
 // Row is a query result of one row, such as pgx.Row.
@@ -107,5 +110,8 @@ func (q querier) push(ctx context.Context, queue string, items []rest.PushItem) 
 		columns["headers"] = append(columns["headers"], optional(string(headers)))
 	}
 	err = q.call(ctx, statement, queue, columns, &pushed)
+	for i, p := range pushed {
+		pushed[i].Reference = reference(queue, p.Partition, p.TransactionID, strconv.FormatInt(p.Offset, 10))
+	}
 	return pushed, err
 }

@@ -26,6 +26,8 @@ type Schedule struct {
 	CatchUp string
 	// If Paused is nil, a new schedule is active and an existing one keeps its state.
 	Paused *bool
+	// Priority needs an unordered queue.
+	Priority Priority
 }
 
 func (s Schedule) request(queue string) (rest.ScheduleRequest, error) {
@@ -38,7 +40,7 @@ func (s Schedule) request(queue string) (rest.ScheduleRequest, error) {
 	}
 	return rest.ScheduleRequest{
 		Cron: s.Cron, Timezone: optional(s.Timezone), Payload: payload, Partition: optional(s.Partition),
-		CatchUp: (*rest.ScheduleRequestCatchUp)(optional(s.CatchUp)), Paused: s.Paused, Headers: copyHeaders(&s.Headers),
+		CatchUp: (*rest.ScheduleRequestCatchUp)(optional(s.CatchUp)), Paused: s.Paused, Headers: s.Priority.addTo(&s.Headers),
 	}, nil
 }
 
@@ -54,6 +56,9 @@ func NewSchedules(c *Client, queue string) *Schedules { return &Schedules{c, que
 // Set creates or replaces a schedule. The same definition changes nothing, so every worker can call Set when it starts.
 func (s *Schedules) Set(ctx context.Context, schedule Schedule) (rest.PeriodicSchedule, error) {
 	body, err := schedule.request(s.queue)
+	if err == nil {
+		err = s.client.requirePriorities(ctx, body.Headers)
+	}
 	if err != nil {
 		return rest.PeriodicSchedule{}, err
 	}

@@ -24,6 +24,8 @@ type Item[T any] struct {
 	Key string
 	// Headers travel with the message.
 	Headers *Headers
+	// Priority needs an unordered queue.
+	Priority Priority
 }
 
 // Push stores messages in one queue, in order. It returns when they are committed, or written
@@ -62,7 +64,7 @@ func encodeWithoutIDs[T any](queue string, items []Item[T]) ([]rest.PushItem, er
 		}
 		encoded[i] = rest.PushItem{
 			Queue: queue, Payload: payload, TransactionID: optional(item.ID), Partition: optional(item.Partition), Key: optional(item.Key),
-			Headers: copyHeaders(item.Headers),
+			Headers: item.Priority.addTo(item.Headers),
 		}
 	}
 	return encoded, nil

@@ -27,6 +27,8 @@ type Timer struct {
 	Headers *Headers
 	// At, unless it is zero, is the time to fire by the database's clock. Delay must then be 0. A past time is due at once.
 	At time.Time
+	// Priority needs an unordered queue.
+	Priority Priority
 }
 
 // encode returns the payload, and At unless the timer has a delay instead.
@@ -53,7 +55,7 @@ func (t Timer) operation(queue string) (rest.TimerOperation, error) {
 	}
 	return rest.TimerOperation{
 		Op: "schedule", Queue: queue, TimerKey: t.Key, DelayMs: delayMs, DeliverAt: at,
-		Payload: new(base64.StdEncoding.EncodeToString(payload)), Partition: optional(t.Partition), Txn: optional(t.ID), Headers: copyHeaders(t.Headers),
+		Payload: new(base64.StdEncoding.EncodeToString(payload)), Partition: optional(t.Partition), Txn: optional(t.ID), Headers: t.Priority.addTo(t.Headers),
 	}, nil
 }
 

@@ -3,6 +3,7 @@ package regent
 import (
 	"context"
 	"errors"
+	"strconv"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -75,6 +76,8 @@ type Scheduled struct {
 	MessageID     string    `json:"message_id"`
 	TransactionID string    `json:"transaction_id"`
 	DeliverAt     time.Time `json:"deliver_at"`
+	// Reference identifies the job for its status and cancellation, also after the timer has fired.
+	Reference string `json:"reference"`
 }
 
 // Schedule creates a timer, or replaces the pending one with its key.
@@ -83,7 +86,7 @@ func (t *DatabaseTransaction) Schedule(ctx context.Context, queue string, timer 
 	if err != nil {
 		return result, err
 	}
-	partition, id, headers := optional(timer.Partition), optional(timer.ID), copyHeaders(timer.Headers)
+	partition, id, headers := optional(timer.Partition), optional(timer.ID), timer.Priority.addTo(timer.Headers)
 	err = t.client.throughMiddleware(ctx, []outgoing{{&queue, partition, id, &headers}}, func(ctx context.Context) error {
 		statement := scheduleStatement
 		if headers != nil {
@@ -94,6 +97,9 @@ func (t *DatabaseTransaction) Schedule(ctx context.Context, queue string, timer 
 			"key": timer.Key, "partition": partition, "id": id, "headers": headers,
 		}, &result)
 	})
+	if err == nil {
+		result.Reference = reference(queue, timer.Partition, result.TransactionID, "@"+strconv.FormatInt(result.DeliverAt.UnixMilli(), 10))
+	}
 	return result, err
 }
 

@@ -3600,7 +3600,7 @@ type PushResult struct {
 	QueueName string             `json:"queueName"`
 
 	// Reference Identifies the job for status, cancel and retry. Absent if it failed.
-	Reference *string `json:"reference,omitempty"`
+	Reference string `json:"reference,omitempty"`
 
 	// Status queued: stored. duplicate: already stored. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored.
 	Status PushResultStatus `json:"status"`
@@ -6127,7 +6127,7 @@ type TimerResult struct {
 	Queue string `json:"queue"`
 
 	// Reference Identifies the scheduled job for status, cancel and retry, also after the timer has fired.
-	Reference *string `json:"reference,omitempty"`
+	Reference string `json:"reference,omitempty"`
 
 	// Status A timer that has already fired is absent.
 	Status   TimerResultStatus `json:"status"`
@@ -6453,7 +6453,7 @@ type TransactionResult struct {
 	Reason *string `json:"reason,omitempty"`
 
 	// Reference push, scheduled timer: identifies the job for status, cancel and retry.
-	Reference *string `json:"reference,omitempty"`
+	Reference string `json:"reference,omitempty"`
 
 	// Rows kv: the keys that getMany found.
 	Rows *[]KVEntry `json:"rows,omitempty"`

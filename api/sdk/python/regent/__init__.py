@@ -10,7 +10,7 @@ import threading
 from collections.abc import Callable, Sequence
 from typing import Any, Self, Unpack
 
-from . import _fork, _http, _output, _push, _steps, _transaction
+from . import _fork, _http, _jobs, _output, _push, _steps, _transaction
 from ._abandon import HandlersAbandoned
 from ._async_client import AsyncRegent
 from ._batcher import Batcher
@@ -18,6 +18,7 @@ from ._bytes import encode_bytes, key_bytes, value_bytes
 from ._http import check
 from ._calls import Calls
 from ._embed import URL, ChildTransport, ClientOptions
+from ._jobs import job_reference
 from ._kv import KV, AsyncKV, Entry, WriteResult
 from ._middleware import Delivery, HandlerMiddleware, Middleware, Outgoing, PushMiddleware
 from ._options import ConsumeOptions, Options
@@ -33,10 +34,11 @@ from ._supervisor import StopForced
 from ._threads import BlockingWorker
 from ._timers import AsyncTimers, Timers
 from ._transaction import Transaction
-from ._types import DeadLetter, ErrorHook, Handler, Item, LeaseLost, Message, RegentError, RolledBack
+from ._types import DeadLetter, ErrorHook, Handler, Item, LeaseLost, Message, Priority, RegentError, RolledBack
 from ._within import AsyncDatabaseTransaction, DatabaseTransaction
 from ._worker import canceled, job_canceled
 from .rest.models.configure_options import ConfigureOptions
+from .rest.models.job import Job
 from .rest.models.popped_message import PoppedMessage
 from .rest.models.push_result import PushResult
 
@@ -48,6 +50,7 @@ __all__ = [
     "Queue", "AsyncQueue", "Group", "AsyncGroup", "ConfigureOptions", "Delivery", "Outgoing", "HandlerTimeout",
     "Postpone", "RetryAfter", "DatabaseTransaction", "AsyncDatabaseTransaction", "Scheduled", "HandlersAbandoned",
     "Worker", "AsyncWorker", "StopForced", "encode_bytes", "key_bytes", "value_bytes", "JobCanceled", "job_canceled",
+    "Job", "Priority", "job_reference",
 ]
 
 
@@ -207,3 +210,6 @@ class Regent:
 
     commit = _steps.blocking(_transaction.commit)
     set_output = _steps.blocking(_output.set_output)
+    job_status = _steps.blocking(_jobs.status)
+    cancel_job = _steps.blocking(_jobs.cancel)
+    retry_job = _steps.blocking(_jobs.retry)

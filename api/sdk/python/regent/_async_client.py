@@ -7,7 +7,7 @@ from typing import Any, Self, Unpack
 
 import httpx
 
-from . import _fork, _http, _output, _push, _steps, _transaction
+from . import _fork, _http, _jobs, _output, _push, _steps, _transaction
 from ._calls import Calls
 from ._embed import URL, ChildTransport, ClientOptions
 from ._kv import AsyncKV
@@ -203,6 +203,9 @@ class AsyncRegent:
 
     commit = _steps.awaitable(_transaction.commit)
     set_output = _steps.awaitable(_output.set_output)
+    job_status = _steps.awaitable(_jobs.status)
+    cancel_job = _steps.awaitable(_jobs.cancel)
+    retry_job = _steps.awaitable(_jobs.retry)
 
 
 async def _raise_for_error_page(response: httpx.Response) -> None:

@@ -4,7 +4,7 @@ import contextlib
 from collections.abc import Generator
 from typing import Any
 
-from ._items import Encoded, copy_headers
+from ._items import PRIORITY_HEADER, Encoded, copy_headers
 from ._middleware import Outgoing
 from ._steps import Caller, R, Request, Steps, T
 from ._types import RegentError
@@ -16,6 +16,8 @@ def sending(caller: Caller, messages: list[Encoded], send: Steps[T]) -> Steps[T]
     def check_and_send() -> Steps[T]:
         if not caller._checks.headers and any("headers" in message for message in messages):
             yield from require_support(caller, "headers")
+        if any(PRIORITY_HEADER in message.get("headers", ()) for message in messages):
+            yield from require_priorities(caller)
         try:
             return (yield from send)
         except RegentError as error:
@@ -63,3 +65,18 @@ def require_support(caller: Caller, feature: str) -> Steps[None]:
         if caller._checks.headers:
             return
     raise RegentError(f"the server does not support {feature}, so nothing was sent; upgrade it", 501, "unsupported")
+
+
+def require_priorities(caller: Caller) -> Steps[None]:
+    """Raise RegentError if the server would ignore priorities. It asks as require_support does, until that succeeds."""
+    if caller._checks.priorities:
+        return
+    items = [{"queue": "q", "payload": 0, "headers": {PRIORITY_HEADER: ""}}, {}]
+    try:
+        yield Request("/api/v1/push", {"items": items}, repeatable=True)
+    except RegentError as error:
+        if error.status != 400:
+            raise
+        caller._checks.priorities = "priority" in error.text
+    if not caller._checks.priorities:
+        raise RegentError("the server does not support priorities, so nothing was sent; upgrade it", 501, "unsupported")

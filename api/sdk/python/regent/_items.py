@@ -7,7 +7,9 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ._encoding import to_text
-from ._types import Item
+from ._types import Item, Priority
+
+PRIORITY_HEADER = "regent-priority"
 
 Encoded = dict[str, Any]
 """A message or a timer as a member of a request."""
@@ -22,14 +24,18 @@ def encode_items(queue: str, items: Iterable[Item]) -> list[Encoded]:
             message["partition"] = to_text("partition", item.partition)
         if item.key is not None:
             message["key"] = to_text("key", item.key)
-        if headers := copy_headers(item.headers):
+        if headers := copy_headers(item.headers, item.priority):
             message["headers"] = headers
         encoded.append(message)
     return encoded
 
 
-def copy_headers(headers: Mapping[str, str] | None) -> dict[str, str] | None:
-    """Return a copy that the caller cannot change, or None if there are no headers."""
+def copy_headers(headers: Mapping[str, str] | None, priority: Priority | None = None) -> dict[str, str] | None:
+    """Return a copy that the caller cannot change, with the header for priority, or None if there are no headers."""
+    if priority is not None:
+        if not isinstance(priority, str):
+            raise TypeError("priority must be high, normal or low")
+        return (copy_headers(headers) or {}) | {PRIORITY_HEADER: priority}
     if headers is None:
         return None
     if not isinstance(headers, Mapping):

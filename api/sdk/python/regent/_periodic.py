@@ -3,8 +3,10 @@
 from collections.abc import Mapping
 from typing import Any, Literal
 
+from ._headers import require_priorities
 from ._items import copy_headers
 from ._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment
+from ._types import Priority
 from .rest.models.periodic_schedule import PeriodicSchedule
 from .rest.models.schedule_firing import ScheduleFiring
 
@@ -25,10 +27,11 @@ def set_request(
     headers: Mapping[str, str] | None,
     catch_up: str | None,
     paused: bool | None,
+    priority: Priority | None,
 ) -> Request:
     """Return the request that sets a schedule."""
     body = members(cron=cron, timezone=timezone, partition=partition, catchUp=catch_up, paused=paused)
-    body |= {"payload": value, "headers": copy_headers(headers) or {}}
+    body |= {"payload": value, "headers": copy_headers(headers, priority) or {}}
     return Request(_path(queue, name), body, repeatable=True, method="PUT")
 
 
@@ -50,6 +53,7 @@ def _set(
     timezone: str | None = None,
     partition: str | None = None,
     headers: Mapping[str, str] | None = None,
+    priority: Priority | None = None,
     catch_up: Literal["latest", "all", "none"] | None = None,
     paused: bool | None = None,
 ) -> Steps[PeriodicSchedule]:
@@ -57,7 +61,9 @@ def _set(
 
     If paused is None, a new schedule is active and an existing one keeps its state.
     """
-    request = set_request(self.queue, name, cron, value, timezone, partition, headers, catch_up, paused)
+    request = set_request(self.queue, name, cron, value, timezone, partition, headers, catch_up, paused, priority)
+    if priority is not None:
+        yield from require_priorities(self)
     return PeriodicSchedule.from_dict((yield request))
 
 

@@ -39,19 +39,32 @@ def _set_controls(
     paused: bool | Unset | None = UNSET,
     max_concurrency: int | Unset | None = UNSET,
     rate_limit: tuple[int, int] | Unset | None = UNSET,
+    partition_concurrency: int | Unset | None = UNSET,
+    partition_rate: tuple[int, int] | Unset | None = UNSET,
 ) -> Steps[GroupControls]:
     """Change the controls and return all of them. An absent argument is kept, and None resets it.
 
-    rate_limit is a number of messages and the number of seconds in which they may be delivered.
+    rate_limit is a number of messages and the number of seconds in which they may be delivered. partition_rate is the
+    same for each partition, and partition_concurrency limits the leases of each partition of an unordered queue.
     """
-    for number in rate_limit if isinstance(rate_limit, tuple | list) else [rate_limit]:
-        check_numbers(rate_limit=None if isinstance(number, Unset | dict) else number)
-    check_numbers(max_concurrency=None if isinstance(max_concurrency, Unset) else max_concurrency)
-    body: dict[str, Any] = {"paused": paused, "maxConcurrency": max_concurrency, "rateLimit": rate_limit}
-    if isinstance(rate_limit, tuple | list):
-        body["rateLimit"] = dict(zip(("messages", "perSeconds"), rate_limit, strict=True))
+    for name, limit in {"max_concurrency": max_concurrency, "partition_concurrency": partition_concurrency}.items():
+        check_numbers(unlimited=False, **{name: None if isinstance(limit, Unset) else limit})
+    body: dict[str, Any] = {
+        "paused": paused,
+        "maxConcurrency": max_concurrency,
+        "rateLimit": _rate("rate_limit", rate_limit),
+        "partitionConcurrency": partition_concurrency,
+        "partitionRate": _rate("partition_rate", partition_rate),
+    }
     body = {name: value for name, value in body.items() if not isinstance(value, Unset)}
     return GroupControls.from_dict((yield Request(f"{self._path}/controls", body, repeatable=True, method="PUT")))
+
+
+def _rate(name: str, rate: tuple[int, int] | Unset | None) -> object:
+    """Check the argument with that name, and return it as a request has it."""
+    for number in rate if isinstance(rate, tuple | list) else [rate]:
+        check_numbers(unlimited=False, **{name: None if isinstance(number, Unset | dict) else number})
+    return dict(zip(("messages", "perSeconds"), rate, strict=True)) if isinstance(rate, tuple | list) else rate
 
 
 def _dead_letter(self: _Group, partition: str, offset: int, reason: str | None = None) -> Steps[None]:

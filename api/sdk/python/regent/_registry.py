@@ -14,7 +14,7 @@ from ._periodic import set_request
 from ._queues import QUEUE_MODE
 from ._steps import Caller, Request
 from ._supervisor import AsyncSupervisor, BlockingSupervisor, Consumer
-from ._types import Message
+from ._types import Message, Priority
 
 H = TypeVar("H", bound=Callable[[Message[Any]], object])
 B = TypeVar("B", bound=Callable[[list[Message[Any]]], object])
@@ -57,6 +57,7 @@ class _Registry:
         timezone: str | None = None,
         partition: str | None = None,
         headers: Mapping[str, str] | None = None,
+        priority: Priority | None = None,
         catch_up: Literal["latest", "all", "none"] | None = None,
         paused: bool | None = None,
     ) -> None:
@@ -66,7 +67,7 @@ class _Registry:
         no worker registers it any more.
         """
         self._require_idle()
-        request = set_request(queue, name, cron, value, timezone, partition, headers, catch_up, paused)
+        request = set_request(queue, name, cron, value, timezone, partition, headers, catch_up, paused, priority)
         request.body = encode_json(request.body)
         if (key := f"schedule {_quote(name)} of queue {_quote(queue)}") in self._schedules:
             raise ValueError(f"queue {_quote(queue)} already has a schedule {_quote(name)}")

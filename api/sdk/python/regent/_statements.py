@@ -6,13 +6,15 @@ settings for rows and types, and a payload reaches the database as it was encode
 
 import json
 from collections.abc import Generator, Iterable
-from dataclasses import dataclass
-from datetime import UTC, datetime
+from dataclasses import dataclass, field
+from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple, TypeVar
 
 from ._encoding import encode_json, to_text
 from ._items import Encoded, copy_headers
+from ._jobs import build_reference
 from ._types import Item, Message
+from .rest.models.job import Job
 
 T = TypeVar("T")
 
@@ -35,6 +37,14 @@ FROM json_to_record(CAST($1 AS text)::json)
 _CANCEL = """
 SELECT to_json(c.status = 'cancelled')::text
 FROM json_to_record(CAST($1 AS text)::json) AS i (queue text, key text), queen.cancel_timer_v1(i.queue, i.key) AS c"""
+
+_JOB = """
+SELECT json_build_object('reference', i.reference, 'state', j.state, 'queue', j.queue, 'partition', j.partition,
+    'transactionId', j.transaction_id, 'partitionId', j.partition_id, 'offset', j."offset",
+    'consumerGroup', j.consumer_group, 'attempts', j.attempts, 'lastError', j.last_error, 'worker', j.worker,
+    'runAt', j.run_at, 'limited', j.limited, 'deadLetterId', j.dead_letter_id, 'output', j.output::text)::text
+FROM json_to_record(CAST($1 AS text)::json) AS i (reference text, consumers text),
+     queen.{function}(i.reference, i.consumers) AS j"""
 
 _ACK = """
 SELECT count(*)::text
@@ -73,6 +83,7 @@ class Pushed:
     transaction_id: str
     partition: str
     offset: int
+    reference: str = field(default="", compare=False)
 
 
 @dataclass(frozen=True)
@@ -84,6 +95,7 @@ class Scheduled:
     message_id: str
     transaction_id: str
     deliver_at: datetime
+    reference: str = field(default="", compare=False)
 
 
 def encode_messages(queue: str, items: Iterable[Item]) -> list[Encoded]:
@@ -95,7 +107,7 @@ def encode_messages(queue: str, items: Iterable[Item]) -> list[Encoded]:
             "partition": to_text("partition", item.partition),
             "transactionId": to_text("id", item.id) or None,
             "key": to_text("key", item.key),
-            "headers": copy_headers(item.headers) or {},
+            "headers": copy_headers(item.headers, item.priority) or {},
         }
         for item in items
     ]
@@ -112,7 +124,10 @@ def push(queue: str, messages: list[Encoded]) -> Operation[list[Pushed]]:
         keys=[m["key"] for m in messages],
         headers=headers,
     )
-    return [Pushed(*row) for row in rows]
+    return [
+        Pushed(status, message_id, id, partition, offset, build_reference(queue, partition, id, str(offset)))
+        for status, message_id, id, partition, offset in rows
+    ]
 
 
 def schedule(key: str, message: Encoded, delay: float | None, at: str | None) -> Operation[Scheduled]:
@@ -127,7 +142,18 @@ def schedule(key: str, message: Encoded, delay: float | None, at: str | None) ->
         id=message["transactionId"],
         headers=message.get("headers"),
     )
-    return Scheduled(status, key, message_id, transaction_id, datetime.fromisoformat(deliver_at).astimezone(UTC))
+    due = datetime.fromisoformat(deliver_at).astimezone(UTC)
+    milliseconds = (due - datetime.fromtimestamp(0, UTC)) // timedelta(milliseconds=1)
+    reference = build_reference(message["queue"], message["partition"], transaction_id, f"@{milliseconds}")
+    return Scheduled(status, key, message_id, transaction_id, due, reference)
+
+
+def job(function: str, reference: str, group: str | None) -> Operation[Job]:
+    row = yield from _query(_JOB.format(function=function), reference=reference, consumers=group or None)
+    # The output is text, so that none differs from the JSON null.
+    if (output := row.pop("output")) is not None:
+        row["output"] = json.loads(output)
+    return Job.from_dict(row)
 
 
 def cancel(queue: str, key: str) -> Operation[bool]:

@@ -51,6 +51,7 @@ class Checks:
     """What a client has found out about its server."""
 
     headers: bool = False  # it stores headers
+    priorities: bool = False  # it applies priorities
     slashes: bool = False  # no proxy decodes the slashes in paths
 
 

@@ -10,6 +10,7 @@ from ._headers import sending
 from ._items import copy_headers
 from ._numbers import check_numbers
 from ._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment, single
+from ._types import Priority
 from .rest.models.timer import Timer
 from .rest.models.timer_lookup import TimerLookup
 from .rest.models.timer_result import TimerResult
@@ -39,15 +40,15 @@ def schedule_operation(
     partition: str | None,
     id: str | None,
     headers: Mapping[str, str] | None,
+    priority: Priority | None,
 ) -> dict[str, Any]:
     """Return the operation that schedules a timer."""
     check_numbers(delay=delay)
     operation = members(op="schedule", queue=queue, timerKey=to_text("key", key), deliverAt=deliver_at(delay, at))
     if delay is not None:
         operation["delayMs"] = delay * 1000
-    message = members(
-        partition=to_text("partition", partition), txn=to_text("id", id) or None, headers=copy_headers(headers)
-    )
+    headers = copy_headers(headers, priority)
+    message = members(partition=to_text("partition", partition), txn=to_text("id", id) or None, headers=headers)
     return operation | message | {"payload": base64.b64encode(encode_json(value)).decode()}
 
 
@@ -67,12 +68,13 @@ def _schedule(
     partition: str | None = None,
     id: str | None = None,
     headers: Mapping[str, str] | None = None,
+    priority: Priority | None = None,
 ) -> Steps[TimerResult]:
     """Push value after delay seconds or at a time, with id as its transaction id. Replaces a timer with this key.
 
     at must have a time zone, and refers to the database's clock. A past time is due at once.
     """
-    operations = [schedule_operation(self.queue, key, value, delay, at, partition, id, headers)]
+    operations = [schedule_operation(self.queue, key, value, delay, at, partition, id, headers, priority)]
     response = yield from sending(self, operations, single(Request(_PATH, {"operations": operations})))
     return TimerResult.from_dict(response["results"][0])
 

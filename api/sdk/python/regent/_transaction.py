@@ -11,7 +11,7 @@ from ._kv import expiry, numbers
 from ._own_ack import note_own_ack
 from ._steps import Caller, Request, Steps, members
 from ._timers import schedule_operation
-from ._types import Item, Message, RolledBack
+from ._types import Item, Message, Priority, RolledBack
 from .rest.models.popped_message import PoppedMessage
 from .rest.models.transaction_result import TransactionResult
 
@@ -72,9 +72,10 @@ class Transaction:
         partition: str | None = None,
         id: str | None = None,
         headers: Mapping[str, str] | None = None,
+        priority: Priority | None = None,
     ) -> Self:
         """Schedule or replace a timer."""
-        return self._add("timers", schedule_operation(queue, key, value, delay, at, partition, id, headers))
+        return self._add("timers", schedule_operation(queue, key, value, delay, at, partition, id, headers, priority))
 
     def cancel(self, queue: str, key: str) -> Self:
         """Cancel a timer, which need not exist."""

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Generic
+from typing import TYPE_CHECKING, Any, Generic, Literal
 
 from .rest.models.popped_message import PoppedMessage
 
@@ -50,6 +50,10 @@ class RolledBack(Exception):
         self.reason = reason
 
 
+Priority = Literal["high", "normal", "low"]
+"""Decides which messages of an unordered queue start first. It cannot be combined with a partition."""
+
+
 @dataclass
 class Item:
     """One message to push. A missing id is generated, so that a retried push stores nothing twice."""
@@ -59,6 +63,7 @@ class Item:
     id: str | None = None
     key: str | None = None
     headers: Mapping[str, str] | None = None
+    priority: Priority | None = None
 
 
 @dataclass

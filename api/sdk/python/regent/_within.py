@@ -8,12 +8,15 @@ from typing import Any, Concatenate
 
 from . import _drivers, _statements
 from ._headers import with_middleware
+from ._jobs import require_reference
 from ._output import output_members
 from ._own_ack import note_own_ack
 from ._statements import Operation, Pushed, Scheduled, Statement
 from ._steps import Caller, P, T, drive, drive_async
 from ._timers import deliver_at
-from ._types import Item, Message
+from ._types import Item, Message, Priority
+from .rest.models.job import Job
+from .rest.types import Unset
 
 
 class _Within:
@@ -38,6 +41,7 @@ def _schedule(
     partition: str | None = None,
     id: str | None = None,
     headers: Mapping[str, str] | None = None,
+    priority: Priority | None = None,
 ) -> Operation[Scheduled]:
     """Push value delay seconds after this call, or at a time; see Timers.schedule."""
     due = deliver_at(delay, at)
@@ -45,13 +49,23 @@ def _schedule(
         raise TypeError(f"delay must be a number of seconds, not {type(delay).__name__}")
     if not math.isfinite(delay or 0):
         raise ValueError("delay must be finite")
-    messages = _statements.encode_messages(queue, [Item(value, partition, id, headers=headers)])
+    messages = _statements.encode_messages(queue, [Item(value, partition, id, headers=headers, priority=priority)])
     return with_middleware(self._client, messages, _statements.schedule(key, messages[0], delay, due))
 
 
 def _cancel(self: _Within, queue: str, key: str) -> Operation[bool]:
     """Cancel a timer. Return False if it does not exist, which includes that it has fired."""
     return _statements.cancel(queue, key)
+
+
+def _job_status(self: _Within, reference: str | Unset, *, group: str | None = None) -> Operation[Job]:
+    """Do the same as Regent.job_status, and see the transaction's pushes. An encrypted output is returned as stored."""
+    return _statements.job("get_job_v1", require_reference(reference), group)
+
+
+def _cancel_job(self: _Within, reference: str | Unset, *, group: str | None = None) -> Operation[Job]:
+    """Do the same as Regent.cancel_job. The transaction must be READ COMMITTED."""
+    return _statements.job("cancel_job_v1", require_reference(reference), group)
 
 
 def _ack(self: _Within, message: Message) -> Operation[None]:
@@ -96,6 +110,8 @@ class DatabaseTransaction(_Within):
     push = _blocking(_push)
     schedule = _blocking(_schedule)
     cancel = _blocking(_cancel)
+    job_status = _blocking(_job_status)
+    cancel_job = _blocking(_cancel_job)
     ack = _blocking(_ack)
     set_output = _blocking(_set_output)
 
@@ -109,5 +125,7 @@ class AsyncDatabaseTransaction(_Within):
     push = _awaitable(_push)
     schedule = _awaitable(_schedule)
     cancel = _awaitable(_cancel)
+    job_status = _awaitable(_job_status)
+    cancel_job = _awaitable(_cancel_job)
     ack = _awaitable(_ack)
     set_output = _awaitable(_set_output)

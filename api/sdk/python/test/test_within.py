@@ -7,7 +7,7 @@ import sys
 import threading
 import unittest
 from collections.abc import Callable, Iterator
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from functools import partial
 from typing import Any
 
@@ -119,6 +119,18 @@ class Libraries(unittest.TestCase):
         self.assertEqual(query("SELECT payload::text FROM queen.read_v1(%s, %s, 0)", queue, TEXT), [ENCODED])
         [m] = pop(queue)
         self.assertEqual((str(m.info.id), m.info.key, m.headers), (first.message_id, TEXT, {TEXT: TEXT}))
+
+    @for_each_library
+    def test_jobs(self, c: Connection, queue: str) -> None:
+        regent.queue(queue).configure(ordered=False)
+        tx, at = within(c), datetime(2030, 1, 1, microsecond=999, tzinfo=UTC)
+        with enter(c.transaction()):
+            [pushed] = wait(tx.push(queue, Item(1, id=TEXT, priority="high")))
+            timer = wait(tx.schedule(queue, "k", 2, at=at, id="id"))
+            self.assertEqual(wait(tx.job_status(timer.reference)).run_at, at)
+            self.assertRegex(wait(tx.cancel_job(pushed.reference)).partition, "^Default-high-")
+        self.assertEqual([timer.reference], query("SELECT queen.reference_v1(%s, NULL, 'id', NULL, %s)", queue, at))
+        self.assertEqual([regent.job_status(r.reference).state for r in (pushed, timer)], ["canceled", "scheduled"])
 
     @for_each_library
     def test_schedule_and_cancel(self, c: Connection, queue: str) -> None:

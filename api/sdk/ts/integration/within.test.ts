@@ -43,6 +43,25 @@ for (const [name, connect] of Object.entries(libraries)) {
     const { transaction, topLevel, close } = connect();
     after(close);
 
+    void test('jobs are found and canceled', async () => {
+      const queue = randomUUID();
+      await regent.queue(queue).configure({ ordered: false });
+      const references: string[] = [];
+      await transaction(async ({ handle }) => {
+        const tx = offline.within(handle);
+        const [pushed] = await tx.push(queue, { value: 1, id: AWKWARD, priority: 'high' });
+        const timer = await tx.schedule(queue, 'k', 2, { at: '2030-01-01T00:00:00.000999Z', id: 'id' });
+        assert.deepEqual(await column(`SELECT queen.reference_v1($1, NULL, 'id', NULL, '2030-01-01Z')`, queue), [timer.reference]);
+        assert.deepEqual(await tx.jobStatus(timer.reference), {
+          reference: timer.reference, state: 'scheduled', queue, partition: 'Default', transactionId: 'id', partitionId: null, offset: null,
+          consumerGroup: null, attempts: 0, lastError: null, worker: null, runAt: '2030-01-01T00:00:00.000Z', limited: false, deadLetterId: null,
+        });
+        assert.match((await tx.cancelJob(pushed.reference)).partition, /^Default-high-/);
+        references.push(pushed.reference, timer.reference);
+      });
+      assert.deepEqual(await Promise.all(references.map(async (r) => (await regent.jobStatus(r)).state)), ['canceled', 'scheduled']);
+    });
+
     void test('a commit stores the messages unchanged', async () => {
       const queue = randomUUID();
       const values = [{ snake_case: AWKWARD, nul: '\0', big: 12345678901234567890n }, null, 1e21];
@@ -52,7 +71,7 @@ for (const [name, connect] of Object.entries(libraries)) {
         assert.deepEqual(await tx.push(queue), []);
         const pushed = await tx.push<unknown>(queue, ...values.map((value, i) => ({ value, partition: AWKWARD, id: `${AWKWARD}${i}` })));
         assert.deepEqual(pushed, values.map((_, i) => (
-          { status: 'queued', messageId: pushed[i].messageId, transactionId: `${AWKWARD}${i}`, partition: AWKWARD, offset: pushed[0].offset + i })));
+          { status: 'queued', messageId: pushed[i].messageId, transactionId: `${AWKWARD}${i}`, partition: AWKWARD, offset: pushed[0].offset + i, reference: pushed[i].reference })));
         assert.match(pushed[0].messageId, /^[0-9a-f-]{36}$/);
         assert.deepEqual(await tx.push(queue, { value: 0, partition: AWKWARD, id: `${AWKWARD}1` }), [{ ...pushed[1], status: 'duplicate' }]);
         assert.deepEqual(await stored(queue), []);
@@ -100,8 +119,8 @@ for (const [name, connect] of Object.entries(libraries)) {
         const [earliest] = await column(`SELECT to_char((clock_timestamp() + '1 h') AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')`);
         assert.equal((await tx.schedule(queue, AWKWARD, 0, { delayMs: 1 })).status, 'scheduled');
         const timer = await tx.schedule(queue, AWKWARD, AWKWARD, { delayMs: 3_600_000, partition: 'p', id: 'id', headers: { snake_case: AWKWARD } });
-        const { messageId, deliverAt } = timer;
-        assert.deepEqual(timer, { status: 'rescheduled', key: AWKWARD, transactionId: 'id', messageId, deliverAt });
+        const { messageId, deliverAt, reference } = timer;
+        assert.deepEqual(timer, { status: 'rescheduled', key: AWKWARD, transactionId: 'id', messageId, deliverAt, reference });
         assert.ok(deliverAt > String(earliest), 'the delay counts from the call');
         const payload = Buffer.from(JSON.stringify(AWKWARD)).toString('base64');
         expected = { messageId, deliverAt, payload, partition: 'p', txn: 'id', headers: { snake_case: AWKWARD } };

@@ -19,7 +19,7 @@ type Call<D> = (client: Client) => Promise<{ data?: D; error?: unknown; response
 /** Makes requests with a client's limits on attempts and on the time of each. */
 export class Caller {
   /** What the client has found out about its server. */
-  readonly checks = { headers: false, slashes: false };
+  readonly checks = { headers: false, priorities: false, slashes: false };
 
   constructor(
     readonly client: Client,

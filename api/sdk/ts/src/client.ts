@@ -1,11 +1,12 @@
 import { createClient, createConfig, type Client } from './gen/client/index.js';
-import type { PushResult, TransactionResult } from './gen/types.gen.js';
+import type { Job, PushResult, TransactionResult } from './gen/types.gen.js';
 import type { TransactionHandle } from './adapters.js';
 import { batchCalls, singleCalls } from './calls.js';
 import type { BatchHandler, ConsumeHandler, WorkerOptions } from './consumer.js';
 import { Caller, type RegentOptions } from './caller.js';
 import type { StartOptions } from './embed.js';
 import { sending } from './headers.js';
+import { callJob, type JobOptions } from './jobs.js';
 import { KV } from './kv.js';
 import { checkNumbers, fromText } from './numbers.js';
 import { outputRequest, sendOutput, type OutputOptions } from './output.js';
@@ -92,6 +93,24 @@ export class Regent {
    */
   async setOutput(message: Message<unknown>, value: unknown, options: OutputOptions = {}): Promise<void> {
     return sendOutput(this.caller, outputRequest(message, value, options));
+  }
+
+  /** Returns what has become of a job, by the reference from its push or timer. One that is not found has the state unknown. */
+  async jobStatus(reference: string | undefined, options: JobOptions = {}): Promise<Job> {
+    return callJob(this.caller, 'status', reference, options);
+  }
+
+  /**
+   * Cancels a job and returns its status. After the state canceled, it is not delivered again. canceling means that a
+   * consumer has it, and that it will not be retried.
+   */
+  async cancelJob(reference: string | undefined, options: JobOptions = {}): Promise<Job> {
+    return callJob(this.caller, 'cancel', reference, options);
+  }
+
+  /** Ends the back-off of a job and returns its status. */
+  async retryJob(reference: string | undefined, options: JobOptions = {}): Promise<Job> {
+    return callJob(this.caller, 'retry', reference, options);
   }
 
   /** Returns a worker for several queues. Register handlers and schedules with it, and then call its run. */

@@ -5,7 +5,7 @@ import { rejectIgnoredHeaders, unsupported, type RegentError } from './errors.js
 import { push } from './gen/sdk.gen.js';
 import type { PushRequest } from './gen/types.gen.js';
 import { hasStatus } from './retry.js';
-import type { MessageHeaders } from './types.js';
+import type { MessageHeaders, Priority } from './types.js';
 
 // Programs can import these names from dist/headers.js.
 export { rejectIgnoredHeaders, type MessageHeaders };
@@ -23,6 +23,34 @@ export function copyHeaders(headers?: MessageHeaders | null): MessageHeaders | u
   return entries.length > 0 ? { ...headers } : undefined;
 }
 
+const PRIORITY = 'regent-priority';
+
+/** Is copyHeaders with the header for a priority, if there is one. */
+export function withPriority(headers: MessageHeaders | null | undefined, priority?: Priority): MessageHeaders | undefined {
+  const copy = copyHeaders(headers);
+  if (priority === undefined || priority === null) return copy;
+  if (typeof priority !== 'string') throw new TypeError('priority must be high, normal or low');
+  return { ...copy, [PRIORITY]: priority };
+}
+
+/** Tells whether requirePriorities must be called before these messages are sent. */
+export function hasUncheckedPriority(caller: Caller, messages: { headers?: MessageHeaders | null }[]): boolean {
+  return !caller.checks.priorities && messages.some((m) => m.headers?.[PRIORITY] !== undefined);
+}
+
+/** Throws if the server would ignore priorities. It asks as requireSupport does. */
+export async function requirePriorities(caller: Caller): Promise<void> {
+  const body = { items: [{ queue: 'q', payload: 0, headers: { [PRIORITY]: '' } }, {}] } as unknown as PushRequest;
+  try {
+    await caller.read((client) => push({ client, body }));
+  } catch (error) {
+    if (!hasStatus(error, 400)) throw error;
+    caller.checks.priorities = (error as RegentError).message.includes('priority');
+    if (caller.checks.priorities) return;
+  }
+  throw unsupported('the server does not support priorities, so nothing was sent; upgrade it');
+}
+
 /** A message or a timer in a request that has not been sent. */
 export interface Unsent {
   queue?: string;
@@ -36,6 +64,7 @@ export interface Unsent {
 export function sending<R>(caller: Caller, messages: Unsent[], send: () => Promise<R>): Promise<R> {
   return throughMiddleware(caller, messages, async () => {
     if (!caller.checks.headers && messages.some((m) => m.headers)) await requireSupport(caller, 'headers');
+    if (hasUncheckedPriority(caller, messages)) await requirePriorities(caller);
     return send().catch(explainRefusedTime);
   });
 }

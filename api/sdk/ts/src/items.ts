@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { checked, toText } from './encoding.js';
-import { copyHeaders } from './headers.js';
+import { withPriority } from './headers.js';
 import type { Item } from './types.js';
 
 /** Returns the members of a message other than its payload, with no id if it has none. */
-export function members<T>({ partition, id, key, headers }: Omit<Item<T>, 'value'>) {
-  return { partition: toText('partition', partition), id: toText('id', id) || undefined, key: toText('key', key), headers: copyHeaders(headers) };
+export function members<T>({ partition, id, key, headers, priority }: Omit<Item<T>, 'value'>) {
+  return { partition: toText('partition', partition), id: toText('id', id) || undefined, key: toText('key', key), headers: withPriority(headers, priority) };
 }
 
 /** Returns those members for a request. Every message gets an id, so that a repeated request stores nothing twice. */

@@ -1,5 +1,6 @@
 import { encodeValue, toText } from './encoding.js';
 import { members } from './items.js';
+import { reference, type WithReference } from './jobs.js';
 import type { Item, MessageHeaders } from './types.js';
 
 /** The part of a node-postgres client that pushInTransaction uses. */
@@ -62,13 +63,18 @@ export function pushStatement(queue: string, rows: Row[]): Statement {
   };
 }
 
+/** Adds the references to the rows of pushStatement. */
+export function withReferences(queue: string, rows: Pushed[]): WithReference<Pushed>[] {
+  return rows.map((row) => ({ ...row, reference: reference(queue, row.partition, row.transactionId, row.offset) }));
+}
+
 /**
  * Pushes messages inside a node-postgres transaction on Regent's database. They commit or roll back
  * with it. Pass the client that ran BEGIN, not its pool. Errors are the driver's and are not retried.
  * Regent.within does the same for more libraries, and checks that there is a transaction.
  */
-export async function pushInTransaction<T>(client: Queryable, queue: string, ...items: Item<T>[]): Promise<Pushed[]> {
+export async function pushInTransaction<T>(client: Queryable, queue: string, ...items: Item<T>[]): Promise<WithReference<Pushed>[]> {
   const name = toText('queue', queue);
   const { text, argument } = pushStatement(name, toRows(name, items));
-  return (await client.query(text, [argument])).rows as Pushed[];
+  return withReferences(name, (await client.query(text, [argument])).rows as Pushed[]);
 }

@@ -3,14 +3,15 @@ import { checked } from './encoding.js';
 import { RegentError } from './errors.js';
 import { deleteSchedule, fireSchedule, getSchedule, listSchedules, pauseSchedule, resumeSchedule, setSchedule } from './gen/sdk.gen.js';
 import type { PeriodicSchedule, ScheduleFiring, ScheduleRequest } from './gen/types.gen.js';
-import { copyHeaders } from './headers.js';
+import { hasUncheckedPriority, requirePriorities, withPriority } from './headers.js';
+import type { Priority } from './types.js';
 
 /** The optional parts of a schedule's definition. */
-export type SetScheduleOptions = Omit<ScheduleRequest, 'cron' | 'payload'>;
+export type SetScheduleOptions = Omit<ScheduleRequest, 'cron' | 'payload'> & { priority?: Priority };
 
 /** Checks a definition and returns its request. */
-export function scheduleRequest(cron: string, value: unknown, options: SetScheduleOptions): ScheduleRequest {
-  return { ...options, cron, payload: checked(value), headers: copyHeaders(options.headers) };
+export function scheduleRequest(cron: string, value: unknown, { priority, ...options }: SetScheduleOptions): ScheduleRequest {
+  return { ...options, cron, payload: checked(value), headers: withPriority(options.headers, priority) };
 }
 
 /** The periodic schedules of one queue; see Regent.schedules. */
@@ -23,6 +24,7 @@ export class Schedules<T> {
   /** Pushes value at the times of cron. The same definition changes nothing, so every worker can call this when it starts. */
   async set(name: string, cron: string, value: T, options: SetScheduleOptions = {}): Promise<PeriodicSchedule> {
     const body = scheduleRequest(cron, value, options);
+    if (hasUncheckedPriority(this.caller, [body])) await requirePriorities(this.caller);
     return this.caller.read((client) => setSchedule({ client, path: this.path(name), body }));
   }
 

@@ -86,9 +86,11 @@ export class Group {
 
   /** Changes the controls and returns all of them. An absent member is kept, and null resets it. */
   async setControls(body: GroupControlsRequest): Promise<NonNullable<GroupControls>> {
-    const { maxConcurrency, rateLimit } = body;
-    checkNumbers({ maxConcurrency, 'rateLimit.messages': rateLimit?.messages, 'rateLimit.perSeconds': rateLimit?.perSeconds });
-    if (typeof rateLimit !== 'object') checkNumbers({ rateLimit });
+    const { maxConcurrency, partitionConcurrency, rateLimit, partitionRate } = body;
+    checkNumbers({ maxConcurrency, partitionConcurrency });
+    for (const [name, rate] of Object.entries({ rateLimit, partitionRate })) {
+      checkNumbers(typeof rate === 'object' ? { [`${name}.messages`]: rate?.messages, [`${name}.perSeconds`]: rate?.perSeconds } : { [name]: rate });
+    }
     return this.caller.read((client) => setGroupControls({ client, path: this.path, body })) as Promise<NonNullable<GroupControls>>;
   }
 

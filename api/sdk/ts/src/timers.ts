@@ -6,7 +6,7 @@ import type { Timer, TimerLookup, TimerOperation, TimerResult } from './gen/type
 import { sending } from './headers.js';
 import { members } from './items.js';
 import { checkNumbers } from './numbers.js';
-import type { MessageHeaders } from './types.js';
+import type { MessageHeaders, Priority } from './types.js';
 
 /** When and where a timer pushes its message. */
 export interface ScheduleOptions {
@@ -16,6 +16,8 @@ export interface ScheduleOptions {
   id?: string;
   /** Text that travels with the message. */
   headers?: MessageHeaders;
+  /** Needs an unordered queue. */
+  priority?: Priority;
 }
 
 /** ScheduleOptions with a time instead of the delay. */

@@ -3,6 +3,9 @@ import type { PoppedMessage } from './gen/types.gen.js';
 /** Text that travels with a message and is never encrypted. */
 export type MessageHeaders = Record<string, string>;
 
+/** Decides which messages of an unordered queue start first. It cannot be combined with a partition. */
+export type Priority = 'high' | 'normal' | 'low';
+
 /** One message to be pushed. */
 export interface Item<T> {
   /** The payload; it is encoded as JSON. */
@@ -15,6 +18,8 @@ export interface Item<T> {
   key?: string;
   /** Text that travels with the message. */
   headers?: MessageHeaders;
+  /** Needs an unordered queue. */
+  priority?: Priority;
 }
 
 /** A delivered message with its payload. */

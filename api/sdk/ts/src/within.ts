@@ -1,9 +1,11 @@
 import { adapt, type Adapter, type TransactionHandle } from './adapters.js';
 import type { Caller } from './caller.js';
 import { encodeValue, toText } from './encoding.js';
+import type { Job } from './gen/types.gen.js';
 import { throughMiddleware } from './headers.js';
 import { members } from './items.js';
-import { pushStatement, toRows, type Pushed, type Statement } from './outbox.js';
+import { jobStatement, reference, type JobOptions, type WithReference } from './jobs.js';
+import { pushStatement, toRows, withReferences, type Pushed, type Statement } from './outbox.js';
 import { outputRequest, type OutputOptions } from './output.js';
 import { noteOwnAck } from './own-ack.js';
 import { deliverAt, type TimerOptions } from './timers.js';
@@ -38,14 +40,14 @@ export class DatabaseTransaction {
   }
 
   /** Pushes messages, and locks their partitions against other pushes until the transaction ends. */
-  async push<T>(queue: string, ...items: Item<T>[]): Promise<Pushed[]> {
+  async push<T>(queue: string, ...items: Item<T>[]): Promise<WithReference<Pushed>[]> {
     const name = required('queue', queue);
     const rows = toRows(name, items);
-    return throughMiddleware(this.caller, rows, () => this.run<Pushed>(pushStatement(name, rows)));
+    return withReferences(name, await throughMiddleware(this.caller, rows, () => this.run<Pushed>(pushStatement(name, rows))));
   }
 
   /** Schedules or replaces a timer. The delay counts from this call, not from the start of the transaction. */
-  async schedule(queue: string, key: string, value: unknown, options: TimerOptions): Promise<Scheduled> {
+  async schedule(queue: string, key: string, value: unknown, options: TimerOptions): Promise<WithReference<Scheduled>> {
     const at = deliverAt(options);
     if (!at && !Number.isFinite(options?.delayMs)) throw new TypeError('delayMs must be a finite number, unless at is given');
     const { partition, id, headers } = members(options);
@@ -67,7 +69,22 @@ export class DatabaseTransaction {
         argument: JSON.stringify(timer),
       });
     });
-    return scheduled;
+    return { ...scheduled, reference: reference(timer.queue, partition, scheduled.transactionId, `@${Date.parse(scheduled.deliverAt)}`) };
+  }
+
+  /** Is Regent.jobStatus inside the transaction, whose pushes it sees. An encrypted output is returned as stored. */
+  async jobStatus(reference: string | undefined, options: JobOptions = {}): Promise<Job> {
+    return this.job(jobStatement('get_job_v1', reference, options));
+  }
+
+  /** Is Regent.cancelJob inside the transaction, which must be READ COMMITTED. */
+  async cancelJob(reference: string | undefined, options: JobOptions = {}): Promise<Job> {
+    return this.job(jobStatement('cancel_job_v1', reference, options));
+  }
+
+  private async job(statement: Statement): Promise<Job> {
+    const [{ output, ...job }] = await this.run<Job & { output: string | null }>(statement);
+    return output === null ? job : { ...job, output: JSON.parse(output) as unknown };
   }
 
   /** Cancels a timer. Resolves to false if it does not exist, which includes that it has fired. */

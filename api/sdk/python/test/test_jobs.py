@@ -1,0 +1,56 @@
+"""The status, cancellation and priority of jobs. Runs against the server at REGENT_URL."""
+
+import os
+import unittest
+
+import httpx
+
+from regent import AsyncRegent, Item, Regent, RegentError, Transaction, job_reference
+from regent._jobs import build_reference
+
+URL = os.environ["REGENT_URL"]
+
+
+class Jobs(unittest.IsolatedAsyncioTestCase):
+    def test_references_are_those_of_sql(self) -> None:
+        self.assertEqual(build_reference("é?", "p>>", "id", "7"), "w6k_H3A-Ph9pZB83")
+
+    def test_jobs(self) -> None:
+        regent = Regent(URL)
+        self.assertRaisesRegex(RegentError, "unordered queue", regent.push, "tasks", Item(1, priority="high"))
+        regent.queue("tasks").configure(ordered=False)
+        [pushed] = regent.push("tasks", Item(1, id="é", priority="high"))
+        self.assertRegex(regent.job_status(job_reference("tasks", None, "é")).partition, "^Default-high-")
+        self.assertEqual(regent.retry_job(pushed.reference).state, "pending")
+        self.assertEqual(regent.cancel_job(pushed.reference, group="__QUEUE_MODE__").state, "canceled")
+
+        regent.timers("tasks").schedule("a", 1, delay=3600, priority="low")
+        [timer] = regent.commit(Transaction().schedule("tasks", "b", 1, delay=3600, priority="low"))
+        self.assertEqual(regent.job_status(timer.reference).state, "scheduled")
+        schedule = regent.schedules("tasks").set("s", "@yearly", 1, priority="low")
+        for stored in regent.timers("tasks").get("a"), regent.timers("tasks").get("b"), schedule:
+            assert stored
+            self.assertEqual(stored.headers, {"regent-priority": "low"})
+
+        controls = regent.queue("tasks").group("g").set_controls(partition_concurrency=2, partition_rate=(3, 4))
+        limits = [controls.to_dict()[name] for name in ("partitionConcurrency", "partitionRate")]
+        self.assertEqual(limits, [2, {"messages": 3, "perSeconds": 4}])
+
+    async def test_asyncio(self) -> None:
+        async with AsyncRegent(URL) as regent:
+            [pushed] = await regent.push("async-jobs", Item(1))
+            calls = regent.retry_job, regent.cancel_job, regent.job_status
+            states = [(await call(pushed.reference)).state for call in calls]
+            self.assertEqual(states, ["pending", "canceled", "canceled"])
+
+    def test_older_server(self) -> None:
+        def respond(request: httpx.Request) -> httpx.Response:
+            if request.url.path != "/api/v1/push":
+                return httpx.Response(404, json={"error": "Not Found", "code": "no_such_route"})
+            text = "queue is required" if b"{}" in request.content else "headers must be an object"
+            return httpx.Response(400, json={"error": text})
+
+        regent = Regent(URL)
+        regent.rest.set_httpx_client(httpx.Client(base_url=URL, transport=httpx.MockTransport(respond)))
+        self.assertRaisesRegex(RegentError, "upgrade", regent.job_status, job_reference("q", None, "a"))
+        self.assertRaisesRegex(RegentError, "support priorities", regent.push, "q", Item(1, priority="high"))

@@ -1,0 +1,42 @@
+// The status, cancellation and priority of jobs. Runs against the server at REGENT_URL.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { jobReference, Regent, Transaction } from '../src/index.js';
+import { reference } from '../src/jobs.js';
+import { regent, url } from './fixture.js';
+
+await test('references are those of SQL', () => {
+  assert.equal(reference('é?', 'p>>', 'id', 7), 'w6k_H3A-Ph9pZB83');
+});
+
+await test('jobs', async () => {
+  await assert.rejects(regent.push('jobs', { value: 1, priority: 'high' }), /unordered queue/);
+  await regent.queue('jobs').configure({ ordered: false });
+  const [pushed] = await regent.push('jobs', { value: 1, id: 'é', priority: 'high' });
+  assert.match((await regent.jobStatus(jobReference('jobs', undefined, 'é'))).partition, /^Default-high-/);
+  assert.equal((await regent.retryJob(pushed.reference)).state, 'pending');
+  assert.equal((await regent.cancelJob(pushed.reference, { group: '__QUEUE_MODE__' })).state, 'canceled');
+
+  const [timer] = await regent.commit(new Transaction().schedule('jobs', 'k', 1, { delayMs: 3_600_000, priority: 'low' }));
+  assert.equal((await regent.jobStatus(timer.reference)).state, 'scheduled');
+  const schedule = await regent.schedules('jobs').set('s', '@yearly', 1, { priority: 'low' });
+  for (const stored of [await regent.timers('jobs').get('k'), schedule]) assert.deepEqual(stored?.headers, { 'regent-priority': 'low' });
+
+  const limits = { partitionConcurrency: 2, partitionRate: { messages: 3, perSeconds: 4 } };
+  const controls = await regent.queue('jobs').group('g').setControls(limits);
+  assert.deepEqual(controls, { ...controls, ...limits });
+  await assert.rejects(regent.queue('jobs').group('g').setControls({ partitionConcurrency: NaN }), /partitionConcurrency/);
+});
+
+await test('an older server', async () => {
+  const older = new Regent(url, {
+    fetch: async (input) => {
+      const request = input as Request;
+      if (!request.url.endsWith('/push')) return Response.json({ error: 'Not Found', code: 'no_such_route' }, { status: 404 });
+      return Response.json({ error: (await request.text()).includes('{}') ? 'queue is required' : 'headers must be an object' }, { status: 400 });
+    },
+  });
+  await assert.rejects(older.jobStatus(jobReference('q', undefined, 'a')), /upgrade/);
+  await assert.rejects(older.jobStatus(undefined), /older server/);
+  await assert.rejects(older.push('q', { value: 1, priority: 'high' }), /support priorities/);
+});
