@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -17,13 +18,18 @@ import (
 // startListing makes the server follow a queue for group g, which has nothing pending.
 func startListing(ts *apitest.Server, queue string) {
 	ts.T.Helper()
-	require.Empty(ts.T, ts.Pop(queue, apitest.GroupG).Messages)
-	ts.WaitUntilListed(queue, "g")
+	// The feed may still report a change of the queue, after which only another pop starts a listing.
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
+		require.Empty(ts.T, ts.Pop(queue, apitest.GroupG).Messages)
+		if ts.Waiting.IsListed(apitest.QueueKey(queue), "g") {
+			return
+		}
+		require.True(ts.T, time.Now().Before(deadline), "the group has no list")
+	}
 }
 
-// rowsRead returns the rows and index entries that all sessions have read in the tables of the log.
-// Each of the server's connections reports its counts first.
-func rowsRead(ts *apitest.Server) int {
+// flushStatistics makes each of the server's connections report its counts.
+func flushStatistics(ts *apitest.Server) {
 	ts.T.Helper()
 	for range 3 { // a connection that is busy in one pass is free in another
 		for _, conn := range ts.Pool.Pgx().AcquireAllIdle(context.Background()) {
@@ -32,6 +38,12 @@ func rowsRead(ts *apitest.Server) int {
 			require.NoError(ts.T, err)
 		}
 	}
+}
+
+// rowsRead returns the rows and index entries that all sessions have read in the tables of the log.
+func rowsRead(ts *apitest.Server) int {
+	ts.T.Helper()
+	flushStatistics(ts)
 	return ts.QueryInt(`SELECT sum(pg_stat_get_tuples_returned(c.oid))::int FROM pg_class c
 		WHERE c.relnamespace = 'queen'::regnamespace AND c.relname ~ '^log_(partitions|consumers|segments|txns)'`)
 }
