@@ -17,6 +17,7 @@ import (
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/httpapi"
+	"regent.local/regent/api/wire"
 	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/migrate"
 )
@@ -45,7 +46,8 @@ func (of tenantObjects) expand(text string) string {
 	for name, value := range of {
 		text = strings.ReplaceAll(text, "{"+name+"}", value)
 	}
-	return strings.ReplaceAll(text, "{offset}", "0")
+	reference := wire.Reference(of["queue"], of["partition"], of["transactionId"], wire.AtOffset(0))
+	return strings.NewReplacer("{offset}", "0", "{reference}", reference).Replace(text)
 }
 
 var anyID = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`)
@@ -55,8 +57,12 @@ var anyTime = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z|[+
 // anyNumber matches numbers that differ without revealing anything: versions, which all tenants share, and ages.
 var anyNumber = regexp.MustCompile(`\\?"(version|\w*(?i:(lag|age|overdue)_?seconds))\\?" ?: ?\d+`)
 
+// anyReference matches references, which encode the names in the request.
+var anyReference = regexp.MustCompile(`"reference":"[\w-]+"`)
+
 // normalize replaces the names, ids and times in text with placeholders.
 func (of tenantObjects) normalize(text string) string {
+	text = anyReference.ReplaceAllString(text, "{reference}")
 	names := slices.Collect(maps.Keys(of))
 	slices.SortFunc(names, func(a, b string) int { return cmp.Or(len(of[b])-len(of[a]), cmp.Compare(a, b)) }) // one may hold another
 	for _, name := range names {
@@ -153,7 +159,8 @@ var routeBodies = map[string]string{
 }
 
 // routeParameters holds values for the query parameters that select objects.
-var routeParameters = map[string]string{"queue": "{queue}", "partition": "{partition}", "consumerGroup": "{group}", "group": "{group}", "namespace": "{namespace}", "subscriptionMode": "all"}
+var routeParameters = map[string]string{"queue": "{queue}", "partition": "{partition}", "consumerGroup": "{group}", "group": "{group}", "namespace": "{namespace}",
+	"transactionId": "{transactionId}", "subscriptionMode": "all"}
 
 // For another tenant, every route returns the same bytes as on an empty database, and changes nothing.
 func TestAnotherTenantSeesNothingOverHTTP(t *testing.T) {
