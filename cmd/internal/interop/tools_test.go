@@ -35,7 +35,7 @@ func testTools(t *testing.T, r *installation) {
 	for _, reset := range []struct {
 		how    string
 		offset int64
-	}{{"--to-latest", 5}, {"--to-datetime 2020-01-01T00:00:00.000", 0}, {"--shift-by 2", 2}} {
+	}{{"--to-latest", 5}, {"--to-datetime 1970-01-01T00:00:00.500", 0}, {"--shift-by 2", 2}} {
 		groups("--reset-offsets --execute --group billing --topic orders " + reset.how)
 		require.Equal(t, reset.offset, r.committed(t, "billing", "orders")[0].At, reset.how)
 	}
