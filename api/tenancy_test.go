@@ -57,8 +57,8 @@ var anyTime = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z|[+
 // anyNumber matches numbers that differ without revealing anything: versions, which all tenants share, and ages.
 var anyNumber = regexp.MustCompile(`\\?"(version|\w*(?i:(lag|age|overdue)_?seconds))\\?" ?: ?\d+`)
 
-// anyReference matches references, which encode the names in the request.
-var anyReference = regexp.MustCompile(`"reference":"[\w-]+"`)
+// anyReference matches references, which encode the names in the request. "kk" becomes "a2t".
+var anyReference = regexp.MustCompile(`\ba2t[\w-]{16,}`)
 
 // normalize replaces the names, ids and times in text with placeholders.
 func (of tenantObjects) normalize(text string) string {
@@ -221,6 +221,7 @@ var functionArguments = map[string]string{
 	"p_queue": `'{queue}'`, "p_partition": `'{partition}'`, "p_group": `'{group}'`, "p_consumer_group": `'{group}'`, "p_partition_id": `'{partitionId}'`,
 	"p_transaction_id": `'{transactionId}'`, "p_transaction_ids": `ARRAY['{transactionId}']`, "p_lease_id": `'{leaseId}'`, "p_id": `'{id}'`,
 	"p_message_id": `'{messageId}'`, "p_controls": `'{"paused":true}'`,
+	"p_reference": `'{reference}'`, "p_output": `'1'`, "p_state": `'dead_letter'`, "p_first_offsets": `'{0}'`, "p_last_offsets": `'{9}'`,
 	"p_timer_key": `'{timerKey}'`, "p_deliver_at": `'2100-01-01'`, "p_cron": `'@yearly'`,
 	"p_query_id": `'{queryId}'`, "p_source_queue": `'{queue}'`, "p_config_hash": `'v2'`, "p_reset": `true`, "p_state_idle_seconds": `1`,
 	"p_sink": `'default'`, "p_source": `'s'`, "p_sources": `'{s}'`, "p_counts": `'{1}'`, "p_keys": `NULL`, "p_trace_ids": `NULL`, "p_producer_subs": `NULL`,
