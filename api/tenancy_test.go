@@ -54,8 +54,8 @@ var anyID = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-
 
 var anyTime = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d(:\d\d)?)?`)
 
-// anyNumber matches numbers that differ without revealing anything: versions, which all tenants share, and ages.
-var anyNumber = regexp.MustCompile(`\\?"(version|\w*(?i:(lag|age|overdue)_?seconds))\\?" ?: ?\d+`)
+// anyNumber matches numbers that differ without revealing anything: versions, which all tenants share, hashes of ids and ages.
+var anyNumber = regexp.MustCompile(`\\?"(version|txn_hash|\w*(?i:(lag|age|overdue)_?seconds))\\?" ?: ?-?\d+`)
 
 // anyReference matches references, which encode the names in the request. "kk" becomes "a2t".
 var anyReference = regexp.MustCompile(`\ba2t[\w-]{16,}`)
