@@ -20,7 +20,8 @@ import (
 //	Produce
 //	REQUEST_TIMED_OUT             Both send the batch again. librdkafka takes it as possibly stored, and if it is
 //	                              idempotent, as stored when a later one succeeds. See batchOrder.
-//	a closed connection           Both send every unanswered batch again.
+//	a closed connection           Both send every unanswered batch again. Java without idempotence sends them in reverse
+//	                              order, so it needs max.in.flight.requests.per.connection=1, as with Kafka.
 //	UNKNOWN_TOPIC_OR_PARTITION    Both ask for metadata and send it again, and after CORRUPT_MESSAGE they just send it
 //	                              again. As with Kafka, only idempotence then keeps the order.
 //	MESSAGE_TOO_LARGE             Java splits a batch of several records and sends the parts. librdkafka fails it.
