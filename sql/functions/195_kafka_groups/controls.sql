@@ -23,8 +23,8 @@ BEGIN
         CASE WHEN p_waits THEN 'COORDINATOR_LOAD_IN_PROGRESS' ELSE 'POLICY_VIOLATION' END,
         format('the group is paused on queue %s; resume it, or use another group', v_controls -> 'queue'))
     WHEN v_names <> '{}' THEN queen._kafka_outcome('POLICY_VIOLATION',
-        format('the group has a limit on queue %s that cannot apply to Kafka consumers; remove %s, or use another group',
-            v_controls -> 'queue', array_to_string(v_names, ' and '))) END;
+        format('the group has a limit on queue %s that cannot apply to Kafka consumers; remove %s, or use another '
+            'group', v_controls -> 'queue', array_to_string(v_names, ' and '))) END;
 END $$;
 
 /*

@@ -45,7 +45,8 @@ DECLARE
             WHERE c.queue_id = q.id AND c.consumer_group = r_group.name AND c.paused_at IS NOT NULL)));
 BEGIN
     IF v_timeline NOT IN (0, r_group.timeline) OR v_database_id IS DISTINCT FROM r_group.database_id THEN
-        UPDATE queen.kafka_groups g SET timeline = coalesce(nullif(v_timeline, 0), g.timeline), database_id = v_database_id
+        UPDATE queen.kafka_groups g
+        SET timeline = coalesce(nullif(v_timeline, 0), g.timeline), database_id = v_database_id
         WHERE g.id = r_group.id RETURNING * INTO r_group;
     END IF;
     -- If the clock has been set back, a dead member must still expire after one session timeout.

@@ -393,7 +393,7 @@ func TestATopicThatIsCreatedAgainIsReadFromItsStart(t *testing.T) {
 	b := newBroker(t)
 	b.createTopic("t", 1)
 	s, consumer := b.dial(), b.member(kgo.MaxVersions(kversion.V2_8_0())) // a later Fetch has the topic's id, and fails
-	id := s.newProducerID() - 5<<31 // the upper bits are the second in which the producer has started
+	id := s.newProducerID() - 5<<31                                       // the upper bits are the second in which the producer has started
 	require.Empty(t, s.produce("t", producer{id, 0, 0}, "1", "2").error)
 	b.consume(consumer, "1", "2")
 	b.Exec(`SELECT queen.delete_queue_v1('t'), queen.configure_queue_v1('t', '{"numberedPartitions": 1}')`)
