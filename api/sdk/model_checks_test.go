@@ -40,31 +40,54 @@ var modelChecks = []struct {
 	{"Exactly once", false, checkEffects},
 	{"Repetition", true, checkRepetitions},
 	{"Attempts", true, checkAttempts},
+	{"Cancel", true, checkCancellations},
+	{"Cancel", true, checkInterruptions},
+	{"Retry now", true, checkRetries},
+	{"Priority", true, checkPriorities},
+	{"Status", true, checkStatuses},
+	{"Output", true, checkOutputs},
 }
 
 func ratePeriods(h *history) []period[rate] {
 	return periods(h, func(c controls) rate { return c.Rate })
 }
 
+// eachLimit calls check for each period of a limit of the group, and for each partition in each period of its own limit,
+// with the calls to which the limit applies.
+func eachLimit[T comparable](h *history, group, partition func(controls) T, check func(period[T], []*call)) {
+	for _, p := range periods(h, group) {
+		check(p, p.calls(h))
+	}
+	for _, p := range periods(h, partition) {
+		calls := p.calls(h)
+		for i := range h.Partitions {
+			check(p, filter(calls, func(c *call) bool { return h.partitionOf(c.messages[0]) == i }))
+		}
+	}
+}
+
+func eachRate(h *history, check func(period[rate], []*call)) {
+	eachLimit(h, func(c controls) rate { return c.Rate }, func(c controls) rate { return c.PartitionRate }, check)
+}
+
 // checkTokens: every message that starts has taken a token.
 func checkTokens(h *history, report reporter) {
-	for _, p := range filter(ratePeriods(h), func(p period[rate]) bool { return p.initial(h) }) {
+	eachRate(h, func(p period[rate], calls []*call) {
 		started := 0
-		for _, c := range p.calls(h) {
+		for _, c := range calls {
 			started += len(c.messages)
 			tokens := float64(p.value.Messages) + p.value.refill(c.start-p.requested+time.Millisecond)
-			if float64(started) > tokens {
+			if p.initial(h) && float64(started) > tokens {
 				report("%v makes %d started messages, but the limit %v has given %.1f tokens", c, started, p.value, tokens)
 			}
 		}
-	}
+	})
 }
 
 // checkBursts: in any interval, the messages started exceed the bucket and its refill by at most one call per slot
 // and the refill of one second.
 func checkBursts(h *history, report reporter) {
-	for _, p := range ratePeriods(h) {
-		calls := p.calls(h)
+	eachRate(h, func(p period[rate], calls []*call) {
 		for i, first := range calls {
 			from := first.start - time.Second
 			for h.elapsed(from, first.start) < time.Second {
@@ -80,7 +103,7 @@ func checkBursts(h *history, report reporter) {
 				}
 			}
 		}
-	}
+	})
 }
 
 // checkPauses: no call starts later than a second after a pause.
@@ -99,18 +122,17 @@ func checkPauses(h *history, report reporter) {
 
 // checkMaxConcurrency: of the calls that start while a limit is in effect, at most that many run at once.
 func checkMaxConcurrency(h *history, report reporter) {
-	for _, p := range periods(h, func(c controls) int { return c.MaxConcurrency }) {
-		calls := p.calls(h)
+	eachLimit(h, func(c controls) int { return c.MaxConcurrency }, func(c controls) int { return c.PartitionConcurrency }, func(p period[int], calls []*call) {
 		for _, c := range calls {
 			running := filter(calls, func(o *call) bool {
-				return o.runningAt(c.start) && c.start < o.first("ack", "commit").at && !h.mayHaveTimedOut(o, c.start)
+				return o.runningAt(c.start) && c.start < min(o.first("ack", "commit").at, h.sought(o.messages[0])) && !h.mayHaveTimedOut(o, c.start)
 			})
 			if len(running) > p.value {
-				report("%v makes %d running calls, but maxConcurrency has been %d since %v",
+				report("%v makes %d running calls, but the limit has been %d since %v",
 					c, len(running), p.value, p.done.Round(time.Millisecond))
 			}
 		}
-	}
+	})
 }
 
 // checkDeadLetters: a dead letter has asked for it, used up its retries, or crashed a process on its own.
@@ -131,7 +153,7 @@ func checkDeadLetters(h *history, report reporter) {
 }
 
 func (h *history) mayHaveFailed(c *call) bool {
-	return h.mayHaveTimedOut(c, never) || c.did("exit") || c.single() && c.err != "" && !c.did("postpone")
+	return h.mayHaveTimedOut(c, never) || c.did("exit", "later") || c.single() && c.err != "" && !c.did("postpone")
 }
 
 // diedAlone reports whether a process died because of a message, while it ran no other call that was not abandoned.
@@ -236,7 +258,7 @@ func checkReturns(h *history, report reporter) {
 
 // names reports whether an error has the partition of a call and the id of one of its messages.
 func (h *history) names(err string, c *call) bool {
-	words := regexp.MustCompile(`\w+`).FindAllString(err, -1)
+	words := regexp.MustCompile(`[\w-]+`).FindAllString(err, -1)
 	return slices.ContainsFunc(c.messages, func(n int) bool {
 		partition, id := h.plan.names(n)
 		return slices.Contains(words, partition) && slices.Contains(words, id)
@@ -263,7 +285,7 @@ func (h *history) handled(n int, t moment) bool {
 
 func (h *history) settled(n int, t moment) bool {
 	_, dead := h.deadLetters[n]
-	return dead || h.handled(n, t)
+	return dead || h.handled(n, t) || h.dropped(n) < t
 }
 
 // checkSequence: a call receives consecutive messages of one partition. Under an ordered lease, all messages before
@@ -327,7 +349,7 @@ func checkConflation(h *history, report reporter) {
 			continue
 		}
 		pushed, ok := h.pushed[n+1]
-		if ok && h.partitionOf(n+1) == h.partitionOf(n) && pushed < min(previous.end, previous.first("ack", "commit").at) {
+		if ok && h.cancellations[n+1] == nil && h.partitionOf(n+1) == h.partitionOf(n) && pushed < min(previous.end, previous.first("ack", "commit").at) {
 			report("%v came after %v, although message %d was pushed before that ended", c, previous, n+1)
 		}
 	}
@@ -390,10 +412,10 @@ func checkAttempts(h *history, report reporter) {
 // failed reports whether a call has certainly counted a failure of its message.
 func (h *history) failed(c *call) bool {
 	switch {
-	case !c.single() || h.leftLeases(c.process) || c.did("ack", "commit"):
+	case !c.single() || h.leftLeases(c.process) || c.did("ack", "commit") || h.dropped(c.messages[0]) != never:
 		return false
 	case c.end > c.returned(c.consumer), h.python && c.did("exit") && c.end < c.stopped:
 		return true
 	}
-	return (c.did("fail", "exit") || h.timedOut(c)) && c.end < h.stopping(c.process) // a canceled call counts none
+	return (c.did("fail", "exit", "later") || h.timedOut(c)) && c.end < h.stopping(c.process) // a canceled call counts none
 }

@@ -33,6 +33,8 @@ func checkFewestPending(h *history, report reporter) {
 		least := h.messagesWhere(func(n int, last *call) bool {
 			_, dead := h.deadLetters[n]
 			switch {
+			case h.dropped(n) < count.to || h.Priorities && (h.pushed[n] == 0 || h.pushed[n] > count.from):
+				return false
 			case last == nil:
 				// A kill can be blamed on a message whose call has not logged its start, and conflation skips messages.
 				return !dead && !h.Options.Conflation
@@ -53,6 +55,9 @@ func checkMostPending(h *history, report reporter) {
 	for _, count := range h.counts {
 		ended := !slices.ContainsFunc(h.processes[1:], func(p *process) bool { return p.exited > count.from })
 		most := h.size() - h.messagesWhere(func(n int, last *call) bool {
+			if h.dropped(n) != never && !h.handled(n, count.from) {
+				return ended && h.statuses != nil // it is pending until the cursor passes it
+			}
 			if last == nil || last.end > count.from || !h.settled(n, count.from) {
 				return false
 			}
@@ -69,9 +74,10 @@ func checkMostPending(h *history, report reporter) {
 // start or to be released, and each has only the messages of its call.
 func checkProcessing(h *history, report reporter) {
 	for _, count := range h.counts {
-		least, most, exact := 0, 0, h.losses(count.to) == 0
+		least, most, exact := 0, 0, h.losses(count.to) == 0 && len(h.seeks) == 0
 		for _, c := range h.calls {
-			if c.start < count.from && c.finished && c.end > count.to && c.first("ack", "commit").at > count.to && !h.mayHaveTimedOut(c, count.to) {
+			if c.start < count.from && c.finished && c.end > count.to && min(c.first("ack", "commit").at, h.sought(c.messages[0])) > count.to &&
+				!h.mayHaveTimedOut(c, count.to) {
 				least += len(c.messages)
 			}
 			if c.start > count.to {

@@ -61,6 +61,7 @@ func newDriver(t *testing.T, l language, p plan) *driver {
 	d := &driver{T: t, language: l, sql: &fixture{T: t, db: dbtest.New(t)}, workers: make([]worker, p.Workers)}
 	p.Program, p.Dir, p.Database = "model", t.TempDir(), d.sql.databaseURL()
 	d.history = &history{plan: p, python: l.tools == &python, began: time.Now(), pushed: map[int]moment{}}
+	d.cancellations, d.retried = map[int]*cancellation{}, map[int]moment{}
 	d.log = openEventLog(p.Dir, 0)
 	reader := must(os.Open(d.log.Name()))
 	d.unread = bufio.NewReader(reader)
@@ -149,6 +150,9 @@ func (d *driver) run() {
 	}
 	d.readCount()
 	d.readResults()
+	if finished {
+		d.readStatuses()
+	}
 	for n := range d.size() {
 		replaced := d.Options.Conflation && (n+1)%d.PerPartition > 0
 		if finished && !replaced && !d.settled(n, never) {
@@ -170,13 +174,12 @@ const recordExpiries = `CREATE TABLE public.expiries (at timestamptz);
 func (d *driver) prepareQueue() {
 	d.sql.configure(fmt.Sprintf(`{"retryLimit":%d,"maxDeliveries":%d}`, d.RetryLimit, d.MaxDeliveries))
 	must(d.sql.db.Pool.Exec(d.Context(), recordExpiries))
-	var messages []int
-	for n := range d.size() {
-		if !d.Options.Conflation || n%d.PerPartition == 0 {
-			messages = append(messages, n)
-		}
+	if d.Priorities {
+		d.sql.configure(`{"ordered":false,"spreadPartitions":1}`)
 	}
-	d.push(messages)
+	d.push(filter(d.all(), func(n int) bool {
+		return (!d.Options.Conflation || n%d.PerPartition == 0) && (!d.Priorities || d.partitionOf(n) < 2)
+	}))
 }
 
 // pushMore gives a conflating group its messages while it runs: the next one of each partition that has begun, unless
@@ -193,13 +196,18 @@ func (d *driver) pushMore() {
 }
 
 func (d *driver) push(messages []int) {
-	var tasks, partitions, ids []string
+	var tasks, partitions, ids, headers []string
 	for _, n := range messages {
 		partition, id := d.plan.names(n)
+		header := "{}"
+		if d.Priorities {
+			partition, header = "Default", fmt.Sprintf(`{"regent-priority":%q}`, []string{"low", "normal", "high"}[d.partitionOf(n)])
+		}
+		headers = append(headers, header)
 		tasks = append(tasks, string(must(json.Marshal(d.task(n)))))
 		partitions, ids = append(partitions, partition), append(ids, id)
 	}
-	d.sql.query(`SELECT status FROM queen.push_many_v1('q', $1::text[]::json[], $2, $3)`, tasks, partitions, ids)
+	d.sql.query(`SELECT status FROM queen.push_many_v2('q', $1::text[]::json[], $2, $3, NULL, $4::text[]::jsonb[])`, tasks, partitions, ids, headers)
 	d.log.add(event{Kind: "pushed", Messages: messages})
 	d.readLog()
 }
@@ -229,10 +237,18 @@ func (d *driver) act(a action) {
 		d.set(next)
 	case "limit concurrency":
 		next.MaxConcurrency = a.N
+		next.PartitionConcurrency = min(next.PartitionConcurrency, a.N)
 		d.set(next)
 	case "limit rate":
 		next.Rate = a.Rate
 		d.set(next)
+	case "limit partitions":
+		next.PartitionConcurrency, next.PartitionRate = a.N, rate{15 * a.N, 1}
+		d.set(next)
+	case "seek":
+		d.seek(a.N % d.Partitions)
+	case "push high":
+		d.push(d.all()[2*d.PerPartition:])
 	case "switch order":
 		next.Unordered = !next.Unordered
 		d.set(next)
@@ -243,12 +259,18 @@ func (d *driver) act(a action) {
 
 // set pauses or resumes the queue, or else changes its order and the controls of the group.
 func (d *driver) set(c controls) {
-	changes := map[string]any{"paused": c.GroupPaused, "maxConcurrency": nil, "rateLimit": nil}
+	changes := map[string]any{"paused": c.GroupPaused, "maxConcurrency": nil, "rateLimit": nil, "partitionConcurrency": nil, "partitionRate": nil}
 	if c.MaxConcurrency > 0 {
 		changes["maxConcurrency"] = c.MaxConcurrency
 	}
 	if c.Rate.Messages > 0 {
 		changes["rateLimit"] = c.Rate
+	}
+	if c.PartitionConcurrency > 0 {
+		changes["partitionConcurrency"] = c.PartitionConcurrency
+	}
+	if c.PartitionRate.Messages > 0 {
+		changes["partitionRate"] = c.PartitionRate
 	}
 	d.log.add(event{Kind: "change", Controls: &c})
 	switch {
@@ -353,12 +375,17 @@ func (d *driver) endless() bool {
 
 // poll updates the history and starts the workers that are not running. Its tick also shows a slow database.
 func (d *driver) poll() {
+	var partitions []string
+	for n := 0; n < d.size(); n += d.PerPartition {
+		name, _ := d.plan.names(n)
+		partitions = append(partitions, name)
+	}
 	d.unfinished = nil
-	for _, n := range d.sql.query(`SELECT (substr(p.name, 2)::int * $1 + o)::text
+	for _, n := range d.sql.query(`SELECT ((array_position($2::text[], p.name::text) - 1) * $1 + o)::text
 		FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id
 		LEFT JOIN queen.log_consumers c ON c.partition_id = p.id, generate_series(0, $1::int - 1) o
-		WHERE q.name = 'q' AND (o > coalesce(c.committed, -1)
-			OR EXISTS (SELECT FROM queen.log_open_messages m WHERE m.partition_id = p.id AND m."offset" = o))`, d.PerPartition) {
+		WHERE q.name = 'q' AND p.name = ANY ($2::text[]) AND (o > coalesce(c.committed, -1)
+			OR EXISTS (SELECT FROM queen.log_open_messages m WHERE m.partition_id = p.id AND m."offset" = o))`, d.PerPartition, partitions) {
 		d.unfinished = append(d.unfinished, must(strconv.Atoi(n)))
 	}
 	if len(d.calls) > 0 && (len(d.counts) == 0 || d.latest-d.counts[len(d.counts)-1].to > popWait) {
@@ -367,6 +394,7 @@ func (d *driver) poll() {
 	if d.Options.Conflation {
 		d.pushMore()
 	}
+	d.controlJobs()
 	d.log.add(event{Kind: "tick"})
 	d.readLog()
 	for i, w := range d.workers {
@@ -387,15 +415,18 @@ func (d *driver) poll() {
 
 // readCount logs the numbers that an operator would see.
 func (d *driver) readCount() {
-	began := time.Now()
-	response := must(http.Get(d.urls[0] + "/api/v1/resources/queues/q/depth?group=g"))
-	defer response.Body.Close()
-	require.Equal(d, http.StatusOK, response.StatusCode)
-	e := event{Kind: "count"}
-	require.NoError(d, json.NewDecoder(response.Body).Decode(&e.Depth))
+	began, e := time.Now(), event{Kind: "count"}
+	d.request(http.MethodGet, "/api/v1/resources/queues/q/depth?group=g", &e.Depth)
 	e.Ms = int(time.Since(began).Milliseconds()) + 1
 	d.log.add(e)
 	d.readLog()
+}
+
+func (d *driver) request(method, path string, result any) {
+	response := must(http.DefaultClient.Do(must(http.NewRequestWithContext(d.Context(), method, d.urls[0]+path, nil))))
+	defer response.Body.Close()
+	require.Equal(d, http.StatusOK, response.StatusCode)
+	require.NoError(d, json.NewDecoder(response.Body).Decode(result))
 }
 
 func (d *driver) readLog() {

@@ -21,6 +21,8 @@ import (
 //	exit     the process has ended
 //	change, changed    the driver is about to set Controls, and has done so
 //	pushed   the driver has pushed Messages
+//	cancel, answer, commit, rollback  the stages of the cancellation of a message; answer has its state in Text
+//	retry, seek  the driver is about to do this to a message, or to its partition
 //	slow     a server has taken Ms to answer a request
 //	count    a request that took Ms has returned the group's Depth
 type event struct {
@@ -85,8 +87,12 @@ type history struct {
 	// expiries has the times at which leases expired.
 	expiries []moment
 	// deadLetters has the error of each dead letter, and effects the number of committed own acks, by message.
-	deadLetters map[int]string
-	effects     map[int]int
+	deadLetters    map[int]string
+	effects        map[int]int
+	cancellations  map[int]*cancellation
+	retries, seeks []step
+	retried        map[int]moment // the latest of retries, by message
+	statuses       []jobStatus    // by message, if the run has finished
 }
 
 type process struct {
@@ -219,6 +225,8 @@ func (h *history) add(e event) {
 		h.counts = append(h.counts, count{e.Depth, now - millis(e.Ms+1), now})
 	case "slow":
 		h.markSlow(now - millis(e.Ms))
+	case "cancel", "answer", "commit", "rollback", "retry", "seek":
+		h.addJobEvent(e, e.Messages[0])
 	}
 }
 

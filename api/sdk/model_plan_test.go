@@ -30,7 +30,10 @@ type plan struct {
 	// Scripts has the behavior of some messages. The others behave as Usual says.
 	Usual    string
 	Scripts  map[int]string
-	Controls controls `json:",omitzero"`
+	Controls controls              `json:",omitzero"`
+	Cancels  map[int]plannedCancel `json:",omitempty"`
+	// Priorities gives three partitions the priorities low, normal and high. The action "push high" fills the last.
+	Priorities bool `json:",omitzero"`
 	// Actions happen in this order, each after some more messages have started.
 	Actions []action
 	// AfterHang is the action while handlers hang, if any.
@@ -43,6 +46,8 @@ type controls struct {
 	GroupPaused, QueuePaused bool
 	MaxConcurrency           int
 	Rate                     rate
+	PartitionConcurrency     int
+	PartitionRate            rate
 }
 
 type rate struct {
@@ -59,10 +64,11 @@ func (r rate) refill(d time.Duration) float64 {
 // hourly reports whether the refill is so slow that the limit gives an exact number of calls.
 func (r rate) hourly() bool { return r.PerSeconds == 3600 }
 
-// An action is "pause group", "pause queue", "limit concurrency", "limit rate", "switch order", "stop" or "kill".
+// An action is "pause group", "pause queue", "limit concurrency", "limit rate", "limit partitions",
+// "switch order", "seek", "push high", "stop" or "kill".
 type action struct {
 	Do   string
-	N    int  // the concurrency, or which worker
+	N    int  // the concurrency, or which worker or partition
 	Rate rate `json:",omitzero"`
 }
 
@@ -72,6 +78,7 @@ var behaviors = []string{
 	"fail|", "fail|fail|", "fail", "dead", "exit|", "postpone|", "postpone|fail|postpone|",
 	"ack acked", "ack acked fail", "ack acked sleep:400", "fail|ack acked", "commit acked", "commit acked fail",
 	"crash|", "ack acked crash", "sleep:100 crash", "hang|", "hang",
+	"later|", "output:1 stored", "output:1 stored fail|output:2 stored", "output:1 stored crash|",
 }
 
 // A theme changes a random plan so that it is certain to put one promise to the test.
@@ -159,6 +166,33 @@ var themes = []theme{
 		d.Scripts[0] = "sleep:100 crash|"
 		d.Actions = []action{{Do: pick(d, "pause group", "pause queue")}}
 	}},
+	{"cancellations, retries now and outputs", func(d *draw) {
+		d.shape(8, 64, d.pick(4, 100))
+		d.Usual, d.Consumers, d.Options.Concurrency, d.RetryLimit = "sleep:5", 1, 8, 1
+		d.scatter(12, "fail|", "later|", "ack acked", "output:1 stored fail|output:2 stored", "output:1 stored fail")
+		d.cancel(12, "before", "waiting", "running", "back-off")
+	}},
+	{"handlers that block under the limits of partitions", func(d *draw) {
+		d.shape(3, 240, 100)
+		d.Batches, d.Usual, d.Workers, d.Consumers, d.Options.Concurrency = false, "", 2, 1, 2
+		d.Controls.PartitionRate, d.Controls.PartitionConcurrency = rate{40, 2}, 2
+		if !d.Controls.Unordered {
+			d.Workers, d.Options.Concurrency = 1, 3
+		}
+		// The quick calls make a worker read the controls. Its first read would release the long call's lease anyway.
+		d.Scripts[0], d.Scripts[160] = "postpone|postpone|postpone|sleep:2000|", "sleep:700|"
+		for n := 80; n < 86; n++ {
+			d.Scripts[n] = "sleep:200"
+		}
+		d.Actions = []action{{Do: "seek", N: 2}}
+	}},
+	{"urgent jobs arrive during a backlog", func(d *draw) {
+		d.shape(3, 66, d.pick(2, 4))
+		d.Priorities, d.Controls.Unordered = true, true
+		d.Usual, d.Workers, d.Consumers, d.Options.Concurrency = "sleep:80", 2, 1, 1
+		d.scatter(4, "fail|", "postpone|")
+		d.Actions = []action{{Do: "push high"}}
+	}},
 }
 
 type draw struct {
@@ -176,6 +210,7 @@ func drawPlan(seed uint64) plan {
 	d := &draw{random: rand.New(rand.NewPCG(seed, 0))}
 	d.Servers, d.Workers, d.Consumers, d.Batches = d.pick(1, 2), d.pick(1, 2), d.pick(1, 1, 2), pick(d, false, true)
 	d.RetryLimit, d.Usual, d.Scripts = d.pick(1, 2), pick(d, "", "sleep:5", "sleep:30"), map[int]string{}
+	d.Cancels = map[int]plannedCancel{}
 	d.Options = modelOptions{
 		Concurrency: d.pick(1, 2, 4, 8), BackoffMs: 10, WaitMs: int(popWait.Milliseconds()),
 		LeaseMs: int(leaseTime.Milliseconds()), GraceMs: int(gracePeriod.Milliseconds()),
@@ -219,9 +254,17 @@ func (d *draw) mix() {
 	if d.Theme == "" && d.random.IntN(4) == 0 {
 		d.Options.Conflation = true
 	}
+	if d.random.IntN(4) == 0 {
+		d.Controls.PartitionConcurrency, d.Controls.PartitionRate = d.pick(0, 1, 2), pick(d, rate{}, rates[0], rates[1])
+	}
 	d.scatter(d.pick(2, 4, 6), behaviors...)
+	d.cancel(d.pick(0, 2, 6), pick(d, "before", "waiting"), pick(d, "running", "back-off"))
 	for range d.pick(0, 1, 2, 3) {
-		do := pick(d, "pause group", "pause queue", "limit concurrency", "limit rate", "switch order", "switch order", "stop", "kill")
+		do := pick(d, "pause group", "pause queue", "limit concurrency", "limit rate", "switch order", "switch order", "stop", "kill",
+			"limit partitions", "seek")
+		if d.Priorities && do == "switch order" || do == "seek" && (d.Priorities || d.Options.Conflation) {
+			continue // messages are still pushed, which needs an unordered queue and would follow the seek
+		}
 		d.Actions = append(d.Actions, action{do, d.pick(1, 2), pick(d, rates...)})
 	}
 	if d.has("hang") {
@@ -258,7 +301,17 @@ func (p plan) size() int             { return p.Partitions * p.PerPartition }
 func (p plan) partitionOf(n int) int { return n / p.PerPartition }
 func (p plan) slots() int            { return p.Workers * p.Consumers * p.Options.Concurrency }
 
+func (p plan) all() (messages []int) {
+	for n := range p.size() {
+		messages = append(messages, n)
+	}
+	return messages
+}
+
 func (p plan) names(n int) (partition, id string) {
+	if p.Priorities {
+		return []string{"Default-low-0", "Default-0", "Default-high-0"}[p.partitionOf(n)], fmt.Sprint("m", n)
+	}
 	return fmt.Sprint("p", p.partitionOf(n)), fmt.Sprint("m", n)
 }
 

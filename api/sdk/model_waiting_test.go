@@ -11,11 +11,13 @@ import (
 // another worker has taken ahead, the longest back-off of a plan, and the time until a server notices their end.
 const longestWait = 1500 * time.Millisecond
 
-// checkWaiting: while the queue is unordered and has no controls, no ready message waits beside a free handler. A
-// message can wait for its turn while quick handlers work through a backlog, so this looks only at the intervals in
-// which no call starts.
+// checkWaiting: while the queue is unordered and the group has no controls, no ready message waits beside a free handler,
+// unless its own partition is full. A message can wait for its turn while quick handlers work through a backlog, so this
+// looks only at the intervals in which no call starts. Every partitionRate of a plan gives tokens in that time.
 func checkWaiting(h *history, report reporter) {
-	for _, p := range periods(h, func(c controls) bool { return c == controls{Unordered: true} && !h.Options.Conflation }) {
+	for _, p := range filter(periods(h, func(c controls) controls { return c }), func(p period[controls]) bool {
+		return p.value == controls{Unordered: true, PartitionConcurrency: p.PartitionConcurrency, PartitionRate: p.PartitionRate} && !h.Options.Conflation
+	}) {
 		for from := p.done; from < min(p.until, h.latest); from += tickInterval {
 			to := from + longestWait
 			for h.elapsed(from, to) < longestWait {
@@ -26,7 +28,8 @@ func checkWaiting(h *history, report reporter) {
 			}
 			free := slices.IndexFunc(h.processes[1:], func(p *process) bool { return h.hasFreeSlot(p, from, to) }) + 1
 			for n := 0; n < h.size() && free > 0; n++ {
-				if h.ready(n, from) {
+				running := filter(h.calls, func(c *call) bool { return c.runningAt(from) && h.holdsUp(c, n, false) })
+				if h.ready(n, from) && (p.PartitionConcurrency == 0 || len(running) < p.PartitionConcurrency) {
 					report("message %d was ready from %v to %v, while process %d had a free handler",
 						n, from.Round(time.Millisecond), to.Round(time.Millisecond), free)
 				}
@@ -97,6 +100,9 @@ func (h *history) hasFreeSlot(p *process, from, to moment) bool {
 
 // ready reports whether a message of an unordered queue needed a call at t, and no running call held it up.
 func (h *history) ready(n int, t moment) bool {
+	if h.pushed[n] == 0 || h.pushed[n] > t || h.cancellations[n] != nil || slices.ContainsFunc(h.callsOf(n), func(c *call) bool { return c.did("later") }) {
+		return false
+	}
 	needed := !h.settled(n, never) || slices.ContainsFunc(h.callsOf(n), func(c *call) bool { return c.start > t })
 	return needed && !slices.ContainsFunc(h.calls, func(c *call) bool { return c.runningAt(t) && h.holdsUp(c, n, true) })
 }

@@ -56,11 +56,13 @@ type modelOptions struct {
 //	wait:MS   sleeps, but fails when it is canceled
 //	hang      sleeps until the file "gate" exists, and ignores cancellation
 //	fail, dead, postpone  end the call with that error
+//	later     fails with a back-off of an hour
+//	output:K  stores the number K as the job's output
 //	exit      calls sys.exit in Python, and fails elsewhere
 //	crash     ends the process
-//	ack       pushes N to the queue "effects" and acknowledges the message, in a database transaction
-//	commit    does the same in a transaction over HTTP
-//	acked     does nothing; it shows in the log that the step before it has succeeded
+//	ack       pushes N to the queue "effects", stores it as the output and acknowledges the message, in a database transaction
+//	commit    pushes N and acknowledges the message in a transaction over HTTP
+//	acked, stored  do nothing; they show in the log that the step before has succeeded
 type task struct {
 	N      int        `json:"n"`
 	Script [][]string `json:"script"`
@@ -170,6 +172,10 @@ func (w *modelWorker) perform(ctx context.Context, step string, m regent.Message
 		return regent.ErrDead
 	case "postpone":
 		return regent.Postpone(20 * time.Millisecond)
+	case "later":
+		return regent.RetryAfter(time.Hour, nil)
+	case "output":
+		return regent.SetOutput(ctx, w.client, m.PoppedMessage, ms, 0)
 	case "crash":
 		os.Exit(9)
 	case "ack":
@@ -180,7 +186,7 @@ func (w *modelWorker) perform(ctx context.Context, step string, m regent.Message
 		defer conn.Close(ctx)
 		return pgx.BeginFunc(ctx, conn, func(own pgx.Tx) error {
 			tx := regent.WithinPgx(w.client, own)
-			return errors.Join(second(tx.Push(ctx, "effects", effect)), tx.Ack(ctx, m.PoppedMessage))
+			return errors.Join(second(tx.Push(ctx, "effects", effect)), tx.SetOutput(ctx, m.PoppedMessage, m.Value.N, 0), tx.Ack(ctx, m.PoppedMessage))
 		})
 	case "commit":
 		var tx regent.Transaction

@@ -63,8 +63,8 @@ def logged_consume(consumer: int, stop: threading.Event | asyncio.Event) -> Iter
     stop.set()
 
 
-def steps(call: int, messages: list[Message]) -> Iterator[tuple[Message, str, float]]:
-    """Log each step, perform it if it does not block, and yield it with the time at which a sleep ends."""
+def steps(call: int, messages: list[Message]) -> Iterator[tuple[Message, str, int]]:
+    """Log each step, perform it if it does not block, and yield it with its number."""
     for m in messages:
         with (DIR / str(m.value["n"])).open("ab", buffering=0) as counter:
             counter.write(b".")
@@ -79,15 +79,18 @@ def steps(call: int, messages: list[Message]) -> Iterator[tuple[Message, str, fl
                     raise regent.DeadLetter("planned")
                 case "postpone":
                     raise regent.Postpone(0.02)
+                case "later":
+                    raise regent.RetryAfter(3600)
                 case "exit":
                     sys.exit(0)
                 case "crash":
                     os._exit(9)
-            yield m, name, time.monotonic() + int(ms or 0) / 1000
+            yield m, name, int(ms or 0)
 
 
-def naps(name: str, until: float) -> Iterator[float]:
+def naps(name: str, ms: int) -> Iterator[float]:
     """Divide a step's sleep into short ones."""
+    until = time.monotonic() + ms / 1000
     while name == "hang" and not (DIR / "gate").exists():
         yield TICK
     while (left := until - time.monotonic()) > 0:
@@ -96,11 +99,13 @@ def naps(name: str, until: float) -> Iterator[float]:
 
 def handle(client: Regent, consumer: int, messages: list[Message]) -> None:
     with logged_call(consumer, messages) as call:
-        for m, name, until in steps(call, messages):
-            for seconds in naps(name, until):
+        for m, name, number in steps(call, messages):
+            for seconds in naps(name, number):
                 if name == "wait" and regent.canceled():
                     raise InterruptedError
                 time.sleep(seconds)
+            if name == "output":
+                client.set_output(m, number)
             if name == "commit":
                 client.commit(Transaction().push("effects", Item(m.value["n"])).ack(m))
             if name == "ack":
@@ -108,15 +113,18 @@ def handle(client: Regent, consumer: int, messages: list[Message]) -> None:
 
                 with psycopg.connect(CONFIG["database"]) as connection:
                     client.within(connection).push("effects", Item(m.value["n"]))
+                    client.within(connection).set_output(m, m.value["n"])
                     client.within(connection).ack(m)
 
 
 async def handle_async(client: AsyncRegent, consumer: int, messages: list[Message]) -> None:
     with logged_call(consumer, messages) as call:
-        for m, name, until in steps(call, messages):
-            for seconds in naps(name, until):
+        for m, name, number in steps(call, messages):
+            for seconds in naps(name, number):
                 with contextlib.nullcontext() if name == "wait" else contextlib.suppress(asyncio.CancelledError):
                     await asyncio.sleep(seconds)
+            if name == "output":
+                await client.set_output(m, number)
             if name == "commit":
                 await client.commit(Transaction().push("effects", Item(m.value["n"])).ack(m))
             if name == "ack":
@@ -124,6 +132,7 @@ async def handle_async(client: AsyncRegent, consumer: int, messages: list[Messag
 
                 async with await psycopg.AsyncConnection.connect(CONFIG["database"]) as connection:
                     await client.within(connection).push("effects", Item(m.value["n"]))
+                    await client.within(connection).set_output(m, m.value["n"])
                     await client.within(connection).ack(m)
 
 

@@ -2,7 +2,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { appendFileSync, existsSync, openSync, statSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { DeadLetter, Postpone, Regent, Transaction, type ConsumeHandler, type ConsumeOptions } from '../src/index.js';
+import { DeadLetter, Postpone, Regent, RetryAfter, Transaction, type ConsumeHandler, type ConsumeOptions } from '../src/index.js';
 
 type Task = { n: number; script: string[][] };
 type Delivered = Parameters<ConsumeHandler<Task>>[0];
@@ -35,6 +35,7 @@ async function ackInTransaction(message: Delivered): Promise<void> {
     await client.query('BEGIN');
     const tx = regent.within(client);
     await tx.push('effects', { value: message.value.n });
+    await tx.setOutput(message, message.value.n);
     await tx.ack(message);
     await client.query('COMMIT');
   } finally {
@@ -50,6 +51,8 @@ async function perform(step: string, message: Delivered): Promise<void> {
   if (name === 'fail' || name === 'exit') throw new Error('planned failure');
   if (name === 'dead') throw new DeadLetter('planned');
   if (name === 'postpone') throw new Postpone(20);
+  if (name === 'later') throw new RetryAfter(3_600_000);
+  if (name === 'output') await regent.setOutput(message, Number(ms));
   if (name === 'crash') process.exit(9);
   if (name === 'ack') await ackInTransaction(message);
   if (name === 'commit') await regent.commit(new Transaction().push('effects', { value: message.value.n }).ack(message));
