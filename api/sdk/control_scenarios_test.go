@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -61,6 +62,19 @@ var controlScenarios = []scenario{
 		time.Sleep(beyondHold)
 		f.openGate()
 		f.requireCalls(6)
+	}},
+	{name: "under partitionRate, the messages behind a slow call are released with their tokens", run: func(f *fixture) {
+		f.push("a", "wait", "ok", "ok")
+		f.setControls(`{"partitionRate":{"messages":3,"perSeconds":31536000}}`)
+		// The late response makes the worker read the controls. Its first read would release the second lease anyway.
+		delay := sync.OnceFunc(func() { time.Sleep(beyondHold) })
+		f.onRequest(func(http.ResponseWriter, *request) bool { delay(); return false })
+		f.start(workerConfig{Batch: 100})
+		f.await(1, "run 1")
+		time.Sleep(beyondHold)
+		f.openGate()
+		f.awaitDone(3)
+		require.Contains(f, f.acked(), "2=unstarted")
 	}},
 	{name: "the messages behind a handler that does not end return their tokens to other partitions", run: func(f *fixture) {
 		f.push("a", "ok", "wait", "ok", "ok", "ok", "ok")

@@ -186,3 +186,23 @@ func TestPythonExamplesOfTheManual(t *testing.T) {
 	}
 	require.Equal(t, "already charged: kv_precondition\n{'total': 42}\n", out)
 }
+
+// TestJobExamples runs the example of each README that cancels a job and reads the output of another.
+func TestJobExamples(t *testing.T) {
+	dbtest.Slow(t)
+	t.Parallel()
+	for dir, tools := range map[string]*toolChain{"go": {dir: "go", fetch: []string{"true"}, build: []string{"true"}}, "ts": &node, "python": &python} {
+		t.Run(dir, func(t *testing.T) {
+			example, file := matchingBlocks(t, dir+"/README.md", dir, "squares")[0], filepath.Join(t.TempDir(), "main.go")
+			require.NoError(t, os.WriteFile(file, []byte(example), 0o600))
+			command := map[string][]string{
+				"go": {"go", "run", file}, "ts": {"node", "--input-type=module", "-e", example}, "python": {pythonProgram, "-c", example},
+			}[dir]
+			out, missing := tools.run(t, serve(t), command[0], command[1:]...)
+			if missing != "" {
+				prerequisite.Missing(t, "%s", missing)
+			}
+			require.Equal(t, "canceled\ncompleted 16\n", out)
+		})
+	}
+}

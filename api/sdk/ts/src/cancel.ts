@@ -37,7 +37,7 @@ async function readCancellations({ client, options, batches }: WorkerBase, lease
   }));
   const body = { consumerGroup: options.group || undefined, ranges };
   const response = check(await bounded({ timeoutMs: TIMEOUT_MS, signal: finished }, (signal) => listCancellations({ client, body, signal })));
-  const canceled = new Set(response.canceled.map((m) => `${m.partitionId} ${m.offset}`));
+  const canceled = new Set(response?.canceled.map((m) => `${m.partitionId} ${m.offset}`));
   if (canceled.size === 0) return;
   for (const lease of leases) {
     lease.canceled = lease.messages.map((m) => canceled.has(`${m.partitionId} ${m.offset}`));
