@@ -223,8 +223,10 @@ func checkPriorities(h *history, report reporter) {
 				from -= tickInterval
 			}
 			for n := (h.partitionOf(c.messages[0]) + 1) * h.PerPartition; n < h.size() && !h.recovering(from, c.start); n++ {
-				// A back-off lasts for less than longestWait, and an ack for less than ackTime.
-				waits := slices.ContainsFunc(h.callsOf(n), func(o *call) bool { return o.start < c.start && o.end > from-longestWait })
+				// A message is not ready during its back-off, nor while it waits in a worker that has leased it ahead.
+				waits := slices.ContainsFunc(h.callsOf(n), func(o *call) bool {
+					return h.elapsed(o.end, from) < longestWait && h.elapsed(c.start, o.start) < 700*time.Millisecond
+				})
 				if !waits && h.ready(n, from) {
 					report("%v started although message %d had been ready since %v", c, n, from.Round(time.Millisecond))
 				}
