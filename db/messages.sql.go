@@ -383,7 +383,8 @@ SELECT queen.search_messages_v1(
     p_order => $9::text,
     p_limit => $10::integer,
     p_after => $11::text,
-    p_tenant_id => $12::uuid)::json AS result
+    p_tenant_id => $12::uuid,
+    p_match => $13::json)::json AS result
 `
 
 type SearchMessagesParams struct {
@@ -399,6 +400,7 @@ type SearchMessagesParams struct {
 	MaxRows       int32
 	After         *string
 	TenantID      uuid.UUID
+	Match         []byte
 }
 
 // SearchMessages performs one step of a search through the log.
@@ -416,6 +418,7 @@ func (q *Queries) SearchMessages(ctx context.Context, arg SearchMessagesParams) 
 		arg.MaxRows,
 		arg.After,
 		arg.TenantID,
+		arg.Match,
 	)
 	var result []byte
 	err := row.Scan(&result)

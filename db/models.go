@@ -390,7 +390,7 @@ type KafkaSyncRow struct {
 	Assignment   []byte
 }
 
-// A transactional id in the answer to DescribeTransactions, with an element per partition. started_ms is -1 unless open.
+// A transactional id in the answer to DescribeTransactions, with an element per partition.
 type KafkaTransactionDescriptionRow struct {
 	Error      string
 	Reason     string

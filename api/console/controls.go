@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -61,23 +62,32 @@ func pauseQueue(r *request) (outcome, error) {
 
 func groupControls(r *request, g wire.GroupStats) (ui.Node, error) {
 	c, scope := orZero(g.Controls), r.scope("queue", "group")
-	paused, concurrency, rate := ui.Text("No"), "No limit", "No limit"
+	paused := ui.Text("No")
 	if c.Paused || c.QueuePaused {
 		paused = ui.Inline(ui.If(c.Paused, ui.Badge(ui.Warning, "Group")),
 			ui.If(c.QueuePaused, ui.Link(link("queue", "queue", g.Queue), ui.Badge(ui.Warning, "Whole queue"))))
 	}
-	if c.MaxConcurrency != nil {
-		concurrency = ui.Plural(*c.MaxConcurrency, "partition") + " at once"
-	}
-	if c.RateLimit != nil {
-		rate = ui.Plural(c.RateLimit.Messages, "message") + " per " + inSeconds.format(int64(c.RateLimit.PerSeconds))
-	}
 	return ui.Join(
 		ui.Facts(ui.Labeled("Paused", paused), ui.Labeled("Paused since", ui.Optional(c.PausedAt, ui.Time)),
-			ui.Labeled("Concurrency", ui.Text(concurrency)), ui.Labeled("Rate", ui.Text(rate))),
+			ui.Labeled("Concurrency", concurrencyText(c.MaxConcurrency)), ui.Labeled("Rate", rateText(c.RateLimit)),
+			ui.Labeled("Concurrency per partition", concurrencyText(c.PartitionConcurrency)), ui.Labeled("Rate per partition", rateText(c.PartitionRate))),
 		ui.Footer("These apply to all consumers of the group together.",
 			r.button(ui.Neutral, "Set limits", "limit-group", scope), pauseButton(r, "group", scope, c.Paused)),
 	), nil
+}
+
+func concurrencyText(limit *int32) ui.Node {
+	if limit == nil {
+		return ui.Text("No limit")
+	}
+	return ui.Text(ui.Plural(*limit, "lease") + " at once")
+}
+
+func rateText(limit *wire.RateLimit) ui.Node {
+	if limit == nil {
+		return ui.Text("No limit")
+	}
+	return ui.Text(ui.Plural(limit.Messages, "message") + " per " + inSeconds.format(int64(limit.PerSeconds)))
 }
 
 func controlsRoute(r *request) string {
@@ -119,36 +129,64 @@ func limitGroup(r *request) (outcome, error) {
 	return outcome{summary: "Set the limits of " + groupTitle(r) + "."}, putLimits(r, map[string]any{})
 }
 
-func limitFields(c wire.GroupControls) ui.Node {
-	concurrency := ui.Field{Name: "concurrency", Label: "Concurrency", Placeholder: "No limit", Hint: "Partitions that may be leased at once."}
-	messages := ui.Field{Name: "messages", Label: "Messages per period", Placeholder: "No limit", Hint: "Repeated deliveries count too."}
-	period := ui.Field{Name: "period", Label: "Period", Value: "1s", Hint: "Such as 1s, 15m or 1h."}
-	if c.MaxConcurrency != nil {
-		concurrency.Value = fmt.Sprint(*c.MaxConcurrency)
-	}
-	if c.RateLimit != nil {
-		messages.Value, period.Value = fmt.Sprint(c.RateLimit.Messages), inSeconds.format(int64(c.RateLimit.PerSeconds))
-	}
-	return ui.Join(concurrency, messages, period)
+// limitForm has the fields for the limits of a group, or of each of its partitions.
+type limitForm struct {
+	concurrencyControl, rateControl string
+	concurrency, messages, period   ui.Field
 }
 
-// putLimits applies a change together with the limits in the form. An empty field removes its limit.
-func putLimits(r *request, change map[string]any) (err error) {
-	change["maxConcurrency"], change["rateLimit"] = nil, nil
-	if text := r.PostForm.Get("concurrency"); strings.TrimSpace(text) != "" {
-		if change["maxConcurrency"], err = parseLimit(nil, "Concurrency", text); err != nil {
+func limitForms() (group, partition limitForm) {
+	group = limitForm{"maxConcurrency", "rateLimit",
+		ui.Field{Name: "concurrency", Label: "Concurrency", Hint: "Leases that the group may hold at once."},
+		ui.Field{Name: "messages", Label: "Messages per period", Hint: "Repeated deliveries count too."},
+		ui.Field{Name: "period", Label: "Period", Hint: "Such as 1s, 15m or 1h."}}
+	partition = limitForm{"partitionConcurrency", "partitionRate",
+		ui.Field{Name: "partitionConcurrency", Label: "Leases per partition", Hint: "An ordered queue never has more than one."},
+		ui.Field{Name: "partitionMessages", Label: "Deliveries per partition"},
+		ui.Field{Name: "partitionPeriod", Label: "Time for these deliveries"}}
+	return group, partition
+}
+
+func (f limitForm) show(concurrency *int32, rate *wire.RateLimit) ui.Node {
+	f.concurrency.Placeholder, f.messages.Placeholder, f.period.Value = "No limit", "No limit", "1s"
+	if concurrency != nil {
+		f.concurrency.Value = fmt.Sprint(*concurrency)
+	}
+	if rate != nil {
+		f.messages.Value, f.period.Value = fmt.Sprint(rate.Messages), inSeconds.format(int64(rate.PerSeconds))
+	}
+	return ui.Join(f.concurrency, f.messages, f.period)
+}
+
+// read adds the limits in the form to a change. An empty field removes its limit.
+func (f limitForm) read(form url.Values, change map[string]any) (err error) {
+	change[f.concurrencyControl], change[f.rateControl] = nil, nil
+	if text := form.Get(f.concurrency.Name); strings.TrimSpace(text) != "" {
+		if change[f.concurrencyControl], err = parseLimit(nil, f.concurrency.Label, text); err != nil {
 			return err
 		}
 	}
-	if text := r.PostForm.Get("messages"); strings.TrimSpace(text) != "" {
+	if text := form.Get(f.messages.Name); strings.TrimSpace(text) != "" {
 		var rate wire.RateLimit
-		if rate.Messages, err = parseLimit(nil, "Messages per period", text); err != nil {
+		if rate.Messages, err = parseLimit(nil, f.messages.Label, text); err != nil {
 			return err
 		}
-		if rate.PerSeconds, err = parseLimit(inSeconds, "Period", r.PostForm.Get("period")); err != nil {
-			return err
-		}
-		change["rateLimit"] = rate
+		rate.PerSeconds, err = parseLimit(inSeconds, f.period.Label, form.Get(f.period.Name))
+		change[f.rateControl] = rate
+	}
+	return err
+}
+
+func limitFields(c wire.GroupControls) ui.Node {
+	group, partition := limitForms()
+	return ui.Join(group.show(c.MaxConcurrency, c.RateLimit), partition.show(c.PartitionConcurrency, c.PartitionRate))
+}
+
+// putLimits applies a change together with the limits in the form.
+func putLimits(r *request, change map[string]any) error {
+	group, partition := limitForms()
+	if err := cmp.Or(group.read(r.PostForm, change), partition.read(r.PostForm, change)); err != nil {
+		return err
 	}
 	return putControls(r, change)
 }

@@ -43,7 +43,7 @@ func TestPauseAndLimits(t *testing.T) {
 	require.NotContains(t, s.text("./"), "billing on orders", "a limit is not a problem")
 
 	s.ok(s.submit(s.follow(s.get(group), "Set limits"), "concurrency", "3"))
-	require.Contains(t, s.text(group), "Concurrency 3 partitions at once Rate 2 messages per 1h")
+	require.Contains(t, s.text(group), "Concurrency 3 leases at once Rate 2 messages per 1h")
 	s.ok(s.submit(s.follow(s.get(group), "Set limits"), "messages", ""))
 	require.Equal(t, "2", s.value(pop))
 }

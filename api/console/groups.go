@@ -72,7 +72,8 @@ func groupPage(r *request) (ui.Heading, []panel) {
 	heading := ui.Heading{
 		Title:   groupName(r.group()),
 		Parents: []ui.NavLink{{Label: "Groups", URL: "groups"}, {Label: ui.DisplayName(r.queue()), URL: link("queue", "queue", r.queue())}},
-		Buttons: []ui.Node{r.button(ui.Danger, "Delete group", "delete-group", scope), r.button(ui.Neutral, "Seek all partitions", "seek", scope)},
+		Buttons: []ui.Node{r.button(ui.Danger, "Delete group", "delete-group", scope), r.button(ui.Neutral, "Seek all partitions", "seek", scope),
+			ui.LinkButton(withQuery("jobs", scope), "Show jobs")},
 	}
 	panels := []panel{
 		{id: "counts", load: show(groupCounts), live: true},

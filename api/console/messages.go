@@ -15,7 +15,7 @@ import (
 )
 
 // messageFilters are the search parameters besides the queue. The page and the API use the same names.
-var messageFilters = []string{"partition", "transactionId", "key", "text", "from", "to", "offset", "order"}
+var messageFilters = []string{"partition", "transactionId", "key", "text", "match", "from", "to", "offset", "order"}
 
 // searchTime is how long a page continues a search that has found nothing before it asks the user.
 const searchTime = 400 * time.Millisecond
@@ -25,7 +25,8 @@ func messagesPage(r *request) (ui.Heading, []panel) {
 	order.Choices = []ui.Choice{{Label: "Newest first"}, {Value: "oldest", Label: "Oldest first"}}
 	list := panel{id: "messages", load: loadMessages, controls: ui.Filter("Search", nil,
 		r.field("queue", "Queue", "All"), r.field("partition", "Partition", "All"), r.field("transactionId", "Transaction id", ""),
-		r.field("key", "Key", ""), r.field("text", "Payload contains", ""), r.field("from", "From", "e.g. 15m ago"),
+		r.field("key", "Key", ""), r.field("text", "Payload contains", ""), r.field("match", "Payload has field", `"order": 102`),
+		r.field("from", "From", "e.g. 15m ago"),
 		r.field("to", "To", "Now"), r.field("offset", "Start at offset", ""), order)}
 	switch filters := r.filters(messageFilters...); {
 	case len(filters) == 0:
@@ -38,6 +39,9 @@ func messagesPage(r *request) (ui.Heading, []panel) {
 
 func messageQuery(r *request) (url.Values, error) {
 	query := r.listQuery(append([]string{"queue"}, messageFilters...)...)
+	if match := query.Get("match"); query.Has("match") && !json.Valid([]byte(match)) {
+		query.Set("match", "{"+match+"}") // the braces may be left out
+	}
 	return query, resolveTimes(query, "from", "to")
 }
 

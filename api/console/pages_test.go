@@ -31,7 +31,7 @@ func (s site) crawl(search string) map[string][]string {
 		path, rawQuery, _ := strings.Cut(target, "?")
 		query, _ := url.ParseQuery(rawQuery)
 		path = cmp.Or(path, "./")
-		shape := fmt.Sprint(path, slices.Sorted(maps.Keys(query)), query["panel"], query["sort"])
+		shape := fmt.Sprint(path, slices.Sorted(maps.Keys(query)), query["panel"], query["sort"], query["state"])
 		if seen[shape] {
 			continue
 		}
@@ -71,6 +71,8 @@ func TestEveryPageForEveryRole(t *testing.T) {
 	dbtest.Slow(t)
 	s := newSite(t)
 	s.populate(markup)
+	s.sql(`SELECT queen.configure_queue_v1($1, '{"retryBackoffMs": 3600000}')`, markup)
+	s.consume(markup, markup, "failed", markup)
 	before, everything := s.contents(), s.crawl("first"+markup)
 	for name, c := range map[string]struct {
 		visitor site

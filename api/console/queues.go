@@ -86,6 +86,7 @@ func queueStats(r *request, name string) (wire.QueueStats, error) {
 func queueHeading(r *request) ui.Heading {
 	tabs := []ui.NavLink{
 		{Label: "Summary", URL: "queue"},
+		{Label: "Jobs", URL: "jobs"},
 		{Label: "Partitions", URL: "partitions"},
 		{Label: "Messages", URL: "messages"},
 		{Label: "Dead letters", URL: "dead-letters"},

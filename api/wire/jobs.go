@@ -57,3 +57,41 @@ type CanceledMessage struct {
 	PartitionID string `json:"partitionId" example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
 	Offset      int64  `json:"offset"`
 }
+
+// JobCounts counts the timers and stored messages of a queue by their state in one group.
+type JobCounts struct {
+	Scheduled  int64 `json:"scheduled" doc:"Timers of the queue."`
+	Pending    int64 `json:"pending"`
+	Running    int64 `json:"running" doc:"Includes those that are canceling."`
+	Retrying   int64 `json:"retrying"`
+	DeadLetter int64 `json:"dead_letter"`
+	Canceled   int64 `json:"canceled"`
+	Completed  int64 `json:"completed"`
+}
+
+// ListedJob is a Job without its output.
+type ListedJob struct {
+	Job
+	CreatedAt *time.Time `json:"createdAt" nullable:"true" doc:"When the message was stored; null if only its dead letter remains."`
+}
+
+// JobPage is a page of the jobs that have one state.
+type JobPage struct {
+	Jobs []ListedJob `json:"jobs"`
+	Next string      `json:"next,omitempty" doc:"Pass it as after for the next page, even if this one is empty."`
+}
+
+// LimitedPartition is a partition whose messages wait for a limit of their group.
+type LimitedPartition struct {
+	Partition   string     `json:"partition" example:"customer-17"`
+	PartitionID string     `json:"partitionId"`
+	Limit       string     `json:"limit" enum:"partitionConcurrency,partitionRate" doc:"The control that it has reached."`
+	Waiting     int64      `json:"waiting" doc:"Pending messages without a lease."`
+	NextTokenAt *time.Time `json:"nextTokenAt" nullable:"true" doc:"When partitionRate allows the next delivery; null if it does now."`
+}
+
+// LimitedPartitionPage is a page of LimitedPartition.
+type LimitedPartitionPage struct {
+	Partitions []LimitedPartition `json:"partitions"`
+	Next       string             `json:"next,omitempty" doc:"Pass it as after for the next page."`
+}

@@ -12,7 +12,8 @@ SELECT queen.search_messages_v1(
     p_order => @sort::text,
     p_limit => @max_rows::integer,
     p_after => sqlc.narg('after')::text,
-    p_tenant_id => @tenant_id::uuid)::json AS result;
+    p_tenant_id => @tenant_id::uuid,
+    p_match => sqlc.narg('match')::json)::json AS result;
 
 -- name: GetMessageState :one
 -- GetMessageState returns the message at an offset with its status in every group.

@@ -1,7 +1,7 @@
 // Checks every page and dialog with axe-core. With SCREENSHOTS set to a directory, also saves a picture of each.
 import { expect, type Page } from '@playwright/test';
 import axe from 'axe-core';
-import { abandonedGroup, failedPayments, keyAndTimer, streamState, stuckGroup } from './data.js';
+import { abandonedGroup, failedPayments, failingJobs, keyAndTimer, streamState, stuckGroup } from './data.js';
 import { button, link, loaded, test } from './fixtures.js';
 
 const tags = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
@@ -40,6 +40,8 @@ const pages: { name: string; url: string; follow?: string[]; dialogs?: string[] 
   { name: 'search', url: 'search?q=payment-1' },
   { name: 'queues', url: 'queues', dialogs: ['Create queue'] },
   { name: 'queue', url: 'queue?queue=orders', dialogs: ['Push message', 'Delete queue'] },
+  { name: 'jobs', url: 'jobs?queue=mail&state=retrying', dialogs: ['Retry now'] },
+  { name: 'job', url: 'jobs?queue=mail&state=running', follow: ['mail-1'], dialogs: ['Cancel job'] },
   { name: 'partitions', url: 'partitions?queue=orders' },
   { name: 'options', url: 'options?queue=orders' },
   { name: 'retention', url: 'retention?queue=events' },
@@ -74,7 +76,7 @@ test('every page and dialog is accessible', async ({ page, server }) => {
   await page.goto('./');
   await button(page, 'Pause refresh').click();
   await check(page, 'empty');
-  await Promise.all([stuckGroup(server), failedPayments(server, 10), abandonedGroup(server), keyAndTimer(server)]);
+  await Promise.all([stuckGroup(server), failedPayments(server, 10), abandonedGroup(server), keyAndTimer(server), failingJobs(server)]);
   await streamState(server);
   await server.refreshCounts();
   for (const { name, url, follow, dialogs } of pages) {

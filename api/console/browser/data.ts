@@ -56,3 +56,12 @@ export async function streamState(server: Server): Promise<void> {
   const state_ops = [{ type: 'upsert', key: 'total', value: { orders: 5, cents: 12950 } }];
   await server.api('../../streams/v1/cycle', { query_id, partition_id: partitionId, state_ops });
 }
+
+/** In group sender of the unordered queue mail, mail-0 is in a back-off, mail-1 is running, and 58 more wait for a limit. */
+export async function failingJobs(server: Server): Promise<void> {
+  await server.api('configure', { queue: 'mail', options: { ordered: false, retryBackoffMs: 3_600_000 } });
+  await server.push('mail', items(60, (i) => ({ partition: 'anna', transactionId: `mail-${i}`, payload: { user: i, error: 'mailbox full' } })));
+  await server.ack('sender', await server.pop('mail', 'sender', 'batch=1&worker=mailer-1'), 'failed');
+  await server.pop('mail', 'sender', 'batch=1&leaseSeconds=3600&worker=mailer-2');
+  server.shell('regent group limit sender mail --partition-concurrency 1');
+}

@@ -123,6 +123,7 @@ func resources(b *base, d Deps) []resource {
 		&groupHandler{b, d.Waiting, d.Notifier},
 		&controlHandler{b, d.Waiting},
 		&jobHandler{b, d.Keyring, d.Waiting},
+		&jobListHandler{b},
 		&jobWorkerHandler{b, d.Keyring},
 		&traceHandler{b},
 		&maintenanceHandler{b, d.Pause, d.Spool, d.Producer},

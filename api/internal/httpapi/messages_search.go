@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"strconv"
+	"unicode/utf8"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/google/uuid"
@@ -29,6 +30,7 @@ type searchInput struct {
 	TransactionID string    `query:"transactionId" doc:"Only messages with this transaction id." example:"order-4711"`
 	Key           string    `query:"key" doc:"Only messages with this key."`
 	Text          string    `query:"text" doc:"Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match."`
+	Match         string    `query:"match" doc:"Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Values must be equal, so 102 does not match 1028." example:"{\"order\":102}"`
 	From          timeParam `query:"from" doc:"Only messages stored at or after this time."`
 	To            timeParam `query:"to" doc:"Only messages stored before this time."`
 	Offset        int64     `query:"offset" default:"-1" minimum:"-1" doc:"The first offset to examine, or -1 for all. Requires queue and partition."`
@@ -64,7 +66,7 @@ type messageState struct {
 func (h *searchHandler) register(api *router) {
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "search-messages", Method: http.MethodGet, Path: "/api/v1/messages/search", Tags: []string{"browse"},
-		Summary: "Search messages by transaction id, key, text or time",
+		Summary: "Search messages by transaction id, key, content or time",
 		Description: "Searches all retained messages in order of queue, partition and offset. A request examines at most 5000 " +
 			"segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.",
 		Errors:    []int{http.StatusNotFound},
@@ -87,6 +89,11 @@ func (in *searchInput) args() (args db.SearchMessagesParams, invalid *wire.Error
 	args = db.SearchMessagesParams{Queue: codec.NilIfEmpty(in.Queue), Partition: codec.NilIfEmpty(in.Partition),
 		TransactionID: codec.NilIfEmpty(in.TransactionID), Key: codec.NilIfEmpty(in.Key), Text: codec.NilIfEmpty(in.Text),
 		Sort: order, MaxRows: in.Limit, After: codec.NilIfEmpty(in.After)}
+	if in.Match != "" {
+		if args.Match = []byte(in.Match); !json.Valid(args.Match) || !utf8.Valid(args.Match) {
+			return args, wire.BadField("match", `must be JSON, such as {"order": 102}`)
+		}
+	}
 	if in.Offset >= 0 {
 		args.AtOffset = &in.Offset
 	}

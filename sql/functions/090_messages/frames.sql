@@ -39,13 +39,23 @@ LANGUAGE sql STABLE AS $$
     WHERE m.pos IS NOT NULL
 $$;
 
--- Returns the offsets in a segment that match all non-NULL filters, reading only the arrays that they need. Text never
--- matches an encrypted payload.
+-- Returns JSON text as jsonb, or NULL if that type cannot hold it.
+CREATE OR REPLACE FUNCTION queen._as_jsonb(p_text text) RETURNS jsonb
+LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+BEGIN
+    RETURN p_text::jsonb;
+EXCEPTION WHEN data_exception OR program_limit_exceeded THEN
+    RETURN NULL;
+END $$;
+
+-- Returns the offsets in a segment that match all non-NULL filters, reading only the arrays that they need. An encrypted
+-- payload matches neither p_text nor p_match.
 CREATE OR REPLACE FUNCTION queen._matching_frames(
     r_seg queen.log_segments,
     p_transaction_id text,
     p_key text,
-    p_text text
+    p_text text,
+    p_match jsonb
 ) RETURNS TABLE (at bigint)
 LANGUAGE sql STABLE AS $$
     SELECT o.at
@@ -54,14 +64,15 @@ LANGUAGE sql STABLE AS $$
         unnest(r_seg.offsets),
         unnest(CASE WHEN p_transaction_id IS NOT NULL THEN r_seg.transaction_ids END),
         unnest(CASE WHEN p_key IS NOT NULL THEN r_seg.keys END),
-        unnest(CASE WHEN p_text IS NOT NULL THEN r_seg.payloads END)
+        unnest(CASE WHEN p_text IS NOT NULL OR p_match IS NOT NULL THEN r_seg.payloads END)
     ) f (pos, at, transaction_id, key, payload)
     CROSS JOIN LATERAL (SELECT coalesce(f.at, r_seg.base_offset + f.pos) AS at) o
     WHERE (p_transaction_id IS NULL OR p_transaction_id
             = coalesce(f.transaction_id, queen._frame_id(r_seg.id_base, o.at - r_seg.base_offset)::text))
       AND (p_key IS NULL OR f.key = p_key)
-      AND CASE WHEN p_text IS NULL THEN true
+      AND CASE WHEN p_text IS NULL AND p_match IS NULL THEN true
                WHEN strpos(f.payload, p_text) = 0 THEN false
+               WHEN p_match IS NOT NULL AND (queen._as_jsonb(f.payload) @> p_match) IS NOT TRUE THEN false
                WHEN strpos(f.payload, '"authTag"') = 0 THEN true
                ELSE NOT queen._are_envelopes(ARRAY[f.payload]) END
 $$;

@@ -3,7 +3,7 @@
  *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    as _search_partition, where a partition costs at least one unit; returns about 4 MiB at most.
- * Raises:    QN400 for an invalid order, limit, cursor or offset; QN404 for an unknown queue.
+ * Raises:    QN400 for an invalid order, limit, cursor, offset or match; QN404 for an unknown queue.
  */
 CREATE OR REPLACE FUNCTION queen.search_messages_v1(
     p_queue text DEFAULT NULL,
@@ -18,7 +18,8 @@ CREATE OR REPLACE FUNCTION queen.search_messages_v1(
     p_limit integer DEFAULT 100,
     p_after text DEFAULT NULL,
     p_budget integer DEFAULT 5000,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_match json DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -32,6 +33,7 @@ DECLARE
     r_after record := queen._parse_page(p_order, '{newest,oldest}', p_limit, p_after);
     v_newest boolean := p_order = 'newest';
     v_budget bigint := greatest(p_budget, 1);
+    v_match jsonb := queen._as_jsonb(p_match::text);
     v_messages json[] := '{}';
     v_bytes bigint := 0;
     v_partitions bigint := 0;
@@ -45,6 +47,8 @@ DECLARE
 BEGIN
     IF p_offset IS NOT NULL AND num_nulls(p_queue, p_partition) > 0 THEN
         PERFORM queen._raise('QN400', 'offset requires a queue and a partition', 'offset');
+    ELSIF p_match IS NOT NULL AND v_match IS NULL THEN
+        PERFORM queen._raise('QN400', 'match must be JSON that the type jsonb accepts', 'match');
     ELSIF p_queue IS NOT NULL THEN
         PERFORM queen._find_queue(p_queue, v_tenant);
     END IF;
@@ -76,7 +80,7 @@ BEGIN
             v_high := least(CASE WHEN v_newest THEN v_at END, queen._offset_at_time(r_part.id, r_part.log_start,
                 r_part.head_offset, r_part.oldest_live_at, r_part.head_stamp, coalesce(p_to, 'infinity')) - 1);
             r_found := queen._search_partition(r_part.id, v_low, v_high, r_part.txns_start, v_newest,
-                p_transaction_id, p_key, p_text, p_limit - cardinality(v_messages), v_budget);
+                p_transaction_id, p_key, p_text, v_match, p_limit - cardinality(v_messages), v_budget);
             v_budget := v_budget - greatest(r_found.cost, 1);
             FOREACH v_at IN ARRAY r_found.offsets LOOP
                 IF cardinality(v_messages) = p_limit OR v_bytes > 4194304 THEN
@@ -96,8 +100,9 @@ BEGIN
     RETURN json_build_object('messages', v_messages, 'scannedPartitions', v_partitions, 'next', v_next);
 END $$;
 COMMENT ON FUNCTION queen.search_messages_v1(text, text, text, text, text, timestamptz, timestamptz, bigint, text,
-    integer, text, integer, uuid) IS
-'Finds messages by transaction id, key, payload text and time, in order of queue, partition and offset. p_order is '
+    integer, text, integer, uuid, json) IS
+'Finds messages by transaction id, key, payload text and time, in order of queue, partition and offset. p_match is '
+'JSON that the payload must contain, as with @>. p_order is '
 'newest or oldest. A call examines at most p_budget segments. Pass the result''s next as p_after until it is null, '
 'even after a result without messages.';
 

@@ -3,7 +3,8 @@
  * next_offset is where to continue, or NULL at the end. From p_indexed_from on, the deduplication index finds a
  * transaction id without a scan.
  *
- * Bounds:    p_budget units: one per segment, per 50 messages and per 16 KiB of payloads searched.
+ * Bounds:    p_budget units: one per segment, per 50 messages and per 16 KiB of payloads searched. Parsing them
+ *            for p_match costs more.
  */
 CREATE OR REPLACE FUNCTION queen._search_partition(
     p_partition_id uuid,
@@ -14,6 +15,7 @@ CREATE OR REPLACE FUNCTION queen._search_partition(
     p_transaction_id text,
     p_key text,
     p_text text,
+    p_match jsonb,
     p_limit integer,
     p_budget bigint,
     OUT offsets bigint[],
@@ -42,12 +44,13 @@ BEGIN
             SELECT p_indexed_from, p_high, 1, array_agg(f.at) INTO v_first, v_last, v_cost, v_found
             FROM queen._hashed_segments(p_partition_id, p_transaction_id, v_hash) h
             CROSS JOIN LATERAL queen._segment_at(p_partition_id, h.base_offset) s
-            CROSS JOIN LATERAL queen._matching_frames(s, p_transaction_id, p_key, p_text) f
+            CROSS JOIN LATERAL queen._matching_frames(s, p_transaction_id, p_key, p_text, p_match) f
             WHERE h.base_offset >= p_indexed_from AND array_position(h.hashes, v_hash) IS NOT NULL;
         ELSE
             SELECT s.base_offset, s.end_offset,
-                1 + s.frames / 50 + CASE WHEN p_text IS NULL THEN 0 ELSE s.bytes / 16384 END,
-                ARRAY(SELECT f.at FROM queen._matching_frames(s, p_transaction_id, p_key, p_text) f)
+                1 + s.frames / 50 + CASE WHEN p_match IS NOT NULL THEN s.frames / 10 + s.bytes / 4096
+                    WHEN p_text IS NOT NULL THEN s.bytes / 16384 ELSE 0 END,
+                ARRAY(SELECT f.at FROM queen._matching_frames(s, p_transaction_id, p_key, p_text, p_match) f)
             INTO v_first, v_last, v_cost, v_found
             FROM queen._segment_at(p_partition_id, next_offset) s;
         END IF;

@@ -1,0 +1,54 @@
+package console_test
+
+import (
+	"net/http"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestJobsAreListedCanceledAndRetried(t *testing.T) {
+	s := newSite(t)
+	const jobs = "jobs?queue=mail&group=sender"
+	s.sql(`SELECT queen.configure_queue_v1('mail', '{"ordered": false, "retryBackoffMs": 3600000}')`)
+	for _, id := range []string{"done", "failing", "busy", "waiting"} {
+		s.push(object{"queue": "mail", "partition": "anna", "transactionId": id, "payload": 1})
+	}
+	s.sql(`SELECT queen.enqueue_v1('mail', '1', p_transaction_id => 'later', p_deliver_at => now() + '1 day')`)
+	s.consume("mail", "sender", "completed", "")
+	s.consume("mail", "sender", "failed", markup)
+	s.sql(`SELECT queen.set_output_v1(partition_id, "offset", lease_id, '{"sent": 3}', 'sender') FROM queen.pop_v1('mail', 1, 'sender')`)
+	s.ok(s.submit(s.follow(s.get(jobs+"&panel=limited"), "Set limits"), "partitionConcurrency", "1"))
+
+	require.Contains(t, s.text(jobs+"&panel=counts"), "Scheduled 1 Pending 1 Running 1 Retrying 1 Dead letter 0 Canceled 0 Completed 1")
+	require.Contains(t, s.text(jobs+"&panel=limited"), "anna Concurrency 2")
+	require.Contains(t, s.text(jobs+"&panel=jobs"), "waiting anna Pending Limited")
+	require.Contains(t, s.follow(s.get(jobs+"&panel=jobs&state=running"), "busy").text(), `"sent": 3`)
+
+	failing := s.follow(s.get(jobs+"&panel=jobs&state=retrying"), "failing")
+	require.Regexp(t, `Attempts 1 .* Next retry in .* Last error `, failing.text())
+	require.Contains(t, failing.text(), markup)
+	s.ok(s.submit(s.follow(failing, "Retry now")))
+	require.NotContains(t, s.text(jobs+"&panel=jobs&state=retrying"), "Next attempt")
+
+	for _, state := range []string{"scheduled", "pending", "running"} {
+		s.ok(s.submit(s.follow(s.get(jobs+"&panel=jobs&state="+state), "Cancel job")))
+	}
+	require.Contains(t, s.text(jobs+"&panel=counts"), "Scheduled 0 Pending 0 Running 1 Retrying 1 Dead letter 0 Canceled 1 Completed 1")
+	require.Contains(t, s.text(jobs+"&panel=jobs&state=running"), "busy anna Canceling")
+	require.Equal(t, http.StatusConflict, s.submit(s.get("cancel-job?queue=mail&partition=anna&transactionId=done")).Code)
+	require.Equal(t, http.StatusNotFound, s.get("job?queue=mail&transactionId=missing").Code)
+}
+
+func TestSearchMatchesAFieldExactly(t *testing.T) {
+	s := newSite(t)
+	for id, payload := range map[string]any{"wanted": object{"order": 102, "note": "a"}, "longer": object{"order": 1028}, "text": object{"order": "102"}, "nul": "\x00"} {
+		s.push(object{"queue": "orders", "transactionId": id, "payload": payload})
+	}
+	for _, match := range []string{`{"order":102}`, `"order":102`} {
+		found := s.text("messages?match=" + match)
+		require.Contains(t, found, "wanted")
+		require.NotRegexp(t, "longer|text orders|nul", found)
+	}
+	require.Contains(t, s.get("messages?match=order").text(), "match must be JSON")
+}
