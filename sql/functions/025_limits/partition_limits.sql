@@ -53,28 +53,6 @@ BEGIN
             OR NOT queen._has_ended(u.id, r_cursor.partition_id, r_cursor.consumer_group));
 END $$;
 
--- Counts what a pop has delivered against the limits of each partition. The pop holds the cursors.
-CREATE OR REPLACE FUNCTION queen._charge_partitions(r_controls queen.partition_controls, p_slices queen.slice_row[])
-RETURNS void
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_now timestamptz := clock_timestamp();
-BEGIN
-    UPDATE queen.log_consumers c
-    SET rate_tokens = queen._partition_tokens(r_controls, c, v_now) - d.messages,
-        rate_counted_at = CASE WHEN r_controls.rate_messages IS NOT NULL THEN v_now END,
-        counted_leases = CASE WHEN r_controls.concurrency IS NOT NULL
-            THEN nullif(queen._live_leases(c) || d.leases, '{}') END
-    FROM (
-        SELECT m.partition_id, count(*) AS messages,
-               array_agg(DISTINCT m.lease_id) FILTER (WHERE m.is_open AND m.lease_id <> '') AS leases
-        FROM queen._slice_messages(p_slices) m GROUP BY 1
-    ) d
-    WHERE c.ctid = (
-        SELECT x.ctid FROM queen.log_consumers x
-        WHERE x.partition_id = d.partition_id AND x.consumer_group = r_controls.consumer_group);
-END $$;
-
 /*
  * Returns when a cursor will be below its limits at the latest, or NULL. A lease usually ends sooner. A bucket from the
  * future does not block, so that a pop can correct it.
