@@ -2433,6 +2433,52 @@ components:
         - limited
         - deadLetterId
       type: object
+    JobCounts:
+      properties:
+        canceled:
+          format: int64
+          type: integer
+        completed:
+          format: int64
+          type: integer
+        dead_letter:
+          format: int64
+          type: integer
+        pending:
+          format: int64
+          type: integer
+        retrying:
+          format: int64
+          type: integer
+        running:
+          description: Includes those that are canceling.
+          format: int64
+          type: integer
+        scheduled:
+          description: Timers of the queue.
+          format: int64
+          type: integer
+      required:
+        - scheduled
+        - pending
+        - running
+        - retrying
+        - dead_letter
+        - canceled
+        - completed
+      type: object
+    JobPage:
+      properties:
+        jobs:
+          items:
+            $ref: "#/components/schemas/ListedJob"
+          type: array
+        next:
+          description: Pass it as after for the next page, even if this one is empty.
+          type: string
+      required:
+        - jobs
+      type: object
     KVDeleteRequest:
       properties:
         expect:
@@ -3065,6 +3111,151 @@ components:
       required:
         - error
         - count
+      type: object
+    LimitedPartition:
+      properties:
+        limit:
+          description: The control that it has reached.
+          enum:
+            - partitionConcurrency
+            - partitionRate
+          type: string
+        nextTokenAt:
+          description: When partitionRate allows the next delivery; null if it does now.
+          format: date-time
+          type:
+            - string
+            - "null"
+        partition:
+          examples:
+            - customer-17
+          type: string
+        partitionId:
+          type: string
+        waiting:
+          description: Pending messages without a lease.
+          format: int64
+          type: integer
+      required:
+        - partition
+        - partitionId
+        - limit
+        - waiting
+        - nextTokenAt
+      type: object
+    LimitedPartitionPage:
+      properties:
+        next:
+          description: Pass it as after for the next page.
+          type: string
+        partitions:
+          items:
+            $ref: "#/components/schemas/LimitedPartition"
+          type: array
+      required:
+        - partitions
+      type: object
+    ListedJob:
+      properties:
+        attempts:
+          description: Deliveries so far. A completed job has attempts and worker only if it has an output.
+          format: int32
+          type:
+            - integer
+            - "null"
+        consumerGroup:
+          description: The group whose state this is. __QUEUE_MODE__ means consumers without a group.
+          examples:
+            - billing
+          type:
+            - string
+            - "null"
+        createdAt:
+          description: When the message was stored; null if only its dead letter remains.
+          format: date-time
+          type:
+            - string
+            - "null"
+        deadLetterId:
+          type:
+            - string
+            - "null"
+        lastError:
+          type:
+            - string
+            - "null"
+        limited:
+          description: Whether partitionConcurrency or partitionRate holds it back.
+          type: boolean
+        offset:
+          description: Null unless the message was found.
+          format: int64
+          type:
+            - integer
+            - "null"
+        output:
+          description: The JSON value that its handler has stored. Absent if there is none or it has expired.
+        partition:
+          examples:
+            - customer-17
+          type: string
+        partitionId:
+          description: Null unless the message was found.
+          type:
+            - string
+            - "null"
+        queue:
+          description: After a redrive, queue, partition and offset are those of the new message.
+          examples:
+            - orders
+          type: string
+        reference:
+          description: Identifies the job in later calls.
+          type: string
+        runAt:
+          description: The time of its timer or of its next retry.
+          format: date-time
+          type:
+            - string
+            - "null"
+        state:
+          description: "canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted."
+          enum:
+            - scheduled
+            - pending
+            - running
+            - retrying
+            - canceling
+            - canceled
+            - completed
+            - dead_letter
+            - unknown
+          type: string
+        transactionId:
+          examples:
+            - order-4711
+          type: string
+        worker:
+          description: Name of the worker that has it or had it last.
+          type:
+            - string
+            - "null"
+      required:
+        - createdAt
+        - reference
+        - state
+        - queue
+        - partition
+        - transactionId
+        - partitionId
+        - offset
+        - consumerGroup
+        - attempts
+        - lastError
+        - worker
+        - runAt
+        - limited
+        - deadLetterId
       type: object
     LoggedOut:
       properties:
@@ -12871,6 +13062,403 @@ paths:
       tags:
         - groups
       x-access-level: admin
+  /api/v1/consumer-groups/{group}/queues/{queue}/job-counts:
+    get:
+      description: The counts are exact. Their cost grows with the partitions, but not with the pending or completed messages.
+      operationId: count-jobs
+      parameters:
+        - description: Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
+          in: path
+          name: group
+          required: true
+          schema:
+            description: Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
+            examples:
+              - billing
+            type: string
+        - description: Name of the queue, percent-encoded.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, percent-encoded.
+            examples:
+              - orders
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                scheduled: 0
+                pending: 12
+                running: 2
+                retrying: 0
+                dead_letter: 0
+                canceled: 0
+                completed: 0
+              schema:
+                $ref: "#/components/schemas/JobCounts"
+          description: The counts.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Count a group's jobs by state
+      tags:
+        - jobs
+      x-access-level: read-only
+  /api/v1/consumer-groups/{group}/queues/{queue}/jobs:
+    get:
+      description: Jobs are in order of partition. Within one, the oldest come first, or if they are finished the newest. A request examines at most 10000 partitions, so a page can be short or empty. Continue until next is absent.
+      operationId: list-jobs
+      parameters:
+        - description: Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
+          in: path
+          name: group
+          required: true
+          schema:
+            description: Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
+            examples:
+              - billing
+            type: string
+        - description: Name of the queue, percent-encoded.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, percent-encoded.
+            examples:
+              - orders
+            type: string
+        - description: The state of the jobs. Scheduled jobs are the queue's timers.
+          explode: false
+          in: query
+          name: state
+          schema:
+            default: pending
+            description: The state of the jobs. Scheduled jobs are the queue's timers.
+            enum:
+              - pending
+              - running
+              - retrying
+              - dead_letter
+              - canceled
+              - completed
+            type: string
+        - description: Only this partition.
+          explode: false
+          in: query
+          name: partition
+          schema:
+            description: Only this partition.
+            type: string
+        - description: Page size.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            default: 100
+            description: Page size.
+            format: int32
+            maximum: 1000
+            minimum: 1
+            type: integer
+        - description: The value of next from the previous page.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The value of next from the previous page.
+            maxLength: 4096
+            pattern: ^[A-Za-z0-9_-]*$
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/JobPage"
+          description: A page of jobs.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: List a group's jobs in one state
+      tags:
+        - jobs
+      x-access-level: read-only
+  /api/v1/consumer-groups/{group}/queues/{queue}/limited-partitions:
+    get:
+      description: Lists by name the partitions in which messages wait for the group's partitionConcurrency or partitionRate.
+      operationId: list-limited-partitions
+      parameters:
+        - description: Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
+          in: path
+          name: group
+          required: true
+          schema:
+            description: Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
+            examples:
+              - billing
+            type: string
+        - description: Name of the queue, percent-encoded.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, percent-encoded.
+            examples:
+              - orders
+            type: string
+        - description: Page size.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            default: 100
+            description: Page size.
+            format: int32
+            maximum: 1000
+            minimum: 1
+            type: integer
+        - description: The value of next from the previous page.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The value of next from the previous page.
+            maxLength: 4096
+            pattern: ^[A-Za-z0-9_-]*$
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/LimitedPartitionPage"
+          description: A page of partitions.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: List the partitions that are at a limit
+      tags:
+        - jobs
+      x-access-level: read-only
   /api/v1/consumer-groups/{group}/queues/{queue}/partitions/{partition}/dead-letter:
     post:
       description: Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. On an unordered queue, offset can also be any message that the group has received and not finished, and other leases stay valid. Other groups are not affected.
@@ -16645,6 +17233,15 @@ paths:
           schema:
             description: Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
             type: string
+        - description: Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Values must be equal, so 102 does not match 1028.
+          explode: false
+          in: query
+          name: match
+          schema:
+            description: Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Values must be equal, so 102 does not match 1028.
+            examples:
+              - "{\"order\":102}"
+            type: string
         - description: Only messages stored at or after this time.
           explode: false
           in: query
@@ -16795,7 +17392,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Search messages by transaction id, key, text or time
+      summary: Search messages by transaction id, key, content or time
       tags:
         - browse
       x-access-level: read-only

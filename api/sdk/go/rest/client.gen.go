@@ -348,6 +348,63 @@ func (e KeptDeadLetterResult) Valid() bool {
 	}
 }
 
+// Defines values for LimitedPartitionLimit.
+const (
+	PartitionConcurrency LimitedPartitionLimit = "partitionConcurrency"
+	PartitionRate        LimitedPartitionLimit = "partitionRate"
+)
+
+// Valid indicates whether the value is a known member of the LimitedPartitionLimit enum.
+func (e LimitedPartitionLimit) Valid() bool {
+	switch e {
+	case PartitionConcurrency:
+		return true
+	case PartitionRate:
+		return true
+	default:
+		return false
+	}
+}
+
+// Defines values for ListedJobState.
+const (
+	ListedJobStateCanceled   ListedJobState = "canceled"
+	ListedJobStateCanceling  ListedJobState = "canceling"
+	ListedJobStateCompleted  ListedJobState = "completed"
+	ListedJobStateDeadLetter ListedJobState = "dead_letter"
+	ListedJobStatePending    ListedJobState = "pending"
+	ListedJobStateRetrying   ListedJobState = "retrying"
+	ListedJobStateRunning    ListedJobState = "running"
+	ListedJobStateScheduled  ListedJobState = "scheduled"
+	ListedJobStateUnknown    ListedJobState = "unknown"
+)
+
+// Valid indicates whether the value is a known member of the ListedJobState enum.
+func (e ListedJobState) Valid() bool {
+	switch e {
+	case ListedJobStateCanceled:
+		return true
+	case ListedJobStateCanceling:
+		return true
+	case ListedJobStateCompleted:
+		return true
+	case ListedJobStateDeadLetter:
+		return true
+	case ListedJobStatePending:
+		return true
+	case ListedJobStateRetrying:
+		return true
+	case ListedJobStateRunning:
+		return true
+	case ListedJobStateScheduled:
+		return true
+	case ListedJobStateUnknown:
+		return true
+	default:
+		return false
+	}
+}
+
 // Defines values for MessageDetailStatus.
 const (
 	MessageDetailStatusCompleted  MessageDetailStatus = "completed"
@@ -671,22 +728,22 @@ func (e TimerOperationOp) Valid() bool {
 
 // Defines values for TimerResultStatus.
 const (
-	Absent      TimerResultStatus = "absent"
-	Cancelled   TimerResultStatus = "cancelled"
-	Rescheduled TimerResultStatus = "rescheduled"
-	Scheduled   TimerResultStatus = "scheduled"
+	TimerResultStatusAbsent      TimerResultStatus = "absent"
+	TimerResultStatusCancelled   TimerResultStatus = "cancelled"
+	TimerResultStatusRescheduled TimerResultStatus = "rescheduled"
+	TimerResultStatusScheduled   TimerResultStatus = "scheduled"
 )
 
 // Valid indicates whether the value is a known member of the TimerResultStatus enum.
 func (e TimerResultStatus) Valid() bool {
 	switch e {
-	case Absent:
+	case TimerResultStatusAbsent:
 		return true
-	case Cancelled:
+	case TimerResultStatusCancelled:
 		return true
-	case Rescheduled:
+	case TimerResultStatusRescheduled:
 		return true
-	case Scheduled:
+	case TimerResultStatusScheduled:
 		return true
 	default:
 		return false
@@ -756,6 +813,36 @@ func (e TransactionResultType) Valid() bool {
 	case TransactionResultTypePush:
 		return true
 	case TransactionResultTypeTimer:
+		return true
+	default:
+		return false
+	}
+}
+
+// Defines values for ListJobsParamsState.
+const (
+	ListJobsParamsStateCanceled   ListJobsParamsState = "canceled"
+	ListJobsParamsStateCompleted  ListJobsParamsState = "completed"
+	ListJobsParamsStateDeadLetter ListJobsParamsState = "dead_letter"
+	ListJobsParamsStatePending    ListJobsParamsState = "pending"
+	ListJobsParamsStateRetrying   ListJobsParamsState = "retrying"
+	ListJobsParamsStateRunning    ListJobsParamsState = "running"
+)
+
+// Valid indicates whether the value is a known member of the ListJobsParamsState enum.
+func (e ListJobsParamsState) Valid() bool {
+	switch e {
+	case ListJobsParamsStateCanceled:
+		return true
+	case ListJobsParamsStateCompleted:
+		return true
+	case ListJobsParamsStateDeadLetter:
+		return true
+	case ListJobsParamsStatePending:
+		return true
+	case ListJobsParamsStateRetrying:
+		return true
+	case ListJobsParamsStateRunning:
 		return true
 	default:
 		return false
@@ -2210,6 +2297,29 @@ type Job struct {
 // JobState canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted.
 type JobState string
 
+// JobCounts defines model for JobCounts.
+type JobCounts struct {
+	Canceled   int64 `json:"canceled"`
+	Completed  int64 `json:"completed"`
+	DeadLetter int64 `json:"dead_letter"`
+	Pending    int64 `json:"pending"`
+	Retrying   int64 `json:"retrying"`
+
+	// Running Includes those that are canceling.
+	Running int64 `json:"running"`
+
+	// Scheduled Timers of the queue.
+	Scheduled int64 `json:"scheduled"`
+}
+
+// JobPage defines model for JobPage.
+type JobPage struct {
+	Jobs []ListedJob `json:"jobs"`
+
+	// Next Pass it as after for the next page, even if this one is empty.
+	Next *string `json:"next,omitempty"`
+}
+
 // KVDeleteRequest defines model for KVDeleteRequest.
 type KVDeleteRequest struct {
 	// Expect The version that the key must have.
@@ -2612,6 +2722,86 @@ type LetterError struct {
 	// Error Example: card declined
 	Error string `json:"error"`
 }
+
+// LimitedPartition defines model for LimitedPartition.
+type LimitedPartition struct {
+	// Limit The control that it has reached.
+	Limit LimitedPartitionLimit `json:"limit"`
+
+	// NextTokenAt When partitionRate allows the next delivery; null if it does now.
+	NextTokenAt *time.Time `json:"nextTokenAt"`
+
+	// Partition Example: customer-17
+	Partition   string `json:"partition"`
+	PartitionID string `json:"partitionId"`
+
+	// Waiting Pending messages without a lease.
+	Waiting int64 `json:"waiting"`
+}
+
+// LimitedPartitionLimit The control that it has reached.
+type LimitedPartitionLimit string
+
+// LimitedPartitionPage defines model for LimitedPartitionPage.
+type LimitedPartitionPage struct {
+	// Next Pass it as after for the next page.
+	Next       *string            `json:"next,omitempty"`
+	Partitions []LimitedPartition `json:"partitions"`
+}
+
+// ListedJob defines model for ListedJob.
+type ListedJob struct {
+	// Attempts Deliveries so far. A completed job has attempts and worker only if it has an output.
+	Attempts *int32 `json:"attempts"`
+
+	// ConsumerGroup The group whose state this is. __QUEUE_MODE__ means consumers without a group.
+	//
+	// Example: billing
+	ConsumerGroup *string `json:"consumerGroup"`
+
+	// CreatedAt When the message was stored; null if only its dead letter remains.
+	CreatedAt    *time.Time `json:"createdAt"`
+	DeadLetterID *string    `json:"deadLetterId"`
+	LastError    *string    `json:"lastError"`
+
+	// Limited Whether partitionConcurrency or partitionRate holds it back.
+	Limited bool `json:"limited"`
+
+	// Offset Null unless the message was found.
+	Offset *int64 `json:"offset"`
+
+	// Output The JSON value that its handler has stored. Absent if there is none or it has expired.
+	Output interface{} `json:"output,omitempty"`
+
+	// Partition Example: customer-17
+	Partition string `json:"partition"`
+
+	// PartitionID Null unless the message was found.
+	PartitionID *string `json:"partitionId"`
+
+	// Queue After a redrive, queue, partition and offset are those of the new message.
+	//
+	// Example: orders
+	Queue string `json:"queue"`
+
+	// Reference Identifies the job in later calls.
+	Reference string `json:"reference"`
+
+	// RunAt The time of its timer or of its next retry.
+	RunAt *time.Time `json:"runAt"`
+
+	// State canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted.
+	State ListedJobState `json:"state"`
+
+	// TransactionID Example: order-4711
+	TransactionID string `json:"transactionId"`
+
+	// Worker Name of the worker that has it or had it last.
+	Worker *string `json:"worker"`
+}
+
+// ListedJobState canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted.
+type ListedJobState string
 
 // LoggedOut defines model for LoggedOut.
 type LoggedOut struct {
@@ -6895,6 +7085,33 @@ type DeleteConsumerGroupOnQueueParams struct {
 	DeleteMetadata *string `form:"deleteMetadata,omitempty" json:"deleteMetadata,omitempty"`
 }
 
+// ListJobsParams defines parameters for ListJobs.
+type ListJobsParams struct {
+	// State The state of the jobs. Scheduled jobs are the queue's timers.
+	State *ListJobsParamsState `form:"state,omitempty" json:"state,omitempty"`
+
+	// Partition Only this partition.
+	Partition *string `form:"partition,omitempty" json:"partition,omitempty"`
+
+	// Limit Page size.
+	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
+
+	// After The value of next from the previous page.
+	After *string `form:"after,omitempty" json:"after,omitempty"`
+}
+
+// ListJobsParamsState defines parameters for ListJobs.
+type ListJobsParamsState string
+
+// ListLimitedPartitionsParams defines parameters for ListLimitedPartitions.
+type ListLimitedPartitionsParams struct {
+	// Limit Page size.
+	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
+
+	// After The value of next from the previous page.
+	After *string `form:"after,omitempty" json:"after,omitempty"`
+}
+
 // GetCronTimesParams defines parameters for GetCronTimes.
 type GetCronTimesParams struct {
 	// Cron The expression.
@@ -7107,6 +7324,9 @@ type SearchMessagesParams struct {
 
 	// Text Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
 	Text *string `form:"text,omitempty" json:"text,omitempty"`
+
+	// Match Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Values must be equal, so 102 does not match 1028.
+	Match *string `form:"match,omitempty" json:"match,omitempty"`
 
 	// From Only messages stored at or after this time.
 	From *string `form:"from,omitempty" json:"from,omitempty"`
@@ -8211,6 +8431,27 @@ type ClientInterface interface {
 	// Corresponds with PUT /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `SetGroupControls` operationId).
 	SetGroupControls(ctx context.Context, group string, queue string, body SetGroupControlsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// CountJobs Count a group's jobs by state
+	//
+	// The counts are exact. Their cost grows with the partitions, but not with the pending or completed messages.
+	//
+	// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/job-counts (the `CountJobs` operationId).
+	CountJobs(ctx context.Context, group string, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListJobs List a group's jobs in one state
+	//
+	// Jobs are in order of partition. Within one, the oldest come first, or if they are finished the newest. A request examines at most 10000 partitions, so a page can be short or empty. Continue until next is absent.
+	//
+	// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/jobs (the `ListJobs` operationId).
+	ListJobs(ctx context.Context, group string, queue string, params *ListJobsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListLimitedPartitions List the partitions that are at a limit
+	//
+	// Lists by name the partitions in which messages wait for the group's partitionConcurrency or partitionRate.
+	//
+	// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/limited-partitions (the `ListLimitedPartitions` operationId).
+	ListLimitedPartitions(ctx context.Context, group string, queue string, params *ListLimitedPartitionsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// DeadLetterMessageWithBody Make a group's failing or stuck message a dead letter
 	//
 	// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. On an unordered queue, offset can also be any message that the group has received and not finished, and other leases stay valid. Other groups are not affected.
@@ -8550,7 +8791,7 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/messages/latest (the `GetLatest` operationId).
 	GetLatest(ctx context.Context, params *GetLatestParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// SearchMessages Search messages by transaction id, key, text or time
+	// SearchMessages Search messages by transaction id, key, content or time
 	//
 	// Searches all retained messages in order of queue, partition and offset. A request examines at most 5000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
 	//
@@ -9727,6 +9968,57 @@ func (c *Client) SetGroupControls(ctx context.Context, group string, queue strin
 	return c.Client.Do(req)
 }
 
+// CountJobs Count a group's jobs by state
+//
+// The counts are exact. Their cost grows with the partitions, but not with the pending or completed messages.
+//
+// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/job-counts (the `CountJobs` operationId).
+func (c *Client) CountJobs(ctx context.Context, group string, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewCountJobsRequest(c.Server, group, queue)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListJobs List a group's jobs in one state
+//
+// Jobs are in order of partition. Within one, the oldest come first, or if they are finished the newest. A request examines at most 10000 partitions, so a page can be short or empty. Continue until next is absent.
+//
+// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/jobs (the `ListJobs` operationId).
+func (c *Client) ListJobs(ctx context.Context, group string, queue string, params *ListJobsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListJobsRequest(c.Server, group, queue, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListLimitedPartitions List the partitions that are at a limit
+//
+// Lists by name the partitions in which messages wait for the group's partitionConcurrency or partitionRate.
+//
+// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/limited-partitions (the `ListLimitedPartitions` operationId).
+func (c *Client) ListLimitedPartitions(ctx context.Context, group string, queue string, params *ListLimitedPartitionsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListLimitedPartitionsRequest(c.Server, group, queue, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // DeadLetterMessageWithBody Make a group's failing or stuck message a dead letter
 //
 // Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. On an unordered queue, offset can also be any message that the group has received and not finished, and other leases stay valid. Other groups are not affected.
@@ -10476,7 +10768,7 @@ func (c *Client) GetLatest(ctx context.Context, params *GetLatestParams, reqEdit
 	return c.Client.Do(req)
 }
 
-// SearchMessages Search messages by transaction id, key, text or time
+// SearchMessages Search messages by transaction id, key, content or time
 //
 // Searches all retained messages in order of queue, partition and offset. A request examines at most 5000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
 //
@@ -13442,6 +13734,231 @@ func NewSetGroupControlsRequestWithBody(server string, group string, queue strin
 	return req, nil
 }
 
+// NewCountJobsRequest constructs an http.Request for the CountJobs method
+func NewCountJobsRequest(server string, group string, queue string) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "group", group, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	var pathParam1 string
+
+	pathParam1, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/consumer-groups/%s/queues/%s/job-counts", pathParam0, pathParam1)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewListJobsRequest constructs an http.Request for the ListJobs method
+func NewListJobsRequest(server string, group string, queue string, params *ListJobsParams) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "group", group, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	var pathParam1 string
+
+	pathParam1, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/consumer-groups/%s/queues/%s/jobs", pathParam0, pathParam1)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.State != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "state", *params.State, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Partition != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "partition", *params.Partition, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewListLimitedPartitionsRequest constructs an http.Request for the ListLimitedPartitions method
+func NewListLimitedPartitionsRequest(server string, group string, queue string, params *ListLimitedPartitionsParams) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "group", group, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	var pathParam1 string
+
+	pathParam1, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/consumer-groups/%s/queues/%s/limited-partitions", pathParam0, pathParam1)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewDeadLetterMessageRequest calls the generic DeadLetterMessage builder with application/json body
 func NewDeadLetterMessageRequest(server string, group string, queue string, partition string, body DeadLetterMessageJSONRequestBody) (*http.Request, error) {
 	var bodyReader io.Reader
@@ -15360,6 +15877,18 @@ func NewSearchMessagesRequest(server string, params *SearchMessagesParams) (*htt
 		if params.Text != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "text", *params.Text, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Match != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "match", *params.Match, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {
@@ -19969,6 +20498,33 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with PUT /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `SetGroupControls` operationId).
 	SetGroupControlsWithResponse(ctx context.Context, group string, queue string, body SetGroupControlsJSONRequestBody, reqEditors ...RequestEditorFn) (*SetGroupControlsReply, error)
 
+	// CountJobsWithResponse Count a group's jobs by state
+	//
+	// The counts are exact. Their cost grows with the partitions, but not with the pending or completed messages.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/job-counts (the `CountJobs` operationId).
+	CountJobsWithResponse(ctx context.Context, group string, queue string, reqEditors ...RequestEditorFn) (*CountJobsReply, error)
+
+	// ListJobsWithResponse List a group's jobs in one state
+	//
+	// Jobs are in order of partition. Within one, the oldest come first, or if they are finished the newest. A request examines at most 10000 partitions, so a page can be short or empty. Continue until next is absent.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/jobs (the `ListJobs` operationId).
+	ListJobsWithResponse(ctx context.Context, group string, queue string, params *ListJobsParams, reqEditors ...RequestEditorFn) (*ListJobsReply, error)
+
+	// ListLimitedPartitionsWithResponse List the partitions that are at a limit
+	//
+	// Lists by name the partitions in which messages wait for the group's partitionConcurrency or partitionRate.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/limited-partitions (the `ListLimitedPartitions` operationId).
+	ListLimitedPartitionsWithResponse(ctx context.Context, group string, queue string, params *ListLimitedPartitionsParams, reqEditors ...RequestEditorFn) (*ListLimitedPartitionsReply, error)
+
 	// DeadLetterMessageWithBodyWithResponse Make a group's failing or stuck message a dead letter
 	//
 	// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. On an unordered queue, offset can also be any message that the group has received and not finished, and other leases stay valid. Other groups are not affected.
@@ -20338,7 +20894,7 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/messages/latest (the `GetLatest` operationId).
 	GetLatestWithResponse(ctx context.Context, params *GetLatestParams, reqEditors ...RequestEditorFn) (*GetLatestReply, error)
 
-	// SearchMessagesWithResponse Search messages by transaction id, key, text or time
+	// SearchMessagesWithResponse Search messages by transaction id, key, content or time
 	//
 	// Searches all retained messages in order of queue, partition and offset. A request examines at most 5000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
 	//
@@ -23321,6 +23877,318 @@ func (r SetGroupControlsReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r SetGroupControlsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// CountJobsReply429Headers the declared response headers of an HTTP 429 response for CountJobs
+type CountJobsReply429Headers struct {
+	RetryAfter *int
+}
+
+// CountJobsReply503Headers the declared response headers of an HTTP 503 response for CountJobs
+type CountJobsReply503Headers struct {
+	RetryAfter *int
+}
+
+type CountJobsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *JobCounts
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *CountJobsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *CountJobsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r CountJobsReply) GetJSON200() *JobCounts {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r CountJobsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r CountJobsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r CountJobsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r CountJobsReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r CountJobsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r CountJobsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r CountJobsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r CountJobsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r CountJobsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r CountJobsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r CountJobsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ListJobsReply429Headers the declared response headers of an HTTP 429 response for ListJobs
+type ListJobsReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListJobsReply503Headers the declared response headers of an HTTP 503 response for ListJobs
+type ListJobsReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListJobsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *JobPage
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListJobsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListJobsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListJobsReply) GetJSON200() *JobPage {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListJobsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListJobsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListJobsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r ListJobsReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListJobsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListJobsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListJobsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListJobsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListJobsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListJobsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListJobsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ListLimitedPartitionsReply429Headers the declared response headers of an HTTP 429 response for ListLimitedPartitions
+type ListLimitedPartitionsReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListLimitedPartitionsReply503Headers the declared response headers of an HTTP 503 response for ListLimitedPartitions
+type ListLimitedPartitionsReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListLimitedPartitionsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *LimitedPartitionPage
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListLimitedPartitionsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListLimitedPartitionsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListLimitedPartitionsReply) GetJSON200() *LimitedPartitionPage {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListLimitedPartitionsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListLimitedPartitionsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListLimitedPartitionsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r ListLimitedPartitionsReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListLimitedPartitionsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListLimitedPartitionsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListLimitedPartitionsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListLimitedPartitionsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListLimitedPartitionsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListLimitedPartitionsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListLimitedPartitionsReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -34515,6 +35383,51 @@ func (c *ClientWithResponses) SetGroupControlsWithResponse(ctx context.Context, 
 	return ParseSetGroupControlsReply(rsp)
 }
 
+// CountJobsWithResponse Count a group's jobs by state
+//
+// The counts are exact. Their cost grows with the partitions, but not with the pending or completed messages.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/job-counts (the `CountJobs` operationId).
+func (c *ClientWithResponses) CountJobsWithResponse(ctx context.Context, group string, queue string, reqEditors ...RequestEditorFn) (*CountJobsReply, error) {
+	rsp, err := c.CountJobs(ctx, group, queue, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseCountJobsReply(rsp)
+}
+
+// ListJobsWithResponse List a group's jobs in one state
+//
+// Jobs are in order of partition. Within one, the oldest come first, or if they are finished the newest. A request examines at most 10000 partitions, so a page can be short or empty. Continue until next is absent.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/jobs (the `ListJobs` operationId).
+func (c *ClientWithResponses) ListJobsWithResponse(ctx context.Context, group string, queue string, params *ListJobsParams, reqEditors ...RequestEditorFn) (*ListJobsReply, error) {
+	rsp, err := c.ListJobs(ctx, group, queue, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListJobsReply(rsp)
+}
+
+// ListLimitedPartitionsWithResponse List the partitions that are at a limit
+//
+// Lists by name the partitions in which messages wait for the group's partitionConcurrency or partitionRate.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/limited-partitions (the `ListLimitedPartitions` operationId).
+func (c *ClientWithResponses) ListLimitedPartitionsWithResponse(ctx context.Context, group string, queue string, params *ListLimitedPartitionsParams, reqEditors ...RequestEditorFn) (*ListLimitedPartitionsReply, error) {
+	rsp, err := c.ListLimitedPartitions(ctx, group, queue, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListLimitedPartitionsReply(rsp)
+}
+
 // DeadLetterMessageWithBodyWithResponse Make a group's failing or stuck message a dead letter
 //
 // Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. On an unordered queue, offset can also be any message that the group has received and not finished, and other leases stay valid. Other groups are not affected.
@@ -35130,7 +36043,7 @@ func (c *ClientWithResponses) GetLatestWithResponse(ctx context.Context, params 
 	return ParseGetLatestReply(rsp)
 }
 
-// SearchMessagesWithResponse Search messages by transaction id, key, text or time
+// SearchMessagesWithResponse Search messages by transaction id, key, content or time
 //
 // Searches all retained messages in order of queue, partition and offset. A request examines at most 5000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
 //
@@ -38543,6 +39456,300 @@ func ParseSetGroupControlsReply(rsp *http.Response) (*SetGroupControlsReply, err
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers SetGroupControlsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseCountJobsReply parses an HTTP response from a CountJobsWithResponse call
+func ParseCountJobsReply(rsp *http.Response) (*CountJobsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &CountJobsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest JobCounts
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers CountJobsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers CountJobsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseListJobsReply parses an HTTP response from a ListJobsWithResponse call
+func ParseListJobsReply(rsp *http.Response) (*ListJobsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListJobsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest JobPage
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListJobsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListJobsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseListLimitedPartitionsReply parses an HTTP response from a ListLimitedPartitionsWithResponse call
+func ParseListLimitedPartitionsReply(rsp *http.Response) (*ListLimitedPartitionsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListLimitedPartitionsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest LimitedPartitionPage
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListLimitedPartitionsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListLimitedPartitionsReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

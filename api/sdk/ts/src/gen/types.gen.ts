@@ -1400,6 +1400,30 @@ export type Job = {
     worker: string | null;
 };
 
+export type JobCounts = {
+    canceled: number;
+    completed: number;
+    dead_letter: number;
+    pending: number;
+    retrying: number;
+    /**
+     * Includes those that are canceling.
+     */
+    running: number;
+    /**
+     * Timers of the queue.
+     */
+    scheduled: number;
+};
+
+export type JobPage = {
+    jobs: Array<ListedJob>;
+    /**
+     * Pass it as after for the next page, even if this one is empty.
+     */
+    next?: string;
+};
+
 export type KvDeleteRequest = {
     /**
      * The version that the key must have.
@@ -1814,6 +1838,86 @@ export type LeaseExtension = {
 export type LetterError = {
     count: number;
     error: string;
+};
+
+export type LimitedPartition = {
+    /**
+     * The control that it has reached.
+     */
+    limit: 'partitionConcurrency' | 'partitionRate';
+    /**
+     * When partitionRate allows the next delivery; null if it does now.
+     */
+    nextTokenAt: string | null;
+    partition: string;
+    partitionId: string;
+    /**
+     * Pending messages without a lease.
+     */
+    waiting: number;
+};
+
+export type LimitedPartitionPage = {
+    /**
+     * Pass it as after for the next page.
+     */
+    next?: string;
+    partitions: Array<LimitedPartition>;
+};
+
+export type ListedJob = {
+    /**
+     * Deliveries so far. A completed job has attempts and worker only if it has an output.
+     */
+    attempts: number | null;
+    /**
+     * The group whose state this is. __QUEUE_MODE__ means consumers without a group.
+     */
+    consumerGroup: string | null;
+    /**
+     * When the message was stored; null if only its dead letter remains.
+     */
+    createdAt: string | null;
+    deadLetterId: string | null;
+    lastError: string | null;
+    /**
+     * Whether partitionConcurrency or partitionRate holds it back.
+     */
+    limited: boolean;
+    /**
+     * Null unless the message was found.
+     */
+    offset: number | null;
+    /**
+     * The JSON value that its handler has stored. Absent if there is none or it has expired.
+     */
+    output?: unknown;
+    partition: string;
+    /**
+     * Null unless the message was found.
+     */
+    partitionId: string | null;
+    /**
+     * After a redrive, queue, partition and offset are those of the new message.
+     */
+    queue: string;
+    /**
+     * Identifies the job in later calls.
+     */
+    reference: string;
+    /**
+     * The time of its timer or of its next retry.
+     */
+    runAt: string | null;
+    /**
+     * canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted.
+     */
+    state: 'scheduled' | 'pending' | 'running' | 'retrying' | 'canceling' | 'canceled' | 'completed' | 'dead_letter' | 'unknown';
+    transactionId: string;
+    /**
+     * Name of the worker that has it or had it last.
+     */
+    worker: string | null;
 };
 
 export type LoggedOut = {
@@ -6823,6 +6927,206 @@ export type SetGroupControlsResponses = {
 
 export type SetGroupControlsResponse = SetGroupControlsResponses[keyof SetGroupControlsResponses];
 
+export type CountJobsData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
+         */
+        group: string;
+        /**
+         * Name of the queue, percent-encoded.
+         */
+        queue: string;
+    };
+    query?: never;
+    url: '/api/v1/consumer-groups/{group}/queues/{queue}/job-counts';
+};
+
+export type CountJobsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type CountJobsError = CountJobsErrors[keyof CountJobsErrors];
+
+export type CountJobsResponses = {
+    /**
+     * The counts.
+     */
+    200: JobCounts;
+};
+
+export type CountJobsResponse = CountJobsResponses[keyof CountJobsResponses];
+
+export type ListJobsData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
+         */
+        group: string;
+        /**
+         * Name of the queue, percent-encoded.
+         */
+        queue: string;
+    };
+    query?: {
+        /**
+         * The state of the jobs. Scheduled jobs are the queue's timers.
+         */
+        state?: 'pending' | 'running' | 'retrying' | 'dead_letter' | 'canceled' | 'completed';
+        /**
+         * Only this partition.
+         */
+        partition?: string;
+        /**
+         * Page size.
+         */
+        limit?: number;
+        /**
+         * The value of next from the previous page.
+         */
+        after?: string;
+    };
+    url: '/api/v1/consumer-groups/{group}/queues/{queue}/jobs';
+};
+
+export type ListJobsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListJobsError = ListJobsErrors[keyof ListJobsErrors];
+
+export type ListJobsResponses = {
+    /**
+     * A page of jobs.
+     */
+    200: JobPage;
+};
+
+export type ListJobsResponse = ListJobsResponses[keyof ListJobsResponses];
+
+export type ListLimitedPartitionsData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
+         */
+        group: string;
+        /**
+         * Name of the queue, percent-encoded.
+         */
+        queue: string;
+    };
+    query?: {
+        /**
+         * Page size.
+         */
+        limit?: number;
+        /**
+         * The value of next from the previous page.
+         */
+        after?: string;
+    };
+    url: '/api/v1/consumer-groups/{group}/queues/{queue}/limited-partitions';
+};
+
+export type ListLimitedPartitionsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListLimitedPartitionsError = ListLimitedPartitionsErrors[keyof ListLimitedPartitionsErrors];
+
+export type ListLimitedPartitionsResponses = {
+    /**
+     * A page of partitions.
+     */
+    200: LimitedPartitionPage;
+};
+
+export type ListLimitedPartitionsResponse = ListLimitedPartitionsResponses[keyof ListLimitedPartitionsResponses];
+
 export type DeadLetterMessageData = {
     /**
      * The message.
@@ -8628,6 +8932,10 @@ export type SearchMessagesData = {
          * Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
          */
         text?: string;
+        /**
+         * Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Values must be equal, so 102 does not match 1028.
+         */
+        match?: string;
         /**
          * Only messages stored at or after this time.
          */

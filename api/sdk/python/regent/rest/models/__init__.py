@@ -85,6 +85,8 @@ _MODULES = {
     "HealthStatus": "health_status",
     "Identity": "identity",
     "Job": "job",
+    "JobCounts": "job_counts",
+    "JobPage": "job_page",
     "JobState": "job_state",
     "KafkaGroupType0": "kafka_group_type_0",
     "KafkaMember": "kafka_member",
@@ -111,6 +113,12 @@ _MODULES = {
     "Leaf": "leaf",
     "LeaseExtension": "lease_extension",
     "LetterError": "letter_error",
+    "LimitedPartition": "limited_partition",
+    "LimitedPartitionLimit": "limited_partition_limit",
+    "LimitedPartitionPage": "limited_partition_page",
+    "ListJobsState": "list_jobs_state",
+    "ListedJob": "listed_job",
+    "ListedJobState": "listed_job_state",
     "LoggedOut": "logged_out",
     "MaintenanceStatus": "maintenance_status",
     "MaintenanceTask": "maintenance_task",
@@ -418,6 +426,8 @@ __all__ = (
     "HealthStatus",
     "Identity",
     "Job",
+    "JobCounts",
+    "JobPage",
     "JobState",
     "KafkaGroupType0",
     "KafkaMember",
@@ -444,6 +454,12 @@ __all__ = (
     "Leaf",
     "LeaseExtension",
     "LetterError",
+    "LimitedPartition",
+    "LimitedPartitionLimit",
+    "LimitedPartitionPage",
+    "ListedJob",
+    "ListedJobState",
+    "ListJobsState",
     "LoggedOut",
     "MaintenanceStatus",
     "MaintenanceTask",
@@ -751,6 +767,8 @@ if TYPE_CHECKING:
     from .health_status import HealthStatus
     from .identity import Identity
     from .job import Job
+    from .job_counts import JobCounts
+    from .job_page import JobPage
     from .job_state import JobState
     from .kafka_group_type_0 import KafkaGroupType0
     from .kafka_member import KafkaMember
@@ -777,6 +795,12 @@ if TYPE_CHECKING:
     from .leaf import Leaf
     from .lease_extension import LeaseExtension
     from .letter_error import LetterError
+    from .limited_partition import LimitedPartition
+    from .limited_partition_limit import LimitedPartitionLimit
+    from .limited_partition_page import LimitedPartitionPage
+    from .list_jobs_state import ListJobsState
+    from .listed_job import ListedJob
+    from .listed_job_state import ListedJobState
     from .logged_out import LoggedOut
     from .maintenance_status import MaintenanceStatus
     from .maintenance_task import MaintenanceTask

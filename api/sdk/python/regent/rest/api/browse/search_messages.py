@@ -17,6 +17,7 @@ def _get_kwargs(
     transaction_id: str | Unset = UNSET,
     key: str | Unset = UNSET,
     text: str | Unset = UNSET,
+    match: str | Unset = UNSET,
     from_: str | Unset = UNSET,
     to: str | Unset = UNSET,
     offset: int | Unset = -1,
@@ -35,6 +36,8 @@ def _get_kwargs(
     params["key"] = key
 
     params["text"] = text
+
+    params["match"] = match
 
     params["from"] = from_
 
@@ -127,6 +130,7 @@ def sync_detailed(
     transaction_id: str | Unset = UNSET,
     key: str | Unset = UNSET,
     text: str | Unset = UNSET,
+    match: str | Unset = UNSET,
     from_: str | Unset = UNSET,
     to: str | Unset = UNSET,
     offset: int | Unset = -1,
@@ -134,7 +138,7 @@ def sync_detailed(
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> Response[Error | MessageSearchPage]:
-    """Search messages by transaction id, key, text or time
+    """Search messages by transaction id, key, content or time
 
      Searches all retained messages in order of queue, partition and offset. A request examines at most
     5000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next
@@ -147,6 +151,8 @@ def sync_detailed(
         key (str | Unset): Only messages with this key.
         text (str | Unset): Only payloads whose JSON text contains this, case-sensitively.
             Encrypted payloads never match.
+        match (str | Unset): Only payloads that contain this JSON, as the @> operator of
+            PostgreSQL defines it. Values must be equal, so 102 does not match 1028.
         from_ (str | Unset): Only messages stored at or after this time.
         to (str | Unset): Only messages stored before this time.
         offset (int | Unset): The first offset to examine, or -1 for all. Requires queue and
@@ -170,6 +176,7 @@ def sync_detailed(
         transaction_id=transaction_id,
         key=key,
         text=text,
+        match=match,
         from_=from_,
         to=to,
         offset=offset,
@@ -193,6 +200,7 @@ def sync(
     transaction_id: str | Unset = UNSET,
     key: str | Unset = UNSET,
     text: str | Unset = UNSET,
+    match: str | Unset = UNSET,
     from_: str | Unset = UNSET,
     to: str | Unset = UNSET,
     offset: int | Unset = -1,
@@ -200,7 +208,7 @@ def sync(
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> Error | MessageSearchPage | None:
-    """Search messages by transaction id, key, text or time
+    """Search messages by transaction id, key, content or time
 
      Searches all retained messages in order of queue, partition and offset. A request examines at most
     5000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next
@@ -213,6 +221,8 @@ def sync(
         key (str | Unset): Only messages with this key.
         text (str | Unset): Only payloads whose JSON text contains this, case-sensitively.
             Encrypted payloads never match.
+        match (str | Unset): Only payloads that contain this JSON, as the @> operator of
+            PostgreSQL defines it. Values must be equal, so 102 does not match 1028.
         from_ (str | Unset): Only messages stored at or after this time.
         to (str | Unset): Only messages stored before this time.
         offset (int | Unset): The first offset to examine, or -1 for all. Requires queue and
@@ -237,6 +247,7 @@ def sync(
         transaction_id=transaction_id,
         key=key,
         text=text,
+        match=match,
         from_=from_,
         to=to,
         offset=offset,
@@ -254,6 +265,7 @@ async def asyncio_detailed(
     transaction_id: str | Unset = UNSET,
     key: str | Unset = UNSET,
     text: str | Unset = UNSET,
+    match: str | Unset = UNSET,
     from_: str | Unset = UNSET,
     to: str | Unset = UNSET,
     offset: int | Unset = -1,
@@ -261,7 +273,7 @@ async def asyncio_detailed(
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> Response[Error | MessageSearchPage]:
-    """Search messages by transaction id, key, text or time
+    """Search messages by transaction id, key, content or time
 
      Searches all retained messages in order of queue, partition and offset. A request examines at most
     5000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next
@@ -274,6 +286,8 @@ async def asyncio_detailed(
         key (str | Unset): Only messages with this key.
         text (str | Unset): Only payloads whose JSON text contains this, case-sensitively.
             Encrypted payloads never match.
+        match (str | Unset): Only payloads that contain this JSON, as the @> operator of
+            PostgreSQL defines it. Values must be equal, so 102 does not match 1028.
         from_ (str | Unset): Only messages stored at or after this time.
         to (str | Unset): Only messages stored before this time.
         offset (int | Unset): The first offset to examine, or -1 for all. Requires queue and
@@ -297,6 +311,7 @@ async def asyncio_detailed(
         transaction_id=transaction_id,
         key=key,
         text=text,
+        match=match,
         from_=from_,
         to=to,
         offset=offset,
@@ -318,6 +333,7 @@ async def asyncio(
     transaction_id: str | Unset = UNSET,
     key: str | Unset = UNSET,
     text: str | Unset = UNSET,
+    match: str | Unset = UNSET,
     from_: str | Unset = UNSET,
     to: str | Unset = UNSET,
     offset: int | Unset = -1,
@@ -325,7 +341,7 @@ async def asyncio(
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> Error | MessageSearchPage | None:
-    """Search messages by transaction id, key, text or time
+    """Search messages by transaction id, key, content or time
 
      Searches all retained messages in order of queue, partition and offset. A request examines at most
     5000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next
@@ -338,6 +354,8 @@ async def asyncio(
         key (str | Unset): Only messages with this key.
         text (str | Unset): Only payloads whose JSON text contains this, case-sensitively.
             Encrypted payloads never match.
+        match (str | Unset): Only payloads that contain this JSON, as the @> operator of
+            PostgreSQL defines it. Values must be equal, so 102 does not match 1028.
         from_ (str | Unset): Only messages stored at or after this time.
         to (str | Unset): Only messages stored before this time.
         offset (int | Unset): The first offset to examine, or -1 for all. Requires queue and
@@ -363,6 +381,7 @@ async def asyncio(
             transaction_id=transaction_id,
             key=key,
             text=text,
+            match=match,
             from_=from_,
             to=to,
             offset=offset,

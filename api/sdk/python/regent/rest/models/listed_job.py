@@ -1,0 +1,264 @@
+from __future__ import annotations
+
+import datetime
+from collections.abc import Mapping
+from typing import Any, TypeVar, cast
+
+from attrs import define as _attrs_define
+from attrs import field as _attrs_field
+
+from ..models.listed_job_state import ListedJobState
+from ..types import UNSET, Unset
+
+T = TypeVar("T", bound="ListedJob")
+
+
+@_attrs_define
+class ListedJob:
+    """
+    Attributes:
+        attempts (int | None): Deliveries so far. A completed job has attempts and worker only if it has an output.
+        consumer_group (None | str): The group whose state this is. __QUEUE_MODE__ means consumers without a group.
+        created_at (datetime.datetime | None): When the message was stored; null if only its dead letter remains.
+        dead_letter_id (None | str):
+        last_error (None | str):
+        limited (bool): Whether partitionConcurrency or partitionRate holds it back.
+        offset (int | None): Null unless the message was found.
+        partition (str):
+        partition_id (None | str): Null unless the message was found.
+        queue (str): After a redrive, queue, partition and offset are those of the new message.
+        reference (str): Identifies the job in later calls.
+        run_at (datetime.datetime | None): The time of its timer or of its next retry.
+        state (ListedJobState): canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or
+            has been deleted.
+        transaction_id (str):
+        worker (None | str): Name of the worker that has it or had it last.
+        output (Any | Unset): The JSON value that its handler has stored. Absent if there is none or it has expired.
+    """
+
+    attempts: int | None
+    consumer_group: None | str
+    created_at: datetime.datetime | None
+    dead_letter_id: None | str
+    last_error: None | str
+    limited: bool
+    offset: int | None
+    partition: str
+    partition_id: None | str
+    queue: str
+    reference: str
+    run_at: datetime.datetime | None
+    state: ListedJobState
+    transaction_id: str
+    worker: None | str
+    output: Any | Unset = UNSET
+    additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
+
+    def to_dict(self) -> dict[str, Any]:
+        attempts: int | None
+        attempts = self.attempts
+
+        consumer_group: None | str
+        consumer_group = self.consumer_group
+
+        created_at: None | str
+        if isinstance(self.created_at, datetime.datetime):
+            created_at = self.created_at.isoformat()
+        else:
+            created_at = self.created_at
+
+        dead_letter_id: None | str
+        dead_letter_id = self.dead_letter_id
+
+        last_error: None | str
+        last_error = self.last_error
+
+        limited = self.limited
+
+        offset: int | None
+        offset = self.offset
+
+        partition = self.partition
+
+        partition_id: None | str
+        partition_id = self.partition_id
+
+        queue = self.queue
+
+        reference = self.reference
+
+        run_at: None | str
+        if isinstance(self.run_at, datetime.datetime):
+            run_at = self.run_at.isoformat()
+        else:
+            run_at = self.run_at
+
+        state = self.state.value
+
+        transaction_id = self.transaction_id
+
+        worker: None | str
+        worker = self.worker
+
+        output = self.output
+
+        field_dict: dict[str, Any] = {}
+        field_dict.update(self.additional_properties)
+        field_dict.update(
+            {
+                "attempts": attempts,
+                "consumerGroup": consumer_group,
+                "createdAt": created_at,
+                "deadLetterId": dead_letter_id,
+                "lastError": last_error,
+                "limited": limited,
+                "offset": offset,
+                "partition": partition,
+                "partitionId": partition_id,
+                "queue": queue,
+                "reference": reference,
+                "runAt": run_at,
+                "state": state,
+                "transactionId": transaction_id,
+                "worker": worker,
+            }
+        )
+        if output is not UNSET:
+            field_dict["output"] = output
+
+        return field_dict
+
+    @classmethod
+    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        d = dict(src_dict)
+
+        def _parse_attempts(data: object) -> int | None:
+            if data is None:
+                return data
+            return cast(int | None, data)
+
+        attempts = _parse_attempts(d.pop("attempts"))
+
+        def _parse_consumer_group(data: object) -> None | str:
+            if data is None:
+                return data
+            return cast(None | str, data)
+
+        consumer_group = _parse_consumer_group(d.pop("consumerGroup"))
+
+        def _parse_created_at(data: object) -> datetime.datetime | None:
+            if data is None:
+                return data
+            try:
+                if not isinstance(data, str):
+                    raise TypeError()
+                created_at_type_0 = datetime.datetime.fromisoformat(data)
+
+                return created_at_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(datetime.datetime | None, data)
+
+        created_at = _parse_created_at(d.pop("createdAt"))
+
+        def _parse_dead_letter_id(data: object) -> None | str:
+            if data is None:
+                return data
+            return cast(None | str, data)
+
+        dead_letter_id = _parse_dead_letter_id(d.pop("deadLetterId"))
+
+        def _parse_last_error(data: object) -> None | str:
+            if data is None:
+                return data
+            return cast(None | str, data)
+
+        last_error = _parse_last_error(d.pop("lastError"))
+
+        limited = d.pop("limited")
+
+        def _parse_offset(data: object) -> int | None:
+            if data is None:
+                return data
+            return cast(int | None, data)
+
+        offset = _parse_offset(d.pop("offset"))
+
+        partition = d.pop("partition")
+
+        def _parse_partition_id(data: object) -> None | str:
+            if data is None:
+                return data
+            return cast(None | str, data)
+
+        partition_id = _parse_partition_id(d.pop("partitionId"))
+
+        queue = d.pop("queue")
+
+        reference = d.pop("reference")
+
+        def _parse_run_at(data: object) -> datetime.datetime | None:
+            if data is None:
+                return data
+            try:
+                if not isinstance(data, str):
+                    raise TypeError()
+                run_at_type_0 = datetime.datetime.fromisoformat(data)
+
+                return run_at_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(datetime.datetime | None, data)
+
+        run_at = _parse_run_at(d.pop("runAt"))
+
+        state = ListedJobState(d.pop("state"))
+
+        transaction_id = d.pop("transactionId")
+
+        def _parse_worker(data: object) -> None | str:
+            if data is None:
+                return data
+            return cast(None | str, data)
+
+        worker = _parse_worker(d.pop("worker"))
+
+        output = d.pop("output", UNSET)
+
+        listed_job = cls(
+            attempts=attempts,
+            consumer_group=consumer_group,
+            created_at=created_at,
+            dead_letter_id=dead_letter_id,
+            last_error=last_error,
+            limited=limited,
+            offset=offset,
+            partition=partition,
+            partition_id=partition_id,
+            queue=queue,
+            reference=reference,
+            run_at=run_at,
+            state=state,
+            transaction_id=transaction_id,
+            worker=worker,
+            output=output,
+        )
+
+        listed_job.additional_properties = d
+        return listed_job
+
+    @property
+    def additional_keys(self) -> list[str]:
+        return list(self.additional_properties.keys())
+
+    def __getitem__(self, key: str) -> Any:
+        return self.additional_properties[key]
+
+    def __setitem__(self, key: str, value: Any) -> None:
+        self.additional_properties[key] = value
+
+    def __delitem__(self, key: str) -> None:
+        del self.additional_properties[key]
+
+    def __contains__(self, key: str) -> bool:
+        return key in self.additional_properties
