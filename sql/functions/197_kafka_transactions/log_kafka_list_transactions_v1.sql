@@ -3,7 +3,7 @@
  * negative, only the transactions that have been open for longer are listed.
  *
  * Bounds:    one scan of the tenant's transactional ids.
- * Raises:    QN403 as _tenant.
+ * Raises:    QN400 for an array that is not a list; QN403 as _tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_list_transactions_v1(
     p_states text[] DEFAULT NULL,
@@ -18,6 +18,8 @@ SET jit = off AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN
+    PERFORM queen._check_lengths('p_states', queen._list_length(p_states)),
+        queen._check_lengths('p_producer_ids', queen._list_length(p_producer_ids));
     RETURN QUERY
     SELECT t.name COLLATE "default", t.producer_id, s.state
     FROM queen.kafka_transactions t
