@@ -21,7 +21,7 @@ test('find a failing job, retry it and cancel it', async ({ page, server }) => {
   await expect(figure(page, 'Next retry')).not.toContainText('UTC');
   await button(page, 'Cancel job').click();
   await button(dialog, 'Cancel the job').click();
-  await expect(figure(page, 'State')).toHaveText('Canceled');
+  await expect(figure(page.locator('#details'), 'State')).toHaveText('Canceled');
 
   await link(page, 'sender').click();
   await expect(link(page, 'Canceled 1')).toBeVisible();
