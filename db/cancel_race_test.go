@@ -188,3 +188,25 @@ func TestCancellationsInOppositeOrderBothCommit(t *testing.T) {
 	r.done(r.a)
 	r.done(r.b)
 }
+
+func TestLastAttemptThatEndsBeforeACancellationCommitsLeavesNoDeadLetter(t *testing.T) {
+	t.Parallel()
+	for name, end := range map[string]string{
+		"failure": `SELECT queen.ack_v1(partition_id, '{0}', lease_id, 'g', 'failed') FROM leased`,
+		"crash":   endLeases + `; UPDATE queen.log_open_messages SET due_at = now(); UPDATE queen.log_consumers SET next_due = next_due - interval '1 day'`,
+	} {
+		for _, ordered := range []bool{true, false} {
+			t.Run(fmt.Sprint(name, ", ordered=", ordered), func(t *testing.T) {
+				r := newRace(t, fmt.Sprintf(configureQ, ordered), `SELECT queen.configure_queue_v1('q', '{"retryLimit": 0, "maxDeliveries": 1}')`,
+					`SELECT queen.push_v1('q', '1', 'p', '0')`, `CREATE TABLE leased AS SELECT * FROM queen.pop_v1('q', 1, 'g')`)
+				r.a.Exec(t, begin)
+				r.wants(r.a, fmt.Sprintf(cancelOffset, 0), "canceling")
+				r.exec(end)
+				r.wants(r.b, leaseOne)
+				r.a.Exec(t, commit)
+				r.wants(r.b, `SELECT state FROM queen.get_job_v1(queen.reference_v1('q', 'p', '0'))`, "canceled")
+				r.wants(r.b, `SELECT id FROM queen.log_dlq`)
+			})
+		}
+	}
+}

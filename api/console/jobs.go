@@ -42,9 +42,9 @@ func jobsPage(r *request) (ui.Heading, []panel) {
 		return queueHeading(r), []panel{{id: "counts", load: fixed(ui.Paragraph("The jobs of a queue without a name cannot be listed."))}}
 	}
 	show := shared(r, findJobScope)
-	list := panel{id: "jobs", load: show(loadJobs), controls: r.quickFilter("partition", "Partition"), deferred: true}
+	list := panel{id: "list", load: show(loadJobs), controls: r.quickFilter("partition", "Partition"), deferred: true}
 	if r.jobState() == "scheduled" {
-		list = panel{id: "jobs", load: show(loadScheduledJobs), live: true}
+		list = panel{id: "list", load: show(loadScheduledJobs), live: true}
 	}
 	list.title = jobStateLabel(r.jobState())
 	return queueHeading(r), []panel{
@@ -76,7 +76,7 @@ func loadJobCounts(r *request, scope jobScope) (ui.Node, error) {
 			URL: r.here("group", scope.group, "state", state), Current: state == r.jobState()})
 	}
 	asOf, live := scope.liveness()
-	return ui.Join(ui.Inline(ui.Switcher("State", states)),
+	return ui.Join(ui.Switcher("State", states),
 		ui.Footer("The states in group "+groupName(scope.group)+"."+asOf, ui.If(len(groups) > 1, ui.Switcher("Group", groups))), live), err
 }
 

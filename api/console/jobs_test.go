@@ -22,20 +22,20 @@ func TestJobsAreListedCanceledAndRetried(t *testing.T) {
 
 	require.Contains(t, s.text(jobs+"&panel=counts"), "Scheduled 1 Pending 1 Running 1 Retrying 1 Dead letter 0 Canceled 0 Completed 1")
 	require.Contains(t, s.text(jobs+"&panel=limited"), "anna Concurrency 2")
-	require.Contains(t, s.text(jobs+"&panel=jobs"), "waiting anna Pending Limited")
-	require.Contains(t, s.follow(s.get(jobs+"&panel=jobs&state=running"), "busy").text(), `"sent": 3`)
+	require.Contains(t, s.text(jobs+"&panel=list"), "waiting anna Pending Limited")
+	require.Contains(t, s.follow(s.get(jobs+"&panel=list&state=running"), "busy").text(), `"sent": 3`)
 
-	failing := s.follow(s.get(jobs+"&panel=jobs&state=retrying"), "failing")
+	failing := s.follow(s.get(jobs+"&panel=list&state=retrying"), "failing")
 	require.Regexp(t, `Attempts 1 .* Next retry in .* Last error `, failing.text())
 	require.Contains(t, failing.text(), markup)
 	s.ok(s.submit(s.follow(failing, "Retry now")))
-	require.NotContains(t, s.text(jobs+"&panel=jobs&state=retrying"), "Next attempt")
+	require.NotContains(t, s.text(jobs+"&panel=list&state=retrying"), "Next attempt")
 
 	for _, state := range []string{"scheduled", "pending", "running"} {
-		s.ok(s.submit(s.follow(s.get(jobs+"&panel=jobs&state="+state), "Cancel job")))
+		s.ok(s.submit(s.follow(s.get(jobs+"&panel=list&state="+state), "Cancel job")))
 	}
 	require.Contains(t, s.text(jobs+"&panel=counts"), "Scheduled 0 Pending 0 Running 1 Retrying 1 Dead letter 0 Canceled 1 Completed 1")
-	require.Contains(t, s.text(jobs+"&panel=jobs&state=running"), "busy anna Canceling")
+	require.Contains(t, s.text(jobs+"&panel=list&state=running"), "busy anna Canceling")
 	require.Equal(t, http.StatusConflict, s.submit(s.get("cancel-job?queue=mail&partition=anna&transactionId=done")).Code)
 	require.Equal(t, http.StatusNotFound, s.get("job?queue=mail&transactionId=missing").Code)
 }

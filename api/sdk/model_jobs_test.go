@@ -181,8 +181,7 @@ func checkCancellations(h *history, report reporter) {
 				report("%v is a retry after the cancellation at %v", c, cancel.done)
 			}
 		}
-		// A failure can reach the database while the transaction of the cancellation is open.
-		if _, dead := h.deadLetters[n]; dead && cancel.effective() && (cancel.state == "canceled" || cancel.Via == "http") {
+		if _, dead := h.deadLetters[n]; dead && cancel.effective() {
 			report("message %d is a dead letter after the answer %s", n, cancel.state)
 		}
 	}

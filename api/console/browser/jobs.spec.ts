@@ -9,7 +9,7 @@ test('find a failing job, retry it and cancel it', async ({ page, server }) => {
   await link(page, 'Jobs').click();
   await expect(row(page.locator('#limited'), 'anna')).toContainText('Concurrency');
   await link(page, 'Next page').click();
-  await expect(page.locator('#jobs tbody tr')).toHaveCount(8);
+  await expect(page.locator('#list tbody tr')).toHaveCount(8);
 
   await link(page, 'Retrying 1').click();
   await link(page, 'mail-0').click();

@@ -52,7 +52,8 @@ BEGIN
             v_error := format('maxDeliveries reached: the lease expired on %s delivery attempt(s)', v_count);
         END IF;
     END IF;
-    IF v_error IS NOT NULL AND NOT queen._is_canceled(r.partition_id, r.consumer_group, v_offset) THEN
+    IF v_error IS NOT NULL AND NOT queen._is_being_canceled(p_queue_id, r.partition_id, v_offset)
+       AND NOT queen._is_canceled(r.partition_id, r.consumer_group, v_offset) THEN
         PERFORM queen._record_outcome(r_cursor, v_offset, 'dead_letter', v_error);
         IF (r_queue.dead_letter_queue OR r_queue.dlq_after_max_retries) IS NOT FALSE THEN
             PERFORM queen._file_dead_letter(r_cursor.partition_id, r_cursor.consumer_group, v_offset, '', v_error,

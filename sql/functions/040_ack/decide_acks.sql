@@ -65,6 +65,13 @@ BEGIN
     ELSE
         r.dead_lettered := true;
     END IF;
+    -- A cancellation that has answered may not have committed yet. If it rolls back, the message gets one more attempt.
+    IF (SELECT queen._is_being_canceled(o.queue_id, r_cursor.partition_id, r.stop_offset)
+        FROM queen._owner(r_cursor.partition_id) o) THEN
+        r.canceled := true;
+        r.dead_lettered := false;
+        RETURN r;
+    END IF;
     r.committed := r.stop_offset;
     r.finished := true;
     r.retries := 0;

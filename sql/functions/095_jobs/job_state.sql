@@ -43,8 +43,8 @@ BEGIN
         r.run_at := CASE WHEN v_next AND c.retry_at > p_now THEN c.retry_at END;
         r.state := CASE WHEN r.attempts > 0 OR r.run_at IS NOT NULL OR r.last_error IS NOT NULL THEN 'retrying'
             ELSE 'pending' END;
-        r.limited := (queen._limited_until(r_part.queue_id, r_part.id, p_group, r_cursor.rate_tokens,
-            r_cursor.rate_counted_at, r_cursor.counted_leases) > greatest(p_now, r.run_at)) IS TRUE;
+        r.limited := r.run_at IS NULL AND (queen._limited_until(r_part.queue_id, r_part.id, p_group, r_cursor.rate_tokens,
+            r_cursor.rate_counted_at, r_cursor.counted_leases) > p_now) IS TRUE;
     END IF;
     RETURN r;
 END $$;
