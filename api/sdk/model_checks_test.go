@@ -401,7 +401,11 @@ func checkAttempts(h *history, report reporter) {
 		failures := len(filter(earlier, h.failed))
 		canceled := func(o *call) bool { return o.err != "" && !o.did("postpone") && o.end > h.stopping(o.process) }
 		most := 1 + h.losses(c.start) + len(filter(earlier, func(o *call) bool { return h.mayHaveFailed(o) || canceled(o) }))
-		if failures > h.RetryLimit {
+		limit := h.RetryLimit
+		if cancel := h.cancellations[c.messages[0]]; cancel != nil && cancel.Via == "rollback" {
+			limit++ // a last attempt that fails while the cancellation is open is repeated
+		}
+		if failures > limit {
 			report("%v came after %d failures, with retryLimit %d", c, failures, h.RetryLimit)
 		} else if c.attempt <= failures || c.attempt > most {
 			report("%v should have an attempt from %d to %d", c, failures+1, most)
