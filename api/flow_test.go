@@ -17,7 +17,8 @@ func TestPushPopAck(t *testing.T) {
 		{"queue":"orders","payload":{"n":2}},
 		{"queue":"orders","partition":null,"transactionId":null,"payload":null}]}`)
 	require.Len(t, results, 3)
-	require.Equal(t, apitest.PushResult{Index: 0, MessageID: results[0].MessageID, TransactionID: "a", QueueName: "orders", Status: "queued"}, results[0])
+	require.Equal(t, apitest.PushResult{Index: 0, MessageID: results[0].MessageID, TransactionID: "a", QueueName: "orders", Status: "queued",
+		Reference: "b3JkZXJzH0RlZmF1bHQfYR8w"}, results[0])
 	require.Equal(t, results[1].MessageID, results[1].TransactionID, "without an id the message id is the key")
 	require.Less(t, results[1].MessageID, results[2].MessageID)
 

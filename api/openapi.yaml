@@ -17849,7 +17849,7 @@ paths:
               leaseId: 01890a5d-ac96-7000-8000-7d9f3b1e4a52
               consumerGroup: billing
               output:
-                invoice: A-17
+                invoice: 4711
             schema:
               $ref: "#/components/schemas/OutputRequest"
         description: The message and its output.

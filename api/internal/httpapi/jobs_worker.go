@@ -38,7 +38,7 @@ func (h *jobWorkerHandler) register(api *router) {
 		Description: "Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of " +
 			"an encrypted queue is encrypted.",
 		RequestBody: requiredBody("The message and its output.", wire.OutputRequest{PartitionID: examplePartitionID, Offset: 1090,
-			LeaseID: exampleLeaseID, ConsumerGroup: new("billing"), Output: json.RawMessage(`{"invoice":"A-17"}`)}),
+			LeaseID: exampleLeaseID, ConsumerGroup: new("billing"), Output: json.RawMessage(`{"invoice":4711}`)}),
 	}, h.setOutput)
 	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "list-cancellations", Method: http.MethodPost, Path: "/api/v1/cancellations", Tags: tags,
