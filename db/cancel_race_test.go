@@ -77,6 +77,16 @@ func TestCancellationWaitsForAPopThatHasTheMessage(t *testing.T) {
 	}
 }
 
+func TestCancellationWaitsForAFirstPopByLabels(t *testing.T) {
+	r := newRace(t, `SELECT queen.configure_queue_v1('q', '{"namespace": "n"}')`, pushFive)
+	r.a.Exec(t, begin)
+	r.a.Exec(t, `SELECT queen.pop_discovery_v1('n', NULL, 1, 'g')`)
+	r.blocked(r.b, fmt.Sprintf(cancelOffset, 0))
+	r.a.Exec(t, commit)
+	r.done(r.b)
+	r.got(r.b, "canceling")
+}
+
 func TestCancellationThatCommitsBeforeANewCursorHolds(t *testing.T) {
 	r := newRace(t, pushFive)
 	r.a.Exec(t, begin)

@@ -62,7 +62,8 @@ func TestKafkaGroupRaces(t *testing.T) {
 		r := newRace(t, kafkaTopic)
 		r.a.Exec(t, begin)
 		r.wants(r.a, kafkaJoin, "")
-		r.wants(r.b, `SELECT "offset" FROM queen.pop_v1('q', 1, 'g', p_lease_seconds => 600)`, int64(0))
+		// A pop of the whole queue would find the registration locked by the join.
+		r.wants(r.b, `SELECT "offset" FROM queen.pop_v1('q', 1, 'g', 'Default-0', p_lease_seconds => 600)`, int64(0))
 		r.a.Exec(t, commit)
 		r.wants(r.a, kafkaSync, "")
 		r.wants(r.a, kafkaCommit, "COORDINATOR_LOAD_IN_PROGRESS")

@@ -100,10 +100,11 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT uuid_hash_extended(p_queue_id, -2)
 $$;
 
--- Orders cancellations and the pops that deliver from a cursor for the first time.
-CREATE OR REPLACE FUNCTION queen._first_delivery_lock(p_queue_id uuid) RETURNS bigint
+-- Orders cancellations and the pops that deliver from a cursor for the first time. p_id is that of the queue, or for a pop
+-- by labels, which could fill the lock table with those, that of the tenant.
+CREATE OR REPLACE FUNCTION queen._first_delivery_lock(p_id uuid) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT uuid_hash_extended(p_queue_id, -3)
+    SELECT uuid_hash_extended(p_id, -3)
 $$;
 
 -- Guards a message that is being canceled. With a queue's id and the offset -1, it stands for all its messages.

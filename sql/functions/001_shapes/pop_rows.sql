@@ -77,6 +77,7 @@ SELECT
     NULL::boolean AS unordered,        -- set by _load_queue; false if the group conflates
     NULL::integer AS unordered_batch,  -- see log_claim_v1
     NULL::queen.partition_controls AS partition_controls, -- set by _load_controls
+    NULL::boolean AS by_labels,        -- the pop may visit any number of queues
     NULL::boolean AS by_priority,      -- _pop_by_priority has chosen the priority
     NULL::uuid[] AS excluded           -- the ready partitions of a lower one
 WHERE false;

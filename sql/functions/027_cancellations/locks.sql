@@ -35,7 +35,8 @@ END $$;
  * queue instead, so that it cannot fill the lock table.
  *
  * Locks:     as described above. It waits for the open transactions that have popped from the partition, and unless the
- *            group has done so before, for those that have made a first delivery from any partition of the queue.
+ *            group has done so before, for those that have made a first delivery from any partition of the queue,
+ *            or by labels.
  * Isolation: READ COMMITTED.
  */
 CREATE OR REPLACE FUNCTION queen._stop_deliveries(p_queue_id uuid, p_partition_id uuid, p_offset bigint, p_group text)
@@ -49,11 +50,13 @@ BEGIN
     PERFORM pg_advisory_xact_lock(CASE WHEN v_count < 100 THEN queen._message_lock(p_partition_id, p_offset)
         ELSE queen._message_lock(p_queue_id, -1) END);
     BEGIN
-        PERFORM pg_advisory_xact_lock(queen._first_delivery_lock(p_queue_id))
-        WHERE NOT EXISTS (
+        PERFORM pg_advisory_xact_lock(queen._first_delivery_lock(q.id)),
+            pg_advisory_xact_lock(queen._first_delivery_lock(q.tenant_id))
+        FROM queen.queues q
+        WHERE q.id = p_queue_id AND NOT EXISTS (
             SELECT FROM queen.log_consumers c
             WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group AND c.claimed_at IS NOT NULL);
-        PERFORM queen._raise('QN001', 'the first deliveries have ended'); -- releases the lock
+        PERFORM queen._raise('QN001', 'the first deliveries have ended'); -- releases the locks
     EXCEPTION WHEN SQLSTATE 'QN001' THEN
         NULL;
     END;
@@ -69,13 +72,14 @@ END $$;
 
 -- Reports whether a pop must look for canceled messages at cursors that have never delivered. The result is NULL if it
 -- may not deliver from them now, because a cancellation is waiting for such pops.
-CREATE OR REPLACE FUNCTION queen._begin_first_deliveries(p_queue_id uuid) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._begin_first_deliveries(r_pop queen._pop_request) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    IF NOT pg_try_advisory_xact_lock_shared(queen._first_delivery_lock(p_queue_id)) THEN
+    IF NOT pg_try_advisory_xact_lock_shared(queen._first_delivery_lock(
+        CASE WHEN r_pop.by_labels THEN r_pop.tenant_id ELSE r_pop.queue_id END)) THEN
         RETURN NULL;
-    ELSIF queen._is_locked(queen._cancellation_lock(p_queue_id)) THEN
+    ELSIF queen._is_locked(queen._cancellation_lock(r_pop.queue_id)) THEN
         RETURN true;
     END IF;
-    RETURN EXISTS (SELECT FROM queen.log_cancellations x WHERE x.queue_id = p_queue_id);
+    RETURN EXISTS (SELECT FROM queen.log_cancellations x WHERE x.queue_id = r_pop.queue_id);
 END $$;

@@ -42,7 +42,7 @@ BEGIN
         -- A transaction can lock a cursor again, so a second scan may return a partition that is already chosen.
         CONTINUE WHEN r_batch.partition_id = ANY (v_earlier) OR r_batch.partition_id = ANY (r_pop.excluded);
         IF r_batch.may_be_canceled IS NULL THEN
-            v_check_first := coalesce(v_check_first, queen._begin_first_deliveries(r_pop.queue_id));
+            v_check_first := coalesce(v_check_first, queen._begin_first_deliveries(r_pop));
             CONTINUE WHEN v_check_first IS NULL;
             r_batch.may_be_canceled := v_check_first;
         ELSIF queen._is_locked(v_cancellation_lock) THEN

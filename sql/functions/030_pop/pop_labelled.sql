@@ -64,6 +64,7 @@ BEGIN
     v_limit := queen._partition_limit(r_pop.max_partitions, conflates, r_pop.batch);
     FOR r_queue IN SELECT q.* FROM unnest(v_queues) q ORDER BY random() LOOP
         r_queue.max_partitions := v_limit;
+        r_queue.by_labels := true;
         IF slices IS NOT NULL THEN
             -- This queue continues the lease, with what the earlier ones have left of the limits.
             SELECT slices[1].lease_id, r_pop.batch - sum(cardinality(s.payloads)),
