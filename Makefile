@@ -78,10 +78,12 @@ test-race: ## Run the part of "make test ALL=1" that uses the race detector
 	@$(if $(RACE),,.tools/missing 'the race detector, which is turned off or has no C compiler')
 	$(TEST) $(RACE) -timeout 40m -skip '$(PLAIN_API_TESTS)' regent.local/regent/api
 	$(TEST) $(RACE) -timeout 40m $(filter-out regent.local/regent/api,$(RACE_PACKAGES))
-	$(TEST) $(RACE) -run '$(GO_SCENARIOS)' ./api/sdk
+	$(TEST) $(RACE) -parallel 4 -run '$(GO_SCENARIOS)' ./api/sdk
 
+# The scenarios of the client libraries mostly wait, so more of them run at once than there are cores.
 test-plain: ## Run the rest of "make test ALL=1"
-	$(TEST) -timeout 40m -skip '$(GO_SCENARIOS)' $(PLAIN_PACKAGES)
+	$(TEST) -timeout 40m -skip '^TestScenarios$$' $(PLAIN_PACKAGES)
+	$(TEST) -timeout 40m -parallel 4 -run '^TestScenarios$$' -skip '$(GO_SCENARIOS)' ./api/sdk
 	$(TEST) -timeout 40m -run '$(PLAIN_API_TESTS)' ./api
 	for m in cmd/peers $(SDK_MODULES); do (cd $$m && $(TEST) .) || exit 1; done
 

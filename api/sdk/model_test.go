@@ -37,8 +37,9 @@ func TestModelOfWorkers(t *testing.T) {
 	runs.SetLimit(5) // more than t.Parallel would allow, because a run mostly waits
 	for _, seed := range modelSeeds(t) {
 		for i, l := range modelLanguages {
-			// To save time, the languages take turns with the themes on an unordered queue.
-			if roundOf(seed) == 1 && int(seed)%len(modelLanguages) != i && !dbtest.IsLong() && os.Getenv("REGENT_MODEL_SEED") == "" {
+			// To save time, a theme runs in two languages on an ordered queue, and in one on an unordered queue.
+			skipped := roundOf(seed) == 0 && int(seed)%2 != i%2 || roundOf(seed) == 1 && int(seed)%len(modelLanguages) != i
+			if skipped && !dbtest.IsLong() && os.Getenv("REGENT_MODEL_SEED") == "" {
 				continue
 			}
 			runs.Go(func() error {
