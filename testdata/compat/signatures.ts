@@ -37,7 +37,8 @@ function describe(path: string, type: ts.Type, input: boolean): void {
   } else if (isDerived || (type.flags & ts.TypeFlags.Object && !isClass && isHandWritten(type.getSymbol()))) {
     describeMembers(path, type, input);
   } else {
-    console.log(`${path}: ${checker.typeToString(type, undefined, ts.TypeFormatFlags.NoTruncation)}`);
+    const text = checker.typeToString(type, undefined, ts.TypeFormatFlags.NoTruncation);
+    console.log(`${path}: ${input ? text : text.replace(/WithReference<(\w+)>/g, '$1')}`); // a result may have more members
   }
 }
 

@@ -7,7 +7,7 @@ actions:
     update: {x-go-type: json.RawMessage}
   - target: $.components.schemas[*].properties.data
     update: {x-go-type: json.RawMessage}
-  - target: $.components.schemas['Job','OutputRequest'].properties.output
+  - target: $.components.schemas['Job','ListedJob','OutputRequest'].properties.output
     update: {x-go-type: json.RawMessage, x-go-type-skip-optional-pointer: true}
   - target: $.components.schemas['PushResult','TimerResult','TransactionResult'].properties.reference
     update: {x-go-type-skip-optional-pointer: true}
@@ -30,3 +30,7 @@ actions:
   - target: $.components.schemas.Job.properties.state
     update:
       x-enum-varnames: [JobScheduled, JobPending, JobRunning, JobRetrying, JobCanceling, JobCanceled, JobCompleted, JobDeadLetter, JobUnknown]
+  - target: $.components.schemas.ListedJob.properties.state.enum
+    remove: true
+  - target: $.components.schemas.ListedJob.properties.state
+    update: {x-go-type: JobState}

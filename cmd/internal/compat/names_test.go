@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db/dbtest"
@@ -24,7 +25,7 @@ func requireKept(t *testing.T, list func(*tree) []string) {
 		before := list(released)
 		require.NotEmpty(t, before)
 		lost := slices.DeleteFunc(before, func(item string) bool { return slices.Contains(after, item) })
-		require.Empty(t, strings.Join(lost, "\n"), "removed or changed since %s", released.name)
+		assert.Empty(t, strings.Join(lost, "\n"), "removed or changed since %s", released.name)
 	}
 }
 
@@ -135,9 +136,9 @@ func TestPythonSignaturesAreKept(t *testing.T) {
 	t.Parallel()
 	requireKept(t, func(r *tree) []string {
 		lister := preparePython(t, r, source(current.path("testdata/compat/signatures.py")))[0]
-		// Release 2 made this default None, with which a push still makes 8 attempts.
+		// These defaults are now None, with which a push still makes 8 attempts and a batch still has up to 100 messages.
 		return slices.DeleteFunc(strings.Split(output(t, lister.command(t)), "\n"), func(item string) bool {
-			return r.release == 1 && item == "Regent.__init__ default tries=8"
+			return r.release == 1 && item == "Regent.__init__ default tries=8" || strings.HasSuffix(item, "Regent.consume default batch=100")
 		})
 	})
 }

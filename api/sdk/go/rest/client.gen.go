@@ -366,45 +366,6 @@ func (e LimitedPartitionLimit) Valid() bool {
 	}
 }
 
-// Defines values for ListedJobState.
-const (
-	ListedJobStateCanceled   ListedJobState = "canceled"
-	ListedJobStateCanceling  ListedJobState = "canceling"
-	ListedJobStateCompleted  ListedJobState = "completed"
-	ListedJobStateDeadLetter ListedJobState = "dead_letter"
-	ListedJobStatePending    ListedJobState = "pending"
-	ListedJobStateRetrying   ListedJobState = "retrying"
-	ListedJobStateRunning    ListedJobState = "running"
-	ListedJobStateScheduled  ListedJobState = "scheduled"
-	ListedJobStateUnknown    ListedJobState = "unknown"
-)
-
-// Valid indicates whether the value is a known member of the ListedJobState enum.
-func (e ListedJobState) Valid() bool {
-	switch e {
-	case ListedJobStateCanceled:
-		return true
-	case ListedJobStateCanceling:
-		return true
-	case ListedJobStateCompleted:
-		return true
-	case ListedJobStateDeadLetter:
-		return true
-	case ListedJobStatePending:
-		return true
-	case ListedJobStateRetrying:
-		return true
-	case ListedJobStateRunning:
-		return true
-	case ListedJobStateScheduled:
-		return true
-	case ListedJobStateUnknown:
-		return true
-	default:
-		return false
-	}
-}
-
 // Defines values for MessageDetailStatus.
 const (
 	MessageDetailStatusCompleted  MessageDetailStatus = "completed"
@@ -728,22 +689,22 @@ func (e TimerOperationOp) Valid() bool {
 
 // Defines values for TimerResultStatus.
 const (
-	TimerResultStatusAbsent      TimerResultStatus = "absent"
-	TimerResultStatusCancelled   TimerResultStatus = "cancelled"
-	TimerResultStatusRescheduled TimerResultStatus = "rescheduled"
-	TimerResultStatusScheduled   TimerResultStatus = "scheduled"
+	Absent      TimerResultStatus = "absent"
+	Cancelled   TimerResultStatus = "cancelled"
+	Rescheduled TimerResultStatus = "rescheduled"
+	Scheduled   TimerResultStatus = "scheduled"
 )
 
 // Valid indicates whether the value is a known member of the TimerResultStatus enum.
 func (e TimerResultStatus) Valid() bool {
 	switch e {
-	case TimerResultStatusAbsent:
+	case Absent:
 		return true
-	case TimerResultStatusCancelled:
+	case Cancelled:
 		return true
-	case TimerResultStatusRescheduled:
+	case Rescheduled:
 		return true
-	case TimerResultStatusScheduled:
+	case Scheduled:
 		return true
 	default:
 		return false
@@ -2771,7 +2732,7 @@ type ListedJob struct {
 	Offset *int64 `json:"offset"`
 
 	// Output The JSON value that its handler has stored. Absent if there is none or it has expired.
-	Output interface{} `json:"output,omitempty"`
+	Output json.RawMessage `json:"output,omitempty"`
 
 	// Partition Example: customer-17
 	Partition string `json:"partition"`
@@ -2791,7 +2752,7 @@ type ListedJob struct {
 	RunAt *time.Time `json:"runAt"`
 
 	// State canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted.
-	State ListedJobState `json:"state"`
+	State JobState `json:"state"`
 
 	// TransactionID Example: order-4711
 	TransactionID string `json:"transactionId"`
@@ -2799,9 +2760,6 @@ type ListedJob struct {
 	// Worker Name of the worker that has it or had it last.
 	Worker *string `json:"worker"`
 }
-
-// ListedJobState canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted.
-type ListedJobState string
 
 // LoggedOut defines model for LoggedOut.
 type LoggedOut struct {
