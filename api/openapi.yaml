@@ -13248,6 +13248,23 @@ paths:
         "200":
           content:
             application/json:
+              example:
+                jobs:
+                  - reference: b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA
+                    state: pending
+                    queue: orders
+                    partition: customer-17
+                    transactionId: order-4711
+                    partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                    offset: 1090
+                    consumerGroup: billing
+                    attempts: null
+                    lastError: null
+                    worker: null
+                    runAt: null
+                    limited: false
+                    deadLetterId: null
+                    createdAt: null
               schema:
                 $ref: "#/components/schemas/JobPage"
           description: A page of jobs.
@@ -13377,6 +13394,13 @@ paths:
         "200":
           content:
             application/json:
+              example:
+                partitions:
+                  - partition: customer-17
+                    partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                    limit: partitionConcurrency
+                    waiting: 12
+                    nextTokenAt: null
               schema:
                 $ref: "#/components/schemas/LimitedPartitionPage"
           description: A page of partitions.

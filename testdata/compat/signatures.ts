@@ -31,8 +31,12 @@ function isPublic(member: ts.Symbol): boolean {
 /** Describes a type that the caller supplies if input is true, and otherwise one that it receives. */
 function describe(path: string, type: ts.Type, input: boolean): void {
   const isClass = ((type.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class) !== 0;
-  const isDerived = type.isIntersection() || type.aliasSymbol?.name === 'Omit';
-  if (type.isUnion() && input) {
+  const isMapped = ((type as ts.ObjectType).objectFlags & ts.ObjectFlags.Mapped) !== 0 && type.getProperties().length > 0;
+  const isDerived = type.isIntersection() || type.aliasSymbol?.name === 'Omit' || (isMapped && isHandWritten(type.aliasSymbol));
+  const awaited = type.getSymbol()?.name === 'Promise' ? checker.getAwaitedType(type) : undefined;
+  if (awaited?.getSymbol()?.name === '__type' && !awaited.aliasSymbol) {
+    describeMembers(`await ${path}`, awaited, input);
+  } else if (type.isUnion() && input) {
     for (const member of type.types) describe(path, member, input); // an input may accept more
   } else if (isDerived || (type.flags & ts.TypeFlags.Object && !isClass && isHandWritten(type.getSymbol()))) {
     describeMembers(path, type, input);
