@@ -23,15 +23,16 @@ values = itertools.count()
 
 
 def send(count: int) -> str:
-    offsets: list[int | None] = []
+    reports: list[tuple[Any, Any]] = []
     if transactional:
         producer.begin_transaction()
     for value in itertools.islice(values, count):
-        producer.produce(topic, str(value), partition=0, on_delivery=lambda e, m: e or offsets.append(m.offset()))
+        producer.produce(topic, str(value), partition=0, on_delivery=lambda e, m: reports.append((e, m)))
     producer.flush()
     producer.poll(0)
     if transactional:
         producer.commit_transaction()
+    offsets = [message.offset() for error, message in reports if error is None]
     return f"{len(offsets)} delivered, {sum(o is not None and o >= 0 for o in offsets)} with an offset"
 
 
