@@ -81,7 +81,6 @@ func testFranz(t *testing.T, r *installation) {
 		records, timeout = "", 12*patience // franz-go's default is 500,000
 	}
 	cmd := exec.Command(program, "-test.v=test2json", "-test.parallel=8", "-test.timeout="+timeout.String(), "-test.run=^("+strings.Join(names, "|")+")$")
-	cmd.Args = append(cmd.Args, "-test.skip=/848|//848") // with the new group protocol, they would only fall back to the classic one
 	cmd.Dir, cmd.Env = dir, append(clitest.Program(t).Env, "KGO_SEEDS="+r.open, "KGO_TEST_RECORDS="+records, "KGO_LOG_LEVEL=none")
 	raw, _ := cmd.CombinedOutput() // the results decide, because TestTxnEtl fails
 	convert := exec.Command("go", "tool", "test2json")
