@@ -31,6 +31,8 @@ const (
 // Child runs the server of the application that has started this process, on a Unix socket. It reads childSettings from
 // the first line of standard input, and prints one line of JSON with the socket's path or the reason why it cannot
 // start. It stops at any further input, at the end of the input, or when the application is gone.
+// The application may forward requests for the console to the socket, without its prefix and with their Host, Origin and
+// Sec-Fetch-Site headers, by which the console refuses the forms of other sites.
 //
 // It has no exit codes of its own, because a parent such as gunicorn takes some of them for those of its workers.
 func Child(cmd *cobra.Command, version string) error {

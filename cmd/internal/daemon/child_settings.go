@@ -73,7 +73,10 @@ func (s childSettings) options(logTo io.Writer, version string) (o regentserver.
 	}
 	o = regentserver.Options{DSN: s.DSN, Migrate: s.Migrate, Configure: func(c *api.Config) {
 		cfg.Port, cfg.PoolSize = c.Port, cmp.Or(s.PoolSize, childPoolSize)
-		cfg.Console, cfg.Version, cfg.StopTimeout = api.ConsoleOff, version, childStop
+		cfg.Version, cfg.StopTimeout = version, childStop
+		// No browser reaches the socket except through the application, which checks the host name. With a loopback
+		// address here, the server would refuse the application's public name.
+		cfg.BindAddr = ""
 		*c = cfg
 	}}
 	// The log shares the application's standard error, so it has only problems unless more is asked for.

@@ -1,0 +1,71 @@
+package cli
+
+import (
+	"context"
+	"encoding/json"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/db/dbtest"
+)
+
+// startChild starts a server as the Python and TypeScript clients do, and returns its socket.
+func startChild(t *testing.T, dsn string, env ...string) string {
+	t.Helper()
+	cmd := clitest.Program(t, "serve", "--child")
+	cmd.Env = append(cmd.Env, env...)
+	input, err := cmd.StdinPipe()
+	require.NoError(t, err)
+	output, err := cmd.StdoutPipe()
+	require.NoError(t, err)
+	require.NoError(t, cmd.Start())
+	t.Cleanup(func() { _, _ = input.Close(), cmd.Wait() })
+	require.NoError(t, json.NewEncoder(input).Encode(map[string]any{"dsn": dsn, "parent": os.Getpid()}))
+	var report struct{ Socket, Error string }
+	require.NoError(t, json.NewDecoder(output).Decode(&report))
+	require.Empty(t, report.Error)
+	return report.Socket
+}
+
+func TestChildServesTheConsoleBehindAProxy(t *testing.T) {
+	t.Parallel()
+	socket := startChild(t, dbtest.New(t).DSN)
+	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: "localhost"}) // it keeps the Host header
+	proxy.Transport = &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
+		return (&net.Dialer{}).DialContext(ctx, "unix", socket)
+	}}
+	application := http.StripPrefix("/admin/jobs", proxy)
+	send := func(method, path, origin, body string) (int, string) {
+		request := httptest.NewRequest(method, "http://shop.example.com/admin/jobs"+path, strings.NewReader(body))
+		request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+		request.Header.Set("Authorization", "Bearer of-the-application")
+		request.Header.Set("Origin", origin)
+		response := httptest.NewRecorder()
+		application.ServeHTTP(response, request)
+		text, _ := io.ReadAll(response.Body)
+		return response.Code, response.Header().Get("Location") + string(text)
+	}
+
+	status, text := send(http.MethodGet, "/", "", "")
+	require.Equal(t, []any{http.StatusSeeOther, "console/"}, []any{status, text})
+	status, text = send(http.MethodPost, "/api/v1/push", "", `{"items": [{"queue": "emails", "payload": 1}]}`)
+	require.Equal(t, http.StatusCreated, status, text)
+	status, text = send(http.MethodGet, "/console/queues", "", "")
+	require.Equal(t, http.StatusOK, status, text)
+	require.Contains(t, text, "emails")
+
+	status, _ = send(http.MethodPost, "/console/logout", "http://shop.example.com", "")
+	require.Equal(t, http.StatusSeeOther, status)
+	status, _ = send(http.MethodPost, "/console/logout", "http://other.example.com", "")
+	require.Equal(t, http.StatusForbidden, status)
+}
