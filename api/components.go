@@ -74,7 +74,7 @@ func (s *Server) buildMessagePath() {
 	}, waiting.Deps{Database: p.Pool, Counters: p.Counters, Log: s.log, Tasks: &s.tasks, Stopping: s.stopping, WhileWaiting: p.Pause.Refresh})
 	batching := batch.Config{
 		Flushers: c.Flushers, WaitSlots: p.Pool.WaitSlots(), Timeout: c.AcquireTimeout,
-		Traffic: batch.NewTraffic(max(c.Flushers, runtime.GOMAXPROCS(0))), Tasks: &s.tasks,
+		Traffic: batch.NewTraffic(max(c.Flushers, runtime.GOMAXPROCS(0))), Tasks: &s.tasks, Log: s.log,
 	}
 	p.Producer = produce.New(produce.Config{
 		AcquireTimeout: c.AcquireTimeout, ReplayBatch: c.BufferBatch, BehindPooler: c.ExecMode != "cache_statement",

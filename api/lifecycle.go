@@ -9,16 +9,18 @@ import (
 	"net"
 	"net/http"
 	"time"
+
+	"regent.local/regent/db/panics"
 )
 
 // Start runs the server's goroutines until Stop is called or ctx ends.
 func (s *Server) Start(ctx context.Context) {
 	ctx, s.cancel = context.WithCancel(ctx)
-	s.tasks.Go(func() { s.parts.Collector.Run(ctx) })
+	s.tasks.Go(func() { panics.Restart(ctx, s.log, s.parts.Collector.Run) })
 	context.AfterFunc(ctx, s.parts.Waiting.Close)
 	if s.cfg.Listen && !s.cfg.ReadOnly { // a standby does not support LISTEN
-		s.tasks.Go(func() { s.listen(ctx) })
-		s.tasks.Go(func() { s.parts.Notifier.Send(ctx) })
+		s.tasks.Go(func() { panics.Restart(ctx, s.log, s.listen) })
+		s.tasks.Go(func() { panics.Restart(ctx, s.log, s.parts.Notifier.Send) })
 	}
 }
 

@@ -84,3 +84,21 @@ func TestTimersRetryEverySecond(t *testing.T) {
 		require.Less(t, strings.Count(log.String(), "step failed"), 20)
 	})
 }
+
+func TestLoopGoesOnAfterAPanic(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		steps := 0
+		loop := workers.Loop{Every: time.Second, Log: quiet, Step: func(context.Context) (workers.Result, error) {
+			if steps++; steps == 1 {
+				panic("injected fault")
+			}
+			cancel()
+			return workers.Result{Done: true}, nil
+		}}
+		loop.Run(ctx)
+		require.Equal(t, 2, steps)
+	})
+}

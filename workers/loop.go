@@ -16,6 +16,7 @@ import (
 
 	"regent.local/regent/db"
 	"regent.local/regent/db/dberr"
+	"regent.local/regent/db/panics"
 )
 
 // Result is what one step did.
@@ -145,13 +146,17 @@ func (l *Loop) drain(ctx context.Context) error {
 	}
 }
 
-func (l *Loop) once(ctx context.Context) (Result, error) {
+func (l *Loop) once(ctx context.Context) (result Result, err error) {
 	if l.Timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, l.Timeout)
 		defer cancel()
 	}
-	return l.Step(ctx)
+	err = panics.Catch(l.Log, func() (err error) {
+		result, err = l.Step(ctx)
+		return err
+	})
+	return result, err
 }
 
 // backoff doubles the interval after each consecutive failure, up to MaxBackoff, and adds the loop's jitter.

@@ -14,6 +14,7 @@ import (
 
 	"regent.local/regent/db"
 	"regent.local/regent/db/dberr"
+	"regent.local/regent/db/panics"
 )
 
 // RetentionConfig configures the retention loop. A zero field selects its default.
@@ -157,7 +158,9 @@ func (s *sweeper) runPhase(ctx context.Context, due []db.RetentionDueRow, phase 
 	group.SetLimit(s.cfg.Parallelism)
 	for _, row := range due {
 		if ctx.Err() == nil {
-			group.Go(func() error { return s.sweepPartition(ctx, row, sum) })
+			group.Go(func() error {
+				return panics.Catch(s.log, func() error { return s.sweepPartition(ctx, row, sum) })
+			})
 		}
 	}
 	// The group has no context, so a failed partition does not cancel the others.

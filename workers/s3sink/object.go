@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"regent.local/regent/db"
+	"regent.local/regent/db/panics"
 )
 
 // errDiffers means that a window no longer encodes to the object that its stored manifest lists.
@@ -83,7 +84,7 @@ func (w *window) upload(ctx context.Context, m, stored *manifest, newEncoder fun
 	pages := make(chan []db.SinkSegmentRowV2)
 	group, readCtx := errgroup.WithContext(ctx)
 	group.Go(func() error { return w.readPages(readCtx, pages) })
-	group.Go(func() error { return w.encodePages(pages, out, &sum) })
+	group.Go(func() error { return panics.Catch(w.log, func() error { return w.encodePages(pages, out, &sum) }) })
 	if err := errors.Join(group.Wait(), out.close()); err != nil {
 		return err
 	}

@@ -22,6 +22,7 @@ import (
 	"regent.local/regent/db"
 	"regent.local/regent/db/connect"
 	"regent.local/regent/db/dberr"
+	"regent.local/regent/db/panics"
 )
 
 const (
@@ -80,8 +81,12 @@ func (s *Sink) Run(ctx context.Context) {
 			if queue := due[0]; !running[queue] && !time.Now().Before(failures[queue].until) {
 				running[queue] = true
 				go func() {
-					committed, err := s.runQueue(ctx, queue)
-					finished <- outcome{queue, committed, err}
+					o := outcome{queue: queue}
+					o.err = panics.Catch(s.log, func() (err error) {
+						o.committed, err = s.runQueue(ctx, queue)
+						return err
+					})
+					finished <- o
 				}()
 			}
 		}

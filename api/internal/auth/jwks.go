@@ -16,6 +16,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"regent.local/regent/api/wire"
+	"regent.local/regent/db/panics"
 )
 
 const (
@@ -52,7 +53,7 @@ func watchKeys(cfg JWTConfig, log *slog.Logger) (k *remoteKeys, stop func()) {
 		for tick := time.Tick(cfg.KeySetFresh); ; {
 			select {
 			case <-tick:
-				k.refresh(ctx)
+				panics.Restart(ctx, log, k.refresh)
 			case <-ctx.Done():
 				return
 			}

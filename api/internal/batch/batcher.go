@@ -4,6 +4,7 @@ package batch
 
 import (
 	"container/list"
+	"log/slog"
 	"net/http"
 	"runtime"
 	"slices"
@@ -41,6 +42,7 @@ type Config struct {
 	Timeout   time.Duration // longest wait for a flusher or a wait slot
 	Traffic   *Traffic
 	Tasks     *sync.WaitGroup // tracks the goroutines
+	Log       *slog.Logger
 }
 
 // Limits bounds the calls of one batcher.

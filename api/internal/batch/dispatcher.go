@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"regent.local/regent/db/dberr"
+	"regent.local/regent/db/panics"
 )
 
 // maxHold is how long a push or ack waits for a running call before it gets its own.
@@ -49,6 +50,14 @@ type Dispatcher[W any] struct {
 func NewDispatcher[W any](cfg Config, handler Handler[W]) *Dispatcher[W] {
 	if handler.Fail == nil {
 		handler.Fail = failAll[W]
+	}
+	send := handler.Send
+	handler.Send = func(batches []*Batch[W], wait bool) (retry map[*Batch[W]]Retry, err error) {
+		err = panics.Catch(cfg.Log, func() (err error) {
+			retry, err = send(batches, wait)
+			return err
+		})
+		return retry, err
 	}
 	d := &Dispatcher[W]{handler: handler, waitSlots: semaphore.NewWeighted(int64(cfg.WaitSlots))}
 	limits := Limits{Keys: MaxKeys, Items: MaxItems, Bytes: MaxBytes, Hold: min(maxHold, cfg.Timeout/2)}
@@ -158,4 +167,5 @@ func (d *Dispatcher[W]) sendSeparately(b *Batch[W]) {
 }
 
 // isolate reports whether one batch may have caused the error of the whole call.
-func isolate(err error) bool { return !dberr.Retryable(err) }
+// A call that panicked may have been committed.
+func isolate(err error) bool { return !dberr.Retryable(err) && !errors.Is(err, panics.ErrPanicked) }

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"regent.local/regent/api/internal/waiting"
+	"regent.local/regent/db/panics"
 )
 
 // maxLeasesPerCall limits the leases of a call that serves several pops. The database would stop near this number anyway.
@@ -27,6 +28,15 @@ func (c *Consumer) serveLines(batches []*turnBatch) {
 		}
 		c.pops.Finish(b)
 	}
+}
+
+// claimCatching is claim for a goroutine that no request's recovery covers.
+func (c *Consumer) claimCatching(r *PopRequest) (result PopResult, full bool, err error) {
+	err = panics.Catch(c.log, func() (err error) {
+		result, full, err = c.claim(r)
+		return err
+	})
+	return result, full, err
 }
 
 // startTurns removes up to n entries from a batch and marks them as running. It drops abandoned ones.
@@ -64,7 +74,7 @@ func (c *Consumer) serveTogether(pops []*turnEntry) {
 				r.workers[k] = pops[i].Work.request.Worker
 			}
 		}
-		result, _, err := c.claim(&r)
+		result, _, err := c.claimCatching(&r)
 		shares := deal(result, len(pops), recipients)
 		for i := range shares {
 			c.finish(pops[i], shares[i], err)
@@ -117,7 +127,7 @@ func (c *Consumer) serveSeparately(b *turnBatch) {
 		for i, entry := range pops {
 			calls.Go(func() {
 				o := &outcomes[i]
-				o.PopResult, o.full, o.err = c.claim(&entry.Work.request)
+				o.PopResult, o.full, o.err = c.claimCatching(&entry.Work.request)
 				c.finish(entry, o.PopResult, o.err)
 			})
 		}

@@ -15,6 +15,7 @@ import (
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
+	"regent.local/regent/db/panics"
 )
 
 // How long database results are reused, so that many scrapers cost no more than one.
@@ -102,7 +103,7 @@ func (x *Exporter) databaseSeries(ctx context.Context) []byte {
 	read := make(chan struct{})
 	x.cfg.Go(func() {
 		defer close(read)
-		_, _, _ = x.reading.Do("", load)
+		_ = panics.Catch(x.log, func() error { _, err, _ := x.reading.Do("", load); return err })
 	})
 	select {
 	case <-read:

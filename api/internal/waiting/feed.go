@@ -8,6 +8,7 @@ import (
 
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/db"
+	"regent.local/regent/db/panics"
 )
 
 const (
@@ -105,7 +106,7 @@ func (t *Tracker) follow() {
 		}
 		if t.waiters > 0 && time.Since(calledAt) >= slowInterval {
 			calledAt = time.Now()
-			t.Tasks.Go(func() { t.WhileWaiting(t.ctx) })
+			t.Tasks.Go(func() { panics.Restart(t.ctx, t.Log, t.WhileWaiting) })
 		}
 		_ = t.sync(t.ctx) // the error has been logged, and the next read covers the same changes
 	}
@@ -129,7 +130,7 @@ func (t *Tracker) sync(ctx context.Context) error {
 		})
 		// After a failure the position and the lists stay. The database says whether the position is still valid.
 		if t.logFirst(err, f.err); err == nil {
-			t.apply(&changes)
+			_ = t.repairing(func() error { t.apply(&changes); return nil })
 			f.position, f.readAt, f.own = changes.Position, f.startedAt, [2]map[ownPartition]int64{nil, f.own[0]}
 		}
 		close(f.running)

@@ -100,10 +100,13 @@ func newGroup(t *Tracker, key Key) *Group {
 // something. Every change to a group ends with it. It looks only at the state and not at what has changed, so no
 // wake-up depends on the order of events.
 func (g *Group) advance() {
-	t, now := g.tracker, time.Now()
-	if g.state == removed {
-		return
+	if g.state != removed {
+		_ = g.tracker.repairing(g.step)
 	}
+}
+
+func (g *Group) step() error {
+	t, now := g.tracker, time.Now()
 	if (g.list != nil) != (g.state == filling || g.state == listed) {
 		panic("waiting: the list of a group does not match its state")
 	}
@@ -112,12 +115,12 @@ func (g *Group) advance() {
 	}
 	next := g.wakeWaiters(now)
 	if t.ctx.Err() != nil {
-		return
+		return nil
 	}
 	if len(g.waiters) == 0 && len(g.claims) == 0 {
 		if now.Sub(g.usedAt) >= idleTimeout {
 			g.retire()
-			return
+			return nil
 		}
 		next = earlier(next, g.usedAt.Add(idleTimeout))
 	}
@@ -130,6 +133,7 @@ func (g *Group) advance() {
 		g.timerAt = next
 		g.timer.Reset(next.Sub(now))
 	}
+	return nil
 }
 
 // wakeWaiters wakes as many idle pops as may find messages. It returns when it has to look again.
@@ -185,6 +189,11 @@ func (g *Group) dropList() {
 // reset discards what is known about the group because of a change that was committed after unchangedAt. It wakes all
 // pops, so that they subscribe again.
 func (g *Group) reset(unchangedAt time.Time) {
+	g.forget(unchangedAt)
+	g.advance()
+}
+
+func (g *Group) forget(unchangedAt time.Time) {
 	if g.state != direct {
 		g.state, g.list = unsubscribed, nil
 	}
@@ -195,7 +204,6 @@ func (g *Group) reset(unchangedAt time.Time) {
 		w.wake()
 	}
 	g.refusal, g.leaseEnds = refusal{}, g.leaseEnds+1
-	g.advance()
 }
 
 // retire removes an unused group. Its last pops may have been answered from the list, and still count as activity.

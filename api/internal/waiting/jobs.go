@@ -89,7 +89,7 @@ func (t *Tracker) work(kind int) {
 			}
 		}
 		if len(due) > 0 {
-			err := j.run(due)
+			err := t.repairing(func() error { return j.run(due) })
 			t.logFirst(err, j.err)
 			j.err = err
 		}

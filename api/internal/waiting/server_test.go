@@ -20,6 +20,11 @@ type testServer struct {
 	tasks sync.WaitGroup
 }
 
+// faults ends the tests at a fault that the Tracker would otherwise log and repair.
+type faults struct{}
+
+func (faults) Write(line []byte) (int, error) { panic(string(line)) }
+
 // testPop is a pop of up to two leases.
 type testPop struct {
 	Key
@@ -32,7 +37,7 @@ func newTestServer(d *fakeDatabase, repair time.Duration) *testServer {
 	s.ctx, s.leave = context.WithCancel(context.Background())
 	s.Tracker = New(
 		Config{Repair: repair, ProbeInitial: 100 * time.Millisecond, ProbeMax: time.Second, ProbeThreshold: 3, ProbeFactor: 2},
-		Deps{Database: d, Counters: metrics.NewCounters(false), Log: slog.New(slog.DiscardHandler), Tasks: &s.tasks, WhileWaiting: func(context.Context) {}})
+		Deps{Database: d, Counters: metrics.NewCounters(false), Log: slog.New(slog.NewTextHandler(faults{}, &slog.HandlerOptions{Level: slog.LevelError})), Tasks: &s.tasks, WhileWaiting: func(context.Context) {}})
 	return s
 }
 

@@ -7,6 +7,7 @@ package waiting
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"sync"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
+	"regent.local/regent/db/panics"
 )
 
 // DefaultCapacity is the number of pending partitions that the list of one group holds.
@@ -167,6 +169,20 @@ func (t *Tracker) unlocked(f func()) {
 // read makes a database call without the lock.
 func (t *Tracker) read(ctx context.Context, call func(context.Context, db.Querier) error) (err error) {
 	t.unlocked(func() { err = t.Database.Read(ctx, call) })
+	return err
+}
+
+// repairing runs work. If that panics, all groups start again, because everything that they know is only a hint.
+func (t *Tracker) repairing(work func() error) error {
+	err := panics.Catch(t.Log, work)
+	if errors.Is(err, panics.ErrPanicked) {
+		for _, g := range t.groups {
+			g.forget(t.feed.readAt)
+			// Advancing at once could panic again without end.
+			g.timerAt = time.Now().Add(slowInterval)
+			g.timer.Reset(slowInterval)
+		}
+	}
 	return err
 }
 

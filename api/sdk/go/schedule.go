@@ -1,7 +1,6 @@
 package regent
 
 import (
-	"fmt"
 	"sync"
 	"time"
 )
@@ -33,7 +32,9 @@ func newScheduler(w *worker) *scheduler {
 // move changes the state of a lease, and with it the number of free slots.
 func (s *scheduler) move(l *lease, to leaseState) {
 	if to <= l.state {
-		panic(fmt.Sprintf("regent: a lease cannot go from state %d to state %d", l.state, to))
+		// A timer may be the caller, where a panic would end the application.
+		s.Logger.Error("regent: ignored an impossible change of a lease's state", "from", l.state, "to", to)
+		return
 	}
 	s.count[l.state]--
 	s.count[to]++
