@@ -21,21 +21,24 @@ from ._embed import URL, ChildTransport, ClientOptions
 from ._jobs import job_reference
 from ._kv import KV, AsyncKV, Entry, WriteResult
 from ._middleware import Delivery, HandlerMiddleware, Middleware, Outgoing, PushMiddleware
-from ._options import ConsumeOptions, Options
+from ._options import ConsumeOptions, Options, WorkOptions
 from ._outbox import push_in_transaction, push_in_transaction_async
 from ._outcome import HandlerTimeout, JobCanceled, Postpone, RetryAfter
 from ._periodic import AsyncSchedules, Schedules
 from ._queues import AsyncGroup, AsyncQueue, Group, Queue
-from ._registry import AsyncWorker, Worker
+from ._registry import AsyncWorker, Worker, add_all
 from ._statements import Pushed, Scheduled
 from ._stream_loop import AsyncStream, Stream
 from ._streams import Cycle
 from ._supervisor import StopForced
+from ._task import AsyncTask, BaseTask, Task, TaskDecorator, define
+from ._task_job import AsyncJobHandle, JobFailed, JobHandle, JobStatus
+from ._task_options import TaskOptions
 from ._threads import BlockingWorker
 from ._timers import AsyncTimers, Timers
 from ._transaction import Transaction
 from ._types import DeadLetter, ErrorHook, Handler, Item, LeaseLost, Message, Priority, RegentError, RolledBack
-from ._within import AsyncDatabaseTransaction, DatabaseTransaction
+from ._within import AsyncDatabaseTransaction, DatabaseTransaction, within, within_async
 from ._worker import canceled, job_canceled
 from .rest.models.configure_options import ConfigureOptions
 from .rest.models.job import Job
@@ -50,7 +53,8 @@ __all__ = [
     "Queue", "AsyncQueue", "Group", "AsyncGroup", "ConfigureOptions", "Delivery", "Outgoing", "HandlerTimeout",
     "Postpone", "RetryAfter", "DatabaseTransaction", "AsyncDatabaseTransaction", "Scheduled", "HandlersAbandoned",
     "Worker", "AsyncWorker", "StopForced", "encode_bytes", "key_bytes", "value_bytes", "JobCanceled", "job_canceled",
-    "Job", "Priority", "job_reference",
+    "Job", "Priority", "job_reference", "within", "within_async",
+    "Task", "AsyncTask", "JobHandle", "AsyncJobHandle", "JobStatus", "JobFailed",
 ]
 
 
@@ -77,6 +81,7 @@ class Regent:
         self._tries = _http.attempt_limit(tries)
         self._checks = _steps.Checks()
         self._middleware = Middleware(tuple(push_middleware), tuple(handler_middleware))
+        self._tasks: dict[str, BaseTask[Any, Any]] = {}
 
     @classmethod
     def start(
@@ -99,6 +104,25 @@ class Regent:
         transport, client = ChildTransport(dsn, migrate, pool_size, program), cls(URL, **options)
         transport.attach(client.rest)
         transport.start()
+        return client
+
+    @classmethod
+    def embed(
+        cls,
+        dsn: str,
+        *,
+        migrate: bool = False,
+        pool_size: int | None = None,
+        program: str | os.PathLike[str] | None = None,
+        **options: Unpack[ClientOptions],
+    ) -> Self:
+        """Return a client whose server starts at its first request. The arguments are those of start.
+
+        It can be created at import: a process that only enqueues within its transactions never starts a server. If the
+        server cannot start, the request raises RuntimeError, and the next one tries again.
+        """
+        client = cls(URL, **options)
+        ChildTransport(dsn, migrate, pool_size, program).attach(client.rest)
         return client
 
     def __enter__(self) -> Self:
@@ -168,6 +192,38 @@ class Regent:
         settings = Options(queue=queue, handle=handle, tries=self._tries, middleware=middleware, **options)
         calls = Calls(settings, batches=True)
         BlockingWorker(settings, self.rest.get_httpx_client(), calls).run_blocking()
+
+    def task(self, name: str, **options: Unpack[TaskOptions]) -> TaskDecorator:
+        """Return a decorator that makes a plain or async function a Task, whose jobs go to the queue name.
+
+        The function takes the payload, which is decoded as its annotation, and optionally the Message. What it returns
+        is the job's output; a value that cannot be stored makes the job a dead letter. All times are in seconds.
+
+        A worker applies the options that the code has changed since the last one did, so an operator's change lasts
+        until the code changes the same option.
+
+        Args:
+            name: The name of the task and of its queue.
+            retry_limit: The number of retries before a job becomes a dead letter; 12 for a new queue.
+            backoff: The delay before the first retry; 5 for a new queue. It grows to at most an hour.
+            timeout: Fails an attempt after this time, as in consume.
+            concurrency: The number of jobs that each worker runs at once, by default 10.
+            max_concurrency: The number of jobs that all workers together run at once.
+            rate_limit: A number of jobs, and the number of seconds in which they may start.
+            priority: The default of enqueue. It cannot be combined with the three key functions.
+            order_by: Returns the key of a payload. Jobs with equal keys run one at a time, in order.
+            one_run_per: Does the same, but of the waiting jobs of a key only the newest runs.
+            partition_by: Returns the key of a payload, such as its customer. The keys take turns.
+            partition_concurrency: Like max_concurrency, for each key of partition_by.
+            partition_rate: Like rate_limit, for each key.
+        """
+        return define(Task, self, self._tasks, name, options)
+
+    def work(
+        self, *, stop: threading.Event | None = None, no_signals: bool = False, **options: Unpack[WorkOptions]
+    ) -> None:
+        """Run all tasks of this client, as Worker.run does. The options, such as grace, apply to each of them."""
+        add_all(self.worker(), self._tasks, options).run(stop=stop, no_signals=no_signals)
 
     def worker(self) -> Worker:
         """Return a worker for several queues. Register handlers and schedules with it, and then call its run."""

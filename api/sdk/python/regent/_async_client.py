@@ -12,11 +12,13 @@ from ._calls import Calls
 from ._embed import URL, ChildTransport, ClientOptions
 from ._kv import AsyncKV
 from ._middleware import HandlerMiddleware, Middleware, PushMiddleware
-from ._options import ConsumeOptions, Options
+from ._options import ConsumeOptions, Options, WorkOptions
 from ._periodic import AsyncSchedules
 from ._queues import AsyncQueue
-from ._registry import AsyncWorker
+from ._registry import AsyncWorker, add_all
 from ._stream_loop import AsyncStream
+from ._task import AsyncTask, AsyncTaskDecorator, BaseTask, define
+from ._task_options import TaskOptions
 from ._timers import AsyncTimers
 from ._types import ErrorHook, Handler, Item, Message
 from ._within import AsyncDatabaseTransaction
@@ -47,6 +49,7 @@ class AsyncRegent:
         self._tries = _http.attempt_limit(tries)
         self._checks = _steps.Checks()
         self._middleware = Middleware(tuple(push_middleware), tuple(handler_middleware))
+        self._tasks: dict[str, BaseTask[Any, Any]] = {}
 
     @classmethod
     async def start(
@@ -62,6 +65,21 @@ class AsyncRegent:
         transport, client = ChildTransport(dsn, migrate, pool_size, program), cls(URL, **options)
         transport.attach(client.rest)
         await transport.start_async()
+        return client
+
+    @classmethod
+    def embed(
+        cls,
+        dsn: str,
+        *,
+        migrate: bool = False,
+        pool_size: int | None = None,
+        program: str | os.PathLike[str] | None = None,
+        **options: Unpack[ClientOptions],
+    ) -> Self:
+        """Do the same as Regent.embed. It needs no event loop, so it can be called at import."""
+        client = cls(URL, **options)
+        ChildTransport(dsn, migrate, pool_size, program).attach(client.rest)
         return client
 
     async def __aenter__(self) -> Self:
@@ -161,6 +179,16 @@ class AsyncRegent:
         settings = Options(queue=queue, handle=handle, tries=self._tries, middleware=middleware, **options)
         calls = Calls(settings, batches=True)
         await Worker(settings, self.rest.get_async_httpx_client().request, calls).run()
+
+    def task(self, name: str, **options: Unpack[TaskOptions]) -> AsyncTaskDecorator:
+        """Do the same as Regent.task. The function runs on the event loop if it is async, and otherwise in a thread."""
+        return define(AsyncTask, self, self._tasks, name, options)
+
+    async def work(
+        self, *, stop: asyncio.Event | None = None, no_signals: bool = False, **options: Unpack[WorkOptions]
+    ) -> None:
+        """Run all tasks of this client, as AsyncWorker.run does. The options, such as grace, apply to each of them."""
+        await add_all(self.worker(), self._tasks, options).run(stop=stop, no_signals=no_signals)
 
     def worker(self) -> AsyncWorker:
         """Return a worker for several queues. Register handlers and schedules with it, and then await its run."""

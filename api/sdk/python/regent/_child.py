@@ -48,20 +48,32 @@ class Child:
     socket: str | None = None
     failure: str | None = None
     """Why the latest start has failed."""
+    failed_starts = 0
+    restarts = True
+    """Whether a failed start is repeated by itself. If not, it waits for demand, until one has succeeded."""
 
     def __init__(self, program: str, settings: dict[str, Any], environment: dict[str, str]):
         self._program, self._environment, self._pid = program, environment, os.getpid()
         self._settings = json.dumps(settings | {"parent": self._pid}).encode() + b"\n"
         self._process: subprocess.Popen[bytes] | None = None
         self._stopping = threading.Event()
+        self._demanded = threading.Event()
         self._thread = threading.Thread(target=self._supervise, name="regent", daemon=True)
 
     def start(self) -> None:
         self._thread.start()
 
+    def demand(self) -> int:
+        """Have a failed start repeated, and return the number of those that have failed before."""
+        failed = self.failed_starts
+        if not self.restarts:
+            self._demanded.set()
+        return failed
+
     def request_stop(self) -> None:
         """Make the server stop, without waiting for it."""
         self._stopping.set()
+        self._demanded.set()
         with _spawning:
             self._send(b"\n")  # closing the pipe would not be enough, because forks inherit it
 
@@ -78,6 +90,8 @@ class Child:
         while True:
             began = time.monotonic()
             reason = self._run()
+            if not self.restarts and self._await_demand():
+                continue
             if time.monotonic() - began > _MAX_DELAY:
                 delay = _FIRST_DELAY
             # The delay comes first, so that a failed first start, which stops the server, is not also logged.
@@ -86,6 +100,15 @@ class Child:
             _log.warning("regent: restarting the server: %s", reason)
             delay = min(2 * delay, _MAX_DELAY)
         self.failure = self.failure or "the client is closed"
+        self.restarts = True  # so that requests see the failure
+
+    def _await_demand(self) -> bool:
+        """Report a failed start to the requests that wait, and return whether another has come before a stop."""
+        self._demanded.clear()
+        self.failed_starts += 1
+        if not self._stopping.is_set():
+            self._demanded.wait()
+        return not (self._stopping.is_set() or self._inherited())
 
     def _inherited(self) -> bool:
         """Under gevent, this thread is a greenlet, which continues in a fork."""
@@ -113,7 +136,7 @@ class Child:
         with process:
             report = _parse(cast(IO[bytes], process.stdout).readline())
             if socket := report.get("socket"):
-                self.socket, self.failure = socket, None
+                self.socket, self.failure, self.restarts = socket, None, True
             else:
                 self._send(b"\n")
             status = process.wait()

@@ -5,6 +5,7 @@ import datetime
 import decimal
 import enum
 import inspect
+import sys
 import types
 import typing
 import uuid
@@ -47,6 +48,8 @@ def decoder(target: Any, records: dict[type, Decoder] | None = None) -> Decoder:
         return lambda data: convert(_expect(data, *accepted))
     if hasattr(target, "model_validate_json"):  # pydantic, whose strict mode accepts text for dates only in JSON
         return lambda data: target.model_validate_json(encode_json(data))
+    if hasattr(target, "__struct_fields__"):
+        return lambda data: _struct(data, target)
     if isinstance(target, enum.EnumType):
         return target
     if isinstance(target, type) and (dataclasses.is_dataclass(target) or typing.is_typeddict(target)):
@@ -94,6 +97,14 @@ def _record(target: type, records: dict[type, Decoder]) -> Decoder:
     names = [f.name for f in dataclasses.fields(target) if f.init] if dataclasses.is_dataclass(target) else hints
     fields.update({name: decoder(hints[name], records) for name in names})
     return decode
+
+
+def _struct(data: Any, target: Any) -> Any:
+    msgspec = sys.modules["msgspec"]
+    try:
+        return msgspec.json.decode(encode_json(data), type=target)
+    except msgspec.DecodeError as error:  # not a ValueError in every version
+        raise ValueError(str(error)) from error
 
 
 def _expect(data: Any, *accepted: type) -> Any:

@@ -166,7 +166,9 @@ def synchronous(handle: object) -> Callable[[Statement], Any]:
     if execute := _lookup(_SYNCHRONOUS, handle):
         return functools.partial(execute, handle)
     if _lookup(_ASYNCHRONOUS, handle):
-        raise TypeError(f"{_type_name(handle)} is asynchronous: pass it to within of an AsyncRegent")
+        raise TypeError(
+            f"{_type_name(handle)} is asynchronous: pass it to within of an AsyncRegent, or to within_async"
+        )
     raise _unsupported(handle)
 
 
@@ -175,7 +177,7 @@ def asynchronous(handle: object) -> Callable[[Statement], Awaitable[Any]]:
     if execute := _lookup(_ASYNCHRONOUS, handle):
         return functools.partial(execute, handle)
     if _lookup(_SYNCHRONOUS, handle):
-        raise TypeError(f"{_type_name(handle)} is synchronous: pass it to within of a Regent")
+        raise TypeError(f"{_type_name(handle)} is synchronous: pass it to within of a Regent, or to regent.within")
     raise _unsupported(handle)
 
 

@@ -46,6 +46,8 @@ class _Connections:
 class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
     """Gives each process its own server. A request waits while that starts, and fails if the latest start has."""
 
+    _started = False  # by start, which has shown that the settings work
+
     def __init__(self, dsn: str, migrate: bool, pool_size: int | None, program: str | os.PathLike[str] | None):
         if sys.platform == "win32":
             raise RuntimeError("the server does not run on Windows: use WSL, or connect to a server by its URL")
@@ -79,6 +81,7 @@ class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
 
     @contextlib.contextmanager
     def _starting(self) -> Iterator[Child]:
+        self._started = True
         child = self._child()
         try:
             yield child
@@ -91,6 +94,7 @@ class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
     def _child(self) -> Child:
         if (process := this_process()) not in self._children:
             child = Child(*self._arguments)
+            child.restarts = self._started
             if self._children.setdefault(process, child) is child:  # another thread may have been first
                 child.start()
         return self._children[process]
@@ -157,14 +161,18 @@ class _Wait:
 
     def __init__(self, child: Child, request: httpx.Request):
         self._child, self._began = child, time.monotonic()
+        self._failed_starts = child.demand()
         self._timeout: float | None = request.extensions.get("timeout", {}).get("connect")
         self._refusals: dict[str, float] = {}
 
     def socket(self) -> str | None:
         """Return the socket to try, or None to wait."""
-        socket, failure = self._child.socket, self._child.failure
+        child = self._child
+        failure, socket = child.failure if child.restarts else None, child.socket
         if socket:
             return socket
+        if not child.restarts and child.failed_starts > self._failed_starts:
+            raise RuntimeError(f"the server cannot start: {child.failure}")
         if failure or (self._timeout is not None and time.monotonic() - self._began > self._timeout):
             raise RegentError(f"the server is not running: {failure or 'it is still starting'}", 503, "QN503", True)
         return None

@@ -5,6 +5,7 @@ import datetime
 import decimal
 import enum
 import json
+import sys
 import uuid
 from typing import Any
 
@@ -13,6 +14,8 @@ def _plain(value: Any) -> object:
     """Return the JSON form of a value that json does not know."""
     if hasattr(value, "model_dump"):  # pydantic
         return value.model_dump(mode="json", by_alias=True)
+    if hasattr(type(value), "__struct_fields__"):
+        return sys.modules["msgspec"].to_builtins(value)
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
         return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
     if isinstance(value, datetime.date | datetime.time):

@@ -5,7 +5,7 @@ from collections.abc import Generator
 from typing import Any
 
 from ._items import PRIORITY_HEADER, Encoded, copy_headers
-from ._middleware import Outgoing
+from ._middleware import Middleware, Outgoing
 from ._steps import Caller, R, Request, Steps, T
 from ._types import RegentError
 
@@ -26,24 +26,26 @@ def sending(caller: Caller, messages: list[Encoded], send: Steps[T]) -> Steps[T]
             text = "the server does not support timers at a given time, so nothing was stored; upgrade it"
             raise RegentError(text, 501, "unsupported") from None
 
-    return with_middleware(caller, messages, check_and_send())
+    return with_middleware(caller._middleware, messages, check_and_send())
 
 
-def with_middleware(caller: Caller, messages: list[Encoded], send: Generator[R, Any, T]) -> Generator[R, Any, T]:
+def with_middleware(
+    middleware: Middleware, messages: list[Encoded], send: Generator[R, Any, T]
+) -> Generator[R, Any, T]:
     """Run send inside the push middleware, which can change the headers of the messages."""
     with contextlib.ExitStack() as stack:
-        if caller._middleware.push and messages:
-            _enter_middleware(stack, caller, messages)
+        if middleware.push and messages:
+            _enter_middleware(stack, middleware, messages)
         return (yield from send)
     raise RuntimeError("push middleware has suppressed an error, so the call has no result")
 
 
-def _enter_middleware(stack: contextlib.ExitStack, caller: Caller, messages: list[Encoded]) -> None:
+def _enter_middleware(stack: contextlib.ExitStack, middleware: Middleware, messages: list[Encoded]) -> None:
     visible = [
         Outgoing(m["queue"], m.get("partition"), m.get("transactionId", m.get("txn")), dict(m.pop("headers", {})))
         for m in messages
     ]
-    for layer in caller._middleware.push:
+    for layer in middleware.push:
         stack.enter_context(layer(list(visible)))
     for message, outgoing in zip(messages, visible, strict=True):
         if headers := copy_headers(outgoing.headers):

@@ -19,7 +19,7 @@ def encode_items(queue: str, items: Iterable[Item]) -> list[Encoded]:
     """Return the items of a push. Each has an id, so that the request is safe to repeat."""
     encoded = []
     for item in items:
-        message = {"queue": queue, "payload": item.value, "transactionId": to_text("id", item.id) or _uuid7()}
+        message = {"queue": queue, "payload": item.value, "transactionId": to_text("id", item.id) or new_id()}
         if item.partition is not None:
             message["partition"] = to_text("partition", item.partition)
         if item.key is not None:
@@ -46,7 +46,7 @@ def copy_headers(headers: Mapping[str, str] | None, priority: Priority | None = 
     return dict(headers) or None
 
 
-def _uuid7() -> str:
+def new_id() -> str:
     """Return a time-ordered id, which the server deduplicates cheaply."""
     raw = bytearray(int(time.time() * 1000).to_bytes(6, "big") + os.urandom(10))
     raw[6] = (raw[6] & 0x0F) | 0x70

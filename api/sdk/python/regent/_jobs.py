@@ -34,6 +34,15 @@ def require_reference(reference: str | Unset) -> str:
     return reference
 
 
+def queue_of(reference: str) -> str | None:
+    """Return the queue that a reference names, or None if it is not a reference."""
+    try:
+        parts = base64.urlsafe_b64decode(require_reference(reference) + "==").decode().split("\x1f")
+    except ValueError:
+        return None
+    return parts[0] if len(parts) >= 4 else None
+
+
 def status(self: Caller, reference: str | Unset, *, group: str | None = None) -> Steps[Job]:
     """Return what has become of a job in a consumer group. A job that is not found has the state unknown.
 

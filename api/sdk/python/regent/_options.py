@@ -28,19 +28,24 @@ def default_name() -> str:
     return f"{socket.gethostname()}:{os.getpid()}"
 
 
-class _CommonOptions(TypedDict, total=False):
+class WorkOptions(TypedDict, total=False):
+    """The options that a worker can set for a task; see AsyncRegent.consume."""
+
     batch: int | None
     wait: float
     lease: float
     concurrency: int
-    backoff: float
     grace: float
     on_error: ErrorHook | None
     timeout: float | None
-    value_type: Any
     name: str | None
     release_abandoned: bool
     max_abandoned: int | None
+
+
+class _CommonOptions(WorkOptions, total=False):
+    backoff: float
+    value_type: Any
 
 
 class LoopOptions(_CommonOptions, total=False):

@@ -1,30 +1,41 @@
-"""A worker for several queues: its handlers and schedules."""
+"""A worker for several queues: its handlers, tasks and schedules."""
 
 import asyncio
 import contextlib
+import functools
 import json
+import logging
 import threading
 from collections.abc import Callable, Iterator, Mapping
-from typing import Any, Literal, TypeVar, Unpack, overload
+from typing import Any, ClassVar, Literal, TypeVar, Unpack, overload
 
+from . import _definition
 from ._calls import Calls
 from ._encoding import encode_json
-from ._options import HandleOptions, Options
+from ._options import HandleOptions, Options, WorkOptions
 from ._periodic import set_request
 from ._queues import QUEUE_MODE
-from ._steps import Caller, Request
-from ._supervisor import AsyncSupervisor, BlockingSupervisor, Consumer
+from ._steps import Caller, Request, Steps
+from ._supervisor import AsyncSupervisor, BlockingSupervisor, Consumer, Declaration
+from ._task import BaseTask
+from ._task_handler import task_handler
 from ._types import Message, Priority
 
 H = TypeVar("H", bound=Callable[[Message[Any]], object])
 B = TypeVar("B", bound=Callable[[list[Message[Any]]], object])
+W = TypeVar("W", bound="_Registry")
+
+_log = logging.getLogger("regent")
 
 
 class _Registry:
+    _asynchronous: ClassVar[bool] = False
+
     def __init__(self, client: Caller):
         self._client = client
         # The keys are the names that errors use.
         self._handlers: dict[str, tuple[dict[str, Any], bool]] = {}
+        self._tasks: dict[str, BaseTask[Any, Any]] = {}
         self._schedules: dict[str, Request] = {}
         self._running = threading.Lock()
 
@@ -46,6 +57,18 @@ class _Registry:
     def handle_batch(self, queue: str, handle: Any = None, **options: Unpack[HandleOptions]) -> Any:
         """Do the same as handle with the arguments of consume_batch."""
         return self._add(queue, handle, options, batches=True)
+
+    def add(self, task: BaseTask[Any, Any], **options: Unpack[WorkOptions]) -> None:
+        """Register a task, which may belong to another client. The options override the task's in this worker."""
+        if not isinstance(task, BaseTask):
+            raise TypeError(f"add takes a task, not {type(task).__name__}: use handle for a plain handler")
+        if unknown := options.keys() - WorkOptions.__optional_keys__:
+            raise TypeError(f"a worker cannot set the option {min(unknown)!r} for a task")
+        if any(other.name == task.name for other in self._tasks.values()):
+            raise ValueError(f"the worker already has a task {_quote(task.name)}")
+        handle = task_handler(task._function, self._client, asynchronous=self._asynchronous)
+        name = self._register(task.name, handle, task._settings.loop_options() | dict(options), batches=False)
+        self._tasks[name] = task
 
     def schedule(
         self,
@@ -78,6 +101,10 @@ class _Registry:
             raise TypeError(f"queue must be a string, not {type(queue).__name__}")
         if handle is None:
             return lambda handle: self._add(queue, handle, options, batches)
+        self._register(queue, handle, options, batches)
+        return handle
+
+    def _register(self, queue: str, handle: Any, options: Mapping[str, Any], batches: bool) -> str:
         self._require_idle()
         if "stop" in options:
             raise TypeError("stop is an option of run, not of a handler")
@@ -90,7 +117,18 @@ class _Registry:
         if name in self._handlers:
             raise ValueError(f"{name} already has a handler")
         self._handlers[name] = arguments, batches
-        return handle
+        return name
+
+    def _declarations(self) -> list[Declaration]:
+        """The tasks come first, because a schedule with a priority needs its queue."""
+        definitions = [
+            Declaration(name, functools.partial(_definition.apply, task.name, task._settings.definition), True)
+            for name, task in self._tasks.items()
+        ]
+        return definitions + [
+            Declaration(name, functools.partial(_set_schedule, name, request), False)
+            for name, request in self._schedules.items()
+        ]
 
     def _require_idle(self) -> None:
         if self._running.locked():
@@ -103,8 +141,10 @@ class _Registry:
             raise ValueError("the worker has no handlers")
         consumers = []
         for name, (arguments, batches) in self._handlers.items():
-            options = Options(**arguments)
-            consumers.append(Consumer(name, options, Calls(options, batches=batches)))
+            options, blocks = Options(**arguments), False
+            if task := self._tasks.get(name):
+                options.value_type, blocks = task._function.payload_type, not task._function.is_async
+            consumers.append(Consumer(name, options, Calls(options, batches=batches), blocks))
         if not self._running.acquire(blocking=False):
             raise RuntimeError("the worker is already running")
         try:
@@ -127,16 +167,32 @@ class Worker(_Registry):
         signals and the end of the process to the application, as a call outside the main thread does.
         """
         with self._run() as consumers:
-            BlockingSupervisor(self._client, stop, self._schedules).run(consumers, no_signals)
+            BlockingSupervisor(self._client, stop, self._declarations()).run(consumers, no_signals)
 
 
 class AsyncWorker(_Registry):
     """Runs the handlers of several queues in one call, and declares their schedules; see AsyncRegent.worker."""
 
+    _asynchronous = True
+
     async def run(self, *, stop: asyncio.Event | None = None, no_signals: bool = False) -> None:
         """Do the same as Worker.run on this event loop. Canceling the task stops the worker without a grace period."""
         with self._run() as consumers:
-            await AsyncSupervisor(self._client, stop, self._schedules).run(consumers, no_signals)
+            await AsyncSupervisor(self._client, stop, self._declarations()).run(consumers, no_signals)
+
+
+def add_all(worker: W, tasks: Mapping[str, BaseTask[Any, Any]], options: WorkOptions) -> W:
+    """Register the tasks of a client."""
+    if not tasks:
+        raise ValueError("the client has no tasks: import the modules that define them before work")
+    for task in tasks.values():
+        worker.add(task, **options)
+    return worker
+
+
+def _set_schedule(name: str, request: Request) -> Steps[None]:
+    for warning in (yield request).get("warnings", ()):
+        _log.warning("regent: schedule has a warning (%s): %s", name, warning)
 
 
 def _quote(name: str) -> str:

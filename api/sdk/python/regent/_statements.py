@@ -13,7 +13,7 @@ from typing import Any, NamedTuple, TypeVar
 from ._encoding import encode_json, to_text
 from ._items import Encoded, copy_headers
 from ._jobs import build_reference
-from ._types import Item, Message
+from ._types import Item, Message, RegentError
 from .rest.models.job import Job
 
 T = TypeVar("T")
@@ -22,17 +22,21 @@ _PUSH = """
 SELECT coalesce(json_agg(json_build_array(p.status, p.message_id, p.transaction_id, p.partition, p."offset")
                          ORDER BY p.item), '[]')::text AS pushed
 FROM json_to_record(CAST($1 AS text)::json)
-         AS i (queue text, payloads text[], partitions text[], ids text[], keys text[], headers text[]),
-     queen.push_many_{version}(i.queue, i.payloads::json[], i.partitions, i.ids, i.keys{headers}) AS p"""
+         AS i (queue text, payloads text[], partitions text[], ids text[], keys text[], headers text[],
+               definition jsonb),
+     queen.push_many_{version}({queue}, i.payloads::json[], i.partitions, i.ids, i.keys{headers}) AS p"""
 
 _SCHEDULE = """
 SELECT json_build_array(s.status, s.timer_key, s.message_id, s.transaction_id, s.deliver_at)::text
 FROM json_to_record(CAST($1 AS text)::json)
          AS i (queue text, key text, payload text, at timestamptz, delay float8, partition text, id text,
-               headers jsonb),
-     queen.schedule_{version}(i.queue, i.payload::json,
+               headers jsonb, definition jsonb),
+     queen.schedule_{version}({queue}, i.payload::json,
                               coalesce(i.at, clock_timestamp() + make_interval(secs => i.delay)), i.key,
                               i.partition, i.id{headers}) AS s"""
+
+# As an argument of the push, it is evaluated first.
+_DEFINED_QUEUE = "CASE WHEN queen.ensure_job_queue_v1(i.queue, i.definition) IS NOT NULL THEN i.queue END"
 
 _CANCEL = """
 SELECT to_json(c.status = 'cancelled')::text
@@ -113,10 +117,12 @@ def encode_messages(queue: str, items: Iterable[Item]) -> list[Encoded]:
     ]
 
 
-def push(queue: str, messages: list[Encoded]) -> Operation[list[Pushed]]:
+def push(queue: str, messages: list[Encoded], definition: dict[str, Any] | None = None) -> Operation[list[Pushed]]:
+    """Push messages. With the definition of a task, first create the queue unless it exists."""
     headers = [encode_json(m["headers"]).decode() if m.get("headers") else None for m in messages]
     rows = yield from _query(
-        _versioned(_PUSH, ", i.headers::jsonb[]" if any(headers) else ""),
+        _versioned(_PUSH, ", i.headers::jsonb[]" if any(headers) else "", definition),
+        definition=definition,
         queue=queue,
         payloads=[m["payload"] for m in messages],
         partitions=[_partition(m) for m in messages],
@@ -130,9 +136,12 @@ def push(queue: str, messages: list[Encoded]) -> Operation[list[Pushed]]:
     ]
 
 
-def schedule(key: str, message: Encoded, delay: float | None, at: str | None) -> Operation[Scheduled]:
+def schedule(
+    key: str, message: Encoded, delay: float | None, at: str | None, definition: dict[str, Any] | None = None
+) -> Operation[Scheduled]:
     status, key, message_id, transaction_id, deliver_at = yield from _query(
-        _versioned(_SCHEDULE, ", i.headers" if message.get("headers") else ""),
+        _versioned(_SCHEDULE, ", i.headers" if message.get("headers") else "", definition),
+        definition=definition,
         queue=message["queue"],
         key=to_text("key", key) or "",  # for NULL, the function would invent a key instead of rejecting it
         payload=message["payload"],
@@ -174,12 +183,26 @@ def set_output(members: dict[str, Any], value: Any) -> Operation[None]:
 
 
 def _query(sql: str, **members: object) -> Operation[Any]:
-    return json.loads((yield Statement(sql, encode_json(members).decode())))
+    try:
+        return json.loads((yield Statement(sql, encode_json(members).decode())))
+    except Exception as error:
+        if members.get("definition") and _sqlstate(error) in ("3F000", "42883"):  # no such schema or function
+            remedy = 'install or upgrade it with "regent migrate up", or start a worker that has migrate=True'
+            raise RegentError(f"the database has no schema for tasks; {remedy}", 501, "unsupported") from error
+        raise
 
 
-def _versioned(template: str, headers: str) -> str:
+def _sqlstate(error: BaseException | None) -> str | None:
+    """Return the code of a driver's error, also if Django or SQLAlchemy has wrapped it."""
+    if error is None:
+        return None
+    return getattr(error, "sqlstate", None) or getattr(error, "pgcode", None) or _sqlstate(error.__cause__)
+
+
+def _versioned(template: str, headers: str, definition: dict[str, Any] | None) -> str:
     """Use the function that takes headers only if there are any, because an older database does not have it."""
-    return template.format(version="v2" if headers else "v1", headers=headers)
+    queue = _DEFINED_QUEUE if definition else "i.queue"
+    return template.format(version="v2" if headers else "v1", headers=headers, queue=queue)
 
 
 def _partition(message: Encoded) -> str:

@@ -8,7 +8,7 @@ import functools
 import json
 import time
 from collections.abc import Awaitable, Callable, Coroutine, Generator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Concatenate, ParamSpec, Protocol, TypeVar, cast
 from urllib.parse import quote
 
@@ -53,6 +53,7 @@ class Checks:
     headers: bool = False  # it stores headers
     priorities: bool = False  # it applies priorities
     slashes: bool = False  # no proxy decodes the slashes in paths
+    definitions: dict[str, float] = field(default_factory=dict)  # when it was last sent that of each task
 
 
 class Caller(Protocol):

@@ -17,8 +17,9 @@ from ._abandon import HandlersAbandoned
 from ._calls import Calls
 from ._exits import ends_consume
 from ._options import Options
+from ._pool import GrowingPool
 from ._signals import Signals, exit_soon
-from ._steps import Caller, Request, Resource, single
+from ._steps import Caller, Resource, Steps
 from ._threads import BlockingWorker
 from ._types import RegentError
 from ._worker import Worker as Loop
@@ -42,13 +43,23 @@ class Consumer:
     name: str
     options: Options
     calls: Calls
+    blocks: bool = False  # the handler needs a thread even in the asyncio client
+
+
+@dataclass
+class Declaration:
+    """Sets a schedule or defines the queue of a task. name is how errors refer to it."""
+
+    name: str
+    steps: Callable[[], Steps[None]]
+    precedes_pops: bool  # a pop would create the queue with other options
 
 
 class _Supervisor:
-    """The decisions that both clients share. schedules has the request for each schedule, by its name in errors."""
+    """The decisions that both clients share."""
 
-    def __init__(self, client: Caller, stop: threading.Event | asyncio.Event | None, schedules: dict[str, Request]):
-        self._client, self._stop, self._schedules = client, stop, schedules
+    def __init__(self, client: Caller, stop: threading.Event | asyncio.Event | None, declarations: list[Declaration]):
+        self._client, self._stop, self._declarations = client, stop, declarations
         self._once = Resource(client)
         self._once._tries = 1
         self._signals = Signals()
@@ -98,17 +109,13 @@ class _Supervisor:
             self._stopping.set()
             _log.warning("regent: worker failed (%s): %r", name, error)
 
-    def _log_warnings(self, name: str, schedule: dict[str, Any]) -> None:
-        for warning in schedule.get("warnings", ()):
-            _log.warning("regent: schedule has a warning (%s): %s", name, warning)
-
-    def _retry_delay(self, name: str, attempt: int, error: Exception) -> float:
-        """Return the delay after a failed attempt to set a schedule, or raise the error if consume would."""
+    def _retry_delay(self, declaration: Declaration, attempt: int, error: Exception) -> float:
+        """Return the delay after a failed attempt at a declaration, or raise the error if consume would."""
         server_error = isinstance(error, RegentError) and error.status >= 500
         if not (_http.transient(error) or server_error) or attempt == self._client._tries:
             raise error
-        _log.warning("regent: request failed, retrying (%s): %r", name, error)
-        self._may_consume = True
+        _log.warning("regent: request failed, retrying (%s): %r", declaration.name, error)
+        self._may_consume = not declaration.precedes_pops
         return _http.retry_delay(attempt, error)
 
     def _raise_error(self) -> None:
@@ -135,7 +142,7 @@ class BlockingSupervisor(_Supervisor):
         with self._supervising(no_signals):
             try:
                 self._poll()
-                self._start("the schedules", self._set_schedules)
+                self._start("the schedules", self._declare)
                 while not (self._may_consume or self._stopping.wait(0.005)):
                     self._poll()
                 for consumer in [] if self._stopping.is_set() else consumers:
@@ -163,18 +170,18 @@ class BlockingSupervisor(_Supervisor):
         while any(thread.is_alive() for thread in threads) and self._poll():
             time.sleep(_POLL_INTERVAL)
 
-    def _set_schedules(self) -> None:
+    def _declare(self) -> None:
         """Nothing waits for this after a stop, because a blocking request cannot be canceled."""
-        for name, request in self._schedules.items():
-            with self._reporting(name):
+        for declaration in self._declarations:
+            with self._reporting(declaration.name):
                 attempt = 0
                 while not self._stopping.is_set():
                     try:
-                        self._log_warnings(name, _steps.run(self._once, single(request)))
+                        _steps.run(self._once, declaration.steps())
                         break
                     except (RegentError, httpx.TransportError) as error:
                         if not self._stopping.is_set():
-                            self._stopping.wait(self._retry_delay(name, attempt := attempt + 1, error))
+                            self._stopping.wait(self._retry_delay(declaration, attempt := attempt + 1, error))
         self._may_consume = True
 
 
@@ -183,9 +190,10 @@ class AsyncSupervisor(_Supervisor):
 
     async def run(self, consumers: list[Consumer], no_signals: bool) -> None:
         tasks: list[asyncio.Task[None]] = []
+        threads = GrowingPool(self._errors.append, _django.end_thread)
         with self._supervising(no_signals):
             self._poll()
-            setting = asyncio.create_task(self._set_schedules())
+            setting = asyncio.create_task(self._declare())
             try:
                 while not (self._may_consume or self._stopping.is_set()):
                     await asyncio.wait([setting], timeout=_POLL_INTERVAL)
@@ -193,6 +201,7 @@ class AsyncSupervisor(_Supervisor):
                 for consumer in [] if self._stopping.is_set() else consumers:
                     consumer.options.stop = self._stopping
                     loop = Loop(consumer.options, self._client.rest.get_async_httpx_client().request, consumer.calls)
+                    loop.threads = threads if consumer.blocks else None
                     self._loops.append(loop)
                     tasks.append(asyncio.create_task(self._report(consumer.name, loop.run)))
                 await self._join(tasks)
@@ -202,6 +211,7 @@ class AsyncSupervisor(_Supervisor):
                 raise
             finally:
                 setting.cancel()
+                threads.close()
 
     async def _report(self, name: str, work: Callable[[], Coroutine[Any, Any, None]]) -> None:
         with self._reporting(name):
@@ -211,14 +221,14 @@ class AsyncSupervisor(_Supervisor):
         while not all(task.done() for task in tasks) and self._poll():
             await asyncio.wait(tasks, timeout=_POLL_INTERVAL)
 
-    async def _set_schedules(self) -> None:
-        for name, request in self._schedules.items():
-            with self._reporting(name):
+    async def _declare(self) -> None:
+        for declaration in self._declarations:
+            with self._reporting(declaration.name):
                 attempt = 0
                 while not self._stopping.is_set():
                     try:
-                        self._log_warnings(name, await _steps.run_async(self._once, single(request)))
+                        await _steps.run_async(self._once, declaration.steps())
                         break
                     except (RegentError, httpx.TransportError) as error:
-                        await asyncio.sleep(self._retry_delay(name, attempt := attempt + 1, error))
+                        await asyncio.sleep(self._retry_delay(declaration, attempt := attempt + 1, error))
         self._may_consume = True

@@ -52,6 +52,13 @@ def schedule_operation(
     return operation | message | {"payload": base64.b64encode(encode_json(value)).decode()}
 
 
+def send(caller: Caller, operation: dict[str, Any], *, repeatable: bool = False) -> Steps[TimerResult]:
+    """Schedule one timer. With an id, repeating that is safe even if the timer has fired meanwhile."""
+    request = Request(_PATH, {"operations": [operation]}, repeatable=repeatable)
+    response = yield from sending(caller, [operation], single(request))
+    return TimerResult.from_dict(response["results"][0])
+
+
 class _QueueTimers(Resource):
     def __init__(self, client: Caller, queue: str):
         super().__init__(client)
@@ -74,9 +81,8 @@ def _schedule(
 
     at must have a time zone, and refers to the database's clock. A past time is due at once.
     """
-    operations = [schedule_operation(self.queue, key, value, delay, at, partition, id, headers, priority)]
-    response = yield from sending(self, operations, single(Request(_PATH, {"operations": operations})))
-    return TimerResult.from_dict(response["results"][0])
+    operation = schedule_operation(self.queue, key, value, delay, at, partition, id, headers, priority)
+    return (yield from send(self, operation))
 
 
 def _cancel(self: _QueueTimers, key: str) -> Steps[bool]:

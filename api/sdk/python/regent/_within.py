@@ -2,13 +2,14 @@
 
 import functools
 import math
-from collections.abc import Callable, Coroutine, Mapping
+from collections.abc import Callable, Coroutine, Mapping, Sequence
 from datetime import datetime
 from typing import Any, Concatenate
 
 from . import _drivers, _statements
 from ._headers import with_middleware
 from ._jobs import require_reference
+from ._middleware import Middleware, PushMiddleware
 from ._output import output_members
 from ._own_ack import note_own_ack
 from ._statements import Operation, Pushed, Scheduled, Statement
@@ -20,14 +21,15 @@ from .rest.types import Unset
 
 
 class _Within:
-    def __init__(self, client: Caller, execute: Callable[[Statement], Any]):
-        self._client, self._execute = client, execute
+    def __init__(self, client: Caller | Middleware, execute: Callable[[Statement], Any]):
+        self._middleware = client if isinstance(client, Middleware) else client._middleware
+        self._execute = execute
 
 
 def _push(self: _Within, queue: str, *items: Item) -> Operation[list[Pushed]]:
     """Store messages in one queue, in order. Their partitions are locked against other pushes until the commit."""
     messages = _statements.encode_messages(queue, items)
-    return with_middleware(self._client, messages, _statements.push(queue, messages))
+    return with_middleware(self._middleware, messages, _statements.push(queue, messages))
 
 
 def _schedule(
@@ -50,7 +52,7 @@ def _schedule(
     if not math.isfinite(delay or 0):
         raise ValueError("delay must be finite")
     messages = _statements.encode_messages(queue, [Item(value, partition, id, headers=headers, priority=priority)])
-    return with_middleware(self._client, messages, _statements.schedule(key, messages[0], delay, due))
+    return with_middleware(self._middleware, messages, _statements.schedule(key, messages[0], delay, due))
 
 
 def _cancel(self: _Within, queue: str, key: str) -> Operation[bool]:
@@ -104,7 +106,7 @@ def _awaitable(
 class DatabaseTransaction(_Within):
     """Operations that commit or roll back with the application's transaction; see Regent.within."""
 
-    def __init__(self, client: Caller, handle: object):
+    def __init__(self, client: Caller | Middleware, handle: object):
         super().__init__(client, _drivers.synchronous(handle))
 
     push = _blocking(_push)
@@ -119,7 +121,7 @@ class DatabaseTransaction(_Within):
 class AsyncDatabaseTransaction(_Within):
     """Operations that commit or roll back with the application's transaction; see AsyncRegent.within."""
 
-    def __init__(self, client: Caller, handle: object):
+    def __init__(self, client: Caller | Middleware, handle: object):
         super().__init__(client, _drivers.asynchronous(handle))
 
     push = _awaitable(_push)
@@ -129,3 +131,13 @@ class AsyncDatabaseTransaction(_Within):
     cancel_job = _awaitable(_cancel_job)
     ack = _awaitable(_ack)
     set_output = _awaitable(_set_output)
+
+
+def within(handle: object, *, push_middleware: Sequence[PushMiddleware] = ()) -> DatabaseTransaction:
+    """Do the same as Regent.within in a process that has no client."""
+    return DatabaseTransaction(Middleware(tuple(push_middleware), ()), handle)
+
+
+def within_async(handle: object, *, push_middleware: Sequence[PushMiddleware] = ()) -> AsyncDatabaseTransaction:
+    """Do the same as AsyncRegent.within in a process that has no client."""
+    return AsyncDatabaseTransaction(Middleware(tuple(push_middleware), ()), handle)

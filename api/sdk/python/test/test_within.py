@@ -200,7 +200,7 @@ class Libraries(unittest.TestCase):
 
     @for_each_library
     def test_the_other_kind_of_client_refuses(self, c: Connection, queue: str) -> None:
-        with self.assertRaisesRegex(TypeError, "an AsyncRegent$" if c.asynchronous else "a Regent$"):
+        with self.assertRaisesRegex(TypeError, "an AsyncRegent," if c.asynchronous else "a Regent,"):
             (regent if c.asynchronous else async_regent).within(c.handle)
 
 

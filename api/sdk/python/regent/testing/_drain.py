@@ -7,12 +7,14 @@ import dataclasses
 import threading
 import time
 from collections.abc import Callable, Coroutine, Iterator
-from typing import Any, TypedDict, Unpack, overload
+from typing import Any, TypedDict, Unpack, cast, overload
 
-from .. import AsyncRegent, Regent
+from .. import AsyncRegent, Regent, _jobs
 from .._middleware import Delivery
 from .._numbers import check_numbers
+from .._outcome import RetryAfter
 from .._steps import Request, Steps, run, run_async, segment
+from .._task import BaseTask
 from .._types import ErrorHook, Handler, Message
 from ..rest.models.popped_message import PoppedMessage
 
@@ -48,17 +50,32 @@ def drain(client: Regent, queue: str, handle: Handler, **options: Unpack[DrainOp
 def drain(
     client: AsyncRegent, queue: str, handle: Handler, **options: Unpack[DrainOptions]
 ) -> Coroutine[Any, Any, int]: ...
-def drain(client: Regent | AsyncRegent, queue: str, handle: Handler, **options: Unpack[DrainOptions]) -> object:
+@overload
+def drain(client: Regent, queue: BaseTask[Any, Any], **options: Unpack[DrainOptions]) -> int: ...
+@overload
+def drain(
+    client: AsyncRegent, queue: BaseTask[Any, Any], **options: Unpack[DrainOptions]
+) -> Coroutine[Any, Any, int]: ...
+def drain(
+    client: Regent | AsyncRegent,
+    queue: str | BaseTask[Any, Any],
+    handle: Handler | None = None,
+    **options: Unpack[DrainOptions],
+) -> object:
     """Consume until the group has nothing pending, and return the number of messages that were handled successfully.
 
     This includes what the handler pushes to the same queue, but no timer that has not fired. With an AsyncRegent,
-    await the result.
+    await the result. A task takes the place of both queue and handle.
 
     The first error of a handler is raised. If on_error is given, it receives the errors instead, and messages are
     retried without back-off and dead-lettered as usual. After give_up_after seconds, 30 by default, a TimeoutError
     says what is left.
     """
-    return _Drain(client, queue, **options).start("consume", handle)
+    if not isinstance(queue, BaseTask):
+        return _Drain(client, queue, **options).start("consume", handle)
+    if handle is not None:
+        raise TypeError("drain takes either a task, or a queue and a handler")
+    return _Drain(client, queue.name, **options).start_task(queue)
 
 
 @overload
@@ -82,7 +99,9 @@ class _Drain:
         if not (give_up_after or 0) > 0:
             raise ValueError("give_up_after must be more than 0")
         self._queue, self._limit, self._stop = queue, give_up_after, threading.Event()
-        self._options = {"backoff": 0, "grace": 1} | options | {"on_error": options.get("on_error") or self._on_error}
+        self._options: dict[str, Any] = {"backoff": 0, "grace": 1} | options
+        self._options["on_error"] = options.get("on_error") or self._on_error
+        self._group: str | None = options.get("group")
         self._client = copy.copy(client)
         self._client._middleware = dataclasses.replace(
             client._middleware, handler=(self._count, *client._middleware.handler)
@@ -91,6 +110,7 @@ class _Drain:
         self._started: list[None] = []
         self._ended: list[int] = []  # for each call, the number of messages that it has completed
         self._errors: list[BaseException] = []
+        self._failed_jobs: list[str] = []  # the references of a task's jobs whose back-off must be ended
 
     def start(self, method: str, handle: object) -> object:
         def consume() -> Any:
@@ -98,6 +118,25 @@ class _Drain:
             return getattr(self._client, method)(self._queue, handle, stop=self._stop, wait=_INTERVAL, **self._options)
 
         return self._run_async(consume) if isinstance(self._client, AsyncRegent) else self._run(consume)
+
+    def start_task(self, task: BaseTask[Any, Any]) -> object:
+        on_error = self._options["on_error"]
+
+        def note_failure(error: BaseException, m: PoppedMessage | None) -> object:
+            if m and not isinstance(error, RetryAfter):
+                self._failed_jobs.append(_jobs.build_reference(task.name, m.partition, m.transaction_id, str(m.offset)))
+            return on_error(error, m)
+
+        del self._options["backoff"]
+        self._options["on_error"] = note_failure
+        self._group, worker = task._settings.group, self._client.worker()
+        worker.add(task, wait=_INTERVAL, **self._options)
+
+        def work() -> Any:
+            self._deadline = time.monotonic() + self._limit
+            return cast(Any, worker).run(stop=self._stop, no_signals=True)
+
+        return self._run_async(work) if isinstance(self._client, AsyncRegent) else self._run(work)
 
     def _run(self, consume: Callable[[], None]) -> int:
         def watch() -> None:
@@ -151,9 +190,13 @@ class _Drain:
         self._stop.set()
 
     def _check(self) -> Steps[None]:
-        ended, group = len(self._ended), self._options.get("group") or "__QUEUE_MODE__"
+        ended, group = len(self._ended), self._group or "__QUEUE_MODE__"
         path = f"/api/v1/resources/queues/{segment(self._queue)}/depth"
         try:
+            for reference in self._failed_jobs.copy():
+                # The failure may not have been acknowledged yet.
+                if (yield from _jobs.retry(self._client, reference, group=group)).state != "running":
+                    self._failed_jobs.remove(reference)
             depth = yield Request(path, params={"group": group}, repeatable=True, missing_ok=True)
         except Exception as error:
             return self._fail(error)

@@ -1,0 +1,50 @@
+"""Sends the definition of a task's queue to the server."""
+
+import contextlib
+import logging
+import time
+from typing import Any
+
+import httpx
+
+from ._steps import Caller, Request, Steps, segment
+from ._types import RegentError
+
+_REPEAT_AFTER = 60  # the server keeps the definition of a deleted queue for five times as long
+
+_log = logging.getLogger("regent")
+
+
+def ensure(caller: Caller, queue: str, definition: dict[str, Any]) -> Steps[None]:
+    """Create the queue for a producer unless it exists."""
+    sent, now = caller._checks.definitions.get(queue), time.monotonic()
+    if sent is None:
+        yield from _send("POST", queue, definition, repeatable=True)
+        caller._checks.definitions[queue] = now
+    elif now - sent >= _REPEAT_AFTER:
+        caller._checks.definitions[queue] = now
+        with contextlib.suppress(RegentError, httpx.TransportError):  # the server may still spool the push
+            yield from _send("POST", queue, definition, repeatable=False)
+
+
+def apply(queue: str, definition: dict[str, Any]) -> Steps[None]:
+    """Create the queue for a worker, or change the options that differ from the definition that was last applied."""
+    try:
+        warnings = (yield from _send("PUT", queue, definition, repeatable=True)).get("warnings") or ()
+    except RegentError as error:
+        if error.status != 403:
+            raise
+        created = (yield from _send("POST", queue, definition, repeatable=True))["created"]
+        warnings = () if created else [f"its options were not applied to the existing queue: {error.text}"]
+    for warning in warnings:
+        _log.warning("regent: task has a warning (%r): %s", queue, warning)
+
+
+def _send(method: str, queue: str, definition: dict[str, Any], repeatable: bool) -> Steps[Any]:
+    path = f"/api/v1/queues/{segment(queue)}/definition"
+    try:
+        return (yield Request(path, definition, repeatable=repeatable, method=method))
+    except RegentError as error:
+        if error.code != "no_such_route":
+            raise
+        raise RegentError("the server does not support tasks; upgrade it", 404, "unsupported") from None

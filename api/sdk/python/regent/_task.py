@@ -1,0 +1,217 @@
+"""Tasks: a function with the queue that feeds it."""
+
+import dataclasses
+import functools
+import math
+from collections.abc import Awaitable, Callable, Mapping
+from datetime import datetime, timedelta
+from typing import Any, Generic, Protocol, TypedDict, TypeVar, Unpack, overload
+
+from . import _definition, _drivers, _jobs, _push, _statements, _timers
+from ._encoding import to_text
+from ._headers import with_middleware
+from ._items import new_id
+from ._numbers import check_numbers
+from ._statements import Operation
+from ._steps import Caller, Steps, drive, drive_async, run, run_async
+from ._task_function import TaskFunction
+from ._task_job import COMMIT_TIME, AsyncJobHandle, JobHandle
+from ._task_options import TaskOptions, TaskSettings
+from ._types import Item, Message, Priority
+
+V = TypeVar("V")
+R = TypeVar("R")
+
+_Enqueued = tuple[str, float]
+"""The reference of a job, and how long it may take to become visible."""
+
+
+class EnqueueOptions(TypedDict, total=False):
+    """The options of one job; see Task.enqueue."""
+
+    delay: float | timedelta | None
+    at: datetime | None
+    id: str | None
+    priority: Priority | None
+    headers: Mapping[str, str] | None
+
+
+@dataclasses.dataclass
+class _NewJob:
+    """A checked job, which needs a timer if it has a delay or a time."""
+
+    item: Item
+    delay: float | None
+    at: datetime | None
+
+    @property
+    def timer_key(self) -> str | None:
+        """Jobs with the same id share a timer, but as with pushes only within a partition."""
+        if self.delay is None and self.at is None:
+            return None
+        return self.item.id if self.item.partition is None else f"{self.item.partition}/{self.item.id}"
+
+
+class BaseTask(Generic[V, R]):
+    """What the tasks of both clients share. V is the type of the payload, and R that of the output."""
+
+    name: str
+    """The name of the task and of its queue."""
+
+    def __init__(
+        self, client: Caller | Callable[[], Caller], name: str, function: Callable[..., Any], options: TaskOptions
+    ):
+        """client can be a function, which is called at each use, for a framework that learns its database late."""
+        functools.update_wrapper(self, function, updated=())
+        self.name, self._client, self._original = name, client, function
+        self._settings, self._function = check_task(name, options), TaskFunction(name, function)
+
+    def __repr__(self) -> str:
+        return f"<task {self.name!r}>"
+
+    def __call__(self, payload: V, /, *args: Any, **kwargs: Any) -> Any:
+        """Call the function directly, as in a unit test."""
+        return self._original(payload, *args, **kwargs)
+
+    @property
+    def client(self) -> Caller:
+        return self._client() if callable(self._client) else self._client
+
+    def _new_job(self, payload: V, options: EnqueueOptions) -> _NewJob:
+        if unknown := options.keys() - EnqueueOptions.__optional_keys__:
+            raise TypeError(f"enqueue has no option {min(unknown)!r}")
+        delay, at = options.get("delay"), options.get("at")
+        if delay is not None and at is not None:
+            raise TypeError("delay cannot be combined with at")
+        delay = delay.total_seconds() if isinstance(delay, timedelta) else delay
+        check_numbers(delay=delay)
+        self._function.check_payload(payload)
+        item = Item(payload, self._settings.partition_of(payload), to_text("id", options.get("id")) or new_id())
+        item.headers, item.priority = options.get("headers"), self._settings.priority_of(options.get("priority"))
+        return _NewJob(item, None if delay is None else float(delay), at)
+
+    def _send(self, client: Caller, job: _NewJob) -> Steps[_Enqueued]:
+        item = job.item
+        yield from _definition.ensure(client, self.name, self._settings.definition)
+        if key := job.timer_key:
+            operation = _timers.schedule_operation(
+                self.name, key, item.value, job.delay, job.at, item.partition, item.id, item.headers, item.priority
+            )
+            timer = yield from _timers.send(client, operation, repeatable=True)
+            return _jobs.require_reference(timer.reference), 0
+        [pushed] = yield from _push.push(client, self.name, item)
+        # The server stores a spooled job when its database is back, however late that is.
+        return _jobs.require_reference(pushed.reference), math.inf if pushed.status == "buffered" else 0
+
+    def _insert(self, job: _NewJob) -> Operation[_Enqueued]:
+        messages, definition = _statements.encode_messages(self.name, [job.item]), self._settings.definition
+        middleware = self.client._middleware
+        if key := job.timer_key:
+            at = _timers.deliver_at(job.delay, job.at)
+            schedule = _statements.schedule(key, messages[0], job.delay, at, definition)
+            return (yield from with_middleware(middleware, messages, schedule)).reference, COMMIT_TIME
+        [pushed] = yield from with_middleware(middleware, messages, _statements.push(self.name, messages, definition))
+        return pushed.reference, COMMIT_TIME
+
+    def _own(self, reference: str) -> str:
+        """Check a reference, which an application may have taken from a request."""
+        if _jobs.queue_of(reference) != self.name:
+            raise ValueError(f"reference is not that of a job of task {self.name!r}")
+        return reference
+
+
+class Task(BaseTask[V, R]):
+    """A task of a Regent; see Regent.task."""
+
+    def enqueue(self, payload: V, /, *, within: object = None, **options: Unpack[EnqueueOptions]) -> JobHandle[R]:
+        """Store a job, and create the task's queue unless it exists.
+
+        Args:
+            payload: The argument of the function. TypeError is raised if it does not match its annotation.
+            within: A handle that Regent.within accepts. The job then commits or rolls back with that transaction, and
+                no server is needed.
+            delay: Runs the job after this many seconds.
+            at: Runs the job at this time, which must have a zone.
+            id: Jobs with the same id, key and priority are stored once within the deduplication window. One that is
+                still scheduled is replaced.
+            priority: Overrides that of the task.
+            headers: The headers of the message.
+        """
+        job = self._new_job(payload, options)
+        if within is not None:
+            return JobHandle(self, *drive(self._insert(job), _drivers.synchronous(within)))
+        client = self.client
+        return JobHandle(self, *run(client, self._send(client, job)))
+
+    def job(self, reference: str) -> JobHandle[R]:
+        """Return the job with a reference. It makes no request, and raises ValueError for that of another task."""
+        return JobHandle(self, self._own(reference))
+
+
+class AsyncTask(BaseTask[V, R]):
+    """A task of an AsyncRegent; see AsyncRegent.task."""
+
+    async def enqueue(
+        self, payload: V, /, *, within: object = None, **options: Unpack[EnqueueOptions]
+    ) -> AsyncJobHandle[R]:
+        """Do the same as Task.enqueue. within is a handle that AsyncRegent.within accepts."""
+        job = self._new_job(payload, options)
+        if within is not None:
+            return AsyncJobHandle(self, *await drive_async(self._insert(job), _drivers.asynchronous(within)))
+        client = self.client
+        return AsyncJobHandle(self, *await run_async(client, self._send(client, job)))
+
+    def job(self, reference: str) -> AsyncJobHandle[R]:
+        """Do the same as Task.job."""
+        return AsyncJobHandle(self, self._own(reference))
+
+
+_Function = Callable[[V], R] | Callable[[V, Message[Any]], R]
+
+
+class TaskDecorator(Protocol):
+    """What Regent.task returns."""
+
+    @overload
+    def __call__(self, function: _Function[V, Awaitable[R]], /) -> Task[V, R]: ...
+    @overload
+    def __call__(self, function: _Function[V, R], /) -> Task[V, R]: ...
+
+
+class AsyncTaskDecorator(Protocol):
+    """What AsyncRegent.task returns."""
+
+    @overload
+    def __call__(self, function: _Function[V, Awaitable[R]], /) -> AsyncTask[V, R]: ...
+    @overload
+    def __call__(self, function: _Function[V, R], /) -> AsyncTask[V, R]: ...
+
+
+def check_task(name: str, options: TaskOptions) -> TaskSettings:
+    """Check the name and the options of a task."""
+    if not isinstance(name, str):
+        raise TypeError('a task needs a name, which is also that of its queue: write task("name")')
+    if not name:
+        raise ValueError("the name of a task must not be empty")
+    if unknown := options.keys() - TaskOptions.__optional_keys__:
+        raise TypeError(f"a task has no option {min(unknown)!r}")
+    return TaskSettings(**options)
+
+
+def define(
+    kind: type[BaseTask[Any, Any]],
+    client: Caller | Callable[[], Caller],
+    tasks: dict[str, BaseTask[Any, Any]],
+    name: str,
+    options: TaskOptions,
+) -> Callable[[Any], Any]:
+    """Return the decorator that creates a task and adds it to tasks."""
+    check_task(name, options)  # without parentheses after task, the decorator would never be called
+
+    def decorate(function: Callable[..., Any]) -> BaseTask[Any, Any]:
+        task = kind(client, name, function, options)
+        if tasks.setdefault(name, task) is not task:
+            raise ValueError(f"there is already a task {name!r}")
+        return task
+
+    return decorate

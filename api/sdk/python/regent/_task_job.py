@@ -1,0 +1,180 @@
+"""The job that a task's enqueue returns."""
+
+import asyncio
+import math
+import time
+from collections.abc import Callable, Generator
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any, Generic, Literal, Protocol, TypeVar, cast
+
+import httpx
+
+from . import _http, _jobs
+from ._numbers import check_numbers
+from ._steps import Caller, Resource, Steps, drive, drive_async, run, run_async
+from ._task_function import TaskFunction
+from ._task_options import TaskSettings
+from ._types import RegentError
+from .rest.models.job import Job
+from .rest.types import Unset
+
+R = TypeVar("R", covariant=True)
+
+State = Literal[
+    "scheduled", "pending", "running", "retrying", "canceling", "canceled", "completed", "dead_letter", "unknown"
+]
+
+COMMIT_TIME = 10
+"""For how many seconds wait expects the commit of an enqueue. No other session can tell it from a rollback."""
+
+_FIRST_POLL, _MAX_POLL = 0.02, 1
+
+
+@dataclass(frozen=True)
+class JobStatus(Generic[R]):
+    """What has become of a job. A completed job has attempts and worker only if it has an output."""
+
+    state: State
+    attempts: int | None
+    last_error: str | None
+    output: R | None
+    run_at: datetime | None
+    """The time of its timer or of its next retry."""
+    worker: str | None
+
+
+class JobFailed(Exception):
+    """Raised by wait for a job whose state is dead_letter, canceled or unknown."""
+
+    __module__ = "regent"
+
+    def __init__(self, text: str, status: JobStatus[Any]):
+        super().__init__(text, status)
+        self.status = status
+
+    def __str__(self) -> str:
+        return str(self.args[0])
+
+
+class _Task(Protocol):
+    name: str
+    _settings: TaskSettings
+    _function: TaskFunction
+
+    @property
+    def client(self) -> Caller: ...
+
+
+class _Handle(Generic[R]):
+    reference: str
+    """Identifies the job. Store it to get the job back from the task's method job."""
+
+    def __init__(self, task: _Task, reference: str, unseen_for: float = 0):
+        """unseen_for is how long wait takes the state unknown to mean that the job is not visible yet."""
+        self._task, self.reference, self._unseen_for = task, reference, unseen_for
+
+    def __repr__(self) -> str:
+        return f"<job {self.reference} of task {self._task.name!r}>"
+
+    def _call(self, operation: Callable[..., Steps[Job]]) -> Steps[JobStatus[R]]:
+        job = yield from operation(self._task.client, self.reference, group=self._task._settings.group)
+        if job.state != "unknown":
+            self._unseen_for = 0
+        output = None
+        if not isinstance(job.output, Unset) and job.output is not None:
+            decode = self._task._function.decode_output
+            try:
+                output = decode(job.output)
+            except (ValueError, TypeError, ArithmeticError) as error:
+                raise TypeError(
+                    f"the output does not match the type that {self._task.name!r} returns: {error}"
+                ) from error
+        return JobStatus(job.state.value, job.attempts, job.last_error, output, job.run_at, job.worker)
+
+    def _poller(self) -> Caller:
+        """Return a client without retries, which could outlast the timeout of wait."""
+        poller = Resource(self._task.client)
+        poller._tries = 1
+        return poller
+
+    def _wait(self, timeout: float | None) -> Generator[float, Any, R]:
+        """Yield the delay before each poll, and receive its status or its error."""
+        check_numbers(timeout=timeout, unlimited=True)
+        began, delay, subject = time.monotonic(), 0.0, f"the job of task {self._task.name!r}"
+        end = math.inf if timeout is None else began + timeout
+        while True:
+            try:
+                status: JobStatus[R] = yield delay
+            except (RegentError, httpx.TransportError) as error:
+                if not _http.transient(error):
+                    raise
+                latest = f"its status cannot be read: {error}"
+            else:
+                if status.state == "completed":
+                    return cast(R, status.output)
+                latest = self._describe(status)
+                expected = status.state == "unknown" and time.monotonic() < began + self._unseen_for
+                if status.state in ("dead_letter", "canceled", "unknown") and not expected:
+                    raise JobFailed(f"{subject} has failed: {latest}", status)
+            if (left := end - time.monotonic()) <= 0:
+                raise TimeoutError(f"{subject} has not finished after {timeout:g} s: {latest}")
+            delay = min(max(1.5 * delay, _FIRST_POLL), _MAX_POLL, left)
+
+    def _describe(self, status: JobStatus[R]) -> str:
+        text = f"its state is {status.state}"
+        if status.state == "unknown" and self._unseen_for == COMMIT_TIME:
+            return f"{text}; the transaction that enqueued it may be open or rolled back"
+        return f"{text}, and its last error is {status.last_error}" if status.last_error else text
+
+
+class JobHandle(_Handle[R]):
+    """One job of a task. Until the transaction that enqueued it commits, its state is unknown."""
+
+    def status(self) -> JobStatus[R]:
+        """Return the job's state, attempts, last error and output."""
+        return run(self._task.client, self._call(_jobs.status))
+
+    def cancel(self) -> JobStatus[R]:
+        """Cancel the job and return its status. canceling means that a worker has it, and it will not be retried."""
+        return run(self._task.client, self._call(_jobs.cancel))
+
+    def retry(self) -> JobStatus[R]:
+        """End the job's back-off and return its status."""
+        return run(self._task.client, self._call(_jobs.retry))
+
+    def wait(self, timeout: float | None = None) -> R:
+        """Return the job's output when it has completed, or None if it has none. Outputs expire after a day.
+
+        After an enqueue within a transaction, it waits up to ten seconds for the commit.
+
+        Raises:
+            JobFailed: The job is a dead letter, canceled or unknown.
+            TimeoutError: It has not finished after timeout seconds. It is not canceled.
+        """
+
+        def poll(delay: float) -> JobStatus[R]:
+            time.sleep(delay)
+            return run(self._poller(), self._call(_jobs.status))
+
+        return drive(self._wait(timeout), poll)
+
+
+class AsyncJobHandle(_Handle[R]):
+    """One job of a task of an AsyncRegent. The methods are those of JobHandle."""
+
+    async def status(self) -> JobStatus[R]:
+        return await run_async(self._task.client, self._call(_jobs.status))
+
+    async def cancel(self) -> JobStatus[R]:
+        return await run_async(self._task.client, self._call(_jobs.cancel))
+
+    async def retry(self) -> JobStatus[R]:
+        return await run_async(self._task.client, self._call(_jobs.retry))
+
+    async def wait(self, timeout: float | None = None) -> R:
+        async def poll(delay: float) -> JobStatus[R]:
+            await asyncio.sleep(delay)
+            return await run_async(self._poller(), self._call(_jobs.status))
+
+        return await drive_async(self._wait(timeout), poll)

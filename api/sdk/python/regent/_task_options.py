@@ -1,0 +1,127 @@
+"""The options of a task, and the definition of its queue that follows from them."""
+
+import math
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any, TypedDict, get_args
+
+from ._encoding import to_text
+from ._numbers import check_numbers
+from ._outcome import MAX_DELAY_MS
+from ._queues import QUEUE_MODE
+from ._steps import members
+from ._types import Priority
+
+_CONFLATING_GROUP = "tasks"  # queue mode cannot conflate
+_KEY_OPTIONS = ("order_by", "one_run_per", "partition_by")
+
+KeyFunction = Callable[[Any], object]
+
+
+class TaskOptions(TypedDict, total=False):
+    """The options of a task; see Regent.task."""
+
+    retry_limit: int | None
+    backoff: float | None
+    timeout: float | None
+    concurrency: int
+    max_concurrency: int | None
+    rate_limit: tuple[int, int] | None
+    priority: Priority | None
+    order_by: KeyFunction | None
+    one_run_per: KeyFunction | None
+    partition_by: KeyFunction | None
+    partition_concurrency: int | None
+    partition_rate: tuple[int, int] | None
+
+
+@dataclass(kw_only=True)
+class TaskSettings:
+    """Checked options. The ranges are the server's, so that a mistake is found at import and not by a request."""
+
+    retry_limit: int | None = None
+    backoff: float | None = None
+    timeout: float | None = None
+    concurrency: int = 10
+    max_concurrency: int | None = None
+    rate_limit: tuple[int, int] | None = None
+    priority: Priority | None = None
+    order_by: KeyFunction | None = None
+    one_run_per: KeyFunction | None = None
+    partition_by: KeyFunction | None = None
+    partition_concurrency: int | None = None
+    partition_rate: tuple[int, int] | None = None
+
+    def __post_init__(self) -> None:
+        keys = [name for name in _KEY_OPTIONS if getattr(self, name) is not None]
+        if len(keys) > 1:
+            raise ValueError(f"{keys[0]} cannot be combined with {keys[1]}")
+        self._key_option = keys[0] if keys else None
+        if keys and not callable(getattr(self, keys[0])):
+            raise TypeError(f"{keys[0]} must be a function that returns the key of a payload")
+        if self.partition_concurrency is not None and self.partition_by is None:
+            raise ValueError("partition_concurrency needs partition_by")
+        if self.partition_rate is not None and not keys:
+            raise ValueError("partition_rate needs partition_by, order_by or one_run_per")
+        self.priority_of(None)
+        _whole("concurrency", self.concurrency, 1, 1_000_000)
+        check_numbers(timeout=self.timeout, backoff=self.backoff)
+        if self.timeout is not None and self.timeout <= 0:
+            raise ValueError(f"timeout must be more than 0, not {self.timeout}")
+        if self.backoff is not None and not 0 <= self.backoff <= MAX_DELAY_MS // 1000:
+            raise ValueError(f"backoff must be from 0 to {MAX_DELAY_MS // 1000} seconds, not {self.backoff}")
+        self.group = _CONFLATING_GROUP if self.one_run_per else QUEUE_MODE
+        self.definition = members(
+            ordered=bool(self.order_by or self.one_run_per),
+            retryLimit=_whole("retry_limit", self.retry_limit, 0, 2**31 - 1),
+            retryBackoffMs=None if self.backoff is None else math.ceil(round(self.backoff * 1000, 3)),
+            maxConcurrency=_whole("max_concurrency", self.max_concurrency, 1, 1_000_000),
+            rateLimit=_rate("rate_limit", self.rate_limit),
+            partitionConcurrency=_whole("partition_concurrency", self.partition_concurrency, 1, 1000),
+            partitionRate=_rate("partition_rate", self.partition_rate),
+        )
+
+    def priority_of(self, given: Priority | None) -> Priority | None:
+        """Return the priority of a job, which is the task's unless one is given."""
+        priority = self.priority if given is None else given
+        if priority is not None and priority not in get_args(Priority):
+            raise ValueError(f"priority must be high, normal or low, not {priority!r}")
+        if priority and self._key_option:
+            raise ValueError(f"priority cannot be combined with {self._key_option}")
+        return priority
+
+    def partition_of(self, payload: object) -> str | None:
+        """Return the partition of a job, or None if the task has no key function."""
+        if not self._key_option:
+            return None
+        if not (key := to_text(f"the key from {self._key_option}", getattr(self, self._key_option)(payload))):
+            raise ValueError(f"the key from {self._key_option} must not be {'None' if key is None else 'empty'}")
+        return key
+
+    def loop_options(self) -> dict[str, Any]:
+        """Return the options of the consume loop."""
+        options: dict[str, Any] = {"concurrency": self.concurrency, "timeout": self.timeout}
+        if self.one_run_per:
+            options |= {"group": self.group, "conflation": True}
+        if self.backoff == 0:  # a queue without a back-off leaves the delay to the loop
+            options["backoff"] = 0
+        return options
+
+
+def _whole(name: str, value: int | None, least: int, most: int) -> int | None:
+    if isinstance(value, bool) or not isinstance(value, int | None):
+        raise TypeError(f"{name} must be a whole number, not {value!r}")
+    if value is not None and not least <= value <= most:
+        raise ValueError(f"{name} must be from {least} to {most}, not {value}")
+    return value
+
+
+def _rate(name: str, rate: tuple[int, int] | None) -> dict[str, int | None] | None:
+    if rate is None:
+        return None
+    if not isinstance(rate, tuple | list) or len(rate) != 2 or None in rate:
+        raise TypeError(f"{name} must be a number of jobs and a number of seconds, such as (10, 60), not {rate!r}")
+    return {
+        "messages": _whole(f"the jobs of {name}", rate[0], 1, 1_000_000_000),
+        "perSeconds": _whole(f"the seconds of {name}", rate[1], 1, 31_536_000),
+    }
