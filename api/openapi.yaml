@@ -1495,6 +1495,26 @@ components:
         - sampled
         - causes
       type: object
+    DefineJobQueueResponse:
+      properties:
+        changed:
+          description: The members that were applied because they differ from the previous definition.
+          items:
+            type: string
+          type: array
+        created:
+          description: False if the queue already existed.
+          type: boolean
+        warnings:
+          description: One sentence for each member in which the queue differs from the definition.
+          items:
+            type: string
+          type: array
+      required:
+        - created
+        - changed
+        - warnings
+      type: object
     DeleteDeadLettersResponse:
       properties:
         consumerGroup:
@@ -1679,6 +1699,14 @@ components:
       required:
         - findings
         - total
+      type: object
+    EnsureJobQueueResponse:
+      properties:
+        created:
+          description: False if the queue already existed.
+          type: boolean
+      required:
+        - created
       type: object
     Error:
       properties:
@@ -5066,6 +5094,56 @@ components:
         - completed
         - failed
         - deadLetter
+      type: object
+    QueueDefinition:
+      properties:
+        maxConcurrency:
+          description: Jobs that may run at once.
+          examples:
+            - 4
+          format: int32
+          maximum: 1000000
+          minimum: 1
+          type:
+            - integer
+            - "null"
+        ordered:
+          description: Whether the task needs the order of each partition.
+          type: boolean
+        partitionConcurrency:
+          description: Jobs of one partition that may run at once.
+          examples:
+            - 2
+          format: int32
+          maximum: 1000
+          minimum: 1
+          type:
+            - integer
+            - "null"
+        partitionRate:
+          $ref: "#/components/schemas/RateLimit"
+          description: Limits the deliveries from each partition.
+        rateLimit:
+          $ref: "#/components/schemas/RateLimit"
+          description: Limits deliveries, including repeated ones.
+        retryBackoffMs:
+          description: Delay before the first retry; 5000 in a new queue.
+          examples:
+            - 1000
+          format: int32
+          minimum: 0
+          type:
+            - integer
+            - "null"
+        retryLimit:
+          description: Retries before a job becomes a dead letter; 12 in a new queue.
+          examples:
+            - 5
+          format: int32
+          minimum: 0
+          type:
+            - integer
+            - "null"
       type: object
     QueueDepth:
       properties:
@@ -19733,6 +19811,259 @@ paths:
       tags:
         - queues
       x-access-level: read-only
+  /api/v1/resources/queues/{queue}/definition:
+    post:
+      description: A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue is not changed.
+      operationId: ensure-job-queue
+      parameters:
+        - description: Name of the queue, percent-encoded.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, percent-encoded.
+            examples:
+              - emails
+            type: string
+      requestBody:
+        content:
+          application/json:
+            example:
+              maxConcurrency: 4
+              retryLimit: 5
+            schema:
+              $ref: "#/components/schemas/QueueDefinition"
+        description: The definition.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                created: true
+              schema:
+                $ref: "#/components/schemas/EnsureJobQueueResponse"
+          description: The queue exists.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Create a queue for jobs unless it exists
+      tags:
+        - queues
+      x-access-level: write-only
+    put:
+      description: Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+      operationId: define-job-queue
+      parameters:
+        - description: Name of the queue, percent-encoded.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, percent-encoded.
+            examples:
+              - emails
+            type: string
+      requestBody:
+        content:
+          application/json:
+            example:
+              maxConcurrency: 4
+              retryLimit: 5
+            schema:
+              $ref: "#/components/schemas/QueueDefinition"
+        description: The definition.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                created: false
+                changed:
+                  - retryLimit
+                warnings: []
+              schema:
+                $ref: "#/components/schemas/DefineJobQueueResponse"
+          description: What was done.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Create a queue for jobs, or apply what has changed in its definition
+      tags:
+        - queues
+      x-access-level: read-write
   /api/v1/resources/queues/{queue}/depth:
     get:
       description: Returns current counts. pending is the sum of processing (under a live lease) and ready.

@@ -142,6 +142,8 @@ var routeBodies = map[string]string{
 	"apply-timers":        `[{"op":"cancel","queue":"{queue}","timerKey":"{timerKey}"},{"op":"schedule","queue":"{queue}","timerKey":"k","delayMs":1,"payload":"MQ=="}]`,
 	"set-schedule":        `{"cron":"@yearly","payload":2}`,
 	"set-group-controls":  `{"paused":true,"maxConcurrency":1}`,
+	"ensure-job-queue":    `{"retryLimit":7}`,
+	"define-job-queue":    `{"retryLimit":8,"maxConcurrency":1}`,
 	"dead-letter-message": `{"offset":1}`,
 	"extend-lease":        `{}`,
 	"extend-leases":       `{"leaseIds":["{leaseId}"],"seconds":900}`,

@@ -80,6 +80,8 @@ type Querier interface {
 	DeadLetterMessage(ctx context.Context, arg DeadLetterMessageParams) error
 	// DeadLetterStacks returns the stack trace of each dead letter, or the empty string for one that has none.
 	DeadLetterStacks(ctx context.Context, tenantID uuid.UUID, ids []uuid.UUID) ([]string, error)
+	// DefineJobQueue works like EnsureJobQueue, and applies to an existing queue what differs from its previous definition.
+	DefineJobQueue(ctx context.Context, arg DefineJobQueueParams) ([]byte, error)
 	// DeleteConsumerGroup deletes a consumer group from one queue or from all queues.
 	DeleteConsumerGroup(ctx context.Context, arg DeleteConsumerGroupParams) ([]byte, error)
 	// DeleteDeadLetter deletes one dead letter and reports whether it existed.
@@ -107,6 +109,8 @@ type Querier interface {
 	Doctor(ctx context.Context, sizeBytes int64) ([]DoctorRow, error)
 	// EnqueueJob pushes or schedules a job, and returns its reference.
 	EnqueueJob(ctx context.Context, arg EnqueueJobParams) (string, error)
+	// EnsureJobQueue creates a queue with the defaults for jobs and Definition, a JSON object. It returns false if the queue exists.
+	EnsureJobQueue(ctx context.Context, arg EnsureJobQueueParams) (bool, error)
 	// EvictMaxWaitStep enforces maxWaitTimeSeconds on one partition by deleting a batch of segments older than the
 	// cutoff.
 	EvictMaxWaitStep(ctx context.Context, arg EvictMaxWaitStepParams) (RetentionStepRow, error)

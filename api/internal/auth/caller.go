@@ -63,6 +63,13 @@ func Tenant(ctx context.Context) uuid.UUID {
 	return ident.DefaultTenant
 }
 
+// Allows reports whether a request would also pass a stricter rule than that of its route. A caller without a role
+// gets this far only if no credential is required.
+func Allows(ctx context.Context, rule Rule) bool {
+	c := callerOf(ctx)
+	return c == nil || c.roles == 0 || c.Satisfies(rule)
+}
+
 // Subject returns the name to store with pushed messages, or nil. It comes from the token or API
 // key, never from the body.
 func Subject(ctx context.Context) *string { return callerOf(ctx).Subject() }

@@ -105,6 +105,7 @@ func resources(b *base, d Deps) []resource {
 		&storedStatsHandler{b},
 		&systemHandler{b},
 		&queueHandler{b, d.Keyring, d.Waiting, d.Notifier},
+		&definitionHandler{b},
 		&inspectHandler{b},
 		&retentionHandler{b},
 		&sinkHandler{b},

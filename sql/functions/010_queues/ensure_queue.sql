@@ -1,7 +1,7 @@
 /*
- * Returns the id of the named queue, creating it with the column defaults if it does not exist.
+ * Returns the id of the named queue, creating it if it does not exist.
  *
- * Locks:     none if the queue exists; otherwise the new row and its name, then as _register_label_groups.
+ * Locks:     none if the queue exists; otherwise as _create_queue.
  * Isolation: READ COMMITTED, with a new snapshot for each attempt. At higher levels a lost race raises 40001.
  * Bounds:    three attempts of one index lookup each.
  * Raises:    QN400 for an invalid name; 40001 if the queue is deleted concurrently on every attempt.
@@ -25,16 +25,34 @@ BEGIN
         IF FOUND THEN
             RETURN v_id;
         END IF;
-        PERFORM queen._check_name(p_queue, 'queue');
-        INSERT INTO queen.queues (tenant_id, name, namespace, task)
-        VALUES (p_tenant_id, p_queue, split_part(p_queue, '.', 1), split_part(p_queue, '.', 2))
-        ON CONFLICT (tenant_id, name) WHERE deleted_at IS NULL DO NOTHING
-        RETURNING * INTO r_queue;
-        IF FOUND THEN
-            PERFORM queen._register_label_groups(r_queue, true);
+        r_queue := queen._create_queue(p_queue, p_tenant_id);
+        IF r_queue.id IS NOT NULL THEN
+            PERFORM queen._inherit_definition(r_queue);
             RETURN r_queue.id;
         END IF;
     END LOOP;
     PERFORM queen._raise('40001', format('queue %s is being deleted and created at the same time', to_json(p_queue)));
     RETURN NULL;
+END $$;
+
+/*
+ * Creates a queue with the column defaults and the labels of its name. Returns a row of NULLs if the queue exists.
+ *
+ * Locks:     the new row and its name, then as _register_label_groups.
+ * Raises:    QN400 for an invalid name.
+ */
+CREATE OR REPLACE FUNCTION queen._create_queue(p_queue text, p_tenant_id uuid) RETURNS queen.queues
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_queue queen.queues;
+BEGIN
+    PERFORM queen._check_name(p_queue, 'queue');
+    INSERT INTO queen.queues (tenant_id, name, namespace, task)
+    VALUES (p_tenant_id, p_queue, split_part(p_queue, '.', 1), split_part(p_queue, '.', 2))
+    ON CONFLICT (tenant_id, name) WHERE deleted_at IS NULL DO NOTHING
+    RETURNING * INTO r_queue;
+    IF FOUND THEN
+        PERFORM queen._register_label_groups(r_queue, true);
+    END IF;
+    RETURN r_queue;
 END $$;

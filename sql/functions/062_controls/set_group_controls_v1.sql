@@ -20,23 +20,9 @@ DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_group text := coalesce(p_group, '__QUEUE_MODE__');
     v_queue_id uuid := queen._lock_queue_controls(p_queue, queen._tenant(p_tenant_id));
-    r_old queen.group_controls;
-    r_new queen.group_controls;
-    r_old_limits queen.partition_controls := (SELECT l FROM queen._partition_controls(v_queue_id, v_group) l);
-    r_new_limits queen.partition_controls;
 BEGIN
     PERFORM queen._check_name(v_group, 'consumerGroup');
-    SELECT * INTO r_old FROM queen.group_controls c WHERE c.queue_id = v_queue_id AND c.consumer_group = v_group;
-    r_old.queue_id := v_queue_id;
-    r_old.consumer_group := v_group;
-    r_new := queen._merge_controls(r_old, p_controls);
-    r_new_limits := queen._merge_partition_controls(r_old_limits, p_controls);
-    IF r_new IS DISTINCT FROM r_old OR r_new_limits IS DISTINCT FROM r_old_limits THEN
-        PERFORM queen._store_partition_controls(r_old_limits, r_new_limits);
-        PERFORM queen._store_controls(r_old, r_new);
-        PERFORM queen._controls_changed(v_queue_id, v_group);
-    END IF;
-    PERFORM queen._require_no_kafka_consumers(v_queue_id, v_group, p_controls);
+    PERFORM queen._change_controls(v_queue_id, v_group, p_controls);
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN queen.get_group_controls_v1(p_queue, v_group, p_tenant_id);
 END $$;
@@ -44,6 +30,28 @@ COMMENT ON FUNCTION queen.set_group_controls_v1(text, text, jsonb, uuid) IS
 'Pauses, resumes or limits a consumer group on a queue, or queue mode if p_group is NULL. p_controls has any of '
 'paused, maxConcurrency, partitionConcurrency, rateLimit and partitionRate. A rate looks like {"messages": 10, '
 '"perSeconds": 1}. Omitted members are kept, and null resets one.';
+
+-- Merges p_controls into the controls of a group. The caller holds the queue row.
+CREATE OR REPLACE FUNCTION queen._change_controls(p_queue_id uuid, p_group text, p_controls jsonb) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_old queen.group_controls;
+    r_new queen.group_controls;
+    r_old_limits queen.partition_controls := (SELECT l FROM queen._partition_controls(p_queue_id, p_group) l);
+    r_new_limits queen.partition_controls;
+BEGIN
+    SELECT * INTO r_old FROM queen.group_controls c WHERE c.queue_id = p_queue_id AND c.consumer_group = p_group;
+    r_old.queue_id := p_queue_id;
+    r_old.consumer_group := p_group;
+    r_new := queen._merge_controls(r_old, p_controls);
+    r_new_limits := queen._merge_partition_controls(r_old_limits, p_controls);
+    IF r_new IS DISTINCT FROM r_old OR r_new_limits IS DISTINCT FROM r_old_limits THEN
+        PERFORM queen._store_partition_controls(r_old_limits, r_new_limits);
+        PERFORM queen._store_controls(r_old, r_new);
+        PERFORM queen._controls_changed(p_queue_id, p_group);
+    END IF;
+    PERFORM queen._require_no_kafka_consumers(p_queue_id, p_group, p_controls);
+END $$;
 
 -- Writes the controls of a group, and adapts its bucket and slots to them.
 CREATE OR REPLACE FUNCTION queen._store_controls(r_old queen.group_controls, r_new queen.group_controls) RETURNS void

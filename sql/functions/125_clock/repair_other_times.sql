@@ -74,6 +74,8 @@ BEGIN
     UPDATE queen.deleted_groups d SET deleted_at = p_now WHERE d.deleted_at > p_now;
     UPDATE queen.former_subscriptions f SET expires_at = p_now + queen._return_period()
     WHERE f.expires_at > p_now + queen._return_period();
+    UPDATE queen.queue_definitions d SET expires_at = p_now + queen._return_period()
+    WHERE d.expires_at > p_now + queen._return_period();
 END $$;
 
 -- Repairs queues, dead letters, keys and the positions of maintenance. Timers stay, because their time may have been

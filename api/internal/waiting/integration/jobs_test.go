@@ -62,7 +62,9 @@ func TestClaimCostDoesNotDependOnPartitionsAtTheirLimit(t *testing.T) {
 			}
 			t.Log(cost)
 			require.Positive(t, cost["few"])
-			require.LessOrEqual(t, cost["many"], cost["few"]+cost["few"]/10)
+			// Either queue can read a fifth more than the other, depending on where its rows lie. A claim that visited the
+			// limited partitions would read hundreds of times as much.
+			require.LessOrEqual(t, cost["many"], cost["few"]*3/2)
 		})
 	}
 }

@@ -1685,6 +1685,18 @@ type DeadLetterSummary struct {
 	Total int64 `json:"total"`
 }
 
+// DefineJobQueueResponse defines model for DefineJobQueueResponse.
+type DefineJobQueueResponse struct {
+	// Changed The members that were applied because they differ from the previous definition.
+	Changed []string `json:"changed"`
+
+	// Created False if the queue already existed.
+	Created bool `json:"created"`
+
+	// Warnings One sentence for each member in which the queue differs from the definition.
+	Warnings []string `json:"warnings"`
+}
+
 // DeleteDeadLettersResponse defines model for DeleteDeadLettersResponse.
 type DeleteDeadLettersResponse struct {
 	// ConsumerGroup Example: billing
@@ -1796,6 +1808,12 @@ type DoctorReport struct {
 	//
 	// Example: 1
 	Total int64 `json:"total"`
+}
+
+// EnsureJobQueueResponse defines model for EnsureJobQueueResponse.
+type EnsureJobQueueResponse struct {
+	// Created False if the queue already existed.
+	Created bool `json:"created"`
 }
 
 // Error defines model for Error.
@@ -3795,6 +3813,34 @@ type QueueCounts struct {
 	//
 	// Example: 12904
 	Total int64 `json:"total"`
+}
+
+// QueueDefinition defines model for QueueDefinition.
+type QueueDefinition struct {
+	// MaxConcurrency Jobs that may run at once.
+	//
+	// Example: 4
+	MaxConcurrency *int32 `json:"maxConcurrency,omitempty"`
+
+	// Ordered Whether the task needs the order of each partition.
+	Ordered *bool `json:"ordered,omitempty"`
+
+	// PartitionConcurrency Jobs of one partition that may run at once.
+	//
+	// Example: 2
+	PartitionConcurrency *int32     `json:"partitionConcurrency,omitempty"`
+	PartitionRate        *RateLimit `json:"partitionRate,omitempty"`
+	RateLimit            *RateLimit `json:"rateLimit,omitempty"`
+
+	// RetryBackoffMs Delay before the first retry; 5000 in a new queue.
+	//
+	// Example: 1000
+	RetryBackoffMs *int32 `json:"retryBackoffMs,omitempty"`
+
+	// RetryLimit Retries before a job becomes a dead letter; 12 in a new queue.
+	//
+	// Example: 5
+	RetryLimit *int32 `json:"retryLimit,omitempty"`
 }
 
 // QueueDepth defines model for QueueDepth.
@@ -7773,6 +7819,12 @@ type PushJSONRequestBody = PushRequest
 // ListKvJSONRequestBody defines body for ListKv for application/json ContentType.
 type ListKvJSONRequestBody = KVListRequest
 
+// EnsureJobQueueJSONRequestBody defines body for EnsureJobQueue for application/json ContentType.
+type EnsureJobQueueJSONRequestBody = QueueDefinition
+
+// DefineJobQueueJSONRequestBody defines body for DefineJobQueue for application/json ContentType.
+type DefineJobQueueJSONRequestBody = QueueDefinition
+
 // SetScheduleJSONRequestBody defines body for SetSchedule for application/json ContentType.
 type SetScheduleJSONRequestBody = ScheduleRequest
 
@@ -8918,6 +8970,42 @@ type ClientInterface interface {
 	//
 	// Corresponds with GET /api/v1/resources/queues/{queue} (the `GetQueue` operationId).
 	GetQueue(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// EnsureJobQueueWithBody Create a queue for jobs unless it exists
+	//
+	// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue is not changed.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/resources/queues/{queue}/definition (the `EnsureJobQueue` operationId).
+	EnsureJobQueueWithBody(ctx context.Context, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// EnsureJobQueue Create a queue for jobs unless it exists
+	//
+	// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue is not changed.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/resources/queues/{queue}/definition (the `EnsureJobQueue` operationId).
+	EnsureJobQueue(ctx context.Context, queue string, body EnsureJobQueueJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// DefineJobQueueWithBody Create a queue for jobs, or apply what has changed in its definition
+	//
+	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with PUT /api/v1/resources/queues/{queue}/definition (the `DefineJobQueue` operationId).
+	DefineJobQueueWithBody(ctx context.Context, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// DefineJobQueue Create a queue for jobs, or apply what has changed in its definition
+	//
+	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with PUT /api/v1/resources/queues/{queue}/definition (the `DefineJobQueue` operationId).
+	DefineJobQueue(ctx context.Context, queue string, body DefineJobQueueJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// GetQueueDepth Get the backlog of a queue
 	//
@@ -11106,6 +11194,82 @@ func (c *Client) DeleteQueue(ctx context.Context, queue string, reqEditors ...Re
 // Corresponds with GET /api/v1/resources/queues/{queue} (the `GetQueue` operationId).
 func (c *Client) GetQueue(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewGetQueueRequest(c.Server, queue)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// EnsureJobQueueWithBody Create a queue for jobs unless it exists
+//
+// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue is not changed.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/resources/queues/{queue}/definition (the `EnsureJobQueue` operationId).
+func (c *Client) EnsureJobQueueWithBody(ctx context.Context, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewEnsureJobQueueRequestWithBody(c.Server, queue, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// EnsureJobQueue Create a queue for jobs unless it exists
+//
+// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue is not changed.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/resources/queues/{queue}/definition (the `EnsureJobQueue` operationId).
+func (c *Client) EnsureJobQueue(ctx context.Context, queue string, body EnsureJobQueueJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewEnsureJobQueueRequest(c.Server, queue, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// DefineJobQueueWithBody Create a queue for jobs, or apply what has changed in its definition
+//
+// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with PUT /api/v1/resources/queues/{queue}/definition (the `DefineJobQueue` operationId).
+func (c *Client) DefineJobQueueWithBody(ctx context.Context, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewDefineJobQueueRequestWithBody(c.Server, queue, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// DefineJobQueue Create a queue for jobs, or apply what has changed in its definition
+//
+// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with PUT /api/v1/resources/queues/{queue}/definition (the `DefineJobQueue` operationId).
+func (c *Client) DefineJobQueue(ctx context.Context, queue string, body DefineJobQueueJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewDefineJobQueueRequest(c.Server, queue, body)
 	if err != nil {
 		return nil, err
 	}
@@ -17168,6 +17332,100 @@ func NewGetQueueRequest(server string, queue string) (*http.Request, error) {
 	return req, nil
 }
 
+// NewEnsureJobQueueRequest calls the generic EnsureJobQueue builder with application/json body
+func NewEnsureJobQueueRequest(server string, queue string, body EnsureJobQueueJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewEnsureJobQueueRequestWithBody(server, queue, "application/json", bodyReader)
+}
+
+// NewEnsureJobQueueRequestWithBody constructs an http.Request for the EnsureJobQueue method, with any body, and a specified content type
+func NewEnsureJobQueueRequestWithBody(server string, queue string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/resources/queues/%s/definition", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewDefineJobQueueRequest calls the generic DefineJobQueue builder with application/json body
+func NewDefineJobQueueRequest(server string, queue string, body DefineJobQueueJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewDefineJobQueueRequestWithBody(server, queue, "application/json", bodyReader)
+}
+
+// NewDefineJobQueueRequestWithBody constructs an http.Request for the DefineJobQueue method, with any body, and a specified content type
+func NewDefineJobQueueRequestWithBody(server string, queue string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/resources/queues/%s/definition", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPut, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
 // NewGetQueueDepthRequest constructs an http.Request for the GetQueueDepth method
 func NewGetQueueDepthRequest(server string, queue string, params *GetQueueDepthParams) (*http.Request, error) {
 	var err error
@@ -21049,6 +21307,42 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with GET /api/v1/resources/queues/{queue} (the `GetQueue` operationId).
 	GetQueueWithResponse(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*GetQueueReply, error)
+
+	// EnsureJobQueueWithBodyWithResponse Create a queue for jobs unless it exists
+	//
+	// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue is not changed.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/resources/queues/{queue}/definition (the `EnsureJobQueue` operationId).
+	EnsureJobQueueWithBodyWithResponse(ctx context.Context, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*EnsureJobQueueReply, error)
+
+	// EnsureJobQueueWithResponse Create a queue for jobs unless it exists
+	//
+	// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue is not changed.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/resources/queues/{queue}/definition (the `EnsureJobQueue` operationId).
+	EnsureJobQueueWithResponse(ctx context.Context, queue string, body EnsureJobQueueJSONRequestBody, reqEditors ...RequestEditorFn) (*EnsureJobQueueReply, error)
+
+	// DefineJobQueueWithBodyWithResponse Create a queue for jobs, or apply what has changed in its definition
+	//
+	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with PUT /api/v1/resources/queues/{queue}/definition (the `DefineJobQueue` operationId).
+	DefineJobQueueWithBodyWithResponse(ctx context.Context, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*DefineJobQueueReply, error)
+
+	// DefineJobQueueWithResponse Create a queue for jobs, or apply what has changed in its definition
+	//
+	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with PUT /api/v1/resources/queues/{queue}/definition (the `DefineJobQueue` operationId).
+	DefineJobQueueWithResponse(ctx context.Context, queue string, body DefineJobQueueJSONRequestBody, reqEditors ...RequestEditorFn) (*DefineJobQueueReply, error)
 
 	// GetQueueDepthWithResponse Get the backlog of a queue
 	//
@@ -29042,6 +29336,235 @@ func (r GetQueueReply) ContentType() string {
 	return ""
 }
 
+// EnsureJobQueueReply429Headers the declared response headers of an HTTP 429 response for EnsureJobQueue
+type EnsureJobQueueReply429Headers struct {
+	RetryAfter *int
+}
+
+// EnsureJobQueueReply503Headers the declared response headers of an HTTP 503 response for EnsureJobQueue
+type EnsureJobQueueReply503Headers struct {
+	RetryAfter *int
+}
+
+type EnsureJobQueueReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *EnsureJobQueueResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *EnsureJobQueueReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *EnsureJobQueueReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r EnsureJobQueueReply) GetJSON200() *EnsureJobQueueResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r EnsureJobQueueReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r EnsureJobQueueReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r EnsureJobQueueReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r EnsureJobQueueReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r EnsureJobQueueReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r EnsureJobQueueReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r EnsureJobQueueReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r EnsureJobQueueReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r EnsureJobQueueReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r EnsureJobQueueReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r EnsureJobQueueReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r EnsureJobQueueReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// DefineJobQueueReply429Headers the declared response headers of an HTTP 429 response for DefineJobQueue
+type DefineJobQueueReply429Headers struct {
+	RetryAfter *int
+}
+
+// DefineJobQueueReply503Headers the declared response headers of an HTTP 503 response for DefineJobQueue
+type DefineJobQueueReply503Headers struct {
+	RetryAfter *int
+}
+
+type DefineJobQueueReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *DefineJobQueueResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *DefineJobQueueReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *DefineJobQueueReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r DefineJobQueueReply) GetJSON200() *DefineJobQueueResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r DefineJobQueueReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r DefineJobQueueReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r DefineJobQueueReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r DefineJobQueueReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r DefineJobQueueReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r DefineJobQueueReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r DefineJobQueueReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r DefineJobQueueReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r DefineJobQueueReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r DefineJobQueueReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r DefineJobQueueReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r DefineJobQueueReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r DefineJobQueueReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // GetQueueDepthReply429Headers the declared response headers of an HTTP 429 response for GetQueueDepth
 type GetQueueDepthReply429Headers struct {
 	RetryAfter *int
@@ -36329,6 +36852,66 @@ func (c *ClientWithResponses) GetQueueWithResponse(ctx context.Context, queue st
 		return nil, err
 	}
 	return ParseGetQueueReply(rsp)
+}
+
+// EnsureJobQueueWithBodyWithResponse Create a queue for jobs unless it exists
+//
+// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue is not changed.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/resources/queues/{queue}/definition (the `EnsureJobQueue` operationId).
+func (c *ClientWithResponses) EnsureJobQueueWithBodyWithResponse(ctx context.Context, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*EnsureJobQueueReply, error) {
+	rsp, err := c.EnsureJobQueueWithBody(ctx, queue, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseEnsureJobQueueReply(rsp)
+}
+
+// EnsureJobQueueWithResponse Create a queue for jobs unless it exists
+//
+// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue is not changed.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/resources/queues/{queue}/definition (the `EnsureJobQueue` operationId).
+func (c *ClientWithResponses) EnsureJobQueueWithResponse(ctx context.Context, queue string, body EnsureJobQueueJSONRequestBody, reqEditors ...RequestEditorFn) (*EnsureJobQueueReply, error) {
+	rsp, err := c.EnsureJobQueue(ctx, queue, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseEnsureJobQueueReply(rsp)
+}
+
+// DefineJobQueueWithBodyWithResponse Create a queue for jobs, or apply what has changed in its definition
+//
+// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with PUT /api/v1/resources/queues/{queue}/definition (the `DefineJobQueue` operationId).
+func (c *ClientWithResponses) DefineJobQueueWithBodyWithResponse(ctx context.Context, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*DefineJobQueueReply, error) {
+	rsp, err := c.DefineJobQueueWithBody(ctx, queue, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseDefineJobQueueReply(rsp)
+}
+
+// DefineJobQueueWithResponse Create a queue for jobs, or apply what has changed in its definition
+//
+// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with PUT /api/v1/resources/queues/{queue}/definition (the `DefineJobQueue` operationId).
+func (c *ClientWithResponses) DefineJobQueueWithResponse(ctx context.Context, queue string, body DefineJobQueueJSONRequestBody, reqEditors ...RequestEditorFn) (*DefineJobQueueReply, error) {
+	rsp, err := c.DefineJobQueue(ctx, queue, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseDefineJobQueueReply(rsp)
 }
 
 // GetQueueDepthWithResponse Get the backlog of a queue
@@ -44336,6 +44919,223 @@ func ParseGetQueueReply(rsp *http.Response) (*GetQueueReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers GetQueueReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseEnsureJobQueueReply parses an HTTP response from a EnsureJobQueueWithResponse call
+func ParseEnsureJobQueueReply(rsp *http.Response) (*EnsureJobQueueReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &EnsureJobQueueReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest EnsureJobQueueResponse
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers EnsureJobQueueReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers EnsureJobQueueReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseDefineJobQueueReply parses an HTTP response from a DefineJobQueueWithResponse call
+func ParseDefineJobQueueReply(rsp *http.Response) (*DefineJobQueueReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &DefineJobQueueReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest DefineJobQueueResponse
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers DefineJobQueueReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers DefineJobQueueReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

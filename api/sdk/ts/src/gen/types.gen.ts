@@ -855,6 +855,21 @@ export type DeadLetterSummary = {
     total: number;
 };
 
+export type DefineJobQueueResponse = {
+    /**
+     * The members that were applied because they differ from the previous definition.
+     */
+    changed: Array<string>;
+    /**
+     * False if the queue already existed.
+     */
+    created: boolean;
+    /**
+     * One sentence for each member in which the queue differs from the definition.
+     */
+    warnings: Array<string>;
+};
+
 export type DeleteDeadLettersResponse = {
     consumerGroup?: string;
     deleted: number;
@@ -938,6 +953,13 @@ export type DoctorReport = {
      * All findings, including those beyond the limit.
      */
     total: number;
+};
+
+export type EnsureJobQueueResponse = {
+    /**
+     * False if the queue already existed.
+     */
+    created: boolean;
 };
 
 export type Error = {
@@ -2912,6 +2934,37 @@ export type QueueCounts = {
      * Messages kept, consumed or not.
      */
     total: number;
+};
+
+export type QueueDefinition = {
+    /**
+     * Jobs that may run at once.
+     */
+    maxConcurrency?: number | null;
+    /**
+     * Whether the task needs the order of each partition.
+     */
+    ordered?: boolean;
+    /**
+     * Jobs of one partition that may run at once.
+     */
+    partitionConcurrency?: number | null;
+    /**
+     * Limits the deliveries from each partition.
+     */
+    partitionRate?: RateLimit;
+    /**
+     * Limits deliveries, including repeated ones.
+     */
+    rateLimit?: RateLimit;
+    /**
+     * Delay before the first retry; 5000 in a new queue.
+     */
+    retryBackoffMs?: number | null;
+    /**
+     * Retries before a job becomes a dead letter; 12 in a new queue.
+     */
+    retryLimit?: number | null;
 };
 
 export type QueueDepth = {
@@ -10123,6 +10176,132 @@ export type GetQueueResponses = {
 };
 
 export type GetQueueResponse = GetQueueResponses[keyof GetQueueResponses];
+
+export type EnsureJobQueueData = {
+    /**
+     * The definition.
+     */
+    body: QueueDefinition;
+    path: {
+        /**
+         * Name of the queue, percent-encoded.
+         */
+        queue: string;
+    };
+    query?: never;
+    url: '/api/v1/resources/queues/{queue}/definition';
+};
+
+export type EnsureJobQueueErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type EnsureJobQueueError = EnsureJobQueueErrors[keyof EnsureJobQueueErrors];
+
+export type EnsureJobQueueResponses = {
+    /**
+     * The queue exists.
+     */
+    200: EnsureJobQueueResponse;
+};
+
+export type EnsureJobQueueResponse2 = EnsureJobQueueResponses[keyof EnsureJobQueueResponses];
+
+export type DefineJobQueueData = {
+    /**
+     * The definition.
+     */
+    body: QueueDefinition;
+    path: {
+        /**
+         * Name of the queue, percent-encoded.
+         */
+        queue: string;
+    };
+    query?: never;
+    url: '/api/v1/resources/queues/{queue}/definition';
+};
+
+export type DefineJobQueueErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type DefineJobQueueError = DefineJobQueueErrors[keyof DefineJobQueueErrors];
+
+export type DefineJobQueueResponses = {
+    /**
+     * What was done.
+     */
+    200: DefineJobQueueResponse;
+};
+
+export type DefineJobQueueResponse2 = DefineJobQueueResponses[keyof DefineJobQueueResponses];
 
 export type GetQueueDepthData = {
     body?: never;

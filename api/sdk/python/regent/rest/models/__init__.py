@@ -50,6 +50,7 @@ _MODULES = {
     "DeadLetterPage": "dead_letter_page",
     "DeadLetterSignatures": "dead_letter_signatures",
     "DeadLetterSummary": "dead_letter_summary",
+    "DefineJobQueueResponse": "define_job_queue_response",
     "DeleteDeadLettersResponse": "delete_dead_letters_response",
     "DeleteGroupResponse": "delete_group_response",
     "DeleteMessageResponse": "delete_message_response",
@@ -59,6 +60,7 @@ _MODULES = {
     "DoctorFinding": "doctor_finding",
     "DoctorFindingSeverity": "doctor_finding_severity",
     "DoctorReport": "doctor_report",
+    "EnsureJobQueueResponse": "ensure_job_queue_response",
     "Error": "error",
     "ErrorSignature": "error_signature",
     "ExtendLeasesRequest": "extend_leases_request",
@@ -192,6 +194,7 @@ _MODULES = {
     "PushResultStatus": "push_result_status",
     "PushSwitchResult": "push_switch_result",
     "QueueCounts": "queue_counts",
+    "QueueDefinition": "queue_definition",
     "QueueDepth": "queue_depth",
     "QueueDetail": "queue_detail",
     "QueueIdentity": "queue_identity",
@@ -391,6 +394,7 @@ __all__ = (
     "DeadLetterPage",
     "DeadLetterSignatures",
     "DeadLetterSummary",
+    "DefineJobQueueResponse",
     "DeleteDeadLettersResponse",
     "DeleteGroupResponse",
     "DeleteMessageResponse",
@@ -400,6 +404,7 @@ __all__ = (
     "DoctorFinding",
     "DoctorFindingSeverity",
     "DoctorReport",
+    "EnsureJobQueueResponse",
     "Error",
     "ErrorSignature",
     "ExtendLeasesRequest",
@@ -533,6 +538,7 @@ __all__ = (
     "PushResultStatus",
     "PushSwitchResult",
     "QueueCounts",
+    "QueueDefinition",
     "QueueDepth",
     "QueueDetail",
     "QueueIdentity",
@@ -732,6 +738,7 @@ if TYPE_CHECKING:
     from .dead_letter_page import DeadLetterPage
     from .dead_letter_signatures import DeadLetterSignatures
     from .dead_letter_summary import DeadLetterSummary
+    from .define_job_queue_response import DefineJobQueueResponse
     from .delete_dead_letters_response import DeleteDeadLettersResponse
     from .delete_group_response import DeleteGroupResponse
     from .delete_message_response import DeleteMessageResponse
@@ -741,6 +748,7 @@ if TYPE_CHECKING:
     from .doctor_finding import DoctorFinding
     from .doctor_finding_severity import DoctorFindingSeverity
     from .doctor_report import DoctorReport
+    from .ensure_job_queue_response import EnsureJobQueueResponse
     from .error import Error
     from .error_signature import ErrorSignature
     from .extend_leases_request import ExtendLeasesRequest
@@ -874,6 +882,7 @@ if TYPE_CHECKING:
     from .push_result_status import PushResultStatus
     from .push_switch_result import PushSwitchResult
     from .queue_counts import QueueCounts
+    from .queue_definition import QueueDefinition
     from .queue_depth import QueueDepth
     from .queue_detail import QueueDetail
     from .queue_identity import QueueIdentity

@@ -1,0 +1,116 @@
+-- A definition holds the options that the code of a task gives its queue, and the limits of the queue's consumers in
+-- queue mode. Its member ordered says whether the task needs order.
+
+-- Returns the options of a queue that a definition creates. An outage fails many independent jobs at once, so their
+-- retries last for more than three hours.
+CREATE OR REPLACE FUNCTION queen._job_defaults() RETURNS jsonb
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT '{"retryLimit": 12, "retryBackoffMs": 5000, "retryBackoffMaxMs": 3600000, "maxDeliveries": 3,
+        "retentionEnabled": true, "completedRetentionSeconds": 86400}'::jsonb
+$$;
+
+-- Returns the members of a definition that are controls of a group.
+CREATE OR REPLACE FUNCTION queen._definition_limits() RETURNS text[]
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT '{maxConcurrency,partitionConcurrency,partitionRate,rateLimit}'::text[]
+$$;
+
+-- Returns a definition without its null members. Raises QN400 with the member as detail. The functions that store the
+-- limits check their values.
+CREATE OR REPLACE FUNCTION queen._parse_definition(p_definition jsonb) RETURNS jsonb
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._check_members(p_definition, 'definition', '',
+        '{ordered,retryBackoffMs,retryLimit}'::text[] || queen._definition_limits(), '{}');
+    PERFORM queen._parse_options(p_definition - queen._definition_limits(), false);
+    IF p_definition -> 'retryLimit' < '0' AND p_definition -> 'retryLimit' <> 'null' THEN
+        PERFORM queen._raise('QN400', 'retryLimit must not be negative', 'retryLimit');
+    END IF;
+    RETURN '{"ordered": false}' || jsonb_strip_nulls(p_definition);
+END $$;
+
+/*
+ * Sets options and limits, where null restores a default, and returns the warnings of configure_queue_v1.
+ *
+ * Locks:     the caller holds the queue row. Then as _configure_queue and _change_controls.
+ * Isolation: READ COMMITTED, unless this transaction has created the queue.
+ */
+CREATE OR REPLACE FUNCTION queen._apply_definition(r_queue queen.queues, p_changes jsonb) RETURNS jsonb
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_options jsonb := p_changes - queen._definition_limits();
+    v_limits jsonb := p_changes - ARRAY(SELECT jsonb_object_keys(v_options));
+    v_result jsonb;
+BEGIN
+    IF v_options <> '{}' THEN
+        v_result := queen._configure_queue(r_queue.name, r_queue.tenant_id, queen._parse_options(v_options, false), '{}');
+    END IF;
+    IF v_limits <> '{}' THEN
+        PERFORM queen._change_controls(r_queue.id, '__QUEUE_MODE__', v_limits);
+    END IF;
+    RETURN coalesce(v_result -> 'warnings', '[]');
+END $$;
+
+-- Records the definition that has been applied to a queue. The caller holds the queue row.
+CREATE OR REPLACE FUNCTION queen._store_definition(r_queue queen.queues, p_definition jsonb, p_created_queue boolean)
+RETURNS void
+LANGUAGE sql VOLATILE AS $$
+    INSERT INTO queen.queue_definitions (tenant_id, queue, queue_id, definition, created_queue)
+    VALUES (r_queue.tenant_id, r_queue.name, r_queue.id, p_definition, p_created_queue)
+    ON CONFLICT (tenant_id, queue) DO UPDATE
+    SET queue_id = excluded.queue_id, definition = excluded.definition, created_queue = excluded.created_queue,
+        expires_at = NULL
+$$;
+
+-- Gives a queue that this transaction has created its definition, and with p_job_defaults also its kind and the defaults
+-- for jobs.
+CREATE OR REPLACE FUNCTION queen._define_new_queue(r_queue queen.queues, p_definition jsonb, p_job_defaults boolean)
+RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._apply_definition(r_queue,
+        CASE WHEN p_job_defaults THEN queen._job_defaults() || p_definition ELSE p_definition - 'ordered' END);
+    PERFORM queen._store_definition(r_queue, p_definition, p_job_defaults);
+END $$;
+
+-- Gives a queue that a push or pop has created the definition of its deleted predecessor. Running workers and producers
+-- would otherwise continue on an ordered queue without limits, crash protection or retention.
+CREATE OR REPLACE FUNCTION queen._inherit_definition(r_queue queen.queues) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._define_new_queue(r_queue, d.definition, d.created_queue)
+    FROM queen.queue_definitions d
+    WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND d.expires_at IS NOT NULL;
+END $$;
+
+-- Starts the expiry of the definition of a queue that has been deleted. A definition that belongs to an earlier queue of
+-- that name is not inherited any further.
+CREATE OR REPLACE FUNCTION queen._expire_definition(r_queue queen.queues) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    DELETE FROM queen.queue_definitions d
+    WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND d.queue_id <> r_queue.id;
+    UPDATE queen.queue_definitions d SET expires_at = r_queue.deleted_at + queen._return_period()
+    WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name;
+END $$;
+
+/*
+ * Deletes expired definitions, except those whose queue a timer or schedule will create again. Returns their number.
+ *
+ * Locks:     the deleted rows, SKIP LOCKED.
+ */
+CREATE OR REPLACE FUNCTION queen._forget_definitions(p_max_rows integer) RETURNS integer
+LANGUAGE sql VOLATILE AS $$
+    WITH forgotten AS (
+        DELETE FROM queen.queue_definitions d
+        WHERE d.ctid = ANY (ARRAY(
+            SELECT x.ctid FROM queen.queue_definitions x
+            WHERE x.expires_at < now()
+              AND NOT EXISTS (SELECT FROM queen.log_timers t WHERE t.tenant_id = x.tenant_id AND t.queue = x.queue OFFSET 0)
+              AND NOT EXISTS (SELECT FROM queen.schedules s WHERE s.tenant_id = x.tenant_id AND s.queue = x.queue OFFSET 0)
+            LIMIT p_max_rows
+            FOR UPDATE SKIP LOCKED))
+        RETURNING 1
+    )
+    SELECT count(*)::integer FROM forgotten
+$$;
