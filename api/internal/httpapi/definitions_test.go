@@ -61,7 +61,7 @@ func TestWorkersAndProducersThatStartTogetherCreateOneQueue(t *testing.T) {
 
 	for body, field := range map[string]string{`{"retries":1}`: "retries", `{"retryLimit":-1}`: "retryLimit", `{"ordered":1}`: "ordered", ``: "body"} {
 		for _, method := range []string{"PUT", "POST"} {
-			r := ts.Send(method, definitionPath, body)
+			r := ts.Send(method, "/api/v1/resources/queues/other/definition", body)
 			require.Equal(t, http.StatusBadRequest, r.Status, "%s: %s", body, r.Body)
 			require.Contains(t, r.Failure(t).Text, field)
 		}
