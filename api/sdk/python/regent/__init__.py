@@ -17,6 +17,7 @@ from ._batcher import Batcher
 from ._bytes import encode_bytes, key_bytes, value_bytes
 from ._http import check
 from ._calls import Calls
+from ._console import console_asgi, console_wsgi
 from ._embed import URL, ChildTransport, ClientOptions
 from ._jobs import job_reference
 from ._kv import KV, AsyncKV, Entry, WriteResult
@@ -54,7 +55,7 @@ __all__ = [
     "Postpone", "RetryAfter", "DatabaseTransaction", "AsyncDatabaseTransaction", "Scheduled", "HandlersAbandoned",
     "Worker", "AsyncWorker", "StopForced", "encode_bytes", "key_bytes", "value_bytes", "JobCanceled", "job_canceled",
     "Job", "Priority", "job_reference", "within", "within_async",
-    "Task", "AsyncTask", "JobHandle", "AsyncJobHandle", "JobStatus", "JobFailed",
+    "Task", "AsyncTask", "JobHandle", "AsyncJobHandle", "JobStatus", "JobFailed", "console_asgi", "console_wsgi",
 ]
 
 

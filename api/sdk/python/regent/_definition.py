@@ -29,22 +29,15 @@ def ensure(caller: Caller, queue: str, definition: dict[str, Any]) -> Steps[None
 
 def apply(queue: str, definition: dict[str, Any]) -> Steps[None]:
     """Create the queue for a worker, or change the options that differ from the definition that was last applied."""
-    try:
-        warnings = (yield from _send("PUT", queue, definition, repeatable=True)).get("warnings") or ()
-    except RegentError as error:
-        if error.status != 403:
-            raise
-        created = (yield from _send("POST", queue, definition, repeatable=True))["created"]
-        warnings = () if created else [f"its options were not applied to the existing queue: {error.text}"]
-    for warning in warnings:
+    for warning in (yield from _send("PUT", queue, definition, repeatable=True))["warnings"]:
         _log.warning("regent: task has a warning (%r): %s", queue, warning)
 
 
 def _send(method: str, queue: str, definition: dict[str, Any], repeatable: bool) -> Steps[Any]:
-    path = f"/api/v1/queues/{segment(queue)}/definition"
+    path = f"/api/v1/resources/queues/{segment(queue)}/definition"
     try:
         return (yield Request(path, definition, repeatable=repeatable, method=method))
     except RegentError as error:
         if error.code != "no_such_route":
             raise
-        raise RegentError("the server does not support tasks; upgrade it", 404, "unsupported") from None
+        raise RegentError("the server does not support tasks; upgrade it", 501, "unsupported") from None

@@ -12,7 +12,7 @@ from typing import Any, TypedDict, cast
 import httpx
 
 from ._child import Child, this_process
-from ._fork import LIMITS
+from ._fork import LIMITS, PerLoop
 from ._middleware import HandlerMiddleware, PushMiddleware
 from ._program import find_program
 from ._types import RegentError
@@ -40,13 +40,14 @@ class _Connections:
 
     socket: str
     blocking: httpx.HTTPTransport
-    awaitable: httpx.AsyncHTTPTransport
+    awaitable: PerLoop[httpx.AsyncHTTPTransport]
 
 
 class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
     """Gives each process its own server. A request waits while that starts, and fails if the latest start has."""
 
     _started = False  # by start, which has shown that the settings work
+    _closed = False
 
     def __init__(self, dsn: str, migrate: bool, pool_size: int | None, program: str | os.PathLike[str] | None):
         if sys.platform == "win32":
@@ -93,6 +94,8 @@ class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
 
     def _child(self) -> Child:
         if (process := this_process()) not in self._children:
+            if self._closed:
+                raise RuntimeError("the client is closed")
             child = Child(*self._arguments)
             child.restarts = self._started
             if self._children.setdefault(process, child) is child:  # another thread may have been first
@@ -118,9 +121,9 @@ class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
             if socket := wait.socket():
                 current, stale = self._connect(socket)
                 if stale:
-                    await stale.awaitable.aclose()
+                    await stale.awaitable.get().aclose()
                 with wait.unless_refused(socket):
-                    return await current.awaitable.handle_async_request(request)
+                    return await current.awaitable.get().handle_async_request(request)
             await asyncio.sleep(_POLL_INTERVAL)
 
     def _connect(self, socket: str) -> tuple[_Connections, _Connections | None]:
@@ -129,21 +132,24 @@ class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
         if previous and previous.socket == socket:
             return previous, None
         options: dict[str, Any] = {"uds": socket, "limits": LIMITS, "verify": False}  # no TLS, so load no certificates
-        current = _Connections(socket, httpx.HTTPTransport(**options), httpx.AsyncHTTPTransport(**options))
+        awaitable = PerLoop(lambda: httpx.AsyncHTTPTransport(**options))
+        current = _Connections(socket, httpx.HTTPTransport(**options), awaitable)
         self._connections[this_process()] = current
         return current, previous
 
     def close(self) -> None:
+        self._closed = True
         if connections := self._connections.get(this_process()):
             connections.blocking.close()
         if child := self._children.get(this_process()):
             child.stop()
 
     async def aclose(self) -> None:
+        self._closed = True
         if child := self._children.get(this_process()):
             child.request_stop()  # also if this task is canceled
             if connections := self._connections.get(this_process()):
-                await connections.awaitable.aclose()
+                await connections.awaitable.get().aclose()
             await asyncio.to_thread(child.stop)
 
 

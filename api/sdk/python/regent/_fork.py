@@ -1,17 +1,45 @@
-"""HTTP clients that open their own connections after a fork.
+"""HTTP clients that open their own connections after a fork, and in each event loop.
 
 Two processes that share a connection read each other's responses. The clients compare process ids, because some servers
 fork without running Python's hooks. They stay the same objects, so that an application's settings are kept.
 """
 
+import asyncio
 import os
-from typing import Any
+from collections.abc import Callable
+from typing import Any, Generic, TypeVar
 
 import httpx
 
 # Every waiting pop holds a connection, so a limit could keep acks and renewals from being sent. httpx examines all
 # idle connections for each request, so keeping more of them would cost more than it saves.
 LIMITS = httpx.Limits(max_connections=None, max_keepalive_connections=100, keepalive_expiry=30)
+
+
+T = TypeVar("T")
+
+
+class PerLoop(Generic[T]):
+    """A value for each event loop. A connection works only in its own, but a client created at import sees many."""
+
+    def __init__(self, create: Callable[[], T]):
+        self._create = create
+        self._values: dict[asyncio.AbstractEventLoop | None, T] = {}
+
+    def get(self) -> T:
+        if (loop := _running_loop()) not in self._values:
+            for other in list(self._values):
+                if other and other.is_closed():
+                    self._values.pop(other, None)
+            self._values[loop] = self._create()
+        return self._values[loop]
+
+
+def _running_loop() -> asyncio.AbstractEventLoop | None:
+    try:
+        return asyncio.get_running_loop()
+    except RuntimeError:  # the generated functions also work with Trio
+        return None
 
 
 def _leave_inherited(client: "Client | AsyncClient") -> None:
@@ -36,14 +64,19 @@ class Client(httpx.Client):
 
 
 class AsyncClient(httpx.AsyncClient):
+    """The first event loop uses the client's own transports, and each further one those of another client."""
+
     def __init__(self, **settings: Any):
         super().__init__(limits=LIMITS, **settings)
         self.pid = os.getpid()
+        first = [self]
+        self._owners: PerLoop[AsyncClient] = PerLoop(lambda: first.pop() if first else AsyncClient())
 
-    async def send(self, request: httpx.Request, **options: Any) -> httpx.Response:
-        _leave_inherited(self)
-        return await super().send(request, **options)
+    def _transport_for_url(self, url: httpx.URL) -> httpx.AsyncBaseTransport:
+        _leave_inherited(owner := self._owners.get())
+        return httpx.AsyncClient._transport_for_url(owner, url)
 
     async def aclose(self) -> None:
-        _leave_inherited(self)
+        _leave_inherited(owner := self._owners.get())
+        self._transport, self._mounts = owner._transport, owner._mounts  # those of other loops cannot be closed here
         await super().aclose()

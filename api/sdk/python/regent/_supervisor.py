@@ -111,7 +111,7 @@ class _Supervisor:
 
     def _retry_delay(self, declaration: Declaration, attempt: int, error: Exception) -> float:
         """Return the delay after a failed attempt at a declaration, or raise the error if consume would."""
-        server_error = isinstance(error, RegentError) and error.status >= 500
+        server_error = isinstance(error, RegentError) and error.status >= 500 and error.code != "unsupported"
         if not (_http.transient(error) or server_error) or attempt == self._client._tries:
             raise error
         _log.warning("regent: request failed, retrying (%s): %r", declaration.name, error)

@@ -73,6 +73,7 @@ class TaskSettings:
         self.group = _CONFLATING_GROUP if self.one_run_per else QUEUE_MODE
         self.definition = members(
             ordered=bool(self.order_by or self.one_run_per),
+            conflation=True if self.one_run_per else None,
             retryLimit=_whole("retry_limit", self.retry_limit, 0, 2**31 - 1),
             retryBackoffMs=None if self.backoff is None else math.ceil(round(self.backoff * 1000, 3)),
             maxConcurrency=_whole("max_concurrency", self.max_concurrency, 1, 1_000_000),
