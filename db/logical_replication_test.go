@@ -81,7 +81,7 @@ func TestMoveByLogicalReplication(t *testing.T) {
 	execAll(t, conn, `DROP SUBSCRIPTION regent`)
 
 	found := about(runDoctor(t, conn, ""), "sequence", "")
-	require.Len(t, found, 4)
+	require.Len(t, found, 5)
 	applyFix(t, target, conn, found[0])
 	require.Empty(t, about(runDoctor(t, conn, ""), "sequence", ""))
 

@@ -94,6 +94,14 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_queue_id::text || ':' || p_number::text COLLATE "C", 21)
 $$;
 
+-- Stands in for a foreign key from partitions to their queue. The trigger log_partitions_created takes it in shared
+-- mode, or else the queue's row FOR KEY SHARE, so whoever must exclude new partitions needs both. The triggers belong to
+-- a migration, which repeats this expression.
+CREATE OR REPLACE FUNCTION queen._new_partition_lock(p_queue_id uuid) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT uuid_hash_extended(p_queue_id, -20)
+$$;
+
 -- Shows that a cancellation on a queue has not committed. 027_cancellations/locks.sql describes this lock and the next two.
 CREATE OR REPLACE FUNCTION queen._cancellation_lock(p_queue_id uuid) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$

@@ -30,8 +30,9 @@ END $$;
 /*
  * Makes the existing partitions of a queue its numbered ones. If Default is the only one, it becomes Default-0.
  *
- * Locks:     the queue row FOR UPDATE, which waits for the transactions that are creating a partition and stops new
- *            ones. Then the partitions FOR KEY SHARE, so that none is cleaned up before the option is committed.
+ * Locks:     _new_partition_lock and the queue row FOR UPDATE, which wait for the transactions that are creating a
+ *            partition and stop new ones. Then the partitions FOR KEY SHARE, so that none is cleaned up before the
+ *            option is committed.
  * Isolation: READ COMMITTED.
  * Bounds:    1,025 partitions.
  * Raises:    QN400 if the queue has any other partition.
@@ -42,6 +43,7 @@ DECLARE
     v_names text[];
     v_other text;
 BEGIN
+    PERFORM pg_advisory_xact_lock(queen._new_partition_lock(r_queue.id));
     PERFORM FROM queen.queues q WHERE q.id = r_queue.id FOR UPDATE;
     -- A snapshot from before this update cannot lock the row, so a push above READ COMMITTED fails with 40001 instead
     -- of creating a partition.

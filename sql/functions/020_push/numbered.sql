@@ -70,22 +70,24 @@ BEGIN
 END $$;
 
 /*
- * Rejects a partition that the caller has just inserted if its queue is numbered. All valid partitions of such a queue
- * exist, so pushes need no other check. The insert has waited for any transaction that was setting the option, which
- * is why this must be a later statement.
+ * Rejects a partition that the caller has just inserted if its queue is gone or numbered. All valid partitions of a
+ * numbered queue exist, so pushes need no other check. The insert has waited for any transaction that was removing the
+ * queue or setting the option, which is why this must be a later statement.
  *
- * Raises:    QN400; 40001 for Default, which means that the option was set after the caller had read it.
+ * Raises:    QN400; 40001 if the queue is gone, and for Default, which means that the option was set after the caller
+ *            had read it.
  */
 CREATE OR REPLACE FUNCTION queen._check_new_partition(p_queue_id uuid, p_partition text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_queue record;
 BEGIN
-    SELECT q.name, q.numbered_partitions INTO r_queue FROM queen.queues q
-    WHERE q.id = p_queue_id AND q.numbered_partitions > 0;
-    IF FOUND AND p_partition = 'Default' THEN
+    SELECT q.name, q.numbered_partitions INTO r_queue FROM queen.queues q WHERE q.id = p_queue_id;
+    IF NOT FOUND THEN
+        PERFORM queen._raise('40001', 'a queue was deleted meanwhile; retry the call');
+    ELSIF r_queue.numbered_partitions > 0 AND p_partition = 'Default' THEN
         PERFORM queen._raise('40001', 'numberedPartitions was set meanwhile; retry the call');
-    ELSIF FOUND THEN
+    ELSIF r_queue.numbered_partitions > 0 THEN
         PERFORM queen._check_numbered(r_queue.name, r_queue.numbered_partitions, p_partition);
     END IF;
 END $$;

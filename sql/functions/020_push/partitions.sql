@@ -2,7 +2,8 @@
  * Creates the missing queues and partitions of a push.
  *
  * Locks:     new queues in name order, then new partitions in (queue, name) order; waits for concurrent inserts.
- * Raises:    QN400 for an invalid name; 40001 if a queue is deleted concurrently; as _check_new_partition.
+ *            Then as _new_partition_lock.
+ * Raises:    QN400 for an invalid name; as _check_new_partition.
  */
 CREATE OR REPLACE FUNCTION queen._provision(
     p_queues text[],
@@ -36,8 +37,6 @@ BEGIN
     LOOP
         PERFORM queen._check_new_partition(r_new.queue_id, r_new.name);
     END LOOP;
-EXCEPTION WHEN foreign_key_violation THEN
-    PERFORM queen._raise('40001', 'a queue was deleted meanwhile; retry the call');
 END $$;
 
 -- Calls _provision, but creates nothing if a lock is unavailable for 50 ms. An open transaction that created or deleted

@@ -129,10 +129,10 @@ END $$;
 /*
  * Adds a partition by queue id, so that a concurrently deleted queue is not recreated by name.
  *
- * Locks:     the new row's key; the queue FOR KEY SHARE.
+ * Locks:     the new row's key; then as _new_partition_lock.
  * Isolation: READ COMMITTED.
  * Bounds:    one row.
- * Raises:    40001 if the queue is deleted concurrently; as _check_new_partition.
+ * Raises:    as _check_new_partition.
  */
 CREATE OR REPLACE FUNCTION queen._add_partition(
     p_queue_id uuid,
@@ -143,8 +143,6 @@ BEGIN
     INSERT INTO queen.log_partitions (queue_id, name) VALUES (p_queue_id, p_name)
     ON CONFLICT (queue_id, name) DO NOTHING;
     PERFORM queen._check_new_partition(p_queue_id, p_name);
-EXCEPTION WHEN foreign_key_violation THEN
-    PERFORM queen._raise('40001', 'the queue was deleted meanwhile; retry the call');
 END $$;
 
 /*

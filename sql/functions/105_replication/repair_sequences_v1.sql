@@ -23,6 +23,10 @@ LANGUAGE sql VOLATILE AS $$
         FROM queen.log_timers x
     ) t (highest)
     UNION ALL
+    -- Any start will do, except the one that an earlier copy may have had too.
+    SELECT 'queen.log_partitions_id_seq', (SELECT 0 FROM queen.log_partitions LIMIT 1), queen._draw_nonce() / 8,
+           'the ids of new partitions can begin like those of old ones, which makes leases slower to find'
+    UNION ALL
     -- Concurrent marks can leave the floor slightly behind; see _raise_clock_floor.
     SELECT 'queen.clock_floor', m.newest - 1000000, m.newest,
            'if the clock steps back, a push above READ COMMITTED can get a timestamp that readers have passed'

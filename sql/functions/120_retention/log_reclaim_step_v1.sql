@@ -3,10 +3,10 @@
  * partition, rows that reference the queue, the queue. Any session can continue after any step. Traces are kept.
  *
  * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the queue FOR UPDATE,
- *            which excludes the creation of partitions and groups; its partitions FOR UPDATE; their cursors and dead
- *            letters. All use SKIP LOCKED and leave locked rows for a later step.
+ *            which excludes the creation of groups; its partitions FOR UPDATE; their cursors and dead letters; then
+ *            _new_partition_lock. None waits, and what is locked is left for a later step.
  * Isolation: READ COMMITTED only: remaining rows are checked after locking.
- * Bounds:    p_max_rows rows (at most 10000) across all tables.
+ * Bounds:    p_max_rows rows (at most 10000) across all tables, and 32 queues, each of which needs an advisory lock.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 for p_max_rows below 1.
  */
 CREATE OR REPLACE FUNCTION queen.log_reclaim_step_v1(p_max_rows integer DEFAULT 1000) RETURNS SETOF queen.step_row
@@ -20,6 +20,8 @@ DECLARE
     r_out queen.step_row;
     v_max integer := least(p_max_rows, 10000);
     v_id uuid;
+    v_rows integer;
+    v_queues integer := 0;
 BEGIN
     PERFORM queen._require_whole_server();
     PERFORM queen._require_read_committed();
@@ -32,13 +34,14 @@ BEGIN
             ORDER BY q.deleted_at, q.id LIMIT v_max)
         LOOP
             PERFORM FROM queen.queues q WHERE q.id = v_id FOR UPDATE SKIP LOCKED;
-            IF FOUND THEN
-                r_out.worked := r_out.worked + queen._reclaim_queue(v_id, v_max - r_out.worked);
-            END IF;
-            EXIT WHEN r_out.worked >= v_max;
+            CONTINUE WHEN NOT FOUND;
+            v_rows := queen._reclaim_queue(v_id, v_max - r_out.worked);
+            r_out.worked := r_out.worked + v_rows;
+            v_queues := v_queues + least(v_rows, 1);
+            EXIT WHEN r_out.worked >= v_max OR v_queues = 32;
         END LOOP;
     END IF;
-    r_out.done := r_out.worked < v_max;
+    r_out.done := r_out.worked < v_max AND v_queues < 32;
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_reclaim_step_v1(integer) IS

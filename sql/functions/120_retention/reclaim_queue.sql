@@ -28,13 +28,16 @@ BEGIN
     END LOOP;
     IF v_done >= p_max OR EXISTS (SELECT FROM queen.log_partitions p WHERE p.queue_id = p_queue_id) THEN
         RETURN v_done;
+    ELSIF NOT pg_try_advisory_xact_lock(queen._new_partition_lock(p_queue_id)) THEN
+        RETURN v_done;
+    ELSIF EXISTS (SELECT FROM queen.log_partitions p WHERE p.queue_id = p_queue_id) THEN -- committed just before
+        RETURN v_done;
     END IF;
     FOR r_child IN
         SELECT c.conrelid::regclass AS tab, a.attname AS col
         FROM pg_catalog.pg_constraint c
         JOIN pg_catalog.pg_attribute a ON a.attrelid = c.conrelid AND a.attnum = c.conkey[1]
         WHERE c.confrelid = 'queen.queues'::regclass AND c.contype = 'f'
-          AND c.conrelid <> 'queen.log_partitions'::regclass
         ORDER BY c.oid
     LOOP
         -- Dynamic SQL, because the table names come from the catalog.

@@ -1,0 +1,92 @@
+package db
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+const createQ = `SELECT queen.configure_queue_v1('q')`
+
+// The cluster's counters also count other tests, so this one reads the rows. A row that a subtransaction wrote has that
+// id as its xmin, and a row that several transactions have locked has a multixact as its xmax.
+func TestNewPartitionsNeedNoSubtransactionOrMultixact(t *testing.T) {
+	for name, push := range map[string]string{
+		"one message": `SELECT queen.push_v1('q', '1', '%s' || i) FROM generate_series(1, 100) i`,
+		"several":     `SELECT queen.push_many_v1('q', '{1,2}', ARRAY['%[1]s' || i, '%[1]s-' || i]) FROM generate_series(1, 50) i`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRace(t, createQ)
+			before := scalar[string](t, r.db, `SELECT xmax::text FROM queen.queues`)
+			r.a.Exec(t, begin)
+			r.b.Exec(t, begin)
+			r.a.Exec(t, fmt.Sprintf(push, "a"))
+			r.b.Exec(t, fmt.Sprintf(push, "b"))
+			r.a.Exec(t, commit)
+			r.b.Exec(t, commit)
+			require.Equal(t, []any{before, int64(2)}, []any{
+				scalar[string](t, r.db, `SELECT xmax::text FROM queen.queues`),
+				scalar[int64](t, r.db, `SELECT count(DISTINCT x::text) FROM (
+					SELECT xmin FROM queen.partition_events UNION ALL SELECT xmin FROM queen.log_partitions) u (x)`),
+			}, "the locker of the queue's row, and the number of transaction ids")
+		})
+	}
+}
+
+// A transaction protects its first queues with advisory locks, and the others with row locks.
+func TestNewPartitionOfADeletedQueueLeavesNoOrphan(t *testing.T) {
+	const pushNew = `SELECT queen.push_v1('q', '1', 'new')`
+	for name, first := range map[string]string{
+		"first queue":     `SELECT 1`,
+		"many queues":     `SELECT queen.push_v1('n' || i, '1') FROM generate_series(1, 100) i`,
+		"repeatable read": `SET TRANSACTION ISOLATION LEVEL REPEATABLE READ`,
+		"after a rollback": `DO $$ BEGIN PERFORM queen.push_v1('q', '1', 'undone'); RAISE 'undo';
+			EXCEPTION WHEN raise_exception THEN NULL; END $$`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRace(t, createQ)
+			r.a.Exec(t, begin)
+			r.a.Exec(t, first)
+			r.a.Exec(t, pushNew)
+			requireFewAdvisoryLocks(t, r.a)
+			r.exec(hideQ)
+			r.wants(r.b, reclaimAll, int32(0))
+			r.blocked(r.b, `DELETE FROM queen.queues WHERE name = 'q'`)
+			r.a.Exec(t, commit)
+			r.done(r.b)
+			r.wants(r.b, `SELECT count(*) FROM queen.log_partitions WHERE name = 'new'`, int64(0))
+			r.wants(r.b, `SELECT count(*) FROM queen.verify_orphans_v1()`, int64(0))
+		})
+	}
+	for name, others := range map[string]int{"the queue goes first": 0, "many queues go first": 100} {
+		t.Run(name, func(t *testing.T) {
+			r := newRace(t, createQ, fmt.Sprintf(`SELECT queen.configure_queue_v1('n' || i) FROM generate_series(1, %d) i`, others))
+			r.a.Exec(t, begin)
+			r.a.Exec(t, `DELETE FROM queen.queues`)
+			requireFewAdvisoryLocks(t, r.a)
+			r.blocked(r.b, pushNew)
+			r.a.Exec(t, commit)
+			r.fails(r.b, "40001")
+			r.wants(r.b, `SELECT count(*) FROM queen.log_partitions`, int64(0))
+		})
+	}
+	t.Run("many queues are reclaimed", func(t *testing.T) {
+		r := newRace(t, `SELECT queen.configure_queue_v1('n' || i), queen.delete_queue_v1('n' || i) FROM generate_series(1, 100) i`)
+		r.a.Exec(t, begin)
+		r.wants(r.a, `SELECT done FROM queen.log_reclaim_step_v1()`, false)
+		requireFewAdvisoryLocks(t, r.a)
+	})
+}
+
+// Each page that is first changed after a checkpoint is written to the WAL whole. A checkpoint would disturb other
+// tests, so this one counts the old ids among which the new ones lie, each of which may be on another page.
+func TestNewPartitionsAreNeighborsInTheIndexes(t *testing.T) {
+	r := newRace(t, fillPartitions(500), `SELECT queen.push_v1('q', '1', 'new' || i) FROM generate_series(1, 50) i`)
+	r.wants(r.a, `SELECT count(*) FROM queen.log_partitions p,
+		(SELECT min(id::text)::uuid AS low, max(id::text)::uuid AS high FROM queen.log_partitions WHERE name LIKE 'new%') n
+		WHERE p.id BETWEEN n.low AND n.high`, int64(50))
+	// A lease's id has ten digits of the partition's, which must still select one partition.
+	r.wants(r.a, `SELECT max(cardinality(queen._lease_partitions(queen._draw_lease_id(id, now())))) FROM queen.log_partitions`,
+		int32(1))
+}
