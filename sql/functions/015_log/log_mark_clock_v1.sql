@@ -2,6 +2,7 @@
  * Records a clock mark (see _mark_clock). Marks are a lower bound for new timestamps if the clock steps back, and
  * provide the safe time when session activity is not visible. Also deletes marks older than a day, the member rows
  * of leases that expired over an hour ago, queue_changes older than an hour and lease_changes older than five minutes.
+ * Looks for an old snapshot; see _watch_snapshots.
  *
  * Locks:     the deleted rows, SKIP LOCKED.
  * Isolation: READ COMMITTED.
@@ -32,6 +33,7 @@ BEGIN
     DELETE FROM queen.lease_changes c WHERE c.ctid = ANY (ARRAY(
         SELECT x.ctid FROM queen.lease_changes x WHERE x.changed_at < v_at - interval '5 minutes'
         ORDER BY x.changed_at LIMIT 20000 FOR UPDATE SKIP LOCKED));
+    PERFORM queen._watch_snapshots(v_at);
     r_out.worked := 1;
     r_out.done := true;
     RETURN NEXT r_out;

@@ -15,6 +15,7 @@ DECLARE
     v_offset bigint;
     v_stamp timestamptz;
     v_mark timestamptz;
+    v_ahead timestamptz;
     v_cum bigint;
     v_high text COLLATE "C";
     v_prefix text COLLATE "C";
@@ -53,9 +54,14 @@ BEGIN
         v_prefix <= v_high);
     IF r_partition.settled OR r_partition.oldest_live_at IS NULL OR r_partition.oldest_txn_at IS NULL
        OR v_stamp > r_partition.last_write_at + interval '1 second' THEN
+        IF queen._rare_updates_until() > v_stamp THEN
+            v_ahead := queen._write_ahead(queen._rare_updates_until(), v_stamp, r_partition.last_offset,
+                r_partition.last_write_at);
+        END IF;
         UPDATE queen.log_partitions p
-        SET last_write_at = greatest(p.last_write_at, date_trunc('second', v_stamp)), last_offset = v_offset,
-            last_stamp = v_stamp, last_cum = v_cum, settled = queen._stays_settled(p.settled, p.last_stamp, v_stamp),
+        SET last_write_at = greatest(p.last_write_at, date_trunc('second', v_stamp), v_ahead), last_offset = v_offset,
+            last_stamp = v_stamp, last_cum = v_cum,
+            settled = v_ahead IS NULL AND queen._stays_settled(p.settled, p.last_stamp, v_stamp),
             oldest_live_at = coalesce(p.oldest_live_at, v_stamp), oldest_txn_at = coalesce(p.oldest_txn_at, v_stamp)
         WHERE p.ctid = p_tid;
     END IF;

@@ -27,15 +27,15 @@ BEGIN
             ELSE queen._lock_pooled(r_queue, v_nonce, v_base) END;
     END IF;
     v_name := queen._spread_name(v_number);
-    -- An ordered range forces the name index.
+    -- The lookup is that of _named_partition.
     IF p_skip_locked THEN
         SELECT p AS partition, p.ctid INTO r_locked FROM queen.log_partitions p
         WHERE p.queue_id = r_queue.id AND p.name BETWEEN v_name AND v_name
-        ORDER BY p.name FOR NO KEY UPDATE SKIP LOCKED;
+        ORDER BY p.name DESC FOR NO KEY UPDATE SKIP LOCKED;
     ELSE
         SELECT p AS partition, p.ctid INTO r_locked FROM queen.log_partitions p
         WHERE p.queue_id = r_queue.id AND p.name BETWEEN v_name AND v_name
-        ORDER BY p.name FOR NO KEY UPDATE;
+        ORDER BY p.name DESC FOR NO KEY UPDATE;
     END IF;
     IF NOT FOUND THEN
         RETURN NULL;

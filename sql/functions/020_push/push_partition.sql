@@ -52,15 +52,15 @@ BEGIN
                 p_headers);
         END IF;
     END IF;
-    -- An ordered range forces the name index.
+    -- The lookup is that of _named_partition.
     IF p_skip_locked THEN
         SELECT p AS partition, p.ctid INTO r_locked FROM queen.log_partitions p
         WHERE p.queue_id = v_queue_id AND p.name BETWEEN p_partition AND p_partition
-        ORDER BY p.name FOR NO KEY UPDATE SKIP LOCKED;
+        ORDER BY p.name DESC FOR NO KEY UPDATE SKIP LOCKED;
     ELSE
         SELECT p AS partition, p.ctid INTO r_locked FROM queen.log_partitions p
         WHERE p.queue_id = v_queue_id AND p.name BETWEEN p_partition AND p_partition
-        ORDER BY p.name FOR NO KEY UPDATE;
+        ORDER BY p.name DESC FOR NO KEY UPDATE;
     END IF;
     IF FOUND AND current_setting('transaction_isolation') = 'read committed' THEN
         IF cardinality(p_payloads) = 1 THEN

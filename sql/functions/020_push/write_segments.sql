@@ -2,7 +2,7 @@
  * Stores all items of the groups, and returns a row for each segment. The loop only builds rows. One statement then
  * inserts them, and another updates the partition rows that need it.
  *
- * The row of a busy partition is updated once a second, so that an old snapshot elsewhere does not slow pushes down.
+ * The row of a busy partition is updated once a second, or less often as 015_log/old_snapshots.sql describes.
  * A partition becomes busy with two pushes within 0.2 s, and stays so while its row is updated every 2 s. Otherwise each
  * push updates the row and leaves it settled, which saves readers a lookup and maintenance another update. The
  * timestamp of an unsettled row can be a second behind.
@@ -28,6 +28,7 @@ DECLARE
     v_segments queen._new_segment[];
     v_heads queen._new_head[];
     v_rows queen.push_row[] := '{}';
+    v_until timestamptz;
 BEGIN
     FOREACH r_group IN ARRAY p_groups LOOP
         r_segment := queen._build_segment(r_group, p_payloads, p_ids, p_keys, p_headers);
@@ -68,10 +69,13 @@ BEGIN
     FROM unnest(v_segments) s;
 
     IF v_heads IS NOT NULL THEN
+        v_until := queen._rare_updates_until();
         UPDATE queen.log_partitions p
-        SET last_write_at = greatest(p.last_write_at, date_trunc('second', h.last_stamp)),
+        SET last_write_at = greatest(p.last_write_at, date_trunc('second', h.last_stamp),
+                queen._write_ahead(v_until, h.last_stamp, p.last_offset, p.last_write_at)),
             last_offset = h.last_offset, last_stamp = h.last_stamp, last_cum = h.cum_bytes,
-            settled = queen._stays_settled(p.settled, p.last_stamp, h.last_stamp),
+            settled = queen._stays_settled(p.settled, p.last_stamp, h.last_stamp)
+                AND queen._write_ahead(v_until, h.last_stamp, p.last_offset, p.last_write_at) IS NULL,
             oldest_live_at = coalesce(p.oldest_live_at, h.first_stamp),
             oldest_txn_at = coalesce(p.oldest_txn_at, h.first_stamp)
         FROM unnest(v_heads) h

@@ -70,12 +70,12 @@ BEGIN
         IF p_sinces[v_i] IS NULL THEN
             RETURN QUERY
             SELECT v_i - 1, r_out.safe_time, r_out.safe_time_degraded, r_out.safe_time_held_by, h.name,
-                   h.head_offset, h.log_start, h.last_write_at,
+                   h.head_offset, h.log_start, queen._last_write(h.last_write_at, h.head_stamp),
                    CASE WHEN row_number() OVER () = v_limit
                        THEN queen._changed_cursor('n', v_queue_id, v_next_safe, NULL, h.name) END,
                    NULL::text
             FROM (
-                SELECT p.name, p.head_offset, p.log_start, p.last_write_at FROM queen.partition_head p
+                SELECT p.name, p.head_offset, p.log_start, p.last_write_at, p.head_stamp FROM queen.partition_head p
                 WHERE p.queue_id = v_queue_id AND p.name >= coalesce(v_after, '') AND p.name IS DISTINCT FROM v_after
                 ORDER BY p.name
                 LIMIT v_limit
@@ -88,12 +88,12 @@ BEGIN
         END IF;
         RETURN QUERY
         SELECT v_i - 1, r_out.safe_time, r_out.safe_time_degraded, r_out.safe_time_held_by, h.name,
-               h.head_offset, h.log_start, h.last_write_at,
+               h.head_offset, h.log_start, queen._last_write(h.last_write_at, h.head_stamp),
                CASE WHEN row_number() OVER () = v_limit
                    THEN queen._changed_cursor('t', v_queue_id, v_next_safe, h.last_write_at, h.name) END,
                NULL::text
         FROM (
-            SELECT p.name, p.head_offset, p.log_start, p.last_write_at
+            SELECT p.name, p.head_offset, p.log_start, p.last_write_at, p.head_stamp
             FROM (
                 -- Select the page first: partitions written in the same second must be sorted, and only those
                 -- returned need a head lookup.

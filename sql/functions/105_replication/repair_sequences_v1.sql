@@ -27,6 +27,8 @@ LANGUAGE sql VOLATILE AS $$
     SELECT 'queen.log_partitions_id_seq', (SELECT 0 FROM queen.log_partitions LIMIT 1), queen._draw_nonce() / 8,
            'the ids of new partitions can begin like those of old ones, which makes leases slower to find'
     UNION ALL
+    SELECT 'queen.rare_updates_until', NULL, NULL, NULL -- describes the database, not its data
+    UNION ALL
     -- Concurrent marks can leave the floor slightly behind; see _raise_clock_floor.
     SELECT 'queen.clock_floor', m.newest - 1000000, m.newest,
            'if the clock steps back, a push above READ COMMITTED can get a timestamp that readers have passed'

@@ -38,6 +38,7 @@ DECLARE
     v_scan_rows integer := v_max + least(coalesce(cardinality(p_skip), 0), 100000);
     v_resume boolean := p_resume IS TRUE;
     v_horizon timestamptz;
+    v_hash_delay interval := '0';
     v_queue_ids uuid[];
     r_rules queen.retention_cutoff_row[];
     v_listed integer;
@@ -50,6 +51,10 @@ BEGIN
         PERFORM queen._require_read_committed();
         v_horizon := queen._change_horizon();
         v_queue_ids := queen._take_retention_queues();
+        -- Beside an old snapshot a purge frees nothing, and adds versions of the partition row.
+        IF queen._rare_updates_until() - clock_timestamp() BETWEEN '0' AND '301 seconds' THEN
+            v_hash_delay := queen._rare_updates_until() - clock_timestamp();
+        END IF;
     END IF;
     r_rules := ARRAY(SELECT r FROM queen.log_retention_cutoffs_v1(v_queue_ids, p_now) r);
     RETURN QUERY
@@ -106,7 +111,7 @@ BEGIN
             FROM rules r
             CROSS JOIN LATERAL (
                 SELECT l.id, l.oldest_txn_at FROM queen.log_partitions l
-                WHERE l.queue_id = r.queue_id AND l.oldest_txn_at < r.hashes_before
+                WHERE l.queue_id = r.queue_id AND l.oldest_txn_at < r.hashes_before - v_hash_delay
                 ORDER BY l.oldest_txn_at
                 LIMIT v_max
             ) p

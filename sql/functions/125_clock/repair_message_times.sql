@@ -31,7 +31,8 @@ BEGIN
     UPDATE queen.log_dirty d SET created_at = p_now WHERE d.partition_id = ANY (v_ids) AND d.created_at > p_now;
     UPDATE queen.log_compaction c SET due_at = p_now WHERE c.partition_id = ANY (v_ids) AND c.due_at > p_now;
     UPDATE queen.log_partitions p
-    SET last_stamp = h.stamp, last_write_at = date_trunc('second', coalesce(h.stamp, p_now)),
+    -- A scan watermark may lie between the last push and a last_write_at that was set ahead.
+    SET last_stamp = h.stamp, last_write_at = date_trunc('second', greatest(h.stamp, least(p.last_write_at, p_now))),
         oldest_live_at = w.live_at, oldest_txn_at = w.txn_at, created_at = least(p.created_at, p_now)
     FROM queen.log_partitions o
     CROSS JOIN LATERAL queen._oldest_times(o.id, o.log_start, o.txns_start) w

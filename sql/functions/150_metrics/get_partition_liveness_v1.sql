@@ -40,7 +40,8 @@ BEGIN
                 count(*) FILTER (WHERE p.last_write_at > v_now - interval '24 hours') AS day,
                 count(*) FILTER (WHERE p.last_write_at > v_now - interval '7 days') AS week,
                 count(*) FILTER (WHERE p.created_at > v_now - interval '24 hours') AS created,
-                min(p.last_write_at) AS oldest, max(p.last_write_at) AS newest,
+                min(queen._last_write(p.last_write_at, p.last_stamp)) AS oldest,
+                max(queen._last_write(p.last_write_at, p.last_stamp)) AS newest,
                 coalesce((SELECT s.pending_messages FROM queen.stats s
                     WHERE s.stat_type = 'queue' AND s.stat_key = q.id::text), 0) AS pending
             FROM queen.queues q

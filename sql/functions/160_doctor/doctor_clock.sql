@@ -14,7 +14,8 @@ LANGUAGE sql VOLATILE AS $$
         'SELECT queen.repair_clock_v1();'
     FROM (
         SELECT queen._clamp_time(greatest(queen._latest_clock(), (SELECT max(a.archived_until) FROM queen.sink_queues a), (
-            SELECT max((SELECT max(p.last_write_at) FROM queen.log_partitions p WHERE p.queue_id = q.id))
+            SELECT max((SELECT queen._last_write(p.last_write_at, p.last_stamp) FROM queen.log_partitions p
+                WHERE p.queue_id = q.id ORDER BY p.last_write_at DESC LIMIT 1))
             FROM queen.queues q WHERE q.deleted_at IS NULL), 'epoch')) AS at
         OFFSET 0
     ) t

@@ -18,7 +18,7 @@ SET enable_seqscan = off AS $$
         queen._age_seconds(o.oldest_at),
         CASE WHEN b.head_offset >= b.log_start THEN b.head_stamp END,
         (SELECT s.bytes FROM queen._partition_size(h.id, h.log_start, h.head_cum, h.removed_bytes) s),
-        h.last_write_at, h.settled, h.created_at, q.id, h.id
+        queen._last_write(h.last_write_at, h.head_stamp), h.settled, h.created_at, q.id, h.id
     FROM queen.queues q
     CROSS JOIN LATERAL queen._backlog(q.id, NULL) b
     CROSS JOIN LATERAL (SELECT x.* FROM queen.partition_head x WHERE x.id = b.partition_id OFFSET 0) h

@@ -1,0 +1,112 @@
+package db
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
+)
+
+// steadyPushes advances the test clock in ticks of 571 ms, and pushes to 16 partitions in each, which makes 28 messages
+// a second. Two partitions take the short path. The maintenance that updates partition rows runs as on a server.
+const steadyPushes = `DO $$
+BEGIN
+    FOR v_tick IN 1..%d LOOP
+        PERFORM setval('public.clock_offset_ms', pg_sequence_last_value('public.clock_offset_ms') + 571);
+        PERFORM queen.push_v1('q', '1', 'p' || i) FROM generate_series(1, 2) i;
+        PERFORM queen.push_many_v1('q', array_agg('1'::json), array_agg('p' || i)) FROM generate_series(3, 16) i;
+        COMMIT;
+        CONTINUE WHEN v_tick %% 4 > 0;
+        PERFORM queen.log_mark_clock_v1(), queen.log_settle_heads_step_v1();
+        COMMIT;
+        CONTINUE WHEN v_tick %% 8 > 0;
+        PERFORM queen.log_purge_hashes_step_v1(d.partition_id, d.before)
+        FROM queen.log_retention_due_v1(p_resume => true) d;
+        COMMIT;
+    END LOOP;
+END $$`
+
+const lastWriteIsAhead = `SELECT count(*) FROM queen.log_partitions WHERE last_write_at > clock_timestamp()`
+
+// besideOldSnapshot returns a database with an adjustable clock and 16 partitions. Session b keeps a snapshot open.
+func besideOldSnapshot(t *testing.T) (race, *dbtest.Clock) {
+	t.Helper()
+	t.Parallel()
+	r := race{t: t, db: dbtest.New(t)}
+	clock := r.db.Clock(t)
+	r.exec(fillPartitions(16))
+	r.a, r.b = r.db.Session(t, "a"), r.db.Session(t, "b")
+	r.b.Exec(t, `BEGIN ISOLATION LEVEL REPEATABLE READ`)
+	r.b.Exec(t, `SELECT count(*) FROM queen.queues`)
+	return r, clock
+}
+
+func pushSteadily(r race, d time.Duration) {
+	r.t.Helper()
+	r.exec(fmt.Sprintf(steadyPushes, d/(571*time.Millisecond)))
+}
+
+func TestPushBesideAnOldSnapshotStaysCheap(t *testing.T) {
+	r, _ := besideOldSnapshot(t)
+	conn := r.db.Conn(t)
+	pushes := []string{`SELECT queen.push_v1('q', '1', 'p1')`, `SELECT queen.push_many_v1('q', '{1,2}', '{p3,p4}')`}
+	var before []int
+	for _, push := range pushes {
+		before = append(before, buffers(t, conn, push))
+	}
+	pushSteadily(r, sized(3*time.Minute, 2*time.Hour))
+	for i, push := range pushes {
+		after := buffers(t, conn, push)
+		t.Logf("%s: %d buffers, then %d", push, before[i], after)
+		require.LessOrEqual(t, after, 3*before[i], push)
+	}
+	r.check()
+}
+
+// While pushes leave the partition row alone, its last_write_at lies ahead. No reader may show that time or miss a push.
+func TestReadersBesideAnOldSnapshot(t *testing.T) {
+	r, _ := besideOldSnapshot(t)
+	const popAllOfThem = `SELECT count(*) FROM queen.pop_v1('q', 10000, 'g', p_max_partitions => 1000, p_auto_ack => true)`
+	const advance = `SELECT setval('public.clock_offset_ms', pg_sequence_last_value('public.clock_offset_ms') + %d)`
+	moveWatermark := func() {
+		for range 3 {
+			r.exec(fmt.Sprintf(advance, 1500))
+			r.exec(`SELECT queen._advance_watermark(id, 'g') FROM queen.queues`)
+		}
+	}
+	pushSteadily(r, 40*time.Second)
+	r.wants(r.a, popAllOfThem, int64(71*16))
+	r.exec(fmt.Sprintf(advance, 200))
+	r.exec(`SELECT queen.log_mark_clock_v1()`)
+	r.exec(`UPDATE queen.log_partitions SET last_write_at = date_trunc('second', clock_timestamp()), settled = false`)
+	r.exec(fmt.Sprintf(advance, 2000))
+	r.exec(fillPartitions(16))
+	r.wants(r.a, lastWriteIsAhead, int64(16))
+	r.wants(r.a, popAllOfThem, int64(16))
+
+	moveWatermark()
+	r.exec(`SELECT queen.push_v1('q', '1', 'p1'), queen.push_v1('q', '1', 'new')`)
+	r.wants(r.a, `SELECT count(*) FROM queen.log_partitions_changed_v1('{q}', ARRAY[clock_timestamp() - interval '1 s'])
+		WHERE name IN ('p1', 'new')`, int64(2))
+	r.wants(r.a, popAllOfThem, int64(2))
+	for _, times := range []string{
+		`SELECT last_write_at FROM queen.partition_status`,
+		`SELECT last_write_at FROM queen.log_partitions_changed_v1('{q}')`,
+		`SELECT last_write_at FROM queen.log_partitions_changed_v1('{q}', ARRAY[now() - interval '1 hour'])`,
+		`SELECT (queen.get_partition_liveness_v1() #>> '{rows,0,newestWriteAt}')::timestamptz`,
+	} {
+		r.wants(r.a, `SELECT max(t.at) <= clock_timestamp() FROM (`+times+`) t (at)`, true)
+	}
+	r.wants(r.a, `SELECT count(*) FROM queen._doctor_clock()`, int64(0))
+
+	// A needless repair of the clock must not move a pending partition below the watermark.
+	r.exec(`SELECT queen.push_v1('q', '1', 'p2')`)
+	moveWatermark()
+	r.b.Exec(t, commit)
+	r.exec(`SELECT queen.repair_clock_v1()`)
+	r.check()
+	r.wants(r.a, popAllOfThem, int64(1))
+}
