@@ -107,11 +107,11 @@ class Console(unittest.TestCase):
 
                 page = request("GET", "/jobs/console/queue", params={"queue": queue})
                 action = page.url.join(re.findall(r'="([^"]*pause[^"]*\?[^"]*)"', html.unescape(page.text))[0])
-                for site, confirm, status in ("other", "", 403), ("shop", "wrong", 400), ("shop", "", 303):
+                for site, confirm, status in ("other", "", 403), ("shop", "wrong", 400), ("shop", "", 200):
                     origin = {"Origin": f"http://{site}.example"}
                     answer = request("POST", action, data={"confirm": confirm}, headers=origin)
                     self.assertEqual(answer.status_code, status, answer.text)
-                    self.assertEqual(regent.queue(queue).group().controls().queue_paused, status == 303)
+                    self.assertEqual(regent.queue(queue).group().controls().queue_paused, status == 200)
                 self.assertIn("Set-Cookie", answer.headers)
 
     def test_a_server_that_cannot_start(self) -> None:
