@@ -45,6 +45,12 @@ func (e stateError) Error() string { return string(e) }
 // ExitCode is the process exit code of a command that ends with this error.
 func (e stateError) ExitCode() int { return 1 }
 
+// notInstalled is ErrBehind for a database that was never migrated.
+type notInstalled struct{}
+
+func (notInstalled) Error() string { return "the database has no Regent schema: run regent migrate up" }
+func (notInstalled) Unwrap() error { return ErrBehind }
+
 // States of a database that stop a migration or a server.
 var (
 	// ErrAhead means that a newer release has migrated the database, and that this one cannot use it. Nothing was changed.
@@ -73,7 +79,7 @@ var (
 // safe to call from many processes at once: one works, the others wait, at most
 // until ctx ends or, when ctx has no deadline, for five minutes. A database that
 // is current, or has a later schema that Check accepts, is left untouched without
-// waiting. A nil log discards the progress lines.
+// waiting, also through a transaction pooler. A nil log discards the progress lines.
 //
 // After an interruption, servers of the installed release still run and start, and calling Up again finishes the work.
 //
@@ -124,7 +130,9 @@ func (s *session) up(ctx context.Context, log *slog.Logger, src source) (err err
 		return err
 	}
 	// A server that restarts must not wait for the lock while a later release upgrades the schema.
-	if have, err := readState(ctx, s.conn); err != nil || have.needsNothing(ctx, log, want) {
+	have, err := readState(ctx, s.conn)
+	have.leftovers = have.leftovers && !s.pooled // they do no harm, and can wait for a direct connection
+	if err != nil || have.needsNothing(ctx, log, want) {
 		return err
 	}
 	if err := s.lock(ctx, log); err != nil {

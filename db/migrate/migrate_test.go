@@ -297,14 +297,12 @@ func TestPooler(t *testing.T) {
 	b := setup(t)
 	cfg, err := pgx.ParseConfig(b.dsn)
 	require.NoError(t, err)
-	for mode, want := range map[string]error{"transaction": ErrPooler, "session": nil} {
-		t.Run(mode, func(t *testing.T) {
-			dsn := startPooler(t, bin, mode, cfg)
-			err := up(t.Context(), dsn, nil, small(1, 1))
-			require.ErrorIs(t, err, want)
-			require.Zero(t, locks(t, b))
-		})
-	}
+	transaction, session := startPooler(t, bin, "transaction", cfg), startPooler(t, bin, "session", cfg)
+	require.ErrorIs(t, up(t.Context(), transaction, nil, small(1, 1)), ErrPooler)
+	require.NoError(t, up(t.Context(), session, nil, small(1, 1)))
+	require.NoError(t, up(t.Context(), transaction, nil, small(1, 1)), "the schema is current")
+	require.ErrorIs(t, Roles(t.Context(), transaction, nil), ErrPooler)
+	require.Zero(t, locks(t, b))
 }
 
 func startPooler(t *testing.T, bin, mode string, cfg *pgx.ConnConfig) string {

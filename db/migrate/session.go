@@ -33,6 +33,7 @@ type session struct {
 	conn   *pgx.Conn
 	config *pgx.ConnConfig
 	pool   *pgxpool.Config // for its hooks
+	pooled bool            // a transaction pooler is in between, so the session can only read
 }
 
 // readDSN parses a connection string and removes the pool settings, which the server would reject.
@@ -51,7 +52,7 @@ func useUnnamedStatements(config *pgx.ConnConfig) {
 	config.RuntimeParams["datestyle"] = "ISO" // that mode reads times as text
 }
 
-// openSession connects and refuses servers and poolers that cannot be migrated.
+// openSession connects and refuses servers that cannot be migrated.
 func openSession(ctx context.Context, dsn string) (*session, error) {
 	config, err := readDSN(dsn)
 	if err != nil {
@@ -105,7 +106,10 @@ func (s *session) prepare(ctx context.Context) error {
 	if err := checkServerVersion(ctx, s.conn); err != nil {
 		return err
 	}
-	if err := s.refusePooler(ctx); err != nil {
+	if err := s.refusePooler(ctx); errors.Is(err, ErrPooler) {
+		s.pooled = true
+		return nil // the settings would stay on a backend that other clients use
+	} else if err != nil {
 		return err
 	}
 	// The role's own settings must not decide what a migration means. The path
@@ -198,6 +202,9 @@ func (s *session) refusePooler(ctx context.Context) error {
 // lock takes the migration lock by polling. A blocking lock would hold a
 // snapshot, for which CREATE INDEX CONCURRENTLY in the winner waits for ever.
 func (s *session) lock(ctx context.Context, log *slog.Logger) error {
+	if s.pooled {
+		return ErrPooler
+	}
 	wait := ctx
 	if _, ok := ctx.Deadline(); !ok {
 		var cancel context.CancelFunc

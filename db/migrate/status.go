@@ -167,6 +167,8 @@ func (have state) compare(want target) error {
 		return ErrNoHistory
 	case have.ahead(want):
 		return have.compareLater(want)
+	case len(have.applied) == 0 && !have.extension:
+		return notInstalled{}
 	case len(have.pending(want)) > 0:
 		return fmt.Errorf("%w: pending migrations: %v", behind, have.pending(want))
 	case have.release != want.release || have.hash != want.hash:
