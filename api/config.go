@@ -9,13 +9,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/httpapi"
 	"regent.local/regent/api/internal/pool"
+	"regent.local/regent/db/connect"
 )
 
 // JWTConfig selects the accepted JSON web tokens.
@@ -193,8 +193,8 @@ func (c Config) check() error {
 	if _, err := encryption.NewKeyring("", c.EncryptionKeys, slog.New(slog.DiscardHandler)); err != nil {
 		return err
 	}
-	if _, err := pgx.ParseConfig(c.ListenURL); c.ListenURL != "" && err != nil {
-		return errors.New("REGENT_LISTEN must be true, false or a connection string") // the driver's error may contain a password
+	if _, err := connect.Parse(c.ListenURL, connect.Options{}); c.ListenURL != "" && err != nil {
+		return fmt.Errorf("REGENT_LISTEN must be true, false or a connection string: %w", err)
 	}
 	if c.BufferDir != "" && (c.BufferFlush <= 0 || c.BufferBatch < 1 || c.BufferEvents < 1 || c.BufferMaxBytes < 0) {
 		return errors.New("FILE_BUFFER_FLUSH_MS, FILE_BUFFER_MAX_BATCH and FILE_BUFFER_EVENTS_PER_FILE must be positive")

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"regent.local/regent/api/internal/httpapi"
+	"regent.local/regent/db/input"
 )
 
 // ConfigFromEnv reads the settings through lookup, usually os.LookupEnv. An invalid boolean, rate
@@ -274,10 +275,11 @@ func (e *environment) databasePort(into *int) {
 	*into = port
 }
 
-// DatabasePort parses the value of PG_PORT. It returns 5432 for an empty value.
+// DatabasePort parses the value of PG_PORT. It returns 5432 for an empty value, and for the one that Kubernetes
+// sets for a service named pg.
 func DatabasePort(value string) (int, error) {
 	trimmed := strings.TrimSpace(value)
-	if trimmed == "" {
+	if trimmed == "" || input.IsServiceLink(trimmed) {
 		return 5432, nil
 	}
 	port, err := strconv.ParseUint(trimmed, 10, 16)

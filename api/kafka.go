@@ -10,6 +10,7 @@ import (
 
 	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/kafka"
+	"regent.local/regent/db/input"
 )
 
 // ServeKafka answers Kafka clients on listener, with the TLS and authentication of the HTTP API. It returns nil when
@@ -49,7 +50,9 @@ func readKafka(env *environment, c *Config) {
 	env.millis("REGENT_KAFKA_TRANSACTION_MAX_TIMEOUT_MS", &c.KafkaTransactionMaxTimeout, 1)
 	// The bound keeps the number of a transaction's records within 32 bits.
 	c.KafkaTransactionMaxBytes = env.integer("REGENT_KAFKA_TRANSACTION_MAX_BYTES", c.KafkaTransactionMaxBytes, 1, 64<<30)
-	if env.text("REGENT_KAFKA_PORT", &port); port != "" {
+	if env.text("REGENT_KAFKA_PORT", &port); input.IsServiceLink(port) {
+		env.ignore("REGENT_KAFKA_PORT", port, "no Kafka listener")
+	} else if port != "" {
 		number, err := strconv.ParseUint(port, 10, 16)
 		if c.Kafka, c.KafkaPort = true, int(number); err != nil {
 			env.errs = append(env.errs, fmt.Errorf("REGENT_KAFKA_PORT must be between 0 and 65535, got %q", port))

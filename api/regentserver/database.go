@@ -35,6 +35,7 @@ func avoidsPreparedStatements(config *pgxpool.Config) bool {
 // a key it would have to know which queues are encrypted.
 func (s *Server) openPool(ctx context.Context, apply bool) (err error) {
 	s.pool, err = openDatabase(ctx, s.cfg, apply, s.log)
+	err = connect.Conceal(s.cfg.DatabaseURL, err)
 	if !isOutage(err) || ctx.Err() != nil || s.cfg.BufferDir == "" || s.cfg.EncryptionKey == "" {
 		return err
 	}

@@ -137,9 +137,31 @@ func TestPoolConfigurationForATransactionPooler(t *testing.T) {
 	config, err := pgxpool.ParseConfig(dbtest.StartPooler(t, db.Pool.Config().ConnConfig).DSN(db.Name))
 	require.NoError(t, err)
 	config.ConnConfig.DefaultQueryExecMode, config.ConnConfig.DescriptionCacheCapacity = pgx.QueryExecModeSimpleProtocol, 0
-	_, err = Start(t.Context(), Options{Pool: config, Migrate: true})
-	require.ErrorIs(t, err, migrate.ErrPooler)
-	expectWork(t, start(t, Options{Pool: config, Configure: func(c *api.Config) { c.ListenURL = db.DSN }}), "q")
+	expectWork(t, start(t, Options{Pool: config, Migrate: true, Configure: func(c *api.Config) { c.ListenURL = db.DSN }}), "q")
+}
+
+func TestURLOfPrismaForATransactionPooler(t *testing.T) {
+	t.Parallel()
+	db := dbtest.New(t)
+	exec(t, db, `ALTER DATABASE `+db.Name+` SET synchronous_commit = on`)
+	dsn := dbtest.StartPooler(t, db.Pool.Config().ConnConfig).DSN(db.Name) + "&pgbouncer=true&schema=public&socket_timeout=5"
+	expectWork(t, start(t, Options{DSN: dsn, Migrate: true, Configure: func(c *api.Config) { c.ListenURL = db.DSN + "&schema=public" }}), "q")
+
+	exec(t, db, `DELETE FROM queen.schema_functions`)
+	_, err := Start(t.Context(), Options{DSN: dsn, Migrate: true})
+	require.ErrorIs(t, err, migrate.ErrPooler, "there is work to do")
+}
+
+func TestStartShowsNoPassword(t *testing.T) {
+	t.Parallel()
+	for _, dsn := range []string{
+		"postgres://127.0.0.1:1/s3cret@127.0.0.1:1/shop", "postgres://app:a/s3cret@127.0.0.1:1/shop",
+		"postgres://127.0.0.1:1/shop?password=a&s3cret", "host=127.0.0.1 port=1 user= password=s3cret",
+	} {
+		_, err := Start(t.Context(), Options{DSN: dsn})
+		require.ErrorContains(t, err, "percent-encoded", dsn)
+		require.NotContains(t, err.Error(), "s3cret")
+	}
 }
 
 func TestRoleThatCannotMigrateStartsOnACurrentSchema(t *testing.T) {

@@ -20,6 +20,7 @@ import (
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/components"
+	"regent.local/regent/db/connect"
 	"regent.local/regent/workers/s3sink"
 )
 
@@ -28,7 +29,7 @@ const defaultPoolSize = 8
 
 // Options configure a server. Exactly one of DSN and Pool is required.
 type Options struct {
-	// DSN is a PostgreSQL connection string.
+	// DSN is a PostgreSQL connection string, or the URL of Prisma, SQLAlchemy, node-postgres or JDBC.
 	DSN string
 	// Pool is the configuration of the application's pool, as its method Config returns it. The server connects in
 	// the same way, and calls BeforeConnect, AfterConnect and BeforeClose. It uses neither the pool's limits, nor its
@@ -68,7 +69,15 @@ func (o Options) config() (api.Config, error) {
 	if o.Configure != nil {
 		o.Configure(&cfg)
 	}
-	cfg.DatabaseURL, cfg.Database = o.DSN, o.Pool
+	if cfg.DatabaseURL, cfg.Database = o.DSN, o.Pool; o.DSN != "" {
+		parsed, err := connect.Parse(o.DSN, connect.Options{})
+		if err != nil {
+			return cfg, fmt.Errorf("read the connection string: %w", err)
+		}
+		if avoidsPreparedStatements(parsed) {
+			cfg.ExecMode = "cache_describe"
+		}
+	}
 	if o.Migrate && cfg.ReadOnly {
 		return cfg, errors.New("a read-only server cannot migrate: remove Options.Migrate, --migrate or QUEEN_APPLY_SCHEMA")
 	}

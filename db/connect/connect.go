@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -36,7 +37,7 @@ type Options struct {
 	PreferStandby bool
 }
 
-// Parse parses a libpq connection string. With several hosts it selects the writable one,
+// Parse parses a connection string, in any form that Translate knows. Its errors do not quote it. With several hosts it selects the writable one,
 // unless target_session_attrs is set. Once any connection of the configuration has seen a newer
 // timeline, those to a primary on an older one are closed, and new ones are rejected.
 //
@@ -44,9 +45,16 @@ type Options struct {
 // is raised from off to on unless the connection string or PGOPTIONS sets it. Sessions
 // of a pooler are shared with other clients and are not changed; Check reports on them.
 func Parse(dsn string, o Options) (*pgxpool.Config, error) {
-	pool, err := pgxpool.ParseConfig(dsn)
+	plain, err := Translate(dsn)
 	if err != nil {
 		return nil, err
+	}
+	pool, err := pgxpool.ParseConfig(plain)
+	if err != nil {
+		if keyword := readDSN(dsn).blame(); keyword != nil {
+			return nil, hidden{keyword.Error(), errors.Join(keyword, err)}
+		}
+		return nil, hidden{"it " + DSNHelp, err}
 	}
 	if _, err := configure(pool, o); err != nil {
 		return nil, err

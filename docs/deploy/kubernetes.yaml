@@ -15,8 +15,6 @@ spec:
         app.kubernetes.io/name: regent
     spec:
       automountServiceAccountToken: false
-      # A service named "pg" would otherwise set PG_PORT.
-      enableServiceLinks: false
       # Covers the preStop delay and REGENT_STOP_TIMEOUT_MS.
       terminationGracePeriodSeconds: 30
       securityContext:

@@ -13,6 +13,7 @@ import (
 
 	"regent.local/regent/cmd/benchkit"
 	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/connect"
 )
 
 // benchOps says how each operation runs.
@@ -89,6 +90,12 @@ temporary queue on the one given by --url. Compare only results of the same run.
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := completeBench(cmd, &o, url); err != nil {
 				return err
+			}
+			if o.DSN != "" {
+				var err error
+				if o.DSN, err = connect.CheckedDSN("--dsn", o.DSN); err != nil {
+					return err
+				}
 			}
 			result, err := runBench(cmd, o, url)
 			if err != nil {

@@ -37,6 +37,30 @@ func startChild(t *testing.T, dsn string, env ...string) string {
 	return report.Socket
 }
 
+// serviceLinks are the variables that Kubernetes gives every container for a service.
+func serviceLinks(service string) (env []string) {
+	for suffix, value := range map[string]string{
+		"SERVICE_HOST": "127.0.0.1", "SERVICE_PORT": "1", "SERVICE_PORT_HTTP": "1", "PORT": "tcp://127.0.0.1:1", "PORT_1_TCP": "tcp://127.0.0.1:1",
+		"PORT_1_TCP_PROTO": "tcp", "PORT_1_TCP_PORT": "1", "PORT_1_TCP_ADDR": "127.0.0.1",
+	} {
+		env = append(env, service+"_"+suffix+"="+value)
+	}
+	return env
+}
+
+func TestServersIgnoreTheVariablesOfKubernetesServices(t *testing.T) {
+	t.Parallel()
+	var env []string
+	for _, service := range strings.Fields("REGENT REGENT_KAFKA REGENT_CONSOLE REGENT_SINK QUEEN QUEEN_S3 PG DB DATABASE JWT") {
+		env = append(env, serviceLinks(service)...)
+	}
+	dsn := dbtest.New(t).DSN
+	startChild(t, dsn, env...)
+	serve := clitest.Program(t, "serve", "--port", "0")
+	serve.Env = append(append(serve.Env, env...), "DATABASE_URL="+dsn)
+	clitest.LaunchCmd(t, serve).Signal(t, os.Interrupt)
+}
+
 func TestChildServesTheConsoleBehindAProxy(t *testing.T) {
 	t.Parallel()
 	socket := startChild(t, dbtest.New(t).DSN)

@@ -17,6 +17,7 @@ import (
 	"regent.local/regent/cmd/internal/daemon"
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/connect"
 	"regent.local/regent/db/dbtest"
 )
 
@@ -312,7 +313,7 @@ func TestDSNValidation(t *testing.T) {
 		"host = h password = YWJjZA==", `host=h password=a\ b`, "host=h password=", "postgres://h:1/x?user=a&password=b@c", "postgres://a@h/x?password=b@c",
 		"host=h dbname=a@b password='it\\'s'",
 	} {
-		require.NoError(t, target.CheckDSN("--dsn", dsn), dsn)
+		require.NoError(t, connect.CheckDSN("--dsn", dsn), dsn)
 	}
 }
 

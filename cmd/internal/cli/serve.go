@@ -11,6 +11,7 @@ import (
 	"regent.local/regent/api"
 	"regent.local/regent/cmd/internal/daemon"
 	"regent.local/regent/cmd/internal/target"
+	"regent.local/regent/db/connect"
 )
 
 // stopTimeout is the default limit for a graceful shutdown.
@@ -33,8 +34,7 @@ func (f *listenFlags) addFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.insecure, "insecure", false, "allow a non-loopback address without authentication")
 }
 
-// lookupFor returns an environment lookup that hides PG_PORT when it is unused (with --dsn, or in
-// dev). Orchestrators set it to a URL for a service named "pg".
+// lookupFor returns an environment lookup that hides PG_PORT when it is unused (with --dsn, or in dev).
 func lookupFor(cmd *cobra.Command) func(name string) (string, bool) {
 	dsn := cmd.Flags().Lookup("dsn")
 	return func(name string) (string, bool) {
@@ -67,7 +67,7 @@ func (f *listenFlags) config(cmd *cobra.Command) (api.Config, error) {
 	cfg.TLSCert, cfg.TLSKey = cmp.Or(f.cert, cfg.TLSCert), cmp.Or(f.key, cfg.TLSKey)
 	cfg.AllowWithoutAuth = f.insecure
 	if cfg.ListenURL != "" {
-		if err := target.CheckDSN("REGENT_LISTEN", cfg.ListenURL); err != nil {
+		if err := connect.CheckDSN("REGENT_LISTEN", cfg.ListenURL); err != nil {
 			return api.Config{}, err
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"regent.local/regent/cmd/internal/daemon"
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/connect"
 )
 
 const (
@@ -91,7 +92,7 @@ func (f *tailFlags) resolveDSN(cmd *cobra.Command) (string, error) {
 		return "", fmt.Errorf("read connection string: %w", err)
 	}
 	target.SetSource(cmd, path)
-	return target.CheckedDSN(path, strings.TrimSpace(string(text)))
+	return connect.CheckedDSN(path, strings.TrimSpace(string(text)))
 }
 
 // tailer reads the partitions of one queue.

@@ -10,6 +10,7 @@ import (
 
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/connect"
 )
 
 // NotInstalledMessage is the advice for a database without current functions.
@@ -36,9 +37,9 @@ func cannotConnect(address, from, advice string, cause error) error {
 // ErrorLine formats err as one line. from is the setting that selected the server, or empty.
 func ErrorLine(err error, from string) string {
 	var parse *pgconn.ParseConfigError
-	var connect *pgconn.ConnectError
+	var failed *pgconn.ConnectError
 	if errors.As(err, &parse) { // its text may show a password
-		err = errors.New("the value " + target.DSNHelp)
+		err = errors.New("the value " + connect.DSNHelp)
 	}
 	var network *NetworkError
 	switch {
@@ -46,8 +47,8 @@ func ErrorLine(err error, from string) string {
 		err = cannotConnect(network.address, from, "start a server with \"regent dev\" or \"regent serve\", or specify another with --url or REGENT_URL", err)
 	case errors.As(err, &network) && from != "":
 		err = fmt.Errorf("%w (server selected by %s)", err, from)
-	case errors.As(err, &connect):
-		err = cannotConnect(target.DatabaseAddress(connect.Config), from, "specify another database with --dsn or DATABASE_URL; \"regent dev\" writes its DSN to .regent/dsn", err)
+	case errors.As(err, &failed):
+		err = cannotConnect(target.DatabaseAddress(failed.Config), from, "specify another database with --dsn or DATABASE_URL; \"regent dev\" writes its DSN to .regent/dsn", err)
 	}
 	lines := strings.FieldsFunc(err.Error(), func(r rune) bool { return r == '\n' || r == '\r' })
 	for i, l := range lines {

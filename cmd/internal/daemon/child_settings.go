@@ -8,12 +8,11 @@ import (
 	"io"
 	"os"
 	"regexp"
-	"slices"
 	"strings"
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/regentserver"
-	"regent.local/regent/cmd/internal/target"
+	"regent.local/regent/db/connect"
 )
 
 // childPoolSize is below the default of Go, because these applications usually run a process for each processor.
@@ -29,24 +28,8 @@ type childSettings struct {
 
 // notInherited matches the variables that a child ignores. They belong to the application, or to another server: its
 // listener, authentication, spool, role and database.
-var notInherited = regexp.MustCompile(`^(PORT|QUEEN_BIND_ADDR|REGENT_(TLS|RATE|CORS)_.*|REGENT_CONSOLE|` +
+var notInherited = regexp.MustCompile(`^(PORT|QUEEN_BIND_ADDR|REGENT_(TLS|RATE|CORS|KAFKA)_.*|REGENT_CONSOLE|` +
 	`JWT_.*|REGENT_API_KEYS|QUEEN_TENANCY_HEADER|(REGENT_)?FILE_BUFFER_.*|REGENT_READ_ONLY|DB_POOL_SIZE|DATABASE_URL|PG_.*)$`)
-
-// driverInScheme matches the start of a SQLAlchemy URL, such as postgresql+psycopg://.
-var driverInScheme = regexp.MustCompile(`^(postgres(?:ql)?)\+\w+://`)
-
-// prismaParameter matches a parameter of a URL that only Prisma knows, and that does not concern the server.
-var prismaParameter = regexp.MustCompile(`^(schema|connection_limit|pool_timeout)=`)
-
-// plainURL converts the URL of an application's ORM. It leaves any other connection string unchanged.
-func plainURL(dsn string) string {
-	dsn = driverInScheme.ReplaceAllString(dsn, "$1://")
-	base, query, found := strings.Cut(dsn, "?")
-	if !found || !strings.HasPrefix(dsn, "postgres") {
-		return dsn
-	}
-	return base + "?" + strings.Join(slices.DeleteFunc(strings.Split(query, "&"), prismaParameter.MatchString), "&")
-}
 
 func readChildSettings(input *bufio.Reader) (s childSettings, err error) {
 	line, _ := input.ReadBytes('\n')
@@ -56,8 +39,7 @@ func readChildSettings(input *bufio.Reader) (s childSettings, err error) {
 	if strings.TrimSpace(s.DSN) == "" {
 		return s, errors.New("dsn is empty")
 	}
-	s.DSN = plainURL(s.DSN)
-	return s, target.CheckDSN("dsn", s.DSN)
+	return s, connect.CheckDSN("dsn", s.DSN)
 }
 
 // options completes the settings from the environment.

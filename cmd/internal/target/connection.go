@@ -19,6 +19,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/connect"
+	"regent.local/regent/db/input"
 )
 
 // Connection identifies a server or database. DSN and Token are secrets and must not appear in
@@ -218,13 +220,13 @@ func (c Connection) database(name string, err error) (string, error) {
 	case c.DSN == "":
 		return "", fmt.Errorf("this command needs a database, and context %q has none (see \"regent context set --help\")", name)
 	}
-	return CheckedDSN(databaseOfContext(name), c.DSN)
+	return connect.CheckedDSN(databaseOfContext(name), c.DSN)
 }
 
 // databaseNamed reports whether the environment says where the database is.
 func databaseNamed() bool {
 	for _, name := range []string{"DATABASE_URL", "PG_HOST", "PG_PORT", "PG_USER", "PG_PASSWORD", "PG_DATABASE", "PG_DB"} {
-		if os.Getenv(name) != "" {
+		if value := os.Getenv(name); value != "" && !input.IsServiceLink(value) {
 			return true
 		}
 	}
@@ -236,11 +238,11 @@ func RedactDSN(dsn string) string {
 	if dsn == "" {
 		return ""
 	}
-	config, err := pgconn.ParseConfig(dsn)
-	if err != nil || CheckDSN("", dsn) != nil {
+	config, err := connect.Parse(dsn, connect.Options{})
+	if err != nil || connect.CheckDSN("", dsn) != nil {
 		return "(invalid connection string)"
 	}
-	return DatabaseAddress(config)
+	return DatabaseAddress(&config.ConnConfig.Config)
 }
 
 // DatabaseAddress formats config as a URL without secrets.
@@ -277,5 +279,5 @@ func (c Connection) Check() error {
 	case c.DSN == "":
 		return nil
 	}
-	return CheckDSN("--dsn", c.DSN)
+	return connect.CheckDSN("--dsn", c.DSN)
 }

@@ -14,6 +14,7 @@ import (
 
 	"regent.local/regent/api"
 	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/connect"
 	"regent.local/regent/db/input"
 )
 
@@ -22,11 +23,11 @@ import (
 func DatabaseURL(cmd *cobra.Command, flag string) (string, error) {
 	if flag != "" {
 		SetSource(cmd, "--dsn")
-		return CheckedDSN("--dsn", flag)
+		return connect.CheckedDSN("--dsn", flag)
 	}
 	if dsn := os.Getenv("DATABASE_URL"); dsn != "" {
 		SetSource(cmd, "DATABASE_URL")
-		return CheckedDSN("DATABASE_URL", dsn)
+		return connect.CheckedDSN("DATABASE_URL", dsn)
 	}
 	SetSource(cmd, map[bool]string{true: "the PG_* variables", false: "the default"}[databaseNamed()])
 	query, err := sslQuery()
@@ -49,7 +50,7 @@ func DatabaseURL(cmd *cobra.Command, flag string) (string, error) {
 		u.Host = net.JoinHostPort(strings.Trim(host, "[]"), port)
 	}
 	u.RawQuery = query.Encode()
-	if _, ok := parseDSN(u.String()); !ok {
+	if !connect.HasValidNames(u.String()) {
 		return "", errors.New("invalid PG_* variables: PG_HOST must be a host or socket directory, PG_USER and PG_DATABASE names, and PG_SSL_ROOT_CERT a file")
 	}
 	return u.String(), nil

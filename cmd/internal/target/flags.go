@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/connect"
 )
 
 // DefaultURL is the address of a local server with default settings.
@@ -40,12 +41,14 @@ func (t *Flags) Resolve(cmd *cobra.Command) (to Connection, err error) {
 	token := os.Getenv("REGENT_TOKEN")
 	if t.DSN != "" {
 		SetSource(cmd, "--dsn")
-		err = CheckDSN("--dsn", t.DSN)
+		if to.DSN, err = connect.CheckedDSN("--dsn", t.DSN); err != nil {
+			return to, err
+		}
 	} else if t.URL != "" {
 		SetSource(cmd, "--url")
 	}
 	if t.URL != "" || t.DSN != "" {
-		return Connection{URL: t.URL, DSN: t.DSN, Token: cmp.Or(t.Token, token)}, err
+		return Connection{URL: t.URL, DSN: to.DSN, Token: cmp.Or(t.Token, token)}, nil
 	}
 	to, name, err := namedContext(cmd)
 	switch {
@@ -66,7 +69,8 @@ func (t *Flags) Resolve(cmd *cobra.Command) (to Connection, err error) {
 	case to.URL != "":
 		to.DSN = ""
 	case to.DSN != "":
-		return to, CheckDSN(databaseOfContext(name), to.DSN)
+		to.DSN, err = connect.CheckedDSN(databaseOfContext(name), to.DSN)
+		return to, err
 	case name != "":
 		return to, fmt.Errorf("context %q has neither an address nor a database (see \"regent context set --help\")", name)
 	default:

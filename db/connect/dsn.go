@@ -1,4 +1,4 @@
-package target
+package connect
 
 import (
 	"errors"
@@ -6,12 +6,15 @@ import (
 	"maps"
 	"net/netip"
 	"net/url"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
-	"regent.local/regent/db/connect"
+	"github.com/jackc/pgx/v5/pgconn"
+
 	"regent.local/regent/db/input"
 )
 
@@ -43,6 +46,8 @@ var (
 	dsnPairs = regexp.MustCompile(`^([A-Za-z_][A-Za-z0-9_.]*)=(.*)`)
 	// dsnQuery matches a query string within the user information.
 	dsnQuery = regexp.MustCompile(`\?[a-z_]+=`)
+	// dsnSecret matches the keyword of a password, also a misspelled one.
+	dsnSecret = regexp.MustCompile(`(?i)pas|pw|secret|token`)
 	// dsnName matches a host name.
 	dsnName = regexp.MustCompile(`^[\pL\pN._-]+$`)
 	// dsnHost is one host of a URL, in full.
@@ -54,8 +59,8 @@ var (
 // CheckDSN rejects a DSN that is invalid or would connect somewhere unintended. from names the
 // setting. Errors quote neither the DSN nor the driver, because any part may belong to a password.
 func CheckDSN(from, dsn string) error {
-	var keyword *connect.KeywordError
-	if _, err := connect.Parse(dsn, connect.Options{}); errors.As(err, &keyword) {
+	var keyword *KeywordError
+	if _, err := Parse(dsn, Options{}); errors.As(err, &keyword) {
 		return fmt.Errorf("%s: %w", from, keyword)
 	}
 	parts := readDSN(dsn)
@@ -70,7 +75,7 @@ func CheckDSN(from, dsn string) error {
 	case empty != "":
 		return fmt.Errorf("%s names an empty %s", from, empty)
 	}
-	if err := checkSettings(from, settings); err != nil {
+	if err := parts.checkSettings(from, settings); err != nil {
 		return err
 	}
 	if !parts.isURL && !parts.has("host", "port", "user", "password", "dbname", "database", "service", "passfile") {
@@ -82,7 +87,7 @@ func CheckDSN(from, dsn string) error {
 // parseDSN returns the runtime settings in dsn. It rejects names that contain a URL, because
 // connection errors would print its password.
 func parseDSN(dsn string) (settings map[string]string, ok bool) {
-	config, err := connect.Parse(dsn, connect.Options{})
+	config, err := Parse(dsn, Options{})
 	if err != nil {
 		return nil, false
 	}
@@ -100,12 +105,16 @@ func isHost(host string) bool {
 }
 
 // checkSettings rejects what neither the driver nor PostgreSQL knows.
-func checkSettings(from string, settings map[string]string) error {
+func (p dsnParts) checkSettings(from string, settings map[string]string) error {
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		word, _, own := strings.Cut(strings.ToLower(name), ".")
 		known := slices.Contains(dsnSettings, word)
 		if own {
 			known = dsnOwn.MatchString(name) && !known && !slices.Contains(dsnKeywords, word)
+		}
+		unknown := "an unknown keyword"
+		if p.mayShow(name) {
+			unknown = "the keyword " + name + " that Regent does not know"
 		}
 		near := input.Near(word, slices.Concat(dsnKeywords, dsnSettings)...)
 		switch {
@@ -113,9 +122,9 @@ func checkSettings(from string, settings map[string]string) error {
 		case !dsnWord.MatchString(word):
 			return fmt.Errorf("%s %s", from, DSNHelp)
 		case len(near) > 0 && len(near) <= 3:
-			return fmt.Errorf("%s has an unknown keyword; did you mean %s?", from, strings.Join(near, " or "))
+			return fmt.Errorf("%s has %s; did you mean %s?", from, unknown, strings.Join(near, " or "))
 		default:
-			return fmt.Errorf("%s has an unknown keyword: put PostgreSQL settings in options='-c NAME=VALUE' and quote values that contain spaces", from)
+			return fmt.Errorf("%s has %s: put PostgreSQL settings in options='-c NAME=VALUE' and quote values that contain spaces", from, unknown)
 		}
 	}
 	return nil
@@ -130,12 +139,13 @@ type dsnPair struct {
 // dsnParts is a DSN as written. The driver's parsed form hides empty values and delimiters.
 type dsnParts struct {
 	isURL, hasLogin, textAfterQuote bool
-	login, hosts, database          string // of a URL
+	login, hosts, database, query   string // of a URL
 	pairs                           []dsnPair
 }
 
 // readDSN splits a DSN as the driver does.
 func readDSN(dsn string) (p dsnParts) {
+	dsn, _ = plainScheme(dsn)
 	rest, isURL := strings.CutPrefix(dsn, "postgresql://")
 	if !isURL {
 		rest, isURL = strings.CutPrefix(dsn, "postgres://")
@@ -153,7 +163,7 @@ func readDSN(dsn string) (p dsnParts) {
 	}
 	rest, query, asked := strings.Cut(rest, "?")
 	p.hosts, p.database, _ = strings.Cut(rest, "/")
-	if asked {
+	if p.query = query; asked {
 		for pair := range strings.SplitSeq(query, "&") {
 			word, value, _ := strings.Cut(pair, "=")
 			if plain, err := url.PathUnescape(word); err == nil {
@@ -167,6 +177,40 @@ func readDSN(dsn string) (p dsnParts) {
 
 func (p dsnParts) has(words ...string) bool {
 	return slices.ContainsFunc(p.pairs, func(d dsnPair) bool { return slices.Contains(words, d.word) })
+}
+
+// mayShow reports whether an error may quote a keyword. After a password with an unescaped &, it may be the rest of that.
+func (p dsnParts) mayShow(word string) bool {
+	for _, d := range p.pairs {
+		if d.word == word || dsnSecret.MatchString(d.word) {
+			return p.isURL && d.word == word
+		}
+	}
+	return false
+}
+
+// blame returns the parameter of a URL for which the driver has probably refused it, or nil.
+func (p dsnParts) blame() *KeywordError {
+	if !p.isURL {
+		return nil
+	}
+	if p.has("sslcert") && !p.has("sslkey", "sslaccept") && os.Getenv("PGSSLKEY") == "" {
+		return &KeywordError{"sslcert", "needs sslkey; if it is the certificate of the authority, as for Prisma, add sslaccept=strict"}
+	}
+	for _, d := range p.pairs {
+		value, _ := url.PathUnescape(d.value)
+		switch d.word {
+		case "sslrootcert", "sslcert", "sslkey":
+			if _, err := os.Stat(value); err != nil && value != "" && value != "system" {
+				return &KeywordError{d.word, "names a file that cannot be found; a relative path begins at the working directory"}
+			}
+		case "connect_timeout", "connectTimeout", "timeout":
+			if _, err := strconv.ParseUint(value, 10, 31); err != nil {
+				return &KeywordError{d.word, "must be a whole number of seconds"}
+			}
+		}
+	}
+	return nil
 }
 
 // hasUnescapedPassword reports whether an @ appears after the URL's user information, a sign of an
@@ -217,10 +261,37 @@ func allOf(all []string, is func(string) bool) bool {
 	return !slices.ContainsFunc(all, func(s string) bool { return !is(s) })
 }
 
-// CheckedDSN returns dsn if it passes CheckDSN.
+// CheckedDSN returns the translation of dsn if it passes CheckDSN.
 func CheckedDSN(from, dsn string) (string, error) {
 	if err := CheckDSN(from, dsn); err != nil {
 		return "", err
 	}
-	return dsn, nil
+	return Translate(dsn)
+}
+
+// HasValidNames reports whether the driver accepts dsn, and no host, user or database in it looks like credentials.
+func HasValidNames(dsn string) bool {
+	_, ok := parseDSN(dsn)
+	return ok
+}
+
+// hidden is an error whose own text may contain a password.
+type hidden struct {
+	text  string
+	cause error
+}
+
+func (e hidden) Error() string { return e.text }
+func (e hidden) Unwrap() error { return e.cause }
+
+// Conceal replaces the text of a failure to connect if the driver may have taken a part of the password for a name,
+// which it would quote. It is for callers that must accept more than CheckDSN does.
+func Conceal(dsn string, err error) error {
+	if _, failed := errors.AsType[*pgconn.ConnectError](err); !failed {
+		return err
+	}
+	if p := readDSN(dsn); HasValidNames(dsn) && !p.textAfterQuote && !p.hasUnescapedPassword() && !p.valueIsKeyword() {
+		return err
+	}
+	return hidden{"cannot connect to the database, and the DSN probably " + DSNHelp, err}
 }
