@@ -5097,6 +5097,9 @@ components:
       type: object
     QueueDefinition:
       properties:
+        conflation:
+          description: Whether the task has one run for each partition. Its workers then use the group tasks instead of queue mode.
+          type: boolean
         maxConcurrency:
           description: Jobs that may run at once.
           examples:
@@ -19933,7 +19936,7 @@ paths:
         - queues
       x-access-level: write-only
     put:
-      description: Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+      description: Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
       operationId: define-job-queue
       parameters:
         - description: Name of the queue, percent-encoded.

@@ -1,8 +1,9 @@
 package wire
 
-// QueueDefinition is what the code of a task says about its queue. The limits apply to consumers without a group.
+// QueueDefinition is what the code of a task says about its queue. The limits apply to the task's group.
 type QueueDefinition struct {
 	Ordered        bool   `json:"ordered,omitempty" doc:"Whether the task needs the order of each partition."`
+	Conflation     bool   `json:"conflation,omitempty" doc:"Whether the task has one run for each partition. Its workers then use the group tasks instead of queue mode."`
 	RetryLimit     *int32 `json:"retryLimit,omitempty" nullable:"true" minimum:"0" doc:"Retries before a job becomes a dead letter; 12 in a new queue." example:"5"`
 	RetryBackoffMs *int32 `json:"retryBackoffMs,omitempty" nullable:"true" minimum:"0" doc:"Delay before the first retry; 5000 in a new queue." example:"1000"`
 

@@ -90,6 +90,19 @@ BEGIN
     ASSERT pg_temp.refusal('jobs', '{"ordered": true}') = 'QN409 ordered';
 END $$;
 
+DO $$ -- one run for each key
+BEGIN
+    PERFORM pg_temp.define('latest', '{"ordered": true, "conflation": true, "maxConcurrency": 2}');
+    PERFORM queen.push_v1('latest', '1', p) FROM unnest('{a,b,c}'::text[]) p;
+    ASSERT pg_temp.define('latest', '{"ordered": true, "conflation": true, "maxConcurrency": 1}')
+        = '{"created": false, "changed": ["maxConcurrency"], "warnings": []}';
+    ASSERT (SELECT count(*) FROM queen.pop_v1('latest', 10, 'tasks', p_conflation => true)) = 1;
+    ASSERT pg_temp.refusal('latest', '{"ordered": true}') = 'QN409 conflation';
+    PERFORM queen.configure_queue_v1('adopted');
+    PERFORM pg_temp.define('adopted', '{}');
+    ASSERT pg_temp.refusal('adopted', '{"ordered": true, "conflation": true}') = 'QN409 conflation';
+END $$;
+
 DO $$ -- a deleted queue
 BEGIN
     PERFORM pg_temp.define(q, '{"maxConcurrency": 2}'), queen.delete_queue_v1(q)

@@ -37,7 +37,7 @@ func (h *definitionHandler) register(api *router) {
 		Summary: "Create a queue for jobs, or apply what has changed in its definition",
 		Description: "Members that are the same as in the previous definition keep their current value, which an operator may have " +
 			"changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. " +
-			"Returns 409 if the definition needs order and the queue stays unordered.",
+			"Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.",
 		RequestBody: requiredBody("The definition.", example),
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.DefineJobQueueResponse](api, "What was done.",
 			wire.DefineJobQueueResponse{Changed: []string{"retryLimit"}, Warnings: []string{}})},

@@ -5,8 +5,8 @@
  * Locks:     the queue row FOR NO KEY UPDATE; then as _apply_definition. Waits up to 5 s for each.
  * Isolation: READ COMMITTED only.
  * Bounds:    as configure_queue_v1 and set_group_controls_v1.
- * Raises:    QN400 with the member as detail; QN409 if the definition needs order and the queue stays unordered, or as
- *            set_group_controls_v1; 55P03; 40001 if the queue is being deleted.
+ * Raises:    QN400 with the member as detail; QN409 if the definition needs order and the queue stays unordered, if
+ *            conflation changes, or as set_group_controls_v1; 55P03; 40001 if the queue is being deleted.
  */
 CREATE OR REPLACE FUNCTION queen.define_job_queue_v1(
     p_queue text,
@@ -38,20 +38,25 @@ BEGIN
     SELECT d.* INTO r_last
     FROM queen.queue_definitions d
     WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND d.queue_id = r_queue.id;
+    -- The other group has its own cursors, so it would run the completed jobs again.
+    IF r_last.definition -> 'conflation' <> v_wanted -> 'conflation' THEN
+        PERFORM queen._raise('QN409', format('one run for each key cannot be turned on or off for the existing queue %s; '
+            'give the task another name, or delete the queue', to_json(r_queue.name)), 'conflation');
+    END IF;
     r_last.definition := coalesce(r_last.definition, '{}');
     r_last.created_queue := coalesce(r_last.created_queue, false);
 
     -- Other programs may rely on the kind of a queue that no definition has created.
-    v_withheld := CASE WHEN NOT r_last.created_queue THEN '{ordered}'::text[] END
+    v_withheld := CASE WHEN NOT r_last.created_queue THEN '{ordered}'::text[] ELSE '{}' END
         || CASE WHEN NOT coalesce(p_change_limits, true) THEN queen._definition_limits() END;
     SELECT coalesce(jsonb_object_agg(k.key, coalesce(
         v_wanted -> k.key, CASE WHEN r_last.created_queue THEN queen._job_defaults() -> k.key END, 'null')), '{}')
     INTO v_changes
     FROM jsonb_object_keys(v_wanted || r_last.definition) k (key)
     WHERE v_wanted -> k.key IS DISTINCT FROM r_last.definition -> k.key;
-    v_warnings := queen._apply_definition(r_queue, v_changes - coalesce(v_withheld, '{}'))
+    v_warnings := queen._apply_definition(r_queue, queen._definition_group(v_wanted), v_changes - v_withheld)
         || queen._definition_warnings(r_queue.id, v_wanted, v_changes);
-    v_changes := v_changes - coalesce(v_withheld, '{}');
+    v_changes := v_changes - v_withheld;
     IF v_changes <> '{}' THEN
         PERFORM queen._store_definition(r_queue, (
             SELECT coalesce(jsonb_object_agg(m.key, m.value), '{}')
@@ -61,7 +66,7 @@ BEGIN
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN json_build_object(
         'created', v_created,
-        'changed', ARRAY(SELECT k FROM jsonb_object_keys(v_changes) k ORDER BY k COLLATE "C"),
+        'changed', ARRAY(SELECT k FROM jsonb_object_keys(v_changes - 'conflation') k ORDER BY k COLLATE "C"),
         'warnings', v_warnings);
 END $$;
 COMMENT ON FUNCTION queen.define_job_queue_v1(text, jsonb, boolean, uuid) IS
@@ -79,8 +84,9 @@ CREATE OR REPLACE FUNCTION queen._definition_warnings(p_queue_id uuid, p_wanted 
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_queue queen.queues := (SELECT q FROM queen.queues q WHERE q.id = p_queue_id);
-    v_actual jsonb := queen._controls_document(p_queue_id, '__QUEUE_MODE__')::jsonb || jsonb_build_object(
-        'ordered', r_queue.ordered, 'retryLimit', r_queue.retry_limit, 'retryBackoffMs', r_queue.retry_backoff_ms);
+    v_actual jsonb := queen._controls_document(p_queue_id, queen._definition_group(p_wanted))::jsonb
+        || jsonb_build_object(
+            'ordered', r_queue.ordered, 'retryLimit', r_queue.retry_limit, 'retryBackoffMs', r_queue.retry_backoff_ms);
 BEGIN
     IF p_wanted -> 'ordered' = 'true' AND NOT r_queue.ordered THEN
         PERFORM queen._raise('QN409', format('queue %s is unordered, but its task needs order; set the queue''s option '

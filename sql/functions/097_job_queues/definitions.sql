@@ -1,5 +1,11 @@
--- A definition holds the options that the code of a task gives its queue, and the limits of the queue's consumers in
--- queue mode. Its member ordered says whether the task needs order.
+-- A definition holds the options that the code of a task gives its queue, and the limits of its consumers. Its member
+-- ordered says whether the task needs order, and conflation whether it has one run for each key.
+
+-- Returns the group of a task's workers. Queue mode cannot conflate.
+CREATE OR REPLACE FUNCTION queen._definition_group(p_definition jsonb) RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT CASE WHEN p_definition -> 'conflation' = 'true' THEN 'tasks' ELSE '__QUEUE_MODE__' END
+$$;
 
 -- Returns the options of a queue that a definition creates. An outage fails many independent jobs at once, so their
 -- retries last for more than three hours.
@@ -21,12 +27,15 @@ CREATE OR REPLACE FUNCTION queen._parse_definition(p_definition jsonb) RETURNS j
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM queen._check_members(p_definition, 'definition', '',
-        '{ordered,retryBackoffMs,retryLimit}'::text[] || queen._definition_limits(), '{}');
-    PERFORM queen._parse_options(p_definition - queen._definition_limits(), false);
+        '{conflation,ordered,retryBackoffMs,retryLimit}'::text[] || queen._definition_limits(), '{}');
+    PERFORM queen._parse_options(p_definition - queen._definition_limits() - 'conflation', false);
+    IF jsonb_typeof(p_definition -> 'conflation') NOT IN ('boolean', 'null') THEN
+        PERFORM queen._raise('QN400', 'conflation must be true or false', 'conflation');
+    END IF;
     IF p_definition -> 'retryLimit' < '0' AND p_definition -> 'retryLimit' <> 'null' THEN
         PERFORM queen._raise('QN400', 'retryLimit must not be negative', 'retryLimit');
     END IF;
-    RETURN '{"ordered": false}' || jsonb_strip_nulls(p_definition);
+    RETURN '{"ordered": false, "conflation": false}' || jsonb_strip_nulls(p_definition);
 END $$;
 
 /*
@@ -35,18 +44,18 @@ END $$;
  * Locks:     the caller holds the queue row. Then as _configure_queue and _change_controls.
  * Isolation: READ COMMITTED, unless this transaction has created the queue.
  */
-CREATE OR REPLACE FUNCTION queen._apply_definition(r_queue queen.queues, p_changes jsonb) RETURNS jsonb
+CREATE OR REPLACE FUNCTION queen._apply_definition(r_queue queen.queues, p_group text, p_changes jsonb) RETURNS jsonb
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_options jsonb := p_changes - queen._definition_limits();
-    v_limits jsonb := p_changes - ARRAY(SELECT jsonb_object_keys(v_options));
+    v_options jsonb := p_changes - 'conflation' - queen._definition_limits();
+    v_limits jsonb := p_changes - 'conflation' - ARRAY(SELECT jsonb_object_keys(v_options));
     v_result jsonb;
 BEGIN
     IF v_options <> '{}' THEN
         v_result := queen._configure_queue(r_queue.name, r_queue.tenant_id, queen._parse_options(v_options, false), '{}');
     END IF;
     IF v_limits <> '{}' THEN
-        PERFORM queen._change_controls(r_queue.id, '__QUEUE_MODE__', v_limits);
+        PERFORM queen._change_controls(r_queue.id, p_group, v_limits);
     END IF;
     RETURN coalesce(v_result -> 'warnings', '[]');
 END $$;
@@ -68,7 +77,7 @@ CREATE OR REPLACE FUNCTION queen._define_new_queue(r_queue queen.queues, p_defin
 RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    PERFORM queen._apply_definition(r_queue,
+    PERFORM queen._apply_definition(r_queue, queen._definition_group(p_definition),
         CASE WHEN p_job_defaults THEN queen._job_defaults() || p_definition ELSE p_definition - 'ordered' END);
     PERFORM queen._store_definition(r_queue, p_definition, p_job_defaults);
 END $$;

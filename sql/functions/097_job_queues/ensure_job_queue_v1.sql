@@ -29,5 +29,6 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.ensure_job_queue_v1(text, jsonb, uuid) IS
 'Creates a queue for jobs, with retries for three hours, crash protection and a day of retention, and returns true. An '
-'existing queue is not changed. p_definition has any of ordered (false by default), retryLimit, retryBackoffMs, and the '
-'limits of queue mode: maxConcurrency, rateLimit, partitionConcurrency and partitionRate.';
+'existing queue is not changed. p_definition has any of ordered (false by default), retryLimit, retryBackoffMs, conflation, '
+'and the limits maxConcurrency, rateLimit, partitionConcurrency and partitionRate. They apply to queue mode, or with '
+'conflation to the group tasks.';

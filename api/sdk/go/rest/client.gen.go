@@ -3817,6 +3817,9 @@ type QueueCounts struct {
 
 // QueueDefinition defines model for QueueDefinition.
 type QueueDefinition struct {
+	// Conflation Whether the task has one run for each partition. Its workers then use the group tasks instead of queue mode.
+	Conflation *bool `json:"conflation,omitempty"`
+
 	// MaxConcurrency Jobs that may run at once.
 	//
 	// Example: 4
@@ -8991,7 +8994,7 @@ type ClientInterface interface {
 
 	// DefineJobQueueWithBody Create a queue for jobs, or apply what has changed in its definition
 	//
-	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -9000,7 +9003,7 @@ type ClientInterface interface {
 
 	// DefineJobQueue Create a queue for jobs, or apply what has changed in its definition
 	//
-	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -11244,7 +11247,7 @@ func (c *Client) EnsureJobQueue(ctx context.Context, queue string, body EnsureJo
 
 // DefineJobQueueWithBody Create a queue for jobs, or apply what has changed in its definition
 //
-// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
 //
 // Takes any type of body and a specified content type.
 //
@@ -11263,7 +11266,7 @@ func (c *Client) DefineJobQueueWithBody(ctx context.Context, queue string, conte
 
 // DefineJobQueue Create a queue for jobs, or apply what has changed in its definition
 //
-// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -21328,7 +21331,7 @@ type ClientWithResponsesInterface interface {
 
 	// DefineJobQueueWithBodyWithResponse Create a queue for jobs, or apply what has changed in its definition
 	//
-	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -21337,7 +21340,7 @@ type ClientWithResponsesInterface interface {
 
 	// DefineJobQueueWithResponse Create a queue for jobs, or apply what has changed in its definition
 	//
-	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -36886,7 +36889,7 @@ func (c *ClientWithResponses) EnsureJobQueueWithResponse(ctx context.Context, qu
 
 // DefineJobQueueWithBodyWithResponse Create a queue for jobs, or apply what has changed in its definition
 //
-// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -36901,7 +36904,7 @@ func (c *ClientWithResponses) DefineJobQueueWithBodyWithResponse(ctx context.Con
 
 // DefineJobQueueWithResponse Create a queue for jobs, or apply what has changed in its definition
 //
-// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+// Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //

@@ -894,7 +894,7 @@ export const ensureJobQueue = <ThrowOnError extends boolean = false>(options: Op
 /**
  * Create a queue for jobs, or apply what has changed in its definition
  *
- * Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+ * Members that are the same as in the previous definition keep their current value, which an operator may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a definition has created. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
  */
 export const defineJobQueue = <ThrowOnError extends boolean = false>(options: Options<DefineJobQueueData, ThrowOnError>): RequestResult<DefineJobQueueResponses, DefineJobQueueErrors, ThrowOnError> => (options.client ?? client).put<DefineJobQueueResponses, DefineJobQueueErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

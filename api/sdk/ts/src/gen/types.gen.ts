@@ -2938,6 +2938,10 @@ export type QueueCounts = {
 
 export type QueueDefinition = {
     /**
+     * Whether the task has one run for each partition. Its workers then use the group tasks instead of queue mode.
+     */
+    conflation?: boolean;
+    /**
      * Jobs that may run at once.
      */
     maxConcurrency?: number | null;

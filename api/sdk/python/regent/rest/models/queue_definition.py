@@ -26,6 +26,8 @@ class QueueDefinition:
         rate_limit (None | RateLimitType0 | Unset):
         retry_backoff_ms (int | None | Unset): Delay before the first retry; 5000 in a new queue.
         retry_limit (int | None | Unset): Retries before a job becomes a dead letter; 12 in a new queue.
+        conflation (bool | Unset): Whether the task has one run for each partition. Its workers then use the group tasks
+            instead of queue mode.
     """
 
     max_concurrency: int | None | Unset = UNSET
@@ -35,6 +37,7 @@ class QueueDefinition:
     rate_limit: None | RateLimitType0 | Unset = UNSET
     retry_backoff_ms: int | None | Unset = UNSET
     retry_limit: int | None | Unset = UNSET
+    conflation: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -82,6 +85,8 @@ class QueueDefinition:
         else:
             retry_limit = self.retry_limit
 
+        conflation = self.conflation
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
@@ -99,6 +104,8 @@ class QueueDefinition:
             field_dict["retryBackoffMs"] = retry_backoff_ms
         if retry_limit is not UNSET:
             field_dict["retryLimit"] = retry_limit
+        if conflation is not UNSET:
+            field_dict["conflation"] = conflation
 
         return field_dict
 
@@ -182,6 +189,8 @@ class QueueDefinition:
 
         retry_limit = _parse_retry_limit(d.pop("retryLimit", UNSET))
 
+        conflation = d.pop("conflation", UNSET)
+
         queue_definition = cls(
             max_concurrency=max_concurrency,
             ordered=ordered,
@@ -190,6 +199,7 @@ class QueueDefinition:
             rate_limit=rate_limit,
             retry_backoff_ms=retry_backoff_ms,
             retry_limit=retry_limit,
+            conflation=conflation,
         )
 
         queue_definition.additional_properties = d

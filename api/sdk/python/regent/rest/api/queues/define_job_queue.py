@@ -114,7 +114,8 @@ def sync_detailed(
 
      Members that are the same as in the previous definition keep their current value, which an operator
     may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a
-    definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+    definition has created. Returns 409 if the definition needs order and the queue stays unordered, or
+    if conflation changes.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -150,7 +151,8 @@ def sync(
 
      Members that are the same as in the previous definition keep their current value, which an operator
     may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a
-    definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+    definition has created. Returns 409 if the definition needs order and the queue stays unordered, or
+    if conflation changes.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -181,7 +183,8 @@ async def asyncio_detailed(
 
      Members that are the same as in the previous definition keep their current value, which an operator
     may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a
-    definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+    definition has created. Returns 409 if the definition needs order and the queue stays unordered, or
+    if conflation changes.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -215,7 +218,8 @@ async def asyncio(
 
      Members that are the same as in the previous definition keep their current value, which an operator
     may have changed. Changing a limit needs the role admin, and ordered changes only in a queue that a
-    definition has created. Returns 409 if the definition needs order and the queue stays unordered.
+    definition has created. Returns 409 if the definition needs order and the queue stays unordered, or
+    if conflation changes.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
