@@ -168,9 +168,9 @@ class Regent:
         Returning acknowledges the message. An exception is a failed attempt: the message is redelivered
         until the queue's retryLimit is reached. Delivery is at least once.
 
-        The arguments are those of AsyncRegent.consume, but one pop waits for at most a second. A plain
-        handler runs in the calling thread, and in further threads if concurrency is above 1. With a timeout it
-        runs only in other threads. An async handler and on_error run on an event loop in a background thread.
+        The arguments are those of AsyncRegent.consume. A plain handler runs in the calling thread, and in further
+        threads if concurrency is above 1. With a timeout it runs only in other threads. An async handler and on_error
+        run on an event loop in a background thread.
         """
         options = Options(
             queue=queue, handle=handle, group=group, batch=batch, wait=wait, lease=lease, start=start, stop=stop,

@@ -6,6 +6,7 @@ from typing import Any
 
 import httpx
 
+from ._http import results
 from ._lease import Ack, Lease
 from ._renew import Renewer
 from ._schedule import Scheduler
@@ -123,7 +124,7 @@ class Acker:
         """
         worker, again = self._worker, set()
         try:
-            results = iter(await self._post([item for items in parts.values() for item in items]))
+            answers = iter(await self._post([item for items in parts.values() for item in items]))
         except (RegentError, httpx.TransportError, Interrupted) as error:
             if len(parts) > 1 and isinstance(error, RegentError) and error.status == 413:
                 return set(parts)
@@ -132,21 +133,22 @@ class Acker:
                 worker.fail(error)
             return None
         for lease, items in parts.items():
-            reasons = [result["error"] for result in itertools.islice(results, len(items)) if not result["success"]]
+            reasons = [result["error"] for result in itertools.islice(answers, len(items)) if not result["success"]]
             if reasons and len(parts) > 1 and reasons[0] != _INVALID_LEASE:
                 again.add(lease)
             elif reasons:
                 await self._renewer.lose(lease, reasons[0])
         return again
 
-    async def _post(self, items: list[Ack]) -> Any:
+    async def _post(self, items: list[Ack]) -> list[dict[str, Any]]:
         """Return a result for each item. Retry until the grace period is over, and always make one attempt."""
         worker, group = self._worker, self._worker.options.group
         body = {"acknowledgments": items, **({"consumerGroup": group} if group else {})}
-        response = await worker.retry(
-            lambda: worker.request("POST", "/api/v1/ack/batch", json=body), worker.canceled, _FINAL_ACK_TIMEOUT
-        )
-        return response.json()
+
+        async def attempt() -> list[dict[str, Any]]:
+            return results(await worker.request("POST", "/api/v1/ack/batch", json=body), len(items), "acks")
+
+        return await worker.retry(attempt, worker.canceled, _FINAL_ACK_TIMEOUT)
 
     def _finish_request(self, lease: Lease, failed: bool) -> None:
         if failed:

@@ -112,7 +112,7 @@ class _Sender:
         """Halve a request that is rejected for its content until the messages that cause this are found."""
         errors: list[Exception | None] = [None] * len(batch)
         try:
-            _steps.run(self._regent, _push.send(b"[" + b",".join(message for message, _ in batch) + b"]"))
+            _steps.run(self._regent, _push.send(b"[" + b",".join(message for message, _ in batch) + b"]", len(batch)))
         except _push.ItemsFailed as error:
             errors = [_push.item_error(result) for result in error.results]
         except Exception as error:

@@ -9,6 +9,7 @@ import inspect
 import math
 import threading
 import time
+import traceback
 from collections.abc import Awaitable, Callable, Coroutine, Iterator
 from typing import Any
 
@@ -16,7 +17,7 @@ from . import _django
 from ._abandon import Abandoned, until_orphaned
 from ._controls import Controls
 from ._exits import is_interrupt
-from ._lease import Lease, RunningCall
+from ._lease import Cancellation, Lease, RunningCall
 from ._middleware import Delivery
 from ._outcome import JobCanceled, time_limit
 from ._types import Message
@@ -24,8 +25,9 @@ from ._waiting import Interrupted
 from ._worker_base import WorkerBase
 
 _Work = Callable[[], Coroutine[Any, Any, None]]
+_EXITS = (contextlib.ExitStack.__exit__.__code__, contextlib.AsyncExitStack.__aexit__.__code__)
 
-current_call: contextvars.ContextVar[RunningCall] = contextvars.ContextVar("regent.call")
+current_cancellation: contextvars.ContextVar[Cancellation] = contextvars.ContextVar("regent.cancellation")
 
 
 class Outcome(enum.Enum):
@@ -54,7 +56,7 @@ class Call(RunningCall):
     _began = math.inf  # when it was allowed to start
 
     def __init__(self, worker: CallingWorker, lease: Lease, start: int, messages: list[Message], argument: object):
-        self.lease, self.info = lease, messages[0].info
+        self.lease, self.info, self.cancellation = lease, messages[0].info, Cancellation()
         self._worker, self._start, self._messages, self._argument = worker, start, messages, argument
         self._end = start + len(messages)
 
@@ -73,39 +75,40 @@ class Call(RunningCall):
             await self.ended
             return self._result
         finally:
+            self._result = None  # an error's traceback refers to this call, and the cycle would keep the handler's data
             worker.running_calls.discard(self)
             worker.gate.leave(self.lease)
 
     def _start_apart(self) -> None:
         """Start the call in a thread or in another task."""
         # Middleware must begin and end in one context, and the handler must see the variables that it sets there.
-        loop, context = self._worker.loop, self._worker.context.copy()
-        self.ended = loop.create_future()
-
-        def proceed(work: _Work | None) -> None:
-            if work:
-                self.task = loop.create_task(self._in_task(work), context=context)
-                self.task.add_done_callback(after_task)
-            elif not self.ended.done():
-                self.ended.set_result(None)
-
-        def after_task(task: asyncio.Task[None]) -> None:
-            if not task.cancelled():
-                task.exception()  # an interrupt, which is also the result
-            proceed(None)
+        context = self._worker.context.copy()
+        self.ended = self._worker.loop.create_future()
 
         def after_thread(work: _Work | None, _: BaseException | None) -> None:
-            self._worker.inbox.put(functools.partial(proceed, work))
+            self._worker.inbox.put(functools.partial(self._proceed, work, context))
 
         if threads := self._worker.threads:
             threads.start(functools.partial(context.run, self._in_thread), after_thread)
         else:
-            proceed(self._on_loop)
+            self._proceed(self._on_loop, context)
+
+    def _proceed(self, work: _Work | None, context: contextvars.Context | None = None) -> None:
+        if work:
+            self.task = self._worker.loop.create_task(self._in_task(work), context=context)
+            self.task.add_done_callback(self._after_task)
+        elif not self.ended.done():
+            self.ended.set_result(None)
+
+    def _after_task(self, task: asyncio.Task[None]) -> None:
+        if not task.cancelled():
+            task.exception()  # an interrupt, which is also the result
+        self._proceed(None)
 
     async def _ends_in_time(self, timeout: float) -> bool:
         """Wait for the timeout or a cancellation, and then for the grace period, which blocking cannot shorten."""
         self._canceling = self._worker.loop.create_future()
-        while not self.job_canceled and (left := self._began + timeout - time.monotonic()) > 0:
+        while not self.cancellation.found and (left := self._began + timeout - time.monotonic()) > 0:
             if await self._wait(min(left, timeout), self._canceling):
                 return True
         self.lease.call = "timed_out"
@@ -132,7 +135,7 @@ class Call(RunningCall):
         if not permitted or not worker.gate.enter(lease):
             return False
         lease.call = "started"
-        current_call.set(self)
+        current_cancellation.set(self.cancellation)
         self._began, self._result = time.monotonic(), Outcome.REPEAT  # until it has a result
         if not self._start:
             lease.first_call = self._began
@@ -140,6 +143,10 @@ class Call(RunningCall):
 
     def _fail(self, error: BaseException) -> None:
         self._result = error
+        # These frames, which have ended, hold the error whose traceback they are part of.
+        for frame, _ in traceback.walk_tb(error.__traceback__):
+            if frame.f_code in _EXITS:
+                frame.clear()
         # An interrupt goes on at once, unless that would abort an event loop that is already shutting down.
         if is_interrupt(error) and not self.lease.task.cancelling():
             raise error
@@ -217,7 +224,7 @@ class Call(RunningCall):
         canceled, self._suspended = self._worker.canceled, True
         if canceled.is_set():
             self.cancel()
-        if self.job_canceled:  # while its middleware was waiting
+        if self.cancellation.found:  # while its middleware was waiting
             self._worker.loop.call_soon(self._interrupt)
         try:
             if end is None:

@@ -28,8 +28,12 @@ class Cancellations:
         self._closed = Interrupter()
         self._timer: asyncio.TimerHandle | None = None
 
-    def start(self, refused: bool | None = False) -> None:
-        """Schedule the next check."""
+    def start(self) -> None:
+        """Begin the checks, unless they are running. They end when no lease is."""
+        if not self._timer:
+            self._schedule()
+
+    def _schedule(self, refused: bool | None = False) -> None:
         if not self._closed.is_set():
             self._timer = self._worker.loop.call_later(_PAUSE if refused else _INTERVAL, self._check)
 
@@ -41,9 +45,11 @@ class Cancellations:
     def _check(self) -> None:
         before = time.monotonic() - _AGE
         if held := [lease for lease in self._scheduler.running.values() if lease.governed and lease.granted <= before]:
-            self._worker.spawn(self._ask(held), self.start)
+            self._worker.spawn(self._ask(held), self._schedule)
+        elif self._scheduler.running:
+            self._schedule()
         else:
-            self.start()
+            self._timer = None
 
     async def _ask(self, leases: list[Lease]) -> bool:
         """Return whether the server has rejected the request."""

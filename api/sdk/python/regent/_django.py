@@ -94,9 +94,9 @@ class AsyncRequests:
         asgiref.context_to_thread_executor[key] = thread
         if asgiref.thread_sensitive_context.get(None) is None:
             asgiref.thread_sensitive_context.set(key)
+        failure = None
         try:
             held = await self._canceled.limit(sync_to_async(begin)())
-            failure = None
             try:
                 await work()
             except BaseException as error:  # inside a finally clause, asgiref would add its frames to the traceback
@@ -105,6 +105,7 @@ class AsyncRequests:
             if failure is not None:
                 raise failure
         finally:
+            del failure  # its traceback refers to this frame
             self._idle.append((key, thread))
             if self._closed:
                 self.close()

@@ -3,8 +3,11 @@
 import asyncio
 import itertools
 import operator
+import random
 import time
 from typing import Any
+
+import httpx
 
 from . import _slashes
 from ._controls import HOLD_TIME, SHARE_INTERVAL, Controls
@@ -21,6 +24,8 @@ MAX_LEASES_PER_POP = 1000  # the server's limit
 # acks stall and the process then dies.
 _MAX_UNACKNOWLEDGED = 1000
 _DEFAULT_BATCH = 100
+_LONG_WAIT = 10
+_GATE_INTERVAL = 0.05  # how often a closed gate is checked, since another thread may open it
 
 
 class Fetcher:
@@ -38,16 +43,24 @@ class Fetcher:
         # A pop asks for the lower of these numbers of messages per lease; see fit_batch.
         self._permitted = self._timely = worker.options.batch or _DEFAULT_BATCH
         self._unchecked_slashes = "/" in worker.options.queue
+        self._gate_timer: asyncio.TimerHandle | None = None
 
     def reconsider(self) -> None:
         """Start the pops that can be made now."""
         worker = self._worker
-        while (count := self._plan()) > 0 and not worker.stop_requested() and not worker.gate.suspects:
+        while (count := self._plan()) > 0 and not worker.stop_requested():
+            if worker.gate.suspects:
+                self._gate_timer = self._gate_timer or worker.loop.call_later(_GATE_INTERVAL, self._check_gate)
+                return
             self._in_flight += 1
             if not self._one_per_pop and self._scheduler.pace.ahead and self._controls.older_than(SHARE_INTERVAL):
                 worker.spawn(self._controls.refresh(SHARE_INTERVAL), self._refreshed)
             else:
                 worker.spawn(self._fetch(count, count > self._scheduler.free), self._fetched)
+
+    def _check_gate(self) -> None:
+        self._gate_timer = None
+        self.reconsider()
 
     def fit_batch(self, lease: Lease) -> None:
         """Adapt the batch size after a lease has run.
@@ -129,7 +142,7 @@ class Fetcher:
             "partitions": 1,
             "leases": count,
             "wait": True,
-            "timeout": int(options.wait * 1000),
+            "timeout": int(1000 * _varied(options.wait)),
             "leaseSeconds": worker.lease_seconds,
             "subscriptionMode": options.subscription_mode,
             "worker": options.name,
@@ -142,7 +155,8 @@ class Fetcher:
 
         async def attempt() -> tuple[dict[str, Any], float]:
             sent = time.monotonic()
-            response = await worker.request("GET", path, params=params)
+            response = await worker.pop(path, params)
+            response.stream = httpx.ByteStream(b"")  # it refers to the response, which would keep the content alive
             popped = decode_pop(response.content) if response.content else {}
             return popped, sent + popped["waitedMs"] / 1000 if "waitedMs" in popped else time.monotonic()
 
@@ -163,3 +177,8 @@ class Fetcher:
                 text = f"retention deleted {skipped} unread messages of partition {first['partition']!r}"
                 await self._worker.report("messages skipped", RuntimeError(text))
         return leases
+
+
+def _varied(wait: float) -> float:
+    """Keep the pops of many idle queues from ending together. httpx takes seconds to start 150 requests at once."""
+    return wait if wait < _LONG_WAIT else wait * random.uniform(0.5, 1)

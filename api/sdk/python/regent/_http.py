@@ -1,5 +1,6 @@
 """Requests, error responses and retry rules that the synchronous and asyncio clients share."""
 
+import contextlib
 import json
 import math
 import random
@@ -42,6 +43,24 @@ def settings(url: str, token: str | None, timeout: float) -> dict[str, Any]:
     """Return the arguments with which that client would create an httpx client."""
     headers = {"Authorization": f"Bearer {token}"} if token else {}
     return {"base_url": url, "timeout": _timeout(timeout), "headers": headers}
+
+
+def after_wait(timeout: httpx.Timeout, wait: float) -> httpx.Timeout:
+    """Return the timeout of a request that the server may hold for wait seconds."""
+    return timeout if timeout.read is None else httpx.Timeout(**timeout.as_dict() | {"read": timeout.read + wait})
+
+
+def missing_results(count: int, what: str) -> str:
+    return f"the response does not have results for {count} {what}"
+
+
+def results(response: httpx.Response, count: int, what: str, member: str | None = None) -> list[dict[str, Any]]:
+    """Return a result for each item of a request, or raise an error after which the request can be repeated."""
+    with contextlib.suppress(ValueError, TypeError, KeyError):
+        found = response.json()[member] if member else response.json()
+        if isinstance(found, list) and len(found) == count:
+            return found
+    raise httpx.RemoteProtocolError(missing_results(count, what))
 
 
 def check(response: Response[Any]) -> Any:

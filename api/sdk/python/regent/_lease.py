@@ -149,6 +149,12 @@ class Lease:
         return acks + self.release(max(end, self.own_acks))
 
 
+class Cancellation:
+    """What the context of a call knows of it. The call refers to its context, so this must not refer to the call."""
+
+    found = False  # one of its messages has been canceled
+
+
 class RunningCall:
     """The part of a Call that is needed to cancel or abandon it."""
 
@@ -159,17 +165,17 @@ class RunningCall:
     coroutine: Coroutine[Any, Any, None] | None = None  # that the task awaits
     thread: int | None = None  # that runs its blocking code
     orphaned = False  # the call is abandoned, and consume has ended
-    job_canceled = False  # one of its messages has been canceled
+    cancellation: Cancellation
     _start: int  # the index of its first message
     _end: int
     _suspended = False  # the task is awaiting the handler
-    _interrupted = False  # the task has been canceled because of job_canceled
+    _interrupted = False  # the task has been canceled because its job has been
     _canceling: asyncio.Future[None] | None = None  # with a timeout, this begins the grace period early
 
     def check_canceled(self) -> None:
         """Cancel the call if it has a canceled message."""
-        if not self.job_canceled and self.lease.has_canceled(self._start, self._end):
-            self.job_canceled = True
+        if not self.cancellation.found and self.lease.has_canceled(self._start, self._end):
+            self.cancellation.found = True
             self._interrupt()
             if self._canceling:
                 self._canceling.set_result(None)

@@ -81,11 +81,16 @@ class Pool:
 
 
 class GrowingPool(Pool):
-    """A pool that adds a thread whenever all are busy, so that no call waits for another."""
+    """A pool that adds a thread whenever all are busy, so that no call waits for another.
 
-    def __init__(self, on_exit: Callable[[BaseException], None], at_end: Callable[[], None] = lambda: None):
+    idle is the number of existing threads that will call serve.
+    """
+
+    def __init__(
+        self, on_exit: Callable[[BaseException], None], at_end: Callable[[], None] = lambda: None, idle: int = 0
+    ):
         super().__init__(0, on_exit, at_end)
-        self._idle = threading.Semaphore(0)
+        self._idle = threading.Semaphore(idle)
 
     def start(self, function: Callable[[], T], then: _Then[T]) -> None:
         def release(result: T | None, error: BaseException | None) -> None:

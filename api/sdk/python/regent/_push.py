@@ -1,10 +1,12 @@
 """Pushes over HTTP."""
 
+import functools
 from collections.abc import Sequence
 from typing import Any
 
 from ._encoding import encode_json
 from ._headers import sending
+from ._http import missing_results
 from ._items import encode_items
 from ._steps import Caller, Request, Steps
 from ._types import Item, RegentError
@@ -22,14 +24,15 @@ def push(self: Caller, queue: str, *items: Item) -> Steps[list[PushResult]]:
     messages = encode_items(queue, items)
 
     def encode_and_send() -> Steps[list[PushResult]]:
-        return [PushResult.from_dict(result) for result in (yield from send(encode_json(messages)))]
+        return [PushResult.from_dict(result) for result in (yield from send(encode_json(messages), len(messages)))]
 
     return sending(self, messages, encode_and_send())
 
 
-def send(items: bytes) -> Steps[Any]:
+def send(items: bytes, count: int) -> Steps[Any]:
     """Push a JSON array of messages. If one fails, all are retried; the ids prevent duplicates of the others."""
-    return (yield Request("/api/v1/push", b'{"items":' + items + b"}", repeatable=True, verify=_reject_failures))
+    verify = functools.partial(_reject_failures, count)
+    return (yield Request("/api/v1/push", b'{"items":' + items + b"}", repeatable=True, verify=verify))
 
 
 def item_error(result: dict[str, Any]) -> ItemsFailed | None:
@@ -39,7 +42,9 @@ def item_error(result: dict[str, Any]) -> ItemsFailed | None:
     return ItemsFailed(result.get("error") or "a message failed", 201, retryable=True)
 
 
-def _reject_failures(results: Any) -> None:
+def _reject_failures(count: int, results: Any) -> None:
+    if not isinstance(results, list) or len(results) != count:
+        raise RegentError(missing_results(count, "messages"), 502, retryable=True)
     if error := next(filter(None, map(item_error, results)), None):
         error.results = results
         raise error

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 import httpx
 
 from ._fetch import MAX_LEASES_PER_POP
+from ._http import results
 from ._lease import Lease
 from ._schedule import Scheduler
 from ._steps import members
@@ -49,7 +50,17 @@ class Renewer:
         # The latest gap between two checks that was long enough for a lease to expire, and when it ended.
         self._gap, self._gap_end = 0.0, -math.inf
 
-    def start(self) -> None:
+    def start(self, lease: Lease) -> None:
+        """Begin the checks for a lease that has started, unless they are running. They end when no lease is."""
+        if not self._timer:
+            self._checked = lease.granted
+            self._schedule()
+
+    def _schedule(self) -> None:
+        if not self._closed.is_set():
+            self._timer = self._worker.loop.call_later(min(self._worker.lease_seconds / 12, 1), self._check)
+
+    def _check(self) -> None:
         """Renew the leases that have used a quarter of their time, or have something new to report.
 
         This runs twelve times per lease time, and at least every second, so each is renewed within a third. A renewal
@@ -58,7 +69,9 @@ class Renewer:
         worker = self._worker
         self._note_check()
         warn_of_slow_handlers(worker, self._scheduler.running.values())
-        self._timer = asyncio.get_running_loop().call_later(min(worker.lease_seconds / 12, 1), self.start)
+        self._timer = None
+        if self._scheduler.held:
+            self._schedule()
         before = time.monotonic() - worker.lease_seconds / 4
         due: dict[_State, list[Lease]] = {}
         for lease in self._scheduler.running.values():
@@ -155,20 +168,24 @@ class Renewer:
             timedOut=state.timed_out if self._worker.options.timeout else None,
             unstarted=unstarted if any(unstarted) else None,
         )
-        response = await self._post("/api/v1/leases/extend", leaseIds=[lease.id for lease in leases], **told)
-        if isinstance(response, RegentError) and response.status in (404, 405):
-            # An older server has only a route for one lease.
-            return await asyncio.gather(*(self._post(f"/api/v1/lease/{lease.id}/extend") for lease in leases))
-        if isinstance(response, Exception):
-            return [response] * len(leases)
-        for lease, count, result in zip(leases, unstarted, response["results"], strict=True):
-            lease.offered |= count > 0 and result["success"]
-        return list(response["results"])
-
-    async def _post(self, path: str, **more: object) -> Extension:
-        seconds = self._worker.lease_seconds
         try:
-            body = {"seconds": seconds, **more}
-            return dict((await self._worker.request("POST", path, json=body, timeout=max(seconds / 4, 1))).json())
+            response = await self._post("/api/v1/leases/extend", leaseIds=[lease.id for lease in leases], **told)
+            extensions = results(response, len(leases), "leases", "results")
+        except (RegentError, httpx.TransportError) as error:
+            if isinstance(error, RegentError) and error.status in (404, 405):
+                return await asyncio.gather(*map(self._extend_one, leases))
+            return [error] * len(leases)
+        for lease, count, result in zip(leases, unstarted, extensions, strict=True):
+            lease.offered |= count > 0 and result["success"]
+        return list(extensions)
+
+    async def _extend_one(self, lease: Lease) -> Extension:
+        """Use the only route that an older server has."""
+        try:
+            return dict((await self._post(f"/api/v1/lease/{lease.id}/extend")).json())
         except (RegentError, httpx.TransportError) as error:
             return error
+
+    async def _post(self, path: str, **more: object) -> httpx.Response:
+        seconds = self._worker.lease_seconds
+        return await self._worker.request("POST", path, json={"seconds": seconds, **more}, timeout=max(seconds / 4, 1))

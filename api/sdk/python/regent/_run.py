@@ -119,7 +119,7 @@ class Runner:
         try:
             result = await self._calls.handle(worker, lease, start, end, attempt)
         except (Exception, asyncio.CancelledError) as error:  # a payload or a stream cycle is invalid
-            result = error
+            return await self._ending(error, lease, start, end, attempt)
         return [] if result is None else await self._ending(result, lease, start, end, attempt)
 
     def _must_give_way(self, lease: Lease) -> bool:
@@ -133,7 +133,7 @@ class Runner:
         self, why: BaseException | Outcome, lease: Lease, start: int, end: int, attempt: int
     ) -> list[Ack]:
         """Return the acks that end a lease after a call has not succeeded."""
-        if isinstance(why, asyncio.CancelledError) and lease.task.cancelling():
+        if isinstance(why, asyncio.CancelledError) and self._worker.task_canceled():
             self._worker.cancel()  # the event loop is shutting down
         if why is Outcome.REFUSED:
             return lease.release(start)

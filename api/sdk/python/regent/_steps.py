@@ -41,8 +41,8 @@ class Request:
         if self.body is not None:
             options["content"] = self.body if isinstance(self.body, bytes) else encode_json(self.body)
             options["headers"] = {"Content-Type": "application/json"}
-        if self.wait and http.timeout.read is not None:
-            options["timeout"] = httpx.Timeout(**http.timeout.as_dict() | {"read": http.timeout.read + self.wait})
+        if self.wait:
+            options["timeout"] = _http.after_wait(http.timeout, self.wait)
         return http.build_request(method, self.path, **options)
 
 

@@ -1,50 +1,75 @@
 """Runs the consume loop for the synchronous client.
 
 The loop runs in a background thread. Handlers run in the calling thread, where thread-bound objects
-and KeyboardInterrupt work as usual, and in one more thread for each further unit of concurrency. With a
+and KeyboardInterrupt work as usual, and in further threads as concurrent calls need them. With a
 timeout they run only in other threads, so that consume can end while one hangs.
 """
 
 import asyncio
 import contextlib
 import contextvars
-import dataclasses
 import functools
 import inspect
 import threading
-from typing import TypeVar
+from typing import Any, TypeVar
 
 import httpx
 
-from . import _django
+from . import _django, _http
 from ._calls import Calls
+from ._hangup import Hangup
 from ._options import Options
-from ._pool import GrowingPool, Pool
+from ._pool import GrowingPool
 from ._steps import Caller, Steps, run
+from ._types import RegentError
+from ._waiting import Interrupted
 from ._worker import Worker
 
 T = TypeVar("T")
 
-# A blocking request cannot be canceled, so pops are kept short and a stop waits for the current one.
-_MAX_WAIT = 1
+# Limits a pop unless the previous one could have been hung up. With some transports, a stop must wait for the pop.
+_SHORT_WAIT_MS = 1000
 
 
 class BlockingWorker(Worker):
     """A Worker whose requests and handlers block."""
 
-    pop_linger = _MAX_WAIT + 4
+    pop_linger = 5
 
     def __init__(self, options: Options, client: httpx.Client, calls: Calls):
         self._error: BaseException | None = None
         self._event_loop = asyncio.new_event_loop()
-        plain = not inspect.iscoroutinefunction(options.handle)
-        others = options.concurrency - 1 if plain and not options.timeout else 0
-        self._caller = Pool(others, self._exit, _django.end_thread)  # the pool that the calling thread serves
+        self._client = client
+        self._hangups: set[Hangup] = set()  # of the pops in flight
+        self._can_hang_up = False
+        self._caller = GrowingPool(self._exit, _django.end_thread, idle=1)  # the pool that the calling thread serves
         self._requests = GrowingPool(self._exit)
-        if plain:
+        if not inspect.iscoroutinefunction(options.handle):
             self.threads = GrowingPool(self._exit, _django.end_thread) if options.timeout else self._caller
-        options = dataclasses.replace(options, wait=min(options.wait, _MAX_WAIT))
         super().__init__(options, functools.partial(self._requests.run, client.request), calls)
+
+    async def pop(self, path: str, params: dict[str, Any]) -> httpx.Response:
+        if not self._can_hang_up:
+            params = params | {"timeout": min(params["timeout"], _SHORT_WAIT_MS)}
+        timeout, hangup = _http.after_wait(self._client.timeout, params["timeout"] / 1000), Hangup()
+        self._hangups.add(hangup)
+        try:
+            return await self.request("GET", path, params=params, timeout=timeout, extensions={"trace": hangup.trace})
+        except (RegentError, httpx.TransportError) as error:
+            if hangup.requested:
+                raise Interrupted("the consumer is stopping") from error
+            raise
+        finally:
+            self._hangups.remove(hangup)
+            self._can_hang_up = hangup.possible
+
+    async def _close(self) -> None:
+        def hang_up() -> None:
+            for hangup in self._hangups:
+                hangup.request()
+
+        self.loop.call_later(Worker.pop_linger, hang_up)
+        await super()._close()
 
     async def run_steps(self, caller: Caller, steps: Steps[T]) -> T:
         """Run an operation of the client in a request thread."""

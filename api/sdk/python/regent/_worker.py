@@ -1,20 +1,23 @@
 """The consume loop. It runs on asyncio; _threads adapts it to the synchronous client."""
 
 import asyncio
+import contextlib
 import contextvars
 import time
 from collections.abc import Awaitable, Callable
+from typing import Any, cast
 
 import httpx
 
 from ._abandon import Abandoned
 from ._ack import Acker
-from ._call import CallingWorker, current_call
+from ._call import CallingWorker, current_cancellation
 from ._calls import Calls
 from ._cancel import Cancellations
 from ._controls import Controls
 from ._exits import ends_consume
 from ._fetch import Fetcher
+from ._lease import Lease
 from ._options import Options
 from ._outcome import deadline
 from ._own_ack import schedulers
@@ -22,8 +25,8 @@ from ._pool import Inbox
 from ._renew import Renewer
 from ._run import Runner
 from ._schedule import Scheduler
+from ._stops import watching
 
-_POLL_INTERVAL = 0.05
 _current: contextvars.ContextVar["Worker"] = contextvars.ContextVar("regent.worker")
 
 
@@ -39,8 +42,8 @@ def canceled() -> bool:
 
 def job_canceled() -> bool:
     """Report, inside a handler, whether one of its messages has been canceled."""
-    call = current_call.get(None)
-    return call is not None and call.job_canceled
+    cancellation = current_cancellation.get(None)
+    return cancellation is not None and cancellation.found
 
 
 class Worker(CallingWorker):
@@ -57,7 +60,7 @@ class Worker(CallingWorker):
         self.controls = Controls(self)
         self.scheduler = Scheduler(
             self,
-            start=lambda lease: self.runner.start(lease),
+            start=self._start,
             submit=lambda lease: self.acker.submit(lease),
             reconsider=lambda: self.fetcher.reconsider(),
         )
@@ -74,14 +77,13 @@ class Worker(CallingWorker):
         self.loop, canceled = asyncio.get_running_loop(), False
         self.inbox = Inbox(self.loop)
         self.inline = not self.threads and not self.options.timeout
+        self._task = cast(asyncio.Task[Any], asyncio.current_task())
+        self._earlier_cancellations = self._task.cancelling()
         schedulers.add(self.scheduler)
-        self.renewer.start()
-        self.cancellations.start()
         try:
-            # Neither a threading.Event nor the gate, which other threads open, can be awaited.
-            while not self.stop_requested():
+            with contextlib.nullcontext() if self.options.stop is None else watching(self.is_stopping, self._stop_soon):
                 self.fetcher.reconsider()
-                await self.stopping.sleep(_POLL_INTERVAL)
+                await self.stopping.wait()
             await self._close()
         except asyncio.CancelledError:
             canceled = True
@@ -101,6 +103,16 @@ class Worker(CallingWorker):
             raise abandoned from self._failure
         if self._failure:
             raise self._failure
+
+    def _start(self, lease: Lease) -> None:
+        self.renewer.start(lease)
+        self.cancellations.start()
+        self.runner.start(lease)
+
+    def _stop_soon(self, error: Exception | None) -> None:
+        """Stop from another thread."""
+        with contextlib.suppress(RuntimeError):  # the loop has already ended
+            self.loop.call_soon_threadsafe(lambda: self.fail(error) if error else self.stopping.set())
 
     async def _close(self) -> None:
         grace = asyncio.get_running_loop().call_later(self.options.grace, self.cancel)

@@ -43,6 +43,8 @@ class WorkerBase:
 
     loop: asyncio.AbstractEventLoop
     inbox: Inbox
+    _task: asyncio.Task[Any]  # of consume
+    _earlier_cancellations: int  # that this task had received when consume began
 
     def __init__(self, options: Options, send: Callable[..., Awaitable[httpx.Response]], batches: bool):
         self.options = options
@@ -67,6 +69,13 @@ class WorkerBase:
         if stopping := self.is_stopping():
             self.stopping.set()
         return stopping
+
+    def task_canceled(self) -> bool:
+        """Report whether the task of consume has been canceled, as all tasks are when the event loop shuts down.
+
+        Any other cancellation comes from the application's code, such as a watchdog, and concerns only that code.
+        """
+        return self._task.cancelling() > self._earlier_cancellations
 
     def cancel(self) -> None:
         """Stop without a grace period, or end it."""
@@ -113,6 +122,10 @@ class WorkerBase:
             raise response_error(response.status_code, response.headers, response.content)
         return response
 
+    async def pop(self, path: str, params: dict[str, Any]) -> httpx.Response:
+        """Make a request that waits for messages."""
+        return await self.request("GET", path, params=params)
+
     async def retry(self, call: Callable[[], Awaitable[T]], until: Interrupter, linger: float = 0) -> T:
         """Repeat call until it succeeds or is rejected. Raise Interrupted at most linger seconds after until."""
         attempt = 1
@@ -151,5 +164,7 @@ class WorkerBase:
         try:
             if self.options.on_error and inspect.isawaitable(result := self.options.on_error(error, m)):
                 await result
-        except Exception:
+        except (Exception, asyncio.CancelledError) as failure:
+            if isinstance(failure, asyncio.CancelledError) and self.task_canceled():
+                raise
             _log.exception("regent: error hook failed")

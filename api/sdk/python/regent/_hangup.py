@@ -1,0 +1,48 @@
+"""Ends the wait of a blocking request from another thread, for which httpx has no function."""
+
+import contextlib
+import inspect
+import socket
+import threading
+
+
+class Hangup:
+    """Belongs to one request, whose extension "trace" must be the method trace.
+
+    Only the sending half of the connection is closed. The server then ends the pop, and a response that is already
+    under way still arrives, so that its leases can be released.
+    """
+
+    possible = False  # the request has revealed its socket
+    requested = False
+
+    def __init__(self) -> None:
+        self._lock = threading.Lock()
+        self._socket: socket.socket | None = None  # only while no other request can use it
+
+    def trace(self, event: str, _: object) -> None:
+        # The events of HTTP/2, whose connections are shared, have other names.
+        if event.startswith("http11.receive_response_headers."):
+            with self._lock:
+                self._socket = _socket_of_caller() if event.endswith(".started") else None
+                self.possible |= self._socket is not None
+            if self.requested:
+                self.request()
+
+    def request(self) -> None:
+        """Hang up now, or as soon as the request has been sent."""
+        with self._lock, contextlib.suppress(OSError):
+            self.requested = True
+            if self._socket:  # the method shutdown of a TLS socket would also end its decryption
+                with socket.fromfd(self._socket.fileno(), self._socket.family, self._socket.type) as plain:
+                    plain.shutdown(socket.SHUT_WR)
+
+
+def _socket_of_caller() -> socket.socket | None:
+    """Return the socket of the connection that is calling trace. httpcore publishes it only with the response."""
+    frame = inspect.currentframe()
+    while frame and frame.f_code.co_name != "handle_request":
+        frame = frame.f_back
+    stream = getattr(frame.f_locals.get("self"), "_network_stream", None) if frame else None
+    found = stream.get_extra_info("socket") if stream else None
+    return found if isinstance(found, socket.socket) else None
