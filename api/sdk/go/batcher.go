@@ -111,7 +111,7 @@ func (c *Client) pushSeparately(items []rest.PushItem) []error {
 	errs := make([]error, len(items))
 	for i := range errs {
 		switch {
-		case !hasStatus(err, http.StatusCreated) || len(results) != len(items):
+		case !hasStatus(err, http.StatusCreated):
 			errs[i] = err
 		case results[i].Status == "failed":
 			errs[i] = itemError(&results[i])

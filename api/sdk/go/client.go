@@ -1,4 +1,4 @@
-// Package regent is the Go client for Regent. It provides typed messages, batching, retries
+// Package regent is the Go client for Regent. It provides tasks, typed messages, batching, retries
 // and a consume loop on top of package rest, which is generated from the OpenAPI document and
 // covers every route.
 package regent
@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -31,6 +32,8 @@ type checks struct {
 	headers    atomic.Bool // it stores headers
 	priorities atomic.Bool // it applies priorities
 	slashes    atomic.Bool // no proxy decodes the slashes in paths
+
+	definitions sync.Map // the time.Time at which the definition of each task's queue was last sent, by name
 }
 
 type settings struct {
@@ -88,6 +91,13 @@ func New(url string, options ...Option) (*Client, error) {
 	}
 	c.ClientWithResponses = generated
 	return c, nil
+}
+
+// once returns a copy of c that does not retry, for a caller that does.
+func (c *Client) once() *Client {
+	copied := *c
+	copied.tries = 1
+	return &copied
 }
 
 // Error is an error response from the server.

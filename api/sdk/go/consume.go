@@ -139,7 +139,7 @@ func consume(ctx context.Context, c *Client, queue string, o Consumer, batches b
 	if o, err = o.checked(); err != nil {
 		return err
 	}
-	return newLoop(ctx, c, registration{o, queue, batches, newHandler}).run()
+	return newLoop(ctx, c, registration{Consumer: o, queue: queue, batches: batches, newHandler: newHandler}).run()
 }
 
 // newLoop returns the loop for a handler whose options have been checked.

@@ -74,7 +74,7 @@ func (c *Client) sending(ctx context.Context, messages []outgoing, send func(con
 
 // throughMiddleware calls send inside the push middleware, after giving the messages the headers that it has set.
 func (c *Client) throughMiddleware(ctx context.Context, messages []outgoing, send func(context.Context) error) error {
-	if c.middleware == nil || len(c.middleware.push) == 0 || len(messages) == 0 {
+	if c == nil || c.middleware == nil || len(c.middleware.push) == 0 || len(messages) == 0 {
 		return send(ctx)
 	}
 	visible := make([]Outgoing, len(messages))

@@ -2,7 +2,7 @@ package regent
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"net/http"
 
 	"github.com/google/uuid"
@@ -85,8 +85,8 @@ func (c *Client) push(ctx context.Context, items []rest.PushItem) (results []res
 		if err != nil {
 			return err
 		}
-		if received == nil {
-			return errors.New("the push response is empty")
+		if len(received) != len(items) {
+			return fmt.Errorf("the response has %d results for %d messages", len(received), len(items))
 		}
 		results = received
 		for i := range results {

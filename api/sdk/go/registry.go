@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+
+	"regent.local/regent/api/sdk/go/rest"
 )
 
-// Worker runs the handlers of several queues in one call, and declares their schedules. Register them with Handle,
-// HandleBatch and Worker.Schedule, and then call Run, which also returns the errors of those calls.
+// Worker runs the handlers of several queues in one call, and declares their schedules. Register them with Worker.Add,
+// Handle, HandleBatch and Worker.Schedule, and then call Run, which also returns the errors of those calls.
 type Worker struct {
 	// NoSignals leaves SIGINT, SIGTERM and the end of the process to the application.
 	NoSignals bool
@@ -32,6 +34,7 @@ type registration struct {
 	queue      string
 	batches    bool
 	newHandler func(*worker) handler
+	definition *rest.QueueDefinition // of a task's queue
 }
 
 func (r registration) describe() string {
@@ -55,12 +58,12 @@ func NewWorker(c *Client) *Worker { return &Worker{client: c} }
 
 // Handle registers the handler of a queue and group. The arguments are those of Consume.
 func Handle[T any](w *Worker, queue string, o Consumer, handle func(context.Context, Message[T]) error) {
-	w.addConsumer(registration{o, queue, false, singleHandler(handle)})
+	w.addConsumer(registration{Consumer: o, queue: queue, newHandler: singleHandler(handle)})
 }
 
 // HandleBatch is Handle with the arguments of ConsumeBatch.
 func HandleBatch[T any](w *Worker, queue string, o Consumer, handle func(context.Context, []Message[T]) error) {
-	w.addConsumer(registration{o, queue, true, batchHandler(handle)})
+	w.addConsumer(registration{Consumer: o, queue: queue, batches: true, newHandler: batchHandler(handle)})
 }
 
 func (w *Worker) addConsumer(r registration) {
@@ -69,6 +72,9 @@ func (w *Worker) addConsumer(r registration) {
 			return fmt.Errorf("%s: %w", r.describe(), err)
 		}
 		for _, other := range w.consumers {
+			if other.queue == r.queue && other.definition != nil && r.definition != nil {
+				return fmt.Errorf("the worker already has a task %q", r.queue)
+			}
 			if other.describe() == r.describe() {
 				return fmt.Errorf("%s already has a handler", r.describe())
 			}
@@ -106,8 +112,9 @@ func (w *Worker) register(add func() error) {
 	}
 }
 
-// Run sets the schedules and consumes all queues until ctx is done or the process receives SIGINT or SIGTERM. It then
-// stops as Consume does. An error that ends one consumer also stops the others, and is returned.
+// Run defines the queues of the tasks, sets the schedules and consumes all queues until ctx is done or the process
+// receives SIGINT or SIGTERM. It then stops as Consume does. An error that ends one consumer also stops the others, and
+// is returned.
 //
 // A second signal cancels the handlers, and Run returns ErrStopForced within two seconds. Unless NoSignals is set, the
 // process exits with status 1 if it is still running five seconds after a second signal or an *AbandonedError.

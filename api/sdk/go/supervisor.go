@@ -55,7 +55,8 @@ func (s *supervisor) run() error {
 }
 
 // runAll sets the schedules before it starts the consumers, so that an invalid one ends the worker before any handler
-// has run. If they must be retried, the consumers do not wait: timers can be switched off while pops work.
+// has run. If they must be retried, the consumers do not wait: timers can be switched off while pops work. The queues of
+// tasks come first in any case, because a pop or a schedule would create them with other options.
 func (s *supervisor) runAll() {
 	var loops sync.WaitGroup
 	start := sync.OnceFunc(func() {
@@ -65,33 +66,42 @@ func (s *supervisor) runAll() {
 			}
 		}
 	})
-	for _, d := range s.schedules {
-		if err := s.setSchedule(d, start); err != nil && s.stopping.Err() == nil {
-			s.fail(fmt.Errorf("schedule %q of queue %q: %w", d.Name, d.queue, err))
+	once := s.client.once()
+	for _, r := range s.consumers {
+		if r.definition != nil {
+			s.declare(fmt.Sprintf("task %q", r.queue), "regent: task has a warning", s.logger.With("queue", r.queue), func() {},
+				func() ([]string, error) { return once.defineQueue(s.stopping, r.queue, r.definition) })
 		}
+	}
+	for _, d := range s.schedules {
+		name, logger := fmt.Sprintf("schedule %q of queue %q", d.Name, d.queue), s.logger.With("queue", d.queue, "schedule", d.Name)
+		s.declare(name, "regent: schedule has a warning", logger, start, func() ([]string, error) {
+			schedule, err := NewSchedules(once, d.queue).Set(s.stopping, d.Schedule)
+			return orZero(schedule.Warnings), err
+		})
 	}
 	start()
 	loops.Wait()
 }
 
-// setSchedule retries as Consume does, and calls onRetry before each delay.
-func (s *supervisor) setSchedule(d declaration, onRetry func()) error {
-	once := *s.client
-	once.tries = 1
-	logger := s.logger.With("queue", d.queue, "schedule", d.Name)
+// declare retries a request as Consume does, calls onRetry before each delay, and logs the warnings of the response.
+func (s *supervisor) declare(name, warningMessage string, logger *slog.Logger, onRetry func(), send func() (warnings []string, err error)) {
 	for attempt := 1; s.stopping.Err() == nil; attempt++ {
-		schedule, err := NewSchedules(&once, d.queue).Set(s.stopping, d.Schedule)
-		if err == nil || s.stopping.Err() != nil || attempt == s.client.tries || rejected(err) {
-			for _, warning := range orZero(schedule.Warnings) {
-				logger.Warn("regent: schedule has a warning", "warning", warning)
-			}
-			return err
+		warnings, err := send()
+		for _, warning := range warnings {
+			logger.Warn(warningMessage, "warning", warning)
+		}
+		if err == nil || s.stopping.Err() != nil {
+			return
+		}
+		if attempt == s.client.tries || rejected(err) {
+			s.fail(fmt.Errorf("%s: %w", name, err))
+			return
 		}
 		logger.Warn("regent: request failed, retrying", "error", err)
 		onRetry()
 		sleep(s.stopping, retryDelay(attempt, err))
 	}
-	return nil
 }
 
 func (s *supervisor) consume(r registration) {

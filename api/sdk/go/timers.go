@@ -74,12 +74,12 @@ func (t *Timers) Schedule(ctx context.Context, timer Timer) (rest.TimerResult, e
 	if err != nil {
 		return rest.TimerResult{}, err
 	}
-	return t.apply(ctx, op)
+	return t.apply(ctx, op, rateLimited)
 }
 
 // Cancel deletes a timer. It returns false if the timer does not exist, which includes that it has fired.
 func (t *Timers) Cancel(ctx context.Context, key string) (bool, error) {
-	result, err := t.apply(ctx, rest.TimerOperation{Op: "cancel", Queue: t.queue, TimerKey: key})
+	result, err := t.apply(ctx, rest.TimerOperation{Op: "cancel", Queue: t.queue, TimerKey: key}, rateLimited)
 	return result.Ok, err
 }
 
@@ -95,10 +95,10 @@ func (t *Timers) List(ctx context.Context, prefix string) iter.Seq2[rest.Timer, 
 	})
 }
 
-func (t *Timers) apply(ctx context.Context, op rest.TimerOperation) (result rest.TimerResult, err error) {
+func (t *Timers) apply(ctx context.Context, op rest.TimerOperation, retryable func(error) bool) (result rest.TimerResult, err error) {
 	ops := []rest.TimerOperation{op}
 	err = t.client.sending(ctx, scheduled(ops), func(ctx context.Context) (err error) {
-		result, err = postOne[rest.TimerResult](ctx, t.client, rateLimited, t.client.ApplyTimersWithBody, ops[0])
+		result, err = postOne[rest.TimerResult](ctx, t.client, retryable, t.client.ApplyTimersWithBody, ops[0])
 		return err
 	})
 	return result, err

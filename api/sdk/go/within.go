@@ -45,12 +45,13 @@ type SQLTransaction interface {
 	Commit() error
 }
 
-// WithinPgx returns the operations of c inside a pgx transaction.
+// WithinPgx returns the operations of c inside a pgx transaction. c only supplies its push middleware, and the client
+// of a task's jobs, so a process without one passes nil.
 func WithinPgx[R Row](c *Client, tx PgxTransaction[R]) *DatabaseTransaction {
 	return &DatabaseTransaction{c, newQuerier(tx.QueryRow)}
 }
 
-// WithinSQL returns the operations of c inside a database/sql transaction. For GORM, see package regentgorm.
+// WithinSQL is [WithinPgx] for a database/sql transaction. For GORM, see package regentgorm.
 func WithinSQL(c *Client, tx SQLTransaction) *DatabaseTransaction {
 	return &DatabaseTransaction{c, newQuerier(tx.QueryRowContext)}
 }

@@ -14,7 +14,7 @@ import (
 var ErrNoTransaction = errors.New("the GORM handle is not in a transaction: pass the one that Transaction or Begin gives you")
 
 // Within returns the operations of c inside the transaction of tx. That can be the handle of Transaction, of Begin or of
-// a hook such as AfterCreate.
+// a hook such as AfterCreate. c may be nil.
 func Within(c *regent.Client, tx *gorm.DB) (*regent.DatabaseTransaction, error) {
 	if tx.Error != nil {
 		return nil, tx.Error

@@ -5,11 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	regent "regent.local/regent/api/sdk/go"
+	"regent.local/regent/api/sdk/go/internal/observe"
 	"regent.local/regent/api/sdk/go/rest"
 )
 
@@ -35,7 +37,7 @@ type DrainOptions struct {
 func Drain[T any](t testing.TB, c *regent.Client, queue string, o DrainOptions, handle func(context.Context, regent.Message[T]) error) int {
 	t.Helper()
 	d := &drain{client: c, queue: queue, DrainOptions: o}
-	return d.run(t, func(ctx context.Context) error {
+	return d.run(t, o.Group, func(ctx context.Context) error {
 		return regent.Consume(ctx, c, queue, d.Consumer, func(ctx context.Context, m regent.Message[T]) error {
 			return d.count(1, func() error { return handle(ctx, m) })
 		})
@@ -46,11 +48,45 @@ func Drain[T any](t testing.TB, c *regent.Client, queue string, o DrainOptions, 
 func DrainBatch[T any](t testing.TB, c *regent.Client, queue string, o DrainOptions, handle func(context.Context, []regent.Message[T]) error) int {
 	t.Helper()
 	d := &drain{client: c, queue: queue, DrainOptions: o}
-	return d.run(t, func(ctx context.Context) error {
+	return d.run(t, o.Group, func(ctx context.Context) error {
 		return regent.ConsumeBatch(ctx, c, queue, d.Consumer, func(ctx context.Context, messages []regent.Message[T]) error {
 			return d.count(len(messages), func() error { return handle(ctx, messages) })
 		})
 	})
+}
+
+// DrainTask is Drain for a task, which it runs in a worker. If OnError is set, failed jobs are retried at once.
+func DrainTask(t testing.TB, c *regent.Client, task regent.AnyTask, o DrainOptions) int {
+	t.Helper()
+	d := &drain{client: c, queue: task.Name(), DrainOptions: o}
+	return d.run(t, task.Group(), func(ctx context.Context) error {
+		var retries sync.WaitGroup
+		defer retries.Wait()
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		consumer := d.Consumer
+		consumer.OnError = regent.ErrorHandlerFunc(func(err error, m *rest.PoppedMessage) {
+			d.OnError.HandleError(err, m)
+			if m != nil {
+				retries.Go(func() { endBackoff(ctx, c, task, m) })
+			}
+		})
+		w := regent.NewWorker(c)
+		w.NoSignals = true
+		w.Add(task, consumer)
+		return w.Run(observe.With(ctx, func(call func() error) error { return d.count(1, call) }))
+	})
+}
+
+// endBackoff waits for the ack of a job's failure, and ends the back-off that the queue of a task imposes.
+func endBackoff(ctx context.Context, c *regent.Client, task regent.AnyTask, m *rest.PoppedMessage) {
+	reference := regent.JobReference(task.Name(), m.Partition, m.TransactionID)
+	for {
+		time.Sleep(pollInterval)
+		if job, err := c.RetryJob(ctx, reference, task.Group()); err != nil || job.State != rest.JobRunning {
+			return
+		}
+	}
 }
 
 type drain struct {
@@ -61,7 +97,7 @@ type drain struct {
 	started, ended, handled atomic.Int64
 }
 
-func (d *drain) run(t testing.TB, consume func(context.Context) error) int {
+func (d *drain) run(t testing.TB, group string, consume func(context.Context) error) int {
 	t.Helper()
 	ctx, stop := context.WithCancelCause(t.Context())
 	defer stop(nil)
@@ -76,7 +112,7 @@ func (d *drain) run(t testing.TB, consume func(context.Context) error) int {
 			}
 		})
 	}
-	go func() { stop(d.watch(ctx)) }()
+	go func() { stop(d.watch(ctx, cmp.Or(group, queueMode))) }()
 	err := consume(ctx)
 	if failed := failure.Load(); failed != nil {
 		err = *failed
@@ -98,11 +134,11 @@ func (d *drain) count(messages int, handle func() error) error {
 }
 
 // watch returns errDrained when nothing is left, or the reason to give up.
-func (d *drain) watch(ctx context.Context) error {
+func (d *drain) watch(ctx context.Context, group string) error {
 	for deadline := time.Now().Add(d.GiveUpAfter); ; {
 		time.Sleep(pollInterval)
 		ended := d.ended.Load()
-		partitions, err := depth(ctx, d.client, d.queue, cmp.Or(d.Group, queueMode))
+		partitions, err := depth(ctx, d.client, d.queue, group)
 		if err != nil {
 			return err
 		}

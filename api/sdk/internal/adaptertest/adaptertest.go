@@ -2,6 +2,7 @@
 package adaptertest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"testing"
@@ -11,6 +12,7 @@ import (
 
 	regent "regent.local/regent/api/sdk/go"
 	"regent.local/regent/api/sdk/go/regenttest"
+	"regent.local/regent/api/sdk/go/rest"
 )
 
 // Transact calls work in a new transaction of a database library, which commits unless work returns an error.
@@ -37,6 +39,7 @@ func Run(t *testing.T, url string, transact Transact) {
 	t.Run("push", a.push)
 	t.Run("schedule", a.schedule)
 	t.Run("ack", a.ack)
+	t.Run("task", a.task)
 }
 
 type adapter struct {
@@ -133,4 +136,43 @@ func (a adapter) ack(t *testing.T) {
 		values = append(values, m.Value)
 	}
 	require.Equal(t, []int{1, 2}, values)
+}
+
+func (a adapter) task(t *testing.T) {
+	ctx := t.Context()
+	for name, options := range map[string]regent.EnqueueOptions{"push": {Priority: regent.PriorityHigh}, "timer": {Delay: time.Millisecond}} {
+		task := regent.NewTaskWithOutput(t.Name()+name+awkward, regent.TaskOptions[string]{MaxConcurrency: 7},
+			func(ctx context.Context, m regent.Message[string]) (string, error) {
+				return "ignored", a.transact(ctx, nil, func(tx *regent.DatabaseTransaction) error {
+					return errors.Join(tx.SetOutput(ctx, m.PoppedMessage, m.Value, 0), tx.Ack(ctx, m.PoppedMessage))
+				})
+			})
+		enqueue := func(outcome error) *regent.Job[string] {
+			var job *regent.Job[string]
+			require.Equal(t, outcome, a.transact(ctx, nil, func(tx *regent.DatabaseTransaction) (err error) {
+				job, err = task.EnqueueWith(ctx, tx, awkward, options)
+				return cmp.Or(err, outcome)
+			}))
+			_, err := job.Status(ctx)
+			require.ErrorContains(t, err, "no client")
+			job, err = task.Job(a.c, job.Reference())
+			require.NoError(t, err)
+			return job
+		}
+		state := func(job *regent.Job[string]) rest.JobState {
+			status, err := job.Status(ctx)
+			require.NoError(t, err)
+			return status.State
+		}
+		require.Equal(t, rest.JobUnknown, state(enqueue(errRollBack)))
+		job := enqueue(nil)
+		controls, err := regent.NewQueue(a.c, task.Name()).Group(task.Group()).Controls(ctx)
+		require.NoError(t, err)
+		require.Equal(t, new(int32(7)), controls.MaxConcurrency, "the queue is defined again after the rollback")
+		require.Eventually(t, func() bool { return state(job) == rest.JobPending }, time.Minute, 20*time.Millisecond)
+		require.Equal(t, 1, regenttest.DrainTask(t, a.c, task, regenttest.DrainOptions{}))
+		output, err := job.Wait(ctx)
+		require.NoError(t, err)
+		require.Equal(t, awkward, output)
+	}
 }

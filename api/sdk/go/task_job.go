@@ -1,0 +1,167 @@
+package regent
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+// The delays between the requests of Wait.
+const firstPoll, lastPoll = 20 * time.Millisecond, time.Second
+
+// ErrNoOutput is returned by [Job.Wait] for a job that has completed, if its output type cannot be nil and it has no
+// output. That has expired, or with OneRunPer a newer job has run in its place.
+var ErrNoOutput = errors.New("the job has completed, but has no output")
+
+var errNoClient = errors.New("the job has no client; pass one to Task.Job with its reference")
+
+// Job is one job of a task whose output has the type R. Its methods make HTTP requests, so until the transaction that has
+// enqueued it commits, its state is unknown. It is safe for concurrent use.
+type Job[R any] struct {
+	jobHandle
+	task, group string
+}
+
+type jobHandle struct {
+	client    *Client // nil after an enqueue in a transaction without one
+	reference string
+	unseenFor time.Duration // how long Wait takes the state unknown to mean that the job is not visible yet
+}
+
+// JobStatus is what has become of a job. A completed job has Attempts and Worker only if it has an output.
+type JobStatus[R any] struct {
+	State     rest.JobState
+	Attempts  int
+	LastError string
+	// Output is nil if there is none.
+	Output *R
+	// RunAt is the time of its timer or of its next retry, if any.
+	RunAt  time.Time
+	Worker string
+}
+
+// JobFailedError is returned by [Job.Wait] for a job whose State is dead_letter, canceled or unknown.
+type JobFailedError struct {
+	Task      string
+	State     rest.JobState
+	Attempts  int
+	LastError string
+}
+
+// Error names the task, the state and the last error.
+func (e *JobFailedError) Error() string {
+	return fmt.Sprintf("the job of task %q has failed: %s", e.Task, describeJob(e.State, e.LastError))
+}
+
+func describeJob(state rest.JobState, lastError string) string {
+	switch {
+	case state == rest.JobUnknown:
+		return "its state is unknown; it has been deleted, or its transaction is open or rolled back"
+	case lastError != "":
+		return fmt.Sprintf("its state is %s, and its last error is %s", state, lastError)
+	}
+	return fmt.Sprint("its state is ", state)
+}
+
+// Job returns the job with a reference. It makes no request, and fails for the reference of another task.
+func (t *Task[P, R]) Job(c *Client, reference string) (*Job[R], error) {
+	text, err := base64.RawURLEncoding.DecodeString(reference)
+	if err != nil || !strings.HasPrefix(string(text), t.name+"\x1f") {
+		return nil, fmt.Errorf("the reference is not that of a job of task %q", t.name)
+	}
+	return &Job[R]{jobHandle{client: c, reference: reference}, t.name, t.group}, nil
+}
+
+// Reference identifies the job. Store it to get the job back from [Task.Job].
+func (j *Job[R]) Reference() string { return j.reference }
+
+// Status returns the job's state, attempts, last error and output.
+func (j *Job[R]) Status(ctx context.Context) (JobStatus[R], error) {
+	return j.call(ctx, (*Client).JobStatus)
+}
+
+// Cancel cancels the job and returns its status. The state canceling means that a worker has it, and that it will not
+// be retried.
+func (j *Job[R]) Cancel(ctx context.Context) (JobStatus[R], error) {
+	return j.call(ctx, (*Client).CancelJob)
+}
+
+// Retry ends the job's back-off and returns its status.
+func (j *Job[R]) Retry(ctx context.Context) (JobStatus[R], error) {
+	return j.call(ctx, (*Client).RetryJob)
+}
+
+func (j *Job[R]) call(ctx context.Context, operation func(*Client, context.Context, string, string) (rest.Job, error)) (JobStatus[R], error) {
+	if j.client == nil {
+		return JobStatus[R]{}, errNoClient
+	}
+	job, err := operation(j.client, ctx, j.reference, j.group)
+	if err != nil {
+		return JobStatus[R]{}, err
+	}
+	return j.status(job)
+}
+
+func (j *Job[R]) status(job rest.Job) (JobStatus[R], error) {
+	status := JobStatus[R]{
+		State: job.State, Attempts: int(orZero(job.Attempts)), LastError: orZero(job.LastError), RunAt: orZero(job.RunAt), Worker: orZero(job.Worker),
+	}
+	if _, none := any(status.Output).(*NoOutput); none || job.Output == nil {
+		return status, nil
+	}
+	if err := json.Unmarshal(job.Output, &status.Output); err != nil {
+		status.Output = nil
+		return status, fmt.Errorf("the output does not match the type that task %q returns: %w", j.task, err)
+	}
+	return status, nil
+}
+
+// Wait returns the job's output when it has completed, and a [*JobFailedError] if it never will. It continues during an
+// outage. If ctx is done first, the error wraps that of ctx, and the job is not canceled.
+//
+// After an enqueue in a transaction, it waits up to ten seconds for the commit.
+func (j *Job[R]) Wait(ctx context.Context) (output R, err error) {
+	if j.client == nil {
+		return output, errNoClient
+	}
+	began, unseenFor, latest := time.Now(), j.unseenFor, "its status has not been read"
+	for delay := time.Duration(0); sleep(ctx, delay); delay = min(max(delay+delay/2, firstPoll), lastPoll) {
+		job, err := j.client.once().JobStatus(ctx, j.reference, j.group)
+		switch {
+		case err != nil && ctx.Err() != nil:
+			continue
+		case err != nil && !transient(err):
+			return output, err
+		case err != nil:
+			latest = fmt.Sprint("its status cannot be read: ", err)
+			continue
+		case job.State == rest.JobCompleted:
+			return j.output(job)
+		case job.State == rest.JobDeadLetter, job.State == rest.JobCanceled, job.State == rest.JobUnknown && time.Since(began) >= unseenFor:
+			return output, &JobFailedError{j.task, job.State, int(orZero(job.Attempts)), orZero(job.LastError)}
+		case job.State != rest.JobUnknown:
+			unseenFor = 0
+		}
+		latest = describeJob(job.State, orZero(job.LastError))
+	}
+	return output, fmt.Errorf("the job of task %q has not finished (%s): %w", j.task, latest, ctx.Err())
+}
+
+// output returns the output of a completed job. The zero value stands for a missing one only if it would not be stored.
+func (j *Job[R]) output(job rest.Job) (output R, err error) {
+	status, err := j.status(job)
+	if err != nil || status.Output != nil {
+		return orZero(status.Output), err
+	}
+	zero, _ := json.Marshal(output)
+	if _, none := any(output).(NoOutput); none || string(zero) == "null" {
+		return output, nil
+	}
+	return output, ErrNoOutput
+}

@@ -1,0 +1,142 @@
+package regent
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"time"
+	"unicode/utf8"
+
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+const (
+	defaultTaskConcurrency = 10
+	// conflatingGroup runs the tasks with OneRunPer, because queue mode cannot conflate.
+	conflatingGroup = "tasks"
+)
+
+// TaskOptions holds the options of a task with the payload P. The zero value is valid. At most one of Priority, OrderBy,
+// OneRunPer and PartitionBy may be set.
+type TaskOptions[P any] struct {
+	// RetryLimit is the number of retries before a job becomes a dead letter, such as new(5). A new queue has 12.
+	RetryLimit *int
+	// Backoff is the delay before the first retry; a negative value means none. A new queue has 5 seconds, rising to an hour.
+	Backoff time.Duration
+	// Timeout limits each attempt, as Consumer.Timeout does. By default there is no limit.
+	Timeout time.Duration
+	// Concurrency is the number of jobs that each worker runs at once. The default is 10.
+	Concurrency int
+	// MaxConcurrency limits the jobs that all workers together run at once.
+	MaxConcurrency int
+	// RateLimit limits the attempts that all workers together start.
+	RateLimit Rate
+	// Priority is that of jobs that are enqueued without one.
+	Priority Priority
+	// OrderBy returns a key. Jobs with equal keys run one at a time, in order.
+	OrderBy func(P) string
+	// OneRunPer returns a key. Of the waiting jobs with equal keys only the newest runs, which completes the others.
+	OneRunPer func(P) string
+	// PartitionBy returns a key, such as a customer. Jobs with different keys take turns.
+	PartitionBy func(P) string
+	// PartitionConcurrency limits the jobs of one key that run at once. It needs PartitionBy.
+	PartitionConcurrency int
+	// PartitionRate limits the attempts for each key. It needs OrderBy, OneRunPer or PartitionBy.
+	PartitionRate Rate
+}
+
+// Rate allows a number of messages in a number of seconds. The zero value is no limit.
+type Rate struct{ Messages, PerSeconds int }
+
+// taskSettings holds checked options and what follows from them.
+type taskSettings[P any] struct {
+	name, group string
+	options     TaskOptions[P]
+	keyOption   string // the name of the option that key comes from, if any
+	key         func(P) string
+	definition  rest.QueueDefinition
+}
+
+func (o TaskOptions[P]) settings(name string) (s taskSettings[P], err error) {
+	if name == "" || !utf8.ValidString(name) {
+		return s, errors.New("the name must be UTF-8 and not empty")
+	}
+	s = taskSettings[P]{name: name, group: queueMode, options: o}
+	keyOptions := []string{"OrderBy", "OneRunPer", "PartitionBy"}
+	for i, key := range []func(P) string{o.OrderBy, o.OneRunPer, o.PartitionBy} {
+		if key == nil {
+			continue
+		}
+		if s.key != nil {
+			return s, fmt.Errorf("%s cannot be combined with %s", s.keyOption, keyOptions[i])
+		}
+		s.key, s.keyOption = key, keyOptions[i]
+	}
+	switch {
+	case o.PartitionConcurrency != 0 && o.PartitionBy == nil:
+		return s, errors.New("PartitionConcurrency needs PartitionBy")
+	case o.PartitionRate != Rate{} && s.key == nil:
+		return s, errors.New("PartitionRate needs OrderBy, OneRunPer or PartitionBy")
+	case o.Timeout < 0:
+		return s, fmt.Errorf("Timeout must not be negative, but is %v", o.Timeout)
+	case o.OneRunPer != nil:
+		s.group = conflatingGroup
+	}
+	s.definition, err = o.definition()
+	return s, cmp.Or(err, s.checkPriority(o.Priority))
+}
+
+// definition checks the server's ranges, so that a mistake is found when the program starts and not by a request.
+func (o TaskOptions[P]) definition() (d rest.QueueDefinition, err error) {
+	within := func(name string, value, least, most int64) int32 {
+		if value < least || value > most {
+			err = cmp.Or(err, fmt.Errorf("%s must be from %d to %d, not %d", name, least, most, value))
+		}
+		return int32(value)
+	}
+	limit := func(name string, value int, most int64) *int32 {
+		if value == 0 {
+			return nil
+		}
+		return new(within(name, int64(value), 1, most))
+	}
+	rate := func(name string, r Rate) *rest.RateLimit {
+		if r == (Rate{}) {
+			return nil
+		}
+		return &rest.RateLimit{
+			Messages:   within(name+".Messages", int64(r.Messages), 1, 1_000_000_000),
+			PerSeconds: within(name+".PerSeconds", int64(r.PerSeconds), 1, 31_536_000),
+		}
+	}
+	limit("Concurrency", o.Concurrency, 1_000_000)
+	d = rest.QueueDefinition{
+		Ordered:              new(o.OrderBy != nil || o.OneRunPer != nil),
+		MaxConcurrency:       limit("MaxConcurrency", o.MaxConcurrency, 1_000_000),
+		RateLimit:            rate("RateLimit", o.RateLimit),
+		PartitionConcurrency: limit("PartitionConcurrency", o.PartitionConcurrency, 1000),
+		PartitionRate:        rate("PartitionRate", o.PartitionRate),
+	}
+	if o.RetryLimit != nil {
+		d.RetryLimit = new(within("RetryLimit", int64(*o.RetryLimit), 0, math.MaxInt32))
+	}
+	if o.Backoff > 0 {
+		d.RetryBackoffMs = new(within("Backoff, in milliseconds,", o.Backoff.Milliseconds(), 1, math.MaxInt32))
+	} else if o.Backoff < 0 {
+		d.RetryBackoffMs = new(int32(0))
+	}
+	return d, err
+}
+
+func (s *taskSettings[P]) checkPriority(p Priority) error {
+	switch {
+	case p == "":
+		return nil
+	case p != PriorityHigh && p != PriorityNormal && p != PriorityLow:
+		return fmt.Errorf("Priority must be high, normal or low, not %q", p)
+	case s.key != nil:
+		return fmt.Errorf("Priority cannot be combined with %s", s.keyOption)
+	}
+	return nil
+}
