@@ -6,6 +6,7 @@ import contextvars
 import enum
 import functools
 import inspect
+import itertools
 import math
 import threading
 import time
@@ -143,9 +144,9 @@ class Call(RunningCall):
 
     def _fail(self, error: BaseException) -> None:
         self._result = error
-        # These frames, which have ended, hold the error whose traceback they are part of.
-        for frame, _ in traceback.walk_tb(error.__traceback__):
-            if frame.f_code in _EXITS:
+        # The exit of this module's stack has ended, but its frame holds the error whose traceback it is part of.
+        for (caller, _), (frame, _) in itertools.pairwise(traceback.walk_tb(error.__traceback__)):
+            if frame.f_code in _EXITS and caller.f_globals is globals():
                 frame.clear()
         # An interrupt goes on at once, unless that would abort an event loop that is already shutting down.
         if is_interrupt(error) and not self.lease.task.cancelling():

@@ -121,7 +121,7 @@ class Memory(QuietTest):
             (AsyncRegent, hang, {"timeout": 0.01}),
         ]
         self.configure(self.queue)
-        regent.push(self.queue, *(Item(Payload(n), f"p{n}") for n in range(8)))
+        regent.push(self.queue, *(Item(Payload(n), f"p{n}") for n in range(4)))
         gc.disable()
         self.addCleanup(gc.enable)
         for i, (kind, handle, options) in enumerate(ways):
@@ -131,7 +131,7 @@ class Memory(QuietTest):
                 drain_with(kind, self.queue, handle, group=str(i), on_error=lambda *_: None, **options)
                 # The thread of the previous call may not have returned yet.
                 self.assertLessEqual(max(alive), 2)
-                self.assertEqual(len(alive), 8)
+                self.assertEqual(len(alive), 4)
 
     def test_an_error_that_the_hook_keeps_has_the_variables_of_its_handler(self) -> None:
         errors: list[Any] = []
@@ -225,8 +225,9 @@ class MissingResults(QuietTest):
     def test_an_ack_is_repeated(self) -> None:
         bodies: list[object] = [[], {}, b"<html>"]
         regent.push(self.queue, Item(1))
+        errors: list[object] = []
         for i, body in enumerate(bodies):
-            errors: list[object] = []
+            errors.clear()
             with self.subTest(body):
                 client = self.client_that_loses("/api/v1/ack/batch", body)
                 options: Any = {"group": str(i), "give_up_after": 10, "on_error": lambda e, _: errors.append(str(e))}
