@@ -118,6 +118,9 @@ func (o TaskOptions[P]) definition() (d rest.QueueDefinition, err error) {
 		PartitionConcurrency: limit("PartitionConcurrency", o.PartitionConcurrency, 1000),
 		PartitionRate:        rate("PartitionRate", o.PartitionRate),
 	}
+	if o.OneRunPer != nil {
+		d.Conflation = new(true)
+	}
 	if o.RetryLimit != nil {
 		d.RetryLimit = new(within("RetryLimit", int64(*o.RetryLimit), 0, math.MaxInt32))
 	}
