@@ -83,7 +83,9 @@ func endBackoff(ctx context.Context, c *regent.Client, task regent.AnyTask, m *r
 	reference := regent.JobReference(task.Name(), m.Partition, m.TransactionID)
 	for {
 		time.Sleep(pollInterval)
-		if job, err := c.RetryJob(ctx, reference, task.Group()); err != nil || job.State != rest.JobRunning {
+		job, err := c.RetryJob(ctx, reference, task.Group())
+		// The ack can arrive between the retry and the status that it returns.
+		if err != nil || job.State != rest.JobRunning && job.RunAt == nil {
 			return
 		}
 	}
