@@ -194,8 +194,9 @@ class _Drain:
         path = f"/api/v1/resources/queues/{segment(self._queue)}/depth"
         try:
             for reference in self._failed_jobs.copy():
-                # The failure may not have been acknowledged yet.
-                if (yield from _jobs.retry(self._client, reference, group=group)).state != "running":
+                # The failure may not have been acknowledged yet, or only between the retry and its status.
+                job = yield from _jobs.retry(self._client, reference, group=group)
+                if job.state != "running" and job.run_at is None:
                     self._failed_jobs.remove(reference)
             depth = yield Request(path, params={"group": group}, repeatable=True, missing_ok=True)
         except Exception as error:
