@@ -176,7 +176,11 @@ class AsyncWorker(_Registry):
     _asynchronous = True
 
     async def run(self, *, stop: asyncio.Event | None = None, no_signals: bool = False) -> None:
-        """Do the same as Worker.run on this event loop. Canceling the task stops the worker without a grace period."""
+        """Do the same as Worker.run on this event loop. Canceling the task stops the worker without a grace period.
+
+        If the loop has other tasks, such as those of a web server, the application's own signal handler is called when
+        the worker has stopped.
+        """
         with self._run() as consumers:
             await AsyncSupervisor(self._client, stop, self._declarations()).run(consumers, no_signals)
 

@@ -1,5 +1,6 @@
 """Handles SIGINT and SIGTERM while a worker runs."""
 
+import asyncio
 import contextlib
 import logging
 import os
@@ -9,7 +10,7 @@ import threading
 import time
 from collections.abc import Iterator
 from types import FrameType
-from typing import Any
+from typing import Any, cast
 
 # Signals within this time count as one. A wrapper such as npm or timeout forwards a signal that the whole process
 # group has already received.
@@ -25,10 +26,14 @@ class Signals:
     first: float | None = None
     second: float | None = None
     handled = False
+    _number: int | None = None  # of the first
 
     @contextlib.contextmanager
     def handle(self) -> Iterator[None]:
         """Replace the signal handlers, and restore them afterwards.
+
+        If the worker shares its event loop, as in the lifespan of a web server, the handler that it has replaced then
+        receives the signal. Any earlier, the server could end the process or cancel the worker during its grace period.
 
         An event loop's add_signal_handler is not used, because it cannot restore a handler, and because its callbacks
         do not run while the loop is blocked.
@@ -37,33 +42,72 @@ class Signals:
             _log.warning("regent: only the main thread can handle signals; pass no_signals=True and use stop")
             yield
             return
-        pid = os.getpid()
-        # getsignal returns None for a handler that Python has not installed.
-        previous: dict[int, Any] = {n: signal.getsignal(n) or signal.SIG_DFL for n in (signal.SIGINT, signal.SIGTERM)}
-
-        def on_signal(number: int, _: FrameType | None) -> None:
-            if os.getpid() == pid:
-                self._record()
-            else:  # a handler has forked, and may be terminating its child
-                signal.signal(number, previous[number])
-                signal.raise_signal(number)
-
-        self.handled = True
+        self.handled, shares_loop = True, _loop_has_other_tasks()
+        handlers = [_Handler.join(number, self) for number in (signal.SIGINT, signal.SIGTERM)]
         try:
-            for number in previous:
-                signal.signal(number, on_signal)
             yield
         finally:
-            for number, handler in previous.items():
-                signal.signal(number, handler)
+            for handler in [handler for handler in handlers if handler.leave(self)]:
+                if shares_loop and handler.number == self._number:
+                    handler.pass_on()
 
-    def _record(self) -> None:
+    def record(self, number: int) -> None:
         now = time.monotonic()
         if self.first is None:
-            self.first = now
+            self.first, self._number = now, number
         elif self.second is None and now - self.first > _SAME_SIGNAL_TIME:
             self.second = now
             exit_soon()
+
+
+class _Handler:
+    """The handler of one signal. The workers of a process share it, so that all stop and can end in any order."""
+
+    def __init__(self, number: int, previous: Any):
+        self.number, self._previous, self._pid = number, previous, os.getpid()
+        self._workers: list[Signals] = []
+
+    @classmethod
+    def join(cls, number: int, worker: Signals) -> "_Handler":
+        handler: Any = signal.getsignal(number) or signal.SIG_DFL  # None is a handler that Python has not installed
+        if not (isinstance(handler, cls) and handler._in_use()):
+            handler = cls(number, handler._previous if isinstance(handler, cls) else handler)
+        handler._workers.append(worker)
+        signal.signal(number, handler)
+        return cast(_Handler, handler)
+
+    def leave(self, worker: Signals) -> bool:
+        """Report whether the previous handler is restored. One that the application has installed meanwhile stays."""
+        self._workers.remove(worker)
+        current: object = signal.getsignal(self.number)
+        if restore := current is self and not self._workers:
+            signal.signal(self.number, self._previous)
+        return restore
+
+    def pass_on(self) -> None:
+        """Call the previous handler unless it is Python's own, which would turn a clean stop into an error."""
+        owner = getattr(getattr(self._previous, "func", None), "__self__", None)
+        default = self._previous is signal.default_int_handler or isinstance(owner, asyncio.Runner)
+        if callable(self._previous) and not default:
+            self._previous(self.number, None)
+
+    def _in_use(self) -> bool:
+        return bool(self._workers) and os.getpid() == self._pid
+
+    def __call__(self, number: int, _: FrameType | None) -> None:
+        if self._in_use():
+            for worker in self._workers:
+                worker.record(number)
+        else:  # a handler has forked and may be terminating its child, or the application has restored this too late
+            signal.signal(number, self._previous)
+            signal.raise_signal(number)
+
+
+def _loop_has_other_tasks() -> bool:
+    try:
+        return len(asyncio.all_tasks()) > 1
+    except RuntimeError:  # no loop is running
+        return False
 
 
 def exit_soon() -> None:

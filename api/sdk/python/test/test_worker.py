@@ -33,6 +33,42 @@ class WorkerTest(unittest.TestCase):
         signal.raise_signal(signal.SIGTERM)
         self.assertEqual(received, [signal.SIGTERM])
 
+    def test_the_workers_of_an_event_loop_stop_before_its_application(self) -> None:
+        events: list[object] = []
+        self.addCleanup(signal.signal, signal.SIGTERM, signal.signal(signal.SIGTERM, lambda n, _: events.append(n)))
+
+        async def main() -> None:
+            async with AsyncRegent(URL) as regent:
+                early, first, second = (regent.worker() for _ in range(3))
+                stop = asyncio.Event()
+
+                @second.handle(self.id())
+                async def terminate(_: Message) -> None:
+                    stop.set()
+                    await tasks[0]  # the worker that has installed the handler ends first
+                    signal.raise_signal(signal.SIGTERM)
+                    await tasks[1]
+                    events.append("handled")
+
+                for worker in early, first:
+                    worker.handle(self.id() + " idle", print)
+                tasks = [asyncio.create_task(run) for run in (early.run(stop=stop), first.run(), second.run())]
+                await asyncio.wait_for(asyncio.gather(*tasks), 60)
+
+        asyncio.run(main())
+        self.assertEqual(events, ["handled", signal.SIGTERM])
+
+    def test_ctrl_c_is_not_passed_on_to_asyncio(self) -> None:
+        async def main() -> str:
+            async with AsyncRegent(URL) as regent:
+                worker = regent.worker()
+                worker.handle(self.id(), lambda _: signal.raise_signal(signal.SIGINT))
+                await asyncio.create_task(worker.run())
+            return "ended"
+
+        self.addCleanup(signal.signal, signal.SIGINT, signal.signal(signal.SIGINT, signal.default_int_handler))
+        self.assertEqual(asyncio.run(main()), "ended")
+
     def test_a_handler_can_terminate_a_process_that_it_has_forked(self) -> None:
         context = multiprocessing.get_context("fork")
         started = context.Event()
