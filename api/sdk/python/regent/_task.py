@@ -8,6 +8,7 @@ from datetime import datetime, timedelta
 from typing import Any, Generic, Protocol, TypedDict, TypeVar, Unpack, overload
 
 from . import _definition, _drivers, _jobs, _push, _statements, _timers
+from ._encodable import Encodable
 from ._encoding import to_text
 from ._headers import with_middleware
 from ._items import new_id
@@ -15,12 +16,14 @@ from ._numbers import check_numbers
 from ._statements import Operation
 from ._steps import Caller, Steps, drive, drive_async, run, run_async
 from ._task_function import TaskFunction
-from ._task_job import COMMIT_TIME, AsyncJobHandle, JobHandle
+from ._task_job import AsyncJobHandle, JobHandle
 from ._task_options import TaskOptions, TaskSettings
 from ._types import Item, Message, Priority
 
 V = TypeVar("V")
 R = TypeVar("R")
+
+_COMMIT_TIME = 10  # how long wait expects the commit of an enqueue; no other session can tell that from a rollback
 
 _Enqueued = tuple[str, float]
 """The reference of a job, and how long it may take to become visible."""
@@ -81,8 +84,10 @@ class BaseTask(Generic[V, R]):
         if unknown := options.keys() - EnqueueOptions.__optional_keys__:
             raise TypeError(f"enqueue has no option {min(unknown)!r}")
         delay, at = options.get("delay"), options.get("at")
-        if delay is not None and at is not None:
-            raise TypeError("delay cannot be combined with at")
+        if at is not None:
+            _timers.deliver_at(None, at)
+            if delay is not None:
+                raise TypeError("delay cannot be combined with at")
         delay = delay.total_seconds() if isinstance(delay, timedelta) else delay
         check_numbers(delay=delay)
         self._function.check_payload(payload)
@@ -109,9 +114,9 @@ class BaseTask(Generic[V, R]):
         if key := job.timer_key:
             at = _timers.deliver_at(job.delay, job.at)
             schedule = _statements.schedule(key, messages[0], job.delay, at, definition)
-            return (yield from with_middleware(middleware, messages, schedule)).reference, COMMIT_TIME
+            return (yield from with_middleware(middleware, messages, schedule)).reference, _COMMIT_TIME
         [pushed] = yield from with_middleware(middleware, messages, _statements.push(self.name, messages, definition))
-        return pushed.reference, COMMIT_TIME
+        return pushed.reference, _COMMIT_TIME
 
     def _own(self, reference: str) -> str:
         """Check a reference, which an application may have taken from a request."""
@@ -166,25 +171,31 @@ class AsyncTask(BaseTask[V, R]):
         return AsyncJobHandle(self, self._own(reference))
 
 
-_Function = Callable[[V], R] | Callable[[V, Message[Any]], R]
+# The bound keeps an async function from matching both overloads. With an Any in its signature, mypy would otherwise
+# stop checking its payload.
+E = TypeVar("E", bound=Encodable)
 
 
 class TaskDecorator(Protocol):
     """What Regent.task returns."""
 
     @overload
-    def __call__(self, function: _Function[V, Awaitable[R]], /) -> Task[V, R]: ...
+    def __call__(self, function: Callable[[V], E] | Callable[[V, Message], E], /) -> Task[V, E]: ...
     @overload
-    def __call__(self, function: _Function[V, R], /) -> Task[V, R]: ...
+    def __call__(
+        self, function: Callable[[V], Awaitable[E]] | Callable[[V, Message], Awaitable[E]], /
+    ) -> Task[V, E]: ...
 
 
 class AsyncTaskDecorator(Protocol):
     """What AsyncRegent.task returns."""
 
     @overload
-    def __call__(self, function: _Function[V, Awaitable[R]], /) -> AsyncTask[V, R]: ...
+    def __call__(self, function: Callable[[V], E] | Callable[[V, Message], E], /) -> AsyncTask[V, E]: ...
     @overload
-    def __call__(self, function: _Function[V, R], /) -> AsyncTask[V, R]: ...
+    def __call__(
+        self, function: Callable[[V], Awaitable[E]] | Callable[[V, Message], Awaitable[E]], /
+    ) -> AsyncTask[V, E]: ...
 
 
 def check_task(name: str, options: TaskOptions) -> TaskSettings:

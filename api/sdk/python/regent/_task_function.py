@@ -1,8 +1,10 @@
 """What the signature of a task's function says about its payload and its output."""
 
+import dataclasses
 import functools
 import inspect
 import json
+import sys
 import types
 import typing
 from collections.abc import Callable
@@ -23,7 +25,7 @@ class TaskFunction:
         if not callable(function) or inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
             raise TypeError(f"task {task!r} must be a plain or async function")
         self._task, self._function = task, function
-        self._signature = inspect.signature(function)
+        self._signature = _signature(function)
         self._parameters = [p for p in self._signature.parameters.values() if p.kind in _POSITIONAL]
         self._takes_message = len(self._parameters) > 1 and _is_for_message(self._parameters[1])
         self.is_async = inspect.iscoroutinefunction(function) or inspect.iscoroutinefunction(type(function).__call__)
@@ -48,10 +50,13 @@ class TaskFunction:
         return self._decoder("payload", self.payload_type)
 
     def check_payload(self, payload: object) -> None:
-        """Raise TypeError for a payload that the worker would dead-letter."""
+        """Raise TypeError for a payload that the worker would dead-letter or mistake for another."""
         data, decode = json.loads(encode_json(payload)), self._decode_payload
         try:
-            decode(data)
+            decoded = decode(data)
+            if _is_record(payload) and _is_record(decoded) and not _is_instance(payload, type(decoded)):
+                names = type(payload).__name__, type(decoded).__name__
+                raise TypeError("{} would be decoded as {}; in a union, give each a Literal field".format(*names))
         except (ValueError, TypeError, ArithmeticError) as error:
             raise TypeError(f"the payload does not match the type that task {self._task!r} takes: {error}") from error
 
@@ -71,6 +76,26 @@ class TaskFunction:
             return decoder(target)
         except TypeError as error:
             raise TypeError(f"the {what} of task {self._task!r} has an unsupported type: {error}") from error
+
+
+def _signature(function: Callable[..., Any]) -> inspect.Signature:
+    try:
+        return inspect.signature(function)
+    except NameError:
+        if sys.version_info >= (3, 14):  # annotations are evaluated when they are first read
+            from annotationlib import Format
+
+            return inspect.signature(function, annotation_format=Format.STRING)
+        raise
+
+
+def _is_record(value: object) -> bool:
+    return dataclasses.is_dataclass(value) or hasattr(value, "model_dump") or hasattr(value, "__struct_fields__")
+
+
+def _is_instance(value: object, kind: type) -> bool:
+    """For a generic model of pydantic, Box[int] is a subclass of Box, and a Box is as good."""
+    return isinstance(value, getattr(kind, "__pydantic_generic_metadata__", {}).get("origin") or kind)
 
 
 def _is_for_message(parameter: inspect.Parameter) -> bool:

@@ -25,9 +25,6 @@ State = Literal[
     "scheduled", "pending", "running", "retrying", "canceling", "canceled", "completed", "dead_letter", "unknown"
 ]
 
-COMMIT_TIME = 10
-"""For how many seconds wait expects the commit of an enqueue. No other session can tell it from a rollback."""
-
 _FIRST_POLL, _MAX_POLL = 0.02, 1
 
 
@@ -123,7 +120,7 @@ class _Handle(Generic[R]):
 
     def _describe(self, status: JobStatus[R]) -> str:
         text = f"its state is {status.state}"
-        if status.state == "unknown" and self._unseen_for == COMMIT_TIME:
+        if status.state == "unknown" and 0 < self._unseen_for < math.inf:
             return f"{text}; the transaction that enqueued it may be open or rolled back"
         return f"{text}, and its last error is {status.last_error}" if status.last_error else text
 

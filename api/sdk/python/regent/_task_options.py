@@ -64,7 +64,8 @@ class TaskSettings:
         if self.partition_rate is not None and not keys:
             raise ValueError("partition_rate needs partition_by, order_by or one_run_per")
         self.priority_of(None)
-        _whole("concurrency", self.concurrency, 1, 1_000_000)
+        if _whole("concurrency", self.concurrency, 1, 1_000_000) is None:
+            raise TypeError("concurrency must be a whole number, not None")
         check_numbers(timeout=self.timeout, backoff=self.backoff)
         if self.timeout is not None and self.timeout <= 0:
             raise ValueError(f"timeout must be more than 0, not {self.timeout}")
