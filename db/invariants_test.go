@@ -38,7 +38,8 @@ var logInvariants = []invariant{
 		FROM queen.consumer_watermarks w JOIN queen.queues q ON q.id = w.queue_id AND q.deleted_at IS NULL JOIN part p ON p.queue_id = q.id
 		LEFT JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = w.consumer_group
 		WHERE (p.last_write_at, p.id) <= (w.last_empty_scan_at - interval '1 second', w.last_empty_scan_id)
-		  AND (p.head_offset > coalesce(c.committed, -1)
+		  AND (p.head_offset > coalesce(c.committed, (SELECT p.head_offset FROM queen.consumer_groups_metadata m
+		          WHERE m.queue_id = q.id AND m.consumer_group = w.consumer_group AND p.last_write_at < m.passed_before - interval '1 second'), -1)
 		      OR EXISTS (SELECT FROM queen.log_open_messages m WHERE m.partition_id = p.id AND m.consumer_group = w.consumer_group))
 		  AND p.id <> ALL (w.held)`},
 	{"pending state: the scan agrees with the partition head", `

@@ -1,10 +1,10 @@
 /*
- * Registers a group on a queue and creates its cursor in every existing partition. The first caller's subscription and
- * conflation settings are kept. They replace a subscription that a Kafka commit has made.
+ * Registers a group on a queue and creates its cursor in every existing partition, except dormant ones. The first
+ * caller's subscription and conflation settings are kept. They replace a subscription that a Kafka commit has made.
  *
- * Locks:     the group's shared lock and watermark lock, or beyond the limit of _count_lock its exclusive lock; the
- *            registration row; then the new cursors.
- * Bounds:    one row per partition, once per group.
+ * Locks:     the group's shared lock and watermark lock, or beyond the limit of _count_lock its exclusive lock; as
+ *            _choose_passed_before; the registration row; then the new cursors.
+ * Bounds:    one row per partition that is not dormant, once per group.
  * Raises:    40001 if the queue is deleted concurrently; 55P03 if the exclusive lock is unavailable.
  */
 CREATE OR REPLACE FUNCTION queen._register_group(r_pop queen._pop_request, p_conflation boolean) RETURNS void
@@ -13,6 +13,7 @@ DECLARE
     r_start record;
     v_group text := r_pop.consumer_group;
     v_watermark timestamptz := queen._quiet_mark();
+    v_passed_before timestamptz;
     v_created bigint;
 BEGIN
     IF queen._count_lock(32) THEN
@@ -22,11 +23,14 @@ BEGIN
         PERFORM queen._raise('55P03', 'another transaction is using the group; retry the call');
     END IF;
     r_start := queen._subscription(r_pop);
+    IF r_start.mode <> 'all' AND NOT r_start.is_returning AND v_watermark IS NOT NULL THEN
+        v_passed_before := queen._choose_passed_before(r_pop.queue_id, v_group, least(v_watermark, r_start.start_at));
+    END IF;
     DELETE FROM queen.consumer_groups_metadata m
     WHERE m.tenant_id = r_pop.tenant_id AND m.consumer_group = v_group AND m.queue_id = r_pop.queue_id AND m.kafka_only;
     INSERT INTO queen.consumer_groups_metadata (tenant_id, consumer_group, queue_id, subscription_mode,
-        subscription_timestamp, conflation)
-    VALUES (r_pop.tenant_id, v_group, r_pop.queue_id, r_start.mode, r_start.since, p_conflation)
+        subscription_timestamp, conflation, passed_before)
+    VALUES (r_pop.tenant_id, v_group, r_pop.queue_id, r_start.mode, r_start.since, p_conflation, v_passed_before)
     ON CONFLICT (tenant_id, consumer_group, queue_id, partition_name, namespace, task) DO NOTHING;
     IF NOT FOUND THEN
         RETURN;
@@ -34,17 +38,22 @@ BEGIN
     DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = r_pop.queue_id AND w.consumer_group = v_group;
     INSERT INTO queen.log_consumers (partition_id, consumer_group, committed)
     SELECT h.id, v_group, p.committed
-    FROM queen.partition_head h
+    FROM (
+        SELECT x.id, x.log_start, x.head_offset FROM queen.partition_head x
+        WHERE x.queue_id = r_pop.queue_id AND x.last_write_at >= queen._watermark_bound(v_passed_before)
+        ORDER BY x.last_write_at -- forces the index that passes over the dormant partitions
+    ) h
     CROSS JOIN LATERAL queen._position_before(h.id, h.log_start, h.head_offset, r_start.start_at,
         CASE WHEN r_start.is_returning THEN 0 WHEN r_start.mode = 'all' THEN h.log_start END) p
-    WHERE h.queue_id = r_pop.queue_id
-      -- ON CONFLICT alone would wait for a transaction that is updating an existing cursor.
-      AND (SELECT true FROM queen.log_consumers c WHERE c.partition_id = h.id AND c.consumer_group = v_group) IS NULL
+    -- ON CONFLICT alone would wait for a transaction that is updating an existing cursor.
+    WHERE (SELECT true FROM queen.log_consumers c WHERE c.partition_id = h.id AND c.consumer_group = v_group) IS NULL
     ORDER BY h.id
     ON CONFLICT (partition_id, consumer_group) DO NOTHING;
     -- A group that starts at every head has nothing pending, so its scan can skip the existing partitions.
     GET DIAGNOSTICS v_created = ROW_COUNT;
-    IF r_start.mode = 'new' AND r_start.start_at IS NULL AND NOT r_start.is_returning
+    IF v_passed_before IS NOT NULL THEN
+        PERFORM queen._start_watermark(r_pop.queue_id, v_group, v_passed_before);
+    ELSIF r_start.mode = 'new' AND r_start.start_at IS NULL AND NOT r_start.is_returning
         AND v_created = (SELECT count(*) FROM queen.log_partitions p WHERE p.queue_id = r_pop.queue_id) THEN
         PERFORM queen._start_watermark(r_pop.queue_id, v_group, v_watermark);
     END IF;

@@ -55,6 +55,7 @@ LANGUAGE sql STABLE AS $$
                 h.id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, d.done) s)) AS oldest
         FROM queen.partition_head h
         JOIN registered r ON r.queue_id = h.queue_id
+            AND NOT queen._is_dormant(h.last_write_at, (r.subscription).passed_before)
         CROSS JOIN LATERAL (SELECT greatest(queen._unstarted_position(r.subscription, h.id), h.log_start - 1) AS done) d
         CROSS JOIN LATERAL (SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, d.done) AS lag) o
         WHERE o.lag > 0

@@ -67,7 +67,7 @@ BEGIN
         -- old messages from new ones.
         UPDATE queen.consumer_groups_metadata m
         SET subscription_mode = CASE m.subscription_mode WHEN 'new' THEN 'timestamp' ELSE m.subscription_mode END,
-            cursors_deleted_at = clock_timestamp()
+            cursors_deleted_at = clock_timestamp(), passed_before = NULL
         WHERE m.queue_id = ANY (v_queue_ids) AND m.consumer_group = p_group;
     END IF;
     PERFORM FROM queen.log_consumers c

@@ -64,8 +64,9 @@ BEGIN
     SET subscription_timestamp = CASE WHEN m.subscription_timestamp BETWEEN p_now AND m.created_at THEN p_now
             ELSE m.subscription_timestamp END,
         created_at = least(m.created_at, p_now),
-        cursors_deleted_at = CASE WHEN m.cursors_deleted_at > p_now THEN p_now ELSE m.cursors_deleted_at END
-    WHERE greatest(m.created_at, m.cursors_deleted_at) > p_now;
+        cursors_deleted_at = CASE WHEN m.cursors_deleted_at > p_now THEN p_now ELSE m.cursors_deleted_at END,
+        passed_before = CASE WHEN m.passed_before > p_now THEN date_trunc('second', p_now) ELSE m.passed_before END
+    WHERE greatest(m.created_at, m.cursors_deleted_at, m.passed_before) > p_now;
     UPDATE queen.label_subscriptions l
     SET subscription_timestamp = CASE l.subscription_mode WHEN 'new' THEN least(l.subscription_timestamp, p_now)
             ELSE l.subscription_timestamp END,

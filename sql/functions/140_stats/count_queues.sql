@@ -16,7 +16,7 @@ LANGUAGE sql STABLE AS $$
         SELECT h.*, h.head - h.log_start + 1 - h.removed_frames AS total
         FROM (
             -- The view would start a segment lookup for every row, which costs more than the rest of the scan.
-            SELECT p.id, p.queue_id, p.log_start, p.removed_frames, p.removed_bytes, p.oldest_live_at,
+            SELECT p.id, p.queue_id, p.log_start, p.removed_frames, p.removed_bytes, p.oldest_live_at, p.last_write_at,
                 CASE WHEN p.settled THEN p.last_offset
                      ELSE (SELECT v.head_offset FROM queen.partition_head v WHERE v.id = p.id) END AS head,
                 CASE WHEN p.settled THEN p.last_cum
@@ -87,6 +87,7 @@ LANGUAGE sql STABLE AS $$
                 p.id, p.log_start, p.head, p.removed_frames, p.oldest_live_at, d.done) s) AS since
         FROM partitions p
         JOIN incomplete r ON r.queue_id = p.queue_id
+            AND NOT queen._is_dormant(p.last_write_at, (r.subscription).passed_before)
         CROSS JOIN LATERAL (SELECT greatest(queen._unstarted_position(r.subscription, p.id), p.log_start - 1) AS done) d
         CROSS JOIN LATERAL (SELECT queen._owed(p.id, p.log_start, p.head, p.removed_frames, d.done) AS lag) o
         WHERE EXISTS (SELECT FROM incomplete) AND o.lag > 0

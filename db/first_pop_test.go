@@ -1,0 +1,100 @@
+package db
+
+import (
+	"encoding/json"
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
+)
+
+const (
+	popAsNew = `SELECT partition || ':' || payload FROM queen.pop_v1('q', 100, 'g', p_max_partitions => 100,
+		p_auto_ack => true, p_subscription_mode => 'new') ORDER BY 1`
+	countCursors = `SELECT count(*) FROM queen.log_consumers`
+)
+
+// dormantQueue returns a database with n partitions of one message each, which were written 40 days ago. The setup
+// runs before that time passes.
+func dormantQueue(t *testing.T, n int, setup ...string) race {
+	t.Helper()
+	r := newRace(t, append([]string{fillPartitions(n)}, setup...)...)
+	r.exec(`WITH s AS (UPDATE queen.log_segments SET original_created_at = created_at, created_at = created_at - $1::interval),
+		t AS (UPDATE queen.log_txns SET created_at = created_at - $1::interval)
+		UPDATE queen.log_partitions SET created_at = created_at - $1, last_write_at = last_write_at - $1,
+			last_stamp = last_stamp - $1, oldest_live_at = oldest_live_at - $1, oldest_txn_at = oldest_txn_at - $1`, "960 hours")
+	// Other tests have open transactions, so a mark of this moment would not count as older than all of them.
+	r.exec(`INSERT INTO queen.clock_marks (marked_at, xid) VALUES (now() - interval '1 minute', '1')`)
+	return r
+}
+
+func TestFirstPopOfNewMessagesPassesDormantPartitions(t *testing.T) {
+	r := dormantQueue(t, 1100)
+	r.exec(`SELECT queen.push_v1('q', '"before"', 'p1')`)
+	r.b.Exec(t, begin)
+	r.b.Exec(t, `SELECT queen.push_v1('q', '"open"', 'p2'), queen.push_v1('q', '"open"', 'late')`)
+	r.wants(r.a, popAsNew)
+	r.wants(r.a, countCursors, int64(1))
+	r.b.Exec(t, commit)
+	r.exec(`SELECT queen.push_v1('q', '"after"', p) FROM unnest('{p1,p3,p4}'::text[]) p`)
+
+	r.exec(`SELECT queen.log_refresh_all_stats_v1()`)
+	r.wants(r.a, `SELECT (queen.list_consumer_groups_v1() #>> '{0,totalLag}')::bigint
+		UNION ALL SELECT sum(pending)::bigint FROM queen.partition_status
+		UNION ALL SELECT lag FROM queen.group_stats`, int64(5), int64(5), int64(5))
+
+	// Neither a later subscription time nor the check of the watermarks brings the old messages back.
+	r.exec(`SELECT queen.update_subscription_v1('g', '2000-01-01'), queen.log_repair_searches_step_v1()`)
+	r.wants(r.a, `SELECT count(*) FROM queen.consumer_watermarks`, int64(1))
+	r.wants(r.a, `SELECT count(*) FROM queen.pop_v1('q', 1, 'g', 'p5')`, int64(0))
+
+	// Retention deletes a message that the group should have received.
+	r.exec(`SELECT queen.log_retention_step_v1(id, now() + interval '1 s') FROM queen.log_partitions WHERE name IN ('p4', 'p6')`)
+	r.wants(r.a, popAsNew, `late:"open"`, `p1:"after"`, `p2:"open"`, `p3:"after"`)
+	r.exec(`SELECT queen.push_v1('q', '1', 'p4'), queen.push_v1('q', '1', 'p6')`)
+	r.wants(r.a, `SELECT partition || ':' || coalesce(skipped, 0)
+		FROM queen.log_pop_v1('q', NULL, 'g', 10, 0) ORDER BY 1`, "p4:1", "p6:0")
+	r.wants(r.a, countCursors, int64(7))
+	r.check()
+}
+
+func TestCleanupGoesOnAfterAGroupHasSubscribed(t *testing.T) {
+	r := dormantQueue(t, 1100)
+	r.exec(`SELECT queen.log_retention_step_v1(id, now()) FROM queen.log_partitions, generate_series(1, 2)
+		WHERE name IN ('p1', 'p2')`) // the second call deletes what the first has hidden
+	r.wants(r.a, popAsNew)
+	r.wants(r.a, `SELECT worked FROM queen.log_cleanup_partitions_step_v1()`, int32(2))
+	r.wants(r.a, `SELECT count(*) FROM queen.unreported_skips`, int64(0))
+}
+
+// A pop of one partition creates a cursor without a subscription. What it has left there must stay pending.
+func TestFirstPopKeepsEarlierCursorsOfDormantPartitions(t *testing.T) {
+	dbtest.Slow(t)
+	r := dormantQueue(t, 1100, `SELECT queen.push_v1('q', '2', 'p7')`,
+		`SELECT queen.pop_v1('q', 1, 'g', 'p7', p_auto_ack => true)`)
+	r.wants(r.a, popAsNew, "p7:2")
+}
+
+func TestFirstPopCostsTheSameInAnyNumberOfDormantPartitions(t *testing.T) {
+	dbtest.Slow(t)
+	t.Parallel()
+	for _, n := range []int{1100, sized(4000, 100_000)} {
+		t.Run(fmt.Sprint(n), func(t *testing.T) {
+			r := dormantQueue(t, n)
+			r.exec(`VACUUM ANALYZE queen.log_partitions`)
+			touched := buffers(t, r.db.Conn(t), popAsNew)
+			var plans []struct {
+				Plan struct {
+					Records int `json:"WAL Records"`
+					Bytes   int `json:"WAL Bytes"`
+				}
+			}
+			require.NoError(t, json.Unmarshal(scalar[[]byte](t, r.db, `EXPLAIN (ANALYZE, WAL, FORMAT json) `+popAsNew), &plans))
+			t.Logf("%d buffers, %+v", touched, plans[0].Plan)
+			require.Less(t, touched, 500)
+			require.Less(t, plans[0].Plan.Records, 100)
+		})
+	}
+}
