@@ -178,3 +178,20 @@ func checkReads(t *testing.T, dsn string, partitions int, statistics string) {
 		}
 	}
 }
+
+// When a hash table no longer fits into work_mem, the planner prefers a merge join of two indexes. With the random ids
+// of older partitions that reads a page for every row. A small work_mem lets few partitions stand for many.
+func TestListsOfGroupsCostNoMorePerPartitionWhenThereAreMany(t *testing.T) {
+	t.Parallel()
+	conn := dbtest.New(t).Conn(t)
+	execAll(t, conn, `ALTER TABLE queen.log_partitions ALTER id SET DEFAULT gen_random_uuid()`)
+	fillQueues(t, conn, 40, 50)
+	execAll(t, conn, `UPDATE queen.log_consumers SET committed = 1`, `VACUUM ANALYZE queen.log_partitions, queen.log_consumers,
+		queen.queues, queen.consumer_groups_metadata, queen.log_segments`, `SET random_page_cost = 1.1`)
+	for _, read := range []string{"list_consumer_groups_v1()", "group_status", "retention_status"} {
+		execAll(t, conn, `SET work_mem = '4MB'`)
+		few := buffers(t, conn, "SELECT * FROM queen."+read)
+		execAll(t, conn, `SET work_mem = '64kB'`, `DISCARD PLANS`)
+		assert.LessOrEqual(t, buffers(t, conn, "SELECT * FROM queen."+read), few+few/4, read)
+	}
+}

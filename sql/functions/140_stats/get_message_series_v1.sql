@@ -16,6 +16,8 @@ CREATE OR REPLACE FUNCTION queen.get_message_series_v1(
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
+-- With many partitions the planner prefers a merge join, which reads a page for each of those with random ids.
+SET enable_mergejoin = off
 SET jit = off AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
