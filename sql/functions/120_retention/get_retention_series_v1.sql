@@ -20,9 +20,9 @@ SET jit = off AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_now timestamptz := clock_timestamp();
-    v_from timestamptz := coalesce(p_from, v_now - interval '1 hour');
+    v_from timestamptz := queen._series_start(coalesce(p_from, v_now - interval '1 hour'));
     v_to timestamptz := coalesce(p_to, v_now);
-    v_minutes integer := queen._bucket_minutes(v_from, v_to);
+    v_minutes integer := queen._series_minutes(v_from, v_to);
 BEGIN
     IF p_group_by NOT IN ('namespace', 'task', 'queue') THEN
         PERFORM queen._raise('QN400', 'bad groupBy', 'groupBy');
@@ -30,7 +30,7 @@ BEGIN
     RETURN (
         WITH event AS MATERIALIZED (
             SELECT h.retention_type AS rule, h.messages_deleted AS messages, h.unread_deleted AS unread,
-                   h.bytes_deleted AS bytes, h.rows_deleted AS rows,
+                   h.bytes_deleted AS bytes, h.rows_deleted AS rows, h.events,
                    queen._bucket(h.executed_at, v_minutes) AS bucket, h.queue_id,
                    CASE p_group_by WHEN 'namespace' THEN q.namespace WHEN 'task' THEN q.task
                        WHEN 'queue' THEN q.name END AS key
@@ -49,7 +49,7 @@ BEGIN
                     SELECT r.bucket AS at, to_char(r.bucket AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') AS bucket,
                         jsonb_object_agg(r.rule, r.sums) AS by_rule, sum(r.n) AS n
                     FROM (
-                        SELECT x.bucket, x.rule, count(*) AS n,
+                        SELECT x.bucket, x.rule, sum(x.events) AS n,
                             queen._rule_sums(sum(x.messages), sum(x.unread), sum(x.bytes), sum(x.rows)) AS sums
                         FROM event x GROUP BY x.bucket, x.rule
                     ) r
@@ -59,7 +59,7 @@ BEGIN
                 SELECT queen._retention_sums(to_jsonb(s))
                 FROM (
                     SELECT jsonb_object_agg(r.rule, r.sums) AS by_rule, sum(r.n) AS n
-                    FROM (SELECT x.rule, count(*) AS n,
+                    FROM (SELECT x.rule, sum(x.events) AS n,
                         queen._rule_sums(sum(x.messages), sum(x.unread), sum(x.bytes), sum(x.rows)) AS sums
                           FROM event x GROUP BY x.rule) r
                 ) s),
@@ -71,7 +71,7 @@ BEGIN
                     SELECT r.key, max(r.queues) AS queues, max(r.total) AS total, max(r.n) AS n,
                         jsonb_object_agg(r.rule, r.sums) FILTER (WHERE r.rule IS NOT NULL) AS by_rule
                     FROM (
-                        SELECT coalesce(x.key, '') AS key, x.rule, count(*) AS n,
+                        SELECT coalesce(x.key, '') AS key, x.rule, sum(x.events) AS n,
                             count(DISTINCT x.queue_id) AS queues, sum(x.messages) AS total,
                             queen._rule_sums(sum(x.messages), sum(x.unread), sum(x.bytes), sum(x.rows)) AS sums
                         FROM event x

@@ -1,9 +1,10 @@
 /*
- * Deletes rows older than p_days days (at least 1) from the metrics and history tables listed below.
+ * Deletes rows older than p_days days (at least 1) from the metrics and history tables listed below. Then summarizes
+ * the others, as 150_metrics/summaries.sql describes.
  *
- * Locks:     the rows removed, SKIP LOCKED.
+ * Locks:     the rows removed, SKIP LOCKED; then as _summarize_hours.
  * Isolation: READ COMMITTED only.
- * Bounds:    p_max_rows rows (1 to 10000) across all tables.
+ * Bounds:    p_max_rows rows (1 to 10000) across all tables, and as _summarize_hours.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 for p_max_rows below 1.
  */
 CREATE OR REPLACE FUNCTION queen.log_purge_metrics_step_v1(
@@ -18,8 +19,8 @@ SET jit = off
 AS $$
 DECLARE
     r_out queen.step_row;
-    v_before timestamptz := coalesce(p_now, clock_timestamp())
-        - make_interval(hours => 24 * least(greatest(coalesce(p_days, 90), 1), 100000));
+    v_now timestamptz := coalesce(p_now, clock_timestamp());
+    v_before timestamptz := v_now - make_interval(hours => 24 * least(greatest(coalesce(p_days, 90), 1), 100000));
     v_max integer := least(p_max_rows, 10000);
     v_rows integer;
     r record;
@@ -50,9 +51,11 @@ BEGIN
         GET DIAGNOSTICS v_rows = ROW_COUNT;
         r_out.worked := r_out.worked + v_rows;
     END LOOP;
-    r_out.done := r_out.worked < v_max;
+    r_out.done := CASE WHEN r_out.worked >= v_max THEN false
+        WHEN NOT queen._summarize_hours('drop_idle_hours', v_now - interval '24 hours', v_max) THEN false
+        ELSE queen._summarize_hours('merge_hours', v_now - interval '168 hours', v_max) END;
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_purge_metrics_step_v1(integer, integer, timestamptz) IS
-'Deletes metrics and retention history older than the given number of days. Processes one batch and returns its size; '
-'repeat until done is true.';
+'Deletes metrics and retention history older than the given number of days, and summarizes what is older than a '
+'week by the hour. Processes one batch and returns the number of expired rows; repeat until done is true.';

@@ -21,7 +21,7 @@ SET jit = off AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();
     v_to timestamptz := coalesce(p_to, v_now);
-    v_from timestamptz := coalesce(p_from, v_now - interval '1 hour');
+    v_from timestamptz := queen._series_start(coalesce(p_from, v_now - interval '1 hour'));
     v_ids uuid[];
     v_points json;
 BEGIN
@@ -38,7 +38,7 @@ BEGIN
     RETURN (
         SELECT json_build_object(
             'timeRange', json_build_object('from', queen._utc_ms(v_from), 'to', queen._utc_ms(v_to)),
-            'bucketMinutes', queen._bucket_minutes(v_from, v_to),
+            'bucketMinutes', queen._series_minutes(v_from, v_to),
             'pointCount', json_array_length(v_points),
             'throughput', v_points,
             'queues', queen._status_queues(v_ids),

@@ -12,7 +12,7 @@ CREATE OR REPLACE FUNCTION queen._status_points(
 ) RETURNS json
 LANGUAGE sql STABLE AS $$
     WITH wide AS (
-        SELECT queen._bucket_minutes(p_from, p_to) AS minutes
+        SELECT queen._series_minutes(p_from, p_to) AS minutes
     ),
     work AS (
         SELECT

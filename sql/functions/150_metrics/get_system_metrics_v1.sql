@@ -16,41 +16,16 @@ SET search_path = queen, pg_catalog, pg_temp
 SET jit = off AS $$
 DECLARE
     v_to timestamptz := coalesce(p_to, statement_timestamp());
-    v_from timestamptz := coalesce(p_from, least(statement_timestamp(), v_to) - interval '1 hour');
-    v_minutes integer := queen._bucket_minutes(v_from, v_to);
+    v_from timestamptz := queen._series_start(coalesce(p_from, least(statement_timestamp(), v_to) - interval '1 hour'));
+    v_minutes integer := queen._series_minutes(v_from, v_to);
 BEGIN
     PERFORM queen._require_whole_server();
     RETURN (
         WITH bucket AS (
             SELECT m.hostname, m.port, m.worker_id, queen._bucket(m.timestamp, v_minutes) AS at,
                 sum(m.sample_count) AS samples,
-                json_build_object(
-                    'cpu', json_build_object(
-                        'user_us', queen._merge_summaries(
-                            array_agg(m.metrics #> '{cpu,user_us}' ORDER BY m.timestamp),
-                            array_agg(m.sample_count ORDER BY m.timestamp)),
-                        'system_us', queen._merge_summaries(
-                            array_agg(m.metrics #> '{cpu,system_us}' ORDER BY m.timestamp),
-                            array_agg(m.sample_count ORDER BY m.timestamp))),
-                    'memory', json_build_object(
-                        'rss_bytes', queen._merge_summaries(
-                            array_agg(m.metrics #> '{memory,rss_bytes}' ORDER BY m.timestamp),
-                            array_agg(m.sample_count ORDER BY m.timestamp))),
-                    'database', json_build_object(
-                        'pool_size', queen._merge_summaries(
-                            array_agg(m.metrics #> '{database,pool_size}' ORDER BY m.timestamp),
-                            array_agg(m.sample_count ORDER BY m.timestamp)),
-                        'pool_idle', queen._merge_summaries(
-                            array_agg(m.metrics #> '{database,pool_idle}' ORDER BY m.timestamp),
-                            array_agg(m.sample_count ORDER BY m.timestamp)),
-                        'pool_active', queen._merge_summaries(
-                            array_agg(m.metrics #> '{database,pool_active}' ORDER BY m.timestamp),
-                            array_agg(m.sample_count ORDER BY m.timestamp))),
-                    'threadpool', NULL,
-                    'uptime_seconds', queen._merge_summaries(
-                        array_agg(m.metrics #> '{uptime_seconds}' ORDER BY m.timestamp),
-                        array_agg(m.sample_count ORDER BY m.timestamp)),
-                    'shared_state', json_build_object('enabled', false)) AS metrics
+                queen._merge_samples(array_agg(m.metrics ORDER BY m.timestamp),
+                    array_agg(m.sample_count ORDER BY m.timestamp)) AS metrics
             FROM queen.system_metrics m
             WHERE m.timestamp >= v_from AND m.timestamp <= v_to AND (p_hostname IS NULL OR m.hostname = p_hostname)
               AND (p_worker_id IS NULL OR m.worker_id = p_worker_id)

@@ -17,8 +17,8 @@ SET search_path = queen, pg_catalog, pg_temp
 SET jit = off AS $$
 DECLARE
     v_to timestamptz := coalesce(p_to, statement_timestamp());
-    v_from timestamptz := coalesce(p_from, least(statement_timestamp(), v_to) - interval '1 hour');
-    v_minutes integer := queen._bucket_minutes(v_from, v_to);
+    v_from timestamptz := queen._series_start(coalesce(p_from, least(statement_timestamp(), v_to) - interval '1 hour'));
+    v_minutes integer := queen._series_minutes(v_from, v_to);
 BEGIN
     PERFORM queen._require_whole_server();
     RETURN json_build_object(

@@ -26,8 +26,8 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_group_by text := coalesce(p_group_by, 'namespace');
     v_to timestamptz := coalesce(p_to, statement_timestamp());
-    v_from timestamptz := coalesce(p_from, least(statement_timestamp(), v_to) - interval '1 hour');
-    v_minutes integer := queen._bucket_minutes(v_from, v_to);
+    v_from timestamptz := queen._series_start(coalesce(p_from, least(statement_timestamp(), v_to) - interval '1 hour'));
+    v_minutes integer := queen._series_minutes(v_from, v_to);
     v_length double precision := greatest(extract(epoch FROM v_to - v_from) / 60, 1);
 BEGIN
     IF v_group_by NOT IN ('namespace', 'task', 'queue') THEN

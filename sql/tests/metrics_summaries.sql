@@ -1,0 +1,89 @@
+-- log_purge_metrics_step_v1: idle hours are dropped, and old minutes are summarized.
+-- Run with: psql -v ON_ERROR_STOP=1 -f sql/tests/metrics_summaries.sql (on a migrated database).
+BEGIN;
+
+CREATE FUNCTION pg_temp.ago(p_days integer) RETURNS timestamptz LANGUAGE sql AS $$
+    SELECT queen._bucket(now(), 360) - p_days * interval '24 hours'
+$$;
+CREATE FUNCTION pg_temp.maintain() RETURNS integer LANGUAGE plpgsql AS $$
+BEGIN
+    FOR i IN 1..200 LOOP
+        IF (queen.log_purge_metrics_step_v1(90, 50)).done THEN
+            RETURN i;
+        END IF;
+    END LOOP;
+    RAISE 'the step does not finish';
+END $$;
+-- What users can read about the busy queue and the servers, in buckets of an hour.
+CREATE FUNCTION pg_temp.readings(p_from timestamptz, p_to timestamptz) RETURNS jsonb LANGUAGE sql AS $$
+    SELECT jsonb_build_object(
+        'ops', queen.get_queue_ops_v1(p_from, p_to, 'busy'), 'lag', queen.get_queue_lag_v1(p_from, p_to, 'busy'),
+        'waiting', queen.get_queue_parked_replicas_v1(p_from, p_to, 'busy'),
+        'servers', queen.get_worker_metrics_v1(p_from, p_to) -> 'timeSeries',
+        'system', queen.get_system_metrics_v1(p_from, p_to),
+        'retention', queen.get_retention_series_v1(p_from, p_to, p_group_by => 'queue'))
+$$;
+
+DO $$
+DECLARE
+    v_from timestamptz := pg_temp.ago(10);
+    v_before jsonb;
+    v_recent jsonb;
+    v_ops json;
+BEGIN
+    PERFORM queen.configure_queue_v1('busy'), queen.configure_queue_v1('idle');
+    -- Two hours on each of three days. The busy queue has work in one minute of ten.
+    CREATE TEMP TABLE minute AS
+    SELECT d.at + i * interval '1 minute' AS at, i, (i % 10 = 3)::integer AS work
+    FROM unnest(ARRAY[v_from, pg_temp.ago(3), queen._bucket(now(), 60) - interval '3 hours']) d (at), generate_series(0, 119) i;
+    INSERT INTO queen.queue_lag_metrics (bucket_time, queue_id, pop_empty_count, parked_count, partition_count, pop_count,
+        push_request_count, push_message_count, ack_request_count, ack_success_count, ack_failed_count, transaction_count,
+        partitions_created, partitions_deleted, lag_count, avg_lag_ms, max_lag_ms)
+    SELECT m.at, q.id, 2, 1, m.i, w, 2 * w, 3 * w, 4 * w, 5 * w, 6 * w, 7 * w, 8 * w, 9 * w, w, w * m.i, w * m.i
+    FROM minute m, queen.queues q, LATERAL (SELECT m.work * (q.name = 'busy')::integer) x (w);
+    INSERT INTO queen.queue_parked_replica (bucket_time, queue_id, hostname, parked_count)
+    SELECT m.at, q.id, h, 0.5 FROM minute m, queen.queues q, unnest('{a,b}'::text[]) h;
+    INSERT INTO queen.worker_metrics (flush_id, bucket_time, hostname, pid, push_request_count, pop_request_count,
+        ack_request_count, push_message_count, pop_message_count, ack_message_count, ack_success_count, ack_failed_count,
+        db_error_count, dlq_count, jobs_done, lag_count, avg_lag_ms, max_lag_ms, avg_event_loop_lag_ms,
+        max_event_loop_lag_ms, avg_free_slots, min_free_slots, db_connections)
+    SELECT gen_random_uuid(), m.at, h, 1, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, m.work, m.i, m.i, m.i, m.i, m.i, m.i, m.i
+    FROM minute m, unnest('{a,b}'::text[]) h;
+    INSERT INTO queen.system_metrics ("timestamp", hostname, port, pid, sample_count, metrics)
+    SELECT m.at + interval '5 s', h, 1, 1, 60, jsonb_build_object('uptime_seconds', s, 'memory', jsonb_build_object('rss_bytes', s),
+        'cpu', jsonb_build_object('user_us', s, 'system_us', s),
+        'database', jsonb_build_object('pool_size', s, 'pool_idle', s, 'pool_active', s))
+    FROM minute m, unnest('{a,b}'::text[]) h, jsonb_build_object('avg', m.i, 'min', m.i - 1, 'max', m.i + 1, 'last', m.i) s;
+    INSERT INTO queen.retention_history (tenant_id, queue_id, partition_id, retention_type, messages_deleted, unread_deleted,
+        bytes_deleted, rows_deleted, executed_at)
+    SELECT q.tenant_id, q.id, gen_random_uuid(), t, 3, (m.i = 5 AND t = 'retention')::integer, 10, 2, m.at + interval '1 s'
+    FROM minute m, queen.queues q, unnest('{retention,__partition_deleted__}'::text[]) t WHERE q.name = 'busy';
+    v_before := pg_temp.readings(v_from, v_from + interval '48 hours');
+    v_recent := pg_temp.readings(pg_temp.ago(3), pg_temp.ago(3) + interval '1 hour');
+
+    ASSERT pg_temp.maintain() > 10, 'the work is divided into steps';
+    ASSERT (SELECT count(*) FROM queen.queue_lag_metrics m JOIN queen.queues q ON q.id = m.queue_id AND q.name = 'idle') = 120
+        AND (SELECT count(*) FROM queen.queue_parked_replica m JOIN queen.queues q ON q.id = m.queue_id AND q.name = 'idle') = 240,
+        'an idle queue keeps only its last day';
+    ASSERT (SELECT count(*) FROM queen.queue_lag_metrics WHERE bucket_time < pg_temp.ago(9)) = 2, 'a row per hour';
+    ASSERT (SELECT count(*) FROM queen.queue_parked_replica WHERE bucket_time < pg_temp.ago(9)) = 4
+        AND (SELECT count(*) FROM queen.worker_metrics WHERE bucket_time < pg_temp.ago(9)) = 4
+        AND (SELECT count(*) FROM queen.system_metrics WHERE "timestamp" < pg_temp.ago(9)) = 4, 'a row per hour and server';
+    ASSERT (SELECT count(*) FROM queen.retention_history WHERE executed_at < pg_temp.ago(9)) < 24, 'a few rows per hour and rule';
+    ASSERT (SELECT count(*) FROM queen.retention_history WHERE executed_at = v_from + interval '5 minutes 1 s' AND unread_deleted = 1) = 1,
+        'a deletion of unread messages keeps its own row';
+    ASSERT pg_temp.readings(v_from, v_from + interval '48 hours') = v_before,
+        format('the hours read the same: %s, not %s', v_before, pg_temp.readings(v_from, v_from + interval '48 hours'));
+    ASSERT pg_temp.readings(pg_temp.ago(3), pg_temp.ago(3) + interval '1 hour') = v_recent, 'the last week keeps its minutes';
+
+    v_ops := queen.get_queue_ops_v1(v_from + interval '20 minutes', v_from + interval '40 minutes', 'busy');
+    ASSERT (v_ops ->> 'bucketMinutes', v_ops #>> '{series,0,pushMessages}', v_ops #>> '{series,0,parkedCount}') = ('60', '18', '1'),
+        'a short range of summarized time is answered with its hour: ' || v_ops;
+    ASSERT queen.get_status_v1(v_from + interval '20 minutes', v_from + interval '40 minutes') ->> 'bucketMinutes' = '60';
+
+    DELETE FROM queen.maintenance_scans;
+    PERFORM pg_temp.maintain();
+    ASSERT pg_temp.readings(v_from, v_from + interval '48 hours') = v_before, 'a second pass changes nothing';
+END $$;
+
+ROLLBACK;
