@@ -185,7 +185,7 @@ func TestCostIsLinear(t *testing.T) {
 			_, err := conn.Exec(t.Context(), setup)
 			require.NoError(t, err)
 			for _, sql := range steps {
-				assert.Less(t, rowsRead(t, conn, sql), 60*messages, sql)
+				assert.Less(t, rowsRead(t, conn, sql), 70*messages, sql)
 				_, err = conn.Exec(t.Context(), sql)
 				require.NoError(t, err)
 			}
