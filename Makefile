@@ -39,7 +39,7 @@ export GOFLAGS += -trimpath
 export GORACE += atexit_sleep_ms=0
 
 .DEFAULT_GOAL := help
-.PHONY: help run build install dist image test test-race test-plain test-compat test-cluster test-kafka test-dist test-deploy test-packages test-sink test-browser test-long test-model test-matrix test-newest generate sdk verify lint bench extension
+.PHONY: help run build install dist image test test-race test-plain test-compat test-cluster test-kafka test-dist test-deploy test-packages test-sink test-browser test-long test-model test-matrix test-newest generate sdk references verify lint bench extension
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -138,6 +138,9 @@ generate: ## Generate package db, the console's templates, the OpenAPI document 
 sdk: ## Generate the clients in api/sdk from the OpenAPI document (needs npm and python3)
 	GO='$(GO)' .tools/sdk
 
+references: ## Generate the references of the three clients in docs (needs npm and python3)
+	GO='$(GO)' .tools/references
+
 verify: ## Check that generated files and module files are current; changes nothing
 	$(TOOL) sqlc diff
 	$(TEMPL) -check
@@ -154,7 +157,7 @@ verify: ## Check that generated files and module files are current; changes noth
 	$(GO) -C .tools/s3 mod tidy -diff
 	@for m in $(MODULES); do echo "$(GO) -C $$m mod tidy -diff"; $(GO) -C "$$m" mod tidy -diff || exit 1; done
 
-lint: ## Run gofmt, vet, staticcheck, plpgsql_check, the function rules, ruff, mypy, eslint, tsc and spectral
+lint: ## Run gofmt, vet, staticcheck, plpgsql_check, the function rules, ruff, mypy, eslint, tsc and spectral, and check the references
 	@bad=$$(find . \( -path './.[a-z]*' -o -path ./bin -o -name node_modules \) -prune -o -name '*.go' -exec gofmt -l {} +); test -z "$$bad" || { echo "gofmt: $$bad" >&2; exit 1; }
 	$(GO) vet ./... $(COMPAT_PROGRAMS)
 	$(TOOL) staticcheck ./... $(COMPAT_PROGRAMS)
@@ -165,6 +168,7 @@ lint: ## Run gofmt, vet, staticcheck, plpgsql_check, the function rules, ruff, m
 	.tools/install
 	REGENT_LINT=1 $(GO) test -count=1 -run 'TestFunctionRules|TestPlpgsqlCheck' ./db/migrate
 	.tools/lint-sdk
+	GO='$(GO)' .tools/references --check
 	@mkdir -p .cache/openapi
 	for v in 3.0 3.1; do for o in json yaml; do \
 		$(GO) run ./cmd/regent openapi --openapi $$v -o $$o > .cache/openapi/$$v.$$o || exit 1; \

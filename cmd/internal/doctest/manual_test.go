@@ -129,6 +129,15 @@ func TestSize(t *testing.T) {
 	require.LessOrEqual(t, words(root+"README.md"), readmeLimit, "words in README.md")
 }
 
+// anchorsOf returns the anchors that a git host makes of a page's headings.
+func anchorsOf(page string) map[string]bool {
+	anchors, punctuation := map[string]bool{}, regexp.MustCompile(`[^\w -]`)
+	for _, heading := range regexp.MustCompile(`(?m)^#+ (.*)$`).FindAllStringSubmatch(page, -1) {
+		anchors[strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(heading[1]), ""), " ", "-")] = true
+	}
+	return anchors
+}
+
 // TestLinks checks the manual, or every page of the unpacked release archive that REGENT_TEST_ARCHIVE names.
 func TestLinks(t *testing.T) {
 	paths := pages(t)
@@ -142,6 +151,7 @@ func TestLinks(t *testing.T) {
 		}))
 		require.Greater(t, len(paths), len(pages(t)))
 	}
+	anchors := map[string]map[string]bool{}
 	for _, path := range paths {
 		for _, link := range regexp.MustCompile(`\]\(([\w./-]*)(?:#([\w-]+))?\)`).FindAllStringSubmatch(read(t, path), -1) {
 			target := path
@@ -150,8 +160,10 @@ func TestLinks(t *testing.T) {
 			}
 			require.FileExists(t, target, "link in %s", path)
 			if link[2] != "" {
-				heading := regexp.MustCompile("(?im)^#+ `?" + strings.ReplaceAll(link[2], "-", `\W+`) + "`?$")
-				require.True(t, heading.MatchString(read(t, target)), "%s: no heading for %s", path, link[0])
+				if anchors[target] == nil {
+					anchors[target] = anchorsOf(read(t, target))
+				}
+				require.True(t, anchors[target][link[2]], "%s: no heading for %s", path, link[0])
 			}
 		}
 	}
