@@ -2,8 +2,13 @@ package sdk
 
 import (
 	"context"
+	"crypto/tls"
+	"encoding/pem"
 	"fmt"
+	"io"
 	"log/slog"
+	"net"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api"
@@ -41,13 +47,57 @@ func newNodeProject(t *testing.T) nodeProject {
 		"PGHOST=" + c.Host, fmt.Sprint("PGPORT=", c.Port), "PGUSER=" + c.User, "PGPASSWORD=" + c.Password}}
 }
 
+// withProgram lets the programs start their own server.
+func (p nodeProject) withProgram() nodeProject {
+	regent, err := regentCommand()
+	require.NoError(p, err)
+	p.env = append(p.env, "REGENT_BIN="+regent)
+	return p
+}
+
+// proxyWithTLS serves the database with a certificate that is valid for 127.0.0.1 but not for localhost. It returns the
+// variables for the port and the trusted certificate.
+func (p nodeProject) proxyWithTLS() []string {
+	issuer := httptest.NewTLSServer(nil)
+	issuer.Close()
+	root := filepath.Join(p.TempDir(), "root.pem")
+	require.NoError(p, os.WriteFile(root, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: issuer.Certificate().Raw}), 0o600))
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(p, err)
+	p.Cleanup(func() { _ = listener.Close() })
+	database := p.db.Pool.Config().ConnConfig
+	forward := func(plain net.Conn) {
+		defer plain.Close()
+		upstream, err := net.Dial(pgconn.NetworkAddress(database.Host, database.Port))
+		if err != nil {
+			return
+		}
+		defer upstream.Close()
+		_, _ = io.CopyN(io.Discard, plain, 8) // the SSLRequest
+		_, _ = plain.Write([]byte("S"))
+		client := tls.Server(plain, &tls.Config{Certificates: issuer.TLS.Certificates})
+		go func() { _, _ = io.Copy(client, upstream); _ = plain.Close() }()
+		_, _ = io.Copy(upstream, client)
+	}
+	go func() {
+		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
+			go forward(conn)
+		}
+	}()
+	return []string{fmt.Sprint("PGPORT=", listener.Addr().(*net.TCPAddr).Port), "NODE_EXTRA_CA_CERTS=" + root, "SSL_CERT_FILE=" + root}
+}
+
+func (p nodeProject) command(ctx context.Context, program string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, "node", filepath.Join(nodeLibraries.dir, "build", program+".js"))
+	cmd.Env = append(os.Environ(), p.env...)
+	return cmd
+}
+
 func (p nodeProject) run(program string) string {
 	p.Helper()
 	ctx, cancel := context.WithTimeout(p.Context(), 5*time.Minute)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, "node", filepath.Join(nodeLibraries.dir, "build", program+".js"))
-	cmd.Env = append(os.Environ(), p.env...)
-	out, err := cmd.CombinedOutput()
+	out, err := p.command(ctx, program).CombinedOutput()
 	require.NoError(p, err, "%s: %s", program, out)
 	return string(out)
 }
@@ -85,11 +135,47 @@ func TestTypeScriptIntegration(t *testing.T) {
 	t.Run("ExamplesOfWithin", func(t *testing.T) {
 		p := newNodeProject(t)
 		p.query(`CREATE TABLE orders (id bigint PRIMARY KEY, customer text)`)
-		for _, program := range examplesWith(t, ".within(") {
+		for _, program := range examplesWith(t, "within(") {
 			p.run(program)
 			require.Equal(t, []string{"17"}, p.query(`DELETE FROM orders RETURNING id::text`), program)
 			require.Equal(t, []string{`{"id":17}`}, p.query(`SELECT payload::text FROM queen.pop_v1('orders', p_auto_ack => true)`), program)
 		}
+	})
+
+	t.Run("Drizzle1", func(t *testing.T) {
+		p := newNodeProject(t)
+		p.query(`CREATE TABLE orders (id bigint PRIMARY KEY, customer text)`)
+		// A program in this directory imports that version.
+		out, err := exec.CommandContext(t.Context(), "sh", "-ec", `cd "$1"; "$0" .; mkdir -p build; cp "../build/$2.js" build/example.js`,
+			tool("install-node"), filepath.Join(nodeLibraries.dir, "drizzle1"), examplesWith(t, "drizzle-orm")[0]).CombinedOutput()
+		require.NoError(t, err, "%s", out)
+		p.run("../drizzle1/build/example")
+		require.Equal(t, []string{`{"id":17}`}, p.query(`SELECT payload::text FROM queen.pop_v1('orders')`))
+	})
+
+	t.Run("Tasks", func(t *testing.T) { newNodeProject(t).run("tasks.test") })
+
+	t.Run("Embedding", func(t *testing.T) {
+		p := newNodeProject(t).withProgram()
+		p.run("embed.test")
+		p.run("console.test")
+	})
+
+	t.Run("ExampleOfTasks", func(t *testing.T) {
+		p := newNodeProject(t).withProgram()
+		p.worker = p.command(t.Context(), examplesWith(t, "regent.work()")[0])
+		p.worker.Stdout, p.worker.Stderr = &p.output, &p.output
+		require.NoError(t, p.worker.Start())
+		p.await(1, "sending to ada@example.com")
+		p.terminate()
+		p.requireExit(0)
+		require.Equal(t, []string{"1"}, p.query(`SELECT sum(total_consumed)::text FROM queen.log_consumers`))
+	})
+
+	t.Run("CertificateForAnotherName", func(t *testing.T) {
+		p := newNodeProject(t).withProgram()
+		p.env = append(p.env, p.proxyWithTLS()...)
+		p.run("tls.test")
 	})
 
 	t.Run("OpenTelemetry", func(t *testing.T) {
@@ -114,9 +200,7 @@ func TestTypeScriptIntegration(t *testing.T) {
 
 	t.Run("TestServer", func(t *testing.T) {
 		t.Parallel()
-		regent, err := regentCommand()
-		require.NoError(t, err)
-		p := nodeProject{&fixture{T: t}, []string{"REGENT_BIN=" + regent}}
+		p := nodeProject{fixture: &fixture{T: t}}.withProgram()
 		p.run("server.test")
 		for _, program := range examplesWith(t, "regent-client/testing") {
 			p.run(program)

@@ -27,7 +27,14 @@ export class Caller {
     readonly tries?: number,
     private readonly timeoutMs = 90_000,
     readonly middleware: MiddlewareOptions = {},
+    /** Interrupts every attempt. */
+    private readonly signal?: AbortSignal,
   ) {}
+
+  /** Returns a caller for a loop that does its own retries, and that ends with the signal. */
+  singleAttempts(signal: AbortSignal): Caller {
+    return new Caller(this.client, 1, this.timeoutMs, this.middleware, signal);
+  }
 
   /** Makes a request that is safe to repeat, and returns the body of its response. The server may wait for waitMs. */
   read<D>(call: Call<D>, waitMs = 0): Promise<D> {
@@ -42,7 +49,7 @@ export class Caller {
 
   /** Makes one attempt. */
   async once<D>(call: Call<D>, waitMs = 0): Promise<D> {
-    const result = await bounded({ timeoutMs: this.timeoutMs + waitMs }, (signal) => call(this.limited(signal)));
+    const result = await bounded({ timeoutMs: this.timeoutMs + waitMs, signal: this.signal }, (signal) => call(this.limited(signal)));
     rejectIgnoredHeaders(result.response);
     return check(result) as D;
   }

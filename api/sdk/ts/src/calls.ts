@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import type { Abandoner } from './abandon.js';
 import { chainHandler } from './chain.js';
 import { requireFunction, type BatchHandler, type ConsumeHandler } from './consumer.js';
-import type { PoppedMessage } from './gen/types.gen.js';
+import type { PoppedMessage, QueueDefinition } from './gen/types.gen.js';
 import type { Span } from './lease.js';
 import { validating, validatingAll, type SchemaOptions } from './schema.js';
 import { withTimeout } from './timeout.js';
@@ -21,6 +21,8 @@ export interface CallingWorker extends WorkerBase {
 export interface Calls<P = unknown> {
   /** Whether a span may be a whole lease. */
   batches: boolean;
+  /** If the code is a task's handler, the definition that the worker applies before its first pop. */
+  task?: QueueDefinition;
   /** Gets what a call needs. handle must not wait before it calls that code, or the check of the controls gets old. */
   prepare?(worker: CallingWorker, span: Span): Promise<P>;
   handle(worker: CallingWorker, span: Span, prepared: P): Promise<void> | void;

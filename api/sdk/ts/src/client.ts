@@ -1,10 +1,12 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createClient, createConfig, type Client } from './gen/client/index.js';
 import type { Job, PushResult, TransactionResult } from './gen/types.gen.js';
 import type { TransactionHandle } from './adapters.js';
 import { batchCalls, singleCalls } from './calls.js';
 import type { BatchHandler, ConsumeHandler, WorkerOptions } from './consumer.js';
 import { Caller, type RegentOptions } from './caller.js';
-import type { StartOptions } from './embed.js';
+import { consoleListener, consoleRoute } from './console.js';
+import { ChildTransport, type StartOptions } from './embed.js';
 import { sending } from './headers.js';
 import { callJob, type JobOptions } from './jobs.js';
 import { KV } from './kv.js';
@@ -16,16 +18,27 @@ import { Queue } from './queue.js';
 import { Worker } from './registry.js';
 import type { SchemaOptions } from './schema.js';
 import { Stream, type StreamOptions } from './stream.js';
+import type { RunOptions } from './supervisor.js';
+import { defineTask, type AnyTask, type Task } from './task.js';
+import type { TaskHandler } from './task-calls.js';
+import type { TaskOptions } from './task-options.js';
 import { Timers } from './timers.js';
 import { commit, type Transaction } from './transaction.js';
 import type { Item, Message } from './types.js';
 import { DatabaseTransaction } from './within.js';
 import { Worker as Loop } from './worker.js';
 
-/** A client with its own server; see Regent.start. */
+/** A client with its own server; see Regent.embed and Regent.start. */
 export interface EmbeddedRegent extends Regent {
   /** Stops the server, and resolves when it has ended. */
   close(): Promise<void>;
+  /**
+   * Returns a listener for node:http or Express that serves the console and the API below a path, such as /admin/jobs.
+   * They give full access, so mount it behind your own authentication, and before any body parser.
+   */
+  consoleListener(prefix: string): (request: IncomingMessage, response: ServerResponse) => void;
+  /** Is consoleListener for frameworks whose handlers take a Request, such as Next.js and Hono. */
+  consoleRoute(prefix: string): (request: Request) => Promise<Response>;
 }
 
 /** Calls one Regent server. */
@@ -33,6 +46,7 @@ export class Regent {
   /** For the generated functions: api.getQueue({ client: regent.client, path: { queue } }). */
   readonly client: Client;
   private readonly caller: Caller;
+  private readonly tasks = new Map<string, AnyTask>();
 
   constructor(url: string, options: RegentOptions = {}) {
     checkNumbers({ tries: options.tries, timeoutMs: options.timeoutMs }, { unlimited: true });
@@ -51,10 +65,42 @@ export class Regent {
    * restarted if it dies, and runs until close or the end of this process, which it does not delay.
    */
   static async start(dsn: string, options: StartOptions = {}): Promise<EmbeddedRegent> {
-    const { ChildTransport } = await import('./embed.js'); // other clients do not need its modules
-    const regent = new this('http://localhost', { ...options, fetch: (...request) => transport.fetch(...request) });
-    const transport = await ChildTransport.start(dsn, options);
-    return Object.assign(regent, { close: () => transport.close() });
+    if (typeof dsn !== 'string') throw new TypeError(`dsn must be a string, not ${typeof dsn}`);
+    const transport = new ChildTransport(dsn, options, 'private');
+    const regent = embedded(this, transport, options);
+    await transport.start();
+    return regent;
+  }
+
+  /**
+   * Is start, but the server starts at the first request, and a call that finds it unable to start fails. Only then is
+   * dsn required, so a build can import the module. The clients of a process that have the same dsn, migrate, poolSize
+   * and program share a server, even across bundles and hot reloads, until all that have used it are closed.
+   */
+  static embed(dsn: string | undefined, options: StartOptions = {}): EmbeddedRegent {
+    return embedded(this, new ChildTransport(dsn, options, 'shared'), options);
+  }
+
+  /**
+   * Defines a task, whose name is that of its queue. It makes no request. An error of the handler is a failed attempt,
+   * and a job can run more than once.
+   *
+   * A second task of the same name is refused, except that it replaces the first if NODE_ENV is development, where a
+   * module can be reloaded.
+   */
+  task<T = void, R = void, Input = T>(name: string, options: TaskOptions<T, Input>, handler: TaskHandler<T, R>): Task<T, R, Input> {
+    const task = defineTask(this.caller, name, options, handler);
+    if (this.tasks.has(name) && process.env.NODE_ENV !== 'development') throw new Error(`this client already has a task ${JSON.stringify(name)}`);
+    this.tasks.set(name, task);
+    return task;
+  }
+
+  /** Runs all tasks that this client has now, as Worker.run does. */
+  async work(options?: RunOptions): Promise<void> {
+    if (this.tasks.size === 0) throw new Error('the client has no tasks; import the modules that define them first');
+    const worker = this.worker();
+    for (const task of this.tasks.values()) worker.add(task);
+    await worker.run(options);
   }
 
   /**
@@ -155,4 +201,12 @@ export class Regent {
   async commit(transaction: Transaction): Promise<TransactionResult[]> {
     return commit(this.caller, transaction);
   }
+}
+
+function embedded(type: typeof Regent, transport: ChildTransport, options: StartOptions): EmbeddedRegent {
+  return Object.assign(new type('http://localhost', { ...options, fetch: transport.fetch }), {
+    close: () => transport.close(),
+    consoleListener: (prefix: string) => consoleListener(transport.send, prefix),
+    consoleRoute: (prefix: string) => consoleRoute(transport.send, prefix),
+  });
 }

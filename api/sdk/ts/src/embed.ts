@@ -3,7 +3,7 @@ import type { RegentOptions } from './caller.js';
 import { Child } from './child.js';
 import { RegentError } from './errors.js';
 import { toNumber } from './numbers.js';
-import { findProgram } from './program.js';
+import { ADVICE, findProgram } from './program.js';
 import { sleep } from './retry.js';
 
 /** The timer of a request that waits for the server also keeps the event loop running. */
@@ -13,7 +13,7 @@ const NOTICE_MS = 1000;
 /** The server closes idle connections later, so that it cannot close one that is being reused. */
 const IDLE_MS = 30_000;
 
-/** The options of Regent.start. */
+/** The options of Regent.start and Regent.embed. */
 export interface StartOptions extends Omit<RegentOptions, 'token' | 'fetch'> {
   /** Installs or upgrades the schema first. */
   migrate?: boolean;
@@ -21,48 +21,71 @@ export interface StartOptions extends Omit<RegentOptions, 'token' | 'fetch'> {
   poolSize?: number;
   /** The regent program. The default is $REGENT_BIN, the package regent-server-PLATFORM-ARCH, or else regent on the PATH. */
   program?: string;
-  /** Is told of restarts. Default console. */
+  /** Is told of restarts, and of settings that are unsafe. Default console. */
   logger?: { warn(text: string): void };
 }
+
+/** A server with the number of clients that use it. */
+interface Use {
+  child: Child;
+  clients: number;
+  /** Whether it has ever been ready. Until then, a failure ends it. */
+  started: boolean;
+}
+
+/** The key is global, because bundlers and hot reloading give a process several copies of this module. */
+const SHARED = Symbol.for('regent-client.servers.1');
 
 /** Sends requests to a server that is a child of this process. They wait while it starts, and fail if its latest start has. */
 export class ChildTransport {
   private readonly agent = new Agent({ keepAlive: true, timeout: IDLE_MS });
+  private readonly settings: { dsn?: string; migrate: boolean; poolSize?: number };
+  /** The servers that this client may use, by their settings. */
+  private readonly servers: Map<string, Use>;
+  private use?: Use;
+  private closing?: Promise<void>;
 
-  private constructor(private readonly child: Child) {}
-
-  /** Resolves when the server is ready. */
-  static async start(dsn: string, { migrate = false, poolSize, program, logger = console }: StartOptions): Promise<ChildTransport> {
-    if (process.platform === 'win32') throw new Error('the server does not run on Windows: use WSL, or connect to a server by its URL');
-    if (typeof dsn !== 'string') throw new TypeError(`dsn must be a string, not ${typeof dsn}`);
+  constructor(dsn: string | undefined, private readonly options: StartOptions, scope: 'private' | 'shared') {
+    const { migrate = false } = options;
+    if (dsn !== undefined && typeof dsn !== 'string') throw new TypeError(`dsn must be a string, not ${typeof dsn}`);
     if (typeof migrate !== 'boolean') throw new TypeError(`migrate must be a boolean, not ${typeof migrate}`);
-    if (poolSize !== undefined && !Number.isInteger((poolSize = toNumber('poolSize', poolSize, { least: 1 })))) {
-      throw new RangeError('poolSize must be a whole number');
-    }
-    const child = new Child(findProgram(program), { dsn, migrate, poolSize }, (text) => logger.warn(text));
-    while (!child.socket && !child.failure) await sleep(POLL_INTERVAL_MS);
-    if (child.socket) return new ChildTransport(child);
-    await child.stop();
-    throw new Error(`the server cannot start: ${child.failure}`);
+    const poolSize = options.poolSize === undefined ? undefined : toNumber('poolSize', options.poolSize, { least: 1 });
+    if (poolSize !== undefined && !Number.isInteger(poolSize)) throw new RangeError('poolSize must be a whole number');
+    this.settings = { dsn, migrate, poolSize };
+    this.servers = scope === 'shared' ? ((globalThis as { [SHARED]?: Map<string, Use> })[SHARED] ??= new Map<string, Use>()) : new Map<string, Use>();
   }
 
-  /** Node's own fetch cannot use a Unix socket without a further package. */
-  readonly fetch: typeof fetch = async (input, init) => {
-    const request = input instanceof Request && !init ? input : new Request(input, init);
+  /** Starts the server unless it is running, and resolves when it has been ready. After a failure, the next call tries again. */
+  async start(signal?: AbortSignal): Promise<Child> {
+    const use = this.join();
+    const { child } = use;
+    while (!use.started && !child.socket && !child.failure && !this.closing) {
+      signal?.throwIfAborted();
+      await sleep(POLL_INTERVAL_MS);
+    }
+    use.started ||= child.socket !== undefined;
+    if (use.started || this.closing) return child;
+    await child.stop();
+    // The status 400 ends a worker. With 503 it tries again, because the database may only be starting.
+    const status = child.failure?.endsWith(ADVICE) ? 400 : 503;
+    throw new RegentError(`the server cannot start: ${child.failure}`, status, `QN${status}`, false, 0);
+  }
+
+  /** Resolves when the headers of the response have arrived. */
+  readonly send = async (request: Request): Promise<IncomingMessage> => {
     const body = request.body ? Buffer.from(await request.arrayBuffer()) : undefined;
+    const child = await this.start(request.signal);
     let refused: { socket: string; at: number } | undefined;
     for (; ; await sleep(POLL_INTERVAL_MS)) {
-      const { socket, failure, stopping } = this.child;
+      const { socket, failure } = child;
       request.signal.throwIfAborted();
-      if (stopping.signal.aborted) throw new RegentError('the client is closed', 400, 'QN400', false, 0);
+      this.requireOpen();
       if (failure) throw new RegentError(`the server is not running: ${failure}`, 503, 'QN503', true, 0);
       if (!socket) continue;
       try {
         return await this.exchange(socket, request, body);
       } catch (error) {
-        request.signal.throwIfAborted();
-        const { syscall, message } = error as NodeJS.ErrnoException;
-        if (syscall !== 'connect') throw new Error(`lost the connection to the server, which may have applied the request: ${message}`, { cause: error });
+        if ((error as NodeJS.ErrnoException).syscall !== 'connect') throw lost(request, error);
         // If a server that has just ended refuses the connection, nothing was sent, so any request can be repeated.
         if (refused?.socket !== socket) refused = { socket, at: performance.now() };
         if (performance.now() - refused.at > NOTICE_MS) throw error;
@@ -70,23 +93,78 @@ export class ChildTransport {
     }
   };
 
-  async close(): Promise<void> {
-    await this.child.stop();
-    this.agent.destroy();
-  }
-
-  private async exchange(socketPath: string, { url, method, headers, signal }: Request, body?: Buffer): Promise<Response> {
-    const { pathname, search } = new URL(url);
-    const options = { socketPath, path: pathname + search, method, headers: {} as Record<string, string>, signal, agent: this.agent };
-    headers.forEach((value, name) => (options.headers[name] = value));
-    if (body) options.headers['content-length'] = String(body.length); // Node would leave it out of a DELETE
-    const response = await new Promise<IncomingMessage>((resolve, reject) => send(options, resolve).on('error', reject).end(body));
+  /** Node's own fetch cannot use a Unix socket without a further package. */
+  readonly fetch: typeof fetch = async (input, init) => {
+    const request = input instanceof Request && !init ? input : new Request(input, init);
+    const response = await this.send(request);
     const chunks: Buffer[] = [];
-    for await (const chunk of response) chunks.push(chunk as Buffer);
+    try {
+      for await (const chunk of response) chunks.push(chunk as Buffer);
+    } catch (error) {
+      throw lost(request, error);
+    }
     return new Response(chunks.length > 0 ? Buffer.concat(chunks) : null, {
       status: response.statusCode,
       statusText: response.statusMessage,
       headers: Object.entries(response.headers).map(([name, value]): [string, string] => [name, String(value)]),
     });
+  };
+
+  /** Stops the server, unless another client uses it. */
+  close(): Promise<void> {
+    const { use } = this;
+    return (this.closing ??= (async () => {
+      if (use && --use.clients === 0) await use.child.stop();
+      this.agent.destroy();
+    })());
   }
+
+  /** Returns this client's server, which may be new or that of another client. */
+  private join(): Use {
+    this.requireOpen();
+    if (this.use && !this.use.child.stopping.signal.aborted) return this.use;
+    const { settings, options: { program, logger = console } } = this;
+    if (process.platform === 'win32') throw invalid('the server does not run on Windows: use WSL, or connect to a server by its URL');
+    if (!settings.dsn?.trim()) throw invalid(`the server cannot start: dsn is ${settings.dsn === undefined ? 'undefined' : 'empty'}`);
+    const key = JSON.stringify([settings, program]);
+    let use = this.servers.get(key);
+    if (!use || use.child.stopping.signal.aborted) {
+      const mode = use ? undefined : weakerSSLMode(settings.dsn);
+      if (mode) logger.warn(`regent: with sslmode=${mode}, the server does not check the name in the database's certificate, although node-postgres does; use sslmode=verify-full`);
+      use = { child: new Child(findProgram(program), settings, (text) => logger.warn(text)), clients: 0, started: false };
+      this.servers.set(key, use);
+    }
+    use.clients++;
+    return (this.use = use);
+  }
+
+  private requireOpen(): void {
+    if (this.closing) throw invalid('the client is closed');
+  }
+
+  private exchange(socketPath: string, { url, method, headers, signal }: Request, body?: Buffer): Promise<IncomingMessage> {
+    const { pathname, search } = new URL(url);
+    const options = { socketPath, path: pathname + search, method, headers: {} as Record<string, string>, signal, agent: this.agent };
+    headers.forEach((value, name) => (options.headers[name] = value));
+    if (body) options.headers['content-length'] = String(body.length); // Node would leave it out of a DELETE
+    return new Promise((resolve, reject) => send(options, resolve).on('error', reject).end(body));
+  }
+}
+
+/** Returns the sslmode if node-postgres takes it for verify-full, while the server gives it PostgreSQL's meaning. */
+function weakerSSLMode(dsn: string): string | undefined {
+  if (!/^postgres[^:\s]*:\/\//.test(dsn)) return undefined; // node-postgres reads only URLs
+  const parameters = new URLSearchParams(dsn.split('?')[1]);
+  const mode = parameters.get('sslmode') ?? (parameters.has('ssl') ? '' : process.env.PGSSLMODE ?? '');
+  return ['prefer', 'require', 'verify-ca'].includes(mode) && parameters.get('uselibpqcompat') !== 'true' ? mode : undefined;
+}
+
+function invalid(text: string): RegentError {
+  return new RegentError(text, 400, 'QN400', false, 0);
+}
+
+/** Returns the error for a request that was interrupted. */
+function lost({ signal }: Request, error: unknown): unknown {
+  if (signal.aborted) return signal.reason;
+  return new Error(`lost the connection to the server, which may have applied the request: ${(error as Error).message}`, { cause: error });
 }

@@ -41,7 +41,7 @@ function decide(worker: WorkerBase, { lease, start, end, attempt }: Span, error:
   const failed = { status: 'failed', error: errorText(error), stack: error instanceof HandlerTimeout ? undefined : stackText(error) };
   if (error instanceof DeadLetter) return { ...failed, status: 'dlq' };
   if (error instanceof RetryAfter) return { ...failed, retryAfterMs: delayMs(error) };
-  return { ...failed, defaultRetryAfterMs: backoffMs(worker.options.backoffMs, attempt) };
+  return { ...failed, [worker.overridesBackoff ? 'retryAfterMs' : 'defaultRetryAfterMs']: backoffMs(worker.options.backoffMs, attempt) };
 }
 
 /** Returns 1, 4, 16 or 64 times first, plus up to 25% of jitter. */

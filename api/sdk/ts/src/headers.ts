@@ -70,7 +70,7 @@ export function sending<R>(caller: Caller, messages: Unsent[], send: () => Promi
 }
 
 /** Calls send inside the push middleware, after storing in the messages the headers that it has given them. */
-export async function throughMiddleware<R>(caller: Caller, messages: Unsent[], send: () => Promise<R>): Promise<R> {
+export async function throughMiddleware<R>(caller: Pick<Caller, 'middleware'>, messages: Unsent[], send: () => Promise<R>): Promise<R> {
   const { pushMiddleware = [] } = caller.middleware;
   if (pushMiddleware.length === 0 || messages.length === 0) return send();
   const visible = messages.map(({ queue = '', partition, transactionId, txn, headers }) => ({

@@ -20,7 +20,7 @@ export function pushItems<T>(queue: string, items: Item<T>[]) {
 }
 
 /** A time-ordered id, which the server deduplicates cheaply. */
-function uuidv7(): string {
+export function uuidv7(): string {
   const bytes = randomBytes(16);
   bytes.writeUIntBE(Date.now(), 0, 6);
   bytes[6] = (bytes[6] & 0x0f) | 0x70;

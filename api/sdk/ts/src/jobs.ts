@@ -33,6 +33,11 @@ export function requireReference(text: string | undefined): string {
   return text;
 }
 
+/** Returns the queue that a reference names. */
+export function queueOf(text: string): string {
+  return Buffer.from(requireReference(text), 'base64url').toString().split('\x1f')[0];
+}
+
 /** Calls one of the routes that return a job. All are safe to repeat. */
 export async function callJob(caller: Caller, action: 'status' | 'cancel' | 'retry', text: string | undefined, { group }: JobOptions): Promise<Job> {
   const request = { path: { reference: requireReference(text) }, query: { consumerGroup: group || undefined } };

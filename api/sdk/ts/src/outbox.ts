@@ -1,4 +1,5 @@
 import { encodeValue, toText } from './encoding.js';
+import type { QueueDefinition } from './gen/types.gen.js';
 import { members } from './items.js';
 import { reference, type WithReference } from './jobs.js';
 import type { Item, MessageHeaders } from './types.js';
@@ -42,18 +43,27 @@ export function toRows<T>(queue: string, items: Item<T>[]): Row[] {
   });
 }
 
+/**
+ * Returns the SQL for the queue's name. With a definition, the name depends on the call that creates the queue, which
+ * therefore runs first. The result cannot be remembered, because the transaction may roll back.
+ */
+export function queueArgument(definition?: QueueDefinition): string {
+  return definition ? 'CASE WHEN queen.ensure_job_queue_v1(i.queue, i.definition) IS NOT NULL THEN i.queue END' : 'i.queue';
+}
+
 /** Returns the query that pushes rows and selects a Pushed for each. */
-export function pushStatement(queue: string, rows: Row[]): Statement {
-  const common = 'i.queue, i.payloads::json[], i.partitions, i.ids, i.keys';
+export function pushStatement(queue: string, rows: Row[], definition?: QueueDefinition): Statement {
+  const common = `${queueArgument(definition)}, i.payloads::json[], i.partitions, i.ids, i.keys`;
   // An older database does not have the function that takes headers.
   const call = rows.some((row) => row.headers) ? `push_many_v2(${common}, i.headers::jsonb[])` : `push_many_v1(${common})`;
   return {
     text: `SELECT p.status, p.message_id AS "messageId", p.transaction_id AS "transactionId", p.partition, p."offset"::float8
-      FROM json_to_record($1::text::json) AS i (queue text, payloads text[], partitions text[], ids text[], keys text[], headers text[]),
+      FROM json_to_record($1::text::json) AS i (queue text, payloads text[], partitions text[], ids text[], keys text[], headers text[], definition jsonb),
         queen.${call} AS p
       ORDER BY p.item`,
     argument: JSON.stringify({
       queue,
+      definition,
       payloads: rows.map((row) => row.payload),
       partitions: rows.map((row) => row.partition ?? 'Default'),
       ids: rows.map((row) => row.transactionId),

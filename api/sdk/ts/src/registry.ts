@@ -5,6 +5,7 @@ import { toText } from './encoding.js';
 import { scheduleRequest, type SetScheduleOptions } from './periodic.js';
 import type { SchemaOptions } from './schema.js';
 import { describe, Supervisor, type Declaration, type Registration, type RunOptions } from './supervisor.js';
+import { registrationOf, type AnyTask } from './task.js';
 
 /** The options of Regent.consume. The signal is an option of Worker.run. */
 export type HandleOptions<T> = Omit<WorkerOptions, 'signal'> & SchemaOptions<T>;
@@ -19,12 +20,18 @@ export class Worker {
 
   /** Registers the handler of a queue and group. The arguments are those of Regent.consume. */
   handle<T>(queue: string, options: HandleOptions<T>, handle: ConsumeHandler<T>): this {
-    return this.add(queue, options, singleCalls(handle, options));
+    return this.register(queue, options, singleCalls(handle, options));
   }
 
   /** Is handle with the arguments of Regent.consumeBatch. */
   handleBatch<T>(queue: string, options: HandleOptions<T>, handle: BatchHandler<T>): this {
-    return this.add(queue, options, batchCalls(handle, options));
+    return this.register(queue, options, batchCalls(handle, options));
+  }
+
+  /** Registers a task, which can be one of another client. */
+  add(task: AnyTask): this {
+    const { queue, options, calls } = registrationOf(task);
+    return this.register(queue, options, calls);
   }
 
   /**
@@ -46,7 +53,8 @@ export class Worker {
    * then stops as consume does. An error that ends one consumer also stops the others, and is thrown.
    *
    * A second signal cancels the handlers, and run throws StopForced within two seconds. Unless noSignals is set, the
-   * process exits with status 1 if it is still running five seconds after a second signal or HandlersAbandoned.
+   * process exits with status 1 if it is still running five seconds after a second signal or HandlersAbandoned. A worker
+   * with tasks also ends a process that still listens on a port five seconds after the stop, unless it has its own signal listener.
    */
   async run(options: RunOptions = {}): Promise<void> {
     if (this.running) throw new Error('the worker is already running');
@@ -59,7 +67,7 @@ export class Worker {
     }
   }
 
-  private add(queue: string, options: WorkerOptions, calls: Calls): this {
+  private register(queue: string, options: WorkerOptions, calls: Calls): this {
     this.requireIdle();
     if (toSettings(options).signal) throw new TypeError('signal is an option of run, not of a handler');
     const added = { queue: toText('queue', queue), options: { ...options }, calls };

@@ -41,15 +41,20 @@ export function validatingAll(schema: StandardSchema<unknown> | undefined, handl
  */
 export function validator(schema: StandardSchema<unknown> | undefined) {
   if (schema === undefined) return undefined;
-  const standard = schema?.['~standard'];
-  if (typeof standard?.validate !== 'function') throw new TypeError('schema must be a Standard Schema, such as one of zod');
+  if (typeof schema?.['~standard']?.validate !== 'function') throw new TypeError('schema must be a Standard Schema, such as one of zod');
   return async <M extends { value: unknown }>(message: M): Promise<M> => {
-    const result = await standard.validate(message.value);
-    if (result.issues) throw new DeadLetter(`the payload cannot be decoded: ${Array.from(result.issues, describe).join('; ')}`);
+    const value = await parse(schema, message.value, (issues) => new DeadLetter(`the payload cannot be decoded: ${issues}`));
     // A spread would leave out the signal.
     const copy = Object.defineProperties({}, Object.getOwnPropertyDescriptors(message)) as M;
-    return Object.assign(copy, { value: result.value });
+    return Object.assign(copy, { value });
   };
+}
+
+/** Returns the schema's output for a value, or throws the error that mismatch makes of the issues. */
+export async function parse<T>(schema: StandardSchema<T>, value: unknown, mismatch: (issues: string) => Error): Promise<T> {
+  const result = await schema['~standard'].validate(value);
+  if (result.issues) throw mismatch(Array.from(result.issues, describe).join('; '));
+  return result.value;
 }
 
 function describe({ message, path = [] }: Issue): string {

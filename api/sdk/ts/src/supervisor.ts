@@ -21,6 +21,11 @@ export interface RunOptions {
   signal?: AbortSignal;
   /** Leaves SIGINT, SIGTERM and the end of the process to the application. */
   noSignals?: boolean;
+  /**
+   * Calls the listeners that the application already has for SIGINT and SIGTERM only when the worker has stopped. Set it
+   * if they end the process, as those of Next.js do, or close something that the handlers need.
+   */
+  holdSignals?: boolean;
   /** Also the logger of each handler without one. Default console. */
   logger?: ConsumeOptions['logger'];
 }
@@ -67,8 +72,11 @@ export class Supervisor {
 
   async run(): Promise<void> {
     const { stopping, forced, errors, options, warn } = this;
+    const { noSignals, holdSignals } = options;
+    if (noSignals && holdSignals) throw new TypeError('holdSignals cannot be combined with noSignals');
     const unlink = forwardAbort(options.signal, stopping);
-    const restore = options.noSignals ? undefined : watchSignals(warn, () => stopping.abort(), () => forced.abort());
+    const endsServer = this.consumers.some(({ calls }) => calls.task);
+    const restore = noSignals ? undefined : watchSignals({ warn, holdSignals, endsServer, stop: () => stopping.abort(), force: () => forced.abort() });
     try {
       const ended = this.runAll();
       await Promise.race([ended, once(forced.signal, 'abort').then(() => settlesWithin(ended, FORCED_STOP_MS))]);
@@ -79,7 +87,7 @@ export class Supervisor {
     if (forced.signal.aborted) throw new StopForced('a second signal has forced the worker to stop', causedBy(errors));
     const abandoned = errors.filter((error) => error instanceof HandlersAbandoned);
     if (abandoned.length > 0) {
-      if (!options.noSignals) exitSoon(warn);
+      if (!noSignals) exitSoon(warn);
       const others = errors.map((error) => (error instanceof HandlersAbandoned ? error.cause : error));
       throw new HandlersAbandoned(abandoned.flatMap((error) => error.messages), causedBy(others));
     }

@@ -1,11 +1,12 @@
 import { adapt, type Adapter, type TransactionHandle } from './adapters.js';
 import type { Caller } from './caller.js';
 import { encodeValue, toText } from './encoding.js';
-import type { Job } from './gen/types.gen.js';
+import type { Job, QueueDefinition } from './gen/types.gen.js';
 import { throughMiddleware } from './headers.js';
 import { members } from './items.js';
 import { jobStatement, reference, type JobOptions, type WithReference } from './jobs.js';
-import { pushStatement, toRows, withReferences, type Pushed, type Statement } from './outbox.js';
+import type { MiddlewareOptions } from './middleware.js';
+import { pushStatement, queueArgument, toRows, withReferences, type Pushed, type Statement } from './outbox.js';
 import { outputRequest, type OutputOptions } from './output.js';
 import { noteOwnAck } from './own-ack.js';
 import { deliverAt, type TimerOptions } from './timers.js';
@@ -23,6 +24,11 @@ export interface Scheduled {
   deliverAt: string;
 }
 
+/** Is Regent.within for a process that needs no client, because it only sends messages in its own transactions. */
+export function within(handle: TransactionHandle, { pushMiddleware }: Pick<MiddlewareOptions, 'pushMiddleware'> = {}): DatabaseTransaction {
+  return new DatabaseTransaction({ middleware: { pushMiddleware } }, handle);
+}
+
 /**
  * Sends messages in the application's transaction on Regent's database; see Regent.within. Its operations commit or
  * roll back with that transaction. Errors are the library's and are not retried.
@@ -33,8 +39,10 @@ export class DatabaseTransaction {
   private xid?: string;
 
   constructor(
-    private readonly caller: Caller,
+    private readonly caller: Pick<Caller, 'middleware'>,
     handle: TransactionHandle,
+    /** For a task: each push or timer first creates its queue with this definition, unless it exists. */
+    private readonly definition?: QueueDefinition,
   ) {
     this.adapter = adapt(handle);
   }
@@ -43,7 +51,7 @@ export class DatabaseTransaction {
   async push<T>(queue: string, ...items: Item<T>[]): Promise<WithReference<Pushed>[]> {
     const name = required('queue', queue);
     const rows = toRows(name, items);
-    return withReferences(name, await throughMiddleware(this.caller, rows, () => this.run<Pushed>(pushStatement(name, rows))));
+    return withReferences(name, await throughMiddleware(this.caller, rows, () => this.run<Pushed>(pushStatement(name, rows, this.definition))));
   }
 
   /** Schedules or replaces a timer. The delay counts from this call, not from the start of the transaction. */
@@ -53,18 +61,18 @@ export class DatabaseTransaction {
     const { partition, id, headers } = members(options);
     const timer = {
       queue: required('queue', queue), key: required('key', key), payload: encodeValue(value), delay: options.delayMs,
-      at, partition, txn: id, headers,
+      at, partition, txn: id, headers, definition: this.definition,
     };
     const [scheduled] = await throughMiddleware(this.caller, [timer], () => {
       const due = `coalesce(i.at, clock_timestamp() + i.delay * interval '1 millisecond')`;
-      const common = `i.queue, i.payload::json, ${due}, i.key, coalesce(i.partition, 'Default'), i.txn`;
+      const common = `${queueArgument(this.definition)}, i.payload::json, ${due}, i.key, coalesce(i.partition, 'Default'), i.txn`;
       // An older database does not have the function that takes headers.
       const call = timer.headers ? `schedule_v2(${common}, i.headers)` : `schedule_v1(${common})`;
       return this.run<Scheduled>({
         text: `SELECT t.status, t.timer_key AS key, t.message_id AS "messageId", t.transaction_id AS "transactionId",
             to_char(t.deliver_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') AS "deliverAt"
           FROM json_to_record($1::text::json)
-              AS i (queue text, key text, payload text, at timestamptz, delay float8, partition text, txn text, headers jsonb),
+              AS i (queue text, key text, payload text, at timestamptz, delay float8, partition text, txn text, headers jsonb, definition jsonb),
             queen.${call} AS t`,
         argument: JSON.stringify(timer),
       });

@@ -17,6 +17,8 @@ export class WorkerBase {
   /** The plain calls of single messages reuse their controllers, because a new signal costs more than the rest of a call. */
   readonly idleControllers: AbortController[] = [];
   readonly options: Settings;
+  /** Whether the option backoffMs takes precedence over the queue's back-off, which a test does not wait for. */
+  overridesBackoff = false;
   /** The error that run is going to throw. */
   failure?: { error: unknown };
 

@@ -6,6 +6,7 @@ import type { Calls } from './calls.js';
 import { watchCancellations } from './cancel.js';
 import type { WorkerOptions } from './consumer.js';
 import { Controls } from './controls.js';
+import { applyDefinition } from './definition.js';
 import { Fetcher } from './fetch.js';
 import { Renewer } from './renew.js';
 import { forwardAbort } from './retry.js';
@@ -25,7 +26,7 @@ export class Worker extends WorkerBase {
   private readonly renewer: Renewer;
   private readonly acker: Acker;
 
-  constructor(caller: Caller, queue: string, options: WorkerOptions, calls: Calls) {
+  constructor(caller: Caller, queue: string, options: WorkerOptions, private readonly calls: Calls) {
     super(caller, queue, options, calls.batches);
     const controls = new Controls(this);
     this.scheduler = new Scheduler(this, {
@@ -51,6 +52,7 @@ export class Worker extends WorkerBase {
     const finished = new AbortController();
     setMaxListeners(0, finished.signal);
     const others = Promise.all([this.acker.run(finished.signal), this.renewer.run(finished.signal), watchCancellations(this, this.scheduler, finished.signal)]);
+    if (this.calls.task) await applyDefinition(this, this.calls.task).catch((error) => this.stopping.signal.aborted || this.fail(error));
     await this.fetcher.run();
     await this.scheduler.close();
     finished.abort();

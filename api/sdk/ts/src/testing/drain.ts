@@ -7,6 +7,7 @@ import { toNumber } from '../numbers.js';
 import { QUEUE_MODE } from '../queue.js';
 import { sleep } from '../retry.js';
 import type { SchemaOptions } from '../schema.js';
+import { registrationOf, type AnyTask } from '../task.js';
 import { settlesWithin } from '../waiting.js';
 import { Worker } from '../worker.js';
 import { ignoreMissing } from './missing.js';
@@ -28,8 +29,18 @@ const MAX_LISTED = 10;
  * Consumes a queue until the group has nothing pending, including what the handler pushes to it, and returns the number
  * of messages that were handled successfully. It throws the handler's first error, unless there is an onError.
  */
-export async function drain<T>(regent: Regent, queue: string, handle: ConsumeHandler<T>, options: DrainOptions & SchemaOptions<T> = {}): Promise<number> {
-  return new Drain(regent, queue, singleCalls(handle, options), options).run();
+export function drain<T>(regent: Regent, queue: string, handle: ConsumeHandler<T>, options?: DrainOptions & SchemaOptions<T>): Promise<number>;
+/** Runs the jobs of a task in the same way. With onError, it retries them without the queue's back-off. */
+export function drain(regent: Regent, task: AnyTask, options?: DrainOptions): Promise<number>;
+export async function drain<T>(
+  regent: Regent,
+  source: string | AnyTask,
+  handle?: ConsumeHandler<T> | DrainOptions,
+  options: DrainOptions & SchemaOptions<T> = {},
+): Promise<number> {
+  if (typeof source !== 'function') return new Drain(regent, source as string, singleCalls(handle as ConsumeHandler<T>, options), options).run();
+  const task = registrationOf(source);
+  return new Drain(regent, task.queue, task.calls, { ...task.options, ...handle }).run();
 }
 
 /** Is drain for a handler of consumeBatch. */
@@ -62,7 +73,7 @@ class Drain {
   private newWorker(): Worker {
     const { calls, options } = this;
     const counting: Calls = {
-      batches: calls.batches,
+      ...calls,
       handle: async (worker, span) => {
         await calls.handle(worker, span, undefined);
         this.handled += span.end - span.start;
@@ -74,6 +85,7 @@ class Drain {
       waitMs: options.waitMs ?? POLL_MS,
       onError: options.onError ?? ((error, message) => message && !worker.canceled.signal.aborted && worker.fail(error)),
     }, counting);
+    worker.overridesBackoff = calls.task !== undefined; // only a task's queue has a back-off that nobody has asked for
     return worker;
   }
 

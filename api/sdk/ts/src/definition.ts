@@ -1,0 +1,76 @@
+import type { Caller } from './caller.js';
+import { check, RegentError, unsupported } from './errors.js';
+import { defineJobQueue, ensureJobQueue } from './gen/sdk.gen.js';
+import type { QueueDefinition } from './gen/types.gen.js';
+import { bounded, hasStatus, RESPONSE_TIMEOUT_MS } from './retry.js';
+import type { WorkerBase } from './worker-base.js';
+
+/** How long a producer relies on its queue's existence. A deleted queue's definition lasts longer. */
+const ENSURE_INTERVAL_MS = 60_000;
+/** How long a repeated request may delay a push. */
+const REPEAT_TIMEOUT_MS = 2000;
+
+/** Creates a task's queue before its first push over HTTP, and again if it has been deleted. */
+export class QueueCreator {
+  private latest?: Promise<unknown>;
+  private succeededOnce = false;
+  private dueAt = 0;
+
+  constructor(
+    private readonly caller: Caller,
+    private readonly queue: string,
+    private readonly body: QueueDefinition,
+  ) {}
+
+  /** Concurrent calls share one request. Only the first must succeed: later, a server's spool may take the push. */
+  async ensure(): Promise<void> {
+    if (performance.now() >= this.dueAt) {
+      this.dueAt = Infinity;
+      this.latest = this.request().finally(() => (this.dueAt = this.succeededOnce ? performance.now() + ENSURE_INTERVAL_MS : 0));
+    }
+    await this.latest;
+  }
+
+  private async request(): Promise<void> {
+    const { caller, queue, body } = this;
+    const request = { path: { queue }, body };
+    if (this.succeededOnce) {
+      await bounded({ timeoutMs: REPEAT_TIMEOUT_MS }, (signal) => ensureJobQueue({ client: caller.client, ...request, signal }));
+      return;
+    }
+    await caller.read((client) => ensureJobQueue({ client, ...request })).catch(explainOldServer);
+    this.succeededOnce = true;
+  }
+}
+
+/** Applies a task's definition before its worker pops, with the worker's retries. */
+export async function applyDefinition(worker: WorkerBase, body: QueueDefinition): Promise<void> {
+  const { caller, client, queue, stopping } = worker;
+  const send = <D>(call: (options: { client: typeof client; path: { queue: string }; body: QueueDefinition; signal: AbortSignal }) => Promise<{ data?: D }>) =>
+    worker.retry(stopping.signal, () =>
+      bounded({ timeoutMs: RESPONSE_TIMEOUT_MS, signal: stopping.signal }, async (signal) => {
+        await caller.guardSlashes({ queue }, signal);
+        return check(await call({ client, path: { queue }, body, signal }));
+      }),
+    );
+  try {
+    const applied = await send(defineJobQueue).catch(explainOldServer);
+    for (const warning of applied?.warnings ?? []) worker.log('task has a warning', {}, warning);
+  } catch (error) {
+    if (!hasStatus(error, 403)) throw error;
+    const ensured = await send(ensureJobQueue);
+    if (!ensured?.created) worker.log("the task's options were not applied, because this client may not configure its queue", {}, error);
+  }
+}
+
+function explainOldServer(error: unknown): never {
+  throw error instanceof RegentError && error.code === 'no_such_route' ? unsupported('the server does not support tasks; upgrade it') : error;
+}
+
+/** Replaces the error of a database that lacks the functions for tasks. Prisma has the SQLSTATE only in its message. */
+export function explainOldSchema(error: unknown): never {
+  const { code, message } = error as { code?: string; message?: string };
+  const state = code === 'P2010' ? /Code: `(\w{5})`/.exec(message ?? '')?.[1] : code;
+  if (state !== '3F000' && state !== '42883') throw error;
+  throw new Error("Regent's schema in this database is missing or too old for tasks; install or upgrade it with regent migrate up", { cause: error });
+}

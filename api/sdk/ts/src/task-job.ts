@@ -1,0 +1,125 @@
+import type { Caller } from './caller.js';
+import { errorText } from './errors.js';
+import type { Job } from './gen/types.gen.js';
+import { callJob } from './jobs.js';
+import { toNumber } from './numbers.js';
+import { QUEUE_MODE } from './queue.js';
+import { bounded, sleep, transient } from './retry.js';
+
+const FIRST_POLL_MS = 20;
+const MAX_POLL_MS = 1000;
+
+/** What has become of a job whose handler returns R. */
+export interface JobStatus<R> {
+  reference: string;
+  /** unknown also means that the job's transaction has not committed. */
+  state: Job['state'];
+  /** The deliveries so far. A completed job has attempts and worker only if it has an output. */
+  attempts?: number;
+  lastError?: string;
+  /** The time of its timer or of its next retry. */
+  runAt?: Date;
+  /** The name of the worker that has it or had it last. */
+  worker?: string;
+  /** What the handler has returned, as it was decoded from JSON. It expires after a day. */
+  output?: R;
+}
+
+/** The options of TaskJob.wait. */
+export interface WaitOptions {
+  /** By default there is no limit. */
+  timeoutMs?: number;
+  /** Ends the wait, but not the job. */
+  signal?: AbortSignal;
+}
+
+/** Thrown by TaskJob.wait if the job is a dead letter, is canceled or is unknown. */
+export class JobFailed extends Error {
+  override name = 'JobFailed';
+
+  constructor(readonly status: JobStatus<unknown>) {
+    super(
+      status.state === 'unknown' ? 'the job is unknown: its transaction is open or has rolled back, or it has been deleted'
+      : status.state === 'canceled' ? 'the job was canceled'
+      : `the job is a dead letter: ${status.lastError}`,
+    );
+  }
+}
+
+/** Thrown by TaskJob.wait after timeoutMs. The job goes on. */
+export class WaitTimeout extends Error {
+  override name = 'WaitTimeout';
+}
+
+/** A job of a task whose handler returns R. Its methods ask the server, which sees only committed transactions. */
+export class TaskJob<R> {
+  // These fields are hidden, so that a job can be logged or sent as JSON without the client's token.
+  readonly #caller: Caller;
+  readonly #group: string;
+  /** How long wait takes the state unknown to mean that the job is not visible yet. */
+  #unseenForMs: number;
+
+  constructor(
+    caller: Caller,
+    /** Identifies the job. Store it to find the job again with Task.job. */
+    readonly reference: string,
+    group = QUEUE_MODE,
+    unseenForMs = 0,
+  ) {
+    this.#caller = caller;
+    this.#group = group;
+    this.#unseenForMs = unseenForMs;
+  }
+
+  status(): Promise<JobStatus<R>> {
+    return this.call('status');
+  }
+
+  /** After the state canceled, the handler is not called again. canceling means that it is running, and its signal is aborted. */
+  cancel(): Promise<JobStatus<R>> {
+    return this.call('cancel');
+  }
+
+  /** Ends the back-off after a failed attempt. */
+  retry(): Promise<JobStatus<R>> {
+    return this.call('retry');
+  }
+
+  /**
+   * Resolves to the output when the job has completed, or throws JobFailed or WaitTimeout. It outlasts an outage of the
+   * server, and waits up to ten seconds for the commit of the job's transaction.
+   */
+  async wait({ timeoutMs = Infinity, signal }: WaitOptions = {}): Promise<R> {
+    const limits = { timeoutMs: toNumber('timeoutMs', timeoutMs, { least: 0 }), signal };
+    signal?.throwIfAborted();
+    const began = performance.now();
+    const caller = this.#caller;
+    let latest = 'its status has not been read';
+    return bounded(limits, async (ended) => {
+      for (let delayMs = FIRST_POLL_MS; !ended.aborted; delayMs = Math.min(1.5 * delayMs, MAX_POLL_MS)) {
+        try {
+          const status = await this.call('status', caller.singleAttempts(ended));
+          if (status.state === 'completed') return status.output as R;
+          const expected = status.state === 'unknown' && performance.now() < began + this.#unseenForMs;
+          if (['dead_letter', 'canceled', 'unknown'].includes(status.state) && !expected) throw new JobFailed(status);
+          latest = `its state is ${status.state}`;
+        } catch (error) {
+          if (error instanceof JobFailed || !transient(error)) throw error;
+          if (!ended.aborted) latest = `its status cannot be read: ${errorText(error)}`;
+        }
+        await sleep(delayMs, ended);
+      }
+      signal?.throwIfAborted();
+      throw new WaitTimeout(`the job has not finished after ${timeoutMs} ms: ${latest}`);
+    });
+  }
+
+  private async call(action: 'status' | 'cancel' | 'retry', caller = this.#caller): Promise<JobStatus<R>> {
+    const { state, attempts, lastError, runAt, worker, output } = await callJob(caller, action, this.reference, { group: this.#group });
+    if (state !== 'unknown') this.#unseenForMs = 0;
+    return {
+      reference: this.reference, state, attempts: attempts ?? undefined, lastError: lastError ?? undefined,
+      runAt: runAt ? new Date(runAt) : undefined, worker: worker ?? undefined, output: output as R | undefined,
+    };
+  }
+}

@@ -1,0 +1,125 @@
+import { inspect } from 'node:util';
+import { toSettings, type WorkerOptions } from './consumer.js';
+import type { QueueDefinition, RateLimit } from './gen/types.gen.js';
+import { fromText } from './numbers.js';
+import type { StandardSchema } from './schema.js';
+import type { Priority } from './types.js';
+
+/** Returns the key of a payload, which becomes the partition of its job. */
+export type KeyFunction<T> = (payload: T) => string | number | bigint;
+
+/**
+ * The options of Regent.task. T is the payload that the handler receives, and Input the one that enqueue takes.
+ *
+ * The retries and limits are settings of the queue. A worker applies those that have changed in the code since they were
+ * last applied, so an operator's change lasts until the code changes the same option.
+ */
+export interface TaskOptions<T, Input = T> extends Pick<WorkerOptions, 'timeoutMs' | 'graceMs' | 'leaseMs' | 'onError'> {
+  /** Checks each payload when it is enqueued, and again before the handler receives the schema's output. */
+  schema?: StandardSchema<T> & { readonly '~standard': { readonly types?: { readonly input: Input } } };
+  /** The retries after the first attempt. A queue that the task creates has 12. */
+  retryLimit?: number;
+  /** The delay before the first retry, which doubles with each. A queue that the task creates has 5 seconds, up to an hour. */
+  backoffMs?: number;
+  /** The handlers that run at the same time in each worker. Default 10. */
+  concurrency?: number;
+  /** The handlers that run at the same time in all workers. */
+  maxConcurrency?: number;
+  /** Limits the attempts in all workers. */
+  rateLimit?: NonNullable<RateLimit>;
+  /** The default of enqueue. It cannot be combined with a key function. */
+  priority?: Priority;
+  /** Runs the jobs with equal keys one at a time, in order. */
+  orderBy?: KeyFunction<T>;
+  /** Runs one job of a key at a time, and only the newest of those that wait. The others complete without an output. */
+  oneRunPer?: KeyFunction<T>;
+  /** Lets the keys take turns, without an order among the jobs of one. */
+  partitionBy?: KeyFunction<T>;
+  /** The handlers that run at the same time for each key of partitionBy. */
+  partitionConcurrency?: number;
+  /** Limits the attempts for each key. */
+  partitionRate?: NonNullable<RateLimit>;
+}
+
+const KEY_OPTIONS = ['orderBy', 'oneRunPer', 'partitionBy'] as const;
+const OTHER_OPTIONS = [
+  'schema', 'retryLimit', 'backoffMs', 'concurrency', 'maxConcurrency', 'rateLimit', 'priority', 'partitionConcurrency', 'partitionRate',
+  'timeoutMs', 'graceMs', 'leaseMs', 'onError',
+];
+/** The server does not conflate in queue mode. */
+const CONFLATING_GROUP = 'tasks';
+const MAX_INTEGER = 2 ** 31 - 1;
+
+/** Options that are checked, divided by who needs them. */
+export interface TaskSettings<T> {
+  definition: QueueDefinition;
+  worker: WorkerOptions;
+  key?: { option: string; of: KeyFunction<T> };
+}
+
+/** Checks the options of a task. */
+export function toTaskSettings<T>(options: TaskOptions<T, unknown>): TaskSettings<T> {
+  requireKnown('a task', options, [...KEY_OPTIONS, ...OTHER_OPTIONS]);
+  const key = keyFunction(options);
+  checkPriority(options.priority, key);
+  const definition: QueueDefinition = {
+    ordered: key !== undefined && key.option !== 'partitionBy',
+    conflation: key?.option === 'oneRunPer' || undefined,
+    retryLimit: whole('retryLimit', options.retryLimit, 0, MAX_INTEGER),
+    retryBackoffMs: whole('backoffMs', options.backoffMs, 0, MAX_INTEGER),
+    maxConcurrency: whole('maxConcurrency', options.maxConcurrency, 1, 1_000_000),
+    rateLimit: rate('rateLimit', options.rateLimit),
+    partitionConcurrency: whole('partitionConcurrency', options.partitionConcurrency, 1, 1000),
+    partitionRate: rate('partitionRate', options.partitionRate),
+  };
+  if (definition.partitionConcurrency && key?.option !== 'partitionBy') throw new TypeError('partitionConcurrency needs partitionBy');
+  if (definition.partitionRate && !key) throw new TypeError('partitionRate needs orderBy, oneRunPer or partitionBy');
+  const { timeoutMs, graceMs, leaseMs, onError } = options;
+  const worker: WorkerOptions = {
+    timeoutMs, graceMs, leaseMs, onError,
+    concurrency: options.concurrency ?? 10,
+    ...(definition.conflation && { conflation: true, group: CONFLATING_GROUP }),
+    // The queue's back-off takes precedence, but to the queue 0 means that the worker's applies.
+    backoffMs: definition.retryBackoffMs === 0 ? 0 : undefined,
+  };
+  toSettings(worker);
+  return { definition, worker, key };
+}
+
+/** Throws unless options is an object with only these members, so that a misspelled option does not go unnoticed. */
+export function requireKnown(owner: string, options: object, names: readonly string[]): void {
+  if (typeof options !== 'object' || options === null) throw new TypeError(`the options of ${owner} must be an object`);
+  const unknown = Object.keys(options).find((name) => !names.includes(name));
+  if (unknown !== undefined) throw new TypeError(`${unknown} is not an option of ${owner}, which has ${names.join(', ')}`);
+}
+
+/** Throws for a priority that the server would refuse. */
+export function checkPriority(priority: Priority | undefined, key?: { option: string }): void {
+  if (priority === undefined || priority === null) return;
+  if (!['high', 'normal', 'low'].includes(priority)) throw new RangeError(`priority must be high, normal or low, not ${inspect(priority)}`);
+  if (key) throw new TypeError(`priority cannot be combined with ${key.option}`);
+}
+
+function keyFunction<T>(options: TaskOptions<T, unknown>): TaskSettings<T>['key'] {
+  const [option, other] = KEY_OPTIONS.filter((name) => options[name] !== undefined);
+  if (!option) return undefined;
+  if (other) throw new TypeError(`${option} cannot be combined with ${other}`);
+  const of = options[option];
+  if (typeof of !== 'function') throw new TypeError(`${option} must be a function of the payload`);
+  return { option, of };
+}
+
+function whole(name: string, value: number | undefined, least: number, most: number): number | undefined {
+  if (value === undefined) return undefined;
+  const number = fromText(value);
+  if (Number.isInteger(number) && number >= least && number <= most) return number;
+  throw new RangeError(`${name} must be a whole number from ${least} to ${most}, not ${inspect(value)}`);
+}
+
+function rate(name: string, value: RateLimit | undefined): RateLimit | undefined {
+  if (value === undefined) return undefined;
+  const messages = whole(`${name}.messages`, value?.messages, 1, 1_000_000_000);
+  const perSeconds = whole(`${name}.perSeconds`, value?.perSeconds, 1, 31_536_000);
+  if (!messages || !perSeconds) throw new TypeError(`${name} must have the members messages and perSeconds`);
+  return { messages, perSeconds };
+}
