@@ -1,0 +1,3 @@
+import { regent } from './tasks';
+
+await regent.work();
