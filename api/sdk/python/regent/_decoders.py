@@ -43,6 +43,11 @@ def decoder(target: Any, records: dict[type, Decoder] | None = None) -> Decoder:
         return lambda data: data
     if isinstance(target, typing.NewType):
         return decoder(target.__supertype__, records)
+    if type(target).__name__ == "TypeAliasType":  # of the statement type, which can be recursive
+        if target not in records:
+            records[target] = lambda data: records[target](data)
+            records[target] = decoder(target.__value__, records)
+        return records[target]
     if target in _SCALARS:
         accepted, convert = _SCALARS[target]
         return lambda data: convert(_expect(data, *accepted))

@@ -1,5 +1,8 @@
 """Tells a worker that a handler has acknowledged a message itself, in a transaction that may or may not commit."""
 
+from collections.abc import Iterator
+
+from ._lease import Lease
 from ._schedule import Scheduler
 from .rest.models.popped_message import PoppedMessage
 
@@ -9,8 +12,16 @@ schedulers: set[Scheduler] = set()
 
 def note_own_ack(message: PoppedMessage) -> None:
     """Record the ack in the message's lease, if a worker of this process is running it."""
+    for lease, i in _positions(message):
+        lease.own_acks = max(lease.own_acks, i + 1)
+
+
+def has_own_ack(message: PoppedMessage) -> bool:
+    return any(i < lease.own_acks for lease, i in _positions(message))
+
+
+def _positions(message: PoppedMessage) -> Iterator[tuple[Lease, int]]:
     for scheduler in schedulers.copy():
         for lease in scheduler.running.copy().values():
             if lease.id == message.lease_id:
-                ids = [m["id"] for m in lease.messages]
-                lease.own_acks = max(lease.own_acks, ids.index(str(message.id)) + 1)
+                yield lease, [m["id"] for m in lease.messages].index(str(message.id))

@@ -66,8 +66,9 @@ class TaskFunction:
         # Each is evaluated alone, because Message may have been imported only for the type checker.
         holder = types.SimpleNamespace(__annotations__={"value": annotation})
         function = inspect.unwrap(getattr(self._function, "func", self._function))
+        names = getattr(function, "__globals__", None) or getattr(inspect.getmodule(function), "__dict__", {})
         try:
-            return typing.get_type_hints(holder, getattr(function, "__globals__", {}))["value"]
+            return typing.get_type_hints(holder, names)["value"]
         except NameError as error:
             raise TypeError(f"the annotations of task {self._task!r} cannot be evaluated: {error}") from error
 

@@ -19,6 +19,7 @@ import psycopg
 import pydantic
 from libraries import DSN, LIBRARIES, connect, enter, wait
 from patience import PATIENCE, eventually
+from typing_extensions import TypeAliasType
 
 from regent import (
     AsyncRegent,
@@ -30,6 +31,7 @@ from regent import (
     Regent,
     RegentError,
     canceled,
+    job_reference,
     within,
     within_async,
 )
@@ -80,6 +82,12 @@ class Case(unittest.TestCase):
         """Return ordered, retryLimit, retryBackoffMs and maxDeliveries."""
         sql = "SELECT ordered, retry_limit, retry_backoff_ms, max_deliveries FROM queen.queues WHERE name = %s"
         return self.database.execute(sql + " AND deleted_at IS NULL", [queue]).fetchone()
+
+    def intercept(self, respond: Callable[[httpx.Request], httpx.Response | None]) -> None:
+        """Let respond answer requests in place of the server."""
+        server = self.enterContext(httpx.HTTPTransport())
+        transport = httpx.MockTransport(lambda request: respond(request) or server.handle_request(request))
+        self.regent.rest.set_httpx_client(httpx.Client(base_url=URL, transport=transport))
 
 
 class Definitions(Case):
@@ -190,12 +198,6 @@ class Definitions(Case):
         self.assertRaisesRegex(RegentError, "needs order", self.regent.work)
         self.assertEqual(job.status().state, "pending")
 
-    def intercept(self, respond: Callable[[httpx.Request], httpx.Response | None]) -> None:
-        """Let respond answer requests in place of the server."""
-        server = self.enterContext(httpx.HTTPTransport())
-        transport = httpx.MockTransport(lambda request: respond(request) or server.handle_request(request))
-        self.regent.rest.set_httpx_client(httpx.Client(base_url=URL, transport=transport))
-
     def test_a_worker_does_not_pop_until_the_queue_is_defined(self) -> None:
         requests: list[str] = []
         popped = threading.Event()
@@ -245,6 +247,7 @@ class Jobs(Case):
             (Row, Row(at=datetime(2030, 1, 2, tzinfo=UTC))),
             (list[Email | None], [Email("a"), None]),
             (dict[int, tuple[bool, float]], {1: (False, 0.5)}),
+            (TypeAliasType("Emails", list[Email]), [Email("a")]),
             (int, 0),
             (None, None),
         ]
@@ -383,6 +386,55 @@ class Jobs(Case):
         job = book.enqueue(5)
         self.assertEqual(drain(self.regent, book), 1)
         self.assertEqual(job.wait(0), 5)
+
+    def test_a_transaction_of_middleware_may_hold_the_output(self) -> None:
+        regent = self.enterContext(Regent(URL, handler_middleware=[lambda _: self.database.transaction()]))
+
+        @regent.task(self.name, retry_limit=0)
+        def book(amount: int, message: Message) -> int:
+            within(self.database).set_output(message, amount)
+            within(self.database).ack(message)
+            return amount
+
+        job = book.enqueue(5)
+        self.assertEqual(drain(regent, book), 1)
+        self.assertEqual(job.wait(0), 5)
+
+    def test_an_outage_while_the_output_is_stored_repeats_nothing(self) -> None:
+        failures = [httpx.Response(503) for _ in range(3)]
+        self.intercept(lambda request: failures.pop() if failures and "outputs" in request.url.path else None)
+        task = self.regent.task(self.name)(lambda _, message: message.attempt)
+        job = task.enqueue(1)
+        with mock.patch("regent._http.PUSH_TRIES", 2):
+            drain(self.regent, task, on_error=ignore)
+        self.assertEqual((job.wait(0), failures), (1, []))
+
+    def test_a_result_after_the_timeout_is_not_stored(self) -> None:
+        @self.regent.task(self.name, timeout=0.05, retry_limit=0)
+        def spin(_: None) -> str:
+            eventually(canceled)
+            return "too late"
+
+        job = spin.enqueue(None)
+        drain(self.regent, spin, on_error=ignore, grace=PATIENCE)
+        self.assertEqual((job.status().state, job.status().output), ("dead_letter", None))
+
+    def test_wait_expects_a_spooled_job(self) -> None:
+        task = self.regent.task(self.name)(str.upper)
+        result = {
+            "index": 0,
+            "message_id": "0" * 32,
+            "transaction_id": "x",
+            "queueName": self.name,
+            "status": "buffered",
+        }
+        spooled = [httpx.Response(201, json=[result | {"reference": job_reference(self.name, None, "x")}])]
+        self.intercept(lambda request: spooled.pop() if spooled and "push" in request.url.path else None)
+        job = task.enqueue("a", id="x")
+        self.assertRaisesRegex(TimeoutError, "unknown", job.wait, 0)
+        self.regent.push(self.name, Item("a", id="x"))
+        drain(self.regent, task)
+        self.assertEqual(job.wait(0), "A")
 
 
 @dataclass
