@@ -72,6 +72,7 @@ sql:
           queen_found_push_row: FoundPushRow
           queen_changes_row_v2: ChangesRowV2
           queen_refusal_row: RefusalRow
+          queen_announcement_row: AnnouncementRow
           queen_topic_row: TopicRow
           queen_topic_offset_row: TopicOffsetRow
           queen_topic_size_row: TopicSizeRow

@@ -68,10 +68,19 @@ func (s *Server) buildMessagePath() {
 		ReadFailed:          p.Keyring.Queues.LoadFailed,
 		DatabaseUnavailable: func() bool { return p.Producer.DatabaseUnavailable() },
 		PopChanged:          func() { p.Waiting.WakeAll() },
+		Unchanged: func() <-chan struct{} {
+			if p.Keyring.Queues.Tracking() {
+				return nil // a lost announcement could let a payload of an encrypted queue into the spool
+			}
+			return p.Notifier.Unchanged()
+		},
 	}, p.Pool, s.log)
 	p.Waiting = waiting.New(waiting.Config{
 		Repair: 10 * time.Second, ProbeInitial: c.PopWaitInitial, ProbeMax: c.PopWaitMax, ProbeThreshold: c.PopWaitThreshold, ProbeFactor: c.PopWaitFactor,
-	}, waiting.Deps{Database: p.Pool, Counters: p.Counters, Log: s.log, Tasks: &s.tasks, Stopping: s.stopping, WhileWaiting: p.Pause.Refresh})
+	}, waiting.Deps{
+		Database: p.Pool, Announcements: p.Notifier, Counters: p.Counters, Log: s.log, Tasks: &s.tasks, Stopping: s.stopping,
+		WhileWaiting: p.Pause.Refresh,
+	})
 	batching := batch.Config{
 		Flushers: c.Flushers, WaitSlots: p.Pool.WaitSlots(), Timeout: c.AcquireTimeout,
 		Traffic: batch.NewTraffic(max(c.Flushers, runtime.GOMAXPROCS(0))), Tasks: &s.tasks, Log: s.log,

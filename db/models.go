@@ -33,6 +33,12 @@ type AckRow struct {
 	Conflated     *int64
 }
 
+// The outcome of a request for announcements: granted, busy (ask again later) or unavailable (prepared transactions are enabled).
+type AnnouncementRow struct {
+	Outcome  string
+	Position int64
+}
+
 // A message that has been canceled for a group.
 type CanceledMessageRow struct {
 	PartitionID uuid.UUID

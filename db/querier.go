@@ -479,6 +479,8 @@ type Querier interface {
 	// ReplaySpool stores part of a server's spool file exactly once, by recording the file position in the same
 	// transaction.
 	ReplaySpool(ctx context.Context, arg ReplaySpoolParams) (SpoolStepRow, error)
+	// RequestAnnouncements asks that changes send a notification during the next 30 seconds.
+	RequestAnnouncements(ctx context.Context, arg RequestAnnouncementsParams) (AnnouncementRow, error)
 	// Restore stores a batch of archived messages exactly once and returns the position in their source.
 	Restore(ctx context.Context, arg RestoreParams) (int64, error)
 	// RestorePositions returns how many rows of each source a restore has processed.
@@ -510,6 +512,8 @@ type Querier interface {
 	SearchMessages(ctx context.Context, arg SearchMessagesParams) ([]byte, error)
 	// SecondsUntilReady returns, for each entry in order, the seconds until it may have messages without a further push.
 	SecondsUntilReady(ctx context.Context, arg SecondsUntilReadyParams) ([]float64, error)
+	// SecondsUntilTimer returns the seconds until the first timer or schedule is due, which may be infinite.
+	SecondsUntilTimer(ctx context.Context) (float64, error)
 	// SeekConsumerGroup moves a consumer group to the end of a queue or partition, or to the first message stored
 	// at or after a timestamp.
 	SeekConsumerGroup(ctx context.Context, arg SeekConsumerGroupParams) ([]byte, error)
@@ -581,6 +585,8 @@ type Querier interface {
 	// WalkWatermarksStep checks and repairs the recorded times of the oldest message and deduplication entry for a
 	// batch of partitions.
 	WalkWatermarksStep(ctx context.Context, after uuid.UUID, maxRows int32) (WalkRow, error)
+	// WithdrawAnnouncements makes all servers poll for changes again.
+	WithdrawAnnouncements(ctx context.Context) error
 }
 
 var _ Querier = (*Queries)(nil)

@@ -259,6 +259,27 @@ func (q *Queries) ListPendingV2(ctx context.Context, arg ListPendingV2Params) ([
 	return items, nil
 }
 
+const requestAnnouncements = `-- name: RequestAnnouncements :one
+SELECT outcome, position FROM queen.log_request_announcements_v1(
+    p_position => $1::bigint,
+    p_renewal => $2::boolean,
+    p_echo => $3::text)
+`
+
+type RequestAnnouncementsParams struct {
+	Position int64
+	Renewal  bool
+	Echo     string
+}
+
+// RequestAnnouncements asks that changes send a notification during the next 30 seconds.
+func (q *Queries) RequestAnnouncements(ctx context.Context, arg RequestAnnouncementsParams) (AnnouncementRow, error) {
+	row := q.db.QueryRow(ctx, requestAnnouncements, arg.Position, arg.Renewal, arg.Echo)
+	var i AnnouncementRow
+	err := row.Scan(&i.Outcome, &i.Position)
+	return i, err
+}
+
 const secondsUntilReady = `-- name: SecondsUntilReady :many
 SELECT s.seconds::double precision AS seconds FROM queen.log_seconds_until_ready_v1(
     p_queues => ($1::varchar[])::text[],
@@ -304,4 +325,14 @@ func (q *Queries) SecondsUntilReady(ctx context.Context, arg SecondsUntilReadyPa
 		return nil, err
 	}
 	return items, nil
+}
+
+const withdrawAnnouncements = `-- name: WithdrawAnnouncements :exec
+SELECT queen.log_withdraw_announcements_v1()
+`
+
+// WithdrawAnnouncements makes all servers poll for changes again.
+func (q *Queries) WithdrawAnnouncements(ctx context.Context) error {
+	_, err := q.db.Exec(ctx, withdrawAnnouncements)
+	return err
 }

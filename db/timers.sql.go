@@ -327,6 +327,18 @@ func (q *Queries) Schedule(ctx context.Context, arg ScheduleParams) (TimerResult
 	return i, err
 }
 
+const secondsUntilTimer = `-- name: SecondsUntilTimer :one
+SELECT queen.log_seconds_until_timer_v1()::double precision AS seconds
+`
+
+// SecondsUntilTimer returns the seconds until the first timer or schedule is due, which may be infinite.
+func (q *Queries) SecondsUntilTimer(ctx context.Context) (float64, error) {
+	row := q.db.QueryRow(ctx, secondsUntilTimer)
+	var seconds float64
+	err := row.Scan(&seconds)
+	return seconds, err
+}
+
 const timerBacklog = `-- name: TimerBacklog :one
 SELECT due, capped, late_seconds FROM queen.get_timer_backlog_v1()
 `

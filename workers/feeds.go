@@ -27,13 +27,15 @@ type FeedWatcher func(ctx context.Context, feed db.FeedRow, drain func(context.C
 // it. Its step runs a further loop for each feed, and returns only when its context ends or the feeds cannot be listed.
 func Feeds(q db.Querier, watch FeedWatcher, log *slog.Logger) *Loop {
 	connections := semaphore.NewWeighted(feedConnections)
-	step := func(ctx context.Context) (Result, error) {
+	loop := restIfIdle(longestRest, &Loop{Name: "feeds", Every: feedsEvery, Jitter: feedsEvery / 10, MaxBackoff: feedsEvery, Log: log})
+	loop.Step = func(ctx context.Context) (Result, error) {
 		var loops sync.WaitGroup
 		defer loops.Wait()
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		running := map[db.FeedRow]context.CancelFunc{}
 		for {
+			last, unchanged := run{began: time.Now()}, loop.unchanged()
 			feeds, err := listFeeds(ctx, q)
 			if err != nil {
 				return Result{}, err
@@ -51,12 +53,12 @@ func Feeds(q db.Querier, watch FeedWatcher, log *slog.Logger) *Loop {
 					loops.Go(func() { feedLoop(q, feed, watch, connections, log).Run(ctx) })
 				}
 			}
-			if !wait(ctx, feedsEvery) {
+			if loop.pause(ctx, last, unchanged); ctx.Err() != nil {
 				return Result{Done: true}, nil
 			}
 		}
 	}
-	return &Loop{Name: "feeds", Every: feedsEvery, MaxBackoff: feedsEvery, Step: step, Log: log}
+	return loop
 }
 
 func listFeeds(ctx context.Context, q db.Querier) ([]db.FeedRow, error) {
@@ -79,8 +81,12 @@ func feedLoop(q db.Querier, feed db.FeedRow, watch FeedWatcher, connections *sem
 		}
 		return db.StepRow{Worked: row.Copied, Done: row.Done}, err
 	})
+	drain := func(ctx context.Context) error {
+		_, err := steps.drain(ctx)
+		return err
+	}
 	return &Loop{
 		Name: "feed", Every: feedsEvery / 10, MaxBackoff: 5 * feedsEvery, Log: log,
-		Step: func(ctx context.Context) (Result, error) { return Result{Done: true}, watch(ctx, feed, steps.drain) },
+		Step: func(ctx context.Context) (Result, error) { return Result{Done: true}, watch(ctx, feed, drain) },
 	}
 }

@@ -11,9 +11,9 @@ import (
 // KVExpiry returns the loop that deletes expired keys, batch keys per transaction. Any number of servers may run it,
 // because a step skips locked rows.
 func KVExpiry(q db.Querier, every time.Duration, batch int, log *slog.Logger) *Loop {
-	return newLoop("kv expiry", every, log, func(ctx context.Context) (db.StepRow, error) {
+	return restIfIdle(min(10*every, longestRest), newLoop("kv expiry", every, log, func(ctx context.Context) (db.StepRow, error) {
 		return q.ExpireKVStep(ctx, int32(batch))
-	})
+	}))
 }
 
 // KVUsage returns the loop that measures each tenant's keys and timers at the interval every, or at hotEvery once the

@@ -47,6 +47,12 @@ func Singleton(q db.Querier, task string, period time.Duration, loop *Loop) *Loo
 	loop.Lease = &Lease{Task: task, Period: period, Queries: q}
 	loop.Every = min(max(period/10, pollShortest), pollLongest)
 	loop.Jitter = loop.Every / 10
+	loop.restUntil = func(_ context.Context, last run) time.Time {
+		if last.refused { // a claim lasts one and a half periods, so this still takes over within two
+			return last.began.Add(min(period/5*2, pollLongest))
+		}
+		return last.began.Add(min(period, pollLongest))
+	}
 	return loop
 }
 

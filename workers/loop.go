@@ -49,6 +49,12 @@ type Loop struct {
 	Step Step
 	// Log receives a debug line for each run and warnings about failures.
 	Log *slog.Logger
+	// Unchanged, if set, lets the loops of this package rest between runs while nothing changes. It returns a channel
+	// that is closed at the next change to messages, queues, timers or schedules, or nil if changes are not announced.
+	Unchanged func() <-chan struct{}
+
+	// restUntil returns until when the loop need not run if nothing changes. A loop without it never rests.
+	restUntil func(ctx context.Context, last run) time.Time
 }
 
 // stepTimeout bounds a step of maintenance. Each is bounded in rows, so one that
@@ -80,20 +86,22 @@ const (
 // returned; it never returns an error, since a failed step is retried later.
 func (l *Loop) Run(ctx context.Context) {
 	_ = l.Lease.register(ctx) // on failure, the first claim retries and reports the error
-	for pause := l.jitter(); wait(ctx, pause); pause = l.Every + l.jitter() {
-		l.runUntilSuccess(ctx)
+	for wait(ctx, l.jitter()); ctx.Err() == nil; {
+		unchanged := l.unchanged()
+		l.pause(ctx, l.runUntilSuccess(ctx), unchanged)
 	}
 }
 
 // runUntilSuccess repeats a failed run until ctx ends. It logs the first failures, and later ones or an
 // unreachable database once per defaultMaxBackoff.
-func (l *Loop) runUntilSuccess(ctx context.Context) {
+func (l *Loop) runUntilSuccess(ctx context.Context) (last run) {
 	var logged time.Time
 	backoff := l.backoff()
 	for failures := 1; ctx.Err() == nil; failures++ {
-		err := l.runIfDue(ctx)
+		last = run{began: time.Now()}
+		err := l.runIfDue(ctx, &last)
 		if err == nil || ctx.Err() != nil {
-			return
+			break
 		}
 		pause, disconnected := reconnectPause, dberr.Disconnected(err)
 		if !disconnected {
@@ -105,19 +113,22 @@ func (l *Loop) runUntilSuccess(ctx context.Context) {
 		}
 		wait(ctx, pause)
 	}
+	return last
 }
 
-// runIfDue runs the step to completion, first claiming the lease if the loop has one.
-func (l *Loop) runIfDue(ctx context.Context) error {
+// runIfDue runs the step to completion, first claiming the lease if the loop has one. It completes r.
+func (l *Loop) runIfDue(ctx context.Context, r *run) (err error) {
 	if l.Lease == nil {
-		return l.drain(ctx)
+		r.worked, err = l.drain(ctx)
+		return err
 	}
 	claimed, err := l.Lease.claim(ctx)
 	if claimed == nil {
+		r.refused = true
 		return err
 	}
 	claimCtx, done := claimed.keepAlive(ctx)
-	err = l.drain(claimCtx)
+	r.worked, err = l.drain(claimCtx)
 	lost := claimCtx.Err() != nil
 	done()
 	// An interrupted run leaves the task due.
@@ -131,17 +142,17 @@ func (l *Loop) runIfDue(ctx context.Context) error {
 }
 
 // drain runs the step until it is done, or failed.
-func (l *Loop) drain(ctx context.Context) error {
-	start, worked := time.Now(), 0
+func (l *Loop) drain(ctx context.Context) (worked int, err error) {
+	start := time.Now()
 	for {
 		res, err := l.once(ctx)
 		if err != nil {
-			return err
+			return worked, err
 		}
 		worked += res.Worked
 		if res.Done || ctx.Err() != nil {
 			l.Log.Debug("maintenance ran", "loop", l.Name, "worked", worked, "elapsed_ms", time.Since(start).Milliseconds())
-			return nil
+			return worked, nil
 		}
 	}
 }

@@ -51,8 +51,9 @@ func TestProcedureCallsTheFunctionsOfTheLoops(t *testing.T) {
 	}
 	ofLoops := engineFunctions(queries.String())
 	ofProcedure := engineFunctions(readSources(t, "../sql/functions/800_maintenance/run_maintenance_v1.sql"))
-	// The procedure has no request counters to store.
-	require.ElementsMatch(t, ofLoops, append(ofProcedure, "log_flush_metrics_v1"), "A: the loops, B: run_maintenance_v1")
+	// The procedure has no request counters to store, and does not wait for timers.
+	ofProcedure = append(ofProcedure, "log_flush_metrics_v1", "log_seconds_until_timer_v1")
+	require.ElementsMatch(t, ofLoops, ofProcedure, "A: the loops, B: run_maintenance_v1")
 
 	for _, name := range engineFunctions(readSources(t, "../sql/functions/*/*.sql")) {
 		if strings.Contains(name, "_step_") {

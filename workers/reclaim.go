@@ -17,7 +17,15 @@ const (
 // Reclaim returns the loop that removes the rows of deleted queues, on one server at a time. Deletion hides a queue
 // immediately, so nothing waits for this loop.
 func Reclaim(q db.Querier, log *slog.Logger) *Loop {
-	return Singleton(q, "reclaim", reclaimEvery, newLoop("reclaim", reclaimEvery, log, func(ctx context.Context) (db.StepRow, error) {
+	loop := Singleton(q, "reclaim", reclaimEvery, newLoop("reclaim", reclaimEvery, log, func(ctx context.Context) (db.StepRow, error) {
 		return q.ReclaimStep(ctx, reclaimRows)
 	}))
+	usual := loop.restUntil
+	loop.restUntil = func(ctx context.Context, last run) time.Time {
+		if !last.refused && last.worked == 0 { // only a deletion brings new work, and that is announced
+			return last.began.Add(longestRest)
+		}
+		return usual(ctx, last)
+	}
+	return loop
 }

@@ -12,6 +12,7 @@ import (
 // A step settles at most settleRows partitions that have had no push for settleQuiet.
 const (
 	settleEvery = 2 * time.Second
+	settleRest  = 5 * time.Second
 	settleQuiet = 3 * time.Second
 	settleRows  = 500
 )
@@ -26,5 +27,5 @@ func Settle(q db.Querier, log *slog.Logger) *Loop {
 		return q.SettleHeadsStep(ctx, settleRows, int32(settleQuiet/time.Second))
 	})
 	loop.MaxBackoff = settleEvery // without new clock marks, safeTime on a standby stops
-	return loop
+	return restIfIdle(settleRest, loop)
 }

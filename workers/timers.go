@@ -42,5 +42,14 @@ func Timers(q db.Querier, cfg TimerConfig, observe func([]db.TimerFireRow), log 
 		return step, err
 	})
 	loop.MaxBackoff = max(cfg.Every, time.Second) // every pause makes due timers later
+	loop.restUntil = func(ctx context.Context, _ run) time.Time {
+		ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+		defer cancel()
+		seconds, err := q.SecondsUntilTimer(ctx)
+		if err != nil {
+			return time.Time{} // the step runs instead, and reports a lasting failure
+		}
+		return time.Now().Add(time.Duration(min(max(seconds, 0), longestRest.Seconds()) * float64(time.Second)))
+	}
 	return loop
 }

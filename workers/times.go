@@ -17,7 +17,7 @@ const (
 // TimeIndex returns the loop that keeps lookups by time in Kafka topics fast. Any number of servers may run it, because
 // a step does nothing while another runs.
 func TimeIndex(q db.Querier, log *slog.Logger) *Loop {
-	return newLoop("time index", timeIndexEvery, log, func(ctx context.Context) (db.StepRow, error) {
+	return restIfIdle(purgeRest, newLoop("time index", timeIndexEvery, log, func(ctx context.Context) (db.StepRow, error) {
 		return q.IndexTimesStep(ctx, timeIndexRows)
-	})
+	}))
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"regent.local/regent/api"
+	"regent.local/regent/api/internal/components"
 	"regent.local/regent/db"
 	"regent.local/regent/workers"
 )
@@ -34,12 +35,17 @@ func startLoops(ctx context.Context, pool *pgxpool.Pool, server *api.Server, cfg
 		})
 	}
 	loops = append(loops, workers.StreamExpiry(q, log), workers.TimeIndex(q, log), workers.Feeds(q, server.WatchFeed, log))
-	if cfg.Uncounted {
-		return workers.Start(ctx, loops...)
+	if !cfg.Uncounted {
+		loops = append(loops, workers.Stats(pool, cfg.StatsEvery, log), workers.RetainedBytes(pool, cfg.RetainedEvery, log),
+			workers.Metrics(q, server, cfg.MetricsFlush, log))
 	}
-	loops = append(loops, workers.Stats(pool, cfg.StatsEvery, log), workers.RetainedBytes(pool, cfg.RetainedEvery, log),
-		workers.Metrics(q, server, cfg.MetricsFlush, log))
+	for _, loop := range loops {
+		loop.Unchanged = components.Of(server).Notifier.Unchanged
+	}
 	stopAll := workers.Start(ctx, loops...)
+	if cfg.Uncounted {
+		return stopAll
+	}
 	return func() {
 		stopAll()
 		flushLast(context.WithoutCancel(ctx), q, server, log)

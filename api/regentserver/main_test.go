@@ -13,8 +13,10 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// TestMain also fails if a goroutine outlives the tests.
-func TestMain(m *testing.M) { dbtest.Main(m, dbtest.WithParallelism(4)) }
+// TestMain also fails if a goroutine outlives the tests. Without prepared transactions, as by default, idle servers stop polling.
+func TestMain(m *testing.M) {
+	dbtest.Main(m, dbtest.WithParallelism(6), dbtest.WithSetting("max_prepared_transactions", "0"))
+}
 
 // patience only keeps a broken test from hanging.
 const patience = 2 * time.Minute

@@ -20,6 +20,7 @@ import (
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/components"
+	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/db/connect"
 	"regent.local/regent/workers/s3sink"
 )
@@ -123,6 +124,7 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 		return nil, configError{err}
 	}
 	s.api.Start(context.Background())
+	s.tasks.Go(func() { pool.ShrinkWhenIdle(s.life, s.pool) })
 	s.local = serveLocally(s.admit(s.api.Handler()), s.log)
 	if cfg.ReadOnly {
 		return s, nil

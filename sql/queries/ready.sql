@@ -60,3 +60,14 @@ SELECT * FROM queen.log_check_controls_v2(
     p_consumer_group => @consumer_group::text,
     p_leases => @leases::boolean,
     p_tenant_id => @tenant_id::uuid);
+
+-- name: RequestAnnouncements :one
+-- RequestAnnouncements asks that changes send a notification during the next 30 seconds.
+SELECT * FROM queen.log_request_announcements_v1(
+    p_position => @position::bigint,
+    p_renewal => @renewal::boolean,
+    p_echo => @echo::text);
+
+-- name: WithdrawAnnouncements :exec
+-- WithdrawAnnouncements makes all servers poll for changes again.
+SELECT queen.log_withdraw_announcements_v1();

@@ -71,3 +71,7 @@ SELECT * FROM queen.log_fire_timers_step_v1(
 -- name: TimerBacklog :one
 -- TimerBacklog measures the due timers of all tenants.
 SELECT * FROM queen.get_timer_backlog_v1();
+
+-- name: SecondsUntilTimer :one
+-- SecondsUntilTimer returns the seconds until the first timer or schedule is due, which may be infinite.
+SELECT queen.log_seconds_until_timer_v1()::double precision AS seconds;

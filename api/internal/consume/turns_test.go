@@ -16,6 +16,7 @@ import (
 	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/metrics"
+	"regent.local/regent/api/internal/notify"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/db/dbtest"
@@ -40,7 +41,9 @@ func newTestConsumer(t *testing.T) *testConsumer {
 		Batch:    batch.Config{Flushers: 1, WaitSlots: 1, Timeout: time.Minute, Traffic: batch.NewTraffic(2), Tasks: &tasks},
 		Counters: metrics.NewCounters(false), Log: slog.New(slog.DiscardHandler),
 	}
-	deps.Waiting = waiting.New(waiting.Config{}, waiting.Deps{Database: deps.Pool, Counters: deps.Counters, Log: deps.Log, Tasks: &tasks})
+	deps.Waiting = waiting.New(waiting.Config{}, waiting.Deps{
+		Database: deps.Pool, Announcements: notify.New(deps.Pool, deps.Log), Counters: deps.Counters, Log: deps.Log, Tasks: &tasks,
+	})
 	t.Cleanup(deps.Waiting.Close)
 	return &testConsumer{t: t, Consumer: New(Config{AcquireTimeout: time.Minute}, deps)}
 }

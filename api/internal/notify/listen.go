@@ -13,6 +13,7 @@ import (
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db/connect"
+	"regent.local/regent/db/panics"
 	"regent.local/regent/db/session"
 )
 
@@ -44,6 +45,7 @@ func (n *Notifier) Listen(ctx context.Context, url string, on Handlers) {
 			on.Connected()
 			before := n.Echoes()
 			n.greet()
+			checks.Go(func() { panics.Restart(ctx, n.log, func(ctx context.Context) { n.keepAnnounced(ctx, before) }) })
 			checks.Go(func() {
 				if pool.Sleep(ctx, echoTimeout) && n.Echoes() == before {
 					n.log.WarnContext(ctx, "the listening connection receives nothing; if it goes through a pooler, set REGENT_LISTEN to a direct one; until then, pushes through other servers are found up to 20 ms later")
@@ -69,13 +71,19 @@ func (n *Notifier) Listen(ctx context.Context, url string, on Handlers) {
 // Echoes returns how many of its own notifications this server has received.
 func (n *Notifier) Echoes() int64 { return n.echoes.Load() }
 
-// receive updates the peers from a notification. It returns the event and hash if the notification
+// receive updates the peers and the announcements from a notification. It returns the event and hash if the notification
 // is about a queue.
 func (n *Notifier) receive(payload string) (event, hash string) {
 	event, rest, _ := strings.Cut(payload, " ")
 	from, hash, _ := strings.Cut(rest, " ")
-	if from == n.id {
+	switch {
+	case from == n.id:
 		n.echoes.Add(1)
+		raise(n.announcements.echoed)
+	case event == eventChanged:
+		n.announcements.changed()
+	case event == eventPoll:
+		n.announcements.interrupt()
 	}
 	if from == n.id || from == "" {
 		return "", ""

@@ -1,5 +1,7 @@
 // Package notify tells the other servers of a database about pushes and deleted queues, using
-// LISTEN and NOTIFY outside the push's transaction. Notifications only reduce latency; they may be lost.
+// LISTEN and NOTIFY outside the push's transaction. These notifications only reduce latency; they may be lost.
+//
+// It also asks a quiet database to announce its changes, so that the rest of the server can stop polling.
 package notify
 
 import (
@@ -25,7 +27,8 @@ const sendEvery = 100 * time.Millisecond
 
 // A payload is "<event> <server> [<queue hash>]". Servers find each other with hello and here, so
 // that a single server sends nothing. The database itself sends sealed when a queue becomes
-// encrypted, with the hash of package encryption.
+// encrypted, with the hash of package encryption. It sends changed and poll, which have no server, for the
+// announcements. A server sends echo only to itself.
 const (
 	eventHello     = "hello"
 	eventHere      = "here"
@@ -33,6 +36,9 @@ const (
 	eventPush      = "push"
 	eventDeleted   = "gone"
 	eventEncrypted = "sealed"
+	eventChanged   = "changed"
+	eventPoll      = "poll"
+	eventEcho      = "echo"
 )
 
 // Notifier sends and receives notifications. It is safe for concurrent use.
@@ -42,6 +48,8 @@ type Notifier struct {
 	log    *slog.Logger
 	work   chan struct{}
 	echoes atomic.Int64
+
+	announcements *announcements
 
 	mu     sync.Mutex
 	peers  map[string]struct{}
@@ -54,7 +62,7 @@ func New(conns *pool.Pool, log *slog.Logger) *Notifier {
 	id := make([]byte, 6)
 	_, _ = rand.Read(id) // never fails
 	return &Notifier{
-		id: hex.EncodeToString(id), pool: conns, log: log, work: make(chan struct{}, 1),
+		id: hex.EncodeToString(id), pool: conns, log: log, work: make(chan struct{}, 1), announcements: newAnnouncements(),
 		peers: map[string]struct{}{}, pushed: map[ident.QueueKey]struct{}{},
 	}
 }
@@ -87,20 +95,17 @@ func (n *Notifier) Peers() int {
 }
 
 // greet announces this server.
-func (n *Notifier) greet() {
+func (n *Notifier) greet() { n.enqueue(eventHello + " " + n.id) }
+
+func (n *Notifier) enqueue(payload string) {
 	n.mu.Lock()
-	n.events = append(n.events, eventHello+" "+n.id)
+	n.events = append(n.events, payload)
 	n.signal()
 	n.mu.Unlock()
 }
 
 // signal wakes Send.
-func (n *Notifier) signal() {
-	select {
-	case n.work <- struct{}{}:
-	default:
-	}
-}
+func (n *Notifier) signal() { raise(n.work) }
 
 // collect removes and returns the payloads to send.
 func (n *Notifier) collect() []string {

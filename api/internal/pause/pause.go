@@ -5,6 +5,7 @@ package pause
 import (
 	"context"
 	"log/slog"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -18,6 +19,8 @@ import (
 const (
 	// MaxAge is how old the flags may be when a request uses them.
 	MaxAge = 500 * time.Millisecond
+	// maxAnnouncedAge replaces MaxAge while the database announces changes, and has announced none.
+	maxAnnouncedAge = 10 * time.Second
 	// readTimeout limits a read, including its waits for a connection and for locks.
 	readTimeout = 2 * time.Second
 )
@@ -28,6 +31,7 @@ type Hooks struct {
 	ReadFailed          func(began time.Time)
 	DatabaseUnavailable func() bool // Refresh does nothing while it returns true
 	PopChanged          func()
+	Unchanged           func() <-chan struct{} // as notify.Notifier.Unchanged
 }
 
 // Flags holds the pause flags as this server last read them. It is safe for concurrent use.
@@ -39,6 +43,9 @@ type Flags struct {
 	push, pop atomic.Bool
 	expires   atomic.Int64 // Unix nanoseconds
 	reading   singleflight.Group
+
+	mu        sync.Mutex      // keeps unchanged together with the flags that it belongs to
+	unchanged <-chan struct{} // from before their read, or nil
 }
 
 // New returns flags that are read on first use.
@@ -58,14 +65,28 @@ func (f *Flags) ExpireAfter(d time.Duration) { f.expires.Store(time.Now().Add(d)
 // Invalidate makes the next Refresh read the flags.
 func (f *Flags) Invalidate() { f.expires.Store(0) }
 
-func (f *Flags) stale() bool { return time.Now().UnixNano() >= f.expires.Load() }
+func (f *Flags) stale() bool {
+	overdue := time.Duration(time.Now().UnixNano() - f.expires.Load())
+	return overdue >= 0 && (overdue >= maxAnnouncedAge-MaxAge || !f.isUnchanged())
+}
+
+func (f *Flags) isUnchanged() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	select {
+	case <-f.unchanged:
+		return false
+	default:
+		return f.unchanged != nil
+	}
+}
 
 // Set changes the flags for all servers. A nil argument leaves its flag unchanged.
 func (f *Flags) Set(ctx context.Context, push, pop *bool) error {
 	return f.pool.Write(ctx, func(ctx context.Context, q db.Querier) error {
 		row, err := q.SetMaintenance(ctx, push, pop)
 		if err == nil {
-			f.apply(row)
+			f.apply(row, nil)
 		}
 		return err
 	})
@@ -111,14 +132,18 @@ func (f *Flags) readOn(ctx context.Context, q db.Querier) error {
 	if err := f.hooks.BeforeRead(ctx, q); err != nil {
 		return err
 	}
+	unchanged := f.hooks.Unchanged()
 	row, err := q.GetMaintenance(ctx)
 	if err == nil {
-		f.apply(row)
+		f.apply(row, unchanged)
 	}
 	return err
 }
 
-func (f *Flags) apply(row db.MaintenanceRow) {
+func (f *Flags) apply(row db.MaintenanceRow, unchanged <-chan struct{}) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.unchanged = unchanged
 	f.ExpireAfter(MaxAge)
 	if f.push.Swap(row.PushPaused) != row.PushPaused {
 		f.log.Info("push maintenance changed", "enabled", row.PushPaused)

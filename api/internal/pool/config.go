@@ -115,6 +115,7 @@ func PgxConfig(cfg Config) (*pgxpool.Config, error) {
 				return err
 			}
 		}
+		conn.PgConn().CustomData()[openedAtKey] = time.Now()
 		keepRawJSON(conn.TypeMap())
 		session.HoldTimes(conn.TypeMap())
 		session.PlainIDs(conn.TypeMap())

@@ -35,6 +35,8 @@ type fakeDatabase struct {
 	unordered   map[string]bool             // by queue
 	controls    map[[2]string]*fakeControls // by queue and group
 	changes     []fakeChange
+	unchanged   chan struct{} // nil unless changes are announced
+	deaf        bool          // announcements are lost
 	calls       map[string]int
 	rowsRead    int // partitions and groups that the calls have looked at
 	writes      int // counts every change to the data
@@ -132,7 +134,30 @@ func (d *fakeDatabase) push(p *fakePartition) {
 func (d *fakeDatabase) record(kind string, p *fakePartition, group string) {
 	d.writes++
 	d.changes = append(d.changes, fakeChange{kind, p.queue, group, *p})
+	if d.unchanged != nil && !d.deaf {
+		time.AfterFunc(time.Duration(d.random.Int64N(int64(d.latency)+1000)), func() {
+			d.locked(func() { d.announce(d.unchanged != nil) })
+		})
+	}
 }
+
+// announce closes the channel of Unchanged, and says whether further changes are announced.
+func (d *fakeDatabase) announce(further bool) {
+	if d.unchanged != nil {
+		close(d.unchanged)
+	}
+	if d.unchanged = nil; further {
+		d.unchanged = make(chan struct{})
+	}
+}
+
+func (d *fakeDatabase) Unchanged() <-chan struct{} {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.unchanged
+}
+
+func (d *fakeDatabase) Interrupt() { d.locked(func() { d.announce(false) }) }
 
 func (p *fakePartition) cursor(group string) *fakeCursor {
 	if p.cursors[group] == nil {

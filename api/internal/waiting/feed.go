@@ -12,13 +12,16 @@ import (
 )
 
 const (
-	// PollInterval is the longest time between reads of the feed while a pop waits.
+	// PollInterval is the longest time between reads of the feed while a pop waits, unless changes are announced.
 	PollInterval = 20 * time.Millisecond
 	// slowInterval is how often it is read otherwise, and after a failure.
 	slowInterval = 250 * time.Millisecond
 	// minInterval is the least time between reads. It applies after a Poke, and after a read that found a push from
 	// elsewhere, because more are then likely. With each read that finds none, it doubles up to PollInterval.
 	minInterval = 4 * time.Millisecond
+	// restInterval applies while changes are announced and there is none. It matters only if the listening connection
+	// has failed and that has not been noticed yet.
+	restInterval = 2 * time.Second
 	// maxChanges limits the segments of one read. If there are more, all groups start again.
 	maxChanges = 100_000
 )
@@ -29,6 +32,7 @@ type feed struct {
 	following bool          // the goroutine of follow is running
 	signal    chan struct{} // makes that goroutine work out its next read again
 	poked     bool
+	unchanged <-chan struct{} // is closed by the first change after the last read; nil if none would be announced
 
 	running           chan struct{} // closed at the end of the read that is running, or nil
 	started, finished int           // count the reads
@@ -88,30 +92,49 @@ func (t *Tracker) follow() {
 	defer t.mu.Unlock()
 	f := &t.feed
 	for calledAt := time.Now(); len(t.groups)+len(t.readers) > 0 && t.ctx.Err() == nil; {
-		interval := slowInterval
-		if t.waiters > 0 && f.err == nil {
-			if interval = minInterval + min(f.startedAt.Sub(f.foundAt), PollInterval-minInterval); f.poked {
-				interval = minInterval
-			}
+		if t.waiters > 0 && time.Since(calledAt) >= slowInterval {
+			calledAt = time.Now()
+			t.Tasks.Go(func() { panics.Restart(t.ctx, t.Log, t.WhileWaiting) })
 		}
+		interval, unchanged := f.interval(t.waiters > 0)
 		if wait := interval - time.Since(f.startedAt); wait > 0 {
+			if t.waiters > 0 {
+				wait = min(wait, slowInterval-time.Since(calledAt))
+			}
 			t.unlocked(func() {
 				select {
 				case <-time.After(wait):
+				case <-unchanged:
 				case <-f.signal:
 				case <-t.ctx.Done():
 				}
 			})
 			continue
 		}
-		if t.waiters > 0 && time.Since(calledAt) >= slowInterval {
-			calledAt = time.Now()
-			t.Tasks.Go(func() { panics.Restart(t.ctx, t.Log, t.WhileWaiting) })
-		}
 		_ = t.sync(t.ctx) // the error has been logged, and the next read covers the same changes
 	}
 	// Without a position, the next read does not have to cover the time in between.
-	f.following, f.position, f.err = false, "", nil
+	f.following, f.position, f.err, f.unchanged = false, "", nil, nil
+}
+
+// interval returns the time from the last read to the next. If it relies on announcements, it also returns the channel
+// that ends it early.
+func (f *feed) interval(popsWait bool) (_ time.Duration, unchanged <-chan struct{}) {
+	due := f.poked
+	select {
+	case <-f.unchanged:
+		due = true
+	default:
+	}
+	switch {
+	case f.unchanged != nil && !due:
+		return restInterval, f.unchanged
+	case !popsWait || f.err != nil:
+		return slowInterval, nil
+	case due:
+		return minInterval, nil
+	}
+	return minInterval + min(f.startedAt.Sub(f.foundAt), PollInterval-minInterval), nil
 }
 
 // sync returns after a read of the feed that began during the call. Concurrent callers share one.
@@ -123,7 +146,11 @@ func (t *Tracker) sync(ctx context.Context) error {
 			continue
 		}
 		f.running, f.started, f.startedAt, f.poked = make(chan struct{}), f.started+1, time.Now(), false
-		position, changes := f.position, db.ChangesRowV2{}
+		if f.unchanged != nil { // an older change would have been announced, and read by now
+			f.readAt = later(f.readAt, f.startedAt.Add(-slowInterval))
+		}
+		position, changes, unchanged := f.position, db.ChangesRowV2{}, t.Announcements.Unchanged()
+		f.unchanged = nil
 		err := t.read(ctx, func(ctx context.Context, q db.Querier) (err error) {
 			changes, err = q.ListChangesV2(ctx, position, maxChanges)
 			return err
@@ -132,6 +159,10 @@ func (t *Tracker) sync(ctx context.Context) error {
 		if t.logFirst(err, f.err); err == nil {
 			_ = t.repairing(func() error { t.apply(&changes); return nil })
 			f.position, f.readAt, f.own = changes.Position, f.startedAt, [2]map[ownPartition]int64{nil, f.own[0]}
+			f.unchanged = unchanged
+			if !changes.Complete && position != "" { // after a failover, the listener may still be on the old primary
+				t.Announcements.Interrupt()
+			}
 		}
 		close(f.running)
 		f.running, f.finished, f.err = nil, f.started, err

@@ -329,6 +329,12 @@ func (m *model) outage(*fakePartition, string) {
 	}
 }
 
+// switchAnnouncements begins or ends them, as a granted request and a withdrawal or a lost connection do.
+func (m *model) switchAnnouncements(*fakePartition, string) {
+	m.db.announce(m.db.unchanged == nil)
+	m.log("changes are announced: %t", m.db.unchanged != nil)
+}
+
 func (m *model) step() {
 	pick(m, m.steps...)(pick(m, m.db.queues[pick(m, m.queues...)]...), pick(m, m.groups...))
 }
@@ -430,6 +436,10 @@ func runModel(t *testing.T, seed uint64) {
 		m.setControls, m.outage, m.startWaiting), m.push, m.startWaiting, m.startWaiting)
 	if m.db.random.IntN(3) == 0 {
 		m.steps = append(m.steps, m.switchOrder)
+	}
+	if m.db.random.IntN(2) == 0 {
+		m.db.announce(true)
+		m.steps = append(m.steps, some(m, m.switchAnnouncements, m.startWaiting)...)
 	}
 	for _, queue := range m.queues {
 		m.db.unordered[queue] = pick(m, false, true)

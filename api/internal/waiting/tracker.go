@@ -43,13 +43,20 @@ type Database interface {
 	Read(context.Context, func(context.Context, db.Querier) error) error
 }
 
+// Announcements tells when the feed need not be read, as notify.Notifier does.
+type Announcements interface {
+	Unchanged() <-chan struct{}
+	Interrupt()
+}
+
 // Deps holds the components that a Tracker uses.
 type Deps struct {
-	Database Database
-	Counters *metrics.Counters
-	Log      *slog.Logger
-	Tasks    *sync.WaitGroup // tracks background goroutines
-	Stopping <-chan struct{} // closing it ends the waits
+	Database      Database
+	Announcements Announcements
+	Counters      *metrics.Counters
+	Log           *slog.Logger
+	Tasks         *sync.WaitGroup // tracks background goroutines
+	Stopping      <-chan struct{} // closing it ends the waits
 	// WhileWaiting is called four times a second while any pop waits.
 	WhileWaiting func(context.Context)
 }
@@ -76,6 +83,8 @@ type Tracker struct {
 	cancel context.CancelFunc
 	owners owners
 
+	createdAt time.Time
+
 	// mu guards the rest of the Tracker and all its groups, lists and waiters. Unexported methods expect it to be held,
 	// and only unlocked releases it in between.
 	mu           sync.Mutex
@@ -93,7 +102,7 @@ type Tracker struct {
 // New returns a Tracker. It starts goroutines when there is work, and they end when there is none.
 func New(cfg Config, deps Deps) *Tracker {
 	t := &Tracker{
-		Deps: deps, cfg: cfg, capacity: DefaultCapacity, feed: feed{signal: make(chan struct{}, 1)},
+		Deps: deps, cfg: cfg, createdAt: time.Now(), capacity: DefaultCapacity, feed: feed{signal: make(chan struct{}, 1)},
 		groups: map[Key]*Group{}, bySource: index[Source, *Group]{}, byQueue: index[ident.QueueKey, *Group]{},
 		readers: index[ident.QueueKey, *Reader]{},
 	}
@@ -198,12 +207,12 @@ func roundUp(at time.Time, step time.Duration) time.Time {
 	return at.Add(step - time.Duration(at.UnixNano())%step)
 }
 
-// afterRepairs returns when the time of n periodic repairs has passed.
+// afterRepairs returns the time of the nth periodic repair from now. It is the same for all groups, so that they share calls.
 func (t *Tracker) afterRepairs(n time.Duration) time.Time {
 	if t.cfg.Repair == 0 {
 		return never
 	}
-	return roundUp(time.Now().Add(n*t.cfg.Repair), slowInterval)
+	return t.createdAt.Add(time.Since(t.createdAt).Truncate(t.cfg.Repair) + n*t.cfg.Repair)
 }
 
 // after converts the database's relative times, so that the two clocks need not agree.

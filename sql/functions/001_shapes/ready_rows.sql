@@ -54,3 +54,12 @@ SELECT
 WHERE false;
 COMMENT ON VIEW queen.refusal_row IS
 'How long the controls of a group refuse its pops. With leases_only, a pop with autoAck may still succeed.';
+
+CREATE OR REPLACE VIEW queen.announcement_row AS
+SELECT
+    ''::text AS outcome,
+    0::bigint AS position
+WHERE false;
+COMMENT ON VIEW queen.announcement_row IS
+'The outcome of a request for announcements: granted, busy (ask again later) or unavailable (prepared transactions are '
+'enabled).';

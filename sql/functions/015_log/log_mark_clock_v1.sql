@@ -40,7 +40,7 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_mark_clock_v1() IS
 'Records the current time, so that message timestamps and the safe time remain correct if the clock steps back. '
-'Servers call it every two seconds, and run_maintenance_v1 on every run.';
+'Servers call it every two seconds, or five when idle, and run_maintenance_v1 on every run.';
 
 /*
  * Inserts a clock mark with a placeholder transaction id (the maximum xid8) and assigns the current transaction id to

@@ -67,6 +67,9 @@ BEGIN
            s.highest_id, greatest(s.highest_earlier_id COLLATE "C", s.highest_id),
            s.lowest_id <= s.highest_earlier_id COLLATE "C"
     FROM unnest(v_segments) s;
+    IF pg_sequence_last_value('queen.announce_until') > 0 THEN
+        PERFORM queen._announce_change();
+    END IF;
 
     IF v_heads IS NOT NULL THEN
         v_until := queen._rare_updates_until();

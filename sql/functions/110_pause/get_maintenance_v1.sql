@@ -1,5 +1,5 @@
 /*
- * Returns the pause flags. Servers poll them twice a second.
+ * Returns the pause flags. Servers poll them twice a second, unless changes are announced.
  *
  * Bounds:    two index lookups.
  * Raises:    QN403 unless the session may act for the default tenant.

@@ -1,0 +1,122 @@
+package regentserver
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/internal/components"
+	"regent.local/regent/db/dbtest"
+)
+
+// statements records the statements of servers. It is a pgx.QueryTracer.
+type statements struct {
+	mu    sync.Mutex
+	times []time.Time
+	names []string
+}
+
+func (s *statements) TraceQueryStart(ctx context.Context, _ *pgx.Conn, query pgx.TraceQueryStartData) context.Context {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	name, _, _ := strings.Cut(strings.TrimPrefix(query.SQL, "-- name: "), " ")
+	s.times, s.names = append(s.times, time.Now()), append(s.names, name)
+	return ctx
+}
+
+func (*statements) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
+
+// awaitRate waits for a window of time with at most perSecond statements a second.
+func (s *statements) awaitRate(t *testing.T, perSecond int, window time.Duration) {
+	t.Helper()
+	deadline := time.Now().Add(patience)
+	for time.Sleep(window); ; time.Sleep(100 * time.Millisecond) {
+		total, byName := 0, map[string]int{}
+		s.mu.Lock()
+		for i := len(s.times) - 1; i >= 0 && time.Since(s.times[i]) < window; i-- {
+			total++
+			byName[s.names[i]]++
+		}
+		s.mu.Unlock()
+		if total <= perSecond*int(window/time.Second) {
+			return
+		}
+		require.True(t, time.Now().Before(deadline), "%d statements in %s: %v", total, window, byName)
+	}
+}
+
+func newAnnouncingDatabase(t *testing.T) *dbtest.Database {
+	db := dbtest.New(t)
+	var prepared string
+	require.NoError(t, db.Pool.QueryRow(t.Context(), `SHOW max_prepared_transactions`).Scan(&prepared))
+	if prepared != "0" {
+		t.Skip("the server of REGENT_TEST_DSN has prepared transactions")
+	}
+	return db
+}
+
+// startIdle starts a server with a waiting worker for each of the queues 0, 1 and so on.
+func startIdle(t *testing.T, db *dbtest.Database, queues int, record *statements) (*Server, []*consumer) {
+	config, err := pgxpool.ParseConfig(db.DSN)
+	require.NoError(t, err)
+	config.BeforeConnect = func(_ context.Context, c *pgx.ConnConfig) error {
+		c.Tracer = record
+		return nil
+	}
+	s, workers := start(t, Options{Pool: config}), []*consumer{}
+	for i := range queues {
+		workers = append(workers, consume(t, s, fmt.Sprint(i)))
+	}
+	awaitWaitingPops(t, s, queues)
+	return s, workers
+}
+
+func TestAnIdleServerRunsFiveStatementsASecond(t *testing.T) {
+	t.Parallel()
+	db, record, window := newAnnouncingDatabase(t), &statements{}, 20*time.Second
+	if testing.Short() {
+		window = 4 * time.Second
+	}
+	_, workers := startIdle(t, db, 35, record)
+	record.awaitRate(t, 5, window)
+	exec(t, db, `SELECT queen.push_v1('34', '"pushed"')`)
+	workers[34].expect("pushed")
+}
+
+func TestEightIdleServersRunFortyStatementsASecondOnTwentyFourConnections(t *testing.T) {
+	dbtest.Slow(t)
+	t.Parallel()
+	db, record := newAnnouncingDatabase(t), &statements{}
+	for range 8 {
+		startIdle(t, db, 4, record)
+	}
+	record.awaitRate(t, 40, 20*time.Second)
+	awaitTrue(t, db, `SELECT count(*) <= 24 FROM pg_stat_activity
+		WHERE datname = current_database() AND application_name IN ('regent', 'regent listen')`)
+}
+
+func TestAServerThatHasStoppedPollingNoticesChangesFromSQL(t *testing.T) {
+	t.Parallel()
+	db := newAnnouncingDatabase(t)
+	s, workers := startIdle(t, db, 1, &statements{})
+	parts := components.Of(s.api)
+	change := func(statements string) {
+		t.Helper()
+		require.Eventually(t, func() bool { return parts.Notifier.Unchanged() != nil }, patience, 5*time.Millisecond)
+		exec(t, db, statements)
+	}
+	change(`SELECT queen.schedule_v1('0', '"fired"', now() + '200 ms')`)
+	workers[0].expect("fired")
+	change(`SELECT queen.configure_queue_v1('topic', '{"numberedPartitions": 1}');
+		SELECT queen.configure_queue_v1('source', '{"feedQueue": "topic"}'); SELECT queen.push_v1('source', '1')`)
+	awaitTrue(t, db, `SELECT count(*) = 3 FROM queen.log_segments`)
+	change(`SELECT queen.set_maintenance_v1(p_pop_paused => true)`)
+	require.Eventually(t, parts.Pause.PopPaused, patience, 5*time.Millisecond)
+}

@@ -1,0 +1,26 @@
+package db
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
+)
+
+// PREPARE TRANSACTION refuses a transaction that has notified. The tests of package notify cover the other databases.
+func TestNothingIsAnnouncedWherePreparedTransactionsAreEnabled(t *testing.T) {
+	t.Parallel()
+	conn := dbtest.New(t).Conn(t)
+	row, err := New(conn).RequestAnnouncements(t.Context(), RequestAnnouncementsParams{})
+	require.NoError(t, err)
+	require.Equal(t, "unavailable", row.Outcome)
+	for _, statements := range []string{
+		`SELECT setval('queen.announce_until', 4000000000)`, // a request from before the restart that enabled them
+		`BEGIN; SELECT queen.push_v1('q', '1'), queen.schedule_v1('q', '1', now()); PREPARE TRANSACTION 'announcements'`,
+		`COMMIT PREPARED 'announcements'`,
+	} {
+		_, err := conn.Exec(t.Context(), statements)
+		require.NoError(t, err)
+	}
+}

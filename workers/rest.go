@@ -1,0 +1,59 @@
+package workers
+
+import (
+	"context"
+	"time"
+)
+
+// longestRest limits the rests of the loops that someone may be waiting for. Only a jump of the database's clock or a
+// notification that is lost unnoticed makes them late, and then by no more than this.
+const longestRest = 10 * time.Second
+
+// run describes a run of a loop that has succeeded.
+type run struct {
+	began   time.Time
+	worked  int
+	refused bool // the loop's task was not due, or another server had it
+}
+
+// restIfIdle lets a loop rest for d after a run that found no work.
+func restIfIdle(d time.Duration, loop *Loop) *Loop {
+	loop.restUntil = func(_ context.Context, last run) time.Time {
+		if last.worked > 0 {
+			return last.began
+		}
+		return last.began.Add(d)
+	}
+	return loop
+}
+
+// unchanged returns the result of Unchanged, or nil if the loop cannot rest.
+func (l *Loop) unchanged() <-chan struct{} {
+	if l.Unchanged == nil || l.restUntil == nil {
+		return nil
+	}
+	return l.Unchanged()
+}
+
+// pause waits between two runs: for Every, and then until the loop's rest ends or something changes. The channel must
+// have been obtained before the last run.
+func (l *Loop) pause(ctx context.Context, last run, unchanged <-chan struct{}) {
+	if !wait(ctx, l.Every+l.jitter()) || unchanged == nil {
+		return
+	}
+	select {
+	case <-unchanged:
+		return
+	default:
+	}
+	rest := time.Until(l.restUntil(ctx, last))
+	if rest <= 0 {
+		return
+	}
+	select {
+	case <-ctx.Done():
+	case <-unchanged:
+	case <-time.After(rest):
+	}
+	wait(ctx, l.jitter()) // a change ends the rests of all loops, which would otherwise each take a connection
+}

@@ -1,0 +1,116 @@
+package workers_test
+
+import (
+	"context"
+	"math"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db"
+	"regent.local/regent/workers"
+)
+
+// quietDatabase has at most one timer and one task, and announces changes. The clock is simulated.
+type quietDatabase struct {
+	db.Querier
+	mu               sync.Mutex
+	unchanged        chan struct{}
+	calls            int
+	timerAt, firedAt time.Time
+	heldUntil        time.Time
+	claimedAt        time.Time
+}
+
+func (d *quietDatabase) locked(f func()) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	f()
+}
+
+func (d *quietDatabase) start(ctx context.Context, loop *workers.Loop) (stop func()) {
+	d.unchanged = make(chan struct{})
+	loop.Unchanged = func() (unchanged <-chan struct{}) {
+		d.locked(func() { unchanged = d.unchanged })
+		return unchanged
+	}
+	return workers.Start(ctx, loop)
+}
+
+func (d *quietDatabase) schedule(delay time.Duration) {
+	d.timerAt, d.firedAt = time.Now().Add(delay), time.Time{}
+	if d.unchanged != nil {
+		close(d.unchanged)
+		d.unchanged = make(chan struct{})
+	}
+}
+
+func (d *quietDatabase) FireTimersStep(context.Context, db.FireTimersStepParams) ([]db.TimerFireRow, error) {
+	d.locked(func() {
+		d.calls++
+		if d.firedAt.IsZero() && !d.timerAt.After(time.Now()) {
+			d.firedAt = time.Now()
+		}
+	})
+	return nil, nil
+}
+
+func (d *quietDatabase) SecondsUntilTimer(context.Context) (seconds float64, _ error) {
+	d.locked(func() {
+		d.calls++
+		if seconds = math.Inf(1); d.firedAt.IsZero() {
+			seconds = time.Until(d.timerAt).Seconds()
+		}
+	})
+	return seconds, nil
+}
+
+func (d *quietDatabase) RegisterTask(context.Context, string, int64) error { return nil }
+
+func (d *quietDatabase) ClaimTask(context.Context, string, string) ([]db.TaskClaimRow, error) {
+	d.locked(func() {
+		if d.claimedAt.IsZero() && !d.heldUntil.After(time.Now()) {
+			d.claimedAt = time.Now()
+		}
+	})
+	return nil, nil
+}
+
+func TestRestingTimersFireAsSoonAsPolledOnes(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d := &quietDatabase{}
+		defer d.start(t.Context(), workers.Timers(d, workers.TimerConfig{Every: 100 * time.Millisecond}, nil, quiet))()
+		time.Sleep(time.Minute)
+		d.locked(func() { require.LessOrEqual(t, d.calls, 12) })
+		for i, delay := range []time.Duration{0, 50 * time.Millisecond, 3 * time.Second, time.Minute, 0, time.Second} {
+			d.locked(func() {
+				if i == 4 { // the listening connection is lost
+					close(d.unchanged)
+					d.unchanged = nil
+				}
+				d.schedule(delay)
+			})
+			time.Sleep(delay + time.Second)
+			d.locked(func() { require.WithinRange(t, d.firedAt, d.timerAt, d.timerAt.Add(110*time.Millisecond), delay) })
+		}
+	})
+}
+
+// The claim of a server that has stopped lasts one and a half periods.
+func TestARestingServerTakesOverWithinTwoPeriods(t *testing.T) {
+	t.Parallel()
+	const period = 5 * time.Second
+	for offset := time.Duration(0); offset < period; offset += period / 20 {
+		synctest.Test(t, func(t *testing.T) {
+			stoppedAt := time.Now().Add(offset)
+			d := &quietDatabase{heldUntil: stoppedAt.Add(period * 3 / 2)}
+			defer d.start(t.Context(), workers.Singleton(d, "task", period, &workers.Loop{Log: quiet}))()
+			time.Sleep(4 * period)
+			d.locked(func() { require.WithinRange(t, d.claimedAt, d.heldUntil, stoppedAt.Add(2*period)) })
+		})
+	}
+}
