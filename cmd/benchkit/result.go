@@ -44,6 +44,8 @@ type Result struct {
 	Instructions map[string]float64 `json:"instructions,omitempty"`
 	// Buffers has the mean shared buffers that PostgreSQL read for a call, by the number of its messages.
 	Buffers map[int]float64 `json:"buffers,omitempty"`
+	// Counts has figures that do not depend on the machine's speed, by their units.
+	Counts map[string]float64 `json:"counts,omitempty"`
 	// Waits is set if the latencies are the waits of jobs for their first start.
 	Waits *Waits `json:"waits,omitempty"`
 }

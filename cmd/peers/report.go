@@ -136,6 +136,9 @@ func summary(r *benchkit.Result) string {
 	if r.Buffers != nil {
 		return "counted the buffers"
 	}
+	if r.Counts != nil {
+		return "counted"
+	}
 	text := fmt.Sprintf("%s/s for %.2f s", number(r.MessagesPerS), r.Seconds)
 	if r.P50ms > 0 {
 		text += fmt.Sprintf(", median %s ms, p99 %s ms", number(r.P50ms), number(r.P99ms))

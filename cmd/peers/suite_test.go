@@ -85,7 +85,7 @@ func TestReportHoldsTheMixedWorkloadToNoLateJob(t *testing.T) {
 func TestEveryRowThatTheReleaseCanRunIsComparedWithIt(t *testing.T) {
 	for _, topic := range topics {
 		for _, w := range topic.workloads {
-			if strings.Contains(topic.name, "unordered") || topic.name == "mixed" {
+			if strings.Contains(topic.name+w.name, "unordered") || topic.name == "mixed" {
 				continue
 			}
 			require.True(t, slices.ContainsFunc(w.rows, func(r row) bool {

@@ -26,6 +26,7 @@ var topics = []topic{
 	{"archive", false, archiveWorkloads},
 	{"console", false, consoleWorkloads},
 	{"cost", false, costWorkloads},
+	{"host", false, hostWorkloads},
 	{"options", false, slices.Concat(optionWorkloads("headers"), optionWorkloads("limits"))},
 	{"scale", false, slices.Concat(statusWorkloads("100k", "100,000", 100_000), scaleWorkloads)},
 	{"messages", false, messageWorkloads},

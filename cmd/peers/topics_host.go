@@ -1,0 +1,49 @@
+package main
+
+import (
+	"slices"
+
+	"regent.local/regent/cmd/benchkit"
+)
+
+// hostWorkloads count, so one round is enough.
+var hostWorkloads = slices.Concat(
+	hostShapeWorkloads(orderedShape, "16 partitions"),
+	hostShapeWorkloads(unorderedShape, "unordered"),
+	hostShapeWorkloads(partitionEachShape, "a partition per message"),
+	[]workload{hostIdleWorkload("host-idle", "one queue", "1"), hostIdleWorkload("host-idle-35", "35 queues", "35")},
+)
+
+func counted(name string) figure {
+	return figure{name, true, func(r *benchkit.Result) float64 { return r.Counts[name] }}
+}
+
+func hostShapeWorkloads(shape, title string) []workload {
+	messages := besideRiver("host-"+shape, "Host: "+title, "--op messages", shape)
+	snapshot := besideRiver("host-snapshot-"+shape, "Host: "+title+", snapshot of 4 minutes", "--op snapshot --seconds 240", shape)
+	if shape == unorderedShape { // the release has no such queues
+		messages.runs, snapshot.runs = slices.DeleteFunc(messages.runs, run.isReleased), slices.DeleteFunc(snapshot.runs, run.isReleased)
+	}
+	row := func(w workload, name string) workload {
+		if shape == unorderedShape {
+			return w.row(counted(name), comparison{"river", 0})
+		}
+		return w.guardedRow(counted(name), comparison{"river", 0})
+	}
+	messages = row(row(messages, hostWAL), hostTransactions).row(counted(hostMultixacts), comparison{absolute, 0})
+	for _, call := range hostCalls {
+		snapshot = row(snapshot, call)
+	}
+	return []workload{messages, snapshot}
+}
+
+func hostIdleWorkload(name, title, queues string) workload {
+	return besideRiver(name, "Host: 8 idle processes, "+title, "--op idle --seconds 30 --size "+queues, orderedShape).
+		guardedRow(counted(hostStatements), comparison{absolute, 40}, comparison{"river", 0}).
+		guardedRow(counted(hostConnections), comparison{absolute, 24}, comparison{"river", 0})
+}
+
+func besideRiver(name, title, flags, shape string) workload {
+	command := "host " + flags + " --queue "
+	return newWorkload(name, title, command+shape).beside("river", command+riverShape).inRounds(1)
+}
