@@ -1,8 +1,10 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -56,22 +58,34 @@ func useSharedParsers(cmd *cobra.Command) {
 	})
 }
 
-// checkEmptyFlags handles selectors with an empty value, typically from an unset shell
-// variable. It fails where the default would skip messages, change more of them or
-// act on another tenant, and warns elsewhere.
-func checkEmptyFlags(cmd *cobra.Command) error {
-	destructive := cmd.Flags().Lookup("dry-run") != nil
-	for _, name := range []string{"group", "partition", "error", "since", "until", "from", "to", "status", "tenant",
-		"to-queue", "to-partition", "partition-key", "id-key", "key", "headers-key", "payload-key"} {
-		switch f := cmd.Flags().Lookup(name); {
-		case f == nil || !f.Changed || f.Value.String() != "":
-		case destructive, name == "tenant", name == "from" && cmd.Name() == "pop":
-			return fmt.Errorf("--%s is empty; give a value or omit it", name)
+// A flag with an empty value typically comes from an unset shell variable, and is an error unless it is listed here.
+var (
+	// emptyIsMeant are flags for which it is a value like any other.
+	emptyIsMeant = []string{"prefix", "after"}
+	// emptyIsIgnored are flags that scripts have always been able to leave empty, in a command without --dry-run.
+	emptyIsIgnored = []string{"group", "partition", "error", "since", "until", "from", "to", "status", "to-queue", "to-partition",
+		"partition-key", "id-key", "key", "headers-key", "payload-key", "state", "ripe-at-or-before", "pg-bin"}
+	// emptyIsHarmless are flags that do not decide what a command changes.
+	emptyIsHarmless = []string{"token", "reason"}
+)
+
+// checkEmptyFlags fails for an empty flag whose default would skip messages, change others, or change when and
+// how safely something is done. It warns about the rest.
+func checkEmptyFlags(cmd *cobra.Command) (err error) {
+	path := strings.TrimPrefix(cmd.CommandPath(), "regent ")
+	destructive := cmd.Flags().Lookup("dry-run") != nil || path == "job cancel" || path == "job retry"
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		switch _, isOption := f.Value.(optionValue); {
+		case f.Value.Type() != "string" || f.Value.String() != "" || slices.Contains(emptyIsMeant, f.Name):
+		case isOption, path == "context set": // it removes the setting
+		case slices.Contains(emptyIsHarmless, f.Name),
+			slices.Contains(emptyIsIgnored, f.Name) && !destructive && (path != "pop" || f.Name != "from"):
+			fmt.Fprintf(cmd.ErrOrStderr(), "regent: warning: --%s is empty and is ignored\n", f.Name)
 		default:
-			fmt.Fprintf(cmd.ErrOrStderr(), "regent: warning: --%s is empty and is ignored\n", name)
+			err = cmp.Or(err, fmt.Errorf("--%s is empty; give a value or omit it", f.Name))
 		}
-	}
-	return nil
+	})
+	return err
 }
 
 // flagError suggests the nearest name for an unknown flag and points to the help.

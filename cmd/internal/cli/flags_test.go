@@ -5,6 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/clitest"
@@ -35,6 +38,45 @@ func TestFlagSpellings(t *testing.T) {
 		}
 		require.Contains(t, succeed(t, backend, "", "dlq", "list", queue, "--group=").Err, "--group is empty and is ignored")
 	}
+}
+
+func TestEmptyFlagDoesNotSelectAHarmfulDefault(t *testing.T) {
+	t.Parallel()
+	remote, database := " --url http://"+clitest.ClosedAddr, " --dsn postgres://"+clitest.ClosedAddr+"/x"
+	for line, flags := range map[string]string{
+		"timer schedule q 1" + remote:         "at",
+		"timer schedule q 1 --in 1h" + remote: "id message-key",
+		"schedule set q s @daily 1" + remote:  "timezone catch-up message-key",
+		"ack" + remote:                        "lease transaction-id partition-id",
+		"job cancel r" + remote:               "group queue partition id",
+		"job retry r" + remote:                "group",
+		"dlq delete q --yes" + remote:         "transaction-id",
+		"sink restore q --to c" + database:    "dir",
+		"serve" + database:                    "bind tls-cert tls-key",
+	} {
+		for flag := range strings.FieldsSeq(flags) {
+			got := clitest.Call(t, "", append(strings.Fields(line), "--"+flag, "")...)
+			require.Equal(t, term.ExitUser, got.Code, "%s --%s: %s", line, flag, got.Err)
+			require.Regexp(t, "--"+flag+":? is empty", got.Err, line)
+		}
+	}
+}
+
+// checkEmptyFlags sees only strings, so every other kind of flag must refuse an empty value by itself.
+func TestOnlyStringFlagsCanBeEmpty(t *testing.T) {
+	t.Parallel()
+	var visit func(*cobra.Command)
+	visit = func(cmd *cobra.Command) {
+		cmd.Flags().VisitAll(func(f *pflag.Flag) {
+			if kind := f.Value.Type(); kind != "string" && kind != "stringArray" {
+				assert.Error(t, f.Value.Set(""), "%s --%s", cmd.CommandPath(), f.Name)
+			}
+		})
+		for _, child := range cmd.Commands() {
+			visit(child)
+		}
+	}
+	visit(newRootCmd())
 }
 
 func TestEmptyFilterDoesNotWidenAChange(t *testing.T) {

@@ -5,8 +5,8 @@
 package cli
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os/signal"
@@ -59,7 +59,7 @@ authorized, 4 nothing to do, 5 check failed.`,
 		RunE:          func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 		// Subcommands must not set this hook: Cobra runs only the innermost one.
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
-			return errors.Join(target.RejectEmptyAddress(cmd), checkEmptyFlags(cmd))
+			return cmp.Or(target.RejectEmptyAddress(cmd), checkEmptyFlags(cmd))
 		},
 		Version: strings.TrimPrefix(build().String(), "regent "),
 	}
@@ -122,10 +122,11 @@ func explainArguments(cmd *cobra.Command) {
 func rejectEmptyArgument(cmd *cobra.Command, args []string) error {
 	names := strings.Fields(cmd.Use)[1:]
 	for i, arg := range args {
-		if arg != "" || i >= len(names) {
+		if arg != "" || len(names) == 0 {
 			continue
 		}
-		name, optional := strings.CutPrefix(names[i], "[")
+		// The last name may stand for several arguments.
+		name, optional := strings.CutPrefix(strings.TrimSuffix(names[min(i, len(names)-1)], "..."), "[")
 		if optional {
 			return fmt.Errorf("%s is empty; give a value or omit it", strings.TrimSuffix(name, "]"))
 		}

@@ -89,7 +89,7 @@ func TestEmptyArgumentsAreRejected(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
 		"queue show %": "NAME is empty", "queue configure %": "NAME is empty", "queue delete % --yes": "NAME is empty", "queue retention-preview %": "NAME is empty",
-		"push %": "QUEUE is empty", "push q %": "FILE is empty; give a value or omit it", "pop %": "QUEUE is empty", "tail %": "QUEUE is empty",
+		"queue export q %": "QUEUE is empty", "push %": "QUEUE is empty", "push q %": "FILE is empty; give a value or omit it", "pop %": "QUEUE is empty", "tail %": "QUEUE is empty",
 		"dlq list %": "QUEUE is empty; give a value or omit it", "dlq redrive % --all --yes": "QUEUE is empty; give a value or omit it", "dlq delete % --yes": "QUEUE is empty; give a value or omit it",
 		"dlq replay %": "ID is empty", "group show %": "GROUP is empty", "group seek g % --to end": "QUEUE is empty", "group delete g % --yes": "QUEUE is empty; give a value or omit it",
 		"message list %": "QUEUE is empty; give a value or omit it", "message show % t": "PARTITION-ID is empty", "key create % --role admin": "NAME is empty",
