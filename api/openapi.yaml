@@ -7369,6 +7369,11 @@ components:
             type: string
           description: The headers of each message, which also has regent-schedule and regent-scheduled-at.
           type: object
+        messageKey:
+          description: "The key of each message, as key is in a push: it selects a numbered or spread partition, and compaction matches it. Shown as the header regent-message-key of the schedule."
+          maxLength: 1024
+          minLength: 1
+          type: string
         partition:
           description: Defaults to Default.
           maxLength: 255
@@ -9100,6 +9105,11 @@ components:
           description: Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
           maxProperties: 128
           type: object
+        messageKey:
+          description: "The key of the message, as key is in a push: it selects a numbered or spread partition, and compaction matches it. Shown as the header regent-message-key until the timer fires."
+          maxLength: 1024
+          minLength: 1
+          type: string
         op:
           description: schedule and reschedule both create the timer or replace it.
           enum:

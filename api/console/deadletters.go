@@ -138,7 +138,7 @@ func deadLetterDetails(_ *request, letter wire.DeadLetter) (ui.Node, error) {
 		ui.Labeled("Transaction id", ui.Code(letter.TransactionID)), ui.Labeled("Dead letter id", ui.Code(letter.ID)),
 		ui.Labeled("Queue", queueLink(letter.Queue)), ui.Labeled("Group", groupLink(letter.Queue, letter.ConsumerGroup)),
 		ui.Labeled("Partition", partitionLink(letter.Queue, letter.Partition)), ui.Labeled("Failed", ui.Time(letter.FailedAt)),
-		ui.Labeled("Offset", ui.Optional(letter.Offset, original)), ui.Labeled("Retries", ui.Count(letter.RetryCount)), keyFact(record),
+		ui.Labeled("Offset", ui.Optional(letter.Offset, original)), ui.Labeled("Retries", ui.Count(letter.RetryCount)), keyFact("Key", record),
 	), nil
 }
 

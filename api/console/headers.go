@@ -16,11 +16,11 @@ import (
 )
 
 // keyFact shows the key of a record.
-func keyFact(record wire.Record) ui.Fact {
+func keyFact(label string, record wire.Record) ui.Fact {
 	if record.Key == nil {
-		return ui.Labeled("Key", ui.Muted(ui.Unknown))
+		return ui.Labeled(label, ui.Muted(ui.Unknown))
 	}
-	return ui.Labeled("Key", ui.Code(wire.Clip(bytesText(record.Key), headerBytes)))
+	return ui.Labeled(label, ui.Code(wire.Clip(bytesText(record.Key), headerBytes)))
 }
 
 // headerBytes limits the text of a key or header. Only a Kafka record has longer ones.

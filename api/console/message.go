@@ -37,7 +37,7 @@ func messageDetails(_ *request, state wire.MessageState) (ui.Node, error) {
 	return recordDetails(record,
 		ui.Labeled("Transaction id", ui.Code(m.TransactionID)), ui.Labeled("Message id", ui.Code(m.ID)),
 		ui.Labeled("Queue", queueLink(m.Queue)), ui.Labeled("Stored", ui.Time(m.CreatedAt)),
-		ui.Labeled("Partition", partitionLink(m.Queue, m.Partition)), keyFact(record),
+		ui.Labeled("Partition", partitionLink(m.Queue, m.Partition)), keyFact("Key", record),
 		ui.Labeled("Offset", offsetText(m.Offset)), ui.Labeled("Producer", ui.Optional(m.ProducerSub, ui.Name)),
 	), nil
 }

@@ -35,6 +35,7 @@ func scheduleMessageDialog(r *request) (ui.Dialog, error) {
 		ui.Inline(ui.Button{Label: "Change the times", URL: r.here("edit", "true")}),
 		ui.Field{Name: "payload", Label: "Payload", Hint: "Any JSON value.", Multiline: true, Required: true},
 		ui.Field{Name: "partition", Label: "Partition", Placeholder: "Default"},
+		ui.Field{Name: "messageKey", Label: "Message key", Hint: "Optional. For compacted, spread and numbered queues."},
 		headersField(nil),
 		ui.Field{Name: "catchUp", Label: "Times missed in an outage", Choices: catchUpChoices},
 	)}, err
@@ -65,6 +66,9 @@ func createSchedule(r *request) (outcome, error) {
 		return outcome{}, err
 	}
 	d.Headers = headers
+	if key := r.PostForm.Get("messageKey"); key != "" {
+		d.MessageKey = &key
+	}
 	body, err := d.Verbatim()
 	if err = cmp.Or(err, checkNewSchedule(r)); err != nil {
 		return outcome{}, err

@@ -2,6 +2,7 @@ package console_test
 
 import (
 	"net/http"
+	"regexp"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -15,8 +16,8 @@ func TestScheduleFromCreationToDeletion(t *testing.T) {
 	require.Regexp(t, `In Asia/Tokyo Due \w+ \d+-01-01 00:00:00 .*-12-31 15:00:00 UTC`, form.text())
 	require.Contains(t, s.follow(form, "Change the times").Body.String(), `value="Asia/Tokyo"`)
 	require.Contains(t, s.submit(form, "payload", "text").text(), "not valid JSON")
-	s.ok(s.submit(form, "payload", `{"n":  1.50}`, "headers", `{"team": "sales"}`))
-	require.Contains(t, s.text("schedule"+scope), "Header Value team sales")
+	s.ok(s.submit(form, "payload", `{"n":  1.50}`, "headers", `{"team": "sales"}`, "messageKey", "report"))
+	require.Contains(t, s.text("schedule"+scope), "Header Value regent-message-key report team sales")
 	require.Equal(t, http.StatusBadRequest, s.send(http.MethodPost, "pause-schedule"+scope+"&paused=no", "").Code)
 	require.Equal(t, http.StatusConflict, s.submit(form, "payload", "2").Code)
 	require.Equal(t, `{"n":  1.50}`, s.get("schedule-payload"+scope).Body.String())
@@ -25,7 +26,8 @@ func TestScheduleFromCreationToDeletion(t *testing.T) {
 	s.ok(s.submit(s.follow(s.get("schedules"), "Pause")))
 	require.Contains(t, s.text("schedules?queue=reports"), "Paused")
 	s.ok(s.submit(s.get("fire-schedule" + scope)))
-	require.Contains(t, s.text("timers?queue=reports"), "regent-schedule/new-year/")
+	timer := regexp.MustCompile(`regent-schedule/new-year/\d+`).FindString(s.text("timers?queue=reports"))
+	require.Contains(t, s.text("timer?queue=reports&key="+timer), "Message key report")
 	s.ok(s.submit(s.follow(s.get("schedules"), "Resume")))
 	require.Contains(t, s.text("schedules"), "Active")
 	s.ok(s.submit(s.get("delete-schedule"+scope), "confirm", "new-year"))

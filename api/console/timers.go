@@ -1,6 +1,7 @@
 package console
 
 import (
+	"maps"
 	"net/http"
 	"time"
 
@@ -92,11 +93,17 @@ func timerPage(r *request) (ui.Heading, []panel) {
 }
 
 func timerDetails(_ *request, t pendingTimer) (ui.Node, error) {
-	record := wire.DecodeRecord(t.Payload, nil, t.Headers)
+	var key *string
+	headers := maps.Clone(t.Headers)
+	if text, ok := headers[wire.MessageKeyHeader]; ok {
+		key = &text
+		delete(headers, wire.MessageKeyHeader)
+	}
+	record := wire.DecodeRecord(t.Payload, key, headers)
 	return recordDetails(record,
 		ui.Labeled("Due", timeText(t.DeliverAt)), ui.Labeled("State", timerState(t.Timer)),
 		ui.Labeled("Scheduled", timeText(t.UpdatedAt)), ui.Labeled("Producer", ui.Optional(t.ProducerSub, ui.Name)),
-		ui.Labeled("Partition", ui.Name(t.Partition)), ui.Labeled("Transaction id", ui.Code(t.Txn)), keyFact(record),
+		ui.Labeled("Partition", ui.Name(t.Partition)), ui.Labeled("Transaction id", ui.Code(t.Txn)), keyFact("Message key", record),
 	), nil
 }
 

@@ -120,3 +120,20 @@ func (p program) timersAt() {
 		return second(within.Schedule(p, "later", regent.Timer{Key: "within", At: at}))
 	}))
 }
+
+// messageKeys gives a message key to a timer in each way and to a schedule, and then pushes with a priority.
+func (p program) messageKeys() {
+	timer := func(key string) regent.Timer { return regent.Timer{Key: key, Delay: time.Hour, MessageKey: "é"} }
+	var tx regent.Transaction
+	tx.Schedule("later", timer("transaction"))
+	say(outcome(second(regent.NewTimers(p.c, "later").Schedule(p, timer("timer")))), outcome(second(p.c.Commit(p, &tx))))
+	say(outcome(second(regent.NewSchedules(p.c, "later").Set(p, regent.Schedule{Name: "s", Cron: "@yearly", MessageKey: "é"}))))
+	conn := must(pgx.Connect(p, p.DSN))
+	defer conn.Close(p)
+	check(pgx.BeginFunc(p, conn, func(tx pgx.Tx) error {
+		within := regent.WithinPgx(p.c, tx)
+		say(outcome(second(within.Schedule(p, "later", timer("within")))),
+			outcome(second(within.Push(p, "jobs", regent.Item[any]{Priority: regent.PriorityHigh}))))
+		return nil
+	}))
+}

@@ -42,6 +42,28 @@ var inputScenarios = []scenario{
 		require.Equal(f, []string{"timer true", "transaction true", "within true"},
 			f.query(`SELECT timer_key || ' ' || (deliver_at = '2001-02-03 04:05:06.789Z') FROM queen.list_timers_v1('later')`))
 	}},
+	{name: "a timer has a message key, or says that the server or schema is too old", run: func(f *fixture) {
+		f.query(`SELECT queen.configure_queue_v1('jobs', '{"ordered": false}')::text`)
+		f.query(`ALTER FUNCTION queen.reference_v1 RENAME TO absent`)
+		f.onRequest(func(w http.ResponseWriter, r *request) bool {
+			if !strings.Contains(r.body, "regent-priority") && !strings.Contains(r.body, "messageKey") {
+				return false
+			}
+			w.Header().Set("Content-Type", "application/json")
+			w.WriteHeader(http.StatusBadRequest)
+			_, _ = io.WriteString(w, `{"error":"a member is unknown or missing"}`)
+			return true
+		})
+		require.Equal(f, []string{"501 501", "400", "501 501"}, f.runProgram("messageKeys"))
+		require.Empty(f, f.query(`SELECT timer_key FROM queen.log_timers`))
+		f.intercept.Store(nil)
+		f.query(`ALTER FUNCTION queen.absent RENAME TO reference_v1`)
+		require.Equal(f, []string{"ok ok", "ok", "ok ok"}, f.runProgram("messageKeys"))
+		f.query(`SELECT status FROM queen.fire_schedule_v1('later', 's')`)
+		f.query(`UPDATE queen.log_timers SET fire_at = now()`)
+		f.query(`SELECT result FROM queen.log_fire_timers_step_v1()`)
+		f.awaitQuery(`SELECT '' FROM queen.read_v2('later', 'Default', 0) WHERE key = 'é' HAVING count(*) = 4`)
+	}},
 	{name: "a counter is exact above 2^53", run: func(f *fixture) {
 		require.Equal(f, []string{"9007199254740995"}, f.runProgram("bigCounter"))
 	}},

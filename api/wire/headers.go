@@ -1,8 +1,24 @@
 package wire
 
+import "maps"
+
 // Headers are the headers of a message. A struct that was comparable in an earlier release holds them by pointer, so
 // that it stays comparable.
 type Headers map[string]string
 
 // PriorityHeader is the header that gives a message of an unordered queue the priority high, normal or low.
 const PriorityHeader = "regent-priority"
+
+// MessageKeyHeader is the header in which a pending timer or a schedule holds the key of its message.
+const MessageKeyHeader = "regent-message-key"
+
+// WithMessageKey returns the headers of a timer or schedule whose message has a key, unless that is nil.
+func WithMessageKey(headers Headers, key *string) Headers {
+	if key == nil {
+		return headers
+	}
+	all := Headers{}
+	maps.Copy(all, headers)
+	all[MessageKeyHeader] = *key
+	return all
+}

@@ -8,13 +8,14 @@ import (
 
 // ScheduleRequest is the definition of a schedule.
 type ScheduleRequest struct {
-	Cron      string            `json:"cron" minLength:"1" maxLength:"1000" doc:"Five fields, or six with leading seconds; @hourly, @daily, @weekly, @monthly or @yearly; or @every with a duration such as 90s." example:"0 6 * * mon-fri"`
-	Timezone  *string           `json:"timezone,omitempty" doc:"An IANA name. Defaults to UTC." example:"Europe/Berlin"`
-	Payload   json.RawMessage   `json:"payload" doc:"Any JSON value. Each message has it byte for byte."`
-	Partition *string           `json:"partition,omitempty" minLength:"1" maxLength:"255" doc:"Defaults to Default."`
-	Headers   map[string]string `json:"headers,omitempty" doc:"The headers of each message, which also has regent-schedule and regent-scheduled-at."`
-	CatchUp   *string           `json:"catchUp,omitempty" enum:"latest,all,none" doc:"Which missed times fire after an outage: the latest (the default), all of the last 1000, or none."`
-	Paused    *bool             `json:"paused,omitempty" doc:"If omitted, a new schedule is active and an existing one keeps its state."`
+	Cron       string            `json:"cron" minLength:"1" maxLength:"1000" doc:"Five fields, or six with leading seconds; @hourly, @daily, @weekly, @monthly or @yearly; or @every with a duration such as 90s." example:"0 6 * * mon-fri"`
+	Timezone   *string           `json:"timezone,omitempty" doc:"An IANA name. Defaults to UTC." example:"Europe/Berlin"`
+	Payload    json.RawMessage   `json:"payload" doc:"Any JSON value. Each message has it byte for byte."`
+	Partition  *string           `json:"partition,omitempty" minLength:"1" maxLength:"255" doc:"Defaults to Default."`
+	Headers    map[string]string `json:"headers,omitempty" doc:"The headers of each message, which also has regent-schedule and regent-scheduled-at."`
+	CatchUp    *string           `json:"catchUp,omitempty" enum:"latest,all,none" doc:"Which missed times fire after an outage: the latest (the default), all of the last 1000, or none."`
+	Paused     *bool             `json:"paused,omitempty" doc:"If omitted, a new schedule is active and an existing one keeps its state."`
+	MessageKey *string           `json:"messageKey,omitempty" minLength:"1" maxLength:"1024" doc:"The key of each message, as key is in a push: it selects a numbered or spread partition, and compaction matches it. Shown as the header regent-message-key of the schedule."`
 }
 
 // PeriodicSchedule is a stored schedule.

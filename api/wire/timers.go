@@ -18,6 +18,7 @@ type TimerOperation struct {
 	Encrypted   bool     `json:"encrypted,omitempty" doc:"Records that the caller encrypted the payload. Not allowed for an encrypted queue."`
 	Headers     *Headers `json:"headers,omitempty" maxProperties:"128" doc:"Text that travels with the message and is never encrypted. At most 16384 bytes of names and values."`
 	DeliverAt   *string  `json:"deliverAt,omitempty" format:"date-time" doc:"The time to fire, by the database's clock, instead of delayMs. A past time is due immediately."`
+	MessageKey  *string  `json:"messageKey,omitempty" minLength:"1" maxLength:"1024" doc:"The key of the message, as key is in a push: it selects a numbered or spread partition, and compaction matches it. Shown as the header regent-message-key until the timer fires."`
 }
 
 // TimersResponse has one result per operation, in request order.

@@ -1,6 +1,7 @@
 package transact
 
 import (
+	"encoding/json"
 	"net/http"
 	"slices"
 	"strconv"
@@ -20,11 +21,11 @@ var (
 
 // scheduleRequest holds the members of a wire.ScheduleRequest while they are read.
 type scheduleRequest struct {
-	cron, timezone, partition, catchUp codec.OptionalText
-	headers                            codec.OptionalHeaders
-	payload                            string
-	paused                             *bool
-	seenPayload, seenPaused            bool
+	cron, timezone, partition, catchUp, messageKey codec.OptionalText
+	headers                                        codec.OptionalHeaders
+	payload                                        string
+	paused                                         *bool
+	seenPayload, seenPaused                        bool
 }
 
 // ParseSchedule parses the definition of a schedule. The database validates the expression and the zone.
@@ -42,6 +43,8 @@ func (c *Committer) ParseSchedule(body []byte) (args db.StoreScheduleParams, err
 		return args, payloadTooLargeToSchedule(c.cfg.Timers.MaxPayloadBytes)
 	case !codec.IsJSON("[[[" + r.payload + "]]]"): // the levels around a payload in a pop response
 		return args, wire.BadField("payload", "is nested too deeply")
+	case r.messageKey.Present && r.messageKey.Text == "":
+		return args, wire.BadField("messageKey", "must not be empty")
 	}
 	args = db.StoreScheduleParams{
 		Cron: r.cron.Text, Timezone: r.timezone.Pointer(), Partition: r.partition.Pointer(), CatchUp: r.catchUp.Pointer(),
@@ -50,7 +53,12 @@ func (c *Committer) ParseSchedule(body []byte) (args db.StoreScheduleParams, err
 	if r.headers.Text != nil {
 		args.Headers = []byte(*r.headers.Text)
 	}
-	return args, nil
+	if r.messageKey.Present {
+		var headers wire.Headers
+		_ = json.Unmarshal(args.Headers, &headers) // they are valid, or there are none
+		args.Headers, err = json.Marshal(wire.WithMessageKey(headers, r.messageKey.Pointer()))
+	}
+	return args, err
 }
 
 func (r *scheduleRequest) scan(s *codec.Scanner, name string) (err error) {
@@ -62,6 +70,8 @@ func (r *scheduleRequest) scan(s *codec.Scanner, name string) (err error) {
 		return r.timezone.Scan(s, member, codec.CheckText)
 	case "partition":
 		return r.partition.Scan(s, member, codec.CheckName)
+	case "messageKey":
+		return r.messageKey.Scan(s, member, codec.CheckKey)
 	case "catchUp":
 		return r.catchUp.Scan(s, member, checkCatchUp)
 	case "payload":

@@ -2,6 +2,7 @@ package transact
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -178,6 +179,7 @@ func checkTimerOperation(sent wire.TimerOperation, where string, maxBytes int) (
 	}{
 		{".queue", &sent.Queue, codec.CheckName}, {".timerKey", &sent.TimerKey, codec.CheckKey},
 		{".partition", sent.Partition, codec.CheckName}, {".txn", sent.Txn, codec.CheckID},
+		{".messageKey", sent.MessageKey, codec.CheckKey},
 	} {
 		if f.value != nil && err == nil {
 			err = CheckTimerName(where+f.name, *f.value, f.check)
@@ -195,11 +197,10 @@ func checkTimerOperation(sent wire.TimerOperation, where string, maxBytes int) (
 	case sent.Partition != nil:
 		op.Partition = *sent.Partition
 	}
-	if sent.Headers != nil {
-		var invalid string
-		if op.Headers, invalid = codec.EncodeHeaders(*sent.Headers); invalid != "" {
-			return op, BadTimer(where+".headers", invalid)
-		}
+	var invalid string
+	headers := *cmp.Or(sent.Headers, new(wire.Headers))
+	if op.Headers, invalid = codec.EncodeHeaders(wire.WithMessageKey(headers, sent.MessageKey)); invalid != "" {
+		return op, BadTimer(where+".headers", invalid)
 	}
 	if sent.DelayMs != nil {
 		op.DelayMs = *sent.DelayMs

@@ -21,7 +21,7 @@ const (
 )
 
 // EncodeBytes returns an item whose value a Kafka consumer, or ValueBytes, receives as exactly the bytes of item.Value.
-// Nil is a null value. For a timer, use the result's Value and Headers.
+// Nil is a null value. For a timer, use the result's Value and Headers, and its Key as MessageKey.
 func EncodeBytes(item Item[[]byte]) Item[any] {
 	headers := Headers{}
 	maps.Copy(headers, orZero(item.Headers))

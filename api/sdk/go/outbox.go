@@ -96,8 +96,9 @@ func (q querier) call(ctx context.Context, statement, queue string, argument, re
 }
 
 func (q querier) push(ctx context.Context, queue string, items []rest.PushItem) (pushed []Pushed, err error) {
-	columns, statement := map[string][]*string{}, pushStatement
+	columns, statement, feature := map[string][]*string{}, pushStatement, ""
 	for _, item := range items {
+		feature = cmp.Or(feature, recentFeature(item.Headers))
 		columns["payloads"] = append(columns["payloads"], new(string(item.Payload)))
 		columns["partitions"] = append(columns["partitions"], cmp.Or(item.Partition, new("Default")))
 		columns["ids"] = append(columns["ids"], item.TransactionID)
@@ -108,6 +109,9 @@ func (q querier) push(ctx context.Context, queue string, items []rest.PushItem) 
 			headers, _ = json.Marshal(item.Headers) // strings can always be encoded
 		}
 		columns["headers"] = append(columns["headers"], optional(string(headers)))
+	}
+	if err := q.requireFeature(ctx, feature); err != nil {
+		return nil, err
 	}
 	err = q.call(ctx, statement, queue, columns, &pushed)
 	for i, p := range pushed {

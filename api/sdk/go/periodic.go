@@ -28,12 +28,14 @@ type Schedule struct {
 	Paused *bool
 	// Priority needs an unordered queue.
 	Priority Priority
+	// MessageKey is the key of each message, as Item.Key is in a push.
+	MessageKey string
 }
 
 func (s Schedule) request(queue string) (rest.ScheduleRequest, error) {
 	payload, err := encodeJSON(s.Value)
 	if err == nil {
-		err = Item[any]{Partition: s.Partition, Headers: &s.Headers}.checkText(queue)
+		err = Item[any]{Partition: s.Partition, Key: s.MessageKey, Headers: &s.Headers}.checkText(queue)
 	}
 	if err != nil {
 		return rest.ScheduleRequest{}, fmt.Errorf("encode schedule %q: %w", s.Name, err)
@@ -41,6 +43,7 @@ func (s Schedule) request(queue string) (rest.ScheduleRequest, error) {
 	return rest.ScheduleRequest{
 		Cron: s.Cron, Timezone: optional(s.Timezone), Payload: payload, Partition: optional(s.Partition),
 		CatchUp: (*rest.ScheduleRequestCatchUp)(optional(s.CatchUp)), Paused: s.Paused, Headers: s.Priority.addTo(&s.Headers),
+		MessageKey: optional(s.MessageKey),
 	}, nil
 }
 

@@ -1,6 +1,7 @@
 package regent
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"fmt"
@@ -29,6 +30,8 @@ type Timer struct {
 	At time.Time
 	// Priority needs an unordered queue.
 	Priority Priority
+	// MessageKey is the key of the message, as Item.Key is in a push.
+	MessageKey string
 }
 
 // encode returns the payload, and At unless the timer has a delay instead.
@@ -44,6 +47,16 @@ func (t Timer) encode() (payload []byte, at *time.Time, err error) {
 	return payload, at, nil
 }
 
+// headers returns those of the pending timer, which include the priority and the message's key.
+func (t Timer) headers() *Headers {
+	headers := t.Priority.addTo(t.Headers)
+	if t.MessageKey != "" {
+		headers = cmp.Or(headers, &Headers{})
+		(*headers)[messageKeyHeader] = t.MessageKey
+	}
+	return headers
+}
+
 func (t Timer) operation(queue string) (rest.TimerOperation, error) {
 	payload, at, err := t.encode()
 	if err != nil {
@@ -55,7 +68,7 @@ func (t Timer) operation(queue string) (rest.TimerOperation, error) {
 	}
 	return rest.TimerOperation{
 		Op: "schedule", Queue: queue, TimerKey: t.Key, DelayMs: delayMs, DeliverAt: at,
-		Payload: new(base64.StdEncoding.EncodeToString(payload)), Partition: optional(t.Partition), Txn: optional(t.ID), Headers: t.Priority.addTo(t.Headers),
+		Payload: new(base64.StdEncoding.EncodeToString(payload)), Partition: optional(t.Partition), Txn: optional(t.ID), Headers: t.headers(),
 	}, nil
 }
 

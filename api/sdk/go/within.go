@@ -87,8 +87,11 @@ func (t *DatabaseTransaction) Schedule(ctx context.Context, queue string, timer 
 	if err != nil {
 		return result, err
 	}
-	partition, id, headers := optional(timer.Partition), optional(timer.ID), timer.Priority.addTo(timer.Headers)
+	partition, id, headers := optional(timer.Partition), optional(timer.ID), timer.headers()
 	err = t.client.throughMiddleware(ctx, []outgoing{{&queue, partition, id, &headers}}, func(ctx context.Context) error {
+		if err := t.query.requireFeature(ctx, recentFeature(headers)); err != nil {
+			return err
+		}
 		statement := scheduleStatement
 		if headers != nil {
 			statement = scheduleHeadersStatement

@@ -29,6 +29,16 @@ func addHeaderFlags(cmd *cobra.Command, into *wire.Headers) {
 	})
 }
 
+// addMessageKeyFlag adds --message-key to a command for a timer or schedule.
+func addMessageKeyFlag(cmd *cobra.Command, into *wire.Headers) {
+	cmd.Flags().Func("message-key", "`key` of the message, for compacted, spread and numbered queues", func(key string) error {
+		if key == "" {
+			return errors.New("is empty; give a value or omit it")
+		}
+		return headerFlag{into}.Set(wire.MessageKeyHeader + "=" + key)
+	})
+}
+
 func (f headerFlag) Set(text string) error {
 	name, value, found := strings.Cut(text, "=")
 	if !found {

@@ -63,10 +63,14 @@ func (r *manifestReader) schedule(n *yaml.Node, prefix string) wire.ScheduleRequ
 			}
 		case "headers":
 			d.Headers = r.headers(&value, field)
+		case "messageKey": // after the headers, because the names are sorted
+			if key := new(string); r.text(&value, field, key) {
+				d.Headers = wire.WithMessageKey(d.Headers, key)
+			}
 		case "payload":
 			d.Payload, err = appendNodeJSON(nil, &value, 0)
 		default:
-			err = errors.New("unknown field; expected one of cron, payload, timezone, partition, headers, catchUp and paused")
+			err = errors.New("unknown field; expected one of cron, payload, timezone, partition, messageKey, headers, catchUp and paused")
 		}
 		if err != nil {
 			r.addError(value.Line, "%s: %w", field, err)

@@ -41,6 +41,7 @@ nothing, and a paused schedule stays paused unless you give --paused=false.`,
 	partition := fl.String("partition", "Default", "partition of the messages")
 	var headers wire.Headers
 	addHeaderFlags(cmd, &headers)
+	addMessageKeyFlag(cmd, &headers)
 	catchUp := fl.String("catch-up", "latest", "which missed times fire after an outage: latest, all or none")
 	paused := fl.Bool("paused", false, "whether the schedule is paused (default: as it is, or active if it is new)")
 	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) (err error) {

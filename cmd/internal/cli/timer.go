@@ -38,6 +38,7 @@ replaces a pending timer with the same --key.`,
 	fl.StringVar(&t.Partition, "partition", "", "partition of the message (default: Default)")
 	fl.StringVar(&t.TransactionID, "id", "", "transactionId of the message (default: its message id)")
 	addHeaderFlags(cmd, &t.Headers)
+	addMessageKeyFlag(cmd, &t.Headers)
 	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) (err error) {
 		if fl.Changed("in") == fl.Changed("at") {
 			return errors.New("give either --in or --at")

@@ -44,10 +44,11 @@ func TestTimerCommands(t *testing.T) {
 		run(term.ExitNothing, "cancel", queue, "other", "--yes")
 
 		var result client.TimerResult
-		require.NoError(t, json.Unmarshal([]byte(run(0, "schedule", queue, "3", "--in", "50ms", "--key", key, "--id", "txn").Out), &result))
+		require.NoError(t, json.Unmarshal([]byte(run(0, "schedule", queue, "3", "--in", "50ms", "--key", key, "--id", "txn", "--message-key", "cart").Out), &result))
 		require.Equal(t, "rescheduled", result.Status)
 		popped := clitest.Call(t, "", clitest.With(backend, "pop", queue, "--wait", "1m")...)
 		require.Contains(t, popped.Out, `"id":"`+result.MessageID+`","transactionId":"txn"`, popped.Err)
+		require.Contains(t, popped.Out, `"key":"cart"`)
 		require.Contains(t, run(term.ExitUser, "show", queue, key).Err, "it may have fired")
 		require.Equal(t, "[]\n", run(0, "list", queue).Out)
 	}

@@ -32,6 +32,8 @@ type HTTP struct {
 	base  *url.URL
 	http  *http.Client
 	retry Retrier
+	// recent is set once the server is known to act on priorities and message keys.
+	recent atomic.Bool
 	// current is set once the server is known to support headers and onlyGroup.
 	current atomic.Bool
 }

@@ -5,14 +5,12 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"slices"
 )
 
 // push encodes the body itself, because the generated client would compact and escape payloads.
 func (c *HTTP) push(ctx context.Context, policy RetryPolicy, items []PushItem) ([]byte, error) {
 	text := PushBody(items)
-	hasHeaders := slices.ContainsFunc(items, func(it PushItem) bool { return len(it.Headers) > 0 })
-	return c.sendMessages(ctx, policy, hasHeaders, func(ctx context.Context) (*http.Response, error) {
+	return c.sendMessages(ctx, policy, headersOf(items), func(ctx context.Context) (*http.Response, error) {
 		return c.PushWithBody(withGrace(ctx, responseGrace), JSONType, bytes.NewReader(text))
 	})
 }

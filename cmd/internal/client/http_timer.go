@@ -48,7 +48,11 @@ func (c *HTTP) DeleteTimer(ctx context.Context, queue, key string) (TimerResult,
 
 // applyTimer sends one operation, which it builds again for each attempt.
 func (c *HTTP) applyTimer(ctx context.Context, operation func() wire.TimerOperation) (TimerResult, error) {
-	body, err := c.sendMessages(ctx, RetryUnsent, operation().Headers != nil, func(ctx context.Context) (*http.Response, error) {
+	var headers []wire.Headers
+	if h := operation().Headers; h != nil {
+		headers = append(headers, *h)
+	}
+	body, err := c.sendMessages(ctx, RetryUnsent, headers, func(ctx context.Context) (*http.Response, error) {
 		request, err := json.Marshal(wire.TimersRequest{Operations: []wire.TimerOperation{operation()}})
 		if err != nil {
 			return nil, err

@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+
+	"regent.local/regent/api/wire"
 )
 
 // ErrOldServer is the cause of an error about a feature that the server does not have.
@@ -41,11 +43,14 @@ func (c *HTTP) requireCurrent(ctx context.Context, feature string) error {
 
 // sendMessages is Call for a request that may have message headers. Behind a load balancer, the request can reach an
 // older server than the check did, so the server's warnings are read too.
-func (c *HTTP) sendMessages(ctx context.Context, policy RetryPolicy, hasHeaders bool, send send) ([]byte, error) {
-	if !hasHeaders {
+func (c *HTTP) sendMessages(ctx context.Context, policy RetryPolicy, headers []wire.Headers, send send) ([]byte, error) {
+	if len(headers) == 0 {
 		return c.Call(ctx, policy, send)
 	}
 	if err := c.requireCurrent(ctx, "headers"); err != nil {
+		return nil, err
+	}
+	if err := c.requireRecent(ctx, headers...); err != nil {
 		return nil, err
 	}
 	var warnings []string

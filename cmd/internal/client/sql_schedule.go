@@ -12,7 +12,10 @@ import (
 
 // PutSchedule implements Client.
 func (c *SQL) PutSchedule(ctx context.Context, queue, name string, d wire.ScheduleRequest) (wire.PeriodicSchedule, error) {
-	headers, _ := json.Marshal(d.Headers) // strings always encode
+	if err := c.requireRecent(ctx, d.Headers); err != nil {
+		return wire.PeriodicSchedule{}, err
+	}
+	headers, _ := json.Marshal(wire.WithMessageKey(d.Headers, d.MessageKey)) // strings always encode
 	return c.changeSchedule(ctx, "set schedule", func() (db.ScheduleRow, error) {
 		return c.Queries.SetSchedule(ctx, db.SetScheduleParams{
 			Queue: queue, Name: name, Cron: d.Cron, Payload: d.Payload, Timezone: d.Timezone, Partition: d.Partition,

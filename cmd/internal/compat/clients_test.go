@@ -24,6 +24,7 @@ func TestClients(t *testing.T) {
 	for _, r := range releases[:2] {
 		t.Run("cli/client=current/server="+r.name, func(t *testing.T) { servers[r].session(t).requireNewerFeaturesFail() })
 	}
+	t.Run("cli/client=current/server="+releases[3].name, func(t *testing.T) { servers[releases[3]].session(t).requireRecentHeadersFail() })
 	for _, l := range languages {
 		for _, client := range allTrees() {
 			t.Run(l.name+"/client="+client.name, func(t *testing.T) {
@@ -88,6 +89,21 @@ func (in *installation) requireNewerFeaturesFail() {
 		require.Contains(in.t, string(out), "the server is too old", args)
 	}
 	require.Empty(in.t, in.query(`SELECT name FROM queen.queues WHERE name = 'refused'`))
+}
+
+// requireRecentHeadersFail checks that the current CLI sends nothing that release 4 would store without acting on it.
+func (in *installation) requireRecentHeadersFail() {
+	for _, args := range []string{
+		"push refused --priority high", "timer schedule refused 1 --in 1s --message-key k", "schedule set refused s @daily 1 --priority low",
+	} {
+		for _, target := range [][]string{{"--url", in.url()}, {"--dsn", in.dsn}} {
+			cmd := in.command(current, append(strings.Fields(args), target...)...)
+			cmd.Env, cmd.Stdin = append(cmd.Env, "REGENT_TOKEN="+in.token), strings.NewReader("1\n")
+			out, err := cmd.CombinedOutput()
+			require.Error(in.t, err, args)
+			require.Contains(in.t, string(out), "is too old for", args)
+		}
+	}
 }
 
 // scripts describes, by kind, the programs that run without input. All others are workers.

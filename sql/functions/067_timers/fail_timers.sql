@@ -37,7 +37,8 @@ BEGIN
             SELECT queen._spread_target(
                        CASE WHEN queen._rejects_partition(q.numbered_partitions, r.partition) THEN 'Default'
                            ELSE r.partition END,
-                       t.transaction_id, q.spread_partitions, q.numbered_partitions, NULL, t.headers, q.ordered) AS name,
+                       t.transaction_id, q.spread_partitions, q.numbered_partitions, queen._message_key(t.headers),
+                       t.headers, q.ordered) AS name,
                    array_agg(t.ctid) AS timers
             FROM queen.log_timers t
             LEFT JOIN queen._named_queue(r.tenant_id, r.queue) q ON true
@@ -52,9 +53,9 @@ BEGIN
                 DELETE FROM queen.log_timers t WHERE t.ctid = ANY (r_target.timers) RETURNING t.*
             )
             INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload,
-                error, retry_count, producer_sub, headers)
+                error, retry_count, producer_sub, key, headers)
             SELECT v_partition, '__timer__', -1, d.message_id, d.transaction_id, d.payload, d.last_error, d.attempts,
-                   d.producer_sub, d.headers
+                   d.producer_sub, queen._message_key(d.headers), queen._without_message_key(d.headers)
             FROM dead d
             ORDER BY d.message_id;
         END LOOP;

@@ -14,10 +14,11 @@ DECLARE
     v_rows queen.push_row[];
 BEGIN
     WITH due AS (
-        SELECT t.ctid AS id, t.queue, t.message_id, t.transaction_id, t.payload, t.producer_sub, t.headers,
+        SELECT t.ctid AS id, t.queue, t.message_id, t.transaction_id, t.payload, t.producer_sub,
+               queen._message_key(t.headers) AS key, queen._without_message_key(t.headers) AS headers,
                coalesce(CASE WHEN t.partition = 'Default' THEN (
                    SELECT queen._spread_target(t.partition, t.transaction_id, q.spread_partitions,
-                       q.numbered_partitions, NULL, t.headers, q.ordered)
+                       q.numbered_partitions, queen._message_key(t.headers), t.headers, q.ordered)
                    FROM queen._named_queue(p_tenant_id, t.queue) q) END,
                    t.partition) AS partition,
                CASE WHEN t.encrypted THEN queen._are_envelopes(ARRAY[t.payload]) ELSE false END AS sealed
@@ -29,7 +30,7 @@ BEGIN
     FROM (
         SELECT array_agg(d.id) AS timers, array_agg(d.payload) AS payloads, array_agg(d.transaction_id) AS ids,
                array_agg(d.message_id) AS message_ids, array_agg(d.producer_sub) AS subs,
-               array_agg(d.headers) AS headers
+               array_agg(d.headers) AS headers, array_agg(d.key) AS keys
         FROM due d
     ) items, (
         -- A NULL in sealed lets envelopes into a queue that is no longer encrypted. Servers still decrypt them.
@@ -40,8 +41,9 @@ BEGIN
             GROUP BY 1, 2, 3 ORDER BY 1, 2, 3
         ) g
     ) groups;
-    v_rows := queen._push_groups(r.queues, r.partitions, r.counts, r.payloads, r.ids, NULL, NULL, p_skip_locked,
-        p_tenant_id, NULL, queen._unless_all_null(r.subs), r.sealed, r.message_ids, queen._unless_all_null(r.headers));
+    v_rows := queen._push_groups(r.queues, r.partitions, r.counts, r.payloads, r.ids, queen._unless_all_null(r.keys),
+        NULL, p_skip_locked, p_tenant_id, NULL, queen._unless_all_null(r.subs), r.sealed, r.message_ids,
+        queen._unless_all_null(r.headers));
     v_ends := queen._running_sums(r.counts);
     RETURN QUERY
     SELECT r.timers[coalesce(v_ends[u.grp], 0) + 1 : v_ends[u.grp + 1]], u.status,

@@ -13,7 +13,8 @@ CREATE OR REPLACE FUNCTION queen.schedule_v2(
     p_timer_key text DEFAULT NULL,
     p_partition text DEFAULT 'Default',
     p_transaction_id text DEFAULT NULL,
-    p_headers jsonb DEFAULT NULL
+    p_headers jsonb DEFAULT NULL,
+    p_message_key text DEFAULT NULL
 ) RETURNS SETOF queen.timer_result_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -35,10 +36,10 @@ BEGIN
     r.partition := p_partition;
     r.transaction_id := p_transaction_id;
     r.payload := p_payload::text;
-    r.headers := queen._headers_text(p_headers);
+    r.headers := queen._headers_text(queen._with_message_key(p_headers, p_message_key));
     r.deliver_at := p_deliver_at;
     RETURN NEXT queen._store_timer(r, nextval('queen.log_timers_id_seq'));
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
-COMMENT ON FUNCTION queen.schedule_v2(text, json, timestamptz, text, text, text, jsonb) IS
-'Like schedule_v1, with headers: an object of strings.';
+COMMENT ON FUNCTION queen.schedule_v2(text, json, timestamptz, text, text, text, jsonb, text) IS
+'Like schedule_v1, with headers: an object of strings. p_message_key is the key of the message, as p_key is in a push.';

@@ -35,6 +35,11 @@ BEGIN
     END IF;
     IF r.headers IS NOT NULL THEN
         PERFORM queen._check_priorities(r.tenant_id, ARRAY[r.queue], ARRAY[r.partition], '{1}', ARRAY[r.headers]);
+        IF queen._message_key(r.headers) COLLATE "C" !~ E'^[^\\x01-\\x1f\\x7f]+$'
+           OR octet_length(queen._message_key(r.headers)) > 1024 THEN
+            PERFORM queen._raise('QN400', 'message_key must have 1 to 1024 bytes and no control character',
+                'message_key');
+        END IF;
     END IF;
     IF strpos(r.payload, E'\\u') > 0 THEN
         PERFORM queen._check_surrogates(ARRAY[r.payload::json]);

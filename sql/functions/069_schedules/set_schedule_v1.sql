@@ -14,7 +14,8 @@ CREATE OR REPLACE FUNCTION queen.set_schedule_v1(
     p_partition text DEFAULT 'Default',
     p_headers jsonb DEFAULT NULL,
     p_catch_up text DEFAULT 'latest',
-    p_paused boolean DEFAULT NULL
+    p_paused boolean DEFAULT NULL,
+    p_message_key text DEFAULT NULL
 ) RETURNS SETOF queen.schedule_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -24,9 +25,10 @@ BEGIN
         PERFORM queen._raise('QN409', 'the queue is encrypted: set its schedules over HTTP');
     END IF;
     RETURN QUERY
-    SELECT * FROM queen.log_set_schedule_v1(p_queue, p_name, p_cron, p_payload, p_timezone, p_partition, p_headers,
-        p_catch_up, p_paused);
+    SELECT * FROM queen.log_set_schedule_v1(p_queue, p_name, p_cron, p_payload, p_timezone, p_partition,
+        queen._with_message_key(p_headers, p_message_key), p_catch_up, p_paused);
 END $$;
-COMMENT ON FUNCTION queen.set_schedule_v1(text, text, text, json, text, text, jsonb, text, boolean) IS
+COMMENT ON FUNCTION queen.set_schedule_v1(text, text, text, json, text, text, jsonb, text, boolean, text) IS
 'Creates or replaces a schedule that pushes p_payload at the times of a cron expression. Setting the same definition '
-'again changes nothing. p_catch_up is latest, all or none. If p_paused is NULL, a paused schedule stays paused.';
+'again changes nothing. p_catch_up is latest, all or none. If p_paused is NULL, a paused schedule stays paused. '
+'p_message_key is the key of each message.';

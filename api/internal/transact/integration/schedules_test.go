@@ -63,6 +63,7 @@ func TestInvalidScheduleNamesTheField(t *testing.T) {
 		`{"cron":"\u0000","payload":1}`: "cron", `{"cron":"@daily"}`: "payload", valid + `"payload":2}`: "payload",
 		valid + `"timezone":"CEST"}`: "timezone", valid + `"timezone":""}`: "timezone", valid + `"tz":"Asia/Tokyo"}`: "tz",
 		valid + `"partition":""}`: "partition", valid + `"catchUp":"some"}`: "catchUp", valid + `"paused":"yes"}`: "paused",
+		valid + `"messageKey":""}`: "messageKey", valid + `"messageKey":"a\n"}`: "messageKey",
 		valid + `"headers":[]}`: "headers", valid + `"headers":{"a":1}}`: "headers", valid + `"headers":{"a":"\u0000"}}`: "headers",
 	} {
 		r := ts.Send("PUT", scheduleURL, body)

@@ -58,6 +58,20 @@ func TestTimersFireInOrderAndKeepTheirIDs(t *testing.T) {
 	require.Contains(t, string(ts.Get("/metrics/prometheus").Body), `queen_timers_fired_total{result="fired"} 2`)
 }
 
+func TestTimedTombstoneDeletesItsKey(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	require.Equal(t, 200, ts.Post("/api/v1/configure", `{"queue":"q","options":{"numberedPartitions":8,"cleanupPolicy":"compact"}}`).Status)
+	require.Equal(t, 201, ts.Post("/api/v1/push", `{"items":[{"queue":"q","key":"cart-17","payload":1}]}`).Status)
+	applyTimers(ts, timerOp("expiry", 0, "null", `,"messageKey":"cart-17","headers":{"why":"expired"}`))
+	ts.FireTimers()
+	got := apitest.DecodeOK[wire.PopResponse](t, ts.Get("/api/v1/pop/queue/q?subscriptionMode=all&batch=10"))
+	require.Len(t, got.Messages, 2)
+	value, tombstone := got.Messages[0], got.Messages[1]
+	require.Equal(t, []any{value.Partition, value.Key, nil}, []any{tombstone.Partition, tombstone.Key, tombstone.Data})
+	require.Equal(t, &wire.Headers{"why": "expired"}, tombstone.Headers)
+}
+
 func TestTimersAtATimeKeepItExactly(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t, func(c *api.Config) { c.TimerHorizon = 0 })
@@ -140,6 +154,7 @@ func TestInvalidTimersWriteNothing(t *testing.T) {
 		status int
 		field  string
 	}{
+		{timerOp("k", 0, "1", `,"messageKey":""`), 400, "[1].messageKey"}, {timerOp("k", 0, "1", `,"messageKey":1`), 400, "[1].messageKey"},
 		{`1`, 400, "[1]"}, {`{"op":"fire"}`, 400, "[1].op"}, {good, 400, "[1].timerKey"},
 		{timerOp("", 0, "1", ""), 400, "[1].timerKey"}, {timerOp("k", 0, "1", "") + ",{}", 400, ""},
 		{head + `,"payload":"MQ=="}`, 400, "[1].delayMs"}, {head + `,"delayMs":"1"}`, 400, "[1].delayMs"},

@@ -5221,6 +5221,9 @@ type ScheduleRequest struct {
 	// Headers The headers of each message, which also has regent-schedule and regent-scheduled-at.
 	Headers *map[string]string `json:"headers,omitempty"`
 
+	// MessageKey The key of each message, as key is in a push: it selects a numbered or spread partition, and compaction matches it. Shown as the header regent-message-key of the schedule.
+	MessageKey *string `json:"messageKey,omitempty"`
+
 	// Partition Defaults to Default.
 	Partition *string `json:"partition,omitempty"`
 
@@ -6246,6 +6249,9 @@ type TimerOperation struct {
 
 	// Headers Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
 	Headers *map[string]string `json:"headers,omitempty"`
+
+	// MessageKey The key of the message, as key is in a push: it selects a numbered or spread partition, and compaction matches it. Shown as the header regent-message-key until the timer fires.
+	MessageKey *string `json:"messageKey,omitempty"`
 
 	// Op schedule and reschedule both create the timer or replace it.
 	//

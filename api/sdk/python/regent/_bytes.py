@@ -17,7 +17,7 @@ _SURROGATE = re.compile("[\ud800-\udfff]")
 def encode_bytes(item: Item) -> Item:
     """Return an item whose value a Kafka consumer, or value_bytes, receives as exactly the bytes of item.value.
 
-    None is a null value. For a timer, use the result's value and headers.
+    None is a null value. For a timer, use the result's value and headers, and its key as message_key.
     """
     headers = copy_headers(item.headers) or {}
     headers.pop(_ENCODING, None)

@@ -4,7 +4,7 @@ import contextlib
 from collections.abc import Generator
 from typing import Any
 
-from ._items import PRIORITY_HEADER, Encoded, copy_headers
+from ._items import PRIORITY_HEADER, Encoded, copy_headers, recent_feature
 from ._middleware import Middleware, Outgoing
 from ._steps import Caller, R, Request, Steps, T
 from ._types import RegentError
@@ -16,8 +16,8 @@ def sending(caller: Caller, messages: list[Encoded], send: Steps[T]) -> Steps[T]
     def check_and_send() -> Steps[T]:
         if not caller._checks.headers and any("headers" in message for message in messages):
             yield from require_support(caller, "headers")
-        if any(PRIORITY_HEADER in message.get("headers", ()) for message in messages):
-            yield from require_priorities(caller)
+        if feature := recent_feature(messages):
+            yield from require_priorities(caller, feature)
         try:
             return (yield from send)
         except RegentError as error:
@@ -69,7 +69,7 @@ def require_support(caller: Caller, feature: str) -> Steps[None]:
     raise RegentError(f"the server does not support {feature}, so nothing was sent; upgrade it", 501, "unsupported")
 
 
-def require_priorities(caller: Caller) -> Steps[None]:
+def require_priorities(caller: Caller, feature: str = "priorities") -> Steps[None]:
     """Raise RegentError if the server would ignore priorities. It asks as require_support does, until that succeeds."""
     if caller._checks.priorities:
         return
@@ -81,4 +81,4 @@ def require_priorities(caller: Caller) -> Steps[None]:
             raise
         caller._checks.priorities = "priority" in error.text
     if not caller._checks.priorities:
-        raise RegentError("the server does not support priorities, so nothing was sent; upgrade it", 501, "unsupported")
+        raise RegentError(f"the server does not support {feature}, so nothing was sent; upgrade it", 501, "unsupported")

@@ -10,6 +10,7 @@ from ._encoding import to_text
 from ._types import Item, Priority
 
 PRIORITY_HEADER = "regent-priority"
+MESSAGE_KEY_HEADER = "regent-message-key"
 
 Encoded = dict[str, Any]
 """A message or a timer as a member of a request."""
@@ -44,6 +45,23 @@ def copy_headers(headers: Mapping[str, str] | None, priority: Priority | None = 
         if not isinstance(name, str) or not isinstance(value, str):
             raise TypeError(f"headers[{name!r}]: the name and the value must be strings")
     return dict(headers) or None
+
+
+def timer_headers(headers: Mapping[str, str] | None, message_key: str | None) -> Mapping[str, str] | None:
+    """Return the headers of a pending timer, which include the key of its message."""
+    if (key := to_text("message_key", message_key)) is None:
+        return headers
+    return (copy_headers(headers) or {}) | {MESSAGE_KEY_HEADER: key}
+
+
+def recent_feature(messages: Iterable[Encoded]) -> str | None:
+    """Name what messages ask for that a server or schema from before priorities would store without acting on it."""
+    for message in messages:
+        if MESSAGE_KEY_HEADER in message.get("headers", ()):
+            return "the message keys of timers"
+        if PRIORITY_HEADER in message.get("headers", ()):
+            return "priorities"
+    return None
 
 
 def new_id() -> str:

@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from typing import Any, Literal
 
+from ._encoding import to_text
 from ._headers import require_priorities
 from ._items import copy_headers
 from ._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment
@@ -28,9 +29,11 @@ def set_request(
     catch_up: str | None,
     paused: bool | None,
     priority: Priority | None,
+    message_key: str | None,
 ) -> Request:
     """Return the request that sets a schedule."""
     body = members(cron=cron, timezone=timezone, partition=partition, catchUp=catch_up, paused=paused)
+    body |= members(messageKey=to_text("message_key", message_key))
     body |= {"payload": value, "headers": copy_headers(headers, priority) or {}}
     return Request(_path(queue, name), body, repeatable=True, method="PUT")
 
@@ -56,12 +59,16 @@ def _set(
     priority: Priority | None = None,
     catch_up: Literal["latest", "all", "none"] | None = None,
     paused: bool | None = None,
+    message_key: str | None = None,
 ) -> Steps[PeriodicSchedule]:
     """Push value at the times of cron. The same definition changes nothing, so every worker can call this at start-up.
 
-    If paused is None, a new schedule is active and an existing one keeps its state.
+    If paused is None, a new schedule is active and an existing one keeps its state. message_key is the key of each
+    message, as Item.key is in a push.
     """
-    request = set_request(self.queue, name, cron, value, timezone, partition, headers, catch_up, paused, priority)
+    request = set_request(
+        self.queue, name, cron, value, timezone, partition, headers, catch_up, paused, priority, message_key
+    )
     if priority is not None:
         yield from require_priorities(self)
     return PeriodicSchedule.from_dict((yield request))

@@ -83,6 +83,7 @@ class _Registry:
         priority: Priority | None = None,
         catch_up: Literal["latest", "all", "none"] | None = None,
         paused: bool | None = None,
+        message_key: str | None = None,
     ) -> None:
         """Register a schedule, which run sets as Schedules.set does.
 
@@ -90,7 +91,9 @@ class _Registry:
         no worker registers it any more.
         """
         self._require_idle()
-        request = set_request(queue, name, cron, value, timezone, partition, headers, catch_up, paused, priority)
+        request = set_request(
+            queue, name, cron, value, timezone, partition, headers, catch_up, paused, priority, message_key
+        )
         request.body = encode_json(request.body)
         if (key := f"schedule {_quote(name)} of queue {_quote(queue)}") in self._schedules:
             raise ValueError(f"queue {_quote(queue)} already has a schedule {_quote(name)}")

@@ -11,7 +11,7 @@ from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple, TypeVar
 
 from ._encoding import encode_json, to_text
-from ._items import Encoded, copy_headers
+from ._items import Encoded, copy_headers, recent_feature
 from ._jobs import build_reference
 from ._types import Item, Message, RegentError
 from .rest.models.job import Job
@@ -37,6 +37,9 @@ FROM json_to_record(CAST($1 AS text)::json)
 
 # As an argument of the push, it is evaluated first.
 _DEFINED_QUEUE = "CASE WHEN queen.ensure_job_queue_v1(i.queue, i.definition) IS NOT NULL THEN i.queue END"
+
+# References were added together with priorities.
+_IS_RECENT = "SELECT to_json(to_regproc(CAST($1 AS text)::json ->> 'name') IS NOT NULL)::text"
 
 _CANCEL = """
 SELECT to_json(c.status = 'cancelled')::text
@@ -119,6 +122,7 @@ def encode_messages(queue: str, items: Iterable[Item]) -> list[Encoded]:
 
 def push(queue: str, messages: list[Encoded], definition: dict[str, Any] | None = None) -> Operation[list[Pushed]]:
     """Push messages. With the definition of a task, first create the queue unless it exists."""
+    yield from _require_features(messages, definition)
     headers = [encode_json(m["headers"]).decode() if m.get("headers") else None for m in messages]
     rows = yield from _query(
         _versioned(_PUSH, ", i.headers::jsonb[]" if any(headers) else "", definition),
@@ -139,6 +143,7 @@ def push(queue: str, messages: list[Encoded], definition: dict[str, Any] | None 
 def schedule(
     key: str, message: Encoded, delay: float | None, at: str | None, definition: dict[str, Any] | None = None
 ) -> Operation[Scheduled]:
+    yield from _require_features([message], definition)
     status, key, message_id, transaction_id, deliver_at = yield from _query(
         _versioned(_SCHEDULE, ", i.headers" if message.get("headers") else "", definition),
         definition=definition,
@@ -180,6 +185,14 @@ def ack(message: Message) -> Operation[None]:
 
 def set_output(members: dict[str, Any], value: Any) -> Operation[None]:
     yield from _query(_SET_OUTPUT, **members, output=encode_json(value).decode())
+
+
+def _require_features(messages: list[Encoded], definition: dict[str, Any] | None) -> Operation[None]:
+    """Raise RegentError if the schema would ignore a header. With a definition, the statement itself fails there."""
+    feature = None if definition else recent_feature(messages)
+    if feature and not (yield from _query(_IS_RECENT, name="queen.reference_v1")):
+        text = f"the schema does not support {feature}, so nothing was stored; run regent migrate up"
+        raise RegentError(text, 501, "unsupported")
 
 
 def _query(sql: str, **members: object) -> Operation[Any]:

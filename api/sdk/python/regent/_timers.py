@@ -7,7 +7,7 @@ from typing import Any
 
 from ._encoding import encode_json, to_text
 from ._headers import sending
-from ._items import copy_headers
+from ._items import copy_headers, timer_headers
 from ._numbers import check_numbers
 from ._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment, single
 from ._types import Priority
@@ -76,11 +76,14 @@ def _schedule(
     id: str | None = None,
     headers: Mapping[str, str] | None = None,
     priority: Priority | None = None,
+    message_key: str | None = None,
 ) -> Steps[TimerResult]:
     """Push value after delay seconds or at a time, with id as its transaction id. Replaces a timer with this key.
 
-    at must have a time zone, and refers to the database's clock. A past time is due at once.
+    at must have a time zone, and refers to the database's clock. A past time is due at once. message_key is the key
+    of the message, as Item.key is in a push.
     """
+    headers = timer_headers(headers, message_key)
     operation = schedule_operation(self.queue, key, value, delay, at, partition, id, headers, priority)
     return (yield from send(self, operation))
 

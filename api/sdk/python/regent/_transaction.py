@@ -6,7 +6,7 @@ from typing import Any, Self
 
 from ._encoding import to_text
 from ._headers import sending
-from ._items import encode_items
+from ._items import encode_items, timer_headers
 from ._kv import expiry, numbers
 from ._own_ack import note_own_ack
 from ._steps import Caller, Request, Steps, members
@@ -73,8 +73,10 @@ class Transaction:
         id: str | None = None,
         headers: Mapping[str, str] | None = None,
         priority: Priority | None = None,
+        message_key: str | None = None,
     ) -> Self:
         """Schedule or replace a timer."""
+        headers = timer_headers(headers, message_key)
         return self._add("timers", schedule_operation(queue, key, value, delay, at, partition, id, headers, priority))
 
     def cancel(self, queue: str, key: str) -> Self:

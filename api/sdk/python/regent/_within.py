@@ -8,6 +8,7 @@ from typing import Any, Concatenate
 
 from . import _drivers, _statements
 from ._headers import with_middleware
+from ._items import timer_headers
 from ._jobs import require_reference
 from ._middleware import Middleware, PushMiddleware
 from ._output import output_members
@@ -44,6 +45,7 @@ def _schedule(
     id: str | None = None,
     headers: Mapping[str, str] | None = None,
     priority: Priority | None = None,
+    message_key: str | None = None,
 ) -> Operation[Scheduled]:
     """Push value delay seconds after this call, or at a time; see Timers.schedule."""
     due = deliver_at(delay, at)
@@ -51,6 +53,7 @@ def _schedule(
         raise TypeError(f"delay must be a number of seconds, not {type(delay).__name__}")
     if not math.isfinite(delay or 0):
         raise ValueError("delay must be finite")
+    headers = timer_headers(headers, message_key)
     messages = _statements.encode_messages(queue, [Item(value, partition, id, headers=headers, priority=priority)])
     return with_middleware(self._middleware, messages, _statements.schedule(key, messages[0], delay, due))
 

@@ -110,7 +110,25 @@ async def timers_at(client: Any, config: Config) -> None:
         within.schedule("later", "within", 1, at=at)
 
 
+async def message_keys(client: Any, config: Config) -> None:
+    import psycopg
+
+    transaction = Transaction().schedule("later", "transaction", 1, delay=3600, message_key="é")
+    say(
+        await outcome(client.timers("later").schedule, "timer", 1, delay=3600, message_key="é"),
+        await outcome(client.commit, transaction),
+    )
+    say(await outcome(client.schedules("later").set, "s", "@yearly", 1, message_key="é"))
+    with psycopg.connect(config["dsn"]) as connection:
+        within = Regent(config["url"]).within(connection)
+        say(
+            await outcome(within.schedule, "later", "within", 1, delay=3600, message_key="é"),
+            await outcome(within.push, "jobs", Item(1, priority="high")),
+        )
+
+
 INPUT_PROGRAMS = {
+    "messageKeys": message_keys,
     "timersAt": timers_at,
     "bigCounter": big_counter,
     "noAnswer": no_answer,

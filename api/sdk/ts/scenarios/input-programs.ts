@@ -73,6 +73,21 @@ export const inputPrograms: Record<string, Program> = {
     await client.end();
   },
 
+  async messageKeys(regent, { dsn }) {
+    const options = { delayMs: 3_600_000, messageKey: 'é' };
+    const transaction = new Transaction().schedule('later', 'transaction', 1, options);
+    say(await outcome(regent.timers('later').schedule('timer', 1, options)), await outcome(regent.commit(transaction)));
+    say(await outcome(regent.schedules('later').set('s', '@yearly', 1, { messageKey: 'é' })));
+    const { Client } = await import('pg');
+    const client = new Client(dsn);
+    await client.connect();
+    await client.query('BEGIN');
+    const within = regent.within(client);
+    say(await outcome(within.schedule('later', 'within', 1, options)), await outcome(within.push('jobs', { value: 1, priority: 'high' })));
+    await client.query('COMMIT');
+    await client.end();
+  },
+
   async slashes(regent) {
     const get = async (queue: string, key: string) => {
       const timer = regent.timers(queue).get(key);

@@ -9,7 +9,7 @@ const KEY = 'regent-kafka-key';
 
 /**
  * Returns an item whose value a Kafka consumer, or valueBytes, receives as exactly the bytes of item.value. null is a
- * null value. For a timer, use the result's value and headers.
+ * null value. For a timer, use the result's value and headers, and its key as messageKey.
  */
 export function encodeBytes(item: Item<Uint8Array | null>): Item<string | null> {
   const { value } = item;

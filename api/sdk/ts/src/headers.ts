@@ -24,6 +24,7 @@ export function copyHeaders(headers?: MessageHeaders | null): MessageHeaders | u
 }
 
 const PRIORITY = 'regent-priority';
+const MESSAGE_KEY = 'regent-message-key';
 
 /** Is copyHeaders with the header for a priority, if there is one. */
 export function withPriority(headers: MessageHeaders | null | undefined, priority?: Priority): MessageHeaders | undefined {
@@ -33,13 +34,25 @@ export function withPriority(headers: MessageHeaders | null | undefined, priorit
   return { ...copy, [PRIORITY]: priority };
 }
 
+/** Returns the headers of a pending timer, which include the key of its message. */
+export function withMessageKey(headers: MessageHeaders | undefined, messageKey?: string): MessageHeaders | undefined {
+  const key = toText('messageKey', messageKey);
+  return key === undefined ? headers : { ...headers, [MESSAGE_KEY]: key };
+}
+
+/** Names what messages ask for that a server or schema from before priorities would store without acting on it. */
+export function recentFeature(messages: { headers?: MessageHeaders | null }[]): string | undefined {
+  if (messages.some((m) => m.headers?.[MESSAGE_KEY] !== undefined)) return 'the message keys of timers';
+  return messages.some((m) => m.headers?.[PRIORITY] !== undefined) ? 'priorities' : undefined;
+}
+
 /** Tells whether requirePriorities must be called before these messages are sent. */
 export function hasUncheckedPriority(caller: Caller, messages: { headers?: MessageHeaders | null }[]): boolean {
-  return !caller.checks.priorities && messages.some((m) => m.headers?.[PRIORITY] !== undefined);
+  return !caller.checks.priorities && recentFeature(messages) !== undefined;
 }
 
 /** Throws if the server would ignore priorities. It asks as requireSupport does. */
-export async function requirePriorities(caller: Caller): Promise<void> {
+export async function requirePriorities(caller: Caller, feature = 'priorities'): Promise<void> {
   const body = { items: [{ queue: 'q', payload: 0, headers: { [PRIORITY]: '' } }, {}] } as unknown as PushRequest;
   try {
     await caller.read((client) => push({ client, body }));
@@ -48,7 +61,7 @@ export async function requirePriorities(caller: Caller): Promise<void> {
     caller.checks.priorities = (error as RegentError).message.includes('priority');
     if (caller.checks.priorities) return;
   }
-  throw unsupported('the server does not support priorities, so nothing was sent; upgrade it');
+  throw unsupported(`the server does not support ${feature}, so nothing was sent; upgrade it`);
 }
 
 /** A message or a timer in a request that has not been sent. */
@@ -64,7 +77,7 @@ export interface Unsent {
 export function sending<R>(caller: Caller, messages: Unsent[], send: () => Promise<R>): Promise<R> {
   return throughMiddleware(caller, messages, async () => {
     if (!caller.checks.headers && messages.some((m) => m.headers)) await requireSupport(caller, 'headers');
-    if (hasUncheckedPriority(caller, messages)) await requirePriorities(caller);
+    if (hasUncheckedPriority(caller, messages)) await requirePriorities(caller, recentFeature(messages));
     return send().catch(explainRefusedTime);
   });
 }

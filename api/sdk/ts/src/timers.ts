@@ -3,7 +3,7 @@ import type { Caller } from './caller.js';
 import { encodeValue, toText } from './encoding.js';
 import { applyTimers, getTimer, listTimers } from './gen/sdk.gen.js';
 import type { Timer, TimerLookup, TimerOperation, TimerResult } from './gen/types.gen.js';
-import { sending } from './headers.js';
+import { sending, withMessageKey } from './headers.js';
 import { members } from './items.js';
 import { checkNumbers } from './numbers.js';
 import type { MessageHeaders, Priority } from './types.js';
@@ -18,6 +18,8 @@ export interface ScheduleOptions {
   headers?: MessageHeaders;
   /** Needs an unordered queue. */
   priority?: Priority;
+  /** The key of the message, as key is in a push. */
+  messageKey?: string;
 }
 
 /** ScheduleOptions with a time instead of the delay. */
@@ -48,7 +50,7 @@ export function scheduleOperation(queue: string, timerKey: string, value: unknow
   const due = { delayMs: options.delayMs, deliverAt: deliverAt(options) };
   const payload = Buffer.from(encodeValue(value)).toString('base64');
   const { partition, id, headers } = members(options);
-  return { op: 'schedule', queue, timerKey: toText('key', timerKey), payload, ...due, partition, txn: id, headers };
+  return { op: 'schedule', queue, timerKey: toText('key', timerKey), payload, ...due, partition, txn: id, headers: withMessageKey(headers, options.messageKey) };
 }
 
 /** The timers of one queue; see Regent.timers. */

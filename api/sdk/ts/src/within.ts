@@ -1,8 +1,9 @@
 import { adapt, type Adapter, type TransactionHandle } from './adapters.js';
 import type { Caller } from './caller.js';
 import { encodeValue, toText } from './encoding.js';
+import { unsupported } from './errors.js';
 import type { Job, QueueDefinition } from './gen/types.gen.js';
-import { throughMiddleware } from './headers.js';
+import { recentFeature, throughMiddleware, withMessageKey, type Unsent } from './headers.js';
 import { members } from './items.js';
 import { jobStatement, reference, type JobOptions, type WithReference } from './jobs.js';
 import type { MiddlewareOptions } from './middleware.js';
@@ -51,7 +52,7 @@ export class DatabaseTransaction {
   async push<T>(queue: string, ...items: Item<T>[]): Promise<WithReference<Pushed>[]> {
     const name = required('queue', queue);
     const rows = toRows(name, items);
-    return withReferences(name, await throughMiddleware(this.caller, rows, () => this.run<Pushed>(pushStatement(name, rows, this.definition))));
+    return withReferences(name, await this.sending(rows, () => this.run<Pushed>(pushStatement(name, rows, this.definition))));
   }
 
   /** Schedules or replaces a timer. The delay counts from this call, not from the start of the transaction. */
@@ -61,9 +62,9 @@ export class DatabaseTransaction {
     const { partition, id, headers } = members(options);
     const timer = {
       queue: required('queue', queue), key: required('key', key), payload: encodeValue(value), delay: options.delayMs,
-      at, partition, txn: id, headers, definition: this.definition,
+      at, partition, txn: id, headers: withMessageKey(headers, options.messageKey), definition: this.definition,
     };
-    const [scheduled] = await throughMiddleware(this.caller, [timer], () => {
+    const [scheduled] = await this.sending([timer], () => {
       const due = `coalesce(i.at, clock_timestamp() + i.delay * interval '1 millisecond')`;
       const common = `${queueArgument(this.definition)}, i.payload::json, ${due}, i.key, coalesce(i.partition, 'Default'), i.txn`;
       // An older database does not have the function that takes headers.
@@ -78,6 +79,17 @@ export class DatabaseTransaction {
       });
     });
     return { ...scheduled, reference: reference(timer.queue, partition, scheduled.transactionId, `@${Date.parse(scheduled.deliverAt)}`) };
+  }
+
+  /** Calls send inside the push middleware, unless the schema would ignore a header. References came with priorities. */
+  private sending<R>(messages: Unsent[], send: () => Promise<R>): Promise<R> {
+    return throughMiddleware(this.caller, messages, async () => {
+      const feature = !this.definition && recentFeature(messages); // with a definition, the statement itself fails there
+      if (feature && (await this.value(`SELECT (to_regproc('queen.reference_v1') IS NULL)::text AS result`)) === 'true') {
+        throw unsupported(`the schema does not support ${feature}, so nothing was stored; run regent migrate up`);
+      }
+      return send();
+    });
   }
 
   /** Is Regent.jobStatus inside the transaction, whose pushes it sees. An encrypted output is returned as stored. */

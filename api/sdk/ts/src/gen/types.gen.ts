@@ -4116,6 +4116,10 @@ export type ScheduleRequest = {
         [key: string]: string;
     };
     /**
+     * The key of each message, as key is in a push: it selects a numbered or spread partition, and compaction matches it. Shown as the header regent-message-key of the schedule.
+     */
+    messageKey?: string;
+    /**
      * Defaults to Default.
      */
     partition?: string;
@@ -5073,6 +5077,10 @@ export type TimerOperation = {
     headers?: {
         [key: string]: string;
     };
+    /**
+     * The key of the message, as key is in a push: it selects a numbered or spread partition, and compaction matches it. Shown as the header regent-message-key until the timer fires.
+     */
+    messageKey?: string;
     /**
      * schedule and reschedule both create the timer or replace it.
      */

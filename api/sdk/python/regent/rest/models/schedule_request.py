@@ -25,6 +25,8 @@ class ScheduleRequest:
         partition (str | Unset): Defaults to Default.
         paused (bool | Unset): If omitted, a new schedule is active and an existing one keeps its state.
         timezone (str | Unset): An IANA name. Defaults to UTC.
+        message_key (str | Unset): The key of each message, as key is in a push: it selects a numbered or spread
+            partition, and compaction matches it. Shown as the header regent-message-key of the schedule.
     """
 
     cron: str
@@ -34,6 +36,7 @@ class ScheduleRequest:
     partition: str | Unset = UNSET
     paused: bool | Unset = UNSET
     timezone: str | Unset = UNSET
+    message_key: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -53,6 +56,8 @@ class ScheduleRequest:
 
         timezone = self.timezone
 
+        message_key = self.message_key
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -71,6 +76,8 @@ class ScheduleRequest:
             field_dict["paused"] = paused
         if timezone is not UNSET:
             field_dict["timezone"] = timezone
+        if message_key is not UNSET:
+            field_dict["messageKey"] = message_key
 
         return field_dict
 
@@ -96,6 +103,8 @@ class ScheduleRequest:
 
         timezone = d.pop("timezone", UNSET)
 
+        message_key = d.pop("messageKey", UNSET)
+
         schedule_request = cls(
             cron=cron,
             payload=payload,
@@ -104,6 +113,7 @@ class ScheduleRequest:
             partition=partition,
             paused=paused,
             timezone=timezone,
+            message_key=message_key,
         )
 
         schedule_request.additional_properties = d

@@ -31,6 +31,8 @@ class TimerOperation:
             and values.
         deliver_at (datetime.datetime | Unset): The time to fire, by the database's clock, instead of delayMs. A past
             time is due immediately.
+        message_key (str | Unset): The key of the message, as key is in a push: it selects a numbered or spread
+            partition, and compaction matches it. Shown as the header regent-message-key until the timer fires.
     """
 
     op: TimerOperationOp
@@ -44,6 +46,7 @@ class TimerOperation:
     txn: None | str | Unset = UNSET
     headers: Any | Unset = UNSET
     deliver_at: datetime.datetime | Unset = UNSET
+    message_key: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -79,6 +82,8 @@ class TimerOperation:
         if not isinstance(self.deliver_at, Unset):
             deliver_at = self.deliver_at.isoformat()
 
+        message_key = self.message_key
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -104,6 +109,8 @@ class TimerOperation:
             field_dict["headers"] = headers
         if deliver_at is not UNSET:
             field_dict["deliverAt"] = deliver_at
+        if message_key is not UNSET:
+            field_dict["messageKey"] = message_key
 
         return field_dict
 
@@ -151,6 +158,8 @@ class TimerOperation:
         else:
             deliver_at = datetime.datetime.fromisoformat(_deliver_at)
 
+        message_key = d.pop("messageKey", UNSET)
+
         timer_operation = cls(
             op=op,
             queue=queue,
@@ -163,6 +172,7 @@ class TimerOperation:
             txn=txn,
             headers=headers,
             deliver_at=deliver_at,
+            message_key=message_key,
         )
 
         timer_operation.additional_properties = d
