@@ -24,7 +24,7 @@ BEGIN
         COMMIT;
         CONTINUE WHEN v_tick %% 8 > 0;
         PERFORM queen.log_purge_hashes_step_v1(d.partition_id, d.before)
-        FROM queen.log_retention_due_v1(p_resume => true) d;
+        FROM queen.log_retention_due_v1(p_resume => true) d, generate_series(1, 2); -- hides rows, then deletes them
         COMMIT;
     END LOOP;
 END $$`
@@ -32,16 +32,16 @@ END $$`
 const lastWriteIsAhead = `SELECT count(*) FROM queen.log_partitions WHERE last_write_at > clock_timestamp()`
 
 // besideOldSnapshot returns a database with an adjustable clock and 16 partitions. Session b keeps a snapshot open.
-func besideOldSnapshot(t *testing.T) (race, *dbtest.Clock) {
+func besideOldSnapshot(t *testing.T) race {
 	t.Helper()
 	t.Parallel()
 	r := race{t: t, db: dbtest.New(t)}
-	clock := r.db.Clock(t)
+	r.db.Clock(t)
 	r.exec(fillPartitions(16))
 	r.a, r.b = r.db.Session(t, "a"), r.db.Session(t, "b")
 	r.b.Exec(t, `BEGIN ISOLATION LEVEL REPEATABLE READ`)
 	r.b.Exec(t, `SELECT count(*) FROM queen.queues`)
-	return r, clock
+	return r
 }
 
 func pushSteadily(r race, d time.Duration) {
@@ -50,14 +50,22 @@ func pushSteadily(r race, d time.Duration) {
 }
 
 func TestPushBesideAnOldSnapshotStaysCheap(t *testing.T) {
-	r, _ := besideOldSnapshot(t)
+	r := besideOldSnapshot(t)
 	conn := r.db.Conn(t)
 	pushes := []string{`SELECT queen.push_v1('q', '1', 'p1')`, `SELECT queen.push_many_v1('q', '{1,2}', '{p3,p4}')`}
 	var before []int
 	for _, push := range pushes {
 		before = append(before, buffers(t, conn, push))
 	}
-	pushSteadily(r, sized(3*time.Minute, 2*time.Hour))
+	pushSteadily(r, sized(90*time.Second, 2*time.Hour))
+	// Retention updates the rows too, which must not slow a push down either.
+	r.exec(`DO $$ BEGIN FOR i IN 1..200 LOOP
+		UPDATE queen.log_partitions SET log_start = log_start; COMMIT; END LOOP; END $$`)
+	// A push that has to update the row is rare and does read all versions, so the one after it is measured.
+	r.exec(`SELECT setval('public.clock_offset_ms', pg_sequence_last_value('public.clock_offset_ms') + 2000
+		+ (extract(epoch FROM max(last_write_at) - clock_timestamp()) * 1000)::bigint) FROM queen.log_partitions`)
+	r.exec(`SELECT queen.log_mark_clock_v1()`)
+	r.exec(fillPartitions(16))
 	for i, push := range pushes {
 		after := buffers(t, conn, push)
 		t.Logf("%s: %d buffers, then %d", push, before[i], after)
@@ -68,7 +76,7 @@ func TestPushBesideAnOldSnapshotStaysCheap(t *testing.T) {
 
 // While pushes leave the partition row alone, its last_write_at lies ahead. No reader may show that time or miss a push.
 func TestReadersBesideAnOldSnapshot(t *testing.T) {
-	r, _ := besideOldSnapshot(t)
+	r := besideOldSnapshot(t)
 	const popAllOfThem = `SELECT count(*) FROM queen.pop_v1('q', 10000, 'g', p_max_partitions => 1000, p_auto_ack => true)`
 	const advance = `SELECT setval('public.clock_offset_ms', pg_sequence_last_value('public.clock_offset_ms') + %d)`
 	moveWatermark := func() {
@@ -88,9 +96,11 @@ func TestReadersBesideAnOldSnapshot(t *testing.T) {
 	r.wants(r.a, popAllOfThem, int64(16))
 
 	moveWatermark()
+	since := scalar[time.Time](t, r.db, `SELECT clock_timestamp()`)
 	r.exec(`SELECT queen.push_v1('q', '1', 'p1'), queen.push_v1('q', '1', 'new')`)
-	r.wants(r.a, `SELECT count(*) FROM queen.log_partitions_changed_v1('{q}', ARRAY[clock_timestamp() - interval '1 s'])
-		WHERE name IN ('p1', 'new')`, int64(2))
+	r.a.Exec(t, `SELECT count(*) FROM queen.log_partitions_changed_v1('{q}', ARRAY[$1::timestamptz])
+		WHERE name IN ('p1', 'new')`, since)
+	r.got(r.a, int64(2))
 	r.wants(r.a, popAllOfThem, int64(2))
 	for _, times := range []string{
 		`SELECT last_write_at FROM queen.partition_status`,

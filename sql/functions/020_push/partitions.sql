@@ -99,14 +99,17 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_tids tid[];
 BEGIN
-    -- One subquery per element locks in id order under any plan; a join can deadlock.
+    -- One subquery per element locks in id order under any plan; a join can deadlock. The ordered range makes the scan
+    -- run backward, as in _named_partition.
     IF p_skip_locked THEN
         RETURN ARRAY(
-            SELECT (SELECT p.ctid FROM queen.log_partitions p WHERE p.id = g.partition_id FOR NO KEY UPDATE SKIP LOCKED)
+            SELECT (SELECT p.ctid FROM queen.log_partitions p WHERE p.id BETWEEN g.partition_id AND g.partition_id
+                ORDER BY p.id DESC LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED)
             FROM unnest(p_groups) g);
     END IF;
     v_tids := ARRAY(
-        SELECT (SELECT p.ctid FROM queen.log_partitions p WHERE p.id = g.partition_id FOR NO KEY UPDATE)
+        SELECT (SELECT p.ctid FROM queen.log_partitions p WHERE p.id BETWEEN g.partition_id AND g.partition_id
+            ORDER BY p.id DESC LIMIT 1 FOR NO KEY UPDATE)
         FROM unnest(p_groups) g);
     IF array_position(v_tids, NULL) IS NOT NULL THEN
         PERFORM queen._raise('40001', 'the partition was removed meanwhile; retry the call');
