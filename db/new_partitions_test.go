@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
 )
 
 const createQ = `SELECT queen.configure_queue_v1('q')`
@@ -36,6 +38,7 @@ func TestNewPartitionsNeedNoSubtransactionOrMultixact(t *testing.T) {
 
 // A transaction protects its first queues with advisory locks, and the others with row locks.
 func TestNewPartitionOfADeletedQueueLeavesNoOrphan(t *testing.T) {
+	dbtest.Slow(t)
 	const pushNew = `SELECT queen.push_v1('q', '1', 'new')`
 	for name, first := range map[string]string{
 		"first queue":     `SELECT 1`,
