@@ -70,7 +70,7 @@ func (s *taskSettings[P]) newJob(payload P, o EnqueueOptions) (j newJob, err err
 		Value: payload, Delay: o.Delay, At: o.At, ID: o.ID, Headers: &o.Headers, Priority: cmp.Or(o.Priority, s.options.Priority),
 	}}
 	if o.Delay != 0 && !o.At.IsZero() {
-		return j, errors.New("Delay cannot be combined with At")
+		return j, errors.New("the option Delay cannot be combined with At")
 	}
 	if j.ID == "" {
 		j.ID = uuid.Must(uuid.NewV7()).String()

@@ -79,7 +79,7 @@ func (o TaskOptions[P]) settings(name string) (s taskSettings[P], err error) {
 	case o.PartitionRate != Rate{} && s.key == nil:
 		return s, errors.New("PartitionRate needs OrderBy, OneRunPer or PartitionBy")
 	case o.Timeout < 0:
-		return s, fmt.Errorf("Timeout must not be negative, but is %v", o.Timeout)
+		return s, fmt.Errorf("the option Timeout must not be negative, but is %v", o.Timeout)
 	case o.OneRunPer != nil:
 		s.group = conflatingGroup
 	}

@@ -364,7 +364,7 @@ func TestInvalidTasks(t *testing.T) {
 		"PartitionConcurrency must be from 1 to 1000, not 1001":         {PartitionBy: city, PartitionConcurrency: 1001},
 		"RateLimit.PerSeconds must be from 1 to 31536000, not 0":        {RateLimit: regent.Rate{Messages: 1}},
 		"Backoff, in milliseconds, must be from 1 to 2147483647, not 0": {Backoff: 5},
-		"Timeout must not be negative, but is -1s":                      {Timeout: -time.Second},
+		"the option Timeout must not be negative, but is -1s":           {Timeout: -time.Second},
 	} {
 		require.PanicsWithError(t, `regent: task "t": `+want, func() { regent.NewTask("t", o, nil) })
 	}

@@ -147,7 +147,7 @@ class Memory(QuietTest):
 class Idle(QuietTest):
     def setUp(self) -> None:
         super().setUp()
-        self.client, self.stop = self.enterContext(Regent(URL, timeout=1)), threading.Event()
+        self.client, self.stop = self.enterContext(Regent(URL)), threading.Event()
         self.waits: list[int] = []  # of the pops that have been sent
         self.errors: list[object] = []
         self.options: Any = {"wait": 3600, "on_error": lambda error, _: self.errors.append(error)}
@@ -156,6 +156,7 @@ class Idle(QuietTest):
     def note_pop(self, request: httpx.Request) -> None:
         if "/pop/" in request.url.path:
             self.waits.append(int(request.url.params["timeout"]) // 1000)
+            self.assertGreater(request.extensions["timeout"]["read"], self.waits[-1])
 
     @contextlib.contextmanager
     def running(self, work: Callable[[], None]) -> Iterator[None]:
@@ -185,7 +186,7 @@ class Idle(QuietTest):
             self.assertGreater(len(set(self.waits) - {1}), 1, "the pops do not all end at once")
             pops = len(self.waits)
             wake_ups.clear()
-            time.sleep(2.2)  # longer than the client's timeout, and than the intervals of the loop's timers
+            time.sleep(2.2)  # longer than the intervals of the loop's timers
             self.assertEqual(len(self.waits), pops)
             self.assertLessEqual(sum(n for thread, n in wake_ups.items() if thread not in earlier), len(queues))
             self.assertLessEqual(len(set(threading.enumerate()) - earlier), 3 * len(queues) + 2)
