@@ -40,7 +40,13 @@ func newSuiteCmd() *cobra.Command {
 		Use:   "suite",
 		Short: "Run the workloads and print the comparison",
 		Long: `Starts a private PostgreSQL with fsync on, and runs the systems of each workload in alternation.
-The flags other than --released can also be set in the environment: --rows as BENCH_ROWS, and so on.`,
+The flags other than --released can also be set in the environment: --rows as BENCH_ROWS, and so on.
+
+The default topics are applications, unordered, mixed, sql, status, kv and kafka, which needs Java and Maven. Each command
+that --list prints also runs alone, and with --perf FILE profiles the machine after its set-up. A drain needs a larger
+backlog to last longer:
+
+  bin/peers application --op drain --partitions 200000 --seconds 20 --perf drain.perf`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			for _, variable := range []string{"BENCH_TOPICS", "BENCH_ROWS", "BENCH_SYSTEMS", "BENCH_ROUNDS", "BENCH_SECONDS", "BENCH_LIST"} {

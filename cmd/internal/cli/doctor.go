@@ -52,9 +52,11 @@ func newDoctorCmd() *cobra.Command {
 		Short: "Diagnose an installation and suggest fixes",
 		Long: `Doctor checks durability, isolation and encoding settings, as well as
 grants, function versions, autovacuum and bloat, transactions that
-block vacuum, stalled maintenance, groups that block retention, clocks and
-growth. It changes nothing. Findings include statements that fix them. Review
-these first: some terminate sessions or delete messages.
+block vacuum, replication, sequences, clocks, stalled maintenance, stuck groups,
+groups that block retention, leases of more than six hours, Kafka producers that
+partition keys differently, and growth. It changes nothing. Findings include
+statements that fix them. Review these first: some terminate sessions or delete
+messages.
 
 It does not need a superuser; checks that the role may not run are reported as
 notes. Exits with code 5 on any error or warning.`,

@@ -45,6 +45,14 @@ func blocks(page, language string) (code string) {
 	return code
 }
 
+// programs returns commands that save a page's Python blocks whose first line is a comment with a file name.
+func programs(page string) (script string) {
+	for _, m := range regexp.MustCompile("(?s)```python\n(# (\\w+\\.py)\n.*?)```").FindAllStringSubmatch(page, -1) {
+		script += "cat > " + m[2] + " <<'PROGRAM'\n" + m[1] + "PROGRAM\n"
+	}
+	return script
+}
+
 // splitExample separates a command, with its continuation lines or here-document, from its expected output.
 func splitExample(example string) (command, output string) {
 	end := regexp.MustCompile(`[^\\]\n`).FindStringIndex(example)[1]
@@ -62,17 +70,18 @@ func requireOutput(t *testing.T, command, want, got string) {
 	require.Regexp(t, pattern, compact(got), "$ %s%s", command, got)
 }
 
-// shell runs a script as if in the directory where "make run" was started.
-func shell(t *testing.T, script string) string {
+// shell runs a script as if in the directory where "make run" was started, with the programs of a virtual environment.
+func shell(t *testing.T, venv, script string) string {
 	t.Helper()
 	server, program := clitest.Shared(t), clitest.Program(t)
 	dir := t.TempDir()
 	require.NoError(t, os.Symlink(server.Dir, filepath.Join(dir, ".regent")))
 	require.NoError(t, os.Symlink(program.Path, filepath.Join(dir, "regent")))
-	cmd := exec.Command("bash", "-eo", "pipefail", "-c", strings.ReplaceAll(script, defaultURL, server.URL))
+	script = "trap 'kill $(jobs -p) 2>/dev/null || true' EXIT\n" + strings.ReplaceAll(script, defaultURL, server.URL)
+	cmd := exec.CommandContext(t.Context(), "bash", "-eo", "pipefail", "-c", script)
 	var stderr bytes.Buffer
 	cmd.Dir, cmd.Stderr = dir, &stderr
-	cmd.Env = append(program.Env, "PATH="+dir+":"+os.Getenv("PATH"), "REGENT_URL="+server.URL)
+	cmd.Env = append(program.Env, "PATH="+dir+":"+venv+"/bin:"+os.Getenv("PATH"), "REGENT_URL="+server.URL)
 	out, err := cmd.Output()
 	require.NoError(t, err, "%s\n%s", out, &stderr)
 	return string(out)
@@ -85,18 +94,20 @@ func TestConsoleExamples(t *testing.T) {
 			prerequisite.Missing(t, "%s is not installed", program)
 		}
 	}
+	venv := installPython(t)
+	t.Run("worker.py", func(t *testing.T) { runReadmeWorker(t, venv) })
 	for _, path := range pages(t) {
 		examples := regexp.MustCompile(`(?m)^\$ `).Split(blocks(read(t, path), "console"), -1)[1:]
 		if len(examples) == 0 {
 			continue
 		}
 		t.Run(filepath.Base(path), func(t *testing.T) {
-			var script string
+			script := programs(read(t, path))
 			for _, example := range examples {
 				command, _ := splitExample(example)
 				script += command + `printf '\0'` + "\n"
 			}
-			outputs := strings.Split(shell(t, script), "\x00")
+			outputs := strings.Split(shell(t, venv, script), "\x00")
 			for i, example := range examples {
 				command, want := splitExample(example)
 				requireOutput(t, command, want, outputs[i])

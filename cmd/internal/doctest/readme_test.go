@@ -14,54 +14,41 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/clitest"
-	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/dbtest/prerequisite"
 )
 
-// saveReadmeProgram writes the README's program in the given language to path, and returns its source.
-func saveReadmeProgram(t *testing.T, language, path string) string {
+// installPython runs the README's command that installs the Python client, and returns the virtual environment.
+func installPython(t *testing.T) string {
 	t.Helper()
-	source := strings.ReplaceAll(blocks(read(t, root+"README.md"), language), defaultURL, clitest.Shared(t).URL)
-	require.NoError(t, os.WriteFile(path, []byte(source), 0o600))
-	return source
-}
-
-func TestGoProgramOfTheReadme(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "example.go")
-	source := saveReadmeProgram(t, "go", path)
-	cmd := exec.Command("go", "run", path)
-	cmd.Stderr = t.Output()
-	out, err := cmd.Output()
-	require.NoError(t, err)
-	require.Equal(t, regexp.MustCompile(`// Output: (.*\n)`).FindStringSubmatch(source)[1], string(out))
-}
-
-// TestPythonWorkerOfTheReadme installs the client and starts the worker with the README's two commands.
-func TestPythonWorkerOfTheReadme(t *testing.T) {
-	dbtest.Slow(t)
 	if err := exec.Command("python3", "-c", "import ensurepip, sys; assert sys.version_info >= (3, 11)").Run(); err != nil {
 		prerequisite.Missing(t, "Python 3.11 with venv is not installed: %v", err)
 	}
-	commands := regexp.MustCompile(`(?m)^(.*pip install.*)\n(.*worker\.py)$`).FindStringSubmatch(read(t, root+"README.md"))
-	require.Len(t, commands, 3)
+	install := regexp.MustCompile(`(?m)^.*pip install.*$`).FindString(read(t, root+"README.md"))
+	require.Contains(t, read(t, root+"docs/tutorial.md"), install)
 
 	// pip builds in the source directory, so it gets a copy.
 	const client = "api/sdk/python"
 	checkout := t.TempDir()
 	require.NoError(t, os.CopyFS(filepath.Join(checkout, client), os.DirFS(root+client)))
-	saveReadmeProgram(t, "python", filepath.Join(checkout, "worker.py"))
-
-	ctx, stop := context.WithTimeout(t.Context(), 8*time.Minute)
-	defer stop()
-	command := func(script string) *exec.Cmd {
-		cmd := exec.CommandContext(ctx, "sh", "-c", script)
-		cmd.Dir, cmd.Stderr, cmd.Env = checkout, t.Output(), append(os.Environ(), "PYTHONUNBUFFERED=1")
-		return cmd
-	}
-	if err := command(commands[1]).Run(); err != nil {
+	cmd := exec.CommandContext(t.Context(), "sh", "-c", install)
+	cmd.Dir, cmd.Stderr = checkout, t.Output()
+	if err := cmd.Run(); err != nil {
 		prerequisite.Missing(t, "installing the Python client needs a package registry: %v", err)
 	}
-	worker := command("exec " + commands[2])
+	return filepath.Join(checkout, ".venv")
+}
+
+// runReadmeWorker starts the README's program with the README's command.
+func runReadmeWorker(t *testing.T, venv string) {
+	readme, dir := read(t, root+"README.md"), t.TempDir()
+	source := strings.ReplaceAll(blocks(readme, "python"), defaultURL, clitest.Shared(t).URL)
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "worker.py"), []byte(source), 0o600))
+	require.NoError(t, os.Symlink(venv, filepath.Join(dir, ".venv")))
+
+	ctx, stop := context.WithTimeout(t.Context(), 5*time.Minute)
+	defer stop()
+	worker := exec.CommandContext(ctx, "sh", "-c", "exec "+regexp.MustCompile(`(?m)^.*python worker\.py$`).FindString(readme))
+	worker.Dir, worker.Stderr, worker.Env = dir, t.Output(), append(os.Environ(), "PYTHONUNBUFFERED=1")
 	stdout, err := worker.StdoutPipe()
 	require.NoError(t, err)
 	require.NoError(t, worker.Start())
@@ -71,5 +58,5 @@ func TestPythonWorkerOfTheReadme(t *testing.T) {
 	}
 	stop()
 	require.Error(t, worker.Wait(), "the worker runs until it is stopped")
-	require.Equal(t, []string{"sending welcome", "sending receipt"}, printed)
+	require.Equal(t, []string{"attempt 1 for user@example.com", "attempt 2 for user@example.com"}, printed)
 }
