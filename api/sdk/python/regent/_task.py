@@ -52,7 +52,9 @@ class _NewJob:
         """Jobs with the same id share a timer, but as with pushes only within a partition."""
         if self.delay is None and self.at is None:
             return None
-        return self.item.id if self.item.partition is None else f"{self.item.partition}/{self.item.id}"
+        if self.item.partition is None:
+            return self.item.id
+        return f"{self.item.partition.replace('%', '%25').replace('/', '%2F')}/{self.item.id}"
 
 
 class BaseTask(Generic[V, R]):
@@ -72,9 +74,13 @@ class BaseTask(Generic[V, R]):
     def __repr__(self) -> str:
         return f"<task {self.name!r}>"
 
-    def __call__(self, payload: V, /, *args: Any, **kwargs: Any) -> Any:
+    @overload
+    def __call__(self, payload: V, /, *args: Any, **kwargs: Any) -> Any: ...
+    @overload
+    def __call__(self, /, **kwargs: Any) -> Any: ...
+    def __call__(self, /, *args: Any, **kwargs: Any) -> Any:
         """Call the function directly, as in a unit test."""
-        return self._original(payload, *args, **kwargs)
+        return self._original(*args, **kwargs)
 
     @property
     def client(self) -> Caller:
@@ -137,8 +143,8 @@ class Task(BaseTask[V, R]):
                 no server is needed.
             delay: Runs the job after this many seconds.
             at: Runs the job at this time, which must have a zone.
-            id: Jobs with the same id, key and priority are stored once within the deduplication window. One that is
-                still scheduled is replaced.
+            id: Jobs with the same id, key and priority are stored once within the deduplication window. A job with a
+                delay or a time replaces one with the same id and key that is still scheduled.
             priority: Overrides that of the task.
             headers: The headers of the message.
         """

@@ -325,6 +325,11 @@ class Jobs(Case):
         with self.working():
             self.assertEqual([first.wait(PATIENCE), due.wait(PATIENCE)], [1, 3])
 
+    def test_the_timers_of_different_jobs_do_not_replace_each_other(self) -> None:
+        task = self.regent.task(self.name, partition_by=str)(ignore)
+        jobs = [task.enqueue(key, id=id, delay=3600) for key, id in (("a/b", "c"), ("a", "b/c"), ("a%2Fb", "c"))]
+        self.assertEqual([job.status().state for job in jobs], ["scheduled"] * 3)
+
     def test_priorities(self) -> None:
         seen: list[str] = []
         task = self.regent.task(self.name, priority="low", concurrency=1)(seen.append)
@@ -560,4 +565,4 @@ class Typing(Case):
             send.enqueue("a")  # type: ignore[arg-type]
         with self.assertRaises(TypeError):
             send.enqueue(Email("a"), countdown=1)  # type: ignore[call-arg]
-        self.assertEqual((send(Email("a")), send.name), ("a", self.name))
+        self.assertEqual((send(Email("a")), send(email=Email("b"))), ("a", "b"))
