@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"time"
 
@@ -83,7 +84,9 @@ func (s *taskSettings[P]) newJob(payload P, o EnqueueOptions) (j newJob, err err
 		timerKey = j.Partition + "/" + j.ID // as with pushes, an ID counts only within its partition
 	}
 	if o.Delay != 0 || !o.At.IsZero() {
-		j.Key = timerKey
+		// By default a timer's message is stored even if its ID is known.
+		j.Key, j.Headers = timerKey, &Headers{"regent-deduplicate": "true"}
+		maps.Copy(*j.Headers, o.Headers)
 	}
 	return j, cmp.Or(s.checkPriority(j.Priority), j.item().checkText(s.name))
 }

@@ -252,6 +252,7 @@ func (f taskFixture) ids(t *testing.T) {
 	for _, job := range jobs {
 		must(wait(t, job))
 	}
+	must(wait(t, enqueue(-4, "a", soon)))
 	for _, stop := range stops {
 		stop()
 	}

@@ -55,7 +55,7 @@ BEGIN
             INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload,
                 error, retry_count, producer_sub, key, headers)
             SELECT v_partition, '__timer__', -1, d.message_id, d.transaction_id, d.payload, d.last_error, d.attempts,
-                   d.producer_sub, queen._message_key(d.headers), queen._without_message_key(d.headers)
+                   d.producer_sub, queen._message_key(d.headers), queen._fired_headers(d.headers)
             FROM dead d
             ORDER BY d.message_id;
         END LOOP;

@@ -38,7 +38,8 @@ BEGIN
     -- A loop over partitions, because each outcome is handled differently.
     FOR r_group IN
         SELECT g.*, t.queue, t.partition, greatest(t.deliver_at, t.updated_at) AS due_since
-        FROM queen._try_push_timers(p_tenant_id, v_timers) g
+        FROM queen._timer_batches(v_timers) b (timers)
+        CROSS JOIN LATERAL queen._try_push_timers(p_tenant_id, b.timers) g
         CROSS JOIN LATERAL (SELECT * FROM queen.log_timers x WHERE x.ctid = g.timers[1] OFFSET 0) t
     LOOP
         r_out := ROW(p_tenant_id, r_group.queue, r_group.partition, r_group.status, cardinality(r_group.timers), 0,
@@ -56,4 +57,24 @@ BEGIN
         RETURN NEXT r_out;
     END LOOP;
     DELETE FROM queen.log_timers t WHERE t.ctid = ANY (v_fired);
+END $$;
+
+-- Divides timers into batches that agree on _deduplicates. Pushing them in this order keeps that of each partition.
+CREATE OR REPLACE FUNCTION queen._timer_batches(p_timers tid[]) RETURNS SETOF tid[]
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN QUERY
+    SELECT array_agg(n.id)
+    FROM (
+        SELECT c.id, c.deduplicates,
+               count(*) FILTER (WHERE c.differs) OVER (PARTITION BY c.queue, c.partition ORDER BY c.message_id) AS turn
+        FROM (
+            SELECT t.ctid AS id, t.queue, t.partition, t.message_id, d.deduplicates,
+                   d.deduplicates <> lag(d.deduplicates) OVER (PARTITION BY t.queue, t.partition ORDER BY t.message_id) AS differs
+            FROM queen.log_timers t, LATERAL (SELECT queen._deduplicates(t.headers)) d (deduplicates)
+            WHERE t.ctid = ANY (p_timers)
+        ) c
+    ) n
+    GROUP BY n.turn, n.deduplicates
+    ORDER BY n.turn;
 END $$;

@@ -13,9 +13,16 @@ LANGUAGE sql STABLE AS $$
     SELECT CASE WHEN strpos(p_headers, '"regent-message-key"') > 0 THEN p_headers::jsonb ->> 'regent-message-key' END
 $$;
 
--- Returns the headers of a timer's message.
-CREATE OR REPLACE FUNCTION queen._without_message_key(p_headers text) RETURNS text
+-- Reports whether a timer asks that its message be deduplicated like a push. It then gets a new message id.
+CREATE OR REPLACE FUNCTION queen._deduplicates(p_headers text) RETURNS boolean
 LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN strpos(p_headers, '"regent-message-key"') > 0
-        THEN nullif(p_headers::jsonb - 'regent-message-key', '{}')::text ELSE p_headers END
+    SELECT CASE WHEN strpos(p_headers, '"regent-deduplicate"') > 0
+        THEN p_headers::jsonb @> '{"regent-deduplicate": "true"}' ELSE false END
+$$;
+
+-- Returns the headers of a timer's message, which lack those that were meant for the timer.
+CREATE OR REPLACE FUNCTION queen._fired_headers(p_headers text) RETURNS text
+LANGUAGE sql STABLE AS $$
+    SELECT CASE WHEN strpos(p_headers, '"regent-message-key"') > 0 OR strpos(p_headers, '"regent-deduplicate"') > 0
+        THEN nullif(p_headers::jsonb - 'regent-message-key' - 'regent-deduplicate', '{}')::text ELSE p_headers END
 $$;

@@ -1,6 +1,7 @@
 /*
  * Pushes the messages of timers in due order. Returns the timers of each partition with the status of their push.
- * Envelopes and plaintext form separate groups, so that an encrypted queue rejects only the plaintext.
+ * Envelopes and plaintext form separate groups, so that an encrypted queue rejects only the plaintext. The timers must
+ * agree on _deduplicates.
  *
  * Locks:     the caller holds the timer rows, which keeps their tuple ids valid. Then as log_push_v1.
  * Raises:    as log_push_v1.
@@ -15,7 +16,8 @@ DECLARE
 BEGIN
     WITH due AS (
         SELECT t.ctid AS id, t.queue, t.message_id, t.transaction_id, t.payload, t.producer_sub,
-               queen._message_key(t.headers) AS key, queen._without_message_key(t.headers) AS headers,
+               queen._message_key(t.headers) AS key, queen._fired_headers(t.headers) AS headers,
+               queen._deduplicates(t.headers) AS deduplicates,
                coalesce(CASE WHEN t.partition = 'Default' THEN (
                    SELECT queen._spread_target(t.partition, t.transaction_id, q.spread_partitions,
                        q.numbered_partitions, queen._message_key(t.headers), t.headers, q.ordered)
@@ -29,8 +31,8 @@ BEGIN
     SELECT * INTO r
     FROM (
         SELECT array_agg(d.id) AS timers, array_agg(d.payload) AS payloads, array_agg(d.transaction_id) AS ids,
-               array_agg(d.message_id) AS message_ids, array_agg(d.producer_sub) AS subs,
-               array_agg(d.headers) AS headers, array_agg(d.key) AS keys
+               array_agg(d.message_id) FILTER (WHERE NOT d.deduplicates) AS message_ids,
+               array_agg(d.producer_sub) AS subs, array_agg(d.headers) AS headers, array_agg(d.key) AS keys
         FROM due d
     ) items, (
         -- A NULL in sealed lets envelopes into a queue that is no longer encrypted. Servers still decrypt them.
@@ -48,8 +50,7 @@ BEGIN
     RETURN QUERY
     SELECT r.timers[coalesce(v_ends[u.grp], 0) + 1 : v_ends[u.grp + 1]], u.status,
            CASE WHEN u.status = 'failed' THEN 'the queue became encrypted after the timer was scheduled' END
-    FROM unnest(v_rows) u
-    WHERE u.first_item = 0;
+    FROM (SELECT DISTINCT x.grp, replace(x.status, 'duplicate', 'queued') AS status FROM unnest(v_rows) x) u;
 END $$;
 
 /*

@@ -99,6 +99,8 @@ class BaseTask(Generic[V, R]):
         self._function.check_payload(payload)
         item = Item(payload, self._settings.partition_of(payload), to_text("id", options.get("id")) or new_id())
         item.headers, item.priority = options.get("headers"), self._settings.priority_of(options.get("priority"))
+        if delay is not None or at is not None:  # by default a timer's message is stored even if its id is known
+            item.headers = {**(item.headers or {}), "regent-deduplicate": "true"}
         return _NewJob(item, None if delay is None else float(delay), at)
 
     def _send(self, client: Caller, job: _NewJob) -> Steps[_Enqueued]:

@@ -247,7 +247,10 @@ await describe('tasks', { concurrency: 4 }, () => {
     assert.equal(await drain(regent, task), 2);
     await task.enqueue('replaced', { id: 'timer', delayMs: 3_600_000 });
     const timed = await task.enqueue('timed', { id: 'timer', at: new Date() });
-    await working(regent, () => timed.wait());
+    await working(regent, async () => {
+      await timed.wait();
+      await (await task.enqueue('repeated', { id: 'timer', delayMs: 0 })).wait();
+    });
     assert.deepEqual(seen, ['high', 'low', 'timed']);
     assert.equal(await regent.timers(task.name).get('timer'), undefined);
   });

@@ -59,7 +59,9 @@ export class Enqueuer<T, R> {
     // The schema checks what the worker is going to receive, in which a Date has become a string, for example.
     const partition = this.key(schema ? await parse(schema, JSON.parse(text), invalid) : (payload as T));
     const item = { value: JSON.parse(text) as unknown, partition, id, headers };
-    const timer = due.at === undefined && due.delayMs === undefined ? undefined : ({ ...item, ...due } as TimerOptions);
+    const isDelayed = due.at !== undefined || due.delayMs !== undefined;
+    // By default a timer's message is stored even if its id is known.
+    const timer = isDelayed ? ({ ...item, ...due, headers: { ...headers, 'regent-deduplicate': 'true' } } as TimerOptions) : undefined;
     // Jobs with the same id share a timer, but as with pushes only within a partition.
     const timerKey = partition === undefined ? id : `${partition}/${id}`;
 
