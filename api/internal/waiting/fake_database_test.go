@@ -27,7 +27,7 @@ type fakeDatabase struct {
 	latency     time.Duration // the longest time that a call spends before, and again after, it takes effect
 	stalls      bool          // one call in four takes up to ten times as long
 	mixedLeases bool          // half of the leases are shorter
-	afterCall   func()        // runs before the answer to a call other than the feed's is on its way
+	afterCall   func()        // runs before the answer to a call other than a poll of the feed is on its way
 	downUntil   time.Time
 	crashes     int
 	partitions  map[uuid.UUID]*fakePartition
@@ -103,7 +103,7 @@ func (d *fakeDatabase) Call(ctx context.Context, call func(context.Context, db.Q
 	d.locked(func() {
 		if err = errDown; !time.Now().Before(d.downUntil) {
 			reads := d.calls["feed"]
-			if err = call(ctx, d); d.afterCall != nil && d.calls["feed"] == reads {
+			if err = call(ctx, d); d.afterCall != nil && (d.calls["feed"] == reads || d.unchanged != nil) {
 				d.afterCall()
 			}
 		}
