@@ -8,10 +8,11 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// A pool is idle if it has had fewer than idleCalls in shrinkEvery. An idle server makes less than half as many.
+// A pool is idle if it has had fewer than idleCalls in shrinkEvery. An idle server makes less than half as many. The
+// period differs from those of the server's periodic calls, so that it does not always find them running.
 const (
-	shrinkEvery = 10 * time.Second
-	idleCalls   = 100
+	shrinkEvery = 7 * time.Second
+	idleCalls   = 70
 )
 
 // openedAtKey holds the time at which a connection was opened, in its CustomData.

@@ -29,6 +29,8 @@ LANGUAGE sql VOLATILE AS $$
     UNION ALL
     SELECT 'queen.rare_updates_until', NULL, NULL, NULL -- describes the database, not its data
     UNION ALL
+    SELECT 'queen.announce_until', NULL, NULL, NULL -- describes the servers that are running
+    UNION ALL
     -- Concurrent marks can leave the floor slightly behind; see _raise_clock_floor.
     SELECT 'queen.clock_floor', m.newest - 1000000, m.newest,
            'if the clock steps back, a push above READ COMMITTED can get a timestamp that readers have passed'
