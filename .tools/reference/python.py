@@ -93,7 +93,8 @@ def public_members(cls: Any) -> list[Any]:
 
 def public_bases(cls: Any) -> Iterator[str]:
     """Yield a class's bases, with each private one replaced by its own."""
-    private = {base.name: base for base in cls.resolved_bases if base.name not in map(str, PACKAGE.exports or ())}
+    exported = set(map(str, PACKAGE.exports or ()))
+    private = {base.name: base for base in cls.resolved_bases if base.is_class and base.name not in exported}
     for base in map(str, cls.bases):
         name = base.partition("[")[0]
         yield from public_bases(private[name]) if name in private else [base]
@@ -160,7 +161,8 @@ def named_types(annotations: list[Any]) -> list[Any]:
 
 
 def print_module(module: Any) -> list[Any]:
-    items, prefix = exports(module), "" if module is PACKAGE else f"{module.name}."  # anchors ignore case
+    items = exports(module)
+    prefix = "" if module is PACKAGE else module.path.removeprefix("regent.") + "."  # anchors ignore case
     block(f"## Module {module.path}")
     prose(module)
     for title, kind in (("Classes", "class"), ("Functions", "function"), ("Other names", "attribute")):
@@ -178,9 +180,16 @@ def print_item(item: Any, prefix: str = "") -> list[Any]:
     return []
 
 
+def is_listed(module: Any) -> bool:
+    return not module.is_alias and module.name[0] != "_" and bool(module.exports)
+
+
 def main() -> None:
     names = sorted(path.stem for path in Path("regent").iterdir() if path.stem in PACKAGE.modules)
     modules = [PACKAGE, *(PACKAGE[name] for name in names if name[0] != "_" and name != "rest")]
+    # Deeper modules belong to a framework, such as Django's models, unless they have __all__.
+    modules += [inner for module in modules[1:] for _, inner in sorted(module.modules.items()) if is_listed(inner)]
+    modules.sort(key=lambda module: module.path)
     print("\n".join(f"- {link(f'Module {module.path}')}" for module in modules))
     print(f"- {link('Types in signatures')}")
     annotations = [annotation for module in modules for annotation in print_module(module)]
