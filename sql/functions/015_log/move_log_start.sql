@@ -4,7 +4,7 @@
  * removed_bytes decrease by what compaction had removed from the hidden segments. _reclaim_prefix deletes the rows
  * later, outside the lock.
  *
- * Locks:     the caller must have locked the partition row in an earlier statement. Then as _keep_passed_positions.
+ * Locks:     the caller must have locked the partition row in an earlier statement.
  * Isolation: READ COMMITTED.
  * Bounds:    two index lookups and one update; after compaction, also a scan of the hidden segments.
  */
@@ -37,9 +37,6 @@ BEGIN
         WHERE s.partition_id = p_partition_id AND s.base_offset >= r_head.log_start
           AND s.base_offset < r_first.base_offset;
     END IF;
-    PERFORM queen._keep_passed_positions(p_partition_id, r_head.queue_id,
-        coalesce(r_first.base_offset, r_head.head_offset + 1))
-    WHERE p_new_start > r_head.log_start;
     UPDATE queen.log_partitions p
     SET log_start = greatest(p.log_start, coalesce(r_first.base_offset, r_head.head_offset + 1)),
         oldest_live_at = r_first.created_at,

@@ -5,7 +5,7 @@
  *
  * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the hidden segment
  *            rows; then the partition row. After deleting rows it uses SKIP LOCKED, because a session that deletes
- *            the partition holds that row while it waits for them.
+ *            the partition holds that row while it waits for them. Then as _keep_passed_positions.
  * Isolation: READ COMMITTED only: the range is computed after the lock.
  * Bounds:    p_max_rows (1 to 10000) segments hidden, and as many rows deleted.
  * Raises:    QN400 at another isolation level; 55P03 after the caller's lock_timeout.
@@ -81,6 +81,8 @@ CREATE OR REPLACE FUNCTION queen._apply_cut(p_partition_id uuid, p_boundary bigi
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM queen._record_sink_losses(p_partition_id, p_boundary);
+    PERFORM queen._keep_passed_positions(p.id, p.queue_id, p_boundary)
+    FROM queen.log_partitions p WHERE p.id = p_partition_id;
     p_boundary := queen._move_log_start(p_partition_id, p_boundary);
     PERFORM queen._schedule_pruning(p_partition_id);
     DELETE FROM queen.log_times t WHERE t.partition_id = p_partition_id AND t.next_offset <= p_boundary;
