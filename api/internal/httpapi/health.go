@@ -93,7 +93,13 @@ func (h *healthHandler) getReadyz(ctx context.Context, _ *struct{}) (*probeReply
 }
 
 func (h *healthHandler) getPushReady(ctx context.Context, _ *struct{}) (*probeReply, error) {
-	return h.ready(ctx, h.producer.CanSpool())
+	canSpool := h.producer.CanSpool()
+	reply, err := h.ready(ctx, canSpool)
+	// /readyz stays ready, because consumers and retention may still free space.
+	if reply.Status == http.StatusOK && !canSpool && h.pool.DiskIsFull() {
+		return &probeReply{Status: http.StatusServiceUnavailable, Body: wire.Probe{Status: "unavailable", Reason: "the database's disk is full"}}, nil
+	}
+	return reply, err
 }
 
 func (h *healthHandler) ready(ctx context.Context, withoutDatabase bool) (*probeReply, error) {

@@ -86,6 +86,7 @@ func nothingPending(batches []*pushBatch) bool {
 func (p *Producer) wakePushed(batches []*pushBatch, rows []db.PushRow) {
 	for i := range rows {
 		if row := &rows[i]; row.Status == "queued" && row.PartitionID != nil {
+			p.pool.NoteStored()
 			key := batches[row.Grp].Key
 			p.waiting.Written(queueOf(key), key.Name, *row.PartitionID, row.BaseOffset+int64(row.Frames)-1)
 			p.notifier.Pushed(key.Tenant, key.Queue)

@@ -301,6 +301,26 @@ func TestRepeatedOutagesKeepOrderAndCount(t *testing.T) {
 	counts.Range(func(what, _ any) bool { t.Log(what); return true })
 }
 
+func TestPushProbeFailsWhileTheDatabaseIsFull(t *testing.T) {
+	t.Parallel()
+	spooling, _ := apitest.NewSpoolServer(t, t.TempDir(), func(c *api.Config) { c.BufferMaxBytes = 2000 })
+	for name, ts := range map[string]*apitest.Server{"no spool": apitest.NewServer(t), "a full spool": spooling} {
+		push := func(bytes int) int {
+			return ts.Post("/api/v1/push", `{"items":[{"queue":"q","payload":"`+strings.Repeat("x", bytes)+`"}]}`).Status
+		}
+		ts.Exec(`CREATE FUNCTION disk_full() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE disk_full; END';
+			CREATE TRIGGER disk_full BEFORE INSERT ON queen.log_segments EXECUTE FUNCTION disk_full()`)
+		push(1)
+		require.NotEqual(t, http.StatusCreated, push(2000), name)
+		require.Equal(t, http.StatusServiceUnavailable, ts.Get("/readyz/push").Status, name)
+		require.Equal(t, http.StatusOK, ts.Get("/readyz").Status, "consumers may still free space")
+		ts.Exec(`DROP FUNCTION disk_full CASCADE`)
+		require.Eventually(t, func() bool {
+			return push(1) == http.StatusCreated && ts.Get("/readyz/push").Status == http.StatusOK
+		}, time.Minute, 10*time.Millisecond, name)
+	}
+}
+
 func TestPushProbeStaysReadyWhilePushesCanBeSpooled(t *testing.T) {
 	t.Parallel()
 	ts, link := apitest.NewSpoolServer(t, t.TempDir(), func(c *api.Config) { c.BufferMaxBytes = 2000 })
