@@ -224,3 +224,22 @@ func TestAKafkaTransactionCommitsAfterASynchronousSwitchover(t *testing.T) {
 	require.Empty(t, failure)
 	require.Equal(t, []string{"1"}, after.StoredByPartition("t"))
 }
+
+func TestDoctorNamesAStandbyThatHoldsBackVacuum(t *testing.T) {
+	dbtest.Slow(t)
+	t.Parallel()
+	rs := newReplicaSet(t)
+	reader, err := pgx.Connect(t.Context(), rs.standby.DSN())
+	require.NoError(t, err)
+	defer reader.Close(t.Context())
+	for _, sql := range []string{`ALTER SYSTEM SET hot_standby_feedback = on`, `SELECT pg_reload_conf()`, `BEGIN ISOLATION LEVEL REPEATABLE READ`, `SELECT 1`} {
+		_, err = reader.Exec(t.Context(), sql)
+		require.NoError(t, err, sql)
+	}
+	require.Eventually(t, func() bool {
+		rs.Exec(`SELECT queen.log_mark_clock_v1()`)
+		return rs.QueryInt(`SELECT count(*) FROM queen.doctor_v1(p_old_seconds => 0)
+			WHERE check_name = 'xmin' AND object LIKE 'standby %' AND finding LIKE '%hot_standby_feedback%'`) == 1
+	}, time.Minute, 100*time.Millisecond)
+	require.Zero(t, rs.QueryInt(`SELECT count(*) FROM queen.doctor_v1() WHERE check_name = 'xmin'`), "the snapshot is young")
+}

@@ -129,6 +129,10 @@ func problems(role string) []problem {
 				`UPDATE queen.log_partitions SET oldest_live_at = oldest_live_at - interval '3 hours' WHERE queue_id = (SELECT id FROM queen.queues WHERE name = 'kept')`,
 				`UPDATE queen.log_consumers SET created_at = created_at - interval '3 hours', lease_acquired_at = lease_acquired_at - interval '3 hours'`,
 				`UPDATE queen.group_activity SET last_active_at = now() - interval '2 hours', leased_until = now() - interval '2 hours' WHERE consumer_group = 'ghost'`}},
+		{name: "abandoned Kafka groups", check: "abandoned groups", object: "queue topic", severity: "note", says: "100 groups have been inactive",
+			violation: []string{`SELECT queen.configure_queue_v1('topic', '{"numberedPartitions": 1}')`,
+				`SELECT FROM generate_series(0, 100) n, queen.log_kafka_commit_offsets_v1('old' || n, '', NULL, -1, '{topic}', '{0}', '{0}')`,
+				`UPDATE queen.group_activity SET last_active_at = now() - interval '8 days' WHERE consumer_group ~ '^old[1-9]'`}},
 		{name: "a retention period while retention is disabled", check: "retention", object: "queue off", severity: "note", says: "retentionEnabled is false",
 			violation: []string{`SELECT queen.configure_queue_v1('off', '{"retentionSeconds": 60}')`}},
 		{name: "retention that is late", check: "retention", object: "queue old", severity: "warning", says: "expired messages remain in 1 partition,",
@@ -311,3 +315,31 @@ const crashFiveTimes = `DO $$ BEGIN FOR i IN 1..5 LOOP
 	PERFORM queen.pop_v1('poison', 1, 'crashing');
 	UPDATE queen.log_consumers SET lease_expires_at = now() - interval '1 s' WHERE consumer_group = 'crashing' AND worker_id IS NOT NULL;
 END LOOP; END $$`
+
+func TestDoctorNamesAWriterInAnotherDatabase(t *testing.T) {
+	t.Parallel()
+	db, other := dbtest.New(t), dbtest.NewEmpty(t)
+	writer, reader := other.Session(t, "writer"), other.Session(t, "reader")
+	writer.Exec(t, `BEGIN`)
+	writer.Exec(t, `SELECT pg_current_xact_id()`)
+	reader.Exec(t, `BEGIN ISOLATION LEVEL REPEATABLE READ`)
+	reader.Exec(t, `SELECT 1`)
+	found := about(runDoctor(t, db.Conn(t), "p_old_seconds => 0"), "xmin", "database "+other.Name+", session")
+	require.Len(t, found, 1, "only a writer holds back vacuum in other databases")
+	require.Contains(t, found[0].Finding, "(writer)")
+}
+
+func TestDoctorSkipsACheckWhoseFunctionIsWithheld(t *testing.T) {
+	t.Parallel()
+	db := dbtest.New(t)
+	conn, owner := db.Conn(t), strings.ReplaceAll(db.Name, "regent_test_", "managed_")
+	// The transaction is never committed, because roles belong to the whole server.
+	_, err := conn.Exec(t.Context(), `BEGIN; CREATE ROLE `+owner+` IN ROLE pg_read_all_data, pg_monitor;
+		GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA queen TO `+owner+`; ALTER FUNCTION queen.doctor_v1 OWNER TO `+owner+`;
+		REVOKE ALL ON FUNCTION pg_current_wal_lsn FROM PUBLIC`, pgx.QueryExecModeSimpleProtocol)
+	require.NoError(t, err)
+	found := about(runDoctor(t, conn, ""), "xmin", "replication slots")
+	require.Len(t, found, 1)
+	require.Equal(t, "note", found[0].Severity)
+	require.Contains(t, found[0].Finding, "pg_current_wal_lsn")
+}

@@ -54,9 +54,68 @@ LANGUAGE sql VOLATILE AS $$
     WHERE NOT pg_catalog.pg_has_role(o.oid, 'pg_read_all_stats', 'USAGE')
 $$;
 
+/*
+ * Reports whatever else keeps vacuum from removing Regent's dead rows: standbys with hot_standby_feedback, writers in
+ * other databases, and background processes or masked sessions in this one. Most of them show a transaction id but no
+ * time, so a clock mark tells which ids are old.
+ *
+ * Bounds:    the server's sessions, slots and prepared transactions, and a few clock marks.
+ */
+CREATE OR REPLACE FUNCTION queen._doctor_other_holders(p_old interval) RETURNS SETOF queen.doctor_row
+LANGUAGE sql VOLATILE AS $$
+    WITH old AS (
+        -- A mark gets its id when the next one is recorded, so only the second newest is certain to have an old one.
+        SELECT age(m.xid::xid) AS age FROM queen.clock_marks m
+        WHERE m.marked_at < clock_timestamp() - p_old AND m.xid <> '18446744073709551615'
+        ORDER BY m.marked_at DESC OFFSET 1 LIMIT 1
+    )
+    SELECT 'xmin', 'warning', h.object, h.cause || ': it holds back vacuum', h.statement
+    FROM (
+        SELECT format('database %s, session %s', a.datname, a.pid),
+            format('%s of %s (%s) has an old %s', coalesce(a.backend_type, 'a session'), a.usename,
+                coalesce(nullif(a.application_name, ''), 'no name'),
+                CASE WHEN a.backend_xid IS NULL THEN 'snapshot' ELSE 'transaction that has written' END),
+            format('SELECT pg_terminate_backend(%s);', a.pid)
+        FROM pg_catalog.pg_stat_activity a
+        -- usesysid is NULL only for autovacuum, whose snapshots keep nothing.
+        WHERE a.usesysid IS NOT NULL AND a.pid <> pg_backend_pid() AND CASE
+            WHEN a.datname <> current_database() THEN a.backend_xid IS NOT NULL
+            ELSE a.datid IS NOT NULL AND a.backend_type IS DISTINCT FROM 'client backend'
+                AND (a.backend_xmin IS NOT NULL OR a.backend_xid IS NOT NULL) END
+          AND coalesce(a.xact_start < clock_timestamp() - p_old,
+              age(coalesce(a.backend_xid, a.backend_xmin)) > (SELECT o.age FROM old o))
+        UNION ALL
+        SELECT format('database %s, transaction %L', x.database, x.gid),
+            format('prepared by %s at %s and not finished; run the statement in that database', x.owner,
+                queen._utc(x.prepared)),
+            format('ROLLBACK PREPARED %L;', x.gid)
+        FROM pg_catalog.pg_prepared_xacts x
+        WHERE x.database <> current_database() AND x.prepared < clock_timestamp() - p_old
+        UNION ALL
+        -- The feedback of a standby that has a slot is recorded there, and not in its walsender.
+        SELECT format('standby %s', concat_ws(' at ', nullif(a.application_name, ''), host(a.client_addr))),
+            'it reports an old snapshot through hot_standby_feedback; end the long transactions on the standby', NULL
+        FROM pg_catalog.pg_stat_activity a
+        LEFT JOIN pg_catalog.pg_replication_slots s ON s.active_pid = a.pid
+        WHERE a.datid IS NULL AND a.usesysid IS NOT NULL
+          AND greatest(age(a.backend_xmin), age(s.xmin)) > (SELECT o.age FROM old o)
+    ) h (object, cause, statement)
+$$;
+
 -- Reports inactive replication slots that retain WAL or dead rows.
 CREATE OR REPLACE FUNCTION queen._doctor_slots(p_wal_bytes bigint) RETURNS SETOF queen.doctor_row
-LANGUAGE sql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_end pg_lsn;
+BEGIN
+    BEGIN
+        v_end := CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END;
+    EXCEPTION WHEN insufficient_privilege OR feature_not_supported THEN -- a managed service may withhold them
+        RETURN QUERY
+        SELECT 'xmin', 'note', 'replication slots', 'skipped the check of the WAL that they retain: ' || sqlerrm,
+            NULL::text;
+    END;
+    RETURN QUERY
     SELECT
         'xmin', 'warning', format('replication slot %s', s.slot_name),
         format('the slot is inactive and retains %s',
@@ -64,11 +123,8 @@ LANGUAGE sql VOLATILE AS $$
                 CASE WHEN s.xmin IS NOT NULL THEN 'dead rows' END)),
         format('SELECT pg_drop_replication_slot(%L);', s.slot_name)
     FROM (
-        SELECT r.slot_name, r.xmin,
-            pg_catalog.pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn()
-                ELSE pg_current_wal_lsn() END, r.restart_lsn) AS wal
-        FROM pg_catalog.pg_replication_slots r
+        SELECT r.slot_name, r.xmin, v_end - r.restart_lsn AS wal FROM pg_catalog.pg_replication_slots r
         WHERE NOT r.active
     ) s
-    WHERE s.xmin IS NOT NULL OR s.wal >= p_wal_bytes
-$$;
+    WHERE s.xmin IS NOT NULL OR s.wal >= p_wal_bytes;
+END $$;
