@@ -22,7 +22,7 @@ LANGUAGE sql STABLE AS $$
     JOIN queen.kafka_groups g ON g.tenant_id = q.tenant_id AND g.name = p_group COLLATE "C"
     JOIN queen.kafka_members m ON m.group_id = g.id
     WHERE q.id = p_queue_id AND q.id = ANY (g.queue_ids) AND q.name COLLATE "C" = ANY (m.topics)
-      AND m.last_seen_at + m.session_timeout > p_now
+      AND queen._kafka_session_end(m.last_seen_at, m.session_timeout) > p_now
 $$;
 
 -- Returns the seconds until the last session of a group's Kafka members on a queue expires, or NULL if it has none.
@@ -32,6 +32,6 @@ DECLARE
     v_now timestamptz := clock_timestamp();
 BEGIN
     RETURN (
-        SELECT date_part('epoch', max(m.last_seen_at + m.session_timeout) - v_now)
+        SELECT date_part('epoch', max(queen._kafka_session_end(m.last_seen_at, m.session_timeout)) - v_now)
         FROM queen._kafka_subscribers(p_queue_id, p_group, v_now) m);
 END $$;

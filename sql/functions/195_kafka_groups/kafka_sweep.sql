@@ -17,8 +17,8 @@ BEGIN
     FOR r_group IN
         SELECT * FROM queen.kafka_groups g
         WHERE (p_tenant_id IS NULL OR g.tenant_id = p_tenant_id) AND coalesce(
-            (SELECT bool_or(m.last_seen_at + m.session_timeout <= v_now) FROM queen.kafka_members m
-             WHERE m.group_id = g.id),
+            (SELECT bool_or(queen._kafka_session_end(m.last_seen_at, m.session_timeout) <= v_now)
+             FROM queen.kafka_members m WHERE m.group_id = g.id),
             g.changed_at < v_old)
         LIMIT p_max_groups
         FOR UPDATE SKIP LOCKED

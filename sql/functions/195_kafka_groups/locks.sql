@@ -53,7 +53,8 @@ BEGIN
     UPDATE queen.kafka_members m SET last_seen_at = v_now WHERE m.group_id = r_group.id AND m.last_seen_at > v_now;
     RETURN queen._kafka_remove(r_group, ARRAY(
         SELECT m.member_id FROM queen.kafka_members m
-        WHERE m.group_id = r_group.id AND (v_failed_over OR v_lost_topic OR m.last_seen_at + m.session_timeout <= v_now
+        WHERE m.group_id = r_group.id AND (v_failed_over OR v_lost_topic
+            OR queen._kafka_session_end(m.last_seen_at, m.session_timeout) <= v_now
             OR m.state = 'joined' AND r_group.state <> 'PreparingRebalance' AND r_group.deadline <= v_now)));
 END $$;
 
@@ -87,7 +88,8 @@ BEGIN
         RETURN 'ILLEGAL_GENERATION';
     END IF;
     UPDATE queen.kafka_members m SET last_seen_at = clock_timestamp()
-    WHERE m.group_id = r_group.id AND m.member_id = p_member_id;
+    WHERE m.group_id = r_group.id AND m.member_id = p_member_id
+      AND clock_timestamp() - m.last_seen_at >= queen._kafka_session_slack(m.session_timeout);
     RETURN '';
 END $$;
 

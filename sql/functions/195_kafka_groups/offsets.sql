@@ -84,12 +84,21 @@ CREATE OR REPLACE FUNCTION queen._kafka_store_cursors(
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    -- This is the group's row of _read_positions, which would read the subscriptions of all groups.
     v_back uuid[] := ARRAY(
         SELECT u.id
         FROM unnest(p_partition_ids, p_offsets) u (id, next_offset)
-        CROSS JOIN LATERAL queen._owner(u.id) o
-        CROSS JOIN LATERAL queen._read_positions(u.id, o.queue_id) g
-        WHERE g.consumer_group = p_group AND g.committed >= u.next_offset);
+        WHERE u.next_offset <= coalesce(
+            (SELECT c.committed FROM queen.log_consumers c WHERE c.partition_id = u.id AND c.consumer_group = p_group),
+            (SELECT queen._unstarted_position(m, u.id)
+             FROM queen.log_partitions p
+             JOIN queen.queues q ON q.id = p.queue_id
+             CROSS JOIN LATERAL (
+                 SELECT x FROM queen.consumer_groups_metadata x
+                 WHERE x.tenant_id = q.tenant_id AND x.consumer_group = p_group AND x.queue_id = q.id
+                   AND x.partition_name = '' AND x.namespace = '' AND x.task = '' OFFSET 0
+             ) s (m)
+             WHERE p.id = u.id)));
 BEGIN
     PERFORM queen._kafka_keep_redrives(p_group, p_partition_ids, p_offsets);
     INSERT INTO queen.log_consumers AS c (partition_id, consumer_group, committed, total_consumed, kafka_metadata)
