@@ -73,7 +73,8 @@ func (s *taskSettings[P]) newJob(payload P, o EnqueueOptions) (j newJob, err err
 	if o.Delay != 0 && !o.At.IsZero() {
 		return j, errors.New("the option Delay cannot be combined with At")
 	}
-	if j.ID == "" {
+	// Only a timer needs an id now. One in a transaction would select a partition, which others must then wait for.
+	if j.ID == "" && (o.Delay != 0 || !o.At.IsZero()) {
 		j.ID = uuid.Must(uuid.NewV7()).String()
 	}
 	timerKey := j.ID

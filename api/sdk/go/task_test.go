@@ -273,6 +273,16 @@ func (f taskFixture) transaction(t *testing.T) {
 	require.ErrorIs(t, err, context.DeadlineExceeded, "the commit is still expected")
 	require.NoError(t, tx.Commit(ctx))
 	require.Equal(t, "value", must(wait(t, job)))
+
+	open := must(f.Pool.BeginTx(ctx, pgx.TxOptions{}))
+	defer open.Rollback(ctx)
+	for range 40 { // with ids, they would lock every partition
+		must(task.Enqueue(ctx, regent.WithinPgx(f.c, open), order{}))
+	}
+	require.NoError(t, pgx.BeginFunc(ctx, f.Pool, func(other pgx.Tx) error {
+		_, err := task.Enqueue(ctx, regent.WithinPgx(f.c, other), order{})
+		return err
+	}), "another transaction does not wait")
 }
 
 // lockedLog is a log that a test can read while a worker writes.
