@@ -97,7 +97,10 @@ class BaseTask(Generic[V, R]):
         delay = delay.total_seconds() if isinstance(delay, timedelta) else delay
         check_numbers(delay=delay)
         self._function.check_payload(payload)
-        item = Item(payload, self._settings.partition_of(payload), to_text("id", options.get("id")) or new_id())
+        item = Item(payload, self._settings.partition_of(payload), to_text("id", options.get("id")) or None)
+        # Only a timer needs an id now. One in a transaction would select a partition, which others must then wait for.
+        if item.id is None and (delay is not None or at is not None):
+            item.id = new_id()
         item.headers, item.priority = options.get("headers"), self._settings.priority_of(options.get("priority"))
         if delay is not None or at is not None:  # by default a timer's message is stored even if its id is known
             item.headers = {**(item.headers or {}), "regent-deduplicate": "true"}
