@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import logging
 import os
 import sys
 import time
@@ -12,6 +13,8 @@ from typing import Any, TypedDict, cast
 import httpx
 
 from ._child import Child, this_process
+from ._django_database import Alias, resolve
+from ._django_tests import Follower, command_is_loading
 from ._fork import LIMITS, PerLoop
 from ._middleware import HandlerMiddleware, PushMiddleware
 from ._program import find_program
@@ -23,6 +26,8 @@ URL = "http://localhost"  # only for the Host header
 _POLL_INTERVAL = 0.005  # polling works in every thread, event loop and fork
 _NOTICE_TIME = 1  # how long a refused request waits for the end of its server to be noticed
 _PIECE_SIZE = 1 << 18
+
+_log = logging.getLogger("regent")
 
 
 class ClientOptions(TypedDict, total=False):
@@ -48,20 +53,23 @@ class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
 
     _started = False  # by start, which has shown that the settings work
     _closed = False
+    _test_database: str | None = None  # the one that the server uses instead of its own
 
-    def __init__(self, dsn: str, migrate: bool, pool_size: int | None, program: str | os.PathLike[str] | None):
+    def __init__(self, dsn: str | Alias, migrate: bool, pool_size: int | None, program: str | os.PathLike[str] | None):
         if sys.platform == "win32":
             raise RuntimeError("the server does not run on Windows: use WSL, or connect to a server by its URL")
         for name, value, kind in (("dsn", dsn, str), ("migrate", migrate, bool), ("pool_size", pool_size or 0, int)):
-            if not isinstance(value, kind):
+            if not isinstance(value, kind | Alias):
                 raise TypeError(f"{name} must be of type {kind.__name__}, not {type(value).__name__}")
         if pool_size is not None and pool_size < 1:
             raise ValueError(f"pool_size must be at least 1, not {pool_size}")
-        settings = {"dsn": dsn, "migrate": migrate, "poolSize": int(pool_size or 0)}
-        self._arguments = find_program(program), settings, dict(os.environ)
+        self._dsn, self._migrate, self._pool_size = dsn, migrate, int(pool_size or 0)
+        self._program, self._environment = find_program(program), dict(os.environ)
         # A fork leaves alone what it has inherited, because its parent still uses that.
         self._children: dict[tuple[int, int], Child] = {}
         self._connections: dict[tuple[int, int], _Connections] = {}
+        self._django = Follower(self, dsn, migrate)
+        self._django.attach()
 
     def attach(self, rest: AuthenticatedClient) -> None:
         """Send all requests of a client here, including those of both kinds of generated functions."""
@@ -72,38 +80,70 @@ class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
     def start(self) -> None:
         """Return when the server is ready."""
         with self._starting() as child:
-            while not (child.socket or child.failure):
+            while child and not (child.socket or child.failure):
                 time.sleep(_POLL_INTERVAL)
 
     async def start_async(self) -> None:
         with self._starting() as child:
-            while not (child.socket or child.failure):
+            while child and not (child.socket or child.failure):
                 await asyncio.sleep(_POLL_INTERVAL)
 
     @contextlib.contextmanager
-    def _starting(self) -> Iterator[Child]:
+    def _starting(self) -> Iterator[Child | None]:
+        """Yield the server to wait for. Django's tests and commands import a project before its database is ready."""
+        if self._django.may_follow():
+            yield None
+            return
         self._started = True
-        child = self._child()
+        child = self._child(None)
         try:
             yield child
-            if child.failure:
+            if child.failure and not command_is_loading():
                 raise RuntimeError(f"the server cannot start: {child.failure}")
         except BaseException:
             child.request_stop()
             raise
+        if child.failure:
+            _log.warning("regent: the server cannot start yet, and will try again at its first use: %s", child.failure)
+            self._started = False
+            self.stop_server()
 
-    def _child(self) -> Child:
+    def install_schema(self, dsn: str) -> None:
+        """Install or upgrade the schema of a database, or raise RuntimeError."""
+        child = self._new_child(dsn, migrate=True)
+        child.restarts = False
+        child.start()
+        try:
+            while not (child.socket or child.failure):
+                time.sleep(_POLL_INTERVAL)
+            if child.failure:
+                raise RuntimeError(child.failure)
+        finally:
+            child.stop()
+
+    def stop_server(self) -> None:
+        """Stop the server until the next request."""
+        if child := self._children.pop(this_process(), None):
+            child.stop()
+
+    def _child(self, test_database: str | None) -> Child:
+        if test_database != self._test_database:
+            self._test_database = test_database
+            self.stop_server()
         if (process := this_process()) not in self._children:
             if self._closed:
                 raise RuntimeError("the client is closed")
-            child = Child(*self._arguments)
+            child = self._new_child(test_database or resolve(self._dsn), self._migrate and not test_database)
             child.restarts = self._started
             if self._children.setdefault(process, child) is child:  # another thread may have been first
                 child.start()
         return self._children[process]
 
+    def _new_child(self, dsn: str, migrate: bool) -> Child:
+        return Child(self._program, {"dsn": dsn, "migrate": migrate, "poolSize": self._pool_size}, self._environment)
+
     def handle_request(self, request: httpx.Request) -> httpx.Response:
-        wait = _Wait(self._child(), request)
+        wait = _Wait(self._child(self._django.route(request)), request)
         if int(request.headers.get("Content-Length", 0)) > _PIECE_SIZE:
             request.stream = _Pieces(request.read())
         while True:
@@ -116,7 +156,7 @@ class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
             time.sleep(_POLL_INTERVAL)
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
-        wait = _Wait(self._child(), request)
+        wait = _Wait(self._child(self._django.route(request)), request)
         while True:
             if socket := wait.socket():
                 current, stale = self._connect(socket)
@@ -139,6 +179,7 @@ class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
 
     def close(self) -> None:
         self._closed = True
+        self._django.detach()
         if connections := self._connections.get(this_process()):
             connections.blocking.close()
         if child := self._children.get(this_process()):
@@ -146,6 +187,7 @@ class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
 
     async def aclose(self) -> None:
         self._closed = True
+        self._django.detach()
         if child := self._children.get(this_process()):
             child.request_stop()  # also if this task is canceled
             if connections := self._connections.get(this_process()):

@@ -34,10 +34,15 @@ def require_reference(reference: str | Unset) -> str:
     return reference
 
 
+def fields_of(reference: str) -> list[str]:
+    """Return the queue, partition, id and position of a reference."""
+    return base64.urlsafe_b64decode(require_reference(reference) + "==").decode().split("\x1f")
+
+
 def queue_of(reference: str) -> str | None:
     """Return the queue that a reference names, or None if it is not a reference."""
     try:
-        parts = base64.urlsafe_b64decode(require_reference(reference) + "==").decode().split("\x1f")
+        parts = fields_of(reference)
     except ValueError:
         return None
     return parts[0] if len(parts) >= 4 else None

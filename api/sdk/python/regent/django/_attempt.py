@@ -1,0 +1,97 @@
+"""Runs one attempt at a job of django.tasks."""
+
+import logging
+import time
+from datetime import UTC, datetime
+from typing import Any
+
+from django.db import connections
+
+from .. import _outcome, _statements
+from .._encoding import encode_json
+from .._jobs import build_reference
+from .._options import default_name
+from .._outcome import HandlerTimeout, JobCanceled, Postpone
+from .._output import output_members
+from .._statements import Operation
+from .._types import DeadLetter, Message
+from ._calls import Call, Record, task_of, task_result
+from ._database import alias, execute
+from ._framework import base, normalize_json, signals
+from ._results import decode_record, result_id
+
+_MAX_OUTPUT = 65536
+
+_RETRY_LIMIT = """
+SELECT o ->> 'value'
+FROM json_array_elements(queen.get_queue_options_v1(CAST($1 AS text)::json ->> 'queue') -> 'options') AS o
+WHERE o ->> 'name' = 'retryLimit'"""
+
+_log = logging.getLogger("regent")
+
+
+def attempt(backend: Any, queue: str, call: Call, message: Message) -> Record:
+    """Call the task and send Django's signals. Return the output, or store it and raise the task's error."""
+    task, record = task_of(call, backend.alias, queue), _earlier_record(queue, message)
+    record.last_attempted_at = datetime.now(UTC)
+    record.started_at = record.started_at or record.last_attempted_at
+    record.count_attempts(message.attempt, default_name())
+    id = result_id(queue, message.info.transaction_id)
+
+    def send(signal: Any, status: str) -> Any:
+        result = task_result(task, id, status, call, record)
+        signal.send_robust(type(backend), task_result=result)  # a receiver's error must not repeat the task
+        return result
+
+    running = send(signals.task_started, "RUNNING")
+    context = [base.TaskContext(task_result=running)] if task.takes_context else []
+    try:
+        _keep(record, task.call(*context, *call.args, **call.kwargs))
+    except (Postpone, KeyboardInterrupt):  # neither counts as a failure
+        raise
+    except BaseException as error:
+        record.return_value, record.finished_at = None, datetime.now(UTC)
+        record.add_error(error)
+        if _store_failure(queue, message, record) or isinstance(error, DeadLetter | JobCanceled):
+            send(signals.task_finished, "FAILED")
+        if isinstance(error, SystemExit):  # as with Django's own backends, it ends only the task
+            raise RuntimeError(f"the task has called sys.exit({error.code!r})") from error
+        raise
+    send(signals.task_finished, "SUCCESSFUL")
+    return record
+
+
+def _earlier_record(queue: str, message: Message) -> Record:
+    if message.attempt == 1:
+        return Record()
+    info = message.info
+    reference = build_reference(queue, info.partition, info.transaction_id, str(info.offset))
+    return decode_record(execute(_statements.job("get_job_v1", reference, info.consumer_group)))
+
+
+def _keep(record: Record, value: object) -> None:
+    """Add the return value to the record. Raise now what the worker would later, so that the signal is right."""
+    if time.monotonic() >= _outcome.deadline.get():
+        raise HandlerTimeout("the task has returned after its timeout")
+    try:
+        record.return_value, record.finished_at = normalize_json(value), datetime.now(UTC)
+        if len(encode_json(record)) > _MAX_OUTPUT:
+            raise ValueError("the result is larger than 64 KiB")
+    except (TypeError, ValueError, RecursionError) as error:
+        raise DeadLetter(f"the task has run, but its return value cannot be stored: {error}") from error
+
+
+def _store_failure(queue: str, message: Message, record: Record) -> bool:
+    """Store the record, and report whether the attempt was the last. An operator may have changed the limit."""
+
+    def store() -> Operation[int]:
+        yield from _statements.set_output(output_members(message, None), record)
+        return int((yield from _statements._query(_RETRY_LIMIT, queue=queue)))
+
+    try:
+        if not (connection := connections[alias()]).in_atomic_block and connection.errors_occurred:
+            connection.close_if_unusable_or_obsolete()
+        return message.attempt > execute(store())
+    except Exception as error:  # the job still gets the text of the task's error
+        _log.warning("regent: the traceback of a task cannot be stored: %s", error)
+        return False

@@ -1,0 +1,108 @@
+"""The payload and the output of a job of django.tasks, and the functions that a payload may name."""
+
+import dataclasses
+import traceback
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import Any
+
+from django.conf import settings
+from django.utils import timezone
+from django.utils.module_loading import autodiscover_modules
+
+from ._framework import base
+
+# An output has at most 64 KiB, which the errors share with the return value.
+_MAX_ERRORS = 10
+_LATEST_TRACEBACK, _EARLIER_TRACEBACK = 8000, 1000
+
+declared: dict[str, Any] = {}
+"""The tasks that this process has declared, by their paths. A message can never make it import or call another name."""
+
+
+def find_task(path: str) -> Any:
+    """Return the declared task with a path, or raise LookupError."""
+    if path not in declared:
+        autodiscover_modules("tasks")
+    if path not in declared:
+        raise LookupError(f"no task {path!r} is declared: import its module in the tasks.py of an installed app")
+    return declared[path]
+
+
+@dataclass
+class Call:
+    """The payload. A producer in another language needs only task, and args or kwargs."""
+
+    task: str
+    args: list[Any] = field(default_factory=list)
+    kwargs: dict[str, Any] = field(default_factory=dict)
+    priority: int = 0
+    run_after: datetime | None = None
+    enqueued_at: datetime | None = None
+
+
+@dataclass
+class Error:
+    exception_class_path: str
+    traceback: str
+
+
+@dataclass
+class Record:
+    """The output, which each attempt stores when it ends."""
+
+    worker_ids: list[str] = field(default_factory=list)
+    errors: list[Error] = field(default_factory=list)
+    started_at: datetime | None = None
+    last_attempted_at: datetime | None = None
+    finished_at: datetime | None = None
+    return_value: Any = None
+
+    def count_attempts(self, attempts: int, worker: str | None) -> None:
+        """Add the attempts that have stored nothing. The worker of one that has crashed is unknown."""
+        if (missing := attempts - len(self.worker_ids)) > 0:
+            self.worker_ids += [""] * (missing - 1) + [worker or ""]
+
+    def add_error(self, error: BaseException) -> None:
+        earlier = [Error(e.exception_class_path, _end(e.traceback, _EARLIER_TRACEBACK)) for e in self.errors]
+        text = _end("".join(traceback.format_exception(error)), _LATEST_TRACEBACK)
+        self.errors = [*earlier, Error(f"{type(error).__module__}.{type(error).__qualname__}", text)][-_MAX_ERRORS:]
+
+
+def task_result(task: Any, id: str, status: str, call: Call, record: Record) -> Any:
+    """Return Django's TaskResult."""
+    result = base.TaskResult(
+        task=task,
+        id=id,
+        status=base.TaskResultStatus(status),
+        enqueued_at=_local(call.enqueued_at),
+        started_at=_local(record.started_at),
+        last_attempted_at=_local(record.last_attempted_at),
+        finished_at=_local(record.finished_at) if status in ("SUCCESSFUL", "FAILED") else None,
+        args=call.args,
+        kwargs=call.kwargs,
+        backend=task.backend,
+        errors=[base.TaskError(**dataclasses.asdict(error)) for error in record.errors],
+        worker_ids=list(record.worker_ids),
+    )
+    object.__setattr__(result, "_return_value", record.return_value)  # as Django's own backends set it
+    return result
+
+
+def task_of(call: Call, backend: str, queue: str) -> Any:
+    """Return the task of a call with the options that it was enqueued with."""
+    options = {"backend": backend, "queue_name": queue, "priority": call.priority, "run_after": _local(call.run_after)}
+    return find_task(call.task).using(**options)
+
+
+def _local(time: datetime | None) -> datetime | None:
+    """Return a time in the form of timezone.now."""
+    if time is None or settings.USE_TZ or timezone.is_naive(time):
+        return time
+    naive: datetime = timezone.make_naive(time, timezone.get_default_timezone())
+    return naive
+
+
+def _end(text: str, size: int) -> str:
+    """Return the last bytes of a traceback, which name the error."""
+    return text.encode(errors="backslashreplace")[-size:].decode(errors="ignore")

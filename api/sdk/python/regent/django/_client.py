@@ -1,0 +1,57 @@
+"""The project's client. Its tasks use Django's connection, so only a worker and the console start its server."""
+
+from collections.abc import Callable
+from typing import Any, TypeVar, Unpack
+
+from django.conf import settings
+
+from .. import Regent, _jobs, _statements
+from .._django_database import Alias
+from .._embed import URL, ChildTransport
+from .._steps import Steps
+from .._task import EnqueueOptions, Task, TaskDecorator, define
+from .._task_job import JobHandle, JobStatus
+from .._task_options import TaskOptions
+from ..rest.models.job import Job
+from ._database import alias, execute, in_transaction
+
+V = TypeVar("V")
+R = TypeVar("R")
+
+_FUNCTIONS: dict[object, str] = {_jobs.status: "get_job_v1", _jobs.cancel: "cancel_job_v1", _jobs.retry: "retry_job_v1"}
+
+
+class _Job(JobHandle[R]):
+    def _call(self, operation: Callable[..., Steps[Job]]) -> Steps[JobStatus[R]]:
+        def in_database(_: object, reference: str, *, group: str) -> Steps[Job]:
+            yield from ()  # it makes no request
+            return execute(_statements.job(_FUNCTIONS[operation], reference, group))
+
+        return super()._call(in_database)
+
+
+class DjangoTask(Task[V, R]):
+    """A task whose jobs are enqueued, read and canceled in the current transaction, if there is one."""
+
+    def enqueue(self, payload: V, /, *, within: object = None, **options: Unpack[EnqueueOptions]) -> JobHandle[R]:
+        if within is not None:
+            return self.job(super().enqueue(payload, within=within, **options).reference)
+        with in_transaction() as connection:
+            return self.enqueue(payload, within=connection, **options)
+
+    def job(self, reference: str) -> JobHandle[R]:
+        return _Job(self, self._own(reference))
+
+
+class _Client(Regent):
+    def __init__(self, *, pool_size: int | None = None, program: str | None = None, **options: Any):
+        super().__init__(URL, **options)
+        self._transport = ChildTransport(Alias(alias()), False, pool_size, program)
+        self._transport.attach(self.rest)
+
+    def task(self, name: str, **options: Unpack[TaskOptions]) -> TaskDecorator:
+        return define(DjangoTask, self, self._tasks, name, options)
+
+
+regent = _Client(**getattr(settings, "REGENT_OPTIONS", {}))
+"""A client of the database REGENT_DATABASE, as from Regent.embed. The command regent_worker runs its tasks."""

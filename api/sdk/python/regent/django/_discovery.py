@@ -1,0 +1,38 @@
+"""Finds the tasks of a project."""
+
+from collections.abc import Sequence
+from typing import Any
+
+from django.conf import settings
+from django.core.exceptions import ImproperlyConfigured
+from django.utils.module_loading import autodiscover_modules
+
+from .._task import BaseTask
+from ._client import regent
+
+
+def backends() -> list[Any]:
+    """Return Regent's backends in TASKS."""
+    try:
+        from ._backend import Backend
+        from ._framework import tasks
+    except ImproperlyConfigured:  # there is no django.tasks
+        if "regent.django.Backend" in (entry.get("BACKEND") for entry in getattr(settings, "TASKS", {}).values()):
+            raise
+        return []
+    return [backend for backend in tasks.task_backends.all() if isinstance(backend, Backend)]
+
+
+def discover(queues: Sequence[str] = ()) -> list[BaseTask[Any, Any]]:
+    """Import the tasks.py of each app, and return the task of each of the queues, or of all."""
+    autodiscover_modules("tasks")
+    found = dict(regent._tasks)
+    for backend in backends():
+        for queue, task in backend.queue_tasks.items():
+            if found.setdefault(queue, task) is not task:
+                raise ImproperlyConfigured(f"a task or backend also uses the queue {queue!r} of {backend.alias!r}")
+    if not found:
+        raise ImproperlyConfigured("there are no tasks: name regent.django.Backend in TASKS, or define one in tasks.py")
+    if unknown := set(queues) - found.keys():
+        raise ImproperlyConfigured(f"there is no queue {min(unknown)!r}, only {', '.join(sorted(found))}")
+    return [task for queue, task in found.items() if not queues or queue in queues]

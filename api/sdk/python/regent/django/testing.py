@@ -1,0 +1,146 @@
+"""Runs enqueued tasks in a test."""
+
+import contextlib
+import inspect
+import uuid
+from collections.abc import Awaitable, Iterator
+from datetime import datetime
+from typing import Any
+
+from asgiref.sync import async_to_sync
+from django.db import connections
+
+from .._jobs import build_reference
+from .._middleware import Delivery
+from .._outcome import Postpone
+from .._output import output_members
+from .._statements import _query, job, set_output
+from .._task import BaseTask
+from .._types import DeadLetter, Message
+from ..testing import message as new_message
+from ._client import regent
+from ._database import alias, execute
+from ._discovery import discover
+
+__all__ = ["run_tasks"]
+
+_FIRE_TIMERS = """
+SELECT to_json(coalesce(bool_or(f.more), false))::text
+FROM json_to_record(CAST($1 AS text)::json) AS i (rows integer), queen.log_fire_timers_step_v1(i.rows) AS f"""
+
+_MAKE_TIMERS_DUE = """
+WITH due AS (
+    UPDATE queen.log_timers SET fire_at = now(), deliver_at = now()
+    WHERE queue IN (SELECT json_array_elements_text(CAST($1 AS text)::json -> 'queues')))
+SELECT 'null'"""
+
+# A pop would create a missing queue without its definition.
+_POP = """
+SELECT coalesce(json_agg(m), '[]')::text
+FROM json_to_record(CAST($1 AS text)::json) AS i (queue text, definition jsonb, consumers text, conflation boolean),
+     queen.pop_v2(CASE WHEN queen.ensure_job_queue_v1(i.queue, i.definition) IS NOT NULL THEN i.queue END,
+                  p_group => i.consumers, p_lease_seconds => 3600, p_conflation => i.conflation) AS m"""
+
+# A failed job is due again at once, and a postponed one after its delay.
+_END = """
+SELECT count(*)::text
+FROM json_to_record(CAST($1 AS text)::json)
+         AS i (partition uuid, id text, lease text, consumers text, status text, error text, delay integer),
+     LATERAL (SELECT FROM queen.ack_v1(i.partition, ARRAY[i.id], i.lease, i.consumers) WHERE i.status IS NULL
+              UNION ALL
+              SELECT FROM queen.nack_v1(i.partition, ARRAY[i.id], i.lease, i.consumers, i.status, i.error, i.delay)
+              WHERE i.status IS NOT NULL) AS a"""
+
+
+def run_tasks(*queues: str, scheduled: bool = False) -> int:
+    """Run the jobs of these queues, or of all, including those that they enqueue. Return how many have succeeded.
+
+    They run one at a time on the test's connection, without a server or a timeout, so it also works in a TestCase. The
+    first error is raised after it has been recorded, and the next call makes the retry, if the queue allows one.
+    scheduled makes the jobs due that are waiting for their time when the call begins.
+    """
+    tasks, succeeded = discover(queues), 0
+    if scheduled:
+        execute(_query(_MAKE_TIMERS_DUE, queues=[task.name for task in tasks]))
+    while True:
+        while execute(_query(_FIRE_TIMERS, rows=1000)):
+            pass
+        results = [_run(task, message) for task in tasks for message in _pop(task)]
+        if not results:
+            return succeeded
+        succeeded += sum(results)
+
+
+def _pop(task: BaseTask[Any, Any]) -> Iterator[Message]:
+    settings = task._settings
+    options = {"definition": settings.definition, "consumers": settings.group, "conflation": bool(settings.one_run_per)}
+    for row in execute(_query(_POP, queue=task.name, **options)):
+        yield new_message(
+            row["payload"],
+            attempt=row["delivery_attempt"],
+            headers=row["headers"],
+            consumer_group=settings.group,
+            created_at=datetime.fromisoformat(row["created_at"]),
+            **{name: uuid.UUID(row[name]) for name in ("id", "partition_id")},
+            **{name: row[name] for name in ("transaction_id", "partition", "offset", "lease_id")},
+        )
+
+
+def _run(task: BaseTask[Any, Any], message: Message) -> bool:
+    try:
+        with _survivable():
+            _call(task, message)
+    except Postpone as postponed:
+        _end(message, "retry", delay=postponed.delay_ms)
+        return False
+    except Exception as error:
+        text = f"{type(error).__name__}: {error}".replace("\0", "")
+        _end(message, "dlq" if isinstance(error, DeadLetter) else "failed", error=text, delay=0)
+        raise
+    _end(message, None)
+    return True
+
+
+def _call(task: BaseTask[Any, Any], message: Message) -> None:
+    async def wait(result: Awaitable[object]) -> object:
+        return await result
+
+    try:
+        message.value = task._function._decode_payload(message.value)
+    except (ValueError, TypeError) as error:
+        raise DeadLetter(f"the payload does not match its type: {error}") from error
+    with contextlib.ExitStack() as stack:
+        for layer in regent._middleware.handler:
+            manager: Any = layer(Delivery(task.name, message.info.consumer_group, [message], message.attempt))
+            stack.enter_context(manager)
+        if inspect.isawaitable(output := task._function.call(message)):
+            output = async_to_sync(wait)(output)
+    if output is not None and _is_leased(task, message):
+        execute(set_output(output_members(message, None), output))
+
+
+def _is_leased(task: BaseTask[Any, Any], message: Message) -> bool:
+    """Report whether the function has not acknowledged the job in its own transaction."""
+    info = message.info
+    reference = build_reference(task.name, info.partition, info.transaction_id, str(info.offset))
+    return execute(job("get_job_v1", reference, info.consumer_group)).state.value in ("running", "canceling")
+
+
+def _end(message: Message, status: str | None, **members: object) -> None:
+    info = message.info
+    ids = {"partition": str(info.partition_id), "id": info.transaction_id, "lease": info.lease_id}
+    execute(_query(_END, **ids, consumers=info.consumer_group, status=status, **members))
+
+
+@contextlib.contextmanager
+def _survivable() -> Iterator[None]:
+    """Keep a task's database error from aborting the transaction of a TestCase. After other errors, its writes stay."""
+    connection = connections[alias()]
+    savepoint = connection.savepoint()  # None outside a transaction
+    try:
+        yield
+    except Exception:
+        if savepoint and (connection.needs_rollback or not connection.is_usable()):
+            connection.needs_rollback = False
+            connection.savepoint_rollback(savepoint)
+        raise

@@ -1,0 +1,328 @@
+"""The tests that a project would write. Each also shows that the earlier ones have left nothing."""
+
+import importlib
+import json
+import re
+import sys
+import threading
+import time
+from datetime import UTC, datetime, timedelta
+from typing import Any
+from unittest import mock
+
+from asgiref.sync import sync_to_async
+from django.contrib.auth.models import Permission, User
+from django.core.exceptions import ImproperlyConfigured
+from django.core.management import CommandError, call_command
+from django.db import IntegrityError, connection, connections, transaction
+from django.test import Client, SimpleTestCase, TestCase, TransactionTestCase, override_settings
+from django.utils import timezone
+
+from regent import DeadLetter
+from regent.django import Backend
+from regent.django.testing import run_tasks
+
+from .models import Note
+from .tasks import FRAMEWORK, Invoice, bill, chain, echo, flaky, note, note_async, once, refresh, special
+
+exceptions, signals = (importlib.import_module(f"{FRAMEWORK}.{name}") for name in ("exceptions", "signals"))
+
+
+def notes() -> list[str]:
+    return list(Note.objects.order_by("id").values_list("text", flat=True))
+
+
+def sql(statement: str, *arguments: object) -> Any:
+    with connection.cursor() as cursor:
+        cursor.execute(statement, arguments)
+        return cursor.fetchone()[0]
+
+
+def listen(test: Any) -> list[tuple[str, str, int]]:
+    """Return a list that receives the name, status and attempts of each signal."""
+    seen = []
+    for name in ("enqueued", "started", "finished"):
+
+        def receive(sender: type, task_result: Any, name: str = name, **_: object) -> None:
+            seen.append((name if sender is Backend else "", task_result.status, task_result.attempts))
+
+        signal = getattr(signals, f"task_{name}")
+        signal.connect(receive)
+        test.addCleanup(signal.disconnect, receive)
+    return seen
+
+
+class Results(TestCase):
+    def test_success(self) -> None:
+        seen, result = listen(self), note.enqueue("a")
+        self.assertLess(len(result.id), 64)
+        for ready in (result, note.get_result(result.id)):
+            self.assertEqual((ready.status, ready.args, ready.attempts, ready.started_at), ("READY", ["a"], 0, None))
+        self.assertEqual(run_tasks(), 1)
+        result.refresh()
+        self.assertEqual((result.status, result.return_value, result.attempts), ("SUCCESSFUL", "A", 1))
+        self.assertTrue(result.enqueued_at <= result.started_at == result.last_attempted_at <= result.finished_at)
+        self.assertEqual(seen, [("enqueued", "READY", 0), ("started", "RUNNING", 1), ("finished", "SUCCESSFUL", 1)])
+
+    def test_arguments(self) -> None:
+        result = echo.enqueue((1, 2), b"\0\xc3\xa9", "100%s $1", task=None, id=2**70)
+        run_tasks()
+        result.refresh()
+        self.assertEqual(result.return_value, [[[1, 2], "\0é", "100%s $1"], {"task": None, "id": 2**70}])
+        for value, error in ((object(), TypeError), (float("nan"), ValueError)):
+            self.assertRaises(error, echo.enqueue, value)
+        self.assertEqual(run_tasks(), 0)
+
+    def test_a_failure_is_not_retried_by_default(self) -> None:
+        Note.objects.create(text="a")
+        result = note.enqueue("a")
+        with self.assertLogs("regent"):
+            self.assertRaises(IntegrityError, run_tasks)
+        result.refresh()
+        self.assertEqual((result.status, result.attempts, run_tasks(), notes()), ("FAILED", 1, 0, ["a"]))
+        self.assertIn("IntegrityError", result.errors[0].traceback)
+
+    def test_retries(self) -> None:
+        seen, result = listen(self), flaky.enqueue(2)
+        for attempt in (1, 2):
+            self.assertRaisesRegex(KeyError, f"attempt {attempt}", run_tasks)
+            result.refresh()
+            self.assertEqual((result.status, result.attempts, result.finished_at), ("READY", attempt, None))
+        run_tasks()
+        result.refresh()
+        self.assertEqual(result.return_value, [result.id, "RUNNING", 3])
+        self.assertEqual([error.exception_class for error in result.errors], [KeyError, KeyError])
+        self.assertIn("in flaky", result.errors[1].traceback)
+        self.assertLess(result.started_at, result.last_attempted_at)
+        self.assertEqual([s for s in seen if s[0] == "finished"], [("finished", "SUCCESSFUL", 3)])
+
+    def test_the_limit_of_an_operator_decides_which_failure_is_the_last(self) -> None:
+        seen, result = listen(self), flaky.enqueue(9)
+        sql("SELECT queen.configure_queue_v1('retried', %s)", json.dumps({"retryLimit": 1}))
+        self.assertRaises(KeyError, run_tasks)
+        with self.assertLogs(FRAMEWORK, "ERROR") as logs:
+            self.assertRaises(KeyError, run_tasks)
+        self.assertIn("KeyError: 'attempt 2'", logs.output[0])
+        result.refresh()
+        self.assertEqual((result.status, len(result.errors), seen[-1]), ("FAILED", 2, ("finished", "FAILED", 2)))
+
+    def test_a_result_that_cannot_be_stored_is_not_retried(self) -> None:
+        for how, text in (("object", "Unsupported type"), ("large", "64 KiB"), ("dead", "no use")):
+            result = special.enqueue(how)
+            with self.assertLogs(FRAMEWORK, "ERROR"):
+                self.assertRaisesRegex(DeadLetter, text, run_tasks)
+            result.refresh()
+            self.assertEqual((result.status, result.errors[0].exception_class), ("FAILED", DeadLetter))
+
+    def test_postponing(self) -> None:
+        result = special.enqueue("postpone")
+        self.assertEqual(run_tasks(), 0)
+        result.refresh()
+        self.assertEqual((result.status, result.errors), ("READY", []))
+
+    def test_priorities(self) -> None:
+        results = [note.using(priority=priority).enqueue(str(priority)) for priority in (-100, 0, 1)]
+        self.assertEqual([note.get_result(result.id).task.priority for result in results], [-100, 0, 1])
+        run_tasks()
+        self.assertEqual(notes(), ["1", "0", "-100"])
+
+    def test_run_after(self) -> None:
+        for use_tz in (True, False):
+            with self.subTest(use_tz=use_tz), self.settings(USE_TZ=use_tz, TIME_ZONE="Asia/Tokyo"):
+                later = timezone.now() + timedelta(hours=1)
+                result = echo.using(run_after=later, priority=5).enqueue()
+                echo.using(run_after=timezone.now() - timedelta(hours=1)).enqueue()
+                self.assertEqual(run_tasks(), 1)
+                found = echo.get_result(result.id)
+                self.assertEqual((found.status, found.task.run_after), ("READY", later))
+                self.assertEqual(run_tasks(scheduled=True), 1)
+                result.refresh()
+                self.assertEqual(result.status, "SUCCESSFUL")
+                self.assertLess(abs(timezone.now() - result.finished_at), timedelta(hours=1))
+
+    def test_a_result_outlives_the_deduplication_window(self) -> None:
+        echo.enqueue()
+        sql("SELECT queen.configure_queue_v1('default', %s)", json.dumps({"dedupWindowSeconds": 0}))
+        self.assertEqual(echo.get_result(echo.enqueue(1).id).args, [1])
+
+    def test_an_expired_result_does_not_return_none(self) -> None:
+        result = note.enqueue("a")
+        run_tasks()
+        sql("UPDATE queen.kv SET expires_at = now() RETURNING 1")
+        self.assertRaises(exceptions.TaskResultDoesNotExist, result.refresh)
+
+    def test_a_task_runs_again_if_its_worker_dies(self) -> None:
+        result = note.enqueue("a")
+        sql("SELECT count(*) FROM queen.pop_v1('default', p_lease_seconds => 1)")
+        while not run_tasks() and not result.is_finished:
+            time.sleep(0.1)
+            result.refresh()
+        result.refresh()
+        self.assertEqual((result.return_value, result.attempts), ("A", 2))
+
+    def test_canceled_and_redriven_jobs(self) -> None:
+        result = note.enqueue("a")
+        sql("SELECT queen.cancel_job_v1(queen.reference_v1('default', NULL, %s))", result.id[:-5])
+        result.refresh()
+        self.assertEqual((result.status, result.errors[0].exception_class.__name__), ("FAILED", "JobCanceled"))
+        result = flaky.using(queue_name="default").enqueue(1)
+        with self.assertLogs(FRAMEWORK, "ERROR"):
+            self.assertRaises(KeyError, run_tasks)
+        letter = sql(
+            "SELECT dead_letter_id FROM queen.get_job_v1(queen.reference_v1('default', NULL, %s))", result.id[:-5]
+        )
+        sql("SELECT queen.replay_dead_letter_v1(%s)", letter)
+        found = flaky.get_result(result.id)
+        self.assertEqual((found.status, found.args, found.task.queue_name), ("READY", [1], "default"))
+        with self.assertLogs(FRAMEWORK, "ERROR") as logs:
+            self.assertRaises(KeyError, run_tasks)
+        for id in (result.id, *re.findall(r"id=(\S+)", logs.output[0])):  # the worker knows only the new id
+            self.assertEqual(flaky.get_result(id).status, "FAILED")
+
+    def test_unknown_ids(self) -> None:
+        id = note.enqueue("a").id
+        self.assertRaises(exceptions.TaskResultMismatch, echo.get_result, id)
+        for other in ("", "\0", id + "\n", id.upper(), "0fffffff" + id[8:], "00000000" + id[8:], 7):
+            self.assertRaises(exceptions.TaskResultDoesNotExist, note.get_result, other)
+
+    async def test_asyncio(self) -> None:
+        result = await note_async.aenqueue("a")
+        await sync_to_async(run_tasks)()
+        await result.arefresh()
+        self.assertEqual(result.return_value, "A")
+
+    def test_only_declared_tasks_run(self) -> None:
+        echo.enqueue()
+        for path in ("shop.tasks.undeclared", "os.abort", "this.s"):
+            sql("SELECT queen.enqueue_v1('default', %s)", json.dumps({"task": path}))
+            self.assertRaisesRegex(LookupError, f"no task '{path}' is declared", run_tasks)
+        self.assertNotIn("this", sys.modules)
+        sql("SELECT queen.enqueue_v1('default', %s)", json.dumps({"task": "shop.tasks.chain", "args": ["from SQL"]}))
+        self.assertEqual((run_tasks(), notes()), (2, ["from SQL"]))
+
+    def test_the_error_of_a_receiver_does_not_fail_a_task(self) -> None:
+        def receive(**_: object) -> None:
+            raise ValueError
+
+        signals.task_finished.connect(receive)
+        self.addCleanup(signals.task_finished.disconnect, receive)
+        echo.enqueue()
+        with self.assertLogs("django.dispatch"):
+            self.assertEqual(run_tasks(), 1)
+
+    def test_selecting_queues(self) -> None:
+        chain.enqueue("a")
+        self.assertEqual(run_tasks("retried"), 0)
+        self.assertRaisesRegex(CommandError, "no queue 'typo', only default, ", call_command, "regent_worker", "typo")
+
+
+class TypedTasks(TestCase):
+    def test_they_use_the_connection_of_the_test(self) -> None:
+        with mock.patch("subprocess.Popen", side_effect=AssertionError("a server was started")):
+            jobs = [bill.enqueue(Invoice("ada", amount)) for amount in (1, 2, 3)]
+            self.assertEqual((jobs[0].status().state, jobs[1].cancel().state), ("pending", "canceled"))
+            self.assertEqual((run_tasks(), notes()), (2, ["ada 1", "ada 3"]))
+            self.assertEqual(bill.job(jobs[2].reference).wait(), Invoice("ada", 3))
+
+    def test_one_run_per_key(self) -> None:
+        for page in (1, 1, 1):
+            refresh.enqueue(page)
+        self.assertEqual((run_tasks(), notes()), (1, ["page 1"]))
+
+    def test_an_own_ack(self) -> None:
+        job = once.enqueue("a")
+        self.assertEqual((run_tasks(), job.status().state), (1, "completed"))
+
+
+class Commits(TransactionTestCase):
+    def leave_something(self) -> None:
+        self.assertEqual(run_tasks(scheduled=True), 0)
+        bill.enqueue(Invoice("ada", 1), id="the same in each test")
+        self.assertEqual(run_tasks(), 1)
+        note.enqueue("left")
+        note.using(run_after=datetime.now(UTC) + timedelta(days=1)).enqueue("left for later")
+
+    def test_a_rollback(self) -> None:
+        with transaction.atomic():
+            result = note.enqueue("a")
+            transaction.set_rollback(True)
+        self.assertRaises(exceptions.TaskResultDoesNotExist, result.refresh)
+        self.leave_something()
+
+    def test_open_transactions_do_not_wait_for_each_other(self) -> None:
+        def enqueue() -> None:
+            note.enqueue("other")
+            connections.close_all()
+
+        self.leave_something()
+        with transaction.atomic():
+            for number in range(20):  # with ids, they would lock every partition
+                echo.enqueue(number)
+            note.enqueue("open")
+            other = threading.Thread(target=enqueue)
+            other.start()
+            other.join()
+        run_tasks()
+        self.assertLessEqual({"other", "open"}, set(notes()))
+
+    def test_the_class_and_signal_of_a_database_error(self) -> None:
+        self.leave_something()
+        run_tasks()
+        result = note.enqueue("left")
+        with self.assertLogs(FRAMEWORK, "ERROR"):
+            self.assertRaises(IntegrityError, run_tasks)
+        self.assertIs(note.get_result(result.id).errors[0].exception_class, IntegrityError)
+
+
+class Console(TransactionTestCase):
+    URL = "/admin/regent/console/"
+
+    def test_who_may_open_it(self) -> None:
+        permission = Permission.objects.get(codename="use_console")
+        self.assertRedirects(self.client.get(self.URL), f"/admin/login/?next={self.URL}")
+        for staff, permitted, status in ((False, True, 302), (True, False, 403), (True, True, 200)):
+            user = User.objects.create_user(f"{staff}{permitted}", is_staff=staff)
+            user.user_permissions.set([permission] if permitted else [])
+            self.client.force_login(user)
+            self.assertEqual(self.client.get(self.URL).status_code, status)
+            self.assertEqual(self.URL.encode() in self.client.get("/admin/").content, status == 200)
+        page = self.client.get(self.URL).content.decode()
+        for asset in re.findall(r'(?:src|href)="([^"]*\.(?:css|js)[^"]*)"', page) or self.fail(page):
+            self.assertEqual(self.client.get(self.URL + asset).status_code, 200, asset)
+        self.assertEqual(self.client.get(self.URL + "..%2fapi/v1/resources/queues").status_code, 404)
+
+    def test_only_its_own_forms_are_accepted(self) -> None:
+        client = Client(enforce_csrf_checks=True)
+        client.force_login(User.objects.create_superuser("root"))
+        note.enqueue("a")
+
+        def pause(**headers: str) -> Any:
+            form = "application/x-www-form-urlencoded"
+            return client.post(self.URL + "pause-queue?queue=default&paused=true", "", form, headers=headers)
+
+        for headers in ({"Origin": "http://other.example"}, {"Sec-Fetch-Site": "same-site"}):
+            self.assertEqual(pause(**headers).status_code, 403)
+        self.assertIsNone(sql("SELECT queen.get_queue_v1('default') ->> 'pausedAt'"))
+        response = pause(Origin="http://testserver")
+        self.assertEqual((response.status_code, len(response.cookies)), (200, 1))
+        self.assertIsNotNone(sql("SELECT queen.get_queue_v1('default') ->> 'pausedAt'"))
+
+
+class Settings(SimpleTestCase):
+    def test_mistakes(self) -> None:
+        for parameters, text in (
+            ({"QUEUES": []}, "must list the queues"),
+            ({"OPTIONS": {"retry_limit": 3}}, "'retry_limit', which is not in QUEUES"),
+            ({"OPTIONS": {"default": 3}}, "must be a dict"),
+            ({"OPTIONS": {"default": {"order_by": str}}}, "no option 'order_by'"),
+            ({"OPTIONS": {"default": {"retry_limit": -1}}}, "retry_limit must be from 0"),
+        ):
+            self.assertRaisesRegex(ImproperlyConfigured, text, Backend, "default", parameters)
+
+    def test_the_app_is_missing(self) -> None:
+        with self.modify_settings(INSTALLED_APPS={"remove": "regent.django"}):
+            self.assertEqual([error.id for error in Backend("default", {}).check()], ["regent.E001"])
+
+    @override_settings(TASKS={"default": {"BACKEND": "regent.django.Backend", "QUEUES": ["invoices"]}})
+    def test_two_owners_of_a_queue(self) -> None:
+        self.assertRaisesRegex(CommandError, "also uses the queue 'invoices'", call_command, "regent_worker")

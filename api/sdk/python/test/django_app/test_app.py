@@ -1,0 +1,96 @@
+"""The app with Django's commands, test runners and web servers."""
+
+import json
+import signal
+from typing import Any
+
+import httpx
+from harness import HERE, ProjectTest, execute, newest_only
+
+GUNICORN = "-m", "gunicorn", "django.core.wsgi:get_wsgi_application()", "--workers=2", "--preload", "--bind"
+
+
+class AppTest(ProjectTest):
+    directory = HERE / "project"
+
+    def notes(self) -> list[str]:
+        return self.sql("SELECT text FROM shop_note ORDER BY text")
+
+    def finish(self, web: httpx.Client, name: str, *args: object) -> Any:
+        """Enqueue a task and return its result when it has one."""
+        path = f"/{name}/{web.get(f'/{name}/', params={'args': json.dumps(args)}).json()['id']}/"
+        self.wait_for(lambda: web.get(path).json()["status"] in ("SUCCESSFUL", "FAILED"))
+        return web.get(path).json()
+
+    def test_the_test_runner(self) -> None:
+        self.assertRegex(self.manage("test", "--shuffle"), r"Ran \d\d tests")
+        self.assertEqual((self.databases(), self.sql("SELECT to_regnamespace('queen')")), ([self.name], [None]))
+
+    @newest_only
+    def test_pytest_without_migrations_and_with_a_pool(self) -> None:
+        self.database["OPTIONS"] = {"pool": True, "server_side_binding": True}
+        self.assertIn("8 passed", self.pytest("--no-migrations", "-k", "Commits or Console or TypedTasks"))
+        self.assertEqual(self.databases(), [self.name])
+
+    def test_gunicorn_and_a_worker(self) -> None:
+        self.database["ATOMIC_REQUESTS"] = True
+        self.manage("migrate")
+        # It could not start a server.
+        web = self.serve(
+            *GUNICORN, DJANGO_SETTINGS_MODULE="settings", REGENT_BIN="/nonexistent", HOME=str(self.temporary)
+        )
+        self.assertEqual(web.get("/note/", params={"args": '["committed"]', "note": "row"}).status_code, 200)
+        self.assertEqual(web.get("/note/", params={"args": '["rolled back"]', "note": "row"}).status_code, 500)
+        invoice = f"/bill/{web.get('/bill/').json()['reference']}/"
+        self.assertEqual(web.get(invoice).json(), {"state": "pending"})
+
+        worker = self.start("manage.py", "regent_worker")
+        self.wait_for(lambda: web.get(invoice).json() == {"state": "completed"})
+        self.assertEqual(self.finish(web, "note_async", "async")["value"], "ASYNC")
+        result = self.finish(web, "flaky", 9)
+        self.assertEqual(result["errors"], [f"KeyError: 'attempt {attempt}'" for attempt in (1, 2, 3)])
+        self.assertEqual([name.rpartition(":")[2] for name in result["workers"]], [str(worker.pid)] * 3)
+        self.assertEqual(self.finish(web, "disconnect")["classes"], ["django.db.utils.OperationalError"])
+        self.assertEqual(self.finish(web, "special", "exit")["errors"], ["SystemExit: 3"] * 3)
+        self.assertIn("HandlerTimeout", self.finish(web, "overrun")["errors"][0])
+
+        held = web.get("/hold/", params={"args": '["held"]'}).json()["id"]
+        self.wait_for(lambda: "held" in self.notes())
+        self.assertEqual(web.get(f"/hold/{held}/").json()["status"], "RUNNING")
+        worker.send_signal(signal.SIGTERM)
+        self.sql("INSERT INTO shop_note (text) VALUES ('release')")
+        self.assertEqual(worker.wait(), 0, self.log())
+        self.assertEqual(web.get(f"/hold/{held}/").json()["status"], "SUCCESSFUL")
+        self.assertEqual(self.notes(), ["ada 7", "async", "committed", "from a migration", "held", "release", "row"])
+
+    @newest_only
+    def test_migrate_upgrades_another_alias_with_its_options(self) -> None:
+        owner, login = f"{self.name} owner", f"{self.name}_login"
+        execute(self.admin, f'CREATE ROLE "{owner}"')
+        execute(self.admin, f"CREATE ROLE {login} LOGIN PASSWORD 'it''s \\ odd' IN ROLE \"{owner}\"")
+        self.addCleanup(execute, self.admin, f'DROP ROLE {login}, "{owner}"')
+        self.addCleanup(self._drop_databases)
+        execute(self.admin, f'ALTER DATABASE {self.name} OWNER TO "{owner}"')
+        services = self.temporary / "services"
+        services.write_text("[shop]\nhost={host}\nport={port}\ndbname={name}\n".format(**self.server, name=self.name))
+        self.variables["PGSERVICEFILE"] = str(services)
+        options = {"service": "shop", "assume_role": owner, "sslmode": "prefer", "isolation_level": 3}
+        options |= {"options": "-c statement_timeout=60000", "connect_timeout": 30, "keepalives_idle": 30}
+        jobs = {"ENGINE": self.database["ENGINE"], "USER": login, "PASSWORD": "it's \\ odd", "OPTIONS": options}
+        sqlite = {"ENGINE": "django.db.backends.sqlite3", "NAME": str(self.temporary / "sqlite")}
+
+        self.settings = {"DATABASES": {"default": sqlite}}
+        self.assertIn("regent.E002", self.manage("check", status=1))
+        self.settings = {"DATABASES": {"default": sqlite, "jobs": jobs}, "REGENT_DATABASE": "jobs"}
+        self.assertIn("manage.py migrate installs", self.manage("regent_worker", status=1))
+        self.assertIn("Regent's schema is up to date", self.manage("migrate", "--database", "jobs"))
+        self.assertEqual(
+            self.sql("SELECT pg_get_userbyid(nspowner) FROM pg_namespace WHERE nspname = 'queen'"), [owner]
+        )
+
+        # An upgrade of the package changes the functions, and gives Django no new migration.
+        self.sql("DROP FUNCTION queen.ensure_job_queue_v1; UPDATE queen.schema_functions SET hash = 'earlier'")
+        self.assertIn("No migrations to apply", self.manage("migrate", "--database", "jobs"))
+        self.assertEqual(self.sql("SELECT queen.ensure_job_queue_v1('default')"), [False])
+        self.assertIn("No changes detected", self.manage("makemigrations", "--check"))
+        self.assertEqual(self.manage("dumpdata", "regent", "--all", "--database", "jobs").strip(), "[]")

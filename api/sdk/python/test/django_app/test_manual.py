@@ -1,0 +1,49 @@
+"""Follows docs/django.md in a project that Django has just generated."""
+
+import re
+
+import django
+from harness import HERE, ProjectTest
+
+MANUAL = (HERE.parents[4] / "docs/django.md").read_text()
+
+VIEWS = """
+from django.http import HttpResponse
+from shop.tasks import welcome
+
+def status(request, id):
+    result = welcome.get_result(id)
+    return HttpResponse(result.return_value if result.is_finished else result.status)
+
+urlpatterns += [path("new/", lambda request: HttpResponse(welcome.enqueue("Ada").id)), path("<id>/", status)]
+"""
+
+
+class ManualTest(ProjectTest):
+    def append(self, name: str, *parts: str) -> None:
+        with (self.directory / name).open("a") as file:
+            file.writelines(
+                part if django.VERSION >= (6,) else part.replace("django.tasks", "django_tasks") for part in parts
+            )
+
+    def test_from_a_new_project_to_the_first_result(self) -> None:
+        setup, task, options, typed, tests = re.findall("```python\n(.*?)```", MANUAL, re.DOTALL)
+        migrate, work = (line.split()[1:] for line in re.findall("(?m)^python manage.py .*", MANUAL))
+        self.directory = self.temporary
+        self.python("-m", "django", "startproject", "site_", ".")
+        self.manage("startapp", "shop")
+        self.append("site_/settings.py", f"DATABASES = {self.settings['DATABASES']}\nINSTALLED_APPS += ['shop']\n")
+        self.append("site_/settings.py", setup, options)
+        self.append("site_/urls.py", VIEWS)
+        self.append("shop/tasks.py", task, typed)
+        self.append("shop/tests.py", tests)
+        if django.VERSION >= (6,):
+            self.assertIn("Ran 1 test", self.manage("test", "--parallel"))
+
+        self.python(*migrate)
+        web = self.serve("manage.py", "runserver")
+        id = web.get("/new/").text
+        self.assertEqual(web.get(f"/{id}/").text, "READY")
+        self.start(*work)
+        self.wait_for(lambda: web.get(f"/{id}/").text == "Hello, Ada")
+        self.assertIn("Working on invoices, default, mail.", self.log())
