@@ -47,7 +47,7 @@ class Backend(BaseTaskBackend):
                 'write, for example, {"default": {"retry_limit": 3}}'
             )
         try:
-            self.queue_tasks = {queue: self._define(queue) for queue in sorted(self.queues)}
+            self._queue_tasks = {queue: self._define(queue) for queue in sorted(self.queues)}
         except (TypeError, ValueError) as error:
             raise ImproperlyConfigured(f"OPTIONS of {where} is invalid: {error}") from None
 
@@ -64,7 +64,7 @@ class Backend(BaseTaskBackend):
         options: EnqueueOptions = {"priority": "high" if task.priority > 0 else "low" if task.priority < 0 else None}
         if at is not None and at > now:
             options |= {"at": at, "id": _results.timer_id(at)}
-        job = self.queue_tasks[task.queue_name].enqueue(call, **options)
+        job = self._queue_tasks[task.queue_name].enqueue(call, **options)
         id = _results.result_id(task.queue_name, fields_of(job.reference)[2])
         result = task_result(task, id, "READY", call, Record())
         signals.task_enqueued.send(type(self), task_result=result)

@@ -28,7 +28,7 @@ def discover(queues: Sequence[str] = ()) -> list[BaseTask[Any, Any]]:
     autodiscover_modules("tasks")
     found = dict(regent._tasks)
     for backend in backends():
-        for queue, task in backend.queue_tasks.items():
+        for queue, task in backend._queue_tasks.items():
             if found.setdefault(queue, task) is not task:
                 raise ImproperlyConfigured(f"a task or backend also uses the queue {queue!r} of {backend.alias!r}")
     if not found:
