@@ -15,7 +15,8 @@ const (
 	renewEvery = 10 * time.Second
 	// quietAfter is how long there must have been no push before announcements begin.
 	quietAfter = 2 * time.Second
-	// maxAnnouncements in one second make the servers poll, which then costs less.
+	// maxAnnouncements without a pause of a second make the servers poll. A limit on their rate would not do: notifying
+	// transactions commit one at a time, so where commits are slow, they would hold the rate below it under any load.
 	maxAnnouncements = 20
 )
 
@@ -33,8 +34,8 @@ type announcements struct {
 	mu            sync.Mutex
 	unchanged     chan struct{} // nil while polling
 	interruptions int
-	heard         int // announcements since heardSince
-	heardSince    time.Time
+	heard         int // announcements since the last pause
+	heardAt       time.Time
 }
 
 func newAnnouncements() *announcements {
@@ -86,11 +87,11 @@ func (a *announcements) changed() {
 		close(a.unchanged)
 		a.unchanged = make(chan struct{})
 	}
-	if time.Since(a.heardSince) > time.Second {
-		a.heard, a.heardSince = 0, time.Now()
+	if time.Since(a.heardAt) > time.Second {
+		a.heard = 0
 	}
-	a.heard++
-	if a.heard == maxAnnouncements {
+	a.heard, a.heardAt = a.heard+1, time.Now()
+	if a.heard%maxAnnouncements == 0 {
 		raise(a.frequent)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -202,6 +203,25 @@ func TestFrequentChangesMakeAllServersPoll(t *testing.T) {
 		return polling && a.Unchanged() == nil && b.Unchanged() == nil
 	}, patience, time.Millisecond)
 	require.Contains(t, d.heard(), "poll")
+}
+
+// Notifying transactions commit one at a time, so with a distant synchronous standby even a heavy load is announced slowly.
+func TestChangesWithoutAPauseAreFrequentHoweverSlowlyTheyCommit(t *testing.T) {
+	for gap, withdrawals := range map[time.Duration]int{60 * time.Millisecond: 3, 900 * time.Millisecond: 3, quietAfter: 0} {
+		synctest.Test(t, func(t *testing.T) {
+			a, raised := newAnnouncements(), 0
+			for range 3 * maxAnnouncements {
+				time.Sleep(gap)
+				a.changed()
+				select {
+				case <-a.frequent:
+					raised++
+				default:
+				}
+			}
+			require.Equal(t, withdrawals, raised, "commits that take %s", gap)
+		})
+	}
 }
 
 func TestServerPollsWhileItsListenerIsLost(t *testing.T) {
