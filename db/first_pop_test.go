@@ -60,6 +60,33 @@ func TestFirstPopOfNewMessagesPassesDormantPartitions(t *testing.T) {
 	r.check()
 }
 
+// Without a cursor in a dormant partition, the group is still at its end.
+func TestDormantPartitionsHaveNothingPending(t *testing.T) {
+	r := dormantQueue(t, 1100, `SELECT queen.configure_queue_v1('q', '{"minPopWaitTime": 100}')`)
+	r.wants(r.a, popAsNew)
+	for name, check := range map[string][2]string{
+		"seek to the end":   {`queen.seek_consumer_group_v1('q', 'g', true, p_dry_run => true) #>> '{preview,skipped}'`, "0"},
+		"seek to the start": {`queen.seek_consumer_group_v1('q', 'g', false, '2000-01-01', p_dry_run => true) #>> '{preview,repeated}'`, "1100"},
+		"group":             {`queen.get_consumer_group_v1('g') #>> '{q,partitions}'`, "[]"},
+		"fill":              {`(SELECT available FROM queen.log_pop_fill_v1('q', NULL, 'g', 0))`, "0"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			require.Equal(t, check[1], scalar[string](t, r.db, `SELECT coalesce((`+check[0]+`)::text, 'null')`))
+		})
+	}
+	t.Run("limit", func(t *testing.T) {
+		r.exec(`SELECT queen.set_group_controls_v1('q', 'g', '{"partitionRate": {"messages": 1, "perSeconds": 3600}}')`)
+		r.exec(`SELECT queen.push_many_v1('q', '{1,2}', '{p1,p1}')`)
+		r.wants(r.a, popAsNew, "p1:1")
+		require.Equal(t, "limited", scalar[string](t, r.db, `SELECT coalesce(queen._restriction(id, 'g'), '') FROM queen.queues`))
+	})
+	for _, dryRun := range []bool{true, false} {
+		r.exec(`SELECT queen.seek_consumer_group_v1('q', 'g', p_partition => 'p2', p_offset => 0, p_expected_offset => 1,
+			p_dry_run => $1)`, dryRun)
+	}
+	r.wants(r.a, `SELECT partition FROM queen.pop_v1('q', 1, 'g')`, "p2")
+}
+
 func TestCleanupGoesOnAfterAGroupHasSubscribed(t *testing.T) {
 	r := dormantQueue(t, 1100)
 	r.exec(`SELECT queen.log_retention_step_v1(id, now()) FROM queen.log_partitions, generate_series(1, 2)

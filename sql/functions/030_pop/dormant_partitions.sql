@@ -10,6 +10,15 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT (p_last_write_at < p_passed_before - interval '1 second') IS TRUE
 $$;
 
+-- Returns the passed_before of a group's subscription to a queue, or NULL.
+CREATE OR REPLACE FUNCTION queen._passed_before(p_queue_id uuid, p_group text) RETURNS timestamptz
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (
+        SELECT m.passed_before FROM queen.consumer_groups_metadata m
+        WHERE m.queue_id = p_queue_id AND m.passed_before IS NOT NULL AND m.consumer_group = p_group);
+END $$;
+
 /*
  * Returns passed_before for a new subscription, or NULL if every partition is to get a cursor. p_before must not be after
  * _quiet_mark. Up to 1,024 cursors are cheap, so Kafka topics always get theirs. So does a group that has popped single

@@ -38,7 +38,9 @@ BEGIN
                 'lastError', k.last_error,
                 'stuckReason', k.stuck_reason,
                 'worker', CASE WHEN k.lease_expires_at > clock_timestamp() THEN k.worker_name END)
-                ORDER BY s.partition COLLATE "C") AS partitions
+                ORDER BY s.partition COLLATE "C") FILTER (WHERE s.has_cursor OR (
+                    -- A Kafka group has no cursor in a partition until it commits there.
+                    SELECT q.numbered_partitions > 0 FROM queen.queues q WHERE q.id = s.queue_id)) AS partitions
             FROM queen._partition_lags(v_tenant, p_group) s
             LEFT JOIN LATERAL (
                 SELECT greatest((r.c).attempt_offset, s.done + 1) AS next_offset, (r.c).worker_id, (r.c).worker_name,
@@ -56,8 +58,6 @@ BEGIN
                     OFFSET 0 -- one key lookup per lagging partition
                 ) r
             ) k ON true
-            -- A Kafka group has no cursor in a partition until it commits there.
-            WHERE s.has_cursor OR (SELECT q.numbered_partitions > 0 FROM queen.queues q WHERE q.id = s.queue_id)
             GROUP BY s.queue_id, s.queue
         ) d
         FULL JOIN (
@@ -66,7 +66,7 @@ BEGIN
             JOIN queen.queues q ON q.id = ANY (g.queue_ids) AND q.deleted_at IS NULL
             WHERE g.tenant_id = v_tenant AND g.name = p_group
         ) n USING (queue_id, queue)
-        WHERE d.partitions IS NOT NULL OR n.kafka IS NOT NULL);
+        WHERE d.partitions IS NOT NULL OR n.kafka IS NOT NULL OR queen._passed_before(queue_id, p_group) IS NOT NULL);
 END $$;
 COMMENT ON FUNCTION queen.get_consumer_group_v1(text, uuid) IS
 'Returns a consumer group''s lag, consumed count and lease state for each partition where it has a cursor, and its '

@@ -27,8 +27,8 @@ BEGIN
                     END AS open_skipped
             FROM queen.partition_head h
             LEFT JOIN LATERAL (
-                SELECT k.committed, k.worker_id, k.lease_expires_at, k.next_due FROM queen.log_consumers k
-                WHERE k.partition_id = h.id AND k.consumer_group = p_group
+                SELECT k.committed, k.worker_id, k.lease_expires_at, k.next_due FROM queen._read_positions(h.id, p_queue_id) k
+                WHERE k.consumer_group = p_group
                 OFFSET 0 -- one key lookup per partition
             ) c ON true
             CROSS JOIN LATERAL queen._position_before(h.id, h.log_start, h.head_offset, p_since, p_offset) t

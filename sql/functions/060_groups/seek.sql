@@ -31,8 +31,9 @@ BEGIN
         WHERE p.queue_id = p_queue_id AND (p_partition IS NULL OR p.name = p_partition)
         ORDER BY p.id);
     -- Create missing cursors under the partition lock, so that they cannot outlive the partition.
-    INSERT INTO queen.log_consumers (partition_id, consumer_group)
-    SELECT l.id, p_group
+    INSERT INTO queen.log_consumers (partition_id, consumer_group, committed)
+    SELECT l.id, p_group, coalesce((
+        SELECT g.committed FROM queen._read_positions(l.id, p_queue_id) g WHERE g.consumer_group = p_group), -1)
     FROM (
         SELECT p.id FROM queen.log_partitions p
         WHERE p.id = ANY (v_ids)
@@ -128,7 +129,7 @@ DECLARE
 BEGIN
     SELECT h.log_start, h.head_offset + 1 AS log_end, n.at INTO r
     FROM queen.partition_head h
-    LEFT JOIN queen.log_consumers c ON c.partition_id = h.id AND c.consumer_group = p_group
+    LEFT JOIN LATERAL queen._read_positions(h.id, p_queue_id) c ON c.consumer_group = p_group
     CROSS JOIN LATERAL queen._next_offset(h.id, h.log_start, h.head_offset, least(c.committed,
         CASE WHEN NOT p_keep_open THEN queen._first_open(h.id, p_group, c.next_due) - 1 END)) n
     WHERE h.id = (SELECT p.id FROM queen._named_partition(p_queue_id, p_partition) p);
