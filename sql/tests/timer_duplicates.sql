@@ -35,4 +35,21 @@ BEGIN
     ASSERT (SELECT string_agg(payload #>> '{}', '' ORDER BY "offset") FROM queen.pop_v1('mixed', 10)) = '123456',
         'other timers are not deduplicated, and all keep their order';
 END $$;
+
+-- The partition is locked when the first timer's turn comes, and free for the others.
+CREATE FUNCTION pg_temp.locked() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE lock_not_available; END $$;
+CREATE TRIGGER locked BEFORE INSERT ON queen.log_segments FOR EACH ROW WHEN ('"a1"' = ANY (NEW.payloads))
+    EXECUTE FUNCTION pg_temp.locked();
+DO $$
+BEGIN
+    PERFORM queen.schedule_v2('busy', to_json(p || i), now() - (9 - i) * interval '1 s', NULL, p, p || i,
+        CASE WHEN i = 2 THEN '{"regent-deduplicate": "true"}'::jsonb END)
+    FROM unnest('{a,b}'::text[]) p, generate_series(1, 3) i;
+    PERFORM queen.log_fire_timers_step_v1();
+    ASSERT (SELECT count(*) FROM queen.log_timers WHERE partition = 'a') = 3, 'no timer overtakes one that waits';
+    DROP TRIGGER locked ON queen.log_segments;
+    PERFORM queen.log_fire_timers_step_v1();
+    ASSERT (SELECT string_agg(payload #>> '{}', ' ' ORDER BY partition, "offset")
+        FROM queen.pop_v1('busy', 10, p_max_partitions => 2)) = 'a1 a2 a3 b1 b2 b3';
+END $$;
 ROLLBACK;

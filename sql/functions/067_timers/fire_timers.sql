@@ -38,8 +38,7 @@ BEGIN
     -- A loop over partitions, because each outcome is handled differently.
     FOR r_group IN
         SELECT g.*, t.queue, t.partition, greatest(t.deliver_at, t.updated_at) AS due_since
-        FROM queen._timer_batches(v_timers) b (timers)
-        CROSS JOIN LATERAL queen._try_push_timers(p_tenant_id, b.timers) g
+        FROM queen._push_timers_in_turns(p_tenant_id, v_timers) g
         CROSS JOIN LATERAL (SELECT * FROM queen.log_timers x WHERE x.ctid = g.timers[1] OFFSET 0) t
     LOOP
         r_out := ROW(p_tenant_id, r_group.queue, r_group.partition, r_group.status, cardinality(r_group.timers), 0,
@@ -59,22 +58,50 @@ BEGIN
     DELETE FROM queen.log_timers t WHERE t.ctid = ANY (v_fired);
 END $$;
 
--- Divides timers into batches that agree on _deduplicates. Pushing them in this order keeps that of each partition.
-CREATE OR REPLACE FUNCTION queen._timer_batches(p_timers tid[]) RETURNS SETOF tid[]
-LANGUAGE plpgsql STABLE AS $$
+/*
+ * Calls _try_push_timers for batches that agree on _deduplicates, in turns that keep the order of each partition. Once a
+ * partition has been busy, so are its later timers, which would otherwise wait for the lock again or overtake.
+ */
+CREATE OR REPLACE FUNCTION queen._push_timers_in_turns(p_tenant_id uuid, p_timers tid[])
+RETURNS TABLE (timers tid[], status text, error text)
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_batch record;
+    v_ready tid[];
+    v_busy bigint[] := '{}';
 BEGIN
-    RETURN QUERY
-    SELECT array_agg(n.id)
-    FROM (
-        SELECT c.id, c.deduplicates,
-               count(*) FILTER (WHERE c.differs) OVER (PARTITION BY c.queue, c.partition ORDER BY c.message_id) AS turn
+    IF (SELECT count(DISTINCT queen._deduplicates(t.headers)) FROM queen.log_timers t WHERE t.ctid = ANY (p_timers)) = 1 THEN
+        RETURN QUERY SELECT * FROM queen._try_push_timers(p_tenant_id, p_timers);
+        RETURN;
+    END IF;
+    -- A loop, because each batch depends on the outcome of those before it.
+    FOR r_batch IN
+        SELECT array_agg(n.id) AS ids, array_agg(n.target) AS targets
         FROM (
-            SELECT t.ctid AS id, t.queue, t.partition, t.message_id, d.deduplicates,
-                   d.deduplicates <> lag(d.deduplicates) OVER (PARTITION BY t.queue, t.partition ORDER BY t.message_id) AS differs
-            FROM queen.log_timers t, LATERAL (SELECT queen._deduplicates(t.headers)) d (deduplicates)
-            WHERE t.ctid = ANY (p_timers)
-        ) c
-    ) n
-    GROUP BY n.turn, n.deduplicates
-    ORDER BY n.turn;
+            SELECT c.*, count(*) FILTER (WHERE c.differs) OVER (PARTITION BY c.target ORDER BY c.message_id) AS turn
+            FROM (
+                SELECT t.ctid AS id, t.message_id, d.deduplicates, dense_rank() OVER (ORDER BY t.queue, p.name) AS target,
+                    d.deduplicates <> lag(d.deduplicates) OVER (PARTITION BY t.queue, p.name ORDER BY t.message_id) AS differs
+                FROM queen.log_timers t
+                CROSS JOIN LATERAL queen._timer_partition(p_tenant_id, t.queue, t.partition, t.transaction_id, t.headers) p
+                CROSS JOIN LATERAL (SELECT queen._deduplicates(t.headers)) d (deduplicates)
+                WHERE t.ctid = ANY (p_timers)
+            ) c
+        ) n
+        GROUP BY n.turn, n.deduplicates
+        ORDER BY n.turn
+    LOOP
+        RETURN QUERY
+        SELECT array_agg(u.id), 'busy', NULL FROM unnest(r_batch.ids, r_batch.targets) u (id, target)
+        WHERE u.target = ANY (v_busy) GROUP BY u.target;
+        v_ready := ARRAY(SELECT u.id FROM unnest(r_batch.ids, r_batch.targets) u (id, target) WHERE u.target <> ALL (v_busy));
+        CONTINUE WHEN v_ready = '{}';
+        FOR timers, status, error IN SELECT * FROM queen._try_push_timers(p_tenant_id, v_ready) LOOP
+            IF status = 'busy' THEN
+                v_busy := v_busy || ARRAY(
+                    SELECT DISTINCT u.target FROM unnest(r_batch.ids, r_batch.targets) u (id, target) WHERE u.id = ANY (timers));
+            END IF;
+            RETURN NEXT;
+        END LOOP;
+    END LOOP;
 END $$;

@@ -1,3 +1,13 @@
+-- Returns the partition to which a timer's message goes. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._timer_partition(p_tenant_id uuid, p_queue text, p_partition text, p_id text, p_headers text)
+RETURNS TABLE (name text)
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce(CASE WHEN p_partition = 'Default' THEN (
+        SELECT queen._spread_target(p_partition, p_id, q.spread_partitions, q.numbered_partitions,
+            queen._message_key(p_headers), p_headers, q.ordered)
+        FROM queen._named_queue(p_tenant_id, p_queue) q) END, p_partition)
+$$;
+
 /*
  * Pushes the messages of timers in due order. Returns the timers of each partition with the status of their push.
  * Envelopes and plaintext form separate groups, so that an encrypted queue rejects only the plaintext. The timers must
@@ -18,11 +28,8 @@ BEGIN
         SELECT t.ctid AS id, t.queue, t.message_id, t.transaction_id, t.payload, t.producer_sub,
                queen._message_key(t.headers) AS key, queen._fired_headers(t.headers) AS headers,
                queen._deduplicates(t.headers) AS deduplicates,
-               coalesce(CASE WHEN t.partition = 'Default' THEN (
-                   SELECT queen._spread_target(t.partition, t.transaction_id, q.spread_partitions,
-                       q.numbered_partitions, queen._message_key(t.headers), t.headers, q.ordered)
-                   FROM queen._named_queue(p_tenant_id, t.queue) q) END,
-                   t.partition) AS partition,
+               (SELECT p.name FROM queen._timer_partition(p_tenant_id, t.queue, t.partition, t.transaction_id,
+                   t.headers) p) AS partition,
                CASE WHEN t.encrypted THEN queen._are_envelopes(ARRAY[t.payload]) ELSE false END AS sealed
         FROM queen.log_timers t
         WHERE t.ctid = ANY (p_timers)
