@@ -114,6 +114,10 @@ BEGIN
     ASSERT (SELECT count(*) FROM queen.pop_v1('pushed')) = 1;
     ASSERT pg_temp.settings('events') @> '{"ordered": true, "retentionEnabled": false, "maxConcurrency": 2}';
 
+    PERFORM queen.delete_queue_v1('pushed');
+    PERFORM queen.enqueue_v1('pushed', '1', p_priority => 'high');
+    ASSERT (SELECT count(*) FROM queen.pop_v1('pushed')) = 1, 'a job with a priority creates the queue again too';
+
     PERFORM queen.configure_queue_v1('replaced');
     ASSERT pg_temp.settings('replaced') @> '{"ordered": true, "maxConcurrency": null}';
     PERFORM queen.delete_queue_v1('replaced');

@@ -33,7 +33,10 @@ BEGIN
     SELECT CASE
         WHEN m.priority NOT IN ('high', 'low') THEN 'priority (the header regent-priority) must be high, normal or low'
         WHEN m.partition <> 'Default' THEN 'a priority cannot be combined with a partition'
-        WHEN (SELECT q.ordered FROM queen._named_queue(p_tenant_id, m.queue) q) IS NOT FALSE
+        WHEN coalesce((SELECT q.ordered FROM queen._named_queue(p_tenant_id, m.queue) q), (
+            -- The push will create the deleted queue of a task again, as _inherit_definition describes.
+            SELECT d.definition -> 'ordered' <> 'false' FROM queen.queue_definitions d
+            WHERE d.tenant_id = p_tenant_id AND d.queue = m.queue AND d.created_queue AND d.expires_at IS NOT NULL), true)
             THEN format('a priority needs an unordered queue; configure %s with ordered set to false', to_json(m.queue))
         END
     INTO v_problem
