@@ -36,6 +36,16 @@ func TestNewPartitionsNeedNoSubtransactionOrMultixact(t *testing.T) {
 	}
 }
 
+// Between the migrations and the functions of an upgrade, those of a release still run. They exclude new partitions with
+// the queue's row alone, and would otherwise number a queue that is getting a named partition.
+func TestNewPartitionLocksItsQueueForReleasedFunctions(t *testing.T) {
+	r := newRace(t, createQ, `DROP FUNCTION queen._new_partition_lock`)
+	r.a.Exec(t, begin)
+	r.a.Exec(t, `SELECT queen.push_v1('q', '1', 'new')`)
+	r.wants(r.b, `SELECT name FROM queen.queues FOR UPDATE SKIP LOCKED`)
+	r.a.Exec(t, commit)
+}
+
 // A transaction protects its first queues with advisory locks, and the others with row locks.
 func TestNewPartitionOfADeletedQueueLeavesNoOrphan(t *testing.T) {
 	dbtest.Slow(t)

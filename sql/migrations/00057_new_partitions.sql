@@ -6,7 +6,8 @@ ALTER TABLE queen.log_partitions DROP CONSTRAINT log_partitions_queue_id_fkey;
 
 -- The row is still locked above READ COMMITTED, where only that shows that the queue has changed, and from a
 -- transaction's 17th queue on, so that the lock table does not fill. A setting of the transaction lists its queues; a
--- rollback to a savepoint undoes the setting together with the locks.
+-- rollback to a savepoint undoes the setting together with the locks. The functions of earlier releases, which lack
+-- _new_partition_lock, rely on the row alone.
 -- +goose StatementBegin
 CREATE OR REPLACE FUNCTION queen._partitions_created() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = queen, pg_catalog, pg_temp AS $$
@@ -16,7 +17,8 @@ DECLARE
 BEGIN
     FOR v_id IN SELECT DISTINCT c.queue_id FROM changed c ORDER BY 1 LOOP
         CONTINUE WHEN strpos(v_held, v_id::text) > 0;
-        IF length(v_held) < 16 * 36 AND current_setting('transaction_isolation') = 'read committed' THEN
+        IF length(v_held) < 16 * 36 AND current_setting('transaction_isolation') = 'read committed'
+           AND to_regproc('queen._new_partition_lock') IS NOT NULL THEN
             PERFORM pg_advisory_xact_lock_shared(uuid_hash_extended(v_id, -20));
             v_held := set_config('regent.growing_queues', v_held || v_id::text, true);
         ELSE
