@@ -92,7 +92,7 @@ await describe('embedding', { concurrency: 4 }, () => {
     await assert.rejects(task.enqueue(), /the server cannot start: .*status 1/);
     const stop = new AbortController();
     let worker: Promise<void> | undefined;
-    await new Promise((warn) => (worker = regent.work({ signal: stop.signal, logger: { warn } })));
+    await new Promise((warn) => void (worker = regent.work({ signal: stop.signal, logger: { warn } })));
     await rm(down);
     // An attempt that began earlier can still fail.
     const job = await task.enqueue().catch(() => task.enqueue());

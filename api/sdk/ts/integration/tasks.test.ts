@@ -40,7 +40,7 @@ async function until<R>(job: TaskJob<R>, state: JobStatus<R>['state']): Promise<
 
 async function settings(queue: string): Promise<unknown[] | undefined> {
   const text = 'SELECT ordered, retry_limit, retry_backoff_ms, max_deliveries FROM queen.queues WHERE name = $1';
-  return (await pool.query({ text, values: [queue], rowMode: 'array' })).rows[0];
+  return (await pool.query<unknown[]>({ text, values: [queue], rowMode: 'array' })).rows[0];
 }
 
 function failed(state: string, text: RegExp) {
@@ -349,6 +349,19 @@ await describe('tasks', { concurrency: 4 }, () => {
       });
       assert.equal(await output, 'done');
     });
+    await library.close();
+  });
+
+  void test('open transactions do not wait for each other', async () => {
+    const library = libraries['node-postgres']();
+    const task = client().task(randomUUID(), {}, (n: number) => n);
+    await task.enqueue(0);
+    await library.transaction(async ({ handle }) => {
+      for (let n = 1; n <= 30; n++) await task.enqueue(n, { within: handle });
+      await library.transaction((other) => task.enqueue(31, { within: other.handle }));
+      await task.enqueue(32);
+    });
+    assert.equal((await pushed(client(), task.name)).length, 33);
     await library.close();
   });
 

@@ -16,10 +16,10 @@ async function start(dsn: string): Promise<string> {
 }
 
 await test('a mode that node-postgres verifies and the server does not has a warning', async () => {
-  for (const mode of ['require', 'prefer', 'verify-ca']) {
-    const dsn = url('localhost', `sslmode=${mode}`);
+  for (const mode of ['sslmode=require', 'sslmode=prefer', 'sslmode=verify-ca', 'ssl=true']) {
+    const dsn = url('localhost', mode);
     await assert.rejects(new pg.Client(dsn).connect(), { code: 'ERR_TLS_CERT_ALTNAME_INVALID' });
-    assert.match(await start(dsn), new RegExp(`^regent: with sslmode=${mode}, .* use sslmode=verify-full$`));
+    assert.match(await start(dsn), new RegExp(`^regent: with ${mode}, .* use sslmode=verify-full$`));
   }
 });
 

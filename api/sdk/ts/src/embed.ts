@@ -130,7 +130,7 @@ export class ChildTransport {
     let use = this.servers.get(key);
     if (!use || use.child.stopping.signal.aborted) {
       const mode = use ? undefined : weakerSSLMode(settings.dsn);
-      if (mode) logger.warn(`regent: with sslmode=${mode}, the server does not check the name in the database's certificate, although node-postgres does; use sslmode=verify-full`);
+      if (mode) logger.warn(`regent: with ${mode}, the server does not check the name in the database's certificate, although node-postgres does; use sslmode=verify-full`);
       use = { child: new Child(findProgram(program), settings, (text) => logger.warn(text)), clients: 0, started: false };
       this.servers.set(key, use);
     }
@@ -151,12 +151,14 @@ export class ChildTransport {
   }
 }
 
-/** Returns the sslmode if node-postgres takes it for verify-full, while the server gives it PostgreSQL's meaning. */
+/** Returns the parameter, if any, that node-postgres takes for verify-full, while the server gives it PostgreSQL's meaning. */
 function weakerSSLMode(dsn: string): string | undefined {
   if (!/^postgres[^:\s]*:\/\//.test(dsn)) return undefined; // node-postgres reads only URLs
   const parameters = new URLSearchParams(dsn.split('?')[1]);
-  const mode = parameters.get('sslmode') ?? (parameters.has('ssl') ? '' : process.env.PGSSLMODE ?? '');
-  return ['prefer', 'require', 'verify-ca'].includes(mode) && parameters.get('uselibpqcompat') !== 'true' ? mode : undefined;
+  const name = parameters.has('ssl') && !parameters.has('sslmode') ? 'ssl' : 'sslmode';
+  const mode = `${name}=${parameters.get(name) ?? process.env.PGSSLMODE}`;
+  if (name === 'sslmode' && parameters.get('uselibpqcompat') === 'true') return undefined;
+  return /^(ssl=true|sslmode=(prefer|require|verify-ca))$/.test(mode) && parameters.get('sslaccept') !== 'strict' ? mode : undefined;
 }
 
 function invalid(text: string): RegentError {

@@ -54,16 +54,18 @@ export class Enqueuer<T, R> {
     checkNumbers({ delayMs: options.delayMs });
     const due = { delayMs: options.delayMs ?? undefined, at: deliverAt(options as TimerOptions) };
     const transaction = options.within === undefined ? undefined : new DatabaseTransaction(caller, options.within, settings.definition);
-    const { id = uuidv7(), headers } = members({ id: options.id, headers: options.headers, priority: options.priority ?? this.options.priority });
+    const { id, headers } = members({ id: options.id, headers: options.headers, priority: options.priority ?? this.options.priority });
     const text = encodeValue(payload, 'payload');
     // The schema checks what the worker is going to receive, in which a Date has become a string, for example.
     const partition = this.key(schema ? await parse(schema, JSON.parse(text), invalid) : (payload as T));
     const item = { value: JSON.parse(text) as unknown, partition, id, headers };
+    // Only a timer needs an id. That of a push would select a partition, for which other transactions then wait.
+    const timerId = id ?? uuidv7();
     const isDelayed = due.at !== undefined || due.delayMs !== undefined;
     // By default a timer's message is stored even if its id is known.
-    const timer = isDelayed ? ({ ...item, ...due, headers: { ...headers, 'regent-deduplicate': 'true' } } as TimerOptions) : undefined;
+    const timer = isDelayed ? ({ ...item, ...due, id: timerId, headers: { ...headers, 'regent-deduplicate': 'true' } } as TimerOptions) : undefined;
     // Jobs with the same id share a timer, but as with pushes only within a partition.
-    const timerKey = partition === undefined ? id : `${partition}/${id}`;
+    const timerKey = partition === undefined ? timerId : `${partition}/${timerId}`;
 
     if (transaction) {
       const stored = timer ? transaction.schedule(queue, timerKey, item.value, timer) : transaction.push(queue, item).then(([pushed]) => pushed);
