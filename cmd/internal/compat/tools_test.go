@@ -18,6 +18,8 @@ import (
 // A migrationTool has a recipe in the manual, under a heading with its name. The commands are shell scripts.
 type migrationTool struct {
 	name string
+	// project is the npm project that has the tool, if any.
+	project string
 	// create makes an application without migrations.
 	create string
 	// edit puts $CODE, the recipe's Python block, into the new migration.
@@ -25,6 +27,8 @@ type migrationTool struct {
 	// follow adds a later migration that creates the table my_orders.
 	follow  string
 	migrate string
+	// sync drops whatever the application's schema does not have.
+	sync string
 }
 
 var migrationTools = []migrationTool{{
@@ -46,14 +50,20 @@ DATABASES = {"default": {"ENGINE": "django.db.backends.postgresql", "NAME": os.e
 	follow: `echo 'class Order(models.Model): Meta = type("Meta", (), {"db_table": "my_orders"})' >> shop/models.py
 		python manage.py makemigrations shop`,
 	migrate: `python manage.py migrate`,
-}, {
-	name: "Drizzle",
-	create: `ln -s "$NODE_MODULES" node_modules && echo '{}' > package.json && touch schema.ts
-		echo 'export default {dialect: "postgresql", schema: "schema.ts", dbCredentials: {url: "postgres://"}}' > drizzle.config.ts`,
-	follow: `echo 'import {integer, pgTable} from "drizzle-orm/pg-core"; export const t = pgTable("my_orders", {id: integer()})' > schema.ts
-		npx drizzle-kit generate`,
-	migrate: `npx drizzle-kit migrate`,
-}}
+}, drizzle("api/sdk/ts/integration"), drizzle("api/sdk/ts/integration/drizzle1")}
+
+// drizzle returns the version of that tool which an npm project has.
+func drizzle(project string) migrationTool {
+	return migrationTool{
+		name: "Drizzle", project: project,
+		create: `echo '{}' > package.json && touch schema.ts
+			echo "export default {dialect: 'postgresql', schema: 'schema.ts', dbCredentials: {url: 'postgres://'}, $SETTING}" > drizzle.config.ts`,
+		follow: `echo 'import {integer, pgTable} from "drizzle-orm/pg-core"; export const t = pgTable("my_orders", {id: integer()})' > schema.ts
+			npx drizzle-kit generate`,
+		migrate: `npx drizzle-kit migrate`,
+		sync:    `npx drizzle-kit push --force`,
+	}
+}
 
 func TestMigrationTools(t *testing.T) {
 	t.Parallel()
@@ -61,24 +71,26 @@ func TestMigrationTools(t *testing.T) {
 	for _, tool := range migrationTools {
 		t.Run(tool.name, func(t *testing.T) {
 			t.Parallel()
-			if tool.name == "Drizzle" {
-				_, err := runTool("install-node", current.path("api/sdk/ts/integration"))
-				require.NoError(t, err)
-			}
 			dir := t.TempDir()
+			if tool.project != "" {
+				_, err := runTool("install-node", current.path(tool.project))
+				require.NoError(t, err)
+				require.NoError(t, os.Symlink(current.path(tool.project+"/node_modules"), filepath.Join(dir, "node_modules")))
+			}
 			fresh, old := newApplication(t, dir), newApplication(t, dir)
-			fresh.shell(tool.create)
+			fresh.shell(tool.create, "SETTING="+recipe(t, tool.name, "ts"))
 			fresh.shell(recipe(t, tool.name, "sh"))
 			fresh.shell(tool.edit, "CODE="+recipe(t, tool.name, "python"))
 			fresh.shell(tool.follow)
 			fresh.shell(tool.migrate)
+			fresh.shell(tool.sync)
 			fresh.requireCurrent()
 
 			old.shell(released.binary() + " migrate up")
 			old.runFixtures(released, "before.sql")
 			old.exec(`SELECT queen.push_v1('by-the-old-release', '"kept"')`)
 			before := old.snapshot(released)
-			old.shell(fmt.Sprintf(`regent migrate print --from %d > "$(find . -name '*regent5*.sql')"`, released.release))
+			old.shell(fmt.Sprintf(`regent migrate print --from %d > "$(find . -path '*regent5*.sql')"`, released.release))
 			old.shell(tool.migrate)
 			require.Equal(t, before, old.snapshot(released))
 			old.requireCurrent()
@@ -113,7 +125,7 @@ func newApplication(t *testing.T, project string) application {
 		GRANT CREATE ON SCHEMA public TO %[1]s`, role, c.Database))
 	path := strings.Join([]string{current.path("bin"), current.path(".cache/python/bin"), os.Getenv("PATH")}, string(filepath.ListSeparator))
 	return application{in, project, []string{
-		"PATH=" + path, "NODE_MODULES=" + current.path("api/sdk/ts/integration/node_modules"), "npm_config_offline=true",
+		"PATH=" + path, "npm_config_offline=true",
 		"PGHOST=" + c.Host, fmt.Sprint("PGPORT=", c.Port), "PGDATABASE=" + c.Database, "PGUSER=" + role, "PGPASSWORD=secret",
 		"DATABASE_URL=postgres:///" + url.PathEscape(c.Database), "ALEMBIC_URL=postgresql+psycopg://",
 	}}
