@@ -24,6 +24,14 @@ def examples(heading: str) -> list[str]:
 
 
 class Examples(unittest.TestCase):
+    def test_the_first_program(self) -> None:
+        program = re.findall("```py\n(.*?)```", README, re.DOTALL)[0]
+        with subprocess.Popen([sys.executable, "-uc", program], stdout=subprocess.PIPE, text=True) as process:
+            assert process.stdout
+            line = process.stdout.readline()
+            process.terminate()
+        self.assertEqual((line, process.returncode), ("sending to anna@example.com\n", 0))
+
     def test_your_own_transaction(self) -> None:
         database = self.enterContext(psycopg.connect(DSN, autocommit=True))
         database.execute("CREATE TABLE orders (id bigint, customer text); CREATE TABLE invoices (id bigint)")
