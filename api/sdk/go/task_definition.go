@@ -49,15 +49,8 @@ func (c *Client) defineQueue(ctx context.Context, queue string, d *rest.QueueDef
 	response, err := call[rest.DefineJobQueueResponse](ctx, c, transient, func(ctx context.Context) (*http.Response, error) {
 		return c.DefineJobQueue(ctx, queue, *d)
 	})
-	refusal, refused := errors.AsType[*Error](err)
-	switch {
-	case refused && refusal.Code == "no_such_route":
+	if refusal, ok := errors.AsType[*Error](err); ok && refusal.Code == "no_such_route" {
 		return nil, errNoTasks()
-	case refused && refusal.Status == http.StatusForbidden:
-		if created, err := c.createQueue(ctx, queue, d); created || err != nil {
-			return nil, err
-		}
-		return []string{"its options were not applied to the existing queue: " + refusal.Text}, nil
 	}
 	return response.Warnings, err
 }

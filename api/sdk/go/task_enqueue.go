@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -16,6 +17,9 @@ import (
 
 // commitTime is how long Wait expects the commit of an enqueue, which no other session can tell from a rollback.
 const commitTime = 10 * time.Second
+
+// slashEscaper keeps different partitions and ids from giving the same timer key. All clients must agree on it.
+var slashEscaper = strings.NewReplacer("%", "%25", "/", "%2F")
 
 // EnqueueOptions holds the options of one job. The zero value is valid.
 type EnqueueOptions struct {
@@ -82,7 +86,7 @@ func (s *taskSettings[P]) newJob(payload P, o EnqueueOptions) (j newJob, err err
 		if j.Partition = s.key(payload); j.Partition == "" {
 			return j, fmt.Errorf("the key from %s must not be empty", s.keyOption)
 		}
-		timerKey = j.Partition + "/" + j.ID // as with pushes, an ID counts only within its partition
+		timerKey = slashEscaper.Replace(j.Partition) + "/" + j.ID // as with pushes, an ID counts only within its partition
 	}
 	if o.Delay != 0 || !o.At.IsZero() {
 		// By default a timer's message is stored even if its ID is known.

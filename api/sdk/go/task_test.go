@@ -243,6 +243,9 @@ func (f taskFixture) ids(t *testing.T) {
 	later, soon := regent.EnqueueOptions{ID: "timer", Delay: time.Hour}, regent.EnqueueOptions{ID: "timer", At: time.Now()}
 	require.Equal(t, rest.JobScheduled, must(enqueue(-2, "a", later).Status(ctx)).State)
 	require.Equal(t, rest.JobCanceled, must(enqueue(-3, "b", later).Cancel(ctx)).State)
+	slashed := enqueue(-5, "a/b", regent.EnqueueOptions{ID: "c", Delay: time.Hour})
+	enqueue(-6, "a", regent.EnqueueOptions{ID: "b/c", Delay: time.Hour})
+	require.Equal(t, rest.JobScheduled, must(slashed.Status(ctx)).State, "another job has not replaced it")
 	jobs := []*regent.Job[regent.NoOutput]{enqueue(2, "a", soon), enqueue(3, "b", soon)}
 	want := []int{1, 2, 3}
 	for n := 4; n < 14; n++ {
@@ -414,7 +417,7 @@ func TestTasksDuringAnOutage(t *testing.T) {
 	require.False(t, poppedEarly.Load())
 }
 
-func TestTasksWithARestrictedOrOlderServer(t *testing.T) {
+func TestTasksWithAnOlderServer(t *testing.T) {
 	t.Parallel()
 	var old atomic.Bool
 	var posts atomic.Int32
@@ -424,8 +427,6 @@ func TestTasksWithARestrictedOrOlderServer(t *testing.T) {
 			return false
 		case old.Load():
 			http.Error(w, `{"error":"Not Found","code":"no_such_route"}`, http.StatusNotFound)
-		case r.Method == http.MethodPut:
-			http.Error(w, `{"error":"needs the role read-write"}`, http.StatusForbidden)
 		default:
 			posts.Add(1)
 			return false
@@ -436,7 +437,6 @@ func TestTasksWithARestrictedOrOlderServer(t *testing.T) {
 	must(task.Enqueue(t.Context(), c, order{}))
 	must(task.Enqueue(t.Context(), c, order{}))
 	require.EqualValues(t, 1, posts.Load())
-	require.Contains(t, workOnce(t, c, "t", orderOptions{}), "not applied to the existing queue: needs the role")
 
 	old.Store(true)
 	require.ErrorContains(t, regent.Work(t.Context(), c, task), "does not support tasks; upgrade it")

@@ -41,7 +41,7 @@ BEGIN
     -- The other group has its own cursors, so it would run the completed jobs again.
     IF r_last.definition -> 'conflation' <> v_wanted -> 'conflation' THEN
         PERFORM queen._raise('QN409', format('one run for each key cannot be turned on or off for the existing queue %s; '
-            'give the task another name, or delete the queue', to_json(r_queue.name)), 'conflation');
+            'give the task another name', to_json(r_queue.name)), 'conflation');
     END IF;
     r_last.definition := coalesce(r_last.definition, '{}');
     r_last.created_queue := coalesce(r_last.created_queue, false);

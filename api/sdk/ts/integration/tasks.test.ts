@@ -312,11 +312,11 @@ await describe('tasks', { concurrency: 4 }, () => {
     await assert.rejects(regent.work({ noSignals: true, logger }), { status: 409 });
   });
 
-  void test('a worker that may not configure its queue says so, and works', async () => {
-    const regent = client(intercepting(({ method }) => (method === 'PUT' ? Response.json({ error: 'denied' }, { status: 403 }) : undefined)));
-    const task = regent.task(randomUUID(), {}, () => 'done');
-    const job = await task.enqueue();
-    assert.match(await working(regent, async () => assert.equal(await job.wait(), 'done')), /options were not applied/);
+  void test('the timers of different jobs do not replace each other', async () => {
+    const task = client().task(randomUUID(), { partitionBy: String }, (key: string) => key);
+    const first = await task.enqueue('a/b', { id: 'c', delayMs: 3_600_000 });
+    await task.enqueue('a', { id: 'b/c', delayMs: 3_600_000 });
+    assert.equal((await first.status()).state, 'scheduled');
   });
 
   void test('an older server is explained, and a failed definition is repeated', async () => {

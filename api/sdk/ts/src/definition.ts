@@ -2,7 +2,7 @@ import type { Caller } from './caller.js';
 import { check, RegentError, unsupported } from './errors.js';
 import { defineJobQueue, ensureJobQueue } from './gen/sdk.gen.js';
 import type { QueueDefinition } from './gen/types.gen.js';
-import { bounded, hasStatus, RESPONSE_TIMEOUT_MS } from './retry.js';
+import { bounded, RESPONSE_TIMEOUT_MS } from './retry.js';
 import type { WorkerBase } from './worker-base.js';
 
 /** How long a producer relies on its queue's existence. A deleted queue's definition lasts longer. */
@@ -46,21 +46,13 @@ export class QueueCreator {
 /** Applies a task's definition before its worker pops, with the worker's retries. */
 export async function applyDefinition(worker: WorkerBase, body: QueueDefinition): Promise<void> {
   const { caller, client, queue, stopping } = worker;
-  const send = <D>(call: (options: { client: typeof client; path: { queue: string }; body: QueueDefinition; signal: AbortSignal }) => Promise<{ data?: D }>) =>
-    worker.retry(stopping.signal, () =>
-      bounded({ timeoutMs: RESPONSE_TIMEOUT_MS, signal: stopping.signal }, async (signal) => {
-        await caller.guardSlashes({ queue }, signal);
-        return check(await call({ client, path: { queue }, body, signal }));
-      }),
-    );
-  try {
-    const applied = await send(defineJobQueue).catch(explainOldServer);
-    for (const warning of applied?.warnings ?? []) worker.log('task has a warning', {}, warning);
-  } catch (error) {
-    if (!hasStatus(error, 403)) throw error;
-    const ensured = await send(ensureJobQueue);
-    if (!ensured?.created) worker.log("the task's options were not applied, because this client may not configure its queue", {}, error);
-  }
+  const define = async (signal: AbortSignal) => {
+    await caller.guardSlashes({ queue }, signal);
+    return check(await defineJobQueue({ client, path: { queue }, body, signal }));
+  };
+  const limits = { timeoutMs: RESPONSE_TIMEOUT_MS, signal: stopping.signal };
+  const applied = await worker.retry(stopping.signal, () => bounded(limits, define)).catch(explainOldServer);
+  for (const warning of applied?.warnings ?? []) worker.log('task has a warning', {}, warning);
 }
 
 function explainOldServer(error: unknown): never {

@@ -65,7 +65,7 @@ export class Enqueuer<T, R> {
     // By default a timer's message is stored even if its id is known.
     const timer = isDelayed ? ({ ...item, ...due, id: timerId, headers: { ...headers, 'regent-deduplicate': 'true' } } as TimerOptions) : undefined;
     // Jobs with the same id share a timer, but as with pushes only within a partition.
-    const timerKey = partition === undefined ? timerId : `${partition}/${timerId}`;
+    const timerKey = partition === undefined ? timerId : `${partition.replaceAll('%', '%25').replaceAll('/', '%2F')}/${timerId}`;
 
     if (transaction) {
       const stored = timer ? transaction.schedule(queue, timerKey, item.value, timer) : transaction.push(queue, item).then(([pushed]) => pushed);
