@@ -63,7 +63,7 @@ func (n *Notifier) Listen(ctx context.Context, url string, on Handlers) {
 			}
 		},
 		Lost: func(err error) {
-			n.log.WarnContext(ctx, "lost the listening connection", "error", wire.Clip(err.Error(), 300))
+			n.log.WarnContext(ctx, "lost the listening connection", "error", wire.Clip(connect.Conceal(url, err).Error(), 300))
 		},
 	}.Run(ctx)
 }

@@ -23,7 +23,7 @@ func TestDeadLettersByCause(t *testing.T) {
 			run(0, popped, "ack", "-", "--status", "dlq", "--error", reason)
 		}
 		require.Regexp(t, `2 .* card <n> declined`, run(0, "", "dlq", "summary", queue, "-o", "table"))
-		require.Contains(t, run(1, "", "dlq", "delete", queue, "--signature", "", "--yes"), "--signature must not be empty")
+		require.Contains(t, run(1, "", "dlq", "delete", queue, "--signature", "", "--yes"), "--signature is empty")
 		require.Contains(t, run(1, "", "dlq", "delete", "--error", queue, "--yes"), "--all")
 		require.Contains(t, run(1, "", "dlq", "delete", queue, "--error", "card"), "would delete 2 dead letters")
 		require.Contains(t, run(0, "", "dlq", "purge", "--all", "--error", queue, "--yes", "-o", "table"), "deleted 1 dead letter of all queues")

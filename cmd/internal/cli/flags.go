@@ -60,8 +60,9 @@ func useSharedParsers(cmd *cobra.Command) {
 
 // A flag with an empty value typically comes from an unset shell variable, and is an error unless it is listed here.
 var (
-	// emptyIsMeant are flags for which it is a value like any other.
-	emptyIsMeant = []string{"prefix", "after"}
+	// emptyIsMeant are flags for which it is a value like any other. An empty --bind is every address, which needs
+	// authentication or --insecure.
+	emptyIsMeant = []string{"prefix", "after", "bind"}
 	// emptyIsIgnored are flags that scripts have always been able to leave empty, in a command without --dry-run.
 	emptyIsIgnored = []string{"group", "partition", "error", "since", "until", "from", "to", "status", "to-queue", "to-partition",
 		"partition-key", "id-key", "key", "headers-key", "payload-key", "state", "ripe-at-or-before", "pg-bin"}

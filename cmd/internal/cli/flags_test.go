@@ -52,7 +52,7 @@ func TestEmptyFlagDoesNotSelectAHarmfulDefault(t *testing.T) {
 		"job retry r" + remote:                "group",
 		"dlq delete q --yes" + remote:         "transaction-id",
 		"sink restore q --to c" + database:    "dir",
-		"serve" + database:                    "bind tls-cert tls-key",
+		"serve" + database:                    "tls-cert tls-key",
 	} {
 		for flag := range strings.FieldsSeq(flags) {
 			got := clitest.Call(t, "", append(strings.Fields(line), "--"+flag, "")...)
