@@ -66,9 +66,10 @@ func (p nodeProject) proxyWithTLS() []string {
 	require.NoError(p, err)
 	p.Cleanup(func() { _ = listener.Close() })
 	database := p.db.Pool.Config().ConnConfig
+	network, address := pgconn.NetworkAddress(database.Host, database.Port)
 	forward := func(plain net.Conn) {
 		defer plain.Close()
-		upstream, err := net.Dial(pgconn.NetworkAddress(database.Host, database.Port))
+		upstream, err := net.Dial(network, address)
 		if err != nil {
 			return
 		}
