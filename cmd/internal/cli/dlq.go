@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -138,8 +137,7 @@ with --all. Requires --yes; --dry-run counts them.`,
 			if (len(args) == 0) != f.filter.All {
 				return errQueueOrAll
 			}
-			empty := rejectEmpty(cmd, "partition", "transaction-id", "error", "signature", "since", "until")
-			if err := cmp.Or(empty, f.parseFilter(args, time.Now())); err != nil {
+			if err := f.parseFilter(args, time.Now()); err != nil {
 				return err
 			}
 			c, err := client.Open(cmd.Context(), cmd, &remote)

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -37,14 +36,3 @@ func (f *letterFlags) parseFilter(args []string, now time.Time) error {
 }
 
 var errQueueOrAll = errors.New("name a queue, or give --all for every queue")
-
-// rejectEmpty fails for a filter that was given an empty value, as by an unset shell variable. Ignoring it would
-// affect more dead letters than intended.
-func rejectEmpty(cmd *cobra.Command, names ...string) error {
-	for _, name := range names {
-		if flag := cmd.Flag(name); flag.Changed && flag.Value.String() == "" {
-			return fmt.Errorf("--%s must not be empty", name)
-		}
-	}
-	return nil
-}

@@ -86,7 +86,7 @@ func (f *redriveFlags) prepare(args []string, now time.Time) error {
 }
 
 func runRedrive(cmd *cobra.Command, f *redriveFlags, args []string) error {
-	if err := cmp.Or(rejectEmpty(cmd, "signature", "transaction-id"), f.prepare(args, time.Now())); err != nil {
+	if err := f.prepare(args, time.Now()); err != nil {
 		return err
 	}
 	c, err := client.Open(cmd.Context(), cmd, &f.target)
