@@ -76,16 +76,20 @@ endif
 
 test-race: ## Run the part of "make test ALL=1" that uses the race detector
 	@$(if $(RACE),,.tools/missing 'the race detector, which is turned off or has no C compiler')
-	$(TEST) $(RACE) -timeout 40m -skip '$(PLAIN_API_TESTS)' regent.local/regent/api
-	$(TEST) $(RACE) -timeout 40m $(filter-out regent.local/regent/api,$(RACE_PACKAGES))
-	$(TEST) $(RACE) -parallel 4 -run '$(GO_SCENARIOS)' ./api/sdk
+	failed=0; \
+	$(TEST) $(RACE) -timeout 40m -skip '$(PLAIN_API_TESTS)' regent.local/regent/api || failed=1; \
+	$(TEST) $(RACE) -timeout 40m $(filter-out regent.local/regent/api,$(RACE_PACKAGES)) || failed=1; \
+	$(TEST) $(RACE) -parallel 4 -run '$(GO_SCENARIOS)' ./api/sdk || failed=1; \
+	exit $$failed
 
 # The scenarios of the client libraries mostly wait, so more of them run at once than there are cores.
 test-plain: ## Run the rest of "make test ALL=1"
-	$(TEST) -timeout 40m -skip '^TestScenarios$$' $(PLAIN_PACKAGES)
-	$(TEST) -timeout 40m -parallel 4 -run '^TestScenarios$$' -skip '$(GO_SCENARIOS)' ./api/sdk
-	$(TEST) -timeout 40m -run '$(PLAIN_API_TESTS)' ./api
-	for m in cmd/peers $(SDK_MODULES); do (cd $$m && $(TEST) .) || exit 1; done
+	failed=0; \
+	$(TEST) -timeout 40m -skip '^TestScenarios$$' $(PLAIN_PACKAGES) || failed=1; \
+	$(TEST) -timeout 40m -parallel 4 -run '^TestScenarios$$' -skip '$(GO_SCENARIOS)' ./api/sdk || failed=1; \
+	$(TEST) -timeout 40m -run '$(PLAIN_API_TESTS)' ./api || failed=1; \
+	for m in cmd/peers $(SDK_MODULES); do (cd $$m && $(TEST) .) || failed=1; done; \
+	exit $$failed
 
 # These tests mostly wait for leases and archive windows, so more of them run at once than there are cores.
 test-compat: build extension ## Check that programs and data of every release still work (needs npm and python3)

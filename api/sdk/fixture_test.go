@@ -84,6 +84,9 @@ func newFixture(t *testing.T, l language) *fixture {
 	f := &fixture{T: t, language: l, db: dbtest.New(t), gate: filepath.Join(t.TempDir(), "gate")}
 	f.url = serveBehind(t, func(cfg *api.Config) { cfg.DatabaseURL, cfg.PoolSize = f.db.DSN, 4 }, f.proxy)
 	t.Cleanup(func() {
+		if strings.Contains(f.output.String(), impossibleTransition) {
+			t.Error(impossibleTransition)
+		}
 		if t.Failed() {
 			t.Log(f.output.String())
 		}
@@ -234,3 +237,6 @@ func (f *fixture) databaseURL() string {
 	settings := url.Values{"host": {c.Host}, "port": {fmt.Sprint(c.Port)}, "user": {c.User}, "password": {c.Password}}
 	return "postgresql:///" + c.Database + "?" + settings.Encode()
 }
+
+// impossibleTransition is what a Go worker logs instead of panicking.
+const impossibleTransition = "impossible change of a lease's state"

@@ -81,6 +81,7 @@ func runModel(t *testing.T, l language, seed uint64) {
 	t.Logf("REGENT_MODEL_SEED=%d: %s", seed, must(json.Marshal(p)))
 	d := newDriver(t, l, p)
 	d.run()
+	require.NotContains(t, d.output.String(), impossibleTransition)
 	for _, c := range modelChecks {
 		var found []string
 		c.check(d.history, func(format string, args ...any) { found = append(found, fmt.Sprintf(format, args...)) })
