@@ -4,6 +4,8 @@ from collections.abc import Callable
 from typing import Any, TypeVar, Unpack
 
 from django.conf import settings
+from django.db import connections
+from django.db.transaction import TransactionManagementError
 
 from .. import Regent, _jobs, _statements
 from .._django_database import Alias
@@ -22,6 +24,18 @@ _FUNCTIONS: dict[object, str] = {_jobs.status: "get_job_v1", _jobs.cancel: "canc
 
 
 class _Job(JobHandle[R]):
+    # Identifies the transaction that has enqueued the job, because Django replaces this list when one ends.
+    _commit_hooks: object = None
+
+    def wait(self, timeout: float | None = None) -> R:
+        is_uncommitted = self._commit_hooks is connections[alias()].run_on_commit
+        if is_uncommitted and self.status().state in ("scheduled", "pending", "retrying"):
+            raise TransactionManagementError(
+                f"no worker can run the job of task {self._task.name!r}, because its transaction has not committed; "
+                "wait after the atomic block, or in a test call run_tasks first"
+            )
+        return super().wait(timeout)
+
     def _call(self, operation: Callable[..., Steps[Job]]) -> Steps[JobStatus[R]]:
         def in_database(_: object, reference: str, *, group: str) -> Steps[Job]:
             yield from ()  # it makes no request
@@ -37,7 +51,10 @@ class DjangoTask(Task[V, R]):
         if within is not None:
             return self.job(super().enqueue(payload, within=within, **options).reference)
         with in_transaction() as connection:
-            return self.enqueue(payload, within=connection, **options)
+            job: _Job[R] = _Job(self, super().enqueue(payload, within=connection, **options).reference)
+            if connection.in_atomic_block and connection.commit_on_exit:  # a manual commit keeps the list
+                job._commit_hooks = connection.run_on_commit
+            return job
 
     def job(self, reference: str) -> JobHandle[R]:
         return _Job(self, self._own(reference))

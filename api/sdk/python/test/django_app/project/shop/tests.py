@@ -249,6 +249,23 @@ class Commits(TransactionTestCase):
         self.assertRaises(exceptions.TaskResultDoesNotExist, result.refresh)
         self.leave_something()
 
+    def test_waiting_for_a_job_before_its_commit(self) -> None:
+        @transaction.atomic
+        def step(amount: int, earlier: Any = None) -> Any:
+            if earlier:
+                self.assertRaises(TimeoutError, earlier.wait, 0)
+            job = bill.enqueue(Invoice("ada", amount))
+            self.assertRaisesRegex(transaction.TransactionManagementError, "has not committed", job.wait, 0)
+            transaction.on_commit(lambda: self.assertRaises(TimeoutError, job.wait, 0))
+            return job
+
+        step(5, step(4))
+        self.assertRaises(TimeoutError, bill.enqueue(Invoice("ada", 2)).wait, 0)
+        with transaction.atomic():  # as in a TestCase
+            job = bill.enqueue(Invoice("ada", 3))
+            run_tasks()
+            self.assertEqual(job.wait(), Invoice("ada", 3))
+
     def test_open_transactions_do_not_wait_for_each_other(self) -> None:
         def enqueue() -> None:
             note.enqueue("other")
