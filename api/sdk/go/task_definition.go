@@ -66,6 +66,9 @@ func (q querier) ensuringQueue(d *rest.QueueDefinition) querier {
 	const ensured = `(CASE WHEN queen.ensure_job_queue_v1($1, $3::text::jsonb) IS NOT NULL THEN $1 END,`
 	definition, _ := json.Marshal(d) // numbers can always be encoded
 	return func(ctx context.Context, statement string, args ...any) Row {
+		if len(args) == 0 { // a check of the schema, which names no queue
+			return q(ctx, statement)
+		}
 		return q(ctx, strings.Replace(statement, "($1,", ensured, 1), append(args, string(definition))...)
 	}
 }
