@@ -246,7 +246,7 @@ func TestChangedNeverRoundsSinceUp(t *testing.T) {
 	ts := apitest.NewServer(t)
 	ts.PushOne("q", "p", `1`)
 	for range apitest.Size(50, 200) {
-		at := time.Unix(1_700_000_000+rand.Int64N(1e8), rand.Int64N(1e9)).UTC()
+		at := time.Unix(1_600_000_000+rand.Int64N(1e8), rand.Int64N(1e9)).UTC() // a write cannot lie in the future
 		// The last microsecond that lists the partition is 2 s after its timestamp.
 		ts.Exec(`UPDATE queen.log_partitions SET last_write_at = $1::timestamptz - interval '2 s'`, at.Truncate(time.Microsecond))
 		got := postChanged(ts, changedEntry("q", at.Format(time.RFC3339Nano), "", 0), changedEntry("q", at.Truncate(time.Microsecond).Add(time.Microsecond).Format(time.RFC3339Nano), "", 0),
