@@ -1,0 +1,3 @@
+package db
+
+var maintenanceHistory = []historyTopic{}
