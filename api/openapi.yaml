@@ -1759,6 +1759,12 @@ components:
         alone:
           description: "For a lease taken with isolateCrashes: no other handler runs in the process, so an expiry may dead-letter the message."
           type: boolean
+        consumerGroup:
+          description: Group of the leases; queue mode is __QUEUE_MODE__. Without it, all groups are searched.
+          examples:
+            - billing
+          maxLength: 255
+          type: string
         leaseIds:
           description: The values from the popped messages.
           items:

@@ -281,16 +281,18 @@ SELECT item, renewed, expires_at, locked FROM queen.log_extend_leases_v1(
     p_tenant_id => $3::uuid,
     p_alone => $4::boolean,
     p_timed_out => $5::boolean,
-    p_unstarted => $6::integer[])
+    p_unstarted => $6::integer[],
+    p_consumer_group => $7::text)
 `
 
 type ExtendLeasesParams struct {
-	LeaseIds  []string
-	Seconds   int32
-	TenantID  uuid.UUID
-	Alone     bool
-	TimedOut  *bool
-	Unstarted []int32
+	LeaseIds      []string
+	Seconds       int32
+	TenantID      uuid.UUID
+	Alone         bool
+	TimedOut      *bool
+	Unstarted     []int32
+	ConsumerGroup *string
 }
 
 // ExtendLeases extends the given leases without waiting for locks.
@@ -302,6 +304,7 @@ func (q *Queries) ExtendLeases(ctx context.Context, arg ExtendLeasesParams) ([]E
 		arg.Alone,
 		arg.TimedOut,
 		arg.Unstarted,
+		arg.ConsumerGroup,
 	)
 	if err != nil {
 		return nil, err

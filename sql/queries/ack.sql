@@ -67,7 +67,8 @@ SELECT * FROM queen.log_extend_leases_v1(
     p_tenant_id => @tenant_id::uuid,
     p_alone => @alone::boolean,
     p_timed_out => sqlc.narg('timed_out')::boolean,
-    p_unstarted => @unstarted::integer[]);
+    p_unstarted => @unstarted::integer[],
+    p_consumer_group => sqlc.narg('consumer_group')::text);
 
 -- name: ExtendLease :one
 -- ExtendLease extends all active leases with the given lease id.

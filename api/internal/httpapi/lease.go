@@ -64,9 +64,12 @@ func (h *leaseHandler) extendLeases(ctx context.Context, in *extendLeasesInput) 
 	if n := len(in.Body.Unstarted); n > 0 && n != len(in.Body.LeaseIDs) {
 		return nil, wire.BadField("unstarted", "must have a number for each lease")
 	}
+	if invalid := checkName("consumerGroup", in.Body.ConsumerGroup); invalid != nil {
+		return nil, invalid
+	}
 	rows, err := h.consumer.ExtendLeases(ctx, db.ExtendLeasesParams{
 		LeaseIds: in.Body.LeaseIDs, Seconds: in.Body.Seconds, Alone: in.Body.Alone, TimedOut: in.Body.TimedOut,
-		Unstarted: in.Body.Unstarted, TenantID: auth.Tenant(ctx),
+		Unstarted: in.Body.Unstarted, ConsumerGroup: codec.NilIfEmpty(in.Body.ConsumerGroup), TenantID: auth.Tenant(ctx),
 	})
 	if err != nil {
 		return nil, h.fail(ctx, "extend leases", err)

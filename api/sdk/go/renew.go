@@ -115,7 +115,7 @@ func (r *renewer) confirm(l *lease) bool {
 func (r *renewer) extend(ctx context.Context, leases []*lease, state extension) ([]rest.LeaseExtension, error) {
 	ctx, cancel := context.WithTimeout(ctx, max(r.Lease/4, time.Second))
 	defer cancel()
-	body := rest.ExtendLeasesRequest{Seconds: int32(r.Lease.Seconds())}
+	body := rest.ExtendLeasesRequest{Seconds: int32(r.Lease.Seconds()), ConsumerGroup: optional(cmp.Or(r.Group, queueMode))}
 	if state.alone {
 		body.Alone = &state.alone
 	}

@@ -27,7 +27,7 @@ BEGIN
     WHERE current_setting('regent.cancellations', true) NOT IN ('', '1');
     FOR r_cursor IN
         SELECT * FROM queen.log_consumers c
-        WHERE c.partition_id = r.partition_id AND r.consumer_group IN ('', c.consumer_group)
+        WHERE c.partition_id = r.partition_id AND queen._matches_group(c.consumer_group, nullif(r.consumer_group, ''))
         ORDER BY c.consumer_group FOR UPDATE
     LOOP
         IF r."offset" <= r_cursor.committed THEN

@@ -62,7 +62,7 @@ BEGIN
     END;
     BEGIN
         PERFORM FROM queen.log_consumers c
-        WHERE c.partition_id = p_partition_id AND (c.consumer_group <> p_group) IS NOT TRUE
+        WHERE c.partition_id = p_partition_id AND queen._matches_group(c.consumer_group, p_group)
         ORDER BY c.consumer_group FOR KEY SHARE;
         PERFORM queen._raise('QN001', 'the pops have ended'); -- releases the locks
     EXCEPTION WHEN SQLSTATE 'QN001' THEN

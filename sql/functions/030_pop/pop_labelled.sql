@@ -91,11 +91,21 @@ BEGIN
     END IF;
 END $$;
 
--- Returns a tenant's queues with the given labels. An empty label matches any.
+-- Returns a tenant's queues with the given labels. An empty label matches any. The function is inlined, and each branch
+-- has its own index.
 CREATE OR REPLACE FUNCTION queen._labelled(p_tenant_id uuid, p_namespace text, p_task text) RETURNS SETOF queen.queues
 LANGUAGE sql STABLE AS $$
+    SELECT q.* FROM (
+        SELECT * FROM queen.queues x
+        WHERE x.tenant_id = p_tenant_id AND x.namespace = p_namespace AND x.namespace <> ''
+          AND (coalesce(p_task, '') = '' OR x.task = p_task)
+        UNION ALL
+        SELECT * FROM queen.queues x
+        WHERE x.tenant_id = p_tenant_id AND x.task = p_task AND x.task <> '' AND coalesce(p_namespace, '') = ''
+        OFFSET 0 -- without the test of deleted_at, the index on names cannot be chosen
+    ) q
+    WHERE q.deleted_at IS NULL
+    UNION ALL
     SELECT q.* FROM queen.queues q
-    WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
-      AND (coalesce(p_namespace, '') = '' OR q.namespace = p_namespace)
-      AND (coalesce(p_task, '') = '' OR q.task = p_task)
+    WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL AND coalesce(p_namespace, '') = '' AND coalesce(p_task, '') = ''
 $$;

@@ -2,7 +2,7 @@
  * Extends a lease in all its partitions. It never shortens a lease or revives an expired one. An extension also shows
  * that the consumer has started the batch; see _expire_lease, also for p_alone. p_timed_out is NULL if the consumer has
  * no timeout. A handler that is within its timeout is not stuck, however long that is. For p_unstarted, see
- * _refund_waiting.
+ * _refund_waiting. A lease's id does not tell its group, so without p_group each cursor of its partitions is tried.
  *
  * Locks:     cursors in (partition, group) order, or only the open messages; FOR UPDATE, or with p_skip_locked SKIP
  *            LOCKED.
@@ -15,6 +15,7 @@ CREATE OR REPLACE FUNCTION queen._extend_lease(
     p_alone boolean,
     p_timed_out boolean,
     p_unstarted integer,
+    p_group text,
     OUT renewed integer,
     OUT expires_at timestamptz,
     OUT locked boolean
@@ -33,12 +34,11 @@ BEGIN
     locked := false;
     r_ack.lease_id := p_lease_id;
     r_ack.skip_locked := p_skip_locked;
-    -- The id of an open lease does not tell its group, so each cursor with open messages is tried.
     FOR r IN
         SELECT c.partition_id, c.consumer_group, o.queue_id
         FROM queen.log_consumers c
         CROSS JOIN LATERAL queen._owner(c.partition_id) o
-        WHERE c.partition_id = ANY (v_ids) AND o.tenant_id = p_tenant_id
+        WHERE c.partition_id = ANY (v_ids) AND queen._matches_group(c.consumer_group, p_group) AND o.tenant_id = p_tenant_id
           AND CASE WHEN v_open THEN c.next_due IS NOT NULL ELSE c.worker_id = p_lease_id END
         ORDER BY 1, 2
     LOOP

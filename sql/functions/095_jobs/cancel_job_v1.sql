@@ -58,7 +58,8 @@ COMMENT ON FUNCTION queen.cancel_job_v1(text, text, uuid) IS
 CREATE OR REPLACE FUNCTION queen._check_cancelable(p_queue_id uuid, p_partition_id uuid, p_group text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    IF NOT (SELECT bool_or(g.consumer_group = p_group COLLATE "C") FROM queen._read_positions(p_partition_id, p_queue_id) g) THEN
+    IF NOT EXISTS (SELECT FROM queen._read_positions(p_partition_id, p_queue_id) g WHERE queen._matches_group(g.consumer_group, p_group))
+       AND EXISTS (SELECT FROM queen._read_positions(p_partition_id, p_queue_id)) THEN
         PERFORM queen._raise('QN404', format('consumerGroup %s does not read this queue', to_json(p_group)), 'consumerGroup');
     ELSIF p_group IS NULL AND (SELECT q.numbered_partitions > 0 FROM queen.queues q WHERE q.id = p_queue_id)
        OR queen._kafka_hold_seconds(p_queue_id, p_group) > 0 OR EXISTS (

@@ -120,7 +120,7 @@ BEGIN
     FOR r_group IN
         WITH groups AS (
             SELECT g.consumer_group AS name, g.committed FROM queen._read_positions(p_partition_id, r_part.queue_id) g
-            WHERE (g.consumer_group <> p_group COLLATE "C") IS NOT TRUE AND p_offset >= 0)
+            WHERE queen._matches_group(g.consumer_group, p_group) AND p_offset >= 0)
         SELECT g.name, g.committed FROM groups g WHERE r_queue.id IS NOT NULL
         UNION ALL
         SELECT p_group, NULL WHERE r_queue.id IS NOT NULL AND NOT EXISTS (SELECT FROM groups)

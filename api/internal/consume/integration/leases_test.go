@@ -63,6 +63,19 @@ func TestSeparateLeasesEndIndependently(t *testing.T) {
 	require.ElementsMatch(t, []string{"2 1", "0 2", "0 1"}, next, "the completed, the failed and the fifth partition")
 }
 
+func TestExtensionForAGroupFindsOnlyItsLeases(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.Fill("q", 1, 1)
+	named, unnamed := ts.Pop("q", apitest.GroupG).Messages[0], ts.Pop("q", "").Messages[0]
+	for group, want := range map[string][]bool{"g": {true, false}, "__QUEUE_MODE__": {false, true}, "": {true, true}} {
+		var response wire.ExtendLeasesResponse
+		ts.Post("/api/v1/leases/extend", fmt.Sprintf(`{"leaseIds":[%q,%q],"seconds":60,"consumerGroup":%q}`,
+			named.LeaseID, unnamed.LeaseID, group)).Decode(t, &response)
+		require.Equal(t, want, []bool{response.Results[0].Success, response.Results[1].Success}, group)
+	}
+}
+
 func expireLeases(ts *apitest.Server) {
 	ts.Exec(`UPDATE queen.log_consumers SET lease_expires_at = clock_timestamp() WHERE worker_id IS NOT NULL`)
 }
@@ -177,6 +190,7 @@ func TestInvalidLeaseRequestsNameTheField(t *testing.T) {
 		{"stack", "/ack", `{"stack":[]}`},
 		{"timedOut", "/leases/extend", `{"leaseIds":[],"seconds":1,"timedOut":1}`},
 		{"unstarted", "/leases/extend", `{"leaseIds":["a"],"seconds":1,"unstarted":[1,2]}`},
+		{"consumerGroup", "/leases/extend", `{"leaseIds":[],"seconds":1,"consumerGroup":"\u0000"}`},
 		{"offset", "/ack", `{"offset":-1}`},
 		{"offset", "/ack", `{"offset":"1"}`},
 		{"unstarted", "/ack", `{"unstarted":1}`},

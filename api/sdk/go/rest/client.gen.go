@@ -1857,6 +1857,11 @@ type ExtendLeasesRequest struct {
 	// Alone For a lease taken with isolateCrashes: no other handler runs in the process, so an expiry may dead-letter the message.
 	Alone *bool `json:"alone,omitempty"`
 
+	// ConsumerGroup Group of the leases; queue mode is __QUEUE_MODE__. Without it, all groups are searched.
+	//
+	// Example: billing
+	ConsumerGroup *string `json:"consumerGroup,omitempty"`
+
 	// LeaseIds The values from the popped messages.
 	LeaseIds []string `json:"leaseIds"`
 

@@ -11,6 +11,7 @@ import httpx
 from ._fetch import MAX_LEASES_PER_POP
 from ._http import results
 from ._lease import Lease
+from ._queues import QUEUE_MODE
 from ._schedule import Scheduler
 from ._steps import members
 from ._types import LeaseLost, RegentError
@@ -164,6 +165,7 @@ class Renewer:
         """Make one attempt and return a result for each lease."""
         unstarted = [overdue(self._worker, lease) for lease in leases]
         told = members(
+            consumerGroup=self._worker.options.group or QUEUE_MODE,
             alone=state.alone or None,
             timedOut=state.timed_out if self._worker.options.timeout else None,
             unstarted=unstarted if any(unstarted) else None,

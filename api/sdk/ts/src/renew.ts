@@ -3,6 +3,7 @@ import { check, LeaseLost } from './errors.js';
 import { MAX_LEASES_PER_POP } from './fetch.js';
 import { extendLease, extendLeases } from './gen/sdk.gen.js';
 import type { Lease } from './lease.js';
+import { QUEUE_MODE } from './queue.js';
 import { bounded, hasStatus, sleep } from './retry.js';
 import type { Scheduler } from './schedule.js';
 import { overdue, warnOfSlowHandlers } from './watch.js';
@@ -137,7 +138,7 @@ export class Renewer {
     const { client, options } = this.worker;
     const unstarted = leases.map((lease) => overdue(this.worker, lease));
     const body = {
-      leaseIds: leases.map((lease) => lease.id), seconds: options.leaseSeconds,
+      leaseIds: leases.map((lease) => lease.id), seconds: options.leaseSeconds, consumerGroup: options.group || QUEUE_MODE,
       alone: state.alone || undefined, timedOut: options.timeoutMs < Infinity ? state.timedOut : undefined,
       unstarted: unstarted.some(Boolean) ? unstarted : undefined,
     };

@@ -1007,6 +1007,10 @@ export type ExtendLeasesRequest = {
      */
     alone?: boolean;
     /**
+     * Group of the leases; queue mode is __QUEUE_MODE__. Without it, all groups are searched.
+     */
+    consumerGroup?: string;
+    /**
      * The values from the popped messages.
      */
     leaseIds: Array<string>;

@@ -23,6 +23,8 @@ class ExtendLeasesRequest:
             partitions stuck. Omit it if they have no timeout.
         unstarted (list[int] | Unset): For each lease, the number of messages at its end that wait behind a slow handler
             and will not be started under a rate limit. They return their tokens now, and the lease returns no more later.
+        consumer_group (str | Unset): Group of the leases; queue mode is __QUEUE_MODE__. Without it, all groups are
+            searched.
     """
 
     lease_ids: list[str]
@@ -30,6 +32,7 @@ class ExtendLeasesRequest:
     alone: bool | Unset = UNSET
     timed_out: bool | Unset = UNSET
     unstarted: list[int] | Unset = UNSET
+    consumer_group: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -45,6 +48,8 @@ class ExtendLeasesRequest:
         if not isinstance(self.unstarted, Unset):
             unstarted = self.unstarted
 
+        consumer_group = self.consumer_group
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -59,6 +64,8 @@ class ExtendLeasesRequest:
             field_dict["timedOut"] = timed_out
         if unstarted is not UNSET:
             field_dict["unstarted"] = unstarted
+        if consumer_group is not UNSET:
+            field_dict["consumerGroup"] = consumer_group
 
         return field_dict
 
@@ -75,12 +82,15 @@ class ExtendLeasesRequest:
 
         unstarted = cast(list[int], d.pop("unstarted", UNSET))
 
+        consumer_group = d.pop("consumerGroup", UNSET)
+
         extend_leases_request = cls(
             lease_ids=lease_ids,
             seconds=seconds,
             alone=alone,
             timed_out=timed_out,
             unstarted=unstarted,
+            consumer_group=consumer_group,
         )
 
         extend_leases_request.additional_properties = d
