@@ -68,12 +68,7 @@ func (s *Server) buildMessagePath() {
 		ReadFailed:          p.Keyring.Queues.LoadFailed,
 		DatabaseUnavailable: func() bool { return p.Producer.DatabaseUnavailable() },
 		PopChanged:          func() { p.Waiting.WakeAll() },
-		Unchanged: func() <-chan struct{} {
-			if p.Keyring.Queues.Tracking() {
-				return nil // a lost announcement could let a payload of an encrypted queue into the spool
-			}
-			return p.Notifier.Unchanged()
-		},
+		Unchanged:           p.Notifier.Unchanged,
 	}, p.Pool, s.log)
 	p.Waiting = waiting.New(waiting.Config{
 		Repair: 10 * time.Second, ProbeInitial: c.PopWaitInitial, ProbeMax: c.PopWaitMax, ProbeThreshold: c.PopWaitThreshold, ProbeFactor: c.PopWaitFactor,

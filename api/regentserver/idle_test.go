@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api"
 	"regent.local/regent/api/internal/components"
 	"regent.local/regent/db/dbtest"
 )
@@ -63,14 +64,14 @@ func newAnnouncingDatabase(t *testing.T) *dbtest.Database {
 }
 
 // startIdle starts a server with a waiting worker for each of the queues 0, 1 and so on.
-func startIdle(t *testing.T, db *dbtest.Database, queues int, record *statements) (*Server, []*consumer) {
+func startIdle(t *testing.T, db *dbtest.Database, queues int, record *statements, spool string) (*Server, []*consumer) {
 	config, err := pgxpool.ParseConfig(db.DSN)
 	require.NoError(t, err)
 	config.BeforeConnect = func(_ context.Context, c *pgx.ConnConfig) error {
 		c.Tracer = record
 		return nil
 	}
-	s, workers := start(t, Options{Pool: config}), []*consumer{}
+	s, workers := start(t, Options{Pool: config, Configure: func(c *api.Config) { c.BufferDir = spool }}), []*consumer{}
 	for i := range queues {
 		workers = append(workers, consume(t, s, fmt.Sprint(i)))
 	}
@@ -84,7 +85,7 @@ func TestAnIdleServerRunsFiveStatementsASecond(t *testing.T) {
 	if testing.Short() {
 		window = 4 * time.Second
 	}
-	_, workers := startIdle(t, db, 35, record)
+	_, workers := startIdle(t, db, 35, record, t.TempDir()) // without a key, a spool needs the list of encrypted queues
 	record.awaitRate(t, 5, window)
 	exec(t, db, `SELECT queen.push_v1('34', '"pushed"')`)
 	workers[34].expect("pushed")
@@ -95,7 +96,7 @@ func TestEightIdleServersRunFortyStatementsASecondOnTwentyFourConnections(t *tes
 	t.Parallel()
 	db, record := newAnnouncingDatabase(t), &statements{}
 	for range 8 {
-		startIdle(t, db, 4, record)
+		startIdle(t, db, 4, record, "")
 	}
 	record.awaitRate(t, 40, 20*time.Second)
 	awaitTrue(t, db, `SELECT count(*) <= 24 FROM pg_stat_activity
@@ -105,7 +106,7 @@ func TestEightIdleServersRunFortyStatementsASecondOnTwentyFourConnections(t *tes
 func TestAServerThatHasStoppedPollingNoticesChangesFromSQL(t *testing.T) {
 	t.Parallel()
 	db := newAnnouncingDatabase(t)
-	s, workers := startIdle(t, db, 1, &statements{})
+	s, workers := startIdle(t, db, 1, &statements{}, "")
 	parts := components.Of(s.api)
 	change := func(statements string) {
 		t.Helper()

@@ -1,5 +1,5 @@
 /*
- * Returns the encrypted queues of all tenants. A server without a key polls this twice a second, so that it knows
+ * Returns the encrypted queues of all tenants. A server without a key reads this periodically, so that it knows
  * which queues it must not spool when the database is unavailable.
  *
  * Bounds:    one scan of the queues.
