@@ -74,6 +74,44 @@ func TestPushBesideAnOldSnapshotStaysCheap(t *testing.T) {
 	r.check()
 }
 
+// rarePushes pushes for two hours, to each partition pN every N times 30 seconds, and records the buffers of each push.
+const rarePushes = `DO $$
+DECLARE
+    v_gap integer;
+    v_plan json;
+BEGIN
+    CREATE TABLE costs (tick integer, gap integer, buffers integer);
+    FOR v_tick IN 0..240 LOOP
+        PERFORM setval('public.clock_offset_ms', pg_sequence_last_value('public.clock_offset_ms') + 30000);
+        PERFORM queen.log_mark_clock_v1(), queen.log_settle_heads_step_v1();
+        COMMIT;
+        PERFORM queen.log_purge_hashes_step_v1(d.partition_id, d.before)
+        FROM queen.log_retention_due_v1(p_resume => true) d, generate_series(1, 2);
+        COMMIT;
+        FOREACH v_gap IN ARRAY '{1,2,4,6,8,16}'::integer[] LOOP
+            CONTINUE WHEN v_tick % v_gap > 0;
+            EXECUTE format('EXPLAIN (ANALYZE, BUFFERS, FORMAT json) SELECT queen.%s', CASE WHEN v_gap NOT IN (2, 6)
+                THEN format('push_v1(''q'', ''1'', ''p%s'')', v_gap)
+                ELSE format('push_many_v1(''q'', ''{1,2}'', ''{p%1$s,p%1$s}'')', v_gap) END) INTO v_plan;
+            INSERT INTO costs VALUES (v_tick, v_gap, (v_plan #>> '{0,Plan,Shared Hit Blocks}')::integer);
+            COMMIT;
+        END LOOP;
+    END LOOP;
+END $$`
+
+func TestRarePushesBesideAnOldSnapshotStayCheap(t *testing.T) {
+	dbtest.Slow(t)
+	r := besideOldSnapshot(t)
+	r.exec(rarePushes)
+	// The mean of each half hour counts, because the rare push that updates the row reads all its versions.
+	require.Empty(t, column[string](t, r.db, `SELECT format('every %s s: %s buffers', 30 * gap, round(avg(buffers)))
+		FROM costs c WHERE tick > 0 GROUP BY gap, (tick - 1) / 60
+		HAVING avg(buffers) > 3 * (SELECT f.buffers FROM costs f WHERE f.gap = c.gap AND f.tick = c.gap)`))
+	// Searches visit a partition for as long as it is ahead.
+	r.wants(r.a, lastWriteIsAhead+` AND name = 'p16'`, int64(0))
+	r.check()
+}
+
 // While pushes leave the partition row alone, its last_write_at lies ahead. No reader may show that time or miss a push.
 func TestReadersBesideAnOldSnapshot(t *testing.T) {
 	r := besideOldSnapshot(t)
@@ -111,6 +149,11 @@ func TestReadersBesideAnOldSnapshot(t *testing.T) {
 		r.wants(r.a, `SELECT max(t.at) <= clock_timestamp() FROM (`+times+`) t (at)`, true)
 	}
 	r.wants(r.a, `SELECT count(*) FROM queen._doctor_clock()`, int64(0))
+	r.exec(fmt.Sprintf(advance, 2000))
+	r.exec(`SELECT queen.push_v1('q', '1', 'p3')`)
+	r.wants(r.a, `SELECT (queen.get_partition_liveness_v1() #>> '{rows,0,newestWriteAt}')::timestamptz
+		= (SELECT date_trunc('second', max(created_at)) FROM queen.log_segments)`, true)
+	r.wants(r.a, popAllOfThem, int64(1))
 
 	// A needless repair of the clock must not move a pending partition below the watermark.
 	r.exec(`SELECT queen.push_v1('q', '1', 'p2')`)

@@ -1,8 +1,8 @@
 -- While an old snapshot is open, PostgreSQL keeps every version of a row, and each update of a partition row checks all
--- of them in its unique indexes. A push to a busy partition then sets last_write_at up to five minutes ahead, so that the
--- pushes until that time can leave the row alone. Readers need only that it is not more than a second before the last
+-- of them in its unique indexes. A push to a busy partition then sets last_write_at up to half an hour ahead, so that
+-- the pushes until that time can leave the row alone. Readers need only that it is not more than a second before the last
 -- push, and merely look at the partition for longer. It never moves back, because a scan watermark may have passed the
--- time of that push. Whatever shows it to users takes _last_write.
+-- time of that push. Whatever shows it to users takes _last_write, with the head_stamp of partition_head.
 
 -- Returns the time to which a busy partition's last_write_at may be set, or NULL. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._rare_updates_until() RETURNS timestamptz
@@ -10,19 +10,28 @@ LANGUAGE sql VOLATILE AS $$
     SELECT to_timestamp(pg_sequence_last_value('queen.rare_updates_until'))
 $$;
 
--- Returns the last_write_at that a push at p_stamp sets ahead, or NULL. A partition with few or rare pushes collects few
--- versions, and there may be too many such partitions for every search to visit. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._write_ahead(
-    p_until timestamptz,
-    p_stamp timestamptz,
-    p_last_offset bigint,
-    p_last_write_at timestamptz
-) RETURNS timestamptz
-LANGUAGE sql STABLE PARALLEL SAFE AS $$
-    -- p_until is further ahead only if the clock has stepped back.
-    SELECT CASE WHEN p_until BETWEEN p_stamp AND p_stamp + interval '301 seconds' AND p_last_offset >= 32
-        AND p_last_write_at > p_stamp - interval '10 seconds' THEN p_until END
-$$;
+/*
+ * Returns the last_write_at that a push at p_stamp sets ahead, or NULL. A partition is busy if it has had 20 messages since
+ * the snapshot began. The others collect few versions, and there may be too many of them for every search to visit.
+ * Callers first test that p_until is after p_stamp, which saves them the call.
+ *
+ * Bounds:    two index lookups.
+ */
+CREATE OR REPLACE FUNCTION queen._write_ahead(p_until timestamptz, p_stamp timestamptz, r_partition queen.log_partitions)
+RETURNS timestamptz
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_offset bigint := r_partition.last_offset - 19;
+BEGIN
+    -- p_until is further ahead only if the clock has stepped back. The segment or its hash row may have been deleted.
+    RETURN CASE WHEN p_until <= p_stamp + interval '1801 seconds' AND p_stamp - 4 * (p_until - p_stamp) < coalesce(
+        (SELECT s.created_at FROM queen.log_segments s
+         WHERE s.partition_id = r_partition.id AND s.base_offset BETWEEN r_partition.log_start AND v_offset
+         ORDER BY s.base_offset DESC LIMIT 1),
+        (SELECT t.created_at FROM queen.log_txns t
+         WHERE t.partition_id = r_partition.id AND t.base_offset BETWEEN r_partition.txns_start AND v_offset
+         ORDER BY t.base_offset DESC LIMIT 1)) THEN p_until END;
+END $$;
 
 -- Returns the second of a partition's last push, or the one before it. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._last_write(p_last_write_at timestamptz, p_head_stamp timestamptz) RETURNS timestamptz
@@ -31,16 +40,16 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 $$;
 
 /*
- * Sets _rare_updates_until ahead by half the age of the oldest snapshot, if that is over 15 seconds. The versions of a
- * row then grow with the logarithm of the age for ten minutes, and by one every five minutes afterwards.
+ * Sets _rare_updates_until ahead by a quarter of the age of the oldest snapshot, if that is over 15 seconds. The versions
+ * of a row then grow with the logarithm of the age for two hours, and by one every half hour afterwards.
  *
- * Bounds:    one scan of the sessions, and the clock marks since that snapshot, for at most an hour.
+ * Bounds:    one scan of the sessions, and the clock marks since that snapshot, for at most two hours.
  */
 CREATE OR REPLACE FUNCTION queen._watch_snapshots(p_now timestamptz) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_age integer := age(pg_snapshot_xmin(pg_current_snapshot())::xid); -- covers the writers of all databases
-    v_from timestamptz := p_now - interval '1 hour';
+    v_from timestamptz := p_now - interval '2 hours';
     v_seconds double precision;
 BEGIN
     -- A walsender has no database. usesysid is NULL only for autovacuum, whose snapshots keep nothing.
@@ -59,6 +68,8 @@ BEGIN
         ORDER BY x.marked_at DESC LIMIT 1), v_from)
     ORDER BY m.marked_at OFFSET 1 LIMIT 1;
     IF v_seconds > 15 THEN
-        PERFORM setval('queen.rare_updates_until', (extract(epoch FROM p_now) + least(v_seconds / 2, 300))::bigint);
+        PERFORM setval('queen.rare_updates_until', (extract(epoch FROM p_now) + v_seconds / 4)::bigint);
+    ELSIF queen._rare_updates_until() > p_now THEN
+        PERFORM setval('queen.rare_updates_until', 0);
     END IF;
 END $$;

@@ -58,8 +58,7 @@ BEGIN
     IF r_partition.settled OR r_partition.oldest_live_at IS NULL OR r_partition.oldest_txn_at IS NULL
        OR v_stamp > r_partition.last_write_at + interval '1 second' THEN
         IF queen._rare_updates_until() > v_stamp THEN
-            v_ahead := queen._write_ahead(queen._rare_updates_until(), v_stamp, r_partition.last_offset,
-                r_partition.last_write_at);
+            v_ahead := queen._write_ahead(queen._rare_updates_until(), v_stamp, r_partition);
         END IF;
         UPDATE queen.log_partitions p
         SET last_write_at = greatest(p.last_write_at, date_trunc('second', v_stamp), v_ahead), last_offset = v_offset,

@@ -75,10 +75,10 @@ BEGIN
         v_until := queen._rare_updates_until();
         UPDATE queen.log_partitions p
         SET last_write_at = greatest(p.last_write_at, date_trunc('second', h.last_stamp),
-                queen._write_ahead(v_until, h.last_stamp, p.last_offset, p.last_write_at)),
+                CASE WHEN v_until > h.last_stamp THEN queen._write_ahead(v_until, h.last_stamp, p) END),
             last_offset = h.last_offset, last_stamp = h.last_stamp, last_cum = h.cum_bytes,
             settled = queen._stays_settled(p.settled, p.last_stamp, h.last_stamp)
-                AND queen._write_ahead(v_until, h.last_stamp, p.last_offset, p.last_write_at) IS NULL,
+                AND CASE WHEN v_until > h.last_stamp THEN queen._write_ahead(v_until, h.last_stamp, p) END IS NULL,
             oldest_live_at = coalesce(p.oldest_live_at, h.first_stamp),
             oldest_txn_at = coalesce(p.oldest_txn_at, h.first_stamp)
         FROM unnest(v_heads) h

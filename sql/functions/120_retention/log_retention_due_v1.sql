@@ -52,7 +52,7 @@ BEGIN
         v_horizon := queen._change_horizon();
         v_queue_ids := queen._take_retention_queues();
         -- Beside an old snapshot a purge frees nothing, and adds versions of the partition row.
-        IF queen._rare_updates_until() - clock_timestamp() BETWEEN '0' AND '301 seconds' THEN
+        IF queen._rare_updates_until() - clock_timestamp() BETWEEN '0' AND '1801 seconds' THEN
             v_hash_delay := queen._rare_updates_until() - clock_timestamp();
         END IF;
     END IF;

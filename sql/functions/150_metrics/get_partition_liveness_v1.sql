@@ -36,16 +36,20 @@ BEGIN
                 'pending', l.pending) ORDER BY l.partitions DESC, l.name), '[]'))
         FROM (
             SELECT q.name, coalesce(q.namespace, '') AS namespace, coalesce(q.task, '') AS task,
-                count(p.id) AS partitions, count(*) FILTER (WHERE p.last_write_at > v_now - interval '1 hour') AS hour,
-                count(*) FILTER (WHERE p.last_write_at > v_now - interval '24 hours') AS day,
-                count(*) FILTER (WHERE p.last_write_at > v_now - interval '7 days') AS week,
+                count(p.id) AS partitions, count(*) FILTER (WHERE w.at > v_now - interval '1 hour') AS hour,
+                count(*) FILTER (WHERE w.at > v_now - interval '24 hours') AS day,
+                count(*) FILTER (WHERE w.at > v_now - interval '7 days') AS week,
                 count(*) FILTER (WHERE p.created_at > v_now - interval '24 hours') AS created,
-                min(queen._last_write(p.last_write_at, p.last_stamp)) AS oldest,
-                max(queen._last_write(p.last_write_at, p.last_stamp)) AS newest,
+                min(w.at) AS oldest,
+                max(w.at) AS newest,
                 coalesce((SELECT s.pending_messages FROM queen.stats s
                     WHERE s.stat_type = 'queue' AND s.stat_key = q.id::text), 0) AS pending
             FROM queen.queues q
             LEFT JOIN queen.log_partitions p ON p.queue_id = q.id
+            CROSS JOIN LATERAL (
+                SELECT queen._last_write(p.last_write_at, CASE WHEN p.settled THEN p.last_stamp
+                    ELSE (SELECT h.head_stamp FROM queen.partition_head h WHERE h.id = p.id) END) AS at
+            ) w
             WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL
               AND (p_queue IS NULL OR q.name = p_queue)
               AND (p_namespace IS NULL OR coalesce(q.namespace, '') = p_namespace)
