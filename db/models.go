@@ -33,7 +33,7 @@ type AckRow struct {
 	Conflated     *int64
 }
 
-// The outcome of a request for announcements: granted, busy (ask again later) or unavailable (prepared transactions are enabled).
+// The outcome of a request for announcements: granted, busy (ask again later) or unavailable (a notification could make a commit wait or fail).
 type AnnouncementRow struct {
 	Outcome  string
 	Position int64

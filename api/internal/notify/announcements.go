@@ -130,9 +130,7 @@ func (n *Notifier) keepAnnounced(ctx context.Context, echoes int64) {
 			return err
 		})
 		switch {
-		case !ok && !args.Renewal: // a lasting error is not repeated more often than renewEvery
-		case ok && row.Outcome == "unavailable": // only a restart of the database changes that
-			return
+		case !args.Renewal && (!ok || row.Outcome == "unavailable"): // what may last is not asked more often than renewEvery
 		case !ok || row.Outcome != "granted":
 			a.interrupt()
 		case n.awaitEcho(ctx, before):

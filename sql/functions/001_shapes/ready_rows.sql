@@ -61,5 +61,5 @@ SELECT
     0::bigint AS position
 WHERE false;
 COMMENT ON VIEW queen.announcement_row IS
-'The outcome of a request for announcements: granted, busy (ask again later) or unavailable (prepared transactions are '
-'enabled).';
+'The outcome of a request for announcements: granted, busy (ask again later) or unavailable (a notification could make '
+'a commit wait or fail).';

@@ -13,15 +13,29 @@ LANGUAGE sql VOLATILE AS $$
 $$;
 
 /*
+ * Reports whether a notification is harmless to the transaction that sends it, and to others:
+ * - PREPARE TRANSACTION refuses a transaction that has notified.
+ * - Such a transaction holds the NOTIFY lock of the cluster while it waits for a synchronous standby. If the standby is
+ *   gone, every other one that notifies waits too, even with synchronous_commit = local.
+ * - Its commit fails if a listener in an open transaction has let the queue of notifications fill up.
+ */
+CREATE OR REPLACE FUNCTION queen._can_announce() RETURNS boolean
+LANGUAGE sql VOLATILE AS $$
+    SELECT current_setting('max_prepared_transactions') = '0' AND current_setting('synchronous_standby_names') = ''
+        AND pg_notification_queue_usage() < 0.5
+$$;
+
+/*
  * Notifies the servers when the transaction commits, if they have asked for it. Callers first test that the sequence is
- * above 0, which saves them the call. A request can outlast a restart that enables prepared transactions.
+ * above 0, which saves them the call. If _can_announce has turned false since the request, a server finds the change
+ * with its periodic reads, until its next renewal is refused.
  *
  * Locks:     the NOTIFY lock, at commit.
  */
 CREATE OR REPLACE FUNCTION queen._announce_change() RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    IF queen._is_announcing() AND current_setting('max_prepared_transactions') = '0' THEN
+    IF queen._is_announcing() AND queen._can_announce() THEN
         PERFORM pg_notify('queen_wake', 'changed');
     END IF;
 END $$;

@@ -25,10 +25,8 @@ DECLARE
     r_out queen.announcement_row := ROW('busy', v_next::text::bigint);
 BEGIN
     PERFORM queen._require_whole_server();
-    IF current_setting('max_prepared_transactions') <> '0' THEN
-        r_out.outcome := 'unavailable'; -- PREPARE TRANSACTION refuses a transaction that has notified
-    ELSIF pg_notification_queue_usage() > 0.5 THEN
-        NULL; -- busy: a stuck listener is filling the queue, and a full one would fail every push that notifies
+    IF NOT queen._can_announce() THEN
+        r_out.outcome := 'unavailable';
     ELSIF NOT v_in_force AND EXISTS (
         SELECT FROM queen.log_txns x WHERE x.xid >= greatest(p_position, 0)::text::xid8 AND x.xid < v_next
     ) THEN
