@@ -282,7 +282,9 @@ SELECT item, error, reason FROM queen.log_kafka_heartbeat_v1(
     p_member_id => $2::text,
     p_instance_id => $3::text,
     p_generation => $4::integer,
-    p_tenant_id => $5::uuid)
+    p_tenant_id => $5::uuid,
+    p_server_id => $6::uuid,
+    p_report_ms => $7::integer)
 `
 
 type KafkaHeartbeatParams struct {
@@ -291,9 +293,11 @@ type KafkaHeartbeatParams struct {
 	InstanceID    *string
 	Generation    int32
 	TenantID      uuid.UUID
+	ServerID      *uuid.UUID
+	ReportMs      int32
 }
 
-// KafkaHeartbeat answers Heartbeat.
+// KafkaHeartbeat answers Heartbeat. With a ServerID, call KafkaRecordSilence within ReportMs unless another follows.
 func (q *Queries) KafkaHeartbeat(ctx context.Context, arg KafkaHeartbeatParams) (KafkaOutcomeRow, error) {
 	row := q.db.QueryRow(ctx, kafkaHeartbeat,
 		arg.ConsumerGroup,
@@ -301,10 +305,55 @@ func (q *Queries) KafkaHeartbeat(ctx context.Context, arg KafkaHeartbeatParams) 
 		arg.InstanceID,
 		arg.Generation,
 		arg.TenantID,
+		arg.ServerID,
+		arg.ReportMs,
 	)
 	var i KafkaOutcomeRow
 	err := row.Scan(&i.Item, &i.Error, &i.Reason)
 	return i, err
+}
+
+const kafkaIsCommitted = `-- name: KafkaIsCommitted :one
+SELECT queen.log_kafka_is_committed_v1(
+    p_group => $1::text,
+    p_member_id => $2::text,
+    p_instance_id => $3::text,
+    p_generation => $4::integer,
+    p_topics => $5::text[],
+    p_partitions => $6::integer[],
+    p_offsets => $7::bigint[],
+    p_metadata => $8::bytea[],
+    p_tenant_id => $9::uuid)
+`
+
+type KafkaIsCommittedParams struct {
+	ConsumerGroup string
+	MemberID      string
+	InstanceID    *string
+	Generation    int32
+	Topics        []string
+	Partitions    []int32
+	Offsets       []int64
+	Metadata      [][]byte
+	TenantID      uuid.UUID
+}
+
+// KafkaIsCommitted reports whether KafkaCommitOffsets would succeed and change nothing.
+func (q *Queries) KafkaIsCommitted(ctx context.Context, arg KafkaIsCommittedParams) (bool, error) {
+	row := q.db.QueryRow(ctx, kafkaIsCommitted,
+		arg.ConsumerGroup,
+		arg.MemberID,
+		arg.InstanceID,
+		arg.Generation,
+		arg.Topics,
+		arg.Partitions,
+		arg.Offsets,
+		arg.Metadata,
+		arg.TenantID,
+	)
+	var log_kafka_is_committed_v1 bool
+	err := row.Scan(&log_kafka_is_committed_v1)
+	return log_kafka_is_committed_v1, err
 }
 
 const kafkaJoinGroup = `-- name: KafkaJoinGroup :one
@@ -445,6 +494,37 @@ func (q *Queries) KafkaListGroups(ctx context.Context, states []string, tenantID
 		return nil, err
 	}
 	return items, nil
+}
+
+const kafkaRecordSilence = `-- name: KafkaRecordSilence :one
+SELECT queen.log_kafka_record_silence_v1(
+    p_group => $1::text,
+    p_member_id => $2::text,
+    p_server_id => $3::uuid,
+    p_silent_ms => $4::bigint,
+    p_tenant_id => $5::uuid)
+`
+
+type KafkaRecordSilenceParams struct {
+	ConsumerGroup string
+	MemberID      string
+	ServerID      uuid.UUID
+	SilentMs      int64
+	TenantID      uuid.UUID
+}
+
+// KafkaRecordSilence records when the heartbeats of a member have stopped. If the result is false, call it again.
+func (q *Queries) KafkaRecordSilence(ctx context.Context, arg KafkaRecordSilenceParams) (bool, error) {
+	row := q.db.QueryRow(ctx, kafkaRecordSilence,
+		arg.ConsumerGroup,
+		arg.MemberID,
+		arg.ServerID,
+		arg.SilentMs,
+		arg.TenantID,
+	)
+	var log_kafka_record_silence_v1 bool
+	err := row.Scan(&log_kafka_record_silence_v1)
+	return log_kafka_record_silence_v1, err
 }
 
 const kafkaSyncGroup = `-- name: KafkaSyncGroup :one

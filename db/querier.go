@@ -257,10 +257,12 @@ type Querier interface {
 	KafkaEndTransaction(ctx context.Context, arg KafkaEndTransactionParams) ([]KafkaCommitRow, error)
 	// KafkaFetchOffsets answers OffsetFetch, with a row for each partition in order. Nil Topics select all offsets.
 	KafkaFetchOffsets(ctx context.Context, arg KafkaFetchOffsetsParams) ([]KafkaOffsetRow, error)
-	// KafkaHeartbeat answers Heartbeat.
+	// KafkaHeartbeat answers Heartbeat. With a ServerID, call KafkaRecordSilence within ReportMs unless another follows.
 	KafkaHeartbeat(ctx context.Context, arg KafkaHeartbeatParams) (KafkaOutcomeRow, error)
 	// KafkaInitProducer answers InitProducerId. A MaxTimeoutMs of 0 means 15 minutes.
 	KafkaInitProducer(ctx context.Context, arg KafkaInitProducerParams) (KafkaProducerRow, error)
+	// KafkaIsCommitted reports whether KafkaCommitOffsets would succeed and change nothing.
+	KafkaIsCommitted(ctx context.Context, arg KafkaIsCommittedParams) (bool, error)
 	// KafkaJoinGroup answers JoinGroup. If the result is Waiting, continue with KafkaAwaitJoin. Do the same
 	// if there is no row, because it has more than MaxBytes. Zero is no limit.
 	KafkaJoinGroup(ctx context.Context, arg KafkaJoinGroupParams) (KafkaJoinRow, error)
@@ -272,6 +274,8 @@ type Querier interface {
 	KafkaListTransactions(ctx context.Context, arg KafkaListTransactionsParams) ([]KafkaTransactionRow, error)
 	// KafkaLockTransaction precedes KafkaEndTransaction, and returns the factor by which it has raised statement_timeout.
 	KafkaLockTransaction(ctx context.Context, transactionalID string, tenantID uuid.UUID) (int32, error)
+	// KafkaRecordSilence records when the heartbeats of a member have stopped. If the result is false, call it again.
+	KafkaRecordSilence(ctx context.Context, arg KafkaRecordSilenceParams) (bool, error)
 	// KafkaSyncGroup answers SyncGroup. If the result is Waiting, call it again with Repeated.
 	KafkaSyncGroup(ctx context.Context, arg KafkaSyncGroupParams) (KafkaSyncRow, error)
 	// LimitTransaction sets the statement and idle timeouts for the rest of the transaction, in milliseconds.

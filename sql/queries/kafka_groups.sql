@@ -42,12 +42,23 @@ SELECT * FROM queen.log_kafka_sync_group_v1(
     p_tenant_id => @tenant_id::uuid);
 
 -- name: KafkaHeartbeat :one
--- KafkaHeartbeat answers Heartbeat.
+-- KafkaHeartbeat answers Heartbeat. With a ServerID, call KafkaRecordSilence within ReportMs unless another follows.
 SELECT * FROM queen.log_kafka_heartbeat_v1(
     p_group => @consumer_group::text,
     p_member_id => @member_id::text,
     p_instance_id => sqlc.narg('instance_id')::text,
     p_generation => @generation::integer,
+    p_tenant_id => @tenant_id::uuid,
+    p_server_id => sqlc.narg('server_id')::uuid,
+    p_report_ms => @report_ms::integer);
+
+-- name: KafkaRecordSilence :one
+-- KafkaRecordSilence records when the heartbeats of a member have stopped. If the result is false, call it again.
+SELECT queen.log_kafka_record_silence_v1(
+    p_group => @consumer_group::text,
+    p_member_id => @member_id::text,
+    p_server_id => @server_id::uuid,
+    p_silent_ms => @silent_ms::bigint,
     p_tenant_id => @tenant_id::uuid);
 
 -- name: KafkaLeaveGroup :many
@@ -72,6 +83,19 @@ SELECT * FROM queen.log_kafka_commit_offsets_v1(
     p_transactional_id => sqlc.narg('transactional_id')::text,
     p_producer_id => @producer_id::bigint,
     p_epoch => @epoch::integer,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: KafkaIsCommitted :one
+-- KafkaIsCommitted reports whether KafkaCommitOffsets would succeed and change nothing.
+SELECT queen.log_kafka_is_committed_v1(
+    p_group => @consumer_group::text,
+    p_member_id => @member_id::text,
+    p_instance_id => sqlc.narg('instance_id')::text,
+    p_generation => @generation::integer,
+    p_topics => @topics::text[],
+    p_partitions => @partitions::integer[],
+    p_offsets => @offsets::bigint[],
+    p_metadata => @metadata::bytea[],
     p_tenant_id => @tenant_id::uuid);
 
 -- name: KafkaFetchOffsets :many

@@ -96,23 +96,6 @@ DO $$ BEGIN
     PERFORM pg_temp.reset();
 END $$;
 
--- Frequent heartbeats write nothing, and a session still lasts for its whole timeout after the last one.
-DO $$
-DECLARE
-    v_row tid;
-BEGIN
-    PERFORM pg_temp.join('a', p_session => 45000), pg_temp.sync('a', 1), pg_temp.pass('2 s');
-    v_row := (SELECT ctid FROM queen.kafka_members);
-    PERFORM pg_temp.is(pg_temp.beat('a', 1), '');
-    PERFORM pg_temp.is((SELECT ctid FROM queen.kafka_members), v_row, 'no new version of the row');
-    PERFORM pg_temp.pass('44 s');
-    PERFORM queen.log_forget_groups_step_v1();
-    PERFORM pg_temp.is(pg_temp.beat('a', 1), '');
-    PERFORM pg_temp.pass('60 s');
-    PERFORM pg_temp.is(pg_temp.beat('a', 1), 'UNKNOWN_MEMBER_ID');
-    PERFORM pg_temp.reset();
-END $$;
-
 -- Maintenance removes dead members, and later the group's row, but not its offsets.
 DO $$ BEGIN
     PERFORM pg_temp.join('a'), pg_temp.sync('a', 1), pg_temp.commit('a', 1, 5), pg_temp.pass('11 min'), queen.log_forget_groups_step_v1();

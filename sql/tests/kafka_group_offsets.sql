@@ -28,7 +28,7 @@ DO $$ BEGIN
     PERFORM pg_temp.commit('a', 1, 4), pg_temp.commit('a', 1, 10, 1);
     PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v1('t', 10, 'g')), 0);
     PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v1('t', 10, 'g', 'Default-0', p_auto_ack => true)), 0);
-    PERFORM pg_temp.is((SELECT seconds BETWEEN 1 AND 615 FROM queen.log_check_controls_v2('t', 'g')), true);
+    PERFORM pg_temp.is((SELECT seconds BETWEEN 1 AND 600 FROM queen.log_check_controls_v2('t', 'g')), true);
     PERFORM pg_temp.is((SELECT has_controls FROM queen.log_subscribe_v1('t', 'g')), true);
     PERFORM pg_temp.is(queen.get_consumer_group_v1('g') #>> '{t,controls}', NULL);
     PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v1('t', 10, 'other')), 10);

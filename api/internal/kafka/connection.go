@@ -34,7 +34,10 @@ type connection struct {
 	*Listener
 	software string // the client's library, if ApiVersions has named it; used only by the answering goroutine
 
-	topicNames map[uuid.UUID]string // of the ids in its Fetch requests; used only by the answering goroutine
+	// These are used only by the answering goroutine, too.
+	topicNames   map[uuid.UUID]string // of the ids in its Fetch requests
+	idle         *idleFetch           // its previous Fetch request, if that found nothing
+	committedSum int64                // one more than the sum of the offsets in its previous OffsetCommit request
 
 	socket net.Conn
 	ctx    context.Context // ends when no further request will be read

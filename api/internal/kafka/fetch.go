@@ -57,8 +57,8 @@ type fetchedPartition struct {
 //   - A pause or a delay of the topic holds records back, while the high watermark includes them.
 //   - A record that the server cannot decrypt is CORRUPT_MESSAGE.
 //
-// It reads all partitions once. While the response is too small, it waits without a database connection, and reads
-// only the partitions that have been written since.
+// It reads all partitions once, unless it continues an idleFetch. While the response is too small, it waits without a
+// database connection, and reads only the partitions that have been written since.
 func (r *request) fetch(in *kmsg.FetchRequest, out *kmsg.FetchResponse) error {
 	if in.SessionID != 0 && in.SessionEpoch > 0 {
 		out.ErrorCode = kerr.FetchSessionIDNotFound.Code
@@ -79,23 +79,31 @@ func (r *request) fetch(in *kmsg.FetchRequest, out *kmsg.FetchResponse) error {
 	}
 	wait, cancel := context.WithTimeout(r.ctx, min(time.Duration(in.MaxWaitMillis)*time.Millisecond, maxFetchWait))
 	defer cancel()
-	reader := r.Waiting.NewReader()
-	defer reader.Close()
+	reader, readAt := r.resumeIdleFetch(in, partitions)
+	defer func() { r.keepIdleFetch(reader, readAt, partitions) }()
 	for _, p := range partitions {
 		bySource[p.source] = append(bySource[p.source], p)
 		reader.Await(p.source, p.next)
 	}
-	for size, due := 0, partitions; len(due) > 0; {
+	written := func() (due []*fetchedPartition) {
+		for _, source := range reader.Wait(wait) {
+			due = append(due, bySource[source]...)
+		}
+		return due
+	}
+	due := partitions
+	if readAt.IsZero() {
+		readAt = time.Now()
+	} else {
+		due = written()
+	}
+	for size := 0; len(due) > 0; due = written() {
 		added, final := r.readPastGaps(due, min(int(in.MaxBytes), maxFetchBytes)-size, size == 0)
 		if size += added; final || size >= int(in.MinBytes) {
 			break
 		}
 		for _, p := range due {
 			reader.Await(p.source, p.next)
-		}
-		due = nil
-		for _, source := range reader.Wait(wait) {
-			due = append(due, bySource[source]...)
 		}
 	}
 	for _, p := range partitions {

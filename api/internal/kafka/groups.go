@@ -213,15 +213,17 @@ func (r *request) syncGroup(in *kmsg.SyncGroupRequest, out *kmsg.SyncGroupRespon
 // heartbeat answers Heartbeat, versions 0 to 4.
 //
 // Differences from Kafka: a seek, a failover or the deletion of a topic removes the members, which then join again.
+// While a member sends heartbeats, its commits do not renew its session.
 func (r *request) heartbeat(in *kmsg.HeartbeatRequest, out *kmsg.HeartbeatResponse) error {
+	args := db.KafkaHeartbeatParams{
+		ConsumerGroup: storable(in.Group), MemberID: storable(in.MemberID), InstanceID: storableOrNil(in.InstanceID),
+		Generation: in.Generation, TenantID: r.tenant(),
+	}
 	var row db.KafkaOutcomeRow
-	err := r.call(func(ctx context.Context, q db.Querier) (err error) {
-		row, err = q.KafkaHeartbeat(ctx, db.KafkaHeartbeatParams{
-			ConsumerGroup: storable(in.Group), MemberID: storable(in.MemberID), InstanceID: storableOrNil(in.InstanceID),
-			Generation: in.Generation, TenantID: r.tenant(),
-		})
-		return err
-	})
+	err := r.authorize()
+	if err == nil {
+		row, err = r.sessions.heartbeat(args)
+	}
 	out.ErrorCode = r.groupCode(in.Group, err, row.Error, row.Reason)
 	return nil
 }

@@ -21,6 +21,7 @@ import (
 	"regent.local/regent/api/internal/pause"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/internal/waiting"
+	"regent.local/regent/db/panics"
 )
 
 // Config configures a Listener.
@@ -65,11 +66,12 @@ type Listener struct {
 	stats    stats
 	refusals refusalLog
 	groups   groupSignals
+	sessions *sessions
 }
 
 // New returns a Listener. It does nothing until Serve is called.
 func New(cfg Config, deps Deps) *Listener {
-	l := &Listener{Deps: deps, cfg: cfg, memory: newMemory(deps.Budget), stats: newStats()}
+	l := &Listener{Deps: deps, cfg: cfg, memory: newMemory(deps.Budget), stats: newStats(), sessions: newSessions(deps.Pool)}
 	l.batches = batch.NewDispatcher(deps.Batch, batch.Handler[*recordBatch]{
 		Send: func(partitions []*batch.Batch[*recordBatch], wait bool) (map[*batch.Batch[*recordBatch]]batch.Retry, error) {
 			return l.store(partitions, wait, nil)
@@ -91,6 +93,7 @@ func (l *Listener) Serve(listener net.Listener) error {
 		}
 		listener.Close()
 	}()
+	l.Tasks.Go(func() { panics.Restart(ctx, l.Log, l.sessions.watch) })
 	for {
 		socket, err := listener.Accept()
 		switch {

@@ -27,7 +27,10 @@ func (r *request) commitOffsets(in *kmsg.OffsetCommitRequest, out *kmsg.OffsetCo
 			args.Offsets, args.Metadata = append(args.Offsets, p.Offset), append(args.Metadata, []byte(codec.Deref(p.Metadata)))
 		}
 	}
-	nextCode := r.commit(args)
+	nextCode := func() int16 { return 0 }
+	if !r.isCommitted(args) {
+		nextCode = r.commit(args)
+	}
 	for _, topic := range in.Topics {
 		answer := kmsg.OffsetCommitResponseTopic{Topic: topic.Topic}
 		for _, p := range topic.Partitions {
@@ -38,6 +41,27 @@ func (r *request) commitOffsets(in *kmsg.OffsetCommitRequest, out *kmsg.OffsetCo
 		}
 	}
 	return nil
+}
+
+// isCommitted reports whether a commit can be answered without a transaction, because it would change nothing. Only an
+// idle consumer pays for the question, which is asked if the offsets have the same sum as in the previous commit.
+func (r *request) isCommitted(args db.KafkaCommitOffsetsParams) (committed bool) {
+	previous := r.committedSum
+	r.committedSum = 1
+	for _, offset := range args.Offsets {
+		r.committedSum += offset
+	}
+	if r.committedSum != previous || len(args.Topics) > maxPartitions {
+		return false
+	}
+	err := r.read(func(ctx context.Context, q db.Querier) (err error) {
+		committed, err = q.KafkaIsCommitted(ctx, db.KafkaIsCommittedParams{
+			ConsumerGroup: args.ConsumerGroup, MemberID: args.MemberID, InstanceID: args.InstanceID, Generation: args.Generation,
+			Topics: args.Topics, Partitions: args.Partitions, Offsets: args.Offsets, Metadata: args.Metadata, TenantID: args.TenantID,
+		})
+		return err
+	})
+	return err == nil && committed
 }
 
 // commit commits or stages offsets. Its result returns the error code of one partition after the other.

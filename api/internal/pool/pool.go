@@ -81,6 +81,13 @@ func (p *Pool) Write(ctx context.Context, fn func(context.Context, db.Querier) e
 	})
 }
 
+// WriteLocally is Write for a change that a failover may lose. It adds no wait for the standby.
+func (p *Pool) WriteLocally(ctx context.Context, fn func(context.Context, db.Querier) error) error {
+	return p.CallLocking(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) error {
+		return fn(ctx, queries(conn, lockTimeoutMs))
+	})
+}
+
 // Transact is Write in a transaction that commits only if ctx has not ended when fn returns. Because fn still holds its
 // locks then, nothing that began after the end of ctx can have overtaken it. Success also shows that fn ran on a
 // primary that its synchronous standby still follows, even if a pooler has connections to several nodes.

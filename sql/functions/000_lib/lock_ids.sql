@@ -126,3 +126,9 @@ CREATE OR REPLACE FUNCTION queen._cancellation_commit_lock(p_queue_id uuid) RETU
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT uuid_hash_extended(p_queue_id, -4)
 $$;
+
+-- Guards a server's row of kafka_servers.
+CREATE OR REPLACE FUNCTION queen._kafka_server_lock(p_server_id uuid) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT uuid_hash_extended(p_server_id, -195)
+$$;

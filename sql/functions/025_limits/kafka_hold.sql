@@ -13,16 +13,16 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT p_hashes IS NOT NULL AND queen._kafka_group_hash(p_group) = ANY (p_hashes)
 $$;
 
--- Returns the members of a Kafka group that subscribe to a queue and are alive at p_now. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._kafka_subscribers(p_queue_id uuid, p_group text, p_now timestamptz)
-RETURNS SETOF queen.kafka_members
+-- Returns the sessions of the members of a Kafka group that subscribe to a queue and are alive at p_now. The function
+-- is inlined.
+CREATE OR REPLACE FUNCTION queen._kafka_subscriber_sessions(p_queue_id uuid, p_group text, p_now timestamptz)
+RETURNS TABLE (group_id uuid, member_id text, seen_until timestamptz, ends_at timestamptz)
 LANGUAGE sql STABLE AS $$
-    SELECT m.*
+    SELECT g.id, s.member_id, s.seen_until, s.ends_at
     FROM queen.queues q
     JOIN queen.kafka_groups g ON g.tenant_id = q.tenant_id AND g.name = p_group COLLATE "C"
-    JOIN queen.kafka_members m ON m.group_id = g.id
-    WHERE q.id = p_queue_id AND q.id = ANY (g.queue_ids) AND q.name COLLATE "C" = ANY (m.topics)
-      AND queen._kafka_session_end(m.last_seen_at, m.session_timeout) > p_now
+    CROSS JOIN LATERAL queen._kafka_sessions(g.id) s
+    WHERE q.id = p_queue_id AND q.id = ANY (g.queue_ids) AND q.name COLLATE "C" = ANY (s.topics) AND s.ends_at > p_now
 $$;
 
 -- Returns the seconds until the last session of a group's Kafka members on a queue expires, or NULL if it has none.
@@ -32,6 +32,6 @@ DECLARE
     v_now timestamptz := clock_timestamp();
 BEGIN
     RETURN (
-        SELECT date_part('epoch', max(queen._kafka_session_end(m.last_seen_at, m.session_timeout)) - v_now)
-        FROM queen._kafka_subscribers(p_queue_id, p_group, v_now) m);
+        SELECT date_part('epoch', max(s.ends_at) - v_now)
+        FROM queen._kafka_subscriber_sessions(p_queue_id, p_group, v_now) s);
 END $$;

@@ -47,18 +47,28 @@ BEGIN
     ELSIF EXISTS (
         SELECT FROM queen.group_activity a
         WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group
-        HAVING clock_timestamp() - max(a.kafka_commit_at) BETWEEN '-5 minutes' AND '5 minutes'
+        HAVING clock_timestamp() - max(a.kafka_commit_at) BETWEEN '-6 minutes' AND '6 minutes'
            AND max(a.kafka_commit_at) > coalesce(max(a.popped_at), '-infinity')
     ) THEN
-        v_remedy := 'wait until five minutes after their last commit';
+        v_remedy := 'wait until six minutes after their last commit';
     END IF;
     PERFORM queen._raise('QN409', format('%s cannot be set, because Kafka consumers are using group %s and would read '
         'on; %s, or pause the whole queue', v_name, to_json(p_group), v_remedy), v_name)
     WHERE v_remedy IS NOT NULL;
 END $$;
 
+-- Reports whether a commit that came from no member has been recorded in the last minute.
+CREATE OR REPLACE FUNCTION queen._kafka_commit_is_recorded(p_queue_id uuid, p_group text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN EXISTS (
+        SELECT FROM queen.group_activity a
+        WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group
+          AND clock_timestamp() - a.kafka_commit_at BETWEEN '0' AND '1 minute');
+END $$;
+
 /*
- * Records a commit that comes from no member, at most every ten seconds.
+ * Records a commit that comes from no member, at most once a minute.
  *
  * Locks:     as _lock_activity.
  */
@@ -67,11 +77,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_slot bigint;
 BEGIN
-    IF NOT EXISTS (
-        SELECT FROM queen.group_activity a
-        WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group
-          AND clock_timestamp() - a.kafka_commit_at BETWEEN '0' AND '10 seconds'
-    ) THEN
+    IF NOT queen._kafka_commit_is_recorded(p_queue_id, p_group) THEN
         v_slot := queen._lock_activity(p_queue_id, p_group);
         UPDATE queen.group_activity a SET kafka_commit_at = clock_timestamp()
         WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group AND a.slot = v_slot;

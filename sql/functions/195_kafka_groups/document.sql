@@ -12,9 +12,10 @@ BEGIN
                 'instanceId', m.instance_id,
                 'clientId', m.client_id,
                 'host', m.client_host,
-                'lastSeenAt', queen._utc_ms(m.last_seen_at),
+                'lastSeenAt', queen._utc_ms(greatest(m.last_seen_at, least(s.seen_until, statement_timestamp()))),
                 'partitions', queen._kafka_assigned_partitions(m.assignment, q.name)) ORDER BY m.member_id))
-        FROM queen._kafka_subscribers(p_queue_id, p_group, statement_timestamp()) m
+        FROM queen._kafka_subscriber_sessions(p_queue_id, p_group, statement_timestamp()) s
+        JOIN queen.kafka_members m ON m.group_id = s.group_id AND m.member_id = s.member_id
         JOIN queen.kafka_groups g ON g.id = m.group_id
         JOIN queen.queues q ON q.id = p_queue_id
         GROUP BY g.id);

@@ -67,7 +67,8 @@ BEGIN
     ON CONFLICT (group_id, member_id) DO UPDATE
     SET client_id = excluded.client_id, client_host = excluded.client_host, session_timeout = excluded.session_timeout,
         rebalance_timeout = excluded.rebalance_timeout, protocols = excluded.protocols, metadata = excluded.metadata,
-        metadata_bytes = excluded.metadata_bytes, topics = excluded.topics, last_seen_at = excluded.last_seen_at;
+        metadata_bytes = excluded.metadata_bytes, topics = excluded.topics, last_seen_at = excluded.last_seen_at,
+        server_id = NULL;
     r_group := queen._kafka_release_queues(queen._kafka_claim_queues(r_group,
         ARRAY(SELECT t.id FROM queen._kafka_named_topics(r_group.tenant_id, r_join.topics) t)));
     v_rebalance := CASE

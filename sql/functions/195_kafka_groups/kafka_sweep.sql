@@ -1,6 +1,7 @@
 /*
  * Applies the due transitions of the groups that nobody has called, for one tenant or, if p_tenant_id is NULL, for all.
- * Deletes the rows of groups that have been empty for an hour; their cursors stay. Returns the groups visited.
+ * Deletes the rows of groups that have been empty for an hour; their cursors stay. For all tenants, it also deletes
+ * those of servers that have had no members for as long. Returns the groups visited.
  *
  * Locks:     up to p_max_groups groups, SKIP LOCKED, and as _kafka_release_queues. Never waits.
  * Bounds:    one scan of the groups and their members.
@@ -17,8 +18,7 @@ BEGIN
     FOR r_group IN
         SELECT * FROM queen.kafka_groups g
         WHERE (p_tenant_id IS NULL OR g.tenant_id = p_tenant_id) AND coalesce(
-            (SELECT bool_or(queen._kafka_session_end(m.last_seen_at, m.session_timeout) <= v_now)
-             FROM queen.kafka_members m WHERE m.group_id = g.id),
+            (SELECT bool_or(s.ends_at <= v_now) FROM queen._kafka_sessions(g.id) s),
             g.changed_at < v_old)
         LIMIT p_max_groups
         FOR UPDATE SKIP LOCKED
@@ -29,5 +29,9 @@ BEGIN
           AND NOT EXISTS (SELECT FROM queen.kafka_members m WHERE m.group_id = g.id);
         v_count := v_count + 1;
     END LOOP;
+    DELETE FROM queen.kafka_servers s
+    WHERE s.ctid = ANY (ARRAY(
+        SELECT x.ctid FROM queen.kafka_servers x WHERE p_tenant_id IS NULL AND x.seen_until < v_old
+        FOR UPDATE SKIP LOCKED));
     RETURN v_count;
 END $$;

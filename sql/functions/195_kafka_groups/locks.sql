@@ -24,6 +24,20 @@ BEGIN
     END LOOP;
 END $$;
 
+-- Reports whether a topic of a group has been deleted, or the group is paused on it. Members would keep their positions
+-- in a deleted topic, and skip the first records of its successor. The deletion cannot remove them itself, because
+-- groups are locked before queues. A paused group has members only if the pause is from an earlier release, or the
+-- queue has become a topic after they had joined.
+CREATE OR REPLACE FUNCTION queen._kafka_lost_topic(r_group queen.kafka_groups) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN cardinality(r_group.queue_ids) > (
+        SELECT count(*) FROM queen.queues q
+        WHERE q.id = ANY (r_group.queue_ids) AND q.deleted_at IS NULL AND NOT (q.has_controls AND EXISTS (
+            SELECT FROM queen.group_controls c
+            WHERE c.queue_id = q.id AND c.consumer_group = r_group.name AND c.paused_at IS NOT NULL)));
+END $$;
+
 -- Applies the transitions that are due in a locked group: first the removal of members, then the completion of a join.
 CREATE OR REPLACE FUNCTION queen._kafka_advance(r_group queen.kafka_groups) RETURNS queen.kafka_groups
 LANGUAGE plpgsql VOLATILE AS $$
@@ -33,29 +47,38 @@ DECLARE
     v_database_id text := queen._kafka_database_id();
     -- After a failover or a restore, members may be ahead of the log. They must join again and read the cursors. The
     -- timeline 0 is unknown.
-    v_failed_over boolean := v_timeline <> r_group.timeline AND 0 NOT IN (v_timeline, r_group.timeline)
-        OR v_database_id <> r_group.database_id;
-    -- Members would also keep their positions in a deleted topic, and skip the first records of its successor. The
-    -- deletion cannot remove them itself, because groups are locked before queues. A paused group has members only if
-    -- the pause is from an earlier release, or the queue has become a topic after they had joined.
-    v_lost_topic boolean := cardinality(r_group.queue_ids) > (
-        SELECT count(*) FROM queen.queues q
-        WHERE q.id = ANY (r_group.queue_ids) AND q.deleted_at IS NULL AND NOT (q.has_controls AND EXISTS (
-            SELECT FROM queen.group_controls c
-            WHERE c.queue_id = q.id AND c.consumer_group = r_group.name AND c.paused_at IS NOT NULL)));
+    v_remove_all boolean := v_timeline <> r_group.timeline AND 0 NOT IN (v_timeline, r_group.timeline)
+        OR v_database_id <> r_group.database_id OR queen._kafka_lost_topic(r_group);
+    v_removed text[];
+    v_ahead text[];
 BEGIN
     IF v_timeline NOT IN (0, r_group.timeline) OR v_database_id IS DISTINCT FROM r_group.database_id THEN
         UPDATE queen.kafka_groups g
         SET timeline = coalesce(nullif(v_timeline, 0), g.timeline), database_id = v_database_id
         WHERE g.id = r_group.id RETURNING * INTO r_group;
     END IF;
+    SELECT array_agg(s.member_id) FILTER (WHERE v_remove_all OR s.ends_at <= v_now
+               OR s.state = 'joined' AND r_group.state <> 'PreparingRebalance' AND r_group.deadline <= v_now),
+           array_agg(s.member_id) FILTER (WHERE s.seen_until > clock_timestamp() + queen._kafka_server_lead())
+    INTO v_removed, v_ahead
+    FROM queen._kafka_sessions(r_group.id) s;
     -- If the clock has been set back, a dead member must still expire after one session timeout.
-    UPDATE queen.kafka_members m SET last_seen_at = v_now WHERE m.group_id = r_group.id AND m.last_seen_at > v_now;
-    RETURN queen._kafka_remove(r_group, ARRAY(
-        SELECT m.member_id FROM queen.kafka_members m
-        WHERE m.group_id = r_group.id AND (v_failed_over OR v_lost_topic
-            OR queen._kafka_session_end(m.last_seen_at, m.session_timeout) <= v_now
-            OR m.state = 'joined' AND r_group.state <> 'PreparingRebalance' AND r_group.deadline <= v_now)));
+    IF v_ahead IS NOT NULL THEN
+        UPDATE queen.kafka_members m SET last_seen_at = v_now, server_id = NULL
+        WHERE m.group_id = r_group.id AND m.member_id = ANY (v_ahead);
+    END IF;
+    RETURN queen._kafka_remove(r_group, coalesce(v_removed, '{}'));
+END $$;
+
+-- Reports, without a lock, whether a group is stable and _kafka_advance would have nothing to do.
+CREATE OR REPLACE FUNCTION queen._kafka_is_settled(r_group queen.kafka_groups) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN (r_group.state = 'Stable' AND queen.get_timeline_v1() IN (0, r_group.timeline)
+        AND queen._kafka_database_id() = r_group.database_id AND NOT queen._kafka_lost_topic(r_group) AND NOT EXISTS (
+            SELECT FROM queen._kafka_sessions(r_group.id) s
+            WHERE s.state = 'joined' OR s.ends_at <= clock_timestamp()
+               OR s.seen_until > clock_timestamp() + queen._kafka_server_lead())) IS TRUE;
 END $$;
 
 -- Returns the error for a request from someone who is not, or is no longer, a member, and otherwise an empty string.
@@ -71,6 +94,28 @@ LANGUAGE sql STABLE AS $$
     ) END, 'UNKNOWN_MEMBER_ID')
 $$;
 
+-- Is _kafka_member_error, and also refuses a request from another generation.
+CREATE OR REPLACE FUNCTION queen._kafka_generation_error(
+    r_group queen.kafka_groups,
+    p_member_id text,
+    p_instance_id text,
+    p_generation integer
+) RETURNS text
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce(nullif(queen._kafka_member_error(r_group.id, p_member_id, p_instance_id), ''),
+        CASE WHEN p_generation IS DISTINCT FROM r_group.generation THEN 'ILLEGAL_GENERATION' ELSE '' END)
+$$;
+
+-- Reports whether unrecorded heartbeats are keeping a member alive, so that its commits need not.
+CREATE OR REPLACE FUNCTION queen._kafka_sends_heartbeats(p_group_id uuid, p_member_id text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN EXISTS (
+        SELECT FROM queen.kafka_members m CROSS JOIN LATERAL queen._kafka_server(m.server_id) s
+        WHERE m.group_id = p_group_id AND m.member_id = p_member_id
+          AND s.seen_until > clock_timestamp() - queen._kafka_server_lead());
+END $$;
+
 -- Checks that a request comes from a member of the current generation, and if so renews its session. Returns the error.
 CREATE OR REPLACE FUNCTION queen._kafka_admit(
     r_group queen.kafka_groups,
@@ -80,17 +125,13 @@ CREATE OR REPLACE FUNCTION queen._kafka_admit(
 ) RETURNS text
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_error text := queen._kafka_member_error(r_group.id, p_member_id, p_instance_id);
+    v_error text := queen._kafka_generation_error(r_group, p_member_id, p_instance_id, p_generation);
 BEGIN
-    IF v_error <> '' THEN
-        RETURN v_error;
-    ELSIF p_generation IS DISTINCT FROM r_group.generation THEN
-        RETURN 'ILLEGAL_GENERATION';
+    IF v_error = '' THEN
+        UPDATE queen.kafka_members m SET last_seen_at = clock_timestamp()
+        WHERE m.group_id = r_group.id AND m.member_id = p_member_id;
     END IF;
-    UPDATE queen.kafka_members m SET last_seen_at = clock_timestamp()
-    WHERE m.group_id = r_group.id AND m.member_id = p_member_id
-      AND clock_timestamp() - m.last_seen_at >= queen._kafka_session_slack(m.session_timeout);
-    RETURN '';
+    RETURN v_error;
 END $$;
 
 -- Reports, without a lock, whether a waiting member has nothing to do. Each member thus locks the group and writes only

@@ -139,7 +139,9 @@ BEGIN
     ELSIF r_group.id IS NULL THEN
         RETURN 'ILLEGAL_GENERATION';
     END IF;
-    v_error := queen._kafka_admit(r_group, p_member_id, p_instance_id, p_generation);
+    v_error := CASE WHEN queen._kafka_sends_heartbeats(r_group.id, p_member_id)
+        THEN queen._kafka_generation_error(r_group, p_member_id, p_instance_id, p_generation)
+        ELSE queen._kafka_admit(r_group, p_member_id, p_instance_id, p_generation) END;
     -- Members commit while a rebalance is being prepared, before they give up their partitions. Once the next
     -- generation has begun, nobody owns a partition until it has assignments.
     RETURN CASE WHEN v_error = '' AND r_group.state = 'CompletingRebalance' AND NOT p_transactional

@@ -32,8 +32,9 @@ CREATE FUNCTION pg_temp.sync(p_client text, p_generation integer) RETURNS text L
     FROM queen.log_kafka_sync_group_v1('g', pg_temp.id(p_client), pg_temp.instance(p_client), p_generation, 'consumer', NULL,
         ARRAY(SELECT id FROM known ORDER BY client), ARRAY(SELECT client::bytea FROM known ORDER BY client)) r
 $$;
-CREATE FUNCTION pg_temp.beat(p_client text, p_generation integer) RETURNS text LANGUAGE sql AS $$
-    SELECT error FROM queen.log_kafka_heartbeat_v1('g', pg_temp.id(p_client), pg_temp.instance(p_client), p_generation)
+CREATE FUNCTION pg_temp.beat(p_client text, p_generation integer, p_server text DEFAULT NULL) RETURNS text LANGUAGE sql AS $$
+    SELECT error FROM queen.log_kafka_heartbeat_v1('g', pg_temp.id(p_client), pg_temp.instance(p_client), p_generation,
+        p_server_id => md5(p_server)::uuid, p_report_ms => 60000)
 $$;
 CREATE FUNCTION pg_temp.leave(p_client text) RETURNS text LANGUAGE sql AS $$
     SELECT error FROM queen.log_kafka_leave_group_v1('g', ARRAY[pg_temp.id(p_client)], ARRAY[pg_temp.instance(p_client)])
@@ -52,6 +53,7 @@ $$;
 -- Lets time pass, by moving the recorded times back.
 CREATE FUNCTION pg_temp.pass(p_time interval) RETURNS void LANGUAGE sql AS $$
     UPDATE queen.kafka_members SET last_seen_at = last_seen_at - p_time;
+    UPDATE queen.kafka_servers SET seen_until = seen_until - p_time;
     UPDATE queen.kafka_groups SET deadline = deadline - p_time, changed_at = changed_at - p_time;
     UPDATE queen.group_activity SET popped_at = popped_at - p_time;
     UPDATE queen.log_consumers SET lease_expires_at = lease_expires_at - p_time;
