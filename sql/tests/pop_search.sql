@@ -247,6 +247,30 @@ BEGIN
         'the third one is above it';
 END $$;
 
+-- However many partitions wait in a back-off, a pop does not visit those that were finished after them, and none is missed.
+DO $$
+DECLARE
+    v_queue uuid := pg_temp.make('outage', 1400, '10 s');
+    v_read bigint;
+BEGIN
+    WITH failed AS (
+        UPDATE queen.log_partitions p SET last_write_at = p.last_write_at - interval '1 hour'
+        WHERE p.queue_id = v_queue AND p.name::integer <= 1100 RETURNING p.id, p.name)
+    UPDATE queen.log_consumers c SET committed = -1, retry_at = now() + interval '1 day' FROM failed f WHERE c.partition_id = f.id;
+    ASSERT pg_temp.pop('outage', 10) = '';
+    v_read := pg_stat_get_xact_numscans('queen.log_consumers_pkey'::regclass);
+    PERFORM queen.log_seconds_until_ready_v1('{outage}', '{NULL}', '{NULL}', '{NULL}', '{g}', '{NULL}');
+    v_read := pg_stat_get_xact_numscans('queen.log_consumers_pkey'::regclass) - v_read;
+    ASSERT v_read BETWEEN 1100 AND 1110, format('%s cursors were read', v_read);
+
+    PERFORM pg_temp.write('outage', '5 s', '5', '1050', '1300');
+    UPDATE queen.consumer_watermarks w SET updated_at = 'epoch', last_empty_scan_at = now() - interval '7 s' WHERE w.queue_id = v_queue;
+    ASSERT (SELECT (count(*), count(DISTINCT l.partition_id)) = (1101, 1101)
+            FROM queen.log_list_pending_v2('{outage}', '{g}', '{true}', 5000, '{NULL}') l);
+    UPDATE queen.log_consumers c SET retry_at = NULL FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.queue_id = v_queue;
+    ASSERT (SELECT count(*) FROM generate_series(1, 2) i, queen.pop_v1('outage', 5000 + i, 'g', p_auto_ack => true, p_max_partitions => 1000)) = 1103;
+END $$;
+
 -- _partition_states agrees with the partition head: settled or not, within a segment, below the log start, without a cursor,
 -- leased.
 DO $$
@@ -276,9 +300,9 @@ DO $$
 DECLARE
     v_at timestamptz;
 BEGIN
-    ASSERT queen._watermark_is_due(clock_timestamp() + interval '1 hour') AND queen._watermark_is_due(NULL) AND queen._watermark_is_due(clock_timestamp() - interval '2 s'), 'due';
+    ASSERT queen._watermark_is_due(clock_timestamp() + interval '1 hour', NULL) AND queen._watermark_is_due(NULL, NULL) AND queen._watermark_is_due(clock_timestamp() - interval '2 s', NULL), 'due';
     v_at := clock_timestamp() - interval '1 ms';
-    ASSERT NOT queen._watermark_is_due(v_at) OR clock_timestamp() > v_at + interval '200 ms', 'not twice in a row';
+    ASSERT NOT queen._watermark_is_due(v_at, NULL) OR clock_timestamp() > v_at + interval '200 ms', 'not twice in a row';
 END $$;
 
 -- A pop of listed partitions creates no cursors for a deleted group.

@@ -42,7 +42,7 @@ LANGUAGE sql STABLE AS $$
         (SELECT o.id FROM queen._partition_states(p_group) o
          WHERE o.queue_id = p_queue_id AND o.last_write_at > r_round.write_at
            AND (o.head_offset > coalesce(o.committed, -1) OR o.next_due IS NOT NULL)
-           AND (o.id = ANY (r_round.still_pending)) IS NOT TRUE
+           AND o.id NOT IN (SELECT unnest(r_round.still_pending)) -- hashed, unlike ANY
          ORDER BY o.last_write_at)
     ) c
     CROSS JOIN LATERAL queen._pending_row(c.id, p_group, p_now) s

@@ -29,7 +29,7 @@ BEGIN
         FROM queen.consumer_watermarks w WHERE w.queue_id = r_pop.queue_id AND w.consumer_group = r_pop.consumer_group;
         v_low := queen._watermark_bound(v_low);
         EXIT WHEN r_round.started_at IS NOT NULL OR v_read = 2;
-        EXIT WHEN NOT queen._watermark_is_due(v_updated_at);
+        EXIT WHEN NOT queen._watermark_is_due(v_updated_at, r_round.still_pending);
         IF coalesce(cardinality(r_round.still_pending), 0) <= 64 THEN
             PERFORM FROM queen.log_partitions p WHERE p.queue_id = r_pop.queue_id AND p.last_write_at >= v_low
             ORDER BY p.last_write_at OFFSET 64 LIMIT 1;

@@ -1,13 +1,14 @@
 /*
  * Advances a group's scan watermark to the newest clock mark that precedes every running transaction. A push that is
  * still invisible has a later timestamp, so its partition stays above the watermark. Partitions below it with pending
- * messages are listed in the column held. The watermark stops early when that list has 1000 entries, or after p_rows
- * partitions.
+ * messages are listed in the column held. The watermark stops after p_rows partitions, or at a pending one if that list
+ * has 1,000 entries. A partition that cannot be served yet, as in a back-off, may stop it for hours, during which every
+ * search would visit all that were finished since. For those the limit is 20,000.
  *
  * Locks:     as _mark_clock; the group's watermark lock, which a seek also takes; then the watermark row, or the queue
  *            row if there is none. Never waits.
  * Isolation: READ COMMITTED: the mark is chosen first, and everything else is read after the lock.
- * Bounds:    runs at most five times a second per group, unless it stopped after p_rows. Also reads the other
+ * Bounds:    runs as often as _watermark_is_due allows, or at once if it stopped after p_rows. Also reads the other
  *            partitions that were last written in the seconds in which it starts and stops.
  */
 CREATE OR REPLACE FUNCTION queen._advance_watermark(p_queue_id uuid, p_group text, p_rows integer DEFAULT NULL)
@@ -18,6 +19,7 @@ DECLARE
     r_old queen.consumer_watermarks;
     r_partition record;
     v_mark timestamptz := queen._quiet_mark(); -- first, while this transaction may still have no id
+    v_now timestamptz := clock_timestamp();
     v_at timestamptz;
     v_id uuid;
     v_still_pending uuid[];
@@ -36,7 +38,7 @@ BEGIN
             SELECT FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group)
         FOR KEY SHARE SKIP LOCKED;
     END IF;
-    IF NOT FOUND OR NOT queen._watermark_is_due(r_old.updated_at) THEN
+    IF NOT FOUND OR NOT queen._watermark_is_due(r_old.updated_at, r_old.held) THEN
         RETURN;
     END IF;
     v_at := queen._watermark_bound(r_old.last_empty_scan_at);
@@ -50,18 +52,22 @@ BEGIN
     FOR r_partition IN
         SELECT * FROM (
             -- The partitions of each second must be sorted, so the cursors are read afterwards.
-            SELECT p.id, p.last_write_at,
-                   (SELECT queen._is_pending(s.id, p_group, s.head_offset, s.committed, s.next_due)
-                    FROM queen._partition_states(p_group) s WHERE s.id = p.id) AS is_pending,
+            SELECT p.id, p.last_write_at, (
+                       SELECT CASE WHEN s.blocked_until > v_now OR s.head_offset <= s.committed AND s.next_due > v_now
+                           THEN 20000 ELSE 1000 END
+                       FROM queen._partition_states(p_group) s
+                       WHERE s.id = p.id AND queen._is_pending(s.id, p_group, s.head_offset, s.committed, s.next_due)
+                         AND s.id NOT IN (SELECT unnest(v_still_pending))
+                   ) AS max_listed, -- NULL unless the partition must be added to the list
                    (row_number() OVER (ORDER BY p.last_write_at, p.id ROWS CURRENT ROW) = p_rows) IS TRUE AS is_last
             FROM queen.log_partitions p
             WHERE p.queue_id = p_queue_id AND (p.last_write_at, p.id) > (v_at, v_id) AND p.last_write_at < v_mark
             ORDER BY p.last_write_at, p.id LIMIT p_rows
         ) x
-        WHERE x.is_pending OR x.is_last
+        WHERE x.max_listed IS NOT NULL OR x.is_last
     LOOP
-        IF r_partition.is_pending AND r_partition.id <> ALL (v_still_pending) THEN
-            v_is_full := cardinality(v_still_pending) >= 1000;
+        IF r_partition.max_listed IS NOT NULL THEN
+            v_is_full := cardinality(v_still_pending) >= r_partition.max_listed;
             EXIT WHEN v_is_full;
             v_still_pending := v_still_pending || r_partition.id;
         END IF;
@@ -76,7 +82,7 @@ BEGIN
     INSERT INTO queen.consumer_watermarks AS w (queue_id, consumer_group, last_empty_scan_at, last_empty_scan_id, held,
         updated_at)
     VALUES (p_queue_id, p_group, v_at + interval '1 second', v_id, v_still_pending,
-        clock_timestamp() - make_interval(secs => v_has_more::integer))
+        clock_timestamp() - make_interval(mins => v_has_more::integer))
     ON CONFLICT (queue_id, consumer_group) DO UPDATE
     SET last_empty_scan_at = excluded.last_empty_scan_at, last_empty_scan_id = excluded.last_empty_scan_id,
         held = CASE WHEN w.held = excluded.held THEN w.held ELSE excluded.held END, -- avoids a TOAST rewrite
@@ -122,8 +128,10 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT coalesce(p_watermark - interval '1 second', '-infinity'::timestamptz)
 $$;
 
--- Reports whether a watermark may advance again: after 200 ms, or if the clock has stepped back.
-CREATE OR REPLACE FUNCTION queen._watermark_is_due(p_updated_at timestamptz) RETURNS boolean
+-- Reports whether a watermark may advance again: after 200 ms for each 1,000 listed partitions, which an advance reads and
+-- may write, or if the clock has stepped back.
+CREATE OR REPLACE FUNCTION queen._watermark_is_due(p_updated_at timestamptz, p_listed uuid[]) RETURNS boolean
 LANGUAGE sql VOLATILE AS $$
-    SELECT coalesce(p_updated_at NOT BETWEEN clock_timestamp() - interval '200 ms' AND clock_timestamp(), true)
+    SELECT coalesce(p_updated_at NOT BETWEEN
+        clock_timestamp() - interval '200 us' * greatest(cardinality(p_listed), 1000) AND clock_timestamp(), true)
 $$;
