@@ -220,3 +220,13 @@ func TestLastAttemptThatEndsBeforeACancellationCommitsLeavesNoDeadLetter(t *test
 		}
 	}
 }
+
+// The operating system can suspend a pop while it tests for open cancellations. Other pops must not mistake it for one.
+func TestPopsDoNotSlowEachOtherByTestingForCancellations(t *testing.T) {
+	r := newRace(t, fillPartitions(50), `SELECT queen.pop_v1('q', 50, 'g', p_auto_ack => true)`, fillPartitions(50))
+	const pop = `SELECT queen.pop_v1('q', 50, 'g')`
+	conn := r.db.Conn(t)
+	alone := buffers(t, conn, pop)
+	r.a.Exec(t, `SELECT pg_advisory_lock(queen._cancellation_lock(id)) FROM queen.queues`)
+	require.Less(t, buffers(t, conn, pop), alone*3/2)
+}

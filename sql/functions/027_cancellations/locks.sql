@@ -8,11 +8,12 @@
 -- 3. At its commit, a deferred trigger locks the cursors and sets has_cancellations, which makes pops read
 --    log_cancellations.
 
--- Reports whether another transaction holds an advisory lock in any mode. Two such tests at the same moment can see
--- each other. Nothing can interrupt the expression between its calls. The function is inlined.
+-- Reports whether another transaction holds an advisory lock in shared mode. If it is held in exclusive mode, the holder
+-- is only making this test. Nothing can interrupt the expression between its calls. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._is_locked(p_lock bigint) RETURNS boolean
 LANGUAGE sql VOLATILE AS $$
-    SELECT CASE WHEN pg_try_advisory_lock(p_lock) THEN NOT pg_advisory_unlock(p_lock) ELSE true END
+    SELECT CASE WHEN pg_try_advisory_lock(p_lock) THEN NOT pg_advisory_unlock(p_lock)
+        ELSE pg_try_advisory_lock_shared(p_lock) AND pg_advisory_unlock_shared(p_lock) END
 $$;
 
 -- Reports whether another transaction, which has not ended, has canceled a message for any group.
