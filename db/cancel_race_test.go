@@ -223,10 +223,9 @@ func TestLastAttemptThatEndsBeforeACancellationCommitsLeavesNoDeadLetter(t *test
 
 // The operating system can suspend a pop while it tests for open cancellations. Other pops must not mistake it for one.
 func TestPopsDoNotSlowEachOtherByTestingForCancellations(t *testing.T) {
-	r := newRace(t, fillPartitions(50), `SELECT queen.pop_v1('q', 50, 'g', p_auto_ack => true)`, fillPartitions(50))
-	const pop = `SELECT queen.pop_v1('q', 50, 'g')`
-	conn := r.db.Conn(t)
-	alone := buffers(t, conn, pop)
+	r := newRace(t, pushFive, takeFirst)
 	r.a.Exec(t, `SELECT pg_advisory_lock(queen._cancellation_lock(id)) FROM queen.queues`)
-	require.Less(t, buffers(t, conn, pop), alone*3/2)
+	r.b.Exec(t, begin)
+	r.wants(r.b, leaseOne, int64(1))
+	r.wants(r.b, `SELECT seq_scan + idx_scan FROM pg_stat_xact_user_tables WHERE relname = 'log_cancellations'`, int64(0))
 }
