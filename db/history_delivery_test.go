@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// deliveryHistory runs every call on a queue with many partitions, one with many groups, and an unordered one.
-var deliveryHistory = []historyTopic{deliveryTopic("orders"), deliveryTopic("events"), deliveryTopic("jobs"), {
-	name: "delivery by labels",
+// deliveryHistory runs every call on a queue with many partitions, and on one with many groups.
+var deliveryHistory = []historyTopic{deliveryTopic("delivery", "orders"), deliveryTopic("delivery beside groups", "events"), {
+	name: "delivery by labels and to streams",
 	setup: func(historySize) []string {
 		return []string{
 			`SELECT queen.configure_queue_v1('orders', '{"namespace": "shop", "task": "sale"}')`,
@@ -18,12 +18,23 @@ var deliveryHistory = []historyTopic{deliveryTopic("orders"), deliveryTopic("eve
 		{name: "pop_discovery_v2", sql: `SELECT queen.pop_discovery_v2('shop', p_group => 'g')`},
 		{name: "pop_discovery_v2, by task", sql: `SELECT queen.pop_discovery_v2(NULL, 'sale', p_group => 'g')`},
 		{name: "log_pop_discovery_v2", sql: `SELECT queen.log_pop_discovery_v2('shop', NULL, 'g')`},
+		{name: "log_stream_cycle_v1", sql: `SELECT queen.log_stream_cycle_v1(s.query_id, p.partition_id, '{k}', ARRAY['1'::json],
+			p_consumer_group => 'g', p_lease_id => p.lease_id, p_ack_count => 1)
+			FROM queen.pop_v2('orders', 1, 'g', 'live1') p, queen.register_stream_query_v1('s', 'orders', 'h') s`},
 		{name: "log_pending_discovery_v1", sql: `SELECT queen.log_pending_discovery_v1('{shop}', '{NULL}', '{g}', '{NULL}')`},
 		{name: "log_seconds_until_ready_v1", sql: `SELECT queen.log_seconds_until_ready_v1('{NULL}', '{NULL}', '{shop}', '{NULL}', '{g}', '{NULL}')`},
 	},
 }}
 
-func deliveryTopic(queue string) historyTopic {
+// limitedHistory changes the options of a queue, so it must be the last topic.
+var limitedHistory = []historyTopic{deliveryTopic("unordered delivery with limits", "orders",
+	`SELECT queen.configure_queue_v1('orders', '{"ordered": false}')`,
+	`SELECT queen.enqueue_v1('orders', '1', p_priority => 'low')`,
+	`SELECT queen.set_group_controls_v1('orders', 'g', '{"maxConcurrency": 50, "rateLimit": {"messages": 9999, "perSeconds": 1},
+		"partitionConcurrency": 20, "partitionRate": {"messages": 999, "perSeconds": 1}}')`,
+)}
+
+func deliveryTopic(name, queue string, setup ...string) historyTopic {
 	const (
 		// Each of these gives p the columns of a delivered message or slice.
 		popped  = ` FROM queen.pop_v2('$q', 1, 'g', 'live1') p`
@@ -32,8 +43,8 @@ func deliveryTopic(queue string) historyTopic {
 	)
 	replacer := strings.NewReplacer("$q", queue, "$id", fmt.Sprintf(`(SELECT x.id FROM queen.log_partitions x
 		WHERE x.queue_id = (SELECT q.id FROM queen._named_queue(queen._tenant(NULL), '%s') q) AND x.name = 'live1')`, queue))
-	topic := historyTopic{name: "delivery from " + queue, setup: func(historySize) []string {
-		return []string{replacer.Replace(`SELECT queen.push_v1('$q', '1', 'live1', 'job')`)}
+	topic := historyTopic{name: name, setup: func(historySize) []string {
+		return append(setup, replacer.Replace(`SELECT queen.push_v1('$q', '1', 'live1', 'job')`))
 	}}
 	for _, call := range [][2]string{
 		{"push_v2", `SELECT queen.push_v2('$q', '1', 'live1')`},

@@ -38,6 +38,7 @@ func historyTopics() []historyTopic {
 		kafkaHistory,
 		maintenanceHistory,
 		monitoringHistory,
+		limitedHistory,
 	)
 }
 
