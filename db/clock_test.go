@@ -207,3 +207,21 @@ func TestDeadLettersExpireAfterTheClockSteppedBack(t *testing.T) {
 		require.Zero(t, scalar[int64](t, r.db, letters))
 	}
 }
+
+// The repair moves old messages to the present, where they could pass for new ones.
+func TestRepairKeepsTheStartOfAGroupInAWideQueue(t *testing.T) {
+	r := newClockRace(t)
+	r.exec(onlyWideIsWide)
+	r.exec(`SELECT queen.push_v1('wide', '"older"', 'p0')`)
+	r.clock.Step(t, day)
+	r.exec(`SELECT queen.push_many_v1('wide', array_agg('"old"'::json), array_agg('p' || i)) FROM generate_series(1, 3) i`)
+	r.pass(time.Minute)
+	r.exec(`SELECT queen.pop_v1('wide', 1, 'g', p_subscription_mode => 'new')`)
+	r.wants(r.a, `SELECT count(passed_before) FROM queen.consumer_groups_metadata`, int64(1))
+	r.exec(`SELECT queen.push_v1('wide', '"before"', 'p1')`)
+	r.clock.Step(t, -day)
+	r.exec(repairNow)
+	r.exec(`SELECT queen.push_v1('wide', '"after"', 'p2')`)
+	require.Equal(t, []string{`"after"`, `"before"`}, r.pop("wide"))
+	require.Empty(t, r.pop("wide"))
+}

@@ -125,3 +125,69 @@ func TestFirstPopCostsTheSameInAnyNumberOfDormantPartitions(t *testing.T) {
 		})
 	}
 }
+
+const (
+	subscribeToAll = `SELECT count(*) FROM queen.log_subscribe_v1('q', 'g')`
+	// expire deletes the messages of a partition, and returns whether the step has finished and how many were unread.
+	expire = `SELECT s.unread || ' ' || s.done FROM queen.log_partitions p, queen.log_retention_step_v1(p.id, now()) s
+		WHERE p.name = '%s'`
+)
+
+func TestFirstPopOfAllMessagesCreatesCursorsAsNeeded(t *testing.T) {
+	r := dormantQueue(t, 1100)
+	r.exec(fmt.Sprintf(expire, "p1"))
+	r.wants(r.a, subscribeToAll, int64(1))
+	r.wants(r.a, countCursors, int64(0))
+	r.exec(`SELECT queen.log_refresh_all_stats_v1()`)
+	r.wants(r.a, `SELECT (queen.list_consumer_groups_v1() #>> '{0,totalLag}')::bigint
+		UNION ALL SELECT sum(pending)::bigint FROM queen.partition_status
+		UNION ALL SELECT lag FROM queen.group_stats`, int64(1099), int64(1099), int64(1099))
+	r.wants(r.a, `SELECT s.frames::int FROM queen.log_partitions p,
+		queen.log_retention_step_v1(p.id, p_completed_before => now()) s WHERE p.name = 'p2'`, int32(0))
+
+	// Only what is deleted after the subscription counts as skipped, and that does not postpone the cleanup.
+	for _, partition := range []string{"p1", "p2", "p2", "p3"} { // the second call deletes what the first has hidden
+		r.exec(fmt.Sprintf(expire, partition))
+	}
+	r.wants(r.a, `SELECT worked FROM queen.log_cleanup_partitions_step_v1()`, int32(2))
+	r.exec(`SELECT queen.push_v1('q', '2', p) FROM unnest('{p1,p2,p3}'::text[]) p`)
+	r.wants(r.a, `SELECT n || ':' || coalesce(skipped, 0)
+		FROM unnest('{p1,p2,p3}'::text[]) n, queen.log_pop_v1('q', n, 'g', 1, p_auto_ack => true)`, "p1:0", "p2:1", "p3:1")
+	r.wants(r.a, `SELECT count(DISTINCT x.partition) FROM generate_series(1, 3) i,
+		queen.pop_v1('q', 1000 + 0 * i, 'g', p_max_partitions => 0, p_auto_ack => true) x`, int64(1097))
+	r.check()
+}
+
+// The cursor that tells what the group has lost may be rolled back, so retention must not count on it.
+func TestRetentionLeavesAPartitionWhoseCursorIsBeingCreated(t *testing.T) {
+	r := dormantQueue(t, 1100)
+	r.wants(r.a, subscribeToAll, int64(1))
+	for partition, statement := range map[string]string{
+		"p1": `SELECT queen.pop_v1('q', 1, 'g', 'p1')`,
+		"p2": `SELECT queen.delete_consumer_group_v1('g', 'q', false)`,
+	} {
+		r.b.Exec(t, begin)
+		r.b.Exec(t, statement)
+		r.wants(r.a, fmt.Sprintf(expire, partition), "0 false")
+		r.b.Exec(t, rollBack)
+		r.wants(r.a, fmt.Sprintf(expire, partition), "1 false")
+		r.exec(`SELECT queen.push_v1('q', '2', $1)`, partition)
+		r.wants(r.a, fmt.Sprintf(`SELECT skipped FROM queen.log_pop_v1('q', '%s', 'g', 1)`, partition), int64(1))
+	}
+}
+
+// A push that is open during a seek is delivered afterwards, although the seek has passed over its partition.
+func TestSeekOfAWideQueueKeepsOpenPushes(t *testing.T) {
+	r := dormantQueue(t, 1100)
+	r.wants(r.a, popAsNew)
+	r.exec(`SELECT queen.push_v1('q', '"skipped"', 'p1')`)
+	for i, target := range []string{"true", "false, now()::text"} {
+		r.b.Exec(t, begin)
+		r.b.Exec(t, `SELECT queen.push_v1('q', '"open"', $1)`, fmt.Sprint("p", i+2))
+		r.exec(`SELECT queen.seek_consumer_group_v1('q', 'g', ` + target + `)`)
+		r.b.Exec(t, commit)
+		r.wants(r.a, popAsNew, fmt.Sprintf(`p%d:"open"`, i+2))
+	}
+	r.wants(r.a, countCursors, int64(3))
+	r.check()
+}

@@ -40,6 +40,17 @@ func (q *Queries) DeleteConsumerGroup(ctx context.Context, arg DeleteConsumerGro
 	return result, err
 }
 
+const extendStatementTimeout = `-- name: ExtendStatementTimeout :exec
+SELECT set_config(s.name, least(s.setting::bigint * $1::integer, s.max_val::bigint)::text, true)
+FROM pg_catalog.pg_settings s WHERE s.name = 'statement_timeout'
+`
+
+// ExtendStatementTimeout multiplies statement_timeout for the rest of the transaction.
+func (q *Queries) ExtendStatementTimeout(ctx context.Context, factor int32) error {
+	_, err := q.db.Exec(ctx, extendStatementTimeout, factor)
+	return err
+}
+
 const getConsumerGroup = `-- name: GetConsumerGroup :one
 SELECT queen.get_consumer_group_v1(p_group => $1::text, p_tenant_id => $2::uuid)::json AS result
 `

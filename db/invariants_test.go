@@ -39,7 +39,7 @@ var logInvariants = []invariant{
 		LEFT JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = w.consumer_group
 		WHERE (p.last_write_at, p.id) <= (w.last_empty_scan_at - interval '1 second', w.last_empty_scan_id)
 		  AND (p.head_offset > coalesce(c.committed, (SELECT p.head_offset FROM queen.consumer_groups_metadata m
-		          WHERE m.queue_id = q.id AND m.consumer_group = w.consumer_group AND p.last_write_at < m.passed_before - interval '1 second'), -1)
+		          WHERE m.queue_id = q.id AND m.consumer_group = w.consumer_group AND p.last_write_at < m.passed_before - interval '1 second'), p.log_start - 1)
 		      OR EXISTS (SELECT FROM queen.log_open_messages m WHERE m.partition_id = p.id AND m.consumer_group = w.consumer_group))
 		  AND p.id <> ALL (w.held)`},
 	{"pending state: the scan agrees with the partition head", `

@@ -122,6 +122,8 @@ type Querier interface {
 	ExtendLease(ctx context.Context, arg ExtendLeaseParams) (LeaseRow, error)
 	// ExtendLeases extends the given leases without waiting for locks.
 	ExtendLeases(ctx context.Context, arg ExtendLeasesParams) ([]ExtensionRow, error)
+	// ExtendStatementTimeout multiplies statement_timeout for the rest of the transaction.
+	ExtendStatementTimeout(ctx context.Context, factor int32) error
 	// FeedStep copies the next messages of a queue to its feedQueue.
 	FeedStep(ctx context.Context, queueID uuid.UUID) (FeedStepRow, error)
 	// Fetch reads messages by offset. The first row of each entry has the bounds of its log.

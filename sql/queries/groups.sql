@@ -56,3 +56,8 @@ SELECT queen.seek_consumer_group_v1(
     p_expected_offset => sqlc.narg('expected_offset')::bigint,
     p_dry_run => @dry_run::boolean,
     p_tenant_id => @tenant_id::uuid)::json AS result;
+
+-- name: ExtendStatementTimeout :exec
+-- ExtendStatementTimeout multiplies statement_timeout for the rest of the transaction.
+SELECT set_config(s.name, least(s.setting::bigint * sqlc.arg(factor)::integer, s.max_val::bigint)::text, true)
+FROM pg_catalog.pg_settings s WHERE s.name = 'statement_timeout';

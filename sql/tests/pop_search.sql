@@ -10,7 +10,9 @@ BEGIN
     PERFORM queen.log_push_v1(array_fill(p_queue, ARRAY[p_count]), ARRAY(SELECT i::text FROM generate_series(1, p_count) i), array_fill(1, ARRAY[p_count]), array_fill('1'::text, ARRAY[p_count]));
     PERFORM queen._register_unless_busy(queen._new_pop(NULL, 'g', p_subscription_mode => 'all'), p_queue, false);
     SELECT q.id INTO v_queue FROM queen.queues q WHERE q.name = p_queue;
-    UPDATE queen.log_consumers c SET committed = 0 FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.queue_id = v_queue;
+    INSERT INTO queen.log_consumers (partition_id, consumer_group, committed) SELECT p.id, 'g', 0 FROM queen.log_partitions p WHERE p.queue_id = v_queue
+    ON CONFLICT (partition_id, consumer_group) DO UPDATE SET committed = 0;
+    DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = v_queue;
     UPDATE queen.log_partitions p SET settled = false, last_write_at = date_trunc('second', now()) - p_age WHERE p.queue_id = v_queue;
     RETURN v_queue;
 END $$;

@@ -207,7 +207,7 @@ func (h *groupHandler) seek(ctx context.Context, in *seekInput, partition *strin
 		return nil, invalid
 	}
 	args.Queue, args.ConsumerGroup, args.Partition, args.TenantID = in.Queue, in.Group, partition, auth.Tenant(ctx)
-	reply, err := h.callJSON(ctx, "seek", func(ctx context.Context, q db.Querier) ([]byte, error) {
+	reply, err := h.reply(ctx, "seek", h.pool.WriteLong, func(ctx context.Context, q db.Querier) ([]byte, error) {
 		return q.SeekGroup(ctx, args)
 	})
 	if err == nil {
@@ -269,7 +269,7 @@ func (h *groupHandler) remove(ctx context.Context, in *deleteGroupInput, queue *
 	if args.DeleteMetadata, invalid = in.DeleteMetadata.parse("deleteMetadata", true); invalid != nil {
 		return nil, invalid
 	}
-	reply, err := h.callJSON(ctx, "delete", func(ctx context.Context, q db.Querier) ([]byte, error) {
+	reply, err := h.reply(ctx, "delete", h.pool.WriteLong, func(ctx context.Context, q db.Querier) ([]byte, error) {
 		return q.DeleteConsumerGroup(ctx, args)
 	})
 	if err == nil {

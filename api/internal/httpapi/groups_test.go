@@ -4,11 +4,14 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/wire"
+	"regent.local/regent/db/dbtest"
 )
 
 // popOne takes one message of queue q for a group and returns its lease.
@@ -257,4 +260,20 @@ func TestGroupRoutesDecodeNamesInPaths(t *testing.T) {
 	require.Equal(t, 1.0, apitest.DecodeStatus(t, ts.Send("DELETE", "/api/v1/consumer-groups/"+path+"/queues/"+path, ""), 200).(map[string]any)["deletedPartitions"])
 	// A group may be named "lagging", although a GET of that path is another route.
 	apitest.DecodeStatus(t, ts.Post("/api/v1/consumer-groups/lagging/queues/"+path+"/seek", `{"toEnd":true}`), 200)
+}
+
+// A seek or deletion of millions of cursors takes longer than the statement timeout, and must still finish.
+func TestGroupChangesOutlastTheStatementTimeout(t *testing.T) {
+	t.Parallel()
+	database := dbtest.New(t)
+	_, err := database.Pool.Exec(t.Context(), `SELECT queen.push_v1('q', '1'), queen.pop_v1('q', 1, 'g');
+		CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_sleep(1.2); RETURN NULL; END $$;
+		CREATE TRIGGER slow AFTER UPDATE OR DELETE ON queen.log_consumers FOR EACH ROW EXECUTE FUNCTION public.slow()`)
+	require.NoError(t, err)
+	ts := apitest.NewServerOn(t, database, func(c *api.Config) { c.StatementTimeout = time.Second })
+	const group = "/api/v1/consumer-groups/g"
+	moved := apitest.DecodeStatus(t, ts.Post(group+"/queues/q/seek", `{"toEnd":true}`), 200)
+	require.Equal(t, 1.0, moved.(map[string]any)["partitionsUpdated"])
+	deleted := apitest.DecodeStatus(t, ts.Send("DELETE", group, ""), 200)
+	require.Equal(t, 1.0, deleted.(map[string]any)["deletedPartitions"])
 }

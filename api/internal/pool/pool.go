@@ -88,6 +88,29 @@ func (p *Pool) WriteLocally(ctx context.Context, fn func(context.Context, db.Que
 	})
 }
 
+// longFactor is the multiple of the statement timeout that WriteLong allows.
+const longFactor = 60
+
+// WriteLong is Write for an operator's atomic change that can have millions of rows, and would fail at every attempt
+// under the usual statement timeout. The timeout for locks is unchanged.
+func (p *Pool) WriteLong(ctx context.Context, fn func(context.Context, db.Querier) error) error {
+	return p.CallLocking(ctx, func(_ context.Context, conn *pgx.Conn, lockTimeoutMs int32) error {
+		extended, cancel := p.detached(ctx, longFactor)
+		defer cancel()
+		err := pgx.BeginFunc(extended, conn, func(pgx.Tx) error {
+			q := queries(conn, lockTimeoutMs)
+			if err := q.ExtendStatementTimeout(extended, longFactor); err != nil {
+				return err
+			}
+			return fn(extended, q)
+		})
+		if err != nil {
+			return err
+		}
+		return p.AwaitReplication(extended, conn)
+	})
+}
+
 // Transact is Write in a transaction that commits only if ctx has not ended when fn returns. Because fn still holds its
 // locks then, nothing that began after the end of ctx can have overtaken it. Success also shows that fn ran on a
 // primary that its synchronous standby still follows, even if a pooler has connections to several nodes.

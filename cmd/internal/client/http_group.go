@@ -6,9 +6,14 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
 )
+
+// groupChangeTimeout limits a seek or deletion, which can change millions of cursors. By default, a server allows it
+// half an hour.
+const groupChangeTimeout = 30*time.Minute + CallTimeout
 
 // Groups implements Client.
 func (c *HTTP) Groups(ctx context.Context) (json.RawMessage, error) {
@@ -55,7 +60,7 @@ func (c *HTTP) Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error) 
 		}
 	}
 	request := rest.SeekRequest{ToEnd: new(s.toEnd()), Timestamp: formatTime(s.To), Offset: s.Offset, DryRun: &s.DryRun}
-	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
+	body, err := c.callFor(ctx, groupChangeTimeout, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
 		if s.Partition == "" {
 			return c.SeekQueue(ctx, s.Group, s.Queue, request)
 		}
@@ -73,7 +78,7 @@ func (c *HTTP) DeleteGroup(ctx context.Context, name, queue string, keep bool) (
 		return nil, err
 	}
 	metadata := strconv.FormatBool(!keep)
-	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
+	body, err := c.callFor(ctx, groupChangeTimeout, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
 		if queue == "" {
 			return c.DeleteConsumerGroup(ctx, name, &rest.DeleteConsumerGroupParams{DeleteMetadata: &metadata})
 		}

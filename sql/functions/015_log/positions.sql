@@ -8,12 +8,8 @@ CREATE OR REPLACE FUNCTION queen._position_before(
     p_offset bigint
 ) RETURNS TABLE (committed bigint)
 LANGUAGE sql STABLE AS $$
-    SELECT coalesce(p_offset - 1, CASE WHEN p_since IS NOT NULL THEN (
-        SELECT s.base_offset - 1
-        FROM queen.log_segments s
-        WHERE s.partition_id = p_partition_id AND s.base_offset >= p_log_start AND s.created_at >= p_since
-        ORDER BY s.base_offset
-        LIMIT 1) END, p_head)
+    SELECT coalesce(p_offset - 1, CASE WHEN p_since IS NOT NULL
+        THEN queen._first_base_since(p_partition_id, p_log_start, p_head, p_since) - 1 END, p_head)
     OFFSET 0 -- compute it once
 $$;
 

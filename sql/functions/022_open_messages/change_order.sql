@@ -3,13 +3,16 @@
  *
  * Locks:     the caller holds the queue row. Then the cursors that have a lease or a back-off, FOR UPDATE.
  * Isolation: READ COMMITTED.
- * Bounds:    the queue's cursors, if ordered, numberedPartitions or cleanupPolicy changes.
+ * Bounds:    the cursors in _searched_partitions, if ordered, numberedPartitions or cleanupPolicy changes.
  * Raises:    QN400 with the option name as detail.
  */
 CREATE OR REPLACE FUNCTION queen._configure_order(r_before queen.queues, r_queue queen.queues) RETURNS void
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE
+SET enable_seqscan = off
+SET jit = off AS $$
 DECLARE
     r_needs record;
+    v_ids uuid[];
     v_query text;
 BEGIN
     SELECT n.* INTO r_needs
@@ -27,9 +30,9 @@ BEGIN
     ELSIF FOUND AND NOT r_needs.was_set THEN
         PERFORM queen._raise('QN400', format('%s cannot be set until group %s has finished the messages that it received '
             'while the queue was unordered', r_needs.option, to_json(min(c.consumer_group))), r_needs.option)
-        FROM queen.log_partitions p
-        JOIN queen.log_consumers c ON c.partition_id = p.id
-        WHERE p.queue_id = r_queue.id AND queen._first_due(p.id, c.consumer_group, c.next_due) IS NOT NULL
+        FROM queen.log_consumers c
+        WHERE c.partition_id = ANY ((SELECT queen._searched_partitions(r_queue.id, NULL))::uuid[])
+          AND queen._first_due(c.partition_id, c.consumer_group, c.next_due) IS NOT NULL
         HAVING count(*) > 0;
     ELSIF r_before.ordered AND NOT r_queue.ordered THEN
         IF to_regnamespace('queen_streams') IS NOT NULL THEN
@@ -41,16 +44,14 @@ BEGIN
                 'needs its order', to_json(v_query)), 'ordered');
         END IF;
         -- A lease may be ending in a back-off, in a transaction that has seen the queue as ordered.
-        PERFORM FROM queen.log_partitions p
-        JOIN queen.log_consumers c ON c.partition_id = p.id
-        WHERE p.queue_id = r_queue.id AND (c.retry_at > clock_timestamp() OR c.worker_id IS NOT NULL)
-        ORDER BY c.partition_id, c.consumer_group FOR UPDATE OF c;
+        v_ids := queen._searched_partitions(r_queue.id, NULL);
+        PERFORM FROM queen.log_consumers c
+        WHERE c.partition_id = ANY (v_ids) AND (c.retry_at > clock_timestamp() OR c.worker_id IS NOT NULL)
+        ORDER BY c.partition_id, c.consumer_group FOR UPDATE;
         PERFORM queen._leave_order(c.partition_id, c.consumer_group)
         FROM unnest(ARRAY(
-            SELECT x FROM queen.log_partitions p
-            JOIN queen.log_consumers x ON x.partition_id = p.id
-            WHERE p.queue_id = r_queue.id AND x.retry_at > clock_timestamp()
-            FOR UPDATE OF x)) c;
+            SELECT x FROM queen.log_consumers x WHERE x.partition_id = ANY (v_ids) AND x.retry_at > clock_timestamp()
+            FOR UPDATE)) c;
     END IF;
 END $$;
 

@@ -24,6 +24,8 @@ BEGIN
     IF NOT FOUND AND r_pop.subscription_mode IS NULL THEN
         RETURN r_batch;
     ELSIF NOT FOUND THEN
+        -- A deletion finds this cursor by the activity, and one that ended during this pop has removed that.
+        PERFORM queen._touch_group(r_pop.queue_id, v_group);
         SELECT p.committed INTO v_position
         FROM queen._subscription(r_pop) s
         CROSS JOIN LATERAL queen._position_before(r_batch.partition_id, r_batch.log_start, r_batch.head_offset,

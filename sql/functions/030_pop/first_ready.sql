@@ -47,7 +47,7 @@ BEGIN
             SELECT x.ctid FROM queen.log_consumers x
             WHERE x.partition_id = s.id AND x.consumer_group = r_pop.consumer_group FOR UPDATE SKIP LOCKED
         ) c ON true
-        WHERE (s.head_offset > coalesce(s.committed, -1) OR s.next_due <= v_now) AND s.passed IS NOT TRUE
+        WHERE (s.head_offset > coalesce(s.committed, s.log_start - 1) OR s.next_due <= v_now) AND s.passed IS NOT TRUE
           AND CASE WHEN s.last_write_at >= queen._watermark_bound(r_round.started_at) AND r_round.started_at <= v_now
               THEN queen._first_unread_at(s.id, s.log_start, s.committed) <@ tstzrange(r_round.started_at, v_now)
               END IS NOT TRUE

@@ -7,7 +7,7 @@
  *
  * Locks:     the subscriptions FOR KEY SHARE SKIP LOCKED, which delays a deletion of their group; unless p_is_new, then
  *            as _register_group.
- * Bounds:    the label subscriptions of the tenant; unless p_is_new, the queue's partitions for each new group.
+ * Bounds:    the label subscriptions of the tenant; unless p_is_new, as _register_group for each.
  */
 CREATE OR REPLACE FUNCTION queen._register_label_groups(r_queue queen.queues, p_is_new boolean) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$

@@ -12,7 +12,7 @@ SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
     r_queue queen.queues;
-    v_passed_before timestamptz;
+    r_subscription queen.consumer_groups_metadata;
 BEGIN
     SELECT * INTO r_queue FROM queen.queues q
     WHERE q.tenant_id = queen._tenant(p_tenant_id) AND q.name = p_queue AND q.deleted_at IS NULL;
@@ -20,7 +20,7 @@ BEGIN
         RETURN QUERY SELECT 0, 0::bigint;
         RETURN;
     END IF;
-    v_passed_before := queen._passed_before(r_queue.id, p_consumer_group);
+    r_subscription := queen._stored_subscription(r_queue.id, p_consumer_group);
     RETURN QUERY
     SELECT r_queue.min_pop_wait_time, coalesce(sum(o.pending), 0)::bigint
     FROM (
@@ -28,7 +28,7 @@ BEGIN
         SELECT CASE WHEN c.next_due IS NULL OR queen._is_unordered(h.id, c.consumer_group)
                 OR queen._first_due(h.id, c.consumer_group, c.next_due) IS NULL
             THEN queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames,
-                greatest(coalesce(c.committed, queen._passed_position(h.id, v_passed_before), -1), h.log_start - 1))
+                greatest(coalesce(c.committed, queen._omitted_position(r_subscription, h.id), -1), h.log_start - 1))
             ELSE 0 END
             + CASE WHEN c.next_due <= clock_timestamp() THEN (
                 SELECT count(*) FILTER (WHERE d."offset" >= h.log_start)
@@ -42,7 +42,7 @@ BEGIN
         LEFT JOIN queen.log_consumers c
                ON c.partition_id = h.id AND c.consumer_group = coalesce(p_consumer_group, '__QUEUE_MODE__')
         WHERE h.queue_id = r_queue.id AND (p_partition IS NULL OR h.name = p_partition)
-          AND (c.committed IS NOT NULL OR NOT queen._is_dormant(h.last_write_at, v_passed_before))
+          AND (c.committed IS NOT NULL OR NOT queen._is_dormant(h.last_write_at, r_subscription.passed_before))
           AND queen._is_free(c.worker_id, c.lease_expires_at, c.retry_at, clock_timestamp())
         ORDER BY 1 DESC
         LIMIT CASE WHEN p_partition IS NULL AND p_max_partitions > 0 THEN p_max_partitions END

@@ -24,7 +24,7 @@ LANGUAGE sql STABLE AS $$
                date_part('epoch', CASE WHEN b.until > p_now THEN b.until
                    ELSE least(coalesce(o.claimed_at, o.last_stamp), p_now) END - p_now) AS ready_in_seconds
     ) s
-    WHERE queen._is_pending(o.id, p_group, o.head_offset, o.committed, o.next_due) AND b.deleted_at IS NULL
+    WHERE queen._is_pending(o.id, p_group, o.log_start, o.head_offset, o.committed, o.next_due) AND b.deleted_at IS NULL
 $$;
 
 -- Returns _pending_row for the partitions that a new round of _search visits. The function is inlined.
@@ -41,7 +41,7 @@ LANGUAGE sql STABLE AS $$
         UNION ALL
         (SELECT o.id FROM queen._partition_states(p_group) o
          WHERE o.queue_id = p_queue_id AND o.last_write_at > r_round.write_at
-           AND (o.head_offset > coalesce(o.committed, -1) OR o.next_due IS NOT NULL)
+           AND (o.head_offset > coalesce(o.committed, o.log_start - 1) OR o.next_due IS NOT NULL)
            AND o.id NOT IN (SELECT unnest(r_round.still_pending)) -- hashed, unlike ANY
          ORDER BY o.last_write_at)
     ) c

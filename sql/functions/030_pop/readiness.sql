@@ -44,16 +44,19 @@ LANGUAGE sql STABLE AS $$
     ) c ON true
 $$;
 
--- Reports whether a row of _partition_states has new or open messages. The function is inlined.
+-- Reports whether a row of _partition_states has new or open messages, or a cursor that must pass deleted ones. An emptied
+-- partition needs no cursor: the first delivery reports what the group has missed. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._is_pending(
     p_partition_id uuid,
     p_group text,
+    p_log_start bigint,
     p_head bigint,
     p_committed bigint,
     p_next_due timestamptz
 ) RETURNS boolean
 LANGUAGE sql STABLE AS $$
-    SELECT p_head > coalesce(p_committed, -1) OR queen._first_due(p_partition_id, p_group, p_next_due) IS NOT NULL
+    SELECT p_head > coalesce(p_committed, p_log_start - 1)
+        OR queen._first_due(p_partition_id, p_group, p_next_due) IS NOT NULL
 $$;
 
 -- Returns when the first message after a cursor was written, even if compaction has removed it, or NULL if retention

@@ -1,10 +1,11 @@
 /*
- * Registers a group on a queue and creates its cursor in every existing partition, except dormant ones. The first
+ * Registers a group on a queue and creates its cursor in every existing partition, unless the queue is wide. The first
  * caller's subscription and conflation settings are kept. They replace a subscription that a Kafka commit has made.
  *
- * Locks:     the group's shared lock and watermark lock, or beyond the limit of _count_lock its exclusive lock; as
- *            _choose_passed_before; the registration row; then the new cursors.
- * Bounds:    one row per partition that is not dormant, once per group.
+ * Locks:     the group's shared lock and watermark lock, or beyond the limit of _count_lock its exclusive lock; in a wide
+ *            queue, its lock on the cursors; the registration row; then the new cursors.
+ * Bounds:    1,024 cursors. In a wide queue, one for each partition written since _quiet_mark if the group starts at the
+ *            present, and otherwise none; and as _start_wide_search.
  * Raises:    40001 if the queue is deleted concurrently; 55P03 if the exclusive lock is unavailable.
  */
 CREATE OR REPLACE FUNCTION queen._register_group(r_pop queen._pop_request, p_conflation boolean) RETURNS void
@@ -14,6 +15,7 @@ DECLARE
     v_group text := r_pop.consumer_group;
     v_watermark timestamptz := queen._quiet_mark();
     v_passed_before timestamptz;
+    v_replay_from timestamptz;
     v_created bigint;
 BEGIN
     IF queen._count_lock(32) THEN
@@ -23,19 +25,32 @@ BEGIN
         PERFORM queen._raise('55P03', 'another transaction is using the group; retry the call');
     END IF;
     r_start := queen._subscription(r_pop);
-    IF r_start.mode <> 'all' AND NOT r_start.is_returning AND v_watermark IS NOT NULL THEN
-        v_passed_before := queen._choose_passed_before(r_pop.queue_id, v_group, least(v_watermark, r_start.start_at));
+    IF NOT r_start.is_returning AND (r_start.mode = 'all' OR v_watermark IS NOT NULL) AND queen._is_wide(r_pop.queue_id) THEN
+        PERFORM pg_advisory_xact_lock(queen._cursors_lock(r_pop.queue_id, v_group));
+        v_watermark := CASE WHEN v_watermark > clock_timestamp() THEN clock_timestamp() ELSE v_watermark END;
+        IF r_start.mode = 'all' OR r_start.start_at < v_watermark THEN
+            v_replay_from := greatest(r_start.start_at, 'epoch');
+        END IF;
+        v_passed_before := date_trunc('second', coalesce(v_replay_from, v_watermark));
     END IF;
     DELETE FROM queen.consumer_groups_metadata m
     WHERE m.tenant_id = r_pop.tenant_id AND m.consumer_group = v_group AND m.queue_id = r_pop.queue_id AND m.kafka_only;
     INSERT INTO queen.consumer_groups_metadata (tenant_id, consumer_group, queue_id, subscription_mode,
-        subscription_timestamp, conflation, passed_before)
-    VALUES (r_pop.tenant_id, v_group, r_pop.queue_id, r_start.mode, r_start.since, p_conflation, v_passed_before)
+        subscription_timestamp, conflation, passed_before, replay_from)
+    VALUES (r_pop.tenant_id, v_group, r_pop.queue_id, r_start.mode, r_start.since, p_conflation, v_passed_before,
+        v_replay_from)
     ON CONFLICT (tenant_id, consumer_group, queue_id, partition_name, namespace, task) DO NOTHING;
     IF NOT FOUND THEN
         RETURN;
     END IF;
-    DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = r_pop.queue_id AND w.consumer_group = v_group;
+    IF v_passed_before IS NULL THEN
+        DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = r_pop.queue_id AND w.consumer_group = v_group;
+    ELSE
+        PERFORM queen._start_wide_search(r_pop.queue_id, v_group, v_passed_before, v_watermark);
+        IF v_replay_from IS NOT NULL THEN
+            RETURN;
+        END IF;
+    END IF;
     INSERT INTO queen.log_consumers (partition_id, consumer_group, committed)
     SELECT h.id, v_group, p.committed
     FROM (
@@ -51,14 +66,38 @@ BEGIN
     ON CONFLICT (partition_id, consumer_group) DO NOTHING;
     -- A group that starts at every head has nothing pending, so its scan can skip the existing partitions.
     GET DIAGNOSTICS v_created = ROW_COUNT;
-    IF v_passed_before IS NOT NULL THEN
-        PERFORM queen._start_watermark(r_pop.queue_id, v_group, v_passed_before);
-    ELSIF r_start.mode = 'new' AND r_start.start_at IS NULL AND NOT r_start.is_returning
+    IF v_passed_before IS NULL AND r_start.mode = 'new' AND r_start.start_at IS NULL AND NOT r_start.is_returning
         AND v_created = (SELECT count(*) FROM queen.log_partitions p WHERE p.queue_id = r_pop.queue_id) THEN
         PERFORM queen._start_watermark(r_pop.queue_id, v_group, v_watermark);
     END IF;
 EXCEPTION WHEN foreign_key_violation THEN
     PERFORM queen._raise('40001', 'the queue was deleted meanwhile; retry the call');
+END $$;
+
+/*
+ * Replaces the scan watermark of a group that starts at p_since. It may have cursors already, from pops of single
+ * partitions or from a seek, and what is pending there must stay visible.
+ *
+ * Locks:     the caller holds the group's locks on the watermark and the cursors, and took p_mark from _quiet_mark.
+ * Bounds:    as _watermark_since; if the group has been active on the queue, also a lookup in _searched_partitions.
+ */
+CREATE OR REPLACE FUNCTION queen._start_wide_search(p_queue_id uuid, p_group text, p_since timestamptz, p_mark timestamptz)
+RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_started uuid[];
+BEGIN
+    IF EXISTS (SELECT FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group) THEN
+        v_started := ARRAY(
+            SELECT u.id FROM unnest(queen._searched_partitions(p_queue_id, p_group)) u (id)
+            WHERE (SELECT queen._is_pending(s.id, p_group, s.log_start, s.head_offset, s.committed, s.next_due)
+                   FROM queen._partition_states(p_group) s WHERE s.id = u.id AND s.committed IS NOT NULL));
+    END IF;
+    DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
+    PERFORM queen._start_watermark(p_queue_id, p_group, s.watermark,
+        s.held || ARRAY(SELECT unnest(v_started) EXCEPT SELECT unnest(s.held)))
+    FROM queen._watermark_since(p_queue_id, p_since, p_mark) s
+    WHERE p_mark IS NOT NULL;
 END $$;
 
 -- Calls _register_group, first creating the queue if the request has no queue_id. If a lock is unavailable for 50 ms,

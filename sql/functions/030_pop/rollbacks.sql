@@ -44,7 +44,7 @@ BEGIN
         SELECT o.id FROM queen._partition_states(r_pop.consumer_group) o
         WHERE o.queue_id = r_pop.queue_id AND o.last_write_at >= r_round.write_at
           AND (o.blocked_until > clock_timestamp()) IS NOT TRUE
-          AND (o.next_due <= clock_timestamp() OR o.head_offset > coalesce(o.committed, -1)
+          AND (o.next_due <= clock_timestamp() OR o.head_offset > coalesce(o.committed, o.log_start - 1)
               AND queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, o.id, o.log_start, o.committed))
         ORDER BY o.last_write_at LIMIT 256);
     RETURN ARRAY(

@@ -82,7 +82,7 @@ BEGIN
           AND queen._is_free(x.worker_id, x.lease_expires_at, x.retry_at, v_now)
         FOR UPDATE SKIP LOCKED
     ) c ON true
-    WHERE (s.head_offset > coalesce(s.committed, -1) OR s.next_due <= v_now)
+    WHERE (s.head_offset > coalesce(s.committed, s.log_start - 1) OR s.next_due <= v_now)
       AND (s.blocked_until > v_now OR s.claimed_at BETWEEN r_round.started_at AND v_now) IS NOT TRUE
       -- Only a partition written since the round began can be too new, so the others need no lookup.
       AND CASE WHEN s.last_write_at >= queen._watermark_bound(r_round.started_at) AND r_round.started_at <= v_now

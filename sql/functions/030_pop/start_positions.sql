@@ -4,14 +4,14 @@
  *
  * Registration creates a cursor in every partition. One without a cursor was therefore committed later, whatever its
  * timestamps say, and the group must receive all its messages. The exceptions are a subscription from a given time,
- * one whose cursors were deleted, and the partitions that were dormant (see dormant_partitions.sql).
+ * one whose cursors were deleted, and the older partitions of a wide queue (see dormant_partitions.sql).
  */
 CREATE OR REPLACE FUNCTION queen._unstarted_position(
     r_subscription queen.consumer_groups_metadata,
     p_partition_id uuid
 ) RETURNS bigint
 LANGUAGE sql STABLE AS $$
-    SELECT coalesce(queen._passed_position(p_partition_id, r_subscription.passed_before), CASE
+    SELECT coalesce(queen._omitted_position(r_subscription, p_partition_id), CASE
         WHEN r_subscription.subscription_mode = 'timestamp' AND r_subscription.consumer_group <> '__QUEUE_MODE__'
             THEN queen._position_since(p_partition_id, r_subscription.subscription_timestamp,
                 r_subscription.cursors_deleted_at)

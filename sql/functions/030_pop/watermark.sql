@@ -46,7 +46,7 @@ BEGIN
     v_mark := queen._watermark_bound(greatest(r_old.last_empty_scan_at, v_mark, 'epoch'));
     v_still_pending := ARRAY(
         SELECT u.id FROM unnest(r_old.held) u (id)
-        WHERE (SELECT queen._is_pending(s.id, p_group, s.head_offset, s.committed, s.next_due)
+        WHERE (SELECT queen._is_pending(s.id, p_group, s.log_start, s.head_offset, s.committed, s.next_due)
                FROM queen._partition_states(p_group) s WHERE s.id = u.id));
     -- A loop, so that it can stop when the list is full.
     FOR r_partition IN
@@ -56,7 +56,7 @@ BEGIN
                        SELECT CASE WHEN s.blocked_until > v_now OR s.head_offset <= s.committed AND s.next_due > v_now
                            THEN 20000 ELSE 1000 END
                        FROM queen._partition_states(p_group) s
-                       WHERE s.id = p.id AND queen._is_pending(s.id, p_group, s.head_offset, s.committed, s.next_due)
+                       WHERE s.id = p.id AND queen._is_pending(s.id, p_group, s.log_start, s.head_offset, s.committed, s.next_due)
                          AND s.id NOT IN (SELECT unnest(v_still_pending))
                    ) AS max_listed, -- NULL unless the partition must be added to the list
                    (row_number() OVER (ORDER BY p.last_write_at, p.id ROWS CURRENT ROW) = p_rows) IS TRUE AS is_last
@@ -89,17 +89,18 @@ BEGIN
         updated_at = excluded.updated_at;
 END $$;
 
--- Sets the first watermark of a group that has nothing pending. The caller holds the group's watermark lock, and took
--- p_watermark from _quiet_mark before it set the cursors.
+-- Sets the first watermark of a group that has nothing pending below it, except in p_held. The caller holds the group's
+-- watermark lock. p_watermark must not be after a _quiet_mark that it took before it set the cursors.
 CREATE OR REPLACE FUNCTION queen._start_watermark(
     p_queue_id uuid,
     p_group text,
-    p_watermark timestamptz
+    p_watermark timestamptz,
+    p_held uuid[] DEFAULT '{}'
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    INSERT INTO queen.consumer_watermarks (queue_id, consumer_group, last_empty_scan_at)
-    SELECT p_queue_id, p_group, p_watermark
+    INSERT INTO queen.consumer_watermarks (queue_id, consumer_group, last_empty_scan_at, held)
+    SELECT p_queue_id, p_group, p_watermark, p_held
     WHERE p_watermark IS NOT NULL
     ON CONFLICT (queue_id, consumer_group) DO NOTHING;
 END $$;

@@ -5,7 +5,7 @@
  *            shared and followed by the (queue, group) locks; the registrations; then the cursors in partition id
  *            order. Waits up to 5 s for each.
  * Isolation: READ COMMITTED only.
- * Bounds:    one row per partition; without p_queue, one index lookup per partition of the tenant.
+ * Bounds:    one index lookup per partition of p_queue, or of the queues that the group has used.
  * Raises:    QN400 for an invalid name or another isolation level; QN409 for the group of a feed; 55P03 if a cursor
  *            stays locked for 5 s.
  */
@@ -25,11 +25,14 @@ DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_queue_ids uuid[];
+    v_subscription_ids uuid[];
     v_delete_metadata boolean := coalesce(p_delete_metadata, true);
+    v_mark timestamptz;
     v_count bigint;
 BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_name(p_group, 'consumerGroup');
+    v_mark := CASE WHEN NOT v_delete_metadata THEN queen._quiet_mark() END;
     PERFORM queen._kafka_evict(v_tenant, p_group, p_queue);
     IF v_delete_metadata THEN
         PERFORM queen._forget_later_queues(v_tenant, p_group, p_queue);
@@ -40,44 +43,55 @@ BEGIN
     ELSE
         PERFORM pg_advisory_xact_lock(queen._tenant_group_lock(v_tenant, p_group));
     END IF;
+    -- Whatever creates a cursor also records activity. A named queue is searched anyway, in case that row is lost.
     v_queue_ids := ARRAY(
-        SELECT q.id FROM queen.queues q
-        WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL AND (p_queue IS NULL OR q.name = p_queue)
-          AND (EXISTS (SELECT FROM queen.consumer_groups_metadata m
-              WHERE m.queue_id = q.id AND m.consumer_group = p_group)
-            OR EXISTS (
-                SELECT FROM queen.log_partitions p
-                JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = p_group
-                WHERE p.queue_id = q.id))
-        ORDER BY q.id);
+        SELECT q.id
+        FROM (
+            SELECT m.queue_id FROM queen.consumer_groups_metadata m WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group
+            UNION
+            SELECT a.queue_id FROM queen.group_activity a WHERE a.consumer_group = p_group
+        ) u
+        CROSS JOIN LATERAL (SELECT * FROM queen.queues x WHERE x.id = u.queue_id OFFSET 0) q
+        WHERE p_queue IS NULL AND q.tenant_id = v_tenant AND q.deleted_at IS NULL
+        UNION ALL
+        SELECT q.id FROM queen._named_queue(v_tenant, p_queue) q
+        WHERE (queen._stored_subscription(q.id, p_group)).id IS NOT NULL
+           OR EXISTS (SELECT FROM queen.group_activity a WHERE a.queue_id = q.id AND a.consumer_group = p_group)
+           OR (SELECT true FROM queen._partition_states(p_group) s WHERE s.queue_id = q.id AND s.committed IS NOT NULL LIMIT 1)
+        ORDER BY 1);
     PERFORM queen._require_no_feed(v_queue_ids, p_group);
     PERFORM pg_advisory_xact_lock(queen._watermark_lock(u.id, p_group)),
         pg_advisory_xact_lock(queen._cursors_lock(u.id, p_group))
     FROM unnest(v_queue_ids) u (id)
     WHERE p_queue IS NOT NULL;
+    v_subscription_ids := ARRAY(
+        SELECT m.id FROM unnest(v_queue_ids) u (id), LATERAL (
+            SELECT x.id FROM queen.consumer_groups_metadata x WHERE x.queue_id = u.id AND x.consumer_group = p_group OFFSET 0
+        ) m);
     IF v_delete_metadata THEN
+        DELETE FROM queen.consumer_groups_metadata m WHERE m.id = ANY (v_subscription_ids);
         DELETE FROM queen.consumer_groups_metadata m
-        WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group
-          AND (m.queue_id = ANY (v_queue_ids) OR (p_queue IS NULL AND m.queue_id IS NULL));
+        WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group AND m.queue_id IS NULL AND p_queue IS NULL;
         PERFORM queen._delete_controls(ARRAY(
-            SELECT q.id FROM queen.queues q
-            WHERE q.tenant_id = v_tenant AND q.has_controls AND (p_queue IS NULL OR q.name = p_queue)), p_group);
+            SELECT c.queue_id FROM queen.group_controls c
+            WHERE c.consumer_group = p_group AND (
+                SELECT q.tenant_id = v_tenant AND (p_queue IS NULL OR q.name = p_queue) FROM queen.queues q
+                WHERE q.id = c.queue_id)), p_group);
     ELSE
         -- Mode new relies on the cursors created at registration. Without them, only the registration time separates
         -- old messages from new ones.
         UPDATE queen.consumer_groups_metadata m
         SET subscription_mode = CASE m.subscription_mode WHEN 'new' THEN 'timestamp' ELSE m.subscription_mode END,
-            cursors_deleted_at = clock_timestamp(), passed_before = NULL
-        WHERE m.queue_id = ANY (v_queue_ids) AND m.consumer_group = p_group;
+            cursors_deleted_at = clock_timestamp(), passed_before = NULL, replay_from = NULL
+        WHERE m.id = ANY (v_subscription_ids);
     END IF;
-    PERFORM FROM queen.log_consumers c
-    WHERE c.consumer_group = p_group
-      AND c.partition_id IN (SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = ANY (v_queue_ids))
-    ORDER BY c.partition_id
-    FOR UPDATE OF c;
     DELETE FROM queen.log_consumers c
-    USING queen.log_partitions p
-    WHERE p.queue_id = ANY (v_queue_ids) AND c.partition_id = p.id AND c.consumer_group = p_group;
+    WHERE c.consumer_group = p_group AND c.partition_id = ANY (ARRAY(
+        SELECT x.partition_id FROM queen.log_consumers x
+        WHERE x.consumer_group = p_group AND x.partition_id = ANY (ARRAY(
+            SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = ANY (v_queue_ids)))
+        ORDER BY x.partition_id
+        FOR UPDATE));
     GET DIAGNOSTICS v_count = ROW_COUNT;
     -- The time is read after the cursors are gone, so it is later than every message that the group has completed.
     INSERT INTO queen.deleted_groups (queue_id, consumer_group, deleted_at)
@@ -88,7 +102,10 @@ BEGIN
     PERFORM queen._delete_activity(u.id, p_group) FROM unnest(v_queue_ids) u (id);
     -- A group that stays subscribed still holds messages, so groupIdleSeconds must be able to release them.
     PERFORM queen._touch_group(m.queue_id, p_group) FROM queen.consumer_groups_metadata m
-    WHERE m.queue_id = ANY (v_queue_ids) AND m.consumer_group = p_group;
+    WHERE m.id = ANY (v_subscription_ids);
+    PERFORM queen._start_watermark(m.queue_id, p_group, s.watermark, s.held)
+    FROM queen.consumer_groups_metadata m, queen._watermark_since(m.queue_id, 'epoch', v_mark) s
+    WHERE v_mark IS NOT NULL AND m.id = ANY (v_subscription_ids) AND queen._is_wide(m.queue_id);
     PERFORM queen._record_queue_changes(v_queue_ids);
     v_timeout := set_config('lock_timeout', v_timeout, true);
     IF p_queue IS NOT NULL THEN

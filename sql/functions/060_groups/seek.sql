@@ -1,6 +1,7 @@
 /*
- * Moves the cursors and returns their number. A NULL p_partition means all partitions. Open messages end like
- * leases, unless p_keep_open is set; p_expected_offset is then that of the next new message.
+ * Moves the cursors and returns their number, or NULL if no partition matches. A NULL p_partition means all
+ * partitions. Open messages end like leases,
+ * unless p_keep_open is set; p_expected_offset is then that of the next new message.
  *
  * Locks:     as seek_consumer_group_v1.
  * Isolation: READ COMMITTED.
@@ -18,7 +19,9 @@ CREATE OR REPLACE FUNCTION queen._seek(
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_watermark timestamptz := queen._quiet_mark();
+    v_mark timestamptz := queen._quiet_mark();
+    r_subscription queen.consumer_groups_metadata;
+    r_scope record;
     v_ids uuid[];
     v_count integer;
 BEGIN
@@ -26,14 +29,18 @@ BEGIN
     PERFORM pg_advisory_xact_lock(queen._watermark_lock(p_queue_id, p_group));
     PERFORM pg_advisory_xact_lock(queen._cursors_lock(p_queue_id, p_group));
     PERFORM FROM queen.queues q WHERE q.id = p_queue_id FOR KEY SHARE;
-    v_ids := ARRAY(
-        SELECT p.id FROM queen.log_partitions p
-        WHERE p.queue_id = p_queue_id AND (p_partition IS NULL OR p.name = p_partition)
-        ORDER BY p.id);
+    -- The old watermark was a quiet mark too, and may be the only one left.
+    SELECT greatest(v_mark, max(w.last_empty_scan_at)) INTO v_mark FROM queen.consumer_watermarks w
+    WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group AND w.last_empty_scan_at <= clock_timestamp();
+    r_scope := queen._seek_partitions(p_queue_id, p_group, p_since, p_partition, v_mark);
+    v_ids := r_scope.ids;
+    IF v_ids IS NULL THEN
+        RETURN NULL;
+    END IF;
+    r_subscription := queen._stored_subscription(p_queue_id, p_group);
     -- Create missing cursors under the partition lock, so that they cannot outlive the partition.
     INSERT INTO queen.log_consumers (partition_id, consumer_group, committed)
-    SELECT l.id, p_group, coalesce((
-        SELECT g.committed FROM queen._read_positions(l.id, p_queue_id) g WHERE g.consumer_group = p_group), -1)
+    SELECT l.id, p_group, queen._unstarted_position(r_subscription, l.id)
     FROM (
         SELECT p.id FROM queen.log_partitions p
         WHERE p.id = ANY (v_ids)
@@ -73,9 +80,7 @@ BEGIN
         WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
     ELSE
         DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
-        IF p_since IS NULL AND v_count > 0 THEN
-            PERFORM queen._start_watermark(p_queue_id, p_group, v_watermark);
-        END IF;
+        PERFORM queen._start_watermark(p_queue_id, p_group, r_scope.watermark, r_scope.held) WHERE v_mark IS NOT NULL;
     END IF;
     PERFORM queen._record_queue_changes(ARRAY[p_queue_id]);
     RETURN v_count;

@@ -6,7 +6,7 @@
  *            cursor creation; the queue row FOR KEY SHARE; partitions without a cursor FOR KEY SHARE in id order; then
  *            the cursors in id order.
  * Isolation: READ COMMITTED only: heads are read after the cursors are locked.
- * Bounds:    one row per partition; for a timestamp, also an index scan from the log start to that time.
+ * Bounds:    as _seek_partitions, and one row for each of them; for a timestamp, also a binary search.
  * Raises:    QN400 for an invalid name, timestamp or offset, or if no target is given; QN404 for an unknown queue or
  *            partition, or a queue without partitions; QN409 if the group is not at p_expected_offset; 55P03 if a
  *            cursor stays locked for 5 s.
@@ -35,7 +35,7 @@ DECLARE
     v_to_end boolean := coalesce(p_to_end, false);
     v_queue_id uuid;
     v_since timestamptz;
-    v_count integer := 0;
+    v_count integer;
     v_preview json;
 BEGIN
     PERFORM queen._require_read_committed();
@@ -65,7 +65,7 @@ BEGIN
         v_count := queen._seek(v_queue_id, p_group, v_since, p_partition, p_offset, p_expected_offset,
             p_keep_open => false);
     END IF;
-    IF v_count > 0 THEN
+    IF v_count IS NOT NULL THEN
         PERFORM queen._touch_group(v_queue_id, p_group);
     ELSIF v_preview IS NULL THEN
         PERFORM queen._raise('QN404',
@@ -81,8 +81,8 @@ BEGIN
             ('partitionName', to_json(p_partition)),
             ('seekToEnd', to_json(v_to_end)),
             ('targetTimestamp', coalesce(to_json(queen._utc_ms(v_since)), 'null')),
-            ('updated', CASE WHEN p_partition IS NOT NULL THEN to_json(v_count > 0) END),
-            ('partitionsUpdated', CASE WHEN p_partition IS NULL THEN to_json(v_count) END),
+            ('updated', CASE WHEN p_partition IS NOT NULL THEN to_json(coalesce(v_count, 0) > 0) END),
+            ('partitionsUpdated', CASE WHEN p_partition IS NULL THEN to_json(coalesce(v_count, 0)) END),
             ('preview', v_preview)
         ) m (key, value)
         WHERE m.value IS NOT NULL);

@@ -25,8 +25,9 @@ BEGIN
     PERFORM queen._record_queue_changes(ARRAY[p_queue_id]);
     PERFORM queen._touch_group(p_queue_id, g.consumer_group)
     FROM (
-        SELECT DISTINCT a.consumer_group FROM queen.group_activity a
-        WHERE a.queue_id = p_queue_id AND a.consumer_group = coalesce(p_group, a.consumer_group)
+        SELECT a.consumer_group FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND p_group IS NULL
+        UNION
+        SELECT a.consumer_group FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group
     ) g;
 END $$;
 

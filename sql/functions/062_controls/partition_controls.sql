@@ -27,11 +27,12 @@ END $$;
  * partitionRate keeps the tokens. Call _store_controls afterwards.
  *
  * Locks:     the cursors with open leases if partitionConcurrency is added; those that it clears, SKIP LOCKED.
- * Bounds:    the group's cursors, if a limit is added or removed.
+ * Bounds:    the group's cursors in its _searched_partitions if a limit is added, and in all if one is removed.
  */
 CREATE OR REPLACE FUNCTION queen._store_partition_controls(r_old queen.partition_controls, r_new queen.partition_controls)
 RETURNS void
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE
+SET enable_seqscan = off AS $$
 DECLARE
     v_id uuid;
 BEGIN
@@ -50,11 +51,11 @@ BEGIN
             FOR UPDATE OF x SKIP LOCKED));
     END IF;
     FOR v_id IN
-        SELECT p.id FROM queen.log_partitions p
-        JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = r_new.consumer_group
-        WHERE p.queue_id = r_new.queue_id AND r_old.concurrency IS NULL AND r_new.concurrency IS NOT NULL
-          AND queen._has_open_lease(p.id, c.consumer_group, c.next_due, clock_timestamp())
-        ORDER BY p.id FOR UPDATE OF c
+        SELECT c.partition_id FROM queen.log_consumers c
+        WHERE r_old.concurrency IS NULL AND r_new.concurrency IS NOT NULL AND c.consumer_group = r_new.consumer_group
+          AND c.partition_id = ANY ((SELECT queen._searched_partitions(r_new.queue_id, r_new.consumer_group))::uuid[])
+          AND queen._has_open_lease(c.partition_id, c.consumer_group, c.next_due, clock_timestamp())
+        ORDER BY c.partition_id FOR UPDATE
     LOOP
         UPDATE queen.log_consumers c SET counted_leases = (
             SELECT array_agg(DISTINCT m.lease_id) FROM queen.log_open_messages m

@@ -32,7 +32,7 @@ BEGIN
                        greatest(o.blocked_until, coalesce(o.claimed_at, o.last_stamp)) > v_since AS served
                 FROM queen._partition_states(p_group) o
                 LEFT JOIN queen.log_consumers c ON c.partition_id = o.id AND c.consumer_group = p_group
-                WHERE o.queue_id = p_queue_id AND o.head_offset > coalesce(o.committed, -1)
+                WHERE o.queue_id = p_queue_id AND o.head_offset > coalesce(o.committed, o.log_start - 1)
                   AND (o.committed IS NOT NULL
                       OR NOT queen._is_dormant(o.last_write_at, (SELECT queen._passed_before(p_queue_id, p_group))))
             ) s);

@@ -4,7 +4,8 @@
  * Locks:     the queue row FOR NO KEY UPDATE; the group's bucket if the rate limit changes, and its slots if
  *            maxConcurrency is added or removed; and as _store_partition_controls. Waits up to 5 s for each.
  * Isolation: READ COMMITTED only.
- * Bounds:    adding maxConcurrency reads the group's cursor in every partition.
+ * Bounds:    adding maxConcurrency reads the group's cursor in each of its _searched_partitions; and as
+ *            _store_partition_controls.
  * Raises:    QN400 with the member as detail; QN404 for an unknown queue; QN409 if Kafka consumers use the group; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.set_group_controls_v1(
@@ -79,9 +80,11 @@ BEGIN
         DELETE FROM queen.group_slots s WHERE s.queue_id = r_new.queue_id AND s.consumer_group = r_new.consumer_group;
         -- Leases that are already running count against a new limit.
         INSERT INTO queen.group_slots (queue_id, consumer_group, slot, partition_id, lease_id, leased_at)
-        SELECT p.queue_id, c.consumer_group, row_number() OVER (), p.id, l.lease_id, clock_timestamp()
-        FROM queen.log_partitions p
-        JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = r_new.consumer_group
+        SELECT r_new.queue_id, c.consumer_group, row_number() OVER (), p.id, l.lease_id, clock_timestamp()
+        FROM unnest(queen._searched_partitions(r_new.queue_id, r_new.consumer_group)) p (id)
+        CROSS JOIN LATERAL (
+            SELECT * FROM queen.log_consumers x WHERE x.partition_id = p.id AND x.consumer_group = r_new.consumer_group OFFSET 0
+        ) c
         CROSS JOIN LATERAL (
             SELECT c.worker_id WHERE c.lease_expires_at > clock_timestamp()
             UNION
@@ -89,7 +92,7 @@ BEGIN
             WHERE m.partition_id = p.id AND m.consumer_group = c.consumer_group AND c.next_due IS NOT NULL
               AND m.due_at > clock_timestamp()
         ) l (lease_id)
-        WHERE r_new.max_concurrency IS NOT NULL AND p.queue_id = r_new.queue_id AND l.lease_id IS NOT NULL;
+        WHERE r_new.max_concurrency IS NOT NULL AND l.lease_id IS NOT NULL;
     END IF;
     DELETE FROM queen.group_controls c WHERE c.queue_id = r_new.queue_id AND c.consumer_group = r_new.consumer_group;
     INSERT INTO queen.group_controls

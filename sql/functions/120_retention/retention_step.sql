@@ -26,6 +26,8 @@ DECLARE
     r_out queen.retention_step_row;
     r_part queen.log_partitions;
     r_cut queen.retention_cut_row;
+    v_boundary bigint;
+    v_is_locked boolean := false;
     v_rows integer := least(greatest(coalesce(p_max_rows, 1000), 1), 10000);
 BEGIN
     PERFORM queen._require_read_committed();
@@ -51,6 +53,9 @@ BEGIN
         SELECT * FROM queen._retention_cut(p_partition_id, p_age_before, p_completed_before, p_max_bytes,
             p_max_messages, p_idle_groups, p_idle_before, v_rows, p_age_rule)
     LOOP
+        v_is_locked := NOT queen._keep_passed_positions(p_partition_id, r_part.queue_id, r_cut.boundary);
+        EXIT WHEN v_is_locked;
+        v_boundary := r_cut.boundary;
         PERFORM queen._record_cut(r_part.queue_id, p_partition_id, r_cut);
         r_out.segments := r_out.segments + r_cut.segments;
         r_out.frames := r_out.frames + r_cut.frames;
@@ -59,9 +64,9 @@ BEGIN
     END LOOP;
     r_out.log_start := r_part.log_start;
     IF r_out.segments > 0 THEN
-        r_out.log_start := queen._apply_cut(p_partition_id, r_cut.boundary);
+        r_out.log_start := queen._apply_cut(p_partition_id, v_boundary);
     END IF;
-    r_out.done := r_out.segments = 0 AND r_out.reclaimed < v_rows;
+    r_out.done := r_out.segments = 0 AND r_out.reclaimed < v_rows AND NOT v_is_locked;
     RETURN r_out;
 END $$;
 
@@ -81,8 +86,6 @@ CREATE OR REPLACE FUNCTION queen._apply_cut(p_partition_id uuid, p_boundary bigi
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM queen._record_sink_losses(p_partition_id, p_boundary);
-    PERFORM queen._keep_passed_positions(p.id, p.queue_id, p_boundary)
-    FROM queen.log_partitions p WHERE p.id = p_partition_id;
     p_boundary := queen._move_log_start(p_partition_id, p_boundary);
     PERFORM queen._schedule_pruning(p_partition_id);
     DELETE FROM queen.log_times t WHERE t.partition_id = p_partition_id AND t.next_offset <= p_boundary;

@@ -83,10 +83,9 @@ LANGUAGE sql STABLE AS $$
     CROSS JOIN LATERAL (SELECT * FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) p
     CROSS JOIN LATERAL (SELECT * FROM queen.consumer_watermarks x WHERE x.queue_id = p.queue_id OFFSET 0) w
     WHERE CASE WHEN p.last_write_at < queen._watermark_bound(w.last_empty_scan_at) AND p.id <> ALL (w.held) THEN (
-        SELECT queen._is_pending(o.id, w.consumer_group, o.head_offset, coalesce(o.committed, (
-            SELECT o.head_offset FROM queen.consumer_groups_metadata m
-            WHERE m.queue_id = p.queue_id AND m.passed_before IS NOT NULL AND m.consumer_group = w.consumer_group
-              AND queen._is_dormant(p.last_write_at, m.passed_before))), o.next_due)
+        SELECT queen._is_pending(o.id, w.consumer_group, o.log_start, o.head_offset, coalesce(o.committed, CASE
+            WHEN queen._is_dormant(p.last_write_at, queen._passed_before(p.queue_id, w.consumer_group))
+            THEN o.head_offset END), o.next_due)
         FROM queen._partition_states(w.consumer_group) o
         WHERE o.id = p.id) END
 $$;

@@ -34,6 +34,7 @@ BEGIN
     FROM queen.sink_queues a
     WHERE queen._sink_time((queen._sink_value(a.sink, a.queue, 'intent')).value -> 'tEnd') > v_now AND a.has_intent;
     IF v_waiting IS NULL THEN
+        PERFORM queen._keep_future_positions(v_now);
         v_segments := queen._repair_message_times(v_now);
         PERFORM queen._repair_group_times(v_now), queen._repair_other_times(v_now),
             queen._repair_schedule_times(v_now);

@@ -16,6 +16,29 @@ BEGIN
 END $$;
 
 /*
+ * Creates the cursors that registrations in the future have left out, in the partitions whose times the repair changes.
+ * Call it first, because these positions follow from the times; see dormant_partitions.sql.
+ *
+ * Locks:     the caller has called _stop_writers, so nobody else creates a cursor. The subscriptions FOR SHARE.
+ */
+CREATE OR REPLACE FUNCTION queen._keep_future_positions(p_now timestamptz) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_ids uuid[] := ARRAY(
+        SELECT m.id FROM queen.consumer_groups_metadata m
+        WHERE m.passed_before IS NOT NULL AND greatest(m.created_at, m.passed_before) > p_now
+        ORDER BY m.id FOR SHARE);
+BEGIN
+    INSERT INTO queen.log_consumers (partition_id, consumer_group, committed)
+    SELECT p.id, m.consumer_group, queen._unstarted_position(m, p.id)
+    FROM queen.consumer_groups_metadata m
+    JOIN queen.log_partitions p ON p.queue_id = m.queue_id
+        AND p.last_write_at >= queen._watermark_bound(date_trunc('second', p_now))
+    WHERE m.id = ANY (v_ids)
+      AND NOT EXISTS (SELECT FROM queen.log_consumers c WHERE c.partition_id = p.id AND c.consumer_group = m.consumer_group);
+END $$;
+
+/*
  * Repairs scan watermarks, subscriptions, leases, back-offs and activity.
  *
  * Locks:     the changed rows. Cursors, open messages and activity SKIP LOCKED, because their holders may be waiting
@@ -24,7 +47,8 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._repair_group_times(p_now timestamptz) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    DELETE FROM queen.consumer_watermarks w WHERE w.last_empty_scan_at > p_now;
+    UPDATE queen.consumer_watermarks w SET last_empty_scan_at = date_trunc('second', p_now), last_empty_scan_id = DEFAULT
+    WHERE w.last_empty_scan_at > p_now;
     UPDATE queen.log_consumers c
     SET lease_expires_at = c.lease_expires_at - greatest(c.claimed_at - p_now, '0'),
         lease_acquired_at = c.lease_acquired_at - greatest(c.claimed_at - p_now, '0'),
@@ -65,7 +89,8 @@ BEGIN
             ELSE m.subscription_timestamp END,
         created_at = least(m.created_at, p_now),
         cursors_deleted_at = CASE WHEN m.cursors_deleted_at > p_now THEN p_now ELSE m.cursors_deleted_at END,
-        passed_before = CASE WHEN m.passed_before > p_now THEN date_trunc('second', p_now) ELSE m.passed_before END
+        passed_before = CASE WHEN m.passed_before > p_now THEN date_trunc('second', p_now) ELSE m.passed_before END,
+        replay_from = CASE WHEN m.replay_from > p_now THEN p_now ELSE m.replay_from END
     WHERE greatest(m.created_at, m.cursors_deleted_at, m.passed_before) > p_now;
     UPDATE queen.label_subscriptions l
     SET subscription_timestamp = CASE l.subscription_mode WHEN 'new' THEN least(l.subscription_timestamp, p_now)
