@@ -8,10 +8,14 @@ import (
 	"regent.local/regent/db"
 )
 
-// cleanupEvery is the interval between partition cleanups across all servers.
-const cleanupEvery = time.Minute
+const (
+	// cleanupEvery is the interval between partition cleanups across all servers.
+	cleanupEvery = time.Minute
+	// cleanupSteps is the maximum number of steps that delete partitions in one sweep. Retention waits for them.
+	cleanupSteps = 10
+)
 
-// cleanUp deletes unused partitions and old metrics, and repairs searches. Errors are logged and do not fail the sweep.
+// cleanUp deletes unused partitions and old metrics. Errors are logged and do not fail the sweep.
 func (s *sweeper) cleanUp(ctx context.Context, sum *sweepTotals) {
 	if err := s.deleteUnused(ctx, sum); err != nil && ctx.Err() == nil {
 		s.log.Warn("partition cleanup failed", "error", err)
@@ -23,32 +27,38 @@ func (s *sweeper) cleanUp(ctx context.Context, sum *sweepTotals) {
 	if err != nil && ctx.Err() == nil {
 		s.log.Warn("metrics purge failed", "error", err)
 	}
-	if n, err = drainSteps(ctx, s.q.RepairSearchesStep); err != nil && ctx.Err() == nil {
-		s.log.Warn("search repair failed", "error", err)
-	} else if n > 0 {
-		s.log.Warn("repaired searches that missed pending partitions", "groups", n)
-	}
 }
 
-// deleteUnused deletes unused partitions, if enabled, and old group activity rows, at most once per cleanupEvery.
+// deleteUnused deletes unused partitions, if enabled, and old group activity rows, and repairs searches. It does so once
+// per cleanupEvery, unless it has left partitions for the next sweep.
 func (s *sweeper) deleteUnused(ctx context.Context, sum *sweepTotals) error {
 	claimed, err := s.cleanup.claim(ctx)
 	if claimed == nil {
 		return err
 	}
 	claimCtx, done := claimed.keepAlive(ctx)
+	steps, more := 0, false
 	if !s.cfg.KeepEmpty {
 		sum.partitions, err = drainSteps(claimCtx, func(ctx context.Context) (db.StepRow, error) {
-			return s.q.NextCleanupPartitionsStep(ctx, int32(s.cfg.CleanupDays), int32(min(s.cfg.BatchSize, 1000)))
+			row, err := s.q.NextCleanupPartitionsStep(ctx, int32(s.cfg.CleanupDays), int32(min(s.cfg.BatchSize, 1000)))
+			if steps++; err == nil && !row.Done && steps == cleanupSteps {
+				row.Done, more = true, true
+				sum.requestRepeat()
+			}
+			return row, err
 		})
 	}
 	_, groupsErr := drainSteps(claimCtx, func(ctx context.Context) (db.StepRow, error) {
 		return s.q.ForgetGroupsStep(ctx, int32(s.cfg.BatchSize))
 	})
+	repaired, searchesErr := drainSteps(claimCtx, s.q.RepairSearchesStep)
+	if repaired > 0 {
+		s.log.Warn("repaired searches that missed pending partitions", "groups", repaired)
+	}
 	done()
 	// A failed cleanup also waits for its next period, so that it does not slow down every sweep.
-	_, releaseErr := claimed.release(ctx, true)
-	return errors.Join(err, groupsErr, releaseErr)
+	_, releaseErr := claimed.release(ctx, !more)
+	return errors.Join(err, groupsErr, searchesErr, releaseErr)
 }
 
 // drainSteps runs a step until it is done and returns the number of rows processed.

@@ -32,8 +32,8 @@ const idleQueue = `
 
 const (
 	unreadBacklog  = `UPDATE queen.log_consumers SET committed = -1;`
-	oldDeadLetters = `INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, failed_at)
-		SELECT id, 'g', 0, id, id, last_write_at FROM queen.log_partitions;`
+	oldDeadLetters = `INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, failed_at, queue_id)
+		SELECT id, 'g', 0, id, id, last_write_at, queue_id FROM queen.log_partitions;`
 	busyNeighbor = `SELECT queen.push_v1('small', '1', 'p', NULL, 'k'), queen.pop_v1('small', 1, 'g', p_auto_ack => true);`
 )
 
@@ -120,6 +120,35 @@ func TestCleanupReadsABatchOfKeptPartitions(t *testing.T) {
 		require.Less(t, partitionRowsRead(t, conn, func() { runStep(t, loop) }), 1000)
 	}
 	poll(t, d, `SELECT count(*) = 1999 AND bool_and(name <> 'p150') FROM queen.log_partitions`)
+}
+
+// Retention runs between the parts of a long cleanup, which goes on without waiting for its next period.
+func TestLongCleanupIsDividedAmongSweeps(t *testing.T) {
+	t.Parallel()
+	d := dbtest.New(t)
+	conn := d.Conn(t)
+	execScript(t, conn, withOptions("q", `{}`)+`
+		INSERT INTO queen.log_partitions (queue_id, name, last_write_at, created_at)
+		SELECT q.id, 'p' || i, '2020-01-01', '2020-01-01' FROM queen.queues q, generate_series(1, 70) i`)
+	loop := workers.Retention(db.New(d.Pool), workers.RetentionConfig{BatchSize: 2}, quiet)
+	first, err := loop.Step(t.Context())
+	require.NoError(t, err)
+	require.False(t, first.Done)
+	require.Less(t, first.Worked, 70)
+	runStep(t, loop)
+	poll(t, d, `SELECT count(*) = 0 FROM queen.log_partitions`)
+}
+
+// The check of the scan watermarks reads finished partitions, so it does not run in every sweep.
+func TestSweepsDoNotRereadThePartitionsBelowAWatermark(t *testing.T) {
+	t.Parallel()
+	conn := dbtest.New(t).Conn(t)
+	execScript(t, conn, idleQueue+`INSERT INTO queen.consumer_watermarks (queue_id, consumer_group, last_empty_scan_at)
+		SELECT id, 'g', now() FROM queen.queues`)
+	loop := workers.Retention(db.New(conn), workers.RetentionConfig{}, quiet)
+	require.Greater(t, partitionRowsRead(t, conn, func() { runStep(t, loop) }), 1000)
+	execScript(t, conn, `UPDATE queen.maintenance_leases SET next_due_at = now() + interval '1 hour'`)
+	require.Less(t, partitionRowsRead(t, conn, func() { runStep(t, loop) }), 200)
 }
 
 // Expired deduplication rows of many partitions are purged in a few transactions, and unexpired ones stay.

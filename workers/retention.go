@@ -88,7 +88,7 @@ type sweepTotals struct {
 	mu         sync.Mutex
 	queues     map[uuid.UUID]bool
 	due        int
-	again      bool // a partition reached sweepSteps
+	again      bool // a partition reached sweepSteps, or the cleanup cleanupSteps
 	segments   int64
 	txns       int64
 	evicted    int64

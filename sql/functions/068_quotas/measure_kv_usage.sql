@@ -1,5 +1,5 @@
 /*
- * Stores a tenant's usage unless a newer measurement exists. Above p_exact_rows rows it estimates from an eighth of
+ * Stores a tenant's usage unless a newer measurement exists. Above p_exact_rows rows it estimates from a sample of
  * the table's pages.
  *
  * Locks:     the tenant's row in kv_usage.
@@ -16,6 +16,7 @@ SET jit = off
 AS $$
 DECLARE
     r_usage queen.kv_usage;
+    v_factor bigint;
 BEGIN
     r_usage.tenant_id := p_tenant;
     r_usage.computed_at := clock_timestamp();
@@ -26,9 +27,11 @@ BEGIN
         LIMIT p_exact_rows + 1
     ) s;
     IF r_usage.kv_rows > p_exact_rows THEN
-        SELECT greatest(8 * count(*), r_usage.kv_rows), greatest(8 * sum(pg_column_size(k.value)), r_usage.kv_bytes)
+        v_factor := queen._sample_factor('queen.kv');
+        SELECT greatest(v_factor * count(*), r_usage.kv_rows),
+            greatest(v_factor * sum(pg_column_size(k.value)), r_usage.kv_bytes)
         INTO r_usage.kv_rows, r_usage.kv_bytes
-        FROM queen.kv k TABLESAMPLE SYSTEM (12.5) REPEATABLE (0)
+        FROM queen.kv k TABLESAMPLE SYSTEM (100.0 / v_factor) REPEATABLE (0)
         WHERE k.tenant_id = p_tenant AND (k.expires_at IS NULL OR k.expires_at > r_usage.computed_at);
     END IF;
 
@@ -41,10 +44,11 @@ BEGIN
         LIMIT p_exact_rows + 1
     ) s;
     IF r_usage.timer_rows > p_exact_rows THEN
-        SELECT greatest(8 * count(*), r_usage.timer_rows),
-            greatest(8 * sum(octet_length(t.payload)), r_usage.timer_bytes)
+        v_factor := queen._sample_factor('queen.log_timers');
+        SELECT greatest(v_factor * count(*), r_usage.timer_rows),
+            greatest(v_factor * sum(octet_length(t.payload)), r_usage.timer_bytes)
         INTO r_usage.timer_rows, r_usage.timer_bytes
-        FROM queen.log_timers t TABLESAMPLE SYSTEM (12.5) REPEATABLE (0)
+        FROM queen.log_timers t TABLESAMPLE SYSTEM (100.0 / v_factor) REPEATABLE (0)
         WHERE t.tenant_id = p_tenant;
     END IF;
 
@@ -61,3 +65,9 @@ BEGIN
     -- A measurement from the future means that the clock has stepped back.
     WHERE u.computed_at < EXCLUDED.computed_at OR u.computed_at > clock_timestamp();
 END $$;
+
+-- Returns n, such that a sample of one page in n is at most an eighth of a table, and at most about 10,000 pages.
+CREATE OR REPLACE FUNCTION queen._sample_factor(p_table regclass) RETURNS bigint
+LANGUAGE sql VOLATILE AS $$
+    SELECT greatest(8, pg_relation_size(p_table) / current_setting('block_size')::integer / 10000)
+$$;

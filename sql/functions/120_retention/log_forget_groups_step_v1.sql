@@ -6,7 +6,7 @@
  *
  * Locks:     rows of group_activity, SKIP LOCKED, and as the two sweeps.
  * Isolation: READ COMMITTED only.
- * Bounds:    deletes p_max_rows rows (1 to 10000); one scan of the table, which has about one row per group and
+ * Bounds:    deletes p_max_rows rows (1 to 10000); two scans of the table, which has about one row per group and
  *            queue.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level.
  */
@@ -15,6 +15,7 @@ CREATE OR REPLACE FUNCTION queen.log_forget_groups_step_v1(
 ) RETURNS SETOF queen.step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
+SET jit = off
 AS $$
 DECLARE
     r_out queen.step_row;
@@ -22,14 +23,25 @@ DECLARE
 BEGIN
     PERFORM queen._require_whole_server();
     PERFORM queen._require_read_committed();
+    -- The candidates are found by scans, because a lookup for each row would read fifty times as much.
     DELETE FROM queen.group_activity a
     WHERE a.ctid = ANY (ARRAY(
-        SELECT x.ctid FROM queen.group_activity x
-        WHERE NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = x.queue_id)
-           OR (x.last_active_at < clock_timestamp() - interval '1 hour' AND EXISTS (
-                SELECT FROM queen.group_activity n
-                WHERE n.queue_id = x.queue_id AND n.consumer_group = x.consumer_group
-                  AND (n.last_active_at, n.slot) > (x.last_active_at, x.slot) AND n.leased_until >= x.leased_until))
+        SELECT l.ctid FROM queen.group_activity l
+        WHERE l.ctid = ANY (ARRAY(
+            SELECT x.ctid FROM queen.group_activity x
+            WHERE NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = x.queue_id)
+            UNION ALL
+            SELECT s.ctid
+            FROM (
+                SELECT g.queue_id, g.consumer_group FROM queen.group_activity g GROUP BY 1, 2 HAVING count(*) > 1
+            ) several
+            CROSS JOIN LATERAL (
+                SELECT x.ctid FROM queen.group_activity x JOIN queen.group_activity n USING (queue_id, consumer_group)
+                WHERE x.queue_id = several.queue_id AND x.consumer_group = several.consumer_group
+                  AND x.last_active_at < clock_timestamp() - interval '1 hour'
+                  AND (n.last_active_at, n.slot) > (x.last_active_at, x.slot) AND n.leased_until >= x.leased_until
+                OFFSET 0
+            ) s))
         LIMIT v_rows
         FOR UPDATE SKIP LOCKED));
     GET DIAGNOSTICS r_out.worked = ROW_COUNT;

@@ -31,7 +31,7 @@ DECLARE
     v_found integer;
     v_budget integer := 1000;
     v_allowed integer;
-    v_slowest bigint;
+    v_end bigint;
     v_consumed boolean;
     v_last timestamptz;
     v_stopped_at timestamptz;
@@ -55,14 +55,16 @@ BEGIN
               AND p.oldest_live_at < r_queue.scan_before
             ORDER BY p.oldest_live_at
         LOOP
-            v_slowest := queen._slowest_active(r.id, r_queue.queue_id, r_queue.idle_groups, r_queue.idle_before, true);
-            v_consumed := v_slowest >= r.log_start;
-            IF v_consumed THEN
-                v_consumed := v_slowest >= (
-                    SELECT s.end_offset FROM queen.log_segments s
-                    WHERE s.partition_id = r.id AND s.base_offset >= r.log_start
-                    ORDER BY s.base_offset LIMIT 1);
-            END IF;
+            SELECT s.end_offset INTO v_end FROM queen.log_segments s
+            WHERE s.partition_id = r.id AND s.base_offset >= r.log_start
+            ORDER BY s.base_offset LIMIT 1;
+            -- One cursor that is behind saves the lookups of _slowest_active for every group.
+            PERFORM FROM queen.log_consumers c
+            WHERE c.partition_id = r.id AND c.committed < v_end
+              AND c.consumer_group <> ALL (coalesce(r_queue.idle_groups, '{}'))
+            LIMIT 1;
+            v_consumed := CASE WHEN NOT FOUND THEN v_end
+                <= queen._slowest_active(r.id, r_queue.queue_id, r_queue.idle_groups, r_queue.idle_before, true) END;
             -- The position is a time, so it cannot lie between partitions that share one.
             IF r.oldest_live_at IS DISTINCT FROM v_last
                 AND (v_found >= p_max_rows OR v_allowed <= 0 AND v_consumed IS NOT TRUE) THEN
