@@ -36,9 +36,9 @@ func historyTopics() []historyTopic {
 		deliveryHistory,
 		groupHistory,
 		kafkaHistory,
-		maintenanceHistory,
 		monitoringHistory,
 		limitedHistory,
+		maintenanceHistory,
 	)
 }
 

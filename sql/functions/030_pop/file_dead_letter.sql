@@ -28,7 +28,7 @@ BEGIN
         v_error := v_error || ' (the message was already deleted, its payload is lost)';
     END IF;
     INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload, error,
-        retry_count, key, trace_id, producer_sub, headers, stack)
+        retry_count, key, trace_id, producer_sub, headers, stack, queue_id)
     VALUES (
         p_partition_id, p_group, p_offset,
         CASE WHEN v_payload IS NULL THEN '00000000-0000-0000-0000-000000000000'
@@ -38,5 +38,6 @@ BEGIN
                      p_offset - r_segment.base_offset)::text END,
                  p_transaction_id),
         v_payload, v_error, p_retry_count, r_segment.keys[v_pos], r_segment.trace_ids[v_pos],
-        r_segment.producer_subs[v_pos], r_segment.headers[v_pos], p_stack);
+        r_segment.producer_subs[v_pos], r_segment.headers[v_pos], p_stack,
+        (SELECT o.queue_id FROM queen._owner(p_partition_id) o));
 END $$;

@@ -53,9 +53,10 @@ BEGIN
                 DELETE FROM queen.log_timers t WHERE t.ctid = ANY (r_target.timers) RETURNING t.*
             )
             INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload,
-                error, retry_count, producer_sub, key, headers)
+                error, retry_count, producer_sub, key, headers, queue_id)
             SELECT v_partition, '__timer__', -1, d.message_id, d.transaction_id, d.payload, d.last_error, d.attempts,
-                   d.producer_sub, queen._message_key(d.headers), queen._fired_headers(d.headers)
+                   d.producer_sub, queen._message_key(d.headers), queen._fired_headers(d.headers),
+                   (SELECT o.queue_id FROM queen._owner(v_partition) o)
             FROM dead d
             ORDER BY d.message_id;
         END LOOP;

@@ -26,6 +26,7 @@ SET plan_cache_mode = force_custom_plan
 SET jit = off AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
+    v_queue_id uuid := queen._dead_letter_queue(v_tenant, p_queue, p_partition);
     v_ids uuid[];
     r_out queen.purge_row;
 BEGIN
@@ -34,8 +35,8 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
     END IF;
     SELECT array_agg(b.id ORDER BY b.failed_at, b.id), max(b.failed_at) INTO v_ids, r_out.after_failed_at
-    FROM queen._dead_letter_batch(v_tenant, p_queue, p_consumer_group, p_partition, p_transaction_id, p_error,
-        p_from, p_to, p_signature, p_after_failed_at, p_after_id, p_max_rows) b;
+    FROM queen._dead_letter_batch(v_tenant, p_queue, v_queue_id, p_consumer_group, p_partition, p_transaction_id,
+        p_error, p_from, p_to, p_signature, p_after_failed_at, p_after_id, p_max_rows) b;
     r_out.deleted := queen._delete_dead_letters(v_ids);
     r_out.after_id := v_ids[least(p_max_rows, 1000)];
     IF r_out.after_id IS NULL THEN

@@ -14,9 +14,11 @@ CREATE OR REPLACE FUNCTION queen.delete_dead_letters_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp AS $$
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_custom_plan AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
+    v_queue_id uuid := queen._dead_letter_queue(v_tenant, p_queue);
 BEGIN
     PERFORM queen._require_read_committed();
     IF p_queue IS NULL THEN
@@ -25,9 +27,8 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
     END IF;
     RETURN queen._delete_dead_letters(ARRAY(
-        SELECT d.id FROM queen._dead_letters(v_tenant) d
-        WHERE d.queue = p_queue COLLATE "C"
-          AND (p_consumer_group IS NULL OR d.consumer_group = p_consumer_group COLLATE "C")
+        SELECT d.id
+        FROM queen._matching_dead_letters(v_tenant, p_queue, v_queue_id, p_consumer_group, NULL, NULL, NULL, NULL, NULL) d
         LIMIT least(p_max_rows, 10000)));
 END $$;
 COMMENT ON FUNCTION queen.delete_dead_letters_v1(text, text, integer, uuid) IS

@@ -1,8 +1,10 @@
 -- Returns the dead letters that match all non-NULL filters. The function is inlined. Signatures are expensive, so
--- callers compare them after sorting and stop at the end of a page.
+-- callers compare them after sorting and stop at the end of a page. p_queue_id is the result of _dead_letter_queue; callers
+-- pass it as a variable to a custom plan.
 CREATE OR REPLACE FUNCTION queen._matching_dead_letters(
     p_tenant_id uuid,
     p_queue text,
+    p_queue_id uuid,
     p_consumer_group text,
     p_partition text,
     p_transaction_id text,
@@ -12,8 +14,8 @@ CREATE OR REPLACE FUNCTION queen._matching_dead_letters(
 ) RETURNS SETOF queen.dead_letter_row
 LANGUAGE sql STABLE AS $$
     SELECT d.*
-    FROM queen._dead_letters(p_tenant_id) d
-    WHERE (p_queue IS NULL OR d.queue = p_queue COLLATE "C")
+    FROM queen._dead_letters(p_tenant_id, p_queue_id) d
+    WHERE (p_queue IS NULL OR p_queue_id IS NOT NULL OR d.queue = p_queue COLLATE "C")
       AND (p_consumer_group IS NULL OR d.consumer_group = p_consumer_group COLLATE "C")
       AND (p_partition IS NULL OR d.partition = p_partition COLLATE "C")
       AND (p_transaction_id IS NULL OR d.transaction_id = p_transaction_id COLLATE "C")
@@ -34,6 +36,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._dead_letter_batch(
     p_tenant_id uuid,
     p_queue text,
+    p_queue_id uuid,
     p_consumer_group text,
     p_partition text,
     p_transaction_id text,
@@ -50,10 +53,11 @@ LANGUAGE sql STABLE AS $$
     FROM (
         SELECT d.id, d.partition_id, d.failed_at, octet_length(d.payload) AS bytes, d.error
         FROM queen._matching_dead_letters(
-            p_tenant_id, p_queue, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to) d
+            p_tenant_id, p_queue, p_queue_id, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to) d
         WHERE p_after_failed_at IS NULL
            OR (d.failed_at, d.id) > (p_after_failed_at, coalesce(p_after_id, '00000000-0000-0000-0000-000000000000'))
         ORDER BY d.failed_at, d.id
+        LIMIT CASE WHEN p_signature IS NULL THEN least(p_max_rows, 1000) END -- so that it is planned for one batch
         OFFSET 0
     ) o
     WHERE p_signature IS NULL OR queen._dead_letter_cause(o.error) = p_signature

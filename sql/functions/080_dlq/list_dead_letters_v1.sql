@@ -13,16 +13,16 @@ CREATE OR REPLACE FUNCTION queen.list_dead_letters_v1(
 ) RETURNS SETOF queen.dead_letter_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_custom_plan
 SET jit = off AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
+    v_queue_id uuid := queen._dead_letter_queue(v_tenant, p_queue);
 BEGIN
     PERFORM queen._check_page(p_limit, p_offset);
     RETURN QUERY
     SELECT d.*
-    FROM queen._dead_letters(v_tenant) d
-    WHERE (p_queue IS NULL OR d.queue = p_queue COLLATE "C")
-      AND (p_consumer_group IS NULL OR d.consumer_group = p_consumer_group COLLATE "C")
+    FROM queen._matching_dead_letters(v_tenant, p_queue, v_queue_id, p_consumer_group, NULL, NULL, NULL, NULL, NULL) d
     ORDER BY d.failed_at DESC, d.id DESC
     LIMIT least(p_limit, 1000)
     OFFSET p_offset;

@@ -33,6 +33,7 @@ SET enable_seqscan = on
 AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
+    v_queue_id uuid := queen._dead_letter_queue(v_tenant, p_queue, p_partition);
     v_ids uuid[];
     v_partition_ids uuid[];
     v_times timestamptz[];
@@ -50,8 +51,8 @@ BEGIN
     INTO v_ids, v_partition_ids, v_times
     FROM (
         SELECT c.*, row_number() OVER w AS ord, sum(c.bytes) OVER w AS total
-        FROM queen._dead_letter_batch(v_tenant, p_queue, p_consumer_group, p_partition, p_transaction_id, p_error,
-            p_from, p_to, p_signature, p_after_failed_at, p_after_id, p_max_rows) c
+        FROM queen._dead_letter_batch(v_tenant, p_queue, v_queue_id, p_consumer_group, p_partition, p_transaction_id,
+            p_error, p_from, p_to, p_signature, p_after_failed_at, p_after_id, p_max_rows) c
         WINDOW w AS (ORDER BY c.failed_at, c.id)
     ) x
     WHERE x.ord = 1 OR coalesce(x.total, 0) <= 4194304;

@@ -24,6 +24,7 @@ SET plan_cache_mode = force_custom_plan
 SET jit = off AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
+    v_queue_id uuid := queen._dead_letter_queue(v_tenant, p_queue, p_partition);
 BEGIN
     IF coalesce(p_max_rows, 0) < 1 THEN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
@@ -33,9 +34,10 @@ BEGIN
     FROM (
         SELECT d.*
         FROM queen._matching_dead_letters(
-            v_tenant, p_queue, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to) d
+            v_tenant, p_queue, v_queue_id, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to) d
         WHERE p_after_failed_at IS NULL OR (d.failed_at, d.id) < (p_after_failed_at, p_after_id)
         ORDER BY d.failed_at DESC, d.id DESC
+        LIMIT CASE WHEN p_signature IS NULL THEN p_max_rows END -- so that it is planned for one page
         OFFSET 0
     ) o
     WHERE p_signature IS NULL OR queen._dead_letter_cause(o.error) = p_signature

@@ -20,12 +20,13 @@ SET plan_cache_mode = force_custom_plan
 SET jit = off AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
+    v_queue_id uuid := queen._dead_letter_queue(v_tenant, p_queue, p_partition);
 BEGIN
     RETURN (
         WITH matching AS NOT MATERIALIZED (
             SELECT d.queue, d.error, d.failed_at
             FROM queen._matching_dead_letters(
-                v_tenant, p_queue, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to) d
+                v_tenant, p_queue, v_queue_id, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to) d
             WHERE p_signature IS NULL OR queen._dead_letter_cause(d.error) = p_signature
         ),
         cause AS (
