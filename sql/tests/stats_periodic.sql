@@ -24,15 +24,15 @@ BEGIN
     FROM unnest(r_steps);
     RETURN queen.log_refresh_all_stats_v1(p_due_only => true) ->> 'queuesUpdated';
 END $$;
--- Gives a queue the stored size of one with so many partitions.
-CREATE FUNCTION pg_temp.enlarge(p_queue text, p_partitions bigint) RETURNS void LANGUAGE sql AS $$
-    UPDATE queen.stats SET child_count = p_partitions WHERE queue_id = (pg_temp.of(p_queue)).queue_id
+-- Gives a queue the stored size of one with so many rows.
+CREATE FUNCTION pg_temp.enlarge(p_queue text, p_rows bigint) RETURNS void LANGUAGE sql AS $$
+    UPDATE queen.stats SET open_messages = 10 * p_rows WHERE queue_id = (pg_temp.of(p_queue)).queue_id
 $$;
 CREATE FUNCTION pg_temp.age_of(p_at text) RETURNS numeric LANGUAGE sql AS $$
     SELECT extract(epoch FROM clock_timestamp() - p_at::timestamptz)
 $$;
 
--- A queue of 10 million partitions waits 100 intervals, and a small one beside it does not wait.
+-- A queue of 10 million rows waits 100 intervals, and a small one beside it does not wait.
 DO $$
 DECLARE
     v_points jsonb;
@@ -90,7 +90,7 @@ BEGIN
     ASSERT (SELECT l.lag_seconds FROM queen.list_lag_v1(10, true) l) >= 500, 'the lag grows';
     ASSERT (queen.get_overview_v1() #>> '{lag,time,max}')::numeric >= 500, 'also in the overview';
     ASSERT (queen.list_queues_v1() #>> '{queues,0,statsAge}')::integer < 500, 'the counts are current';
-    ASSERT pg_temp.refresh_after(510) = 1 AND (pg_temp.of('idle')).child_count = 1, 'after a hundred times the wait';
+    ASSERT pg_temp.refresh_after(510) = 1 AND (pg_temp.of('idle')).open_messages = 0, 'after a hundred times the wait';
     DELETE FROM queen.queues;
 END $$;
 

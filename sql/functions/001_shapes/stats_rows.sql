@@ -11,12 +11,13 @@ SELECT
     NULL::timestamptz AS oldest_pending_at,
     0::bigint AS pushed,
     0::bigint AS size_bytes,
-    0::bigint AS open_messages
+    0::bigint AS open_messages,
+    NULL::timestamptz AS newest_message_at
 WHERE false;
 COMMENT ON VIEW queen.queue_count_row IS
 'The counts of a queue, summed over its partitions: retained messages, those pending for the slowest group, those '
 'under an active lease, completed messages, dead letters, the timestamp of the oldest pending message, the '
-'number of offsets assigned, the size, and the open messages of all groups.';
+'number of offsets assigned, the size, the open messages of all groups, and the timestamp of the newest message.';
 
 -- The open messages of a cursor; see _count_open. It is NULL if the cursor is known to have none.
 CREATE OR REPLACE VIEW queen._open_counts AS

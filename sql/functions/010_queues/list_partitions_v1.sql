@@ -1,7 +1,8 @@
 /*
  * Builds the response of GET /api/v1/resources/queues/{queue}/partitions.
  *
- * Bounds:    one page when sorted by name; otherwise the matching partitions, their cursors and open messages.
+ * Bounds:    one page when sorted by name; otherwise the matching partitions, their cursors and open messages, but no
+ *            current ranges unless the group has no subscription.
  * Raises:    QN400 for an invalid sort order, limit or cursor; QN404 for an unknown queue.
  */
 CREATE OR REPLACE FUNCTION queen.list_partitions_v1(
@@ -25,6 +26,8 @@ DECLARE
     v_queue_id uuid := (queen._find_queue(p_queue, queen._tenant(p_tenant_id))).id;
     r_after record := queen._parse_page(p_sort, '{name,pending,lag,age,leased}', p_limit, p_after);
     v_subscribed text[] := queen._subscribed_groups(v_queue_id, p_consumer_group);
+    v_skips_finished boolean := p_sort <> 'name' AND p_partition IS NULL AND queen._has_ranges(v_queue_id)
+        AND (p_consumer_group IS NULL OR p_sort = 'leased' OR v_subscribed <> '{}');
 BEGIN
     IF p_sort = 'leased' AND p_consumer_group IS NULL THEN
         PERFORM queen._raise('QN400', 'sort leased requires a consumerGroup', 'sort');
@@ -32,8 +35,11 @@ BEGIN
     RETURN (
         WITH matching AS NOT MATERIALIZED (
             SELECT h.* FROM queen.partition_head h
-            WHERE h.queue_id = v_queue_id AND (p_partition IS NULL OR h.name = p_partition)
+            WHERE NOT v_skips_finished AND h.queue_id = v_queue_id AND (p_partition IS NULL OR h.name = p_partition)
               AND (p_prefix IS NULL OR starts_with(h.name, p_prefix))
+            UNION ALL
+            SELECT h.* FROM queen._unfinished_partitions(v_queue_id) h
+            WHERE v_skips_finished AND (p_prefix IS NULL OR starts_with(h.name, p_prefix))
         ),
         cursors AS MATERIALIZED (
             SELECT h.id, h.name, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, h.head_stamp,

@@ -2,8 +2,7 @@
  * Returns one row of counts per queue, newest first.
  *
  * Isolation: any; one statement.
- * Bounds:    the tenant's partitions and one segment lookup per unsettled partition; with p_cached, one row per
- *            queue.
+ * Bounds:    as _queue_totals for each queue; with p_cached, one row per queue.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_queue_stats_all_v1(
@@ -21,13 +20,10 @@ SET jit = off AS $$
         WHERE q.tenant_id = (SELECT queen._tenant(p_tenant_id)) AND q.deleted_at IS NULL
     ),
     kept AS (
-        SELECT
-            h.queue_id,
-            count(*) AS partitions,
-            sum(greatest(h.head_offset - h.log_start + 1 - h.removed_frames, 0))::bigint AS total
-        FROM queen.partition_head h
-        WHERE NOT coalesce(p_cached, false) AND h.queue_id IN (SELECT l.id FROM live l)
-        GROUP BY h.queue_id
+        SELECT l.id AS queue_id, t.partitions, t.total
+        FROM live l
+        CROSS JOIN LATERAL queen._queue_totals(l.id) t
+        WHERE NOT coalesce(p_cached, false)
         UNION ALL
         SELECT s.queue_id, s.child_count, s.total_messages
         FROM queen.stats s

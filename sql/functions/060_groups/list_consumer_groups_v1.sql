@@ -11,8 +11,6 @@ CREATE OR REPLACE FUNCTION queen.list_consumer_groups_v1(
 LANGUAGE sql VOLATILE SECURITY DEFINER
 -- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
 SET enable_nestloop = off
--- With many partitions the planner prefers a merge join, which reads a page for each of those with random ids.
-SET enable_mergejoin = off
 SET search_path = queen, pg_catalog, pg_temp
 SET jit = off AS $$
     SELECT coalesce(json_agg(json_build_object(

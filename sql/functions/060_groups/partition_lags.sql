@@ -1,8 +1,8 @@
 /*
- * Returns the lag of a tenant's groups, with one row for each of _read_positions.
+ * Returns the lag of a tenant's groups, with one row for each of _read_positions in _unfinished_partitions.
  *
  * Isolation: any; one statement.
- * Bounds:    partitions x groups of the tenant; one segment lookup per unsettled partition and two per lagging
+ * Bounds:    those partitions x groups; one segment lookup per unsettled partition and two per lagging
  *            cursor; the open messages.
  */
 CREATE OR REPLACE FUNCTION queen._partition_lags(
@@ -30,7 +30,7 @@ LANGUAGE sql STABLE AS $$
                THEN (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, d.done + 1) o) END,
            d.done, g.open
     FROM queen.queues q
-    JOIN queen.partition_head h ON h.queue_id = q.id
+    CROSS JOIN LATERAL queen._unfinished_partitions(q.id, p_group) h
     CROSS JOIN LATERAL queen._read_positions(h.id, q.id) g
     CROSS JOIN LATERAL queen._unread(h.id, h.log_start, h.head_offset, h.removed_frames, g.committed, g.open) d
     WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL

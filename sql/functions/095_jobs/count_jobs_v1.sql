@@ -2,7 +2,8 @@
  * Counts the jobs of a queue by their state in a group.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    the queue's timers, and as _job_ranges for each partition. Pending and completed messages are not read.
+ * Bounds:    the queue's timers, and as _job_ranges for each partition, except those in current ranges in
+ *            which the group has completed everything. Pending and completed messages are not read.
  * Raises:    QN400 for an invalid name; QN404 for an unknown queue; QN403 as _tenant.
  */
 CREATE OR REPLACE FUNCTION queen.count_jobs_v1(p_queue text, p_group text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL)
@@ -18,14 +19,42 @@ DECLARE
     v_now timestamptz := clock_timestamp();
 BEGIN
     RETURN (
-        WITH counts AS (
+        WITH ranges AS MATERIALIZED (
+            SELECT (r.stored).first_id, r.next_id, ((r.stored).counts -> 'total')::bigint AS total,
+                r.is_current AND (v_group = ANY ((r.stored).received_by) OR (r.stored).counts -> 'total' = '0') AS is_done
+            FROM queen._ranges(v_queue_id) r WHERE queen._has_ranges(v_queue_id)
+        ),
+        -- In a range that is done, only these partitions can have jobs that are not completed.
+        exceptions AS MATERIALIZED (
+            SELECT h.*
+            FROM ranges r
+            CROSS JOIN LATERAL (
+                SELECT o.partition_id FROM queen.log_outcomes o
+                WHERE o.partition_id >= r.first_id AND o.partition_id < r.next_id AND o.consumer_group = v_group
+                UNION
+                SELECT d.partition_id FROM queen.log_dlq d
+                WHERE d.partition_id >= r.first_id AND d.partition_id < r.next_id AND d.consumer_group = v_group
+            ) e
+            CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = e.partition_id OFFSET 0) h
+            WHERE r.is_done AND h.queue_id = v_queue_id
+        ),
+        examined AS (
+            SELECT * FROM queen.partition_head h WHERE h.queue_id = v_queue_id AND NOT EXISTS (SELECT FROM ranges)
+            UNION ALL
+            SELECT h.* FROM ranges r, queen._range_partitions(v_queue_id, r.first_id, r.next_id) h
+            WHERE r.is_done IS NOT TRUE
+            UNION ALL
+            SELECT * FROM exceptions
+        ),
+        counts AS (
             SELECT s.state, sum(CASE WHEN s.state = 'dead_letter' OR h.removed_frames = 0 THEN upper(u) - lower(u)
                 ELSE queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, lower(u) - 1)
                     - queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, upper(u) - 1) END) AS jobs
-            FROM queen.partition_head h, queen._job_ranges(h.id, v_group, v_now) s, unnest(s.offsets) u
-            WHERE h.queue_id = v_queue_id
+            FROM examined h, queen._job_ranges(h.id, v_group, v_now) s, unnest(s.offsets) u
             GROUP BY 1)
         SELECT json_object_agg(n.state, CASE WHEN n.state = 'scheduled' THEN queen.count_timers_v1(p_queue, NULL, p_tenant_id)
+            WHEN n.state = 'completed' THEN coalesce(c.jobs, 0) + (SELECT coalesce(sum(r.total), 0) FROM ranges r WHERE r.is_done)
+                - (SELECT coalesce(sum(e.head_offset - e.log_start + 1 - e.removed_frames), 0) FROM exceptions e)
             ELSE coalesce(c.jobs, 0) END ORDER BY n.ord)
         FROM unnest('{scheduled,pending,running,retrying,dead_letter,canceled,completed}'::text[]) WITH ORDINALITY n (state, ord)
         LEFT JOIN counts c USING (state));

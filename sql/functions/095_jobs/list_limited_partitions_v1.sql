@@ -2,7 +2,7 @@
  * Returns a page of the partitions in which a group's messages wait for partitionConcurrency or partitionRate.
  *
  * Isolation: any; one statement.
- * Bounds:    the queue's partitions, until the page is full, and the open messages of those on it.
+ * Bounds:    _unfinished_partitions, their cursors until the page is full, and the open messages of those on it.
  * Raises:    QN400 for an invalid argument; QN404 for an unknown queue; QN403 as _tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_limited_partitions_v1(
@@ -32,7 +32,7 @@ BEGIN
             array_agg(queen._page_cursor('name', 0, s.name, '') ORDER BY s.name), p_limit)
         FROM (
             SELECT h.id, h.name, l.is_full, l.token_at, l.waiting, queen._count_open(h.id, v_group, c.next_due, v_now) AS open
-            FROM queen.partition_head h
+            FROM (SELECT * FROM queen._unfinished_partitions(v_queue_id) x ORDER BY x.name COLLATE "C" OFFSET 0) h
             JOIN queen.log_consumers c ON c.partition_id = h.id AND c.consumer_group = v_group
             CROSS JOIN LATERAL (
                 SELECT queen._limited_until(h.queue_id, h.id, v_group, NULL, NULL, c.counted_leases) > v_now AS is_full,
@@ -42,7 +42,7 @@ BEGIN
                 WHERE c.counted_leases IS NOT NULL OR c.rate_tokens IS NOT NULL
                 OFFSET 0
             ) l
-            WHERE h.queue_id = v_queue_id AND (h.name > v_after OR v_after IS NULL) AND (l.is_full OR l.token_at > v_now)
+            WHERE (h.name > v_after OR v_after IS NULL) AND (l.is_full OR l.token_at > v_now)
               AND (l.waiting > 0 OR queen._first_due(h.id, v_group, c.next_due) <= v_now)
             ORDER BY h.name LIMIT p_limit + 1
         ) s);

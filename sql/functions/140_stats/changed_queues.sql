@@ -27,10 +27,11 @@ END $$;
  * Returns the queues whose counts may have changed since the previous call. Pushes, pops and acks do no work for this:
  * it reads the times that they record anyway. Pops and acks record only that a group was active. That counts as a
  * change unless the group has consumed everything: then only a push or a seek can give it something to change.
+ * The ranges that may have changed are no longer finished.
  *
  * Locks:     the caller holds the task's advisory lock.
  * Isolation: READ COMMITTED: count the queues in a later statement.
- * Bounds:    as _changed_logs; the groups, and the dead letters added since the previous call.
+ * Bounds:    as _changed_logs; the groups, and the dead letters added since the previous call; as _changed_ranges.
  */
 CREATE OR REPLACE FUNCTION queen._take_changed_queues() RETURNS uuid[]
 LANGUAGE plpgsql VOLATILE AS $$
@@ -43,6 +44,12 @@ BEGIN
     END IF;
     WITH noted AS (
         DELETE FROM queen.dead_letter_changes RETURNING queue_id
+    ), reopened AS (
+        -- In this statement, so that _changed_ranges sees exactly the notes that are deleted.
+        UPDATE queen.counted_ranges r SET finished = false
+        WHERE r.finished AND (r.queue_id, r.first_id) IN (
+            SELECT q.queue_id, unnest(queen._changed_ranges(q.queue_id, v_since))
+            FROM (SELECT DISTINCT x.queue_id FROM queen.counted_ranges x) q)
     )
     SELECT array_agg(c.queue_id) INTO v_changed
     FROM (

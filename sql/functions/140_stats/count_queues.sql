@@ -1,16 +1,21 @@
 /*
- * Counts the given queues and their groups in one snapshot, with the same arithmetic as _backlog and _count_groups.
- * With p_scan it reads the cursors and dead letters of all queues in sequence, which is faster than a lookup per
- * partition if the given queues hold a large share of them. Callers disable nested loops, and use a
- * custom plan, in which the queue ids are hashed.
+ * Counts the given queues and their groups in one snapshot, with the same arithmetic as _backlog and _read_positions.
+ * With p_scan it reads the partitions, cursors and dead letters of all queues from p_first_id to before p_next_id, which
+ * is faster than a lookup per partition if the given queues hold a large share of them. Callers disable nested loops,
+ * and with many queues use a custom plan, in which their ids are hashed.
  *
  * Isolation: any; one statement.
  * Bounds:    partitions x groups rows, the open messages and the dead letters; two segment lookups per unsettled
  *            partition and per partly consumed cursor, one per partition that retention has shortened but not emptied,
  *            and _frames_after for compacted ones. Never scans all segments.
  */
-CREATE OR REPLACE FUNCTION queen._count_queues(p_queue_ids uuid[], p_scan boolean, p_at timestamptz)
-RETURNS TABLE (queues queen.queue_count_row[], groups queen.group_stats[])
+CREATE OR REPLACE FUNCTION queen._count_queues(
+    p_queue_ids uuid[],
+    p_scan boolean,
+    p_at timestamptz,
+    p_first_id uuid DEFAULT '00000000-0000-0000-0000-000000000000',
+    p_next_id uuid DEFAULT 'ffffffff-ffff-ffff-ffff-ffffffffffff'
+) RETURNS TABLE (queues queen.queue_count_row[], groups queen.group_stats[])
 LANGUAGE sql STABLE AS $$
     WITH partitions AS MATERIALIZED (
         SELECT h.*, h.head - h.log_start + 1 - h.removed_frames AS total
@@ -20,9 +25,13 @@ LANGUAGE sql STABLE AS $$
                 CASE WHEN p.settled THEN p.last_offset
                      ELSE (SELECT v.head_offset FROM queen.partition_head v WHERE v.id = p.id) END AS head,
                 CASE WHEN p.settled THEN p.last_cum
-                     ELSE (SELECT v.head_cum FROM queen.partition_head v WHERE v.id = p.id) END AS head_cum
+                     ELSE (SELECT v.head_cum FROM queen.partition_head v WHERE v.id = p.id) END AS head_cum,
+                CASE WHEN p.settled THEN p.last_stamp
+                     ELSE (SELECT v.head_stamp FROM queen.partition_head v WHERE v.id = p.id) END AS head_stamp
             FROM queen.log_partitions p
-            WHERE p.queue_id = ANY (p_queue_ids)
+            -- IS TRUE keeps the planner from the queue's index.
+            WHERE p_scan AND p.id >= p_first_id AND p.id < p_next_id AND (p.queue_id = ANY (p_queue_ids)) IS TRUE
+               OR NOT p_scan AND p.queue_id = ANY (p_queue_ids)
             OFFSET 0
         ) h
     ),
@@ -43,7 +52,8 @@ LANGUAGE sql STABLE AS $$
                 queen._count_open(p.id, k.consumer_group, k.next_due, p_at) AS open
             FROM partitions p
             LEFT JOIN (
-                SELECT y.* FROM queen.log_consumers y WHERE p_scan
+                SELECT y.* FROM queen.log_consumers y
+                WHERE p_scan AND y.partition_id >= p_first_id AND y.partition_id < p_next_id
                 UNION ALL
                 SELECT z.* FROM partitions x
                 CROSS JOIN LATERAL (SELECT * FROM queen.log_consumers y WHERE y.partition_id = x.id OFFSET 0) z
@@ -57,7 +67,8 @@ LANGUAGE sql STABLE AS $$
         SELECT p.queue_id, count(*) AS partitions, count(*) FILTER (WHERE p.total > 0) AS with_messages,
             sum(p.total)::bigint AS total, sum(p.head + 1)::bigint AS pushed,
             sum((SELECT z.bytes FROM queen._partition_size(p.id, p.log_start, p.head_cum, p.removed_bytes) z))
-                FILTER (WHERE p.total > 0)::bigint AS bytes
+                FILTER (WHERE p.total > 0)::bigint AS bytes,
+            max(p.head_stamp) FILTER (WHERE p.head >= p.log_start) AS newest
         FROM partitions p
         GROUP BY p.queue_id
     ),
@@ -125,7 +136,8 @@ LANGUAGE sql STABLE AS $$
             SELECT p.id, p.queue_id, NULL, NULL, NULL, NULL, d.dead, p.total, false
             FROM partitions p
             JOIN (
-                SELECT l.partition_id, count(*) AS dead FROM queen.log_dlq l WHERE p_scan GROUP BY l.partition_id
+                SELECT l.partition_id, count(*) AS dead FROM queen.log_dlq l
+                WHERE p_scan AND l.partition_id >= p_first_id AND l.partition_id < p_next_id GROUP BY l.partition_id
                 UNION ALL
                 SELECT x.id, (SELECT count(*) FROM queen.log_dlq l WHERE l.partition_id = x.id)
                 FROM partitions x WHERE NOT p_scan
@@ -138,7 +150,7 @@ LANGUAGE sql STABLE AS $$
             SELECT ROW(q.id, coalesce(s.partitions, 0), coalesce(s.total, 0), coalesce(b.pending, 0),
                 coalesce(b.processing, 0), coalesce(s.total, 0) - coalesce(b.pending, 0) - coalesce(b.not_completed, 0),
                 coalesce(b.dead, 0), b.oldest, coalesce(s.pushed, 0), coalesce(s.bytes, 0),
-                coalesce(o.open, 0))::queen.queue_count_row
+                coalesce(o.open, 0), s.newest)::queen.queue_count_row
             FROM unnest(p_queue_ids) q (id)
             LEFT JOIN sizes s ON s.queue_id = q.id
             LEFT JOIN (SELECT g.queue_id, sum(g.open) AS open FROM by_group g GROUP BY g.queue_id) o ON o.queue_id = q.id

@@ -3,7 +3,7 @@
  * throughput series.
  *
  * Isolation: any; each STABLE helper reads one snapshot.
- * Bounds:    the flushes in the range, and all cursors, open messages and dead letters.
+ * Bounds:    the flushes in the range, all dead letters, one row per queue and group, and as _status_leases.
  * Raises:    QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_status_v1(
@@ -55,21 +55,7 @@ BEGIN
                     'push', round(m.total_push_messages::numeric / greatest(m.total_push_requests, 1), 2),
                     'pop', round(m.total_pop_messages::numeric / greatest(m.total_pop_requests, 1), 2),
                     'ack', round(m.total_ack_messages::numeric / greatest(m.total_ack_requests, 1), 2))),
-            'leases', (
-                SELECT json_build_object(
-                    'active', count(DISTINCT (l.partition_id, l.consumer_group, l.lease_id)),
-                    'partitionsWithLeases', count(DISTINCT l.partition_id),
-                    'totalBatchSize', coalesce(sum(greatest(l.last - greatest(l.done, p.log_start - 1), 0)), 0),
-                    'totalAcked', 0)
-                FROM (
-                    SELECT c.partition_id, c.consumer_group, c.worker_id, c.committed, c.batch_end
-                    FROM queen.log_consumers c WHERE c.lease_expires_at > v_now
-                    UNION ALL
-                    SELECT o.partition_id, o.consumer_group, o.lease_id, o."offset" - 1, o."offset"
-                    FROM queen.log_open_messages o WHERE o.lease_id IS NOT NULL AND o.due_at > v_now
-                ) l (partition_id, consumer_group, lease_id, done, last)
-                JOIN queen.log_partitions p ON p.id = l.partition_id
-                JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL),
+            'leases', queen._status_leases(v_now),
             'deadLetterQueue', queen._status_dead_letters(),
             'workers', queen._status_workers(),
             'errors', (
@@ -87,7 +73,7 @@ COMMENT ON FUNCTION queen.get_status_v1(timestamptz, timestamptz, text, text, te
 'Returns server throughput over a time range and the state of queues, leases and dead letters, for all tenants. The '
 'default range is the last hour.';
 
--- Returns the queues that were non-empty at the last refresh, with the total consumed by all groups.
+-- Returns the queues that were non-empty at the last refresh, with the total consumed by all groups until then.
 CREATE OR REPLACE FUNCTION queen._status_queues(p_queue_ids uuid[]) RETURNS json
 LANGUAGE sql STABLE AS $$
     SELECT coalesce(json_agg(json_build_object(
@@ -99,11 +85,43 @@ LANGUAGE sql STABLE AS $$
         'totalConsumed', coalesce(c.consumed, 0)) ORDER BY q.created_at DESC, q.name), '[]')
     FROM queen.stats s
     JOIN queen.queues q ON q.id = s.queue_id AND q.deleted_at IS NULL
-    LEFT JOIN (
-        SELECT p.queue_id, sum(queen._consumed(k)) AS consumed
-        FROM queen.log_partitions p
-        JOIN queen.log_consumers k ON k.partition_id = p.id
-        GROUP BY p.queue_id
-    ) c ON c.queue_id = q.id
+    LEFT JOIN (SELECT g.queue_id, sum(g.consumed) AS consumed FROM queen.group_stats g GROUP BY 1) c ON c.queue_id = q.id
     WHERE s.stat_type = 'queue' AND s.total_messages > 0 AND (p_queue_ids IS NULL OR q.id = ANY (p_queue_ids))
 $$;
+
+/*
+ * Counts the active leases on all queues.
+ *
+ * Bounds:    _unfinished_partitions of each queue, their cursors and their open messages.
+ */
+CREATE OR REPLACE FUNCTION queen._status_leases(p_now timestamptz) RETURNS json
+LANGUAGE plpgsql STABLE
+SET enable_nestloop = on
+SET plan_cache_mode = force_custom_plan AS $$
+DECLARE
+    v_whole uuid[];
+    v_ranged uuid[];
+BEGIN
+    SELECT array_agg(q.id) FILTER (WHERE NOT r.has), array_agg(q.id) FILTER (WHERE r.has) INTO v_whole, v_ranged
+    FROM queen.queues q CROSS JOIN LATERAL queen._has_ranges(q.id) r (has)
+    WHERE q.deleted_at IS NULL;
+    RETURN (
+        SELECT json_build_object(
+            'active', count(DISTINCT (p.id, c.consumer_group, l.lease_id)),
+            'partitionsWithLeases', count(DISTINCT p.id),
+            'totalBatchSize', coalesce(sum(greatest(l.last - greatest(l.done, p.log_start - 1), 0)), 0),
+            'totalAcked', 0)
+        FROM (
+            SELECT x.id, x.log_start FROM queen.log_partitions x WHERE x.queue_id = ANY (v_whole)
+            UNION ALL
+            SELECT x.id, x.log_start FROM unnest(v_ranged) q (id), queen._unfinished_partitions(q.id) x
+        ) p
+        JOIN queen.log_consumers c ON c.partition_id = p.id AND (c.lease_expires_at > p_now OR c.next_due IS NOT NULL)
+        CROSS JOIN LATERAL (
+            SELECT c.worker_id, c.committed, c.batch_end WHERE c.lease_expires_at > p_now
+            UNION ALL
+            SELECT o.lease_id, o."offset" - 1, o."offset" FROM queen.log_open_messages o
+            WHERE o.partition_id = p.id AND o.consumer_group = c.consumer_group AND o.lease_id IS NOT NULL
+              AND o.due_at > p_now
+        ) l (lease_id, done, last));
+END $$;

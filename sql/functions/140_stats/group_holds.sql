@@ -9,7 +9,7 @@ $$;
  * As in retention, idle groups delay nothing unless all groups are idle. The counts are current with p_current, and
  * otherwise those of the last statistics refresh.
  *
- * Bounds:    the groups of the queues; with p_current, their partitions and the groups of those that are not empty.
+ * Bounds:    the groups of the queues; with p_current, as _current_counts.
  */
 CREATE OR REPLACE FUNCTION queen._group_holds(r_queues queen.queues[], p_current boolean) RETURNS TABLE (
     queue_id uuid,
@@ -40,14 +40,10 @@ SET enable_seqscan = off AS $$
               AND (NOT s.registered OR s.consumer_group IN ( -- not deleted since the refresh
                   SELECT m.consumer_group FROM queen.consumer_groups_metadata m WHERE m.queue_id = q.id))
             UNION ALL
-            SELECT p.consumer_group, count(*) FILTER (WHERE d.pending > 0), sum(d.pending)::bigint,
-                min((SELECT t.at FROM queen._pending_since(
-                    h.id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, d.done) t))
-            FROM queen.partition_head h
-            CROSS JOIN LATERAL queen._read_positions(h.id, h.queue_id) p
-            CROSS JOIN LATERAL queen._unread(h.id, h.log_start, h.head_offset, h.removed_frames, p.committed, p.open) d
-            WHERE p_current AND h.queue_id = q.id AND h.head_offset >= h.log_start
-            GROUP BY p.consumer_group
+            SELECT s.consumer_group, s.lagging_partitions, s.lag, s.oldest_pending_at
+            FROM queen._current_counts(ARRAY[q.id], statement_timestamp()) x
+            CROSS JOIN LATERAL unnest(x.groups) s
+            WHERE p_current
         ) g (name, partitions, messages, since)
     ) c
     WHERE c.messages > 0

@@ -2,7 +2,7 @@
  * Aggregates a tenant's queues by 'namespace' or 'task', omitting queues without that label.
  *
  * Isolation: any; one statement.
- * Bounds:    the queues of the tenant and their partitions.
+ * Bounds:    the queues of the tenant, and as _queue_totals for those with the label.
  */
 CREATE OR REPLACE FUNCTION queen._labels(
     p_kind text,
@@ -15,18 +15,13 @@ CREATE OR REPLACE FUNCTION queen._labels(
     pending bigint
 )
 LANGUAGE sql STABLE AS $$
-    SELECT l.label, count(*), coalesce(sum(p.partitions), 0)::bigint,
+    SELECT l.label, count(*), sum((queen._queue_totals(l.id)).partitions)::bigint,
         coalesce(sum(s.total_messages), 0)::bigint, coalesce(sum(s.pending_messages), 0)::bigint
     FROM (
         SELECT q.id, CASE p_kind WHEN 'namespace' THEN q.namespace WHEN 'task' THEN q.task END AS label
         FROM queen.queues q
         WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
     ) l
-    LEFT JOIN (
-        SELECT p.queue_id, count(*) AS partitions
-        FROM queen.log_partitions p
-        GROUP BY p.queue_id
-    ) p ON p.queue_id = l.id
     LEFT JOIN queen.stats s ON s.stat_type = 'queue' AND s.queue_id = l.id
     WHERE l.label <> ''
     GROUP BY l.label

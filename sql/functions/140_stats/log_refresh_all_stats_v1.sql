@@ -1,12 +1,12 @@
 /*
- * Counts all queues, or those that _plan_refresh finds due, into queen.stats and aggregates them.
- * log_refresh_retained_bytes_v1 maintains the sizes. Sorts are disabled because the estimated cost of rarely executed
- * lookups would make the planner sort all partitions.
+ * Counts all queues, or those that _choose_due_queues finds due, into queen.stats and aggregates them.
+ * log_refresh_retained_bytes_v1 maintains the sizes.
  *
- * Locks:     the task's advisory lock (waits only with p_wait), then stats rows in queue id order. Takes no queue
- *            lock, so it does not conflict with deleting or configuring a queue.
+ * Locks:     the task's advisory lock (waits only with p_wait), ranges, then stats rows in queue id order. Takes no
+ *            queue lock, so it does not conflict with deleting or configuring a queue.
  * Isolation: READ COMMITTED only: rows must be read after their locks.
- * Bounds:    partitions x groups of the counted queues, without scanning segments; writes one row per queue and label.
+ * Bounds:    partitions x groups of the counted queues, without scanning segments, and with p_due_only without
+ *            their finished ranges; writes one row per queue and label.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level; 55P03 if a
  *            lock is held for 5 s.
  */

@@ -1,9 +1,10 @@
 /*
  * Measures and records the stored size and segment count of every queue, or of those that changed.
  *
- * Locks:     tries the task's advisory lock; after the scan, stats rows in queue id order. Takes no queue lock.
+ * Locks:     tries the task's advisory lock; after the scan, ranges (SKIP LOCKED) and stats rows in queue id order.
+ *            Takes no queue lock.
  * Isolation: READ COMMITTED only: rows must be read after their locks.
- * Bounds:    as _changed_logs and _measure_queues; writes one row per measured queue.
+ * Bounds:    as _changed_logs, _measure_queues and _measure_ranges; writes one row per measured queue.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level; 55P03 if the
  *            rows of stats are held for 5 s.
  */
@@ -21,6 +22,7 @@ DECLARE
     v_since timestamptz;
     v_scan boolean;
     v_queues uuid[];
+    v_ranged uuid[];
     v_bytes bigint[];
     v_segments bigint[];
     v_updated integer := 0;
@@ -32,10 +34,12 @@ BEGIN
     IF NOT v_busy THEN
         v_since := queen._take_changes_since('retained_bytes');
         -- A queue that had no row in queen.stats at its last measurement has messages but no segments there.
-        SELECT array_agg(q.id) FILTER (WHERE d.due), sum(d.size) FILTER (WHERE d.due) > sum(d.size) / 4
-        INTO v_queues, v_scan
+        SELECT array_agg(q.id) FILTER (WHERE d.due AND r.id IS NULL), array_agg(r.id) FILTER (WHERE d.due AND r.id = q.id),
+            sum(d.size) FILTER (WHERE d.due AND r.id IS NULL) > sum(d.size) / 4
+        INTO v_queues, v_ranged, v_scan
         FROM queen.queues q
         LEFT JOIN queen.stats s ON s.queue_id = q.id
+        LEFT JOIN (SELECT DISTINCT x.queue_id FROM queen.counted_ranges x WHERE p_changed_only) r (id) ON r.id = q.id
         LEFT JOIN queen._changed_logs(CASE WHEN p_changed_only THEN v_since ELSE '-infinity' END) c (id) ON c.id = q.id
         CROSS JOIN LATERAL (
             SELECT c.id IS NOT NULL OR coalesce(s.segment_count = 0 AND s.total_messages > 0, true) AS due,
@@ -47,6 +51,9 @@ BEGIN
         SELECT array_agg(m.queue_id), array_agg(m.bytes), array_agg(m.segments) INTO v_queues, v_bytes, v_segments
         FROM queen._measure_queues(v_queues, v_scan IS TRUE) m;
         PERFORM set_config('enable_seqscan', 'on', true);
+        SELECT v_queues || array_agg(m.queue_id), v_bytes || array_agg(m.bytes), v_segments || array_agg(m.segments)
+        INTO v_queues, v_bytes, v_segments
+        FROM queen._measure_ranges(v_ranged) m;
         SELECT s.updated, s.changed INTO v_updated, v_changed
         FROM queen._store_retained_bytes(v_queues, v_bytes, v_segments, clock_timestamp()) s;
     END IF;
@@ -96,6 +103,41 @@ LANGUAGE sql STABLE AS $$
         WHERE NOT p_scan AND p.queue_id = ANY (p_queue_ids)
     ) g ON g.queue_id = q.id
     GROUP BY q.id
+$$;
+
+/*
+ * Returns the same as _measure_queues for queues with ranges. A current range keeps its measurement until it is counted
+ * again, which replaces its row.
+ *
+ * Locks:     the measured ranges, SKIP LOCKED, after all are measured.
+ * Bounds:    as _ranges; the visible segment rows of the ranges that are not current or have no measurement.
+ */
+CREATE OR REPLACE FUNCTION queen._measure_ranges(p_queue_ids uuid[])
+RETURNS TABLE (queue_id uuid, bytes bigint, segments bigint)
+LANGUAGE sql VOLATILE
+SET enable_nestloop = on
+SET enable_seqscan = off AS $$
+    WITH measured AS MATERIALIZED (
+        SELECT q.id, (r.stored).first_id, (r.stored).counted_at, r.is_current AND NOT k.is_known AS is_new,
+            CASE WHEN k.is_known THEN (r.stored).retained_bytes ELSE m.bytes END AS bytes,
+            CASE WHEN k.is_known THEN (r.stored).segments ELSE m.segments END AS segments
+        FROM unnest(p_queue_ids) q (id)
+        CROSS JOIN LATERAL queen._ranges(q.id) r
+        CROSS JOIN LATERAL (SELECT r.is_current AND (r.stored).segments IS NOT NULL AS is_known) k
+        CROSS JOIN LATERAL (
+            SELECT coalesce(sum(s.bytes), 0) AS bytes, coalesce(sum(s.segments), 0) AS segments
+            FROM queen._range_partitions(q.id, (r.stored).first_id, r.next_id) p
+            CROSS JOIN LATERAL queen._stored(p.id, p.log_start) s
+            WHERE NOT k.is_known
+        ) m
+    ), kept AS (
+        UPDATE queen.counted_ranges r SET retained_bytes = m.bytes, segments = m.segments
+        FROM measured m
+        WHERE m.is_new AND r.queue_id = m.id AND r.first_id = m.first_id AND r.ctid = (
+            SELECT x.ctid FROM queen.counted_ranges x
+            WHERE x.queue_id = m.id AND x.first_id = m.first_id AND x.counted_at = m.counted_at FOR UPDATE SKIP LOCKED)
+    )
+    SELECT m.id, sum(m.bytes)::bigint, sum(m.segments)::bigint FROM measured m GROUP BY m.id
 $$;
 
 /*

@@ -18,11 +18,11 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 /*
- * Decides which queues a refresh counts (all with p_all), and which of the others are outdated. scan says whether the
- * due queues hold enough of all rows to make a sequential scan worthwhile.
+ * Decides which queues a refresh counts (all with p_all), and which of the others are outdated.
  *
- * Counting a queue reads all its partitions, cursors, open messages and dead letters, so the changed queues share an
- * average of 100,000 such rows per refresh interval. An open message counts as a tenth, because it needs no join.
+ * Counting a queue reads its partitions, cursors, open messages and dead letters, except in finished ranges, so the
+ * changed queues share an average of 100,000 such rows per refresh interval. An open message counts as a tenth, because
+ * it needs no join.
  *
  * A queue waits as long as it would take to count it if all changed queues were counted side by side at that rate. A
  * small queue therefore does not wait for a large one, and none waits longer than it would take to count all. Unchanged
@@ -30,15 +30,9 @@ $$;
  *
  * Locks:     the caller holds the task's advisory lock.
  * Isolation: READ COMMITTED.
- * Bounds:    as _take_changed_queues; one row per queue and group.
+ * Bounds:    as _take_changed_queues; one row per queue, group and range.
  */
-CREATE OR REPLACE FUNCTION queen._plan_refresh(
-    p_all boolean,
-    p_at timestamptz,
-    OUT due uuid[],
-    OUT outdated uuid[],
-    OUT scan boolean
-)
+CREATE OR REPLACE FUNCTION queen._choose_due_queues(p_all boolean, p_at timestamptz, OUT due uuid[], OUT outdated uuid[])
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_changed uuid[] := queen._take_changed_queues();
@@ -47,16 +41,22 @@ BEGIN
     WITH sized AS (
         SELECT q.id, s.counted_at,
             -- Storing the counts of a queue costs about as much as reading ten rows.
-            (10 + coalesce(s.child_count + s.dead_letter_messages + s.open_messages / 10, 0)
-                + coalesce(g.cursors, 0))::float8 AS size,
+            (10 + coalesce(r.size, coalesce(s.child_count + s.dead_letter_messages + s.open_messages / 10, 0)
+                + coalesce(g.cursors, 0)))::float8 AS size,
             -- An earlier release did not store the size.
-            (c.id IS NOT NULL OR s.outdated OR s.size_bytes IS NULL
+            (c.id IS NOT NULL OR s.outdated OR s.size_bytes IS NULL OR r.is_new
                 OR s.pushed_per_second + s.ingested_per_second + s.processed_per_second > 0) IS TRUE AS changed
         FROM queen.queues q
         LEFT JOIN queen.stats s ON s.queue_id = q.id
         LEFT JOIN (
             SELECT x.queue_id, sum(x.partitions::float8) AS cursors FROM queen.group_stats x GROUP BY x.queue_id
         ) g ON g.queue_id = q.id
+        LEFT JOIN (
+            -- Each count includes one finished range.
+            SELECT x.queue_id, sum(CASE WHEN x.finished THEN 0 ELSE x.size END)
+                + coalesce(max(x.size) FILTER (WHERE x.finished), 0) AS size, bool_or(x.counts IS NULL) AS is_new
+            FROM queen.counted_ranges x GROUP BY x.queue_id
+        ) r ON r.queue_id = q.id
         LEFT JOIN unnest(v_changed) c (id) ON c.id = q.id
         WHERE q.deleted_at IS NULL
     ),
@@ -66,9 +66,8 @@ BEGIN
         FROM sized z
         WINDOW alike AS (PARTITION BY z.changed), smaller AS (alike ORDER BY z.size)
     )
-    SELECT array_agg(w.id) FILTER (WHERE d.due), array_agg(w.id) FILTER (WHERE w.changed AND NOT d.due),
-        sum(w.size) FILTER (WHERE d.due) > sum(w.size) / 4
-    INTO due, outdated, scan
+    SELECT array_agg(w.id) FILTER (WHERE d.due), array_agg(w.id) FILTER (WHERE w.changed AND NOT d.due)
+    INTO due, outdated
     FROM waiting w
     CROSS JOIN LATERAL (
         -- A count from the future means that the clock has stepped back.

@@ -4,7 +4,7 @@
  *
  * Locks:     the caller holds the task's advisory lock; stats rows in queue id order, as in _store_retained_bytes.
  * Isolation: READ COMMITTED.
- * Bounds:    as _plan_refresh and _count_queues; writes one row per queue.
+ * Bounds:    as _choose_due_queues and _count_due_queues; writes one row per queue.
  */
 CREATE OR REPLACE FUNCTION queen._store_queue_stats(
     p_all boolean,
@@ -14,7 +14,7 @@ CREATE OR REPLACE FUNCTION queen._store_queue_stats(
 )
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_plan record := queen._plan_refresh(p_all, p_at);
+    r_plan record;
     r_counts queen.queue_count_row[];
     r_groups queen.group_stats[];
     r_former queen.group_stats[];
@@ -22,11 +22,10 @@ DECLARE
         SELECT s.prev_snapshot_at FROM queen.stats s WHERE s.stat_type = 'system' AND s.stat_key = 'global');
     v_deleted uuid[];
 BEGIN
+    PERFORM queen._choose_ranged_queues();
+    r_plan := queen._choose_due_queues(p_all, p_at);
     IF r_plan.due IS NOT NULL THEN
-        -- The planner's statistics cannot tell a small queue from a large one beside it.
-        PERFORM set_config('enable_seqscan', r_plan.scan::text, true);
-        SELECT c.queues, c.groups INTO r_counts, r_groups FROM queen._count_queues(r_plan.due, r_plan.scan, p_at) c;
-        PERFORM set_config('enable_seqscan', 'on', true);
+        SELECT c.queues, c.groups INTO r_counts, r_groups FROM queen._count_due_queues(r_plan.due, p_all, p_at) c;
         INSERT INTO queen.stats (stat_type, stat_key, tenant_id, queue_id, pushed_total, last_computed_at)
         SELECT 'queue', q.id::text, q.tenant_id, q.id, CASE WHEN q.created_at > v_previous THEN 0 END, v_previous
         FROM queen.queues q
@@ -90,4 +89,36 @@ BEGIN
     CROSS JOIN LATERAL (SELECT queen._lag_seconds(c.oldest_pending_at, p_at) AS seconds) a
     WHERE s.queue_id = c.queue_id;
     GET DIAGNOSTICS updated = ROW_COUNT;
+END $$;
+
+/*
+ * Counts the given queues and their groups, and stores the counts of their ranges.
+ *
+ * Locks:     as _refresh_ranges.
+ * Isolation: READ COMMITTED.
+ * Bounds:    as _count_whole_queues and _refresh_ranges.
+ */
+CREATE OR REPLACE FUNCTION queen._count_due_queues(
+    p_queue_ids uuid[],
+    p_all boolean,
+    p_at timestamptz,
+    OUT queues queen.queue_count_row[],
+    OUT groups queen.group_stats[]
+)
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_ranged uuid[] := ARRAY(SELECT DISTINCT r.queue_id FROM queen.counted_ranges r WHERE r.queue_id = ANY (p_queue_ids));
+    v_queue_id uuid;
+    r_ranges queen.counted_ranges[];
+    r_sum record;
+BEGIN
+    SELECT c.queues, c.groups INTO queues, groups
+    FROM queen._count_whole_queues(ARRAY(SELECT unnest(p_queue_ids) EXCEPT SELECT unnest(v_ranged)), p_at) c;
+    FOREACH v_queue_id IN ARRAY v_ranged LOOP
+        PERFORM queen._refresh_ranges(v_queue_id, p_all, p_at);
+        r_ranges := ARRAY(SELECT r FROM queen.counted_ranges r WHERE r.queue_id = v_queue_id);
+        SELECT * INTO r_sum FROM queen._sum_ranges(v_queue_id, r_ranges);
+        queues := queues || r_sum.queues;
+        groups := groups || r_sum.groups;
+    END LOOP;
 END $$;

@@ -3,7 +3,7 @@
  * times with activity on any of the tenant's queues; a row has null for a bucket in which it had none.
  *
  * Isolation: any; one statement.
- * Bounds:    reads one row per queue and minute of the range, and all cursors; returns at most p_max_rows (1
+ * Bounds:    reads one row per queue and minute of the range, and one per group; returns at most p_max_rows (1
  *            to 1000) rows x buckets.
  * Raises:    QN400 for an invalid p_group_by; QN403 if the session may not act for the given tenant.
  */
@@ -47,8 +47,7 @@ BEGIN
                     SELECT x.queue_id, x.consumer_group FROM queen.consumer_groups_metadata x
                     WHERE x.partition_name = '' AND x.namespace = '' AND x.task = ''
                     UNION
-                    SELECT p.queue_id, k.consumer_group
-                    FROM queen.log_partitions p JOIN queen.log_consumers k ON k.partition_id = p.id
+                    SELECT k.queue_id, k.consumer_group FROM queen.group_stats k WHERE NOT k.registered
                 ) u
                 GROUP BY u.queue_id
             ) g ON g.queue_id = q.id

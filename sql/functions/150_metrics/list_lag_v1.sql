@@ -4,8 +4,7 @@
  * and with p_stored so is the lag of groups.
  *
  * Isolation: any; one statement.
- * Bounds:    partitions x groups, and one segment lookup per unsettled partition; with p_stored, one row per queue and
- *            group.
+ * Bounds:    as _current_counts; with p_stored, one row per queue and group.
  */
 CREATE OR REPLACE FUNCTION queen.list_lag_v1(
     p_max_rows integer DEFAULT 1000,
@@ -41,9 +40,11 @@ AS $$
          JOIN visible q ON q.id = s.queue_id
          WHERE p_stored
          UNION ALL
-         SELECT l.queue, l.consumer_group, l.lag
-         FROM (SELECT DISTINCT q.tenant_id FROM visible q WHERE p_stored IS NOT TRUE) t
-         CROSS JOIN LATERAL queen._partition_lags(t.tenant_id, NULL) l
+         SELECT q.name, s.consumer_group, s.lag
+         FROM queen._current_counts(ARRAY(SELECT x.id FROM visible x), statement_timestamp()) c
+         CROSS JOIN LATERAL unnest(c.groups) s
+         JOIN visible q ON q.id = s.queue_id
+         WHERE p_stored IS NOT TRUE
      ) g
      GROUP BY g.queue, g.consumer_group
      ORDER BY 3 DESC, 1, 2

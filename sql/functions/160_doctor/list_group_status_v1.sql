@@ -13,8 +13,6 @@ CREATE OR REPLACE FUNCTION queen.list_group_status_v1(
 LANGUAGE sql VOLATILE SECURITY DEFINER
 -- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
 SET enable_nestloop = off
--- With many partitions the planner prefers a merge join, which reads a page for each of those with random ids.
-SET enable_mergejoin = off
 SET search_path = queen, pg_catalog, pg_temp
 SET jit = off AS $$
     SELECT
@@ -24,7 +22,7 @@ SET jit = off AS $$
         a.last_active_at, m.subscription_mode, q.id,
         (SELECT s.state FROM queen._group_state(g, statement_timestamp()) s), g.lag
     FROM queen.queues q
-    JOIN queen._count_groups(queen._tenant(p_tenant_id), statement_timestamp()) g ON g.queue_id = q.id
+    JOIN queen._count_groups(queen._tenant(p_tenant_id), statement_timestamp(), p_queue) g ON g.queue_id = q.id
     LEFT JOIN (
         SELECT x.queue_id, x.consumer_group, max(x.last_active_at) AS last_active_at FROM queen.group_activity x
         GROUP BY x.queue_id, x.consumer_group

@@ -2,7 +2,7 @@
  * Returns the current counts of each queue, as in queue_status. Rates and retained bytes come from queen.stats.
  *
  * Isolation: any; one statement.
- * Bounds:    as _partition_counts and _held_by.
+ * Bounds:    as _current_counts and _held_by.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_queue_status_v1(
@@ -21,21 +21,14 @@ SET jit = off AS $$
     )
     SELECT
         q.name, coalesce(q.namespace, ''), coalesce(q.task, ''),
-        coalesce(s.partitions, 0), coalesce(s.messages, 0), coalesce(s.pending, 0), coalesce(s.processing, 0),
-        coalesce(s.pending - s.processing, 0), coalesce(s.completed, 0), coalesce(s.dead_letters, 0),
-        s.oldest_pending_at, queen._age_seconds(s.oldest_pending_at), s.newest_message_at, coalesce(s.size_bytes, 0),
+        s.partitions, s.total, s.pending, s.processing, s.pending - s.processing, s.completed, s.dead,
+        s.oldest_pending_at, queen._age_seconds(s.oldest_pending_at), s.newest_message_at, s.size_bytes,
         coalesce(c.retained_bytes, 0), coalesce(c.ingested_per_second, 0), coalesce(c.processed_per_second, 0),
         c.last_computed_at, q.created_at, q.id, h.consumer_group, coalesce(h.messages, 0)
     FROM chosen q
-    LEFT JOIN (
-        SELECT
-            p.queue_id, count(*) AS partitions,
-            sum(p.messages)::bigint AS messages, sum(p.pending)::bigint AS pending,
-            sum(p.processing)::bigint AS processing, sum(p.completed)::bigint AS completed,
-            sum(p.dead_letters)::bigint AS dead_letters, min(p.oldest_pending_at) AS oldest_pending_at,
-            max(p.newest_message_at) AS newest_message_at, sum(p.size_bytes)::bigint AS size_bytes
-        FROM queen._partition_counts(queen._tenant(p_tenant_id), p_queue) p
-        GROUP BY p.queue_id
+    JOIN (
+        SELECT u.* FROM queen._current_counts(ARRAY(SELECT x.id FROM chosen x), statement_timestamp()) n
+        CROSS JOIN LATERAL unnest(n.queues) u
     ) s ON s.queue_id = q.id
     LEFT JOIN queen.stats c ON c.stat_type = 'queue' AND c.stat_key = q.id::text COLLATE "C"
     LEFT JOIN queen._held_by(ARRAY(SELECT x.queue FROM chosen x), true) h ON h.queue_id = q.id

@@ -1,5 +1,5 @@
 /*
- * Computes the rows of partition_status, which queue_status aggregates.
+ * Computes the rows of partition_status.
  *
  * Isolation: any; one statement.
  * Bounds:    partitions x groups; five segment lookups per partition; the dead letters.

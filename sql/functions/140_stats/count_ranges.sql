@@ -1,0 +1,79 @@
+/*
+ * Counts one range of a queue; see ranges.sql. Groups that have neither a cursor nor a lag in it are left out.
+ *
+ * Isolation: any; one snapshot.
+ * Bounds:    as _count_queues, for the partitions of all queues in the range.
+ */
+CREATE OR REPLACE FUNCTION queen._count_range(p_queue_id uuid, p_first_id uuid, p_next_id uuid, p_at timestamptz)
+RETURNS queen.counted_ranges
+LANGUAGE plpgsql STABLE
+SET plan_cache_mode = force_generic_plan
+SET enable_nestloop = off
+SET enable_mergejoin = off
+SET enable_seqscan = off
+SET enable_sort = off AS $$
+DECLARE
+    r_counted record;
+    r_counts queen.queue_count_row;
+    r queen.counted_ranges;
+BEGIN
+    SELECT * INTO r_counted FROM queen._count_queues(ARRAY[p_queue_id], true, p_at, p_first_id, p_next_id);
+    r_counts := r_counted.queues[1];
+    r.queue_id := p_queue_id;
+    r.first_id := p_first_id;
+    r.counted_at := p_at;
+    r.subscriptions := queen._hash_subscriptions(p_queue_id);
+    r.counts := jsonb_strip_nulls(to_jsonb(r_counts) - 'queue_id');
+    SELECT coalesce(jsonb_agg(jsonb_strip_nulls(to_jsonb(g) - '{queue_id,registered,consumed_per_second}'::text[])), '[]'),
+        r_counts.pending + r_counts.open_messages + coalesce(sum(g.lag + g.leases), 0) = 0,
+        r_counts.partitions + r_counts.dead + r_counts.open_messages / 10 + coalesce(sum(g.partitions), 0)
+    INTO r.groups, r.finished, r.size
+    FROM unnest(r_counted.groups) g WHERE g.partitions + g.lag > 0;
+    r.received_by := CASE WHEN r.finished THEN queen._received_by(p_queue_id, p_first_id, p_next_id, r_counts.total) END;
+    RETURN r;
+END $$;
+
+-- Returns the groups for which _first_received excludes none of the p_total messages of a finished range, and that have
+-- not sought past any.
+CREATE OR REPLACE FUNCTION queen._received_by(p_queue_id uuid, p_first_id uuid, p_next_id uuid, p_total bigint)
+RETURNS text[]
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN ARRAY(
+        SELECT c.consumer_group
+        FROM queen._range_partitions(p_queue_id, p_first_id, p_next_id) p
+        JOIN queen.log_consumers c ON c.partition_id = p.id
+        WHERE c.partition_id >= p_first_id AND c.partition_id < p_next_id AND c.sought_past IS NULL
+          AND (c.committed - c.total_consumed < p.log_start OR c.consumer_group NOT IN (
+              SELECT m.consumer_group FROM queen.consumer_groups_metadata m
+              WHERE m.queue_id = p_queue_id AND m.subscription_mode <> 'all'))
+        GROUP BY c.consumer_group
+        HAVING sum(p.head_offset - p.log_start + 1 - p.removed_frames) = p_total);
+END $$;
+
+-- Adds up the counts of all ranges of a queue. The result is that of _count_queues.
+CREATE OR REPLACE FUNCTION queen._sum_ranges(p_queue_id uuid, r_ranges queen.counted_ranges[])
+RETURNS TABLE (queues queen.queue_count_row[], groups queen.group_stats[])
+LANGUAGE sql STABLE AS $$
+    SELECT
+        ARRAY(
+            SELECT ROW(p_queue_id, sum(c.partitions), sum(c.total), sum(c.pending), sum(c.processing), sum(c.completed),
+                sum(c.dead), min(c.oldest_pending_at), sum(c.pushed), sum(c.size_bytes), sum(c.open_messages),
+                max(c.newest_message_at))::queen.queue_count_row
+            FROM unnest(r_ranges) r
+            CROSS JOIN LATERAL jsonb_populate_record(NULL::queen.queue_count_row, r.counts) c),
+        ARRAY(
+            SELECT ROW(p_queue_id, g.consumer_group, bool_or(g.registered), sum(g.partitions), sum(g.lagging_partitions),
+                sum(g.lag), min(g.oldest_pending_at), sum(g.stuck_partitions), sum(g.leases), sum(g.consumed),
+                0)::queen.group_stats
+            FROM (
+                SELECT c.consumer_group, false AS registered, c.partitions, c.lagging_partitions, c.lag,
+                    c.oldest_pending_at, c.stuck_partitions, c.leases, c.consumed
+                FROM unnest(r_ranges) r
+                CROSS JOIN LATERAL jsonb_populate_recordset(NULL::queen.group_stats, r.groups) c
+                UNION ALL
+                SELECT m.consumer_group, true, 0, 0, 0, NULL, 0, 0, 0 FROM queen.consumer_groups_metadata m
+                WHERE m.queue_id = p_queue_id AND m.partition_name = '' AND m.namespace = '' AND m.task = ''
+            ) g
+            GROUP BY g.consumer_group)
+$$;

@@ -1,0 +1,65 @@
+/*
+ * Counts queues without using ranges. It reads the tables in sequence if the queues hold over a quarter of all rows. A
+ * queue that has never been counted may be large.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    as _count_queues; unless the queues are small, also one row per queue and group.
+ */
+CREATE OR REPLACE FUNCTION queen._count_whole_queues(p_queue_ids uuid[], p_at timestamptz)
+RETURNS TABLE (queues queen.queue_count_row[], groups queen.group_stats[])
+LANGUAGE plpgsql STABLE ROWS 1
+SET plan_cache_mode = force_custom_plan
+-- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
+SET enable_nestloop = off
+-- With many partitions the planner prefers a merge join, which reads a page for each of those with random ids.
+SET enable_mergejoin = off
+-- The estimated cost of rarely executed lookups would make the planner sort all partitions.
+SET enable_sort = off
+SET enable_seqscan = off
+SET work_mem = '64MB' AS $$
+DECLARE
+    v_rows numeric;
+    v_scan boolean := false;
+BEGIN
+    IF cardinality(p_queue_ids) = 0 THEN
+        RETURN;
+    END IF;
+    SELECT coalesce(sum(s.child_count), 0) + 1000 * (cardinality(p_queue_ids) - count(*))
+        + (SELECT coalesce(sum(g.partitions), 0) FROM queen.group_stats g WHERE g.queue_id = ANY (p_queue_ids))
+    INTO v_rows
+    FROM queen.stats s WHERE s.queue_id = ANY (p_queue_ids);
+    IF v_rows > 20 THEN
+        PERFORM set_config('enable_seqscan', 'on', true);
+        v_scan := 4 * v_rows > (SELECT coalesce(sum(g.partitions), 0) FROM queen.group_stats g) + coalesce((
+            SELECT s.child_count FROM queen.stats s WHERE s.stat_type = 'system' AND s.stat_key = 'global'), 0);
+        -- The planner's statistics cannot tell a small queue from a large one beside it.
+        PERFORM set_config('enable_seqscan', v_scan::text, true);
+    END IF;
+    RETURN QUERY SELECT c.queues, c.groups FROM queen._count_queues(p_queue_ids, v_scan, p_at) c;
+END $$;
+
+/*
+ * Returns the exact counts of queues and their groups: a row for each queue with ranges, and one for all others. The
+ * rates are 0.
+ *
+ * Isolation: any; one snapshot.
+ * Bounds:    as _count_whole_queues; for a queue with ranges, as _ranges and as _count_range for those that are not
+ *            current.
+ */
+CREATE OR REPLACE FUNCTION queen._current_counts(p_queue_ids uuid[], p_at timestamptz)
+RETURNS TABLE (queues queen.queue_count_row[], groups queen.group_stats[])
+LANGUAGE plpgsql STABLE ROWS 2 AS $$
+DECLARE
+    v_ranged uuid[] := ARRAY(SELECT q.id FROM unnest(p_queue_ids) q (id) WHERE queen._has_ranges(q.id));
+    v_queue_id uuid;
+    r_ranges queen.counted_ranges[];
+BEGIN
+    RETURN QUERY SELECT * FROM queen._count_whole_queues(ARRAY(SELECT unnest(p_queue_ids) EXCEPT SELECT unnest(v_ranged)), p_at);
+    FOREACH v_queue_id IN ARRAY v_ranged LOOP
+        r_ranges := ARRAY(
+            SELECT CASE WHEN r.is_current THEN r.stored
+                ELSE queen._count_range(v_queue_id, (r.stored).first_id, r.next_id, p_at) END
+            FROM queen._ranges(v_queue_id) r);
+        RETURN QUERY SELECT * FROM queen._sum_ranges(v_queue_id, r_ranges);
+    END LOOP;
+END $$;

@@ -1,0 +1,30 @@
+/*
+ * Returns the current number of partitions and messages of a queue, and with p_with_size their size. This is cheaper
+ * than _current_counts, because it reads no cursors.
+ *
+ * Bounds:    as _unfinished_partitions.
+ */
+CREATE OR REPLACE FUNCTION queen._queue_totals(
+    p_queue_id uuid,
+    p_with_size boolean DEFAULT false,
+    OUT partitions bigint,
+    OUT total bigint,
+    OUT size_bytes bigint
+)
+LANGUAGE plpgsql STABLE
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off AS $$
+BEGIN
+    SELECT count(*), coalesce(sum(greatest(h.head_offset - h.log_start + 1 - h.removed_frames, 0)), 0),
+        coalesce(sum((SELECT z.bytes FROM queen._partition_size(h.id, h.log_start, h.head_cum, h.removed_bytes) z))
+            FILTER (WHERE p_with_size AND h.head_offset >= h.log_start), 0)
+    INTO partitions, total, size_bytes
+    FROM queen._unfinished_partitions(p_queue_id) h;
+    IF queen._has_ranges(p_queue_id) THEN
+        SELECT partitions + coalesce(sum(((r.stored).counts -> 'partitions')::bigint), 0),
+            total + coalesce(sum(((r.stored).counts -> 'total')::bigint), 0),
+            size_bytes + coalesce(sum(((r.stored).counts -> 'size_bytes')::bigint) FILTER (WHERE p_with_size), 0)
+        INTO partitions, total, size_bytes
+        FROM queen._ranges(p_queue_id) r WHERE r.is_current;
+    END IF;
+END $$;

@@ -1,0 +1,127 @@
+-- A queue with a partition per order has mostly finished partitions. The statistics refresh therefore divides a large
+-- queue into ranges of one to two thousand partition ids, and stores the counts of each. Ids increase with time, so the
+-- work is in few ranges. A range is finished if nothing in it is pending, open or leased. Pops and acks cannot change
+-- its counts then, and everything else leaves a trace that _changed_ranges finds. A finished range without such a trace
+-- is current, and readers take its stored counts.
+--
+-- The exception is a pop that finds nothing but creates a cursor. It shows in the group's number of cursors when
+-- _refresh_ranges reaches the range in its rotation, which also corrects the counts after a manual edit.
+
+CREATE OR REPLACE FUNCTION queen._has_ranges(p_queue_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE
+SET enable_seqscan = off AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM queen.counted_ranges r WHERE r.queue_id = p_queue_id);
+END $$;
+
+-- Returns a hash of the subscriptions to a queue, which decide what is pending where a group has no cursor.
+CREATE OR REPLACE FUNCTION queen._hash_subscriptions(p_queue_id uuid) RETURNS bigint
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce(bit_xor(hash_record_extended(m, 0)), 0)
+    FROM queen.consumer_groups_metadata m WHERE m.queue_id = p_queue_id
+$$;
+
+/*
+ * Returns the first ids of the ranges whose counts may have changed since p_since, even if they were finished.
+ *
+ * Bounds:    the queue's ranges and groups; the partitions written, deletions and dead letters since p_since.
+ */
+CREATE OR REPLACE FUNCTION queen._changed_ranges(p_queue_id uuid, p_since timestamptz) RETURNS uuid[]
+LANGUAGE plpgsql STABLE
+SET plan_cache_mode = force_generic_plan
+SET enable_nestloop = on
+SET enable_seqscan = off
+SET enable_sort = off AS $$
+DECLARE
+    v_first_ids uuid[] := ARRAY(
+        SELECT r.first_id FROM queen.counted_ranges r WHERE r.queue_id = p_queue_id ORDER BY r.first_id);
+    v_subscriptions bigint := queen._hash_subscriptions(p_queue_id);
+    v_lost_dead_letters boolean := EXISTS (SELECT FROM queen.dead_letter_changes c WHERE c.queue_id = p_queue_id);
+BEGIN
+    IF p_since < clock_timestamp() - interval '1 hour' -- queue_changes does not reach that far back
+        OR EXISTS (
+            SELECT FROM queen.queues q
+            JOIN queen.queue_changes x ON x.tenant_id = q.tenant_id AND x.queue = q.name
+            WHERE q.id = p_queue_id AND x.changed_at >= p_since)
+        -- A group without a subscription can start to read any partition.
+        OR EXISTS (
+            SELECT a.consumer_group FROM queen.group_activity a
+            WHERE a.queue_id = p_queue_id AND a.last_active_at >= p_since
+            EXCEPT
+            SELECT m.consumer_group FROM queen.consumer_groups_metadata m
+            WHERE m.queue_id = p_queue_id AND m.partition_name = '' AND m.namespace = '' AND m.task = '') THEN
+        RETURN v_first_ids;
+    END IF;
+    -- The orders make the planner use the indexes of the times.
+    RETURN ARRAY(
+        SELECT v_first_ids[width_bucket(c.id, v_first_ids)]
+        FROM (
+            (SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = p_queue_id AND p.last_write_at >= p_since
+             ORDER BY p.last_write_at)
+            UNION ALL
+            (SELECT h.partition_id FROM queen.retention_history h
+             WHERE h.executed_at >= p_since AND h.queue_id = p_queue_id ORDER BY h.executed_at)
+            UNION ALL
+            (SELECT l.partition_id FROM queen.log_dlq l
+             WHERE l.failed_at >= p_since
+               AND (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = l.partition_id) = p_queue_id
+             ORDER BY l.failed_at)
+        ) c
+        UNION
+        SELECT r.first_id FROM queen.counted_ranges r
+        WHERE r.queue_id = p_queue_id
+          AND (r.subscriptions <> v_subscriptions OR v_lost_dead_letters AND r.counts -> 'dead' > '0'));
+END $$;
+
+/*
+ * Returns the ranges of a queue, each with the id before which it ends. The refresh has already applied the changes
+ * before its position to the column finished.
+ *
+ * Isolation: any; read the partitions in the same snapshot.
+ * Bounds:    as _changed_ranges.
+ */
+CREATE OR REPLACE FUNCTION queen._ranges(p_queue_id uuid)
+RETURNS TABLE (stored queen.counted_ranges, next_id uuid, is_current boolean)
+LANGUAGE plpgsql STABLE ROWS 10
+SET enable_seqscan = off AS $$
+DECLARE
+    v_changed uuid[] := queen._changed_ranges(p_queue_id, (
+        SELECT CASE WHEN p.started_at <= clock_timestamp() THEN p.scanned_to ELSE '-infinity' END
+        FROM queen._task_position('stats_refresh', NULL) p));
+BEGIN
+    RETURN QUERY
+    SELECT r, lead(r.first_id, 1, 'ffffffff-ffff-ffff-ffff-ffffffffffff') OVER (ORDER BY r.first_id),
+        r.finished AND r.first_id NOT IN (SELECT unnest(v_changed))
+    FROM queen.counted_ranges r WHERE r.queue_id = p_queue_id;
+END $$;
+
+-- Returns a queue's partitions in a range. The function is inlined. OFFSET 0 keeps the planner from the queue's index.
+CREATE OR REPLACE FUNCTION queen._range_partitions(p_queue_id uuid, p_first_id uuid, p_next_id uuid)
+RETURNS SETOF queen.partition_head
+LANGUAGE sql STABLE AS $$
+    SELECT h.* FROM (SELECT x.* FROM queen.partition_head x WHERE x.id >= p_first_id AND x.id < p_next_id OFFSET 0) h
+    WHERE h.queue_id = p_queue_id
+$$;
+
+/*
+ * Returns a queue's partitions except those of current ranges, in which no group has anything pending or leased. With
+ * p_group it also returns those that this group reads.
+ *
+ * Bounds:    as _ranges, and the partitions of all queues in the ranges that it returns.
+ */
+CREATE OR REPLACE FUNCTION queen._unfinished_partitions(p_queue_id uuid, p_group text DEFAULT NULL)
+RETURNS SETOF queen.partition_head
+LANGUAGE plpgsql STABLE ROWS 100
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off AS $$
+BEGIN
+    IF NOT queen._has_ranges(p_queue_id)
+        OR (CASE WHEN p_group IS NOT NULL THEN queen._subscribed_groups(p_queue_id, p_group) <> '{}' END) THEN
+        RETURN QUERY SELECT h.* FROM queen.partition_head h WHERE h.queue_id = p_queue_id;
+    ELSE
+        RETURN QUERY
+        SELECT h.* FROM queen._ranges(p_queue_id) r
+        CROSS JOIN LATERAL queen._range_partitions(p_queue_id, (r.stored).first_id, r.next_id) h
+        WHERE NOT r.is_current OR (r.stored).groups @> jsonb_build_array(jsonb_build_object('consumer_group', p_group));
+    END IF;
+END $$;

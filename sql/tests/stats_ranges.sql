@@ -1,0 +1,47 @@
+-- The counts of a large queue do not read its finished partitions again.
+BEGIN;
+
+CREATE FUNCTION pg_temp.partitions_read() RETURNS bigint LANGUAGE sql AS $$
+    SELECT seq_tup_read + (
+        SELECT sum(pg_stat_get_xact_tuples_returned(i.indexrelid)) FROM pg_index i WHERE i.indrelid = t.relid)
+    FROM pg_stat_xact_user_tables t WHERE t.relid = 'queen.log_partitions'::regclass
+$$;
+
+DO $$
+DECLARE
+    v_call text;
+    v_read bigint;
+BEGIN
+    PERFORM queen.configure_queue_v1('q', '{"namespace": "n"}'), queen.pop_v1('q', 1, 'g', p_subscription_mode => 'all');
+    INSERT INTO queen.log_partitions (id, queue_id, name, last_write_at)
+    SELECT lpad(i::text, 32, '0')::uuid, q.id, 'p' || i, now() - interval '1 day' FROM queen.queues q, generate_series(1, 12000) i;
+    DELETE FROM queen.queue_changes;
+    PERFORM queen.log_refresh_all_stats_v1(), queen.log_refresh_all_stats_v1(), queen.log_refresh_retained_bytes_v1(true);
+    PERFORM queen.push_v1('q', '1', 'p7');
+    FOREACH v_call IN ARRAY ARRAY['list_consumer_groups_v1()', 'queue_status', 'group_status', 'list_queues_v1()',
+        'list_namespaces_v1()', 'list_lagging_partitions_v1(0)', 'get_consumer_group_v1(''other'')', 'get_status_v1()',
+        'get_workload_v1()', 'list_lag_v1()', 'list_partitions_v1(''q'', p_sort => ''age'')',
+        'list_limited_partitions_v1(''q'', ''g'')', 'retention_status', 'count_jobs_v1(''q'', ''g'')',
+        'log_refresh_all_stats_v1(p_due_only => true)',
+        'log_refresh_retained_bytes_v1(true)']
+    LOOP
+        v_read := pg_temp.partitions_read();
+        EXECUTE 'SELECT * FROM queen.' || v_call;
+        v_read := pg_temp.partitions_read() - v_read;
+        ASSERT v_read < 6000, format('%s read %s partitions', v_call, v_read);
+    END LOOP;
+    ASSERT (SELECT (child_count, total_messages, pending_messages, segment_count) = (12000, 1, 1, 1) FROM queen.stats
+        WHERE stat_type = 'queue');
+    ASSERT queen.list_partitions_v1('q', p_sort => 'pending') #>> '{partitions,0,name}' = 'p7';
+
+    DELETE FROM queen.log_partitions WHERE id > lpad('9000', 32, '0')::uuid;
+    FOR i IN 1..12 LOOP
+        PERFORM queen.log_refresh_all_stats_v1(p_due_only => true);
+    END LOOP;
+    ASSERT (SELECT child_count FROM queen.stats WHERE stat_type = 'queue') = 9000, 'the rotation corrects a manual edit';
+    ASSERT (SELECT count(*) FROM queen.counted_ranges) = 9, 'empty ranges are deleted';
+    PERFORM queen.delete_queue_v1('q'), queen.log_refresh_all_stats_v1(p_due_only => true);
+    ASSERT NOT EXISTS (SELECT FROM queen.counted_ranges), 'and so are those of a deleted queue';
+END $$;
+
+ROLLBACK;
