@@ -191,3 +191,11 @@ func TestSeekOfAWideQueueKeepsOpenPushes(t *testing.T) {
 	r.wants(r.a, countCursors, int64(3))
 	r.check()
 }
+
+// Creating cursors one at a time would slow the first pass through a backlog.
+func TestFirstPopCreatesTheCursorsOfRecentPartitionsTogether(t *testing.T) {
+	r := dormantQueue(t, 1100)
+	r.exec(`SELECT queen.push_v1('q', '2', p) FROM unnest('{p1,p2,later}'::text[]) p`)
+	r.wants(r.a, subscribeToAll, int64(1))
+	r.wants(r.a, `SELECT committed FROM queen.log_consumers`, int64(-1), int64(-1), int64(-1))
+}

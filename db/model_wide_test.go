@@ -82,6 +82,9 @@ func (r *wideRun) do(format string, args ...any) {
 // pass lets time pass, and sometimes marks the clock and advances the scan watermarks.
 func (r *wideRun) pass() {
 	r.clock.Step(r.t, time.Duration(r.rng.IntN(2500))*time.Millisecond)
+	if r.rng.IntN(6) == 0 {
+		r.clock.Step(r.t, time.Hour) // registration treats recent partitions differently
+	}
 	r.times = append(r.times, strings.Trim(r.query(`SELECT queen._utc(clock_timestamp())`)[0], `()"`))
 	if r.rng.IntN(3) == 0 {
 		r.exec(`INSERT INTO queen.clock_marks VALUES (clock_timestamp(), '3') ON CONFLICT DO NOTHING`)
@@ -108,7 +111,7 @@ func (r *wideRun) operate() {
 	case roll < 53:
 		r.do(`SELECT count(*) FROM queen.log_subscribe_v1('$queue', '%s', %s)`, group, start)
 	case roll < 61:
-		r.do(`SELECT %s FROM queen.log_pop_v1('$queue', '%s', '%s', 1, p_lease_seconds => 100000, p_auto_ack => %t,
+		r.do(`SELECT %s FROM queen.log_pop_v1('$queue', '%s', '%s', 1, p_lease_seconds => 86000, p_auto_ack => %t,
 			p_subscription_mode => %s)`, delivered, part, group, r.rng.IntN(2) == 0, start)
 	case roll < 75:
 		r.do(`SELECT s.frames, s.unread FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id,

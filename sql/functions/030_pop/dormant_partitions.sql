@@ -5,7 +5,7 @@
 -- passed_before is a time before which the group skips all messages, and which precedes every push that the registration
 -- could not see. A partition that has not been written since is dormant: the group is at its head. The scan watermark
 -- starts no earlier, so pops do not visit such a partition until a push does. A group that starts at the present gets
--- cursors in the other partitions. One that starts earlier gets none, and has its exact start in replay_from.
+-- cursors in the other partitions. One that starts earlier need not, and has its exact start in replay_from.
 
 -- Reports whether a partition is dormant for a subscription. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._is_dormant(p_last_write_at timestamptz, p_passed_before timestamptz) RETURNS boolean

@@ -5,7 +5,7 @@
  * Locks:     the group's shared lock and watermark lock, or beyond the limit of _count_lock its exclusive lock; in a wide
  *            queue, its lock on the cursors; the registration row; then the new cursors.
  * Bounds:    1,024 cursors. In a wide queue, one for each partition written since _quiet_mark if the group starts at the
- *            present, and otherwise none; and as _start_wide_search.
+ *            present, and otherwise up to 50,000 for those written in the last hour; and as _start_wide_search.
  * Raises:    40001 if the queue is deleted concurrently; 55P03 if the exclusive lock is unavailable.
  */
 CREATE OR REPLACE FUNCTION queen._register_group(r_pop queen._pop_request, p_conflation boolean) RETURNS void
@@ -47,16 +47,16 @@ BEGIN
         DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = r_pop.queue_id AND w.consumer_group = v_group;
     ELSE
         PERFORM queen._start_wide_search(r_pop.queue_id, v_group, v_passed_before, v_watermark);
-        IF v_replay_from IS NOT NULL THEN
-            RETURN;
-        END IF;
     END IF;
+    -- A replay could do without any cursors, but those of a recent backlog are much cheaper to create together.
     INSERT INTO queen.log_consumers (partition_id, consumer_group, committed)
     SELECT h.id, v_group, p.committed
     FROM (
         SELECT x.id, x.log_start, x.head_offset FROM queen.partition_head x
-        WHERE x.queue_id = r_pop.queue_id AND x.last_write_at >= queen._watermark_bound(v_passed_before)
+        WHERE x.queue_id = r_pop.queue_id AND x.last_write_at >= greatest(queen._watermark_bound(v_passed_before),
+            CASE WHEN v_replay_from IS NOT NULL THEN statement_timestamp() - interval '1 hour' END)
         ORDER BY x.last_write_at -- forces the index that passes over the dormant partitions
+        LIMIT CASE WHEN v_replay_from IS NOT NULL THEN 50000 END
     ) h
     CROSS JOIN LATERAL queen._position_before(h.id, h.log_start, h.head_offset, r_start.start_at,
         CASE WHEN r_start.is_returning THEN 0 WHEN r_start.mode = 'all' THEN h.log_start END) p
