@@ -163,3 +163,54 @@ func TestReadersBesideAnOldSnapshot(t *testing.T) {
 	r.check()
 	r.wants(r.a, popAllOfThem, int64(1))
 }
+
+// passMessages pushes, pops and completes one message at a time, 28 a second, in the partition that an expression over i
+// gives. It returns the mean buffers of the last 32 pops and acks.
+const passMessages = `CREATE FUNCTION fetched(p_counted boolean) RETURNS bigint LANGUAGE sql AS $$
+    SELECT sum(pg_stat_get_xact_blocks_fetched(oid)) FROM pg_class WHERE oid >= 16384 AND p_counted
+$$;
+CREATE PROCEDURE pass(p_messages integer, INOUT pop real DEFAULT 0, INOUT ack real DEFAULT 0) LANGUAGE plpgsql AS $$
+DECLARE
+    v_lease text;
+    v_before bigint;
+BEGIN
+    FOR i IN REVERSE p_messages..1 LOOP
+        PERFORM setval('public.clock_offset_ms', pg_sequence_last_value('public.clock_offset_ms') + 36);
+        PERFORM queen.push_v1('jobs', '1', %s);
+        COMMIT;
+        v_before := fetched(i <= 32);
+        SELECT p.lease_id INTO STRICT v_lease FROM queen.pop_v1('jobs', 1, 'g') p;
+        pop := pop + coalesce(fetched(i <= 32) - v_before, 0) / 32.0;
+        COMMIT;
+        v_before := fetched(i <= 32);
+        PERFORM queen.ack_lease_v1(v_lease, 'g');
+        ack := ack + coalesce(fetched(i <= 32) - v_before, 0) / 32.0;
+        COMMIT;
+        CONTINUE WHEN i %% 56 > 0;
+        PERFORM queen.log_mark_clock_v1(), queen.log_settle_heads_step_v1();
+        COMMIT;
+    END LOOP;
+END $$`
+
+// Beside an old snapshot, River's fetch reads about a tenth of a buffer more for each job that has passed.
+func TestPopAndAckBesideAnOldSnapshotGrowSlowly(t *testing.T) {
+	t.Parallel()
+	for partition, ordered := range map[string]bool{`(i % 16)::text`: true, `'Default'`: false} {
+		t.Run(fmt.Sprint("ordered is ", ordered), func(t *testing.T) {
+			r := besideOldSnapshot(t)
+			r.exec(`SELECT queen.configure_queue_v1('jobs', jsonb_build_object('ordered', $1::boolean))`, ordered)
+			r.exec(fmt.Sprintf(passMessages, partition))
+			conn := r.db.Conn(t)
+			after := func(messages int) (pop, ack float32) {
+				require.NoError(t, conn.QueryRow(t.Context(), fmt.Sprintf(`CALL pass(%d)`, messages)).Scan(&pop, &ack))
+				t.Logf("after %d more messages, a pop reads %.0f buffers and an ack %.0f", messages, pop, ack)
+				return pop, ack
+			}
+			messages := sized(1024, 10_000)
+			firstPop, firstAck := after(320)
+			pop, ack := after(messages)
+			require.Positive(t, firstAck)
+			require.Less(t, max(pop-firstPop, ack-firstAck), 0.106*float32(messages))
+		})
+	}
+}
