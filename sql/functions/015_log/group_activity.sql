@@ -1,28 +1,29 @@
 /*
- * Locks an activity row of a group and returns its slot. If other transactions hold them all, it adds one.
+ * Locks an activity row of a group and returns its ctid. If other transactions hold them all, it adds one. Lookups in this
+ * file run backward, because they then usually meet a row before the versions that an old snapshot keeps.
  *
  * Locks:     that row. Never waits.
  */
-CREATE OR REPLACE FUNCTION queen._lock_activity(p_queue_id uuid, p_group text) RETURNS bigint
+CREATE OR REPLACE FUNCTION queen._lock_activity_row(p_queue_id uuid, p_group text) RETURNS tid
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_slot bigint;
+    v_tid tid;
 BEGIN
-    SELECT a.slot INTO v_slot FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group
-    LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED;
+    SELECT a.ctid INTO v_tid FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group
+    ORDER BY a.slot DESC LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED;
     IF NOT FOUND THEN
         INSERT INTO queen.group_activity (queue_id, consumer_group, slot, last_active_at, leased_until)
         VALUES (p_queue_id, p_group, queen._draw_nonce(), now(), now())
-        RETURNING slot INTO v_slot;
+        RETURNING ctid INTO v_tid;
     END IF;
-    RETURN v_slot;
+    RETURN v_tid;
 END $$;
 
 /*
  * Records a group's activity on a queue, at most once a second. A consumer that pops or waits passes p_lease_seconds,
  * which records that it did, and how long it may hold a lease.
  *
- * Locks:     as _lock_activity.
+ * Locks:     as _lock_activity_row.
  * Isolation: READ COMMITTED.
  * Bounds:    one index lookup; writes one row per second.
  */
@@ -35,20 +36,21 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();
     v_until timestamptz := v_now + make_interval(secs => greatest(p_lease_seconds, 0));
-    v_slot bigint;
+    v_tid tid;
 BEGIN
     PERFORM FROM queen.group_activity a
     WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group AND a.last_active_at > v_now - interval '1 second'
       AND (a.leased_until > v_until - interval '1 second' AND a.popped_at > v_now - interval '1 second'
-        OR p_lease_seconds IS NULL);
+        OR p_lease_seconds IS NULL)
+    ORDER BY a.slot DESC LIMIT 1;
     IF FOUND THEN
         RETURN;
     END IF;
-    v_slot := queen._lock_activity(p_queue_id, p_group);
+    v_tid := queen._lock_activity_row(p_queue_id, p_group);
     UPDATE queen.group_activity a
     SET last_active_at = greatest(a.last_active_at, v_now), leased_until = greatest(a.leased_until, v_until),
         popped_at = CASE WHEN p_lease_seconds IS NULL THEN a.popped_at ELSE v_now END
-    WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group AND a.slot = v_slot;
+    WHERE a.ctid = v_tid;
 END $$;
 
 /*

@@ -45,7 +45,8 @@ BEGIN
         ) s
         LEFT JOIN LATERAL (
             SELECT x.ctid FROM queen.log_consumers x
-            WHERE x.partition_id = s.id AND x.consumer_group = r_pop.consumer_group FOR UPDATE SKIP LOCKED
+            WHERE x.partition_id = s.id AND x.consumer_group BETWEEN r_pop.consumer_group AND r_pop.consumer_group
+            ORDER BY x.consumer_group DESC FOR UPDATE SKIP LOCKED -- backward, as in _partition_states
         ) c ON true
         WHERE (s.head_offset > coalesce(s.committed, s.log_start - 1) OR s.next_due <= v_now) AND s.passed IS NOT TRUE
           AND CASE WHEN s.last_write_at >= queen._watermark_bound(r_round.started_at) AND r_round.started_at <= v_now

@@ -39,8 +39,9 @@ LANGUAGE sql STABLE AS $$
                    CASE WHEN x.rate_tokens IS NOT NULL OR x.counted_leases IS NOT NULL THEN queen._limited_until(p.queue_id,
                        x.partition_id, p_group, x.rate_tokens, x.rate_counted_at, x.counted_leases) END) AS blocked_until
         FROM queen.log_consumers x
-        WHERE x.partition_id = p.id AND x.consumer_group = p_group
-        OFFSET 0 -- one lookup per partition, whatever the statistics say
+        -- One lookup per partition, whatever the statistics say. It runs backward, as in _named_partition.
+        WHERE x.partition_id = p.id AND x.consumer_group BETWEEN p_group AND p_group
+        ORDER BY x.consumer_group DESC LIMIT 1
     ) c ON true
 $$;
 

@@ -57,7 +57,7 @@ $$;
  * Saves that the next pop continues at r_last, which this pop found after loading r_saved. A NULL r_last ends the
  * round. The position affects only the order of delivery among partitions.
  *
- * Locks:     as _lock_activity.
+ * Locks:     as _lock_activity_row.
  */
 CREATE OR REPLACE FUNCTION queen._save_round(
     r_pop queen._pop_request,
@@ -67,7 +67,7 @@ CREATE OR REPLACE FUNCTION queen._save_round(
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_slot bigint := queen._lock_activity(r_pop.queue_id, r_pop.consumer_group);
+    v_tid tid := queen._lock_activity_row(r_pop.queue_id, r_pop.consumer_group);
 BEGIN
     UPDATE queen.group_activity a
     SET scan_version = coalesce(r_saved.version, 0) + 1, round_started_at = p_started_at,
@@ -76,5 +76,5 @@ BEGIN
             WHEN r_last.last_write_at IS NOT NULL THEN NULL -- the round has passed the partitions below the watermark
             WHEN r_last.round_started_at IS NULL THEN r_last.visited - 1
             ELSE r_saved.list_position + r_last.visited - 1 END
-    WHERE a.queue_id = r_pop.queue_id AND a.consumer_group = r_pop.consumer_group AND a.slot = v_slot;
+    WHERE a.ctid = v_tid;
 END $$;

@@ -70,16 +70,16 @@ END $$;
 /*
  * Records a commit that comes from no member, at most once a minute.
  *
- * Locks:     as _lock_activity.
+ * Locks:     as _lock_activity_row.
  */
 CREATE OR REPLACE FUNCTION queen._kafka_record_commit(p_queue_id uuid, p_group text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_slot bigint;
+    v_tid tid;
 BEGIN
     IF NOT queen._kafka_commit_is_recorded(p_queue_id, p_group) THEN
-        v_slot := queen._lock_activity(p_queue_id, p_group);
+        v_tid := queen._lock_activity_row(p_queue_id, p_group);
         UPDATE queen.group_activity a SET kafka_commit_at = clock_timestamp()
-        WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group AND a.slot = v_slot;
+        WHERE a.ctid = v_tid;
     END IF;
 END $$;
