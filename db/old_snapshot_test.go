@@ -206,8 +206,8 @@ func TestPopAndAckBesideAnOldSnapshotGrowSlowly(t *testing.T) {
 				t.Logf("after %d more messages, a pop reads %.0f buffers and an ack %.0f", messages, pop, ack)
 				return pop, ack
 			}
-			messages := sized(1024, 10_000)
-			firstPop, firstAck := after(320)
+			messages := sized(640, 10_000)
+			firstPop, firstAck := after(1024) // until then, pushes also add versions of the partition rows
 			pop, ack := after(messages)
 			require.Positive(t, firstAck)
 			require.Less(t, max(pop-firstPop, ack-firstAck), 0.106*float32(messages))
