@@ -54,8 +54,9 @@ BEGIN
     FOR r_entry IN
         SELECT u.ord, p_offsets[u.ord] AS first_offset, t.partition_id, t.error, t.message, h.log_start, h.head_offset,
                t.queue_id, t.append_times, t.encrypted, t.delay_seconds, t.window_seconds,
-               t.paused OR (SELECT queen._is_paused('pop_maintenance_mode')) AS paused
-        FROM unnest(p_topics) WITH ORDINALITY u (topic, ord)
+               t.paused OR f.is_set AS paused
+        FROM queen._pause_flag('pop_maintenance_mode') f
+        CROSS JOIN unnest(p_topics) WITH ORDINALITY u (topic, ord)
         CROSS JOIN LATERAL queen._topic_partition_details(v_tenant, u.topic, p_partitions[u.ord]) t
         LEFT JOIN LATERAL (
             SELECT x.log_start, x.head_offset FROM queen.partition_head x WHERE x.id = t.partition_id OFFSET 0
