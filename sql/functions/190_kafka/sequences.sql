@@ -52,7 +52,7 @@ BEGIN
     ELSIF p_epoch < r_last.epoch THEN
         r_out := ROW('refused', r_out.partition_id, -1, r_out.log_start, 'INVALID_PRODUCER_EPOCH',
             format('the producer has already sent epoch %s', r_last.epoch), NULL);
-    ELSIF r_out.status = 'stored' AND r_last.base_offsets[1] = -1 AND queen._kafka_is_staging(r_last) THEN
+    ELSIF r_out.status = 'stored' AND (r_last.base_offsets[1] = -1) IS TRUE AND queen._kafka_is_staging(r_last) THEN
         r_out := ROW('refused', r_out.partition_id, -1, r_out.log_start, 'INVALID_TXN_STATE',
             'the batch is not transactional, and would overtake those of the open transaction', NULL);
     ELSIF p_sequence <> v_expected THEN

@@ -5,7 +5,7 @@
  * Tools tell by the first offset of a transaction that it is open. Staged records have none, so the end of the log
  * stands for it. They cannot get a lower one.
  *
- * Bounds:    the producers of the partitions, one scan of the tenant's transactional ids, and their staged batches.
+ * Bounds:    up to p_max_rows producers of each partition, and the staged batches of those that are returned.
  * Raises:    QN400 for mismatched arrays; QN403 as _tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_describe_producers_v1(
@@ -22,22 +22,28 @@ DECLARE
 BEGIN
     PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics), queen._list_length(p_partitions));
     RETURN QUERY
-    WITH staging AS MATERIALIZED (
-        SELECT DISTINCT t.producer_id, b.partition_id
-        FROM queen.kafka_transactions t
-        JOIN queen.kafka_staged_batches b ON b.transaction_id = t.id
-        WHERE t.tenant_id = v_tenant AND t.state = 'open' AND NOT queen._kafka_has_timed_out(t)
-    )
-    SELECT r.item, coalesce(r.error, ''), '', coalesce(k.producer_id, -1), coalesce(k.epoch, -1),
+    SELECT k.item, coalesce(k.error, ''), '', coalesce(k.producer_id, -1), coalesce(k.epoch, -1),
            coalesce((k.next_sequence - 1) & 2147483647, -1),
            coalesce(floor(extract(epoch FROM k.used_at) * 1000)::bigint, -1),
-           coalesce((SELECT h.head_offset + 1 FROM queen.partition_head h WHERE h.id = s.partition_id), -1)
-    FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
-    LEFT JOIN queen.kafka_producers k ON k.partition_id = r.partition_id
-    LEFT JOIN staging s ON s.producer_id = k.producer_id AND s.partition_id = k.partition_id
-    WHERE r.error IS NOT NULL OR k.producer_id IS NOT NULL
-    ORDER BY r.item, k.producer_id
-    LIMIT greatest(p_max_rows, 0);
+           coalesce((
+               SELECT h.head_offset + 1 FROM queen.partition_head h
+               WHERE h.id = k.partition_id  AND EXISTS (
+                   SELECT FROM queen.kafka_transactions t
+                   JOIN queen.kafka_staged_batches b ON b.transaction_id = t.id AND b.partition_id = k.partition_id
+                   WHERE t.producer_id = k.producer_id AND t.tenant_id = v_tenant AND t.state = 'open'
+                     AND NOT queen._kafka_has_timed_out(t))), -1)
+    FROM (
+        SELECT r.item, r.error, x.*
+        FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
+        LEFT JOIN LATERAL (
+            SELECT * FROM queen.kafka_producers y WHERE y.partition_id = r.partition_id
+            ORDER BY y.producer_id LIMIT greatest(p_max_rows, 0)
+        ) x ON true
+        WHERE r.error IS NOT NULL OR x.producer_id IS NOT NULL
+        ORDER BY r.item, x.producer_id
+        LIMIT greatest(p_max_rows, 0)
+    ) k
+    ORDER BY k.item, k.producer_id;
 END $$;
 COMMENT ON FUNCTION queen.log_kafka_describe_producers_v1(text[], integer[], integer, uuid) IS
 'Returns the idempotent and transactional Kafka producers that have recently sent to the given partitions.';

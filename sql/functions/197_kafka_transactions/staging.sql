@@ -48,8 +48,8 @@ BEGIN
     RETURN r_out;
 END $$;
 
--- Reports whether a producer's open transaction has its partition. This scans the transactional ids, but is called only
--- for a batch outside a transaction that follows one inside, which clients do not send.
+-- Reports whether a producer's open transaction has its partition. It is called only for a batch outside a transaction
+-- that follows one inside, which clients do not send.
 CREATE OR REPLACE FUNCTION queen._kafka_is_staging(r_producer queen.kafka_producers) RETURNS boolean
 LANGUAGE sql STABLE AS $$
     SELECT EXISTS (
