@@ -1,7 +1,6 @@
 package db
 
 import (
-	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -9,24 +8,42 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-func TestKafkaCommitDoesNotReadOtherGroups(t *testing.T) {
-	dbtest.Slow(t)
+// Twenty members send a heartbeat every three seconds for two hours, during which a snapshot keeps all row versions.
+func TestKafkaHeartbeatsStayCheapBesideAnOldSnapshot(t *testing.T) {
 	t.Parallel()
 	db := dbtest.New(t)
 	conn := db.Conn(t)
-	const commit = `SELECT count(*) FROM queen.log_kafka_commit_offsets_v1(%s, '', NULL, -1, '{t,t,t,t}', '{0,1,2,3}', array_fill(%d::bigint, '{4}'))`
-	runScript(t, db, `SELECT queen.configure_queue_v1('t', '{"numberedPartitions": 4}');
-		SELECT queen.push_many_v1('t', '{1,2}', ARRAY['Default-' || p, 'Default-' || p]) FROM generate_series(0, 3) p;`+fmt.Sprintf(commit, "'live'", 1))
-	var costs []int
-	for _, groups := range []int{300, 5000} {
-		runScript(t, db, fmt.Sprintf(`
-			INSERT INTO queen.log_consumers (partition_id, consumer_group) SELECT p.id, n FROM queen.log_partitions p, generate_series(1, %[1]d) n
-			ON CONFLICT DO NOTHING;
-			SELECT queen._kafka_subscribe(n::text, ARRAY[q.id]) FROM queen.queues q, generate_series(1, %[1]d) n;
-			ANALYZE`, groups))
-		costs = append(costs, buffers(t, conn, fmt.Sprintf(commit, "'live'", 2)), buffers(t, conn, fmt.Sprintf(commit, "'new'", 2)))
+	const (
+		beat    = `queen.log_kafka_heartbeat_v1('g', m.member_id, NULL, 2, NULL, md5('')::uuid, 5000)`
+		members = `(SELECT member_id FROM queen.kafka_members OFFSET 0) m`
+		beatAll = `SELECT ` + beat + ` FROM ` + members + `;`
+		beatOne = `SELECT ` + beat + ` FROM (SELECT leader AS member_id FROM queen.kafka_groups) m`
+	)
+	runScript(t, db, `SELECT queen.configure_queue_v1('t', '{"numberedPartitions": 20}');
+		SELECT count(*) FROM generate_series(1, 20) i,
+			queen.log_kafka_join_group_v1('g', '', NULL, 'consumer', '{range}', '{m}', '{t}', 600000, 600000, false, i::text);
+		SELECT queen.log_kafka_join_group_v1('g', leader, NULL, 'consumer', '{range}', '{m}', '{t}', 600000, 600000) FROM queen.kafka_groups;
+		SELECT queen.log_kafka_sync_group_v1('g', m.member_id, NULL, 2) FROM `+members+`;`+beatAll)
+	fresh := buffers(t, conn, beatOne)
+
+	_, err := db.Conn(t).Exec(t.Context(), `BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT FROM queen.kafka_members`)
+	require.NoError(t, err)
+	var versions [2]string
+	for i := range versions {
+		runScript(t, db, beatAll)
+		require.NoError(t, conn.QueryRow(t.Context(), `SELECT array_agg(ctid)::text FROM queen.kafka_members`).Scan(&versions[i]))
 	}
-	t.Log(costs)
-	require.Less(t, costs[2], costs[0]*3/2, "a group with cursors")
-	require.Less(t, costs[3], costs[1]*3/2, "a new group")
+	require.Equal(t, versions[0], versions[1])
+	// These are the versions that remain: one for every two seconds, one a minute, and one in 30 minutes.
+	runScript(t, db, `DO $$ BEGIN
+		INSERT INTO queen.kafka_servers SELECT md5('')::uuid, now() - i * interval '2 s' FROM generate_series(3600, 1, -1) i;
+		DELETE FROM queen.kafka_servers WHERE xmin = pg_current_xact_id()::xid;
+		FOR i IN 1..120 LOOP
+			UPDATE queen.group_activity SET last_active_at = now();
+			UPDATE queen.kafka_members SET last_seen_at = now() WHERE i % 30 = 0;
+		END LOOP;
+	END $$;`+beatAll)
+	old := buffers(t, conn, beatOne)
+	t.Log(fresh, old)
+	require.Less(t, old, 3*fresh)
 }

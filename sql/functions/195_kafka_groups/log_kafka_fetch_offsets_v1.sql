@@ -9,7 +9,7 @@
  *
  * Locks:     with p_require_stable, as _kafka_expire_staged_offsets.
  * Isolation: any; one statement reads the cursors and the staged offsets.
- * Bounds:    the cursors of each partition.
+ * Bounds:    a few index lookups per partition.
  * Raises:    QN400 for mismatched arrays; QN403 as _tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_kafka_fetch_offsets_v1(
@@ -58,14 +58,10 @@ BEGIN
         LIMIT 1
     ) s ON true
     LEFT JOIN LATERAL (
-        SELECT greatest(g.committed + 1, CASE WHEN c.kafka_metadata IS NULL THEN p.log_start END) AS next_offset,
-               c.kafka_metadata AS metadata
+        SELECT greatest(g.committed + 1, CASE WHEN g.metadata IS NULL THEN p.log_start END) AS next_offset, g.metadata
         FROM queen.log_partitions p
-        CROSS JOIN LATERAL queen._read_positions(p.id, p.queue_id) g
-        LEFT JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = p_group
-        WHERE p.id = r.partition_id AND g.consumer_group = p_group AND (g.has_cursor OR NOT EXISTS (
-            SELECT FROM queen.consumer_groups_metadata m
-            WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group AND m.queue_id = p.queue_id AND m.kafka_only))
+        CROSS JOIN LATERAL queen._kafka_position(p.id, p_group) g
+        WHERE p.id = r.partition_id AND NOT g.kafka_only
         OFFSET 0
     ) o ON true
     WHERE NOT v_all OR o.next_offset IS NOT NULL

@@ -14,6 +14,25 @@ LANGUAGE sql STABLE AS $$
     LEFT JOIN LATERAL queen._named_partition(q.id, queen._spread_name(u.number)) p ON q.numbered_partitions > 0
 $$;
 
+/*
+ * Returns a group's row of _read_positions, which would read those of all groups, or no row. kafka_only is set if the
+ * group has no cursor, and a subscription that does not decide where it starts. The function is inlined.
+ *
+ * Bounds:    two index lookups, and as _unstarted_position.
+ */
+CREATE OR REPLACE FUNCTION queen._kafka_position(p_partition_id uuid, p_group text)
+RETURNS TABLE (committed bigint, metadata bytea, kafka_only boolean)
+LANGUAGE sql STABLE AS $$
+    SELECT c.committed, c.kafka_metadata, false FROM queen.log_consumers c
+    WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group
+    UNION ALL
+    SELECT queen._unstarted_position(m, p_partition_id), NULL, m.kafka_only
+    FROM queen.consumer_groups_metadata m
+    WHERE m.queue_id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id)
+      AND m.consumer_group = p_group AND m.partition_name = '' AND m.namespace = '' AND m.task = '' AND NOT EXISTS (
+        SELECT FROM queen.log_consumers c WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group)
+$$;
+
 -- Returns the topics on which the groups of a tenant have cursors, except the groups of feeds. Every such group has an
 -- activity row there.
 CREATE OR REPLACE FUNCTION queen._kafka_read_topics(p_tenant_id uuid)
@@ -84,21 +103,9 @@ CREATE OR REPLACE FUNCTION queen._kafka_store_cursors(
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    -- This is the group's row of _read_positions, which would read the subscriptions of all groups.
     v_back uuid[] := ARRAY(
-        SELECT u.id
-        FROM unnest(p_partition_ids, p_offsets) u (id, next_offset)
-        WHERE u.next_offset <= coalesce(
-            (SELECT c.committed FROM queen.log_consumers c WHERE c.partition_id = u.id AND c.consumer_group = p_group),
-            (SELECT queen._unstarted_position(m, u.id)
-             FROM queen.log_partitions p
-             JOIN queen.queues q ON q.id = p.queue_id
-             CROSS JOIN LATERAL (
-                 SELECT x FROM queen.consumer_groups_metadata x
-                 WHERE x.tenant_id = q.tenant_id AND x.consumer_group = p_group AND x.queue_id = q.id
-                   AND x.partition_name = '' AND x.namespace = '' AND x.task = '' OFFSET 0
-             ) s (m)
-             WHERE p.id = u.id)));
+        SELECT u.id FROM unnest(p_partition_ids, p_offsets) u (id, next_offset)
+        WHERE u.next_offset <= (SELECT g.committed FROM queen._kafka_position(u.id, p_group) g));
 BEGIN
     PERFORM queen._kafka_keep_redrives(p_group, p_partition_ids, p_offsets);
     INSERT INTO queen.log_consumers AS c (partition_id, consumer_group, committed, total_consumed, kafka_metadata)
