@@ -24,9 +24,9 @@ var kafkaCalls = []historyCall{
 	{name: "CreateTopics", sql: `SELECT queen.log_list_topics_v1('{new}', NULL, true)`},
 	{name: "DescribeConfigs", sql: `SELECT queen.log_describe_topic_v1('t')`},
 	{name: "DescribeLogDirs", sql: `SELECT queen.log_list_topic_sizes_v1('{t}')`},
-	// The next two record something for each group of the topic: what it loses, and where it starts in a successor.
+	// The next two ask each group of the topic: what it loses, and whether it is still running.
 	{name: "DeleteRecords", sql: `SELECT queen.log_delete_records_v1('t', 0, 1)`, perItem: 3},
-	{name: "DeleteTopics", sql: `SELECT queen.log_delete_topic_v1('t', NULL)`, perItem: 5},
+	{name: "DeleteTopics", sql: `SELECT queen.log_delete_topic_v1('t', NULL)`, perItem: 1},
 	{name: "Produce", sql: fmt.Sprintf(produceOne, 8, "")},
 	{name: "Fetch", sql: `SELECT queen.log_fetch_v3(` + twoPartitions + `, '{0,0}', '{9999,9999}', 9999)`},
 	{name: "ListOffsets", sql: `SELECT queen.log_list_topic_offsets_v1('{t,t,t}', '{0,0,0}', '{-1,-3,1}')`},
@@ -49,7 +49,7 @@ var kafkaCalls = []historyCall{
 	{name: "DescribeGroups", sql: `SELECT queen.log_kafka_describe_group_v1('live')`},
 	{name: "DescribeGroups, abandoned", sql: `SELECT queen.log_kafka_describe_group_v1('k1')`},
 	{name: "DescribeGroups, unknown", sql: `SELECT queen.log_kafka_describe_group_v1('new')`},
-	{name: "ListGroups", sql: `SELECT queen.log_kafka_list_groups_v1()`, perItem: 10},
+	{name: "ListGroups", sql: `SELECT queen.log_kafka_list_groups_v1()`, perItem: 6},
 	{name: "DeleteGroups", sql: `SELECT queen.log_kafka_delete_group_v1('k1')`},
 	{name: "InitProducerId", sql: `SELECT queen.log_kafka_init_producer_v1()`},
 	{name: "InitProducerId, transactional", sql: `SELECT queen.log_kafka_init_producer_v1('new')`},
@@ -77,7 +77,8 @@ func addKafkaHistory(size historySize) []string {
 			INSERT INTO queen.consumer_groups_metadata (consumer_group, queue_id, subscription_mode, subscription_timestamp, kafka_only)
 			SELECT 'k' || i, q.id, 'all', 'epoch', true FROM queen.queues q, generate_series(1, %[2]d) i WHERE q.name = 't';
 			INSERT INTO queen.group_activity (queue_id, consumer_group, slot, last_active_at, leased_until, kafka_commit_at)
-			SELECT q.id, 'k' || i, 1, now(), now(), now() FROM queen.queues q, generate_series(1, %[2]d) i WHERE q.name = 't';
+			SELECT q.id, 'k' || i, 1, now() - interval '1 day', now() - interval '1 day', CASE i WHEN 1 THEN now() END
+			FROM queen.queues q, generate_series(1, %[2]d) i WHERE q.name = 't';
 			INSERT INTO queen.kafka_groups (tenant_id, name, protocol_type)
 			SELECT queen._tenant(NULL), 'k' || i, 'consumer' FROM generate_series(3, %[2]d) i;
 

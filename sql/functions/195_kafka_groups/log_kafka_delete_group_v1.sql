@@ -22,14 +22,12 @@ DECLARE
         CASE WHEN NOT queen._kafka_group_exists(v_tenant, p_group, r_group)
                 THEN queen._kafka_outcome('GROUP_ID_NOT_FOUND')
             WHEN r_group.state <> 'Empty' THEN queen._kafka_outcome('NON_EMPTY_GROUP') END,
-        (SELECT queen._kafka_in_native_use(t.topic, 'NON_EMPTY_GROUP') FROM queen._kafka_read_topics(v_tenant) t
-         WHERE t.consumer_group = p_group AND queen._has_native_consumers(t.queue_id, p_group) LIMIT 1));
+        (SELECT queen._kafka_in_native_use(t.topic, 'NON_EMPTY_GROUP')
+         FROM queen._kafka_group_topics(v_tenant, p_group) t WHERE queen._has_native_consumers(t.queue_id, p_group) LIMIT 1));
 BEGIN
     IF r_refusal.error IS NULL THEN
         PERFORM queen.delete_consumer_group_v1(p_group, t.topic, true, v_tenant)
-        FROM (
-            SELECT * FROM queen._kafka_read_topics(v_tenant) x WHERE x.consumer_group = p_group ORDER BY x.queue_id
-        ) t;
+        FROM (SELECT * FROM queen._kafka_group_topics(v_tenant, p_group) x ORDER BY x.queue_id) t;
         DELETE FROM queen.kafka_groups g WHERE g.id = r_group.id;
     END IF;
     RETURN NEXT coalesce(r_refusal, queen._kafka_outcome());

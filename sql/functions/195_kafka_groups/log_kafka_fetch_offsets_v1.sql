@@ -34,9 +34,8 @@ BEGIN
     ELSIF v_all THEN
         SELECT array_agg(t.topic ORDER BY t.topic, p.number), array_agg(p.number ORDER BY t.topic, p.number)
         INTO p_topics, p_partitions
-        FROM queen._kafka_read_topics(v_tenant) t
-        CROSS JOIN LATERAL queen._spread_partitions(t.queue_id) p
-        WHERE t.consumer_group = p_group;
+        FROM queen._kafka_group_topics(v_tenant, p_group) t
+        CROSS JOIN LATERAL (SELECT * FROM queen._spread_partitions(t.queue_id) OFFSET 0) p;
     END IF;
     IF cardinality(p_topics)::bigint * queen._kafka_limit('offset_metadata_bytes') > p_max_bytes AND p_max_bytes < (
         SELECT sum((

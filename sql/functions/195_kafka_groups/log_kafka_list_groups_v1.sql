@@ -23,8 +23,13 @@ BEGIN
     SELECT coalesce(g.name, t.consumer_group) COLLATE "default", coalesce(g.state, 'Empty'),
            coalesce(g.protocol_type, '') COLLATE "default"
     FROM (SELECT * FROM queen.kafka_groups x WHERE x.tenant_id = v_tenant AND x.protocol_type IS NOT NULL) g
-    FULL JOIN (SELECT DISTINCT x.consumer_group FROM queen._kafka_read_topics(v_tenant) x) t
-        ON t.consumer_group = g.name
+    FULL JOIN (
+        SELECT DISTINCT a.consumer_group
+        FROM queen.queues q
+        JOIN queen.group_activity a ON a.queue_id = q.id
+        CROSS JOIN LATERAL queen._kafka_any_cursor(q.id, a.consumer_group) c
+        WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL AND q.numbered_partitions > 0
+    ) t ON t.consumer_group = g.name
     WHERE coalesce(cardinality(p_states), 0) = 0
        OR lower(coalesce(g.state, 'Empty') COLLATE "C") IN (SELECT lower(s COLLATE "C") FROM unnest(p_states) s)
     ORDER BY coalesce(g.name, t.consumer_group);

@@ -33,18 +33,29 @@ LANGUAGE sql STABLE AS $$
         SELECT FROM queen.log_consumers c WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group)
 $$;
 
--- Returns the topics on which the groups of a tenant have cursors, except the groups of feeds. Every such group has an
--- activity row there.
-CREATE OR REPLACE FUNCTION queen._kafka_read_topics(p_tenant_id uuid)
-RETURNS TABLE (consumer_group text, queue_id uuid, topic text)
+-- Returns a row if a group has a cursor on a topic and is not that of a feed. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._kafka_any_cursor(p_queue_id uuid, p_group text) RETURNS TABLE (partition_id uuid)
 LANGUAGE sql STABLE AS $$
-    SELECT DISTINCT a.consumer_group, q.id, q.name
-    FROM queen.queues q
-    JOIN queen.group_activity a ON a.queue_id = q.id AND NOT starts_with(a.consumer_group, queen._feed_group(''))
-    WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL AND q.numbered_partitions > 0 AND EXISTS (
-        SELECT FROM queen.log_partitions p
-        JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = a.consumer_group
-        WHERE p.queue_id = q.id)
+    SELECT p.id FROM queen.log_partitions p
+    WHERE p.queue_id = p_queue_id AND NOT starts_with(p_group, queen._feed_group(''))
+      AND (SELECT true FROM queen.log_consumers c WHERE c.partition_id = p.id AND c.consumer_group = p_group)
+    ORDER BY p.name -- forces the name index
+    LIMIT 1
+$$;
+
+-- Returns the topics on which a group has cursors. It has an activity row on each. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._kafka_group_topics(p_tenant_id uuid, p_group text)
+RETURNS TABLE (queue_id uuid, topic text)
+LANGUAGE sql STABLE AS $$
+    SELECT q.id, q.name
+    FROM (SELECT DISTINCT x.queue_id FROM queen.group_activity x WHERE x.consumer_group = p_group) a
+    CROSS JOIN LATERAL (
+        SELECT x.id, x.name FROM queen.queues x
+        WHERE x.id = a.queue_id AND (x.tenant_id = p_tenant_id AND x.deleted_at IS NULL
+            AND x.numbered_partitions > 0) IS TRUE -- IS TRUE rules out the other indexes
+        OFFSET 0
+    ) q
+    CROSS JOIN LATERAL queen._kafka_any_cursor(q.id, p_group) c
 $$;
 
 -- Reports whether a group exists for Kafka clients: a member has joined it, or it has a cursor on a topic.
@@ -52,7 +63,7 @@ CREATE OR REPLACE FUNCTION queen._kafka_group_exists(p_tenant_id uuid, p_group t
 RETURNS boolean
 LANGUAGE sql STABLE AS $$
     SELECT r_group.protocol_type IS NOT NULL
-        OR EXISTS (SELECT FROM queen._kafka_read_topics(p_tenant_id) t WHERE t.consumer_group = p_group)
+        OR EXISTS (SELECT FROM queen._kafka_group_topics(p_tenant_id, p_group))
 $$;
 
 /*
