@@ -62,6 +62,14 @@ DO $$ BEGIN
     PERFORM pg_temp.is(pg_temp.state(), 'Stable 2');
 END $$;
 
+-- A report about a member that waits in a join does not end its session, and one about a former member changes nothing.
+DO $$ BEGIN
+    PERFORM pg_temp.start(), pg_temp.is(pg_temp.join('b', p_metadata => 'other'), 'waiting'), pg_temp.pass('6 min');
+    PERFORM pg_temp.await('b'), pg_temp.beat('a', 2, 'one'), pg_temp.silence('b', 'one', '6 min'), pg_temp.pass('6 min');
+    PERFORM pg_temp.is(pg_temp.await('b'), 'waiting'), pg_temp.leave('a'), pg_temp.is(pg_temp.sync('b', 3), 'b');
+    PERFORM pg_temp.is(pg_temp.silence('a', 'one', '20 min'), true), pg_temp.is(pg_temp.state(), 'Stable 1');
+END $$;
+
 -- A member that its server has lost track of does not stay for good.
 DO $$ BEGIN
     PERFORM pg_temp.start();
