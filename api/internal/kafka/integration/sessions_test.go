@@ -65,12 +65,14 @@ func TestASessionEndsOneTimeoutAfterTheLastHeartbeat(t *testing.T) {
 	generation := one.generation()
 
 	// Without a record of their heartbeats, all would have expired by now.
-	one.Exec(`UPDATE queen.kafka_members SET last_seen_at = last_seen_at - interval '20 min'`)
+	one.Exec(`UPDATE queen.kafka_members SET last_seen_at = last_seen_at - interval '20 min' WHERE server_id IS NOT NULL`)
 	routes["moves"].set(two.address)
 	routes["dies"].set("")
 	one.awaitUnrecorded(2, 2)
+	one.Await("the last heartbeat is recorded", func() bool {
+		return one.QueryInt(`SELECT count(*) FROM queen.kafka_members WHERE client_id = 'dies' AND server_id IS NULL`) == 1
+	})
 	require.Equal(t, generation, one.generation())
-	require.Equal(t, 1, one.QueryInt(`SELECT count(*) FROM queen.kafka_members WHERE client_id = 'dies' AND server_id IS NULL`))
 	one.Exec(`UPDATE queen.kafka_members SET last_seen_at = last_seen_at - session_timeout WHERE client_id = 'dies'`)
 	one.stable(2)
 
