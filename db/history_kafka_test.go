@@ -50,6 +50,7 @@ var kafkaCalls = []historyCall{
 	{name: "DescribeGroups, abandoned", sql: `SELECT queen.log_kafka_describe_group_v1('k1')`},
 	{name: "DescribeGroups, unknown", sql: `SELECT queen.log_kafka_describe_group_v1('new')`},
 	{name: "ListGroups", sql: `SELECT queen.log_kafka_list_groups_v1()`, perItem: 6},
+	{name: "DeleteGroups", sql: `SELECT queen.log_kafka_delete_group_v1('k1')`},
 	{name: "InitProducerId", sql: `SELECT queen.log_kafka_init_producer_v1()`},
 	{name: "InitProducerId, transactional", sql: `SELECT queen.log_kafka_init_producer_v1('new')`},
 	{name: "AddPartitionsToTxn", sql: `SELECT queen.log_kafka_add_to_transaction_v1(` + openTxn + `, ` + twoPartitions + `)`},
