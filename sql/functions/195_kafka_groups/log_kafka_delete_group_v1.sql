@@ -23,7 +23,8 @@ DECLARE
                 THEN queen._kafka_outcome('GROUP_ID_NOT_FOUND')
             WHEN r_group.state <> 'Empty' THEN queen._kafka_outcome('NON_EMPTY_GROUP') END,
         (SELECT queen._kafka_in_native_use(t.topic, 'NON_EMPTY_GROUP')
-         FROM queen._kafka_group_topics(v_tenant, p_group) t WHERE queen._has_native_consumers(t.queue_id, p_group) LIMIT 1));
+         FROM queen._kafka_group_topics(v_tenant, p_group) t
+         WHERE queen._has_native_consumers(t.queue_id, p_group) LIMIT 1));
 BEGIN
     IF r_refusal.error IS NULL THEN
         PERFORM queen.delete_consumer_group_v1(p_group, t.topic, true, v_tenant)
