@@ -9,6 +9,10 @@ import (
 // notification that is lost unnoticed makes them late, and then by no more than this.
 const longestRest = 10 * time.Second
 
+// popsFirst delays a loop whose rest a change has ended. The pop that waits for the change then gets the connection that
+// is open and has its plans, instead of competing with the loops for new ones.
+const popsFirst = 100 * time.Millisecond
+
 // run describes a run of a loop that has succeeded.
 type run struct {
 	began   time.Time
@@ -53,6 +57,7 @@ func (l *Loop) pause(ctx context.Context, last run, unchanged <-chan struct{}) {
 	select {
 	case <-ctx.Done():
 	case <-unchanged:
+		wait(ctx, min(l.Every/2, popsFirst))
 	case <-time.After(rest):
 	}
 	wait(ctx, l.jitter()) // a change ends the rests of all loops, which would otherwise each take a connection

@@ -100,6 +100,19 @@ func TestRestingTimersFireAsSoonAsPolledOnes(t *testing.T) {
 	})
 }
 
+// A push ends the rest, and the pop that waits for it must get the pool's one open connection.
+func TestARestingLoopLetsPopsGoFirst(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d := &quietDatabase{}
+		defer d.start(t.Context(), workers.Timers(d, workers.TimerConfig{Every: 100 * time.Millisecond}, nil, quiet))()
+		time.Sleep(5 * time.Second)
+		d.locked(func() { d.schedule(0) })
+		time.Sleep(time.Second)
+		d.locked(func() { require.GreaterOrEqual(t, d.firedAt.Sub(d.timerAt), 50*time.Millisecond) })
+	})
+}
+
 // The claim of a server that has stopped lasts one and a half periods.
 func TestARestingServerTakesOverWithinTwoPeriods(t *testing.T) {
 	t.Parallel()
