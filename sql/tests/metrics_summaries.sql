@@ -36,13 +36,22 @@ BEGIN
     CREATE TEMP TABLE minute AS
     SELECT d.at + i * interval '1 minute' AS at, i, (i % 10 = 3)::integer AS work
     FROM unnest(ARRAY[v_from, pg_temp.ago(3), queen._bucket(now(), 60) - interval '3 hours']) d (at), generate_series(0, 119) i;
-    INSERT INTO queen.queue_lag_metrics (bucket_time, queue_id, pop_empty_count, parked_count, partition_count, pop_count,
-        push_request_count, push_message_count, ack_request_count, ack_success_count, ack_failed_count, transaction_count,
-        partitions_created, partitions_deleted, lag_count, avg_lag_ms, max_lag_ms)
-    SELECT m.at, q.id, 2, 1, m.i, w, 2 * w, 3 * w, 4 * w, 5 * w, 6 * w, 7 * w, 8 * w, 9 * w, w, w * m.i, w * m.i
-    FROM minute m, queen.queues q, LATERAL (SELECT m.work * (q.name = 'busy')::integer) x (w);
-    INSERT INTO queen.queue_parked_replica (bucket_time, queue_id, hostname, parked_count)
-    SELECT m.at, q.id, h, 0.5 FROM minute m, queen.queues q, unnest('{a,b}'::text[]) h;
+    PERFORM queen._add_queue_metrics(m.at, h, 0, jsonb_agg(jsonb_build_object('tenant_id', q.tenant_id, 'queue', q.name,
+        'pop_empty', 1 + m.i % 3, 'parked', 0.5, 'pop_messages', w, 'push_requests', 2 * w, 'push_messages', 3 * w,
+        'ack_requests', 4 * w, 'ack_success', 5 * w, 'ack_failed', 6 * w, 'transactions', 7 * w, 'lag_count', w,
+        'lag_ms', w * m.i, 'max_lag_ms', w * m.i)))
+    FROM minute m, unnest('{a,b}'::text[]) h, queen.queues q, LATERAL (SELECT m.work * (q.name = 'busy' AND h = 'a')::integer) x (w)
+    GROUP BY m.at, h;
+    UPDATE queen.queue_lag_metrics SET partitions_created = 8, partitions_deleted = 9;
+    ASSERT (SELECT count(*) FROM queen.queue_lag_metrics) = 36 AND (SELECT count(*) FROM queen.queue_parked_replica) = 36,
+        'only minutes with work have rows';
+    ASSERT (SELECT count(*) FROM queen.idle_minutes) = 24, 'the others share one per hour, queue and server';
+    v_ops := queen.get_queue_ops_v1(v_from + interval '58 minutes', v_from + interval '63 minutes');
+    ASSERT (SELECT string_agg(concat_ws(':', s ->> 'queueName', s ->> 'popEmpty', s ->> 'parkedCount', s ->> 'pushMessages'), ' ')
+        FROM json_array_elements(v_ops -> 'series') s) = 'busy:4:1:0 idle:4:1:0 busy:6:1:0 idle:6:1:0 busy:2:1:0 idle:2:1:0 '
+        'busy:4:1:0 idle:4:1:0 busy:6:1:0 idle:6:1:0 busy:2:1:3 idle:2:1:0', 'each minute reads as it was flushed: ' || v_ops;
+    ASSERT json_array_length(queen.get_queue_parked_replicas_v1(v_from, v_from + interval '59 minutes', 'idle') -> 'series') = 120;
+    ASSERT json_array_length(queen.get_queue_lag_v1('-infinity', 'infinity', 'idle')) > 0, 'any range can be read';
     INSERT INTO queen.worker_metrics (flush_id, bucket_time, hostname, pid, push_request_count, pop_request_count,
         ack_request_count, push_message_count, pop_message_count, ack_message_count, ack_success_count, ack_failed_count,
         db_error_count, dlq_count, jobs_done, lag_count, avg_lag_ms, max_lag_ms, avg_event_loop_lag_ms,
@@ -61,12 +70,11 @@ BEGIN
     v_before := pg_temp.readings(v_from, v_from + interval '48 hours');
     v_recent := pg_temp.readings(pg_temp.ago(3), pg_temp.ago(3) + interval '1 hour');
 
-    ASSERT pg_temp.maintain() > 10, 'the work is divided into steps';
-    ASSERT (SELECT count(*) FROM queen.queue_lag_metrics m JOIN queen.queues q ON q.id = m.queue_id AND q.name = 'idle') = 120
-        AND (SELECT count(*) FROM queen.queue_parked_replica m JOIN queen.queues q ON q.id = m.queue_id AND q.name = 'idle') = 240,
+    ASSERT pg_temp.maintain() > 3, 'the work is divided into steps';
+    ASSERT (SELECT count(*) FROM queen.idle_minutes m JOIN queen.queues q ON q.id = m.queue_id AND q.name = 'idle') = 4,
         'an idle queue keeps only its last day';
     ASSERT (SELECT count(*) FROM queen.queue_lag_metrics WHERE bucket_time < pg_temp.ago(9)) = 2, 'a row per hour';
-    ASSERT (SELECT count(*) FROM queen.queue_parked_replica WHERE bucket_time < pg_temp.ago(9)) = 4
+    ASSERT (SELECT count(*) FROM queen.queue_parked_replica WHERE bucket_time < pg_temp.ago(9)) = 2
         AND (SELECT count(*) FROM queen.worker_metrics WHERE bucket_time < pg_temp.ago(9)) = 4
         AND (SELECT count(*) FROM queen.system_metrics WHERE "timestamp" < pg_temp.ago(9)) = 4, 'a row per hour and server';
     ASSERT (SELECT count(*) FROM queen.retention_history WHERE executed_at < pg_temp.ago(9)) < 24, 'a few rows per hour and rule';
@@ -75,6 +83,14 @@ BEGIN
     ASSERT pg_temp.readings(v_from, v_from + interval '48 hours') = v_before,
         format('the hours read the same: %s, not %s', v_before, pg_temp.readings(v_from, v_from + interval '48 hours'));
     ASSERT pg_temp.readings(pg_temp.ago(3), pg_temp.ago(3) + interval '1 hour') = v_recent, 'the last week keeps its minutes';
+
+    FOR i IN 1..2 LOOP
+        PERFORM queen._add_queue_metrics(queen._bucket(now(), 1), h, 0, jsonb_build_array(jsonb_build_object('queue', 'idle',
+            'tenant_id', queen._tenant(NULL), 'pop_empty', 1, 'parked', 0.25, 'push_messages', (h = 'a')::integer)))
+        FROM unnest('{a,b}'::text[]) h;
+    END LOOP;
+    ASSERT (SELECT (pop_empty, parked, push_messages) = (4, 1::float8, 2) FROM queen.list_queue_metrics_v1()),
+        'a scrape adds up the flushes of busy and idle servers';
 
     v_ops := queen.get_queue_ops_v1(v_from + interval '20 minutes', v_from + interval '40 minutes', 'busy');
     ASSERT (v_ops ->> 'bucketMinutes', v_ops #>> '{series,0,pushMessages}', v_ops #>> '{series,0,parkedCount}') = ('60', '18', '1'),

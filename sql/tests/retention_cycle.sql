@@ -131,7 +131,7 @@ BEGIN
     INSERT INTO queen.retention_history (tenant_id, queue_id, partition_id, retention_type, executed_at)
     SELECT queen._tenant(NULL), gen_random_uuid(), gen_random_uuid(), 'retention', now() - make_interval(days => n) FROM generate_series(1, 100) n;
     INSERT INTO queen.system_metrics (timestamp, hostname, port, pid, metrics) SELECT now() - make_interval(days => n), 'h', 1, 1, '{}' FROM generate_series(1, 100) n;
-    INSERT INTO queen.queue_size_history (queue_id, hour_at, retained_bytes, segment_count) SELECT gen_random_uuid(), now() - make_interval(days => n), 1, 1 FROM generate_series(89, 92) n;
+    INSERT INTO queen.queue_size_history (queue_id, hour_at, retained_bytes, segment_count) SELECT gen_random_uuid(), now() - make_interval(days => n), 1, 1 FROM unnest('{6,8,89,92}'::integer[]) n;
     s := queen.log_purge_metrics_step_v1(90, 7);
     ASSERT (s.worked, s.done) = (7, false), 'bounded: ' || s::text;
     s := queen.log_purge_metrics_step_v1();

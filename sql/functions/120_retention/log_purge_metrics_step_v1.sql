@@ -1,6 +1,6 @@
 /*
  * Deletes rows older than p_days days (at least 1) from the metrics and history tables listed below. Then summarizes
- * the others, as 150_metrics/summaries.sql describes.
+ * the others, as 150_metrics/summaries.sql describes. The hourly sizes are kept for the week that the doctor reads.
  *
  * Locks:     the rows removed, SKIP LOCKED; then as _summarize_hours.
  * Isolation: READ COMMITTED only.
@@ -36,6 +36,7 @@ BEGIN
             ('worker_metrics', 'bucket_time'),
             ('queue_lag_metrics', 'bucket_time'),
             ('queue_parked_replica', 'bucket_time'),
+            ('idle_minutes', 'hour_at'),
             ('retention_history', 'executed_at'),
             ('unreported_skips', 'removed_at'),
             ('queue_size_history', 'hour_at'),
@@ -47,7 +48,9 @@ BEGIN
         EXECUTE format(
             'DELETE FROM queen.%1$I WHERE ctid = ANY (ARRAY(SELECT ctid FROM queen.%1$I WHERE %2$I '
             '< $1 ORDER BY %2$I LIMIT $2 FOR UPDATE SKIP LOCKED))',
-            r.tab, r.col) USING v_before, v_max - r_out.worked;
+            r.tab, r.col)
+            USING CASE r.tab WHEN 'queue_size_history' THEN greatest(v_before, v_now - interval '168 hours') ELSE v_before END,
+                v_max - r_out.worked;
         GET DIAGNOSTICS v_rows = ROW_COUNT;
         r_out.worked := r_out.worked + v_rows;
     END LOOP;

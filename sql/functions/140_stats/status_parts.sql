@@ -48,7 +48,7 @@ LANGUAGE sql STABLE AS $$
             max(m.max_lag_ms) FILTER (WHERE m.lag_count > 0) AS max_lag,
             sum(m.ack_failed_count) AS ack_failed
         FROM wide b
-        JOIN queen.queue_lag_metrics m ON m.bucket_time >= queen._bucket(p_from, b.minutes) AND m.bucket_time <= p_to
+        CROSS JOIN LATERAL queen._queue_minutes(queen._bucket(p_from, b.minutes), p_to) m
         WHERE m.queue_id = ANY (p_queue_ids)
         GROUP BY 1
     ),

@@ -1,6 +1,6 @@
 /*
- * Adds one server's queue counters to the rows for a minute. Counters of removed queues and partitions are discarded.
- * Not idempotent.
+ * Adds one server's queue counters to the rows for a minute, or to idle_minutes, and returns the number of queues.
+ * Counters of removed queues and partitions are discarded. Not idempotent.
  *
  * Locks:     the queues, then the rows of the minute, both by queue id.
  * Isolation: READ COMMITTED.
@@ -16,6 +16,7 @@ CREATE OR REPLACE FUNCTION queen._add_queue_metrics(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_ids uuid[];
+    v_minute integer := date_part('epoch', p_bucket_time - queen._bucket(p_bucket_time, 60)) / 60;
     v_written integer;
 BEGIN
     -- An entry identifies its queue by name or by a partition id.
@@ -44,43 +45,57 @@ BEGIN
         JOIN unnest(v_ids) WITH ORDINALITY i (queue_id, ord) USING (ord)
         GROUP BY i.queue_id
     ), living AS (
-        SELECT m.*, coalesce(s.child_count, 0) AS partitions
+        SELECT m.*, coalesce(s.child_count, 0) AS partitions,
+            greatest(m.push_requests, m.push_messages, m.pop_messages, m.transactions, m.ack_requests, m.ack_success,
+                m.ack_failed, m.conflated, m.lag_count, 0) = 0 AS is_idle
         FROM measured m
         JOIN queen.queues q ON q.id = m.queue_id
         LEFT JOIN queen.stats s ON s.stat_type = 'queue' AND s.stat_key = m.queue_id::text
+    ), idle AS (
+        INSERT INTO queen.idle_minutes AS i (hour_at, queue_id, hostname, worker_id, partition_count, empty_pops, parked)
+        SELECT queen._bucket(p_bucket_time, 60), l.queue_id, p_hostname, p_worker_id, l.partitions,
+            array_fill(coalesce(l.pop_empty, 0), '{1}', ARRAY[v_minute]),
+            array_fill(coalesce(l.parked, 0), '{1}', ARRAY[v_minute])
+        FROM living l WHERE l.is_idle
+        ORDER BY l.queue_id
+        ON CONFLICT ON CONSTRAINT idle_minutes_pkey DO UPDATE
+        SET empty_pops[v_minute] = coalesce(i.empty_pops[v_minute], 0) + excluded.empty_pops[v_minute],
+            parked[v_minute] = coalesce(i.parked[v_minute], 0) + excluded.parked[v_minute]
     ), parked AS (
         INSERT INTO queen.queue_parked_replica AS r (bucket_time, queue_id, hostname, worker_id, parked_count)
-        SELECT p_bucket_time, l.queue_id, p_hostname, p_worker_id, l.parked FROM living l WHERE l.parked > 0
+        SELECT p_bucket_time, l.queue_id, p_hostname, p_worker_id, l.parked
+        FROM living l WHERE l.parked > 0 AND NOT l.is_idle
         ORDER BY l.queue_id
         ON CONFLICT (bucket_time, queue_id, hostname, worker_id) DO UPDATE SET parked_count = r.parked_count
             + excluded.parked_count
+    ), busy AS (
+        INSERT INTO queen.queue_lag_metrics AS m (bucket_time, queue_id, push_request_count, push_message_count, pop_count,
+            pop_empty_count, transaction_count, ack_request_count, ack_success_count, ack_failed_count, conflated_count,
+            avg_lag_ms, lag_count, max_lag_ms, parked_count, partition_count)
+        SELECT p_bucket_time, l.queue_id, coalesce(l.push_requests, 0), coalesce(l.push_messages, 0),
+            coalesce(l.pop_messages, 0), coalesce(l.pop_empty, 0), coalesce(l.transactions, 0), coalesce(l.ack_requests, 0),
+            coalesce(l.ack_success, 0), coalesce(l.ack_failed, 0), coalesce(l.conflated, 0),
+            coalesce(l.lag_ms / nullif(l.lag_count, 0), 0), coalesce(l.lag_count, 0),
+            coalesce(l.max_lag_ms, 0), coalesce(l.parked, 0), l.partitions
+        FROM living l WHERE NOT l.is_idle
+        ORDER BY l.queue_id
+        ON CONFLICT (bucket_time, queue_id) DO UPDATE SET
+            push_request_count = m.push_request_count + excluded.push_request_count,
+            push_message_count = m.push_message_count + excluded.push_message_count,
+            pop_count = m.pop_count + excluded.pop_count,
+            pop_empty_count = m.pop_empty_count + excluded.pop_empty_count,
+            transaction_count = m.transaction_count + excluded.transaction_count,
+            ack_request_count = m.ack_request_count + excluded.ack_request_count,
+            ack_success_count = m.ack_success_count + excluded.ack_success_count,
+            ack_failed_count = m.ack_failed_count + excluded.ack_failed_count,
+            conflated_count = m.conflated_count + excluded.conflated_count,
+            avg_lag_ms = coalesce((m.avg_lag_ms * m.lag_count + excluded.avg_lag_ms * excluded.lag_count)
+                / nullif(m.lag_count + excluded.lag_count, 0), 0),
+            lag_count = m.lag_count + excluded.lag_count,
+            max_lag_ms = greatest(m.max_lag_ms, excluded.max_lag_ms),
+            parked_count = m.parked_count + excluded.parked_count,
+            partition_count = excluded.partition_count
     )
-    INSERT INTO queen.queue_lag_metrics AS m (bucket_time, queue_id, push_request_count, push_message_count, pop_count,
-        pop_empty_count, transaction_count, ack_request_count, ack_success_count, ack_failed_count, conflated_count,
-        avg_lag_ms, lag_count, max_lag_ms, parked_count, partition_count)
-    SELECT p_bucket_time, l.queue_id, coalesce(l.push_requests, 0), coalesce(l.push_messages, 0),
-        coalesce(l.pop_messages, 0), coalesce(l.pop_empty, 0), coalesce(l.transactions, 0), coalesce(l.ack_requests, 0),
-        coalesce(l.ack_success, 0), coalesce(l.ack_failed, 0), coalesce(l.conflated, 0),
-        coalesce(l.lag_ms / nullif(l.lag_count, 0), 0), coalesce(l.lag_count, 0),
-        coalesce(l.max_lag_ms, 0), coalesce(l.parked, 0), l.partitions
-    FROM living l
-    ORDER BY l.queue_id
-    ON CONFLICT (bucket_time, queue_id) DO UPDATE SET
-        push_request_count = m.push_request_count + excluded.push_request_count,
-        push_message_count = m.push_message_count + excluded.push_message_count,
-        pop_count = m.pop_count + excluded.pop_count,
-        pop_empty_count = m.pop_empty_count + excluded.pop_empty_count,
-        transaction_count = m.transaction_count + excluded.transaction_count,
-        ack_request_count = m.ack_request_count + excluded.ack_request_count,
-        ack_success_count = m.ack_success_count + excluded.ack_success_count,
-        ack_failed_count = m.ack_failed_count + excluded.ack_failed_count,
-        conflated_count = m.conflated_count + excluded.conflated_count,
-        avg_lag_ms = coalesce((m.avg_lag_ms * m.lag_count + excluded.avg_lag_ms * excluded.lag_count)
-            / nullif(m.lag_count + excluded.lag_count, 0), 0),
-        lag_count = m.lag_count + excluded.lag_count,
-        max_lag_ms = greatest(m.max_lag_ms, excluded.max_lag_ms),
-        parked_count = m.parked_count + excluded.parked_count,
-        partition_count = excluded.partition_count;
-    GET DIAGNOSTICS v_written = ROW_COUNT;
+    SELECT count(*) INTO v_written FROM living;
     RETURN v_written;
 END $$;

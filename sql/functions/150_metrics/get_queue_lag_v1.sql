@@ -32,10 +32,9 @@ BEGIN
             SELECT queen._bucket(m.bucket_time, v_minutes) AS at, q.name, sum(m.pop_count) AS pops,
                 sum(m.avg_lag_ms * m.lag_count) / nullif(sum(m.lag_count), 0) AS avg_lag,
                 max(m.max_lag_ms) FILTER (WHERE m.lag_count > 0) AS max_lag
-            FROM queen.queue_lag_metrics m
+            FROM queen._queue_minutes(queen._bucket(v_from, 1), v_to) m
             JOIN queen.queues q ON q.id = m.queue_id AND q.tenant_id = v_tenant AND q.deleted_at IS NULL
-            WHERE m.bucket_time >= queen._bucket(v_from, 1) AND m.bucket_time <= v_to
-              AND (p_queue IS NULL OR q.name = p_queue)
+            WHERE p_queue IS NULL OR q.name = p_queue
             GROUP BY 1, 2
         ) b);
 END $$;

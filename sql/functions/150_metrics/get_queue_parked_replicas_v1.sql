@@ -24,10 +24,9 @@ BEGIN
         WITH bucket AS (
             SELECT queen._bucket(m.bucket_time, v_minutes) AS at, q.name, m.hostname, m.worker_id,
                 sum(m.parked_count) / v_minutes AS parked
-            FROM queen.queue_parked_replica m
+            FROM queen._parked_minutes(queen._bucket(v_from, 1), v_to) m
             JOIN queen.queues q ON q.id = m.queue_id AND q.tenant_id = v_tenant AND q.deleted_at IS NULL
-            WHERE m.bucket_time >= queen._bucket(v_from, 1) AND m.bucket_time <= v_to
-              AND (p_queue IS NULL OR q.name = p_queue)
+            WHERE p_queue IS NULL OR q.name = p_queue
             GROUP BY 1, 2, 3, 4
         )
         SELECT json_build_object(

@@ -55,9 +55,8 @@ BEGIN
             WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL
         ), measured AS MATERIALIZED (
             SELECT m.*, queen._bucket(m.bucket_time, v_minutes) AS at
-            FROM queen.queue_lag_metrics m
+            FROM queen._queue_minutes(queen._bucket(v_from, 1), v_to) m
             JOIN tenant_queue q ON q.id = m.queue_id
-            WHERE m.bucket_time >= queen._bucket(v_from, 1) AND m.bucket_time <= v_to
         ), used AS (
             SELECT m.queue_id,
                 sum(m.push_request_count + m.pop_count + m.pop_empty_count + m.ack_request_count + m.transaction_count)

@@ -1,0 +1,109 @@
+/*
+ * Merges an hour of the queues' metrics and of retention_history. Returns the most rows that it took from one table. A
+ * deletion of unread messages keeps its row, because it may be the only record of a loss.
+ *
+ * Locks:     those rows, SKIP LOCKED; the rows of the hour; their queues FOR KEY SHARE.
+ * Bounds:    p_max_rows rows of each table.
+ */
+CREATE OR REPLACE FUNCTION queen._merge_queue_hour(p_hour timestamptz, p_max_rows integer) RETURNS integer
+LANGUAGE sql VOLATILE AS $$
+    WITH minutes AS (
+        DELETE FROM queen.queue_lag_metrics m WHERE m.ctid = ANY (ARRAY(
+            SELECT x.ctid FROM queen.queue_lag_metrics x
+            WHERE x.bucket_time > p_hour AND x.bucket_time < p_hour + interval '1 hour'
+            LIMIT p_max_rows FOR UPDATE SKIP LOCKED))
+        RETURNING m.*
+    ), merged_minutes AS (
+        INSERT INTO queen.queue_lag_metrics AS m (bucket_time, queue_id, push_request_count, push_message_count,
+            pop_count, pop_empty_count, transaction_count, ack_request_count, ack_success_count, ack_failed_count,
+            conflated_count, avg_lag_ms, lag_count, max_lag_ms, parked_count, partitions_created, partitions_deleted,
+            partition_count)
+        SELECT p_hour, x.queue_id, sum(x.push_request_count), sum(x.push_message_count), sum(x.pop_count),
+            sum(x.pop_empty_count), sum(x.transaction_count), sum(x.ack_request_count), sum(x.ack_success_count),
+            sum(x.ack_failed_count), sum(x.conflated_count),
+            coalesce(sum(x.avg_lag_ms * x.lag_count) / nullif(sum(x.lag_count), 0), 0), sum(x.lag_count),
+            max(x.max_lag_ms), sum(x.parked_count), sum(x.partitions_created), sum(x.partitions_deleted),
+            max(x.partition_count)
+        FROM minutes x GROUP BY x.queue_id
+        ON CONFLICT (bucket_time, queue_id) DO UPDATE SET
+            push_request_count = m.push_request_count + excluded.push_request_count,
+            push_message_count = m.push_message_count + excluded.push_message_count,
+            pop_count = m.pop_count + excluded.pop_count,
+            pop_empty_count = m.pop_empty_count + excluded.pop_empty_count,
+            transaction_count = m.transaction_count + excluded.transaction_count,
+            ack_request_count = m.ack_request_count + excluded.ack_request_count,
+            ack_success_count = m.ack_success_count + excluded.ack_success_count,
+            ack_failed_count = m.ack_failed_count + excluded.ack_failed_count,
+            conflated_count = m.conflated_count + excluded.conflated_count,
+            avg_lag_ms = coalesce((m.avg_lag_ms * m.lag_count + excluded.avg_lag_ms * excluded.lag_count)
+                / nullif(m.lag_count + excluded.lag_count, 0), 0),
+            lag_count = m.lag_count + excluded.lag_count,
+            max_lag_ms = greatest(m.max_lag_ms, excluded.max_lag_ms),
+            parked_count = m.parked_count + excluded.parked_count,
+            partitions_created = m.partitions_created + excluded.partitions_created,
+            partitions_deleted = m.partitions_deleted + excluded.partitions_deleted,
+            partition_count = greatest(m.partition_count, excluded.partition_count)
+    ), waiting AS (
+        DELETE FROM queen.queue_parked_replica m WHERE m.ctid = ANY (ARRAY(
+            SELECT x.ctid FROM queen.queue_parked_replica x
+            WHERE x.bucket_time > p_hour AND x.bucket_time < p_hour + interval '1 hour'
+            LIMIT p_max_rows FOR UPDATE SKIP LOCKED))
+        RETURNING m.*
+    ), merged_waiting AS (
+        INSERT INTO queen.queue_parked_replica AS m (bucket_time, queue_id, hostname, worker_id, parked_count)
+        SELECT p_hour, x.queue_id, x.hostname, x.worker_id, sum(x.parked_count) FROM waiting x GROUP BY 2, 3, 4
+        ON CONFLICT (bucket_time, queue_id, hostname, worker_id) DO UPDATE
+        SET parked_count = m.parked_count + excluded.parked_count
+    ), deletions AS (
+        DELETE FROM queen.retention_history h WHERE h.ctid = ANY (ARRAY(
+            SELECT x.ctid FROM queen.retention_history x
+            WHERE x.executed_at > p_hour AND x.executed_at < p_hour + interval '1 hour' AND x.unread_deleted = 0
+            LIMIT p_max_rows FOR UPDATE SKIP LOCKED))
+        RETURNING h.*
+    ), merged_deletions AS (
+        INSERT INTO queen.retention_history (tenant_id, queue_id, retention_type, partition_id, executed_at,
+            messages_deleted, bytes_deleted, rows_deleted, events)
+        SELECT x.tenant_id, x.queue_id, x.retention_type, '00000000-0000-0000-0000-000000000000', p_hour,
+            sum(x.messages_deleted), sum(x.bytes_deleted), sum(x.rows_deleted), sum(x.events)
+        FROM deletions x GROUP BY 1, 2, 3
+    )
+    SELECT greatest((SELECT count(*) FROM minutes), (SELECT count(*) FROM waiting), (SELECT count(*) FROM deletions))::integer
+$$;
+
+/*
+ * Merges an hour of the servers' metrics, and returns the number of flushes.
+ *
+ * Locks:     those rows.
+ * Bounds:    the flushes of the hour.
+ */
+CREATE OR REPLACE FUNCTION queen._merge_server_hour(p_hour timestamptz) RETURNS integer
+LANGUAGE sql VOLATILE AS $$
+    WITH flushes AS (
+        DELETE FROM queen.worker_metrics m WHERE m.bucket_time >= p_hour AND m.bucket_time < p_hour + interval '1 hour'
+        RETURNING m.*
+    ), merged_flushes AS (
+        INSERT INTO queen.worker_metrics (flush_id, bucket_time, hostname, worker_id, pid, port, flushed_at,
+            push_request_count, pop_request_count, ack_request_count, push_message_count, pop_message_count,
+            ack_message_count, ack_success_count, ack_failed_count, transaction_count, conflated_count, db_error_count,
+            dlq_count, jobs_done, avg_lag_ms, max_lag_ms, lag_count, avg_event_loop_lag_ms, max_event_loop_lag_ms,
+            avg_free_slots, min_free_slots, db_connections)
+        SELECT gen_random_uuid(), p_hour, x.hostname, x.worker_id, x.pid, x.port, max(x.flushed_at),
+            sum(x.push_request_count), sum(x.pop_request_count), sum(x.ack_request_count), sum(x.push_message_count),
+            sum(x.pop_message_count), sum(x.ack_message_count), sum(x.ack_success_count), sum(x.ack_failed_count),
+            sum(x.transaction_count), sum(x.conflated_count), sum(x.db_error_count), sum(x.dlq_count), sum(x.jobs_done),
+            coalesce(sum(x.avg_lag_ms * x.lag_count) / nullif(sum(x.lag_count), 0), 0), max(x.max_lag_ms),
+            sum(x.lag_count), avg(x.avg_event_loop_lag_ms), max(x.max_event_loop_lag_ms), avg(x.avg_free_slots),
+            min(x.min_free_slots), max(x.db_connections)
+        FROM flushes x GROUP BY 3, 4, 5, 6
+    ), samples AS (
+        DELETE FROM queen.system_metrics m WHERE m."timestamp" >= p_hour AND m."timestamp" < p_hour + interval '1 hour'
+        RETURNING m.*
+    ), merged_samples AS (
+        INSERT INTO queen.system_metrics ("timestamp", hostname, port, worker_id, pid, sample_count, metrics)
+        SELECT p_hour, x.hostname, x.port, x.worker_id, max(x.pid), sum(x.sample_count), jsonb_strip_nulls(
+            queen._merge_samples(array_agg(x.metrics ORDER BY x."timestamp"),
+                array_agg(x.sample_count ORDER BY x."timestamp"))::jsonb - '{threadpool,shared_state}'::text[])
+        FROM samples x GROUP BY 2, 3, 4
+    )
+    SELECT count(*)::integer FROM flushes
+$$;
