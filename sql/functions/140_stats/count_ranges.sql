@@ -25,7 +25,7 @@ BEGIN
     r.subscriptions := queen._hash_subscriptions(p_queue_id);
     r.counts := jsonb_strip_nulls(to_jsonb(r_counts) - 'queue_id');
     SELECT coalesce(jsonb_agg(jsonb_strip_nulls(to_jsonb(g) - '{queue_id,registered,consumed_per_second}'::text[])), '[]'),
-        r_counts.pending + r_counts.open_messages + coalesce(sum(g.lag + g.leases), 0) = 0,
+        r_counts.pending + r_counts.open_messages + coalesce(sum(g.lag + g.leases + g.stuck_partitions), 0) = 0,
         r_counts.partitions + r_counts.dead + r_counts.open_messages / 10 + coalesce(sum(g.partitions), 0)
     INTO r.groups, r.finished, r.size
     FROM unnest(r_counted.groups) g WHERE g.partitions + g.lag > 0;

@@ -3,7 +3,7 @@
  * throughput series.
  *
  * Isolation: any; each STABLE helper reads one snapshot.
- * Bounds:    the flushes in the range, all dead letters, one row per queue and group, and as _status_leases.
+ * Bounds:    the flushes in the range, all dead letters, one row per queue and group, and as _busy_cursors.
  * Raises:    QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_status_v1(
@@ -89,39 +89,23 @@ LANGUAGE sql STABLE AS $$
     WHERE s.stat_type = 'queue' AND s.total_messages > 0 AND (p_queue_ids IS NULL OR q.id = ANY (p_queue_ids))
 $$;
 
-/*
- * Counts the active leases on all queues.
- *
- * Bounds:    _unfinished_partitions of each queue, their cursors and their open messages.
- */
+-- Counts the active leases on all queues.
 CREATE OR REPLACE FUNCTION queen._status_leases(p_now timestamptz) RETURNS json
-LANGUAGE plpgsql STABLE
+LANGUAGE sql STABLE
 SET enable_nestloop = on
-SET plan_cache_mode = force_custom_plan AS $$
-DECLARE
-    v_whole uuid[];
-    v_ranged uuid[];
-BEGIN
-    SELECT array_agg(q.id) FILTER (WHERE NOT r.has), array_agg(q.id) FILTER (WHERE r.has) INTO v_whole, v_ranged
-    FROM queen.queues q CROSS JOIN LATERAL queen._has_ranges(q.id) r (has)
-    WHERE q.deleted_at IS NULL;
-    RETURN (
-        SELECT json_build_object(
-            'active', count(DISTINCT (p.id, c.consumer_group, l.lease_id)),
-            'partitionsWithLeases', count(DISTINCT p.id),
-            'totalBatchSize', coalesce(sum(greatest(l.last - greatest(l.done, p.log_start - 1), 0)), 0),
-            'totalAcked', 0)
-        FROM (
-            SELECT x.id, x.log_start FROM queen.log_partitions x WHERE x.queue_id = ANY (v_whole)
-            UNION ALL
-            SELECT x.id, x.log_start FROM unnest(v_ranged) q (id), queen._unfinished_partitions(q.id) x
-        ) p
-        JOIN queen.log_consumers c ON c.partition_id = p.id AND (c.lease_expires_at > p_now OR c.next_due IS NOT NULL)
-        CROSS JOIN LATERAL (
-            SELECT c.worker_id, c.committed, c.batch_end WHERE c.lease_expires_at > p_now
-            UNION ALL
-            SELECT o.lease_id, o."offset" - 1, o."offset" FROM queen.log_open_messages o
-            WHERE o.partition_id = p.id AND o.consumer_group = c.consumer_group AND o.lease_id IS NOT NULL
-              AND o.due_at > p_now
-        ) l (lease_id, done, last));
-END $$;
+SET enable_seqscan = off AS $$
+    SELECT json_build_object(
+        'active', count(DISTINCT (c.partition_id, c.consumer_group, l.lease_id)),
+        'partitionsWithLeases', count(DISTINCT c.partition_id),
+        'totalBatchSize', coalesce(sum(greatest(l.last - greatest(l.done, p.log_start - 1), 0)), 0),
+        'totalAcked', 0)
+    FROM queen._busy_cursors(p_now) c
+    CROSS JOIN LATERAL (SELECT x.log_start FROM queen.log_partitions x WHERE x.id = c.partition_id OFFSET 0) p
+    CROSS JOIN LATERAL (
+        SELECT c.worker_id, c.committed, c.batch_end WHERE c.lease_expires_at > p_now
+        UNION ALL
+        SELECT o.lease_id, o."offset" - 1, o."offset" FROM queen.log_open_messages o
+        WHERE o.partition_id = c.partition_id AND o.consumer_group = c.consumer_group AND o.lease_id IS NOT NULL
+          AND o.due_at > p_now
+    ) l (lease_id, done, last)
+$$;

@@ -3,7 +3,7 @@
  * their consumer by more than six hours. The latter usually come from milliseconds that were given as seconds.
  *
  * Isolation: any; one statement.
- * Bounds:    one scan of the cursors.
+ * Bounds:    as _busy_cursors.
  */
 CREATE OR REPLACE FUNCTION queen._doctor_leases(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$
@@ -18,8 +18,8 @@ LANGUAGE sql VOLATILE AS $$
     FROM (
         SELECT c.*, q AS queue, p.name AS partition, greatest(c.committed + 1, p.log_start) AS next_offset, r.reason,
             (r.reason <> 'deliveries') IS TRUE AS is_stuck
-        FROM queen.log_consumers c
-        JOIN queen.log_partitions p ON p.id = c.partition_id
+        FROM queen._busy_cursors(statement_timestamp()) c
+        CROSS JOIN LATERAL (SELECT * FROM queen.log_partitions x WHERE x.id = c.partition_id OFFSET 0) p
         JOIN queen.queues q ON q.id = p.queue_id
         CROSS JOIN LATERAL (SELECT queen._stuck_reason(c, c.committed, statement_timestamp()) AS reason) r
         WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)

@@ -2,7 +2,7 @@
  * Runs all doctor checks. queen_server and the schema owner see the queues of all tenants; other roles see their own.
  *
  * Isolation: any; each check is one statement.
- * Bounds:    the system catalog, the sessions, the cursors, the open messages, the keys and the timers.
+ * Bounds:    the system catalog, the sessions, the cursors outside current ranges, the open messages, the keys and the timers.
  * Raises:    QN400 for a negative limit.
  */
 CREATE OR REPLACE FUNCTION queen.doctor_v1(
