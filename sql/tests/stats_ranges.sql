@@ -16,10 +16,12 @@ BEGIN
     INSERT INTO queen.log_partitions (id, queue_id, name, last_write_at)
     SELECT lpad(i::text, 32, '0')::uuid, q.id, 'p' || i, now() - interval '1 day' FROM queen.queues q, generate_series(1, 12000) i;
     DELETE FROM queen.queue_changes;
+    ANALYZE queen.log_partitions;
     PERFORM queen.log_refresh_all_stats_v1(), queen.log_refresh_all_stats_v1(), queen.log_refresh_retained_bytes_v1(true);
     PERFORM queen.push_v1('q', '1', 'p7');
     FOREACH v_call IN ARRAY ARRAY['list_consumer_groups_v1()', 'queue_status', 'group_status', 'list_queues_v1()',
         'list_namespaces_v1()', 'list_lagging_partitions_v1(0)', 'get_consumer_group_v1(''other'')', 'get_status_v1()',
+        'list_partitions_v1(''q'')', 'doctor_v1()',
         'get_workload_v1()', 'list_lag_v1()', 'list_partitions_v1(''q'', p_sort => ''age'')',
         'list_limited_partitions_v1(''q'', ''g'')', 'retention_status', 'count_jobs_v1(''q'', ''g'')',
         'log_refresh_all_stats_v1(p_due_only => true)',

@@ -26,17 +26,20 @@ DECLARE
     v_queue_id uuid := (queen._find_queue(p_queue, queen._tenant(p_tenant_id))).id;
     r_after record := queen._parse_page(p_sort, '{name,pending,lag,age,leased}', p_limit, p_after);
     v_subscribed text[] := queen._subscribed_groups(v_queue_id, p_consumer_group);
-    v_skips_finished boolean := p_sort <> 'name' AND p_partition IS NULL AND queen._has_ranges(v_queue_id)
+    v_skips_finished boolean := p_partition IS NULL AND queen._has_ranges(v_queue_id)
         AND (p_consumer_group IS NULL OR p_sort = 'leased' OR v_subscribed <> '{}');
 BEGIN
     IF p_sort = 'leased' AND p_consumer_group IS NULL THEN
         PERFORM queen._raise('QN400', 'sort leased requires a consumerGroup', 'sort');
     END IF;
     RETURN (
-        WITH matching AS NOT MATERIALIZED (
+        WITH named AS NOT MATERIALIZED (
             SELECT h.* FROM queen.partition_head h
-            WHERE NOT v_skips_finished AND h.queue_id = v_queue_id AND (p_partition IS NULL OR h.name = p_partition)
+            WHERE h.queue_id = v_queue_id AND (p_partition IS NULL OR h.name = p_partition)
               AND (p_prefix IS NULL OR starts_with(h.name, p_prefix))
+        ),
+        matching AS NOT MATERIALIZED (
+            SELECT h.* FROM named h WHERE NOT v_skips_finished
             UNION ALL
             SELECT h.* FROM queen._unfinished_partitions(v_queue_id) h
             WHERE v_skips_finished AND (p_prefix IS NULL OR starts_with(h.name, p_prefix))
@@ -95,7 +98,7 @@ BEGIN
                 OFFSET p_limit LIMIT 1)) IS NOT TRUE
         ),
         page AS (
-            (SELECT h.id, h.name, 0 AS rank FROM matching h
+            (SELECT h.id, h.name, 0 AS rank FROM named h
              WHERE p_sort = 'name' AND (p_after IS NULL OR h.name > r_after.name)
              ORDER BY h.name LIMIT p_limit + 1)
             UNION ALL
