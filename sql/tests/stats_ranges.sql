@@ -21,7 +21,7 @@ BEGIN
     PERFORM queen.push_v1('q', '1', 'p7');
     FOREACH v_call IN ARRAY ARRAY['list_consumer_groups_v1()', 'queue_status', 'group_status', 'list_queues_v1()',
         'list_namespaces_v1()', 'list_lagging_partitions_v1(0)', 'get_consumer_group_v1(''other'')', 'get_status_v1()',
-        'list_partitions_v1(''q'')', 'doctor_v1()',
+        'list_partitions_v1(''q'')', '_doctor_leases(NULL)', '_doctor_deliveries(NULL)',
         'get_workload_v1()', 'list_lag_v1()', 'list_partitions_v1(''q'', p_sort => ''age'')',
         'list_limited_partitions_v1(''q'', ''g'')', 'retention_status', 'count_jobs_v1(''q'', ''g'')',
         'log_refresh_all_stats_v1(p_due_only => true)',

@@ -81,12 +81,12 @@ func TestAnalyticsReportTheCountedTraffic(t *testing.T) {
 	_, err := ts.DB.Pool.Exec(t.Context(), `SELECT * FROM queen.log_fold_partition_events_step_v1()`)
 	require.NoError(t, err)
 	// One row per queue, though the flush may be of another minute than the partition.
-	ts.Exec(`WITH gone AS (DELETE FROM queen.queue_lag_metrics RETURNING *)
+	ts.Exec(`WITH busy AS (DELETE FROM queen.queue_lag_metrics), idle AS (DELETE FROM queen.idle_minutes)
 		INSERT INTO queen.queue_lag_metrics (bucket_time, queue_id, pop_count, push_request_count, push_message_count, pop_empty_count, transaction_count, ack_request_count,
 			ack_success_count, ack_failed_count, conflated_count, avg_lag_ms, max_lag_ms, lag_count, parked_count, partitions_created, partitions_deleted, partition_count)
 		SELECT date_trunc('minute', now() - interval '10 minutes'), queue_id, sum(pop_count), sum(push_request_count), sum(push_message_count), sum(pop_empty_count), sum(transaction_count), sum(ack_request_count),
 			sum(ack_success_count), sum(ack_failed_count), sum(conflated_count), max(avg_lag_ms), max(max_lag_ms), sum(lag_count), sum(parked_count), sum(partitions_created), sum(partitions_deleted), max(partition_count)
-		FROM gone GROUP BY queue_id`)
+		FROM queen._queue_minutes('epoch', 'infinity') GROUP BY queue_id`)
 	ts.Exec(`INSERT INTO queen.queue_parked_replica SELECT date_trunc('minute', now() - interval '10 minutes'), id, 'h', 0, 3 FROM queen.queues WHERE name = 'shop.cart'`)
 
 	lag := getArray(ts, "/api/v1/analytics/queue-lag?queue=shop.cart")

@@ -29,7 +29,7 @@ func lifetimeTotal(ts *apitest.Server, column string) int {
 // queueTotal is the sum of a column over the minutes of a queue.
 func queueTotal(ts *apitest.Server, queue, column string) int {
 	ts.T.Helper()
-	return ts.QueryInt(`SELECT coalesce(sum(m.`+column+`), 0) FROM queen.queue_lag_metrics m JOIN queen.queues q ON q.id = m.queue_id WHERE q.name = $1`, queue)
+	return ts.QueryInt(`SELECT coalesce(sum(m.`+column+`), 0) FROM queen._queue_minutes('epoch', 'infinity') m JOIN queen.queues q ON q.id = m.queue_id WHERE q.name = $1`, queue)
 }
 
 // Process, cluster and queue totals stay exact under concurrent calls and flushes.
@@ -228,14 +228,14 @@ func TestFlushesOfTwoServersAreCombined(t *testing.T) {
 	require.Equal(t, 4, queueTotal(one, "q", "push_message_count"))
 	require.Equal(t, 4, queueTotal(one, "q", "ack_success_count"))
 	// The minute may turn between the flushes; so the rows are added up here, as readers do.
-	waiting := func(table string) float64 {
-		return float64(one.QueryInt(`SELECT round(100 * sum(p.parked_count)) FROM queen.`+table+` p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'idle'`)) / 100
+	waiting := func(rows string) float64 {
+		return float64(one.QueryInt(`SELECT round(100 * sum(p.parked_count)) FROM queen.`+rows+`('epoch', 'infinity') p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'idle'`)) / 100
 	}
 	// The servers also take a sample every second.
 	more := time.Since(began).Seconds() + 2
-	for _, table := range []string{"queue_lag_metrics", "queue_parked_replica"} {
-		require.GreaterOrEqual(t, waiting(table), 60/(60+more)+30/max(60, 30+more)-0.02, "a whole minute at one server, half of one at the other")
-		require.LessOrEqual(t, waiting(table), 1.52+more/60)
+	for _, rows := range []string{"_queue_minutes", "_parked_minutes"} {
+		require.GreaterOrEqual(t, waiting(rows), 60/(60+more)+30/max(60, 30+more)-0.02, "a whole minute at one server, half of one at the other")
+		require.LessOrEqual(t, waiting(rows), 1.52+more/60)
 	}
 	lag := one.QueryInt(`SELECT round(sum(avg_lag_ms * lag_count) FILTER (WHERE max_lag_ms > 30000) / 1000) FROM queen.queue_lag_metrics`)
 	require.GreaterOrEqual(t, lag, 80+60+40+80-1, "the average is weighted by its samples")
