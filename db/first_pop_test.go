@@ -3,9 +3,11 @@ package db
 import (
 	"encoding/json"
 	"fmt"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"golang.org/x/sync/errgroup"
 
 	"regent.local/regent/db/dbtest"
 )
@@ -198,4 +200,34 @@ func TestFirstPopCreatesTheCursorsOfRecentPartitionsTogether(t *testing.T) {
 	r.exec(`SELECT queen.push_v1('q', '2', p) FROM unnest('{p1,p2,later}'::text[]) p`)
 	r.wants(r.a, subscribeToAll, int64(1))
 	r.wants(r.a, `SELECT committed FROM queen.log_consumers`, int64(-1), int64(-1), int64(-1))
+}
+
+// Consumers start together while retention runs. Each message is either delivered once or reported as skipped.
+func TestConsumersOfAWideQueueRaceWithRetention(t *testing.T) {
+	dbtest.Slow(t)
+	r := dormantQueue(t, 1100)
+	r.wants(r.a, subscribeToAll, int64(1))
+	const pop = `SELECT count(*) + coalesce(sum(skipped), 0)::bigint
+		FROM queen.log_pop_v1('q', NULL, 'g', 40, 40, p_auto_ack => true)`
+	var seen atomic.Int64
+	drain := func() error {
+		for n := int64(1); n > 0; seen.Add(n) {
+			if err := r.db.Pool.QueryRow(t.Context(), pop).Scan(&n); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	var group errgroup.Group
+	for range 3 {
+		group.Go(drain)
+	}
+	for i := 1; i <= 1100; i += 5 {
+		r.exec(fmt.Sprintf(expire, fmt.Sprint("p", i)))
+	}
+	require.NoError(t, group.Wait())
+	r.exec(fillPartitions(1100)) // a loss is reported with the next message
+	require.NoError(t, drain())
+	require.EqualValues(t, 2200, seen.Load())
+	r.check()
 }
