@@ -97,7 +97,7 @@ LANGUAGE sql STABLE AS $$
             (SELECT s.at FROM queen._pending_since(
                 p.id, p.log_start, p.head, p.removed_frames, p.oldest_live_at, d.done) s) AS since
         FROM partitions p
-        JOIN incomplete r ON r.queue_id = p.queue_id
+        JOIN incomplete r ON r.queue_id = p.queue_id AND p.total > 0
             AND NOT queen._is_dormant(p.last_write_at, (r.subscription).passed_before)
         CROSS JOIN LATERAL (SELECT greatest(queen._unstarted_position(r.subscription, p.id), p.log_start - 1) AS done) d
         CROSS JOIN LATERAL (SELECT queen._owed(p.id, p.log_start, p.head, p.removed_frames, d.done) AS lag) o
