@@ -170,7 +170,7 @@ BEGIN
         COMMIT;
         EXIT WHEN v_done;
     END LOOP;
-    PERFORM queen.log_repair_searches_step_v1();
+    PERFORM queen.log_repair_searches_step_v1(150); -- a server checks 1,500 once a minute
     COMMIT;
     PERFORM queen.log_release_task_v1('retention', v_fence, true);
     COMMIT;
