@@ -28,7 +28,7 @@ BEGIN
         + (SELECT coalesce(sum(g.partitions), 0) FROM queen.group_stats g WHERE g.queue_id = ANY (p_queue_ids))
     INTO v_rows
     FROM queen.stats s WHERE s.queue_id = ANY (p_queue_ids);
-    IF v_rows > 20 THEN
+    IF v_rows > 20 THEN -- fewer lookups cost less than finding out
         PERFORM set_config('enable_seqscan', 'on', true);
         v_scan := 4 * v_rows > (SELECT coalesce(sum(g.partitions), 0) FROM queen.group_stats g) + coalesce((
             SELECT s.child_count FROM queen.stats s WHERE s.stat_type = 'system' AND s.stat_key = 'global'), 0);

@@ -21,7 +21,6 @@ SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_custom_plan
 SET jit = off
 SET work_mem = '64MB'
-SET enable_sort = off
 SET enable_seqscan = on AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
