@@ -1,8 +1,8 @@
 -- While an old snapshot is open, PostgreSQL keeps every version of a row, and each update of a partition row checks all
 -- of them in its unique indexes. A push to a busy partition then sets last_write_at up to half an hour ahead, so that
--- the pushes until that time can leave the row alone. Readers need only that it is not more than a second before the last
--- push, and merely look at the partition for longer. It never moves back, because a scan watermark may have passed the
--- time of that push. Whatever shows it to users takes _last_write, with the head_stamp of partition_head.
+-- the pushes until that time can leave the row alone. Readers need only that it is not more than a second before the
+-- last push, and merely look at the partition for longer. It never moves back, because a scan watermark may have passed
+-- the time of that push. Whatever shows it to users takes _last_write, with the head_stamp of partition_head.
 
 -- Returns the time to which a busy partition's last_write_at may be set, or NULL. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._rare_updates_until() RETURNS timestamptz
@@ -11,14 +11,17 @@ LANGUAGE sql VOLATILE AS $$
 $$;
 
 /*
- * Returns the last_write_at that a push at p_stamp sets ahead, or NULL. A partition is busy if it has had 20 messages since
- * the snapshot began. The others collect few versions, and there may be too many of them for every search to visit.
- * Callers first test that p_until is after p_stamp, which saves them the call.
+ * Returns the last_write_at that a push at p_stamp sets ahead, or NULL. A partition is busy if it has had 20 messages
+ * since the snapshot began. The others collect few versions, and there may be too many of them for every search to
+ * visit. Callers first test that p_until is after p_stamp, which saves them the call.
  *
  * Bounds:    two index lookups.
  */
-CREATE OR REPLACE FUNCTION queen._write_ahead(p_until timestamptz, p_stamp timestamptz, r_partition queen.log_partitions)
-RETURNS timestamptz
+CREATE OR REPLACE FUNCTION queen._write_ahead(
+    p_until timestamptz,
+    p_stamp timestamptz,
+    r_partition queen.log_partitions
+) RETURNS timestamptz
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_offset bigint := r_partition.last_offset - 19;
@@ -40,8 +43,8 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 $$;
 
 /*
- * Sets _rare_updates_until ahead by a quarter of the age of the oldest snapshot, if that is over 15 seconds. The versions
- * of a row then grow with the logarithm of the age for two hours, and by one every half hour afterwards.
+ * Sets _rare_updates_until ahead by a quarter of the age of the oldest snapshot, if that is over 15 seconds. The
+ * versions of a row then grow with the logarithm of the age for two hours, and by one every half hour afterwards.
  *
  * Bounds:    one scan of the sessions, and the clock marks since that snapshot, for at most two hours.
  */

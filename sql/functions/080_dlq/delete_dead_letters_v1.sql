@@ -28,7 +28,8 @@ BEGIN
     END IF;
     RETURN queen._delete_dead_letters(ARRAY(
         SELECT d.id
-        FROM queen._matching_dead_letters(v_tenant, p_queue, v_queue_id, p_consumer_group, NULL, NULL, NULL, NULL, NULL) d
+        FROM queen._matching_dead_letters(v_tenant, p_queue, v_queue_id, p_consumer_group,
+            NULL, NULL, NULL, NULL, NULL) d
         LIMIT least(p_max_rows, 10000)));
 END $$;
 COMMENT ON FUNCTION queen.delete_dead_letters_v1(text, text, integer, uuid) IS

@@ -1,6 +1,6 @@
 -- Returns the dead letters that match all non-NULL filters. The function is inlined. Signatures are expensive, so
--- callers compare them after sorting and stop at the end of a page. p_queue_id is the result of _dead_letter_queue; callers
--- pass it as a variable to a custom plan.
+-- callers compare them after sorting and stop at the end of a page. p_queue_id is the result of _dead_letter_queue;
+-- callers pass it as a variable to a custom plan.
 CREATE OR REPLACE FUNCTION queen._matching_dead_letters(
     p_tenant_id uuid,
     p_queue text,
