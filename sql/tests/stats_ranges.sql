@@ -36,6 +36,27 @@ BEGIN
         WHERE stat_type = 'queue');
     ASSERT queen.list_partitions_v1('q', p_sort => 'pending') #>> '{partitions,0,name}' = 'p7';
 
+    -- A recount of all finished partitions is spread over several refreshes. The sizes stand for a much larger queue.
+    FOREACH v_call IN ARRAY ARRAY['once', 'before each refresh'] LOOP
+        UPDATE queen.counted_ranges SET size = 100000, finished = false;
+        UPDATE queen.stats SET counted_at = clock_timestamp(), child_count = 11999 WHERE stat_type = 'queue';
+        FOR i IN 1..6 LOOP
+            UPDATE queen.counted_ranges SET finished = false, size = least(size, 1000) WHERE v_call <> 'once' AND size < 100000;
+            UPDATE queen.counted_ranges SET size = 1000 WHERE received_by IS NULL OR i = 6; -- ends the wait for the budget
+            v_read := pg_temp.partitions_read();
+            PERFORM queen.log_refresh_all_stats_v1(p_due_only => true);
+            v_read := pg_temp.partitions_read() - v_read;
+            ASSERT v_read < 13000 OR i = 6 AND v_call <> 'once', format('refresh %s read %s partitions', i, v_read);
+            ASSERT (SELECT child_count = CASE WHEN i = 6 THEN 12000 ELSE 11999 END FROM queen.stats WHERE stat_type = 'queue'),
+                format('refresh %s, changed %s', i, v_call);
+        END LOOP;
+    END LOOP;
+    DELETE FROM queen.counted_ranges WHERE first_id > lpad('0', 32, '0')::uuid;
+    PERFORM queen._refresh_range(r, 'ffffffff-ffff-ffff-ffff-ffffffffffff', clock_timestamp(), 3000) FROM queen.counted_ranges r;
+    ASSERT (SELECT (count(*), count(counts)) = (4, 3) FROM queen.counted_ranges), 'a first range is divided in steps';
+    PERFORM queen.log_refresh_all_stats_v1(p_due_only => true);
+    ASSERT (SELECT child_count FROM queen.stats WHERE stat_type = 'queue') = 12000;
+
     DELETE FROM queen.log_partitions WHERE id > lpad('9000', 32, '0')::uuid;
     FOR i IN 1..12 LOOP
         PERFORM queen.log_refresh_all_stats_v1(p_due_only => true);

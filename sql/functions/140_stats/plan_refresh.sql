@@ -30,13 +30,14 @@ $$;
  *
  * Locks:     the caller holds the task's advisory lock.
  * Isolation: READ COMMITTED.
- * Bounds:    as _take_changed_queues; one row per queue, group and range.
+ * Bounds:    as _take_changed_queues and _count_ranges_ahead; one row per queue, group and range.
  */
 CREATE OR REPLACE FUNCTION queen._choose_due_queues(p_all boolean, p_at timestamptz, OUT due uuid[], OUT outdated uuid[])
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_changed uuid[] := queen._take_changed_queues();
     v_period interval := queen._refresh_interval();
+    v_waiting uuid[] := CASE WHEN NOT p_all THEN queen._count_ranges_ahead(p_at) END;
 BEGIN
     WITH sized AS (
         SELECT q.id, s.counted_at,
@@ -44,7 +45,7 @@ BEGIN
             (10 + coalesce(r.size, coalesce(s.child_count + s.dead_letter_messages + s.open_messages / 10, 0)
                 + coalesce(g.cursors, 0)))::float8 AS size,
             -- An earlier release did not store the size.
-            (c.id IS NOT NULL OR s.outdated OR s.size_bytes IS NULL OR r.is_new
+            (c.id IS NOT NULL OR s.outdated OR s.size_bytes IS NULL OR r.is_new OR q.id = ANY (v_waiting)
                 OR s.pushed_per_second + s.ingested_per_second + s.processed_per_second > 0) IS TRUE AS changed
         FROM queen.queues q
         LEFT JOIN queen.stats s ON s.queue_id = q.id
@@ -71,7 +72,7 @@ BEGIN
     FROM waiting w
     CROSS JOIN LATERAL (
         -- A count from the future means that the clock has stepped back.
-        SELECT p_all OR w.periods <= 1 OR (p_at >= w.counted_at
-            AND p_at - w.counted_at < v_period * least(w.periods, 100000)) IS NOT TRUE AS due
+        SELECT (w.id = ANY (v_waiting)) IS NOT TRUE AND (p_all OR w.periods <= 1 OR (p_at >= w.counted_at
+            AND p_at - w.counted_at < v_period * least(w.periods, 100000)) IS NOT TRUE) AS due
     ) d;
 END $$;

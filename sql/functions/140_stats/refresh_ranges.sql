@@ -1,21 +1,28 @@
 /*
  * Gives a first range to the queues that have become large, and removes the ranges of those that have shrunk to half of
  * that or were deleted. A range is read by partition id, together with the partitions of other queues, so a queue must
- * also have a fair share of all partitions.
+ * also have a fair share of all partitions. One without a recent count, as after an import, may have any size.
  *
  * Locks:     the caller holds the task's advisory lock.
- * Bounds:    one row per queue and range.
+ * Bounds:    one row per queue and range; 100,000 partitions of each queue without a recent count.
  */
 CREATE OR REPLACE FUNCTION queen._choose_ranged_queues() RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_large bigint := greatest(2000, (
         SELECT s.child_count / 32 FROM queen.stats s WHERE s.stat_type = 'system' AND s.stat_key = 'global'));
+    v_recent timestamptz := clock_timestamp() - interval '10 minutes';
 BEGIN
     WITH candidate AS MATERIALIZED (
-        SELECT s.queue_id, s.child_count FROM queen.stats s
-        WHERE s.stat_type = 'queue' AND s.child_count > v_large / 2
-          AND (SELECT q.deleted_at IS NULL FROM queen.queues q WHERE q.id = s.queue_id)
+        SELECT q.id AS queue_id, c.child_count
+        FROM queen.queues q
+        LEFT JOIN queen.stats s ON s.queue_id = q.id
+        CROSS JOIN LATERAL (
+            SELECT CASE WHEN s.last_computed_at > v_recent THEN s.child_count
+                WHEN queen._has_more_partitions(q.id, 100000) THEN 1000000000 ELSE s.child_count END AS child_count
+            OFFSET 0
+        ) c
+        WHERE q.deleted_at IS NULL AND c.child_count > v_large / 2
     ), removed AS (
         DELETE FROM queen.counted_ranges r WHERE r.queue_id NOT IN (SELECT c.queue_id FROM candidate c)
     )
@@ -26,48 +33,101 @@ END $$;
 
 /*
  * Counts and stores the ranges of a queue that are not current, or with p_all all of them, and the one that has not been
- * counted for the longest time. Divides those that have reached 2,000 partitions. An empty range is deleted, which
- * adds its ids to the previous one.
+ * counted for the longest time.
  *
  * Locks:     the caller holds the task's advisory lock; the ranges.
  * Isolation: READ COMMITTED.
- * Bounds:    as _ranges, and as _count_range for each range that it counts.
+ * Bounds:    as _ranges, and as _refresh_range for each range that it counts.
  */
 CREATE OR REPLACE FUNCTION queen._refresh_ranges(p_queue_id uuid, p_all boolean, p_at timestamptz) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._refresh_range(x.stored, x.next_id, p_at, p_max_partitions => NULL)
+    FROM (
+        SELECT y.*, row_number() OVER (PARTITION BY y.is_current ORDER BY (y.stored).counted_at, y.next_id) AS turn
+        FROM queen._ranges(p_queue_id) y
+    ) x
+    WHERE p_all OR NOT x.is_current OR x.turn = 1;
+END $$;
+
+/*
+ * A seek or a new group puts all finished ranges of a queue in doubt. If they have more than 200,000 rows, this counts
+ * about that many of them, and returns the queue, whose own count must wait. Each is counted once between two counts of
+ * the queue, so that repeated changes cannot keep it waiting.
+ *
+ * Locks:     as _refresh_ranges.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one row per range, and 200,000 rows for each of at most 64 queues that have ranges.
+ */
+CREATE OR REPLACE FUNCTION queen._count_ranges_ahead(p_at timestamptz) RETURNS uuid[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r record;
+    v_waiting uuid[];
+BEGIN
+    -- A loop, because it also collects the queues.
+    FOR r IN
+        SELECT y.stored, y.next_id
+        FROM (
+            SELECT x.*, sum((x.stored).size) OVER whole AS total,
+                sum((x.stored).size) OVER (whole ORDER BY x.next_id) - (x.stored).size AS preceding
+            FROM (SELECT DISTINCT c.queue_id FROM queen.counted_ranges c WHERE NOT c.finished) q
+            LEFT JOIN queen.stats s USING (queue_id)
+            CROSS JOIN LATERAL queen._ranges(q.queue_id) x
+            WHERE NOT x.is_current
+              -- Only a range that was finished at its last count has received_by.
+              AND ((x.stored).counted_at IS NULL OR (x.stored).received_by IS NOT NULL AND (x.stored).counted_at <= s.counted_at)
+            WINDOW whole AS (PARTITION BY q.queue_id)
+        ) y
+        WHERE y.total > 200000 AND y.preceding < 200000
+    LOOP
+        PERFORM queen._refresh_range(r.stored, r.next_id, p_at, p_max_partitions => 100000);
+        v_waiting := v_waiting || (r.stored).queue_id;
+    END LOOP;
+    RETURN v_waiting;
+END $$;
+
+/*
+ * Counts and stores one range, and divides it if it has reached 2,000 partitions. The partitions beyond p_max_partitions,
+ * a multiple of 1,000, become a range without a count. An empty range is deleted, which adds its ids to the previous one.
+ *
+ * Locks:     as _refresh_ranges.
+ * Isolation: READ COMMITTED.
+ * Bounds:    as _count_range.
+ */
+CREATE OR REPLACE FUNCTION queen._refresh_range(
+    r queen.counted_ranges,
+    p_next_id uuid,
+    p_at timestamptz,
+    p_max_partitions integer
+) RETURNS void
 LANGUAGE plpgsql VOLATILE
 SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off AS $$
 DECLARE
-    r record;
-    v_bounds uuid[];
-BEGIN
-    -- A loop, so that each count reads one range of each index.
-    FOR r IN
-        SELECT x.first_id, x.next_id
+    v_bounds uuid[] := r.first_id || ARRAY(
+        SELECT p.id
         FROM (
-            SELECT (y.stored).first_id, y.next_id, y.is_current,
-                row_number() OVER (PARTITION BY y.is_current ORDER BY (y.stored).counted_at, y.next_id) AS turn
-            FROM queen._ranges(p_queue_id) y
-        ) x
-        WHERE p_all OR NOT x.is_current OR x.turn = 1
-    LOOP
-        v_bounds := r.first_id || ARRAY(
-            SELECT p.id
+            SELECT x.id, row_number() OVER (ORDER BY x.id) - 1 AS preceding, count(*) OVER () AS total
             FROM (
-                SELECT x.id, row_number() OVER (ORDER BY x.id) - 1 AS preceding, count(*) OVER () AS total
-                FROM (
-                    SELECT y.id, y.queue_id FROM queen.log_partitions y WHERE y.id >= r.first_id AND y.id < r.next_id
-                    ORDER BY y.id OFFSET 0
-                ) x
-                WHERE x.queue_id = p_queue_id
-            ) p
-            WHERE p.preceding % 1000 = 0 AND p.preceding BETWEEN 1000 AND p.total - 1000
-            ORDER BY p.id) || r.next_id;
-        DELETE FROM queen.counted_ranges c WHERE c.queue_id = p_queue_id AND c.first_id = r.first_id;
-        INSERT INTO queen.counted_ranges
-        SELECT c.*
-        FROM generate_series(2, cardinality(v_bounds)) i
-        CROSS JOIN LATERAL queen._count_range(p_queue_id, v_bounds[i - 1], v_bounds[i], p_at) c
-        WHERE c.size > 0 OR c.first_id = '00000000-0000-0000-0000-000000000000';
-    END LOOP;
+                SELECT y.id FROM queen.log_partitions y
+                WHERE y.id >= r.first_id AND y.id < p_next_id AND (y.queue_id = r.queue_id) IS TRUE -- not the queue's index
+                ORDER BY y.id LIMIT p_max_partitions + 1000
+            ) x
+        ) p
+        WHERE p.preceding % 1000 = 0 AND p.preceding BETWEEN 1000 AND p.total - 1000
+        ORDER BY p.id);
+BEGIN
+    DELETE FROM queen.counted_ranges c WHERE c.queue_id = r.queue_id AND c.first_id = r.first_id;
+    IF cardinality(v_bounds) > p_max_partitions / 1000 THEN
+        INSERT INTO queen.counted_ranges (queue_id, first_id, size)
+        VALUES (r.queue_id, v_bounds[cardinality(v_bounds)], greatest(r.size - p_max_partitions, 1000));
+    ELSE
+        v_bounds := v_bounds || p_next_id;
+    END IF;
+    INSERT INTO queen.counted_ranges
+    SELECT c.*
+    FROM generate_series(2, cardinality(v_bounds)) i
+    CROSS JOIN LATERAL queen._count_range(r.queue_id, v_bounds[i - 1], v_bounds[i], p_at) c
+    WHERE c.size > 0 OR c.first_id = '00000000-0000-0000-0000-000000000000';
 END $$;
