@@ -19,7 +19,7 @@ BEGIN
         LEFT JOIN queen.stats s ON s.queue_id = q.id
         CROSS JOIN LATERAL (
             SELECT CASE WHEN s.last_computed_at > v_recent THEN s.child_count
-                WHEN queen._has_more_partitions(q.id, 100000) THEN 1000000000 ELSE s.child_count END AS child_count
+                WHEN queen._is_wide(q.id, 100000) THEN 1000000000 ELSE s.child_count END AS child_count
             OFFSET 0
         ) c
         WHERE q.deleted_at IS NULL AND c.child_count > v_large / 2
