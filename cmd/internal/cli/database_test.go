@@ -93,6 +93,10 @@ func TestLatin1Database(t *testing.T) {
 	converted := dsn + "&client_encoding=UTF8"
 	succeed(t, nil, "", "migrate", "up", "--dsn", converted)
 	execAll(t, conn, "SET client_encoding = 'UTF8'", `SELECT queen.push_v1('café', '"café"'), queen.push_v1('mixed', '"café"')`)
+	var renewed int
+	require.NoError(t, conn.QueryRow(t.Context(), `SELECT e.renewed
+		FROM queen.pop_v1('café', 1, 'ÿÿ') p, queen.log_extend_lease_v1(p.lease_id, 60) e`).Scan(&renewed))
+	require.Equal(t, 1, renewed)
 	server := serveOn(t, converted)
 	require.Contains(t, succeed(t, server, "", "pop", "café").Out, `"data":"café"`)
 	emoji := clitest.Call(t, `"😀"`, clitest.With(server, "push", "café")...)
