@@ -170,7 +170,7 @@ func TestRetentionLeavesAPartitionWhoseCursorIsBeingCreated(t *testing.T) {
 	} {
 		r.b.Exec(t, begin)
 		r.b.Exec(t, statement)
-		r.wants(r.a, fmt.Sprintf(expire, partition), "0 false")
+		r.wants(r.a, fmt.Sprintf(expire, partition), "0 true") // or a caller would repeat it until the lock ends
 		r.b.Exec(t, rollBack)
 		r.wants(r.a, fmt.Sprintf(expire, partition), "1 false")
 		r.exec(`SELECT queen.push_v1('q', '2', $1)`, partition)
@@ -230,4 +230,40 @@ func TestConsumersOfAWideQueueRaceWithRetention(t *testing.T) {
 	require.NoError(t, drain())
 	require.EqualValues(t, 2200, seen.Load())
 	r.check()
+}
+
+// Every pop reads the list of the scan watermark, so a backlog from an earlier seek must not end up there.
+func TestFirstPopAfterASeekListsFewPartitions(t *testing.T) {
+	dbtest.Slow(t)
+	r := dormantQueue(t, 1500)
+	r.exec(`UPDATE queen.log_partitions SET last_write_at = last_write_at + substr(name, 2)::int * interval '1 s'`)
+	r.exec(`SELECT queen.seek_consumer_group_v1('q', 'g', false, '2000-01-01')`)
+	r.exec(`SELECT queen.log_subscribe_v1('q', 'g', 'new')`)
+	require.LessOrEqual(t, scalar[int](t, r.db, `SELECT cardinality(held) FROM queen.consumer_watermarks`), 1000)
+	r.wants(r.a, `SELECT count(DISTINCT x.partition) FROM generate_series(1, 3) i,
+		queen.pop_v1('q', 1000 + 0 * i, 'g', p_max_partitions => 0, p_auto_ack => true) x`, int64(1500))
+}
+
+// Programs take partitionsUpdated = 0 to mean that the queue was not found.
+func TestSeekOfAFinishedWideQueueReportsAPartition(t *testing.T) {
+	r := dormantQueue(t, 1100)
+	r.wants(r.a, popAsNew)
+	r.wants(r.a, seekEnd, int64(1))
+	r.wants(r.a, `SELECT (queen.seek_consumer_group_v1('q', 'g', false, now()::text) ->> 'partitionsUpdated')::bigint`, int64(1))
+	r.wants(r.a, popAsNew)
+}
+
+// The list of a scan watermark can be stored out of line, and must not be fetched again for each partition.
+func TestCheckForHiddenPartitionsReadsALongListOnce(t *testing.T) {
+	r := dormantQueue(t, 200)
+	r.wants(r.a, subscribeToAll, int64(1))
+	r.exec(`INSERT INTO queen.consumer_watermarks (queue_id, consumer_group, last_empty_scan_at, held)
+		SELECT id, 'g', now(), ARRAY(SELECT id FROM queen.log_partitions WHERE name <> 'p7') FROM queen.queues`)
+	const hidden = `SELECT p.name FROM queen._hidden_partitions(ARRAY(SELECT id FROM queen.log_partitions)) h
+		JOIN queen.log_partitions p ON p.id = h.partition_id`
+	conn := r.db.Conn(t)
+	short := buffers(t, conn, hidden)
+	r.exec(`UPDATE queen.consumer_watermarks SET held = held || ARRAY(SELECT gen_random_uuid() FROM generate_series(1, 20000))`)
+	r.wants(r.a, hidden, "p7")
+	require.Less(t, buffers(t, conn, hidden), short+500)
 }

@@ -76,26 +76,33 @@ END $$;
 
 /*
  * Replaces the scan watermark of a group that starts at p_since. It may have cursors already, from pops of single
- * partitions or from a seek, and what is pending there must stay visible.
+ * partitions or from a seek, and what is pending there must stay visible. Every pop reads the list, so it takes at
+ * most 1,000 of those partitions, and the watermark stops at the next.
  *
  * Locks:     the caller holds the group's locks on the watermark and the cursors, and took p_mark from _quiet_mark.
  * Bounds:    as _watermark_since; if the group has been active on the queue, also a lookup in _searched_partitions.
  */
 CREATE OR REPLACE FUNCTION queen._start_wide_search(p_queue_id uuid, p_group text, p_since timestamptz, p_mark timestamptz)
 RETURNS void
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE
+SET jit = off AS $$
 DECLARE
     v_started uuid[];
+    v_written timestamptz[];
 BEGIN
     IF EXISTS (SELECT FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group) THEN
-        v_started := ARRAY(
-            SELECT u.id FROM unnest(queen._searched_partitions(p_queue_id, p_group)) u (id)
-            WHERE (SELECT queen._is_pending(s.id, p_group, s.log_start, s.head_offset, s.committed, s.next_due)
-                   FROM queen._partition_states(p_group) s WHERE s.id = u.id AND s.committed IS NOT NULL));
+        SELECT array_agg(o.id), array_agg(o.last_write_at) INTO v_started, v_written
+        FROM (
+            SELECT s.id, s.last_write_at FROM unnest(queen._searched_partitions(p_queue_id, p_group)) u (id)
+            CROSS JOIN LATERAL (SELECT * FROM queen._partition_states(p_group) x WHERE x.id = u.id OFFSET 0) s
+            WHERE s.committed IS NOT NULL
+              AND queen._is_pending(s.id, p_group, s.log_start, s.head_offset, s.committed, s.next_due)
+            ORDER BY s.last_write_at LIMIT 1001
+        ) o;
     END IF;
     DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
-    PERFORM queen._start_watermark(p_queue_id, p_group, s.watermark,
-        s.held || ARRAY(SELECT unnest(v_started) EXCEPT SELECT unnest(s.held)))
+    PERFORM queen._start_watermark(p_queue_id, p_group, least(s.watermark, v_written[1001]),
+        s.held || ARRAY(SELECT unnest(v_started[: 1000]) EXCEPT SELECT unnest(s.held)))
     FROM queen._watermark_since(p_queue_id, p_since, p_mark) s
     WHERE p_mark IS NOT NULL;
 END $$;

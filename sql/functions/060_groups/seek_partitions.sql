@@ -47,4 +47,8 @@ BEGIN
                AND (p.oldest_live_at IS NULL) IS FALSE -- IS FALSE rules out the partial index
              ORDER BY p.last_write_at));
     END IF;
+    -- A program may take partitionsUpdated = 0 to mean that no partition matches, so a seek sets at least one cursor.
+    IF ids = '{}' THEN
+        ids := ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = p_queue_id ORDER BY p.last_write_at DESC LIMIT 1);
+    END IF;
 END $$;

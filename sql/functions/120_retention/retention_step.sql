@@ -27,7 +27,6 @@ DECLARE
     r_part queen.log_partitions;
     r_cut queen.retention_cut_row;
     v_boundary bigint;
-    v_is_locked boolean := false;
     v_rows integer := least(greatest(coalesce(p_max_rows, 1000), 1), 10000);
 BEGIN
     PERFORM queen._require_read_committed();
@@ -53,8 +52,7 @@ BEGIN
         SELECT * FROM queen._retention_cut(p_partition_id, p_age_before, p_completed_before, p_max_bytes,
             p_max_messages, p_idle_groups, p_idle_before, v_rows, p_age_rule)
     LOOP
-        v_is_locked := NOT queen._keep_passed_positions(p_partition_id, r_part.queue_id, r_cut.boundary);
-        EXIT WHEN v_is_locked;
+        EXIT WHEN NOT queen._keep_passed_positions(p_partition_id, r_part.queue_id, r_cut.boundary); -- until the next run
         v_boundary := r_cut.boundary;
         PERFORM queen._record_cut(r_part.queue_id, p_partition_id, r_cut);
         r_out.segments := r_out.segments + r_cut.segments;
@@ -66,7 +64,7 @@ BEGIN
     IF r_out.segments > 0 THEN
         r_out.log_start := queen._apply_cut(p_partition_id, v_boundary);
     END IF;
-    r_out.done := r_out.segments = 0 AND r_out.reclaimed < v_rows AND NOT v_is_locked;
+    r_out.done := r_out.segments = 0 AND r_out.reclaimed < v_rows;
     RETURN r_out;
 END $$;
 

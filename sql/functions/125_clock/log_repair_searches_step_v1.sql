@@ -73,21 +73,32 @@ COMMENT ON FUNCTION queen.log_repair_searches_step_v1(integer) IS
  * they lie below its scan watermark and are not listed there. The function is inlined.
  *
  * Isolation: any; one statement.
- * Bounds:    a few index lookups per partition and watermark of its queue.
+ * Bounds:    a few index lookups per partition and watermark of its queue; the list of a watermark is read at most once.
  */
 CREATE OR REPLACE FUNCTION queen._hidden_partitions(p_partition_ids uuid[])
 RETURNS TABLE (partition_id uuid, queue_id uuid, consumer_group text, last_write_at timestamptz, watermark timestamptz)
 LANGUAGE sql STABLE AS $$
-    SELECT p.id, p.queue_id, w.consumer_group, p.last_write_at, w.last_empty_scan_at
-    FROM unnest(p_partition_ids) u (id)
-    CROSS JOIN LATERAL (SELECT * FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) p
-    CROSS JOIN LATERAL (SELECT * FROM queen.consumer_watermarks x WHERE x.queue_id = p.queue_id OFFSET 0) w
-    WHERE CASE WHEN p.last_write_at < queen._watermark_bound(w.last_empty_scan_at) AND p.id <> ALL (w.held) THEN (
-        SELECT queen._is_pending(o.id, w.consumer_group, o.log_start, o.head_offset, coalesce(o.committed, CASE
-            WHEN queen._is_dormant(p.last_write_at, queen._passed_before(p.queue_id, w.consumer_group))
-            THEN o.head_offset END), o.next_due)
-        FROM queen._partition_states(w.consumer_group) o
-        WHERE o.id = p.id) END
+    SELECT h.id, b.queue_id, b.consumer_group, (SELECT x.last_write_at FROM queen.log_partitions x WHERE x.id = h.id),
+        b.last_empty_scan_at
+    FROM (
+        SELECT p.queue_id, w.consumer_group, w.last_empty_scan_at, array_agg(p.id) AS pending_ids
+        FROM unnest(p_partition_ids) u (id)
+        CROSS JOIN LATERAL (SELECT * FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) p
+        CROSS JOIN LATERAL (SELECT * FROM queen.consumer_watermarks x WHERE x.queue_id = p.queue_id OFFSET 0) w
+        WHERE CASE WHEN p.last_write_at < queen._watermark_bound(w.last_empty_scan_at) THEN (
+            SELECT queen._is_pending(o.id, w.consumer_group, o.log_start, o.head_offset, coalesce(o.committed, CASE
+                WHEN queen._is_dormant(p.last_write_at, queen._passed_before(p.queue_id, w.consumer_group))
+                THEN o.head_offset END), o.next_due)
+            FROM queen._partition_states(w.consumer_group) o
+            WHERE o.id = p.id) END
+        GROUP BY p.queue_id, w.consumer_group, w.last_empty_scan_at
+    ) b
+    CROSS JOIN LATERAL (
+        SELECT unnest(b.pending_ids)
+        EXCEPT
+        SELECT unnest(x.held) FROM queen.consumer_watermarks x
+        WHERE x.queue_id = b.queue_id AND x.consumer_group = b.consumer_group
+    ) h (id)
 $$;
 
 /*
