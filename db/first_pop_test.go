@@ -267,3 +267,16 @@ func TestCheckForHiddenPartitionsReadsALongListOnce(t *testing.T) {
 	r.wants(r.a, hidden, "p7")
 	require.Less(t, buffers(t, conn, hidden), short+500)
 }
+
+// A cursor's time tells the outcomes of a group from those of a deleted one with its name.
+func TestCursorFromRetentionIgnoresTheOutcomesOfADeletedGroup(t *testing.T) {
+	r := dormantQueue(t, 1100, `SELECT queen.push_v1('q', '2', 'p1', 'job')`)
+	r.exec(`SELECT queen.pop_v1('q', 1, 'g', 'p1', p_auto_ack => true)`)
+	r.exec(`SELECT queen.nack_v1(partition_id, '{job}', lease_id, 'g', 'dlq', 'broken') FROM queen.pop_v1('q', 1, 'g', 'p1')`)
+	r.exec(`SELECT queen.delete_dead_letters_v1('q'), queen.delete_consumer_group_v1('g')`)
+	r.wants(r.a, subscribeToAll, int64(1))
+	r.wants(r.a, `SELECT s.frames::int FROM queen.log_partitions p, queen.log_retention_step_v1(p.id, p_max_messages => 1) s
+		WHERE p.name = 'p1'`, int32(1))
+	r.exec(`SELECT queen.pop_v1('q', 1, 'g', 'p1', p_auto_ack => true)`)
+	r.wants(r.a, `SELECT state FROM queen.get_job_v1(queen.reference_v1('q', 'p1', 'job', 1), 'g')`, "completed")
+}

@@ -86,9 +86,12 @@ BEGIN
         SELECT m.id FROM queen.consumer_groups_metadata m WHERE m.id = ANY (v_ids) FOR SHARE SKIP LOCKED)) THEN
         RETURN false;
     END IF;
-    -- With the time of its partition, a cursor does not postpone the cleanup.
+    -- With the time of its partition, a cursor does not postpone the cleanup. It must not precede the outcomes of a
+    -- deleted group, though; see _finished_state.
     INSERT INTO queen.log_consumers (partition_id, consumer_group, committed, created_at)
-    SELECT p_partition_id, m.consumer_group, queen._unstarted_position(m, p_partition_id), v_created_at
+    SELECT p_partition_id, m.consumer_group, queen._unstarted_position(m, p_partition_id),
+        CASE WHEN (SELECT true FROM queen.log_outcomes o WHERE o.partition_id = p_partition_id LIMIT 1)
+            THEN m.created_at ELSE v_created_at END
     FROM queen.consumer_groups_metadata m
     WHERE m.id = ANY (v_ids) AND m.passed_before IS NOT NULL AND (
         SELECT true FROM queen.log_consumers c
