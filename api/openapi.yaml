@@ -1134,6 +1134,9 @@ components:
           items:
             $ref: "#/components/schemas/ConsumerGroupPartition"
           type: array
+        pendingOnly:
+          description: Whether maxPartitions has left out the partitions without pending messages.
+          type: boolean
         unordered:
           description: Whether the group receives the queue's messages without order.
           type: boolean
@@ -5269,6 +5272,12 @@ components:
           type: string
         options:
           $ref: "#/components/schemas/QueueOptions"
+        partitionCount:
+          description: The number of partitions, also if maxPartitions leaves them out.
+          examples:
+            - 16
+          format: int64
+          type: integer
         partitions:
           description: By name.
           items:
@@ -12664,6 +12673,17 @@ paths:
             examples:
               - billing
             type: string
+        - description: In a queue with more partitions, list only those with pending messages.
+          explode: false
+          in: query
+          name: maxPartitions
+          schema:
+            description: In a queue with more partitions, list only those with pending messages.
+            examples:
+              - 1000
+            format: int32
+            minimum: 1
+            type: integer
       responses:
         "200":
           content:
@@ -19680,7 +19700,7 @@ paths:
         - queues
       x-access-level: admin
     get:
-      description: Computes current counts for every partition. With many partitions, prefer get-queue-depth.
+      description: Computes current counts for every partition. With many partitions, set maxPartitions.
       operationId: get-queue
       parameters:
         - description: Name of the queue, percent-encoded.
@@ -19692,6 +19712,17 @@ paths:
             examples:
               - orders
             type: string
+        - description: If the queue has more partitions, list none, and take the totals from the last refresh if there has been one.
+          explode: false
+          in: query
+          name: maxPartitions
+          schema:
+            description: If the queue has more partitions, list none, and take the totals from the last refresh if there has been one.
+            examples:
+              - 1000
+            format: int32
+            minimum: 1
+            type: integer
       responses:
         "200":
           content:
@@ -20106,6 +20137,17 @@ paths:
             examples:
               - billing
             type: string
+        - description: In a queue with more partitions, list only those with pending messages.
+          explode: false
+          in: query
+          name: maxPartitions
+          schema:
+            description: In a queue with more partitions, list only those with pending messages.
+            examples:
+              - 1000
+            format: int32
+            minimum: 1
+            type: integer
       responses:
         "200":
           content:

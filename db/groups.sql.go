@@ -64,6 +64,29 @@ func (q *Queries) GetConsumerGroup(ctx context.Context, consumerGroup string, te
 	return result, err
 }
 
+const getConsumerGroupUpTo = `-- name: GetConsumerGroupUpTo :one
+SELECT queen.get_consumer_group_v1(
+    p_group => $1::text,
+    p_tenant_id => $2::uuid,
+    p_max_partitions => nullif($3::integer, 0)
+)::json AS result
+`
+
+type GetConsumerGroupUpToParams struct {
+	ConsumerGroup string
+	TenantID      uuid.UUID
+	MaxPartitions int32
+}
+
+// GetConsumerGroupUpTo is GetConsumerGroup with only the pending partitions of the queues that have more than
+// max_partitions, unless that is 0.
+func (q *Queries) GetConsumerGroupUpTo(ctx context.Context, arg GetConsumerGroupUpToParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, getConsumerGroupUpTo, arg.ConsumerGroup, arg.TenantID, arg.MaxPartitions)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const listConsumerGroups = `-- name: ListConsumerGroups :one
 SELECT queen.list_consumer_groups_v1(p_tenant_id => $1::uuid)::json AS result
 `

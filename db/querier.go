@@ -155,6 +155,9 @@ type Querier interface {
 	// GetConsumerGroup returns a consumer group's lag, consumed count and lease state for each partition where it
 	// has a cursor.
 	GetConsumerGroup(ctx context.Context, consumerGroup string, tenantID uuid.UUID) ([]byte, error)
+	// GetConsumerGroupUpTo is GetConsumerGroup with only the pending partitions of the queues that have more than
+	// max_partitions, unless that is 0.
+	GetConsumerGroupUpTo(ctx context.Context, arg GetConsumerGroupUpToParams) ([]byte, error)
 	// GetDeadLetter returns one dead letter by id, or no row if the tenant has none with that id.
 	GetDeadLetter(ctx context.Context, iD uuid.UUID, tenantID uuid.UUID) ([]DeadLetterRow, error)
 	// GetDeadLetterSignatures summarizes a queue's dead letters by error pattern, day, consumer group and retry
@@ -203,6 +206,8 @@ type Querier interface {
 	// GetQueueStatus returns a queue's current counts, with the consumed total and last lease time of each
 	// partition.
 	GetQueueStatus(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error)
+	// GetQueueUpTo is GetQueue without the partitions if there are more than max_partitions, unless that is 0.
+	GetQueueUpTo(ctx context.Context, arg GetQueueUpToParams) ([]byte, error)
 	// GetReplication returns the replication status of the connected server.
 	GetReplication(ctx context.Context) (ReplicationRow, error)
 	// GetRetentionPreview reports what the next retention run would delete from a queue, by rule, without deleting

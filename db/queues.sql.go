@@ -82,6 +82,28 @@ func (q *Queries) GetQueueOptions(ctx context.Context, queue string, tenantID uu
 	return result, err
 }
 
+const getQueueUpTo = `-- name: GetQueueUpTo :one
+SELECT queen.get_queue_v1(
+    p_queue => $1::text,
+    p_tenant_id => $2::uuid,
+    p_max_partitions => nullif($3::integer, 0)
+)::json AS result
+`
+
+type GetQueueUpToParams struct {
+	Queue         string
+	TenantID      uuid.UUID
+	MaxPartitions int32
+}
+
+// GetQueueUpTo is GetQueue without the partitions if there are more than max_partitions, unless that is 0.
+func (q *Queries) GetQueueUpTo(ctx context.Context, arg GetQueueUpToParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, getQueueUpTo, arg.Queue, arg.TenantID, arg.MaxPartitions)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const listEncryptedQueues = `-- name: ListEncryptedQueues :many
 SELECT tenant_id, queue FROM queen.log_encrypted_queues_v1()
 `
@@ -163,7 +185,8 @@ const queueDepth = `-- name: QueueDepth :one
 SELECT queen.log_queue_depth_v1(
     p_queue => $1::text,
     p_group => $2::text,
-    p_tenant_id => $3::uuid
+    p_tenant_id => $3::uuid,
+    p_max_partitions => nullif($4::integer, 0)
 )::json AS result
 `
 
@@ -171,11 +194,17 @@ type QueueDepthParams struct {
 	Queue         string
 	ConsumerGroup *string
 	TenantID      uuid.UUID
+	MaxPartitions int32
 }
 
 // QueueDepth returns the backlog of a queue, in total and per partition.
 func (q *Queries) QueueDepth(ctx context.Context, arg QueueDepthParams) ([]byte, error) {
-	row := q.db.QueryRow(ctx, queueDepth, arg.Queue, arg.ConsumerGroup, arg.TenantID)
+	row := q.db.QueryRow(ctx, queueDepth,
+		arg.Queue,
+		arg.ConsumerGroup,
+		arg.TenantID,
+		arg.MaxPartitions,
+	)
 	var result []byte
 	err := row.Scan(&result)
 	return result, err

@@ -17,10 +17,10 @@ const dropConnection = -1
 // request is a worker's request, with its acks or lease ids if it has any.
 type request struct {
 	*http.Request
-	rest.AckBatchRequest
 	rest.ExtendLeasesRequest
-	body   string
-	server http.Handler
+	Acknowledgments []rest.AckItem
+	body            string
+	server          http.Handler
 }
 
 // proxy stands between the workers and the server. It adds these lines to the output:
@@ -35,7 +35,9 @@ func (f *fixture) proxy(server http.Handler, w http.ResponseWriter, r *http.Requ
 	body, _ := io.ReadAll(r.Body)
 	r.Body = io.NopCloser(bytes.NewReader(body))
 	parsed := &request{Request: r, body: string(body), server: server}
-	_ = json.Unmarshal(body, &parsed.AckBatchRequest) // some requests have no body
+	var acks rest.AckBatchRequest
+	_ = json.Unmarshal(body, &acks) // some requests have no body
+	parsed.Acknowledgments = acks.Acknowledgments
 	_ = json.Unmarshal(body, &parsed.ExtendLeasesRequest)
 	f.record(parsed)
 	if intercept := f.intercept.Load(); intercept != nil && (*intercept)(w, parsed) {

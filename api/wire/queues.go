@@ -151,21 +151,22 @@ type QueueTotalsList struct {
 
 // QueueDetail is one queue with its partitions.
 type QueueDetail struct {
-	ID            string           `json:"id" format:"uuid" example:"0198c0de-0000-7000-8000-000000000001"`
-	Name          string           `json:"name" example:"orders"`
-	Namespace     string           `json:"namespace" example:"billing"`
-	Task          string           `json:"task" example:"invoice"`
-	CreatedAt     time.Time        `json:"createdAt" example:"2026-07-30T09:12:44.011Z"`
-	Options       QueueOptions     `json:"options"`
-	Partitions    []QueuePartition `json:"partitions" doc:"By name."`
-	Totals        QueueCounts      `json:"totals"`
-	RetainedBytes int64            `json:"retainedBytes" doc:"Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment." example:"194883"`
-	Segments      QueueSegments    `json:"segments"`
-	SizeBytes     int64            `json:"sizeBytes" required:"false" doc:"Size of the retained messages as pushed: payloads, headers, transaction ids and keys." example:"410233"`
-	LagSeconds    int64            `json:"lagSeconds" required:"false" doc:"Age of the oldest pending message; 0 if there is none." example:"12"`
-	HeldBy        *string          `json:"heldBy" required:"false" nullable:"true" doc:"The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups."`
-	HeldMessages  int64            `json:"heldMessages" required:"false" doc:"Messages pending for that group." example:"0"`
-	PausedAt      *time.Time       `json:"pausedAt" required:"false" nullable:"true" doc:"When the queue was paused for all groups; null if it is not paused."`
+	ID             string           `json:"id" format:"uuid" example:"0198c0de-0000-7000-8000-000000000001"`
+	Name           string           `json:"name" example:"orders"`
+	Namespace      string           `json:"namespace" example:"billing"`
+	Task           string           `json:"task" example:"invoice"`
+	CreatedAt      time.Time        `json:"createdAt" example:"2026-07-30T09:12:44.011Z"`
+	Options        QueueOptions     `json:"options"`
+	Partitions     []QueuePartition `json:"partitions" doc:"By name."`
+	Totals         QueueCounts      `json:"totals"`
+	RetainedBytes  int64            `json:"retainedBytes" doc:"Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment." example:"194883"`
+	Segments       QueueSegments    `json:"segments"`
+	SizeBytes      int64            `json:"sizeBytes" required:"false" doc:"Size of the retained messages as pushed: payloads, headers, transaction ids and keys." example:"410233"`
+	LagSeconds     int64            `json:"lagSeconds" required:"false" doc:"Age of the oldest pending message; 0 if there is none." example:"12"`
+	HeldBy         *string          `json:"heldBy" required:"false" nullable:"true" doc:"The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups."`
+	HeldMessages   int64            `json:"heldMessages" required:"false" doc:"Messages pending for that group." example:"0"`
+	PausedAt       *time.Time       `json:"pausedAt" required:"false" nullable:"true" doc:"When the queue was paused for all groups; null if it is not paused."`
+	PartitionCount int64            `json:"partitionCount" required:"false" doc:"The number of partitions, also if maxPartitions leaves them out." example:"16"`
 }
 
 // QueuePartition is one partition of a queue.

@@ -121,6 +121,8 @@ func fromPg(pg *pgconn.PgError, cause error) *Error {
 	switch {
 	case duplicate, describesInput(pg.Code):
 		e.Message, e.Detail, e.Hint, e.Field = pg.Message, pg.Detail, pg.Hint, pg.ColumnName
+	case pg.Code == "57014":
+		e.Message = "the database is not available, or the call exceeded its statement timeout"
 	case e.kind == ErrUnavailable:
 		e.Message = "the database is not available"
 	case e.kind == ErrRetry:

@@ -15,6 +15,15 @@ SELECT queen.list_lagging_partitions_v1(
 -- has a cursor.
 SELECT queen.get_consumer_group_v1(p_group => @consumer_group::text, p_tenant_id => @tenant_id::uuid)::json AS result;
 
+-- name: GetConsumerGroupUpTo :one
+-- GetConsumerGroupUpTo is GetConsumerGroup with only the pending partitions of the queues that have more than
+-- max_partitions, unless that is 0.
+SELECT queen.get_consumer_group_v1(
+    p_group => @consumer_group::text,
+    p_tenant_id => @tenant_id::uuid,
+    p_max_partitions => nullif(@max_partitions::integer, 0)
+)::json AS result;
+
 -- name: UpdateSubscription :one
 -- UpdateSubscription sets the time from which a consumer group starts in partitions that it has not read yet.
 SELECT queen.update_subscription_v1(

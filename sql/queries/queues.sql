@@ -24,12 +24,21 @@ SELECT * FROM queen.log_queue_stats_all_v1(p_tenant_id => @tenant_id::uuid);
 -- GetQueue returns a queue's options, totals and partitions as JSON.
 SELECT queen.get_queue_v1(p_queue => @queue::text, p_tenant_id => @tenant_id::uuid)::json AS result;
 
+-- name: GetQueueUpTo :one
+-- GetQueueUpTo is GetQueue without the partitions if there are more than max_partitions, unless that is 0.
+SELECT queen.get_queue_v1(
+    p_queue => @queue::text,
+    p_tenant_id => @tenant_id::uuid,
+    p_max_partitions => nullif(@max_partitions::integer, 0)
+)::json AS result;
+
 -- name: QueueDepth :one
 -- QueueDepth returns the backlog of a queue, in total and per partition.
 SELECT queen.log_queue_depth_v1(
     p_queue => @queue::text,
     p_group => sqlc.narg('consumer_group')::text,
-    p_tenant_id => @tenant_id::uuid
+    p_tenant_id => @tenant_id::uuid,
+    p_max_partitions => nullif(@max_partitions::integer, 0)
 )::json AS result;
 
 -- name: DeleteQueue :one

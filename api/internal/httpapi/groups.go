@@ -24,7 +24,8 @@ type groupHandler struct {
 }
 
 type groupInput struct {
-	Group string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
+	Group         string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
+	MaxPartitions int32  `query:"maxPartitions" minimum:"1" doc:"In a queue with more partitions, list only those with pending messages." example:"1000"`
 }
 
 type laggingInput struct {
@@ -148,7 +149,7 @@ func (h *groupHandler) getGroup(ctx context.Context, in *groupInput) (*rawReply,
 		return nil, invalid
 	}
 	return h.readJSON(ctx, "get", func(ctx context.Context, q db.Querier) ([]byte, error) {
-		return q.GetConsumerGroup(ctx, in.Group, auth.Tenant(ctx))
+		return q.GetConsumerGroupUpTo(ctx, db.GetConsumerGroupUpToParams{ConsumerGroup: in.Group, TenantID: auth.Tenant(ctx), MaxPartitions: in.MaxPartitions})
 	})
 }
 

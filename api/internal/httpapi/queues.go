@@ -38,9 +38,15 @@ type queueInput struct {
 	Queue string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
 }
 
+type queueDetailInput struct {
+	Queue         string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
+	MaxPartitions int32  `query:"maxPartitions" minimum:"1" doc:"If the queue has more partitions, list none, and take the totals from the last refresh if there has been one." example:"1000"`
+}
+
 type depthInput struct {
-	Queue string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
-	Group string `query:"group" doc:"Consumer group whose backlog is asked for. Absent or empty: the slowest group of each partition." example:"billing"`
+	Queue         string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
+	Group         string `query:"group" doc:"Consumer group whose backlog is asked for. Absent or empty: the slowest group of each partition." example:"billing"`
+	MaxPartitions int32  `query:"maxPartitions" minimum:"1" doc:"In a queue with more partitions, list only those with pending messages." example:"1000"`
 }
 
 func (h *queueHandler) register(api *router) {
@@ -64,7 +70,7 @@ func (h *queueHandler) register(api *router) {
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "get-queue", Method: http.MethodGet, Path: "/api/v1/resources/queues/{queue}", Tags: []string{"queues"},
 		Summary:     "Get a queue with its options, partitions and totals",
-		Description: "Computes current counts for every partition. With many partitions, prefer get-queue-depth.",
+		Description: "Computes current counts for every partition. With many partitions, set maxPartitions.",
 		Errors:      []int{http.StatusNotFound},
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.QueueDetail](api, "The queue.", nil)},
 	}, h.getQueue)
@@ -129,12 +135,12 @@ func (h *queueHandler) listQueues(ctx context.Context, in *listQueuesInput) (*ra
 	})
 }
 
-func (h *queueHandler) getQueue(ctx context.Context, in *queueInput) (*rawReply, error) {
+func (h *queueHandler) getQueue(ctx context.Context, in *queueDetailInput) (*rawReply, error) {
 	if invalid := checkName("queue", in.Queue); invalid != nil {
 		return nil, invalid
 	}
 	reply, err := h.readJSON(ctx, "get", func(ctx context.Context, q db.Querier) ([]byte, error) {
-		return q.GetQueue(ctx, in.Queue, auth.Tenant(ctx))
+		return q.GetQueueUpTo(ctx, db.GetQueueUpToParams{Queue: in.Queue, TenantID: auth.Tenant(ctx), MaxPartitions: in.MaxPartitions})
 	})
 	if err == nil && h.keyring.Queues.Tracking() && showsEncrypted(reply.Body) {
 		h.keyring.Queues.MarkEncrypted(ident.QueueKey{Tenant: auth.Tenant(ctx), Queue: in.Queue}) // the client now relies on it
@@ -158,7 +164,7 @@ func (h *queueHandler) getQueueDepth(ctx context.Context, in *depthInput) (*rawR
 	if invalid := checkName("group", in.Group); invalid != nil {
 		return nil, invalid
 	}
-	args := db.QueueDepthParams{Queue: in.Queue, ConsumerGroup: &in.Group, TenantID: auth.Tenant(ctx)}
+	args := db.QueueDepthParams{Queue: in.Queue, ConsumerGroup: &in.Group, TenantID: auth.Tenant(ctx), MaxPartitions: in.MaxPartitions}
 	return h.readJSON(ctx, "get", func(ctx context.Context, q db.Querier) ([]byte, error) {
 		return q.QueueDepth(ctx, args)
 	})

@@ -17,8 +17,10 @@ actions:
     update: {x-go-type: string}
   - target: $.components.schemas['KVOperation','KVPutRequest','KVResponse','KVResult','KVEntry','StreamStateOp','StreamStateRow'].properties.value
     update: {x-go-type: json.RawMessage, x-go-type-skip-optional-pointer: true}
-  # A first query parameter would add an argument to the released RetryMessage. A request editor can set it.
+  # A first query parameter would add an argument to these released methods. A request editor can set it.
   - target: $.paths['/api/v1/messages/{partitionId}/{transactionId}/retry'].post.parameters[?(@.name == 'onlyGroup')]
+    remove: true
+  - target: $.paths['/api/v1/resources/queues/{queue}','/api/v1/consumer-groups/{group}'].get.parameters[?(@.name == 'maxPartitions')]
     remove: true
   # The generator would rename the released constants of another enum that shares a value with these.
   - target: $.components.schemas.ScheduleRequest.properties.catchUp

@@ -98,11 +98,12 @@ func groupTable(groups []json.RawMessage) term.Table {
 type groupDetail map[string]groupOnQueue
 
 type groupOnQueue struct {
-	Partitions []partitionLag      `json:"partitions"`
-	Conflation bool                `json:"conflation"`
-	Controls   *wire.GroupControls `json:"controls"`
-	Kafka      *wire.KafkaGroup    `json:"kafka"`
-	Unordered  bool                `json:"unordered"`
+	Partitions  []partitionLag      `json:"partitions"`
+	Conflation  bool                `json:"conflation"`
+	Controls    *wire.GroupControls `json:"controls"`
+	Kafka       *wire.KafkaGroup    `json:"kafka"`
+	Unordered   bool                `json:"unordered"`
+	PendingOnly bool                `json:"pendingOnly"`
 }
 
 // partitionLag is a group's position on one partition.
@@ -215,6 +216,11 @@ the API response, which omits them. Kafka consumers of the group are listed last
 			}
 			if len(detail) == 0 {
 				return term.NothingToDo("group %q has no cursor", args[0])
+			}
+			for _, queue := range slices.Sorted(maps.Keys(detail)) {
+				if detail[queue].PendingOnly {
+					fmt.Fprintf(cmd.ErrOrStderr(), "queue %q has too many partitions to list; showing those with pending messages\n", queue)
+				}
 			}
 			return format.Print(cmd, text, func() term.Table { return groupDetailTable(detail) })
 		},
@@ -434,7 +440,7 @@ func previewSeek(cmd *cobra.Command, c client.Client, s client.SeekTarget) error
 
 // seekable returns the error that the seek would return.
 func seekable(ctx context.Context, c client.Client, s client.SeekTarget) error {
-	text, err := c.Queue(ctx, s.Queue)
+	text, err := c.Queue(ctx, s.Queue, client.AllPartitions)
 	var parts []partitionInfo
 	if err == nil {
 		_, parts, err = readQueue(text)

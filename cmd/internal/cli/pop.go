@@ -106,7 +106,7 @@ func runPop(cmd *cobra.Command, f *popFlags, queue string) error {
 	}
 	defer c.Close()
 	if req.Wait == 0 { // a waiting pop may subscribe before the queue exists
-		if _, err := c.Queue(cmd.Context(), queue); err != nil {
+		if _, err := c.Queue(cmd.Context(), queue, client.OnePartition); err != nil {
 			return err
 		}
 	}

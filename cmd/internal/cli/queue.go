@@ -30,21 +30,22 @@ type queueCounts struct {
 
 // queueInfo is the part of the API's documents that tables show.
 type queueInfo struct {
-	ID            string                     `json:"id"`
-	Name          string                     `json:"name"`
-	Namespace     string                     `json:"namespace"`
-	Task          string                     `json:"task"`
-	CreatedAt     string                     `json:"createdAt"`
-	Partitions    json.RawMessage            `json:"partitions"` // a number in the list, an array in the detail
-	StatsAge      *int64                     `json:"statsAge"`   // seconds; -1 if never counted
-	LagSeconds    *int64                     `json:"lagSeconds"`
-	SizeBytes     *int64                     `json:"sizeBytes"`
-	RetainedBytes int64                      `json:"retainedBytes"`
-	Segments      struct{ Segments int64 }   `json:"segments"`
-	Messages      queueCounts                `json:"messages"`
-	Totals        queueCounts                `json:"totals"`
-	Options       map[string]json.RawMessage `json:"options"`
-	PausedAt      *time.Time                 `json:"pausedAt"`
+	ID             string                     `json:"id"`
+	Name           string                     `json:"name"`
+	Namespace      string                     `json:"namespace"`
+	Task           string                     `json:"task"`
+	CreatedAt      string                     `json:"createdAt"`
+	Partitions     json.RawMessage            `json:"partitions"` // a number in the list, an array in the detail
+	PartitionCount int                        `json:"partitionCount"`
+	StatsAge       *int64                     `json:"statsAge"` // seconds; -1 if never counted
+	LagSeconds     *int64                     `json:"lagSeconds"`
+	SizeBytes      *int64                     `json:"sizeBytes"`
+	RetainedBytes  int64                      `json:"retainedBytes"`
+	Segments       struct{ Segments int64 }   `json:"segments"`
+	Messages       queueCounts                `json:"messages"`
+	Totals         queueCounts                `json:"totals"`
+	Options        map[string]json.RawMessage `json:"options"`
+	PausedAt       *time.Time                 `json:"pausedAt"`
 	hold
 }
 
@@ -125,13 +126,16 @@ func newQueueShowCmd() *cobra.Command {
 				return err
 			}
 			defer c.Close()
-			text, err := c.Queue(cmd.Context(), args[0])
+			text, err := c.Queue(cmd.Context(), args[0], client.ManyPartitions)
 			if err != nil {
 				return err
 			}
 			q, parts, err := readQueue(text)
 			if err != nil {
 				return err
+			}
+			if q.PartitionCount > len(parts) {
+				fmt.Fprintln(cmd.ErrOrStderr(), "the queue has too many partitions to list; its counts are from the last refresh")
 			}
 			return format.Print(cmd, text, func() term.Table { return detailTable(q, parts) })
 		},
@@ -148,6 +152,7 @@ func readQueue(text json.RawMessage) (q queueInfo, parts []partitionInfo, err er
 	if len(q.Partitions) > 0 {
 		err = client.Decode(q.Partitions, &parts)
 	}
+	q.PartitionCount = max(q.PartitionCount, len(parts)) // older servers do not send it
 	return q, parts, err
 }
 
@@ -162,7 +167,7 @@ func detailTable(q queueInfo, parts []partitionInfo) term.Table {
 	t := term.Lines(title, "")
 	t.Rows = append(t.Rows,
 		[]string{"PARTITIONS", "MESSAGES", "PENDING", "PROCESSING", "DEAD LETTERS", "LAG", "SIZE", "STORED SIZE", "SEGMENTS", "HELD BY"},
-		[]string{humanize.Comma(int64(len(parts))), number(q.Totals.Total), number(q.Totals.Pending), number(q.Totals.Processing),
+		[]string{humanize.Comma(int64(q.PartitionCount)), number(q.Totals.Total), number(q.Totals.Pending), number(q.Totals.Processing),
 			number(q.Totals.DeadLetter), durationCell(q.LagSeconds), sizeCell(q.SizeBytes), term.FormatSize(q.RetainedBytes),
 			humanize.Comma(q.Segments.Segments), q.heldByCell()},
 		[]string{""})
@@ -311,15 +316,15 @@ dead letters. Requires --yes; --dry-run previews the change.`,
 }
 
 func deleteQueue(cmd *cobra.Command, c client.Client, format term.Format, name string, dryRun, yes bool) error {
-	text, err := c.Queue(cmd.Context(), name)
+	text, err := c.Queue(cmd.Context(), name, client.ManyPartitions)
 	if err != nil {
 		return err
 	}
-	q, parts, err := readQueue(text)
+	q, _, err := readQueue(text)
 	if err != nil {
 		return err
 	}
-	d := deletion{Queue: name, DryRun: dryRun, Partitions: len(parts), Messages: value(q.Totals.Total),
+	d := deletion{Queue: name, DryRun: dryRun, Partitions: q.PartitionCount, Messages: value(q.Totals.Total),
 		DeadLetters: value(q.Totals.DeadLetter), Bytes: q.RetainedBytes, SizeBytes: q.SizeBytes}
 	if !dryRun && !yes {
 		return fmt.Errorf("%s; use --yes to confirm", d)

@@ -182,13 +182,20 @@ func (t *tailer) run(ctx context.Context, begin tailStart) error {
 
 // list refreshes the partition names.
 func (t *tailer) list(ctx context.Context) error {
-	text, err := t.client.Queue(ctx, t.queue)
+	limit := int32(client.AllPartitions)
+	if t.flags.partition != "" {
+		limit = client.ManyPartitions
+	}
+	text, err := t.client.Queue(ctx, t.queue, limit)
 	if err != nil {
 		return err
 	}
-	_, parts, err := readQueue(text)
+	q, parts, err := readQueue(text)
 	if err != nil {
 		return err
+	}
+	if q.PartitionCount > len(parts) {
+		parts = []partitionInfo{{Name: t.flags.partition}}
 	}
 	t.listed, t.names = time.Now(), t.names[:0]
 	for _, p := range parts {

@@ -33,7 +33,8 @@ type Client interface {
 	Pop(ctx context.Context, req PopRequest) ([]Message, error)
 	Ack(ctx context.Context, group string, items []AckItem) ([]AckResult, error)
 	Queues(ctx context.Context) (json.RawMessage, error)
-	Queue(ctx context.Context, name string) (json.RawMessage, error)
+	// Queue returns a queue in detail. If it has more than maxPartitions, they may be left out.
+	Queue(ctx context.Context, name string, maxPartitions int32) (json.RawMessage, error)
 	Configure(ctx context.Context, req ConfigureRequest) (json.RawMessage, error)
 	RetentionPreview(ctx context.Context, name string) (json.RawMessage, error)
 	DeleteQueue(ctx context.Context, name string) (json.RawMessage, error)
@@ -43,7 +44,7 @@ type Client interface {
 	StreamPartitions(ctx context.Context, r StreamPartitionsRequest) ([]wire.StreamPartition, error)
 	// Groups lists consumer groups, with one entry per queue.
 	Groups(ctx context.Context) (json.RawMessage, error)
-	// Group returns a group's cursors by queue.
+	// Group returns a group's cursors by queue; beyond ManyPartitions, only those with pending messages.
 	Group(ctx context.Context, name string) (json.RawMessage, error)
 	// Lagging lists the partitions with pending messages, for all groups.
 	Lagging(ctx context.Context) (json.RawMessage, error)
@@ -73,6 +74,13 @@ type Client interface {
 	Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions, each func(done []ReplayResult, of int) error) error
 	Close()
 }
+
+// Limits for the partitions that Queue returns. Listing a million would exceed the server's statement timeout.
+const (
+	AllPartitions  = 0
+	OnePartition   = 1
+	ManyPartitions = 100_000
+)
 
 // PushItem is one message to push.
 type PushItem struct {
@@ -185,7 +193,7 @@ func MissingQueue(ctx context.Context, c Client, queue string) error {
 	if queue == "" {
 		return nil
 	}
-	if _, err := c.Queue(ctx, queue); errors.Is(err, ErrNoQueue) {
+	if _, err := c.Queue(ctx, queue, OnePartition); errors.Is(err, ErrNoQueue) {
 		return err
 	}
 	return nil

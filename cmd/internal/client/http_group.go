@@ -29,7 +29,9 @@ func (c *HTTP) Group(ctx context.Context, name string) (json.RawMessage, error) 
 	if err := CheckPathNames(name); err != nil {
 		return nil, err
 	}
-	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.GetConsumerGroup(ctx, name) })
+	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+		return c.GetConsumerGroup(ctx, name, upTo(ManyPartitions))
+	})
 	if err != nil {
 		return nil, fmt.Errorf("show group %q: %w", name, err)
 	}

@@ -21,8 +21,20 @@ func (c *HTTP) Queues(ctx context.Context) (json.RawMessage, error) {
 }
 
 // Queue implements Client.
-func (c *HTTP) Queue(ctx context.Context, name string) (json.RawMessage, error) {
-	return c.ofQueue(ctx, "show", name, func(ctx context.Context) (*http.Response, error) { return c.GetQueue(ctx, name) })
+func (c *HTTP) Queue(ctx context.Context, name string, maxPartitions int32) (json.RawMessage, error) {
+	return c.ofQueue(ctx, "show", name, func(ctx context.Context) (*http.Response, error) {
+		return c.GetQueue(ctx, name, upTo(maxPartitions))
+	})
+}
+
+// upTo sets the parameter maxPartitions, which the generated methods lack.
+func upTo(partitions int32) rest.RequestEditorFn {
+	return func(_ context.Context, r *http.Request) error {
+		if partitions != AllPartitions {
+			r.URL.RawQuery = fmt.Sprint("maxPartitions=", partitions)
+		}
+		return nil
+	}
 }
 
 // RetentionPreview implements Client.

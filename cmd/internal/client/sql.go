@@ -271,8 +271,10 @@ func (c *SQL) Queues(ctx context.Context) (json.RawMessage, error) {
 func OwnTenant() uuid.UUID { return uuid.MustParse("00000000-0000-0000-0000-000000000001") }
 
 // Queue implements Client.
-func (c *SQL) Queue(ctx context.Context, name string) (json.RawMessage, error) {
-	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.GetQueue(ctx, name, OwnTenant()) })
+func (c *SQL) Queue(ctx context.Context, name string, maxPartitions int32) (json.RawMessage, error) {
+	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) {
+		return c.Queries.GetQueueUpTo(ctx, db.GetQueueUpToParams{Queue: name, TenantID: OwnTenant(), MaxPartitions: maxPartitions})
+	})
 	switch {
 	case err != nil && errors.Is(dberr.From(err), dberr.ErrNotFound):
 		return nil, noQueueError(name)

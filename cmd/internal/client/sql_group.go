@@ -19,7 +19,9 @@ func (c *SQL) Groups(ctx context.Context) (json.RawMessage, error) {
 
 // Group implements Client.
 func (c *SQL) Group(ctx context.Context, name string) (json.RawMessage, error) {
-	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.GetConsumerGroup(ctx, name, OwnTenant()) })
+	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) {
+		return c.Queries.GetConsumerGroupUpTo(ctx, db.GetConsumerGroupUpToParams{ConsumerGroup: name, TenantID: OwnTenant(), MaxPartitions: ManyPartitions})
+	})
 	if err != nil {
 		return nil, fmt.Errorf("show group %q: %w", name, err)
 	}

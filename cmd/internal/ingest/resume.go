@@ -165,7 +165,7 @@ func (r *pushRun) acceptRepeats(format string, args ...any) error {
 
 // lookUp returns the queue's id and dedup window.
 func (r *pushRun) lookUp(ctx context.Context) (id string, window time.Duration, err error) {
-	text, err := r.client.Queue(ctx, r.queue)
+	text, err := r.client.Queue(ctx, r.queue, client.OnePartition)
 	if err != nil {
 		return "", 0, err
 	}

@@ -1,5 +1,7 @@
 /*
- * Returns the backlog of each partition of a queue for the groups that _counted_positions defines.
+ * Returns the backlog of each partition of a queue for the groups that _counted_positions defines. With
+ * p_skip_finished it leaves out those that _unfinished_partitions does, which have nothing pending for a
+ * subscribed group.
  *
  * Isolation: any; one statement.
  * Bounds:    partitions x groups rows, the open messages, one segment lookup per unsettled partition, and
@@ -7,7 +9,8 @@
  */
 CREATE OR REPLACE FUNCTION queen._backlog(
     p_queue_id uuid,
-    p_group text
+    p_group text,
+    p_skip_finished boolean DEFAULT false
 ) RETURNS SETOF queen.backlog_row
 LANGUAGE sql STABLE AS $$
     WITH subscribed AS MATERIALIZED (
@@ -22,7 +25,11 @@ LANGUAGE sql STABLE AS $$
     FROM (
         SELECT
             h.*, c.leased + coalesce((w.open).processing, 0) AS leased, u.done, u.pending
-        FROM queen.partition_head h
+        FROM (
+            SELECT * FROM queen.partition_head x WHERE x.queue_id = p_queue_id AND NOT p_skip_finished
+            UNION ALL
+            SELECT * FROM queen._unfinished_partitions(p_queue_id) WHERE p_skip_finished
+        ) h
         CROSS JOIN LATERAL (
             SELECT
                 coalesce(
@@ -46,7 +53,6 @@ LANGUAGE sql STABLE AS $$
             OFFSET 0 -- compute them once
         ) w
         CROSS JOIN LATERAL queen._unread(h.id, h.log_start, h.head_offset, h.removed_frames, w.committed, w.open) u
-        WHERE h.queue_id = p_queue_id
         OFFSET 0 -- compute pending once
     ) d
 $$;

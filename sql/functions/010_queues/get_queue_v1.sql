@@ -2,22 +2,27 @@
  * Returns one queue in detail.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    partitions x groups rows, the queue's visible segment rows (without payloads) and its dead letters.
+ * Bounds:    partitions x groups rows, the queue's visible segment rows (without payloads) and its dead letters;
+ *            beyond p_max_partitions, that many index entries.
  * Raises:    QN404 if there is no such queue.
  */
 CREATE OR REPLACE FUNCTION queen.get_queue_v1(
     p_queue text,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_max_partitions integer DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET jit = off AS $$
 DECLARE
     r_queue queen.queues := queen._find_queue(p_queue, queen._tenant(p_tenant_id));
+    r_stored queen.stats := (
+        SELECT s FROM queen.stats s WHERE s.queue_id = r_queue.id AND queen._is_wide(r_queue.id, p_max_partitions));
 BEGIN
     RETURN (
         WITH whole AS (
             SELECT
+                count(*) AS partition_count,
                 coalesce(sum(p.total), 0) AS total,
                 coalesce(sum(p.pending), 0) AS pending,
                 coalesce(sum(p.processing), 0) AS processing,
@@ -36,6 +41,13 @@ BEGIN
                     'newestMessage', p.newest_message) ORDER BY p.name COLLATE "C"), '[]') AS partitions
             FROM queen._partition_details(r_queue.id) p
             CROSS JOIN LATERAL queen._stored(p.id, p.log_start) s
+            WHERE r_stored.queue_id IS NULL
+            HAVING r_stored.queue_id IS NULL
+            UNION ALL
+            SELECT r_stored.child_count, r_stored.total_messages, r_stored.pending_messages, r_stored.processing_messages,
+                r_stored.completed_messages, r_stored.dead_letter_messages, coalesce(r_stored.segment_count, 0),
+                coalesce(r_stored.retained_bytes, 0), coalesce(r_stored.size_bytes, 0), r_stored.oldest_pending_at, '[]'
+            WHERE r_stored.queue_id IS NOT NULL
         )
         SELECT json_build_object(
             'id', r_queue.id,
@@ -58,10 +70,12 @@ BEGIN
             'lagSeconds', queen._lag_seconds(w.oldest_pending_at, statement_timestamp()),
             'pausedAt', queen._utc_ms(r_queue.paused_at),
             'heldBy', h.consumer_group,
-            'heldMessages', coalesce(h.messages, 0))
+            'heldMessages', coalesce(h.messages, 0),
+            'partitionCount', w.partition_count)
         FROM whole w
-        LEFT JOIN queen._held_by(ARRAY[r_queue], true) h ON true);
+        LEFT JOIN queen._held_by(ARRAY[r_queue], r_stored.queue_id IS NULL) h ON true);
 END $$;
-COMMENT ON FUNCTION queen.get_queue_v1(text, uuid) IS
+COMMENT ON FUNCTION queen.get_queue_v1(text, uuid, integer) IS
 'Returns a queue''s options, totals and partitions as JSON. Each partition has its counts and the times of its oldest '
-'pending and newest message.';
+'pending and newest message. If the statistics refresh has counted the queue and it has more than p_max_partitions, the '
+'list is empty and the totals are the stored ones.';

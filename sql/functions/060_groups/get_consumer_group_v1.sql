@@ -8,13 +8,19 @@
  */
 CREATE OR REPLACE FUNCTION queen.get_consumer_group_v1(
     p_group text,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_max_partitions integer DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET jit = off AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
+    -- The group's queues in which only the partitions with pending messages are listed.
+    v_abridged uuid[] := ARRAY(
+        SELECT a.queue_id
+        FROM (SELECT DISTINCT x.queue_id FROM queen.group_activity x WHERE x.consumer_group = p_group OFFSET 0) a
+        WHERE queen._is_wide(a.queue_id, p_max_partitions));
 BEGIN
     PERFORM queen._check_name(p_group, 'consumerGroup');
     RETURN (
@@ -23,7 +29,8 @@ BEGIN
             'controls', queen._controls_if_any(queue_id, p_group),
             'kafka', n.kafka,
             'unordered', queen._is_unordered(d.any_partition, p_group),
-            'partitions', coalesce(d.partitions, '[]')) ORDER BY queue COLLATE "C"), '{}')
+            'partitions', coalesce(d.partitions, '[]'),
+            'pendingOnly', queue_id = ANY (v_abridged)) ORDER BY queue COLLATE "C"), '{}')
         FROM (
             SELECT s.queue_id, s.queue, (array_agg(s.partition_id))[1] AS any_partition, json_agg(json_build_object(
                 'partition', s.partition,
@@ -41,7 +48,7 @@ BEGIN
                 ORDER BY s.partition COLLATE "C") FILTER (WHERE s.has_cursor OR (
                     -- A Kafka group has no cursor in a partition until it commits there.
                     SELECT q.numbered_partitions > 0 FROM queen.queues q WHERE q.id = s.queue_id)) AS partitions
-            FROM queen._partition_lags(v_tenant, p_group) s
+            FROM queen._partition_lags(v_tenant, p_group, p_max_partitions) s
             LEFT JOIN LATERAL (
                 SELECT greatest((r.c).attempt_offset, s.done + 1) AS next_offset, (r.c).worker_id, (r.c).worker_name,
                     (r.c).lease_expires_at,
@@ -58,6 +65,7 @@ BEGIN
                     OFFSET 0 -- one key lookup per lagging partition
                 ) r
             ) k ON true
+            WHERE s.lag > 0 OR s.queue_id <> ALL (v_abridged)
             GROUP BY s.queue_id, s.queue
         ) d
         FULL JOIN (
@@ -66,8 +74,14 @@ BEGIN
             JOIN queen.queues q ON q.id = ANY (g.queue_ids) AND q.deleted_at IS NULL
             WHERE g.tenant_id = v_tenant AND g.name = p_group
         ) n USING (queue_id, queue)
-        WHERE d.partitions IS NOT NULL OR n.kafka IS NOT NULL OR queen._passed_before(queue_id, p_group) IS NOT NULL);
+        FULL JOIN (
+            SELECT q.id AS queue_id, q.name AS queue FROM queen.queues q
+            WHERE q.id = ANY (v_abridged) AND q.tenant_id = v_tenant AND q.deleted_at IS NULL
+        ) w USING (queue_id, queue)
+        WHERE d.partitions IS NOT NULL OR n.kafka IS NOT NULL OR w.queue_id IS NOT NULL
+           OR queen._passed_before(queue_id, p_group) IS NOT NULL);
 END $$;
-COMMENT ON FUNCTION queen.get_consumer_group_v1(text, uuid) IS
+COMMENT ON FUNCTION queen.get_consumer_group_v1(text, uuid, integer) IS
 'Returns a consumer group''s lag, consumed count and lease state for each partition where it has a cursor, and its '
-'Kafka members. The result is a JSON object keyed by queue, and is empty for an unknown group.';
+'Kafka members. The result is a JSON object keyed by queue, and is empty for an unknown group. In a queue with more '
+'than p_max_partitions, it lists only the partitions with pending messages.';

@@ -1,5 +1,6 @@
 /*
- * Returns the lag of a tenant's groups, with one row for each of _read_positions in _unfinished_partitions.
+ * Returns the lag of a tenant's groups, with one row for each of _read_positions in _unfinished_partitions. These
+ * include the finished ones of p_group, unless the queue has more than p_max_partitions.
  *
  * Isolation: any; one statement.
  * Bounds:    those partitions x groups; one segment lookup per unsettled partition and two per lagging
@@ -7,7 +8,8 @@
  */
 CREATE OR REPLACE FUNCTION queen._partition_lags(
     p_tenant_id uuid,
-    p_group text
+    p_group text,
+    p_max_partitions integer DEFAULT NULL
 ) RETURNS TABLE (
     queue_id uuid,
     queue text,
@@ -30,11 +32,12 @@ LANGUAGE sql STABLE AS $$
                THEN (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, d.done + 1) o) END,
            d.done, g.open
     FROM queen.queues q
-    CROSS JOIN LATERAL queen._unfinished_partitions(q.id, p_group) h
+    CROSS JOIN LATERAL queen._unfinished_partitions(q.id,
+        CASE WHEN queen._is_wide(q.id, p_max_partitions) IS NOT TRUE THEN p_group END) h
     CROSS JOIN LATERAL queen._read_positions(h.id, q.id) g
     CROSS JOIN LATERAL queen._unread(h.id, h.log_start, h.head_offset, h.removed_frames, g.committed, g.open) d
     WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
-      AND (p_group IS NULL OR g.consumer_group = p_group COLLATE "C")
+      AND queen._matches_group(g.consumer_group, p_group)
     OFFSET 0 -- look up oldest_at once, however often the caller uses it
 $$;
 

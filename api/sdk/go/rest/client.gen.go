@@ -1455,6 +1455,9 @@ type ConsumerGroupQueue struct {
 	// Partitions Those that the group has a cursor on, by name.
 	Partitions []ConsumerGroupPartition `json:"partitions"`
 
+	// PendingOnly Whether maxPartitions has left out the partitions without pending messages.
+	PendingOnly *bool `json:"pendingOnly,omitempty"`
+
 	// Unordered Whether the group receives the queue's messages without order.
 	Unordered *bool `json:"unordered,omitempty"`
 }
@@ -3930,6 +3933,11 @@ type QueueDetail struct {
 	// Namespace Example: billing
 	Namespace string       `json:"namespace"`
 	Options   QueueOptions `json:"options"`
+
+	// PartitionCount The number of partitions, also if maxPartitions leaves them out.
+	//
+	// Example: 16
+	PartitionCount *int64 `json:"partitionCount,omitempty"`
 
 	// Partitions By name.
 	Partitions []QueuePartition `json:"partitions"`
@@ -7540,6 +7548,9 @@ type ListQueuesParams struct {
 type GetQueueDepthParams struct {
 	// Group Consumer group whose backlog is asked for. Absent or empty: the slowest group of each partition.
 	Group *string `form:"group,omitempty" json:"group,omitempty"`
+
+	// MaxPartitions In a queue with more partitions, list only those with pending messages.
+	MaxPartitions *int32 `form:"maxPartitions,omitempty" json:"maxPartitions,omitempty"`
 }
 
 // ListPartitionsParams defines parameters for ListPartitions.
@@ -8980,7 +8991,7 @@ type ClientInterface interface {
 
 	// GetQueue Get a queue with its options, partitions and totals
 	//
-	// Computes current counts for every partition. With many partitions, prefer get-queue-depth.
+	// Computes current counts for every partition. With many partitions, set maxPartitions.
 	//
 	// Corresponds with GET /api/v1/resources/queues/{queue} (the `GetQueue` operationId).
 	GetQueue(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -11203,7 +11214,7 @@ func (c *Client) DeleteQueue(ctx context.Context, queue string, reqEditors ...Re
 
 // GetQueue Get a queue with its options, partitions and totals
 //
-// Computes current counts for every partition. With many partitions, prefer get-queue-depth.
+// Computes current counts for every partition. With many partitions, set maxPartitions.
 //
 // Corresponds with GET /api/v1/resources/queues/{queue} (the `GetQueue` operationId).
 func (c *Client) GetQueue(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -17487,6 +17498,18 @@ func NewGetQueueDepthRequest(server string, queue string, params *GetQueueDepthP
 
 		}
 
+		if params.MaxPartitions != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "maxPartitions", *params.MaxPartitions, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
 		if encoded := queryValues.Encode(); encoded != "" {
 			rawQueryFragments = append(rawQueryFragments, encoded)
 		}
@@ -21315,7 +21338,7 @@ type ClientWithResponsesInterface interface {
 
 	// GetQueueWithResponse Get a queue with its options, partitions and totals
 	//
-	// Computes current counts for every partition. With many partitions, prefer get-queue-depth.
+	// Computes current counts for every partition. With many partitions, set maxPartitions.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -36855,7 +36878,7 @@ func (c *ClientWithResponses) DeleteQueueWithResponse(ctx context.Context, queue
 
 // GetQueueWithResponse Get a queue with its options, partitions and totals
 //
-// Computes current counts for every partition. With many partitions, prefer get-queue-depth.
+// Computes current counts for every partition. With many partitions, set maxPartitions.
 //
 // Returns a wrapper object for the known response body format(s).
 //

@@ -868,7 +868,7 @@ export const deleteQueue = <ThrowOnError extends boolean = false>(options: Optio
 /**
  * Get a queue with its options, partitions and totals
  *
- * Computes current counts for every partition. With many partitions, prefer get-queue-depth.
+ * Computes current counts for every partition. With many partitions, set maxPartitions.
  */
 export const getQueue = <ThrowOnError extends boolean = false>(options: Options<GetQueueData, ThrowOnError>): RequestResult<GetQueueResponses, GetQueueErrors, ThrowOnError> => (options.client ?? client).get<GetQueueResponses, GetQueueErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

@@ -642,6 +642,10 @@ export type ConsumerGroupQueue = {
      */
     partitions: Array<ConsumerGroupPartition>;
     /**
+     * Whether maxPartitions has left out the partitions without pending messages.
+     */
+    pendingOnly?: boolean;
+    /**
      * Whether the group receives the queue's messages without order.
      */
     unordered?: boolean;
@@ -3037,6 +3041,10 @@ export type QueueDetail = {
     name: string;
     namespace: string;
     options: QueueOptions;
+    /**
+     * The number of partitions, also if maxPartitions leaves them out.
+     */
+    partitionCount?: number;
     /**
      * By name.
      */
@@ -6758,7 +6766,12 @@ export type GetConsumerGroupData = {
          */
         group: string;
     };
-    query?: never;
+    query?: {
+        /**
+         * In a queue with more partitions, list only those with pending messages.
+         */
+        maxPartitions?: number;
+    };
     url: '/api/v1/consumer-groups/{group}';
 };
 
@@ -10147,7 +10160,12 @@ export type GetQueueData = {
          */
         queue: string;
     };
-    query?: never;
+    query?: {
+        /**
+         * If the queue has more partitions, list none, and take the totals from the last refresh if there has been one.
+         */
+        maxPartitions?: number;
+    };
     url: '/api/v1/resources/queues/{queue}';
 };
 
@@ -10332,6 +10350,10 @@ export type GetQueueDepthData = {
          * Consumer group whose backlog is asked for. Absent or empty: the slowest group of each partition.
          */
         group?: string;
+        /**
+         * In a queue with more partitions, list only those with pending messages.
+         */
+        maxPartitions?: number;
     };
     url: '/api/v1/resources/queues/{queue}/depth';
 };

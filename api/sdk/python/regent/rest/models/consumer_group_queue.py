@@ -26,6 +26,7 @@ class ConsumerGroupQueue:
         controls (GroupControlsType0 | None | Unset):
         kafka (KafkaGroupType0 | None | Unset):
         unordered (bool | Unset): Whether the group receives the queue's messages without order.
+        pending_only (bool | Unset): Whether maxPartitions has left out the partitions without pending messages.
     """
 
     conflation: bool
@@ -33,6 +34,7 @@ class ConsumerGroupQueue:
     controls: GroupControlsType0 | None | Unset = UNSET
     kafka: KafkaGroupType0 | None | Unset = UNSET
     unordered: bool | Unset = UNSET
+    pending_only: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -64,6 +66,8 @@ class ConsumerGroupQueue:
 
         unordered = self.unordered
 
+        pending_only = self.pending_only
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -78,6 +82,8 @@ class ConsumerGroupQueue:
             field_dict["kafka"] = kafka
         if unordered is not UNSET:
             field_dict["unordered"] = unordered
+        if pending_only is not UNSET:
+            field_dict["pendingOnly"] = pending_only
 
         return field_dict
 
@@ -137,12 +143,15 @@ class ConsumerGroupQueue:
 
         unordered = d.pop("unordered", UNSET)
 
+        pending_only = d.pop("pendingOnly", UNSET)
+
         consumer_group_queue = cls(
             conflation=conflation,
             partitions=partitions,
             controls=controls,
             kafka=kafka,
             unordered=unordered,
+            pending_only=pending_only,
         )
 
         consumer_group_queue.additional_properties = d

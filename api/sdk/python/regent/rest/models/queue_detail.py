@@ -42,6 +42,7 @@ class QueueDetail:
         size_bytes (int | Unset): Size of the retained messages as pushed: payloads, headers, transaction ids and keys.
         paused_at (datetime.datetime | None | Unset): When the queue was paused for all groups; null if it is not
             paused.
+        partition_count (int | Unset): The number of partitions, also if maxPartitions leaves them out.
     """
 
     created_at: datetime.datetime
@@ -59,6 +60,7 @@ class QueueDetail:
     lag_seconds: int | Unset = UNSET
     size_bytes: int | Unset = UNSET
     paused_at: datetime.datetime | None | Unset = UNSET
+    partition_count: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -105,6 +107,8 @@ class QueueDetail:
         else:
             paused_at = self.paused_at
 
+        partition_count = self.partition_count
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -131,6 +135,8 @@ class QueueDetail:
             field_dict["sizeBytes"] = size_bytes
         if paused_at is not UNSET:
             field_dict["pausedAt"] = paused_at
+        if partition_count is not UNSET:
+            field_dict["partitionCount"] = partition_count
 
         return field_dict
 
@@ -199,6 +205,8 @@ class QueueDetail:
 
         paused_at = _parse_paused_at(d.pop("pausedAt", UNSET))
 
+        partition_count = d.pop("partitionCount", UNSET)
+
         queue_detail = cls(
             created_at=created_at,
             id=id,
@@ -215,6 +223,7 @@ class QueueDetail:
             lag_seconds=lag_seconds,
             size_bytes=size_bytes,
             paused_at=paused_at,
+            partition_count=partition_count,
         )
 
         queue_detail.additional_properties = d

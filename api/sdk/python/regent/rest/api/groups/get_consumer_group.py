@@ -8,17 +8,26 @@ from ... import errors
 from ...client import AuthenticatedClient, Client
 from ...models.error import Error
 from ...models.get_consumer_group_response_200 import GetConsumerGroupResponse200
-from ...types import Response
+from ...types import UNSET, Response, Unset
 
 
 def _get_kwargs(
     group: str,
+    *,
+    max_partitions: int | Unset = UNSET,
 ) -> dict[str, Any]:
+    params: dict[str, Any] = {}
+
+    params["maxPartitions"] = max_partitions
+
+    params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
+
     _kwargs: dict[str, Any] = {
         "method": "get",
         "url": "/api/v1/consumer-groups/{group}".format(
             group=quote(str(group), safe=""),
         ),
+        "params": params,
     }
 
     return _kwargs
@@ -83,6 +92,7 @@ def sync_detailed(
     group: str,
     *,
     client: AuthenticatedClient,
+    max_partitions: int | Unset = UNSET,
 ) -> Response[Error | GetConsumerGroupResponse200]:
     """Get a consumer group
 
@@ -91,6 +101,8 @@ def sync_detailed(
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
+        max_partitions (int | Unset): In a queue with more partitions, list only those with
+            pending messages.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -102,6 +114,7 @@ def sync_detailed(
 
     kwargs = _get_kwargs(
         group=group,
+        max_partitions=max_partitions,
     )
 
     response = client.get_httpx_client().request(
@@ -115,6 +128,7 @@ def sync(
     group: str,
     *,
     client: AuthenticatedClient,
+    max_partitions: int | Unset = UNSET,
 ) -> Error | GetConsumerGroupResponse200 | None:
     """Get a consumer group
 
@@ -123,6 +137,8 @@ def sync(
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
+        max_partitions (int | Unset): In a queue with more partitions, list only those with
+            pending messages.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -135,6 +151,7 @@ def sync(
     return sync_detailed(
         group=group,
         client=client,
+        max_partitions=max_partitions,
     ).parsed
 
 
@@ -142,6 +159,7 @@ async def asyncio_detailed(
     group: str,
     *,
     client: AuthenticatedClient,
+    max_partitions: int | Unset = UNSET,
 ) -> Response[Error | GetConsumerGroupResponse200]:
     """Get a consumer group
 
@@ -150,6 +168,8 @@ async def asyncio_detailed(
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
+        max_partitions (int | Unset): In a queue with more partitions, list only those with
+            pending messages.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -161,6 +181,7 @@ async def asyncio_detailed(
 
     kwargs = _get_kwargs(
         group=group,
+        max_partitions=max_partitions,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -172,6 +193,7 @@ async def asyncio(
     group: str,
     *,
     client: AuthenticatedClient,
+    max_partitions: int | Unset = UNSET,
 ) -> Error | GetConsumerGroupResponse200 | None:
     """Get a consumer group
 
@@ -180,6 +202,8 @@ async def asyncio(
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
+        max_partitions (int | Unset): In a queue with more partitions, list only those with
+            pending messages.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -193,5 +217,6 @@ async def asyncio(
         await asyncio_detailed(
             group=group,
             client=client,
+            max_partitions=max_partitions,
         )
     ).parsed

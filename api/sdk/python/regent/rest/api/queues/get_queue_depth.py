@@ -15,10 +15,13 @@ def _get_kwargs(
     queue: str,
     *,
     group: str | Unset = UNSET,
+    max_partitions: int | Unset = UNSET,
 ) -> dict[str, Any]:
     params: dict[str, Any] = {}
 
     params["group"] = group
+
+    params["maxPartitions"] = max_partitions
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -98,6 +101,7 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
     group: str | Unset = UNSET,
+    max_partitions: int | Unset = UNSET,
 ) -> Response[Error | QueueDepth]:
     """Get the backlog of a queue
 
@@ -107,6 +111,8 @@ def sync_detailed(
         queue (str): Name of the queue, percent-encoded.
         group (str | Unset): Consumer group whose backlog is asked for. Absent or empty: the
             slowest group of each partition.
+        max_partitions (int | Unset): In a queue with more partitions, list only those with
+            pending messages.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -119,6 +125,7 @@ def sync_detailed(
     kwargs = _get_kwargs(
         queue=queue,
         group=group,
+        max_partitions=max_partitions,
     )
 
     response = client.get_httpx_client().request(
@@ -133,6 +140,7 @@ def sync(
     *,
     client: AuthenticatedClient,
     group: str | Unset = UNSET,
+    max_partitions: int | Unset = UNSET,
 ) -> Error | QueueDepth | None:
     """Get the backlog of a queue
 
@@ -142,6 +150,8 @@ def sync(
         queue (str): Name of the queue, percent-encoded.
         group (str | Unset): Consumer group whose backlog is asked for. Absent or empty: the
             slowest group of each partition.
+        max_partitions (int | Unset): In a queue with more partitions, list only those with
+            pending messages.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -155,6 +165,7 @@ def sync(
         queue=queue,
         client=client,
         group=group,
+        max_partitions=max_partitions,
     ).parsed
 
 
@@ -163,6 +174,7 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
     group: str | Unset = UNSET,
+    max_partitions: int | Unset = UNSET,
 ) -> Response[Error | QueueDepth]:
     """Get the backlog of a queue
 
@@ -172,6 +184,8 @@ async def asyncio_detailed(
         queue (str): Name of the queue, percent-encoded.
         group (str | Unset): Consumer group whose backlog is asked for. Absent or empty: the
             slowest group of each partition.
+        max_partitions (int | Unset): In a queue with more partitions, list only those with
+            pending messages.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -184,6 +198,7 @@ async def asyncio_detailed(
     kwargs = _get_kwargs(
         queue=queue,
         group=group,
+        max_partitions=max_partitions,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -196,6 +211,7 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
     group: str | Unset = UNSET,
+    max_partitions: int | Unset = UNSET,
 ) -> Error | QueueDepth | None:
     """Get the backlog of a queue
 
@@ -205,6 +221,8 @@ async def asyncio(
         queue (str): Name of the queue, percent-encoded.
         group (str | Unset): Consumer group whose backlog is asked for. Absent or empty: the
             slowest group of each partition.
+        max_partitions (int | Unset): In a queue with more partitions, list only those with
+            pending messages.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -219,5 +237,6 @@ async def asyncio(
             queue=queue,
             client=client,
             group=group,
+            max_partitions=max_partitions,
         )
     ).parsed
