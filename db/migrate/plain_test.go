@@ -66,6 +66,21 @@ func TestPlainScriptsOfSeveralReleasesInOneTransaction(t *testing.T) {
 	require.Equal(t, `%s :a ? \:b`, scalar[string](t, b.conn, `SELECT queen._g()`))
 }
 
+// Until the old function is gone, a call without the new argument matches both.
+func TestPlainUpgradeAddsAParameterWithADefault(t *testing.T) {
+	t.Parallel()
+	first, second := small(1, 1), indexed()
+	for parameters, src := range map[string]source{"": first, "p int DEFAULT 1": second} {
+		src.functions.(fstest.MapFS)["010/g.sql"] = &fstest.MapFile{Data: []byte(`
+			CREATE OR REPLACE FUNCTION queen._g(` + parameters + `) RETURNS int LANGUAGE sql AS 'SELECT 7';
+			CREATE OR REPLACE FUNCTION queen.h() RETURNS int LANGUAGE sql AS 'SELECT queen._g()';`)}
+	}
+	b := setup(t)
+	require.NoError(t, runPlain(t, b.conn, plain(t, first, extensionVersion{})))
+	require.NoError(t, runPlain(t, b.conn, plain(t, second, versionOf(t, first))))
+	require.Equal(t, 7, scalar[int](t, b.conn, `SELECT queen.h()`))
+}
+
 func TestPlainUpgradeByAnAdministrator(t *testing.T) {
 	t.Parallel()
 	b := setup(t)

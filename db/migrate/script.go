@@ -91,7 +91,7 @@ func (t target) upgrade(after int64) []string {
 	for _, f := range t.files {
 		script = append(script, f.replacement())
 	}
-	return append(script, do(sqlRevokePublic), sqlValidate, sqlDropLeftovers, sqlRecord(t), sqlRestoreSettings)
+	return append(script, do(sqlRevokePublic), sqlDropLeftovers, sqlValidate, sqlRecord(t), sqlRestoreSettings)
 }
 
 func sqlApplied(version int64) string {
