@@ -280,3 +280,12 @@ func TestCursorFromRetentionIgnoresTheOutcomesOfADeletedGroup(t *testing.T) {
 	r.exec(`SELECT queen.pop_v1('q', 1, 'g', 'p1', p_auto_ack => true)`)
 	r.wants(r.a, `SELECT state FROM queen.get_job_v1(queen.reference_v1('q', 'p1', 'job', 1), 'g')`, "completed")
 }
+
+// Counting the backlog of a group that replays a wide queue does not look up its position in each partition.
+func TestBacklogOfAReplayIsCountedWithoutLookups(t *testing.T) {
+	r := dormantQueue(t, 1100)
+	r.exec(`SELECT queen.pop_v1('q', 1, 'g', p_auto_ack => true), queen.log_refresh_all_stats_v1()`)
+	const lag = `SELECT (queen.list_consumer_groups_v1() #>> '{0,totalLag}')::bigint`
+	r.wants(r.a, lag, int64(1099))
+	require.Less(t, buffers(t, r.db.Conn(t), lag), 2*1100)
+}

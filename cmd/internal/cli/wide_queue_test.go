@@ -49,7 +49,7 @@ func TestCommandsOnAQueueWithTooManyPartitionsToList(t *testing.T) {
 		require.NotContains(t, shown.Out, "done")
 		require.Contains(t, shown.Err, "too many partitions")
 
-		require.Contains(t, run("tail", "q", "--partition", "open").Out, "first")
 		require.Contains(t, run("queue", "delete", "q", "--dry-run", "-o", "table").Out, "100,002 partitions")
 	}
+	require.Contains(t, clitest.Call(t, "", "tail", "q", "--partition", "open", "--dsn", s.DSN(t)).Out, "first")
 }

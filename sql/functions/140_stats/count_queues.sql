@@ -22,6 +22,7 @@ LANGUAGE sql STABLE AS $$
         FROM (
             -- The view would start a segment lookup for every row, which costs more than the rest of the scan.
             SELECT p.id, p.queue_id, p.log_start, p.removed_frames, p.removed_bytes, p.oldest_live_at, p.last_write_at,
+                p.created_at,
                 CASE WHEN p.settled THEN p.last_offset
                      ELSE (SELECT v.head_offset FROM queen.partition_head v WHERE v.id = p.id) END AS head,
                 CASE WHEN p.settled THEN p.last_cum
@@ -99,7 +100,13 @@ LANGUAGE sql STABLE AS $$
         FROM partitions p
         JOIN incomplete r ON r.queue_id = p.queue_id AND p.total > 0
             AND NOT queen._is_dormant(p.last_write_at, (r.subscription).passed_before)
-        CROSS JOIN LATERAL (SELECT greatest(queen._unstarted_position(r.subscription, p.id), p.log_start - 1) AS done) d
+        CROSS JOIN LATERAL (
+            -- A group that replays a wide queue has all of most partitions to read, which needs no lookup.
+            SELECT greatest(p.log_start - 1, CASE
+                WHEN (p.oldest_live_at >= (r.subscription).replay_from AND p.created_at < (r.subscription).created_at) IS NOT TRUE
+                THEN queen._unstarted_position(r.subscription, p.id) END) AS done
+            OFFSET 0 -- compute it once
+        ) d
         CROSS JOIN LATERAL (SELECT queen._owed(p.id, p.log_start, p.head, p.removed_frames, d.done) AS lag) o
         WHERE EXISTS (SELECT FROM incomplete) AND o.lag > 0
           AND NOT EXISTS (SELECT FROM cursors c WHERE c.id = p.id AND c.consumer_group = r.consumer_group)
