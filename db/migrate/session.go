@@ -180,23 +180,21 @@ func (s *session) refusePooler(ctx context.Context) error {
 		return fmt.Errorf("connect to probe for a pooler: %w", err)
 	}
 	defer other.Close(context.WithoutCancel(ctx))
-	tx, err := other.Begin(ctx)
-	if err != nil {
-		return fmt.Errorf("probe for a pooler: %w", err)
+	// The pooler's other clients can hold our backend just while the second one begins, so one probe may miss it.
+	for probe := 0; probe < 8 && err == nil; probe++ {
+		err = pgx.BeginFunc(ctx, other, func(tx pgx.Tx) error {
+			taken, err := backendPID(ctx, tx)
+			if err != nil {
+				return err
+			}
+			after, err := backendPID(ctx, s.conn)
+			if err == nil && (taken == before || after != before) {
+				return ErrPooler
+			}
+			return err
+		})
 	}
-	defer func() { _ = tx.Rollback(context.WithoutCancel(ctx)) }()
-	taken, err := backendPID(ctx, tx)
-	if err != nil {
-		return err
-	}
-	after, err := backendPID(ctx, s.conn)
-	if err != nil {
-		return err
-	}
-	if taken == before || after != before {
-		return ErrPooler
-	}
-	return nil
+	return err
 }
 
 // lock takes the migration lock by polling. A blocking lock would hold a
