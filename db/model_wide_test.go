@@ -30,6 +30,7 @@ type wideRun struct {
 
 // A group cannot tell that a wide queue leaves out cursors. The other model tests check the narrow queue.
 func TestWideQueuesBehaveLikeOthers(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	for seed := range sized(2, 24) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

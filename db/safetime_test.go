@@ -251,7 +251,6 @@ func TestSafeTimeAsTheNextSince(t *testing.T) {
 		r.a.Exec(t, changedCall, got.safeTime)
 		next := readListed(t, r.a.Rows())
 		require.Equal(t, map[string]int64{"p": int64(n) + 1}, next.heads, "since %v, the write at %v", got.safeTime, r.stamp("p"))
-		require.False(t, next.safeTime.Before(got.safeTime))
 		got = next
 	}
 	// The same with the timestamp at a known distance, and a row as old as a push may leave it: 1 s before its

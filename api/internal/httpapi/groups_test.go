@@ -62,7 +62,7 @@ func TestConsumerGroupResponseFormat(t *testing.T) {
 		"totalLag": 2.0, "maxTimeLag": 0.0, "state": "Dead", "storage": "segments", "subscriptionMode": nil, "subscriptionTimestamp": nil,
 		"subscriptionCreatedAt": nil, "conflation": false, "groupState": "behind", "controls": nil,
 	}}, withoutTimeLags(list), "pinned: not registered, one cursor")
-	require.Equal(t, map[string]any{"q": map[string]any{"conflation": false, "controls": nil, "kafka": nil, "unordered": false, "partitions": []any{map[string]any{
+	require.Equal(t, map[string]any{"q": map[string]any{"conflation": false, "controls": nil, "kafka": nil, "unordered": false, "pendingOnly": false, "partitions": []any{map[string]any{
 		"partition": "p", "workerId": lease, "lastConsumedAt": nil, "totalConsumed": 0.0, "offsetLag": 2.0, "timeLagSeconds": 0.0, "leaseActive": true,
 		"stuckOffset": nil, "stuckDeliveries": nil, "lastError": nil, "stuckReason": nil, "worker": nil,
 	}}}}, withoutTimeLags(apitest.DecodeStatus(t, ts.Get("/api/v1/consumer-groups/g"), 200)))

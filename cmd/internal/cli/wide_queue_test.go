@@ -20,6 +20,7 @@ func TestCommandsOnAQueueWithTooManyPartitionsToList(t *testing.T) {
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	s := clitest.LaunchDev(t, dir)
+	defer s.Signal(t, os.Interrupt)
 	conn, err := pgx.Connect(t.Context(), s.DSN(t))
 	require.NoError(t, err)
 	defer conn.Close(t.Context())

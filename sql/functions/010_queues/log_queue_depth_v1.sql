@@ -19,7 +19,7 @@ DECLARE
     v_group text := nullif(p_group, '');
     r_queue queen.queues := queen._find_queue(p_queue, queen._tenant(p_tenant_id));
     v_conflation boolean := queen._conflates(r_queue.id, v_group);
-    v_pending_only boolean := queen._is_wide(r_queue.id, p_max_partitions) IS TRUE;
+    v_pending_only boolean := queen._is_wide(r_queue.id, p_max_partitions);
     v_skips_finished boolean := v_pending_only AND (v_group IS NULL OR queen._subscribed_groups(r_queue.id, v_group) <> '{}');
 BEGIN
     RETURN (

@@ -1,15 +1,15 @@
 -- A wide queue, such as one with a partition per order, can have millions of finished partitions. Operations on a whole
 -- group use the functions in this file to pass over them.
 
--- Reports whether a queue has more than p_partitions partitions. A Kafka topic never exceeds the default.
+-- Reports whether a queue has more than p_partitions, where NULL is no limit. A Kafka topic never exceeds the default.
 CREATE OR REPLACE FUNCTION queen._is_wide(p_queue_id uuid, p_partitions integer DEFAULT 1024) RETURNS boolean
-LANGUAGE plpgsql STABLE STRICT
+LANGUAGE plpgsql STABLE
 SET enable_seqscan = off
 SET enable_bitmapscan = off
 SET enable_sort = off AS $$
 BEGIN
-    PERFORM FROM queen.log_partitions p WHERE p.queue_id = p_queue_id ORDER BY p.last_write_at
-    OFFSET greatest(p_partitions, 0) LIMIT 1;
+    PERFORM FROM queen.log_partitions p WHERE p.queue_id = p_queue_id AND p_partitions IS NOT NULL
+    ORDER BY p.last_write_at OFFSET greatest(p_partitions, 0) LIMIT 1;
     RETURN FOUND;
 END $$;
 

@@ -33,7 +33,7 @@ LANGUAGE sql STABLE AS $$
            d.done, g.open
     FROM queen.queues q
     CROSS JOIN LATERAL queen._unfinished_partitions(q.id,
-        CASE WHEN queen._is_wide(q.id, p_max_partitions) IS NOT TRUE THEN p_group END) h
+        CASE WHEN NOT queen._is_wide(q.id, p_max_partitions) THEN p_group END) h
     CROSS JOIN LATERAL queen._read_positions(h.id, q.id) g
     CROSS JOIN LATERAL queen._unread(h.id, h.log_start, h.head_offset, h.removed_frames, g.committed, g.open) d
     WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
