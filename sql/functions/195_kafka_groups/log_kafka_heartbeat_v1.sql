@@ -68,7 +68,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 /*
- * Makes sure that a server's seen_until is not before this call. 
+ * Makes sure that a server's seen_until is not before this call.
  *
  * Locks:     if it must be set, the server's advisory lock. The caller must not wait for another lock afterwards.
  */
