@@ -23,6 +23,17 @@ BEGIN
       AND (d.queue_id IS NOT NULL OR (SELECT w.written FROM queen._written_since(q.id, p_since) w));
 END $$;
 
+-- Returns the queue of each dead letter since p_since. Without statistics, the planner would read all dead letters.
+CREATE OR REPLACE FUNCTION queen._queues_with_new_dead_letters(p_since timestamptz) RETURNS SETOF uuid
+LANGUAGE plpgsql STABLE
+SET enable_seqscan = off
+SET enable_sort = off AS $$
+BEGIN
+    RETURN QUERY
+    SELECT (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = l.partition_id)
+    FROM queen.log_dlq l WHERE l.failed_at >= p_since ORDER BY l.failed_at;
+END $$;
+
 /*
  * Returns the queues whose counts may have changed since the previous call. Pushes, pops and acks do no work for this:
  * it reads the times that they record anyway. Pops and acks record only that a group was active. That counts as a
@@ -57,13 +68,7 @@ BEGIN
         UNION
         SELECT queen._changed_logs(v_since)
         UNION
-        SELECT (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = d.partition_id)
-        FROM (
-            -- The order makes the planner use the index.
-            SELECT l.partition_id FROM queen.log_dlq l WHERE l.failed_at >= v_since AND v_since > '-infinity'
-            ORDER BY l.failed_at
-            OFFSET 0
-        ) d
+        SELECT queen._queues_with_new_dead_letters(v_since) WHERE v_since > '-infinity'
         UNION
         SELECT q.id
         FROM queen.queue_changes x
