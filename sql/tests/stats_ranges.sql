@@ -59,6 +59,7 @@ BEGIN
 
     DELETE FROM queen.log_partitions WHERE id > lpad('9000', 32, '0')::uuid;
     FOR i IN 1..12 LOOP
+        UPDATE queen.stats SET counted_at = counted_at - interval '1 hour'; -- an unchanged queue is rarely due
         PERFORM queen.log_refresh_all_stats_v1(p_due_only => true);
     END LOOP;
     ASSERT (SELECT child_count FROM queen.stats WHERE stat_type = 'queue') = 9000, 'the rotation corrects a manual edit';
