@@ -84,7 +84,7 @@ BEGIN
     ASSERT (SELECT (queen._parse_changed_cursor(c.next)).safe_time FROM queen.log_partitions_changed_v1('{q}', ARRAY['2026-01-01Z']::timestamptz[], ARRAY[v_next], '{1}') c WHERE c.next IS NOT NULL)
         = '2026-01-01Z', 'the cursor carries it forward';
     SELECT queen._changed_cursor('t', q.id, '2999-01-01Z', '2026-01-01Z', 'a') INTO v_next FROM queen.queues q WHERE q.name = 'q';
-    ASSERT (SELECT bool_and(c.safe_time < now()) FROM queen.log_partitions_changed_v1('{q}', ARRAY['2026-01-01Z']::timestamptz[], ARRAY[v_next]) c), 'a cursor cannot raise it';
+    ASSERT (SELECT bool_and(c.safe_time < clock_timestamp()) FROM queen.log_partitions_changed_v1('{q}', ARRAY['2026-01-01Z']::timestamptz[], ARRAY[v_next]) c), 'a cursor cannot raise it';
 
     ASSERT pg_temp.fails($q$SELECT queen.partitions_changed_v1('x')$q$) = 'QN404 Queue not found', 'unknown';
     ASSERT pg_temp.fails($q$SELECT queen.partitions_changed_v1('q', NULL, 'x')$q$) = 'QN400 p_after is no cursor of this queue and mode', 'bad cursor';

@@ -26,7 +26,7 @@ BEGIN
     SELECT x.lease_id INTO v_lease FROM queen.log_pop_v1('q', 'p', 'g', 1, p_lease_seconds => 600) x LIMIT 1;
     ASSERT pg_temp.active('g') AND pg_temp.leased('g') BETWEEN 500 AND 600, 'a pop records activity and the lease end';
     ASSERT (SELECT count(*) = 1 FROM queen.group_activity), 'one row per group';
-    UPDATE queen.group_activity SET last_active_at = clock_timestamp() + interval '1 minute';
+    UPDATE queen.group_activity SET last_active_at = clock_timestamp() + interval '1 minute', popped_at = clock_timestamp() + interval '1 minute';
     SELECT string_agg(a.ctid::text, ' ') INTO v_row FROM queen.group_activity a;
     PERFORM queen.log_pop_v1('q', 'p', 'g', 1, p_lease_seconds => 60), queen.log_extend_lease_v1(v_lease, 60), queen.log_ack_upto_v1(ARRAY[v_id], '{g}', ARRAY[v_lease], '{-1}');
     ASSERT (SELECT string_agg(a.ctid::text, ' ') FROM queen.group_activity a) = v_row, 'written at most once a second';

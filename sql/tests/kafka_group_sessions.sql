@@ -124,7 +124,7 @@ DO $$ BEGIN
     PERFORM pg_temp.leave('a'), pg_temp.leave('b');
     PERFORM pg_temp.is(pg_temp.is_committed('nobody', -1, 3), false, 'the first commit without a member must be recorded');
     PERFORM pg_temp.commit('nobody', -1, 3), pg_temp.is(pg_temp.is_committed('nobody', -1, 3), true);
-    UPDATE queen.group_activity SET popped_at = now();
+    UPDATE queen.group_activity SET popped_at = clock_timestamp();
     PERFORM pg_temp.is(pg_temp.is_committed('nobody', -1, 3), false, 'workers have taken over');
 END $$;
 ROLLBACK;

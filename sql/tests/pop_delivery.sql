@@ -503,7 +503,7 @@ BEGIN
     c := pg_temp.cursor('again');
     ASSERT r.lease_id = '' AND r.lease_expires_at IS NULL AND r.delivery_attempt = 1 AND r.last_offset = 3, 'got ' || r::text;
     ASSERT (c.committed, c.total_consumed, c.lease_conflated) = (3, 4, false) AND num_nulls(c.batch_end, c.worker_id, c.lease_expires_at, c.lease_acquired_at) = 4, 'got ' || c::text;
-    ASSERT (SELECT a.last_active_at > now() AND a.leased_until < now() + interval '50 s' FROM queen.group_activity a WHERE a.queue_id = v_queue AND a.consumer_group = 'g'), 'active, without a lease';
+    ASSERT (SELECT a.last_active_at > now() AND a.leased_until <= clock_timestamp() FROM queen.group_activity a WHERE a.queue_id = v_queue AND a.consumer_group = 'g'), 'active, without a lease';
 
     -- Rows below log_start are invisible: the cursor goes on at the start.
     UPDATE queen.log_partitions p SET log_start = 8 WHERE p.id = v_part;

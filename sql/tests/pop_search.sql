@@ -280,7 +280,7 @@ DECLARE
     v_queue uuid := pg_temp.make('short', 12, '10 s'); -- so old that the next push writes the row
 BEGIN
     PERFORM queen.log_push_v1('{short,short,short}', '{1,2,3}', '{3,3,3}', '{1,2,3,1,2,3,1,2,3}');
-    UPDATE queen.log_partitions p SET settled = false, last_write_at = now() + interval '1 minute' WHERE p.queue_id = v_queue AND p.name IN ('1', '2', '3', '4', '5', '6', '12');
+    UPDATE queen.log_partitions p SET settled = false, last_write_at = clock_timestamp() + interval '1 minute' WHERE p.queue_id = v_queue AND p.name IN ('1', '2', '3', '4', '5', '6', '12');
     PERFORM queen.log_push_v1('{short,short,short,short,short}', '{1,2,3,4,12}', '{2,2,2,2,1}', '{1,2,1,2,1,2,1,2,1}'); -- leaves the rows alone
     ASSERT (SELECT count(*) FROM queen.log_partitions p WHERE p.queue_id = v_queue AND NOT p.settled AND p.last_offset = 3) = 3, 'three rows are behind their heads';
     UPDATE queen.log_consumers c SET committed = v.at FROM queen.log_partitions p, (VALUES ('1', 5), ('2', 4), ('3', 3), ('4', 1), ('5', 7), ('6', 0), ('12', 1)) v (name, at)

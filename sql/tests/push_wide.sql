@@ -4,7 +4,8 @@ BEGIN;
 SELECT setseed(0.4711);
 SELECT queen.configure_queue_v1(q, '{"dedupWindowSeconds": 3600}') FROM unnest(ARRAY['many', 'single']) q;
 
--- Everything stored for a queue, except timestamps and random values.
+-- Everything stored for a queue, except timestamps and random values. Whether a row is settled depends on the time between
+-- pushes, but a settled one must be at the head.
 CREATE FUNCTION pg_temp.stored(p_queue text) RETURNS TABLE (partition text, base bigint, line text) LANGUAGE sql AS $$
     SELECT p.name, s.base_offset, to_jsonb(s) - '{partition_id, created_at, id_base}'::text[] || jsonb_build_object(
         'repeats', x.out_of_order, 'ends', x.end_offset, 'hashes', cardinality(x.hashes), 'stamps', x.created_at = s.created_at AND (s.created_at > lag(s.created_at) OVER w) IS NOT FALSE,
@@ -15,7 +16,8 @@ CREATE FUNCTION pg_temp.stored(p_queue text) RETURNS TABLE (partition text, base
         'high', x.high = greatest(lag(x.high) OVER w, x.hi),
         'hash', x.hashes[s.frames] = hashtextextended(
             coalesce(s.transaction_ids[s.frames], left(s.id_base::text, 31) || lpad(to_hex(s.frames - 1), 5, '0')) COLLATE "C", queen._id_seed(p.id)),
-        'head', NOT p.settled AND p.oldest_live_at IS NOT NULL AND p.oldest_txn_at IS NOT NULL AND p.oldest_live_at <= s.created_at)::text
+        'head', (NOT p.settled OR p.last_offset = max(s.end_offset) OVER (PARTITION BY p.id))
+            AND p.oldest_live_at IS NOT NULL AND p.oldest_txn_at IS NOT NULL AND p.oldest_live_at <= s.created_at)::text
     FROM queen.queues q
     JOIN queen.log_partitions p ON p.queue_id = q.id
     JOIN queen.log_segments s ON s.partition_id = p.id

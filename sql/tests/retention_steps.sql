@@ -311,7 +311,7 @@ BEGIN
     PERFORM queen.log_push_v1('{hash}', '{p}', '{1}', '{1}', '{a}');
     ASSERT (SELECT p.oldest_txn_at = t.created_at AND t.base_offset = 18 FROM queen.log_partitions p JOIN queen.log_txns t ON t.partition_id = p.id WHERE p.id = v_id);
     ASSERT (SELECT x.status = 'duplicate' FROM queen.log_push_v1('{hash}', '{p}', '{1}', '{1}', '{a}') x), 'the new id is deduplicated';
-    PERFORM queen.log_purge_hashes_step_v1(v_id, now() + interval '1 minute');
+    PERFORM queen.log_purge_hashes_step_v1(v_id, clock_timestamp() + interval '1 minute');
     ASSERT (SELECT x.status = 'queued' FROM queen.log_push_v1('{hash}', '{p}', '{1}', '{1}', '{a}') x), 'a purged id is forgotten, before its row is deleted';
     ASSERT (SELECT x.done AND x.log_start IS NULL FROM queen.log_purge_hashes_step_v1(gen_random_uuid(), now()) x);
     -- Stamps that run backwards stop it, too.
@@ -334,7 +334,7 @@ BEGIN
     ASSERT queen._slowest_active(v_id, v_queue, '{slow}', v_before, true) = 3, 'nor for a preview';
     ASSERT queen._slowest_active(v_id, v_queue, NULL, v_before, false) = 0 AND queen._slowest_active(v_id, v_queue, '{}', NULL, false) = 0, 'only groups that the caller names';
     ASSERT queen._slowest_active(v_id, v_queue, '{slow}', NULL, false) = 0, 'and with a bound';
-    UPDATE queen.log_consumers c SET worker_id = 'w', batch_end = 1, lease_expires_at = now() + interval '1 minute' WHERE c.partition_id = v_id AND c.consumer_group = 'slow';
+    UPDATE queen.log_consumers c SET worker_id = 'w', batch_end = 1, lease_expires_at = clock_timestamp() + interval '1 minute' WHERE c.partition_id = v_id AND c.consumer_group = 'slow';
     ASSERT queen._slowest_active(v_id, v_queue, '{slow}', v_before, false) = 0, 'a live lease counts as activity';
     UPDATE queen.log_consumers c SET lease_expires_at = now() - interval '1 minute' WHERE c.partition_id = v_id AND c.consumer_group = 'slow';
     ASSERT queen._slowest_active(v_id, v_queue, '{slow}', v_before, false) = 3, 'an ended one does not';

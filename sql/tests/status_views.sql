@@ -14,7 +14,7 @@ BEGIN
     PERFORM queen.pop_v1('shop.cart', 3, 'fast', 'a', p_auto_ack => true, p_subscription_mode => 'all');
     PERFORM queen.pop_v1('shop.cart', 2, 'fast', 'a', p_subscription_mode => 'all');
     SELECT min(p.lease_id) INTO v_lease FROM queen.pop_v1('shop.cart', 1, 'slow', 'b', p_subscription_mode => 'all') p;
-    UPDATE queen.log_consumers SET lease_expires_at = clock_timestamp() - interval '1 s' WHERE worker_id = v_lease;
+    UPDATE queen.log_consumers SET lease_expires_at = now() - interval '1 s' WHERE worker_id = v_lease;
     INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id)
     SELECT p.id, 'fast', 1, gen_random_uuid(), 't' FROM queen.log_partitions p WHERE p.name = 'a';
     INSERT INTO queen.queues (tenant_id, name) VALUES ('00000000-0000-0000-0000-0000000000bb', 'foreign');

@@ -2,12 +2,24 @@
 -- Run with: psql -v ON_ERROR_STOP=1 -f sql/tests/timers.sql (on a migrated database).
 BEGIN;
 
--- Fires at a time relative to now, and returns 'queue/partition result timers' for each partition.
-CREATE FUNCTION pg_temp.fire(p_after interval DEFAULT '0') RETURNS text LANGUAGE sql AS $$
+-- Fires at a time relative to now, and returns 'queue/partition result timers' for each partition. After a failure,
+-- partitions that are not reached within a second are reported as busy, so such a step is undone and repeated.
+CREATE FUNCTION pg_temp.fire(p_after interval DEFAULT '0') RETURNS text LANGUAGE plpgsql AS $$
+DECLARE
+    v_start timestamptz := clock_timestamp();
+    v_fired text;
+BEGIN
     SELECT coalesce(string_agg(format('%s/%s %s %s', queue, partition, result, timers), ', '
         ORDER BY queue, partition, result), '')
-    FROM queen._fire_timers(queen._current_tenant(), 1000, now() + p_after, 5, 1000, 60000)
-$$;
+    INTO v_fired
+    FROM queen._fire_timers(queen._current_tenant(), 1000, now() + p_after, 5, 1000, 60000);
+    IF v_fired LIKE '% busy %' AND clock_timestamp() > v_start + interval '1 s' THEN
+        RAISE 'too slow';
+    END IF;
+    RETURN v_fired;
+EXCEPTION WHEN raise_exception THEN
+    RETURN pg_temp.fire(p_after);
+END $$;
 CREATE FUNCTION pg_temp.stored(p_queue text, p_partition text DEFAULT 'Default') RETURNS text LANGUAGE sql AS $$
     SELECT string_agg(payload::text, ' ' ORDER BY "offset") FROM queen.read_v1(p_queue, p_partition, 0, 1000)
 $$;
