@@ -49,7 +49,9 @@ func TestAnOldSnapshotOnAStandbyIsNoticed(t *testing.T) {
 		rs.Exec(`SELECT queen.log_mark_clock_v1()`)
 		return rs.QueryInt(`SELECT count(*) WHERE queen._rare_updates_until() > now()`) == 1
 	}
-	require.False(t, noticed())
+	// A transaction of the server or of autovacuum that outlasts the marks also counts as old.
+	unnoticed := func() bool { return !noticed() }
+	rs.Await("nothing is noticed at first", unnoticed)
 
 	standby := rs.standbyDatabase()
 	configure := func(setting, holder string) {
@@ -72,5 +74,5 @@ func TestAnOldSnapshotOnAStandbyIsNoticed(t *testing.T) {
 	require.True(t, noticed(), "with only the slot")
 
 	rs.Exec(`SELECT pg_drop_replication_slot('standby')`)
-	require.False(t, noticed(), "after the slot")
+	rs.Await("nothing is noticed after the slot", unnoticed)
 }

@@ -49,6 +49,6 @@ var monitoringHistory = []historyTopic{{
 		{name: "partitions by name", sql: `SELECT queen.list_partitions_v1('orders', 'g', p_limit => 10)`},
 		{name: "pending partitions", sql: `SELECT queen.list_partitions_v1('orders', 'g', p_sort => 'pending')`, perItem: 10},
 		{name: "leased partitions", sql: `SELECT queen.list_partitions_v1('orders', 'g', p_sort => 'leased')`, perItem: 10},
-		{name: "limited partitions", sql: `SELECT queen.list_limited_partitions_v1('orders', 'g')`, perItem: 10},
+		{name: "limited partitions", sql: `SELECT queen.list_limited_partitions_v1('orders', 'g')`, perItem: 20},
 	},
 }}

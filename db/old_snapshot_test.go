@@ -31,12 +31,12 @@ END $$`
 
 const lastWriteIsAhead = `SELECT count(*) FROM queen.log_partitions WHERE last_write_at > clock_timestamp()`
 
-// besideOldSnapshot returns a database with an adjustable clock and 16 partitions. Session b keeps a snapshot open.
+// besideOldSnapshot returns a database with a slow, adjustable clock and 16 partitions. Session b keeps a snapshot open.
 func besideOldSnapshot(t *testing.T) race {
 	t.Helper()
 	t.Parallel()
 	r := race{t: t, db: dbtest.New(t)}
-	r.db.Clock(t)
+	r.db.SlowClock(t)
 	r.exec(fillPartitions(16))
 	r.a, r.b = r.db.Session(t, "a"), r.db.Session(t, "b")
 	r.b.Exec(t, `BEGIN ISOLATION LEVEL REPEATABLE READ`)

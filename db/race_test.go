@@ -43,7 +43,8 @@ const (
 			UPDATE queen.log_partitions
 			SET settled = false, last_write_at = date_trunc('second', clock_timestamp()) + interval '1 minute';
 		END $$`
-	endLeases = `UPDATE queen.log_consumers SET lease_expires_at = clock_timestamp() - interval '1 s' WHERE worker_id IS NOT NULL`
+	// endLeases also ends them for a reader that takes the start of the same transaction as its time.
+	endLeases = `UPDATE queen.log_consumers SET lease_expires_at = now() - interval '1 s' WHERE worker_id IS NOT NULL`
 )
 
 // longRegistrationWait lengthens the 50 ms that a pop waits for queue creation or group registration, so that a test

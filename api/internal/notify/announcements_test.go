@@ -248,7 +248,7 @@ func TestServerThatHearsNothingKeepsPolling(t *testing.T) {
 	}
 	require.Nil(t, s.Unchanged())
 	d.exec(`SELECT queen.push_v1('q', '1')`)
-	require.Empty(t, d.heard())
+	require.NotContains(t, d.heard(), "changed") // the server repeats its echo
 }
 
 // Transactions push, stay open and commit while two servers begin and end announcements. A channel that a server had

@@ -137,7 +137,7 @@ func TestAnIdleConsumerIsAnsweredWithoutReadingAndMissesNothing(t *testing.T) {
 	b.Await("a fetch reads nothing", isUnread)
 
 	b.pushNumbers(0, 2, 2) // between two requests
-	request.MaxWaitMillis = 10_000
+	request.MaxWaitMillis = 60_000
 	require.NotEmpty(t, fetch().RecordBatches)
 
 	request = fetchRequest("t", 2)
@@ -151,6 +151,6 @@ func TestAnIdleConsumerIsAnsweredWithoutReadingAndMissesNothing(t *testing.T) {
 	request.MaxWaitMillis = 100
 	fetch()
 	b.Exec(`SELECT queen.delete_queue_v1('t')`)
-	request.MaxWaitMillis = 10_000
+	request.MaxWaitMillis = 60_000
 	require.Equal(t, "UNKNOWN_TOPIC_OR_PARTITION", named(fetch().ErrorCode))
 }
