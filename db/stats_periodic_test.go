@@ -61,6 +61,7 @@ func TestPeriodicRefreshNoticesChanges(t *testing.T) {
 		"deleted group":         {change: `SELECT queen.delete_consumer_group_v1('g')`},
 		"deleted cursors":       {change: `SELECT queen.delete_consumer_group_v1('g', 'q', false)`},
 		"deleted subscription":  {before: `SELECT queen.delete_consumer_group_v1('g', 'q', false);`, change: `SELECT queen.delete_consumer_group_v1('g')`},
+		"changed subscription":  {before: `SELECT queen.delete_consumer_group_v1('g', 'q', false);`, change: `SELECT queen.update_subscription_v1('g', '2100-01-01T00:00:00Z')`},
 		"deleted dead letter":   {before: leaseB + rejectB, change: `SELECT queen.delete_dead_letter_v1(id) FROM queen.log_dlq`},
 		"dead letter of timer":  {change: `INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id) VALUES (` + partitionP + `, '__timer__', -1, gen_random_uuid(), 't')`},
 		"retention":             {change: `SELECT queen.log_retention_step_v1(` + partitionP + `, clock_timestamp())`},

@@ -37,6 +37,9 @@ BEGIN
     WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group
       AND NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = m.queue_id AND q.deleted_at IS NOT NULL);
     GET DIAGNOSTICS v_rows = ROW_COUNT;
+    -- The time decides what is pending in the partitions without a cursor.
+    PERFORM queen._record_queue_changes(ARRAY(
+        SELECT m.queue_id FROM queen.consumer_groups_metadata m WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group));
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN json_build_object(
         'success', true,
