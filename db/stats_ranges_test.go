@@ -60,16 +60,29 @@ func TestFinishedRangesNoticeChanges(t *testing.T) {
 	runScript(t, d, `UPDATE queen.counted_ranges SET counted_at = 'epoch' WHERE counts -> 'total' = '0'`)
 	require.Equal(t, "3 of 3", scalar[string](t, d, currentRanges))
 
-	const push = `SELECT queen.push_v1('q', '3', 'p');`
+	const (
+		push      = `SELECT queen.push_v1('q', '3', 'p');`
+		popByName = `SELECT queen.pop_v1('q', 1, 'h', p_partition => 'p', p_subscription_mode => 'all');`
+		// Group h has no subscription, and has read each partition by its name.
+		everyCursor = `INSERT INTO queen.log_consumers (partition_id, consumer_group, committed) SELECT id, 'h', head_offset FROM queen.partition_head;`
+	)
 	for name, c := range map[string]struct{ before, change, current string }{
-		"push":                {change: push, current: "2 of 3"},
-		"new partition":       {change: `SELECT queen.push_v1('q', '3', 'new')`, current: "2 of 3"},
-		"seek to the end":     {before: push, change: `SELECT queen.seek_consumer_group_v1('q', 'g', true)`},
-		"push and ack":        {change: push + `SELECT queen.pop_v1('q', 1, 'g', p_auto_ack => true)`, current: "2 of 3"},
-		"pop":                 {before: push, change: leaseB, current: "2 of 3"},
-		"expired lease":       {before: push + leaseB, change: endLeases, current: "2 of 3"},
-		"new group":           {change: `SELECT queen.pop_v1('q', 1, 'h', p_subscription_mode => 'all')`},
-		"pop of a partition":  {change: `SELECT queen.pop_v1('q', 1, 'h', p_partition => 'p', p_subscription_mode => 'all')`},
+		"push":                             {change: push, current: "2 of 3"},
+		"new partition":                    {change: `SELECT queen.push_v1('q', '3', 'new')`, current: "2 of 3"},
+		"seek to the end":                  {before: push, change: `SELECT queen.seek_consumer_group_v1('q', 'g', true)`},
+		"push and ack":                     {change: push + `SELECT queen.pop_v1('q', 1, 'g', p_auto_ack => true)`, current: "2 of 3"},
+		"pop":                              {before: push, change: leaseB, current: "2 of 3"},
+		"expired lease":                    {before: push + leaseB, change: endLeases, current: "2 of 3"},
+		"new group":                        {change: `SELECT queen.pop_v1('q', 1, 'h', p_subscription_mode => 'all')`},
+		"pop of a partition":               {change: popByName},
+		"pop by a group with every cursor": {before: everyCursor, change: push + popByName, current: "2 of 3"},
+		"changed subscription": {before: `SELECT queen.delete_consumer_group_v1('g', 'q', false), queen.update_subscription_v1('g', '2100-01-01T00:00:00Z');
+			DELETE FROM queen.queue_changes; -- a transaction records a queue only once
+			`,
+			change: `SELECT queen.update_subscription_v1('g', '2020-01-01T00:00:00Z')`},
+		"redrive":             {change: `SELECT queen.replay_dead_letter_v1(id) FROM queen.log_dlq`, current: "2 of 3"},
+		"cancellation":        {before: `SELECT queen.push_v1('q', '3', 'p', 'c');`, change: `SELECT queen.cancel_job_v1(queen.reference_v1('q', 'p', 'c', 2)); SET CONSTRAINTS ALL IMMEDIATE`, current: "2 of 3"},
+		"order turned off":    {change: `SELECT queen.configure_queue_v1('q', '{"cleanupPolicy": "delete", "ordered": false}');` + push + leaseB},
 		"queue mode":          {change: `SELECT queen.pop_v1('q', 1)`},
 		"seek":                {change: `SELECT queen.seek_consumer_group_v1('q', 'g', p_partition => 'p', p_offset => 0)`},
 		"deleted group":       {change: `SELECT queen.delete_consumer_group_v1('g')`},

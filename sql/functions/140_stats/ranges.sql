@@ -37,19 +37,18 @@ DECLARE
         SELECT r.first_id FROM queen.counted_ranges r WHERE r.queue_id = p_queue_id ORDER BY r.first_id);
     v_subscriptions bigint := queen._hash_subscriptions(p_queue_id);
     v_lost_dead_letters boolean := EXISTS (SELECT FROM queen.dead_letter_changes c WHERE c.queue_id = p_queue_id);
+    -- An active group without a subscription can start to read any partition in which it has no cursor.
+    v_unsubscribed text[] := ARRAY(
+        SELECT a.consumer_group FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND a.last_active_at >= p_since
+        EXCEPT
+        SELECT m.consumer_group FROM queen.consumer_groups_metadata m
+        WHERE m.queue_id = p_queue_id AND m.partition_name = '' AND m.namespace = '' AND m.task = '');
 BEGIN
     IF p_since < clock_timestamp() - interval '1 hour' -- queue_changes does not reach that far back
         OR EXISTS (
             SELECT FROM queen.queues q
             JOIN queen.queue_changes x ON x.tenant_id = q.tenant_id AND x.queue = q.name
-            WHERE q.id = p_queue_id AND x.changed_at >= p_since)
-        -- A group without a subscription can start to read any partition.
-        OR EXISTS (
-            SELECT a.consumer_group FROM queen.group_activity a
-            WHERE a.queue_id = p_queue_id AND a.last_active_at >= p_since
-            EXCEPT
-            SELECT m.consumer_group FROM queen.consumer_groups_metadata m
-            WHERE m.queue_id = p_queue_id AND m.partition_name = '' AND m.namespace = '' AND m.task = '') THEN
+            WHERE q.id = p_queue_id AND x.changed_at >= p_since) THEN
         RETURN v_first_ids;
     END IF;
     -- The orders make the planner use the indexes of the times.
@@ -70,7 +69,10 @@ BEGIN
         UNION
         SELECT r.first_id FROM queen.counted_ranges r
         WHERE r.queue_id = p_queue_id
-          AND (r.subscriptions <> v_subscriptions OR v_lost_dead_letters AND r.counts -> 'dead' > '0'));
+          AND (r.subscriptions <> v_subscriptions OR v_lost_dead_letters AND r.counts -> 'dead' > '0'
+              OR v_unsubscribed <> '{}' AND NOT r.groups @> (
+                  SELECT jsonb_agg(jsonb_build_object('consumer_group', g, 'partitions', r.counts -> 'partitions'))
+                  FROM unnest(v_unsubscribed) g)));
 END $$;
 
 /*
