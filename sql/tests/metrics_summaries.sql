@@ -70,6 +70,12 @@ BEGIN
     v_before := pg_temp.readings(v_from, v_from + interval '48 hours');
     v_recent := pg_temp.readings(pg_temp.ago(3), pg_temp.ago(3) + interval '1 hour');
 
+    WHILE (SELECT count(*) FROM queen.queue_lag_metrics) = 36 LOOP
+        PERFORM queen.log_purge_metrics_step_v1(90, 5);
+    END LOOP;
+    v_ops := queen.get_queue_ops_v1(v_from + interval '1 minute', v_from + interval '59 minutes', 'busy');
+    ASSERT (SELECT sum((s ->> 'pushMessages')::integer) FROM json_array_elements(v_ops -> 'series') s) = 18,
+        'an hour that is partly merged loses nothing';
     ASSERT pg_temp.maintain() > 3, 'the work is divided into steps';
     ASSERT (SELECT count(*) FROM queen.idle_minutes m JOIN queen.queues q ON q.id = m.queue_id AND q.name = 'idle') = 4,
         'an idle queue keeps only its last day';
@@ -100,6 +106,23 @@ BEGIN
     DELETE FROM queen.maintenance_scans;
     PERFORM pg_temp.maintain();
     ASSERT pg_temp.readings(v_from, v_from + interval '48 hours') = v_before, 'a second pass changes nothing';
+END $$;
+
+DO $$
+DECLARE
+    v_hour timestamptz := pg_temp.ago(2);
+    v_counts text;
+BEGIN
+    PERFORM queen.configure_queue_v1('growing'), queen.log_refresh_all_stats_v1();
+    FOR i IN 0..3 LOOP
+        UPDATE queen.stats SET child_count = CASE WHEN i < 2 THEN 10 ELSE 500 END WHERE stat_type = 'queue';
+        PERFORM queen._add_queue_metrics(v_hour + i * interval '1 minute', 'a', 0, jsonb_build_array(jsonb_build_object(
+            'queue', 'growing', 'tenant_id', queen._tenant(NULL), 'pop_empty', 1, 'parked', 1, 'push_messages', (i = 2)::integer)));
+    END LOOP;
+    SELECT string_agg(concat_ws(':', s ->> 'partitionCount', s ->> 'popEmpty', s ->> 'parkedCount'), ' ') INTO v_counts
+    FROM json_array_elements(queen.get_queue_ops_v1(v_hour, v_hour + interval '5 minutes', 'growing') -> 'series') s;
+    ASSERT v_counts = '10:1:1 10:1:1 500:1:1 500:1:1', 'an idle minute has the partitions of that minute, got ' || v_counts;
+    ASSERT json_array_length(queen.get_queue_parked_replicas_v1(v_hour, v_hour + interval '5 minutes', 'growing') -> 'series') = 4;
 END $$;
 
 ROLLBACK;

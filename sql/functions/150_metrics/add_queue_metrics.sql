@@ -18,6 +18,7 @@ DECLARE
     v_ids uuid[];
     v_minute integer := date_part('epoch', p_bucket_time - queen._bucket(p_bucket_time, 60)) / 60;
     v_written integer;
+    r_counters queen.queue_lag_metrics[];
 BEGIN
     -- An entry identifies its queue by name or by a partition id.
     v_ids := ARRAY(
@@ -61,41 +62,25 @@ BEGIN
         ON CONFLICT ON CONSTRAINT idle_minutes_pkey DO UPDATE
         SET empty_pops[v_minute] = coalesce(i.empty_pops[v_minute], 0) + excluded.empty_pops[v_minute],
             parked[v_minute] = coalesce(i.parked[v_minute], 0) + excluded.parked[v_minute]
+        -- The row has one number of partitions, so a minute with another number is stored like a busy one.
+        WHERE i.partition_count = excluded.partition_count
+        RETURNING i.queue_id
+    ), busy AS (
+        SELECT * FROM living l WHERE l.queue_id NOT IN (SELECT i.queue_id FROM idle i)
     ), parked AS (
         INSERT INTO queen.queue_parked_replica AS r (bucket_time, queue_id, hostname, worker_id, parked_count)
-        SELECT p_bucket_time, l.queue_id, p_hostname, p_worker_id, l.parked
-        FROM living l WHERE l.parked > 0 AND NOT l.is_idle
-        ORDER BY l.queue_id
+        SELECT p_bucket_time, b.queue_id, p_hostname, p_worker_id, b.parked
+        FROM busy b WHERE b.parked > 0
+        ORDER BY b.queue_id
         ON CONFLICT (bucket_time, queue_id, hostname, worker_id) DO UPDATE SET parked_count = r.parked_count
             + excluded.parked_count
-    ), busy AS (
-        INSERT INTO queen.queue_lag_metrics AS m (bucket_time, queue_id, push_request_count, push_message_count, pop_count,
-            pop_empty_count, transaction_count, ack_request_count, ack_success_count, ack_failed_count, conflated_count,
-            avg_lag_ms, lag_count, max_lag_ms, parked_count, partition_count)
-        SELECT p_bucket_time, l.queue_id, coalesce(l.push_requests, 0), coalesce(l.push_messages, 0),
-            coalesce(l.pop_messages, 0), coalesce(l.pop_empty, 0), coalesce(l.transactions, 0), coalesce(l.ack_requests, 0),
-            coalesce(l.ack_success, 0), coalesce(l.ack_failed, 0), coalesce(l.conflated, 0),
-            coalesce(l.lag_ms / nullif(l.lag_count, 0), 0), coalesce(l.lag_count, 0),
-            coalesce(l.max_lag_ms, 0), coalesce(l.parked, 0), l.partitions
-        FROM living l WHERE NOT l.is_idle
-        ORDER BY l.queue_id
-        ON CONFLICT (bucket_time, queue_id) DO UPDATE SET
-            push_request_count = m.push_request_count + excluded.push_request_count,
-            push_message_count = m.push_message_count + excluded.push_message_count,
-            pop_count = m.pop_count + excluded.pop_count,
-            pop_empty_count = m.pop_empty_count + excluded.pop_empty_count,
-            transaction_count = m.transaction_count + excluded.transaction_count,
-            ack_request_count = m.ack_request_count + excluded.ack_request_count,
-            ack_success_count = m.ack_success_count + excluded.ack_success_count,
-            ack_failed_count = m.ack_failed_count + excluded.ack_failed_count,
-            conflated_count = m.conflated_count + excluded.conflated_count,
-            avg_lag_ms = coalesce((m.avg_lag_ms * m.lag_count + excluded.avg_lag_ms * excluded.lag_count)
-                / nullif(m.lag_count + excluded.lag_count, 0), 0),
-            lag_count = m.lag_count + excluded.lag_count,
-            max_lag_ms = greatest(m.max_lag_ms, excluded.max_lag_ms),
-            parked_count = m.parked_count + excluded.parked_count,
-            partition_count = excluded.partition_count
     )
-    SELECT count(*) INTO v_written FROM living;
+    SELECT count(*), ARRAY(
+        SELECT ROW(p_bucket_time, b.queue_id, b.pop_messages, b.push_requests, b.push_messages, b.pop_empty, b.transactions,
+            b.ack_requests, b.ack_success, b.ack_failed, b.conflated, b.lag_ms / nullif(b.lag_count, 0), b.max_lag_ms,
+            b.lag_count, b.parked, 0, 0, b.partitions)::queen.queue_lag_metrics
+        FROM busy b)
+    INTO v_written, r_counters FROM living;
+    PERFORM queen._add_queue_counters(p_bucket_time, r_counters);
     RETURN v_written;
 END $$;

@@ -12,37 +12,7 @@ LANGUAGE sql VOLATILE AS $$
             SELECT x.ctid FROM queen.queue_lag_metrics x
             WHERE x.bucket_time > p_hour AND x.bucket_time < p_hour + interval '1 hour'
             LIMIT p_max_rows FOR UPDATE SKIP LOCKED))
-        RETURNING m.*
-    ), merged_minutes AS (
-        INSERT INTO queen.queue_lag_metrics AS m (bucket_time, queue_id, push_request_count, push_message_count,
-            pop_count, pop_empty_count, transaction_count, ack_request_count, ack_success_count, ack_failed_count,
-            conflated_count, avg_lag_ms, lag_count, max_lag_ms, parked_count, partitions_created, partitions_deleted,
-            partition_count)
-        SELECT p_hour, x.queue_id, sum(x.push_request_count), sum(x.push_message_count), sum(x.pop_count),
-            sum(x.pop_empty_count), sum(x.transaction_count), sum(x.ack_request_count), sum(x.ack_success_count),
-            sum(x.ack_failed_count), sum(x.conflated_count),
-            coalesce(sum(x.avg_lag_ms * x.lag_count) / nullif(sum(x.lag_count), 0), 0), sum(x.lag_count),
-            max(x.max_lag_ms), sum(x.parked_count), sum(x.partitions_created), sum(x.partitions_deleted),
-            max(x.partition_count)
-        FROM minutes x GROUP BY x.queue_id
-        ON CONFLICT (bucket_time, queue_id) DO UPDATE SET
-            push_request_count = m.push_request_count + excluded.push_request_count,
-            push_message_count = m.push_message_count + excluded.push_message_count,
-            pop_count = m.pop_count + excluded.pop_count,
-            pop_empty_count = m.pop_empty_count + excluded.pop_empty_count,
-            transaction_count = m.transaction_count + excluded.transaction_count,
-            ack_request_count = m.ack_request_count + excluded.ack_request_count,
-            ack_success_count = m.ack_success_count + excluded.ack_success_count,
-            ack_failed_count = m.ack_failed_count + excluded.ack_failed_count,
-            conflated_count = m.conflated_count + excluded.conflated_count,
-            avg_lag_ms = coalesce((m.avg_lag_ms * m.lag_count + excluded.avg_lag_ms * excluded.lag_count)
-                / nullif(m.lag_count + excluded.lag_count, 0), 0),
-            lag_count = m.lag_count + excluded.lag_count,
-            max_lag_ms = greatest(m.max_lag_ms, excluded.max_lag_ms),
-            parked_count = m.parked_count + excluded.parked_count,
-            partitions_created = m.partitions_created + excluded.partitions_created,
-            partitions_deleted = m.partitions_deleted + excluded.partitions_deleted,
-            partition_count = greatest(m.partition_count, excluded.partition_count)
+        RETURNING m AS counters
     ), waiting AS (
         DELETE FROM queen.queue_parked_replica m WHERE m.ctid = ANY (ARRAY(
             SELECT x.ctid FROM queen.queue_parked_replica x
@@ -68,6 +38,7 @@ LANGUAGE sql VOLATILE AS $$
         FROM deletions x GROUP BY 1, 2, 3
     )
     SELECT greatest((SELECT count(*) FROM minutes), (SELECT count(*) FROM waiting), (SELECT count(*) FROM deletions))::integer
+    FROM queen._add_queue_counters(p_hour, ARRAY(SELECT x.counters FROM minutes x))
 $$;
 
 /*

@@ -2,10 +2,11 @@
 -- (idle_minutes.sql). After a week, the rows of each hour are merged into rows with the time of its start
 -- (merge_hours.sql). Readers sum by bucket, so they need only to use buckets of whole hours there.
 
--- Returns the time before which rows may have been merged.
+-- Returns the time before which rows may have been merged. While a pass is unfinished, return_to is the end of the hour
+-- in which it has stopped.
 CREATE OR REPLACE FUNCTION queen._summarized_to() RETURNS timestamptz
 LANGUAGE sql STABLE AS $$
-    SELECT p.scanned_to FROM queen._task_position('merge_hours', NULL) p
+    SELECT coalesce(p.return_to, p.scanned_to) FROM queen._task_position('merge_hours', NULL) p
 $$;
 
 -- Returns where a series of metrics starts that is requested from p_from on.
@@ -56,6 +57,7 @@ BEGIN
         v_hour := v_hour + interval '1 hour';
         EXIT WHEN v_rows >= p_max_rows;
     END LOOP;
-    PERFORM queen._store_task_position(p_task, NULL, '', v_hour);
+    PERFORM queen._store_task_position(p_task, NULL, '', v_hour,
+        p_return_to => CASE WHEN v_hour < v_end THEN v_hour + interval '1 hour' END);
     RETURN v_hour = v_end;
 END $$;
