@@ -1135,7 +1135,7 @@ components:
             $ref: "#/components/schemas/ConsumerGroupPartition"
           type: array
         pendingOnly:
-          description: Whether maxPartitions has left out the partitions without pending messages.
+          description: Whether maxPartitions has left out the partitions without pending messages, and any beyond its number.
           type: boolean
         unordered:
           description: Whether the group receives the queue's messages without order.
@@ -6276,6 +6276,12 @@ components:
       type: object
     QueueStatus:
       properties:
+        partitionCount:
+          description: The number of partitions, also if maxPartitions leaves them out.
+          examples:
+            - 16
+          format: int64
+          type: integer
         partitions:
           description: By name.
           items:
@@ -12454,7 +12460,7 @@ paths:
       x-access-level: read-only
   /api/v1/consumer-groups/lagging:
     get:
-      description: Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
+      description: Returns, by default for all groups, the partitions whose oldest pending message is older than minLagSeconds.
       operationId: list-lagging-partitions
       parameters:
         - description: Minimum lag in seconds. The default is 3600.
@@ -12466,6 +12472,26 @@ paths:
             examples:
               - "3600"
             type: string
+        - description: Only this consumer group.
+          explode: false
+          in: query
+          name: consumerGroup
+          schema:
+            description: Only this consumer group.
+            examples:
+              - billing
+            type: string
+        - description: In a queue with more partitions, examine only this many of those with pending messages.
+          explode: false
+          in: query
+          name: maxPartitions
+          schema:
+            description: In a queue with more partitions, examine only this many of those with pending messages.
+            examples:
+              - 1000
+            format: int32
+            minimum: 1
+            type: integer
       responses:
         "200":
           content:
@@ -12673,12 +12699,12 @@ paths:
             examples:
               - billing
             type: string
-        - description: In a queue with more partitions, list only those with pending messages.
+        - description: In a queue with more partitions, list only those with pending messages, and at most this many.
           explode: false
           in: query
           name: maxPartitions
           schema:
-            description: In a queue with more partitions, list only those with pending messages.
+            description: In a queue with more partitions, list only those with pending messages, and at most this many.
             examples:
               - 1000
             format: int32
@@ -23441,7 +23467,7 @@ paths:
       x-access-level: read-only
   /api/v1/status/queues/{queue}:
     get:
-      description: Returns current counts.
+      description: Returns current counts. With many partitions, set maxPartitions.
       operationId: get-queue-status
       parameters:
         - description: Name of the queue, percent-encoded.
@@ -23453,6 +23479,17 @@ paths:
             examples:
               - orders
             type: string
+        - description: If the queue has more partitions, list none, and take the totals from the last refresh if there has been one.
+          explode: false
+          in: query
+          name: maxPartitions
+          schema:
+            description: If the queue has more partitions, list none, and take the totals from the last refresh if there has been one.
+            examples:
+              - 1000
+            format: int32
+            minimum: 1
+            type: integer
       responses:
         "200":
           content:

@@ -78,8 +78,8 @@ type GetConsumerGroupUpToParams struct {
 	MaxPartitions int32
 }
 
-// GetConsumerGroupUpTo is GetConsumerGroup with only the pending partitions of the queues that have more than
-// max_partitions, unless that is 0.
+// GetConsumerGroupUpTo is GetConsumerGroup with only pending partitions, and at most max_partitions, of the queues
+// that have more, unless that is 0.
 func (q *Queries) GetConsumerGroupUpTo(ctx context.Context, arg GetConsumerGroupUpToParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getConsumerGroupUpTo, arg.ConsumerGroup, arg.TenantID, arg.MaxPartitions)
 	var result []byte
@@ -110,6 +110,36 @@ SELECT queen.list_lagging_partitions_v1(
 // first.
 func (q *Queries) ListLaggingPartitions(ctx context.Context, minLagSeconds int32, tenantID uuid.UUID) ([]byte, error) {
 	row := q.db.QueryRow(ctx, listLaggingPartitions, minLagSeconds, tenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
+const listLaggingPartitionsUpTo = `-- name: ListLaggingPartitionsUpTo :one
+SELECT queen.list_lagging_partitions_v1(
+    p_min_lag_seconds => $1::integer,
+    p_tenant_id => $2::uuid,
+    p_group => nullif($3::text, ''),
+    p_max_partitions => nullif($4::integer, 0)
+)::json AS result
+`
+
+type ListLaggingPartitionsUpToParams struct {
+	MinLagSeconds int32
+	TenantID      uuid.UUID
+	ConsumerGroup string
+	MaxPartitions int32
+}
+
+// ListLaggingPartitionsUpTo is ListLaggingPartitions for one group, unless that is empty. In a queue with more than
+// max_partitions, unless that is 0, it examines only that many.
+func (q *Queries) ListLaggingPartitionsUpTo(ctx context.Context, arg ListLaggingPartitionsUpToParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, listLaggingPartitionsUpTo,
+		arg.MinLagSeconds,
+		arg.TenantID,
+		arg.ConsumerGroup,
+		arg.MaxPartitions,
+	)
 	var result []byte
 	err := row.Scan(&result)
 	return result, err

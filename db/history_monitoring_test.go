@@ -39,6 +39,8 @@ var monitoringHistory = []historyTopic{{
 		{name: "one group", sql: `SELECT queen.get_consumer_group_v1('g1')`, perItem: 10},
 		{name: "one group, pending only", sql: `SELECT queen.get_consumer_group_v1('g', p_max_partitions => 1000)`, perItem: 60},
 		{name: "one queue", sql: `SELECT queen.get_queue_v1('orders', p_max_partitions => 1000)`},
+		{name: "progress of a queue", sql: `SELECT queen.get_queue_status_v1('orders', p_max_partitions => 1000)`},
+		{name: "lagging partitions of a group", sql: `SELECT queen.list_lagging_partitions_v1(0, p_group => 'g')`, perItem: 60},
 		{name: "depth", sql: `SELECT queen.log_queue_depth_v1('orders', 'g', p_max_partitions => 1000)`, perItem: 10},
 		{name: "lagging partitions", sql: `SELECT queen.list_lagging_partitions_v1(0)`, perItem: 150},
 		{name: "groups of a queue", sql: `SELECT queen.list_group_status_v1('orders')`, perItem: 1},

@@ -155,8 +155,8 @@ type Querier interface {
 	// GetConsumerGroup returns a consumer group's lag, consumed count and lease state for each partition where it
 	// has a cursor.
 	GetConsumerGroup(ctx context.Context, consumerGroup string, tenantID uuid.UUID) ([]byte, error)
-	// GetConsumerGroupUpTo is GetConsumerGroup with only the pending partitions of the queues that have more than
-	// max_partitions, unless that is 0.
+	// GetConsumerGroupUpTo is GetConsumerGroup with only pending partitions, and at most max_partitions, of the queues
+	// that have more, unless that is 0.
 	GetConsumerGroupUpTo(ctx context.Context, arg GetConsumerGroupUpToParams) ([]byte, error)
 	// GetDeadLetter returns one dead letter by id, or no row if the tenant has none with that id.
 	GetDeadLetter(ctx context.Context, iD uuid.UUID, tenantID uuid.UUID) ([]DeadLetterRow, error)
@@ -206,6 +206,8 @@ type Querier interface {
 	// GetQueueStatus returns a queue's current counts, with the consumed total and last lease time of each
 	// partition.
 	GetQueueStatus(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error)
+	// GetQueueStatusUpTo is GetQueueStatus without the partitions if there are more than max_partitions, unless that is 0.
+	GetQueueStatusUpTo(ctx context.Context, arg GetQueueStatusUpToParams) ([]byte, error)
 	// GetQueueUpTo is GetQueue without the partitions if there are more than max_partitions, unless that is 0.
 	GetQueueUpTo(ctx context.Context, arg GetQueueUpToParams) ([]byte, error)
 	// GetReplication returns the replication status of the connected server.
@@ -319,6 +321,9 @@ type Querier interface {
 	// ListLaggingPartitions returns the partitions where a group lags by at least the given time, longest lag
 	// first.
 	ListLaggingPartitions(ctx context.Context, minLagSeconds int32, tenantID uuid.UUID) ([]byte, error)
+	// ListLaggingPartitionsUpTo is ListLaggingPartitions for one group, unless that is empty. In a queue with more than
+	// max_partitions, unless that is 0, it examines only that many.
+	ListLaggingPartitionsUpTo(ctx context.Context, arg ListLaggingPartitionsUpToParams) ([]byte, error)
 	// ListLimitedPartitions returns a page of the partitions that are at a limit of a group.
 	ListLimitedPartitions(ctx context.Context, arg ListLimitedPartitionsParams) ([]byte, error)
 	// ListMaintenanceStatus returns the last run and next due time of each maintenance task, as in

@@ -74,6 +74,28 @@ func (q *Queries) GetQueueStatus(ctx context.Context, queue string, tenantID uui
 	return result, err
 }
 
+const getQueueStatusUpTo = `-- name: GetQueueStatusUpTo :one
+SELECT queen.get_queue_status_v1(
+    p_queue => $1::text,
+    p_tenant_id => $2::uuid,
+    p_max_partitions => nullif($3::integer, 0)
+)::json AS result
+`
+
+type GetQueueStatusUpToParams struct {
+	Queue         string
+	TenantID      uuid.UUID
+	MaxPartitions int32
+}
+
+// GetQueueStatusUpTo is GetQueueStatus without the partitions if there are more than max_partitions, unless that is 0.
+func (q *Queries) GetQueueStatusUpTo(ctx context.Context, arg GetQueueStatusUpToParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, getQueueStatusUpTo, arg.Queue, arg.TenantID, arg.MaxPartitions)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const getStatsHistory = `-- name: GetStatsHistory :one
 SELECT queen.get_stats_history_v1(
     p_queue => $1::text,

@@ -46,7 +46,7 @@ type ConsumerGroupQueue struct {
 	Controls    *GroupControls           `json:"controls" required:"false" doc:"Null unless the group is paused or has a limit."`
 	Kafka       *KafkaGroup              `json:"kafka" required:"false" doc:"Null unless Kafka consumers of the group subscribe to the queue. While they do, the group's pops find nothing."`
 	Unordered   bool                     `json:"unordered" required:"false" doc:"Whether the group receives the queue's messages without order."`
-	PendingOnly bool                     `json:"pendingOnly" required:"false" doc:"Whether maxPartitions has left out the partitions without pending messages."`
+	PendingOnly bool                     `json:"pendingOnly" required:"false" doc:"Whether maxPartitions has left out the partitions without pending messages, and any beyond its number."`
 }
 
 // KafkaGroup describes the Kafka consumers of a group on a queue.

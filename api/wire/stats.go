@@ -137,9 +137,10 @@ type StoredCounts struct {
 
 // QueueStatus is one queue with how far it was consumed.
 type QueueStatus struct {
-	Queue      QueueIdentity        `json:"queue"`
-	Partitions []PartitionStatus    `json:"partitions" doc:"By name."`
-	Totals     QueueStatusTotalsDoc `json:"totals"`
+	Queue          QueueIdentity        `json:"queue"`
+	Partitions     []PartitionStatus    `json:"partitions" doc:"By name."`
+	Totals         QueueStatusTotalsDoc `json:"totals"`
+	PartitionCount int64                `json:"partitionCount" required:"false" doc:"The number of partitions, also if maxPartitions leaves them out." example:"16"`
 }
 
 // QueueStatusTotalsDoc holds the totals of a queue.

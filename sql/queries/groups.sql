@@ -10,14 +10,24 @@ SELECT queen.list_lagging_partitions_v1(
     p_tenant_id => @tenant_id::uuid
 )::json AS result;
 
+-- name: ListLaggingPartitionsUpTo :one
+-- ListLaggingPartitionsUpTo is ListLaggingPartitions for one group, unless that is empty. In a queue with more than
+-- max_partitions, unless that is 0, it examines only that many.
+SELECT queen.list_lagging_partitions_v1(
+    p_min_lag_seconds => @min_lag_seconds::integer,
+    p_tenant_id => @tenant_id::uuid,
+    p_group => nullif(@consumer_group::text, ''),
+    p_max_partitions => nullif(@max_partitions::integer, 0)
+)::json AS result;
+
 -- name: GetConsumerGroup :one
 -- GetConsumerGroup returns a consumer group's lag, consumed count and lease state for each partition where it
 -- has a cursor.
 SELECT queen.get_consumer_group_v1(p_group => @consumer_group::text, p_tenant_id => @tenant_id::uuid)::json AS result;
 
 -- name: GetConsumerGroupUpTo :one
--- GetConsumerGroupUpTo is GetConsumerGroup with only the pending partitions of the queues that have more than
--- max_partitions, unless that is 0.
+-- GetConsumerGroupUpTo is GetConsumerGroup with only pending partitions, and at most max_partitions, of the queues
+-- that have more, unless that is 0.
 SELECT queen.get_consumer_group_v1(
     p_group => @consumer_group::text,
     p_tenant_id => @tenant_id::uuid,

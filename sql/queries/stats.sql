@@ -47,6 +47,14 @@ SELECT queen.list_stored_queues_v1(
 -- partition.
 SELECT queen.get_queue_status_v1(p_queue => @queue::text, p_tenant_id => @tenant_id::uuid)::json AS result;
 
+-- name: GetQueueStatusUpTo :one
+-- GetQueueStatusUpTo is GetQueueStatus without the partitions if there are more than max_partitions, unless that is 0.
+SELECT queen.get_queue_status_v1(
+    p_queue => @queue::text,
+    p_tenant_id => @tenant_id::uuid,
+    p_max_partitions => nullif(@max_partitions::integer, 0)
+)::json AS result;
+
 -- name: GetMessageSeries :one
 -- GetMessageSeries counts retained messages by the UTC minute, hour or day in which they were stored.
 SELECT queen.get_message_series_v1(

@@ -25,11 +25,13 @@ type groupHandler struct {
 
 type groupInput struct {
 	Group         string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
-	MaxPartitions int32  `query:"maxPartitions" minimum:"1" doc:"In a queue with more partitions, list only those with pending messages." example:"1000"`
+	MaxPartitions int32  `query:"maxPartitions" minimum:"1" doc:"In a queue with more partitions, list only those with pending messages, and at most this many." example:"1000"`
 }
 
 type laggingInput struct {
 	MinLagSeconds intParam `query:"minLagSeconds" doc:"Minimum lag in seconds. The default is 3600." example:"3600"`
+	ConsumerGroup string   `query:"consumerGroup" doc:"Only this consumer group." example:"billing"`
+	MaxPartitions int32    `query:"maxPartitions" minimum:"1" doc:"In a queue with more partitions, examine only this many of those with pending messages." example:"1000"`
 }
 
 // subscriptionRequest is a wire.SubscriptionRequest. It is an alias, because a name would change the text of errors.
@@ -77,7 +79,7 @@ func (h *groupHandler) register(api *router) {
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "list-lagging-partitions", Method: http.MethodGet, Path: root + "/lagging", Tags: []string{"groups"},
 		Summary:     "List the partitions on which a group is far behind",
-		Description: "Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.",
+		Description: "Returns, by default for all groups, the partitions whose oldest pending message is older than minLagSeconds.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[[]wire.LaggingPartition](api, "The longest lag first.", nil)},
 	}, h.listLagging)
 	route(api, auth.ReadOnly, huma.Operation{
@@ -138,9 +140,14 @@ func (h *groupHandler) listLagging(ctx context.Context, in *laggingInput) (*rawR
 	if invalid != nil {
 		return nil, invalid
 	}
+	if invalid := checkName("consumerGroup", in.ConsumerGroup); invalid != nil {
+		return nil, invalid
+	}
 	seconds := *cmp.Or(given, new(int64(3600)))
+	args := db.ListLaggingPartitionsUpToParams{MinLagSeconds: int32(min(max(seconds, -1), math.MaxInt32)), TenantID: auth.Tenant(ctx),
+		ConsumerGroup: in.ConsumerGroup, MaxPartitions: in.MaxPartitions}
 	return h.readJSON(ctx, "list", func(ctx context.Context, q db.Querier) ([]byte, error) {
-		return q.ListLaggingPartitions(ctx, int32(min(max(seconds, -1), math.MaxInt32)), auth.Tenant(ctx))
+		return q.ListLaggingPartitionsUpTo(ctx, args)
 	})
 }
 

@@ -93,6 +93,24 @@ func TestConsumerGroupResponseFormat(t *testing.T) {
 	}
 }
 
+func TestMaxPartitionsBoundsTheListsOfABacklog(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.Exec(`SELECT queen.push_v1('q', '1', 'p' || i) FROM generate_series(1, 5) i`)
+	ts.Exec(`SELECT queen.pop_v1('q', 1, g, p_auto_ack => true, p_subscription_mode => 'all') FROM unnest('{g,h}'::text[]) g`)
+	for query, want := range map[string]int{"": 5, "?maxPartitions=5": 5, "?maxPartitions=4": 4, "?maxPartitions=2": 2} {
+		var detail wire.ConsumerGroupDetail
+		ts.Get("/api/v1/consumer-groups/g"+query).Decode(t, &detail)
+		require.Len(t, detail["q"].Partitions, want, query)
+		require.Equal(t, want < 5, detail["q"].PendingOnly, query)
+	}
+	const lagging = "/api/v1/consumer-groups/lagging?minLagSeconds=0"
+	for query, want := range map[string]int{"": 8, "&consumerGroup=g": 4, "&consumerGroup=g&maxPartitions=2": 2, "&consumerGroup=other": 0} {
+		require.Len(t, apitest.DecodeStatus(t, ts.Get(lagging+query), 200), want, query)
+	}
+	require.Equal(t, "consumerGroup", ts.Get(lagging+"&consumerGroup=%00").Failure(t).Invalid)
+}
+
 func TestSeekMovesCursorsOfAQueueOrPartition(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t)

@@ -86,6 +86,9 @@ func TestStatsRoutesReportRefreshedCounts(t *testing.T) {
 	partition := live["partitions"].([]any)[0].(map[string]any)
 	require.NotNil(t, partition["lastActivity"], "leased just now")
 	require.Equal(t, map[string]any{"totalConsumed": 0., "batchesConsumed": 0.}, partition["cursor"])
+	require.Equal(t, live, getObject(ts, "/api/v1/status/queues/shop.cart?maxPartitions=2"))
+	live["partitions"], live["partitionCount"] = []any{}, 2.
+	require.Equal(t, live, getObject(ts, "/api/v1/status/queues/shop.cart?maxPartitions=1"))
 	missing := ts.Get("/api/v1/status/queues/nope")
 	require.Equal(t, http.StatusNotFound, missing.Status)
 	require.Equal(t, "Queue not found", missing.Failure(t).Text)

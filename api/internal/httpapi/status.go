@@ -72,9 +72,10 @@ func (h *statusHandler) register(api *router) {
 	}, h.listQueueStatus)
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "get-queue-status", Method: http.MethodGet, Path: "/api/v1/status/queues/{queue}", Tags: []string{"numbers"},
-		Summary: "Get the consumption progress of a queue", Description: "Returns current counts.",
-		Errors:    []int{http.StatusNotFound},
-		Responses: map[string]*huma.Response{"200": jsonReply[wire.QueueStatus](api, "The queue.", nil)},
+		Summary:     "Get the consumption progress of a queue",
+		Description: "Returns current counts. With many partitions, set maxPartitions.",
+		Errors:      []int{http.StatusNotFound},
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.QueueStatus](api, "The queue.", nil)},
 	}, h.getQueueStatus)
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "get-message-series", Method: http.MethodGet, Path: "/api/v1/status/analytics", Tags: []string{"numbers"},
@@ -118,12 +119,12 @@ func (h *statusHandler) listQueueStatus(ctx context.Context, in *queueStatusInpu
 	})
 }
 
-func (h *statusHandler) getQueueStatus(ctx context.Context, in *queueInput) (*rawReply, error) {
+func (h *statusHandler) getQueueStatus(ctx context.Context, in *queueDetailInput) (*rawReply, error) {
 	if invalid := checkName("queue", in.Queue); invalid != nil {
 		return nil, invalid
 	}
 	return h.readJSON(ctx, "status", func(ctx context.Context, q db.Querier) ([]byte, error) {
-		return q.GetQueueStatus(ctx, in.Queue, auth.Tenant(ctx))
+		return q.GetQueueStatusUpTo(ctx, db.GetQueueStatusUpToParams{Queue: in.Queue, TenantID: auth.Tenant(ctx), MaxPartitions: in.MaxPartitions})
 	})
 }
 

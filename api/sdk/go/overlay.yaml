@@ -20,7 +20,7 @@ actions:
   # A first query parameter would add an argument to these released methods. A request editor can set it.
   - target: $.paths['/api/v1/messages/{partitionId}/{transactionId}/retry'].post.parameters[?(@.name == 'onlyGroup')]
     remove: true
-  - target: $.paths['/api/v1/resources/queues/{queue}','/api/v1/consumer-groups/{group}'].get.parameters[?(@.name == 'maxPartitions')]
+  - target: $.paths['/api/v1/resources/queues/{queue}','/api/v1/status/queues/{queue}','/api/v1/consumer-groups/{group}'].get.parameters[?(@.name == 'maxPartitions')]
     remove: true
   # The generator would rename the released constants of another enum that shares a value with these.
   - target: $.components.schemas.ScheduleRequest.properties.catchUp

@@ -203,7 +203,7 @@ the API response, which omits them. Kafka consumers of the group are listed last
 				return fmt.Errorf("show group: %w", err)
 			}
 			if len(detail) == 0 || format.Resolve(cmd.OutOrStdout(), "json") == "table" {
-				lagging, err := c.Lagging(cmd.Context())
+				lagging, err := c.Lagging(cmd.Context(), args[0])
 				if err != nil {
 					return err
 				}
@@ -219,7 +219,8 @@ the API response, which omits them. Kafka consumers of the group are listed last
 			}
 			for _, queue := range slices.Sorted(maps.Keys(detail)) {
 				if detail[queue].PendingOnly {
-					fmt.Fprintf(cmd.ErrOrStderr(), "queue %q has too many partitions to list; showing those with pending messages\n", queue)
+					fmt.Fprintf(cmd.ErrOrStderr(), "queue %q has too many partitions to list; showing up to %s with pending messages\n",
+						queue, humanize.Comma(client.ManyPartitions))
 				}
 			}
 			return format.Print(cmd, text, func() term.Table { return groupDetailTable(detail) })

@@ -44,10 +44,11 @@ type Client interface {
 	StreamPartitions(ctx context.Context, r StreamPartitionsRequest) ([]wire.StreamPartition, error)
 	// Groups lists consumer groups, with one entry per queue.
 	Groups(ctx context.Context) (json.RawMessage, error)
-	// Group returns a group's cursors by queue; beyond ManyPartitions, only those with pending messages.
+	// Group returns a group's cursors by queue; beyond ManyPartitions, at most that many with pending messages.
 	Group(ctx context.Context, name string) (json.RawMessage, error)
-	// Lagging lists the partitions with pending messages, for all groups.
-	Lagging(ctx context.Context) (json.RawMessage, error)
+	// Lagging lists a group's partitions with pending messages, up to ManyPartitions of each queue. An older server
+	// lists those of all groups.
+	Lagging(ctx context.Context, group string) (json.RawMessage, error)
 	Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error)
 	// DeleteGroup deletes a group from one queue, or from all if queue is empty.
 	DeleteGroup(ctx context.Context, name, queue string, keep bool) (json.RawMessage, error)

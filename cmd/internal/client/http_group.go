@@ -39,10 +39,10 @@ func (c *HTTP) Group(ctx context.Context, name string) (json.RawMessage, error) 
 }
 
 // Lagging implements Client.
-func (c *HTTP) Lagging(ctx context.Context) (json.RawMessage, error) {
+func (c *HTTP) Lagging(ctx context.Context, group string) (json.RawMessage, error) {
 	all := "0"
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
-		return c.ListLaggingPartitions(ctx, &rest.ListLaggingPartitionsParams{MinLagSeconds: &all})
+		return c.ListLaggingPartitions(ctx, &rest.ListLaggingPartitionsParams{MinLagSeconds: &all, ConsumerGroup: &group, MaxPartitions: new(int32(ManyPartitions))})
 	})
 	if err != nil {
 		return nil, fmt.Errorf("list lagging partitions: %w", err)

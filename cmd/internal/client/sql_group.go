@@ -29,8 +29,10 @@ func (c *SQL) Group(ctx context.Context, name string) (json.RawMessage, error) {
 }
 
 // Lagging implements Client.
-func (c *SQL) Lagging(ctx context.Context) (json.RawMessage, error) {
-	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListLaggingPartitions(ctx, 0, OwnTenant()) })
+func (c *SQL) Lagging(ctx context.Context, group string) (json.RawMessage, error) {
+	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) {
+		return c.Queries.ListLaggingPartitionsUpTo(ctx, db.ListLaggingPartitionsUpToParams{ConsumerGroup: group, TenantID: OwnTenant(), MaxPartitions: ManyPartitions})
+	})
 	if err != nil {
 		return nil, fmt.Errorf("list lagging partitions: %w", err)
 	}

@@ -16,7 +16,7 @@ SET search_path = queen, pg_catalog, pg_temp
 SET jit = off AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
-    -- The group's queues in which only the partitions with pending messages are listed.
+    -- The group's queues in which only partitions with pending messages are listed.
     v_abridged uuid[] := ARRAY(
         SELECT a.queue_id
         FROM (SELECT DISTINCT x.queue_id FROM queen.group_activity x WHERE x.consumer_group = p_group OFFSET 0) a
@@ -65,7 +65,6 @@ BEGIN
                     OFFSET 0 -- one key lookup per lagging partition
                 ) r
             ) k ON true
-            WHERE s.lag > 0 OR s.queue_id <> ALL (v_abridged)
             GROUP BY s.queue_id, s.queue
         ) d
         FULL JOIN (
@@ -84,4 +83,4 @@ END $$;
 COMMENT ON FUNCTION queen.get_consumer_group_v1(text, uuid, integer) IS
 'Returns a consumer group''s lag, consumed count and lease state for each partition where it has a cursor, and its '
 'Kafka members. The result is a JSON object keyed by queue, and is empty for an unknown group. In a queue with more '
-'than p_max_partitions, it lists only the partitions with pending messages.';
+'than p_max_partitions, it lists only partitions with pending messages, and at most that many.';

@@ -8,7 +8,9 @@
  */
 CREATE OR REPLACE FUNCTION queen.list_lagging_partitions_v1(
     p_min_lag_seconds integer DEFAULT 3600,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_group text DEFAULT NULL,
+    p_max_partitions integer DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -34,12 +36,12 @@ BEGIN
             ORDER BY s.age DESC, s.consumer_group, s.queue COLLATE "C", s.partition COLLATE "C"), '[]')
         FROM (
             SELECT x.*, queen._age_seconds(x.oldest_at) AS age
-            FROM queen._partition_lags(v_tenant, NULL) x
-            WHERE x.lag > 0
+            FROM queen._partition_lags(v_tenant, p_group, p_max_partitions, p_pending_only => true) x
             OFFSET 0
         ) s
         WHERE s.age >= p_min_lag_seconds);
 END $$;
-COMMENT ON FUNCTION queen.list_lagging_partitions_v1(integer, uuid) IS
+COMMENT ON FUNCTION queen.list_lagging_partitions_v1(integer, uuid, text, integer) IS
 'Returns the partitions where a group''s oldest unconsumed message is at least p_min_lag_seconds old, longest lag '
-'first.';
+'first. p_group selects one group. In a queue with more than p_max_partitions, it examines only that many of those '
+'with pending messages.';

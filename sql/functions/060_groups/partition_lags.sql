@@ -1,6 +1,7 @@
 /*
  * Returns the lag of a tenant's groups, with one row for each of _read_positions in _unfinished_partitions. These
- * include the finished ones of p_group, unless the queue has more than p_max_partitions.
+ * include the finished ones of p_group, except with p_pending_only. A queue with more than p_max_partitions has at most
+ * that many rows, all with pending messages.
  *
  * Isolation: any; one statement.
  * Bounds:    those partitions x groups; one segment lookup per unsettled partition and two per lagging
@@ -9,7 +10,8 @@
 CREATE OR REPLACE FUNCTION queen._partition_lags(
     p_tenant_id uuid,
     p_group text,
-    p_max_partitions integer DEFAULT NULL
+    p_max_partitions integer DEFAULT NULL,
+    p_pending_only boolean DEFAULT false
 ) RETURNS TABLE (
     queue_id uuid,
     queue text,
@@ -25,20 +27,24 @@ CREATE OR REPLACE FUNCTION queen._partition_lags(
     open queen._open_counts
 )
 LANGUAGE sql STABLE AS $$
-    SELECT q.id, q.name, g.consumer_group, h.id, h.name, g.has_cursor,
-           coalesce(g.worker_id, (queen._open_cursor(h.id, g.consumer_group, g.next_due, (g.open).lease_offset)).worker_id),
-           g.total_consumed - coalesce((g.open).unfinished, 0), d.pending,
-           CASE WHEN h.head_offset > d.done
-               THEN (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, d.done + 1) o) END,
-           d.done, g.open
+    SELECT q.id, q.name, l.*
     FROM queen.queues q
-    CROSS JOIN LATERAL queen._unfinished_partitions(q.id,
-        CASE WHEN NOT queen._is_wide(q.id, p_max_partitions) THEN p_group END) h
-    CROSS JOIN LATERAL queen._read_positions(h.id, q.id) g
-    CROSS JOIN LATERAL queen._unread(h.id, h.log_start, h.head_offset, h.removed_frames, g.committed, g.open) d
+    CROSS JOIN LATERAL (SELECT queen._is_wide(q.id, p_max_partitions) AS is_abridged OFFSET 0) a
+    CROSS JOIN LATERAL (
+        SELECT g.consumer_group, h.id, h.name, g.has_cursor,
+            coalesce(g.worker_id, (queen._open_cursor(h.id, g.consumer_group, g.next_due, (g.open).lease_offset)).worker_id),
+            g.total_consumed - coalesce((g.open).unfinished, 0), d.pending,
+            CASE WHEN h.head_offset > d.done
+                THEN (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, d.done + 1) o) END,
+            d.done, g.open
+        FROM queen._unfinished_partitions(q.id, CASE WHEN NOT (p_pending_only OR a.is_abridged) THEN p_group END) h
+        CROSS JOIN LATERAL queen._read_positions(h.id, q.id) g
+        CROSS JOIN LATERAL queen._unread(h.id, h.log_start, h.head_offset, h.removed_frames, g.committed, g.open) d
+        WHERE queen._matches_group(g.consumer_group, p_group) AND (NOT (p_pending_only OR a.is_abridged) OR d.pending > 0)
+        LIMIT CASE WHEN a.is_abridged THEN greatest(p_max_partitions, 0) END
+        OFFSET 0 -- look up oldest_at once, however often the caller uses it
+    ) l
     WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
-      AND queen._matches_group(g.consumer_group, p_group)
-    OFFSET 0 -- look up oldest_at once, however often the caller uses it
 $$;
 
 -- Returns the whole seconds since p_at, or 0 if it is NULL or in the future.

@@ -2,18 +2,22 @@
  * Builds the response of GET /api/v1/status/queues/:queue.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    partitions x groups rows of the queue and its dead letters; segment lookups.
+ * Bounds:    partitions x groups rows of the queue and its dead letters; segment lookups. Beyond
+ *            p_max_partitions, that many index entries.
  * Raises:    QN404 if there is no such queue.
  */
 CREATE OR REPLACE FUNCTION queen.get_queue_status_v1(
     p_queue text,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_max_partitions integer DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET jit = off AS $$
 DECLARE
     r_queue queen.queues := queen._find_queue(p_queue, queen._tenant(p_tenant_id));
+    r_stored queen.stats := (
+        SELECT s FROM queen.stats s WHERE s.queue_id = r_queue.id AND queen._is_wide(r_queue.id, p_max_partitions));
 BEGIN
     RETURN (
         WITH part AS (
@@ -23,6 +27,7 @@ BEGIN
                 SELECT coalesce(sum(queen._consumed(k)), 0) AS consumed, max(k.lease_acquired_at) AS active_at
                 FROM queen.log_consumers k WHERE k.partition_id = b.id
             ) c
+            WHERE r_stored.queue_id IS NULL
         )
         SELECT json_build_object(
             'queue', json_build_object(
@@ -50,13 +55,15 @@ BEGIN
                 'oldestMessage', p.oldest_message,
                 'newestMessage', p.newest_message) ORDER BY p.name COLLATE "C"), '[]'),
             'totals', json_build_object('messages', json_build_object(
-                'total', coalesce(sum(p.total), 0),
-                'pending', coalesce(sum(p.pending), 0),
-                'processing', coalesce(sum(p.processing), 0),
-                'completed', coalesce(sum(greatest(p.total - p.pending - p.dead, 0)), 0),
+                'total', coalesce(r_stored.total_messages, sum(p.total), 0),
+                'pending', coalesce(r_stored.pending_messages, sum(p.pending), 0),
+                'processing', coalesce(r_stored.processing_messages, sum(p.processing), 0),
+                'completed', coalesce(r_stored.completed_messages, sum(greatest(p.total - p.pending - p.dead, 0)), 0),
                 'failed', NULL,
-                'deadLetter', coalesce(sum(p.dead), 0))))
+                'deadLetter', coalesce(r_stored.dead_letter_messages, sum(p.dead), 0))),
+            'partitionCount', coalesce(r_stored.child_count, count(*)))
         FROM part p);
 END $$;
-COMMENT ON FUNCTION queen.get_queue_status_v1(text, uuid) IS
-'Returns a queue''s current counts, with the consumed total and last lease time of each partition.';
+COMMENT ON FUNCTION queen.get_queue_status_v1(text, uuid, integer) IS
+'Returns a queue''s current counts, with the consumed total and last lease time of each partition. If the statistics '
+'refresh has counted the queue and it has more than p_max_partitions, the list is empty and the totals are the stored ones.';

@@ -1455,7 +1455,7 @@ type ConsumerGroupQueue struct {
 	// Partitions Those that the group has a cursor on, by name.
 	Partitions []ConsumerGroupPartition `json:"partitions"`
 
-	// PendingOnly Whether maxPartitions has left out the partitions without pending messages.
+	// PendingOnly Whether maxPartitions has left out the partitions without pending messages, and any beyond its number.
 	PendingOnly *bool `json:"pendingOnly,omitempty"`
 
 	// Unordered Whether the group receives the queue's messages without order.
@@ -4562,6 +4562,11 @@ type QueueStatsPage struct {
 
 // QueueStatus defines model for QueueStatus.
 type QueueStatus struct {
+	// PartitionCount The number of partitions, also if maxPartitions leaves them out.
+	//
+	// Example: 16
+	PartitionCount *int64 `json:"partitionCount,omitempty"`
+
 	// Partitions By name.
 	Partitions []PartitionStatus    `json:"partitions"`
 	Queue      QueueIdentity        `json:"queue"`
@@ -7097,6 +7102,12 @@ type GetWorkloadParams struct {
 type ListLaggingPartitionsParams struct {
 	// MinLagSeconds Minimum lag in seconds. The default is 3600.
 	MinLagSeconds *string `form:"minLagSeconds,omitempty" json:"minLagSeconds,omitempty"`
+
+	// ConsumerGroup Only this consumer group.
+	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
+
+	// MaxPartitions In a queue with more partitions, examine only this many of those with pending messages.
+	MaxPartitions *int32 `form:"maxPartitions,omitempty" json:"maxPartitions,omitempty"`
 }
 
 // DeleteConsumerGroupParams defines parameters for DeleteConsumerGroup.
@@ -8415,7 +8426,7 @@ type ClientInterface interface {
 
 	// ListLaggingPartitions List the partitions on which a group is far behind
 	//
-	// Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
+	// Returns, by default for all groups, the partitions whose oldest pending message is older than minLagSeconds.
 	//
 	// Corresponds with GET /api/v1/consumer-groups/lagging (the `ListLaggingPartitions` operationId).
 	ListLaggingPartitions(ctx context.Context, params *ListLaggingPartitionsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -9227,7 +9238,7 @@ type ClientInterface interface {
 
 	// GetQueueStatus Get the consumption progress of a queue
 	//
-	// Returns current counts.
+	// Returns current counts. With many partitions, set maxPartitions.
 	//
 	// Corresponds with GET /api/v1/status/queues/{queue} (the `GetQueueStatus` operationId).
 	GetQueueStatus(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -9918,7 +9929,7 @@ func (c *Client) ListConsumerGroups(ctx context.Context, reqEditors ...RequestEd
 
 // ListLaggingPartitions List the partitions on which a group is far behind
 //
-// Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
+// Returns, by default for all groups, the partitions whose oldest pending message is older than minLagSeconds.
 //
 // Corresponds with GET /api/v1/consumer-groups/lagging (the `ListLaggingPartitions` operationId).
 func (c *Client) ListLaggingPartitions(ctx context.Context, params *ListLaggingPartitionsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -11770,7 +11781,7 @@ func (c *Client) ListQueueStatus(ctx context.Context, params *ListQueueStatusPar
 
 // GetQueueStatus Get the consumption progress of a queue
 //
-// Returns current counts.
+// Returns current counts. With many partitions, set maxPartitions.
 //
 // Corresponds with GET /api/v1/status/queues/{queue} (the `GetQueueStatus` operationId).
 func (c *Client) GetQueueStatus(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -13600,6 +13611,30 @@ func NewListLaggingPartitionsRequest(server string, params *ListLaggingPartition
 		if params.MinLagSeconds != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "minLagSeconds", *params.MinLagSeconds, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.ConsumerGroup != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "consumerGroup", *params.ConsumerGroup, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.MaxPartitions != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "maxPartitions", *params.MaxPartitions, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {
@@ -20690,7 +20725,7 @@ type ClientWithResponsesInterface interface {
 
 	// ListLaggingPartitionsWithResponse List the partitions on which a group is far behind
 	//
-	// Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
+	// Returns, by default for all groups, the partitions whose oldest pending message is older than minLagSeconds.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -21626,7 +21661,7 @@ type ClientWithResponsesInterface interface {
 
 	// GetQueueStatusWithResponse Get the consumption progress of a queue
 	//
-	// Returns current counts.
+	// Returns current counts. With many partitions, set maxPartitions.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -35798,7 +35833,7 @@ func (c *ClientWithResponses) ListConsumerGroupsWithResponse(ctx context.Context
 
 // ListLaggingPartitionsWithResponse List the partitions on which a group is far behind
 //
-// Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
+// Returns, by default for all groups, the partitions whose oldest pending message is older than minLagSeconds.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -37358,7 +37393,7 @@ func (c *ClientWithResponses) ListQueueStatusWithResponse(ctx context.Context, p
 
 // GetQueueStatusWithResponse Get the consumption progress of a queue
 //
-// Returns current counts.
+// Returns current counts. With many partitions, set maxPartitions.
 //
 // Returns a wrapper object for the known response body format(s).
 //

@@ -202,7 +202,7 @@ export const listConsumerGroups = <ThrowOnError extends boolean = false>(options
 /**
  * List the partitions on which a group is far behind
  *
- * Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
+ * Returns, by default for all groups, the partitions whose oldest pending message is older than minLagSeconds.
  */
 export const listLaggingPartitions = <ThrowOnError extends boolean = false>(options?: Options<ListLaggingPartitionsData, ThrowOnError>): RequestResult<ListLaggingPartitionsResponses, ListLaggingPartitionsErrors, ThrowOnError> => (options?.client ?? client).get<ListLaggingPartitionsResponses, ListLaggingPartitionsErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -1199,7 +1199,7 @@ export const listQueueStatus = <ThrowOnError extends boolean = false>(options?: 
 /**
  * Get the consumption progress of a queue
  *
- * Returns current counts.
+ * Returns current counts. With many partitions, set maxPartitions.
  */
 export const getQueueStatus = <ThrowOnError extends boolean = false>(options: Options<GetQueueStatusData, ThrowOnError>): RequestResult<GetQueueStatusResponses, GetQueueStatusErrors, ThrowOnError> => (options.client ?? client).get<GetQueueStatusResponses, GetQueueStatusErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

@@ -642,7 +642,7 @@ export type ConsumerGroupQueue = {
      */
     partitions: Array<ConsumerGroupPartition>;
     /**
-     * Whether maxPartitions has left out the partitions without pending messages.
+     * Whether maxPartitions has left out the partitions without pending messages, and any beyond its number.
      */
     pendingOnly?: boolean;
     /**
@@ -3581,6 +3581,10 @@ export type QueueStatsPage = {
 };
 
 export type QueueStatus = {
+    /**
+     * The number of partitions, also if maxPartitions leaves them out.
+     */
+    partitionCount?: number;
     /**
      * By name.
      */
@@ -6657,6 +6661,14 @@ export type ListLaggingPartitionsData = {
          * Minimum lag in seconds. The default is 3600.
          */
         minLagSeconds?: string;
+        /**
+         * Only this consumer group.
+         */
+        consumerGroup?: string;
+        /**
+         * In a queue with more partitions, examine only this many of those with pending messages.
+         */
+        maxPartitions?: number;
     };
     url: '/api/v1/consumer-groups/lagging';
 };
@@ -6768,7 +6780,7 @@ export type GetConsumerGroupData = {
     };
     query?: {
         /**
-         * In a queue with more partitions, list only those with pending messages.
+         * In a queue with more partitions, list only those with pending messages, and at most this many.
          */
         maxPartitions?: number;
     };
@@ -11903,7 +11915,12 @@ export type GetQueueStatusData = {
          */
         queue: string;
     };
-    query?: never;
+    query?: {
+        /**
+         * If the queue has more partitions, list none, and take the totals from the last refresh if there has been one.
+         */
+        maxPartitions?: number;
+    };
     url: '/api/v1/status/queues/{queue}';
 };
 

@@ -6,6 +6,8 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 if TYPE_CHECKING:
     from ..models.partition_status import PartitionStatus
     from ..models.queue_identity import QueueIdentity
@@ -22,11 +24,13 @@ class QueueStatus:
         partitions (list[PartitionStatus]): By name.
         queue (QueueIdentity):
         totals (QueueStatusTotalsDoc):
+        partition_count (int | Unset): The number of partitions, also if maxPartitions leaves them out.
     """
 
     partitions: list[PartitionStatus]
     queue: QueueIdentity
     totals: QueueStatusTotalsDoc
+    partition_count: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -39,6 +43,8 @@ class QueueStatus:
 
         totals = self.totals.to_dict()
 
+        partition_count = self.partition_count
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -48,6 +54,8 @@ class QueueStatus:
                 "totals": totals,
             }
         )
+        if partition_count is not UNSET:
+            field_dict["partitionCount"] = partition_count
 
         return field_dict
 
@@ -71,10 +79,13 @@ class QueueStatus:
 
         totals = QueueStatusTotalsDoc.from_dict(d.pop("totals"))
 
+        partition_count = d.pop("partitionCount", UNSET)
+
         queue_status = cls(
             partitions=partitions,
             queue=queue,
             totals=totals,
+            partition_count=partition_count,
         )
 
         queue_status.additional_properties = d

@@ -102,7 +102,7 @@ def sync_detailed(
     Args:
         group (str): Name of the consumer group, percent-encoded.
         max_partitions (int | Unset): In a queue with more partitions, list only those with
-            pending messages.
+            pending messages, and at most this many.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -138,7 +138,7 @@ def sync(
     Args:
         group (str): Name of the consumer group, percent-encoded.
         max_partitions (int | Unset): In a queue with more partitions, list only those with
-            pending messages.
+            pending messages, and at most this many.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -169,7 +169,7 @@ async def asyncio_detailed(
     Args:
         group (str): Name of the consumer group, percent-encoded.
         max_partitions (int | Unset): In a queue with more partitions, list only those with
-            pending messages.
+            pending messages, and at most this many.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -203,7 +203,7 @@ async def asyncio(
     Args:
         group (str): Name of the consumer group, percent-encoded.
         max_partitions (int | Unset): In a queue with more partitions, list only those with
-            pending messages.
+            pending messages, and at most this many.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

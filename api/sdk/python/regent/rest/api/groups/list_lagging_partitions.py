@@ -13,10 +13,16 @@ from ...types import UNSET, Response, Unset
 def _get_kwargs(
     *,
     min_lag_seconds: str | Unset = UNSET,
+    consumer_group: str | Unset = UNSET,
+    max_partitions: int | Unset = UNSET,
 ) -> dict[str, Any]:
     params: dict[str, Any] = {}
 
     params["minLagSeconds"] = min_lag_seconds
+
+    params["consumerGroup"] = consumer_group
+
+    params["maxPartitions"] = max_partitions
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -93,13 +99,19 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
     min_lag_seconds: str | Unset = UNSET,
+    consumer_group: str | Unset = UNSET,
+    max_partitions: int | Unset = UNSET,
 ) -> Response[Error | list[LaggingPartition]]:
     """List the partitions on which a group is far behind
 
-     Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
+     Returns, by default for all groups, the partitions whose oldest pending message is older than
+    minLagSeconds.
 
     Args:
         min_lag_seconds (str | Unset): Minimum lag in seconds. The default is 3600.
+        consumer_group (str | Unset): Only this consumer group.
+        max_partitions (int | Unset): In a queue with more partitions, examine only this many of
+            those with pending messages.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -111,6 +123,8 @@ def sync_detailed(
 
     kwargs = _get_kwargs(
         min_lag_seconds=min_lag_seconds,
+        consumer_group=consumer_group,
+        max_partitions=max_partitions,
     )
 
     response = client.get_httpx_client().request(
@@ -124,13 +138,19 @@ def sync(
     *,
     client: AuthenticatedClient,
     min_lag_seconds: str | Unset = UNSET,
+    consumer_group: str | Unset = UNSET,
+    max_partitions: int | Unset = UNSET,
 ) -> Error | list[LaggingPartition] | None:
     """List the partitions on which a group is far behind
 
-     Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
+     Returns, by default for all groups, the partitions whose oldest pending message is older than
+    minLagSeconds.
 
     Args:
         min_lag_seconds (str | Unset): Minimum lag in seconds. The default is 3600.
+        consumer_group (str | Unset): Only this consumer group.
+        max_partitions (int | Unset): In a queue with more partitions, examine only this many of
+            those with pending messages.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -143,6 +163,8 @@ def sync(
     return sync_detailed(
         client=client,
         min_lag_seconds=min_lag_seconds,
+        consumer_group=consumer_group,
+        max_partitions=max_partitions,
     ).parsed
 
 
@@ -150,13 +172,19 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
     min_lag_seconds: str | Unset = UNSET,
+    consumer_group: str | Unset = UNSET,
+    max_partitions: int | Unset = UNSET,
 ) -> Response[Error | list[LaggingPartition]]:
     """List the partitions on which a group is far behind
 
-     Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
+     Returns, by default for all groups, the partitions whose oldest pending message is older than
+    minLagSeconds.
 
     Args:
         min_lag_seconds (str | Unset): Minimum lag in seconds. The default is 3600.
+        consumer_group (str | Unset): Only this consumer group.
+        max_partitions (int | Unset): In a queue with more partitions, examine only this many of
+            those with pending messages.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -168,6 +196,8 @@ async def asyncio_detailed(
 
     kwargs = _get_kwargs(
         min_lag_seconds=min_lag_seconds,
+        consumer_group=consumer_group,
+        max_partitions=max_partitions,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -179,13 +209,19 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
     min_lag_seconds: str | Unset = UNSET,
+    consumer_group: str | Unset = UNSET,
+    max_partitions: int | Unset = UNSET,
 ) -> Error | list[LaggingPartition] | None:
     """List the partitions on which a group is far behind
 
-     Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
+     Returns, by default for all groups, the partitions whose oldest pending message is older than
+    minLagSeconds.
 
     Args:
         min_lag_seconds (str | Unset): Minimum lag in seconds. The default is 3600.
+        consumer_group (str | Unset): Only this consumer group.
+        max_partitions (int | Unset): In a queue with more partitions, examine only this many of
+            those with pending messages.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -199,5 +235,7 @@ async def asyncio(
         await asyncio_detailed(
             client=client,
             min_lag_seconds=min_lag_seconds,
+            consumer_group=consumer_group,
+            max_partitions=max_partitions,
         )
     ).parsed

@@ -8,17 +8,26 @@ from ... import errors
 from ...client import AuthenticatedClient, Client
 from ...models.error import Error
 from ...models.queue_status import QueueStatus
-from ...types import Response
+from ...types import UNSET, Response, Unset
 
 
 def _get_kwargs(
     queue: str,
+    *,
+    max_partitions: int | Unset = UNSET,
 ) -> dict[str, Any]:
+    params: dict[str, Any] = {}
+
+    params["maxPartitions"] = max_partitions
+
+    params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
+
     _kwargs: dict[str, Any] = {
         "method": "get",
         "url": "/api/v1/status/queues/{queue}".format(
             queue=quote(str(queue), safe=""),
         ),
+        "params": params,
     }
 
     return _kwargs
@@ -88,13 +97,16 @@ def sync_detailed(
     queue: str,
     *,
     client: AuthenticatedClient,
+    max_partitions: int | Unset = UNSET,
 ) -> Response[Error | QueueStatus]:
     """Get the consumption progress of a queue
 
-     Returns current counts.
+     Returns current counts. With many partitions, set maxPartitions.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
+        max_partitions (int | Unset): If the queue has more partitions, list none, and take the
+            totals from the last refresh if there has been one.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -106,6 +118,7 @@ def sync_detailed(
 
     kwargs = _get_kwargs(
         queue=queue,
+        max_partitions=max_partitions,
     )
 
     response = client.get_httpx_client().request(
@@ -119,13 +132,16 @@ def sync(
     queue: str,
     *,
     client: AuthenticatedClient,
+    max_partitions: int | Unset = UNSET,
 ) -> Error | QueueStatus | None:
     """Get the consumption progress of a queue
 
-     Returns current counts.
+     Returns current counts. With many partitions, set maxPartitions.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
+        max_partitions (int | Unset): If the queue has more partitions, list none, and take the
+            totals from the last refresh if there has been one.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -138,6 +154,7 @@ def sync(
     return sync_detailed(
         queue=queue,
         client=client,
+        max_partitions=max_partitions,
     ).parsed
 
 
@@ -145,13 +162,16 @@ async def asyncio_detailed(
     queue: str,
     *,
     client: AuthenticatedClient,
+    max_partitions: int | Unset = UNSET,
 ) -> Response[Error | QueueStatus]:
     """Get the consumption progress of a queue
 
-     Returns current counts.
+     Returns current counts. With many partitions, set maxPartitions.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
+        max_partitions (int | Unset): If the queue has more partitions, list none, and take the
+            totals from the last refresh if there has been one.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -163,6 +183,7 @@ async def asyncio_detailed(
 
     kwargs = _get_kwargs(
         queue=queue,
+        max_partitions=max_partitions,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -174,13 +195,16 @@ async def asyncio(
     queue: str,
     *,
     client: AuthenticatedClient,
+    max_partitions: int | Unset = UNSET,
 ) -> Error | QueueStatus | None:
     """Get the consumption progress of a queue
 
-     Returns current counts.
+     Returns current counts. With many partitions, set maxPartitions.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
+        max_partitions (int | Unset): If the queue has more partitions, list none, and take the
+            totals from the last refresh if there has been one.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -194,5 +218,6 @@ async def asyncio(
         await asyncio_detailed(
             queue=queue,
             client=client,
+            max_partitions=max_partitions,
         )
     ).parsed
