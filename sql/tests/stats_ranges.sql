@@ -36,6 +36,15 @@ BEGIN
         WHERE stat_type = 'queue');
     ASSERT queen.list_partitions_v1('q', p_sort => 'pending') #>> '{partitions,0,name}' = 'p7';
 
+    UPDATE queen.counted_ranges SET finished = false;
+    v_read := pg_temp.partitions_read();
+    ASSERT queen.get_consumer_group_v1('other')::text = '{}';
+    ASSERT pg_temp.partitions_read() = v_read, 'a group does not read the backlog of a queue that it has never used';
+    PERFORM queen.pop_v1('q', 1, 'other', p_partition => 'p7', p_subscription_mode => 'all');
+    ASSERT queen.get_consumer_group_v1('other') #>> '{q,partitions,0,partition}' = 'p7';
+    PERFORM queen.delete_consumer_group_v1('other');
+    DELETE FROM queen.queue_changes;
+
     -- A recount of all finished partitions is spread over several refreshes. The sizes stand for a much larger queue.
     FOREACH v_call IN ARRAY ARRAY['once', 'before each refresh'] LOOP
         UPDATE queen.counted_ranges SET size = 100000, finished = false;

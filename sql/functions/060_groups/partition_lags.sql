@@ -29,7 +29,7 @@ CREATE OR REPLACE FUNCTION queen._partition_lags(
 LANGUAGE sql STABLE AS $$
     SELECT q.id, q.name, l.*
     FROM queen.queues q
-    CROSS JOIN LATERAL (SELECT queen._is_wide(q.id, p_max_partitions) AS is_abridged OFFSET 0) a
+    CROSS JOIN LATERAL (SELECT queen._is_wide(q.id, p_max_partitions) AS is_abridged OFFSET 0) w
     CROSS JOIN LATERAL (
         SELECT g.consumer_group, h.id, h.name, g.has_cursor,
             coalesce(g.worker_id, (queen._open_cursor(h.id, g.consumer_group, g.next_due, (g.open).lease_offset)).worker_id),
@@ -37,14 +37,17 @@ LANGUAGE sql STABLE AS $$
             CASE WHEN h.head_offset > d.done
                 THEN (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, d.done + 1) o) END,
             d.done, g.open
-        FROM queen._unfinished_partitions(q.id, CASE WHEN NOT (p_pending_only OR a.is_abridged) THEN p_group END) h
+        FROM queen._unfinished_partitions(q.id, CASE WHEN NOT (p_pending_only OR w.is_abridged) THEN p_group END) h
         CROSS JOIN LATERAL queen._read_positions(h.id, q.id) g
         CROSS JOIN LATERAL queen._unread(h.id, h.log_start, h.head_offset, h.removed_frames, g.committed, g.open) d
-        WHERE queen._matches_group(g.consumer_group, p_group) AND (NOT (p_pending_only OR a.is_abridged) OR d.pending > 0)
-        LIMIT CASE WHEN a.is_abridged THEN greatest(p_max_partitions, 0) END
+        WHERE queen._matches_group(g.consumer_group, p_group) AND (NOT (p_pending_only OR w.is_abridged) OR d.pending > 0)
+        LIMIT CASE WHEN w.is_abridged THEN greatest(p_max_partitions, 0) END
         OFFSET 0 -- look up oldest_at once, however often the caller uses it
     ) l
     WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
+      -- Whatever creates a cursor also records activity, so a group can pass over the large queues of others.
+      AND (p_group IS NULL OR NOT queen._has_ranges(q.id) OR queen._subscribed_groups(q.id, p_group) <> '{}'
+          OR (SELECT true FROM queen.group_activity a WHERE a.queue_id = q.id AND a.consumer_group = p_group LIMIT 1))
 $$;
 
 -- Returns the whole seconds since p_at, or 0 if it is NULL or in the future.
