@@ -92,8 +92,9 @@ func TestIdleFeedReadsNoPartitions(t *testing.T) {
 	t.Parallel()
 	conn := dbtest.New(t).Conn(t)
 	execScript(t, conn, idleQueue+withOptions("topic", `{"numberedPartitions": 2}`)+withOptions("big", `{"feedQueue": "topic"}`)+
-		`UPDATE queen.log_consumers SET committed = 0; SELECT queen.log_mark_clock_v1()`)
+		`UPDATE queen.log_consumers SET committed = 0`)
 	step := func() {
+		execScript(t, conn, `SELECT queen.log_mark_clock_v1()`) // steps that are a second apart record no marks themselves
 		execScript(t, conn, `SELECT FROM queen.log_list_feeds_v1() f, queen.log_feed_step_v1(f.queue_id)`)
 	}
 	for deadline := time.Now().Add(2 * time.Minute); partitionRowsRead(t, conn, step) >= 200; time.Sleep(100 * time.Millisecond) {
