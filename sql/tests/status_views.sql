@@ -134,6 +134,18 @@ BEGIN
         FROM queen.maintenance_status m), 'got ' || (SELECT string_agg(m::text, ' ') FROM queen.maintenance_status m);
 END $$;
 
+-- The groups that hold back retention are counted for all queues together, because each count takes long to plan.
+SET LOCAL track_functions = 'pl';
+DO $$
+BEGIN
+    PERFORM queen.configure_queue_v1('held' || i, '{"retentionEnabled": true, "completedRetentionSeconds": 60}'),
+        queen.push_many_v1('held' || i, array_fill('1'::json, ARRAY[i])), queen.pop_v1('held' || i, 1, 'g' || i)
+    FROM generate_series(1, 3) i;
+    ASSERT ARRAY(SELECT concat_ws(' ', s.queue, s.held_by, s.held_messages) FROM queen.queue_status s WHERE s.queue LIKE 'held%')
+        = '{held1 g1 1,held2 g2 2,held3 g3 3}';
+    ASSERT pg_stat_get_xact_function_calls('queen._count_whole_queues'::regproc) <= 2;
+END $$;
+
 -- Every view and column has a comment.
 DO $$
 BEGIN

@@ -26,6 +26,14 @@ SET enable_seqscan = off AS $$
     SELECT q.id, c.name, c.partitions, c.messages, c.since,
         queen._deletes_completed(q) AND (c.all_idle OR c.name <> ALL (i.groups))
     FROM unnest(r_queues) q
+    -- One call counts all queues, because each call plans its statements anew. A full join is never a nested loop.
+    FULL JOIN (
+        SELECT s.queue_id, array_agg(s) AS groups
+        FROM queen._current_counts(ARRAY(SELECT x.id FROM unnest(r_queues) x), statement_timestamp()) x
+        CROSS JOIN LATERAL unnest(x.groups) s
+        WHERE p_current AND cardinality(r_queues) > 0
+        GROUP BY s.queue_id
+    ) n ON n.queue_id = q.id
     CROSS JOIN LATERAL (
         SELECT CASE WHEN q.group_idle_seconds > 0 THEN queen._idle_groups(q.id,
             statement_timestamp() - make_interval(secs => q.group_idle_seconds), statement_timestamp()) ELSE '{}' END
@@ -40,10 +48,7 @@ SET enable_seqscan = off AS $$
               AND (NOT s.registered OR s.consumer_group IN ( -- not deleted since the refresh
                   SELECT m.consumer_group FROM queen.consumer_groups_metadata m WHERE m.queue_id = q.id))
             UNION ALL
-            SELECT s.consumer_group, s.lagging_partitions, s.lag, s.oldest_pending_at
-            FROM queen._current_counts(ARRAY[q.id], statement_timestamp()) x
-            CROSS JOIN LATERAL unnest(x.groups) s
-            WHERE p_current
+            SELECT s.consumer_group, s.lagging_partitions, s.lag, s.oldest_pending_at FROM unnest(n.groups) s
         ) g (name, partitions, messages, since)
     ) c
     WHERE c.messages > 0
