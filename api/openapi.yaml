@@ -14039,6 +14039,15 @@ paths:
               schema:
                 $ref: "#/components/schemas/Error"
           description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
         "413":
           content:
             application/json:

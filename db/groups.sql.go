@@ -11,6 +11,18 @@ import (
 	"github.com/google/uuid"
 )
 
+const continueGroupReset = `-- name: ContinueGroupReset :one
+SELECT queen.continue_group_reset_v1(p_result => $1::json, p_tenant_id => $2::uuid)::json AS result
+`
+
+// ContinueGroupReset runs the next step of a seek or deletion whose result has inProgress, and returns the new result.
+func (q *Queries) ContinueGroupReset(ctx context.Context, previous []byte, tenantID uuid.UUID) ([]byte, error) {
+	row := q.db.QueryRow(ctx, continueGroupReset, previous, tenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const deleteConsumerGroup = `-- name: DeleteConsumerGroup :one
 SELECT queen.delete_consumer_group_v1(
     p_group => $1::text,
@@ -30,6 +42,35 @@ type DeleteConsumerGroupParams struct {
 // DeleteConsumerGroup deletes a consumer group from one queue or from all queues.
 func (q *Queries) DeleteConsumerGroup(ctx context.Context, arg DeleteConsumerGroupParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, deleteConsumerGroup,
+		arg.ConsumerGroup,
+		arg.Queue,
+		arg.DeleteMetadata,
+		arg.TenantID,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
+const deleteGroupInSteps = `-- name: DeleteGroupInSteps :one
+SELECT queen.delete_consumer_group_v1(
+    p_group => $1::text,
+    p_queue => $2::text,
+    p_delete_metadata => $3::boolean,
+    p_tenant_id => $4::uuid,
+    p_in_steps => true)::json AS result
+`
+
+type DeleteGroupInStepsParams struct {
+	ConsumerGroup  string
+	Queue          *string
+	DeleteMetadata bool
+	TenantID       uuid.UUID
+}
+
+// DeleteGroupInSteps is DeleteConsumerGroup, but leaves the cursors in a large queue to ContinueGroupReset.
+func (q *Queries) DeleteGroupInSteps(ctx context.Context, arg DeleteGroupInStepsParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, deleteGroupInSteps,
 		arg.ConsumerGroup,
 		arg.Queue,
 		arg.DeleteMetadata,
@@ -209,6 +250,50 @@ type SeekGroupParams struct {
 // SeekGroup is SeekConsumerGroup with a target offset, an expected offset and a dry run.
 func (q *Queries) SeekGroup(ctx context.Context, arg SeekGroupParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, seekGroup,
+		arg.Queue,
+		arg.ConsumerGroup,
+		arg.ToEnd,
+		arg.Since,
+		arg.Partition,
+		arg.AtOffset,
+		arg.ExpectedOffset,
+		arg.DryRun,
+		arg.TenantID,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
+const seekGroupInSteps = `-- name: SeekGroupInSteps :one
+SELECT queen.seek_consumer_group_v1(
+    p_queue => $1::text,
+    p_group => $2::text,
+    p_to_end => $3::boolean,
+    p_timestamp => $4::text,
+    p_partition => $5::text,
+    p_offset => $6::bigint,
+    p_expected_offset => $7::bigint,
+    p_dry_run => $8::boolean,
+    p_tenant_id => $9::uuid,
+    p_in_steps => true)::json AS result
+`
+
+type SeekGroupInStepsParams struct {
+	Queue          string
+	ConsumerGroup  string
+	ToEnd          bool
+	Since          *string
+	Partition      *string
+	AtOffset       *int64
+	ExpectedOffset *int64
+	DryRun         bool
+	TenantID       uuid.UUID
+}
+
+// SeekGroupInSteps is SeekGroup, but leaves a large seek to ContinueGroupReset.
+func (q *Queries) SeekGroupInSteps(ctx context.Context, arg SeekGroupInStepsParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, seekGroupInSteps,
 		arg.Queue,
 		arg.ConsumerGroup,
 		arg.ToEnd,

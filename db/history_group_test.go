@@ -7,6 +7,11 @@ func popAsFresh(queue, arguments string) string {
 	return fmt.Sprintf(`SELECT * FROM queen.pop_v1('%s', 1, 'fresh'%s)`, queue, arguments)
 }
 
+// inSteps begins a seek or deletion, given without its closing parenthesis, and runs the first step.
+func inSteps(call string) string {
+	return `SELECT queen.continue_group_reset_v1(queen.` + call + `, p_in_steps => true))`
+}
+
 // anHourAgo is later than all history.
 const anHourAgo = `(now() - interval '1 hour')::text`
 
@@ -24,6 +29,7 @@ var groupHistory = []historyTopic{{
 			`SELECT queen.push_v1('emptied', '1', 'p' || i) FROM generate_series(1, 3) i`,
 			`SELECT queen.log_subscribe_v1('emptied', 'replay'), queen.pop_v1('q1', 1, 'small')`,
 			`ANALYZE queen.log_partitions`,
+			resetStepSize(500), // fewer partitions than the smallest history has
 		}
 	},
 	calls: []historyCall{
@@ -43,6 +49,11 @@ var groupHistory = []historyTopic{{
 		{name: "seek to a recent time", sql: `SELECT queen.seek_consumer_group_v1('orders', 'g', false, ` + anHourAgo + `)`},
 		{name: "seek to a recent time, dry run", sql: `SELECT queen.seek_consumer_group_v1('orders', 'g', false, ` + anHourAgo + `, p_dry_run => true)`},
 		{name: "seek to the start, emptied", sql: `SELECT queen.seek_consumer_group_v1('emptied', 'replay', false, '2000-01-01')`},
+		{name: "seek to the start, in steps", sql: inSteps(`seek_consumer_group_v1('orders', 'g', false, '2000-01-01'`)},
+		{name: "seek a new group, in steps", sql: inSteps(`seek_consumer_group_v1('orders', 'fresh', true`)},
+		{name: "seek to a recent time, in steps", sql: inSteps(`seek_consumer_group_v1('orders', 'g', false, ` + anHourAgo)},
+		{name: "delete a large group, in steps", sql: inSteps(`delete_consumer_group_v1('g', 'orders'`)},
+		{name: "delete an unknown group, in steps", sql: inSteps(`delete_consumer_group_v1('fresh', 'orders'`)},
 		{name: "seek one partition", sql: `SELECT queen.seek_consumer_group_v1('orders', 'g', p_partition => 'p7', p_offset => 0)`},
 		{name: "seek one partition, dry run", sql: `SELECT queen.seek_consumer_group_v1('orders', 'g', true, NULL, 'p7', p_dry_run => true)`},
 		{name: "seek, many groups", sql: `SELECT queen.seek_consumer_group_v1('events', 'g7', true)`},
@@ -60,6 +71,8 @@ var groupHistory = []historyTopic{{
 		{name: "pause a group", sql: `SELECT queen.set_group_controls_v1('events', 'g7', '{"paused": true}')`},
 		{name: "limit a group", sql: `SELECT queen.set_group_controls_v1('orders', 'g', '{"maxConcurrency": 5, "partitionConcurrency": 2,
 			"rateLimit": {"messages": 1, "perSeconds": 1}, "partitionRate": {"messages": 1, "perSeconds": 1}}')`},
+		{name: "remove limits", sql: `SELECT queen.set_group_controls_v1('orders', 'g', c) FROM unnest(ARRAY[
+			'{"partitionConcurrency": 2}', '{"partitionConcurrency": null}']::jsonb[]) c`},
 		{name: "get controls", sql: `SELECT queen.get_group_controls_v1('orders', 'g'), queen.get_group_controls_v1('events', 'g7')`},
 		{name: "turn order off", sql: `SELECT queen.configure_queue_v1('orders', '{"ordered": false}')`},
 		{name: "turn order on", sql: `SELECT queen.configure_queue_v1('jobs', '{"ordered": true}')`},

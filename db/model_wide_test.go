@@ -39,6 +39,7 @@ func TestWideQueuesBehaveLikeOthers(t *testing.T) {
 			r := wideRun{t: t, clock: db.Clock(t), conn: db.Conn(t), rng: rand.New(rand.NewPCG(uint64(seed), 1)),
 				times: []string{"2000-01-01"}, sought: map[string]bool{}}
 			r.exec(onlyWideIsWide)
+			r.exec(resetStepSize(3))
 			r.both(fmt.Sprintf(`SELECT queen.configure_queue_v1('$queue', '{"ordered": %t}') IS NULL`, seed%2 == 0))
 			r.both(`SELECT count(*) FROM generate_series(0, 7) i, queen.push_v1('$queue', '0', 'p' || i)`)
 			for range sized(120, 600) {
@@ -78,6 +79,19 @@ func (r *wideRun) do(format string, args ...any) {
 	sql := fmt.Sprintf(format, args...)
 	r.log = append(r.log, strings.Join(strings.Fields(sql), " "))
 	r.both(sql)
+}
+
+// reset seeks or deletes a group with a call that lacks its closing parenthesis. In the wide queue it mostly does so in
+// steps, between which time passes and messages arrive.
+func (r *wideRun) reset(group, format string, args ...any) {
+	inSteps := r.rng.IntN(4) > 0
+	r.do(`SELECT `+format+`, p_in_steps => %t AND '$queue' = 'wide') ->> 'success'`, append(args, inSteps)...)
+	for r.query(countResets)[0] != "(0)" {
+		r.pass()
+		r.do(`SELECT "offset" FROM queen.push_v1('$queue', '1', 'p%d')`, r.rng.IntN(8))
+		require.Empty(r.t, r.query(`SELECT * FROM queen.pop_v1('wide', 1, '`+group+`', 'p1')`))
+		r.exec(abandonResets + `; SELECT queen.log_reclaim_step_v1(12)`)
+	}
 }
 
 // pass lets time pass, and sometimes marks the clock and advances the scan watermarks.
@@ -121,7 +135,7 @@ func (r *wideRun) operate() {
 	case roll < 80:
 		r.do(`SELECT queen.seek_consumer_group_v1('$queue', '%s', %s, p_dry_run => true) ->> 'preview'`, group, target)
 	case roll < 86:
-		r.do(`SELECT queen.seek_consumer_group_v1('$queue', '%s', %s) ->> 'success'`, group, target)
+		r.reset(group, `queen.seek_consumer_group_v1('$queue', '%s', %s`, group, target)
 		r.sought[group] = true
 	case roll < 89:
 		r.do(`SELECT queen.seek_consumer_group_v1('$queue', '%s', %s, p_partition => 'p%d') ->> 'updated'`, group, target, r.rng.IntN(8))
@@ -129,7 +143,7 @@ func (r *wideRun) operate() {
 		r.exec(fmt.Sprintf(`SELECT queen.update_subscription_v1('%s', '%s')`, group, at))
 		r.log = append(r.log, "subscription of "+group+" from "+at)
 	default:
-		r.do(`SELECT queen.delete_consumer_group_v1('%s', '$queue', %t) ->> 'success'`, group, r.rng.IntN(5) > 0)
+		r.reset(group, `queen.delete_consumer_group_v1('%s', '$queue', %t`, group, r.rng.IntN(5) > 0)
 		r.sought[group] = false
 	}
 }

@@ -60,6 +60,8 @@ type Querier interface {
 	ConfigureQueue(ctx context.Context, arg ConfigureQueueParams) (json.RawMessage, error)
 	// ConfigureTopic creates a topic, or changes its number of partitions or its settings.
 	ConfigureTopic(ctx context.Context, arg ConfigureTopicParams) (TopicRow, error)
+	// ContinueGroupReset runs the next step of a seek or deletion whose result has inProgress, and returns the new result.
+	ContinueGroupReset(ctx context.Context, previous []byte, tenantID uuid.UUID) ([]byte, error)
 	// CountJobs counts the jobs of a queue by their state in a group.
 	CountJobs(ctx context.Context, arg CountJobsParams) ([]byte, error)
 	// CountPushed pushes messages like PushMany and returns only the number stored.
@@ -90,6 +92,8 @@ type Querier interface {
 	DeleteDeadLetters(ctx context.Context, arg DeleteDeadLettersParams) (int32, error)
 	// DeleteDeadLettersStep deletes a batch of matching dead letters, oldest first.
 	DeleteDeadLettersStep(ctx context.Context, arg DeleteDeadLettersStepParams) (PurgeRow, error)
+	// DeleteGroupInSteps is DeleteConsumerGroup, but leaves the cursors in a large queue to ContinueGroupReset.
+	DeleteGroupInSteps(ctx context.Context, arg DeleteGroupInStepsParams) ([]byte, error)
 	// DeleteMessage deletes a message's dead letters for all groups and returns the count.
 	DeleteMessage(ctx context.Context, arg DeleteMessageParams) (int32, error)
 	// DeleteQueue deletes a queue with its messages, cursors and dead letters.
@@ -535,6 +539,8 @@ type Querier interface {
 	SeekConsumerGroup(ctx context.Context, arg SeekConsumerGroupParams) ([]byte, error)
 	// SeekGroup is SeekConsumerGroup with a target offset, an expected offset and a dry run.
 	SeekGroup(ctx context.Context, arg SeekGroupParams) ([]byte, error)
+	// SeekGroupInSteps is SeekGroup, but leaves a large seek to ContinueGroupReset.
+	SeekGroupInSteps(ctx context.Context, arg SeekGroupInStepsParams) ([]byte, error)
 	// SetGroupControls merges Controls, a JSON object, into those of a group, and returns the result.
 	SetGroupControls(ctx context.Context, arg SetGroupControlsParams) ([]byte, error)
 	// SetKVSwitches changes the switches for all servers; a null argument leaves its switch unchanged.

@@ -76,6 +76,33 @@ SELECT queen.seek_consumer_group_v1(
     p_dry_run => @dry_run::boolean,
     p_tenant_id => @tenant_id::uuid)::json AS result;
 
+-- name: SeekGroupInSteps :one
+-- SeekGroupInSteps is SeekGroup, but leaves a large seek to ContinueGroupReset.
+SELECT queen.seek_consumer_group_v1(
+    p_queue => @queue::text,
+    p_group => @consumer_group::text,
+    p_to_end => @to_end::boolean,
+    p_timestamp => sqlc.narg('since')::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_offset => sqlc.narg('at_offset')::bigint,
+    p_expected_offset => sqlc.narg('expected_offset')::bigint,
+    p_dry_run => @dry_run::boolean,
+    p_tenant_id => @tenant_id::uuid,
+    p_in_steps => true)::json AS result;
+
+-- name: DeleteGroupInSteps :one
+-- DeleteGroupInSteps is DeleteConsumerGroup, but leaves the cursors in a large queue to ContinueGroupReset.
+SELECT queen.delete_consumer_group_v1(
+    p_group => @consumer_group::text,
+    p_queue => sqlc.narg('queue')::text,
+    p_delete_metadata => @delete_metadata::boolean,
+    p_tenant_id => @tenant_id::uuid,
+    p_in_steps => true)::json AS result;
+
+-- name: ContinueGroupReset :one
+-- ContinueGroupReset runs the next step of a seek or deletion whose result has inProgress, and returns the new result.
+SELECT queen.continue_group_reset_v1(p_result => @previous::json, p_tenant_id => @tenant_id::uuid)::json AS result;
+
 -- name: ExtendStatementTimeout :exec
 -- ExtendStatementTimeout multiplies statement_timeout for the rest of the transaction.
 SELECT set_config(s.name, least(s.setting::bigint * sqlc.arg(factor)::integer, s.max_val::bigint)::text, true)

@@ -3,6 +3,7 @@ package httpapi
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"math"
 	"net/http"
@@ -101,7 +102,7 @@ func (h *groupHandler) register(api *router) {
 		Summary:     "Move a group on all partitions of a queue, to the end or to a time",
 		Description: "Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.",
 		RequestBody: requiredBody("Where to.", seekExample()),
-		Errors:      []int{http.StatusNotFound},
+		Errors:      []int{http.StatusNotFound, http.StatusConflict},
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.SeekResponse](api, "What was moved.",
 			wire.SeekResponse{Success: true, ConsumerGroup: "billing", QueueName: "orders", TargetTimestamp: exampleTime(), PartitionsUpdated: 8})},
 	}, h.seekQueue)
@@ -215,8 +216,8 @@ func (h *groupHandler) seek(ctx context.Context, in *seekInput, partition *strin
 		return nil, invalid
 	}
 	args.Queue, args.ConsumerGroup, args.Partition, args.TenantID = in.Queue, in.Group, partition, auth.Tenant(ctx)
-	reply, err := h.reply(ctx, "seek", h.pool.WriteLong, func(ctx context.Context, q db.Querier) ([]byte, error) {
-		return q.SeekGroup(ctx, args)
+	reply, err := h.resetInSteps(ctx, "seek", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.SeekGroupInSteps(ctx, args)
 	})
 	if err == nil {
 		if !args.DryRun {
@@ -236,7 +237,7 @@ func (h *groupHandler) seek(ctx context.Context, in *seekInput, partition *strin
 	return nil, err
 }
 
-func readSeek(sent lenientBody[wire.SeekRequest]) (args db.SeekGroupParams, invalid *wire.Error) {
+func readSeek(sent lenientBody[wire.SeekRequest]) (args db.SeekGroupInStepsParams, invalid *wire.Error) {
 	body, malformed := sent.get()
 	if sent.given && malformed != nil {
 		return args, malformed
@@ -272,16 +273,39 @@ func (h *groupHandler) remove(ctx context.Context, in *deleteGroupInput, queue *
 	if invalid := checkName("consumerGroup", in.Group); invalid != nil {
 		return nil, invalid
 	}
-	args := db.DeleteConsumerGroupParams{ConsumerGroup: in.Group, Queue: queue, TenantID: auth.Tenant(ctx)}
+	args := db.DeleteGroupInStepsParams{ConsumerGroup: in.Group, Queue: queue, TenantID: auth.Tenant(ctx)}
 	var invalid *wire.Error
 	if args.DeleteMetadata, invalid = in.DeleteMetadata.parse("deleteMetadata", true); invalid != nil {
 		return nil, invalid
 	}
-	reply, err := h.reply(ctx, "delete", h.pool.WriteLong, func(ctx context.Context, q db.Querier) ([]byte, error) {
-		return q.DeleteConsumerGroup(ctx, args)
+	reply, err := h.resetInSteps(ctx, "delete", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.DeleteGroupInSteps(ctx, args)
 	})
 	if err == nil {
 		h.waiting.Poke()
 	}
 	return reply, err
+}
+
+// resetInSteps begins a seek or deletion, and runs its steps until it is complete. If a step fails or the client leaves,
+// maintenance runs the rest.
+func (h *groupHandler) resetInSteps(ctx context.Context, what string, begin func(context.Context, db.Querier) ([]byte, error)) (*rawReply, error) {
+	reply, err := h.reply(ctx, what, h.pool.WriteLong, begin)
+	for err == nil && isInProgress(reply.Body) {
+		previous := reply.Body
+		reply, err = h.reply(ctx, what, h.pool.WriteLong, func(ctx context.Context, q db.Querier) ([]byte, error) {
+			return q.ContinueGroupReset(ctx, previous, auth.Tenant(ctx))
+		})
+		var failed *wire.Error
+		if errors.As(err, &failed) {
+			failed.Text += "; the change has begun, and the group is paused until maintenance has completed it"
+			failed.Retryable, failed.Reason = false, wire.OutcomeUnknown
+		}
+	}
+	return reply, err
+}
+
+func isInProgress(result []byte) bool {
+	var state struct{ InProgress bool }
+	return json.Unmarshal(result, &state) == nil && state.InProgress
 }

@@ -280,7 +280,7 @@ func TestGroupRoutesDecodeNamesInPaths(t *testing.T) {
 	apitest.DecodeStatus(t, ts.Post("/api/v1/consumer-groups/lagging/queues/"+path+"/seek", `{"toEnd":true}`), 200)
 }
 
-// A seek or deletion of millions of cursors takes longer than the statement timeout, and must still finish.
+// A seek or deletion that ends millions of open messages takes longer than the statement timeout, and must still finish.
 func TestGroupChangesOutlastTheStatementTimeout(t *testing.T) {
 	t.Parallel()
 	database := dbtest.New(t)
@@ -294,4 +294,44 @@ func TestGroupChangesOutlastTheStatementTimeout(t *testing.T) {
 	require.Equal(t, 1.0, moved.(map[string]any)["partitionsUpdated"])
 	deleted := apitest.DecodeStatus(t, ts.Send("DELETE", group, ""), 200)
 	require.Equal(t, 1.0, deleted.(map[string]any)["deletedPartitions"])
+}
+
+// A large seek or deletion takes many transactions, but is complete when it responds. If a step fails, the response
+// says so, and maintenance completes it.
+func TestLargeGroupChangesRunInSteps(t *testing.T) {
+	t.Parallel()
+	database := dbtest.New(t)
+	exec := func(sql string) {
+		_, err := database.Pool.Exec(t.Context(), sql)
+		require.NoError(t, err)
+	}
+	exec(`CREATE OR REPLACE FUNCTION queen._reset_step_size() RETURNS integer LANGUAGE sql AS 'SELECT 3';
+		SELECT queen.push_v1('q', '1', 'p' || i) FROM generate_series(1, 10) i`)
+	ts := apitest.NewServerOn(t, database)
+	const group = "/api/v1/consumer-groups/g"
+	consume := func() {
+		for received := 0; received < 10; {
+			popped := apitest.DecodeStatus(t, ts.Get("/api/v1/pop/queue/q?consumerGroup=g&subscriptionMode=all&autoAck=true&wait=true&timeout=20000"), 200)
+			received += len(popped.(map[string]any)["messages"].([]any))
+		}
+	}
+	consume()
+	require.Equal(t, map[string]any{"success": true, "consumerGroup": "g", "queueName": "q", "seekToEnd": false,
+		"targetTimestamp": "2000-01-01T00:00:00.000Z", "partitionsUpdated": 10.0},
+		apitest.DecodeStatus(t, ts.Post(group+"/queues/q/seek", `{"timestamp":"2000-01-01T00:00:00Z"}`), 200))
+	var transactions int
+	require.NoError(t, database.Pool.QueryRow(t.Context(), `SELECT count(DISTINCT xmin::text) FROM queen.log_consumers`).Scan(&transactions))
+	require.Equal(t, 4, transactions)
+	consume()
+	require.Equal(t, map[string]any{"success": true, "consumerGroup": "g", "deletedPartitions": 10.0, "metadataDeleted": true},
+		apitest.DecodeStatus(t, ts.Send("DELETE", group, ""), 200))
+	consume()
+
+	exec(`CREATE TABLE pinned AS SELECT partition_id, consumer_group FROM queen.log_consumers ORDER BY 1 DESC LIMIT 1;
+		ALTER TABLE pinned ADD FOREIGN KEY (partition_id, consumer_group) REFERENCES queen.log_consumers`)
+	require.Contains(t, string(ts.Send("DELETE", group, "").Body), "paused until maintenance has completed it")
+	apitest.DecodeStatus(t, ts.Post(group+"/queues/q/seek", `{"toEnd":true}`), 409)
+	exec(`DROP TABLE pinned; UPDATE queen.group_resets SET continued_at = 'epoch'`)
+	exec(`CALL queen.run_maintenance_v1()`)
+	consume()
 }

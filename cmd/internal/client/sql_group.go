@@ -41,8 +41,8 @@ func (c *SQL) Lagging(ctx context.Context, group string) (json.RawMessage, error
 
 // Seek implements Client.
 func (c *SQL) Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error) {
-	text, err := document(ctx, c.write, RetryUnsent, func() (json.RawMessage, error) {
-		return c.Queries.SeekGroup(ctx, db.SeekGroupParams{Queue: s.Queue, ConsumerGroup: s.Group, ToEnd: s.toEnd(),
+	text, err := c.resetInSteps(ctx, func() (json.RawMessage, error) {
+		return c.Queries.SeekGroupInSteps(ctx, db.SeekGroupInStepsParams{Queue: s.Queue, ConsumerGroup: s.Group, ToEnd: s.toEnd(),
 			Since: formatTime(s.To), AtOffset: s.Offset, DryRun: s.DryRun, Partition: Optional(s.Partition), TenantID: OwnTenant()})
 	})
 	if err != nil {
@@ -53,11 +53,30 @@ func (c *SQL) Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error) {
 
 // DeleteGroup implements Client.
 func (c *SQL) DeleteGroup(ctx context.Context, name, queue string, keep bool) (json.RawMessage, error) {
-	text, err := document(ctx, c.write, RetryUnsent, func() (json.RawMessage, error) {
-		return c.Queries.DeleteConsumerGroup(ctx, db.DeleteConsumerGroupParams{ConsumerGroup: name, Queue: Optional(queue), DeleteMetadata: !keep, TenantID: OwnTenant()})
+	text, err := c.resetInSteps(ctx, func() (json.RawMessage, error) {
+		return c.Queries.DeleteGroupInSteps(ctx, db.DeleteGroupInStepsParams{ConsumerGroup: name, Queue: Optional(queue), DeleteMetadata: !keep, TenantID: OwnTenant()})
 	})
 	if err != nil {
 		return nil, fmt.Errorf("delete group %q: %w", name, err)
 	}
 	return text, nil
+}
+
+// resetInSteps begins a seek or deletion, and runs its steps until it is complete.
+func (c *SQL) resetInSteps(ctx context.Context, begin func() (json.RawMessage, error)) (json.RawMessage, error) {
+	result, err := document(ctx, c.write, RetryUnsent, begin)
+	for err == nil {
+		var state struct{ InProgress bool }
+		if err := json.Unmarshal(result, &state); err != nil || !state.InProgress {
+			return result, err
+		}
+		previous := result
+		result, err = document(ctx, c.write, RetryUnsent, func() (json.RawMessage, error) {
+			return c.Queries.ContinueGroupReset(ctx, previous, OwnTenant())
+		})
+		if err != nil {
+			err = fmt.Errorf("%w; the change has begun, and the group is paused until maintenance has completed it", err)
+		}
+	}
+	return nil, err
 }

@@ -1,8 +1,10 @@
--- Returns the controls of a group, in which paused_at also reflects a pause of the whole queue. The other settings are
--- NULL if the group has none. The function is inlined.
+-- Returns the controls of a group, in which paused_at also reflects a pause of the whole queue, and a reset. The other
+-- settings are NULL if the group has none. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._controls(p_queue_id uuid, p_group text) RETURNS SETOF queen.group_controls
 LANGUAGE sql STABLE AS $$
-    SELECT q.id, p_group, least(q.paused_at, c.paused_at), c.max_concurrency, c.rate_messages, c.rate_seconds
+    SELECT q.id, p_group, least(q.paused_at, c.paused_at, (
+            SELECT r.started_at FROM queen.group_resets r WHERE r.queue_id = q.id AND r.consumer_group = p_group)),
+        c.max_concurrency, c.rate_messages, c.rate_seconds
     FROM queen.queues q
     LEFT JOIN LATERAL (
         SELECT * FROM queen.group_controls x WHERE x.queue_id = q.id AND x.consumer_group = p_group OFFSET 0

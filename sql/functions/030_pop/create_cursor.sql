@@ -21,7 +21,7 @@ BEGIN
     FROM queen.consumer_groups_metadata m
     WHERE m.tenant_id = r_pop.tenant_id AND m.consumer_group = v_group AND m.queue_id = r_pop.queue_id
       AND m.partition_name = '' AND m.namespace = '' AND m.task = '' AND NOT m.kafka_only;
-    IF NOT FOUND AND r_pop.subscription_mode IS NULL THEN
+    IF NOT FOUND AND (r_pop.subscription_mode IS NULL OR queen._has_reset(r_pop.queue_id, v_group)) THEN
         RETURN r_batch;
     ELSIF NOT FOUND THEN
         -- A deletion finds this cursor by the activity, and one that ended during this pop has removed that.

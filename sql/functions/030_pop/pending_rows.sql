@@ -7,7 +7,8 @@ LANGUAGE sql STABLE AS $$
            least(s.ready_in_seconds, CASE WHEN s.leased THEN (
                SELECT 0.2 FROM queen.log_consumers c
                WHERE c.partition_id = o.id AND c.consumer_group = p_group
-                 AND CASE WHEN c.counted_leases IS NULL THEN NOT queen._end_is_recorded(c.lease_acquired_at, o.locker, p_now)
+                 AND CASE WHEN c.counted_leases IS NULL OR c.worker_id IS NOT NULL
+                     THEN NOT queen._end_is_recorded(c.lease_acquired_at, o.locker, p_now)
                      ELSE queen._has_unrecorded_lease(o.id, p_group, c.counted_leases, p_now) END) END),
            (o.head_offset <= o.committed) IS TRUE
     FROM (SELECT * FROM queen._partition_states(p_group) x WHERE x.id = p_partition_id OFFSET 0) o

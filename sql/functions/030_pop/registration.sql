@@ -6,7 +6,7 @@
  *            queue, its lock on the cursors; the registration row; then the new cursors.
  * Bounds:    1,024 cursors. In a wide queue, one for each partition written since _quiet_mark if the group starts at the
  *            present, and otherwise up to 50,000 for those written in the last hour; and as _start_wide_search.
- * Raises:    40001 if the queue is deleted concurrently; 55P03 if the exclusive lock is unavailable.
+ * Raises:    40001 if the queue is deleted concurrently; 55P03 if the exclusive lock is unavailable, or during a reset.
  */
 CREATE OR REPLACE FUNCTION queen._register_group(r_pop queen._pop_request, p_conflation boolean) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
@@ -23,6 +23,9 @@ BEGIN
         PERFORM pg_advisory_xact_lock(queen._watermark_lock(r_pop.queue_id, v_group));
     ELSIF NOT pg_try_advisory_xact_lock(queen._tenant_group_lock(r_pop.tenant_id, v_group)) THEN
         PERFORM queen._raise('55P03', 'another transaction is using the group; retry the call');
+    END IF;
+    IF queen._has_reset(r_pop.queue_id, v_group) THEN
+        PERFORM queen._raise('55P03', 'a seek or deletion of the group is in progress; retry the call');
     END IF;
     r_start := queen._subscription(r_pop);
     IF NOT r_start.is_returning AND (r_start.mode = 'all' OR v_watermark IS NOT NULL) AND queen._is_wide(r_pop.queue_id) THEN

@@ -2,10 +2,11 @@
  * Deletes a consumer group from one queue or from all queues.
  *
  * Locks:     as _kafka_evict and _forget_later_queues; the (tenant, group) advisory lock: exclusive, or with p_queue
- *            shared and followed by the (queue, group) locks; the registrations; then the cursors in partition id
- *            order. Waits up to 5 s for each.
+ *            shared and followed by the (queue, group) locks; as _begin_reset or _end_reset; the registrations; then
+ *            the cursors in partition id order. Waits up to 5 s for each.
  * Isolation: READ COMMITTED only.
- * Bounds:    one index lookup per partition of p_queue, or of the queues that the group has used.
+ * Bounds:    one index lookup per partition of p_queue, or of the queues that the group has used. With
+ *            p_in_steps, _reset_step_size for each queue.
  * Raises:    QN400 for an invalid name or another isolation level; QN409 for the group of a feed; 55P03 if a cursor
  *            stays locked for 5 s.
  */
@@ -13,7 +14,8 @@ CREATE OR REPLACE FUNCTION queen.delete_consumer_group_v1(
     p_group text,
     p_queue text DEFAULT NULL,
     p_delete_metadata boolean DEFAULT true,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_in_steps boolean DEFAULT false
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -25,6 +27,7 @@ DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_queue_ids uuid[];
+    v_large_ids uuid[];
     v_subscription_ids uuid[];
     v_delete_metadata boolean := coalesce(p_delete_metadata, true);
     v_mark timestamptz;
@@ -50,6 +53,8 @@ BEGIN
             SELECT m.queue_id FROM queen.consumer_groups_metadata m WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group
             UNION
             SELECT a.queue_id FROM queen.group_activity a WHERE a.consumer_group = p_group
+            UNION
+            SELECT r.queue_id FROM queen.group_resets r WHERE r.consumer_group = p_group
         ) u
         CROSS JOIN LATERAL (SELECT * FROM queen.queues x WHERE x.id = u.queue_id OFFSET 0) q
         WHERE p_queue IS NULL AND q.tenant_id = v_tenant AND q.deleted_at IS NULL
@@ -57,6 +62,7 @@ BEGIN
         SELECT q.id FROM queen._named_queue(v_tenant, p_queue) q
         WHERE (queen._stored_subscription(q.id, p_group)).id IS NOT NULL
            OR EXISTS (SELECT FROM queen.group_activity a WHERE a.queue_id = q.id AND a.consumer_group = p_group)
+           OR p_in_steps AND queen._needs_steps(q.id, NULL) OR queen._has_reset(q.id, p_group)
            OR (SELECT true FROM queen._partition_states(p_group) s WHERE s.queue_id = q.id AND s.committed IS NOT NULL LIMIT 1)
         ORDER BY 1);
     PERFORM queen._require_no_feed(v_queue_ids, p_group);
@@ -64,6 +70,10 @@ BEGIN
         pg_advisory_xact_lock(queen._cursors_lock(u.id, p_group))
     FROM unnest(v_queue_ids) u (id)
     WHERE p_queue IS NOT NULL;
+    v_large_ids := ARRAY(SELECT u.id FROM unnest(v_queue_ids) u (id) WHERE p_in_steps AND queen._needs_steps(u.id, NULL));
+    PERFORM CASE WHEN u.id = ANY (v_large_ids) THEN queen._begin_reset(u.id, p_group, NULL, v_mark)
+        ELSE queen._end_reset(u.id, p_group) END
+    FROM unnest(v_queue_ids) u (id);
     v_subscription_ids := ARRAY(
         SELECT m.id FROM unnest(v_queue_ids) u (id), LATERAL (
             SELECT x.id FROM queen.consumer_groups_metadata x WHERE x.queue_id = u.id AND x.consumer_group = p_group OFFSET 0
@@ -85,41 +95,24 @@ BEGIN
             cursors_deleted_at = clock_timestamp(), passed_before = NULL, replay_from = NULL
         WHERE m.id = ANY (v_subscription_ids);
     END IF;
-    DELETE FROM queen.log_consumers c
-    WHERE c.consumer_group = p_group AND c.partition_id = ANY (ARRAY(
-        SELECT x.partition_id FROM queen.log_consumers x
-        WHERE x.consumer_group = p_group AND x.partition_id = ANY (ARRAY(
-            SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = ANY (v_queue_ids)))
-        ORDER BY x.partition_id
-        FOR UPDATE));
-    GET DIAGNOSTICS v_count = ROW_COUNT;
-    -- The time is read after the cursors are gone, so it is later than every message that the group has completed.
+    v_queue_ids := ARRAY(SELECT u.id FROM unnest(v_queue_ids) u (id) WHERE u.id <> ALL (v_large_ids));
+    v_count := queen._delete_cursors(ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = ANY (v_queue_ids)), p_group);
+    -- The time is read after the cursors are gone or the group is paused, so it is later than every message that the group
+    -- has completed.
     INSERT INTO queen.deleted_groups (queue_id, consumer_group, deleted_at)
-    SELECT unnest(v_queue_ids), p_group, clock_timestamp()
+    SELECT unnest(v_queue_ids || v_large_ids), p_group, clock_timestamp()
     ON CONFLICT (queue_id, consumer_group) DO UPDATE SET deleted_at = excluded.deleted_at;
-    DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = ANY (v_queue_ids) AND w.consumer_group = p_group;
-    DELETE FROM queen.unreported_skips s WHERE s.queue_id = ANY (v_queue_ids) AND s.consumer_group = p_group;
-    PERFORM queen._delete_activity(u.id, p_group) FROM unnest(v_queue_ids) u (id);
-    -- A group that stays subscribed still holds messages, so groupIdleSeconds must be able to release them.
-    PERFORM queen._touch_group(m.queue_id, p_group) FROM queen.consumer_groups_metadata m
-    WHERE m.id = ANY (v_subscription_ids);
-    PERFORM queen._start_watermark(m.queue_id, p_group, s.watermark, s.held)
-    FROM queen.consumer_groups_metadata m, queen._watermark_since(m.queue_id, 'epoch', v_mark) s
-    WHERE v_mark IS NOT NULL AND m.id = ANY (v_subscription_ids) AND queen._is_wide(m.queue_id);
-    PERFORM queen._record_queue_changes(v_queue_ids);
+    PERFORM queen._forget_cursors(v_queue_ids, p_group, v_mark);
     v_timeout := set_config('lock_timeout', v_timeout, true);
-    IF p_queue IS NOT NULL THEN
-        RETURN json_build_object(
-            'success', true, 'consumerGroup', p_group, 'queueName', p_queue, 'deletedPartitions', v_count,
-            'metadataDeleted', v_delete_metadata);
-    END IF;
-    RETURN json_build_object(
-        'success', true, 'consumerGroup', p_group, 'deletedPartitions', v_count, 'metadataDeleted', v_delete_metadata);
+    RETURN json_strip_nulls(json_build_object(
+        'success', true, 'consumerGroup', p_group, 'queueName', p_queue, 'deletedPartitions', v_count,
+        'metadataDeleted', v_delete_metadata, 'inProgress', nullif(v_large_ids <> '{}', false)));
 END $$;
-COMMENT ON FUNCTION queen.delete_consumer_group_v1(text, text, boolean, uuid) IS
+COMMENT ON FUNCTION queen.delete_consumer_group_v1(text, text, boolean, uuid, boolean) IS
 'Deletes a consumer group from one queue or from all queues. Its next pop starts as a new group, without a '
 'pause or limits. If p_delete_metadata is false, only the cursors are deleted and the group restarts from its stored '
-'subscription. Deleting an unknown group is not an error.';
+'subscription. Deleting an unknown group is not an error. With p_in_steps, a deletion from a queue of over 10,000 '
+'partitions returns inProgress; see continue_group_reset_v1.';
 
 /*
  * Ends a group's subscriptions to future queues, or only to those named p_queue. Deleted from one queue, the group stays

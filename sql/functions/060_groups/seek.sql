@@ -1,12 +1,11 @@
 /*
  * Moves the cursors and returns their number, or NULL if no partition matches. A NULL p_partition means all
- * partitions. Open messages end like leases,
- * unless p_keep_open is set; p_expected_offset is then that of the next new message.
+ * partitions. With p_keep_open, open messages stay, and p_expected_offset is that of the next new message.
  *
  * Locks:     as seek_consumer_group_v1.
  * Isolation: READ COMMITTED.
  * Bounds:    as seek_consumer_group_v1.
- * Raises:    55P03, and as _check_seek_offsets.
+ * Raises:    55P03, and as _require_no_reset and _check_seek_offsets.
  */
 CREATE OR REPLACE FUNCTION queen._seek(
     p_queue_id uuid,
@@ -15,63 +14,36 @@ CREATE OR REPLACE FUNCTION queen._seek(
     p_partition text,
     p_offset bigint,
     p_expected_offset bigint,
-    p_keep_open boolean
+    p_keep_open boolean,
+    p_in_steps boolean DEFAULT false
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_mark timestamptz := queen._quiet_mark();
-    r_subscription queen.consumer_groups_metadata;
+    v_watermark timestamptz;
     r_scope record;
     v_ids uuid[];
     v_count integer;
 BEGIN
-    PERFORM pg_advisory_xact_lock_shared(queen._group_lock(p_queue_id, p_group));
-    PERFORM pg_advisory_xact_lock(queen._watermark_lock(p_queue_id, p_group));
-    PERFORM pg_advisory_xact_lock(queen._cursors_lock(p_queue_id, p_group));
-    PERFORM FROM queen.queues q WHERE q.id = p_queue_id FOR KEY SHARE;
-    -- The old watermark was a quiet mark too, and may be the only one left.
-    SELECT greatest(v_mark, max(w.last_empty_scan_at)) INTO v_mark FROM queen.consumer_watermarks w
+    PERFORM queen._lock_group_cursors(p_queue_id, p_group);
+    PERFORM queen._require_no_reset(p_queue_id, p_group);
+    SELECT w.last_empty_scan_at INTO v_watermark FROM queen.consumer_watermarks w
     WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group AND w.last_empty_scan_at <= clock_timestamp();
+    v_mark := greatest(v_mark, v_watermark); -- the old watermark was a quiet mark too, and may be the only one left
+    IF p_in_steps AND p_partition IS NULL AND queen._needs_steps(p_queue_id, least(coalesce(v_watermark, '-infinity'),
+        (SELECT s.watermark FROM queen._watermark_since(p_queue_id, p_since, NULL) s WHERE p_since IS NOT NULL))) THEN
+        -- The steps must not skip what is pushed from now on.
+        PERFORM queen._begin_reset(p_queue_id, p_group, least(p_since, clock_timestamp()), v_mark);
+        RETURN 0;
+    END IF;
     r_scope := queen._seek_partitions(p_queue_id, p_group, p_since, p_partition, v_mark);
     v_ids := r_scope.ids;
     IF v_ids IS NULL THEN
         RETURN NULL;
     END IF;
-    r_subscription := queen._stored_subscription(p_queue_id, p_group);
-    -- Create missing cursors under the partition lock, so that they cannot outlive the partition.
-    INSERT INTO queen.log_consumers (partition_id, consumer_group, committed)
-    SELECT l.id, p_group, queen._unstarted_position(r_subscription, l.id)
-    FROM (
-        SELECT p.id FROM queen.log_partitions p
-        WHERE p.id = ANY (v_ids)
-          AND NOT EXISTS (SELECT FROM queen.log_consumers c WHERE c.partition_id = p.id AND c.consumer_group = p_group)
-        ORDER BY p.id
-        FOR KEY SHARE
-    ) l
-    ON CONFLICT (partition_id, consumer_group) DO NOTHING;
-    PERFORM FROM queen.log_consumers c
-    WHERE c.partition_id = ANY (v_ids) AND c.consumer_group = p_group
-    ORDER BY c.partition_id
-    FOR UPDATE;
+    PERFORM queen._lock_cursors(p_queue_id, p_group, v_ids);
     PERFORM queen._check_seek_offsets(p_queue_id, p_group, p_partition, p_offset, p_expected_offset, p_keep_open);
-    IF NOT p_keep_open THEN
-        PERFORM queen._delete_open(c.partition_id, p_group, -1, 9223372036854775807)
-        FROM unnest(v_ids) c (partition_id)
-        WHERE (SELECT true FROM queen.log_open_messages m
-               WHERE m.partition_id = c.partition_id AND m.consumer_group = p_group LIMIT 1);
-    END IF;
-    UPDATE queen.log_consumers c
-    SET (committed, sought_past) = (
-            SELECT t.committed, queen._sought_past(c.sought_past, h.log_start, c.committed, t.committed)
-            FROM queen._position_before(h.id, h.log_start, h.head_offset, p_since, p_offset) t),
-        batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, lease_acquired_at = NULL, lease_conflated = false,
-        batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0, retry_at = NULL, completed_lease_id = NULL,
-        isolated_to = NULL, expired_offset = NULL, skipped = NULL, last_error = NULL, last_stack = NULL,
-        handling = NULL, kafka_metadata = NULL, next_due = CASE WHEN p_keep_open THEN c.next_due END,
-        has_cancellations = (SELECT true FROM queen.log_cancellations x WHERE x.partition_id = c.partition_id LIMIT 1)
-    FROM queen.partition_head h
-    WHERE h.id = ANY (v_ids) AND c.partition_id = h.id AND c.consumer_group = p_group;
-    GET DIAGNOSTICS v_count = ROW_COUNT;
+    v_count := queen._move_cursors(v_ids, p_group, p_since, p_offset, p_keep_open);
     -- Messages that are pending again may be below the scan watermark, so reset it, or add the single partition to
     -- its held list. After a seek to the end, only messages that were not visible when the heads were read are
     -- pending.
@@ -118,6 +90,15 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT nullif((coalesce(p_before, '{}') + int8multirange(int8range(least(p_from, p_to), p_to, '(]')))
         * int8multirange(int8range(least(p_log_start - 1, p_to), p_to, '(]')), '{}')
 $$;
+
+-- Raises QN409 while a seek or deletion of the group is carried out in steps, which would undo another seek.
+CREATE OR REPLACE FUNCTION queen._require_no_reset(p_queue_id uuid, p_group text) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF queen._has_reset(p_queue_id, p_group) THEN
+        PERFORM queen._raise('QN409', 'an earlier seek or deletion of the group is still in progress');
+    END IF;
+END $$;
 
 -- Raises QN409 if the group is not at p_expected_offset, and QN400 if p_offset is outside the log.
 CREATE OR REPLACE FUNCTION queen._check_seek_offsets(

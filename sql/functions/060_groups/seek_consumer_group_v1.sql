@@ -2,14 +2,12 @@
  * Moves a group's cursors, creating missing ones. Only this and a Kafka commit move a cursor backward. Ends active
  * leases, so a late ack is rejected, resets the retry and attempt counters, and removes the group's Kafka members.
  *
- * Locks:     as _kafka_evict; the group's three advisory locks, which exclude registration, scan watermark updates and
- *            cursor creation; the queue row FOR KEY SHARE; partitions without a cursor FOR KEY SHARE in id order; then
- *            the cursors in id order.
+ * Locks:     as _kafka_evict and _lock_group_cursors; then as _lock_cursors and _move_cursors, or as _begin_reset.
  * Isolation: READ COMMITTED only: heads are read after the cursors are locked.
  * Bounds:    as _seek_partitions, and one row for each of them; for a timestamp, also a binary search.
  * Raises:    QN400 for an invalid name, timestamp or offset, or if no target is given; QN404 for an unknown queue or
- *            partition, or a queue without partitions; QN409 if the group is not at p_expected_offset; 55P03 if a
- *            cursor stays locked for 5 s.
+ *            partition, or a queue without partitions; QN409 if the group is not at p_expected_offset, or during
+ *            a reset; 55P03 if a cursor stays locked for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.seek_consumer_group_v1(
     p_queue text,
@@ -20,7 +18,8 @@ CREATE OR REPLACE FUNCTION queen.seek_consumer_group_v1(
     p_tenant_id uuid DEFAULT NULL,
     p_offset bigint DEFAULT NULL,
     p_expected_offset bigint DEFAULT NULL,
-    p_dry_run boolean DEFAULT false
+    p_dry_run boolean DEFAULT false,
+    p_in_steps boolean DEFAULT false
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -57,13 +56,14 @@ BEGIN
     SELECT q.id INTO v_queue_id FROM queen.queues q
     WHERE q.tenant_id = v_tenant AND q.name = p_queue AND q.deleted_at IS NULL;
     IF p_dry_run THEN
+        PERFORM queen._require_no_reset(v_queue_id, p_group);
         PERFORM queen._check_seek_offsets(v_queue_id, p_group, p_partition, p_offset, p_expected_offset,
             p_keep_open => false);
         v_preview := queen._preview_seek(v_queue_id, p_group, v_since, p_partition, p_offset);
     ELSE
         PERFORM queen._kafka_evict(v_tenant, p_group, p_queue);
         v_count := queen._seek(v_queue_id, p_group, v_since, p_partition, p_offset, p_expected_offset,
-            p_keep_open => false);
+            p_keep_open => false, p_in_steps => p_in_steps);
     END IF;
     IF v_count IS NOT NULL THEN
         PERFORM queen._touch_group(v_queue_id, p_group);
@@ -83,12 +83,14 @@ BEGIN
             ('targetTimestamp', coalesce(to_json(queen._utc_ms(v_since)), 'null')),
             ('updated', CASE WHEN p_partition IS NOT NULL THEN to_json(coalesce(v_count, 0) > 0) END),
             ('partitionsUpdated', CASE WHEN p_partition IS NULL THEN to_json(coalesce(v_count, 0)) END),
+            ('inProgress', CASE WHEN queen._has_reset(v_queue_id, p_group) THEN to_json(true) END),
             ('preview', v_preview)
         ) m (key, value)
         WHERE m.value IS NOT NULL);
 END $$;
-COMMENT ON FUNCTION queen.seek_consumer_group_v1(text, text, boolean, text, text, uuid, bigint, bigint, boolean) IS
+COMMENT ON FUNCTION queen.seek_consumer_group_v1(text, text, boolean, text, text, uuid, bigint, bigint, boolean, boolean) IS
 'Moves a consumer group to the end of a queue or partition, to the first message stored at or after a timestamp, or '
 'to p_offset in one partition. Active leases end, so messages in flight may be delivered again. With '
 'p_expected_offset, fails unless that is the offset of the group''s next message. p_dry_run only counts the messages '
-'that would be skipped or repeated. On an unordered queue, the next message is the oldest that is not finished.';
+'that would be skipped or repeated. On an unordered queue, the next message is the oldest that is not finished. '
+'With p_in_steps, a seek among over 10,000 partitions returns inProgress; see continue_group_reset_v1.';

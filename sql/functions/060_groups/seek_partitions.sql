@@ -17,8 +17,6 @@ CREATE OR REPLACE FUNCTION queen._seek_partitions(
 )
 LANGUAGE plpgsql STABLE
 SET enable_sort = off AS $$
-DECLARE
-    v_is_subscribed boolean;
 BEGIN
     watermark := CASE WHEN p_since IS NULL THEN p_mark END;
     held := '{}';
@@ -31,12 +29,7 @@ BEGIN
         ids := nullif(ids, '{}');
         RETURN;
     END IF;
-    v_is_subscribed := (queen._stored_subscription(p_queue_id, p_group)).id IS NOT NULL;
-    ids := ARRAY(
-        SELECT u.id FROM unnest(ids) u (id)
-        WHERE (SELECT s.leased OR s.committed IS NULL AND NOT v_is_subscribed
-                   OR queen._is_pending(s.id, p_group, s.log_start, s.head_offset, s.committed, s.next_due)
-               FROM queen._partition_states(p_group) s WHERE s.id = u.id));
+    ids := queen._unfinished_among(p_queue_id, p_group, ids);
     IF p_since IS NOT NULL THEN
         SELECT s.watermark, s.held INTO watermark, held FROM queen._watermark_since(p_queue_id, p_since, p_mark) s;
         ids := ARRAY(
@@ -51,4 +44,17 @@ BEGIN
     IF ids = '{}' THEN
         ids := ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = p_queue_id ORDER BY p.last_write_at DESC LIMIT 1);
     END IF;
+END $$;
+
+-- Returns those of the given partitions in which a group has a lease, pending messages or no position at all.
+CREATE OR REPLACE FUNCTION queen._unfinished_among(p_queue_id uuid, p_group text, p_ids uuid[]) RETURNS uuid[]
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_is_subscribed boolean := (queen._stored_subscription(p_queue_id, p_group)).id IS NOT NULL;
+BEGIN
+    RETURN ARRAY(
+        SELECT u.id FROM unnest(p_ids) u (id)
+        WHERE (SELECT s.leased OR s.committed IS NULL AND NOT v_is_subscribed
+                   OR queen._is_pending(s.id, p_group, s.log_start, s.head_offset, s.committed, s.next_due)
+               FROM queen._partition_states(p_group) s WHERE s.id = u.id));
 END $$;

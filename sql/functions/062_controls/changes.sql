@@ -21,6 +21,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     UPDATE queen.queues q
     SET has_controls = q.paused_at IS NOT NULL OR EXISTS (SELECT FROM queen.group_controls c WHERE c.queue_id = q.id)
+        OR EXISTS (SELECT FROM queen.group_resets r WHERE r.queue_id = q.id)
     WHERE q.id = p_queue_id;
     PERFORM queen._record_queue_changes(ARRAY[p_queue_id]);
     PERFORM queen._touch_group(p_queue_id, g.consumer_group)

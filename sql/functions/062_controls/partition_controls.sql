@@ -27,7 +27,8 @@ END $$;
  * partitionRate keeps the tokens. Call _store_controls afterwards.
  *
  * Locks:     the cursors with open leases if partitionConcurrency is added; those that it clears, SKIP LOCKED.
- * Bounds:    the group's cursors in its _searched_partitions if a limit is added, and in all if one is removed.
+ * Bounds:    the group's cursors in its _searched_partitions. The others keep the state of a removed limit, which is
+ *            then ignored.
  */
 CREATE OR REPLACE FUNCTION queen._store_partition_controls(r_old queen.partition_controls, r_new queen.partition_controls)
 RETURNS void
@@ -45,10 +46,10 @@ BEGIN
             rate_tokens = CASE WHEN r_new.rate_messages IS NOT NULL THEN c.rate_tokens END,
             rate_counted_at = CASE WHEN r_new.rate_messages IS NOT NULL THEN c.rate_counted_at END
         WHERE c.ctid = ANY (ARRAY(
-            SELECT x.ctid FROM queen.log_partitions p
-            JOIN queen.log_consumers x ON x.partition_id = p.id AND x.consumer_group = r_new.consumer_group
-            WHERE p.queue_id = r_new.queue_id AND (x.counted_leases IS NOT NULL OR x.rate_tokens IS NOT NULL)
-            FOR UPDATE OF x SKIP LOCKED));
+            SELECT x.ctid FROM queen.log_consumers x
+            WHERE x.consumer_group = r_new.consumer_group AND (x.counted_leases IS NOT NULL OR x.rate_tokens IS NOT NULL)
+              AND x.partition_id = ANY ((SELECT queen._searched_partitions(r_new.queue_id, r_new.consumer_group))::uuid[])
+            FOR UPDATE SKIP LOCKED));
     END IF;
     FOR v_id IN
         SELECT c.partition_id FROM queen.log_consumers c

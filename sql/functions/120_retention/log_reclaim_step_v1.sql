@@ -1,10 +1,12 @@
 /*
  * Removes the rows of deleted queues in this order: segments (oldest first), hashes, keys, cursors, dead letters, the
  * partition, rows that reference the queue, the queue. Any session can continue after any step. Traces are kept.
+ * A reset of a group that its caller has abandoned comes first, because consumers wait for it.
  *
  * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the queue FOR UPDATE,
  *            which excludes the creation of groups; its partitions FOR UPDATE; their cursors and dead letters; then
- *            _new_partition_lock. None waits, and what is locked is left for a later step.
+ *            _new_partition_lock. None waits, and what is locked is left for a later step. Or as
+ *            _continue_abandoned_reset.
  * Isolation: READ COMMITTED only: remaining rows are checked after locking.
  * Bounds:    p_max_rows rows (at most 10000) across all tables, and 32 queues, each of which needs an advisory lock.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 for p_max_rows below 1.
@@ -28,6 +30,10 @@ BEGIN
     IF coalesce(p_max_rows, 0) < 1 THEN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
     END IF;
+    IF queen._continue_abandoned_reset(v_max) THEN
+        RETURN NEXT ROW(v_max, false)::queen.step_row;
+        RETURN;
+    END IF;
     r_out.worked := 0;
     IF pg_try_advisory_xact_lock_shared(queen._lock_id('retention')) THEN
         FOREACH v_id IN ARRAY ARRAY(SELECT q.id FROM queen.queues q WHERE q.deleted_at IS NOT NULL
@@ -45,4 +51,5 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_reclaim_step_v1(integer) IS
-'Removes the rows of deleted queues. Processes one batch and returns its size; repeat until done is true.';
+'Removes the rows of deleted queues, and finishes the seeks and deletions of groups that were left in progress. '
+'Processes one batch and returns its size; repeat until done is true.';

@@ -97,6 +97,8 @@ BEGIN
             ELSE l.subscription_timestamp END,
         subscribed_at = p_now
     WHERE l.subscribed_at > p_now;
+    UPDATE queen.group_resets r SET since = CASE WHEN r.since > p_now THEN p_now ELSE r.since END, mark = NULL
+    WHERE r.started_at > p_now;
     UPDATE queen.deleted_groups d SET deleted_at = p_now WHERE d.deleted_at > p_now;
     UPDATE queen.former_subscriptions f SET expires_at = p_now + queen._return_period()
     WHERE f.expires_at > p_now + queen._return_period();

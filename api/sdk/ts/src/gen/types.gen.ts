@@ -7416,6 +7416,10 @@ export type SeekQueueErrors = {
      */
     408: Error;
     /**
+     * Conflict
+     */
+    409: Error;
+    /**
      * Request Entity Too Large
      */
     413: Error;

@@ -1,0 +1,166 @@
+package db
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+const (
+	seekInSteps   = `SELECT queen.seek_consumer_group_v1('q', 'g', false, '2000-01-01', p_in_steps => true)::text`
+	deleteInSteps = `SELECT queen.delete_consumer_group_v1('g', p_in_steps => true)::text`
+	popEverything = `SELECT count(*) FROM queen.pop_v1('q', 100, 'g', p_max_partitions => 100, p_auto_ack => true)`
+	countResets   = `SELECT count(*) FROM queen.group_resets`
+	abandonResets = `UPDATE queen.group_resets SET continued_at = continued_at - interval '1 minute'`
+)
+
+func resetStepSize(partitions int) string {
+	return fmt.Sprintf(`CREATE OR REPLACE FUNCTION queen._reset_step_size() RETURNS integer LANGUAGE sql AS 'SELECT %d'`, partitions)
+}
+
+// consumedQueue returns a database in which g has consumed the one message of each of ten partitions, and a step of a
+// reset has three partitions.
+func consumedQueue(t *testing.T, setup ...string) race {
+	t.Helper()
+	return newRace(t, append([]string{resetStepSize(3), fillPartitions(10), popEverything}, setup...)...)
+}
+
+func (r race) continueReset(result string) string {
+	r.t.Helper()
+	return scalar[string](r.t, r.db, `SELECT queen.continue_group_reset_v1($1::text::json)::text`, result)
+}
+
+// finishReset runs the remaining steps, and returns a member of the last result.
+func (r race) finishReset(result, member string) string {
+	r.t.Helper()
+	for scalar[bool](r.t, r.db, `SELECT $1::text::jsonb ? 'inProgress'`, result) {
+		result = r.continueReset(result)
+	}
+	return scalar[string](r.t, r.db, `SELECT $1::text::json ->> $2`, result, member)
+}
+
+func TestConsumersNeverSeeAPartialReset(t *testing.T) {
+	t.Parallel()
+	for name, change := range map[string][2]string{
+		"seek":              {seekInSteps, "partitionsUpdated"},
+		"deletion":          {deleteInSteps, "deletedPartitions"},
+		"deletion, cursors": {`SELECT queen.delete_consumer_group_v1('g', 'q', false, p_in_steps => true)::text`, "deletedPartitions"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := consumedQueue(t, `SELECT queen.configure_queue_v1('q', '{"namespace": "n"}')`)
+			result := scalar[string](t, r.db, change[0])
+			for range 3 {
+				result = r.continueReset(result)
+				r.exec(`SELECT queen.push_v1('q', '1', 'p' || i) FROM generate_series(1, 10) i`)
+				r.wants(r.a, popEverything, int64(0))
+				r.wants(r.a, `SELECT count(*) FROM generate_series(1, 10) i,
+					queen.pop_v1('q', 1, 'g', 'p' || i, p_subscription_mode => 'new')`, int64(0))
+				r.wants(r.a, `SELECT count(*) FROM queen.pop_v1('q', 1, 'g', p_subscription_mode => 'new')`, int64(0))
+				r.wants(r.a, `SELECT count(*) FROM queen.pop_discovery_v1(p_namespace => 'n', p_group => 'g')`, int64(0))
+			}
+			r.wants(r.a, `SELECT count(*) FROM queen.pop_v1('q', 1, 'other')`, int64(1))
+			for _, dryRun := range []bool{true, false} {
+				r.a.Go(fmt.Sprintf(`SELECT queen.seek_consumer_group_v1('q', 'g', true, NULL, 'p1', p_dry_run => %t)`, dryRun))
+				r.fails(r.a, "QN409")
+			}
+			require.Equal(t, "10", r.finishReset(result, change[1]))
+			r.wants(r.a, popEverything, int64(40))
+			r.wants(r.a, `SELECT has_controls FROM queen.queues`, false)
+			r.check()
+		})
+	}
+}
+
+func TestSeekInStepsKeepsLaterAndOpenPushes(t *testing.T) {
+	r := consumedQueue(t, fillPartitions(10))
+	r.b.Exec(t, begin)
+	r.b.Exec(t, `SELECT queen.push_v1('q', '"open"', 'late')`)
+	result := scalar[string](t, r.db, `SELECT queen.seek_consumer_group_v1('q', 'g', true, p_in_steps => true)::text`)
+	r.exec(`SELECT queen.push_v1('q', '"after"', p) FROM unnest('{p1,p10,new}'::text[]) p`)
+	r.finishReset(result, "success")
+	r.b.Exec(t, commit)
+	r.wants(r.a, popAsNew, `late:"open"`, `new:"after"`, `p10:"after"`, `p1:"after"`)
+	r.check()
+}
+
+func TestMaintenanceFinishesAnAbandonedReset(t *testing.T) {
+	const reclaim = `SELECT done FROM queen.log_reclaim_step_v1(100)`
+	r := consumedQueue(t, `SELECT queen.push_v1('q', '1', 'p5')`)
+	r.b.Exec(t, begin)
+	r.wants(r.b, popEverything, int64(1))
+	r.exec(seekInSteps)
+	r.exec(abandonResets)
+	r.wants(r.a, reclaim, true) // the open pop holds a cursor
+	r.wants(r.a, countResets, int64(1))
+	r.b.Exec(t, commit)
+
+	r.exec(`UPDATE queen.group_resets SET continued_at = clock_timestamp()`)
+	r.wants(r.a, reclaim, true) // the caller is still at work
+	r.exec(abandonResets)
+	r.exec(`CALL queen.run_maintenance_v1()`)
+	r.wants(r.a, popEverything, int64(11))
+	r.check()
+}
+
+func TestResetAndOtherChanges(t *testing.T) {
+	t.Parallel()
+	t.Run("a pause outlasts a seek, and resuming does not end one", func(t *testing.T) {
+		r := consumedQueue(t, `SELECT queen.set_group_controls_v1('q', 'g', '{"paused": true}')`)
+		result := r.continueReset(scalar[string](t, r.db, seekInSteps))
+		r.exec(`SELECT queen.set_group_controls_v1('q', 'g', '{"paused": false}'), queen.resume_queue_v1('q')`)
+		r.wants(r.a, popEverything, int64(0))
+		r.exec(`SELECT queen.set_group_controls_v1('q', 'g', '{"paused": true}')`)
+		r.finishReset(result, "success")
+		r.wants(r.a, popEverything, int64(0))
+		r.exec(`SELECT queen.set_group_controls_v1('q', 'g', '{"paused": false}')`)
+		r.wants(r.a, popEverything, int64(10))
+	})
+	for name, deletion := range map[string]string{"in steps": deleteInSteps, "at once": `SELECT queen.delete_consumer_group_v1('g', 'q')::text`} {
+		t.Run("a deletion replaces a seek/"+name, func(t *testing.T) {
+			r := consumedQueue(t)
+			r.continueReset(scalar[string](t, r.db, seekInSteps))
+			require.Equal(t, "10", r.finishReset(scalar[string](t, r.db, deletion), "deletedPartitions"))
+			r.wants(r.a, `SELECT json_array_length(queen.list_consumer_groups_v1())
+				+ (SELECT count(*) FROM queen.group_activity) + (`+countResets+`)`, int64(0))
+			r.wants(r.a, popAsNew)
+			r.exec(`SELECT queen.push_v1('q', '2', 'p1')`)
+			r.wants(r.a, popAsNew, "p1:2")
+		})
+	}
+	t.Run("the queue is deleted", func(t *testing.T) {
+		r := consumedQueue(t)
+		result := r.continueReset(scalar[string](t, r.db, seekInSteps))
+		r.exec(`SELECT queen.delete_queue_v1('q')`)
+		r.exec(`SELECT queen.push_v1('q', '1')`)
+		r.finishReset(result, "success")
+		r.wants(r.a, popEverything, int64(1))
+		r.exec(abandonResets)
+		r.exec(`CALL queen.run_maintenance_v1()`)
+		r.wants(r.a, countResets, int64(0))
+	})
+	t.Run("several queues and tenants", func(t *testing.T) {
+		const tenant = `'00000000-0000-0000-0000-000000000007'`
+		r := consumedQueue(t, `SELECT queen.push_v1(q, '1', 'p' || i) FROM (VALUES ('large', 5), ('small', 2)) v (q, n), generate_series(1, n) i`,
+			`SELECT queen.pop_v1('large', 1, 'g'), queen.pop_v1('small', 1, 'g')`,
+			`SELECT queen.log_push_v1('{q}', ARRAY['p' || i], '{1}', '{1}', p_tenant_id => `+tenant+`) FROM generate_series(1, 4) i`,
+			`SELECT queen.log_subscribe_v1('q', 'g', p_tenant_id => `+tenant+`)`,
+			`SELECT queen.delete_consumer_group_v1('g', p_tenant_id => `+tenant+`, p_in_steps => true)`)
+		require.Equal(t, "17", r.finishReset(scalar[string](t, r.db, deleteInSteps), "deletedPartitions"))
+		r.wants(r.a, countCursors, int64(4))
+	})
+	t.Run("open messages", func(t *testing.T) {
+		r := consumedQueue(t, `SELECT queen.configure_queue_v1('q', '{"ordered": false}')`, fillPartitions(10), popPartitions(10))
+		require.Equal(t, "10", r.finishReset(scalar[string](t, r.db, seekInSteps), "partitionsUpdated"))
+		r.wants(r.a, `SELECT count(*) FROM queen.log_open_messages`, int64(0))
+		r.wants(r.a, popEverything, int64(20))
+		r.check()
+	})
+	t.Run("not a result", func(t *testing.T) {
+		r := consumedQueue(t)
+		for _, result := range []string{`NULL`, `'[]'`, `'{"consumerGroup": "g", "deletedPartitions": "x"}'`} {
+			r.a.Go(`SELECT queen.continue_group_reset_v1(`+result+`)`)
+			r.fails(r.a, "QN400")
+		}
+	})
+}

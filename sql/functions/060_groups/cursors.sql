@@ -1,0 +1,128 @@
+-- Seeks and deletions change cursors with these functions, either all at once or in the steps of a reset.
+
+-- Takes a group's three advisory locks on a queue, which exclude registration, scan watermark updates and cursor
+-- creation, and then the queue row FOR KEY SHARE.
+CREATE OR REPLACE FUNCTION queen._lock_group_cursors(p_queue_id uuid, p_group text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM pg_advisory_xact_lock_shared(queen._group_lock(p_queue_id, p_group));
+    PERFORM pg_advisory_xact_lock(queen._watermark_lock(p_queue_id, p_group));
+    PERFORM pg_advisory_xact_lock(queen._cursors_lock(p_queue_id, p_group));
+    PERFORM FROM queen.queues q WHERE q.id = p_queue_id FOR KEY SHARE;
+END $$;
+
+/*
+ * Locks a group's cursors in the given partitions, and creates those that are missing.
+ *
+ * Locks:     the caller has called _lock_group_cursors. Partitions without a cursor FOR KEY SHARE, so that the cursor
+ *            cannot outlive them; then the cursors. Both in id order.
+ */
+CREATE OR REPLACE FUNCTION queen._lock_cursors(p_queue_id uuid, p_group text, p_ids uuid[]) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_subscription queen.consumer_groups_metadata := queen._stored_subscription(p_queue_id, p_group);
+BEGIN
+    INSERT INTO queen.log_consumers (partition_id, consumer_group, committed)
+    SELECT l.id, p_group, queen._unstarted_position(r_subscription, l.id)
+    FROM (
+        SELECT p.id FROM queen.log_partitions p
+        WHERE p.id = ANY (p_ids)
+          AND NOT EXISTS (SELECT FROM queen.log_consumers c WHERE c.partition_id = p.id AND c.consumer_group = p_group)
+        ORDER BY p.id
+        FOR KEY SHARE
+    ) l
+    ON CONFLICT (partition_id, consumer_group) DO NOTHING;
+    PERFORM FROM queen.log_consumers c
+    WHERE c.partition_id = ANY (p_ids) AND c.consumer_group = p_group
+    ORDER BY c.partition_id
+    FOR UPDATE;
+END $$;
+
+/*
+ * Moves cursors to _position_before, ends their leases and returns their number. Open messages end like leases, unless
+ * p_keep_open is set.
+ *
+ * Locks:     the caller has called _lock_cursors. The open messages.
+ */
+CREATE OR REPLACE FUNCTION queen._move_cursors(
+    p_ids uuid[],
+    p_group text,
+    p_since timestamptz,
+    p_offset bigint,
+    p_keep_open boolean
+) RETURNS integer
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_count integer;
+BEGIN
+    IF NOT p_keep_open THEN
+        PERFORM queen._delete_open(c.partition_id, p_group, -1, 9223372036854775807)
+        FROM unnest(p_ids) c (partition_id)
+        WHERE (SELECT true FROM queen.log_open_messages m
+               WHERE m.partition_id = c.partition_id AND m.consumer_group = p_group LIMIT 1);
+    END IF;
+    UPDATE queen.log_consumers c
+    SET (committed, sought_past) = (
+            SELECT t.committed, queen._sought_past(c.sought_past, h.log_start, c.committed, t.committed)
+            FROM queen._position_before(h.id, h.log_start, h.head_offset, p_since, p_offset) t),
+        batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, lease_acquired_at = NULL, lease_conflated = false,
+        batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0, retry_at = NULL, completed_lease_id = NULL,
+        isolated_to = NULL, expired_offset = NULL, skipped = NULL, last_error = NULL, last_stack = NULL,
+        handling = NULL, kafka_metadata = NULL, next_due = CASE WHEN p_keep_open THEN c.next_due END,
+        has_cancellations = (SELECT true FROM queen.log_cancellations x WHERE x.partition_id = c.partition_id LIMIT 1)
+    FROM queen.partition_head h
+    WHERE h.id = ANY (p_ids) AND c.partition_id = h.id AND c.consumer_group = p_group;
+    GET DIAGNOSTICS v_count = ROW_COUNT;
+    RETURN v_count;
+END $$;
+
+/*
+ * Deletes a group's cursors in the given partitions, and returns their number.
+ *
+ * Locks:     the cursors in partition id order.
+ */
+CREATE OR REPLACE FUNCTION queen._delete_cursors(p_ids uuid[], p_group text) RETURNS integer
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_count integer;
+BEGIN
+    DELETE FROM queen.log_consumers c
+    WHERE c.consumer_group = p_group AND c.partition_id = ANY (ARRAY(
+        SELECT x.partition_id FROM queen.log_consumers x
+        WHERE x.consumer_group = p_group AND x.partition_id = ANY (p_ids)
+        ORDER BY x.partition_id
+        FOR UPDATE));
+    GET DIAGNOSTICS v_count = ROW_COUNT;
+    RETURN v_count;
+END $$;
+
+/*
+ * Deletes what a group has on the given queues besides its cursors, subscription and controls, after the cursors are
+ * gone. p_mark is a _quiet_mark from before that if the group stays subscribed, and otherwise NULL.
+ *
+ * Locks:     the caller holds the group's advisory locks. As _delete_activity.
+ */
+CREATE OR REPLACE FUNCTION queen._forget_cursors(p_queue_ids uuid[], p_group text, p_mark timestamptz) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = ANY (p_queue_ids) AND w.consumer_group = p_group;
+    DELETE FROM queen.unreported_skips s WHERE s.queue_id = ANY (p_queue_ids) AND s.consumer_group = p_group;
+    PERFORM queen._delete_activity(u.id, p_group) FROM unnest(p_queue_ids) u (id);
+    -- A group that stays subscribed still holds messages, so groupIdleSeconds must be able to release them.
+    PERFORM queen._touch_group(u.id, p_group),
+        CASE WHEN p_mark IS NOT NULL AND queen._is_wide(u.id) THEN queen._restart_search(u.id, p_group, 'epoch', p_mark) END
+    FROM unnest(p_queue_ids) u (id)
+    WHERE (SELECT true FROM queen.consumer_groups_metadata m WHERE m.queue_id = u.id AND m.consumer_group = p_group LIMIT 1);
+    PERFORM queen._record_queue_changes(p_queue_ids);
+END $$;
+
+-- Replaces the scan watermark of a group that has exactly the messages from p_since on to read; see _watermark_since.
+CREATE OR REPLACE FUNCTION queen._restart_search(p_queue_id uuid, p_group text, p_since timestamptz, p_mark timestamptz)
+RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
+    PERFORM queen._start_watermark(p_queue_id, p_group, s.watermark, s.held)
+    FROM queen._watermark_since(p_queue_id, p_since, p_mark) s
+    WHERE p_mark IS NOT NULL;
+END $$;

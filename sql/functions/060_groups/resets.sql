@@ -1,0 +1,126 @@
+-- A seek or a deletion can affect a million cursors. With p_in_steps it only records a reset, whose steps then pass
+-- through the partitions in id order. The caller runs them, and maintenance takes over if it stops. Until the last step,
+-- the group counts as paused and cannot register or create cursors, so its consumers never see a partial result. A lease
+-- in a partition that the reset has not reached can still be acknowledged, as if that had happened before the call.
+
+-- Returns the number of partitions that a step examines. A change that concerns no more than that is made at once.
+CREATE OR REPLACE FUNCTION queen._reset_step_size() RETURNS integer
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT 10000
+$$;
+
+-- Reports whether the partitions of a queue that were written since p_since are too many for one step.
+CREATE OR REPLACE FUNCTION queen._needs_steps(p_queue_id uuid, p_since timestamptz) RETURNS boolean
+LANGUAGE plpgsql STABLE
+SET enable_sort = off AS $$
+BEGIN
+    PERFORM FROM queen.log_partitions p WHERE p.queue_id = p_queue_id AND p.last_write_at >= queen._watermark_bound(p_since)
+    ORDER BY p.last_write_at OFFSET queen._reset_step_size() LIMIT 1;
+    RETURN FOUND;
+END $$;
+
+/*
+ * Begins a reset: a seek to p_since, or a deletion if that is NULL. It replaces one that is in progress.
+ *
+ * Locks:     the caller holds the group's advisory locks, and took p_mark from _quiet_mark. As _end_reset.
+ */
+CREATE OR REPLACE FUNCTION queen._begin_reset(p_queue_id uuid, p_group text, p_since timestamptz, p_mark timestamptz)
+RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM FROM queen.queues q WHERE q.id = p_queue_id FOR NO KEY UPDATE;
+    DELETE FROM queen.group_resets r WHERE r.queue_id = p_queue_id AND r.consumer_group = p_group;
+    INSERT INTO queen.group_resets (queue_id, consumer_group, since, mark) VALUES (p_queue_id, p_group, p_since, p_mark);
+    PERFORM queen._controls_changed(p_queue_id, p_group);
+END $$;
+
+/*
+ * Removes a group's reset, if it has one, so that deliveries continue.
+ *
+ * Locks:     the caller holds the group's advisory locks. The queue row FOR NO KEY UPDATE.
+ */
+CREATE OR REPLACE FUNCTION queen._end_reset(p_queue_id uuid, p_group text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    DELETE FROM queen.group_resets r WHERE r.queue_id = p_queue_id AND r.consumer_group = p_group;
+    IF FOUND THEN
+        PERFORM FROM queen.queues q WHERE q.id = p_queue_id FOR NO KEY UPDATE;
+        PERFORM queen._controls_changed(p_queue_id, p_group);
+    END IF;
+END $$;
+
+/*
+ * Runs the next step of a reset, and returns the number of cursors that it has moved or deleted. The last step has no
+ * partitions, because it locks the queue.
+ *
+ * Locks:     as _lock_group_cursors; then as _move_cursors, _delete_cursors or _end_reset.
+ * Isolation: READ COMMITTED.
+ * Bounds:    p_partitions partitions of any queue, with the group's cursors and open messages.
+ */
+CREATE OR REPLACE FUNCTION queen._reset_step(p_queue_id uuid, p_group text, p_partitions integer) RETURNS integer
+LANGUAGE plpgsql VOLATILE
+SET enable_bitmapscan = off AS $$
+DECLARE
+    c_end CONSTANT uuid := 'ffffffff-ffff-ffff-ffff-ffffffffffff';
+    r queen.group_resets;
+    v_last_id uuid;
+    v_ids uuid[];
+    v_written uuid[];
+BEGIN
+    PERFORM queen._lock_group_cursors(p_queue_id, p_group);
+    SELECT * INTO r FROM queen.group_resets x WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group;
+    IF NOT FOUND THEN
+        RETURN 0;
+    ELSIF r.last_id = c_end THEN
+        PERFORM queen._end_reset(p_queue_id, p_group);
+        IF r.since IS NULL THEN
+            PERFORM queen._forget_cursors(ARRAY[p_queue_id], p_group, r.mark);
+        ELSE
+            PERFORM queen._restart_search(p_queue_id, p_group, r.since, r.mark);
+        END IF;
+        RETURN 0;
+    END IF;
+    SELECT (array_agg(p.id))[p_partitions], array_agg(p.id) FILTER (WHERE p.queue_id = p_queue_id),
+        array_agg(p.id) FILTER (WHERE p.queue_id = p_queue_id AND p.oldest_live_at IS NOT NULL
+            AND p.last_write_at >= queen._watermark_bound(date_trunc('second', r.since)))
+    INTO v_last_id, v_ids, v_written
+    FROM (SELECT * FROM queen.log_partitions x WHERE x.id > r.last_id ORDER BY x.id LIMIT p_partitions) p;
+    UPDATE queen.group_resets x SET last_id = coalesce(v_last_id, c_end)
+    WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group;
+    IF r.since IS NULL THEN
+        RETURN queen._delete_cursors(v_ids, p_group);
+    END IF;
+    v_ids := queen._unfinished_among(p_queue_id, p_group, ARRAY(SELECT unnest(v_ids) EXCEPT SELECT unnest(v_written)));
+    PERFORM queen._lock_cursors(p_queue_id, p_group, v_ids || v_written);
+    RETURN queen._move_cursors(v_ids || v_written, p_group, r.since, p_offset => NULL, p_keep_open => false);
+END $$;
+
+/*
+ * Runs a step of one reset that its caller has not continued for ten seconds. Returns false if there is none, or if
+ * their locks are unavailable.
+ *
+ * Locks:     as _reset_step; waits up to 50 ms for each.
+ */
+CREATE OR REPLACE FUNCTION queen._continue_abandoned_reset(p_partitions integer) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r record;
+    v_timeout text;
+BEGIN
+    -- A loop, so that a blocked reset does not delay the others.
+    FOR r IN
+        SELECT x.queue_id, x.consumer_group FROM queen.group_resets x
+        WHERE x.continued_at NOT BETWEEN clock_timestamp() - interval '10 seconds' AND clock_timestamp()
+          AND (SELECT q.deleted_at IS NULL FROM queen.queues q WHERE q.id = x.queue_id)
+    LOOP
+        BEGIN
+            v_timeout := queen._limit_lock_wait('50ms');
+            PERFORM queen._reset_step(r.queue_id, r.consumer_group, p_partitions);
+            v_timeout := set_config('lock_timeout', v_timeout, true);
+            RETURN true;
+        EXCEPTION WHEN lock_not_available THEN
+            NULL; -- the rollback also restores lock_timeout
+        END;
+    END LOOP;
+    RETURN false;
+END $$;
