@@ -287,13 +287,13 @@ func (h *groupHandler) remove(ctx context.Context, in *deleteGroupInput, queue *
 	return reply, err
 }
 
-// resetInSteps begins a seek or deletion, and runs its steps until it is complete. If a step fails or the client leaves,
-// maintenance runs the rest.
+// resetInSteps begins a seek or deletion, and runs its steps until it is complete, even if the client leaves. If a step
+// fails, maintenance runs the rest.
 func (h *groupHandler) resetInSteps(ctx context.Context, what string, begin func(context.Context, db.Querier) ([]byte, error)) (*rawReply, error) {
 	reply, err := h.reply(ctx, what, h.pool.WriteLong, begin)
 	for err == nil && isInProgress(reply.Body) {
 		previous := reply.Body
-		reply, err = h.reply(ctx, what, h.pool.WriteLong, func(ctx context.Context, q db.Querier) ([]byte, error) {
+		reply, err = h.reply(context.WithoutCancel(ctx), what, h.pool.WriteLong, func(ctx context.Context, q db.Querier) ([]byte, error) {
 			return q.ContinueGroupReset(ctx, previous, auth.Tenant(ctx))
 		})
 		var failed *wire.Error
