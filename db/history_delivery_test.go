@@ -26,7 +26,7 @@ var deliveryHistory = []historyTopic{deliveryTopic("delivery", "orders"), delive
 	},
 }}
 
-// limitedHistory changes the options of a queue, so it must be the last topic.
+// limitedHistory changes the options of a queue, so it must follow the topics that expect it to be ordered.
 var limitedHistory = []historyTopic{deliveryTopic("unordered delivery with limits", "orders",
 	`SELECT queen.configure_queue_v1('orders', '{"ordered": false}')`,
 	`SELECT queen.enqueue_v1('orders', '1', p_priority => 'low')`,

@@ -4,10 +4,8 @@ import "fmt"
 
 // kafkaHistory adds as many topics as there are queues, and to the topic t as many abandoned groups, producers and
 // transactional ids as there are groups. The group live has one member, and the transaction open has records and offsets.
-var kafkaHistory = []historyTopic{
-	{name: "kafka", setup: addKafkaHistory, calls: kafkaCalls},
-	{name: "after kafka", setup: removeKafkaHistory},
-}
+// It must be the last topic, because other calls report on all queues and groups.
+var kafkaHistory = []historyTopic{{name: "kafka", setup: addKafkaHistory, calls: kafkaCalls}}
 
 const (
 	liveMember    = `'live', (SELECT leader FROM queen.kafka_groups WHERE tenant_id = queen._tenant(NULL) AND name = 'live'), NULL, 1`
@@ -96,24 +94,7 @@ func addKafkaHistory(size historySize) []string {
 		`SELECT queen.log_kafka_add_to_transaction_v1(` + openTxn + `, ` + twoPartitions + `), queen.log_kafka_add_to_transaction_v1(` + openTxn + `)`,
 		fmt.Sprintf(produceOne, 7, ", 'open'"),
 		`SELECT queen.log_kafka_commit_offsets_v1(` + liveMember + `, ` + twoPartitions + `, '{2,2}', NULL, ` + openTxn + `)`,
-		`VACUUM ANALYZE ` + kafkaHistoryTables,
-	}
-}
-
-const kafkaHistoryTables = `queen.queues, queen.log_partitions, queen.log_consumers, queen.consumer_groups_metadata,
-	queen.group_activity, queen.kafka_groups, queen.kafka_producers, queen.kafka_transactions`
-
-// removeKafkaHistory restores the numbers of queues and groups, on which the calls that report on all of them depend.
-func removeKafkaHistory(historySize) []string {
-	return []string{
-		`TRUNCATE queen.kafka_groups, queen.kafka_members, queen.kafka_producers, queen.kafka_transactions,
-			queen.kafka_staged_batches, queen.kafka_staged_offsets;
-		DELETE FROM queen.log_segments WHERE partition_id IN (SELECT id FROM t_partitions);
-		DELETE FROM queen.log_txns WHERE partition_id IN (SELECT id FROM t_partitions);
-		DELETE FROM queen.log_consumers WHERE partition_id IN (SELECT id FROM t_partitions);
-		DELETE FROM queen.group_activity a USING queen.queues q WHERE q.id = a.queue_id AND q.name ~ '^t\d*$';
-		DELETE FROM queen.log_partitions p USING queen.queues q WHERE q.id = p.queue_id AND q.name ~ '^t\d*$';
-		DELETE FROM queen.queues WHERE name ~ '^t\d*$'`,
-		`VACUUM ANALYZE ` + kafkaHistoryTables,
+		`VACUUM ANALYZE queen.queues, queen.log_partitions, queen.log_consumers, queen.consumer_groups_metadata,
+			queen.group_activity, queen.kafka_groups, queen.kafka_producers, queen.kafka_transactions`,
 	}
 }

@@ -87,7 +87,8 @@ func storedHistory(size historySize) []string {
 	}
 }
 
-// crowdedQueue creates a queue with one message, which all groups but one have consumed.
+// crowdedQueue creates a queue with one message, which all groups but one have consumed. The cursors are stored in the
+// order of their index, because a scan counts a buffer whenever it changes pages.
 func crowdedQueue(size historySize) []string {
 	return []string{fmt.Sprintf(`
 		SELECT queen.push_v1('crowded', '1');
@@ -96,5 +97,5 @@ func crowdedQueue(size historySize) []string {
 		INSERT INTO queen.log_consumers (partition_id, consumer_group, committed)
 		SELECT p.id, m.consumer_group, -(m.consumer_group = 'c9')::integer
 		FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id
-		JOIN queen.consumer_groups_metadata m ON m.queue_id = q.id WHERE q.name = 'crowded'`, size.groups)}
+		JOIN queen.consumer_groups_metadata m ON m.queue_id = q.id WHERE q.name = 'crowded' ORDER BY 2`, size.groups)}
 }

@@ -35,10 +35,10 @@ func historyTopics() []historyTopic {
 	return slices.Concat(
 		deliveryHistory,
 		groupHistory,
-		kafkaHistory,
 		monitoringHistory,
 		limitedHistory,
 		maintenanceHistory,
+		kafkaHistory,
 	)
 }
 
@@ -76,6 +76,9 @@ func withHistory(t *testing.T, size historySize) *pgx.Conn {
 	script, err := os.ReadFile("../testdata/scale/history.sql")
 	require.NoError(t, err)
 	for _, statement := range []string{
+		// Autovacuum would change the plans of one database and not those of the other.
+		`DO $$ BEGIN EXECUTE (SELECT string_agg(format('ALTER TABLE queen.%I SET (autovacuum_enabled = off)', tablename), ';')
+			FROM pg_tables WHERE schemaname = 'queen'); END $$`,
 		fmt.Sprintf("%s SELECT pg_temp.history(%d, %d, %d)", script, size.partitions, size.groups, size.queues),
 		// Other tests have open transactions, so a mark of this moment would not count as older than all of them.
 		`INSERT INTO queen.clock_marks (marked_at, xid) VALUES (now() - interval '1 minute', '1')`,
