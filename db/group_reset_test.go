@@ -3,8 +3,11 @@ package db
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
 )
 
 const (
@@ -163,4 +166,75 @@ func TestResetAndOtherChanges(t *testing.T) {
 			r.fails(r.a, "QN400")
 		}
 	})
+}
+
+// The cursors that a reset has not reached must not release the messages that the group is about to receive again.
+func TestRetentionWaitsForAReset(t *testing.T) {
+	t.Parallel()
+	const removeCompleted = `SELECT sum(s.segments) FROM queen.log_partitions p,
+		queen.log_retention_step_v1(p.id, NULL, clock_timestamp() + interval '1 hour') s`
+	for name, change := range map[string]string{
+		"seek":              seekInSteps,
+		"deletion":          deleteInSteps,
+		"deletion, cursors": `SELECT queen.delete_consumer_group_v1('g', 'q', false, p_in_steps => true)::text`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := consumedQueue(t)
+			result := r.continueReset(scalar[string](t, r.db, change))
+			r.exec(removeCompleted)
+			r.finishReset(result, "success")
+			r.wants(r.a, popEverything, int64(10))
+			r.wants(r.a, removeCompleted, int64(10))
+		})
+	}
+}
+
+// A consumer in mode new that keeps popping cannot subscribe until a deletion is complete. It still starts at its first
+// pop after the deletion began.
+func TestGroupThatReturnsDuringItsDeletionMissesNothing(t *testing.T) {
+	t.Parallel()
+	for name, partition := range map[string]string{"queue": `NULL`, "partition": `'p1'`} {
+		t.Run(name, func(t *testing.T) {
+			pop := `SELECT payload::text FROM queen.pop_v1('q', 100, 'g', ` + partition + `, p_auto_ack => true, p_subscription_mode => 'new')`
+			r := consumedQueue(t)
+			result := scalar[string](t, r.db, deleteInSteps)
+			for i := range 3 {
+				r.exec(fmt.Sprintf(`SELECT queen.push_v1('q', '%d', 'p1')`, i))
+				r.wants(r.a, pop)
+				result = r.continueReset(result)
+			}
+			r.finishReset(result, "success")
+			r.wants(r.a, pop, "1", "2")
+
+			r.finishReset(scalar[string](t, r.db, deleteInSteps), "success")
+			r.exec(`SELECT queen.push_v1('q', '3', 'p1')`)
+			r.wants(r.a, pop)
+			r.check()
+		})
+	}
+}
+
+// Until its last step, a seek leaves pending partitions below the scan watermark. That is no damage.
+func TestResetIsNotTakenForDamage(t *testing.T) {
+	r := consumedQueue(t, `UPDATE queen.log_partitions SET last_write_at = last_write_at - interval '1 minute'`)
+	result := r.continueReset(scalar[string](t, r.db, seekInSteps))
+	r.exec(`SELECT queen._start_watermark(id, 'g', now()) FROM queen.queues`)
+	r.wants(r.a, `SELECT worked FROM queen.log_repair_searches_step_v1()`, int32(0))
+	r.finishReset(result, "success")
+	r.wants(r.a, popEverything, int64(10))
+}
+
+// After the clock has stepped back, the time of a seek does not separate the stored messages from later ones.
+func TestSeekToTheEndWhileTheClockIsBehind(t *testing.T) {
+	t.Parallel()
+	db := dbtest.New(t)
+	clock := db.Clock(t)
+	r := race{t: t, db: db, a: db.Session(t, "a")}
+	for _, sql := range []string{resetStepSize(3), fillPartitions(10), popEverything, fillPartitions(10), `SELECT queen.log_mark_clock_v1()`} {
+		r.exec(sql)
+	}
+	clock.Step(t, -time.Hour)
+	r.finishReset(scalar[string](t, db, `SELECT queen.seek_consumer_group_v1('q', 'g', true, p_in_steps => true)::text`), "success")
+	r.exec(pushNext)
+	r.wants(r.a, popEverything, int64(1))
 }

@@ -12,3 +12,6 @@ CREATE TABLE queen.group_resets (
     CONSTRAINT group_resets_queue_id_fkey FOREIGN KEY (queue_id) REFERENCES queen.queues (id) ON DELETE CASCADE
 );
 COMMENT ON TABLE queen.group_resets IS 'The seeks and deletions of groups that are being carried out in steps.';
+
+-- The start of the first pop in mode new that could not subscribe, because the deletion was still in progress.
+ALTER TABLE queen.deleted_groups ADD COLUMN returned_at timestamptz;

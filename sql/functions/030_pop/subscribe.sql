@@ -27,7 +27,7 @@ END $$;
  * p_waited_ms marks a repeated attempt of a waiting pop. It does not create a deleted queue again, and the messages
  * pushed since the wait began count as new.
  *
- * Locks:     as _register_unless_busy.
+ * Locks:     as _record_return and _register_unless_busy.
  * Raises:    QN400 for an invalid name, and as _check_pop.
  */
 CREATE OR REPLACE FUNCTION queen._subscribe(
@@ -55,11 +55,14 @@ BEGIN
         r_pop.new_since := least(r_pop.new_since,
             clock_timestamp() - make_interval(secs => 30 + least(p_waited_ms, 86400000) / 1000.0));
     END IF;
+    r_pop.queue_id := r_loaded.queue_id;
+    IF r_loaded.conflates IS NULL AND r_loaded.has_controls THEN
+        PERFORM queen._record_return(r_pop) WHERE queen._has_reset(r_pop.queue_id, r_pop.consumer_group);
+    END IF;
     IF r_loaded.conflates IS NULL AND (CASE WHEN r_loaded.queue_id IS NULL
         THEN NOT p_one_partition AND p_waited_ms IS NULL ELSE NOT p_one_partition OR p_conflation END) THEN
         -- A first pop that rolled back left no cursor, but its registration locked the queue row.
         r_pop.random_order := (SELECT queen._rolled_back(q.xmax) FROM queen.queues q WHERE q.id = r_loaded.queue_id);
-        r_pop.queue_id := r_loaded.queue_id;
         PERFORM queen._register_unless_busy(r_pop, p_queue, p_conflation IS TRUE);
         r_loaded := queen._load_queue(r_pop, p_queue);
     END IF;

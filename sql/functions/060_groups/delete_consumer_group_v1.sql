@@ -101,7 +101,7 @@ BEGIN
     -- has completed.
     INSERT INTO queen.deleted_groups (queue_id, consumer_group, deleted_at)
     SELECT unnest(v_queue_ids || v_large_ids), p_group, clock_timestamp()
-    ON CONFLICT (queue_id, consumer_group) DO UPDATE SET deleted_at = excluded.deleted_at;
+    ON CONFLICT (queue_id, consumer_group) DO UPDATE SET deleted_at = excluded.deleted_at, returned_at = NULL;
     PERFORM queen._forget_cursors(v_queue_ids, p_group, v_mark);
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN json_strip_nulls(json_build_object(

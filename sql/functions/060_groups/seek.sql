@@ -30,9 +30,11 @@ BEGIN
     SELECT w.last_empty_scan_at INTO v_watermark FROM queen.consumer_watermarks w
     WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group AND w.last_empty_scan_at <= clock_timestamp();
     v_mark := greatest(v_mark, v_watermark); -- the old watermark was a quiet mark too, and may be the only one left
-    IF p_in_steps AND p_partition IS NULL AND queen._needs_steps(p_queue_id, least(coalesce(v_watermark, '-infinity'),
-        (SELECT s.watermark FROM queen._watermark_since(p_queue_id, p_since, NULL) s WHERE p_since IS NOT NULL))) THEN
-        -- The steps must not skip what is pushed from now on.
+    -- The steps must not skip what is pushed from now on, so the end is a time. That fails while the clock is behind.
+    IF p_in_steps AND p_partition IS NULL
+        AND (p_since < clock_timestamp() OR coalesce(queen._latest_clock() <= clock_timestamp(), true))
+        AND queen._needs_steps(p_queue_id, least(coalesce(v_watermark, '-infinity'),
+            (SELECT s.watermark FROM queen._watermark_since(p_queue_id, p_since, NULL) s WHERE p_since IS NOT NULL))) THEN
         PERFORM queen._begin_reset(p_queue_id, p_group, least(p_since, clock_timestamp()), v_mark);
         RETURN 0;
     END IF;

@@ -50,7 +50,8 @@ BEGIN
         SELECT x.ctid FROM queen.former_subscriptions x WHERE x.expires_at < clock_timestamp() FOR UPDATE SKIP LOCKED));
     DELETE FROM queen.deleted_groups d
     WHERE d.ctid = ANY (ARRAY(
-        SELECT x.ctid FROM queen.deleted_groups x WHERE x.deleted_at < now() - interval '1 hour'
+        SELECT x.ctid FROM queen.deleted_groups x
+        WHERE x.deleted_at < now() - interval '1 hour' AND NOT queen._has_reset(x.queue_id, x.consumer_group)
         FOR UPDATE SKIP LOCKED));
     r_out.done := greatest(queen._kafka_sweep_transactions(v_rows), queen._forget_producers(v_rows),
         queen._kafka_sweep(NULL, v_rows), queen._forget_definitions(v_rows), r_out.worked) < v_rows;

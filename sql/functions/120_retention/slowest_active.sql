@@ -1,7 +1,8 @@
 /*
  * Returns the offset up to which completedRetentionSeconds may delete from a partition: the lowest of _read_positions,
  * or NULL if no group reads it. A group in p_idle_groups is ignored if it has been inactive since p_idle_before. If all
- * groups are idle, all count, so that unread messages are not treated as consumed.
+ * groups are idle, all count, so that unread messages are not treated as consumed. It is also NULL during a reset
+ * of any group, whose cursors may yet move back.
  *
  * Locks:     the cursors and activity rows of idle groups, SKIP LOCKED; a locked row means that the group is active.
  *            None with p_no_lock.
@@ -20,7 +21,9 @@ DECLARE
     v_idle text[];
     v_started text[];
 BEGIN
-    IF coalesce(cardinality(p_idle_groups), 0) = 0 THEN
+    IF EXISTS (SELECT FROM queen.group_resets r WHERE r.queue_id = p_queue_id) THEN
+        RETURN NULL;
+    ELSIF coalesce(cardinality(p_idle_groups), 0) = 0 THEN
         RETURN (SELECT min(g.finished_to) FROM queen._read_positions(p_partition_id, p_queue_id) g);
     END IF;
     SELECT array_agg(g.consumer_group) FILTER (WHERE NOT g.has_cursor),

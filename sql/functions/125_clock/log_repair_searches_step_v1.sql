@@ -70,7 +70,8 @@ COMMENT ON FUNCTION queen.log_repair_searches_step_v1(integer) IS
 
 /*
  * Returns those of the given partitions in which a group has pending messages that its search does not visit, because
- * they lie below its scan watermark and are not listed there. The function is inlined.
+ * they lie below its scan watermark and are not listed there. Groups in a reset are left out, because its last step
+ * replaces the watermark. The function is inlined.
  *
  * Isolation: any; one statement.
  * Bounds:    a few index lookups per partition and watermark of its queue; the list of a watermark is read at most once.
@@ -99,6 +100,7 @@ LANGUAGE sql STABLE AS $$
         SELECT unnest(x.held) FROM queen.consumer_watermarks x
         WHERE x.queue_id = b.queue_id AND x.consumer_group = b.consumer_group
     ) h (id)
+    WHERE NOT queen._has_reset(b.queue_id, b.consumer_group)
 $$;
 
 /*
