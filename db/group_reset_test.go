@@ -238,3 +238,30 @@ func TestSeekToTheEndWhileTheClockIsBehind(t *testing.T) {
 	r.exec(pushNext)
 	r.wants(r.a, popEverything, int64(1))
 }
+
+// A reset locks the queue after the group, and a change of labels locks them in the opposite order.
+func TestLabelsChangeDuringAReset(t *testing.T) {
+	t.Parallel()
+	const (
+		setTask     = `SELECT queen.configure_queue_v1('q', '{"task": "%s"}') ->> 'configured'`
+		popByLabels = `SELECT count(*) FROM queen.pop_discovery_v1(p_namespace => 'n', p_group => 'g', p_auto_ack => true)`
+	)
+	for name, change := range map[string]string{
+		"seek":     seekInSteps,
+		"deletion": `SELECT queen.delete_consumer_group_v1('g', 'q', p_in_steps => true)::text`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := consumedQueue(t, `SELECT queen.configure_queue_v1('q', '{"namespace": "n"}')`, popByLabels)
+			r.a.Exec(t, begin)
+			r.a.Exec(t, `SELECT queen.configure_queue_v1('q', '{"retryLimit": 9}')`)
+			r.blocked(r.b, change)
+			r.wants(r.a, fmt.Sprintf(setTask, "a"), "true")
+			r.a.Exec(t, commit)
+			r.done(r.b)
+			r.wants(r.a, fmt.Sprintf(setTask, "b"), "true")
+			r.exec(abandonResets)
+			r.exec(`CALL queen.run_maintenance_v1()`)
+			r.wants(r.a, popByLabels, int64(1))
+		})
+	}
+}

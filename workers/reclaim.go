@@ -14,15 +14,15 @@ const (
 	reclaimRows  = 1000
 )
 
-// Reclaim returns the loop that removes the rows of deleted queues, on one server at a time. Deletion hides a queue
-// immediately, so nothing waits for this loop.
+// Reclaim returns the loop that removes the rows of deleted queues, on one server at a time. It also completes the
+// seeks and deletions of groups that their callers have abandoned.
 func Reclaim(q db.Querier, log *slog.Logger) *Loop {
 	loop := Singleton(q, "reclaim", reclaimEvery, newLoop("reclaim", reclaimEvery, log, func(ctx context.Context) (db.StepRow, error) {
 		return q.ReclaimStep(ctx, reclaimRows)
 	}))
 	usual := loop.restUntil
 	loop.restUntil = func(ctx context.Context, last run) time.Time {
-		if !last.refused && last.worked == 0 { // only a deletion brings new work, and that is announced
+		if !last.refused && last.worked == 0 { // a deletion is announced, and an abandoned reset can wait that long
 			return last.began.Add(longestRest)
 		}
 		return usual(ctx, last)

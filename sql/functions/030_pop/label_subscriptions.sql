@@ -29,7 +29,9 @@ BEGIN
             VALUES (r.tenant_id, r.consumer_group, r_queue.id, r.subscription_mode, r.subscription_timestamp,
                 r.conflation)
             ON CONFLICT DO NOTHING;
-        ELSE
+        ELSIF (queen._stored_subscription(r_queue.id, r.consumer_group)).kafka_only IS NOT FALSE
+            -- A reset waits for the queue row while it holds the group's locks, and the next pop can register instead.
+            AND NOT queen._has_reset(r_queue.id, r.consumer_group) THEN
             r_pop := queen._new_pop(r.tenant_id, r.consumer_group, p_subscription_mode => r.subscription_mode,
                 p_subscription_from => CASE r.subscription_mode
                     WHEN 'timestamp' THEN queen._utc(r.subscription_timestamp) END);
