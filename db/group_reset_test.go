@@ -162,7 +162,7 @@ func TestResetAndOtherChanges(t *testing.T) {
 	t.Run("not a result", func(t *testing.T) {
 		r := consumedQueue(t)
 		for _, result := range []string{`NULL`, `'[]'`, `'{"consumerGroup": "g", "deletedPartitions": "x"}'`} {
-			r.a.Go(`SELECT queen.continue_group_reset_v1(`+result+`)`)
+			r.a.Go(`SELECT queen.continue_group_reset_v1(` + result + `)`)
 			r.fails(r.a, "QN400")
 		}
 	})
