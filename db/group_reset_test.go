@@ -95,7 +95,7 @@ func TestMaintenanceFinishesAnAbandonedReset(t *testing.T) {
 	r.exec(seekInSteps)
 	r.exec(abandonResets)
 	r.wants(r.a, reclaim, true) // the open pop holds a cursor
-	r.wants(r.a, countResets, int64(1))
+	r.wants(r.a, `SELECT count(*) FROM queen.doctor_v1() d WHERE d::text LIKE '%group g on %seek or deletion is in progress%'`, int64(1))
 	r.b.Exec(t, commit)
 
 	r.exec(`UPDATE queen.group_resets SET continued_at = clock_timestamp()`)
