@@ -222,6 +222,7 @@ var functionArguments = map[string]string{
 
 	"p_queue": `'{queue}'`, "p_partition": `'{partition}'`, "p_group": `'{group}'`, "p_consumer_group": `'{group}'`, "p_partition_id": `'{partitionId}'`,
 	"p_transaction_id": `'{transactionId}'`, "p_transaction_ids": `ARRAY['{transactionId}']`, "p_lease_id": `'{leaseId}'`, "p_id": `'{id}'`,
+	"p_result":     `'{"consumerGroup":"{group}","queueName":"{queue}","deletedPartitions":0}'`,
 	"p_message_id": `'{messageId}'`, "p_controls": `'{"paused":true}'`,
 	"p_reference": `'{reference}'`, "p_output": `'1'`, "p_state": `'dead_letter'`, "p_first_offsets": `'{0}'`, "p_last_offsets": `'{9}'`,
 	"p_timer_key": `'{timerKey}'`, "p_deliver_at": `'2100-01-01'`, "p_cron": `'@yearly'`,
