@@ -61,8 +61,8 @@ COMMENT ON FUNCTION queen.configure_queue_v1(text, jsonb, text, uuid, boolean) I
 /*
  * Creates or updates the queue row from parsed column values. p_options has them as they were given, for the warnings.
  *
- * Locks:     as configure_queue_v1, _configure_feed and _configure_order; if the labels change, then as
- *            _register_label_groups.
+ * Locks:     if the labels change, as _register_label_groups; then as configure_queue_v1, _configure_feed and
+ *            _configure_order.
  * Isolation: READ COMMITTED.
  * Bounds:    one row, and as _register_label_groups.
  * Raises:    QN400 for options that conflict with each other or with the queue; 40001, 55P03.
@@ -80,6 +80,11 @@ DECLARE
     r_before queen.queues;
     v_is_new boolean := false;
 BEGIN
+    -- Groups are locked before queues. The later call registers any that a concurrent change has added.
+    PERFORM queen._register_label_groups(n, false)
+    FROM queen.queues q, jsonb_populate_record(q, p_columns) n
+    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
+      AND (coalesce(n.namespace, ''), coalesce(n.task, '')) <> (q.namespace, q.task);
     -- An attempt fails only if the queue that conflicted with the insert has since been deleted.
     FOR v_round IN 1..3 LOOP
         SELECT q.* INTO r_queue

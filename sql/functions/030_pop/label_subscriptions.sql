@@ -36,7 +36,13 @@ BEGIN
                 p_subscription_from => CASE r.subscription_mode
                     WHEN 'timestamp' THEN queen._utc(r.subscription_timestamp) END);
             r_pop.queue_id := r_queue.id;
-            PERFORM queen._register_group(r_pop, r.conflation);
+            BEGIN
+                PERFORM queen._register_group(r_pop, r.conflation);
+            EXCEPTION WHEN lock_not_available THEN
+                IF NOT queen._has_reset(r_queue.id, r.consumer_group) THEN -- one may have begun during the wait
+                    RAISE;
+                END IF;
+            END;
         END IF;
         -- Without any recorded activity, the group could never become idle.
         PERFORM queen._touch_group(r_queue.id, r.consumer_group)
