@@ -62,6 +62,7 @@ func TestFinishedRangesNoticeChanges(t *testing.T) {
 
 	const (
 		push      = `SELECT queen.push_v1('q', '3', 'p');`
+		seekP     = `SELECT queen.seek_consumer_group_v1('q', 'g', p_partition => 'p', p_offset => 0);`
 		popByName = `SELECT queen.pop_v1('q', 1, 'h', p_partition => 'p', p_subscription_mode => 'all');`
 		// Group h has no subscription, and has read each partition by its name.
 		everyCursor = `INSERT INTO queen.log_consumers (partition_id, consumer_group, committed) SELECT id, 'h', head_offset FROM queen.partition_head;`
@@ -80,13 +81,15 @@ func TestFinishedRangesNoticeChanges(t *testing.T) {
 			DELETE FROM queen.queue_changes; -- a transaction records a queue only once
 			`,
 			change: `SELECT queen.update_subscription_v1('g', '2020-01-01T00:00:00Z')`},
-		"redrive":             {change: `SELECT queen.replay_dead_letter_v1(id) FROM queen.log_dlq`, current: "2 of 3"},
-		"cancellation":        {before: `SELECT queen.push_v1('q', '3', 'p', 'c');`, change: `SELECT queen.cancel_job_v1(queen.reference_v1('q', 'p', 'c', 2)); SET CONSTRAINTS ALL IMMEDIATE`, current: "2 of 3"},
-		"order turned off":    {change: `SELECT queen.configure_queue_v1('q', '{"cleanupPolicy": "delete", "ordered": false}');` + push + leaseB},
-		"queue mode":          {change: `SELECT queen.pop_v1('q', 1)`},
-		"seek":                {change: `SELECT queen.seek_consumer_group_v1('q', 'g', p_partition => 'p', p_offset => 0)`},
-		"deleted group":       {change: `SELECT queen.delete_consumer_group_v1('g')`},
-		"deleted dead letter": {change: `SELECT queen.delete_dead_letter_v1(id) FROM queen.log_dlq`, current: "2 of 3"},
+		"redrive":                {change: `SELECT queen.replay_dead_letter_v1(id) FROM queen.log_dlq`, current: "2 of 3"},
+		"cancellation":           {before: `SELECT queen.push_v1('q', '3', 'p', 'c');`, change: `SELECT queen.cancel_job_v1(queen.reference_v1('q', 'p', 'c', 2)); SET CONSTRAINTS ALL IMMEDIATE`, current: "2 of 3"},
+		"order turned off":       {change: `SELECT queen.configure_queue_v1('q', '{"cleanupPolicy": "delete", "ordered": false}');` + push + leaseB},
+		"queue mode":             {change: `SELECT queen.pop_v1('q', 1)`},
+		"seek":                   {change: seekP, current: "2 of 3"},
+		"seek of two partitions": {change: `SELECT queen.seek_consumer_group_v1('q', 'g', true, NULL, 'e1');` + seekP},
+		"seek and deletion":      {change: `SELECT queen.seek_consumer_group_v1('q', 'g', true, NULL, 'e1'), queen.delete_consumer_group_v1('g', 'q')`},
+		"deleted group":          {change: `SELECT queen.delete_consumer_group_v1('g')`},
+		"deleted dead letter":    {change: `SELECT queen.delete_dead_letter_v1(id) FROM queen.log_dlq`, current: "2 of 3"},
 		"dead letter of timer": {current: "2 of 3", change: `INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id)
 			VALUES (` + partitionP + `, '__timer__', -1, gen_random_uuid(), 't')`},
 		"retention":         {change: `SELECT queen.log_retention_step_v1(` + partitionP + `, clock_timestamp())`, current: "2 of 3"},

@@ -55,6 +55,7 @@ BEGIN
         ASSERT (SELECT j.limited AND j.state = 'pending' FROM queen.get_job_v1(pg_temp.ref(q, 9)) j), q;
         PERFORM queen.push_v1(q, '1', 'another');
         PERFORM pg_temp.is(string_agg(m.partition, ' '), 'another', q) FROM queen.pop_v1(q, 10, 'g', p_auto_ack => true) m;
+        UPDATE queen.partition_controls SET rate_added_at = rate_added_at - interval '41 minutes';
         UPDATE queen.log_consumers SET rate_counted_at = rate_counted_at - interval '41 minutes' WHERE partition_id = pg_temp.partition_id(q);
         PERFORM pg_temp.is(cardinality(string_to_array(pg_temp.drain(q), ' ')), 2, q || ': the refill');
         PERFORM pg_temp.limit(q, '{"partitionRate": {"messages": 10, "perSeconds": 36000}, "paused": false}');

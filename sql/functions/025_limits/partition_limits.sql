@@ -1,6 +1,18 @@
 -- partitionRate and partitionConcurrency keep their state on the cursor, whose lock every pop holds anyway. A partition
 -- at a limit counts as blocked, like one in a back-off, so scans and servers pass over it.
 
+-- Returns a cursor's stored tokens, or NULL if they are left from a limit that was removed. While the clock is behind
+-- rate_added_at, they all count, because nothing would otherwise be limited. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._stored_tokens(
+    r_controls queen.partition_controls,
+    p_tokens double precision,
+    p_counted_at timestamptz,
+    p_now timestamptz
+) RETURNS double precision
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT CASE WHEN p_counted_at < r_controls.rate_added_at AND r_controls.rate_added_at <= p_now THEN NULL ELSE p_tokens END
+$$;
+
 -- Returns the tokens of a cursor at p_now, or NULL without partitionRate. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._partition_tokens(
     r_controls queen.partition_controls,
@@ -8,7 +20,8 @@ CREATE OR REPLACE FUNCTION queen._partition_tokens(
     p_now timestamptz
 ) RETURNS double precision
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT CASE WHEN r_controls.rate_messages IS NOT NULL THEN least(r_controls.rate_messages, r_cursor.rate_tokens
+    SELECT CASE WHEN r_controls.rate_messages IS NOT NULL THEN least(r_controls.rate_messages,
+        queen._stored_tokens(r_controls, r_cursor.rate_tokens, r_cursor.rate_counted_at, p_now)
         + greatest(date_part('epoch', p_now - r_cursor.rate_counted_at), 0) * r_controls.rate_messages
             / r_controls.rate_seconds) END
 $$;
@@ -80,6 +93,7 @@ BEGIN
         FROM unnest(p_leases) u (id) CROSS JOIN LATERAL queen._held_lease(u.id, p_partition_id, p_group) l
         ORDER BY 1 DESC OFFSET r_controls.concurrency - 1 LIMIT 1;
     END IF;
+    p_tokens := queen._stored_tokens(r_controls, p_tokens, p_counted_at, statement_timestamp());
     -- The millisecond makes up for rounding, so that the token is there when a pop comes for it.
     RETURN greatest(v_until, CASE WHEN p_tokens < 1 AND p_counted_at <= statement_timestamp() + interval '1 minute'
         THEN p_counted_at + make_interval(secs => (1 - p_tokens) * r_controls.rate_seconds / r_controls.rate_messages + 0.001)

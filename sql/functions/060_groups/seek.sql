@@ -56,7 +56,7 @@ BEGIN
         DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
         PERFORM queen._start_watermark(p_queue_id, p_group, r_scope.watermark, r_scope.held) WHERE v_mark IS NOT NULL;
     END IF;
-    PERFORM queen._record_queue_changes(ARRAY[p_queue_id]);
+    PERFORM queen._record_queue_changes(ARRAY[p_queue_id], CASE WHEN p_partition IS NOT NULL THEN v_ids[1] END);
     RETURN v_count;
 END $$;
 

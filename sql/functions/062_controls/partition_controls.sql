@@ -1,7 +1,7 @@
 -- Returns the limits of a group in each partition, which are NULL if it has none. Returns one row, and is inlined.
 CREATE OR REPLACE FUNCTION queen._partition_controls(p_queue_id uuid, p_group text) RETURNS SETOF queen.partition_controls
 LANGUAGE sql STABLE AS $$
-    SELECT p_queue_id, p_group, l.concurrency, l.rate_messages, l.rate_seconds
+    SELECT p_queue_id, p_group, l.concurrency, l.rate_messages, l.rate_seconds, l.rate_added_at
     FROM (SELECT 1) one
     LEFT JOIN queen.partition_controls l ON l.queue_id = p_queue_id AND l.consumer_group = p_group
 $$;
@@ -18,6 +18,7 @@ BEGIN
     IF p_changes ? 'partitionRate' THEN
         SELECT v.messages, v.seconds INTO r.rate_messages, r.rate_seconds
         FROM queen._rate_value(p_changes -> 'partitionRate', 'partitionRate') v;
+        r.rate_added_at := CASE WHEN r.rate_messages IS NOT NULL THEN coalesce(r.rate_added_at, clock_timestamp()) END;
     END IF;
     RETURN r;
 END $$;
@@ -28,7 +29,7 @@ END $$;
  *
  * Locks:     the cursors with open leases if partitionConcurrency is added; those that it clears, SKIP LOCKED.
  * Bounds:    the group's cursors in its _searched_partitions. The others keep the state of a removed limit, which is
- *            then ignored.
+ *            then ignored, even if the limit is added again.
  */
 CREATE OR REPLACE FUNCTION queen._store_partition_controls(r_old queen.partition_controls, r_new queen.partition_controls)
 RETURNS void

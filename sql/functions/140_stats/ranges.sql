@@ -24,7 +24,7 @@ $$;
 /*
  * Returns the first ids of the ranges whose counts may have changed since p_since, even if they were finished.
  *
- * Bounds:    the queue's ranges and groups; the partitions written, deletions and dead letters since p_since.
+ * Bounds:    the queue's ranges and groups; the partitions written, deletions, seeks and dead letters since p_since.
  */
 CREATE OR REPLACE FUNCTION queen._changed_ranges(p_queue_id uuid, p_since timestamptz) RETURNS uuid[]
 LANGUAGE plpgsql STABLE
@@ -36,6 +36,11 @@ DECLARE
     v_first_ids uuid[] := ARRAY(
         SELECT r.first_id FROM queen.counted_ranges r WHERE r.queue_id = p_queue_id ORDER BY r.first_id);
     v_subscriptions bigint := queen._hash_subscriptions(p_queue_id);
+    -- A NULL element stands for all partitions.
+    v_sought uuid[] := ARRAY(
+        SELECT DISTINCT x.partition_id FROM queen.queues q
+        JOIN queen.queue_changes x ON x.tenant_id = q.tenant_id AND x.queue = q.name
+        WHERE q.id = p_queue_id AND x.changed_at >= p_since);
     v_lost_dead_letters boolean := EXISTS (SELECT FROM queen.dead_letter_changes c WHERE c.queue_id = p_queue_id);
     -- An active group without a subscription can start to read any partition in which it has no cursor.
     v_unsubscribed text[] := ARRAY(
@@ -45,10 +50,7 @@ DECLARE
         WHERE m.queue_id = p_queue_id AND m.partition_name = '' AND m.namespace = '' AND m.task = '');
 BEGIN
     IF p_since < clock_timestamp() - interval '1 hour' -- queue_changes does not reach that far back
-        OR EXISTS (
-            SELECT FROM queen.queues q
-            JOIN queen.queue_changes x ON x.tenant_id = q.tenant_id AND x.queue = q.name
-            WHERE q.id = p_queue_id AND x.changed_at >= p_since) THEN
+        OR array_position(v_sought, NULL) IS NOT NULL THEN
         RETURN v_first_ids;
     END IF;
     -- The orders make the planner use the indexes of the times.
@@ -65,6 +67,8 @@ BEGIN
              WHERE l.failed_at >= p_since
                AND (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = l.partition_id) = p_queue_id
              ORDER BY l.failed_at)
+            UNION ALL
+            SELECT unnest(v_sought)
         ) c
         UNION
         SELECT r.first_id FROM queen.counted_ranges r
