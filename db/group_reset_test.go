@@ -98,12 +98,64 @@ func TestMaintenanceFinishesAnAbandonedReset(t *testing.T) {
 	r.wants(r.a, `SELECT count(*) FROM queen.doctor_v1() d WHERE d::text LIKE '%group g on %seek or deletion is in progress%'`, int64(1))
 	r.b.Exec(t, commit)
 
-	r.exec(`UPDATE queen.group_resets SET continued_at = clock_timestamp()`)
+	r.a.Exec(t, begin)
+	r.a.Exec(t, `UPDATE queen.group_resets SET continued_at = now() - interval '9.999 seconds'`)
 	r.wants(r.a, reclaim, true) // the caller is still at work
+	r.a.Exec(t, commit)
 	r.exec(abandonResets)
-	r.exec(`CALL queen.run_maintenance_v1()`)
+	r.wants(r.a, reclaim, false)
+	r.wants(r.a, reclaim, false)
+	r.wants(r.a, reclaim, true)
 	r.wants(r.a, popEverything, int64(11))
 	r.check()
+}
+
+func TestFailingResetHoldsUpNothingElse(t *testing.T) {
+	r := consumedQueue(t, `SELECT count(*) FROM queen.pop_v1('q', 100, 'h', p_max_partitions => 100, p_auto_ack => true)`,
+		`SELECT queen.push_v1('deleted', '1'), queen.delete_queue_v1('deleted')`,
+		seekInSteps, `SELECT queen.delete_consumer_group_v1('h', p_in_steps => true)`, abandonResets,
+		`ALTER TABLE queen.log_consumers ADD CONSTRAINT broken CHECK (consumer_group <> 'g') NOT VALID`)
+	r.exec(`CALL queen.run_maintenance_v1()`)
+	r.wants(r.a, `SELECT name FROM queen.queues`, "q")
+	r.wants(r.a, `SELECT consumer_group FROM queen.group_resets`, "g")
+	r.wants(r.a, `SELECT runs FROM queen.maintenance_leases WHERE task = 'retention'`, int64(1))
+
+	r.a.Go(`SELECT queen.log_reclaim_step_v1()`)
+	require.Regexp(t, `group g on queue q failed: .*"broken"`, r.a.Wait(t))
+	r.exec(`ALTER TABLE queen.log_consumers DROP CONSTRAINT broken`)
+	r.exec(`SELECT queen.log_reclaim_step_v1() FROM generate_series(1, 2)`)
+	r.wants(r.a, popEverything, int64(10))
+}
+
+func TestStepEndsFewOpenMessages(t *testing.T) {
+	t.Parallel()
+	const countOpen = `SELECT count(*) FROM queen.log_open_messages WHERE consumer_group = 'g'`
+	for name, c := range map[string]struct {
+		change, member string
+		pending        int64
+	}{
+		"seek":            {seekInSteps, "partitionsUpdated", 37},
+		"seek to the end": {`SELECT queen.seek_consumer_group_v1('q', 'g', true, p_in_steps => true)::text`, "partitionsUpdated", 0},
+		"deletion":        {deleteInSteps, "deletedPartitions", 37},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := consumedQueue(t, `SELECT queen.configure_queue_v1('q', '{"ordered": false}')`, fillPartitions(10), fillPartitions(10),
+				`SELECT queen.push_v1('q', '1', 'p5') FROM generate_series(1, 7)`,
+				`SELECT queen.pop_v1('q', 100, g, p_max_partitions => 100) FROM unnest('{g,other}'::text[]) g`)
+			result, open := scalar[string](t, r.db, c.change), int64(27)
+			for open > 0 {
+				require.Contains(t, result, "inProgress")
+				result = r.continueReset(result)
+				left := scalar[int64](t, r.db, countOpen)
+				require.LessOrEqual(t, open-left, int64(3))
+				open = left
+			}
+			require.Equal(t, "10", r.finishReset(result, c.member))
+			r.wants(r.a, `SELECT count(*) FROM queen.log_open_messages`, int64(37))
+			r.wants(r.a, popEverything, c.pending)
+			r.check()
+		})
+	}
 }
 
 func TestResetAndOtherChanges(t *testing.T) {
@@ -151,13 +203,6 @@ func TestResetAndOtherChanges(t *testing.T) {
 			`SELECT queen.delete_consumer_group_v1('g', p_tenant_id => `+tenant+`, p_in_steps => true)`)
 		require.Equal(t, "17", r.finishReset(scalar[string](t, r.db, deleteInSteps), "deletedPartitions"))
 		r.wants(r.a, countCursors, int64(4))
-	})
-	t.Run("open messages", func(t *testing.T) {
-		r := consumedQueue(t, `SELECT queen.configure_queue_v1('q', '{"ordered": false}')`, fillPartitions(10), popPartitions(10))
-		require.Equal(t, "10", r.finishReset(scalar[string](t, r.db, seekInSteps), "partitionsUpdated"))
-		r.wants(r.a, `SELECT count(*) FROM queen.log_open_messages`, int64(0))
-		r.wants(r.a, popEverything, int64(20))
-		r.check()
 	})
 	t.Run("not a result", func(t *testing.T) {
 		r := consumedQueue(t)
@@ -239,7 +284,7 @@ func TestSeekToTheEndWhileTheClockIsBehind(t *testing.T) {
 	r.wants(r.a, popEverything, int64(1))
 }
 
-// A reset locks the queue after the group, and a change of labels locks them in the opposite order.
+// A reset locks the queue after the group. A change of labels must not wait for it if its transaction holds the queue.
 func TestLabelsChangeDuringAReset(t *testing.T) {
 	t.Parallel()
 	const (
@@ -264,4 +309,52 @@ func TestLabelsChangeDuringAReset(t *testing.T) {
 			r.wants(r.a, popByLabels, int64(1))
 		})
 	}
+}
+
+func TestLabelsChangeAsAResetBegins(t *testing.T) {
+	t.Parallel()
+	const popByLabels = `SELECT count(*) FROM queen.pop_discovery_v1(p_namespace => 'n', p_group => 'g', p_auto_ack => true)`
+	for name, change := range map[string]string{
+		"seek":     seekInSteps,
+		"deletion": `SELECT queen.delete_consumer_group_v1('g', 'q', p_in_steps => true)::text`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRace(t, resetStepSize(3), fillPartitions(10), popByLabels)
+			gate := r.db.Session(t, "gate")
+			gate.Exec(t, begin)
+			gate.Exec(t, `SELECT pg_advisory_xact_lock(queen._cursors_lock(id, 'g')) FROM queen.queues`)
+			r.blocked(r.b, change)
+			r.blocked(r.a, `SELECT queen.configure_queue_v1('q', '{"namespace": "n"}')`)
+			gate.Exec(t, commit)
+			r.done(r.a)
+			r.done(r.b)
+			r.finishReset(r.b.Rows()[0][0].(string), "success")
+			r.wants(r.a, popByLabels, int64(1))
+		})
+	}
+}
+
+// Removing a limit does not visit the finished partitions of a wide queue, which therefore still have their buckets.
+func TestPartitionRateStartsFullWhenAddedAgain(t *testing.T) {
+	const (
+		setRate = `SELECT queen.set_group_controls_v1('q', 'g', '{"partitionRate": {"messages": 2, "perSeconds": 86400}}')`
+		push    = `SELECT queen.push_v1('q', '1', 'p') FROM generate_series(1, $1)`
+	)
+	r := newRace(t, `SELECT queen.configure_queue_v1('q')`, setRate, popEverything,
+		`INSERT INTO queen.log_partitions (queue_id, name, last_write_at) SELECT id, 'e' || i, 'epoch' FROM queen.queues, generate_series(1, 1024) i`)
+	r.exec(push, 2)
+	r.wants(r.a, popEverything, int64(2))
+	r.exec(`UPDATE queen.log_partitions SET last_write_at = last_write_at - interval '1 minute' WHERE name = 'p';
+		DELETE FROM queen.consumer_watermarks;
+		SELECT queen._start_watermark(id, 'g', now() - interval '10 seconds') FROM queen.queues`)
+	r.exec(`SELECT queen.set_group_controls_v1('q', 'g', '{"partitionRate": null}')`)
+	r.exec(setRate)
+	r.exec(`UPDATE queen.log_partitions SET last_write_at = date_trunc('second', now()) WHERE name = 'p'`)
+	r.exec(push, 3)
+	r.wants(r.a, popEverything, int64(2))
+	r.exec(`SELECT queen.set_group_controls_v1('q', 'g', '{"partitionRate": {"messages": 3, "perSeconds": 86400}}')`)
+	r.wants(r.a, popEverything, int64(0))
+	// The limit also holds after the clock has stepped back.
+	r.exec(`UPDATE queen.partition_controls SET rate_added_at = now() + interval '1 hour'`)
+	r.wants(r.a, popEverything, int64(0))
 }

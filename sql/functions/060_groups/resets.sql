@@ -3,7 +3,8 @@
 -- the group counts as paused and cannot register or create cursors, so its consumers never see a partial result. A lease
 -- in a partition that the reset has not reached can still be acknowledged, as if that had happened before the call.
 
--- Returns the number of partitions that a step examines. A change that concerns no more than that is made at once.
+-- Returns the number of partitions that a step examines, and of open messages that it ends. A change that concerns no
+-- more partitions than that is made at once.
 CREATE OR REPLACE FUNCTION queen._reset_step_size() RETURNS integer
 LANGUAGE sql IMMUTABLE AS $$
     SELECT 10000
@@ -55,7 +56,7 @@ END $$;
  *
  * Locks:     as _lock_group_cursors; then as _move_cursors, _delete_cursors or _end_reset.
  * Isolation: READ COMMITTED.
- * Bounds:    p_partitions partitions of any queue, with the group's cursors and open messages.
+ * Bounds:    p_partitions partitions of any queue, with the group's cursors; _reset_step_size open messages.
  */
 CREATE OR REPLACE FUNCTION queen._reset_step(p_queue_id uuid, p_group text, p_partitions integer) RETURNS integer
 LANGUAGE plpgsql VOLATILE
@@ -66,6 +67,7 @@ DECLARE
     v_last_id uuid;
     v_ids uuid[];
     v_written uuid[];
+    r_excess record;
 BEGIN
     PERFORM queen._lock_group_cursors(p_queue_id, p_group);
     SELECT * INTO r FROM queen.group_resets x WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group;
@@ -85,6 +87,24 @@ BEGIN
             AND p.last_write_at >= queen._watermark_bound(date_trunc('second', r.since)))
     INTO v_last_id, v_ids, v_written
     FROM (SELECT * FROM queen.log_partitions x WHERE x.id > r.last_id ORDER BY x.id LIMIT p_partitions) p;
+    -- The step ends before the partition in which the open messages become too many. If that is the first, it only
+    -- removes some of them.
+    SELECT u.id, u.n, m."offset" INTO r_excess
+    FROM unnest(v_ids) WITH ORDINALITY u (id, n)
+    CROSS JOIN LATERAL (
+        SELECT x."offset" FROM queen.log_open_messages x WHERE x.partition_id = u.id AND x.consumer_group = p_group
+        ORDER BY x."offset" LIMIT queen._reset_step_size() + 1
+    ) m
+    OFFSET queen._reset_step_size() LIMIT 1;
+    IF r_excess.n = 1 THEN
+        PERFORM queen._lock_cursors(p_queue_id, p_group, ARRAY[r_excess.id]);
+        PERFORM queen._delete_open(r_excess.id, p_group, -1, r_excess."offset" - 1);
+        RETURN 0;
+    ELSIF r_excess.n > 1 THEN
+        v_ids := v_ids[: r_excess.n - 1];
+        v_last_id := v_ids[r_excess.n - 1];
+        v_written := ARRAY(SELECT w.id FROM unnest(v_written) w (id) WHERE w.id <= v_last_id);
+    END IF;
     UPDATE queen.group_resets x SET last_id = coalesce(v_last_id, c_end)
     WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group;
     IF r.since IS NULL THEN
@@ -96,31 +116,35 @@ BEGIN
 END $$;
 
 /*
- * Runs a step of one reset that its caller has not continued for ten seconds. Returns false if there is none, or if
- * their locks are unavailable.
+ * Runs a step of one reset that its caller has not continued for ten seconds. ran is false if there is none, or if all
+ * are blocked or fail. error then describes one of the failures.
  *
  * Locks:     as _reset_step; waits up to 50 ms for each.
  */
-CREATE OR REPLACE FUNCTION queen._continue_abandoned_reset(p_partitions integer) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._step_abandoned_reset(p_partitions integer, OUT ran boolean, OUT error text)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r record;
     v_timeout text;
 BEGIN
-    -- A loop, so that a blocked reset does not delay the others.
+    ran := false;
+    -- A loop, so that a blocked or failing reset does not delay the others.
     FOR r IN
         SELECT x.queue_id, x.consumer_group FROM queen.group_resets x
-        WHERE x.continued_at NOT BETWEEN clock_timestamp() - interval '10 seconds' AND clock_timestamp()
+        WHERE x.continued_at NOT BETWEEN now() - interval '10 seconds' AND clock_timestamp()
           AND (SELECT q.deleted_at IS NULL FROM queen.queues q WHERE q.id = x.queue_id)
     LOOP
         BEGIN
             v_timeout := queen._limit_lock_wait('50ms');
             PERFORM queen._reset_step(r.queue_id, r.consumer_group, p_partitions);
             v_timeout := set_config('lock_timeout', v_timeout, true);
-            RETURN true;
+            ran := true;
+            RETURN;
         EXCEPTION WHEN lock_not_available THEN
             NULL; -- the rollback also restores lock_timeout
+        WHEN OTHERS THEN
+            error := format('the seek or deletion of group %s on %s failed: %s', r.consumer_group,
+                (SELECT queen._queue_label(q) FROM queen.queues q WHERE q.id = r.queue_id), sqlerrm);
         END;
     END LOOP;
-    RETURN false;
 END $$;

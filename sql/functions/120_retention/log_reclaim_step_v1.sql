@@ -6,10 +6,11 @@
  * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the queue FOR UPDATE,
  *            which excludes the creation of groups; its partitions FOR UPDATE; their cursors and dead letters; then
  *            _new_partition_lock. None waits, and what is locked is left for a later step. Or as
- *            _continue_abandoned_reset.
+ *            _step_abandoned_reset.
  * Isolation: READ COMMITTED only: remaining rows are checked after locking.
  * Bounds:    p_max_rows rows (at most 10000) across all tables, and 32 queues, each of which needs an advisory lock.
- * Raises:    QN403 unless the session may act for the default tenant; QN400 for p_max_rows below 1.
+ * Raises:    QN403 unless the session may act for the default tenant; QN400 for p_max_rows below 1; QN503 if a reset
+ *            fails and no other work is left.
  */
 CREATE OR REPLACE FUNCTION queen.log_reclaim_step_v1(p_max_rows integer DEFAULT 1000) RETURNS SETOF queen.step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
@@ -21,6 +22,7 @@ AS $$
 DECLARE
     r_out queen.step_row;
     v_max integer := least(p_max_rows, 10000);
+    r_reset record;
     v_id uuid;
     v_rows integer;
     v_queues integer := 0;
@@ -30,7 +32,8 @@ BEGIN
     IF coalesce(p_max_rows, 0) < 1 THEN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
     END IF;
-    IF queen._continue_abandoned_reset(v_max) THEN
+    r_reset := queen._step_abandoned_reset(v_max);
+    IF r_reset.ran THEN
         RETURN NEXT ROW(v_max, false)::queen.step_row;
         RETURN;
     END IF;
@@ -47,7 +50,10 @@ BEGIN
             EXIT WHEN r_out.worked >= v_max OR v_queues = 32;
         END LOOP;
     END IF;
-    r_out.done := r_out.worked < v_max AND v_queues < 32;
+    IF r_reset.error IS NOT NULL AND r_out.worked = 0 THEN
+        PERFORM queen._raise('QN503', r_reset.error);
+    END IF;
+    r_out.done := r_out.worked < v_max AND v_queues < 32 AND r_reset.error IS NULL;
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_reclaim_step_v1(integer) IS

@@ -51,8 +51,13 @@ BEGIN
         'log_index_times_step_v1',
         'log_reclaim_step_v1', 'log_expire_stream_state_step_v1', 'log_advance_compaction_step_v1'] LOOP
         FOR v_step IN 1 .. p_max_steps LOOP
-            -- Dynamic SQL, because these steps differ only in their names.
-            EXECUTE pg_catalog.format('SELECT s.done FROM queen.%I() s', v_function) INTO v_done;
+            BEGIN
+                -- Dynamic SQL, because these steps differ only in their names.
+                EXECUTE pg_catalog.format('SELECT s.done FROM queen.%I() s', v_function) INTO v_done;
+            EXCEPTION WHEN SQLSTATE 'QN503' THEN
+                RAISE WARNING '%', sqlerrm; -- a reset has failed; continue with the other tasks
+                v_done := true;
+            END;
             COMMIT;
             EXIT WHEN v_done;
         END LOOP;
