@@ -269,6 +269,16 @@ func TestResetIsNotTakenForDamage(t *testing.T) {
 	r.wants(r.a, popEverything, int64(10))
 }
 
+// The last step leaves the partitions that retention has emptied meanwhile below the watermark, and no message with them.
+func TestRetentionDuringAResetIsNotTakenForDamage(t *testing.T) {
+	r := consumedQueue(t, `UPDATE queen.log_partitions SET last_write_at = last_write_at - interval '1 minute'`)
+	result := r.continueReset(scalar[string](t, r.db, seekInSteps))
+	r.exec(`UPDATE queen.group_resets SET mark = now()`) // a transaction of another test may have prevented one
+	r.exec(`SELECT queen.log_retention_step_v1(id, clock_timestamp()) FROM queen.log_partitions`)
+	r.finishReset(result, "success")
+	r.wants(r.a, `SELECT worked FROM queen.log_repair_searches_step_v1()`, int32(0))
+}
+
 // After the clock has stepped back, the time of a seek does not separate the stored messages from later ones.
 func TestSeekToTheEndWhileTheClockIsBehind(t *testing.T) {
 	t.Parallel()

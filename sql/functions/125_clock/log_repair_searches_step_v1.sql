@@ -71,7 +71,8 @@ COMMENT ON FUNCTION queen.log_repair_searches_step_v1(integer) IS
 /*
  * Returns those of the given partitions in which a group has pending messages that its search does not visit, because
  * they lie below its scan watermark and are not listed there. Groups in a reset are left out, because its last step
- * replaces the watermark. The function is inlined.
+ * replaces the watermark. So are cursors that only have deleted messages to pass, which they can do after the next push.
+ * The function is inlined.
  *
  * Isolation: any; one statement.
  * Bounds:    a few index lookups per partition and watermark of its queue; the list of a watermark is read at most once.
@@ -87,9 +88,9 @@ LANGUAGE sql STABLE AS $$
         CROSS JOIN LATERAL (SELECT * FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) p
         CROSS JOIN LATERAL (SELECT * FROM queen.consumer_watermarks x WHERE x.queue_id = p.queue_id OFFSET 0) w
         WHERE CASE WHEN p.last_write_at < queen._watermark_bound(w.last_empty_scan_at) THEN (
-            SELECT queen._is_pending(o.id, w.consumer_group, o.log_start, o.head_offset, coalesce(o.committed, CASE
+            SELECT queen._is_pending(o.id, w.consumer_group, o.log_start, o.head_offset, greatest(coalesce(o.committed, CASE
                 WHEN queen._is_dormant(p.last_write_at, queen._passed_before(p.queue_id, w.consumer_group))
-                THEN o.head_offset END), o.next_due)
+                THEN o.head_offset END), o.log_start - 1), o.next_due)
             FROM queen._partition_states(w.consumer_group) o
             WHERE o.id = p.id) END
         GROUP BY p.queue_id, w.consumer_group, w.last_empty_scan_at
