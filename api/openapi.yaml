@@ -2481,6 +2481,9 @@ components:
         dead_letter:
           format: int64
           type: integer
+        partial:
+          description: Whether maxPartitions has stopped the count. All counts but scheduled are then lower bounds.
+          type: boolean
         pending:
           format: int64
           type: integer
@@ -4259,6 +4262,9 @@ components:
         next:
           description: Pass as after to get the next page. Absent on the last page.
           type: string
+        partial:
+          description: Whether maxPartitions has left partitions unexamined, which may have more or older pending messages.
+          type: boolean
         partitions:
           items:
             $ref: "#/components/schemas/PartitionState"
@@ -13207,7 +13213,7 @@ paths:
       x-access-level: admin
   /api/v1/consumer-groups/{group}/queues/{queue}/job-counts:
     get:
-      description: The counts are exact. Their cost grows with the partitions, but not with the pending or completed messages.
+      description: The counts are exact unless partial is set. Their cost grows with the partitions, but not with the pending or completed messages.
       operationId: count-jobs
       parameters:
         - description: Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
@@ -13228,6 +13234,17 @@ paths:
             examples:
               - orders
             type: string
+        - description: Stop after more partitions than this, and set partial.
+          explode: false
+          in: query
+          name: maxPartitions
+          schema:
+            description: Stop after more partitions than this, and set partial.
+            examples:
+              - 10000
+            format: int32
+            minimum: 1
+            type: integer
       responses:
         "200":
           content:
@@ -20434,6 +20451,17 @@ paths:
             default: name
             description: name, or largest first by pending or age (the lag). lag is the same as pending. With a group, leased lists the partitions that its consumers hold, oldest lease first.
             type: string
+        - description: For the orders pending and age, stop after more partitions than this, and set partial.
+          explode: false
+          in: query
+          name: maxPartitions
+          schema:
+            description: For the orders pending and age, stop after more partitions than this, and set partial.
+            examples:
+              - 10000
+            format: int32
+            minimum: 1
+            type: integer
         - description: Page size.
           explode: false
           in: query

@@ -48,6 +48,7 @@ var monitoringHistory = []historyTopic{{
 		{name: "status of all queues", sql: `SELECT * FROM queen.queue_status`, perItem: 60},
 		{name: "retention of a queue", sql: `SELECT queen.list_retention_status_v1('orders')`, perItem: 1},
 		{name: "job counts", sql: `SELECT queen.count_jobs_v1('orders', 'g')`, perItem: 100},
+		{name: "job counts, bounded", sql: `SELECT queen.count_jobs_v1('orders', 'g', p_max_partitions => 100)`},
 		{name: "partitions by name", sql: `SELECT queen.list_partitions_v1('orders', 'g', p_limit => 10)`},
 		{name: "pending partitions", sql: `SELECT queen.list_partitions_v1('orders', 'g', p_sort => 'pending')`, perItem: 10},
 		{name: "leased partitions", sql: `SELECT queen.list_partitions_v1('orders', 'g', p_sort => 'leased')`, perItem: 10},

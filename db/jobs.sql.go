@@ -53,18 +53,25 @@ const countJobs = `-- name: CountJobs :one
 SELECT queen.count_jobs_v1(
     p_queue => $1::text,
     p_group => $2::text,
-    p_tenant_id => $3::uuid)::json AS result
+    p_tenant_id => $3::uuid,
+    p_max_partitions => nullif($4::integer, 0))::json AS result
 `
 
 type CountJobsParams struct {
 	Queue         string
 	ConsumerGroup *string
 	TenantID      *uuid.UUID
+	MaxPartitions int32
 }
 
 // CountJobs counts the jobs of a queue by their state in a group.
 func (q *Queries) CountJobs(ctx context.Context, arg CountJobsParams) ([]byte, error) {
-	row := q.db.QueryRow(ctx, countJobs, arg.Queue, arg.ConsumerGroup, arg.TenantID)
+	row := q.db.QueryRow(ctx, countJobs,
+		arg.Queue,
+		arg.ConsumerGroup,
+		arg.TenantID,
+		arg.MaxPartitions,
+	)
 	var result []byte
 	err := row.Scan(&result)
 	return result, err

@@ -138,7 +138,8 @@ SELECT queen.list_partitions_v1(
     p_sort => $5::text,
     p_limit => $6::integer,
     p_after => $7::text,
-    p_tenant_id => $8::uuid)::json AS result
+    p_tenant_id => $8::uuid,
+    p_max_partitions => nullif($9::integer, 0))::json AS result
 `
 
 type ListPartitionsParams struct {
@@ -150,6 +151,7 @@ type ListPartitionsParams struct {
 	MaxRows       int32
 	After         *string
 	TenantID      uuid.UUID
+	MaxPartitions int32
 }
 
 // ListPartitions returns a page of a queue's partitions with the position of one group.
@@ -163,6 +165,7 @@ func (q *Queries) ListPartitions(ctx context.Context, arg ListPartitionsParams) 
 		arg.MaxRows,
 		arg.After,
 		arg.TenantID,
+		arg.MaxPartitions,
 	)
 	var result []byte
 	err := row.Scan(&result)

@@ -18,6 +18,7 @@ const maxJobGroups = "12"
 type jobScope struct {
 	queue, group string
 	groups       []wire.GroupStats
+	partitions   int64 // of the queue; a group counts only those in which it has a cursor
 }
 
 func (s jobScope) route(name string) string {
@@ -26,8 +27,12 @@ func (s jobScope) route(name string) string {
 
 // findJobScope chooses the group with the most pending messages, unless the URL names one.
 func findJobScope(r *request) (jobScope, error) {
+	q, err := queueStats(r, r.queue())
+	if err != nil {
+		return jobScope{}, err
+	}
 	list, err := get[wire.GroupStatsPage](r, "stats/groups", params("queue", r.queue(), "sort", "pending", "limit", maxJobGroups))
-	scope := jobScope{queue: r.queue(), group: r.group(), groups: list.Groups}
+	scope := jobScope{queue: r.queue(), group: r.group(), groups: list.Groups, partitions: q.Partitions}
 	if len(list.Groups) > 0 {
 		scope.group = cmp.Or(scope.group, list.Groups[0].ConsumerGroup)
 	}
@@ -56,27 +61,25 @@ func jobsPage(r *request) (ui.Heading, []panel) {
 
 func jobStateLabel(state string) string { return capitalize(strings.ReplaceAll(state, "_", " ")) }
 
-// liveness keeps a panel live if it visits few partitions.
-func (s jobScope) liveness() (note string, marker ui.Node) {
-	var partitions int64
-	for _, g := range s.groups {
-		partitions = max(partitions, g.Partitions)
-	}
-	return liveIfSmall(partitions)
-}
-
 func loadJobCounts(r *request, scope jobScope) (ui.Node, error) {
-	counts, err := get[map[string]int64](r, scope.route("job-counts"), nil)
+	counts, err := get[wire.JobCounts](r, scope.route("job-counts"), params("maxPartitions", r.maxPartitions()))
 	var groups, states []ui.NavLink
 	for _, g := range scope.groups {
 		groups = append(groups, ui.NavLink{Label: groupName(g.ConsumerGroup), URL: r.here("group", g.ConsumerGroup), Current: g.ConsumerGroup == scope.group})
 	}
-	for _, state := range []string{"scheduled", "pending", "running", "retrying", "dead_letter", "canceled", "completed"} {
-		states = append(states, ui.NavLink{Label: jobStateLabel(state) + " " + humanize.Comma(counts[state]),
-			URL: r.here("group", scope.group, "state", state), Current: state == r.jobState()})
+	for _, c := range []struct {
+		state string
+		jobs  int64
+	}{{"scheduled", counts.Scheduled}, {"pending", counts.Pending}, {"running", counts.Running}, {"retrying", counts.Retrying},
+		{"dead_letter", counts.DeadLetter}, {"canceled", counts.Canceled}, {"completed", counts.Completed}} {
+		label := jobStateLabel(c.state) + " " + humanize.Comma(c.jobs)
+		if counts.Partial && c.state != "scheduled" {
+			label += "+"
+		}
+		states = append(states, ui.NavLink{Label: label, URL: r.here("group", scope.group, "state", c.state), Current: c.state == r.jobState()})
 	}
-	asOf, live := scope.liveness()
-	return ui.Join(ui.Switcher("State", states),
+	asOf, live := liveIfSmall(scope.partitions)
+	return ui.Join(ui.Switcher("State", states), ui.If(counts.Partial, r.partialNotice("the counts with + may be much higher")),
 		ui.Footer("The states in group "+groupName(scope.group)+"."+asOf, ui.If(len(groups) > 1, ui.Switcher("Group", groups))), live), err
 }
 
@@ -92,7 +95,7 @@ func loadJobs(r *request, scope jobScope) (ui.Node, error) {
 	if list.Next != "" {
 		empty = ui.Empty("No jobs so far", "Further partitions follow on the next page.")
 	}
-	asOf, live := scope.liveness()
+	asOf, live := liveIfSmall(scope.partitions)
 	return ui.Join(table.Or(empty), r.pager("Ordered by partition."+asOf, list.Next), live), err
 }
 
@@ -124,7 +127,7 @@ func loadLimitedPartitions(r *request, scope jobScope) (ui.Node, error) {
 		}
 		table.Add(p.PartitionID, ui.Link(r.here("partition", p.Partition, "state", "pending"), ui.Name(p.Partition)), ui.Badge(ui.Accent, limit), ui.Count(p.Waiting), next)
 	}
-	asOf, live := scope.liveness()
+	asOf, live := liveIfSmall(scope.partitions)
 	return ui.Join(table.Or(ui.Paragraph("No partition is at a limit.")), live, ui.Footer(strings.TrimSpace(asOf),
 		ui.If(list.Next != "", ui.LinkButton(r.here("limitedAfter", list.Next), "More partitions")),
 		r.button(ui.Neutral, "Set limits", "limit-group", params("queue", scope.queue, "group", scope.group)))), err

@@ -119,3 +119,14 @@ func liveIfSmall(rows int64) (note string, marker ui.Node) {
 	}
 	return "", ui.KeepLive()
 }
+
+// maxPartitions returns the number of partitions after which a count or a sorted list stops, so that it does not time
+// out on a backlog. The API checks a value from the URL.
+func (r *request) maxPartitions() string { return cmp.Or(r.query.Get("maxPartitions"), "10000") }
+
+// partialNotice says what follows from a result that stopped at maxPartitions, and offers to raise that.
+func (r *request) partialNotice(consequence string) ui.Node {
+	limit, _ := strconv.Atoi(r.maxPartitions()) // the API has accepted it
+	return ui.Join(ui.Notice(ui.Warning, "Only about "+ui.Plural(limit, "partition")+" were examined, so "+consequence+"."),
+		ui.Footer("More take longer, and load the database.", ui.LinkButton(r.here("maxPartitions", strconv.Itoa(10*limit)), "Examine "+ui.Plural(10*limit, "partition"))))
+}

@@ -15,20 +15,28 @@ func partitionsPage(r *request) (ui.Heading, []panel) {
 	return queueHeading(r), []panel{{id: "partitions", controls: r.quickFilter("prefix", "Partition prefix"), load: loadPartitions}}
 }
 
-// listPartitions returns a page of partitions and its footer. Any order but by name scans the queue.
-func listPartitions(r *request, sort sorting, query url.Values) (partitions []wire.PartitionState, footer ui.Node, err error) {
+// listPartitions returns a page of partitions and its footer. Any order but by name scans up to maxPartitions.
+func listPartitions(r *request, sort sorting, query url.Values) (list wire.PartitionPage, footer ui.Node, err error) {
 	q, err := queueStats(r, r.queue())
 	if err != nil {
-		return nil, nil, err
+		return list, nil, err
 	}
-	list, err := get[wire.PartitionPage](r, apiPath("resources/queues/%s/partitions", q.Name), with(query, "sort", sort.key))
+	list, err = get[wire.PartitionPage](r, apiPath("resources/queues/%s/partitions", q.Name), with(query, "sort", sort.key, "maxPartitions", r.maxPartitions()))
 	if sort.key == "name" {
 		note, live := liveIfSmall(openRows(q, list))
-		return list.Partitions, ui.Join(r.pager(strings.TrimSpace(note), list.Next), live), err
+		return list, ui.Join(r.pager(strings.TrimSpace(note), list.Next), live), err
 	}
 	note, live := liveIfSmall(q.Partitions + openRows(q, list))
 	all := ui.LinkButton(r.here("sort", "name"), "All partitions")
-	return list.Partitions, ui.Join(r.pager("Only partitions with pending messages are listed."+note, list.Next, all), live), err
+	return list, ui.Join(r.pager("Only partitions with pending messages are listed."+note, list.Next, all), live), err
+}
+
+// partitionTable returns the table of a list, or empty if that is known to have no rows.
+func partitionTable(r *request, list wire.PartitionPage, table *ui.Table, empty ui.Node) ui.Node {
+	if list.Partial {
+		return ui.Join(r.partialNotice("others may be further behind"), table.Or(nil))
+	}
+	return table.Or(empty)
 }
 
 // openRows estimates the work that open messages add to a list. On an unordered queue, every pending message may be in
@@ -46,26 +54,26 @@ func anyUnordered(list wire.PartitionPage) bool {
 
 func loadPartitions(r *request) (ui.Node, error) {
 	sort := r.sorting("name")
-	partitions, footer, err := listPartitions(r, sort, r.listQuery("prefix"))
+	list, footer, err := listPartitions(r, sort, r.listQuery("prefix"))
 	table := ui.NewTable("Partitions", sort.by("name", ui.Col("Partition")), sort.by("pending", ui.Num("Pending")), sort.by("age", ui.Num("Lag")),
 		ui.Col("Slowest group"), ui.Num("Dead letters"), ui.Num("Messages"), ui.Num("Size"), ui.Col("Last push"))
-	for _, p := range partitions {
+	for _, p := range list.Partitions {
 		table.Add(p.ID, partitionLink(r.queue(), p.Name), ui.Count(p.Pending), ui.Seconds(p.LagSeconds),
 			ui.Optional(p.ConsumerGroup, func(group string) ui.Node { return groupLink(r.queue(), group) }),
 			deadLetterCount(p.DeadLetters, params("queue", r.queue(), "partition", p.Name)),
 			ui.Count(p.Messages), ui.Bytes(p.SizeBytes), ui.Optional(p.LastPushAt, ui.Time))
 	}
 	empty := ui.Empty("No partitions", "The first push to a partition creates it.")
-	return ui.Join(table.Or(r.emptyList(empty, "prefix", "sort")), footer), err
+	return ui.Join(partitionTable(r, list, table, r.emptyList(empty, "prefix", "sort")), footer), err
 }
 
 func loadGroupPartitions(r *request) (ui.Node, error) {
 	// A blocked partition has the longest lag, but not always the most messages. The page is short because other panels follow.
 	sort := r.sorting("age")
-	partitions, footer, err := listPartitions(r, sort, with(r.listQuery("prefix"), "consumerGroup", r.group(), "limit", "10"))
+	list, footer, err := listPartitions(r, sort, with(r.listQuery("prefix"), "consumerGroup", r.group(), "limit", "10"))
 	table := ui.NewTable("Partitions", sort.by("name", ui.Col("Partition")), ui.Col("State"), sort.by("pending", ui.Num("Pending")),
 		sort.by("age", ui.Num("Lag")), ui.Col("Next message"), ui.Num("Deliveries"), ui.Num("Failures"), ui.Actions())
-	for _, p := range partitions {
+	for _, p := range list.Partitions {
 		next, shown := nextMessage(p), shownOffset(p)
 		scope, failing := with(r.scope("queue", "group"), "partition", p.Name), shown
 		if e := p.LastError; e != nil {
@@ -83,7 +91,7 @@ func loadGroupPartitions(r *request) (ui.Node, error) {
 		table.Add(p.ID, partitionLink(r.queue(), p.Name), partitionState(p), ui.Count(p.Pending), ui.Seconds(p.LagSeconds), next,
 			ui.Count(p.Deliveries), ui.Count(p.Failures), ui.Inline(ui.If(p.Pending > 0, remove), r.button(ui.Neutral, "Seek", "seek", scope)))
 	}
-	return ui.Join(table.Or(r.emptyList(ui.Empty("The group is up to date", ""), "prefix")), footer), err
+	return ui.Join(partitionTable(r, list, table, r.emptyList(ui.Empty("The group is up to date", ""), "prefix")), footer), err
 }
 
 func nextMessage(p wire.PartitionState) ui.Node {

@@ -67,6 +67,7 @@ type JobCounts struct {
 	DeadLetter int64 `json:"dead_letter"`
 	Canceled   int64 `json:"canceled"`
 	Completed  int64 `json:"completed"`
+	Partial    bool  `json:"partial,omitempty" doc:"Whether maxPartitions has stopped the count. All counts but scheduled are then lower bounds."`
 }
 
 // ListedJob is a Job without its output.

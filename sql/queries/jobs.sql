@@ -64,7 +64,8 @@ SELECT queen.reference_v1(
 SELECT queen.count_jobs_v1(
     p_queue => @queue::text,
     p_group => sqlc.narg('consumer_group')::text,
-    p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;
+    p_tenant_id => sqlc.narg('tenant_id')::uuid,
+    p_max_partitions => nullif(@max_partitions::integer, 0))::json AS result;
 
 -- name: ListJobs :one
 -- ListJobs returns a page of the jobs that have a state in a group.

@@ -55,7 +55,8 @@ SELECT queen.list_partitions_v1(
     p_sort => @sort::text,
     p_limit => @max_rows::integer,
     p_after => sqlc.narg('after')::text,
-    p_tenant_id => @tenant_id::uuid)::json AS result;
+    p_tenant_id => @tenant_id::uuid,
+    p_max_partitions => nullif(@max_partitions::integer, 0))::json AS result;
 
 -- name: GetQueueOptions :one
 -- GetQueueOptions returns every option of a queue with its default.

@@ -14,6 +14,11 @@ import (
 
 type jobListHandler struct{ *base }
 
+type countJobsInput struct {
+	GroupQueuePath
+	MaxPartitions int32 `query:"maxPartitions" minimum:"1" doc:"Stop after more partitions than this, and set partial." example:"10000"`
+}
+
 type listJobsInput struct {
 	GroupQueuePath
 	State     string `query:"state" default:"pending" enum:"pending,running,retrying,dead_letter,canceled,completed" doc:"The state of the jobs. Scheduled jobs are the queue's timers."`
@@ -32,7 +37,7 @@ func (h *jobListHandler) register(api *router) {
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "count-jobs", Method: http.MethodGet, Path: group + "/job-counts", Tags: tags, Errors: missing,
 		Summary:     "Count a group's jobs by state",
-		Description: "The counts are exact. Their cost grows with the partitions, but not with the pending or completed messages.",
+		Description: "The counts are exact unless partial is set. Their cost grows with the partitions, but not with the pending or completed messages.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.JobCounts](api, "The counts.", wire.JobCounts{Pending: 12, Running: 2})},
 	}, h.count)
 	route(api, auth.ReadOnly, huma.Operation{
@@ -54,9 +59,9 @@ func (h *jobListHandler) register(api *router) {
 	}, h.listLimited)
 }
 
-func (h *jobListHandler) count(ctx context.Context, in *GroupQueuePath) (*typedReply[wire.JobCounts], error) {
-	return readJobs[wire.JobCounts](ctx, h.base, in, "count jobs", func(ctx context.Context, q db.Querier) ([]byte, error) {
-		return q.CountJobs(ctx, db.CountJobsParams{Queue: in.Queue, ConsumerGroup: &in.Group, TenantID: new(auth.Tenant(ctx))})
+func (h *jobListHandler) count(ctx context.Context, in *countJobsInput) (*typedReply[wire.JobCounts], error) {
+	return readJobs[wire.JobCounts](ctx, h.base, &in.GroupQueuePath, "count jobs", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.CountJobs(ctx, db.CountJobsParams{Queue: in.Queue, ConsumerGroup: &in.Group, TenantID: new(auth.Tenant(ctx)), MaxPartitions: in.MaxPartitions})
 	})
 }
 

@@ -18,11 +18,12 @@ import (
 type inspectHandler struct{ *base }
 
 type partitionsInput struct {
-	Queue     string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
-	Group     string `query:"consumerGroup" doc:"The group to describe. The default is the slowest group of each partition."`
-	Partition string `query:"partition" doc:"Only this partition."`
-	Prefix    string `query:"prefix" doc:"Only names that start with this text."`
-	Sort      string `query:"sort" default:"name" doc:"name, or largest first by pending or age (the lag). lag is the same as pending. With a group, leased lists the partitions that its consumers hold, oldest lease first."`
+	Queue         string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
+	Group         string `query:"consumerGroup" doc:"The group to describe. The default is the slowest group of each partition."`
+	Partition     string `query:"partition" doc:"Only this partition."`
+	Prefix        string `query:"prefix" doc:"Only names that start with this text."`
+	Sort          string `query:"sort" default:"name" doc:"name, or largest first by pending or age (the lag). lag is the same as pending. With a group, leased lists the partitions that its consumers hold, oldest lease first."`
+	MaxPartitions int32  `query:"maxPartitions" minimum:"1" doc:"For the orders pending and age, stop after more partitions than this, and set partial." example:"10000"`
 	Paging
 }
 
@@ -56,7 +57,8 @@ func (h *inspectHandler) listPartitions(ctx context.Context, in *partitionsInput
 		return nil, invalid
 	}
 	args := db.ListPartitionsParams{Queue: in.Queue, ConsumerGroup: codec.NilIfEmpty(in.Group), Partition: codec.NilIfEmpty(in.Partition),
-		Prefix: codec.NilIfEmpty(in.Prefix), Sort: in.Sort, MaxRows: in.Limit, After: codec.NilIfEmpty(in.After), TenantID: auth.Tenant(ctx)}
+		Prefix: codec.NilIfEmpty(in.Prefix), Sort: in.Sort, MaxRows: in.Limit, After: codec.NilIfEmpty(in.After), TenantID: auth.Tenant(ctx),
+		MaxPartitions: in.MaxPartitions}
 	return h.readJSON(ctx, "list", func(ctx context.Context, q db.Querier) ([]byte, error) { return q.ListPartitions(ctx, args) })
 }
 

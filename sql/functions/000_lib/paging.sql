@@ -63,13 +63,15 @@ CREATE OR REPLACE FUNCTION queen._page_document(
     p_items json[],
     p_cursors text[],
     p_limit integer,
-    p_total bigint DEFAULT NULL
+    p_total bigint DEFAULT NULL,
+    p_is_partial boolean DEFAULT false
 ) RETURNS json
 LANGUAGE sql STABLE AS $$
     SELECT json_object_agg(m.key, m.value)
     FROM (VALUES
         (p_field, coalesce(to_json(p_items[1:p_limit]), '[]')),
         ('total', to_json(p_total)),
+        ('partial', to_json(nullif(p_is_partial, false))),
         ('next', CASE WHEN cardinality(p_items) > p_limit THEN to_json(p_cursors[p_limit]) END)
     ) m (key, value)
     WHERE m.value IS NOT NULL

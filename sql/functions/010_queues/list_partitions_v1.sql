@@ -2,8 +2,9 @@
  * Builds the response of GET /api/v1/resources/queues/{queue}/partitions.
  *
  * Bounds:    one page when sorted by name; otherwise the matching partitions, their cursors and open messages, but no
- *            current ranges unless the group has no subscription.
- * Raises:    QN400 for an invalid sort order, limit or cursor; QN404 for an unknown queue.
+ *            current ranges unless the group has no subscription. With p_max_partitions, as _sample_partitions. Sorted
+ *            by leased, _unfinished_cursors.
+ * Raises:    QN400 for an invalid argument; QN404 for an unknown queue.
  */
 CREATE OR REPLACE FUNCTION queen.list_partitions_v1(
     p_queue text,
@@ -13,7 +14,8 @@ CREATE OR REPLACE FUNCTION queen.list_partitions_v1(
     p_sort text DEFAULT 'name',
     p_limit integer DEFAULT 100,
     p_after text DEFAULT NULL,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_max_partitions integer DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -28,9 +30,19 @@ DECLARE
     v_subscribed text[] := queen._subscribed_groups(v_queue_id, p_consumer_group);
     v_skips_finished boolean := p_partition IS NULL AND queen._has_ranges(v_queue_id)
         AND (p_consumer_group IS NULL OR p_sort = 'leased' OR v_subscribed <> '{}');
+    -- Where the partitions to rank come from: named, sample or leased.
+    v_source text := CASE WHEN p_partition IS NOT NULL OR p_sort = 'name' THEN 'named'
+        WHEN p_sort = 'leased' THEN CASE WHEN v_skips_finished THEN 'leased' ELSE 'named' END
+        WHEN v_skips_finished OR p_max_partitions IS NOT NULL THEN 'sample' ELSE 'named' END;
 BEGIN
     IF p_sort = 'leased' AND p_consumer_group IS NULL THEN
         PERFORM queen._raise('QN400', 'sort leased requires a consumerGroup', 'sort');
+    END IF;
+    -- A search by prefix must find its partitions even if the sample does not have them.
+    IF v_source = 'sample' AND p_prefix IS NOT NULL AND p_max_partitions > 0 THEN
+        PERFORM FROM queen.log_partitions p WHERE p.queue_id = v_queue_id AND starts_with(p.name, p_prefix)
+        ORDER BY p.name OFFSET p_max_partitions LIMIT 1;
+        v_source := CASE WHEN FOUND THEN 'sample' ELSE 'named' END;
     END IF;
     RETURN (
         WITH named AS NOT MATERIALIZED (
@@ -38,11 +50,20 @@ BEGIN
             WHERE h.queue_id = v_queue_id AND (p_partition IS NULL OR h.name = p_partition)
               AND (p_prefix IS NULL OR starts_with(h.name, p_prefix))
         ),
+        sample AS MATERIALIZED (
+            SELECT * FROM queen._sample_partitions(v_queue_id, p_consumer_group, ARRAY(
+                SELECT (r.stored).first_id FROM queen._ranges(v_queue_id) r WHERE v_skips_finished AND r.is_current),
+                p_max_partitions)
+            WHERE v_source = 'sample'
+        ),
         matching AS NOT MATERIALIZED (
-            SELECT h.* FROM named h WHERE NOT v_skips_finished
+            SELECT h.* FROM named h WHERE v_source = 'named'
             UNION ALL
-            SELECT h.* FROM queen._unfinished_partitions(v_queue_id) h
-            WHERE v_skips_finished AND (p_prefix IS NULL OR starts_with(h.name, p_prefix))
+            SELECT h.* FROM sample h WHERE v_source = 'sample' AND (p_prefix IS NULL OR starts_with(h.name, p_prefix))
+            UNION ALL
+            SELECT h.* FROM queen._unfinished_cursors(v_queue_id, p_consumer_group) k
+            CROSS JOIN LATERAL (SELECT * FROM named x WHERE x.id = k.partition_id OFFSET 0) h
+            WHERE v_source = 'leased' AND (k.lease_expires_at > statement_timestamp() OR k.next_due IS NOT NULL)
         ),
         cursors AS MATERIALIZED (
             SELECT h.id, h.name, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, h.head_stamp,
@@ -109,11 +130,11 @@ BEGIN
         SELECT queen._page_document('partitions',
             array_agg(queen._partition_state(p.id, p_consumer_group) ORDER BY p.rank, p.name),
             array_agg(queen._page_cursor(p_sort, p.rank, p.name, '') ORDER BY p.rank, p.name),
-            p_limit)
+            p_limit, p_is_partial => (SELECT count(*) FROM sample) > p_max_partitions)
         FROM page p);
 END $$;
-COMMENT ON FUNCTION queen.list_partitions_v1(text, text, text, text, text, integer, text, uuid) IS
+COMMENT ON FUNCTION queen.list_partitions_v1(text, text, text, text, text, integer, text, uuid, integer) IS
 'Returns a page of a queue''s partitions with the position of one group, by default the slowest. p_sort is name, '
 'pending (or lag, which is the same) or age; all but name return only partitions with pending messages. With a '
 'group, leased returns the partitions that its consumers hold, oldest lease first. Pass the result''s next as p_after '
-'to continue.';
+'to continue. If pending or age has to examine more than p_max_partitions, it ranks only those and sets partial.';

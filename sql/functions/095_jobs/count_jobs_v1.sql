@@ -3,11 +3,16 @@
  *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    the queue's timers, and as _job_ranges for each partition, except those in current ranges in
- *            which the group has completed everything. Pending and completed messages are not read.
- * Raises:    QN400 for an invalid name; QN404 for an unknown queue; QN403 as _tenant.
+ *            which the group has completed everything. Pending and completed messages are not read. With
+ *            p_max_partitions, as _sample_partitions, and as many partitions with dead letters or outcomes.
+ * Raises:    QN400 for an invalid argument; QN404 for an unknown queue; QN403 as _tenant.
  */
-CREATE OR REPLACE FUNCTION queen.count_jobs_v1(p_queue text, p_group text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL)
-RETURNS json
+CREATE OR REPLACE FUNCTION queen.count_jobs_v1(
+    p_queue text,
+    p_group text DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL,
+    p_max_partitions integer DEFAULT NULL
+) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_generic_plan
@@ -37,14 +42,18 @@ BEGIN
             ) e
             CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = e.partition_id OFFSET 0) h
             WHERE r.is_done AND h.queue_id = v_queue_id
+            LIMIT abs(p_max_partitions::bigint) + 1 -- _sample_partitions rejects a negative number
         ),
-        examined AS (
-            SELECT * FROM queen.partition_head h WHERE h.queue_id = v_queue_id AND NOT EXISTS (SELECT FROM ranges)
-            UNION ALL
-            SELECT h.* FROM ranges r, queen._range_partitions(v_queue_id, r.first_id, r.next_id) h
-            WHERE r.is_done IS NOT TRUE
-            UNION ALL
-            SELECT * FROM exceptions
+        others AS MATERIALIZED (
+            SELECT * FROM queen._sample_partitions(v_queue_id, v_group, ARRAY(SELECT r.first_id FROM ranges r WHERE r.is_done),
+                p_max_partitions)
+        ),
+        examined AS (SELECT * FROM others UNION ALL SELECT * FROM exceptions),
+        -- The stored totals count as completed only if all exceptions have been subtracted.
+        done AS (
+            SELECT count(*) > p_max_partitions AS is_partial, (SELECT coalesce(sum(r.total), 0) FROM ranges r WHERE r.is_done)
+                - coalesce(sum(e.head_offset - e.log_start + 1 - e.removed_frames), 0) AS completed
+            FROM exceptions e
         ),
         counts AS (
             SELECT s.state, sum(CASE WHEN s.state = 'dead_letter' OR h.removed_frames = 0 THEN upper(u) - lower(u)
@@ -52,13 +61,16 @@ BEGIN
                     - queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, upper(u) - 1) END) AS jobs
             FROM examined h, queen._job_ranges(h.id, v_group, v_now) s, unnest(s.offsets) u
             GROUP BY 1)
-        SELECT json_object_agg(n.state, CASE WHEN n.state = 'scheduled' THEN queen.count_timers_v1(p_queue, NULL, p_tenant_id)
-            WHEN n.state = 'completed' THEN coalesce(c.jobs, 0) + (SELECT coalesce(sum(r.total), 0) FROM ranges r WHERE r.is_done)
-                - (SELECT coalesce(sum(e.head_offset - e.log_start + 1 - e.removed_frames), 0) FROM exceptions e)
-            ELSE coalesce(c.jobs, 0) END ORDER BY n.ord)
-        FROM unnest('{scheduled,pending,running,retrying,dead_letter,canceled,completed}'::text[]) WITH ORDINALITY n (state, ord)
-        LEFT JOIN counts c USING (state));
+        SELECT json_object_agg(n.state, CASE WHEN n.state = 'partial' THEN 'true' ELSE to_json(CASE
+            WHEN n.state = 'scheduled' THEN queen.count_timers_v1(p_queue, NULL, p_tenant_id)
+            WHEN n.state = 'completed' AND d.is_partial IS NOT TRUE THEN coalesce(c.jobs, 0) + d.completed
+            ELSE coalesce(c.jobs, 0) END) END ORDER BY n.ord)
+        FROM unnest('{scheduled,pending,running,retrying,dead_letter,canceled,completed,partial}'::text[]) WITH ORDINALITY n (state, ord)
+        LEFT JOIN counts c USING (state)
+        CROSS JOIN done d
+        WHERE n.state <> 'partial' OR d.is_partial OR (SELECT count(*) FROM others) > p_max_partitions);
 END $$;
-COMMENT ON FUNCTION queen.count_jobs_v1(text, text, uuid) IS
+COMMENT ON FUNCTION queen.count_jobs_v1(text, text, uuid, integer) IS
 'Returns how many of a queue''s timers and stored messages are in each state for a consumer group, or for queue mode if '
-'p_group is NULL. running includes canceling.';
+'p_group is NULL. running includes canceling. If it has to examine more than p_max_partitions, it stops and sets '
+'partial; all counts but scheduled are then lower bounds.';

@@ -2,7 +2,8 @@
  * Returns a page of the partitions in which a group's messages wait for partitionConcurrency or partitionRate.
  *
  * Isolation: any; one statement.
- * Bounds:    _unfinished_partitions, their cursors until the page is full, and the open messages of those on it.
+ * Bounds:    the partitions of a queue without ranges, else _unfinished_cursors and the partitions of those with open
+ *            messages or no token; the open messages of those on the page.
  * Raises:    QN400 for an invalid argument; QN404 for an unknown queue; QN403 as _tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_limited_partitions_v1(
@@ -32,8 +33,17 @@ BEGIN
             array_agg(queen._page_cursor('name', 0, s.name, '') ORDER BY s.name), p_limit)
         FROM (
             SELECT h.id, h.name, l.is_full, l.token_at, l.waiting, queen._count_open(h.id, v_group, c.next_due, v_now) AS open
-            FROM (SELECT * FROM queen._unfinished_partitions(v_queue_id) x ORDER BY x.name COLLATE "C" OFFSET 0) h
-            JOIN queen.log_consumers c ON c.partition_id = h.id AND c.consumer_group = v_group
+            FROM (
+                SELECT x.* FROM queen.partition_head x WHERE x.queue_id = v_queue_id AND NOT queen._has_ranges(v_queue_id)
+                UNION ALL
+                SELECT x.* FROM queen._unfinished_cursors(v_queue_id, v_group) k
+                CROSS JOIN LATERAL (SELECT * FROM queen.partition_head y WHERE y.id = k.partition_id OFFSET 0) x
+                WHERE queen._has_ranges(v_queue_id) AND x.queue_id = v_queue_id
+                  AND (k.next_due IS NOT NULL OR k.rate_tokens < 1) -- only leases of open messages are counted
+                ORDER BY name OFFSET 0
+            ) h
+            CROSS JOIN LATERAL (
+                SELECT * FROM queen.log_consumers x WHERE x.partition_id = h.id AND x.consumer_group = v_group OFFSET 0) c
             CROSS JOIN LATERAL (
                 SELECT queen._limited_until(h.queue_id, h.id, v_group, NULL, NULL, c.counted_leases) > v_now AS is_full,
                        queen._limited_until(h.queue_id, h.id, v_group, c.rate_tokens, c.rate_counted_at, NULL) AS token_at,

@@ -3,7 +3,7 @@
  * again. The queues without ranges are joined together, so that the planner can scan the cursors if that is cheaper.
  *
  * Isolation: any; one snapshot.
- * Bounds:    _unfinished_partitions of each queue, and their cursors.
+ * Bounds:    the cursors of the queues without ranges, and _unfinished_cursors of the others.
  */
 CREATE OR REPLACE FUNCTION queen._busy_cursors(p_now timestamptz) RETURNS SETOF queen.log_consumers
 LANGUAGE plpgsql STABLE ROWS 100
@@ -24,8 +24,8 @@ BEGIN
         WHERE p.queue_id = ANY (v_whole)
         UNION ALL
         SELECT x.* FROM unnest(v_ranged) q (id)
-        CROSS JOIN LATERAL queen._unfinished_partitions(q.id) p
-        CROSS JOIN LATERAL (SELECT * FROM queen.log_consumers y WHERE y.partition_id = p.id OFFSET 0) x
+        CROSS JOIN LATERAL queen._unfinished_cursors(q.id, NULL) x
+        WHERE (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = x.partition_id) = q.id
     ) c
     WHERE c.lease_expires_at > p_now OR c.next_due IS NOT NULL OR c.attempt_count > 1;
 END $$;

@@ -2289,8 +2289,11 @@ type JobCounts struct {
 	Canceled   int64 `json:"canceled"`
 	Completed  int64 `json:"completed"`
 	DeadLetter int64 `json:"dead_letter"`
-	Pending    int64 `json:"pending"`
-	Retrying   int64 `json:"retrying"`
+
+	// Partial Whether maxPartitions has stopped the count. All counts but scheduled are then lower bounds.
+	Partial  *bool `json:"partial,omitempty"`
+	Pending  int64 `json:"pending"`
+	Retrying int64 `json:"retrying"`
 
 	// Running Includes those that are canceling.
 	Running int64 `json:"running"`
@@ -3341,7 +3344,10 @@ type PartitionLiveness struct {
 // PartitionPage defines model for PartitionPage.
 type PartitionPage struct {
 	// Next Pass as after to get the next page. Absent on the last page.
-	Next       *string          `json:"next,omitempty"`
+	Next *string `json:"next,omitempty"`
+
+	// Partial Whether maxPartitions has left partitions unexamined, which may have more or older pending messages.
+	Partial    *bool            `json:"partial,omitempty"`
 	Partitions []PartitionState `json:"partitions"`
 }
 
@@ -7122,6 +7128,12 @@ type DeleteConsumerGroupOnQueueParams struct {
 	DeleteMetadata *string `form:"deleteMetadata,omitempty" json:"deleteMetadata,omitempty"`
 }
 
+// CountJobsParams defines parameters for CountJobs.
+type CountJobsParams struct {
+	// MaxPartitions Stop after more partitions than this, and set partial.
+	MaxPartitions *int32 `form:"maxPartitions,omitempty" json:"maxPartitions,omitempty"`
+}
+
 // ListJobsParams defines parameters for ListJobs.
 type ListJobsParams struct {
 	// State The state of the jobs. Scheduled jobs are the queue's timers.
@@ -7577,6 +7589,9 @@ type ListPartitionsParams struct {
 
 	// Sort name, or largest first by pending or age (the lag). lag is the same as pending. With a group, leased lists the partitions that its consumers hold, oldest lease first.
 	Sort *string `form:"sort,omitempty" json:"sort,omitempty"`
+
+	// MaxPartitions For the orders pending and age, stop after more partitions than this, and set partial.
+	MaxPartitions *int32 `form:"maxPartitions,omitempty" json:"maxPartitions,omitempty"`
 
 	// Limit Page size.
 	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
@@ -8479,10 +8494,10 @@ type ClientInterface interface {
 
 	// CountJobs Count a group's jobs by state
 	//
-	// The counts are exact. Their cost grows with the partitions, but not with the pending or completed messages.
+	// The counts are exact unless partial is set. Their cost grows with the partitions, but not with the pending or completed messages.
 	//
 	// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/job-counts (the `CountJobs` operationId).
-	CountJobs(ctx context.Context, group string, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
+	CountJobs(ctx context.Context, group string, queue string, params *CountJobsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ListJobs List a group's jobs in one state
 	//
@@ -10052,11 +10067,11 @@ func (c *Client) SetGroupControls(ctx context.Context, group string, queue strin
 
 // CountJobs Count a group's jobs by state
 //
-// The counts are exact. Their cost grows with the partitions, but not with the pending or completed messages.
+// The counts are exact unless partial is set. Their cost grows with the partitions, but not with the pending or completed messages.
 //
 // Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/job-counts (the `CountJobs` operationId).
-func (c *Client) CountJobs(ctx context.Context, group string, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
-	req, err := NewCountJobsRequest(c.Server, group, queue)
+func (c *Client) CountJobs(ctx context.Context, group string, queue string, params *CountJobsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewCountJobsRequest(c.Server, group, queue, params)
 	if err != nil {
 		return nil, err
 	}
@@ -13917,7 +13932,7 @@ func NewSetGroupControlsRequestWithBody(server string, group string, queue strin
 }
 
 // NewCountJobsRequest constructs an http.Request for the CountJobs method
-func NewCountJobsRequest(server string, group string, queue string) (*http.Request, error) {
+func NewCountJobsRequest(server string, group string, queue string, params *CountJobsParams) (*http.Request, error) {
 	var err error
 
 	var pathParam0 string
@@ -13947,6 +13962,33 @@ func NewCountJobsRequest(server string, group string, queue string) (*http.Reque
 	queryURL, err := serverURL.Parse(operationPath)
 	if err != nil {
 		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.MaxPartitions != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "maxPartitions", *params.MaxPartitions, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
 	}
 
 	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
@@ -17676,6 +17718,18 @@ func NewListPartitionsRequest(server string, queue string, params *ListPartition
 
 		}
 
+		if params.MaxPartitions != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "maxPartitions", *params.MaxPartitions, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
 		if params.Limit != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
@@ -20788,12 +20842,12 @@ type ClientWithResponsesInterface interface {
 
 	// CountJobsWithResponse Count a group's jobs by state
 	//
-	// The counts are exact. Their cost grows with the partitions, but not with the pending or completed messages.
+	// The counts are exact unless partial is set. Their cost grows with the partitions, but not with the pending or completed messages.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/job-counts (the `CountJobs` operationId).
-	CountJobsWithResponse(ctx context.Context, group string, queue string, reqEditors ...RequestEditorFn) (*CountJobsReply, error)
+	CountJobsWithResponse(ctx context.Context, group string, queue string, params *CountJobsParams, reqEditors ...RequestEditorFn) (*CountJobsReply, error)
 
 	// ListJobsWithResponse List a group's jobs in one state
 	//
@@ -35945,13 +35999,13 @@ func (c *ClientWithResponses) SetGroupControlsWithResponse(ctx context.Context, 
 
 // CountJobsWithResponse Count a group's jobs by state
 //
-// The counts are exact. Their cost grows with the partitions, but not with the pending or completed messages.
+// The counts are exact unless partial is set. Their cost grows with the partitions, but not with the pending or completed messages.
 //
 // Returns a wrapper object for the known response body format(s).
 //
 // Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/job-counts (the `CountJobs` operationId).
-func (c *ClientWithResponses) CountJobsWithResponse(ctx context.Context, group string, queue string, reqEditors ...RequestEditorFn) (*CountJobsReply, error) {
-	rsp, err := c.CountJobs(ctx, group, queue, reqEditors...)
+func (c *ClientWithResponses) CountJobsWithResponse(ctx context.Context, group string, queue string, params *CountJobsParams, reqEditors ...RequestEditorFn) (*CountJobsReply, error) {
+	rsp, err := c.CountJobs(ctx, group, queue, params, reqEditors...)
 	if err != nil {
 		return nil, err
 	}

@@ -272,7 +272,7 @@ export const setGroupControls = <ThrowOnError extends boolean = false>(options: 
 /**
  * Count a group's jobs by state
  *
- * The counts are exact. Their cost grows with the partitions, but not with the pending or completed messages.
+ * The counts are exact unless partial is set. Their cost grows with the partitions, but not with the pending or completed messages.
  */
 export const countJobs = <ThrowOnError extends boolean = false>(options: Options<CountJobsData, ThrowOnError>): RequestResult<CountJobsResponses, CountJobsErrors, ThrowOnError> => (options.client ?? client).get<CountJobsResponses, CountJobsErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

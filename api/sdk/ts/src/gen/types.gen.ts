@@ -1434,6 +1434,10 @@ export type JobCounts = {
     canceled: number;
     completed: number;
     dead_letter: number;
+    /**
+     * Whether maxPartitions has stopped the count. All counts but scheduled are then lower bounds.
+     */
+    partial?: boolean;
     pending: number;
     retrying: number;
     /**
@@ -2423,6 +2427,10 @@ export type PartitionPage = {
      * Pass as after to get the next page. Absent on the last page.
      */
     next?: string;
+    /**
+     * Whether maxPartitions has left partitions unexamined, which may have more or older pending messages.
+     */
+    partial?: boolean;
     partitions: Array<PartitionState>;
 };
 
@@ -7033,7 +7041,12 @@ export type CountJobsData = {
          */
         queue: string;
     };
-    query?: never;
+    query?: {
+        /**
+         * Stop after more partitions than this, and set partial.
+         */
+        maxPartitions?: number;
+    };
     url: '/api/v1/consumer-groups/{group}/queues/{queue}/job-counts';
 };
 
@@ -10495,6 +10508,10 @@ export type ListPartitionsData = {
          * name, or largest first by pending or age (the lag). lag is the same as pending. With a group, leased lists the partitions that its consumers hold, oldest lease first.
          */
         sort?: string;
+        /**
+         * For the orders pending and age, stop after more partitions than this, and set partial.
+         */
+        maxPartitions?: number;
         /**
          * Page size.
          */

@@ -6,6 +6,8 @@ from typing import Any, TypeVar
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 T = TypeVar("T", bound="JobCounts")
 
 
@@ -20,6 +22,8 @@ class JobCounts:
         retrying (int):
         running (int): Includes those that are canceling.
         scheduled (int): Timers of the queue.
+        partial (bool | Unset): Whether maxPartitions has stopped the count. All counts but scheduled are then lower
+            bounds.
     """
 
     canceled: int
@@ -29,6 +33,7 @@ class JobCounts:
     retrying: int
     running: int
     scheduled: int
+    partial: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -46,6 +51,8 @@ class JobCounts:
 
         scheduled = self.scheduled
 
+        partial = self.partial
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -59,6 +66,8 @@ class JobCounts:
                 "scheduled": scheduled,
             }
         )
+        if partial is not UNSET:
+            field_dict["partial"] = partial
 
         return field_dict
 
@@ -79,6 +88,8 @@ class JobCounts:
 
         scheduled = d.pop("scheduled")
 
+        partial = d.pop("partial", UNSET)
+
         job_counts = cls(
             canceled=canceled,
             completed=completed,
@@ -87,6 +98,7 @@ class JobCounts:
             retrying=retrying,
             running=running,
             scheduled=scheduled,
+            partial=partial,
         )
 
         job_counts.additional_properties = d

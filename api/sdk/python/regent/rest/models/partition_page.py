@@ -21,10 +21,13 @@ class PartitionPage:
     Attributes:
         partitions (list[PartitionState]):
         next_ (str | Unset): Pass as after to get the next page. Absent on the last page.
+        partial (bool | Unset): Whether maxPartitions has left partitions unexamined, which may have more or older
+            pending messages.
     """
 
     partitions: list[PartitionState]
     next_: str | Unset = UNSET
+    partial: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -35,6 +38,8 @@ class PartitionPage:
 
         next_ = self.next_
 
+        partial = self.partial
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -44,6 +49,8 @@ class PartitionPage:
         )
         if next_ is not UNSET:
             field_dict["next"] = next_
+        if partial is not UNSET:
+            field_dict["partial"] = partial
 
         return field_dict
 
@@ -61,9 +68,12 @@ class PartitionPage:
 
         next_ = d.pop("next", UNSET)
 
+        partial = d.pop("partial", UNSET)
+
         partition_page = cls(
             partitions=partitions,
             next_=next_,
+            partial=partial,
         )
 
         partition_page.additional_properties = d

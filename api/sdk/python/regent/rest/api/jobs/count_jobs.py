@@ -8,19 +8,28 @@ from ... import errors
 from ...client import AuthenticatedClient, Client
 from ...models.error import Error
 from ...models.job_counts import JobCounts
-from ...types import Response
+from ...types import UNSET, Response, Unset
 
 
 def _get_kwargs(
     group: str,
     queue: str,
+    *,
+    max_partitions: int | Unset = UNSET,
 ) -> dict[str, Any]:
+    params: dict[str, Any] = {}
+
+    params["maxPartitions"] = max_partitions
+
+    params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
+
     _kwargs: dict[str, Any] = {
         "method": "get",
         "url": "/api/v1/consumer-groups/{group}/queues/{queue}/job-counts".format(
             group=quote(str(group), safe=""),
             queue=quote(str(queue), safe=""),
         ),
+        "params": params,
     }
 
     return _kwargs
@@ -91,16 +100,18 @@ def sync_detailed(
     queue: str,
     *,
     client: AuthenticatedClient,
+    max_partitions: int | Unset = UNSET,
 ) -> Response[Error | JobCounts]:
     """Count a group's jobs by state
 
-     The counts are exact. Their cost grows with the partitions, but not with the pending or completed
-    messages.
+     The counts are exact unless partial is set. Their cost grows with the partitions, but not with the
+    pending or completed messages.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
             without a group.
         queue (str): Name of the queue, percent-encoded.
+        max_partitions (int | Unset): Stop after more partitions than this, and set partial.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -113,6 +124,7 @@ def sync_detailed(
     kwargs = _get_kwargs(
         group=group,
         queue=queue,
+        max_partitions=max_partitions,
     )
 
     response = client.get_httpx_client().request(
@@ -127,16 +139,18 @@ def sync(
     queue: str,
     *,
     client: AuthenticatedClient,
+    max_partitions: int | Unset = UNSET,
 ) -> Error | JobCounts | None:
     """Count a group's jobs by state
 
-     The counts are exact. Their cost grows with the partitions, but not with the pending or completed
-    messages.
+     The counts are exact unless partial is set. Their cost grows with the partitions, but not with the
+    pending or completed messages.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
             without a group.
         queue (str): Name of the queue, percent-encoded.
+        max_partitions (int | Unset): Stop after more partitions than this, and set partial.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -150,6 +164,7 @@ def sync(
         group=group,
         queue=queue,
         client=client,
+        max_partitions=max_partitions,
     ).parsed
 
 
@@ -158,16 +173,18 @@ async def asyncio_detailed(
     queue: str,
     *,
     client: AuthenticatedClient,
+    max_partitions: int | Unset = UNSET,
 ) -> Response[Error | JobCounts]:
     """Count a group's jobs by state
 
-     The counts are exact. Their cost grows with the partitions, but not with the pending or completed
-    messages.
+     The counts are exact unless partial is set. Their cost grows with the partitions, but not with the
+    pending or completed messages.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
             without a group.
         queue (str): Name of the queue, percent-encoded.
+        max_partitions (int | Unset): Stop after more partitions than this, and set partial.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -180,6 +197,7 @@ async def asyncio_detailed(
     kwargs = _get_kwargs(
         group=group,
         queue=queue,
+        max_partitions=max_partitions,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -192,16 +210,18 @@ async def asyncio(
     queue: str,
     *,
     client: AuthenticatedClient,
+    max_partitions: int | Unset = UNSET,
 ) -> Error | JobCounts | None:
     """Count a group's jobs by state
 
-     The counts are exact. Their cost grows with the partitions, but not with the pending or completed
-    messages.
+     The counts are exact unless partial is set. Their cost grows with the partitions, but not with the
+    pending or completed messages.
 
     Args:
         group (str): Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers
             without a group.
         queue (str): Name of the queue, percent-encoded.
+        max_partitions (int | Unset): Stop after more partitions than this, and set partial.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -216,5 +236,6 @@ async def asyncio(
             group=group,
             queue=queue,
             client=client,
+            max_partitions=max_partitions,
         )
     ).parsed

@@ -18,6 +18,7 @@ def _get_kwargs(
     partition: str | Unset = UNSET,
     prefix: str | Unset = UNSET,
     sort: str | Unset = "name",
+    max_partitions: int | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> dict[str, Any]:
@@ -30,6 +31,8 @@ def _get_kwargs(
     params["prefix"] = prefix
 
     params["sort"] = sort
+
+    params["maxPartitions"] = max_partitions
 
     params["limit"] = limit
 
@@ -116,6 +119,7 @@ def sync_detailed(
     partition: str | Unset = UNSET,
     prefix: str | Unset = UNSET,
     sort: str | Unset = "name",
+    max_partitions: int | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> Response[Error | PartitionPage]:
@@ -133,6 +137,8 @@ def sync_detailed(
         sort (str | Unset): name, or largest first by pending or age (the lag). lag is the same as
             pending. With a group, leased lists the partitions that its consumers hold, oldest lease
             first. Default: 'name'.
+        max_partitions (int | Unset): For the orders pending and age, stop after more partitions
+            than this, and set partial.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 
@@ -150,6 +156,7 @@ def sync_detailed(
         partition=partition,
         prefix=prefix,
         sort=sort,
+        max_partitions=max_partitions,
         limit=limit,
         after=after,
     )
@@ -169,6 +176,7 @@ def sync(
     partition: str | Unset = UNSET,
     prefix: str | Unset = UNSET,
     sort: str | Unset = "name",
+    max_partitions: int | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> Error | PartitionPage | None:
@@ -186,6 +194,8 @@ def sync(
         sort (str | Unset): name, or largest first by pending or age (the lag). lag is the same as
             pending. With a group, leased lists the partitions that its consumers hold, oldest lease
             first. Default: 'name'.
+        max_partitions (int | Unset): For the orders pending and age, stop after more partitions
+            than this, and set partial.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 
@@ -204,6 +214,7 @@ def sync(
         partition=partition,
         prefix=prefix,
         sort=sort,
+        max_partitions=max_partitions,
         limit=limit,
         after=after,
     ).parsed
@@ -217,6 +228,7 @@ async def asyncio_detailed(
     partition: str | Unset = UNSET,
     prefix: str | Unset = UNSET,
     sort: str | Unset = "name",
+    max_partitions: int | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> Response[Error | PartitionPage]:
@@ -234,6 +246,8 @@ async def asyncio_detailed(
         sort (str | Unset): name, or largest first by pending or age (the lag). lag is the same as
             pending. With a group, leased lists the partitions that its consumers hold, oldest lease
             first. Default: 'name'.
+        max_partitions (int | Unset): For the orders pending and age, stop after more partitions
+            than this, and set partial.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 
@@ -251,6 +265,7 @@ async def asyncio_detailed(
         partition=partition,
         prefix=prefix,
         sort=sort,
+        max_partitions=max_partitions,
         limit=limit,
         after=after,
     )
@@ -268,6 +283,7 @@ async def asyncio(
     partition: str | Unset = UNSET,
     prefix: str | Unset = UNSET,
     sort: str | Unset = "name",
+    max_partitions: int | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> Error | PartitionPage | None:
@@ -285,6 +301,8 @@ async def asyncio(
         sort (str | Unset): name, or largest first by pending or age (the lag). lag is the same as
             pending. With a group, leased lists the partitions that its consumers hold, oldest lease
             first. Default: 'name'.
+        max_partitions (int | Unset): For the orders pending and age, stop after more partitions
+            than this, and set partial.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 
@@ -304,6 +322,7 @@ async def asyncio(
             partition=partition,
             prefix=prefix,
             sort=sort,
+            max_partitions=max_partitions,
             limit=limit,
             after=after,
         )
