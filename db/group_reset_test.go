@@ -87,6 +87,22 @@ func TestSeekInStepsKeepsLaterAndOpenPushes(t *testing.T) {
 	r.check()
 }
 
+// Consumers continue until the first transaction of the seek commits, and may complete messages from after its end.
+func TestSeekToTheEndRepeatsNoCompletedMessage(t *testing.T) {
+	r := consumedQueue(t, `DELETE FROM queen.consumer_watermarks`)
+	r.b.Exec(t, begin)
+	r.b.Exec(t, `SELECT queen.seek_consumer_group_v1('q', 'g', true, p_in_steps => true)::text`)
+	result := r.b.Rows()[0][0].(string)
+	r.exec(`SELECT queen.push_v1('q', '2', p) FROM unnest('{p1,p2}'::text[]) p`)
+	r.wants(r.a, `SELECT count(*) FROM queen.pop_v1('q', 1, 'g', 'p1', p_auto_ack => true)`, int64(1))
+	r.wants(r.a, `SELECT count(*) FROM queen.pop_v1('q', 1, 'g', 'p2')`, int64(1))
+	r.exec(`SELECT queen.push_v1('q', '3', 'p1')`)
+	r.b.Exec(t, commit)
+	r.finishReset(result, "success")
+	r.wants(r.a, popAsNew, "p1:3", "p2:2")
+	r.check()
+}
+
 func TestMaintenanceFinishesAnAbandonedReset(t *testing.T) {
 	const reclaim = `SELECT done FROM queen.log_reclaim_step_v1(100)`
 	r := consumedQueue(t, `SELECT queen.push_v1('q', '1', 'p5')`)

@@ -21,7 +21,8 @@ BEGIN
 END $$;
 
 /*
- * Begins a reset: a seek to p_since, or a deletion if that is NULL. It replaces one that is in progress.
+ * Begins a reset: a seek to p_since, or a deletion if that is NULL. It replaces one that is in progress. A later
+ * time than the present means the end, which is stored as since = started_at.
  *
  * Locks:     the caller holds the group's advisory locks, and took p_mark from _quiet_mark. As _end_reset.
  */
@@ -31,7 +32,8 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM FROM queen.queues q WHERE q.id = p_queue_id FOR NO KEY UPDATE;
     DELETE FROM queen.group_resets r WHERE r.queue_id = p_queue_id AND r.consumer_group = p_group;
-    INSERT INTO queen.group_resets (queue_id, consumer_group, since, mark) VALUES (p_queue_id, p_group, p_since, p_mark);
+    INSERT INTO queen.group_resets (queue_id, consumer_group, since, mark, started_at)
+    SELECT p_queue_id, p_group, CASE WHEN p_since > t.at THEN t.at ELSE p_since END, p_mark, t.at FROM clock_timestamp() t (at);
     PERFORM queen._controls_changed(p_queue_id, p_group);
 END $$;
 
@@ -112,6 +114,15 @@ BEGIN
     END IF;
     v_ids := queen._unfinished_among(p_queue_id, p_group, ARRAY(SELECT unnest(v_ids) EXCEPT SELECT unnest(v_written)));
     PERFORM queen._lock_cursors(p_queue_id, p_group, v_ids || v_written);
+    -- Until its start had committed, the group could complete later messages, which a seek to the end must not repeat.
+    IF r.since = r.started_at THEN
+        v_written := ARRAY(
+            SELECT h.id FROM queen.partition_head h
+            WHERE h.id = ANY (v_written) AND (
+                SELECT c.claimed_at IS NOT NULL AND c.next_due IS NULL AND c.committed > t.committed
+                FROM queen.log_consumers c, queen._position_before(h.id, h.log_start, h.head_offset, r.since, NULL) t
+                WHERE c.partition_id = h.id AND c.consumer_group = p_group) IS NOT TRUE);
+    END IF;
     RETURN queen._move_cursors(v_ids || v_written, p_group, r.since, p_offset => NULL, p_keep_open => false);
 END $$;
 

@@ -35,7 +35,7 @@ BEGIN
         AND (p_since < clock_timestamp() OR coalesce(queen._latest_clock() <= clock_timestamp(), true))
         AND queen._needs_steps(p_queue_id, least(coalesce(v_watermark, '-infinity'),
             (SELECT s.watermark FROM queen._watermark_since(p_queue_id, p_since, NULL) s WHERE p_since IS NOT NULL))) THEN
-        PERFORM queen._begin_reset(p_queue_id, p_group, least(p_since, clock_timestamp()), v_mark);
+        PERFORM queen._begin_reset(p_queue_id, p_group, coalesce(p_since, 'infinity'), v_mark);
         RETURN 0;
     END IF;
     r_scope := queen._seek_partitions(p_queue_id, p_group, p_since, p_partition, v_mark);
