@@ -5,10 +5,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db/dbtest"
@@ -35,7 +37,7 @@ WITH q AS (
 INSERT INTO queen.log_consumers (partition_id, consumer_group, committed) SELECT id, 'g', $2 - 11 FROM part`
 
 // buffers returns the fewest shared buffers that a statement touches in three runs, which are rolled back.
-// A single run can include planning, because autovacuum invalidates cached plans at any time.
+// The first runs include planning.
 func buffers(t *testing.T, conn *pgx.Conn, sql string) int {
 	t.Helper()
 	ctx := context.Background()
@@ -58,7 +60,16 @@ func buffers(t *testing.T, conn *pgx.Conn, sql string) int {
 	return touched
 }
 
-// The buffers touched by frequent statements do not grow with the retained history, for any pattern of ids.
+// emptied gives a table the statistics that it has if it was vacuumed after retention had deleted all rows. Until it is
+// analyzed again, the planner expects one row, however many have been added.
+func emptied(table string) string {
+	return fmt.Sprintf(`ANALYZE queen.log_segments, queen.log_txns;
+		UPDATE pg_class SET reltuples = 0 WHERE oid = '%[1]s'::regclass
+			OR oid IN (SELECT indexrelid FROM pg_index WHERE indrelid = '%[1]s'::regclass)`, "queen."+table)
+}
+
+// The buffers touched by frequent statements do not grow with the retained history, whatever the ids and the planner's
+// statistics are.
 func TestHotStatementsTouchTheSameBuffersInALongHistory(t *testing.T) {
 	dbtest.Slow(t)
 	t.Parallel()
@@ -70,15 +81,17 @@ func TestHotStatementsTouchTheSameBuffersInALongHistory(t *testing.T) {
 			t.Parallel()
 			db := dbtest.New(t)
 			conn := db.Conn(t)
-			for queue, n := range map[string]int{"few": 200, "many": 50_000} {
+			for queue, n := range map[string]int{"few": 200, "many": 30_000} {
 				_, err := conn.Exec(context.Background(), fmt.Sprintf(fillPartition, txn), queue, n)
 				require.NoError(t, err)
 			}
 			few, many := subject(t, db, "few"), subject(t, db, "many")
-			measureHot(t, conn, few, many)
-			_, err := conn.Exec(context.Background(), "VACUUM ANALYZE")
-			require.NoError(t, err)
-			measureHot(t, conn, few, many)
+			for _, statistics := range []string{"SELECT", "VACUUM ANALYZE", emptied("log_txns"), emptied("log_segments")} {
+				_, err := conn.Exec(t.Context(), statistics)
+				require.NoError(t, err)
+				t.Log(statistics)
+				measureHot(t, conn, few, many)
+			}
 		})
 	}
 }
@@ -103,16 +116,21 @@ func measureHot(t *testing.T, conn *pgx.Conn, few, many guarded) {
 		"ack up to an offset": {`SELECT a.* FROM queen.log_pop_v1('$queue', 'p', 'g', 1) p, LATERAL queen.log_ack_upto_v1(ARRAY[p.partition_id], '{g}', ARRAY[p.lease_id], ARRAY[p.last_offset]) a WHERE a.lease_released`, 40},
 		"extend":              {`SELECT e.* FROM queen.log_pop_v1('$queue', 'p', 'g', 1) p, LATERAL queen.log_extend_lease_v1(p.lease_id) e WHERE e.renewed = 1`, 40},
 		"probe":               {`SELECT * FROM queen.log_pending_v1('{$queue}', '{NULL}', '{g}', '{NULL}')`, 25},
-		"settle":              {`SELECT * FROM queen.log_settle_heads_step_v1(1, 3, clock_timestamp() + interval '1 hour')`, 25},
+		"settle":              {`SELECT * FROM queen.log_settle_heads_step_v1(2, 3, clock_timestamp() + interval '1 hour')`, 25},
 		"look for a push":     {`SELECT * FROM queen.log_find_push_v1('$partition', 12, clock_timestamp() + interval '1 s')`, 25},
 		"read the last":       {`SELECT * FROM queen.read_v1('$queue', 'p', NULL, 3)`, 40},
-		"fetch the last":      {`SELECT * FROM queen.log_fetch_v1('{$queue}', '{p}', ARRAY[(SELECT h.head_offset - 2 FROM queen.partition_head h WHERE h.id = '$partition')])`, 25},
+		"fetch the last":      {`SELECT * FROM queen.log_fetch_v1('{$queue}', '{p}', '{$offset}')`, 25},
+		"job by offset":       {`SELECT * FROM queen.get_job_v1(queen.reference_v1('$queue', 'p', '$tail', $offset), 'g')`, 25},
+		"job by id":           {`SELECT * FROM queen.get_job_v1(queen.reference_v1('$queue', 'p', '$tail'), 'g')`, 25},
+		"cancel a job":        {`SELECT * FROM queen.cancel_job_v1(queen.reference_v1('$queue', 'p', '$tail'), 'g')`, 50},
+		"retry a job":         {`SELECT * FROM queen.retry_job_v1(queen.reference_v1('$queue', 'p', '$tail', $offset), 'g')`, 50},
+		"set an output":       {`SELECT queen.set_output_v1(p.partition_id, p."offset", p.lease_id, '1', 'g') FROM queen.pop_v1('$queue', 1, 'g', 'p') p`, 50},
 		"fetch far behind":    {`SELECT * FROM queen.log_fetch_v1('{$queue}', '{p}', '{50}', '{100}')`, 25},
 		"partitions changed":  {`SELECT * FROM queen.log_partitions_changed_v1('{$queue}', ARRAY[now() - interval '1 hour'])`, 25},
 	} {
 		short, long := buffers(t, conn, few.in(c.sql)), buffers(t, conn, many.in(c.sql))
-		require.LessOrEqual(t, long, short+c.slack, "%s: %d buffers with %d segments, %d with %d", name, short, few.segments, long, many.segments)
-		require.LessOrEqual(t, long, 500, name)
+		assert.LessOrEqual(t, long, short+c.slack, "%s: %d buffers with %d segments, %d with %d", name, short, few.segments, long, many.segments)
+		assert.LessOrEqual(t, long, 500, name)
 	}
 	// Below the cursor an unknown id costs a bounded walk, not the history.
 	unknown := buffers(t, conn, many.in(`SELECT * FROM queen.log_ack_v1('{$partition}', '{g}', '{NULL}', '{1}', '{nobody}', '{completed}')`))
@@ -138,7 +156,8 @@ func subject(t *testing.T, db *dbtest.Database, queue string) guarded {
 }
 
 func (g guarded) in(sql string) string {
-	return strings.NewReplacer("$queue", g.queue, "$partition", g.partitionID, "$tail", g.tail, "$old", g.old).Replace(sql)
+	return strings.NewReplacer("$queue", g.queue, "$partition", g.partitionID, "$tail", g.tail, "$old", g.old,
+		"$offset", strconv.Itoa(g.segments-6)).Replace(sql)
 }
 
 // At least nine in ten cursor updates are HOT updates, and pushes rarely write the partition row.

@@ -61,10 +61,12 @@ type template struct {
 }
 
 func newHarness() *harness {
-	return &harness{migrate: migrate.Up, templates: map[string]template{}, settings: map[string]string{
-		"max_prepared_transactions": "10",
-		"autovacuum":                "on",
-	}}
+	settings := map[string]string{"max_prepared_transactions": "10", "autovacuum": "on"}
+	if !IsLong() {
+		// Autovacuum would change plans and take locks at a different moment in every run. Doctor requires it to be on.
+		settings["autovacuum_naptime"] = "1d"
+	}
+	return &harness{migrate: migrate.Up, templates: map[string]template{}, settings: settings}
 }
 
 // randomName avoids collisions with other runs on the same server.

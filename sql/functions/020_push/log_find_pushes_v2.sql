@@ -44,7 +44,9 @@ BEGIN
         WHERE g.partition = 'Default'
     ) p
     CROSS JOIN LATERAL queen.log_find_push_v1(p.id, g.nonce + coalesce(p.number, 0), v_since) f
-    JOIN queen.log_segments s ON s.partition_id = p.id AND s.base_offset = f.base_offset
+    CROSS JOIN LATERAL (
+        SELECT * FROM queen.log_segments x WHERE x.partition_id = p.id AND x.base_offset = f.base_offset OFFSET 0
+    ) s
     ORDER BY g.ord, p.number, f.base_offset;
 END $$;
 COMMENT ON FUNCTION queen.log_find_pushes_v2(text[], text[], bigint[], integer, uuid) IS

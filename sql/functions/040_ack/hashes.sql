@@ -88,6 +88,6 @@ BEGIN
             ORDER BY c.base_offset DESC LIMIT 1), p_committed + 1)
       AND s.base_offset <= p_batch_end
       AND f.off > p_committed AND f.off <= p_batch_end
-      AND NOT EXISTS (SELECT FROM queen.log_txns t WHERE t.partition_id = s.partition_id
-      AND t.base_offset = s.base_offset);
+      AND NOT EXISTS (
+          SELECT FROM queen.log_txns t WHERE t.partition_id = s.partition_id AND t.base_offset = s.base_offset OFFSET 0);
 END $$;

@@ -1,6 +1,8 @@
 -- Returns the offset of the newest message with a transaction id that the deduplication index has, or NULL.
 CREATE OR REPLACE FUNCTION queen._find_hashed(p_partition_id uuid, p_log_start bigint, p_transaction_id text) RETURNS bigint
 LANGUAGE plpgsql STABLE
+SET enable_bitmapscan = on
+SET enable_sort = off
 SET gin_fuzzy_search_limit = 0 AS $$
 DECLARE
     v_hash bigint := hashtextextended(p_transaction_id COLLATE "C", queen._id_seed(p_partition_id));
@@ -8,7 +10,9 @@ BEGIN
     RETURN (
         SELECT max(h.base_offset + array_position(h.hashes, v_hash) - 1)
         FROM queen._hashed_segments(p_partition_id, p_transaction_id, v_hash) h
-        JOIN queen.log_segments s ON s.partition_id = p_partition_id AND s.base_offset = h.base_offset
+        CROSS JOIN LATERAL (
+            SELECT * FROM queen.log_segments x WHERE x.partition_id = p_partition_id AND x.base_offset = h.base_offset OFFSET 0
+        ) s
         WHERE h.base_offset + array_position(h.hashes, v_hash) > p_log_start
           AND queen._stored_id(s.transaction_ids, s.offsets, s.id_base, s.base_offset, array_position(h.hashes, v_hash) - 1)
               = p_transaction_id COLLATE "C");
@@ -56,7 +60,7 @@ BEGIN
             FROM queen.log_segments s
             WHERE s.partition_id = p_partition_id AND s.base_offset >= p_log_start
               AND NOT EXISTS (SELECT FROM queen.log_txns t
-                  WHERE t.partition_id = s.partition_id AND t.base_offset = s.base_offset)
+                  WHERE t.partition_id = s.partition_id AND t.base_offset = s.base_offset OFFSET 0)
             ORDER BY s.base_offset DESC
             LIMIT 5000
         ) s

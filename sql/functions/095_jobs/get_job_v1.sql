@@ -11,6 +11,7 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off
+SET enable_bitmapscan = off
 SET jit = off AS $$
 BEGIN
     RETURN NEXT queen._job(queen._tenant(p_tenant_id), queen._parse_reference(p_reference), p_group);

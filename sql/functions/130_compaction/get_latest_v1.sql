@@ -79,7 +79,9 @@ BEGIN
     IF NOT FOUND THEN
         SELECT s.* INTO r_seg
         FROM queen.log_keys k
-        JOIN queen.log_segments s ON s.partition_id = k.partition_id AND s.base_offset = k.base_offset
+        CROSS JOIN LATERAL (
+            SELECT * FROM queen.log_segments x WHERE x.partition_id = k.partition_id AND x.base_offset = k.base_offset OFFSET 0
+        ) s
         WHERE k.partition_id = p_partition_id AND k.key = p_key AND k.base_offset >= r_part.log_start;
     END IF;
     RETURN r_seg;
