@@ -21,6 +21,8 @@ RACE_PACKAGES = $(filter-out $(PLAIN_PACKAGES),$(shell $(GO) list ./...))
 GO_SCENARIOS := ^TestScenarios$$//^Go$$
 # These tests of package api do not. They check the OpenAPI document, or try many inputs on every route.
 PLAIN_API_TESTS := ^Test(Scenarios|CommittedOpenAPI|EveryBody|Extreme|AnotherTenant|MalformedBodies|OversizedInput)
+# This test repeats all SQL tests, so only test-newest runs it.
+UNUSUAL_SETTINGS := ^TestSQLUnderUnusualSettings$$
 PREFIX  ?= $(HOME)/.local
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 # The architecture of the image; empty means this machine's. A variable of this name in the environment is ignored.
@@ -85,7 +87,7 @@ test-race: ## Run the part of "make test ALL=1" that uses the race detector
 # The scenarios of the client libraries mostly wait, so more of them run at once than there are cores.
 test-plain: ## Run the rest of "make test ALL=1"
 	failed=0; \
-	$(TEST) -timeout 40m -skip '^TestScenarios$$' $(PLAIN_PACKAGES) || failed=1; \
+	$(TEST) -timeout 40m -skip '^TestScenarios$$|$(UNUSUAL_SETTINGS)' $(PLAIN_PACKAGES) || failed=1; \
 	$(TEST) -timeout 40m -parallel 4 -run '^TestScenarios$$' -skip '$(GO_SCENARIOS)' ./api/sdk || failed=1; \
 	$(TEST) -timeout 40m -run '$(PLAIN_API_TESTS)' ./api || failed=1; \
 	for m in cmd/peers $(SDK_MODULES); do (cd $$m && $(TEST) .) || failed=1; done; \
@@ -120,7 +122,7 @@ test-browser: build ## Test the web console in Chromium (needs npm; installs Chr
 
 test-long: ## Run all tests at full size, including soaks and latency checks
 	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 2h -count=1 -p 1 ./...
-	REGENT_TEST_LONG=1 $(MAKE) test-cluster test-kafka test-sink
+	REGENT_TEST_LONG=1 $(MAKE) test-compat test-cluster test-kafka test-sink
 
 test-model: ## Run only the model tests at full size
 	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 40m -count=1 -p 1 -run TestModel ./api/internal/waiting ./db ./api/sdk
@@ -129,7 +131,7 @@ test-matrix: ## Run all tests on PostgreSQL 16, 17 and 18 (needs micromamba)
 	.tools/with-postgresql '$(MATRIX)' $(TEST) -count=1 -timeout 30m ./...
 
 test-newest: ## Run the SQL tests on the newest supported PostgreSQL (needs micromamba)
-	.tools/with-postgresql $(lastword $(MATRIX)) $(TEST) -count=1 -run 'TestSQL$$|TestChanges' ./db
+	.tools/with-postgresql $(lastword $(MATRIX)) $(TEST) -count=1 -run '$(UNUSUAL_SETTINGS)|TestChanges' ./db
 
 generate: ## Generate package db, the console's templates, the OpenAPI document and the SQL and CLI references
 	$(TOOL) sqlc generate

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
 )
 
 // interrupter ends a session at its first schema change after the migration that its setting test.stop_after names.
@@ -25,7 +27,7 @@ BEGIN
 END $$;
 CREATE EVENT TRIGGER interrupt ON ddl_command_end EXECUTE FUNCTION public.interrupt()`
 
-// Each run of migrate up completes one migration and is then interrupted. The released server must keep working, and
+// Each run of migrate up is interrupted after a migration. The released server must keep working, and
 // another one must be able to start. Like the rolling upgrade, this does not share the processors with other tests.
 func TestUpgradeInterruptedAfterEachStep(t *testing.T) {
 	for _, released := range releases {
@@ -38,7 +40,12 @@ func TestUpgradeInterruptedAfterEachStep(t *testing.T) {
 			var status struct{ Pending []int }
 			require.NoError(t, json.Unmarshal([]byte(in.run(current, "", "migrate", "status")), &status))
 
-			for _, version := range status.Pending {
+			for i, version := range status.Pending {
+				// What a migration breaks usually stays broken, so only a long run checks everything after each.
+				thorough := dbtest.IsLong() || (len(status.Pending)-1-i)%8 == 0
+				if !thorough && released != releases[len(releases)-1] {
+					continue
+				}
 				cmd := in.command(current, "migrate", "up")
 				cmd.Env = append(cmd.Env, fmt.Sprint("PGOPTIONS=-c test.stop_after=", version))
 				out, err := cmd.CombinedOutput()
@@ -48,7 +55,7 @@ func TestUpgradeInterruptedAfterEachStep(t *testing.T) {
 
 				newInstallation(t, in.dsn).serve(released)()
 				traffic.awaitProgress()
-				if released.release >= 4 {
+				if thorough && released.release >= 4 {
 					in.startKafka().finish()
 				}
 				in.exec(`SELECT queen.log_refresh_all_stats_v1(p_wait => true)`)
