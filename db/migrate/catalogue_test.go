@@ -46,6 +46,8 @@ func TestFunctionRules(t *testing.T) {
 				OR d.objoid IN (SELECT oid FROM routine))`,
 		"SET lock_timeout, which overrides the caller's shorter one": `SELECT sig FROM routine
 			WHERE EXISTS (SELECT FROM unnest(proconfig) c WHERE c LIKE 'lock\_timeout=%')`,
+		"disabled plan type without jit = off: using one anyway makes a plan look worth compiling": `SELECT sig FROM routine
+			WHERE public AND proconfig::text ~ 'enable_\w+=off' AND NOT 'jit=off' = ANY (proconfig)`,
 		"overloaded": `SELECT proname::text FROM routine GROUP BY proname HAVING count(*) > 1`,
 	} {
 		require.Empty(t, lines(t, b.conn, query), rule)

@@ -10,6 +10,7 @@ CREATE OR REPLACE FUNCTION queen._find_stored(p_groups queen._placed_group[], p_
 LANGUAGE plpgsql VOLATILE
 SET enable_bitmapscan = on
 SET enable_sort = off
+SET jit = off
 SET gin_fuzzy_search_limit = 0
 AS $$
 DECLARE

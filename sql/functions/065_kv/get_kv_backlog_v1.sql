@@ -8,6 +8,7 @@ CREATE OR REPLACE FUNCTION queen.get_kv_backlog_v1() RETURNS SETOF queen.kv_back
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET enable_sort = off
+SET jit = off
 AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();

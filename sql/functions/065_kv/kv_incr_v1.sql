@@ -18,6 +18,7 @@ CREATE OR REPLACE FUNCTION queen.kv_incr_v1(
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET enable_seqscan = off
+SET jit = off
 AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();

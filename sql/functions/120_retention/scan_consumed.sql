@@ -24,7 +24,8 @@ SET plan_cache_mode = force_generic_plan
 SET enable_sort = off
 SET enable_hashjoin = off
 SET enable_mergejoin = off
-SET enable_bitmapscan = off AS $$
+SET enable_bitmapscan = off
+SET jit = off AS $$
 DECLARE
     r_queue record;
     r record;
