@@ -90,6 +90,7 @@ func TestWorksBehindATransactionPooler(t *testing.T) {
 // A pooler's backend continues a push after the pooler has exited. The push must not commit once the server has sent
 // it again. In session mode, nothing in the server's configuration says that there is a pooler.
 func TestPushIsStoredOnceWhenThePoolerRestarts(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	const sessionMode = `pool_mode = session
 default_pool_size = 20

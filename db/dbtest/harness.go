@@ -65,6 +65,7 @@ func newHarness() *harness {
 	if !IsLong() {
 		// Autovacuum would change plans and take locks at a different moment in every run. Doctor requires it to be on.
 		settings["autovacuum_naptime"] = "1d"
+		settings["jit"] = "off" // it can take seconds to compile a query of a test
 	}
 	return &harness{migrate: migrate.Up, templates: map[string]template{}, settings: settings}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"regent.local/regent/api/internal/apitest"
+	"regent.local/regent/db/dbtest"
 )
 
 func TestNativeMessagesBecomeRecords(t *testing.T) {
@@ -151,6 +152,7 @@ func requireNoEmptyBatch(t *testing.T, response *kmsg.FetchResponse, partition i
 }
 
 func TestFetchReachesTheEndWithoutEmptyBatches(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	b := newBroker(t)
 	s := b.dial()

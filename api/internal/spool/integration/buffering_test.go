@@ -241,6 +241,7 @@ func TestUnusableDirectoryFailsPushesAndStartup(t *testing.T) {
 
 // While the database fails repeatedly, each producer's messages are stored once and in order.
 func TestRepeatedOutagesKeepOrderAndCount(t *testing.T) {
+	dbtest.Slow(t)
 	t.Parallel()
 	ts, link := apitest.NewSpoolServer(t, t.TempDir(), func(c *api.Config) { c.AcquireTimeout, c.BufferEvents = 5*time.Second, 20 })
 	require.Equal(t, http.StatusOK, ts.Post("/api/v1/configure", `{"queue":"q","options":{"dedupWindowSeconds":0}}`).Status)
