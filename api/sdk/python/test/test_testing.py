@@ -186,6 +186,18 @@ class Draining(unittest.TestCase):
         with self.assertRaisesRegex(TimeoutError, r"after 0.3 s .*pending: 3.*\n  partition 'Default': 3 pending"):
             drain(regent, self.queue, handle, give_up_after=0.3)
 
+    def test_the_first_check_can_precede_the_loop(self) -> None:
+        start, crashes = threading.Thread.start, mock.Mock()
+
+        def start_and_stall(thread: threading.Thread) -> None:
+            start(thread)
+            if threading.current_thread() is threading.main_thread():
+                thread.join(0.5)
+                crashes.assert_not_called()
+
+        with mock.patch("threading.Thread.start", start_and_stall), mock.patch("threading.excepthook", crashes):
+            self.assertEqual(drain(regent, self.queue, lambda m: None), 3)
+
     def test_batches_types_and_the_middleware_of_the_client(self) -> None:
         def handle(messages: list[Message[Decimal]]) -> None:
             self.seen.append([type(m.value) for m in messages])

@@ -114,7 +114,6 @@ class _Drain:
 
     def start(self, method: str, handle: object) -> object:
         def consume() -> Any:
-            self._deadline = time.monotonic() + self._limit
             return getattr(self._client, method)(self._queue, handle, stop=self._stop, wait=_INTERVAL, **self._options)
 
         return self._run_async(consume) if isinstance(self._client, AsyncRegent) else self._run(consume)
@@ -133,7 +132,6 @@ class _Drain:
         worker.add(task, wait=_INTERVAL, **self._options)
 
         def work() -> Any:
-            self._deadline = time.monotonic() + self._limit
             return cast(Any, worker).run(stop=self._stop, no_signals=True)
 
         return self._run_async(work) if isinstance(self._client, AsyncRegent) else self._run(work)
@@ -143,6 +141,7 @@ class _Drain:
             while not self._stop.wait(_INTERVAL):
                 run(self._client, self._check())
 
+        self._deadline = time.monotonic() + self._limit
         watcher = threading.Thread(target=watch, name="regent", daemon=True)
         watcher.start()
         try:
@@ -158,6 +157,7 @@ class _Drain:
                 await asyncio.sleep(_INTERVAL)
                 await run_async(self._client, self._check())
 
+        self._deadline = time.monotonic() + self._limit
         watcher = asyncio.create_task(watch())
         try:
             await consume()
