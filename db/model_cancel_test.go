@@ -21,7 +21,7 @@ import (
 func TestModelCancel(t *testing.T) {
 	dbtest.Slow(t)
 	t.Parallel()
-	forSeeds(t, sized(4, 200), func(t *testing.T, seed uint64) {
+	forSeeds(t, sized(2, 200), func(t *testing.T, seed uint64) {
 		r := newCancelRun(t, seed)
 		defer func() {
 			if t.Failed() {

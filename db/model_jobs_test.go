@@ -21,7 +21,7 @@ const jobsQueue = "jobs"
 func TestModelJobs(t *testing.T) {
 	dbtest.Slow(t)
 	t.Parallel()
-	forSeeds(t, sized(4, 80), func(t *testing.T, seed uint64) {
+	forSeeds(t, sized(2, 80), func(t *testing.T, seed uint64) {
 		r := newJobsRun(t, seed)
 		defer func() {
 			if t.Failed() {

@@ -27,9 +27,9 @@ CROSS JOIN LATERAL unnest(xpath('/table/row', query_to_xml('SELECT to_jsonb(y) A
 func TestReclaimCrash(t *testing.T) {
 	dbtest.Slow(t)
 	t.Parallel()
-	sizes := map[string]int32{"six rows": 6, "all": 10000}
+	sizes := map[string]int32{"six rows": 6}
 	if dbtest.IsLong() {
-		sizes["three rows"], sizes["one row"] = 3, 1
+		sizes["all"], sizes["three rows"], sizes["one row"] = 10000, 3, 1
 	}
 	for name, rows := range sizes {
 		t.Run(name, func(t *testing.T) {

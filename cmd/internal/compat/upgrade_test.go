@@ -24,6 +24,9 @@ func TestUpgradeByMigration(t *testing.T) {
 func TestUpgradeByExtension(t *testing.T) {
 	t.Parallel()
 	forEachRelease(t, func(t *testing.T, released *tree) {
+		if released != releases[0] && released != releases[len(releases)-1] {
+			dbtest.Long(t) // their data is covered above, and all update scripts are made in the same way
+		}
 		server := overlay.Start(t, dbtest.NewEmpty(t).Conn(t))
 		in := newInstallation(t, server.DSN)
 		require.NoError(t, os.CopyFS(server.ExtensionDir, os.DirFS(released.path("bin/extension"))))

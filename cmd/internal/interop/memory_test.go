@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"regexp"
 	"runtime"
 	"slices"
 	"testing"
@@ -36,7 +35,9 @@ func testMemory(t *testing.T, r *installation) {
 	p.serveManyClients()
 	p.serveLargeBatches()
 	p.serveLargeGroup()
-	p.serveLongRequests(client)
+	if dbtest.IsLong() {
+		p.serveLongRequests(client)
+	}
 }
 
 // together runs clients at the same time, and checks the most memory that the server has had so far.
@@ -183,9 +184,6 @@ func (p *pod) serveLargeGroup() {
 	}
 }
 
-// slowLists matches the long lists for which the server may make a database call for each element.
-var slowLists = regexp.MustCompile(`DeleteRecords|OffsetFetch.Groups,|distinct: true`)
-
 // serveLongRequests sends the longest lists that fit into a request, for every request that the server advertises. The
 // server may close the connection instead of answering.
 func (p *pod) serveLongRequests(client *kgo.Client) {
@@ -194,9 +192,6 @@ func (p *pod) serveLongRequests(client *kgo.Client) {
 	sent, answered, peak := 0, 0, 0
 	for _, api := range versions.ApiKeys {
 		longRequests(kmsg.Key(api.ApiKey), api.MaxVersion, func(what string, request kmsg.Request) {
-			if slowLists.MatchString(what) && !dbtest.IsLong() {
-				return
-			}
 			client := p.connect()
 			defer client.Close()
 			if _, err := client.SeedBrokers()[0].Request(p.t.Context(), request); err == nil {
