@@ -177,6 +177,13 @@ func (f *fixture) await(n int, text string) {
 	require.Eventually(f, func() bool { return strings.Count(f.output.String(), text) >= n }, waitLimit, 5*time.Millisecond, "%d times %q", n, text)
 }
 
+// awaitOutput waits until a part of the output matches pattern.
+func (f *fixture) awaitOutput(pattern string) {
+	f.Helper()
+	matcher := regexp.MustCompile(pattern)
+	require.Eventually(f, func() bool { return matcher.MatchString(f.output.String()) }, waitLimit, 5*time.Millisecond, pattern)
+}
+
 // awaitLine waits until a line that starts with word matches pattern.
 func (f *fixture) awaitLine(word, pattern string) {
 	f.Helper()

@@ -15,8 +15,8 @@ var handlerScenarios = []scenario{
 		f.configure(`{"retryLimit":0}`)
 		f.push("a", "wait", "ignore", "ok")
 		f.start(workerConfig{TimeoutMs: 500, LeaseMs: 3000, Concurrency: 2})
-		f.await(1, "run 2")
-		f.await(1, "handler is still running")
+		// The first call can be logged too, if it is slow to return.
+		f.awaitOutput(`(?s)run 2.*handler is still running`)
 		require.Equal(f, "1 2", f.handled())
 		f.openGate()
 		f.awaitDone(3)
