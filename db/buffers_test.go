@@ -44,26 +44,47 @@ func buffers(t *testing.T, conn *pgx.Conn, sql string) int {
 }
 
 // buffersUntil is buffers, but stops after a run that has touched no more than enough.
+//
+// When another test changes many definitions at once, even in its own database, PostgreSQL's queue of invalidations
+// overflows and every session discards its caches. The statement then reads the catalogs and is planned again, partly in
+// that run and partly in the next, so the three runs start over.
 func buffersUntil(t *testing.T, conn *pgx.Conn, sql string, enough int) int {
 	t.Helper()
-	ctx := context.Background()
+	const maxRuns = 100
 	touched := math.MaxInt
-	for run := 0; run < 3 && touched > enough; run++ {
-		tx, err := conn.Begin(ctx)
-		require.NoError(t, err)
-		var raw string
-		require.NoError(t, tx.QueryRow(ctx, "EXPLAIN (ANALYZE, BUFFERS, TIMING off, FORMAT json) "+sql, pgx.QueryExecModeSimpleProtocol).Scan(&raw), sql)
-		require.NoError(t, tx.Rollback(ctx))
-		var plans []struct {
-			Plan struct {
-				Hit  int `json:"Shared Hit Blocks"`
-				Read int `json:"Shared Read Blocks"`
-			}
+	cachesWereDiscarded(t, conn)
+	for run, undisturbed := 0, 0; run < maxRuns && undisturbed < 3 && touched > enough; run++ {
+		touched = min(touched, buffersOfOneRun(t, conn, sql))
+		if undisturbed++; cachesWereDiscarded(t, conn) {
+			undisturbed = 0
 		}
-		require.NoError(t, json.Unmarshal([]byte(raw), &plans))
-		touched = min(touched, plans[0].Plan.Hit+plans[0].Plan.Read)
 	}
 	return touched
+}
+
+// cachesWereDiscarded reports whether the session has discarded its caches since the previous call. It looks up a
+// collation that nothing else uses, which touches buffers only if it is not cached.
+func cachesWereDiscarded(t *testing.T, conn *pgx.Conn) bool {
+	t.Helper()
+	return buffersOfOneRun(t, conn, `SELECT to_regcollation('pg_catalog."POSIX"')`) > 0
+}
+
+func buffersOfOneRun(t *testing.T, conn *pgx.Conn, sql string) int {
+	t.Helper()
+	ctx := context.Background()
+	tx, err := conn.Begin(ctx)
+	require.NoError(t, err)
+	var raw string
+	require.NoError(t, tx.QueryRow(ctx, "EXPLAIN (ANALYZE, BUFFERS, TIMING off, FORMAT json) "+sql, pgx.QueryExecModeSimpleProtocol).Scan(&raw), sql)
+	require.NoError(t, tx.Rollback(ctx))
+	var plans []struct {
+		Plan struct {
+			Hit  int `json:"Shared Hit Blocks"`
+			Read int `json:"Shared Read Blocks"`
+		}
+	}
+	require.NoError(t, json.Unmarshal([]byte(raw), &plans))
+	return plans[0].Plan.Hit + plans[0].Plan.Read
 }
 
 // emptied gives a table the statistics that it has if it was vacuumed after retention had deleted all rows. Until it is
