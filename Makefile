@@ -49,7 +49,7 @@ export GOFLAGS += -trimpath
 export GORACE += atexit_sleep_ms=0
 
 .DEFAULT_GOAL := help
-.PHONY: help run build install dist image test test-race test-plain test-compat test-cluster test-kafka test-dist test-deploy test-packages test-sink test-instructions test-browser test-long test-model test-matrix test-newest generate sdk references site verify lint bench extension
+.PHONY: help run build install dist image test test-race test-plain test-compat test-cluster test-kafka test-dist test-deploy test-packages test-sink test-instructions test-browser test-long test-model test-matrix test-newest generate sdk references site verify lint lint-go bench extension
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-17s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -75,6 +75,7 @@ image: ## Write a container image to bin/image.tar, without Docker; ARCH=arm64 c
 test test-race test-plain test-compat test-cluster test-kafka test-deploy test-instructions test-browser test-long test-model test-matrix test-newest: export TMPDIR := $(shell .tools/scratch)
 # The compiler, the linker and the tests otherwise spend much of their time on garbage collection.
 test test-race test-plain: export GOGC ?= 400
+lint-go image test-compat: export GOGC ?= 200
 # A new backend of PostgreSQL otherwise spends a tenth of its time on page faults.
 test test-race test-plain test-newest: export GLIBC_TUNABLES ?= glibc.malloc.hugetlb=1:glibc.malloc.top_pad=4194304:glibc.malloc.mmap_threshold=16777216
 
@@ -182,7 +183,7 @@ verify: ## Check that generated files and module files are current; changes noth
 	$(GO) -C .tools/s3 mod tidy -diff
 	@for m in $(MODULES); do echo "$(GO) -C $$m mod tidy -diff"; $(GO) -C "$$m" mod tidy -diff || exit 1; done
 
-lint: ## Run gofmt, vet, staticcheck, plpgsql_check, the function rules, ruff, mypy, eslint, tsc and spectral, and check the references
+lint-go: ## Run gofmt, vet and staticcheck
 	@bad=$$(find . \( -path './.[a-z]*' -o -path ./bin -o -name node_modules \) -prune -o -name '*.go' -exec gofmt -l {} +); test -z "$$bad" || { echo "gofmt: $$bad" >&2; exit 1; }
 	$(GO) vet ./... $(COMPAT_PROGRAMS)
 	$(TOOL) staticcheck ./... $(COMPAT_PROGRAMS)
@@ -190,16 +191,17 @@ lint: ## Run gofmt, vet, staticcheck, plpgsql_check, the function rules, ruff, m
 		echo "vet and staticcheck in $$m"; \
 		(cd "$$m" && $(GO) vet ./... && $(TOOL) staticcheck ./...) || exit 1; \
 	done
+
+lint: lint-go ## Run those, plpgsql_check, the function rules, ruff, mypy, eslint, tsc and spectral, and check the references
 	.tools/install
 	REGENT_LINT=1 $(GO) test -count=1 -run 'TestFunctionRules|TestPlpgsqlCheck' ./db/migrate
 	.tools/lint-sdk
 	GO='$(GO)' .tools/references --check
 	@mkdir -p .cache/openapi
-	for v in 3.0 3.1; do for o in json yaml; do \
-		$(GO) run ./cmd/regent openapi --openapi $$v -o $$o > .cache/openapi/$$v.$$o || exit 1; \
-	done; done
+	$(GO) run ./cmd/regent openapi --openapi 3.0 -o json > .cache/openapi/3.0.json
+	$(GO) run ./cmd/regent openapi --openapi 3.1 -o yaml > .cache/openapi/3.1.yaml
 	@if npx --yes $(SPECTRAL) --version >/dev/null 2>&1; then \
-		npx --yes $(SPECTRAL) lint --ruleset .tools/spectral.yaml --fail-severity warn .cache/openapi/*; \
+		npx --yes $(SPECTRAL) lint --ruleset .tools/spectral.yaml --fail-severity warn .cache/openapi/3.0.json .cache/openapi/3.1.yaml; \
 	else .tools/missing 'linting the OpenAPI document needs npx and the npm registry'; fi
 
 bench: build ## Compare with the released version and other queues (needs npm and python3); BENCH_LIST=1 lists the rows

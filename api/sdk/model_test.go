@@ -49,9 +49,9 @@ func TestModelOfWorkers(t *testing.T) {
 	require.NoError(t, runs.Wait())
 }
 
-// modelSeeds returns REGENT_MODEL_SEED, or one seed for each theme and one without. The commit chooses between a theme's
-// two seeds, of which the second has an unordered queue. A long run has both, and many random ones. A seed fixes the
-// plan, but not how the processes interleave.
+// modelSeeds returns REGENT_MODEL_SEED, or one seed for every two themes and one without a theme. Each theme has two
+// seeds, of which the second has an unordered queue, and the commit chooses one of the four. A long run has all, and many
+// random ones. A seed fixes the plan, but not how the processes interleave.
 func modelSeeds(t *testing.T) (seeds []uint64) {
 	if text := os.Getenv("REGENT_MODEL_SEED"); text != "" {
 		for word := range strings.SplitSeq(text, ",") {
@@ -62,7 +62,8 @@ func modelSeeds(t *testing.T) (seeds []uint64) {
 		return seeds
 	}
 	for i := range 2*len(themes) + 1 {
-		if dbtest.IsLong() || i == 2*len(themes) || i/len(themes) == chosenByCommit(strconv.Itoa(i%len(themes))) {
+		theme, round := i%len(themes), i/len(themes)
+		if round == 2 || dbtest.Chosen(fmt.Sprint("themes ", theme/2), 2*round+theme%2, 4) {
 			seeds = append(seeds, uint64(i+1))
 		}
 	}

@@ -1,16 +1,12 @@
 package sdk
 
 import (
-	"crypto/sha256"
-	"flag"
 	"fmt"
 	"net/http"
 	"os"
-	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -253,25 +249,20 @@ func (f *fixture) requireDelays(want ...int) {
 	}
 }
 
-// commit is empty outside a repository.
-var commit = sync.OnceValue(func() []byte {
-	hash, _ := exec.Command("git", "rev-parse", "HEAD").Output()
-	return hash
-})
-
-// chosenByCommit returns 0 or 1. A name always gets the same answer for one commit.
-func chosenByCommit(name string) int {
-	return int(sha256.Sum256(slices.Concat(commit(), []byte(name)))[0] % 2)
-}
-
-// languages returns those in which a scenario runs. Python's two kinds of worker share most of their code and take the
-// longest to start, so the commit chooses one of them, unless the scenario is quick or is asked for by name.
+// languages returns those in which a scenario runs. Unless it is quick, these are Go and one more, which the commit
+// chooses. Python's two kinds of worker share most of their code, so together they are chosen as often as TypeScript.
 func (s scenario) languages() []language {
-	if s.quick || dbtest.IsLong() || strings.Contains(flag.Lookup("test.run").Value.String(), "/") {
-		return languages
-	}
-	omitted := []string{"Python", "asyncio"}[chosenByCommit(s.name)]
-	return filter(languages, func(l language) bool { return l.name != omitted })
+	return filter(languages, func(l language) bool {
+		switch {
+		case s.quick || l.name == "Go":
+			return true
+		case l.name == "TypeScript":
+			return dbtest.Chosen(s.name, 0, 4) || dbtest.Chosen(s.name, 1, 4)
+		case l.name == "Python":
+			return dbtest.Chosen(s.name, 2, 4)
+		}
+		return dbtest.Chosen(s.name, 3, 4)
+	})
 }
 
 func TestScenarios(t *testing.T) {

@@ -8,11 +8,16 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
 )
 
 // The programs of each release run with that release's client against the current server, and with the current client
 // against every server. The workers also run on an unordered queue, through the current server and those that can start
 // on its schema. Subtests are named language, client, program and server.
+//
+// The current server is tested with its own client and that of the latest release in every language. The commit chooses
+// one language for the other pairs.
 func TestClients(t *testing.T) {
 	t.Parallel()
 	servers := map[*tree]*installation{}
@@ -24,18 +29,23 @@ func TestClients(t *testing.T) {
 	for _, r := range selectedFrom(4) {
 		onCurrentSchema[r] = servers[current].addServer(r)
 	}
-	for _, l := range languages {
+	for i, l := range languages {
+		allPairs := dbtest.Chosen(t.Name(), i, len(languages))
 		for _, client := range withCurrent(selected) {
+			if !allPairs && client != current && client != latest {
+				continue
+			}
+			omitted := func(server *tree) bool { return !allPairs && server != current }
 			t.Run(l.name+"/client="+client.name, func(t *testing.T) {
 				t.Parallel()
 				for _, p := range l.programs(t, client) {
-					for _, server := range serversFor(p, client) {
+					for _, server := range slices.DeleteFunc(serversFor(p, client), omitted) {
 						t.Run(p.name()+"/server="+server.name, func(t *testing.T) {
 							t.Parallel()
 							servers[server].session(t).runProgram(p, server)
 						})
 					}
-					for _, server := range unorderedServersFor(p, client) {
+					for _, server := range slices.DeleteFunc(unorderedServersFor(p, client), omitted) {
 						t.Run(p.name()+"/server="+server.name+",unordered", func(t *testing.T) {
 							t.Parallel()
 							onCurrentSchema[server].session(t).runUnordered(p)

@@ -18,11 +18,14 @@ import (
 )
 
 // requireKept fails if list returns an item for a release that it does not return for the current version. The
-// latest release has passed the same tests, so its items include those of the releases that are not selected.
+// latest release has passed the same tests, so its items include those of the earlier ones, which only a long run lists.
 func requireKept(t *testing.T, list func(*tree) []string) {
 	t.Helper()
 	after := list(current)
 	for _, released := range selected {
+		if released != latest && !dbtest.IsLong() {
+			continue
+		}
 		before := list(released)
 		require.NotEmpty(t, before)
 		lost := slices.DeleteFunc(before, func(item string) bool { return slices.Contains(after, item) })
