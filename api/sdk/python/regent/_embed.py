@@ -21,6 +21,7 @@ from ._django_tests import Follower, command_is_loading
 from ._fork import LIMITS, PerLoop
 from ._middleware import HandlerMiddleware, PushMiddleware
 from ._program import find_program
+from ._socket_transport import SocketTransport
 from ._types import RegentError
 from .rest.client import AuthenticatedClient
 
@@ -47,7 +48,7 @@ class _Connections:
     """The connections of one process to one socket."""
 
     socket: str
-    blocking: httpx.HTTPTransport
+    blocking: SocketTransport
     awaitable: PerLoop[httpx.AsyncHTTPTransport]
 
 
@@ -212,7 +213,7 @@ class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
             return previous, None
         options: dict[str, Any] = {"uds": socket, "limits": LIMITS, "verify": False}  # no TLS, so load no certificates
         awaitable = PerLoop(lambda: httpx.AsyncHTTPTransport(**options))
-        current = _Connections(socket, httpx.HTTPTransport(**options), awaitable)
+        current = _Connections(socket, SocketTransport(socket), awaitable)
         self._connections[this_process()] = current
         return current, previous
 
