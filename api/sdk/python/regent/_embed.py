@@ -16,6 +16,7 @@ import httpx
 
 from . import _fork, _http
 from ._child import Child, this_process
+from ._cookies import skip_absent_cookies
 from ._django_database import Alias, Database, resolve
 from ._django_tests import Follower, command_is_loading
 from ._fork import LIMITS, PerLoop
@@ -88,6 +89,8 @@ class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
         settings = {"base_url": URL, "timeout": rest._timeout, "transport": self}
         rest.set_httpx_client(httpx.Client(**cast(Any, settings)))
         rest.set_async_httpx_client(httpx.AsyncClient(**cast(Any, settings)))
+        skip_absent_cookies(rest.get_httpx_client())
+        skip_absent_cookies(rest.get_async_httpx_client())
 
     def start(self) -> None:
         """Return when the server is ready."""

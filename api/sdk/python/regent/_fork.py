@@ -11,6 +11,8 @@ from typing import Any, Generic, TypeVar
 
 import httpx
 
+from ._cookies import skip_absent_cookies
+
 # Every waiting pop holds a connection, so a limit could keep acks and renewals from being sent. httpx examines all
 # idle connections for each request, so keeping more of them would cost more than it saves.
 LIMITS = httpx.Limits(max_connections=None, max_keepalive_connections=100, keepalive_expiry=30)
@@ -54,6 +56,7 @@ class Client(httpx.Client):
     def __init__(self, **settings: Any):
         super().__init__(limits=LIMITS, **settings)
         self.pid = os.getpid()
+        skip_absent_cookies(self)
         self.own_transport: object = self._transport  # an application or its instrumentation can replace _transport
 
     def send(self, request: httpx.Request, **options: Any) -> httpx.Response:
@@ -71,6 +74,7 @@ class AsyncClient(httpx.AsyncClient):
     def __init__(self, **settings: Any):
         super().__init__(limits=LIMITS, **settings)
         self.pid = os.getpid()
+        skip_absent_cookies(self)
         self.own_transport: object = self._transport
         first = [self]
         self._owners: PerLoop[AsyncClient] = PerLoop(lambda: first.pop() if first else AsyncClient())
