@@ -13,6 +13,7 @@ from typing import Any
 from ._encoding import _plain, in_stored_order
 
 _JSON_SCALARS = (str, int, float, types.NoneType)
+_PLAIN = (Any, dict[str, Any], list[Any], list[str], dict, list)  # none of their parts has a choice of types
 
 
 def check_arrival(sent: Any, got: Any, annotation: Any, path: str) -> None:
@@ -21,12 +22,9 @@ def check_arrival(sent: Any, got: Any, annotation: Any, path: str) -> None:
     A value may be converted to the declared type, as a tuple is to a list or a UUID to a str. It must keep its own type
     if the annotation allows that, as a union can.
     """
-    if type(sent) is type(got) and isinstance(sent, _JSON_SCALARS) and sent == got:
+    if type(sent) is type(got) and _is_unchanged(sent, got, annotation):
         return
     declared = list(_alternatives(annotation))
-    # Large payloads are mostly plain JSON, which == compares much faster than this function.
-    if type(sent) in (dict, list) and all(option in (Any, dict, list) for option in declared) and sent == got:
-        return
     if isinstance(sent, bytes | bytearray) != isinstance(got, bytes | bytearray):  # base64 is no conversion
         raise ValueError(f"{path}: {type(sent).__name__} would be decoded as {type(got).__name__}")
     if _class(sent) is not _class(got):
@@ -57,6 +55,16 @@ def check_arrival(sent: Any, got: Any, annotation: Any, path: str) -> None:
             check_arrival(element, other, [_element(option, i) for option in declared], f"{path}[{i}]")
     elif not _is_equal(sent, got):
         raise ValueError(f"{path} would arrive with another value")  # it may be a secret
+
+
+def _is_unchanged(sent: Any, got: Any, annotation: Any) -> bool:
+    """Report whether two values of one type are known to be the same without a look at their parts."""
+    if isinstance(sent, _JSON_SCALARS):
+        return bool(sent == got)
+    if type(sent) in (dict, list):  # large payloads are mostly plain JSON, which == compares much faster
+        is_plain = not sent or annotation in _PLAIN or all(option in _PLAIN for option in _alternatives(annotation))
+        return is_plain and bool(sent == got)
+    return type(sent) is datetime.datetime and _is_equal(sent, got)
 
 
 def _check_member(value: Any, others: Mapping[Any, Any], name: Any, annotation: Any, path: str) -> None:

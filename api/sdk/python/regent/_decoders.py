@@ -44,7 +44,7 @@ def decoder(target: Any, records: dict[type, Decoder] | None = None) -> Decoder:
     """Return the decoder for a type, or raise TypeError. records has those under construction, for recursive types."""
     records = {} if records is None else records
     if target in (Any, object):
-        return lambda data: data
+        return _as_it_is
     if isinstance(target, typing.NewType):
         return decoder(target.__supertype__, records)
     if type(target).__name__ == "TypeAliasType":  # of the statement type, which can be recursive
@@ -68,6 +68,10 @@ def decoder(target: Any, records: dict[type, Decoder] | None = None) -> Decoder:
     return _generic(target, records)
 
 
+def _as_it_is(data: Any) -> Any:
+    return data
+
+
 def _generic(target: Any, records: dict[type, Decoder]) -> Decoder:
     origin, arguments = typing.get_origin(target) or target, typing.get_args(target)
     if origin is typing.Annotated:
@@ -84,6 +88,8 @@ def _generic(target: Any, records: dict[type, Decoder]) -> Decoder:
         return lambda data: (tuple if origin is tuple else list)(map(parts[0], _expect(data, list)))
     if origin in (set, frozenset, Set):
         return lambda data: (frozenset if origin is frozenset else set)(map(parts[0], _expect(data, list)))
+    if origin in (dict, Mapping) and parts[1] is _as_it_is and arguments[:1] in ((), (str,), (Any,)):
+        return lambda data: dict(_expect(data, dict))
     if origin in (dict, Mapping):
         key = int if arguments and arguments[0] is int else parts[0]  # JSON has only text for keys
         return lambda data: {key(name): parts[1](value) for name, value in _expect(data, dict).items()}
