@@ -22,7 +22,7 @@ from ._calls import Call, Record, add_tasks_of_other_backends, declared, task_re
 from ._client import aware, priority_of, recall_transaction, remember_transaction
 from ._database import alias
 from ._framework import BaseTaskBackend, calling, framework_of
-from ._queue_task import QueueTask, check_options, dotted_paths
+from ._queue_task import QueueTask, check_options, dotted_paths, queue_task
 
 OPTIONS_ATTRIBUTE = "_regent_options"
 """Where the decorator options leaves them on a task's function."""
@@ -187,7 +187,7 @@ class Backend(BaseTaskBackend):
         if path not in self._own_tasks and (decorated is not None or path in self._task_options):
             owner = declared.setdefault(path, task)
             options = self.options.get(owner.queue_name, {}) | (decorated or {}) | self._task_options.get(path, {})
-            self._own_tasks[path] = QueueTask(self.alias, type(self), owner.queue_name, options, owner)
+            self._own_tasks[path] = queue_task(self.alias, type(self), owner.queue_name, options, owner)
         return self._own_tasks.get(path)
 
     def _source(self, task: Any) -> QueueTask:
@@ -235,4 +235,4 @@ class Backend(BaseTaskBackend):
             raise TypeError(f"the options of the queue {queue!r} must be a dict")
         if unknown := options.keys() - _OPTIONS:
             raise ValueError(f"a queue has no option {min(unknown)!r}, only {', '.join(_OPTIONS)}")
-        return QueueTask(self.alias, type(self), queue, options)
+        return queue_task(self.alias, type(self), queue, options)

@@ -124,6 +124,8 @@ def task_of(call: Call, backend: str, queue: str) -> Any:
     """Return the task of a call with the options that it was enqueued with."""
     task = find_task(call.task)
     run_after = _local(call.run_after) if framework_of(task).accepts_naive_times else call.run_after
+    if (task.backend, task.queue_name, task.priority, run_after) == (backend, queue, call.priority, None):
+        return task  # a copy is checked by its backend, which Django creates again in the context of each job
     return task.using(backend=backend, queue_name=queue, priority=call.priority, run_after=run_after)
 
 

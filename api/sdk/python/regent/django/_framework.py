@@ -40,14 +40,14 @@ class Framework:
         self.normalize_json = _first(utilities, "normalize_json", "json_normalize")
         self.result_fields = {field.name for field in dataclasses.fields(self.base.TaskResult)}
         self.accepts_naive_times = version >= (0, 8)
-        self._statuses = _first(self.base, "TaskResultStatus", "ResultStatus")
+        self._statuses = {status.value: status for status in _first(self.base, "TaskResultStatus", "ResultStatus")}
 
     def module(self, name: str) -> Any:
         return importlib.import_module(f"{self.package}.{name}")
 
     def status(self, name: str) -> Any:
         """Return the status that has this name in Django 6."""
-        return self._statuses(name if name in self._statuses.values else _EARLIER_STATUSES[name])
+        return self._statuses[name if name in self._statuses else _EARLIER_STATUSES[name]]
 
 
 def _first(module: object, name: str, earlier: str) -> Any:

@@ -5,6 +5,7 @@ import inspect
 from collections.abc import Callable
 from typing import Any
 
+from django.conf import settings
 from django.utils.module_loading import import_string
 
 from .._enqueue import NewJob, check_key
@@ -76,6 +77,20 @@ class QueueTask(DjangoTask[Call, Record]):
             return task, _parameters(task).by_name(value.args, value.kwargs)
         except TypeError:  # a decorator may add or remove arguments
             return task, {**dict(enumerate(value.args)), **value.kwargs}
+
+
+_defined: dict[tuple[str, type, str, str | None], tuple[object, QueueTask]] = {}
+
+
+def queue_task(backend: str, sender: type, queue: str, options: dict[str, Any], owner: Any = None) -> QueueTask:
+    """Return the QueueTask with these arguments, which is created only if they or the time zone have changed.
+
+    Django creates a backend for each context, and so for each job and each ASGI request that uses one.
+    """
+    key, given = (backend, sender, queue, owner and owner.module_path), (dict(options), owner, settings.TIME_ZONE)
+    if (known := _defined.get(key)) is None or known[0] != given:
+        known = _defined[key] = given, QueueTask(backend, sender, queue, options, owner)
+    return known[1]
 
 
 def check_options(path: str, options: Any, *more: str) -> None:
