@@ -215,7 +215,7 @@ class Backend(BaseTaskBackend):
     def _call(self, task: Any, args: Any, kwargs: Any) -> tuple[Call, EnqueueOptions]:
         now, at, framework = datetime.now(UTC), task.run_after and aware(task.run_after), framework_of(task)
         args, kwargs = framework.normalize_json(args), framework.normalize_json(kwargs)
-        options: EnqueueOptions = {"priority": priority_of(task.priority) if task.priority else None}
+        options: EnqueueOptions = {"priority": priority_of(task.priority)} if task.priority else {}
         if at is not None and at > now:
             options |= {"at": at, "id": _result_ids.timer_id(at)}
         return Call(task.module_path, args, kwargs, int(task.priority), at, now), options

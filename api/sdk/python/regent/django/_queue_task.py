@@ -2,16 +2,18 @@
 
 import functools
 import inspect
+import json
 from collections.abc import Callable
 from typing import Any
 
 from django.conf import settings
 from django.utils.module_loading import import_string
 
+from .._encoding import encode_typed
 from .._enqueue import NewJob, check_key
 from .._payload_key import payload_key
 from .._task import check_task
-from .._task_arguments import Parameters
+from .._task_arguments import Parameters, PayloadFunction
 from .._task_function import signature_of
 from .._task_options import KEY_OPTIONS
 from .._task_retries import retry_test
@@ -24,8 +26,24 @@ from ._result_ids import short_partition
 _FUNCTIONS = ("on_failure", "unique", *KEY_OPTIONS)
 
 
+class _CallFunction(PayloadFunction):
+    """Decodes and checks a whole Call or Record only if JSON changes a part that comes from the application."""
+
+    def encode(self, value: Call) -> tuple[Any, int]:
+        data = json.loads(text := encode_typed(value))
+        is_same = data["args"] == value.args and data["kwargs"] == value.kwargs
+        return (data, len(text)) if is_same else super().encode(value)
+
+    def encode_output(self, output: Any) -> Any:
+        data = json.loads(encode_typed(output))
+        is_same = data["return_value"] == output.return_value and data["metadata"] == output.metadata
+        return data if is_same else super().encode_output(output)
+
+
 class QueueTask(DjangoTask[Call, Record]):
     """Its payload names the function."""
+
+    _function_kind = _CallFunction
 
     def __init__(self, backend: str, sender: type, queue: str, options: dict[str, Any], owner: Any = None):
         """queue is Django's name. owner is the task of django.tasks that has this one for itself."""
