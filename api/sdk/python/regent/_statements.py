@@ -91,7 +91,12 @@ class Statement(NamedTuple):
 
     def sql_with(self, placeholder: str) -> str:
         """Return the SQL in a driver's notation for parameters, in which \\1 stands for the number."""
-        return re.sub(r"\$(\d)", placeholder, self.sql)
+        return _with_placeholder(self.sql, placeholder)
+
+
+@functools.cache
+def _with_placeholder(sql: str, placeholder: str) -> str:
+    return re.sub(r"\$(\d)", placeholder, sql)
 
 
 Operation = Generator[Statement, str, T]
