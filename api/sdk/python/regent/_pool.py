@@ -106,16 +106,18 @@ class GrowingPool(Pool):
         keep: float = math.inf,
     ):
         super().__init__(0, on_exit, at_end)
-        self._idle = threading.Semaphore(idle)
+        self._idle = [None] * idle  # an element for each idle thread; a Semaphore takes as long as a short call
         self._keep, self._added, self._counting = keep, 0, threading.Lock()
 
     def start(self, function: Callable[[], T], then: _Then[T]) -> None:
         def release(result: T | None, error: BaseException | None) -> None:
             if not (self._added > self._keep and self._leave()):
-                self._idle.release()
+                self._idle.append(None)
             then(result, error)
 
-        if not self._idle.acquire(blocking=False):
+        try:
+            self._idle.pop()
+        except IndexError:
             with self._counting:
                 self._added += 1
             self._add_thread()
