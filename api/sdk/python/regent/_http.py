@@ -1,6 +1,7 @@
 """Requests, error responses and retry rules that the synchronous and asyncio clients share."""
 
 import contextlib
+import functools
 import json
 import math
 import random
@@ -43,6 +44,12 @@ def settings(url: str, token: str | None, timeout: float) -> dict[str, Any]:
     """Return the arguments with which that client would create an httpx client."""
     headers = {"Authorization": f"Bearer {token}"} if token else {}
     return {"base_url": url, "timeout": _timeout(timeout), "headers": headers}
+
+
+@functools.lru_cache(maxsize=1000)
+def absolute_url(base: httpx.URL, path: str) -> httpx.URL:
+    """Join them as httpx would for each request, which takes longer than all else in building one."""
+    return base.copy_with(raw_path=base.raw_path + httpx.URL(path).raw_path.lstrip(b"/"))
 
 
 def after_wait(timeout: httpx.Timeout, wait: float) -> httpx.Timeout:

@@ -47,7 +47,7 @@ class Request:
             options["timeout"] = _http.after_wait(http.timeout, self.wait)
         elif self.timeout:
             options["timeout"] = self.timeout
-        return http.build_request(method, _absolute_url(http.base_url, self.path), **options)
+        return http.build_request(method, _http.absolute_url(http.base_url, self.path), **options)
 
     def attempt(self, http: httpx.Client, number: int) -> Any:
         """Return the decoded response. Attempts are numbered from 1."""
@@ -55,12 +55,6 @@ class Request:
 
     async def attempt_async(self, http: httpx.AsyncClient, number: int) -> Any:
         return _decode(self, await http.send(self.build(http)))
-
-
-@functools.lru_cache(maxsize=100)
-def _absolute_url(base: httpx.URL, path: str) -> httpx.URL:
-    """Join them as httpx would for each request, which takes longer than all else in building one."""
-    return base.copy_with(raw_path=base.raw_path + httpx.URL(path).raw_path.lstrip(b"/"))
 
 
 @dataclass

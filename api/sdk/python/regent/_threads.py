@@ -31,6 +31,10 @@ T = TypeVar("T")
 _SHORT_WAIT_MS = 1000
 
 
+def _request(client: httpx.Client, method: str, path: str, **arguments: Any) -> httpx.Response:
+    return client.request(method, _http.absolute_url(client.base_url, path), **arguments)
+
+
 class ThreadedWorker(Worker):
     """A Worker whose requests block."""
 
@@ -47,7 +51,7 @@ class ThreadedWorker(Worker):
         self._client, self._event_loop, self._requests = client, event_loop, requests
         self._hangups: set[Hangup] = set()  # of the pops in flight
         self._can_hang_up = False
-        super().__init__(options, functools.partial(self._requests.run, client.request), calls)
+        super().__init__(options, functools.partial(requests.run, _request, client), calls)
 
     async def pop(self, path: str, params: dict[str, Any]) -> httpx.Response:
         if not self._can_hang_up:
