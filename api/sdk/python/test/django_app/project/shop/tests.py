@@ -72,6 +72,15 @@ def listen(test: Any) -> list[tuple[str, str, int]]:
     return seen
 
 
+class Backends(SimpleTestCase):
+    def test_a_queue_is_defined_again_only_if_its_options_change(self) -> None:
+        def task(retry_limit: int) -> Any:
+            return Backend("other", {"OPTIONS": {"default": {"retry_limit": retry_limit}}})._queue_tasks["default"]
+
+        self.assertIs(task(1), task(1))
+        self.assertEqual([task(limit)._settings.retry_limit for limit in (2, 1)], [2, 1])
+
+
 class Results(TestCase):
     def test_success(self) -> None:
         seen, result = listen(self), note.enqueue("a")
