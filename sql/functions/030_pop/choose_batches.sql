@@ -20,7 +20,7 @@ CREATE OR REPLACE FUNCTION queen._choose_batches(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_batch queen._batch;
-    v_runs queen._batch[];
+    v_runs queen._batch[]; -- a partition's batches; NULL if r_batch is the only one, because an array is costly to build
     v_earlier uuid[];
     v_leases integer := 0;
     v_limit integer := queen._partition_limit(r_pop.max_partitions, r_pop.conflates, r_pop.batch);
@@ -77,20 +77,26 @@ BEGIN
         ELSE
             r_batch.messages := least(r_batch.head_offset - r_batch.committed, r_pop.batch, v_room);
             r_batch.last_offset := r_batch.committed + r_batch.messages;
-            v_runs := ARRAY[r_batch];
+            CONTINUE WHEN (r_batch.messages > 0) IS NOT TRUE;
+            v_runs := NULL;
         END IF;
-        IF r_batch.may_be_canceled THEN
-            v_runs := queen._without_canceled(r_pop, v_runs);
+        IF r_batch.may_be_canceled OR v_runs IS NOT NULL THEN
+            IF r_batch.may_be_canceled THEN
+                v_runs := queen._without_canceled(r_pop, coalesce(v_runs, ARRAY[r_batch]));
+            END IF;
+            CONTINUE WHEN (v_runs[1].messages > 0) IS NOT TRUE;
+            r_batch := v_runs[1];
         END IF;
-        CONTINUE WHEN (v_runs[1].messages > 0) IS NOT TRUE;
         -- A shared lease cannot have both kinds of messages, or an isolated one with others. If it already has other
         -- messages, the next pop begins with these.
         IF (r_pop.separate_leases OR r_pop.auto_ack) IS NOT TRUE THEN
-            EXIT WHEN (v_runs[1].isolated OR v_runs[1].kind IS NOT NULL) AND r_pop.lease_id IS NOT NULL
-                OR p_batches IS NOT NULL
-                AND (v_runs[1].isolated OR (v_runs[1].kind IS NULL) <> (p_batches[1].kind IS NULL));
+            EXIT WHEN (r_batch.isolated OR r_batch.kind IS NOT NULL) AND r_pop.lease_id IS NOT NULL
+                OR p_batches IS NOT NULL AND (r_batch.isolated OR (r_batch.kind IS NULL) <> (p_batches[1].kind IS NULL));
         END IF;
-        FOREACH r_batch IN ARRAY v_runs LOOP
+        FOR i IN 1..coalesce(cardinality(v_runs), 1) LOOP
+            IF i > 1 THEN
+                r_batch := v_runs[i];
+            END IF;
             p_batches := array_append(p_batches, r_batch);
             v_left := v_left - r_batch.messages;
             v_leases := v_leases + coalesce(r_batch.leases, 1);
