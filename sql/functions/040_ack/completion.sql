@@ -44,29 +44,34 @@ BEGIN
             attempt_offset = CASE WHEN l.partial THEN c.attempt_offset END,
             attempt_count = CASE WHEN l.partial THEN c.attempt_count ELSE 0 END
         FROM (
-            SELECT unnest(p_partition_ids) AS id, unnest(p_groups) AS consumer_group, unnest(p_lease_ids) AS lease_id,
-                   unnest(p_offsets) AS upto, generate_series(0, cardinality(p_partition_ids) - 1) AS item
-        ) u
-        CROSS JOIN LATERAL queen._completing_queue(p_tenant_id, u.id, v_first_queue, v_first_records) o
-        CROSS JOIN LATERAL (
-            SELECT x.ctid, x.committed, coalesce(u.upto, x.batch_end) AS upto, u.upto < x.batch_end AS partial,
-                   greatest(x.committed + 1, x.attempt_offset) AS first_offset,
-                   CASE WHEN o.records OR x.lease_conflated THEN x END AS earlier
-            FROM queen.log_consumers x
-            WHERE x.partition_id = u.id AND x.consumer_group = u.consumer_group AND o.records IS NOT NULL
-              AND x.worker_id = u.lease_id COLLATE "C" AND x.lease_expires_at > v_now
-              AND coalesce(u.upto, x.batch_end) BETWEEN least(x.committed + 1, x.batch_end) AND x.batch_end
-            FOR UPDATE SKIP LOCKED
+            -- One subquery for all, because an update copies the row of each of its sources.
+            SELECT u.item, o.*, x.*
+            FROM (
+                SELECT unnest(p_partition_ids) AS id, unnest(p_groups) AS consumer_group, unnest(p_lease_ids) AS lease_id,
+                       unnest(p_offsets) AS upto, generate_series(0, cardinality(p_partition_ids) - 1) AS item
+            ) u
+            CROSS JOIN LATERAL queen._completing_queue(p_tenant_id, u.id, v_first_queue, v_first_records) o
+            CROSS JOIN LATERAL (
+                SELECT x.ctid, x.committed, coalesce(u.upto, x.batch_end) AS upto, u.upto < x.batch_end AS partial,
+                       greatest(x.committed + 1, x.attempt_offset) AS first_offset,
+                       CASE WHEN o.records OR x.lease_conflated THEN x END AS earlier
+                FROM queen.log_consumers x
+                WHERE x.partition_id = u.id AND x.consumer_group = u.consumer_group AND o.records IS NOT NULL
+                  AND x.worker_id = u.lease_id COLLATE "C" AND x.lease_expires_at > v_now
+                  AND coalesce(u.upto, x.batch_end) BETWEEN least(x.committed + 1, x.batch_end) AND x.batch_end
+                FOR UPDATE SKIP LOCKED
+            ) x
+            OFFSET 0
         ) l
         WHERE c.ctid = l.ctid
-        RETURNING o.queue_id, c.consumer_group, queen._completion_result(u.item,
+        RETURNING l.queue_id, c.consumer_group, queen._completion_result(l.item,
             p_lease_released => l.partial IS NOT TRUE,
             p_completed => CASE WHEN c.lease_conflated THEN (l.partial IS NOT TRUE)::integer
-                WHEN o.compacted THEN queen._count_messages(u.id, l.first_offset, l.upto)
+                WHEN l.compacted THEN queen._count_messages(c.partition_id, l.first_offset, l.upto)
                 ELSE greatest(l.upto - l.first_offset + 1, 0) END,
             p_conflated => CASE WHEN c.lease_conflated AND l.partial IS NOT TRUE THEN l.upto - l.committed - 1 END
         ) AS result, c.partition_id, l.earlier, l.upto,
-            o.records AND l.first_offset <= l.upto OR c.lease_conflated AND l.partial IS NOT TRUE AND l.first_offset < l.upto AS has_outcome,
+            l.records AND l.first_offset <= l.upto OR c.lease_conflated AND l.partial IS NOT TRUE AND l.first_offset < l.upto AS has_outcome,
             l.partial IS NOT TRUE AND queen._is_long_lease(c.lease_acquired_at, clock_timestamp()) AS was_long
     LOOP
         v_rows := array_append(v_rows, r_done.result);
