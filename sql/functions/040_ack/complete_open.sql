@@ -21,34 +21,40 @@ DECLARE
     v_long_ids uuid[];
     v_long_groups text[];
     v_records boolean;
+    v_partition integer;
     v_outcomes queen._job_outcome[];
     v_now timestamptz := clock_timestamp();
+    -- These have an element for each partition that the tenant owns.
+    v_ids uuid[];
+    v_queue_ids uuid[];
+    v_recording boolean[];
 BEGIN
+    SELECT array_agg(p.id), array_agg(o.queue_id), array_agg(o.records) INTO v_ids, v_queue_ids, v_recording
+    FROM (SELECT DISTINCT unnest(p_partition_ids) AS id) p
+    CROSS JOIN LATERAL queen._completing_queue(p_tenant_id, p.id) o
+    WHERE o.records IS NOT NULL;
     FOR r_done IN
         DELETE FROM queen.log_open_messages m
         USING (
-            -- Many elements have the same partition, whose owner is looked up once.
-            SELECT g.id, o.queue_id, o.records, unnest(g.items) AS i
+            SELECT u.item, x.ctid
             FROM (
-                SELECT n.id, array_agg(n.i) AS items
-                FROM (
-                    SELECT unnest(p_partition_ids) AS id, unnest(p_offsets), generate_series(1, cardinality(p_partition_ids)) AS i
-                    ORDER BY 1, 2
-                ) n
-                GROUP BY n.id
-            ) g
-            CROSS JOIN LATERAL queen._completing_queue(p_tenant_id, g.id) o
-            WHERE o.records IS NOT NULL
-        ) u
-        CROSS JOIN LATERAL (
-            SELECT x.ctid FROM queen.log_open_messages x
-            WHERE x.partition_id = u.id AND x.consumer_group = p_groups[u.i] AND x."offset" = p_offsets[u.i]
-              AND x.lease_id = p_lease_ids[u.i] COLLATE "C" AND x.due_at > v_now AND queen._is_single_lease(x.lease_id)
-            FOR UPDATE SKIP LOCKED
+                -- A loop's query gets flat copies of arrays, in which each subscript of text would be a linear search.
+                SELECT unnest(p_partition_ids) AS id, unnest(p_offsets) AS at, unnest(p_groups) AS consumer_group,
+                       unnest(p_lease_ids) AS lease_id, generate_series(0, cardinality(p_partition_ids) - 1) AS item
+                ORDER BY 1, 2
+            ) u
+            CROSS JOIN LATERAL (
+                SELECT x.ctid FROM queen.log_open_messages x
+                WHERE x.partition_id = u.id AND x.consumer_group = u.consumer_group AND x."offset" = u.at
+                  AND array_position(v_ids, u.id) > 0
+                  AND x.lease_id = u.lease_id COLLATE "C" AND x.due_at > v_now AND queen._is_single_lease(x.lease_id)
+                FOR UPDATE SKIP LOCKED
+            ) x
+            OFFSET 0
         ) l
         WHERE m.ctid = l.ctid
-        RETURNING queen._completion_result(u.i - 1, p_lease_released => true, p_completed => 1) AS result, u.id, u.queue_id,
-            u.records, m.consumer_group, m."offset", m.leased_at, m.attempts, m.last_error, m.worker_name
+        RETURNING queen._completion_result(l.item, p_lease_released => true, p_completed => 1) AS result,
+            m.partition_id AS id, m.consumer_group, m."offset", m.leased_at, m.attempts, m.last_error, m.worker_name
     LOOP
         v_rows := array_append(v_rows, r_done.result);
         -- The attempts and the error of a run are those of its first message. The others had one attempt and no error.
@@ -66,10 +72,11 @@ BEGIN
             v_long_ids := array_append(v_long_ids, r_done.id);
             v_long_groups := array_append(v_long_groups, r_done.consumer_group);
         END IF;
-        IF (r_done.queue_id = v_queue_id AND r_done.consumer_group = v_group) IS NOT TRUE THEN
-            v_queue_id := r_done.queue_id;
+        v_partition := array_position(v_ids, r_done.id);
+        IF (v_queue_ids[v_partition] = v_queue_id AND r_done.consumer_group = v_group) IS NOT TRUE THEN
+            v_queue_id := v_queue_ids[v_partition];
             v_group := r_done.consumer_group;
-            v_records := r_done.records;
+            v_records := v_recording[v_partition];
             PERFORM queen._touch_group(v_queue_id, v_group);
         END IF;
     END LOOP;
