@@ -92,10 +92,10 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT m.slice, m.partition_id, coalesce(m.kept, m.counted), queen._message_lease(m.lease_id, coalesce(m.kept, m.counted)),
            m.is_open
     FROM (
-        SELECT s.slice, (s.r).partition_id, (s.r).lease_id, (s.r).due_in_seconds IS NOT NULL AS is_open,
-               unnest((s.r).offsets) AS kept,
-               generate_series((s.r).first_offset, (s.r).first_offset + cardinality((s.r).payloads) - 1) AS counted
-        FROM (SELECT unnest(p_slices) AS r, generate_series(1, cardinality(p_slices)) AS slice) s
+        SELECT s.ordinality::integer AS slice, s.partition_id, s.lease_id, s.due_in_seconds IS NOT NULL AS is_open,
+               unnest(s.offsets) AS kept,
+               generate_series(s.first_offset, s.first_offset + cardinality(s.payloads) - 1) AS counted
+        FROM unnest(p_slices) WITH ORDINALITY s
     ) m
 $$;
 
