@@ -15,10 +15,13 @@ import (
 // complete applies groups that complete their lease up to an offset. It sets the rows of each,
 // unless its cursor was skipped.
 func (c *Consumer) complete(tenant uuid.UUID, groups []*ackGroup, wait bool) error {
-	args := db.CompleteParams{SkipLocked: !wait, TenantID: tenant}
-	for _, g := range groups {
-		args.PartitionIds, args.ConsumerGroups = append(args.PartitionIds, g.partition), append(args.ConsumerGroups, g.request.group)
-		args.LeaseIds, args.Offsets = append(args.LeaseIds, g.lease), append(args.Offsets, g.upto)
+	n := len(groups)
+	args := db.CompleteParams{
+		PartitionIds: make([]uuid.UUID, n), ConsumerGroups: make([]string, n), LeaseIds: make([]string, n), Offsets: make([]int64, n),
+		SkipLocked: !wait, TenantID: tenant,
+	}
+	for i, g := range groups {
+		args.PartitionIds[i], args.ConsumerGroups[i], args.LeaseIds[i], args.Offsets[i] = g.partition, g.request.group, g.lease, g.upto
 	}
 	var rows []db.CompletionRow
 	began := time.Now()

@@ -52,11 +52,12 @@ func renderPop(r *PopRequest, result *PopResult) []byte {
 	out = append(out, group...)
 	out = append(out, `,"messages":[`...)
 	var skipped int64
+	scratch := make([]byte, 0, 256+len(group))
 	for i := range rows {
 		if r.Leases == 0 || i > 0 && waiting.SameLease(rows[i-1:i+1]) == 2 {
 			rows[i].Handling = nil
 		}
-		out = appendSlice(out, &rows[i], group, i > 0)
+		out = appendSlice(out, &rows[i], group, scratch, i > 0)
 		if rows[i].Skipped != nil {
 			skipped += *rows[i].Skipped
 		}
@@ -88,10 +89,10 @@ func appendSettings(out []byte, r *PopRequest, result *PopResult) []byte {
 	return out
 }
 
-// appendSlice appends the messages of one row, which share most of their members.
-func appendSlice(out []byte, row *db.SliceRow, group []byte, comma bool) []byte {
-	created := row.CreatedAt.UTC().AppendFormat(nil, codec.TimeLayout)
-	tail := append([]byte(`,"createdAt":"`), created...)
+// appendSlice appends the messages of one row, which share most of their members. It builds those in scratch.
+func appendSlice(out []byte, row *db.SliceRow, group, scratch []byte, comma bool) []byte {
+	tail := append(scratch[:0], `,"createdAt":"`...)
+	tail = row.CreatedAt.UTC().AppendFormat(tail, codec.TimeLayout)
 	tail = append(tail, `","partitionId":"`...)
 	tail = codec.AppendUUID(tail, row.PartitionID)
 	tail = append(tail, `","partition":`...)

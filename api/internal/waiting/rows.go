@@ -1,7 +1,8 @@
 package waiting
 
 import (
-	"fmt"
+	"encoding/binary"
+	"encoding/hex"
 	"slices"
 
 	"regent.local/regent/db"
@@ -76,7 +77,7 @@ func SplitLeases(rows []db.SliceRow) []db.SliceRow {
 			if row.Offsets != nil {
 				offset = row.Offsets[i]
 			}
-			one.LeaseID = fmt.Sprintf("%08x-%04x%s", offset>>16, offset&0xffff, row.LeaseID[13:])
+			one.LeaseID = messageLease(row.LeaseID, offset)
 			one.FirstOffset, one.LastOffset, one.Offsets = offset, offset, nil
 			one.Payloads, one.TransactionIds, one.Keys = only(row.Payloads, i), only(row.TransactionIds, i), only(row.Keys, i)
 			one.TraceIds, one.ProducerSubs, one.Headers = only(row.TraceIds, i), only(row.ProducerSubs, i), only(row.Headers, i)
@@ -85,6 +86,16 @@ func SplitLeases(rows []db.SliceRow) []db.SliceRow {
 		}
 	}
 	return split
+}
+
+// messageLease replaces the offset in the id of a lease.
+func messageLease(lease string, offset int64) string {
+	var bytes [8]byte
+	binary.BigEndian.PutUint64(bytes[:], uint64(offset))
+	id := append(make([]byte, 0, 36), lease...)
+	hex.Encode(id[:8], bytes[2:6])
+	hex.Encode(id[9:13], bytes[6:])
+	return string(id)
 }
 
 // only returns element i of a column that may be absent.
