@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -36,6 +37,8 @@ type Handler[W any] struct {
 	Fail func([]*Batch[W], error)
 	// Finished observes each batch just before its entries complete.
 	Finished func(*Batch[W])
+	// Keys limits the batches of one call. 0 means MaxKeys.
+	Keys int
 }
 
 // Dispatcher is a Batcher that isolates failures. A failing batch does not fail the others in its
@@ -46,7 +49,7 @@ type Dispatcher[W any] struct {
 	waitSlots *semaphore.Weighted
 }
 
-// NewDispatcher returns a Dispatcher with the default limits.
+// NewDispatcher returns a Dispatcher with the default limits on items and bytes.
 func NewDispatcher[W any](cfg Config, handler Handler[W]) *Dispatcher[W] {
 	if handler.Fail == nil {
 		handler.Fail = failAll[W]
@@ -60,7 +63,7 @@ func NewDispatcher[W any](cfg Config, handler Handler[W]) *Dispatcher[W] {
 		return retry, err
 	}
 	d := &Dispatcher[W]{handler: handler, waitSlots: semaphore.NewWeighted(int64(cfg.WaitSlots))}
-	limits := Limits{Keys: MaxKeys, Items: MaxItems, Bytes: MaxBytes, Hold: min(maxHold, cfg.Timeout/2)}
+	limits := Limits{Keys: cmp.Or(handler.Keys, MaxKeys), Items: MaxItems, Bytes: MaxBytes, Hold: min(maxHold, cfg.Timeout/2)}
 	d.Batcher = New(cfg, limits, d.Flush, handler.CanJoin)
 	return d
 }

@@ -54,7 +54,10 @@ func New(cfg Config, deps Deps) *Consumer {
 		cfg: cfg, pool: deps.Pool, keyring: deps.Keyring, pause: deps.Pause, waiting: deps.Waiting,
 		counters: deps.Counters, log: deps.Log,
 	}
-	c.acks = batch.NewDispatcher(deps.Batch, batch.Handler[*ackGroup]{Send: c.sendAck, CanJoin: sameKind, Finished: c.finishAck})
+	c.acks = batch.NewDispatcher(deps.Batch, batch.Handler[*ackGroup]{
+		Send: c.sendAck, CanJoin: sameKind, Finished: c.finishAck,
+		Keys: maxLeasesPerCall, // the leases of one pop can be completed in one commit
+	})
 	// Pops may use the whole pool, and each enforces its own timeout.
 	pops := deps.Batch
 	pops.Flushers, pops.Timeout = 4*pops.WaitSlots, math.MaxInt64
