@@ -156,6 +156,7 @@ func (c *toolChain) run(t *testing.T, url, program string, args ...string) (out,
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir = c.dir
 	cmd.Env = clientEnv("REGENT_URL="+url, slowdownVariable())
+	cmd.WaitDelay = time.Minute // after the timeout, a process that the program has started may still hold the output open
 	printed, err := cmd.CombinedOutput()
 	require.NoError(t, err, "%s", printed)
 	return string(printed), ""

@@ -189,11 +189,11 @@ func backendPID(ctx context.Context, q Querier) (uint32, error) {
 // inside a transaction gets our backend, or pushes us to another; under session
 // pooling neither can happen.
 func (s *session) refusePooler(ctx context.Context) error {
-	before, err := backendPID(ctx, s.conn)
+	first, err := backendPID(ctx, s.conn)
 	if err != nil {
 		return err
 	}
-	if before == s.conn.PgConn().PID() {
+	if first == s.conn.PgConn().PID() {
 		return nil
 	}
 	other, err := pgx.ConnectConfig(ctx, s.config)
@@ -201,19 +201,29 @@ func (s *session) refusePooler(ctx context.Context) error {
 		return fmt.Errorf("connect to probe for a pooler: %w", err)
 	}
 	defer other.Close(context.WithoutCancel(ctx))
-	// The pooler's other clients can hold our backend just while the second one begins, so one probe may miss it.
+	// The pooler's other clients can hold our backend just while the second one begins, so one probe may miss it. The
+	// pooler then offers the second client's backend first, which only a statement of ours between the probes reveals.
+	stays := func() error {
+		pid, err := backendPID(ctx, s.conn)
+		if err == nil && pid != first {
+			return ErrPooler
+		}
+		return err
+	}
 	for probe := 0; probe < 8 && err == nil; probe++ {
 		err = pgx.BeginFunc(ctx, other, func(tx pgx.Tx) error {
 			taken, err := backendPID(ctx, tx)
 			if err != nil {
 				return err
 			}
-			after, err := backendPID(ctx, s.conn)
-			if err == nil && (taken == before || after != before) {
+			if taken == first {
 				return ErrPooler
 			}
-			return err
+			return stays()
 		})
+		if err == nil {
+			err = stays()
+		}
 	}
 	return err
 }
