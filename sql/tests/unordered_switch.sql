@@ -17,6 +17,17 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.pop('blocked', 5), '0#2', 'the first keeps its back-off and attempts');
     PERFORM pg_temp.is(pg_temp.finish('blocked', '0f'), '+RD', 'and its failures');
 
+    -- Retention has deleted two messages that the group never received. The order ends after the failure, or before it.
+    FOR i IN 1..2 LOOP
+        PERFORM pg_temp.jobs('cut' || i, 2, c_ordered), pg_temp.push('cut' || i, 2);
+        PERFORM queen._move_log_start(pg_temp.partition_id('cut' || i), 2), pg_temp.pop('cut' || i, 1);
+        PERFORM queen.configure_queue_v1('cut' || i, '{"ordered": false}') WHERE i = 2;
+        PERFORM pg_temp.finish('cut' || i, '2f'), queen.configure_queue_v1('cut' || i, '{"ordered": false}');
+        PERFORM pg_temp.is(pg_temp.pop('cut' || i, 5), '3', 'the first retained message keeps its back-off');
+        PERFORM pg_temp.elapse('cut' || i, '13 s');
+        PERFORM pg_temp.is(pg_temp.pop('cut' || i, 5), '2#2', 'and its attempts');
+    END LOOP;
+
     PERFORM pg_temp.jobs('leased', 3, c_ordered), pg_temp.pop('leased', 2), queen.configure_queue_v1('leased', '{"ordered": false}');
     PERFORM pg_temp.is(pg_temp.pop('leased', 5), '', 'a running lease still has its partition');
     PERFORM pg_temp.is(pg_temp.finish('leased', '0c 1f'), '+R +R', 'and can be acknowledged');

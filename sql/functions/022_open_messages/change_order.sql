@@ -76,6 +76,7 @@ CREATE OR REPLACE FUNCTION queen._leave_order(p_partition_id uuid, p_group text)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_cursor queen.log_consumers;
+    v_log_start bigint;
     v_offset bigint;
 BEGIN
     IF NOT queen._is_unordered(p_partition_id, p_group) THEN
@@ -86,11 +87,16 @@ BEGIN
         r_cursor := queen._expire_lease(r_cursor, (SELECT o.queue_id FROM queen._owner(p_partition_id) o),
             queen._is_single(r_cursor));
     END IF;
-    -- If retention has passed the cursor, the next pop reports that, and nothing is known about the message it finds.
+    -- If retention has passed the cursor, the next pop reports that. The cursor's counters then belong to a deleted
+    -- message, unless its last batch began at a retained one.
+    v_log_start := (SELECT p.log_start FROM queen.log_partitions p WHERE p.id = p_partition_id);
+    IF r_cursor.attempt_offset >= v_log_start THEN
+        r_cursor.skipped := queen._unreported(r_cursor, v_log_start);
+        r_cursor.committed := greatest(r_cursor.committed, v_log_start - 1);
+    END IF;
     SELECT m.at INTO v_offset
-    FROM queen.log_partitions p
-    CROSS JOIN LATERAL queen._message_offsets(p.id, p_group, r_cursor.committed + 1, 1) m
-    WHERE p.id = p_partition_id AND p.log_start <= r_cursor.committed + 1
+    FROM queen._message_offsets(p_partition_id, p_group, r_cursor.committed + 1, 1) m
+    WHERE v_log_start <= r_cursor.committed + 1
       AND (r_cursor.retry_at IS NOT NULL
           OR m.at <= greatest(r_cursor.attempt_offset, r_cursor.attempt_end, r_cursor.last_error_offset));
     IF FOUND THEN
