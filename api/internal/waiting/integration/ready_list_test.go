@@ -31,9 +31,12 @@ func startListing(ts *apitest.Server, queue string) {
 // flushStatistics makes each of the server's connections report its counts.
 func flushStatistics(ts *apitest.Server) {
 	ts.T.Helper()
-	for range 3 { // a connection that is busy in one pass is free in another
-		for _, conn := range ts.Pool.Pgx().AcquireAllIdle(context.Background()) {
+	pool, flushed := ts.Pool.Pgx(), map[uint32]bool{}
+	for deadline := time.Now().Add(time.Minute); len(flushed) < int(pool.Stat().TotalConns()); time.Sleep(time.Millisecond) {
+		require.True(ts.T, time.Now().Before(deadline), "a connection stays busy")
+		for _, conn := range pool.AcquireAllIdle(context.Background()) {
 			_, err := conn.Exec(context.Background(), `SELECT pg_stat_force_next_flush()`)
+			flushed[conn.Conn().PgConn().PID()] = true
 			conn.Release()
 			require.NoError(ts.T, err)
 		}
