@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"io"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -24,9 +25,13 @@ type worker struct {
 	cmd    *exec.Cmd
 	input  io.WriteCloser
 	output *bufio.Scanner
-	// upgrading is set if the program runs during an upgrade, for which a renewal may wait until it times out.
+	// upgrading is set if the program runs during an upgrade, and may therefore report upgradeErrors.
 	upgrading bool
 }
+
+// upgradeErrors matches what the manual allows while the functions are replaced: a renewal waits until it times out, or
+// a running call fails with status 500.
+var upgradeErrors = regexp.MustCompile(`/leases/extend": context deadline exceeded|\(500 \w*\)`)
 
 // startWorker returns when the program is handling the first message of all three partitions at once.
 func (in *installation) startWorker(p program) *worker {
@@ -98,7 +103,7 @@ func (w *worker) requireDeliveries(want ...string) {
 // readUntil returns the messages that the program prints until there are enough or it ends.
 func (w *worker) readUntil(enough func(got []string) bool) (got []string) {
 	for !enough(got) && w.output.Scan() {
-		if line := w.output.Text(); !w.upgrading || !strings.Contains(line, `/leases/extend": context deadline exceeded`) {
+		if line := w.output.Text(); !w.upgrading || !upgradeErrors.MatchString(line) {
 			got = append(got, line)
 		}
 	}
