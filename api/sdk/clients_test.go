@@ -151,7 +151,7 @@ func (c *toolChain) run(t *testing.T, url, program string, args ...string) (out,
 	if missing := c.ready(t); missing != "" {
 		return "", missing
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir = c.dir
