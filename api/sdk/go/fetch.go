@@ -18,17 +18,22 @@ const (
 	// popLinger is how long a pop may continue after a stop. If it were interrupted while its response
 	// is under way, its leases could not be released.
 	popLinger = 250 * time.Millisecond
-	// briefWait is the wait of a pop that keeps slots from other tasks.
+	// briefWait is the wait of a pop that keeps slots from other tasks, or that overlaps another.
 	briefWait = 100 * time.Millisecond
 	// idleLeases is what a pop without a slot asks for. With only one, every job would look like a backlog.
 	idleLeases = 2
+	// minOverlapping is the number of leases from which a pop takes so long that the next should not wait for it.
+	minOverlapping = 800
 )
 
 // fetcher pops as many leases as the worker can start soon.
 type fetcher struct {
 	*worker
-	wake     signal
-	inFlight int
+	wake signal
+	// inFlight counts the running pops, and requested the leases that they ask for.
+	inFlight, requested int
+	// backlog means that the latest pop received all the leases that it asked for.
+	backlog bool
 	// onePerPop means that the latest messages came from a server that ignores the parameter leases.
 	// Each free slot then needs a pop of its own, and nothing is leased ahead.
 	onePerPop bool
@@ -61,7 +66,8 @@ func (f *fetcher) run() {
 	for process.awaitOpen(f.stopping); f.stopping.Err() == nil; process.awaitOpen(f.stopping) {
 		f.mu.Lock()
 		for size := f.plan(); size.leases > 0; size = f.plan() {
-			f.inFlight++
+			size.leases = min(size.leases, maxLeasesPerPop)
+			f.inFlight, f.requested = f.inFlight+1, f.requested+size.leases
 			size.batch = min(f.permitted, f.timely)
 			if f.share != nil {
 				f.share.polling = !size.brief
@@ -101,6 +107,7 @@ func (f *fetcher) reconsider() {
 func (f *fetcher) plan() popSize {
 	s := f.scheduler
 	free, ahead := s.free(), min(s.pace.ahead, f.controls.share())
+	missing := ahead - len(s.waiting) - f.requested
 	switch {
 	case s.count[leaseFinishing]+s.count[leaseFinished] >= maxUnacknowledged:
 		return popSize{}
@@ -108,13 +115,15 @@ func (f *fetcher) plan() popSize {
 		return f.planShared(free, ahead)
 	case f.onePerPop && f.inFlight < free:
 		return popSize{leases: 1}
+	case f.inFlight == 1 && f.backlog && missing >= minOverlapping && !f.onePerPop && f.share == nil:
+		return popSize{leases: missing, ahead: true, brief: true}
 	case f.onePerPop || f.inFlight > 0:
 		return popSize{}
 	case free > 0: // any waiting lease waits for its lane, not for a slot
 		leases := min(free+ahead, maxLeasesPerPop)
 		return popSize{leases: leases, ahead: leases > free}
 	case len(s.waiting) <= ahead/2: // refilling any earlier would make many small pops
-		return popSize{leases: ahead - len(s.waiting), ahead: true}
+		return popSize{leases: missing, ahead: true}
 	}
 	return popSize{}
 }
@@ -167,7 +176,7 @@ func (f *fetcher) fetch(ctx context.Context, size popSize) {
 	if mayLeaseAhead && f.controls.refresh(shareInterval) { // the planned pop is then out of date
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		f.inFlight--
+		f.inFlight, f.requested = f.inFlight-1, f.requested-size.leases
 		if f.share != nil {
 			f.share.polling = false
 		}
@@ -195,10 +204,11 @@ func (f *fetcher) fetch(ctx context.Context, size popSize) {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.inFlight--
+	f.inFlight, f.requested = f.inFlight-1, f.requested-size.leases
+	f.backlog = len(leases) >= size.leases
 	if f.share != nil {
 		f.share.polling, f.share.expected = false, 0
-		if len(leases) >= size.leases {
+		if f.backlog {
 			f.share.expected = 2 * size.leases
 		}
 	}

@@ -48,11 +48,14 @@ func (t *idleTasks) join(w *worker) {
 	t.wait = max(min(t.wait, w.Wait), shortestIdleWait)
 }
 
-// markBusy records that a task has received jobs.
+// markBusy records that a task has received jobs. Another of its pops may be parked.
 func (t *idleTasks) markBusy(w *worker) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	delete(t.idle, w)
+	if named, ok := t.idle[w]; ok {
+		close(named)
+		delete(t.idle, w)
+	}
 }
 
 // park records that the pop of a task has waited in vain, and returns when the task should pop again.

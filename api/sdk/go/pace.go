@@ -6,7 +6,7 @@ const (
 	// aheadTime is how much work a worker leases beyond its free slots.
 	aheadTime = 100 * time.Millisecond
 	// maxAhead limits the number of those leases.
-	maxAhead = 800
+	maxAhead = 2000
 	// rotationTime is how long a partition keeps a slot. The server may serve it once more before a partition that has
 	// become ready meanwhile, which therefore waits for up to twice this time.
 	rotationTime = 500 * time.Millisecond
