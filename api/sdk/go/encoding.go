@@ -47,13 +47,9 @@ func (item Item[T]) checkText(queue string) error {
 	return nil
 }
 
-// encodedValue is the value of an item that encodeJSON has already encoded.
-type encodedValue []byte
-
 // payload checks the item with the given index and returns its encoded value.
 func (item Item[T]) payload(queue string, index int) (payload []byte, err error) {
-	payload, isEncoded := any(item.Value).(encodedValue)
-	if err = item.checkText(queue); err == nil && !isEncoded {
+	if err = item.checkText(queue); err == nil {
 		payload, err = encodeJSON(item.Value)
 	}
 	if err != nil {

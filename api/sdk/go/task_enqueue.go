@@ -89,7 +89,7 @@ func (j newJob) isPlain() bool {
 func (j newJob) mayReplaceTimer() bool { return j.isDelayed() && j.ID != "" }
 
 func (j newJob) item() Item[any] {
-	return Item[any]{Value: encodedValue(j.payload), Partition: j.partition, ID: j.ID, Headers: j.headers, Priority: j.Priority}
+	return Item[any]{Value: j.payload, Partition: j.partition, ID: j.ID, Headers: j.headers, Priority: j.Priority}
 }
 
 func (j newJob) timer() Timer {
