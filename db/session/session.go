@@ -41,16 +41,12 @@ func Writable(ctx context.Context, conn *pgx.Conn) error {
 	if err := conn.Ping(ctx); err != nil {
 		return fmt.Errorf("ping the database: %w", err)
 	}
-	if IsReadOnly(conn) {
-		return ErrReadOnly
+	for _, setting := range []string{"in_hot_standby", "default_transaction_read_only"} {
+		if conn.PgConn().ParameterStatus(setting) == "on" {
+			return ErrReadOnly
+		}
 	}
 	return nil
-}
-
-// IsReadOnly reports whether the server was a standby or read-only at the end of the latest statement.
-func IsReadOnly(conn *pgx.Conn) bool {
-	status := conn.PgConn().ParameterStatus
-	return status("in_hot_standby") == "on" || status("default_transaction_read_only") == "on"
 }
 
 // Notify notifies all listeners in one standalone statement.
