@@ -2,11 +2,17 @@ package regent
 
 import (
 	"context"
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/sdk/go/rest"
 )
 
 func TestOnlyABacklogOfFastJobsGetsASecondPop(t *testing.T) {
@@ -32,6 +38,47 @@ func TestOnlyABacklogOfFastJobsGetsASecondPop(t *testing.T) {
 		w.stop()
 		w.cancel()
 	}
+}
+
+func TestAFullPopIsABacklog(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, `{"separateLeases": true, "messages": [{"leaseId": "a"}, {"leaseId": "b"}]}`)
+	}))
+	defer server.Close()
+	c, err := New(server.URL)
+	require.NoError(t, err)
+	for leases, want := range map[int]bool{2: true, 3: false} {
+		w := newWorker(t.Context(), c, "q", Consumer{Concurrency: 10, Wait: time.Second})
+		w.fetcher.inFlight, w.fetcher.requested, w.fetcher.backlog = 1, leases, !want
+		w.fetcher.fetch(t.Context(), popSize{leases: leases})
+		w.mu.Lock()
+		require.Equal(t, []any{want, 0}, []any{w.fetcher.backlog, w.fetcher.requested})
+		w.mu.Unlock()
+		w.stop()
+		w.cancel()
+	}
+}
+
+func TestTheLeaseOfALateResponseIsReleasedHalfASecondAfterItsPop(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorker(context.Background(), nil, "q", Consumer{Concurrency: 1, Lease: time.Minute})
+		defer w.cancel()
+		defer w.stop()
+		receive := func(age time.Duration) *lease {
+			messages := []rest.PoppedMessage{{PartitionID: uuid.New(), DeliveryAttempt: 1}}
+			l := newLease(messages, &rest.PopResponse{SeparateLeases: new(true), WaitedMs: new(int64(0))}, true, time.Now().Add(-age))
+			w.mu.Lock()
+			defer w.mu.Unlock()
+			w.scheduler.add([]*lease{l})
+			return l
+		}
+		running, newer, older := receive(0), receive(0), receive(450*time.Millisecond)
+		time.Sleep(50 * time.Millisecond)
+		synctest.Wait()
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		require.Equal(t, []leaseState{leaseRunning, leaseWaiting, leaseFinished}, []leaseState{running.state, newer.state, older.state})
+	})
 }
 
 // The request for the idle tasks no longer wakes a task that has received jobs.

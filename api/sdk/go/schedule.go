@@ -1,11 +1,12 @@
 package regent
 
 import (
+	"slices"
 	"sync"
 	"time"
 )
 
-// scheduler starts leases in the order of their arrival. There is a slot for each unit of
+// scheduler starts leases in the order of their pops. There is a slot for each unit of
 // concurrency, and a lane never runs in two slots. A lease that finds no slot within holdTime is released for
 // other workers, so it needs no renewal. With MaxRunning, a lease also needs one of the slots that all tasks share. All
 // methods but close, expire, wake and setAside need the mutex held.
@@ -105,6 +106,13 @@ func (s *scheduler) add(leases []*lease) {
 			s.release(l)
 		default:
 			s.waiting = append(s.waiting, l)
+		}
+	}
+	// Pops that overlap may return in either order. The oldest lease must be the first, because only it has a timer.
+	if byAge := func(a, b *lease) int { return a.granted.Compare(b.granted) }; !slices.IsSortedFunc(s.waiting, byAge) {
+		slices.SortStableFunc(s.waiting, byAge)
+		if s.timer != nil && s.timer.Stop() {
+			s.timer = nil
 		}
 	}
 	s.dispatch()
