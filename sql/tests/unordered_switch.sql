@@ -23,7 +23,9 @@ BEGIN
         PERFORM queen._move_log_start(pg_temp.partition_id('cut' || i), 2), pg_temp.pop('cut' || i, 1);
         PERFORM queen.configure_queue_v1('cut' || i, '{"ordered": false}') WHERE i = 2;
         PERFORM pg_temp.finish('cut' || i, '2f'), queen.configure_queue_v1('cut' || i, '{"ordered": false}');
-        PERFORM pg_temp.is(pg_temp.pop('cut' || i, 5), '3', 'the first retained message keeps its back-off');
+        PERFORM pg_temp.is((SELECT string_agg(concat(first_offset, ' after ', skipped), ', ')
+            FROM queen.log_claim_v1('cut' || i, 'g', ARRAY[pg_temp.partition_id('cut' || i)], p_batch => 5)),
+            '3 after 2', 'the first retained message keeps its back-off, and the deleted ones are reported');
         PERFORM pg_temp.elapse('cut' || i, '13 s');
         PERFORM pg_temp.is(pg_temp.pop('cut' || i, 5), '2#2', 'and its attempts');
     END LOOP;
