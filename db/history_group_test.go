@@ -15,6 +15,9 @@ func inSteps(call string) string {
 // anHourAgo is later than all history.
 const anHourAgo = `(now() - interval '1 hour')::text`
 
+// countingFew ends a call that counts partitions up to a limit, and puts that limit below the smallest history.
+const countingFew = ` FROM set_config('regent.max_counted_partitions', '1000', true)`
+
 var groupHistory = []historyTopic{{
 	name: "groups",
 	setup: func(size historySize) []string {
@@ -45,9 +48,9 @@ var groupHistory = []historyTopic{{
 		{name: "first listing, emptied", sql: `SELECT * FROM queen.log_list_pending_v2('{emptied}', '{replay}', '{true}', 50000, '{NULL}')`},
 		{name: "subscribe", sql: `SELECT * FROM queen.log_subscribe_v1('orders', 'fresh')`},
 		{name: "seek to the end", sql: `SELECT queen.seek_consumer_group_v1('orders', 'g', true)`},
-		{name: "seek to the end, dry run", sql: `SELECT queen.seek_consumer_group_v1('orders', 'g', true, p_dry_run => true)`},
+		{name: "seek to the end, dry run", sql: `SELECT queen.seek_consumer_group_v1('orders', 'g', true, p_dry_run => true)` + countingFew},
 		{name: "seek to a recent time", sql: `SELECT queen.seek_consumer_group_v1('orders', 'g', false, ` + anHourAgo + `)`},
-		{name: "seek to a recent time, dry run", sql: `SELECT queen.seek_consumer_group_v1('orders', 'g', false, ` + anHourAgo + `, p_dry_run => true)`},
+		{name: "seek to a recent time, dry run", sql: `SELECT queen.seek_consumer_group_v1('orders', 'g', false, ` + anHourAgo + `, p_dry_run => true)` + countingFew},
 		{name: "seek to the start, emptied", sql: `SELECT queen.seek_consumer_group_v1('emptied', 'replay', false, '2000-01-01')`},
 		{name: "seek to the start, in steps", sql: inSteps(`seek_consumer_group_v1('orders', 'g', false, '2000-01-01'`)},
 		{name: "seek a new group, in steps", sql: inSteps(`seek_consumer_group_v1('orders', 'fresh', true`)},
