@@ -99,8 +99,8 @@ func (p *kafkaProxy) relay(client, server net.Conn) (request, respond func()) {
 		})
 	}
 	respond = func() {
-		var refused, dropped bool
-		copyFrames(client, server, func(frame []byte) bool {
+		refused := false
+		complete := copyFrames(client, server, func(frame []byte) bool {
 			head := <-asked
 			p.answered.add(server.RemoteAddr().String(), 1)
 			if head.refusesBatch(frame) {
@@ -109,10 +109,9 @@ func (p *kafkaProxy) relay(client, server net.Conn) (request, respond func()) {
 					p.ledger.note(head.clientID, lostOutcome)
 				}
 			}
-			dropped = p.drops(head.key)
-			return !dropped
+			return !p.drops(head.key)
 		})
-		orderly.Store(refused && !dropped)
+		orderly.Store(refused && complete)
 		if end(); orderly.Load() { // closing at once could reset the connection and lose the last responses
 			_ = client.(*net.TCPConn).CloseWrite()
 			<-clientLeft
@@ -121,18 +120,19 @@ func (p *kafkaProxy) relay(client, server net.Conn) (request, respond func()) {
 	return request, respond
 }
 
-// copyFrames copies requests or responses until a connection ends or passes returns false.
-func copyFrames(to, from net.Conn, passes func(frame []byte) bool) {
+// copyFrames copies requests or responses until a connection ends or passes returns false. It reports whether the
+// sender closed its side and all that it had sent was copied, which a reset or a receiver that has left prevents.
+func copyFrames(to, from net.Conn, passes func(frame []byte) bool) (complete bool) {
 	for size := make([]byte, 4); ; {
 		if _, err := io.ReadFull(from, size); err != nil {
-			return
+			return err == io.EOF
 		}
 		frame := make([]byte, binary.BigEndian.Uint32(size))
 		if _, err := io.ReadFull(from, frame); err != nil || !passes(frame) {
-			return
+			return false
 		}
 		if _, err := to.Write(slices.Concat(size, frame)); err != nil {
-			return
+			return false
 		}
 	}
 }
