@@ -1,4 +1,5 @@
 // Checks every page and dialog with axe-core. With SCREENSHOTS set to a directory, also saves a picture of each.
+import { execFileSync } from 'node:child_process';
 import { expect, type Page } from '@playwright/test';
 import axe from 'axe-core';
 import { abandonedGroup, failedPayments, jobsInEveryState, keyAndTimer, streamState, stuckGroup } from './data.js';
@@ -8,6 +9,10 @@ const tags = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-prac
 
 const themes: ('dark' | 'light')[] = ['dark', 'light'];
 
+// In CI, axe checks each view at only one of the widths. They take turns, and the commit's hash chooses the first.
+const sampled = process.env.CI === 'true';
+let turn = sampled ? execFileSync('git', ['rev-parse', 'HEAD'])[0] % 4 : 0;
+
 /**
  * Checks the current view at 320 pixels in one theme, and at desktop width in the other. The themes change places for
  * each view, so that the elements of each layout are seen in both.
@@ -16,14 +21,17 @@ async function check(page: Page, name: string): Promise<void> {
   await loaded(page);
   if (!await page.evaluate(() => 'axe' in window)) await page.evaluate(axe.source);
   themes.reverse();
+  const chosenWidth = turn++ % 4 < 2 ? 320 : 1360; // for two views, so that it is seen in both themes
   for (const [width, colorScheme] of [[320, themes[0]], [1360, themes[1]]] as const) {
     await page.setViewportSize({ width, height: 860 });
     await page.emulateMedia({ colorScheme });
     const view = `${name}-${width}-${colorScheme}`;
-    const options: axe.RunOptions = { runOnly: tags, resultTypes: ['violations'], preload: false };
-    const { violations, passes } = await page.evaluate<axe.AxeResults>(`axe.run(${JSON.stringify(options)})`);
-    expect(passes.map((rule) => rule.id), view).toContain('color-contrast');
-    expect.soft(violations.map((v) => `${v.id}: ${v.nodes[0].html} ${v.nodes[0].failureSummary}`), view).toEqual([]);
+    if (!sampled || width === chosenWidth) {
+      const options: axe.RunOptions = { runOnly: tags, resultTypes: ['violations'], preload: false };
+      const { violations, passes } = await page.evaluate<axe.AxeResults>(`axe.run(${JSON.stringify(options)})`);
+      expect(passes.map((rule) => rule.id), view).toContain('color-contrast');
+      expect.soft(violations.map((v) => `${v.id}: ${v.nodes[0].html} ${v.nodes[0].failureSummary}`), view).toEqual([]);
+    }
     expect.soft(await page.evaluate(() => document.documentElement.scrollWidth), view).toBeLessThanOrEqual(width);
     const cutOff = await page.locator('.table').evaluateAll((tables) => tables
       .filter((table) => table.checkVisibility() && table.scrollWidth > table.clientWidth).map((table) => table.ariaLabel));

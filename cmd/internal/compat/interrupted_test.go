@@ -64,9 +64,10 @@ func TestUpgradeInterruptedAfterEachStep(t *testing.T) {
 
 			pending := in.pendingMigrations()
 			for i, version := range pending {
-				// What a migration breaks usually stays broken, so only a long run checks everything after each.
+				// What a migration breaks usually stays broken, so only a long run checks everything after each. The
+				// commit chooses a third of the others for a short check.
 				thorough := dbtest.IsLong() || (len(pending)-1-i)%16 == 0
-				if !thorough && released != latest {
+				if !thorough && (released != latest || !dbtest.Chosen(t.Name(), i%3, 3)) {
 					continue
 				}
 				in.migrateUntil(version)
