@@ -14,9 +14,9 @@ import (
 )
 
 // startLoops starts the maintenance loops. The function that it returns stops
-// them and waits for the running steps. Timers and feeds push, so they use the connections of requests.
-func startLoops(ctx context.Context, pool *pgxpool.Pool, maintenance workers.Database, server *api.Server, cfg api.Config, log *slog.Logger) (stop func()) {
-	q := db.New(maintenance)
+// them and waits for the running steps.
+func startLoops(ctx context.Context, pool *pgxpool.Pool, server *api.Server, cfg api.Config, log *slog.Logger) (stop func()) {
+	q := db.New(pool)
 	loops := []*workers.Loop{workers.Settle(q, log), workers.DeadLetters(q, log), workers.Reclaim(q, log), workers.Compaction(q, cfg.CompactEvery, log)}
 	loops = append(loops, workers.RetentionWalk(q, cfg.RetentionWalk, log), workers.Retention(q, workers.RetentionConfig{
 		Every: cfg.RetentionEvery, BatchSize: cfg.RetentionBatch, Parallelism: cfg.RetentionParallelism, DueCap: cfg.RetentionDueCap,
@@ -24,7 +24,7 @@ func startLoops(ctx context.Context, pool *pgxpool.Pool, maintenance workers.Dat
 		TraceDays: cfg.TraceRetentionDays,
 	}, log))
 	if cfg.Sweeper {
-		loops = append(loops, sweeperLoops(pool, q, server, cfg, log)...)
+		loops = append(loops, sweeperLoops(pool, server, cfg, log)...)
 	}
 	if cfg.BufferDir != "" {
 		loops = append(loops, &workers.Loop{
@@ -35,9 +35,9 @@ func startLoops(ctx context.Context, pool *pgxpool.Pool, maintenance workers.Dat
 			},
 		})
 	}
-	loops = append(loops, workers.StreamExpiry(q, log), workers.TimeIndex(q, log), workers.Feeds(db.New(pool), server.WatchFeed, log))
+	loops = append(loops, workers.StreamExpiry(q, log), workers.TimeIndex(q, log), workers.Feeds(q, server.WatchFeed, log))
 	if !cfg.Uncounted {
-		loops = append(loops, workers.Stats(maintenance, cfg.StatsEvery, log), workers.RetainedBytes(maintenance, cfg.RetainedEvery, log),
+		loops = append(loops, workers.Stats(pool, cfg.StatsEvery, log), workers.RetainedBytes(pool, cfg.RetainedEvery, log),
 			workers.Metrics(q, server, cfg.MetricsFlush, log))
 	}
 	for _, loop := range loops {

@@ -87,13 +87,12 @@ func (o Options) config() (api.Config, error) {
 
 // Server is a running server. It is safe for concurrent use.
 type Server struct {
-	cfg         api.Config
-	log         *slog.Logger
-	pool        *pgxpool.Pool
-	maintenance *pool.Maintenance
-	api         *api.Server
-	requests    requests
-	local       *localServer
+	cfg      api.Config
+	log      *slog.Logger
+	pool     *pgxpool.Pool
+	api      *api.Server
+	requests requests
+	local    *localServer
 
 	// life ends when Close has stopped the API, or with the error of a postponed check of the database.
 	life  context.Context
@@ -120,10 +119,6 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 	if err := s.openPool(ctx, o.Migrate); err != nil {
 		return nil, err
 	}
-	if s.pool, s.maintenance, err = pool.Divide(s.life, s.pool, !cfg.ReadOnly); err != nil {
-		s.release()
-		return nil, err
-	}
 	if s.api, err = api.New(s.cfg, s.pool, s.log); err != nil {
 		s.release()
 		return nil, configError{err}
@@ -141,7 +136,7 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 		}
 		s.tasks.Go(func() { sink.Run(s.life) })
 	}
-	s.stopLoops = startLoops(s.life, s.pool, s.maintenance, s.api, cfg, s.log)
+	s.stopLoops = startLoops(s.life, s.pool, s.api, cfg, s.log)
 	return s, nil
 }
 
@@ -196,6 +191,5 @@ func (s *Server) release() {
 	s.end(nil)
 	s.stopLoops()
 	s.tasks.Wait()
-	s.maintenance.Close()
 	s.pool.Close()
 }

@@ -19,8 +19,8 @@ type sweeper struct {
 }
 
 // sweeperLoops returns the loops that delete expired keys, measure usage and fire timers.
-func sweeperLoops(pool *pgxpool.Pool, q db.Querier, server *api.Server, cfg api.Config, log *slog.Logger) []*workers.Loop {
-	kv := cfg.KV
+func sweeperLoops(pool *pgxpool.Pool, server *api.Server, cfg api.Config, log *slog.Logger) []*workers.Loop {
+	q, kv := db.New(pool), cfg.KV
 	s := sweeper{observe: server.ObserveSweep, overloaded: func() bool {
 		stat := pool.Stat()
 		return stat.AcquiredConns() >= stat.MaxConns()
@@ -28,7 +28,7 @@ func sweeperLoops(pool *pgxpool.Pool, q db.Querier, server *api.Server, cfg api.
 	return []*workers.Loop{
 		s.phase("kv_expire", 10, workers.KVExpiry(q, kv.ExpireEvery, kv.ExpireBatch, log)),
 		s.phase("usage", 1, workers.KVUsage(q, kv.UsageEvery, kv.Quota.Refresh, kv.Quota.HotPercent, log)),
-		s.phase("fire", 0, workers.Timers(db.New(pool), workers.TimerConfig{
+		s.phase("fire", 0, workers.Timers(q, workers.TimerConfig{
 			Every: cfg.TimerEvery, BatchSize: cfg.TimerBatch, MaxAttempts: cfg.TimerMaxAttempts,
 			BackoffMin: cfg.TimerBackoffMin, BackoffMax: cfg.TimerBackoffMax,
 		}, server.TimersFired, log)),

@@ -20,7 +20,7 @@ func (p *Pool) WaitSlots() int {
 	if p.pgx == nil {
 		return 1
 	}
-	return max(1, int(p.pgx.Config().MaxConns+maintenanceConns)/4)
+	return max(1, int(p.pgx.Config().MaxConns)/4)
 }
 
 // CallLocking is CallConn for work that may wait for a lock, which an application's transaction can hold for any time.
