@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -85,6 +86,29 @@ func TestDroppedAtTheEndOfTheTest(t *testing.T) {
 		require.NoError(t, err)
 	})
 	require.False(t, get[bool](t, outer, "SELECT EXISTS (SELECT FROM pg_database WHERE datname = $1)", name))
+}
+
+func TestDropThatWaitsIsRepeated(t *testing.T) {
+	db, h, name := NewEmpty(t), newHarness(), randomName()
+	t.Setenv(dsnEnv, db.DSN)
+	h.dropTimeout = 500 * time.Millisecond
+	t.Cleanup(func() { require.NoError(t, h.close()) })
+	require.NoError(t, h.create(t.Context(), name, plainTemplate))
+	holder := db.Session(t, "holder")
+	holder.Exec(t, "BEGIN")
+	holder.Exec(t, "COMMENT ON DATABASE "+name+" IS 'locked'")
+
+	dropped := make(chan error, 1)
+	go func() { dropped <- h.drop(context.Background(), name) }()
+	attempts := map[string]bool{}
+	require.Eventually(t, func() bool {
+		attempts[get[string](t, db, "SELECT coalesce(max(query_start)::text, '') FROM pg_stat_activity WHERE query ~ $1", "^DROP .*"+name)] = true
+		delete(attempts, "")
+		return len(attempts) > 1
+	}, 30*time.Second, pollEvery)
+	holder.Exec(t, "ROLLBACK")
+	require.NoError(t, <-dropped)
+	require.False(t, get[bool](t, db, "SELECT EXISTS (SELECT FROM pg_database WHERE datname = $1)", name))
 }
 
 func TestEmptyIsNotMigrated(t *testing.T) {

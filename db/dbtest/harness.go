@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -31,8 +32,15 @@ const (
 	icuTemplate   = "TEMPLATE template0 ENCODING 'UTF8' LOCALE_PROVIDER icu ICU_LOCALE 'en-US' LOCALE 'C'"
 )
 
-// sqlStateInUse is object_in_use: DROP DATABASE met a prepared transaction.
-const sqlStateInUse = "55006"
+const (
+	sqlStateInUse    = "55006" // DROP DATABASE met a prepared transaction
+	sqlStateCanceled = "57014"
+)
+
+func hasState(err error, state string) bool {
+	var pgErr *pgconn.PgError
+	return errors.As(err, &pgErr) && pgErr.Code == state
+}
 
 // harness owns the server, its templates and the one connection that creates
 // and drops databases. The mutex serialises these, since a template must have
@@ -42,6 +50,8 @@ type harness struct {
 	settings map[string]string
 	leaks    []goleak.Option
 	seeded   bool // the server starts from a copy of the seed
+	// dropTimeout limits the first attempt to drop a database.
+	dropTimeout time.Duration
 
 	mu        sync.Mutex
 	started   bool
@@ -67,7 +77,7 @@ func newHarness() *harness {
 		settings["autovacuum_naptime"] = "1d"
 		settings["jit"] = "off" // it can take seconds to compile a query of a test
 	}
-	return &harness{migrate: migrate.Up, templates: map[string]template{}, settings: settings}
+	return &harness{migrate: migrate.Up, templates: map[string]template{}, settings: settings, dropTimeout: 5 * time.Second}
 }
 
 // randomName avoids collisions with other runs on the same server.
@@ -178,10 +188,7 @@ func (h *harness) create(ctx context.Context, name, how string) error {
 }
 
 func (h *harness) createLocked(ctx context.Context, name, how string) error {
-	if _, err := h.admin.Exec(ctx, "CREATE DATABASE "+name+" "+how); err != nil {
-		return fmt.Errorf("create test database: %w", err)
-	}
-	return nil
+	return h.execLocked(ctx, waitTimeout, "CREATE DATABASE "+name+" "+how)
 }
 
 // clone copies the template, which is made at its first use.
@@ -219,9 +226,7 @@ func (h *harness) makeTemplate(ctx context.Context, name, how string) template {
 		tmpl.err = fmt.Errorf("migrate the template database: %w", err)
 		return tmpl
 	}
-	if _, err := h.admin.Exec(ctx, "ALTER DATABASE "+tmpl.name+" WITH ALLOW_CONNECTIONS false"); err != nil {
-		tmpl.err = fmt.Errorf("close the template database: %w", err)
-	}
+	tmpl.err = h.execLocked(ctx, waitTimeout, "ALTER DATABASE "+tmpl.name+" WITH ALLOW_CONNECTIONS false")
 	return tmpl
 }
 
@@ -243,7 +248,7 @@ func (h *harness) hasICU(ctx context.Context) (has bool, err error) {
 	if err := h.ready(ctx); err != nil {
 		return false, err
 	}
-	err = h.admin.QueryRow(ctx, "SELECT EXISTS (SELECT FROM pg_collation WHERE collprovider = 'i')").Scan(&has)
+	err = h.monitor.QueryRow(ctx, "SELECT EXISTS (SELECT FROM pg_collation WHERE collprovider = 'i')").Scan(&has)
 	if err != nil {
 		return false, fmt.Errorf("check for ICU: %w", err)
 	}
@@ -255,8 +260,7 @@ func (h *harness) drop(ctx context.Context, name string) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	err := h.dropLocked(ctx, name)
-	var pgErr *pgconn.PgError
-	if !errors.As(err, &pgErr) || pgErr.Code != sqlStateInUse {
+	if !hasState(err, sqlStateInUse) {
 		return err
 	}
 	if err := h.rollBackPrepared(ctx, name); err != nil {
@@ -265,9 +269,24 @@ func (h *harness) drop(ctx context.Context, name string) error {
 	return h.dropLocked(ctx, name)
 }
 
-func (h *harness) dropLocked(ctx context.Context, name string) error {
-	if _, err := h.admin.Exec(ctx, "DROP DATABASE IF EXISTS "+name+" WITH (FORCE)"); err != nil {
-		return fmt.Errorf("drop test database: %w", err)
+// dropLocked repeats a statement that takes long. DROP DATABASE signals every backend of the server and waits for their
+// answers. A backend that is just starting can miss the signal, and then answers only that of the next DROP DATABASE.
+func (h *harness) dropLocked(ctx context.Context, name string) (err error) {
+	for limit := h.dropTimeout; limit < waitTimeout; limit *= 2 {
+		if err = h.execLocked(ctx, limit, "DROP DATABASE IF EXISTS "+name+" WITH (FORCE)"); !hasState(err, sqlStateCanceled) {
+			break
+		}
+	}
+	return err
+}
+
+// execLocked runs a statement for which all other tests may be waiting. The server enforces the limit, because a
+// context's deadline would close the connection.
+func (h *harness) execLocked(ctx context.Context, limit time.Duration, statement string) error {
+	for _, sql := range []string{fmt.Sprint("SET statement_timeout = ", limit.Milliseconds()), statement} {
+		if _, err := h.admin.Exec(ctx, sql); err != nil {
+			return fmt.Errorf("%s: %w", sql, err)
+		}
 	}
 	return nil
 }
