@@ -33,6 +33,9 @@ func labelSources(queue ident.QueueKey, namespace, task string) (sources [3]Sour
 func (t *Tracker) Written(queue ident.QueueKey, partition string, id uuid.UUID, endOffset int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if t.feed.foreign == (hint{id, endOffset}) {
+		t.feed.foreign = hint{}
+	}
 	if t.writtenEarly(queue, partition, id, endOffset) {
 		t.feed.own.add(ownPartition{id, partition}, endOffset)
 	}

@@ -50,6 +50,9 @@ type feed struct {
 	// feed reports them. own has the end offset for each partition. A hint may be wrong, so it covers no lower offset.
 	own    recent[ownPartition, int64]
 	hinted recent[hint, bool]
+
+	foreign   hint // see noteForeign; zero if there is none
+	foreignAt time.Time
 }
 
 type ownPartition struct {
@@ -219,8 +222,10 @@ func (t *Tracker) apply(c *db.ChangesRowV2) (found foundPushes) {
 			switch {
 			case ownSpread, t.feed.isOwn(ownPartition{id, name}, end):
 			case t.feed.hinted[0][hint{id, end}], t.feed.hinted[1][hint{id, end}]:
+				t.noteForeign(hint{id, end})
 				found = max(found, hintedPushes)
 			case len(t.byQueue[queue])+len(t.readers[queue]) > 0:
+				t.noteForeign(hint{id, end})
 				t.written(named[:], id, end)
 				found = newPushes
 			}

@@ -15,6 +15,8 @@ const (
 	// They do not suffice for distrustHints after a push that had none.
 	hintsLast     = 2 * time.Second
 	distrustHints = time.Second
+	// ownResponseTime is how long the response to a push of this server may arrive after the feed has reported the push.
+	ownResponseTime = 100 * time.Millisecond
 )
 
 func (f *feed) hintsSuffice() bool {
@@ -61,8 +63,20 @@ func (t *Tracker) adapt(found foundPushes, afterHint bool) {
 	case found == newPushes:
 		f.foundAt = f.startedAt
 	}
-	if found != noPushes && t.waiters > 0 && f.unchanged == nil {
-		t.Announcements.WantHints()
+	if f.foreign != (hint{}) && time.Since(f.foreignAt) >= ownResponseTime {
+		f.foreign = hint{}
+		if f.unchanged == nil {
+			t.Announcements.WantHints()
+		}
+	}
+}
+
+// noteForeign records a push that seems to come from elsewhere, as a reason to ask for hints. The request is delayed,
+// because Written may still report the push, and hints would make this server's own pushes commit one at a time.
+func (t *Tracker) noteForeign(push hint) {
+	f := &t.feed
+	if f.foreign == (hint{}) && t.waiters > 0 && !f.isOwn(ownPartition{push.partition, ident.DefaultPartition}, push.endOffset) {
+		f.foreign, f.foreignAt = push, time.Now()
 	}
 }
 

@@ -38,6 +38,7 @@ func TestAHintedPushCostsOneClaimAndNoWait(t *testing.T) {
 			p := s.db.addPartition("a")
 			s.db.unordered["a"] = unordered
 			s.pushFromSQL(t, p, false)
+			time.Sleep(slowInterval + ownResponseTime)
 			require.Positive(t, s.db.hintsWanted.Swap(0))
 			for range 200 {
 				s.pushFromSQL(t, p, true)
@@ -50,7 +51,7 @@ func TestAHintedPushCostsOneClaimAndNoWait(t *testing.T) {
 			require.InDelta(t, 28, calls["feed"], 3)
 			delete(calls, "feed")
 			require.Equal(t, map[string]int{"claim": 200}, calls)
-			require.Greater(t, s.db.hintsWanted.Load(), int64(60), "the request is kept up")
+			require.Greater(t, s.db.hintsWanted.Load(), int64(10), "the request is kept up")
 
 			require.LessOrEqual(t, s.pushFromSQL(t, p, false), 50*time.Millisecond, "the first push without a hint")
 			for range 50 {
@@ -107,6 +108,36 @@ func TestHintsForOwnPushesAndUnreadQueuesCostAlmostNothing(t *testing.T) {
 		require.InDelta(t, time.Second/PollInterval, calls["feed"], 5)
 		require.Zero(t, s.db.hintsWanted.Load())
 	})
+}
+
+// Hints would make the server's own pushes commit one at a time.
+func TestOnlyPushesFromElsewhereRequestHints(t *testing.T) {
+	t.Parallel()
+	for _, withSQL := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newTestServer(newFakeDatabase(1), 0)
+			defer s.stop()
+			p := s.db.addPartition("a")
+			s.waitLater(wholeQueue("a", "g"))
+			s.waitLater(wholeQueue("idle", "g"))
+			time.Sleep(time.Second)
+			push := func() (end int64) {
+				s.db.locked(func() {
+					s.db.push(p)
+					end = p.head
+				})
+				time.Sleep(2 * PollInterval) // the feed overtakes the response
+				return end
+			}
+			for i := range 20 {
+				s.Written(queueKey("a"), "Default", p.id, push())
+				if withSQL && i == 10 {
+					push()
+				}
+			}
+			require.Equal(t, withSQL, s.db.hintsWanted.Load() > 0)
+		})
+	}
 }
 
 // The listening connection can stay on a former primary, whose partitions have other offsets.
