@@ -12,10 +12,19 @@ export type TaskMessage<T> = Delivered<T> & {
   readonly setProgress: (progress: unknown) => Promise<void>;
 };
 
+const QUEUE = Symbol('queue');
+
+/** All messages have the same getter, because V8 otherwise turns each of them into a slow dictionary. */
+const LAZY_REFERENCE: PropertyDescriptor & ThisType<Delivered<unknown> & { [QUEUE]: string }> = {
+  configurable: true,
+  get() {
+    return reference(this[QUEUE], this.partition, this.transactionId, this.offset ?? '');
+  },
+};
+
 /** Adds the members for a task to a message. Like the signal they are not enumerable, which keeps the message serializable. */
 export function toTaskMessage<T>(message: Delivered<T>, queue: string, setProgress: TaskMessage<T>['setProgress']): TaskMessage<T> {
-  return Object.defineProperties(message, {
-    reference: { configurable: true, get: () => reference(queue, message.partition, message.transactionId, message.offset ?? '') },
-    setProgress: { configurable: true, value: setProgress },
-  }) as TaskMessage<T>;
+  Object.defineProperty(message, QUEUE, { configurable: true, value: queue });
+  Object.defineProperty(message, 'reference', LAZY_REFERENCE);
+  return Object.defineProperty(message, 'setProgress', { configurable: true, value: setProgress }) as TaskMessage<T>;
 }
