@@ -143,7 +143,7 @@ class Regent:
 
     def close(self) -> None:
         """Close the connections, and stop the server if this client has started it."""
-        self.rest.get_httpx_client().close()
+        _shared_push.close(self.rest.get_httpx_client())
 
     def push(self, queue: str, *items: Item) -> list[PushResult]:
         """Store messages of one queue in order; returns when they are durable, or

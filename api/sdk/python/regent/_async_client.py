@@ -91,7 +91,7 @@ class AsyncRegent:
 
     async def aclose(self) -> None:
         """Close the connections, and stop the server if this client has started it."""
-        await self.rest.get_async_httpx_client().aclose()
+        await _shared_push.aclose(self.rest.get_async_httpx_client())
 
     async def push(self, queue: str, *items: Item) -> list[PushResult]:
         """Store messages in one queue, in order. Return when they are committed or spooled by the server."""

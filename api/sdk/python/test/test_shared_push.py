@@ -3,8 +3,12 @@
 import asyncio
 import contextvars
 import os
+import socket
+import threading
 import unittest
 import uuid
+from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
 
 import httpx
 
@@ -59,3 +63,41 @@ class SharedPushes(unittest.IsolatedAsyncioTestCase):
             second.rest.get_async_httpx_client().auth = auth
             await asyncio.gather(*(push(first if n < 6 else second, n) for n in range(12)))
         self.assertEqual(seen, set(range(12)))
+
+    @mock.patch("regent._shared_push._CLOSE_WAIT", 600)
+    async def test_aclose_waits_for_pushes_that_have_begun(self) -> None:
+        async with AsyncRegent(URL) as regent:
+            pushes = [asyncio.create_task(regent.push(self.queue, Item(n))) for n in range(6)]
+            await asyncio.sleep(0)
+        await asyncio.gather(*pushes)
+        self.assertEqual(self.stored(), list(range(6)))
+
+    @mock.patch("regent._shared_push._CLOSE_WAIT", 600)
+    def test_close_waits_for_the_push_of_another_thread(self) -> None:
+        begun, closed = threading.Event(), threading.Event()
+        regent = Regent(URL)
+        http = regent.rest.get_httpx_client()
+        send = http.send
+
+        def send_late(request: httpx.Request) -> httpx.Response:
+            begun.set()
+            closed.wait(0.1)
+            return send(request)
+
+        with mock.patch.object(http, "send", send_late), ThreadPoolExecutor() as threads:
+            push = threads.submit(regent.push, self.queue, Item(1))
+            begun.wait()
+            regent.close()
+            closed.set()
+            push.result()
+        self.assertEqual(self.stored(), [1])
+
+    @mock.patch("regent._shared_push._CLOSE_WAIT", 0.05)
+    async def test_aclose_gives_up_on_a_server_that_does_not_respond(self) -> None:
+        with socket.create_server(("127.0.0.1", 0)) as silent:
+            async with AsyncRegent(f"http://127.0.0.1:{silent.getsockname()[1]}", timeout=600) as regent:
+                pushes = [asyncio.create_task(regent.push(self.queue, Item(n))) for n in range(3)]
+                await asyncio.sleep(0)
+                await asyncio.wait_for(regent.aclose(), 120)
+        for outcome in await asyncio.gather(*pushes, return_exceptions=True):
+            self.assertIsInstance(outcome, RuntimeError)
