@@ -61,6 +61,24 @@ BEGIN
         = '"during"';
 END $$;
 
+-- A limit that is set during a backlog leaves no slots above it, which every later pop would have to examine.
+DO $$
+DECLARE
+    v_queue_id uuid;
+BEGIN
+    PERFORM pg_temp.fill('surplus', 30, 1);
+    v_queue_id := (SELECT q.id FROM queen.queues q WHERE q.name = 'surplus');
+    ASSERT pg_temp.pop('surplus', 20) = 20;
+    PERFORM queen.set_group_controls_v1('surplus', 'g', '{"maxConcurrency": 3}');
+    PERFORM queen.log_ack_upto_v1(ARRAY[l.partition_id], '{g}', ARRAY[l.worker_id], ARRAY[l.batch_end])
+    FROM pg_temp.leases('surplus') l JOIN queen.group_slots s USING (partition_id) WHERE s.slot <> 10;
+    ASSERT pg_temp.pop('surplus', 10) = 2;
+    ASSERT ARRAY(SELECT s.slot FROM queen.group_slots s WHERE s.queue_id = v_queue_id AND s.slot > 3) = '{10}';
+    ASSERT pg_temp.pop('surplus', 10) = 0, 'the lease above the limit still counts';
+    PERFORM queen.set_group_controls_v1('surplus', 'g', '{"maxConcurrency": 10}');
+    ASSERT pg_temp.pop('surplus', 10) = 7, 'deleted slots can be used again';
+END $$;
+
 DO $$
 BEGIN
     PERFORM pg_temp.fill('b.slots', 30, 1);

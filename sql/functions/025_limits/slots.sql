@@ -137,6 +137,28 @@ BEGIN
     RETURN v_slots;
 END $$;
 
+/*
+ * Deletes the slots above the limit whose leases are gone, because every pop examines all of those. A limit that is set
+ * during a backlog can leave thousands.
+ *
+ * Locks:     those slots, FOR UPDATE SKIP LOCKED. If the limit is raised, they are withheld until the transaction ends.
+ */
+CREATE OR REPLACE FUNCTION queen._delete_surplus_slots(r_controls queen.group_controls) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    DELETE FROM queen.group_slots s
+    WHERE s.ctid = ANY (ARRAY(
+        SELECT x.ctid FROM queen._slot_holders(r_controls.queue_id, r_controls.consumer_group) l
+        CROSS JOIN LATERAL (
+            SELECT y.ctid FROM queen.group_slots y
+            WHERE y.queue_id = r_controls.queue_id AND y.consumer_group = r_controls.consumer_group AND y.slot = l.slot
+              AND y.partition_id = l.partition_id AND y.lease_id = l.lease_id -- a pop under another limit may refill it
+              AND l.expires_at IS NULL
+            FOR UPDATE SKIP LOCKED
+        ) x
+        WHERE l.slot > r_controls.max_concurrency));
+END $$;
+
 -- Records the leases of a pop in slots that _lock_slots has returned.
 CREATE OR REPLACE FUNCTION queen._fill_slots(
     r_controls queen.group_controls,
@@ -151,4 +173,11 @@ BEGIN
            unnest(p_partition_ids), unnest(p_lease_ids), clock_timestamp()
     ON CONFLICT (queue_id, consumer_group, slot) DO UPDATE
     SET partition_id = excluded.partition_id, lease_id = excluded.lease_id, leased_at = excluded.leased_at;
+    IF EXISTS (
+        SELECT FROM queen.group_slots s
+        WHERE s.queue_id = r_controls.queue_id AND s.consumer_group = r_controls.consumer_group
+          AND s.slot > r_controls.max_concurrency
+    ) THEN
+        PERFORM queen._delete_surplus_slots(r_controls);
+    END IF;
 END $$;
