@@ -46,3 +46,24 @@ func TestOnlyFrequentCompletionsThatNothingWaitsForLinger(t *testing.T) {
 		})
 	}
 }
+
+func TestCompletionsThatLingerAfterARequestAreSentToo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorker(context.Background(), nil, "q", Consumer{Lease: time.Minute})
+		defer w.stop()
+		defer w.cancel()
+		w.controls.readAt = time.Now()
+		for range 2 {
+			now := time.Now()
+			w.acker.completions = [...]time.Time{now, now, now}
+			l := newLease([]rest.PoppedMessage{{Unordered: new(true), DeliveryAttempt: 1}}, &rest.PopResponse{}, false, now)
+			l.state, l.completed = leaseFinished, 1
+			w.acker.submit(l)
+			require.False(t, isClosed(w.acker.wake))
+			time.Sleep(ackLinger)
+			synctest.Wait()
+			require.True(t, isClosed(w.acker.wake))
+			require.Len(t, w.acker.collect(), 1)
+		}
+	})
+}

@@ -102,3 +102,16 @@ func TestJobsForOnePopEndTheIdleWaitOfTheOther(t *testing.T) {
 		require.True(t, isClosed(resumed))
 	})
 }
+
+func TestAPopThatOnlyReadsTheControlsLeavesNothingRequested(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorker(t.Context(), lateResponse(`{"maxConcurrency": 32}`).client(t), "q", Consumer{Concurrency: 10})
+		defer w.cancel()
+		defer w.stop()
+		w.scheduler.pace.ahead = 2000
+		w.fetcher.inFlight, w.fetcher.requested, w.fetcher.backlog = 2, 1800, true
+		w.fetcher.fetch(t.Context(), popSize{leases: 800})
+		require.Equal(t, []int{1, 1000}, []int{w.fetcher.inFlight, w.fetcher.requested})
+		require.Zero(t, w.fetcher.plan(), "the new limit allows no second pop")
+	})
+}
