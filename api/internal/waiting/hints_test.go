@@ -160,3 +160,21 @@ func TestAWrongHintHidesNoPush(t *testing.T) {
 		require.LessOrEqual(t, time.Since(pushed), PollInterval+time.Millisecond)
 	})
 }
+
+// The feed passes such a push on like one from elsewhere, because only it has the partition's real name.
+func TestAnOwnSpreadPushRequestsNoHintsForAPopOfItsPartition(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 0)
+		defer s.stop()
+		p := s.db.addPartition("a")
+		received := s.waitLater(onePartition("a", p.name, "g"))
+		s.waitLater(wholeQueue("idle", "g"))
+		time.Sleep(time.Second + time.Millisecond)
+		s.db.locked(func() { s.db.push(p) })
+		s.Written(queueKey("a"), "Default", p.id, 0)
+		require.Len(t, <-received, 1)
+		time.Sleep(time.Second)
+		require.Zero(t, s.db.hintsWanted.Load())
+	})
+}
