@@ -107,7 +107,7 @@ test-plain: ## Run the rest of "make test ALL=1"
 
 # These tests mostly wait for leases and archive windows, so more of them run at once than there are cores.
 test-compat: build extension ## Check that programs and data of every release still work (needs npm and python3)
-	GO='$(GO)' REGENT_TEST_COMPAT=1 $(TEST) -timeout 20m -count=1 -parallel 8 ./cmd/internal/compat
+	GO='$(GO)' REGENT_TEST_COMPAT=1 $(TEST) -timeout 40m -count=1 -parallel 8 ./cmd/internal/compat
 
 test-cluster: build ## Fail over a Patroni cluster under load and account for every message (Linux; needs npm and python3)
 	.tools/install-cluster

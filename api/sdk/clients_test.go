@@ -200,7 +200,7 @@ func (c *toolChain) isBuilt() bool {
 
 // try runs a command, and adds its output to an error.
 func (c *toolChain) try(command []string) error {
-	ctx, cancel := context.WithTimeout(context.Background(), 8*time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), 25*time.Minute) // a first download can take ten
 	defer cancel()
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Dir = c.dir
