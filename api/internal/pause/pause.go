@@ -43,9 +43,11 @@ type Flags struct {
 	push, pop atomic.Bool
 	expires   atomic.Int64 // Unix nanoseconds
 	reading   singleflight.Group
+	reads     atomic.Uint64 // numbers the reads in the order in which they begin
 
-	mu        sync.Mutex      // keeps unchanged together with the flags that it belongs to
-	unchanged <-chan struct{} // from before their read, or nil
+	mu        sync.Mutex      // keeps these fields together with the flags that they belong to
+	applied   uint64          // the number of their read
+	unchanged <-chan struct{} // from before that read, or nil
 }
 
 // New returns flags that are read on first use.
@@ -84,11 +86,10 @@ func (f *Flags) isUnchanged() bool {
 // Set changes the flags for all servers. A nil argument leaves its flag unchanged.
 func (f *Flags) Set(ctx context.Context, push, pop *bool) error {
 	return f.pool.Write(ctx, func(ctx context.Context, q db.Querier) error {
-		row, err := q.SetMaintenance(ctx, push, pop)
-		if err == nil {
-			f.apply(row, nil)
+		if _, err := q.SetMaintenance(ctx, push, pop); err != nil {
+			return err
 		}
-		return err
+		return f.readOn(ctx, q, nil) // the change's own result could be older than that of a concurrent change
 	})
 }
 
@@ -120,7 +121,10 @@ func (f *Flags) Read(ctx context.Context) error {
 	err := f.pool.Call(ctx, func(running context.Context, q db.Querier) error {
 		running, cancel := context.WithDeadline(running, until)
 		defer cancel()
-		return f.readOn(running, q)
+		if err := f.hooks.BeforeRead(running, q); err != nil {
+			return err
+		}
+		return f.readOn(running, q, f.hooks.Unchanged())
 	})
 	if err != nil {
 		f.hooks.ReadFailed(began)
@@ -128,22 +132,23 @@ func (f *Flags) Read(ctx context.Context) error {
 	return err
 }
 
-func (f *Flags) readOn(ctx context.Context, q db.Querier) error {
-	if err := f.hooks.BeforeRead(ctx, q); err != nil {
-		return err
-	}
-	unchanged := f.hooks.Unchanged()
+func (f *Flags) readOn(ctx context.Context, q db.Querier, unchanged <-chan struct{}) error {
+	read := f.reads.Add(1)
 	row, err := q.GetMaintenance(ctx)
 	if err == nil {
-		f.apply(row, unchanged)
+		f.apply(row, read, unchanged)
 	}
 	return err
 }
 
-func (f *Flags) apply(row db.MaintenanceRow, unchanged <-chan struct{}) {
+// apply stores the result of a read, unless a read that began later has already ended.
+func (f *Flags) apply(row db.MaintenanceRow, read uint64, unchanged <-chan struct{}) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.unchanged = unchanged
+	if read < f.applied {
+		return
+	}
+	f.applied, f.unchanged = read, unchanged
 	f.ExpireAfter(MaxAge)
 	if f.push.Swap(row.PushPaused) != row.PushPaused {
 		f.log.Info("push maintenance changed", "enabled", row.PushPaused)

@@ -149,7 +149,11 @@ func (in *installation) releaseBehindScan() {
 }
 
 func (in *installation) spoolMessages() {
-	in.request("POST", "/system/maintenance", `{"enabled":true}`)
+	// After a change over HTTP, a released server's periodic read can briefly restore the old value, so wait for that read.
+	in.exec(`SELECT queen.set_maintenance_v1(p_push_paused => true)`)
+	await(in.t, "paused pushes", func() bool {
+		return strings.Contains(in.request("GET", "/system/shared-state", ""), `"maintenance_mode":true`)
+	})
 	spooled := in.request("POST", "/push", `{"items":[{"queue":"vault","payload":"spooled"},
 		{"queue":"late","payload":1.50},{"queue":"late","payload":2,"transactionId":"two"}]}`)
 	require.Equal(in.t, 3, strings.Count(spooled, `"buffered"`))
