@@ -61,4 +61,16 @@ func TestSlowReadDoesNotUndoALaterChange(t *testing.T) {
 	}
 	require.NoError(t, flags.Read(ctx))
 	require.False(t, flags.PushPaused(), "this server has seen that another one resumed pushes")
+
+	next <- func() { require.NoError(t, flags.Set(ctx, new(false), nil)) }
+	require.NoError(t, flags.Set(ctx, new(true), nil))
+	require.False(t, flags.PushPaused(), "the later of two changes holds")
+
+	next <- func() {
+		_, err := conns.Exec(ctx, `ALTER FUNCTION queen.get_maintenance_v1 RENAME TO unavailable`)
+		require.NoError(t, err)
+	}
+	require.NoError(t, flags.Set(ctx, new(true), nil))
+	require.True(t, flags.PushPaused(), "a change holds even if it cannot be read back")
+	require.Error(t, flags.Read(ctx))
 }

@@ -86,10 +86,12 @@ func (f *Flags) isUnchanged() bool {
 // Set changes the flags for all servers. A nil argument leaves its flag unchanged.
 func (f *Flags) Set(ctx context.Context, push, pop *bool) error {
 	return f.pool.Write(ctx, func(ctx context.Context, q db.Querier) error {
-		if _, err := q.SetMaintenance(ctx, push, pop); err != nil {
-			return err
+		row, err := q.SetMaintenance(ctx, push, pop)
+		// A concurrent change may have outdated row, so read again. If that fails, the change has still committed.
+		if err == nil && f.readOn(ctx, q, nil) != nil {
+			f.apply(row, f.reads.Add(1), nil)
 		}
-		return f.readOn(ctx, q, nil) // the change's own result could be older than that of a concurrent change
+		return err
 	})
 }
 
