@@ -326,10 +326,9 @@ func (r *modelRun) afterPop(q *modelQueue, a modelPop, open map[string]bool, all
 		if !open[name] {
 			continue
 		}
-		if a.part == nil && p.cursors[a.group] == nil && p.logStart > p.head() {
-			continue // a search passes over an emptied partition without a cursor
-		}
-		if all {
+		// A pop visits an emptied partition without a cursor only if the group listed it while it had messages.
+		mayPass := p.cursors[a.group] == nil && p.logStart > p.head()
+		if all && !mayPass {
 			first, _, _ := p.deliver(a.group, a.wish, 1, true)
 			require.Less(r.t, first, int64(0), "%s had something to deliver", name)
 			continue
