@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/loopback"
 )
 
 // TestNextJS follows the guide for Next.js with the packages that .tools/test-dist has built.
@@ -46,10 +47,7 @@ func TestNextJS(t *testing.T) {
 	require.NotContains(t, strings.ToLower(out), "warning")
 	require.NoFileExists(t, filepath.Join(deployed, ".next/standalone/tasks.ts"), "the build has traced the whole project")
 
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	address := listener.Addr().String()
-	require.NoError(t, listener.Close())
+	address := loopback.Address(t)
 	_, port, _ := net.SplitHostPort(address)
 	enqueue = strings.Replace(enqueue, "localhost:3000", address, 1)
 	database := dbtest.NewEmpty(t)

@@ -66,8 +66,8 @@ func runDjango(t *testing.T, database *dbtest.Database, environment string, vari
 	cmd := exec.CommandContext(ctx, strings.TrimSpace(string(interpreter)), append([]string{"-m", "unittest"}, tests...)...)
 	cmd.Dir = filepath.Join(client, "test", "django_app")
 	// Without bytecode, each command would compile Django again.
-	cmd.Env = clientEnv(append(variables, "DATABASE_URL="+f.databaseURL(), "REGENT_BIN="+program, "PYTHONPATH="+client,
-		"PYTHONDONTWRITEBYTECODE=")...)
+	cmd.Env = clientEnv(append(variables, "DATABASE_URL="+f.databaseURL(), "REGENT_BIN="+program,
+		"PYTHONPATH="+client+":"+filepath.Join(client, "test"), "PYTHONDONTWRITEBYTECODE=")...)
 	out, err := cmd.CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	t.Logf("%s", out)

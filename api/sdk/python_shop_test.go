@@ -2,12 +2,11 @@ package sdk
 
 import (
 	"context"
-	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -16,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/loopback"
 	"regent.local/regent/db/dbtest/prerequisite"
 )
 
@@ -77,14 +77,7 @@ func newShop(t *testing.T) *shop {
 	out, err := copying.CombinedOutput()
 	require.NoError(t, err, "%s", out)
 
-	var ports []string
-	for _, port := range []string{"6632", "8000"} {
-		listener, err := net.Listen("tcp", "127.0.0.1:0")
-		require.NoError(t, err)
-		defer listener.Close()
-		ports = append(ports, port, fmt.Sprint(listener.Addr().(*net.TCPAddr).Port))
-	}
-	s.ports = strings.NewReplacer(ports...)
+	s.ports = strings.NewReplacer("6632", strconv.Itoa(loopback.Port(t)), "8000", strconv.Itoa(loopback.Port(t)))
 	return s
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"regent.local/regent/cmd/internal/clitest"
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/loopback"
 )
 
 func TestDevKeepsItsConnectionStringWithAFixedPort(t *testing.T) {
@@ -19,7 +20,7 @@ func TestDevKeepsItsConnectionStringWithAFixedPort(t *testing.T) {
 	dir, err := clitest.NewDir()
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	other, err := net.Listen("tcp4", "127.0.0.1:0")
+	other, err := net.Listen("tcp4", loopback.Address(t))
 	require.NoError(t, err)
 	defer other.Close()
 	port := strconv.Itoa(other.Addr().(*net.TCPAddr).Port)

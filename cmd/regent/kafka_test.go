@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"net"
 	"os"
 	"os/exec"
@@ -14,12 +13,13 @@ import (
 	"regent.local/regent/cmd/internal/clitest"
 	"regent.local/regent/cmd/internal/term"
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/loopback"
 )
 
 func TestOnlyDevGoesOnWithoutItsKafkaPort(t *testing.T) {
 	dbtest.Slow(t)
 	t.Parallel()
-	address := fmt.Sprint("127.0.0.1:", quietPort(t))
+	address := loopback.Address(t)
 	program := func(args ...string) *exec.Cmd {
 		cmd := clitest.Program(t, append(args, "--port", "0")...)
 		cmd.Env = append(cmd.Env, "REGENT_KAFKA_PORT="+address[len("127.0.0.1:"):])

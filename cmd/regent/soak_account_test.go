@@ -27,6 +27,7 @@ import (
 	"regent.local/regent/cmd/internal/clitest"
 	"regent.local/regent/cmd/internal/daemon"
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/loopback"
 )
 
 // The retention soak pushes to queues with every deletion rule while the server and PostgreSQL are
@@ -128,7 +129,7 @@ func newAccountSoak(t *testing.T, plan accountPlan) *accountSoak {
 	t.Helper()
 	root, err := clitest.NewDir()
 	require.NoError(t, err)
-	s := &accountSoak{t: t, plan: plan, dir: filepath.Join(root, "data"), port: quietPort(t), queues: plan.queues(),
+	s := &accountSoak{t: t, plan: plan, dir: filepath.Join(root, "data"), port: loopback.Port(t), queues: plan.queues(),
 		got: map[string]map[string]bool{}, notified: map[string]int{}}
 	t.Cleanup(func() {
 		if s.server != nil {

@@ -21,6 +21,7 @@ import (
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/clitest"
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/loopback"
 )
 
 // The soak of two servers that share a PostgreSQL through a pooler in transaction
@@ -86,7 +87,7 @@ func newPairSoak(t *testing.T, plan soakPlan, lasts, pause time.Duration) *pairS
 	s.dsn = fmt.Sprintf("host=%s port=%d user=%s dbname=%s", target.Host, target.Port, target.User, target.Database)
 	s.pooler = dbtest.StartPooler(t, target)
 	for i := range s.pair {
-		s.ports[i] = quietPort(t)
+		s.ports[i] = loopback.Port(t)
 		s.serve(i)
 		t.Cleanup(func() { endServer(s.pair[i]) })
 	}

@@ -7,14 +7,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math/rand/v2"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -28,6 +25,7 @@ import (
 	"regent.local/regent/cmd/internal/ingest"
 	"regent.local/regent/cmd/internal/term"
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/loopback"
 )
 
 // The soak: one push and four consumers work on a server that is killed again
@@ -111,7 +109,7 @@ func newSoak(t *testing.T, plan soakPlan) *soak {
 	root, err := clitest.NewDir()
 	require.NoError(t, err)
 	s := &soak{t: t, plan: plan, dir: filepath.Join(root, "data"), file: filepath.Join(root, "events.ndjson"),
-		port: quietPort(t), pushed: make(chan struct{}),
+		port: loopback.Port(t), pushed: make(chan struct{}),
 		groups: []*soakGroup{{name: "billing"}, {name: "search"}}}
 	s.url = fmt.Sprintf("http://127.0.0.1:%d", s.port)
 	t.Cleanup(func() {
@@ -120,28 +118,6 @@ func newSoak(t *testing.T, plan soakPlan) *soak {
 	})
 	require.NoError(t, writeEvents(s.file, plan.events))
 	return s
-}
-
-// quietPorts are the ports already assigned to tests.
-var quietPorts sync.Map
-
-// quietPort returns a free port outside the ephemeral range, so that a client cannot connect to
-// itself while the server is down.
-func quietPort(t *testing.T) int {
-	t.Helper()
-	for range 100 {
-		port := 20_000 + rand.IntN(10_000)
-		if _, given := quietPorts.LoadOrStore(port, true); given {
-			continue
-		}
-		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
-		if err == nil {
-			require.NoError(t, l.Close())
-			return port
-		}
-	}
-	t.Fatal("no free port")
-	return 0
 }
 
 func (s *soak) run() {

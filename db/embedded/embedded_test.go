@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
+	"regent.local/regent/db/dbtest/loopback"
 	"regent.local/regent/db/dbtest/prerequisite"
 )
 
@@ -179,7 +180,7 @@ func TestLostPasswordFileIsReplaced(t *testing.T) {
 
 func TestKilledPostgresIsReportedAndRecovers(t *testing.T) {
 	t.Parallel()
-	o := Options{DataDir: newDir(t), TCP: true, Durable: true}
+	o := Options{DataDir: newDir(t), TCP: true, Durable: true, PreferPort: loopback.Port(t)}
 	first := startServer(t, o)
 	writeMarker(t, first.DSN())
 	pf, err := readPIDFile(filepath.Join(o.DataDir, "pg"))
@@ -204,7 +205,6 @@ func TestKilledPostgresIsReportedAndRecovers(t *testing.T) {
 	require.ErrorContains(t, first.Err(), "killed")
 	defer func() { <-busy }()
 
-	o.PreferPort = first.Port()
 	second := startServer(t, o)
 	require.Equal(t, "kept", readMarker(t, second))
 	require.Equal(t, first.DSN(), second.DSN(), "clients find it again")
@@ -223,7 +223,7 @@ func TestPreferredPortThatIsTaken(t *testing.T) {
 
 func TestFixedPort(t *testing.T) {
 	t.Parallel()
-	other, err := net.Listen("tcp4", "127.0.0.1:0")
+	other, err := net.Listen("tcp4", loopback.Address(t))
 	require.NoError(t, err)
 	defer func() { _ = other.Close() }()
 	o := Options{DataDir: newDir(t), TCP: true, Port: other.Addr().(*net.TCPAddr).Port}

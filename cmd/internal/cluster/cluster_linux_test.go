@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/loopback"
 )
 
 // server is a Regent server that keeps its address across restarts.
@@ -25,7 +26,7 @@ type server struct {
 }
 
 func newServer(t *testing.T, name string, settings ...string) *server {
-	return &server{newProcess(t, name), name, reserveAddress(t), settings}
+	return &server{newProcess(t, name), name, loopback.Address(t), settings}
 }
 
 func (s *server) start(binary, dsn string, flags ...string) {

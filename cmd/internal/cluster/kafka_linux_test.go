@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/loopback"
 )
 
 // broker is a server that listens for Kafka clients.
@@ -91,8 +92,8 @@ func deployKafka(t *testing.T, seeds *rand.Rand) *kafkaDeployment {
 		direct = strings.Replace(direct, n.Address, forward(t, func() []string { return []string{n.Address} }, d.network.relay), 1)
 	}
 	d.brokers = []*broker{
-		{newServer(t, "direct"), reserveAddress(t), direct},
-		{newServer(t, "pooled", "REGENT_EXEC_MODE=cache_describe", "REGENT_LISTEN="+d.dsn), reserveAddress(t), pooler.DSN("postgres")},
+		{newServer(t, "direct"), loopback.Address(t), direct},
+		{newServer(t, "pooled", "REGENT_EXEC_MODE=cache_describe", "REGENT_LISTEN="+d.dsn), loopback.Address(t), pooler.DSN("postgres")},
 	}
 	d.proxy = startKafkaProxy(t, newKafkaLedger(t), fork(seeds), d.brokers[0].kafkaAddress, d.brokers[1].kafkaAddress)
 	for _, b := range d.brokers {

@@ -20,6 +20,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/db/dbtest/loopback"
 	"regent.local/regent/db/embedded"
 )
 
@@ -81,7 +82,7 @@ type cluster struct {
 }
 
 func startEtcd(t *testing.T) string {
-	address, peer := reserveAddress(t), "http://"+reserveAddress(t)
+	address, peer := loopback.Address(t), "http://"+loopback.Address(t)
 	newProcess(t, "etcd").launch(nil, "etcd", "--name=etcd", "--data-dir=data", "--enable-v2",
 		"--listen-client-urls=http://"+address, "--advertise-client-urls=http://"+address,
 		"--listen-peer-urls="+peer, "--initial-advertise-peer-urls="+peer, "--initial-cluster=etcd="+peer)
@@ -95,7 +96,7 @@ func startCluster(t *testing.T) *cluster {
 	require.NoError(t, err)
 	var hosts []string
 	for _, name := range []string{"a", "b", "c"} {
-		n := &node{process: newProcess(t, name), Name: name, API: reserveAddress(t), Address: reserveAddress(t),
+		n := &node{process: newProcess(t, name), Name: name, API: loopback.Address(t), Address: loopback.Address(t),
 			Etcd: etcd, BinDir: binDir, Password: password}
 		var config bytes.Buffer
 		require.NoError(t, template.Must(template.ParseFiles(root+"/testdata/cluster/patroni.yaml")).Execute(&config, n))

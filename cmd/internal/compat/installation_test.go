@@ -3,7 +3,6 @@ package compat
 import (
 	"encoding/json"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -19,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/loopback"
 )
 
 // installation is a database with the files and settings of its server and command-line client.
@@ -31,15 +31,8 @@ type installation struct {
 
 func newInstallation(t *testing.T, dsn string) *installation {
 	t.Helper()
-	return &installation{t: t, conn: connect(t, dsn), dsn: dsn, dir: t.TempDir(), port: freePort(t), kafkaPort: freePort(t)}
-}
-
-func freePort(t *testing.T) string {
-	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	defer listener.Close()
-	return strconv.Itoa(listener.Addr().(*net.TCPAddr).Port)
+	return &installation{t: t, conn: connect(t, dsn), dsn: dsn, dir: t.TempDir(),
+		port: strconv.Itoa(loopback.Port(t)), kafkaPort: strconv.Itoa(loopback.Port(t))}
 }
 
 // install returns a new installation of r with an administrator's API key.

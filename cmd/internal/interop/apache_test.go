@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest/loopback"
 )
 
 // apacheSettings has the node id and the defaults of Regent.
@@ -42,9 +44,9 @@ initial.broker.registration.timeout.ms=300000
 
 // startApache starts an Apache Kafka that accepts key as a password.
 func startApache(t *testing.T, key string) broker {
-	b, dir := broker{freeAddress(), freeAddress(), key}, t.TempDir()
+	b, dir := broker{loopback.Address(t), loopback.Address(t), key}, t.TempDir()
 	settings := filepath.Join(dir, "server.properties")
-	require.NoError(t, os.WriteFile(settings, fmt.Appendf(nil, apacheSettings, b.open, b.sasl, freeAddress(), key, dir+"/data"), 0o600))
+	require.NoError(t, os.WriteFile(settings, fmt.Appendf(nil, apacheSettings, b.open, b.sasl, loopback.Address(t), key, dir+"/data"), 0o600))
 	run(t, "", nil, java("", "kafka.tools.StorageTool", "format", "-t", "cmVnZW50LW9yYWNsZS0wMQ", "-c", settings, "--feature", "share.version=0")...)
 	apache := start(t, nil, java("", "kafka.Kafka", settings)...)
 	for _, address := range []string{b.open, b.sasl} {

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest/loopback"
 )
 
 const connectSettings = `bootstrap.servers=%s
@@ -26,7 +28,7 @@ offset.flush.interval.ms=500
 
 // testConnect has a distributed worker copy a file to a topic, in transactions, and from there to another file.
 func testConnect(t *testing.T, r *installation) {
-	dir, address := t.TempDir(), freeAddress()
+	dir, address := t.TempDir(), loopback.Address(t)
 	settings, in, out := filepath.Join(dir, "connect.properties"), filepath.Join(dir, "in"), filepath.Join(dir, "out")
 	require.NoError(t, os.WriteFile(settings, fmt.Appendf(nil, connectSettings, r.open, address), 0o600))
 	source, err := os.Create(in)

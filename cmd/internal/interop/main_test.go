@@ -8,13 +8,11 @@ import (
 	"crypto/x509/pkix"
 	"encoding/json"
 	"encoding/pem"
-	"fmt"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -24,6 +22,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/db/dbtest/loopback"
 )
 
 // patience ends a wait only if something hangs.
@@ -66,7 +65,7 @@ type installation struct {
 }
 
 func startRegent(t *testing.T) *installation {
-	r := &installation{broker: broker{open: freeAddress(), sasl: freeAddress()}, tls: strings.Replace(freeAddress(), "127.0.0.1", "localhost", 1)}
+	r := &installation{broker: broker{open: loopback.Address(t), sasl: loopback.Address(t)}, tls: strings.Replace(loopback.Address(t), "127.0.0.1", "localhost", 1)}
 	var err error
 	r.bin, err = filepath.Abs("../../../bin")
 	require.NoError(t, err)
@@ -118,18 +117,6 @@ func writeCertificate(t *testing.T) string {
 	require.NoError(t, os.WriteFile(path, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: public}), 0o600))
 	require.NoError(t, os.WriteFile(path+".key", pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private}), 0o600))
 	return path
-}
-
-var usedPorts atomic.Int32
-
-// freeAddress returns a port below those that the kernel assigns, so that no connection takes it before it is used.
-func freeAddress() string {
-	for {
-		address := fmt.Sprint("127.0.0.1:", 23500+(os.Getpid()*10+int(usedPorts.Add(1)))%500)
-		if listener, err := net.Listen("tcp", address); err == nil && listener.Close() == nil {
-			return address
-		}
-	}
 }
 
 func manual(t *testing.T, path string) string {

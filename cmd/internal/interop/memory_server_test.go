@@ -20,6 +20,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	saslplain "github.com/twmb/franz-go/pkg/sasl/plain"
 	"go.yaml.in/yaml/v3"
+
+	"regent.local/regent/db/dbtest/loopback"
 )
 
 // pod is a server with the arguments, environment and memory limit of docs/deploy/kubernetes.yaml, and an empty database.
@@ -55,9 +57,9 @@ func readManifest(t *testing.T) container {
 }
 
 func startPod(t *testing.T, r *installation) *pod {
-	manifest, program, web := readManifest(t), filepath.Join(r.bin, "regent"), freeAddress()
+	manifest, program, web := readManifest(t), filepath.Join(r.bin, "regent"), loopback.Address(t)
 	require.Equal(t, "1Gi", manifest.Resources.Limits.Memory)
-	p := &pod{address: freeAddress(), limit: 1 << 30}
+	p := &pod{address: loopback.Address(t), limit: 1 << 30}
 	r.exec(t, "CREATE DATABASE pod")
 	dsn := r.dsn + "&dbname=pod"
 

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/loopback"
 )
 
 // singleBroker lets MirrorMaker create topics in a Kafka cluster of one broker. Regent accepts the defaults.
@@ -145,7 +146,7 @@ func testExactlyOnceMirror(t *testing.T, settings, page string, f flow) {
 	const complaint = "RecordMetadata has no offset"
 	require.Contains(t, page, complaint)
 	mirror := startMirror(t, settings+fmt.Sprintf(
-		"new.exactly.once.source.support=enabled\ndedicated.mode.enable.internal.rest=true\nlisteners=http://%s\n", freeAddress()))
+		"new.exactly.once.source.support=enabled\ndedicated.mode.enable.internal.rest=true\nlisteners=http://%s\n", loopback.Address(t)))
 	f.awaitCopy(t, mirror)
 	f.checkCopy(t)
 	logged := regexp.MustCompile(" ERROR .*" + complaint + ".* orders")

@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/db/dbtest/loopback"
 	"regent.local/regent/db/embedded"
 )
 
@@ -29,12 +30,12 @@ type replicated struct {
 }
 
 func startReplicated(t *testing.T) *replicated {
-	r := &replicated{installation: &installation{broker: broker{open: freeAddress()}}, standbyAddress: freeAddress()}
+	r := &replicated{installation: &installation{broker: broker{open: loopback.Address(t)}}, standbyAddress: loopback.Address(t)}
 	var err error
 	r.dir, err = clitest.NewDir()
 	require.NoError(t, err)
 	t.Cleanup(func() { os.RemoveAll(r.dir) })
-	r.primary = r.startPostgres(t, "primary", freeAddress())
+	r.primary = r.startPostgres(t, "primary", loopback.Address(t))
 	dsn, err := url.Parse(r.primary.DSN())
 	require.NoError(t, err)
 	dsn.Host, dsn.RawQuery = dsn.Host+","+r.standbyAddress, dsn.RawQuery+"&target_session_attrs=read-write"

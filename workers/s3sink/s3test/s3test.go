@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest/loopback"
 )
 
 // Made-up credentials of the test server.
@@ -46,12 +48,9 @@ func Bucket(t *testing.T) *Destination {
 	if os.Getenv("REGENT_TEST_S3_SERVER") == "" {
 		t.Skip("needs an S3 server: run make test-sink")
 	}
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	d := &Destination{Dir: filepath.Join(t.TempDir(), "archive"), address: listener.Addr().String()}
+	d := &Destination{Dir: filepath.Join(t.TempDir(), "archive"), address: loopback.Address(t)}
 	d.Env = Env("http://" + d.address)
 	require.NoError(t, os.Mkdir(d.Dir, 0o750))
-	require.NoError(t, listener.Close())
 	d.Start(t)
 	t.Cleanup(d.Stop)
 	return d

@@ -17,6 +17,7 @@ import (
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
+	"regent.local/regent/db/dbtest/loopback"
 )
 
 func TestMain(m *testing.M) { apitest.Main(m) }
@@ -30,7 +31,7 @@ type broker struct {
 
 func newBroker(t *testing.T, change ...func(*api.Config)) *broker {
 	t.Helper()
-	return listen(apitest.NewServer(t, change...), "127.0.0.1:0")
+	return listen(apitest.NewServer(t, change...), loopback.Address(t))
 }
 
 func listen(ts *apitest.Server, address string) *broker {

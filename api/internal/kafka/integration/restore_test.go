@@ -13,6 +13,7 @@ import (
 
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/loopback"
 	"regent.local/regent/db/dbtest/prerequisite"
 	"regent.local/regent/db/embedded"
 	"regent.local/regent/db/migrate"
@@ -107,7 +108,7 @@ func TestClientsNoticeTheRecoveryOfAPhysicalBackup(t *testing.T) {
 	}
 	server, database := start("live")
 	require.NoError(t, migrate.Up(t.Context(), database.DSN, apitest.Log()))
-	b := listen(apitest.NewServerOn(t, database), "127.0.0.1:0")
+	b := listen(apitest.NewServerOn(t, database), loopback.Address(t))
 	requireSafeRestore(t, b, func() (*broker, func() *dbtest.Database) {
 		b.stop()
 		require.NoError(t, server.Stop(t.Context()))

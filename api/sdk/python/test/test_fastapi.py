@@ -5,7 +5,6 @@ import os
 import re
 import shutil
 import signal
-import socket
 import subprocess
 import sys
 import tempfile
@@ -16,6 +15,7 @@ from typing import ClassVar
 
 import httpx
 import psycopg
+from loopback import reserve_port
 from patience import PATIENCE, eventually
 
 from regent import JobHandle, Regent
@@ -38,8 +38,7 @@ class Sites(unittest.TestCase):
     def setUp(self) -> None:
         self.directory = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.log = self.directory / "log"
-        with socket.create_server(("127.0.0.1", 0)) as listener:
-            self.port = str(listener.getsockname()[1])
+        self.port = str(reserve_port(self))
         path = [os.path.dirname(sys.executable), os.path.dirname(os.environ["REGENT_BIN"]), os.environ["PATH"]]
         self.environment = os.environ | {"PATH": ":".join(path), "PYTHONPATH": str(self.installed), "QUEUE": self.id()}
         self.regent = self.enterContext(Regent(os.environ["REGENT_URL"]))

@@ -4,7 +4,6 @@ import contextlib
 import json
 import os
 import re
-import socket
 import subprocess
 import sys
 import tempfile
@@ -19,6 +18,7 @@ from urllib.parse import urlencode
 import django
 import httpx
 from django.db.backends.postgresql.base import Database
+from loopback import reserve_port
 
 HERE = Path(__file__).parent.resolve()
 TIME_LIMIT = 300
@@ -97,8 +97,7 @@ class ProjectTest(unittest.TestCase):
 
     def serve(self, *command: str, **variables: str) -> httpx.Client:
         """Start a web server whose last argument is its address."""
-        with socket.create_server(("127.0.0.1", 0)) as listener:
-            address = f"127.0.0.1:{listener.getsockname()[1]}"
+        address = f"127.0.0.1:{reserve_port(self)}"
         self.start(*command, address, **variables)
         client = self.enterContext(httpx.Client(base_url=f"http://{address}", timeout=TIME_LIMIT, verify=False))
 
