@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/loopback"
 	"regent.local/regent/db/embedded"
 )
 
@@ -27,11 +28,10 @@ func TestDjangoInProduction(t *testing.T) {
 			dir, err := os.MkdirTemp("", "regent-production-") // the path of a socket must be short
 			require.NoError(t, err)
 			t.Cleanup(func() { assert.NoError(t, os.RemoveAll(dir)) })
-			options := embedded.Options{DataDir: dir, TCP: true, Durable: true}
+			options := embedded.Options{DataDir: dir, TCP: true, Port: loopback.Port(t), Durable: true}
 			server, err := embedded.Start(t.Context(), options)
 			require.NoError(t, err)
 			t.Cleanup(func() { assert.NoError(t, server.Stop(context.Background())) })
-			options.Port = server.Port()
 			restarter := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
 				assert.NoError(t, server.Stop(t.Context()))
 				if restarted, err := embedded.Start(t.Context(), options); assert.NoError(t, err) {
