@@ -67,10 +67,18 @@ func TestSlowReadDoesNotUndoALaterChange(t *testing.T) {
 	require.False(t, flags.PushPaused(), "the later of two changes holds")
 
 	next <- func() {
+		require.NoError(t, flags.Set(ctx, nil, new(false)))
 		_, err := conns.Exec(ctx, `ALTER FUNCTION queen.get_maintenance_v1 RENAME TO unavailable`)
 		require.NoError(t, err)
 	}
 	require.NoError(t, flags.Set(ctx, new(true), nil))
 	require.True(t, flags.PushPaused(), "a change holds even if it cannot be read back")
+	require.False(t, flags.PopPaused(), "and so does a later change of the other flag")
 	require.Error(t, flags.Read(ctx))
+
+	_, err = conns.Exec(ctx, `ALTER FUNCTION queen.unavailable RENAME TO get_maintenance_v1;
+		SELECT queen.set_maintenance_v1(p_push_paused => false)`)
+	require.NoError(t, err)
+	flags.Refresh(ctx)
+	require.False(t, flags.PushPaused(), "the next request reads the flags again")
 }

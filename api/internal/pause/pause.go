@@ -3,6 +3,7 @@
 package pause
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"sync"
@@ -89,7 +90,9 @@ func (f *Flags) Set(ctx context.Context, push, pop *bool) error {
 		row, err := q.SetMaintenance(ctx, push, pop)
 		// A concurrent change may have outdated row, so read again. If that fails, the change has still committed.
 		if err == nil && f.readOn(ctx, q, nil) != nil {
+			row.PushPaused, row.PopPaused = *cmp.Or(push, new(f.PushPaused())), *cmp.Or(pop, new(f.PopPaused()))
 			f.apply(row, f.reads.Add(1), nil)
+			f.Invalidate()
 		}
 		return err
 	})
