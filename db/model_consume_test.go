@@ -2,6 +2,7 @@ package db
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 )
 
@@ -318,8 +320,8 @@ func (r *modelRun) learnSubscription(a *modelPop) {
 	}
 }
 
-// afterPop updates the partitions that delivered nothing. A pop with spare capacity must have scanned all of them;
-// otherwise the database shows which ones it scanned.
+// afterPop updates the partitions that delivered nothing. A pop with spare capacity must have scanned all that have
+// messages or a cursor. For the others, the database shows which ones it scanned.
 func (r *modelRun) afterPop(q *modelQueue, a modelPop, open map[string]bool, all bool) {
 	for _, name := range sortedKeys(open) {
 		p := q.parts[name]
@@ -327,17 +329,18 @@ func (r *modelRun) afterPop(q *modelQueue, a modelPop, open map[string]bool, all
 			continue
 		}
 		// A pop visits an emptied partition without a cursor only if the group listed it while it had messages.
-		mayPass := p.cursors[a.group] == nil && p.logStart > p.head()
-		if all && !mayPass {
+		maySkip := p.cursors[a.group] == nil && p.logStart > p.head()
+		if all && !maySkip {
 			first, _, _ := p.deliver(a.group, a.wish, 1, true)
 			require.Less(r.t, first, int64(0), "%s had something to deliver", name)
 			continue
 		}
 		var committed int64
 		err := r.conn.QueryRow(r.ctx, "SELECT committed FROM queen.log_consumers WHERE partition_id = $1 AND consumer_group = $2", p.id, a.group).Scan(&committed)
-		if err != nil {
+		if errors.Is(err, pgx.ErrNoRows) {
 			continue // not scanned, no cursor
 		}
+		require.NoError(r.t, err)
 		c := p.contact(a.group, a.wish)
 		if committed != c.committed && p.logStart > p.head() {
 			c.committed = p.head() // advanced to the head

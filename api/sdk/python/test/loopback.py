@@ -1,4 +1,4 @@
-"""Reserves ports for servers that a test starts later."""
+"""Reserves ports for servers that a test starts later. They must set SO_REUSEADDR, as servers usually do."""
 
 import socket
 import unittest
