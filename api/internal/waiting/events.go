@@ -41,15 +41,15 @@ func (t *Tracker) Written(queue ident.QueueKey, partition string, id uuid.UUID, 
 	}
 }
 
-// writtenEarly applies a segment before the feed reports it. It returns false if the queue has no group.
+// writtenEarly applies a segment before the feed reports it. It returns false if the feed will not report it.
 func (t *Tracker) writtenEarly(queue ident.QueueKey, partition string, id uuid.UUID, endOffset int64) bool {
 	if t.byQueue[ident.QueueKey{Tenant: queue.Tenant, Queue: ident.DiscoveryQueue}] != nil {
 		t.feed.poke() // only the database knows the labels of the queue
 	}
 	sources := namedSources(queue, partition)
-	t.wakeReaders(sources[1], endOffset)
+	t.wakeReaders(sources[1], id, endOffset)
 	t.written(sources[:], id, endOffset)
-	return t.byQueue[queue] != nil
+	return t.feed.following
 }
 
 func (t *Tracker) written(sources []Source, id uuid.UUID, endOffset int64) {
@@ -77,8 +77,8 @@ func (t *Tracker) Released(group string, partition uuid.UUID, lease string, comp
 	}
 }
 
-// owners tells where the partitions that this server has delivered belong, because an ack has only their ids. It has a
-// lock of its own, which is never held together with the Tracker's.
+// owners tells where the partitions that this server has delivered belong, because acks and hints have only their ids. It
+// has a lock of its own, whose holder must not take the Tracker's.
 type owners struct {
 	mu         sync.RWMutex
 	partitions map[uuid.UUID]owner
@@ -92,22 +92,25 @@ type owner struct {
 
 // RecordOwner remembers that a pop from source has received rows.
 func (t *Tracker) RecordOwner(rows []db.SliceRow, source Source) {
-	o := &t.owners
+	for i := range rows {
+		t.owners.record(rows[i].PartitionID, rows[i].Partition, source)
+	}
+}
+
+func (o *owners) record(id uuid.UUID, partition string, source Source) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.partitions == nil || len(o.partitions) >= maxOwners {
 		o.partitions = map[uuid.UUID]owner{}
 	}
-	for i := range rows {
-		known, ok := o.partitions[rows[i].PartitionID]
-		if !ok || source.Queue != ident.DiscoveryQueue {
-			known.queue, known.partition = source.QueueKey, rows[i].Partition
-		}
-		if source.Queue == ident.DiscoveryQueue {
-			known.labels = source.Labels
-		}
-		o.partitions[rows[i].PartitionID] = known
+	known, ok := o.partitions[id]
+	if !ok || source.Queue != ident.DiscoveryQueue {
+		known.queue, known.partition = source.QueueKey, partition
 	}
+	if source.Queue == ident.DiscoveryQueue {
+		known.labels = source.Labels
+	}
+	o.partitions[id] = known
 }
 
 // Owner returns the queue of a partition, if known.

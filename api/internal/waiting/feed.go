@@ -220,17 +220,17 @@ func (t *Tracker) apply(c *db.ChangesRowV2) (found foundPushes) {
 			ownSpread := t.feed.isOwn(ownPartition{id, ident.DefaultPartition}, end) &&
 				len(t.bySource[named[1]])+len(t.readers[queue]) == 0
 			switch {
-			case ownSpread, t.feed.isOwn(ownPartition{id, name}, end):
+			case len(t.byQueue[queue])+len(t.readers[queue]) == 0, ownSpread, t.feed.isOwn(ownPartition{id, name}, end):
 			case t.feed.hinted[0][hint{id, end}], t.feed.hinted[1][hint{id, end}]:
 				t.noteForeign(hint{id, end})
 				found = max(found, hintedPushes)
-			case len(t.byQueue[queue])+len(t.readers[queue]) > 0:
+			default:
 				t.noteForeign(hint{id, end})
 				t.written(named[:], id, end)
 				found = newPushes
 			}
 			t.written(labelled[:], id, end)
-			t.wakeReaders(named[1], end)
+			t.wakeReaders(named[1], id, end)
 		case "lease":
 			for _, source := range append(named[:], labelled[:]...) {
 				if g := t.groups[Key{source, c.ConsumerGroups[i]}]; g != nil {

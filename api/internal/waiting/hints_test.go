@@ -1,6 +1,7 @@
 package waiting
 
 import (
+	"context"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -175,6 +176,72 @@ func TestAnOwnSpreadPushRequestsNoHintsForAPopOfItsPartition(t *testing.T) {
 		s.Written(queueKey("a"), "Default", p.id, 0)
 		require.Len(t, <-received, 1)
 		time.Sleep(time.Second)
+		require.Zero(t, s.db.hintsWanted.Load())
+	})
+}
+
+// fetch reads the next message like a Kafka consumer, which has no Reader between two requests. push is called while it
+// waits. The result is the time from then until the Reader is woken.
+func (s *testServer) fetch(t *testing.T, p *fakePartition, push func()) time.Duration {
+	r := s.NewReader()
+	defer r.Close()
+	r.Await(onePartition("a", p.name, "").Source, p.head+1)
+	idle, cancel := context.WithTimeout(t.Context(), 7*time.Millisecond)
+	defer cancel()
+	for idle.Err() == nil {
+		r.Wait(idle)
+	}
+	push()
+	pushed := time.Now()
+	wait, cancel := context.WithTimeout(t.Context(), time.Second)
+	defer cancel()
+	require.Len(t, r.Wait(wait), 1)
+	return time.Since(pushed)
+}
+
+func TestAHintWakesAReaderWithoutAReadOfTheFeed(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 0)
+		defer s.stop()
+		p := s.db.addPartition("a")
+		push := func() { s.db.locked(func() { s.db.push(p) }) }
+		pushAndHint := func() {
+			push()
+			s.Hinted(p.id, p.head)
+		}
+		s.fetch(t, p, push)
+		for range 200 {
+			s.fetch(t, p, pushAndHint)
+			time.Sleep(300 * time.Microsecond)
+		}
+		s.db.hintsWanted.Store(0)
+		calls, _ := s.cost(func() {
+			for range 200 {
+				require.Less(t, s.fetch(t, p, pushAndHint), 100*time.Microsecond)
+				time.Sleep(300 * time.Microsecond)
+			}
+		})
+		require.InDelta(t, 29, calls["feed"], 3)
+		require.Greater(t, s.db.hintsWanted.Load(), int64(5), "the request is kept up")
+		require.LessOrEqual(t, s.fetch(t, p, push), 50*time.Millisecond, "a push without a hint")
+	})
+}
+
+func TestOwnPushesRequestNoHintsForAReader(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 0)
+		defer s.stop()
+		p := s.db.addPartition("a")
+		push := func() {
+			s.db.locked(func() { s.db.push(p) })
+			s.Written(queueKey("a"), p.name, p.id, p.head)
+		}
+		for range 100 {
+			require.Less(t, s.fetch(t, p, push), 100*time.Microsecond)
+			push() // between two requests
+		}
 		require.Zero(t, s.db.hintsWanted.Load())
 	})
 }

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/google/uuid"
+
 	"regent.local/regent/api/internal/ident"
 )
 
@@ -72,10 +74,12 @@ func (r *Reader) wake(partition Source) {
 	}
 }
 
-// wakeReaders reports a segment to the readers that await one of its offsets, or an earlier one.
-func (t *Tracker) wakeReaders(partition Source, endOffset int64) {
+// wakeReaders reports a segment to the readers that await one of its offsets, or an earlier one. Readers know a
+// partition only by its name, so this also records its id for later hints.
+func (t *Tracker) wakeReaders(partition Source, id uuid.UUID, endOffset int64) {
 	for r := range t.readers[partition.QueueKey] {
 		if offset, awaited := r.awaited[partition]; awaited && offset <= endOffset {
+			t.owners.record(id, partition.Partition, partition)
 			r.wake(partition)
 		}
 	}
