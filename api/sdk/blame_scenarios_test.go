@@ -100,7 +100,7 @@ var blameScenarios = []scenario{
 		f.await(1, "run 3")
 		require.Zero(f, f.count("run", "2 .*"))
 		f.openGate()
-		f.query(`UPDATE queen.log_consumers SET retry_at = NULL`)
+		f.update(`UPDATE queen.log_consumers SET retry_at = NULL`)
 		f.awaitDone(3)
 	}},
 	{name: "a message that hangs while it runs alone is not blamed for a later crash", run: func(f *fixture) {

@@ -35,7 +35,7 @@ var conflationScenarios = []scenario{
 		f.start(workerConfig{Conflation: true, TimeoutMs: 200, GraceMs: 20, LeaseMs: hourMs})
 		f.await(1, "handler abandoned")
 		f.push("a", "ok")
-		f.query(`UPDATE queen.log_consumers SET lease_expires_at = now()`)
+		f.update(`UPDATE queen.log_consumers SET lease_expires_at = now()`)
 		f.awaitLine("acks", "2=(unstarted|upto)")
 		require.Equal(f, "1", f.handled())
 		f.openGate()

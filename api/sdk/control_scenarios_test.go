@@ -58,7 +58,7 @@ var controlScenarios = []scenario{
 		f.limitCalls(5)
 		f.start(workerConfig{Batch: 100, Concurrency: 2})
 		f.await(1, "run 1")
-		f.query(`UPDATE queen.group_buckets SET counted_at = counted_at - interval '1 year'`)
+		f.update(`UPDATE queen.group_buckets SET counted_at = counted_at - interval '1 year'`)
 		f.push("b", "ok", "ok", "ok", "ok", "ok")
 		f.awaitDone(5)
 		time.Sleep(beyondHold)

@@ -24,6 +24,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/db/dberr"
 	"regent.local/regent/db/dbtest"
 )
 
@@ -123,6 +124,20 @@ func (f *fixture) exec(sql string) {
 	f.Helper()
 	_, err := f.db.Pool.Exec(f.Context(), sql)
 	require.NoError(f, err)
+}
+
+// update changes rows that the server may be using. Such statements do not follow its order of locks, so they start
+// again instead of waiting for one, which could end in a deadlock.
+func (f *fixture) update(sql string) {
+	f.Helper()
+	for start := time.Now(); ; {
+		_, err := f.db.Pool.Exec(f.Context(), `SET LOCAL lock_timeout = '20ms'; `+sql)
+		// PostgreSQL can report a timeout as a cancellation if the lock is granted at the same moment.
+		if err == nil || !slices.Contains([]string{"55P03", "57014", "40P01"}, dberr.From(err).Code) || time.Since(start) > waitLimit {
+			require.NoError(f, err)
+			return
+		}
+	}
 }
 
 func (f *fixture) configure(options string) {
@@ -267,7 +282,7 @@ func (f *fixture) expireLeases() { f.expireLeasesWhere("true") }
 
 // expireLeasesWhere expires the leases whose id, called lease, meets a condition, and tells the server.
 func (f *fixture) expireLeasesWhere(condition string) {
-	f.exec(`WITH ordered AS (
+	f.update(`WITH ordered AS (
 			UPDATE queen.log_consumers SET lease_expires_at = now() - interval '1 second'
 			WHERE (SELECT ` + condition + ` FROM (SELECT worker_id AS lease) l WHERE lease IS NOT NULL) RETURNING partition_id, consumer_group
 		), unordered AS (

@@ -60,7 +60,7 @@ var inputScenarios = []scenario{
 		f.query(`ALTER FUNCTION queen.absent RENAME TO reference_v1`)
 		require.Equal(f, []string{"ok ok", "ok", "ok ok"}, f.runProgram("messageKeys"))
 		f.query(`SELECT status FROM queen.fire_schedule_v1('later', 's')`)
-		f.query(`UPDATE queen.log_timers SET fire_at = now()`)
+		f.update(`UPDATE queen.log_timers SET fire_at = now()`)
 		f.query(`SELECT result FROM queen.log_fire_timers_step_v1()`)
 		f.awaitQuery(`SELECT '' FROM queen.read_v2('later', 'Default', 0) WHERE key = 'é' HAVING count(*) = 4`)
 	}},

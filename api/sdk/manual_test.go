@@ -101,9 +101,7 @@ func (f *fixture) runExample(e *example, command []string) {
 		if e.endless && !stopped && e.missingLines(output.String()) == nil {
 			stopped = cmd.Process.Signal(syscall.SIGTERM) == nil
 		} else if e.endless && !stopped && (!addsWorker || strings.Contains(output.String(), workerStarts)) {
-			for statement := range strings.SplitSeq(skipTime, ";") { // each in a transaction of its own, to avoid deadlocks
-				f.exec(statement)
-			}
+			f.update(skipTime)
 		}
 		must(db.New(f.db.Pool).FireTimersStep(f.Context(), db.FireTimersStepParams{MaxRows: 1000, MaxAttempts: 5, BackoffMinMs: 1, BackoffMaxMs: 1}))
 	}

@@ -85,7 +85,7 @@ var supervisorScenarios = []scenario{
 			workers = append(workers, f.worker)
 		}
 		startWorker()
-		f.query(`UPDATE queen.schedules SET next_at = now(), fire_at = now()`)
+		f.update(`UPDATE queen.schedules SET next_at = now(), fire_at = now()`)
 		f.terminate()
 		f.requireExit(0)
 		startWorker()

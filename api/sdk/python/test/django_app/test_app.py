@@ -71,7 +71,10 @@ class AppTest(ProjectTest):
 
         self.wait_for(lambda: states() == ["retrying", "retrying", "dead_letter"])
         self.assertRegex(self.sql(f"SELECT last_error FROM queen.get_job_v2('{jobs[1]}')")[0], "^waiting for.*title")
-        self.sql("UPDATE queen.log_open_messages SET refused_at = refused_at - interval '10 minutes'")
+        # One statement for both rows could deadlock with the worker's claim.
+        key = 'partition_id::text || "offset"'
+        for row in self.sql(f"SELECT {key} FROM queen.log_open_messages WHERE refused_at IS NOT NULL"):
+            self.sql(f"UPDATE queen.log_open_messages SET refused_at = now() - interval '10 min' WHERE {key} = '{row}'")
         self.wait_for(lambda: states() == ["dead_letter"] * 3)
 
         held = web.get("/hold/", params={"args": '["held"]'}).json()["id"]
