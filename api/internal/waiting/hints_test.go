@@ -245,3 +245,33 @@ func TestOwnPushesRequestNoHintsForAReader(t *testing.T) {
 		require.Zero(t, s.db.hintsWanted.Load())
 	})
 }
+
+func TestHintsAreNotRequestedAfterTheLastReaderOfAQueueHasLeft(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 0)
+		defer s.stop()
+		p := s.db.addPartition("a")
+		push := func() { s.db.locked(func() { s.db.push(p) }) }
+		s.waitLater(wholeQueue("idle", "g"))
+		s.fetch(t, p, push)
+		time.Sleep(time.Second)
+		s.db.hintsWanted.Store(0)
+		for range 100 {
+			push()
+			s.Hinted(p.id, p.head)
+			time.Sleep(5 * time.Millisecond)
+		}
+		require.Zero(t, s.db.hintsWanted.Load())
+	})
+}
+
+// Only reads of the feed remove them.
+func TestPushesAreNotRememberedWhileTheFeedIsNotFollowed(t *testing.T) {
+	t.Parallel()
+	s := newTestServer(newFakeDatabase(1), 0)
+	defer s.stop()
+	p := s.db.addPartition("a")
+	s.Written(queueKey("a"), p.name, p.id, 0)
+	require.Zero(t, s.feed.own)
+}
