@@ -31,6 +31,11 @@ func labelSources(queue ident.QueueKey, namespace, task string) (sources [3]Sour
 
 // Written records a segment that this server has committed, without waiting for the feed.
 func (t *Tracker) Written(queue ident.QueueKey, partition string, id uuid.UUID, endOffset int64) {
+	if partition == ident.DefaultPartition { // a spread push is stored under another name
+		if o, known := t.owners.find(id); known {
+			partition = o.partition
+		}
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.feed.foreign == (hint{id, endOffset}) {

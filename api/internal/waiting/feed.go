@@ -215,7 +215,7 @@ func (t *Tracker) apply(c *db.ChangesRowV2) (found foundPushes) {
 		named, labelled := namedSources(queue, name), labelSources(queue, c.Namespaces[i], c.Tasks[i])
 		switch kind {
 		case "write":
-			// A spread push of this server is known by the name Default. Only those who wait for its partition by its
+			// A spread push of this server may be known only as Default. Only those who wait for its partition by its
 			// real name have yet to hear of it.
 			ownSpread := t.feed.isOwn(ownPartition{id, ident.DefaultPartition}, end) &&
 				len(t.bySource[named[1]])+len(t.readers[queue]) == 0

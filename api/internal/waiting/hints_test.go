@@ -275,3 +275,21 @@ func TestPushesAreNotRememberedWhileTheFeedIsNotFollowed(t *testing.T) {
 	s.Written(queueKey("a"), p.name, p.id, 0)
 	require.Zero(t, s.feed.own)
 }
+
+func TestAnOwnSpreadPushWakesAReaderAtOnce(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 0)
+		defer s.stop()
+		p := s.db.addPartition("a")
+		push := func() {
+			s.db.locked(func() { s.db.push(p) })
+			s.Written(queueKey("a"), "Default", p.id, p.head)
+		}
+		s.fetch(t, p, push) // the feed reports the partition's name
+		for range 100 {
+			require.Less(t, s.fetch(t, p, push), 100*time.Microsecond)
+		}
+		require.Zero(t, s.db.hintsWanted.Load())
+	})
+}
