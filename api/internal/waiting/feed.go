@@ -72,6 +72,12 @@ func (r *recent[K, V]) add(key K, value V) {
 
 func (r *recent[K, V]) age() { r[0], r[1] = nil, r[0] }
 
+// forgetPushes is called when the position is lost, because a new primary may assign the same offsets again.
+func (f *feed) forgetPushes() {
+	clear(f.own[:])
+	clear(f.hinted[:])
+}
+
 // Poke makes the Tracker read the feed now if a pop waits, because something has been committed.
 func (t *Tracker) Poke() {
 	t.mu.Lock()
@@ -137,6 +143,7 @@ func (t *Tracker) follow() {
 	}
 	// Without a position, the next read does not have to cover the time in between.
 	f.following, f.position, f.err, f.unchanged = false, "", nil, nil
+	f.forgetPushes()
 }
 
 // interval returns the time from the last read to the next. If it relies on announcements, it also returns the channel
@@ -190,6 +197,7 @@ func (t *Tracker) sync(ctx context.Context) error {
 			t.adapt(found, afterHint)
 			if !changes.Complete && position != "" { // after a failover, the listener may still be on the old primary
 				t.Announcements.Interrupt()
+				f.forgetPushes()
 			}
 		}
 		close(f.running)

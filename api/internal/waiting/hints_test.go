@@ -293,3 +293,32 @@ func TestAnOwnSpreadPushWakesAReaderAtOnce(t *testing.T) {
 		require.Zero(t, s.db.hintsWanted.Load())
 	})
 }
+
+// The new primary assigns the offsets of lost pushes again.
+func TestAnOwnPushThatAFailoverHasLostHidesNoPush(t *testing.T) {
+	t.Parallel()
+	for _, feedStops := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newTestServer(newFakeDatabase(1), 0)
+			defer s.stop()
+			p := s.db.addPartition("a")
+			r := s.NewReader()
+			r.Await(onePartition("other", "p", "").Source, 0)
+			time.Sleep(time.Second + time.Millisecond)
+			s.Written(queueKey("a"), p.name, p.id, 5)
+			if feedStops {
+				r.Close()
+				time.Sleep(time.Second)
+			}
+			s.db.locked(func() { s.db.crashes++ })
+			received := s.waitLater(wholeQueue("a", "g"))
+			for calls := map[string]int{}; calls["feed"] == 0 && !feedStops; {
+				calls, _ = s.cost(func() { time.Sleep(time.Millisecond) })
+			}
+			time.Sleep(2 * time.Millisecond) // between the first and the second read on the new primary
+			s.db.locked(func() { s.db.push(p) })
+			time.Sleep(2 * PollInterval)
+			require.Len(t, received, 1, "the feed stops: %v", feedStops)
+		})
+	}
+}
