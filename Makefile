@@ -37,7 +37,7 @@ PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 ARCH    :=
 # Modules beside the root one.
 SDK_MODULES := api/sdk/go/regentgorm api/sdk/go/regentotel
-MODULES := cmd/peers cmd/internal/interop/goclients .tools/image api/sdk/internal/sentrytest docs/examples/from-river/river $(SDK_MODULES)
+MODULES := cmd/peers cmd/internal/interop/goclients .tools/build/oci api/sdk/internal/sentrytest docs/examples/from-river/river $(SDK_MODULES)
 # The pattern ./... leaves out testdata.
 COMPAT_PROGRAMS := $(dir $(wildcard ./testdata/compat/*/*/main.go))
 SPECTRAL := @stoplight/spectral-cli@6.16.3
@@ -66,13 +66,13 @@ install: build ## Install regent into PREFIX/bin (default ~/.local/bin)
 	@case ":$$PATH:" in *':$(PREFIX)/bin:'*) ;; *) echo 'Add $(PREFIX)/bin to your PATH.' ;; esac
 
 dist: build extension ## Write archives, wheels and npm packages, with checksums, to bin/dist (needs npm and python3)
-	GO='$(GO)' VERSION='$(VERSION)' GO_LDFLAGS='$(LDFLAGS)' .tools/dist $(PLATFORMS)
+	GO='$(GO)' VERSION='$(VERSION)' GO_LDFLAGS='$(LDFLAGS)' .tools/build/dist $(PLATFORMS)
 
 image: ## Write a container image to bin/image.tar, without Docker; ARCH=arm64 chooses the processor
-	GO='$(GO)' VERSION='$(VERSION)' GO_LDFLAGS='$(LDFLAGS)' .tools/build-image $(ARCH)
+	GO='$(GO)' VERSION='$(VERSION)' GO_LDFLAGS='$(LDFLAGS)' .tools/build/image $(ARCH)
 
 # Test databases are kept in memory if there is enough of it and TMPDIR is not set.
-test test-race test-plain test-compat test-cluster test-kafka test-deploy test-instructions test-browser test-long test-model test-matrix test-newest: export TMPDIR := $(shell .tools/scratch)
+test test-race test-plain test-compat test-cluster test-kafka test-deploy test-instructions test-browser test-long test-model test-matrix test-newest: export TMPDIR := $(shell .tools/test/scratch)
 # The compiler, the linker and the tests otherwise spend much of their time on garbage collection.
 test test-race test-plain: export GOGC ?= 400
 lint-go image test-compat: export GOGC ?= 200
@@ -88,7 +88,7 @@ else
 endif
 
 test-race: ## Run the part of "make test ALL=1" that uses the race detector
-	@$(if $(RACE),,.tools/missing 'the race detector, which is turned off or has no C compiler')
+	@$(if $(RACE),,.tools/test/missing 'the race detector, which is turned off or has no C compiler')
 	failed=0; \
 	$(TEST) $(RACE) -timeout 40m -skip '$(PLAIN_API_TESTS)' regent.local/regent/api || failed=1; \
 	$(TEST) $(RACE) -timeout 40m $(RACE_PACKAGES) || failed=1; \
@@ -110,32 +110,32 @@ test-compat: build extension ## Check that programs and data of every release st
 	GO='$(GO)' REGENT_TEST_COMPAT=1 $(TEST) -timeout 40m -count=1 -parallel 8 ./cmd/internal/compat
 
 test-cluster: build ## Fail over a Patroni cluster under load and account for every message (Linux; needs npm and python3)
-	.tools/install-cluster
-	dir=$$(GO='$(GO)' .tools/released) && kafka=$$(.tools/install-kafka) && \
+	.tools/install/cluster
+	dir=$$(GO='$(GO)' .tools/build/released) && kafka=$$(.tools/install/kafka) && \
 		REGENT_RELEASED_DIR=$$dir REGENT_TEST_KAFKA_DIR=$$kafka $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/cluster
 
 test-kafka: build ## Test Kafka clients and tools, and compare responses with Apache Kafka's (needs npm and python3)
-	dir=$$(.tools/install-kafka) && REGENT_TEST_KAFKA_DIR=$$dir $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/interop
+	dir=$$(.tools/install/kafka) && REGENT_TEST_KAFKA_DIR=$$dir $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/interop
 
 test-dist: ## Check make install, this platform's archive, and the wheels and npm packages (needs npm and python3)
-	GO='$(GO)' .tools/test-dist
+	GO='$(GO)' .tools/test/dist
 
 test-deploy: image ## Run the image, and check the files in docs/deploy (Linux; needs root, python3 and micromamba)
-	GO='$(GO)' .tools/test-deploy
+	GO='$(GO)' .tools/test/deploy
 
 test-packages: ## Install the three clients into empty projects and run their examples (needs npm and python3)
-	.tools/test-packages
+	.tools/test/packages
 
 test-sink: ## Test the archive against a real S3 server and DuckDB (needs python3)
-	GO='$(GO)' .tools/test-sink
+	GO='$(GO)' .tools/test/sink
 
 test-instructions: build ## Check that a push, a claim and a completion cost no more than recorded; RECORD=1 records new counts (installs valgrind on Debian)
-	command -v valgrind >/dev/null || .tools/install valgrind
+	command -v valgrind >/dev/null || .tools/install/packages valgrind
 	$(GO) -C cmd/peers build -o '$(CURDIR)/bin/peers' .
 	bin/peers guard $(if $(filter 1,$(RECORD)),--record)
 
 test-browser: build ## Test the web console in Chromium (needs npm; installs Chromium on Debian)
-	.tools/test-browser
+	.tools/test/browser
 
 test-long: ## Run all tests at full size, including soaks and latency checks
 	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 2h -count=1 -p 1 ./...
@@ -145,10 +145,10 @@ test-model: ## Run only the model tests at full size
 	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 40m -count=1 -p 1 -run TestModel ./api/internal/waiting ./db ./api/sdk
 
 test-matrix: ## Run all tests on PostgreSQL 16, 17 and 18 (needs micromamba)
-	.tools/with-postgresql '$(MATRIX)' $(TEST) -count=1 -timeout 30m ./...
+	.tools/test/with-postgresql '$(MATRIX)' $(TEST) -count=1 -timeout 30m ./...
 
 test-newest: ## Run the SQL tests on the newest supported PostgreSQL (needs micromamba)
-	.tools/with-postgresql $(lastword $(MATRIX)) $(TEST) -count=1 -run '$(UNUSUAL_SETTINGS)|TestChanges' ./db
+	.tools/test/with-postgresql $(lastword $(MATRIX)) $(TEST) -count=1 -run '$(UNUSUAL_SETTINGS)|TestChanges' ./db
 
 generate: ## Generate package db, the console's templates, the OpenAPI document and the SQL and CLI references
 	$(TOOL) sqlc generate
@@ -159,10 +159,10 @@ generate: ## Generate package db, the console's templates, the OpenAPI document 
 	$(GO) test -vet=off -count=1 ./cmd/internal/cli ./cmd/internal/doctest -run TestReference -update
 
 sdk: ## Generate the clients in api/sdk from the OpenAPI document (needs npm and python3)
-	GO='$(GO)' .tools/sdk
+	GO='$(GO)' .tools/generate/sdk
 
 references: ## Generate the references of the three clients in docs (needs npm and python3)
-	GO='$(GO)' .tools/references
+	GO='$(GO)' .tools/generate/references
 
 site: ## Build the manual as a web site in bin/site, and check its links (needs python3)
 	.tools/site/build
@@ -179,8 +179,8 @@ verify: ## Check that generated files and module files are current; changes noth
 	@sha256sum --check --quiet api/sdk/openapi.sha256 || { echo 'the clients in api/sdk are out of date: run make sdk' >&2; exit 1; }
 	$(GO) mod tidy -diff
 	$(GO) -C .tools mod tidy -diff
-	$(GO) -C .tools/compat mod tidy -diff
-	$(GO) -C .tools/s3 mod tidy -diff
+	$(GO) -C .tools/test/compat mod tidy -diff
+	$(GO) -C .tools/test/s3 mod tidy -diff
 	@for m in $(MODULES); do echo "$(GO) -C $$m mod tidy -diff"; $(GO) -C "$$m" mod tidy -diff || exit 1; done
 
 lint-go: ## Run gofmt, vet and staticcheck
@@ -193,19 +193,19 @@ lint-go: ## Run gofmt, vet and staticcheck
 	done
 
 lint: lint-go ## Run those, plpgsql_check, the function rules, ruff, mypy, eslint, tsc and spectral, and check the references
-	.tools/install
+	.tools/install/packages
 	REGENT_LINT=1 $(GO) test -count=1 -run 'TestFunctionRules|TestPlpgsqlCheck' ./db/migrate
-	.tools/lint-sdk
-	GO='$(GO)' .tools/references --check
+	.tools/lint/clients
+	GO='$(GO)' .tools/generate/references --check
 	@mkdir -p .cache/openapi
 	$(GO) run ./cmd/regent openapi --openapi 3.0 -o json > .cache/openapi/3.0.json
 	$(GO) run ./cmd/regent openapi --openapi 3.1 -o yaml > .cache/openapi/3.1.yaml
 	@if npx --yes $(SPECTRAL) --version >/dev/null 2>&1; then \
-		npx --yes $(SPECTRAL) lint --ruleset .tools/spectral.yaml --fail-severity warn .cache/openapi/3.0.json .cache/openapi/3.1.yaml; \
-	else .tools/missing 'linting the OpenAPI document needs npx and the npm registry'; fi
+		npx --yes $(SPECTRAL) lint --ruleset .tools/lint/spectral.yaml --fail-severity warn .cache/openapi/3.0.json .cache/openapi/3.1.yaml; \
+	else .tools/test/missing 'linting the OpenAPI document needs npx and the npm registry'; fi
 
 bench: build ## Compare with the released version and other queues (needs npm and python3); BENCH_LIST=1 lists the rows
-	dir=$$(GO='$(GO)' .tools/released) && GO='$(GO)' .tools/build-bench . "$$dir" && bin/peers suite --released "$$dir"
+	dir=$$(GO='$(GO)' .tools/build/released) && GO='$(GO)' .tools/build/bench . "$$dir" && bin/peers suite --released "$$dir"
 
 extension: ## Write the PostgreSQL extension regent to bin/extension
 	rm -rf bin/extension

@@ -3,7 +3,7 @@
 version: "2"
 sql:
   - engine: postgresql
-    schema: [".tools/sqlc/schema.sql", "sql/migrations", "sql/functions/*"]
+    schema: [".tools/generate/sqlc/schema.sql", "sql/migrations", "sql/functions/*"]
     queries: sql/queries
     strict_function_checks: true
     gen:

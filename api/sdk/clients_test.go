@@ -116,10 +116,10 @@ type toolChain struct {
 }
 
 var (
-	node = toolChain{dir: "ts", build: []string{"npm", "run", "--silent", "pretest"}, fetch: []string{tool("install-node"), "."},
+	node = toolChain{dir: "ts", build: []string{"npm", "run", "--silent", "pretest"}, fetch: []string{tool("install/node"), "."},
 		product: "build/scenarios/worker.js", sources: []string{"src", "scenarios", "tsconfig.json", "package.json"}}
 	// Without bytecode, which the environment may keep Python from writing, each worker takes seconds to start.
-	python = toolChain{dir: "python", build: []string{pythonProgram, "-m", "compileall", "-q", "regent"}, fetch: []string{tool("install-python")}}
+	python = toolChain{dir: "python", build: []string{pythonProgram, "-m", "compileall", "-q", "regent"}, fetch: []string{tool("install/python")}}
 	// pythonProgram is the virtual environment's interpreter, relative to the client's directory.
 	pythonProgram = filepath.Join("..", "..", "..", ".cache", "python", "bin", "python")
 )

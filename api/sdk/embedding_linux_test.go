@@ -31,7 +31,7 @@ type application struct {
 	input         io.WriteCloser
 }
 
-// TestEmbedding runs in the project that .tools/test-dist has installed, where the program is not on the PATH.
+// TestEmbedding runs in the project that .tools/test/dist has installed, where the program is not on the PATH.
 func TestEmbedding(t *testing.T) {
 	project := os.Getenv("REGENT_TEST_PROJECT")
 	if project == "" {

@@ -107,10 +107,10 @@ func buildPythonExamples(t *testing.T, examples []*example) func(*example) []str
 	}
 	mypy := filepath.Join(filepath.Dir(interpreter), "mypy")
 	if _, err := os.Stat(mypy); err != nil {
-		pin := regexp.MustCompile(`mypy==\S+`).Find(must(os.ReadFile(tool("lint-sdk"))))
-		requireSuccess(t, exec.CommandContext(t.Context(), tool("install-python"), string(pin)))
+		pin := regexp.MustCompile(`mypy==\S+`).Find(must(os.ReadFile(tool("lint/clients"))))
+		requireSuccess(t, exec.CommandContext(t.Context(), tool("install/python"), string(pin)))
 	}
-	cache := filepath.Join(strings.TrimSpace(string(must(exec.Command(tool("shared-cache")).Output()))), "sdk-lint", "mypy-manual")
+	cache := filepath.Join(strings.TrimSpace(string(must(exec.Command(tool("install/shared-cache")).Output()))), "sdk-lint", "mypy-manual")
 	check := exec.CommandContext(t.Context(), mypy, "--pretty", "--check-untyped-defs", "--allow-redefinition", "--follow-imports=silent",
 		"--disable-error-code=import-untyped", "--cache-dir", cache, dir)
 	check.Dir = python.dir // where mypy finds the client

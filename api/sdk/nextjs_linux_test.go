@@ -18,7 +18,7 @@ import (
 	"regent.local/regent/db/dbtest/loopback"
 )
 
-// TestNextJS follows the guide for Next.js with the packages that .tools/test-dist has built.
+// TestNextJS follows the guide for Next.js with the packages that .tools/test/dist has built.
 func TestNextJS(t *testing.T) {
 	dist := os.Getenv("REGENT_TEST_DIST")
 	if dist == "" {

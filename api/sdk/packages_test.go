@@ -91,7 +91,7 @@ func installationEnv(t *testing.T, repo string) []string {
 func TestPackages(t *testing.T) {
 	repo := os.Getenv("REGENT_TEST_REPO")
 	if repo == "" {
-		t.Skip("run .tools/test-packages")
+		t.Skip("run .tools/test/packages")
 	}
 	env := installationEnv(t, repo)
 	for _, p := range packages {

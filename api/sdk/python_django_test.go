@@ -47,7 +47,7 @@ func TestWagtail(t *testing.T) {
 	runDjango(t, dbtest.New(t), "wagtail", nil, "wagtail_site")
 }
 
-// runDjango runs the named tests, or else all, in an environment of .tools/install-django.
+// runDjango runs the named tests, or else all, in an environment of .tools/install/django.
 func runDjango(t *testing.T, database *dbtest.Database, environment string, variables []string, tests ...string) {
 	program, err := regentCommand()
 	require.NoError(t, err)
@@ -56,7 +56,7 @@ func runDjango(t *testing.T, database *dbtest.Database, environment string, vari
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
 	defer cancel()
 	var problems strings.Builder
-	install := exec.CommandContext(ctx, tool("install-django"), environment)
+	install := exec.CommandContext(ctx, tool("install/django"), environment)
 	install.Stderr = &problems
 	interpreter, err := install.Output()
 	if err != nil {

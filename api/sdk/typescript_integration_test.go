@@ -148,7 +148,7 @@ func TestTypeScriptIntegration(t *testing.T) {
 		p.query(`CREATE TABLE orders (id bigint PRIMARY KEY, customer text)`)
 		// A program in this directory imports that version.
 		out, err := exec.CommandContext(t.Context(), "sh", "-ec", `cd "$1"; "$0" .; mkdir -p build; cp "../build/$2.js" build/example.js`,
-			tool("install-node"), filepath.Join(nodeLibraries.dir, "drizzle1"), examplesWith(t, "drizzle-orm")[0]).CombinedOutput()
+			tool("install/node"), filepath.Join(nodeLibraries.dir, "drizzle1"), examplesWith(t, "drizzle-orm")[0]).CombinedOutput()
 		require.NoError(t, err, "%s", out)
 		p.run("../drizzle1/build/example")
 		require.Equal(t, []string{`{"id":17}`}, p.query(`SELECT payload::text FROM queen.pop_v1('orders')`))

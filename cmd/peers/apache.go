@@ -31,7 +31,7 @@ type apache struct {
 
 // startApache returns before the broker is ready.
 func startApache(ctx context.Context) (*apache, error) {
-	install := exec.CommandContext(ctx, ".tools/install-kafka")
+	install := exec.CommandContext(ctx, ".tools/install/kafka")
 	install.Stderr = os.Stderr
 	installed, err := install.Output()
 	if err != nil {

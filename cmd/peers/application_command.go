@@ -209,7 +209,7 @@ func (f applicationFlags) processConfig(dsn string, o benchkit.Options) processC
 	return cfg
 }
 
-// command returns the application's program, with the client of the tree. .tools/build-bench builds these files.
+// command returns the application's program, with the client of the tree. .tools/build/bench builds these files.
 func (f applicationFlags) command() *exec.Cmd {
 	switch f.client {
 	case "go":

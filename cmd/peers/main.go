@@ -1,5 +1,5 @@
 // Command peers compares Regent with its released version and with other queues. It is a module of its own, so that
-// the product does not depend on them. Run it from the root of the repository, after .tools/build-bench.
+// the product does not depend on them. Run it from the root of the repository, after .tools/build/bench.
 //
 // "peers suite" runs the workloads and prints the tables. Each other command makes one run of one system, with the
 // flags, payloads and result of package benchkit.

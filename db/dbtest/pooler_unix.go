@@ -47,7 +47,7 @@ func findPooler(t testing.TB) string {
 	if path == "" && os.Getuid() == 0 {
 		root, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}").Output()
 		require.NoError(t, err)
-		out, err := exec.Command(filepath.Join(strings.TrimSpace(string(root)), ".tools", "install")).CombinedOutput()
+		out, err := exec.Command(filepath.Join(strings.TrimSpace(string(root)), ".tools/install/packages")).CombinedOutput()
 		t.Logf("installing pgbouncer: %v\n%s", err, out)
 		path = look()
 	}

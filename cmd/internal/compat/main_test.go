@@ -99,7 +99,7 @@ func buildTrees() (err error) {
 		return err
 	}
 	for _, r := range releases {
-		if r.dir, err = runTool("released", r.name); err != nil {
+		if r.dir, err = runTool("build/released", r.name); err != nil {
 			return err
 		}
 	}
@@ -114,7 +114,7 @@ func (r *tree) client(t *testing.T, language string) string {
 	installing.Lock()
 	defer installing.Unlock()
 	if !r.hasClients {
-		_, err := runTool("build-clients", r.dir)
+		_, err := runTool("build/clients", r.dir)
 		require.NoError(t, err)
 		r.hasClients = true
 	}

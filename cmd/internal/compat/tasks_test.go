@@ -53,7 +53,7 @@ func djangoProject(t *testing.T, client *tree) program {
 	installing.Lock()
 	defer installing.Unlock()
 	var err error
-	p.argv[0], err = runTool("install-django", "6")
+	p.argv[0], err = runTool("install/django", "6")
 	require.NoError(t, err)
 	return p
 }

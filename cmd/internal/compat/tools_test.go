@@ -72,7 +72,7 @@ func TestMigrationTools(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
 			if tool.project != "" {
-				_, err := runTool("install-node", current.path(tool.project))
+				_, err := runTool("install/node", current.path(tool.project))
 				require.NoError(t, err)
 				require.NoError(t, os.Symlink(current.path(tool.project+"/node_modules"), filepath.Join(dir, "node_modules")))
 			}

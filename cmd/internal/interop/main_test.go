@@ -28,7 +28,7 @@ import (
 // patience ends a wait only if something hangs.
 const patience = 5 * time.Minute
 
-// peers is the directory that .tools/install-kafka has filled.
+// peers is the directory that .tools/install/kafka has filled.
 var peers = os.Getenv("REGENT_TEST_KAFKA_DIR")
 
 func TestKafka(t *testing.T) {

@@ -20,7 +20,7 @@ func sharePythonTrace(f *fixture) {
 	client, err := filepath.Abs("../../python")
 	require.NoError(f, err)
 	root := filepath.Join(client, "../../..")
-	if out, err := exec.CommandContext(f.ctx, filepath.Join(root, ".tools/install-python")).CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(f.ctx, filepath.Join(root, ".tools/install/python")).CombinedOutput(); err != nil {
 		prerequisite.Missing(f.T, "installing the Python environment: %v\n%s", err, out)
 	}
 	python := filepath.Join(root, ".cache/python/bin/python")

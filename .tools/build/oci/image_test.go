@@ -66,7 +66,7 @@ func files(t *testing.T, image v1.Image) (owners map[string]string, data map[str
 // dockerfile parses the Dockerfile with Docker's parser, and fails on the parser's warnings.
 func dockerfile(t *testing.T) []instructions.Stage {
 	t.Helper()
-	file, err := os.Open("../../docs/deploy/Dockerfile")
+	file, err := os.Open("../../../docs/deploy/Dockerfile")
 	require.NoError(t, err)
 	defer file.Close()
 	parsed, err := parser.Parse(file)
@@ -121,7 +121,7 @@ func TestDockerfileDescribesTheSameImage(t *testing.T) {
 }
 
 func TestDockerfileUsesTheGoVersionOfTheModule(t *testing.T) {
-	module, err := os.ReadFile("../../go.mod")
+	module, err := os.ReadFile("../../../go.mod")
 	require.NoError(t, err)
 	version := regexp.MustCompile(`(?m)^go (\d+\.\d+)`).FindSubmatch(module)[1]
 	require.Equal(t, "golang:"+string(version), dockerfile(t)[0].BaseName)
