@@ -15,9 +15,9 @@ RACE    := $(if $(filter 1,$(shell $(GO) env CGO_ENABLED)),-race)
 # These packages are tested without it, because it makes them several times as slow. They start few goroutines, or their
 # tests exercise SQL or other programs, which the detector cannot see. The slowest come first, so that they start first.
 PLAIN_PACKAGES := $(addprefix regent.local/regent/,api/sdk db db/migrate api/internal/httpapi cmd/internal/cli api/console \
-	api/console/internal/ui sql cmd/internal/doctest cmd/internal/records)
+	api/console/internal/ui sql cmd/internal/e2e/doctest cmd/internal/records)
 # These have targets of their own, without which they would skip every test.
-SEPARATE_PACKAGES := $(addprefix regent.local/regent/cmd/internal/,cluster compat deploy interop)
+SEPARATE_PACKAGES := $(addprefix regent.local/regent/cmd/internal/e2e/,cluster compat deploy interop)
 OTHER_PACKAGES = $(filter-out $(PLAIN_PACKAGES) $(SEPARATE_PACKAGES),$(shell $(GO) list ./...))
 # In CI, the commit chooses a third of the others for the race detector, and the rest are tested without it.
 RACE_PACKAGES = $(filter-out regent.local/regent/api,$(if $(filter true,$(CI)),$(shell printf '%s\n' $(OTHER_PACKAGES) | \
@@ -37,7 +37,7 @@ PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 ARCH    :=
 # Modules beside the root one.
 SDK_MODULES := api/sdk/go/regentgorm api/sdk/go/regentotel
-MODULES := cmd/peers cmd/internal/interop/goclients .tools/build/oci api/sdk/internal/sentrytest docs/examples/from-river/river $(SDK_MODULES)
+MODULES := cmd/peers cmd/internal/e2e/interop/goclients .tools/build/oci api/sdk/internal/sentrytest docs/examples/from-river/river $(SDK_MODULES)
 # The pattern ./... leaves out testdata.
 COMPAT_PROGRAMS := $(dir $(wildcard ./testdata/compat/*/*/main.go))
 SPECTRAL := @stoplight/spectral-cli@6.16.3
@@ -107,15 +107,15 @@ test-plain: ## Run the rest of "make test ALL=1"
 
 # These tests mostly wait for leases and archive windows, so more of them run at once than there are cores.
 test-compat: build extension ## Check that programs and data of every release still work (needs npm and python3)
-	GO='$(GO)' REGENT_TEST_COMPAT=1 $(TEST) -timeout 40m -count=1 -parallel 8 ./cmd/internal/compat
+	GO='$(GO)' REGENT_TEST_COMPAT=1 $(TEST) -timeout 40m -count=1 -parallel 8 ./cmd/internal/e2e/compat
 
 test-cluster: build ## Fail over a Patroni cluster under load and account for every message (Linux; needs npm and python3)
 	.tools/install/cluster
 	dir=$$(GO='$(GO)' .tools/build/released) && kafka=$$(.tools/install/kafka) && \
-		REGENT_RELEASED_DIR=$$dir REGENT_TEST_KAFKA_DIR=$$kafka $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/cluster
+		REGENT_RELEASED_DIR=$$dir REGENT_TEST_KAFKA_DIR=$$kafka $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/e2e/cluster
 
 test-kafka: build ## Test Kafka clients and tools, and compare responses with Apache Kafka's (needs npm and python3)
-	dir=$$(.tools/install/kafka) && REGENT_TEST_KAFKA_DIR=$$dir $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/interop
+	dir=$$(.tools/install/kafka) && REGENT_TEST_KAFKA_DIR=$$dir $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/e2e/interop
 
 test-dist: ## Check make install, this platform's archive, and the wheels and npm packages (needs npm and python3)
 	GO='$(GO)' .tools/test/dist
@@ -156,7 +156,7 @@ generate: ## Generate package db, the console's templates, the OpenAPI document 
 	@mkdir -p .cache
 	$(GO) run ./cmd/regent openapi > .cache/openapi.yaml
 	mv .cache/openapi.yaml api/openapi.yaml
-	$(GO) test -vet=off -count=1 ./cmd/internal/cli ./cmd/internal/doctest -run TestReference -update
+	$(GO) test -vet=off -count=1 ./cmd/internal/cli ./cmd/internal/e2e/doctest -run TestReference -update
 
 sdk: ## Generate the clients in api/sdk from the OpenAPI document (needs npm and python3)
 	GO='$(GO)' .tools/generate/sdk

@@ -43,7 +43,7 @@ type block struct {
 var (
 	exampleLanguages = []string{"python", "ts", "go"}
 	fenceOrComment   = regexp.MustCompile("(?ms)^```(\\w*)[^\n]*\n(.*?)^```$|^<!-- (run sql|skip page|\\w+):?\\s(.*?)\\s*-->$")
-	// cmd/internal/doctest saves such a block for the page's shell commands.
+	// cmd/internal/e2e/doctest saves such a block for the page's shell commands.
 	namedFile = regexp.MustCompile(`^# \w+\.py\n`)
 	nonWord   = regexp.MustCompile(`\W`)
 	guide     = regexp.MustCompile(`/docs/(start|jobs|events)/`)

@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	root       = "../../../"
+	root       = "../../../../"
 	defaultURL = "http://127.0.0.1:6632"
 )
 

@@ -25,7 +25,7 @@ import (
 )
 
 const (
-	root      = "../../.."
+	root      = "../../../.."
 	waitLimit = 5 * time.Minute
 )
 

@@ -1,4 +1,4 @@
-module regent.local/regent/cmd/internal/interop/goclients
+module regent.local/regent/cmd/internal/e2e/interop/goclients
 
 go 1.26.0
 

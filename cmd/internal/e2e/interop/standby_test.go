@@ -41,7 +41,7 @@ func startReplicated(t *testing.T) *replicated {
 	dsn.Host, dsn.RawQuery = dsn.Host+","+r.standbyAddress, dsn.RawQuery+"&target_session_attrs=read-write"
 	r.dsn = dsn.String()
 
-	program, err := filepath.Abs("../../../bin/regent")
+	program, err := filepath.Abs("../../../../bin/regent")
 	require.NoError(t, err)
 	_, port, _ := net.SplitHostPort(r.open)
 	cmd := exec.Command(program, "serve", "--migrate", "--port", "0", "--dsn", r.dsn)

@@ -36,7 +36,7 @@ func TestMirrorMaker(t *testing.T) {
 	if peers == "" {
 		t.Skip("run make test-long")
 	}
-	page, err := os.ReadFile("../../../docs/events/kafka-migration.md")
+	page, err := os.ReadFile("../../../../docs/events/kafka-migration.md")
 	require.NoError(t, err)
 	blocks := regexp.MustCompile("(?s)```properties\n(.*?)```").FindAllStringSubmatch(string(page), -1)
 	require.Len(t, blocks, 2)

@@ -67,7 +67,7 @@ type installation struct {
 func startRegent(t *testing.T) *installation {
 	r := &installation{broker: broker{open: loopback.Address(t), sasl: loopback.Address(t)}, tls: strings.Replace(loopback.Address(t), "127.0.0.1", "localhost", 1)}
 	var err error
-	r.bin, err = filepath.Abs("../../../bin")
+	r.bin, err = filepath.Abs("../../../../bin")
 	require.NoError(t, err)
 	r.dir, err = clitest.NewDir()
 	require.NoError(t, err)
@@ -120,7 +120,7 @@ func writeCertificate(t *testing.T) string {
 }
 
 func manual(t *testing.T, path string) string {
-	page, err := os.ReadFile("../../../docs/" + path)
+	page, err := os.ReadFile("../../../../docs/" + path)
 	require.NoError(t, err)
 	return string(page)
 }

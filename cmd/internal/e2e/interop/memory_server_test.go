@@ -39,7 +39,7 @@ type container struct {
 }
 
 func readManifest(t *testing.T) container {
-	manifest, err := os.ReadFile("../../../docs/deploy/kubernetes.yaml")
+	manifest, err := os.ReadFile("../../../../docs/deploy/kubernetes.yaml")
 	require.NoError(t, err)
 	for documents := yaml.NewDecoder(bytes.NewReader(manifest)); ; {
 		var object struct {

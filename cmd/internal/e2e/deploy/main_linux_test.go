@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	files         = "../../../docs/deploy/"
+	files         = "../../../../docs/deploy/"
 	encryptionKey = "00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff"
 	// isolated is set for the copy of the test program that runs in its own namespaces.
 	isolated = "REGENT_TEST_ISOLATED"

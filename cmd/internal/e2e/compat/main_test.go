@@ -95,7 +95,7 @@ func withCurrent(trees []*tree) []*tree { return append([]*tree{current}, trees.
 
 // buildTrees builds the releases. The Makefile builds the current binary and extension.
 func buildTrees() (err error) {
-	if current.dir, err = filepath.Abs("../../.."); err != nil {
+	if current.dir, err = filepath.Abs("../../../.."); err != nil {
 		return err
 	}
 	for _, r := range releases {
