@@ -194,7 +194,7 @@ func TestVerifyExplainsItsChecks(t *testing.T) {
 // documentedChecks returns the SQL reference's table of the checks of verify.
 func documentedChecks(t *testing.T) map[string]string {
 	t.Helper()
-	page, err := os.ReadFile("../docs/sql-reference.md")
+	page, err := os.ReadFile("../docs/reference/sql.md")
 	require.NoError(t, err)
 	_, section, _ := strings.Cut(string(page), "\n## Checks of verify\n")
 	checks := map[string]string{}

@@ -14,11 +14,11 @@ import (
 
 const referenceWidth = 110
 
-var update = flag.Bool("update", false, "rewrite docs/cli-reference.md")
+var update = flag.Bool("update", false, "rewrite docs/reference/cli.md")
 
 // TestReference checks that the CLI reference matches the command tree.
 func TestReference(t *testing.T) {
-	const path = "../../../docs/cli-reference.md"
+	const path = "../../../docs/reference/cli.md"
 	root := newRootCmd()
 	list, _, err := root.Find([]string{"queue", "list"})
 	require.NoError(t, err)

@@ -12,11 +12,11 @@ import (
 	"regent.local/regent/db/migrate"
 )
 
-var update = flag.Bool("update", false, "rewrite docs/sql-reference.md")
+var update = flag.Bool("update", false, "rewrite docs/reference/sql.md")
 
 // TestReference checks that the SQL reference matches the catalog.
 func TestReference(t *testing.T) {
-	const path = root + "docs/sql-reference.md"
+	const path = root + "docs/reference/sql.md"
 	dsn := clitest.Shared(t).DSN(t)
 	require.NoError(t, migrate.Roles(t.Context(), dsn, nil))
 	conn, err := pgx.Connect(t.Context(), dsn)
@@ -27,5 +27,5 @@ func TestReference(t *testing.T) {
 	if *update {
 		require.NoError(t, os.WriteFile(path, []byte(page), 0o644))
 	}
-	require.True(t, page == read(t, path), "docs/sql-reference.md is out of date: run make generate")
+	require.True(t, page == read(t, path), "docs/reference/sql.md is out of date: run make generate")
 }
