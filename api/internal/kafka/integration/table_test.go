@@ -103,7 +103,7 @@ var interactions = map[string]struct{ producers, transactions, groups cell }{
 func TestEveryInteractionHasATestOrAReason(t *testing.T) {
 	t.Parallel()
 	var source strings.Builder
-	for _, pattern := range []string{"*_test.go", "../../../kafka_*_test.go", "../../../../cmd/internal/e2e/cluster/kafka_*_test.go"} {
+	for _, pattern := range []string{"*_test.go", "../../integration/kafka_*_test.go", "../../../../cmd/internal/e2e/cluster/kafka_*_test.go"} {
 		files, err := filepath.Glob(pattern)
 		require.NoError(t, err)
 		for _, file := range files {

@@ -1,4 +1,4 @@
-package api_test
+package integration
 
 import (
 	"fmt"
@@ -18,7 +18,7 @@ import (
 // Every GET route responds within the default statement timeout, even before the planner has statistics.
 func TestReadRoutesRespondAtScale(t *testing.T) {
 	dbtest.Long(t)
-	script, err := os.ReadFile("../testdata/scale/fill.sql")
+	script, err := os.ReadFile("../../../testdata/scale/fill.sql")
 	require.NoError(t, err)
 	for queues, partitions := range map[int]int{1: 100_000, 10_000: 1} {
 		t.Run(fmt.Sprintf("%d queues", queues), func(t *testing.T) {

@@ -1,4 +1,4 @@
-package api_test
+package integration
 
 import (
 	"context"
@@ -143,7 +143,7 @@ type driver interface {
 
 func TestScenarios(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob("../testdata/scenarios/*.yaml")
+	files, err := filepath.Glob("../../../testdata/scenarios/*.yaml")
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
 	for _, file := range files {
