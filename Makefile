@@ -14,7 +14,7 @@ LDFLAGS := -X main.version=$(VERSION) -X main.commit=$(shell git rev-parse --sho
 RACE    := $(if $(filter 1,$(shell $(GO) env CGO_ENABLED)),-race)
 # These packages are tested without it, because it makes them several times as slow. They start few goroutines, or their
 # tests exercise SQL or other programs, which the detector cannot see. The slowest come first, so that they start first.
-PLAIN_PACKAGES := $(addprefix regent.local/regent/,api/sdk db db/migrate api/internal/httpapi cmd/internal/cli api/console \
+PLAIN_PACKAGES := $(addprefix regent.local/regent/,api/sdk/internal/integration db db/migrate api/internal/httpapi cmd/internal/cli api/console \
 	api/console/internal/ui sql cmd/internal/e2e/doctest cmd/internal/records)
 # These have targets of their own, without which they would skip every test.
 SEPARATE_PACKAGES := $(addprefix regent.local/regent/cmd/internal/e2e/,cluster compat deploy interop)
@@ -92,7 +92,7 @@ test-race: ## Run the part of "make test ALL=1" that uses the race detector
 	failed=0; \
 	$(TEST) $(RACE) -timeout 40m -skip '$(PLAIN_API_TESTS)' regent.local/regent/api || failed=1; \
 	$(TEST) $(RACE) -timeout 40m $(RACE_PACKAGES) || failed=1; \
-	$(TEST) $(RACE) -parallel 4 -run '$(GO_SCENARIOS)' ./api/sdk || failed=1; \
+	$(TEST) $(RACE) -parallel 4 -run '$(GO_SCENARIOS)' ./api/sdk/internal/integration || failed=1; \
 	exit $$failed
 
 # The scenarios of the client libraries mostly wait, so more of them run at once than there are cores.
@@ -100,7 +100,7 @@ test-plain: ## Run the rest of "make test ALL=1"
 	failed=0; \
 	$(TEST) -timeout 40m -skip '^TestScenarios$$|$(UNUSUAL_SETTINGS)' $(PLAIN_PACKAGES) || failed=1; \
 	$(if $(UNRACED_PACKAGES),$(TEST) -timeout 40m $(OVERLAP) $(UNRACED_PACKAGES) || failed=1;) \
-	$(TEST) -timeout 40m -parallel 4 -run '^TestScenarios$$' -skip '$(GO_SCENARIOS)' ./api/sdk || failed=1; \
+	$(TEST) -timeout 40m -parallel 4 -run '^TestScenarios$$' -skip '$(GO_SCENARIOS)' ./api/sdk/internal/integration || failed=1; \
 	$(TEST) -timeout 40m -run '$(PLAIN_API_TESTS)' ./api || failed=1; \
 	for m in cmd/peers api/sdk/internal/sentrytest $(SDK_MODULES); do (cd $$m && $(TEST) .) || failed=1; done; \
 	exit $$failed
@@ -142,7 +142,7 @@ test-long: ## Run all tests at full size, including soaks and latency checks
 	REGENT_TEST_LONG=1 $(MAKE) test-compat test-cluster test-kafka test-sink
 
 test-model: ## Run only the model tests at full size
-	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 40m -count=1 -p 1 -run TestModel ./api/internal/waiting ./db ./api/sdk
+	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 40m -count=1 -p 1 -run TestModel ./api/internal/waiting ./db ./api/sdk/internal/integration
 
 test-matrix: ## Run all tests on PostgreSQL 16, 17 and 18 (needs micromamba)
 	.tools/test/with-postgresql '$(MATRIX)' $(TEST) -count=1 -timeout 30m ./...

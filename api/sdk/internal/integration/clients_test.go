@@ -1,0 +1,228 @@
+// Package integration tests the Go, TypeScript and Python clients against a real server. The tests of
+// a language are skipped if its toolchain is unavailable. Their working directory is api/sdk.
+package integration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api"
+	testprogram "regent.local/regent/api/sdk/internal/program"
+	"regent.local/regent/db"
+	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/prerequisite"
+	"regent.local/regent/workers"
+)
+
+// root is the absolute path of the repository.
+var root = must(filepath.Abs("../../../.."))
+
+func TestMain(m *testing.M) {
+	if config := os.Getenv(workerEnv); config == "" {
+		if err := os.Chdir(filepath.Join(root, "api", "sdk")); err != nil {
+			log.Fatal(err)
+		}
+		dbtest.Main(m, dbtest.WithParallelism(3)) // the longest tests run one program each, which often waits
+	} else if err := runGoWorker(config); err != nil {
+		log.Fatal(err)
+	}
+}
+
+// serve starts a server that also fires timers.
+func serve(t *testing.T) (url string) {
+	t.Helper()
+	database := dbtest.New(t)
+	t.Cleanup(workers.Start(t.Context(), workers.Timers(db.New(database.Pool), workers.TimerConfig{Every: 100 * time.Millisecond}, nil, slog.Default())))
+	return serveOn(t, func(cfg *api.Config) { cfg.DatabaseURL, cfg.PoolSize = database.DSN, 8 })
+}
+
+// serveOn starts a server with another configuration.
+func serveOn(t *testing.T, change func(*api.Config)) (url string) {
+	t.Helper()
+	return serveBehind(t, change, http.Handler.ServeHTTP)
+}
+
+// serveBehind starts a server whose requests pass through proxy.
+func serveBehind(t *testing.T, change func(*api.Config), proxy func(http.Handler, http.ResponseWriter, *http.Request)) (url string) {
+	t.Helper()
+	return listen(t, startServer(t, change), proxy)
+}
+
+func listen(t *testing.T, server *api.Server, proxy func(http.Handler, http.ResponseWriter, *http.Request)) (url string) {
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { proxy(server.Handler(), w, r) }))
+	t.Cleanup(func() {
+		web.CloseClientConnections()
+		web.Close()
+	})
+	return web.URL
+}
+
+// startServer starts a server without a listener.
+func startServer(t *testing.T, change func(*api.Config)) *api.Server {
+	t.Helper()
+	cfg := api.DefaultConfig()
+	change(&cfg)
+	pool, err := api.OpenPool(context.Background(), cfg)
+	require.NoError(t, err)
+	t.Cleanup(pool.Close)
+	return startServerOn(t, cfg, pool)
+}
+
+// startKeptServer is startServer with connections that earlier scenarios may have used.
+func startKeptServer(t *testing.T, database *dbtest.Database) *api.Server {
+	t.Helper()
+	cfg := api.DefaultConfig()
+	cfg.DatabaseURL, cfg.PoolSize = database.DSN, 4
+	poolConfig, err := api.PoolConfig(cfg)
+	require.NoError(t, err)
+	return startServerOn(t, cfg, database.KeptPool(t, poolConfig))
+}
+
+func startServerOn(t *testing.T, cfg api.Config, pool *pgxpool.Pool) *api.Server {
+	t.Helper()
+	server, err := api.New(cfg, pool, nil)
+	require.NoError(t, err)
+	server.Start(context.Background())
+	t.Cleanup(func() {
+		ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+		defer cancel()
+		require.NoError(t, server.Stop(ctx))
+	})
+	return server
+}
+
+// regentCommand returns the path of a current build of the command.
+var regentCommand = testprogram.Build
+
+// A toolChain runs the client of one language. It installs dependencies and builds the client
+// once, recording a failed installation in missing and a failed build in broken.
+type toolChain struct {
+	dir          string // of the client
+	fetch, build []string
+	// If product is set, the build is repeated only if one of the files below sources is newer.
+	product         string
+	sources         []string
+	once            sync.Once
+	missing, broken string
+}
+
+var (
+	node = toolChain{dir: "ts", build: []string{"npm", "run", "--silent", "pretest"}, fetch: []string{tool("install/node"), "."},
+		product: "build/scenarios/worker.js", sources: []string{"src", "scenarios", "tsconfig.json", "package.json"}}
+	// Without bytecode, which the environment may keep Python from writing, each worker takes seconds to start.
+	python = toolChain{dir: "python", build: []string{pythonProgram, "-m", "compileall", "-q", "regent"}, fetch: []string{tool("install/python")}}
+	// pythonProgram is the virtual environment's interpreter, relative to the client's directory.
+	pythonProgram = filepath.Join("..", "..", "..", ".cache", "python", "bin", "python")
+)
+
+// clientEnv returns the environment of a client program. It has no root certificates, which httpx would spend a fifth of
+// a second loading for each client.
+func clientEnv(variables ...string) []string {
+	return slices.Concat(os.Environ(), []string{"SSL_CERT_FILE=", "SSL_CERT_DIR=/nonexistent", "NODE_EXTRA_CA_CERTS="}, variables)
+}
+
+// slowdownVariable gives the tests of other languages the factor of dbtest.Scaled.
+func slowdownVariable() string {
+	return fmt.Sprint("REGENT_TEST_SLOWDOWN=", dbtest.Scaled(time.Second).Seconds())
+}
+
+// tool returns the absolute path of a script in .tools.
+func tool(name string) string { return filepath.Join(root, ".tools", name) }
+
+// run runs a program in the client's directory and returns its output, or the reason why the
+// toolchain is unavailable.
+func (c *toolChain) run(t *testing.T, url, program string, args ...string) (out, missing string) {
+	t.Helper()
+	if missing := c.ready(t); missing != "" {
+		return "", missing
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Minute)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, program, args...)
+	cmd.Dir = c.dir
+	cmd.Env = clientEnv("REGENT_URL="+url, slowdownVariable())
+	cmd.WaitDelay = time.Minute // after the timeout, a process that the program has started may still hold the output open
+	printed, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s", printed)
+	return string(printed), ""
+}
+
+// ready prepares the toolchain, and returns the reason if it is unavailable.
+func (c *toolChain) ready(t *testing.T) (missing string) {
+	t.Helper()
+	c.once.Do(c.prepare)
+	require.Empty(t, c.broken)
+	return c.missing
+}
+
+func (c *toolChain) prepare() {
+	if err := c.try(c.fetch); err != nil {
+		c.missing = err.Error()
+	} else if c.isBuilt() {
+		return
+	} else if err := c.try(c.build); errors.Is(err, exec.ErrNotFound) {
+		c.missing = err.Error() // the dependencies were already installed
+	} else if err != nil {
+		c.broken = err.Error()
+	}
+}
+
+func (c *toolChain) isBuilt() bool {
+	product, err := os.Stat(filepath.Join(c.dir, c.product))
+	if c.product == "" || err != nil {
+		return false
+	}
+	for _, source := range c.sources {
+		err = errors.Join(err, filepath.Walk(filepath.Join(c.dir, source), func(_ string, file os.FileInfo, err error) error {
+			if err == nil && !file.ModTime().Before(product.ModTime()) {
+				return errors.New("it is newer")
+			}
+			return err
+		}))
+	}
+	return err == nil
+}
+
+// try runs a command, and adds its output to an error.
+func (c *toolChain) try(command []string) error {
+	ctx, cancel := context.WithTimeout(context.Background(), 25*time.Minute) // a first download can take ten
+	defer cancel()
+	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
+	cmd.Dir = c.dir
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("%v: %w\n%s", command, err, out)
+	}
+	return nil
+}
+
+func TestTypeScriptClient(t *testing.T) {
+	dbtest.Slow(t)
+	t.Parallel()
+	if _, missing := node.run(t, serve(t), "npm", "test", "--ignore-scripts"); missing != "" {
+		prerequisite.Missing(t, "%s", missing)
+	}
+}
+
+func TestQueenMQClient(t *testing.T) {
+	dbtest.Slow(t)
+	t.Parallel()
+	if _, missing := python.run(t, serve(t), pythonProgram, "test/queen_mq.py"); missing != "" {
+		prerequisite.Missing(t, "%s", missing)
+	}
+}

@@ -1,0 +1,194 @@
+package integration
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// shortLease is the shortest lease, and mostOfLease so much of it that no call may start afterward.
+const (
+	shortLease  = 1000
+	mostOfLease = 800 * time.Millisecond
+)
+
+// expiryScenarios let a lease expire in each place where a worker can be held up before a call.
+var expiryScenarios = []scenario{
+	{name: "expiry: a worker that was frozen while it waited starts nothing", quick: true, run: func(f *fixture) {
+		f.freezeAt((*request).isPop, "")
+	}},
+	{name: "expiry: nor does it with an older server, or after a renewal whose response has waited", run: func(f *fixture) {
+		f.freezeAt((*request).isPop, "leasedAfterMs waitedMs")
+		f.freezeAt(func(r *request) bool {
+			if r.isPop() {
+				time.Sleep(mostOfLease)
+			}
+			return r.LeaseIds != nil
+		}, "leasedAfterMs")
+	}},
+	{name: "expiry: a lease that ends before the server responds starts nothing", run: func(f *fixture) {
+		f.exec(`CREATE FUNCTION public.stall() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(1); RETURN NULL; END';
+			CREATE TRIGGER stall AFTER UPDATE ON queen.log_consumers FOR EACH ROW
+			WHEN (NEW.worker_id IS NOT NULL AND NEW.attempt_count = 1) EXECUTE FUNCTION public.stall()`)
+		f.push("a", "ok")
+		f.start(workerConfig{LeaseMs: shortLease})
+		f.await(1, "run 1")
+		require.NotContains(f, f.lines("run"), "1 1")
+	}},
+	{name: "expiry: a batch does not go on while its renewals fail", run: func(f *fixture) {
+		f.push("a", "wait", "ok")
+		f.start(workerConfig{Batch: 100, LeaseMs: shortLease})
+		f.await(1, "run 1")
+		resume := f.hold(func(r *request) bool { return r.Acknowledgments == nil && !strings.HasSuffix(r.URL.Path, "/controls") })
+		f.cancelAfterExpiry(2)
+		f.openGate()
+		f.await(1, "lease lost")
+		resume()
+		f.awaitDone(2)
+		require.Zero(f, f.count("run", "2 .*"))
+	}},
+	{name: "expiry: a stream starts no cycle after a long read of its state", run: func(f *fixture) {
+		f.push("a", "ok")
+		reading, resume := context.WithCancel(f.Context())
+		f.onRequest(func(w http.ResponseWriter, r *request) bool {
+			if strings.HasPrefix(r.URL.Path, "/streams/v1/state") {
+				<-reading.Done()
+			} else if r.LeaseIds != nil {
+				http.Error(w, "a proxy's page", http.StatusBadGateway)
+			}
+			return r.LeaseIds != nil
+		})
+		f.start(workerConfig{Loop: "stream", LeaseMs: shortLease})
+		f.cancelAfterExpiry(1)
+		resume()
+		f.awaitOutput("run 1|request failed, retrying")
+		require.Empty(f, f.lines("run"))
+	}},
+	{name: "expiry: a handler is not called after its middleware has waited for too long", run: func(f *fixture) {
+		f.push("a", "wait in middleware")
+		f.start(workerConfig{Middleware: true, LeaseMs: shortLease})
+		f.await(1, "say outer q")
+		f.hold(func(r *request) bool { return r.Acknowledgments == nil })
+		f.cancelAfterExpiry(1)
+		f.openGate()
+		f.await(1, "regent: lease lost")
+		f.awaitOutput("say outer (ok|error)")
+		require.Empty(f, f.lines("run"))
+		require.NotContains(f, f.output.String(), "handler failed")
+	}},
+	{name: "expiry: the time in which the machine was suspended counts", run: func(f *fixture) {
+		if f.name == "Go" {
+			f.Skip("a Go program cannot change its clock; see TestAgeIncludesSuspension")
+		}
+		f.push("a", "suspend", "ok")
+		f.start(workerConfig{Batch: 100, LeaseMs: hourMs})
+		f.await(1, "run 1")
+		f.expireLeases()
+		require.Equal(f, "canceled", f.jobs("cancel", "a", 2))
+		f.openGate()
+		f.await(1, "lease lost")
+		require.Zero(f, f.count("run", "2 .*"))
+	}},
+	{name: "expiry: a long poll needs no renewal before its call, unless the server is older", run: func(f *fixture) {
+		var hidden atomic.Value
+		f.onRequest(func(w http.ResponseWriter, r *request) bool {
+			if r.isPop() {
+				respond(w, record(r), hidden.Load().(string))
+			}
+			return r.isPop()
+		})
+		// renewsFirst pushes a job when the worker has waited for long, and reports whether a renewal precedes its call.
+		renewsFirst := func() bool {
+			f.await(1, "request /api/v1/pop")
+			time.Sleep(mostOfLease)
+			before := len(f.output.String())
+			f.spread(1, "ok")
+			f.awaitDone(f.pushed)
+			f.awaitOutput(`run ` + fmt.Sprint(f.pushed))
+			requests, _, _ := strings.Cut(f.output.String()[before:], "run ")
+			return strings.Contains(requests, "extend")
+		}
+		hidden.Store("leasedAfterMs")
+		f.start(workerConfig{LeaseMs: shortLease})
+		for !renewsFirst() { // Python's first pop is short
+			require.Less(f, f.pushed, 10)
+		}
+		hidden.Store("")
+		for renewsFirst() { // a slow machine can make it necessary
+			require.Less(f, f.pushed, 20)
+		}
+	}},
+}
+
+// freezeAt starts a worker for a new job, and stops its process just before the response to a request arrives. It wakes
+// the worker when the lease has expired and the job is canceled, and checks that the job does not start. The responses
+// to pops lack the hidden members.
+func (f *fixture) freezeAt(matches func(*request) bool, hidden string) {
+	var freeze sync.Once
+	var frozen atomic.Bool
+	started, lost := make(chan struct{}), strings.Count(f.output.String(), "regent: lease lost")
+	f.onRequest(func(w http.ResponseWriter, r *request) bool {
+		<-started
+		freezes := matches(r)
+		response := record(r)
+		if freezes {
+			freeze.Do(func() {
+				check(f.worker.Process.Signal(syscall.SIGSTOP))
+				awaitStop(f.worker.Process.Pid)
+				frozen.Store(true)
+			})
+		}
+		respond(w, response, hidden)
+		return true
+	})
+	f.push("a", "ok")
+	f.start(workerConfig{LeaseMs: shortLease})
+	close(started)
+	require.Eventually(f, frozen.Load, waitLimit, 5*time.Millisecond)
+	f.cancelAfterExpiry(f.pushed)
+	require.NoError(f, f.worker.Process.Signal(syscall.SIGCONT))
+	f.await(lost+1, "regent: lease lost")
+	f.terminate()
+	f.requireExit(0)
+	require.Empty(f, f.lines("run"))
+}
+
+// awaitStop waits until all threads of a child process have stopped.
+func awaitStop(pid int) {
+	for second(syscall.Wait4(pid, nil, syscall.WUNTRACED, nil)) == syscall.EINTR {
+	}
+}
+
+// cancelAfterExpiry waits until the lease of partition a has expired, and cancels one of its jobs.
+func (f *fixture) cancelAfterExpiry(n int) {
+	f.awaitQuery(`SELECT '' FROM queen.log_consumers WHERE worker_id IS NOT NULL AND lease_expires_at < now()`)
+	require.Equal(f, "canceled", f.jobs("cancel", "a", n))
+}
+
+// record returns the server's response to a request.
+func record(r *request) *httptest.ResponseRecorder {
+	r.Header.Del("Accept-Encoding")
+	response := httptest.NewRecorder()
+	r.server.ServeHTTP(response, r.Request)
+	return response
+}
+
+// respond sends a recorded response without some of its members, whose names are separated by spaces.
+func respond(w http.ResponseWriter, response *httptest.ResponseRecorder, hidden string) {
+	body := response.Body.Bytes()
+	for name := range strings.FieldsSeq(hidden) {
+		body = bytes.Replace(body, []byte(`"`+name+`"`), []byte(`"no`+name+`"`), 1)
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(response.Code)
+	_, _ = w.Write(body) // the worker may have gone
+}

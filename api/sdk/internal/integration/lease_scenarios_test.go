@@ -1,0 +1,342 @@
+package integration
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
+)
+
+// leaseScenarios are about workers that hold many leases.
+var leaseScenarios = []scenario{
+	{name: "one pop fills all slots and their leases are renewed together", run: func(f *fixture) {
+		f.spread(20, "wait")
+		f.start(workerConfig{Concurrency: 20, LeaseMs: 3000})
+		f.awaitLine("extend", "20")
+		require.Equal(f, []string{"20"}, f.lines("pop"))
+		f.openGate()
+		f.awaitDone(20)
+		require.Len(f, f.lines("run"), 20)
+	}},
+	{name: "a default worker drains many partitions with few requests", run: func(f *fixture) {
+		f.spread(400, "ok")
+		f.start(workerConfig{})
+		f.await(1, "run ")
+		began := time.Now()
+		f.awaitDone(400)
+		f.await(400, "run ")
+		require.Equal(f, 400, f.count("run", `\d+ 1`))
+		if len(f.lines("request")) >= 400 {
+			f.skipIfCallsAreSlow(time.Since(began) / 400)
+		}
+		require.Less(f, len(f.lines("request")), 400)
+		require.Regexp(f, `^1,(1,)*[12] ahead,`, strings.Join(f.lines("pop"), ","), "it leases ahead gradually, once it has measured")
+		require.Empty(f, f.lines("extend"))
+	}},
+	{name: "workers with slow handlers share the partitions", run: func(f *fixture) {
+		f.start(workerConfig{})
+		f.start(workerConfig{})
+		f.await(2, "request /api/v1/pop")
+		f.spread(10, "slow")
+		f.awaitLeases(2)
+		f.awaitDone(10)
+		require.Equal(f, len(f.lines("pop")), f.count("pop", "1"), "no worker takes more than it can start")
+	}},
+	{name: "a batch is acknowledged by its last offset unless ids repeat or a message fails", run: func(f *fixture) {
+		f.configure(`{"dedupWindowSeconds":0}`)
+		f.push("a", "ok", "ok", "ok")
+		for range 2 {
+			f.query(`SELECT status FROM queen.push_v1('q', '{"n":0,"do":"ok"}', 'b', 'x')`)
+		}
+		f.push("c", "ok", "ok", "dead")
+		f.start(workerConfig{Batch: 100})
+		f.awaitDone(8)
+		require.Subset(f, f.acked(), []string{"3=upto", "6=dlq"})
+		require.NotContains(f, f.acked(), "2=completed")
+		require.Equal(f, 1, f.count("acks", ".*x=completed x=completed.*"))
+		require.Equal(f, 1, f.count("acks", ".*5=(completed 6=dlq|upto).*"))
+	}},
+	{name: "a slow handler delays no other partition", run: func(f *fixture) {
+		f.push("a", "wait")
+		f.start(workerConfig{Concurrency: 2})
+		f.await(1, "run 1")
+		f.spread(50, "ok")
+		f.awaitDone(50)
+	}},
+	{name: "leases that wait behind a slow handler are released without being renewed", run: func(f *fixture) {
+		resume := f.startAhead(workerConfig{LeaseMs: 3000})
+		f.spread(3, "wait")
+		resume()
+		f.awaitLine("acks", `.*=unstarted`)
+		f.await(3, "extend ")
+		f.awaitLeases(1)
+		require.Equal(f, len(f.lines("extend")), f.count("extend", "1"))
+		require.Equal(f, []string{"1", "1"}, f.attemptsAvailable())
+	}},
+	{name: "a stop releases the leases that have not started", run: func(f *fixture) {
+		resume := f.startAhead(workerConfig{GraceMs: 20})
+		f.spread(3, "wait")
+		resume()
+		f.await(f.pushed-2, "run ")
+		f.terminate()
+		f.requireExit(0)
+		f.awaitLeases(0)
+		require.Equal(f, []string{"1", "1", "2"}, f.attemptsAvailable())
+	}},
+	{name: "after a stop, a pop outlasts the acks, which may release messages to it", run: func(f *fixture) {
+		if f.language.name == "Python" {
+			f.Log("it closes only the sending half of the connection, and so receives any response")
+			return
+		}
+		resume := f.hold(func(r *request) bool { return r.Acknowledgments != nil })
+		f.push("a", "ok")
+		f.start(workerConfig{GraceMs: hourMs})
+		f.await(1, "acks 1=")
+		f.await(2, "\npop ")
+		f.terminate()
+		f.await(1, "stopping")
+		time.Sleep(400 * time.Millisecond) // longer than a pop would linger otherwise
+		f.push("b", "ok")
+		f.awaitLeases(2)
+		resume()
+		f.requireExit(0)
+		require.Equal(f, []string{"2"}, f.available())
+	}},
+	{name: "a stop in the middle of a backlog leaves no lease behind", run: func(f *fixture) {
+		f.spread(1000, "ok")
+		f.start(workerConfig{Concurrency: 4})
+		f.await(100, "run ")
+		f.terminate()
+		f.requireExit(0)
+		f.awaitLeases(0)
+		f.awaitDone(len(f.lines("run")))
+	}},
+	{name: "with an older server, crashes dead-letter no message that was leased ahead", run: func(f *fixture) {
+		f.ungoverned.Store(true)
+		f.configure(`{"maxDeliveries":1}`)
+		resume := f.startAhead(workerConfig{})
+		f.spread(1, "ok")
+		f.spread(1, "crash")
+		crash := f.pushed
+		f.spread(1, "ok")
+		resume()
+		f.requireExit(9)
+		f.expireLeases()
+		f.restartUntilDeadLetter(workerConfig{}, crash, 2) // only the first crash does not show which lease had started
+		f.awaitDone(f.pushed)
+		require.Regexp(f, fmt.Sprint("^", crash, " .*$"), strings.Join(f.deadLetters(), "\n"))
+	}},
+	{name: "with an older server, a redelivery that was leased ahead is extended before it starts", run: func(f *fixture) {
+		f.ungoverned.Store(true)
+		resume := f.startAhead(workerConfig{})
+		var attempts atomic.Int32
+		f.onRequest(func(w http.ResponseWriter, r *request) bool {
+			if r.LeaseIds == nil || attempts.Add(1) > 2 {
+				return false
+			}
+			w.Header().Set("Content-Type", "application/json")
+			fmt.Fprintf(w, `{"results":[{"leaseId":%q,"success":false,"locked":true,"expiresAt":null}]}`, r.LeaseIds[0])
+			return true
+		})
+		f.push("a", "ok")
+		f.query(`SELECT transaction_id FROM queen.pop_v1('q', 1, 'g', 'a')`)
+		f.expireLeases()
+		resume()
+		run := fmt.Sprint("run ", f.pushed, " 2")
+		f.await(1, run)
+		before, _, _ := strings.Cut(f.output.String(), run)
+		require.Equal(f, 3, strings.Count(before, "extend 1"), "a locked cursor is tried again")
+		require.Empty(f, f.lines("hook"))
+	}},
+	{name: "with an older server, a lease that counts keeps its slot until its ack is answered", run: func(f *fixture) {
+		f.ungoverned.Store(true)
+		resume := f.hold(func(r *request) bool { return strings.HasPrefix(r.acks(), "1=") })
+		f.spread(1, "ok")
+		f.start(workerConfig{})
+		f.awaitLine("acks", "1=upto")
+		f.spread(1, "ok")
+		require.Never(f, func() bool { return len(f.lines("run")) > 1 }, dbtest.Scaled(400*time.Millisecond), 20*time.Millisecond)
+		resume()
+		f.awaitDone(2)
+	}},
+	{name: "finished leases are bounded while acks stall", run: func(f *fixture) {
+		resumePop := f.startAhead(workerConfig{})
+		resumeAcks, before := f.hold(func(r *request) bool { return r.Acknowledgments != nil }), f.pushed
+		f.spread(2000, "ok")
+		resumePop()
+		f.await(before+2, "run ")
+		for runs := 0; runs != len(f.lines("run")); time.Sleep(dbtest.Scaled(time.Second)) {
+			runs = len(f.lines("run"))
+		}
+		require.Less(f, f.leases(), 2000)
+		resumeAcks()
+		f.awaitDone(f.pushed)
+	}},
+	{name: "a locked cursor delays neither the acks nor the renewals of other leases", run: func(f *fixture) {
+		f.push("a", "wait")
+		f.start(workerConfig{Concurrency: 2, LeaseMs: 3000})
+		f.await(1, "run 1")
+		f.update(`UPDATE queen.log_consumers SET lease_expires_at = now() + '1 hour'`)
+		tx := f.lockCursor("a")
+		f.await(2, "extend 1")
+		f.openGate()
+		f.awaitLine("acks", "1=upto")
+		f.push("b", "ok")
+		f.awaitDone(1)
+		require.NotContains(f, f.output.String(), "lease lost")
+		require.NoError(f, tx.Rollback(f.Context()))
+		f.awaitDone(2)
+		require.Equal(f, "1 2", f.handled())
+	}},
+	{name: "acks that fail because they share a request are sent separately", run: func(f *fixture) {
+		var shared atomic.Int32
+		f.onRequest(func(w http.ResponseWriter, r *request) bool {
+			if len(r.Acknowledgments) < 2 {
+				return false
+			} else if shared.Add(1)%2 == 1 {
+				http.Error(w, "too large", http.StatusRequestEntityTooLarge)
+				return true
+			}
+			w.Header().Set("Content-Type", "application/json")
+			fmt.Fprint(w, "[", strings.Join(slices.Repeat([]string{`{"success":false,"error":"pool"}`}, len(r.Acknowledgments)), ","), "]")
+			return true
+		})
+		f.start(workerConfig{Concurrency: 10})
+		for shared.Load() < 2 {
+			require.Less(f, f.pushed, 200, "acks share requests")
+			f.spread(10, "ok")
+			f.awaitDone(f.pushed)
+		}
+		require.Empty(f, f.lines("hook"))
+	}},
+	{name: "a partition does not run twice at once after a lost lease", run: func(f *fixture) {
+		f.push("a", "wait")
+		f.start(workerConfig{Concurrency: 2})
+		f.await(1, "run 1")
+		f.expireLeases()
+		f.push("a", "ok")
+		f.awaitLine("acks", "1=unstarted")
+		f.push("b", "ok")
+		f.await(1, "run 3")
+		require.Equal(f, "1 3", f.handled())
+		f.openGate()
+		f.awaitDone(3)
+		f.await(1, "run 2")
+		require.Equal(f, "1 3 1 2", f.handled())
+	}},
+	{name: "a handler that commits its own acks loses no lease to its own worker", run: func(f *fixture) {
+		resumePop := f.startAhead(workerConfig{})
+		f.push("a", "commit")
+		first := fmt.Sprint(f.pushed, "=")
+		resumeAck := f.hold(func(r *request) bool { return strings.Contains(r.acks(), first) })
+		resumePop()
+		f.awaitDone(f.pushed)
+		f.push("a", "commit")
+		f.awaitDone(f.pushed)
+		resumeAck()
+		f.terminate()
+		f.requireExit(0)
+		require.Empty(f, f.lines("hook"))
+	}},
+	{name: "each partition reports its skipped messages", run: func(f *fixture) {
+		f.spread(2, "ok")
+		f.query(`SELECT transaction_id FROM queen.pop_v1('q', 2, 'g', p_auto_ack => true, p_max_partitions => 2)`)
+		f.push("p1", "ok", "ok")
+		f.push("p2", "ok", "ok", "ok")
+		f.update(`UPDATE queen.log_partitions SET log_start = CASE name WHEN 'p1' THEN 2 ELSE 3 END`)
+		f.start(workerConfig{Concurrency: 2})
+		f.await(2, "run ")
+		require.Regexp(f, `deleted 1 unread messages of partition \W+p1`, f.output.String())
+		require.Regexp(f, `deleted 2 unread messages of partition \W+p2`, f.output.String())
+	}},
+	{name: "a released server gets a pop for each slot and every ack by id", run: func(f *fixture) {
+		f.released.Store(true)
+		f.push("a", "ok", "ok", "wait")
+		f.start(workerConfig{Concurrency: 4, LeaseMs: 3000})
+		f.await(4, "request /api/v1/pop")
+		f.await(2, "request /api/v1/lease/")
+		f.openGate()
+		f.spread(20, "ok")
+		f.awaitDone(23)
+		require.Len(f, f.acked(), 23)
+		require.Equal(f, len(f.lines("acks")), f.count("acks", `( ?\d+=completed)+`))
+		require.Equal(f, len(f.lines("pop"))-1, f.count("pop", "1"))
+		require.Empty(f, f.lines("hook"))
+
+		f.released.Store(false)
+		f.spread(100, "ok")
+		f.awaitDone(123)
+		require.Positive(f, f.count("pop", `\d+ ahead`), "an upgraded server is noticed")
+	}},
+	{name: "a worker stops leasing ahead when a released server responds", run: func(f *fixture) {
+		resume := f.startAhead(workerConfig{})
+		f.onRequest(func(_ http.ResponseWriter, r *request) bool {
+			f.released.CompareAndSwap(false, r.isPop()) // only the held pop reaches the current server
+			return false
+		})
+		f.push("a", "wait")
+		resume()
+		f.await(f.pushed, "run ")
+		f.push("b", "ok")
+		f.awaitLine("acks", fmt.Sprint(f.pushed, "=unstarted"))
+		pops := len(f.lines("pop"))
+		f.openGate()
+		f.awaitDone(f.pushed)
+		require.Equal(f, "1", f.lines("pop")[pops])
+	}},
+}
+
+// startAhead starts a worker with one slot, and gives it fast jobs until it asks for at least three
+// leases. That pop is held until resume is called.
+func (f *fixture) startAhead(cfg workerConfig) (resume func()) {
+	f.Helper()
+	resume = f.hold(func(r *request) bool {
+		leases, _ := strconv.Atoi(r.URL.Query().Get("leases"))
+		return leases >= 3
+	})
+	f.start(cfg)
+	f.await(1, "\npop ")
+	for pops, began := 0, time.Now(); ; {
+		f.await(pops+1, "\npop ")
+		if pops = len(f.lines("pop")); f.count("pop", `([3-9]|\d\d+) ahead`) > 0 {
+			return resume
+		}
+		if f.pushed == 40 {
+			f.skipIfCallsAreSlow(time.Since(began) / 40)
+			f.Fatal("the worker does not lease ahead")
+		}
+		f.spread(1, "ok")
+		f.awaitDone(f.pushed)
+	}
+}
+
+// skipIfCallsAreSlow skips a scenario that needs a worker to lease ahead, if jobs take so long that it rightly does not.
+func (f *fixture) skipIfCallsAreSlow(perJob time.Duration) {
+	if perJob > 50*time.Millisecond {
+		f.Skipf("the machine is too slow to judge leasing ahead: a job takes %v", perJob)
+	}
+}
+
+// attemptsAvailable pops what another consumer can get now, and returns the sorted delivery attempts.
+func (f *fixture) attemptsAvailable() []string {
+	return f.query(`SELECT m.delivery_attempt::text FROM queen.log_partitions p, queen.pop_v1('q', 1, 'g', p.name) m ORDER BY 1`)
+}
+
+// lockCursor locks a partition's cursor as an application's open transaction would.
+func (f *fixture) lockCursor(partition string) pgx.Tx {
+	tx, err := f.db.Pool.Begin(f.Context())
+	require.NoError(f, err)
+	f.Cleanup(func() { _ = tx.Rollback(f.Context()) })
+	_, err = tx.Exec(f.Context(), `SELECT FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id
+		WHERE p.name = $1 FOR UPDATE OF c`, partition)
+	require.NoError(f, err)
+	return tx
+}

@@ -1,0 +1,124 @@
+package integration
+
+import (
+	"context"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db"
+	"regent.local/regent/db/dbtest"
+)
+
+// TestManual runs the examples of the manual, or of the pages whose path matches REGENT_TEST_PAGES.
+func TestManual(t *testing.T) {
+	dbtest.Slow(t)
+	t.Parallel()
+	all := manualExamples(t, os.Getenv("REGENT_TEST_PAGES"))
+	for _, name := range exampleLanguages {
+		examples := slices.DeleteFunc(slices.Clone(all), func(e *example) bool { return e.language != name })
+		if len(examples) == 0 {
+			continue
+		}
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			command := exampleBuilders[name](t, examples)
+			for i, first := range examples {
+				if i > 0 && examples[i-1].page == first.page || !runsIn(all, first.page, name) {
+					continue
+				}
+				t.Run(first.page, func(t *testing.T) {
+					f := &fixture{T: t, db: dbtest.Reused(t)}
+					f.url = listen(t, startKeptServer(t, f.db), http.Handler.ServeHTTP)
+					for _, e := range examples {
+						if e.page == first.page {
+							f.runExample(e, command(e))
+						}
+					}
+				})
+			}
+		})
+	}
+}
+
+// runsIn reports whether the examples of a page run in a language. Python and TypeScript take long to start, so if a page
+// has both, the commit chooses one. The types of all examples are checked in any case.
+func runsIn(all []*example, page, language string) bool {
+	slow := []string{"python", "ts"}
+	i := slices.Index(slow, language)
+	if i < 0 || os.Getenv("REGENT_TEST_PAGES") != "" || dbtest.Chosen(page, i, 2) {
+		return true
+	}
+	return !slices.ContainsFunc(all, func(e *example) bool { return e.page == page && e.language == slow[1-i] })
+}
+
+// skipTime makes timers, schedules and back-offs due, so that examples can have real delays. Each schedule fires once.
+const skipTime = `
+	UPDATE queen.log_timers SET fire_at = now(), deliver_at = now() WHERE fire_at > now();
+	UPDATE queen.schedules SET next_at = now(), fire_at = now() WHERE fire_at > now() AND last_fired_at IS NULL;
+	SELECT queen._end_backoff(partition_id, consumer_group, "offset", due_at) FROM queen.log_open_messages
+		WHERE lease_id IS NULL AND due_at > now() AND due_at < 'infinity';
+	SELECT queen._end_backoff(partition_id, consumer_group, committed + 1, retry_at) FROM queen.log_consumers WHERE retry_at > now()`
+
+func (f *fixture) runExample(e *example, command []string) {
+	if e.setUp != "" {
+		f.exec(e.setUp)
+	}
+	ctx, cancel := context.WithTimeout(f.Context(), dbtest.Scaled(waitLimit))
+	defer cancel()
+	var output transcript
+	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
+	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = f.TempDir(), &output, &output, time.Second
+	cmd.Env = clientEnv("REGENT_URL="+f.url, "DATABASE_URL="+f.databaseURL(), "PYTHONPATH="+must(filepath.Abs(python.dir)))
+	if e.has(`Regent\.(embed|start)\(|Server\b|regenttest\.Start`) && os.Getenv("REGENT_BIN") == "" {
+		cmd.Env = append(cmd.Env, "REGENT_BIN="+must(regentCommand()))
+	}
+	require.NoError(f, cmd.Start())
+	exited := make(chan error, 1)
+	go func() { exited <- cmd.Wait() }()
+
+	addsWorker := e.needsWorker() || e.worksInBackground()
+	for stopped := false; ; {
+		select {
+		case err := <-exited:
+			require.Empty(f, e.missingLines(output.String()), "%s has printed:\n%s", e.name, &output)
+			// A program that handles no signal is ended by it.
+			if status := cmd.ProcessState.Sys().(syscall.WaitStatus); !stopped || status.Signal() != syscall.SIGTERM {
+				require.NoError(f, err, "%s has printed:\n%s", e.name, &output)
+			}
+			return
+		case <-time.After(100 * time.Millisecond):
+		}
+		if e.endless && !stopped && e.missingLines(output.String()) == nil {
+			stopped = cmd.Process.Signal(syscall.SIGTERM) == nil
+		} else if e.endless && !stopped && (!addsWorker || strings.Contains(output.String(), workerStarts)) {
+			f.update(skipTime)
+		}
+		must(db.New(f.db.Pool).FireTimersStep(f.Context(), db.FireTimersStepParams{MaxRows: 1000, MaxAttempts: 5, BackoffMinMs: 1, BackoffMaxMs: 1}))
+	}
+}
+
+// missingLines returns the expected lines that the output lacks. Their order counts unless the example is endless.
+func (e *example) missingLines(output string) (missing []string) {
+	lines := strings.Split(output, "\n")
+	for _, want := range e.prints {
+		pattern := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(want), `\.\.\.`, ".*") + "$")
+		if i := slices.IndexFunc(lines, func(line string) bool { return pattern.MatchString(strings.TrimSpace(line)) }); i < 0 {
+			missing = append(missing, want)
+		} else if e.endless {
+			lines = slices.Delete(lines, i, i+1)
+		} else {
+			lines = lines[i+1:]
+		}
+	}
+	return missing
+}

@@ -1,0 +1,146 @@
+package integration
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"io"
+	"net/http"
+	"strings"
+	"time"
+
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+// dropConnection, as fixture.outage, closes connections without a response.
+const dropConnection = -1
+
+// request is a worker's request, with its acks or lease ids if it has any.
+type request struct {
+	*http.Request
+	rest.ExtendLeasesRequest
+	Acknowledgments []rest.AckItem
+	body            string
+	server          http.Handler
+}
+
+// proxy stands between the workers and the server. It adds these lines to the output:
+//
+//	request PATH       for each request
+//	pop N [ahead]      for a pop of N leases
+//	acks ID=STATUS...  for an ack request; STATUS is upto for a lease's only item that completes by offset, or unstarted
+//	delay MS           for the back-off that a failed ack asks for
+//	extend N           for an extension of N leases
+func (f *fixture) proxy(server http.Handler, w http.ResponseWriter, r *http.Request) {
+	status := int(f.outage.Load())
+	body, _ := io.ReadAll(r.Body)
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	parsed := &request{Request: r, body: string(body), server: server}
+	var acks rest.AckBatchRequest
+	_ = json.Unmarshal(body, &acks) // some requests have no body
+	parsed.Acknowledgments = acks.Acknowledgments
+	_ = json.Unmarshal(body, &parsed.ExtendLeasesRequest)
+	f.record(parsed)
+	if intercept := f.intercept.Load(); intercept != nil && (*intercept)(w, parsed) {
+		return
+	}
+	defer func(began time.Time) {
+		if strings.HasSuffix(r.URL.Path, "/extend") && time.Since(began) > 750*time.Millisecond {
+			f.slowRenewal.Store(true)
+		}
+	}(time.Now())
+	switch {
+	case status == dropConnection:
+		panic(http.ErrAbortHandler)
+	case status != 0:
+		http.Error(w, "a proxy's page", status)
+	case f.released.Load() && parsed.LeaseIds != nil:
+		http.NotFound(w, r)
+	case f.released.Load():
+		r.Body = io.NopCloser(bytes.NewReader(bytes.ReplaceAll(body, []byte(`"headers"`), []byte(`"unknown"`))))
+		query := r.URL.Query()
+		query.Del("leases")
+		query.Del("leaseAhead")
+		r.URL.RawQuery = query.Encode()
+		fallthrough
+	case f.ungoverned.Load():
+		r.URL.RawQuery = strings.NewReplacer("isolateCrashes", "unknown", "unorderedBatch", "unknownBatch").Replace(r.URL.RawQuery)
+		r.Header.Del("Accept-Encoding")
+		server.ServeHTTP(withoutWaitedMs{w}, r)
+	default:
+		server.ServeHTTP(w, r)
+	}
+}
+
+// withoutWaitedMs hides the members by which a worker recognizes a current server.
+type withoutWaitedMs struct{ http.ResponseWriter }
+
+func (w withoutWaitedMs) Write(body []byte) (int, error) {
+	hide := strings.NewReplacer(`"waitedMs"`, `"whatever"`, `"leasedAfterMs"`, `"somethingElse"`)
+	return io.WriteString(w.ResponseWriter, hide.Replace(string(body)))
+}
+
+func (w withoutWaitedMs) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+func (f *fixture) record(r *request) {
+	f.connections.Store(r.RemoteAddr, true)
+	f.output.addLine("request", r.URL.Path)
+	switch query := r.URL.Query(); {
+	case query.Get("leaseAhead") == "true":
+		f.output.addLine("pop", query.Get("leases"), "ahead")
+	case r.isPop():
+		f.output.addLine("pop", cmp.Or(query.Get("leases"), "1"))
+	case r.LeaseIds != nil:
+		f.output.addLine("extend", len(r.LeaseIds))
+	case r.Acknowledgments != nil:
+		f.output.addLine("acks", r.acks())
+	}
+	for _, ack := range r.Acknowledgments {
+		if ack.DefaultRetryAfterMs != nil {
+			f.output.addLine("delay", *ack.DefaultRetryAfterMs)
+		}
+	}
+}
+
+func (r *request) isPop() bool { return strings.HasPrefix(r.URL.Path, "/api/v1/pop/") }
+
+func (r *request) acks() string {
+	var items []string
+	perLease := map[string]int{}
+	for _, ack := range r.Acknowledgments {
+		perLease[*ack.LeaseID]++
+	}
+	for _, ack := range r.Acknowledgments {
+		status := *ack.Status
+		if status == "completed" && ack.Offset != nil && perLease[*ack.LeaseID] == 1 {
+			status = "upto"
+		} else if ack.Unstarted != nil {
+			status = "unstarted"
+		}
+		items = append(items, *ack.TransactionID+"="+status)
+	}
+	return strings.Join(items, " ")
+}
+
+func (f *fixture) onRequest(intercept func(http.ResponseWriter, *request) bool) {
+	f.intercept.Store(&intercept)
+}
+
+// hold delays the requests that match until resume is called.
+func (f *fixture) hold(matches func(*request) bool) (resume func()) {
+	resumed := make(chan struct{})
+	f.onRequest(func(_ http.ResponseWriter, r *request) bool {
+		if !matches(r) {
+			return false
+		}
+		select {
+		case <-resumed:
+		case <-r.Context().Done():
+		}
+		return r.Context().Err() != nil
+	})
+	return func() { close(resumed) }
+}
+
+// acked returns all acks of all requests in order, as ID=STATUS.
+func (f *fixture) acked() []string { return strings.Fields(strings.Join(f.lines("acks"), " ")) }

@@ -1,0 +1,111 @@
+package integration
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// slowCallsPerTurn is the number of calls of the action "slow" that fill a second, plus one.
+const slowCallsPerTurn = 4
+
+// rotationScenarios are about partitions of an ordered queue that share a slot.
+var rotationScenarios = []scenario{
+	{name: "turns: a backlog that becomes slow gives way, and gets whole batches again when it is quick", run: func(f *fixture) {
+		f.push("a", slices.Concat([]string{"ok"}, slices.Repeat([]string{"slow"}, 7), slices.Repeat([]string{"ok"}, 5))...)
+		f.recordBatchSizes()
+		f.start(workerConfig{})
+		f.await(1, "run 2")
+		f.requireTurn("b")
+		f.awaitDone(14)
+		f.await(14, "run ")
+		require.Equal(f, "1 2 3 4 5 6 7 8 9 10 11 12 13", strings.Replace(f.handled(), " 14", "", 1))
+		require.Equal(f, 14, f.count("run", `\d+ 1`), "giving way counts no attempt")
+		require.Contains(f, f.lines("size"), "1")
+		for sizes := f.lines("size"); sizes[len(sizes)-1] != "100"; sizes = f.lines("size") {
+			require.Less(f, f.pushed, 1000, "the batches grow again")
+			f.push("a", slices.Repeat([]string{"ok"}, 10)...)
+			f.awaitDone(f.pushed)
+		}
+	}},
+	{name: "turns: a failed batch gives way while it is handled singly, and batches keep their size", run: func(f *fixture) {
+		f.push("a", "fail once")
+		f.push("a", slices.Repeat([]string{"slow"}, 20)...)
+		f.recordBatchSizes()
+		f.start(workerConfig{Loop: "batch"})
+		f.await(1, "run 2")
+		f.requireTurn("b")
+		require.Equal(f, []string{"100"}, slices.Compact(f.lines("size")))
+	}},
+	{name: "turns: after a call of more than a second, another partition comes next", run: func(f *fixture) {
+		f.onRequest(func(_ http.ResponseWriter, r *request) bool {
+			if r.isPop() {
+				time.Sleep(5 * time.Millisecond) // an ack that was sent at the same time would come first
+				f.output.addLine("served pop")
+			} else if r.Acknowledgments != nil {
+				f.output.addLine("served ack")
+			}
+			return false
+		})
+		f.start(workerConfig{})
+		// The order depends on a head start of the pop over the ack, which a busy machine can undo.
+		for trials, passed := 0, false; !passed; trials++ {
+			require.Less(f, trials, 8)
+			require.NoError(f, os.RemoveAll(f.gate))
+			f.push("a", "wait", "ok")
+			f.awaitLine("run", fmt.Sprint(f.pushed-1, " 1"))
+			f.push("b", "ok")
+			time.Sleep(2 * beyondHold)
+			before := len(f.lines("served"))
+			f.openGate()
+			f.awaitDone(f.pushed)
+			f.await(f.pushed, "run ")
+			passed = f.lines("served")[before] == "pop" && strings.HasSuffix(f.handled(), fmt.Sprint(f.pushed, f.pushed-1))
+		}
+	}},
+	{name: "turns: with an older server, a lease runs to its end and the next is smaller", run: func(f *fixture) {
+		f.ungoverned.Store(true)
+		f.push("a", "slow", "slow", "slow")
+		f.recordBatchSizes()
+		f.start(workerConfig{})
+		f.awaitLine("size", "1")
+		require.Equal(f, "1 2 3", f.handled())
+		require.Zero(f, f.count("acks", ".*unstarted.*"))
+	}},
+	{name: "turns: the wait for a slow server does not shorten a lease", run: func(f *fixture) {
+		f.push("a", "ok", "ok")
+		f.onRequest(func(_ http.ResponseWriter, r *request) bool {
+			if r.Method == http.MethodGet {
+				time.Sleep(beyondHold)
+			}
+			return false
+		})
+		f.start(workerConfig{})
+		f.awaitDone(2)
+		require.Zero(f, f.count("acks", ".*unstarted.*"))
+	}},
+}
+
+// recordBatchSizes adds the line "size N" to the output for each pop.
+func (f *fixture) recordBatchSizes() {
+	f.onRequest(func(_ http.ResponseWriter, r *request) bool {
+		if r.isPop() {
+			f.output.addLine("size", r.URL.Query().Get("batch"))
+		}
+		return false
+	})
+}
+
+// requireTurn pushes a job, and checks how many slow calls start before it.
+func (f *fixture) requireTurn(partition string) {
+	f.Helper()
+	f.push(partition, "ok")
+	before, run := len(f.lines("run")), fmt.Sprint(f.pushed, " 1")
+	f.awaitLine("run", run)
+	require.LessOrEqual(f, slices.Index(f.lines("run"), run)-before, slowCallsPerTurn, f.handled())
+}

@@ -1,0 +1,291 @@
+package integration
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/prerequisite"
+)
+
+// language is a client and the command that starts its worker.
+type language struct {
+	name    string
+	tools   *toolChain // nil for Go
+	command []string
+	bug     string // how the error of the action "bug" is stored
+}
+
+var languages = []language{
+	{"Go", nil, []string{os.Args[0]}, "panic: email"},
+	{"TypeScript", &node, []string{"node", "build/scenarios/worker.js"}, "TypeError: email"},
+	{"Python", &python, []string{pythonProgram, "test/worker.py"}, "KeyError: 'email'"},
+	{"asyncio", &python, []string{pythonProgram, "test/worker.py", "asyncio"}, "KeyError: 'email'"},
+}
+
+const hourMs = 3_600_000
+
+// A scenario is something that every client must do. The long ones use real time and default options, and only the
+// quick ones run under -short.
+type scenario struct {
+	name        string
+	quick, long bool
+	run         func(*fixture)
+}
+
+var scenarios = []scenario{
+	{name: "the back-off grows with each attempt", run: func(f *fixture) {
+		f.push("a", "ok", "fail", "ok")
+		f.start(workerConfig{BackoffMs: 8})
+		f.awaitDone(3)
+		require.Equal(f, []string{"1 1", "2 1", "2 2", "2 3", "2 4", "3 1"}, f.lines("run"))
+		require.Len(f, f.deadLetters(), 1)
+		f.requireDelays(8, 32, 128, 512)
+	}},
+	{name: "each message has its own attempt", run: func(f *fixture) {
+		f.configure(`{"retryLimit":1000}`)
+		f.push("a", "fail", "ok", "fail once", "ok")
+		f.start(workerConfig{BackoffMs: 1})
+		f.await(1, "run 1 3")
+		f.openGate()
+		f.awaitDone(4)
+		f.await(1, "run 4")
+		runs := f.lines("run")
+		require.Equal(f, []string{"1 1", "1 2", "1 3"}, runs[:3])
+		require.Equal(f, []string{"2 1", "3 1", "3 2", "4 1"}, runs[len(runs)-4:])
+	}},
+	{name: "messages that each fail once are not dead-lettered", run: func(f *fixture) {
+		f.configure(`{"retryLimit":1}`)
+		f.push("a", "fail once", "fail once", "fail once")
+		f.start(workerConfig{BackoffMs: 1})
+		f.awaitDone(3)
+		require.Empty(f, f.deadLetters())
+		f.requireDelays(1, 1, 1)
+	}},
+	{name: "a back-off holds only its partition and the queue's setting wins", run: func(f *fixture) {
+		f.push("a", "fail", "ok")
+		f.start(workerConfig{BackoffMs: hourMs})
+		f.await(1, "delay ")
+		f.push("b", "ok")
+		f.awaitDone(1)
+		f.configure(`{"retryBackoffMs":1,"retryLimit":1}`)
+		f.push("b", "fail")
+		f.awaitDone(2)
+		require.Equal(f, "1 3 4 4", f.handled())
+		require.Empty(f, f.available())
+	}},
+	{name: "handler errors are logged and stored", run: func(f *fixture) {
+		f.configure(`{"retryLimit":0}`)
+		f.push("a", "bug", "bad text", "dead", "ok")
+		f.start(workerConfig{})
+		f.awaitDone(4)
+		f.await(1, "run 4")
+		letters := f.deadLetters()
+		require.Len(f, letters, 3)
+		require.Equal(f, "1 "+f.bug, letters[0])
+		require.Contains(f, letters[1], "cut \uFFFD \uFFFD xxx")
+		require.Regexp(f, `^3 .*never$`, letters[2])
+		require.Equal(f, []string{"1", "2", "3"}, f.lines("hook"))
+		f.await(3, "regent: handler failed")
+		f.requireDelays(1000, 1000)
+	}},
+	{name: "a deeply nested payload affects no other message", run: func(f *fixture) {
+		f.configure(`{"retryLimit":0}`)
+		f.push("a", `ok, "data":[{`)
+		deep := `{"n":0,"do":"bug","data":` + strings.Repeat("[", 2000) + strings.Repeat("]", 2000) + `}`
+		f.query(`SELECT status FROM queen.push_v1('q', $1, 'a', 'deep')`, deep)
+		f.push("a", "ok")
+		f.start(workerConfig{})
+		f.awaitDone(3)
+		f.await(1, "run 2")
+		require.Regexp(f, `^1 (0 )?2$`, f.handled())
+		require.Regexp(f, `^deep .*$`, strings.Join(f.deadLetters(), "\n"))
+	}},
+	{name: "only the message that crashes the worker is dead-lettered", run: func(f *fixture) {
+		f.configure(`{"maxDeliveries":1}`)
+		f.push("a", "ok", "ok", "crash", "ok")
+		f.start(workerConfig{})
+		f.requireExit(9)
+		f.expireLeases()
+		f.restartUntilDeadLetter(workerConfig{}, 3, 3) // in a batch, in a lease of its own, and alone in the process
+		f.awaitDone(4)
+		f.await(1, "run 4")
+		require.Regexp(f, `^3 .*$`, strings.Join(f.deadLetters(), "\n"))
+	}},
+	{name: "partitions run concurrently and finished work is acknowledged", quick: true, run: func(f *fixture) {
+		f.push("a", "ok", "wait", "ok")
+		f.push("b", "ok", "wait", "ok")
+		f.start(workerConfig{Concurrency: 3})
+		f.await(4, "run ")
+		f.awaitDone(2)
+		require.ElementsMatch(f, []string{"1 1", "2 1", "4 1", "5 1"}, f.lines("run"))
+		f.openGate()
+		f.awaitDone(6)
+		f.await(2, "request /api/v1/pop")
+		f.terminate() // interrupts a waiting pop
+		f.requireExit(0)
+		require.Len(f, f.lines("run"), 6)
+		require.Empty(f, f.lines("hook"))
+	}},
+	{name: "pops and acks survive an outage", run: func(f *fixture) {
+		f.push("a", "wait", "ok")
+		f.outage.Store(dropConnection)
+		f.start(workerConfig{})
+		f.await(1, "regent: request failed, retrying")
+		f.outage.Store(0)
+		f.await(1, "run 1")
+		f.outage.Store(http.StatusBadGateway)
+		f.openGate()
+		f.await(2, "request /api/v1/ack")
+		f.outage.Store(0)
+		f.awaitDone(2)
+		f.await(1, "run 2")
+		require.Equal(f, "1 2", f.handled())
+	}},
+	{name: "a rejected request or a limit on tries ends the loop", run: func(f *fixture) {
+		f.outage.Store(http.StatusUnauthorized)
+		f.start(workerConfig{})
+		f.requireExit(1)
+		f.outage.Store(http.StatusServiceUnavailable)
+		f.start(workerConfig{Tries: 2})
+		f.requireExit(1)
+		require.Len(f, f.lines("request"), 3)
+	}},
+	{name: "a stop lets the handler finish and releases the rest", run: func(f *fixture) {
+		f.push("a", "wait", "ok", "ok")
+		f.start(workerConfig{Batch: 100, GraceMs: hourMs})
+		f.await(1, "run 1")
+		f.terminate()
+		f.await(1, "stopping")
+		f.openGate()
+		f.requireExit(0)
+		require.Equal(f, []string{"2", "3"}, f.available())
+	}},
+	{name: "the handler is canceled after the grace period", run: func(f *fixture) {
+		f.configure(`{"retryLimit":0}`)
+		f.push("a", "ok", "wait", "ok")
+		f.start(workerConfig{GraceMs: 20})
+		f.await(1, "run 2")
+		f.terminate()
+		f.requireExit(0)
+		require.Equal(f, []string{"2", "3"}, f.available())
+	}},
+	{name: "a lost lease is logged and ends the batch", run: func(f *fixture) {
+		f.push("a", "wait", "ok")
+		f.start(workerConfig{Batch: 100, LeaseMs: 2000})
+		f.await(1, "run 1")
+		f.expireLeases()
+		f.await(1, "regent: lease lost")
+		f.openGate()
+		f.await(1, "run 2")
+		require.Equal(f, []string{"1 1", "1 2"}, f.lines("run")[:2])
+	}},
+	{name: "a push commits or rolls back with the caller's transaction", run: func(f *fixture) {
+		f.start(workerConfig{DSN: f.databaseURL()})
+		f.requireExit(0)
+		results := []string{"queued Default 0 36 1", "queued p 0 36 36", "duplicate Default 0 36 1", "queued Default 1 36 36"}
+		require.Equal(f, slices.Repeat(results, 2), f.lines("pushed"))
+		require.ElementsMatch(f, []string{`["é\"\\"] k`, `null`, `"text"`},
+			f.query(`SELECT concat_ws(' ', payload, key) FROM queen.log_segments, unnest(payloads, keys) AS m (payload, key)`))
+	}},
+	{name: "concurrent pushes reuse their connections", run: func(f *fixture) {
+		const callers, rounds = 30, 8
+		var arrived atomic.Int32
+		f.onRequest(func(http.ResponseWriter, *request) bool { // each round needs all its connections at once
+			for n := arrived.Add(1); arrived.Load() < (n+callers-1)/callers*callers && f.Context().Err() == nil; {
+				time.Sleep(time.Millisecond)
+			}
+			return false
+		})
+		f.start(workerConfig{Callers: callers, Rounds: rounds})
+		f.requireExit(0)
+		require.Len(f, f.lines("request"), callers*rounds)
+		connections := 0
+		for range f.connections.Range {
+			connections++
+		}
+		// A request can start before the connection of the previous one is back in the pool.
+		require.LessOrEqual(f, connections, callers*rounds/2)
+	}},
+	{name: "five seconds of failures dead-letter nothing", long: true, run: func(f *fixture) {
+		for i := range 200 {
+			f.push(fmt.Sprint(i%10), "fail")
+		}
+		f.start(workerConfig{})
+		f.await(1, "run ")
+		time.Sleep(5 * time.Second)
+		f.openGate()
+		f.awaitDone(200)
+		require.Empty(f, f.deadLetters())
+	}},
+	{name: "reconnection outlasts the tries of a push", long: true, run: func(f *fixture) {
+		f.push("a", "ok")
+		f.outage.Store(dropConnection)
+		f.start(workerConfig{})
+		f.await(9, "regent: request failed, retrying")
+		f.outage.Store(0)
+		f.awaitDone(1)
+	}},
+}
+
+// requireDelays checks the delays that the failed acks asked for, allowing for jitter.
+func (f *fixture) requireDelays(want ...int) {
+	f.Helper()
+	delays := f.lines("delay")
+	require.Len(f, delays, len(want))
+	for i, least := range want {
+		delay, err := strconv.Atoi(delays[i])
+		require.NoError(f, err)
+		require.True(f, least <= delay && delay <= least*5/4, "delays %v, want about %v", delays, want)
+	}
+}
+
+// languages returns those in which a scenario runs. Unless it is quick, these are Go and one more, which the commit
+// chooses. Python's two kinds of worker share most of their code, so together they are chosen as often as TypeScript.
+func (s scenario) languages() []language {
+	return filter(languages, func(l language) bool {
+		switch {
+		case s.quick || l.name == "Go":
+			return true
+		case l.name == "TypeScript":
+			return dbtest.Chosen(s.name, 0, 4) || dbtest.Chosen(s.name, 1, 4)
+		case l.name == "Python":
+			return dbtest.Chosen(s.name, 2, 4)
+		}
+		return dbtest.Chosen(s.name, 3, 4)
+	})
+}
+
+func TestScenarios(t *testing.T) {
+	t.Parallel()
+	for _, scenario := range slices.Concat(scenarios, leaseScenarios, deliveryScenarios, inputScenarios, handlerScenarios, transactionScenarios,
+		controlScenarios, blameScenarios, supervisorScenarios, bytesScenarios, unorderedScenarios, rotationScenarios, conflationScenarios,
+		cancelScenarios, expiryScenarios, sharedPushScenarios) {
+		if testing.Short() && !scenario.quick {
+			continue
+		}
+		for _, l := range scenario.languages() {
+			t.Run(scenario.name+"/"+l.name, func(t *testing.T) {
+				t.Parallel()
+				if scenario.long {
+					dbtest.Long(t)
+				}
+				if l.tools != nil {
+					if missing := l.tools.ready(t); missing != "" {
+						prerequisite.Missing(t, "%s", missing)
+					}
+				}
+				scenario.run(newFixture(t, l))
+			})
+		}
+	}
+}
