@@ -21,7 +21,7 @@ func TestClientsHaveTheSameLeaseStates(t *testing.T) {
 		return names
 	}
 	for _, kind := range []string{"lease", "call", "acks", "hold"} {
-		inGo := states("go/states.go", `const \(\s+`+kind+`[^)]*`, `\t`+kind+`(\w+)`)
+		inGo := states("go/worker_states.go", `const \(\s+`+kind+`[^)]*`, `\t`+kind+`(\w+)`)
 		require.NotEmpty(t, inGo, kind)
 		require.Equal(t, inGo, states("ts/src/lease.ts", `(?i)`+kind+`_?states? = .*`, `'(\w+)'`), kind)
 		require.Equal(t, inGo, states("python/regent/_lease.py", `(?i)`+kind+`state = .*`, `"(\w+)"`), kind)

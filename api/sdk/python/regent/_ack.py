@@ -77,7 +77,7 @@ class Acker:
             self._next_request = self._next_request or self._worker.loop.call_soon(self._send_next)
 
     def _may_linger(self, lease: Lease) -> bool:
-        """Report whether the ack of a lease may wait for others. The Go client's ack.go gives the reasons."""
+        """Report whether the ack of a lease may wait for others. The Go client's worker_ack.go gives the reasons."""
         if not lease.unordered or lease.state != "finished" or lease.ending or lease.redelivered:
             return False
         worker, controls, now = self._worker, self._controls, time.monotonic()

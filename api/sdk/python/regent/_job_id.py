@@ -1,4 +1,4 @@
-"""The ids of the jobs of an unordered task. The Go client's job_id.go has the reasons."""
+"""The ids of the jobs of an unordered task. The Go client's task_job_id.go has the reasons."""
 
 import struct
 

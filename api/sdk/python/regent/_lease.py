@@ -32,7 +32,7 @@ Lane = tuple[str, int]
 They are those of an ordered partition, or those that begin with the same unordered message.
 """
 
-# The table in the Go client's states.go describes these states and their transitions.
+# The table in the Go client's worker_states.go describes these states and their transitions.
 LeaseState = Literal["waiting", "running", "aside", "finishing", "finished", "ended"]
 CallState = Literal["idle", "refused", "started", "timed_out", "abandoned", "outlived"]
 AcksState = Literal["settled", "due", "sending", "due_again"]

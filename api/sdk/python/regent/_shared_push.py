@@ -1,4 +1,4 @@
-"""Concurrent pushes of single messages share requests. The Go client's shared_push.go has the rules."""
+"""Concurrent pushes of single messages share requests. The Go client's operation_shared_push.go has the rules."""
 
 import asyncio
 import copy

@@ -88,7 +88,7 @@ export class Acker {
     return controller;
   }
 
-  /** Reports whether the ack of a lease may wait for others. The Go client's ack.go gives the reasons. */
+  /** Reports whether the ack of a lease may wait for others. The Go client's worker_ack.go gives the reasons. */
   private mayLinger(lease: Lease): boolean {
     if (!lease.unordered || lease.state !== 'finished' || lease.ending || lease.redelivered) return false;
     const { completions, controls, worker } = this;

@@ -2,7 +2,7 @@ import { uuidv7 } from './items.js';
 
 /**
  * Returns a UUIDv7 for a job of an unordered task. All ids from the same 128 ms select the same partition, which makes a
- * push of several cheaper. The Go client's job_id.go has the reasons.
+ * push of several cheaper. The Go client's task_job_id.go has the reasons.
  */
 export function groupedId(): string {
   const drawn = uuidv7();

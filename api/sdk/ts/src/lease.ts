@@ -1,7 +1,7 @@
 import type { Instant } from './expiry.js';
 import type { AckItem, PoppedMessage, PopResponse } from './gen/types.gen.js';
 
-// The table in the Go client's states.go describes these states and their transitions.
+// The table in the Go client's worker_states.go describes these states and their transitions.
 export const LEASE_STATES = ['waiting', 'running', 'aside', 'finishing', 'finished', 'ended'] as const;
 export type LeaseState = (typeof LEASE_STATES)[number];
 type CallState = 'idle' | 'refused' | 'started' | 'timedOut' | 'abandoned' | 'outlived';
