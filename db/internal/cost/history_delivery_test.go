@@ -1,0 +1,115 @@
+package cost
+
+import (
+	"fmt"
+	"strings"
+)
+
+// deliveryHistory runs every call on a queue with many partitions, and on one with many groups.
+var deliveryHistory = []historyTopic{deliveryTopic("delivery", "orders"), deliveryTopic("delivery beside groups", "events"), {
+	name: "delivery by labels and to streams",
+	setup: func(historySize) []string {
+		return []string{
+			`SELECT queen.configure_queue_v1('orders', '{"namespace": "shop", "task": "sale"}')`,
+			`SELECT queen.pop_discovery_v2('shop', p_group => 'g', p_auto_ack => true)`,
+		}
+	},
+	calls: []historyCall{
+		{name: "pop_discovery_v2", sql: `SELECT queen.pop_discovery_v2('shop', p_group => 'g')`},
+		{name: "pop_discovery_v2, by task", sql: `SELECT queen.pop_discovery_v2(NULL, 'sale', p_group => 'g')`},
+		{name: "log_pop_discovery_v2", sql: `SELECT queen.log_pop_discovery_v2('shop', NULL, 'g')`},
+		{name: "log_stream_cycle_v1", sql: `SELECT queen.log_stream_cycle_v1(s.query_id, p.partition_id, '{k}', ARRAY['1'::json],
+			p_consumer_group => 'g', p_lease_id => p.lease_id, p_ack_count => 1)
+			FROM queen.pop_v2('orders', 1, 'g', 'live1') p, queen.register_stream_query_v1('s', 'orders', 'h') s`},
+		{name: "log_pending_discovery_v1", sql: `SELECT queen.log_pending_discovery_v1('{shop}', '{NULL}', '{g}', '{NULL}')`},
+		{name: "log_seconds_until_ready_v1", sql: `SELECT queen.log_seconds_until_ready_v1('{NULL}', '{NULL}', '{shop}', '{NULL}', '{g}', '{NULL}')`},
+	},
+}}
+
+// limitedHistory changes the options of a queue, so it must follow the topics that expect it to be ordered.
+var limitedHistory = []historyTopic{deliveryTopic("unordered delivery with limits", "orders",
+	`SELECT queen.configure_queue_v1('orders', '{"ordered": false}')`,
+	`SELECT queen.enqueue_v1('orders', '1', p_priority => 'low')`,
+	`SELECT queen.set_group_controls_v1('orders', 'g', '{"maxConcurrency": 50, "rateLimit": {"messages": 9999, "perSeconds": 1},
+		"partitionConcurrency": 20, "partitionRate": {"messages": 999, "perSeconds": 1}}')`,
+)}
+
+func deliveryTopic(name, queue string, setup ...string) historyTopic {
+	const (
+		// Each of these gives p the columns of a delivered message or slice.
+		popped  = ` FROM queen.pop_v2('$q', 1, 'g', 'live1') p`
+		claimed = ` FROM queen.log_claim_v1('$q', 'g', ARRAY[$id], '{0}') p`
+		job     = `queen.reference_v1('$q', 'live1', 'job')`
+	)
+	replacer := strings.NewReplacer("$q", queue, "$id", fmt.Sprintf(`(SELECT x.id FROM queen.log_partitions x
+		WHERE x.queue_id = (SELECT q.id FROM queen._named_queue(queen._tenant(NULL), '%s') q) AND x.name = 'live1')`, queue))
+	topic := historyTopic{name: name, setup: func(historySize) []string {
+		return append(setup, replacer.Replace(`SELECT queen.push_v1('$q', '1', 'live1', 'job')`))
+	}}
+	for _, call := range [][2]string{
+		{"push_v2", `SELECT queen.push_v2('$q', '1', 'live1')`},
+		{"push_v2, a new partition", `SELECT queen.push_v2('$q', '1', 'new')`},
+		{"push_v2, no partition", `SELECT queen.push_v2('$q', '1')`},
+		{"push_v2, a duplicate", `SELECT queen.push_v2('$q', '1', 'live1', 'job')`},
+		{"push_v2, a new queue", `SELECT queen.push_v2('$q-new', '1')`},
+		{"push_many_v2", `SELECT queen.push_many_v2('$q', ARRAY['1', '2', '3']::json[], '{live1,live2,new}', '{a,b,c}')`},
+		{"log_push_v1", `SELECT queen.log_push_v1('{$q,$q}', '{live1,new}', '{1,1}', '{1,2}', p_skip_locked => true)`},
+		{"log_find_pushes_v2", `SELECT queen.log_find_pushes_v2('{$q,$q}', '{live1,Default}', '{1,2}', 60)`},
+		{"enqueue_v1", `SELECT queen.enqueue_v1('$q', '1', p_transaction_id => 'other')`},
+		{"enqueue_v1, later", `SELECT queen.enqueue_v1('$q', '1', p_transaction_id => 'other', p_deliver_at => now() + interval '1 day')`},
+		{"enqueue_many_v1", `SELECT queen.enqueue_many_v1('$q', '{1,2,3}', ('[{"uniqueKey": "' || i || '", "expiresMs": 9999},
+			{"transactionId": "job", "partition": "live1", "delayMs": 1}, {"unique": true, "delayMs": 1}]')::jsonb) FROM generate_series(1, 2) i`},
+		{"log_enqueue_v1", `SELECT queen.log_enqueue_v1('$q', '{1}', '[{"transactionId": "other", "uniqueKey": "k"}]', false, NULL, NULL, NULL)`},
+
+		{"pop_v2", `SELECT queen.pop_v2('$q', 1, 'g')`},
+		{"pop_v2, expired jobs", `SELECT queen.pop_v2('$q', 1000 + j.item, 'g', 'live1') FROM queen.enqueue_many_v1('$q', '{1,2}',
+			'[{"partition": "live1", "expiresAt": "2020-01-01T00:00:00Z"}, {"partition": "live1", "expiresMs": 999999}]') j`},
+		{"pop_v2, 16 partitions", `SELECT queen.pop_v2('$q', 1000, 'g', p_max_partitions => 100)`},
+		{"pop_v2, a named partition", `SELECT p.lease_id` + popped},
+		{"pop_v2, a finished partition", `SELECT queen.pop_v2('$q', 1, 'g', 'p1')`},
+		{"pop_v2, nothing left", `SELECT queen.pop_v2('$q', 1000, 'g', p_auto_ack => true, p_max_partitions => 100) FROM generate_series(1, 2)`},
+		{"log_pop_v2", `SELECT queen.log_pop_v2('$q', NULL, 'g', 10)`},
+		{"log_pop_fill_v1", `SELECT queen.log_pop_fill_v1('$q', NULL, 'g', 100)`},
+		{"log_subscribe_v1", `SELECT queen.log_subscribe_v1('$q', 'g')`},
+		{"log_claim_v1", `SELECT p.lease_id` + claimed},
+		{"log_claim_v1, no list", `SELECT queen.log_claim_v1('$q', 'g', p_batch => 10, p_max_partitions => 10)`},
+		{"log_list_pending_v2", `SELECT queen.log_list_pending_v2('{$q}', '{g}', '{true}', 1000, '{NULL}')`},
+		{"log_pending_v1", `SELECT queen.log_pending_v1('{$q}', '{NULL}', '{g}', '{NULL}')`},
+		{"log_seconds_until_ready_v1", `SELECT queen.log_seconds_until_ready_v1('{$q}', '{NULL}', '{NULL}', '{NULL}', '{g}', '{NULL}')`},
+		{"log_check_partitions_v1", `SELECT queen.log_check_partitions_v1(ARRAY[$id], '{g}')`},
+		{"log_check_controls_v2", `SELECT queen.log_check_controls_v2('$q', 'g')`},
+		{"log_list_changes_v2", `SELECT queen.log_list_changes_v2(c.position, 1000) FROM queen.log_list_changes_v2(NULL, 1000) c`},
+
+		{"ack_v1", `SELECT queen.ack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id, 'g')` + popped},
+		{"ack_v1, a dead letter", `SELECT queen.ack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id, 'g', 'dlq')` + popped},
+		{"ack_lease_v1", `SELECT queen.ack_lease_v1(p.lease_id, 'g')` + popped},
+		{"log_extend_lease_v1, an unknown lease", `SELECT queen.log_extend_lease_v1('unknown')`},
+		{"ack_offset_v1", `SELECT queen.ack_offset_v1(p.partition_id, p."offset", p.lease_id, 'g')` + popped},
+		{"nack_v1", `SELECT queen.nack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id, 'g', p_retry_after_ms => 1000)` + popped},
+		{"log_complete_v1", `SELECT queen.log_complete_v1(ARRAY[p.partition_id], '{g}', ARRAY[p.lease_id], ARRAY[p.last_offset])` + claimed},
+		{"log_extend_leases_v1", `SELECT queen.log_extend_leases_v1(ARRAY[p.lease_id], p_consumer_group => 'g', p_alive => true)` + claimed},
+		{"log_list_canceled_v1", `SELECT queen.log_list_canceled_v1('g', ARRAY[p.partition_id], ARRAY[p.first_offset], ARRAY[p.last_offset])` + claimed},
+		{"refuse_job_v1", `SELECT queen.refuse_job_v1(p.partition_id, p."offset", p.lease_id, 'why', 600, 'g')` + popped},
+		{"set_progress_v1", `SELECT queen.set_progress_v1(p.partition_id, p."offset", p.lease_id, '1', 'g')` + popped},
+		{"set_output_v1", `SELECT queen.set_output_v1(p.partition_id, p."offset", p.lease_id, '1', 'g')` + popped},
+		{"log_transaction_v2", `SELECT queen.log_transaction_v2('{$q}', '{live2}', '{1}', '{1}', '{next}', ARRAY[p.partition_id], '{g}',
+			ARRAY[p.lease_id], '{1}', ARRAY[p.transaction_id], '{completed}')` + popped},
+
+		{"get_job_v1", `SELECT queen.get_job_v1(` + job + `, 'g')`},
+		{"get_job_v2", `SELECT queen.get_job_v2(` + job + `, 'g')`},
+		{"explain_job_v1", `SELECT queen.explain_job_v1(` + job + `, 'g')`},
+		{"search_jobs_v1", `SELECT queen.search_jobs_v1('{"queue": "$q", "partition": "live1", "consumerGroup": "g"}', 1)`},
+		{"cancel_jobs_step_v1", `SELECT queen.cancel_jobs_step_v1('{"queue": "$q", "partition": "live1", "consumerGroup": "g"}', p_limit => 1)`},
+		{"cancel_job_v1", `SELECT queen.cancel_job_v1(` + job + `, 'g')`},
+		{"cancel_job_v1, at the commit", `SELECT queen._apply_cancellation(ROW($id, 5, q.id, now(), 'g', NULL)::queen.log_cancellations)
+			FROM queen._named_queue(queen._tenant(NULL), '$q') q`},
+		{"retry_job_v1", `SELECT queen.retry_job_v1(queen.reference_v1('$q', 'live1', p.transaction_id, p."offset"), 'g')` + popped +
+			`, queen.ack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id, 'g', 'dlq')`},
+		{"read_v2", `SELECT queen.read_v2('$q', 'live1')`},
+		{"log_fetch_v2", `SELECT queen.log_fetch_v2('{$q}', '{live1}', '{1}')`},
+		{"partitions_changed_v1", `SELECT queen.partitions_changed_v1('$q', now() - interval '1 hour')`},
+	} {
+		topic.calls = append(topic.calls, historyCall{name: call[0], sql: replacer.Replace(call[1])})
+	}
+	return topic
+}

@@ -1,0 +1,164 @@
+package engine
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/stretchr/testify/require"
+
+	generated "regent.local/regent/db"
+	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/internal/enginetest"
+)
+
+// changeReader follows the changes as a server does, with both versions of the function.
+type changeReader struct {
+	t        *testing.T
+	db       *dbtest.Database
+	queries  *generated.Queries
+	queue    uuid.UUID
+	position string
+
+	positionV2 string
+}
+
+func newChangeReader(t *testing.T) *changeReader {
+	t.Helper()
+	return newChangeReaderOn(t, dbtest.Reused(t))
+}
+
+func newChangeReaderOn(t *testing.T, db *dbtest.Database) *changeReader {
+	t.Helper()
+	enginetest.Scalar[string](t, db, `SELECT queen.configure_queue_v1('q')::text`)
+	r := &changeReader{t: t, db: db, queries: generated.New(db.Conn(t)), queue: enginetest.Scalar[uuid.UUID](t, db, `SELECT id FROM queen.queues`)}
+	require.False(t, r.next(100).Complete, "without a position, anything may have changed")
+	return r
+}
+
+func (r *changeReader) next(limit int32) generated.ChangesRow {
+	r.t.Helper()
+	row, err := r.queries.ListChanges(r.t.Context(), generated.ListChangesParams{Position: r.position, QueueIds: []uuid.UUID{r.queue}, MaxRows: limit})
+	require.NoError(r.t, err)
+	r.position = row.Position
+	v2 := r.nextV2(limit)
+	require.Equal(r.t, row.Complete, v2.Complete)
+	var written []uuid.UUID
+	var changed []string
+	for i, kind := range v2.Kinds {
+		if kind == "write" && v2.Queues[i] == "q" {
+			written = append(written, v2.PartitionIds[i])
+		} else if kind == "queue" {
+			changed = append(changed, v2.Queues[i])
+		}
+	}
+	if row.Complete {
+		require.ElementsMatch(r.t, row.PartitionIds, written)
+		require.ElementsMatch(r.t, row.ChangedQueues, changed)
+	}
+	return row
+}
+
+func (r *changeReader) nextV2(limit int32) generated.ChangesRowV2 {
+	r.t.Helper()
+	row, err := r.queries.ListChangesV2(r.t.Context(), r.positionV2, limit)
+	require.NoError(r.t, err)
+	r.positionV2 = row.Position
+	return row
+}
+
+// Transactions commit in any order, roll back and use savepoints. Each read reports exactly the segments that were
+// committed since the previous one.
+func TestChangesReportEachCommittedPushOnce(t *testing.T) {
+	t.Parallel()
+	r := newChangeReader(t)
+	random := rand.New(rand.NewPCG(1, 2))
+	type writer struct {
+		*dbtest.Session
+		pushed []string
+	}
+	writers := make([]writer, 4)
+	for i := range writers {
+		writers[i].Session = r.db.Session(t, fmt.Sprint("writer ", i))
+		writers[i].Exec(t, enginetest.Begin)
+	}
+	committed := []string{}
+	for step := range 400 {
+		w, partition := &writers[random.IntN(len(writers))], fmt.Sprint("p", step)
+		push := fmt.Sprintf(`SELECT queen.push_v1('q', '1', '%s')`, partition)
+		switch random.IntN(8) {
+		case 0, 1:
+			w.Exec(t, push)
+			w.pushed = append(w.pushed, partition)
+		case 2:
+			w.Exec(t, "SAVEPOINT s")
+			w.Exec(t, push)
+			w.pushed = append(w.pushed, partition)
+		case 3:
+			w.Exec(t, "SAVEPOINT s")
+			w.Exec(t, push)
+			w.Exec(t, "ROLLBACK TO s")
+		case 4:
+			w.Exec(t, "COMMIT AND CHAIN")
+			committed, w.pushed = append(committed, w.pushed...), nil
+		case 5:
+			w.Exec(t, "ROLLBACK AND CHAIN")
+			w.pushed = nil
+		default:
+			row := r.next(1000)
+			require.True(t, row.Complete)
+			require.ElementsMatch(t, committed, enginetest.Scalar[[]string](t, r.db,
+				`SELECT ARRAY(SELECT p.name FROM unnest($1::uuid[]) u (id) JOIN queen.log_partitions p USING (id))`, row.PartitionIds), "step %d", step)
+			committed = nil
+		}
+	}
+}
+
+func TestChangesAreIncompleteIfAnyMayBeMissing(t *testing.T) {
+	t.Parallel()
+	const pushThree = `SELECT count(*) FROM queen.push_many_v1('q', '{1,2,3}', '{a,b,c}')`
+
+	t.Run("more rows than the limit", func(t *testing.T) {
+		r := newChangeReader(t)
+		enginetest.Scalar[int64](t, r.db, pushThree)
+		require.False(t, r.next(2).Complete)
+		enginetest.Scalar[int64](t, r.db, pushThree)
+		row := r.next(3)
+		require.True(t, row.Complete)
+		require.Equal(t, []int64{1, 1, 1}, row.EndOffsets)
+	})
+	t.Run("a position from another server", func(t *testing.T) {
+		r := newChangeReader(t)
+		r.position, r.positionV2 = "9"+r.position, "9"+r.positionV2
+		require.False(t, r.next(100).Complete)
+		require.True(t, r.next(100).Complete)
+	})
+	t.Run("transaction ids that went back", func(t *testing.T) {
+		r := newChangeReader(t)
+		server, _, _ := strings.Cut(r.position, " ")
+		r.position = server + " 4000000000:4000000000:"
+		r.positionV2 = r.positionV2[:strings.LastIndex(r.positionV2, " ")] + " 4000000000:4000000000:"
+		require.False(t, r.next(100).Complete)
+	})
+	t.Run("a position whose changes may have been deleted", func(t *testing.T) {
+		db := dbtest.Reused(t)
+		clock := db.Clock(t)
+		r := newChangeReaderOn(t, db)
+		clock.Step(t, 4*time.Minute)
+		require.False(t, r.nextV2(100).Complete)
+		require.True(t, r.nextV2(100).Complete)
+	})
+}
+
+func TestChangesNameReconfiguredQueuesAndOmitOtherPushes(t *testing.T) {
+	t.Parallel()
+	r := newChangeReader(t)
+	enginetest.Scalar[int64](t, r.db, `SELECT count(*) FROM queen.push_v1('other', '1')`)
+	require.Empty(t, r.next(100).PartitionIds)
+	enginetest.Scalar[string](t, r.db, `SELECT queen.configure_queue_v1('q', '{"delayedProcessing": 5}')::text`)
+	require.Equal(t, []string{"q"}, r.next(100).ChangedQueues)
+	require.Empty(t, r.next(100).ChangedQueues)
+}

@@ -1,0 +1,10 @@
+// Package models compares the stored functions with models, under random operations and crashes.
+package models
+
+import (
+	"testing"
+
+	"regent.local/regent/db/internal/enginetest"
+)
+
+func TestMain(m *testing.M) { enginetest.Main(m) }

@@ -1,0 +1,151 @@
+package models
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	generated "regent.local/regent/db"
+)
+
+// This file adds calls of enqueue_many_v1 to TestModelJobStates, and with them unique keys and expiry.
+
+// drawOptions makes a job unique, expiring, delayed or urgent, and returns its options.
+func (r *statesRun) drawOptions(j *enqueued, unordered bool) map[string]any {
+	options := map[string]any{"partition": j.partition}
+	if r.isTask && r.chance(60) { // elsewhere, any group may decide whether a job has ended
+		j.key = r.pick("k", "l", "m")
+		options["uniqueKey"] = j.key
+	}
+	if r.chance(50) {
+		hours := r.rng.IntN(4)
+		if r.conflates && hours > 0 { // the model does not know which jobs a conflated delivery has started
+			hours = 1000
+		}
+		j.expires = r.now + time.Duration(hours)*time.Hour - 5*time.Minute
+		options["expiresAt"] = r.began.Add(j.expires)
+	}
+	if r.chance(30) {
+		j.due, j.deduplicates = r.now+time.Duration(r.rng.IntN(3))*time.Hour-10*time.Minute, j.id != ""
+		options["deliverAt"] = r.began.Add(j.due)
+	} else if unordered && r.chance(25) {
+		j.partition, j.id = "Default", ""
+		options["partition"], options["priority"] = nil, r.pick("high", "normal", "low")
+	}
+	if j.id != "" {
+		options["transactionId"] = j.id
+	}
+	return options
+}
+
+// enqueueMany enqueues several jobs with one call, which is sometimes rolled back.
+func (r *statesRun) enqueueMany() {
+	var unordered bool
+	require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT NOT ordered FROM queen.queues WHERE name = 'q'`).Scan(&unordered))
+	first, arg := len(r.jobs), generated.EnqueueJobsParams{Queue: "q"}
+	var options []map[string]any
+	for range 1 + r.rng.IntN(5) {
+		j := r.drawJob()
+		options, arg.Payloads = append(options, r.drawOptions(j, unordered)), append(arg.Payloads, json.RawMessage(fmt.Sprint(j.number)))
+	}
+	arg.Options, _ = json.Marshal(options)
+	r.note("enqueue the jobs from %d on: %s", first, arg.Options)
+	tx, err := r.other.Begin(r.ctx)
+	require.NoError(r.t, err)
+	rows, err := generated.New(tx).EnqueueJobs(r.ctx, arg)
+	require.NoError(r.t, err)
+	if r.chance(15) {
+		r.note("roll back")
+		r.jobs = r.jobs[:first]
+		require.NoError(r.t, tx.Rollback(r.ctx))
+		return
+	}
+	require.NoError(r.t, tx.Commit(r.ctx))
+	r.recordEnqueued(r.jobs[first:], rows)
+}
+
+// recordEnqueued predicts which jobs of a call are duplicates. The stored messages are read only afterward.
+func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJob) {
+	require.Len(r.t, rows, len(jobs))
+	var stored []*enqueued
+	holders := map[string]*enqueued{}
+	for key, holder := range r.holders {
+		if r.holdsKey(holder) {
+			holders[key] = holder
+		}
+	}
+	for i, j := range jobs {
+		j.reference = rows[i].Reference
+		sameID := slices.IndexFunc(jobs[:i], func(e *enqueued) bool {
+			return j.id != "" && e.id == j.id && e.partition == j.partition && (e.due == 0) == (j.due == 0)
+		})
+		known := slices.IndexFunc(r.logs[j.partition], func(m *storedMessage) bool { return m.id == j.id && m.storedAt == r.now && j.due <= r.now })
+		switch {
+		case sameID >= 0:
+			j.replacedBy = jobs[sameID]
+		case known >= 0:
+			j.message = r.logs[j.partition][known]
+		case holders[j.key] != nil:
+			j.replacedBy = holders[j.key]
+		default:
+			stored = append(stored, j)
+			if j.key != "" {
+				holders[j.key], r.holders[j.key] = j, j
+			}
+			require.Equal(r.t, j.due != 0 && r.replaceTimer(j), rows[i].Duplicate, "whether %s, whose key is free, replaces a timer", j)
+			continue
+		}
+		require.True(r.t, rows[i].Duplicate, "%s repeats %v or %v", j, j.replacedBy, j.message)
+	}
+	for _, j := range stored {
+		if j.due == 0 {
+			require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT partition FROM queen.get_job_v2($1)`, j.reference).Scan(&j.partition))
+			r.readLog(j.partition)
+			require.NotNil(r.t, j.message, "%s was not stored", j)
+		}
+	}
+}
+
+// replaceTimer records that a job is scheduled, and reports whether an earlier one with its id was.
+func (r *statesRun) replaceTimer(j *enqueued) (replaced bool) {
+	for _, earlier := range r.jobs {
+		if earlier.timer == "scheduled" && earlier.replacedBy == nil && j.id != "" && earlier.id == j.id && earlier.partition == j.partition {
+			earlier.replacedBy, replaced = j, true
+		}
+	}
+	j.timer = "scheduled"
+	return replaced
+}
+
+// holdsKey reports whether the job that last took a key is unfinished.
+func (r *statesRun) holdsKey(j *enqueued) bool {
+	return j != nil && strings.Contains("scheduled pending running retrying canceling", r.expect(j, r.main).states[0])
+}
+
+// checkRedrivenKey checks that a dead letter is kept exactly if its key is held. moved is its new message, or nil.
+func (r *statesRun) checkRedrivenKey(key, result string, moved *storedMessage) {
+	if key != "" && result != "failed" {
+		require.Equal(r.t, r.holdsKey(r.holders[key]), result == "duplicate", "whether key %s is held", key)
+	}
+	if key != "" && moved != nil {
+		r.holders[key] = &enqueued{number: -1, partition: moved.partition, message: moved}
+	}
+}
+
+// expireJobs cancels, in each group, the jobs whose time has passed before they have started there.
+func (r *statesRun) expireJobs() {
+	for _, m := range r.messages() {
+		for group := range r.groups {
+			if p := m.in(group); r.hasPassed(m.expires) && p.expiredAt == 0 && p.starts == 0 && p.ending == nil {
+				r.events++
+				p.expiredAt = r.events
+			}
+		}
+	}
+}
+
+func (h *jobHistory) hasPassed(expiry time.Duration) bool { return expiry != 0 && expiry < h.now }
