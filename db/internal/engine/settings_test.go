@@ -15,7 +15,7 @@ import (
 func TestSQLUnderUnusualSettings(t *testing.T) {
 	dbtest.Slow(t)
 	t.Parallel()
-	files, err := filepath.Glob(filepath.Join("..", "..", "..", "sql", "tests", "*.sql"))
+	files, err := filepath.Glob(filepath.Join("..", "..", "..", "sql", "tests", "[0-9]*", "*.sql"))
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
 	for _, file := range files {

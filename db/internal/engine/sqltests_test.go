@@ -20,7 +20,7 @@ import (
 // collation.
 func TestSQL(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob(filepath.Join("..", "..", "..", "sql", "tests", "*.sql"))
+	files, err := filepath.Glob(filepath.Join("..", "..", "..", "sql", "tests", "[0-9]*", "*.sql"))
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
 	for _, file := range files {

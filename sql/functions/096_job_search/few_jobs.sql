@@ -1,7 +1,7 @@
 -- A task with a key for each job has as many partitions as jobs. Examining a partition by windows takes half a dozen
 -- statements, which is far more than the work for its few jobs. A preview or a step therefore reads such jobs in the
 -- statement that lists the partitions. This is a short path: it finds exactly what the windows would, or declines the
--- partition; sql/tests/job_few.sql compares the two. A list has no need of it. All functions in this file are inlined.
+-- partition; the test job_few.sql compares the two. A list has no need of it. All functions in this file are inlined.
 
 /*
  * Returns one row with the jobs of a partition that have one of p_states and match a filter, by state. It is only valid if

@@ -1,0 +1,238 @@
+-- A reference names one job for good, even if its id is used again.
+BEGIN;
+\ir ../lib/ack.sql
+\ir ../lib/unordered.sql
+CREATE FUNCTION pg_temp.jobs_of(VARIADIC p_references text[]) RETURNS text LANGUAGE sql AS $$
+    SELECT string_agg(concat_ws(' ', j.state, j.output), ', ' ORDER BY u.n)
+    FROM unnest(p_references) WITH ORDINALITY u (reference, n), queen.get_job_v1(u.reference) j
+$$;
+-- Completes the next job, with its payload as the output.
+CREATE FUNCTION pg_temp.run(p_queue text) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    m record;
+BEGIN
+    SELECT * INTO STRICT m FROM queen.pop_v1(p_queue, 1);
+    PERFORM queen.set_output_v1(m.partition_id, m."offset", m.lease_id, m.payload::json);
+    PERFORM queen.ack_lease_v1(m.lease_id);
+END $$;
+CREATE FUNCTION pg_temp.enqueue(p_queue text, p_payload json, p_delay interval) RETURNS text LANGUAGE sql AS $$
+    SELECT queen.enqueue_v1(p_queue, p_payload, p_transaction_id => 'report', p_deliver_at => clock_timestamp() + p_delay)
+$$;
+DO $$
+DECLARE
+    v_first text;
+    v_second text;
+    v_third text;
+BEGIN
+    PERFORM queen.configure_queue_v1(q, '{"ordered": false, "dedupWindowSeconds": 0}') FROM unnest('{again,tomorrow,spooled}'::text[]) q;
+
+    v_first := pg_temp.enqueue('again', '1', '-2 s');
+    PERFORM queen.log_fire_timers_step_v1();
+    PERFORM pg_temp.run('again');
+    v_second := pg_temp.enqueue('again', '2', '-1 s');
+    PERFORM pg_temp.is(pg_temp.jobs_of(v_first, v_second), 'completed 1, scheduled', 'before the second fires');
+    PERFORM queen.log_fire_timers_step_v1();
+    v_third := pg_temp.enqueue('again', '3', '1 day');
+    PERFORM pg_temp.is(j.state, 'canceled', 'the third') FROM queen.cancel_job_v1(v_third) j;
+    PERFORM pg_temp.is(pg_temp.jobs_of(v_first, v_second, v_third), 'completed 1, pending, canceled', 'before the second runs');
+    PERFORM pg_temp.run('again');
+    PERFORM pg_temp.is(pg_temp.jobs_of(v_first, v_second, v_third), 'completed 1, completed 2, canceled', 'at the end');
+
+    v_first := pg_temp.enqueue('tomorrow', '1', NULL);
+    v_second := pg_temp.enqueue('tomorrow', '2', '1 day');
+    PERFORM queen.cancel_job_v1(v_second), queen.cancel_job_v1(v_second);
+    v_third := pg_temp.enqueue('tomorrow', '3', '2 days');
+    PERFORM queen.cancel_job_v1(v_second);
+    PERFORM pg_temp.is(pg_temp.jobs_of(v_first, v_second, v_third), 'pending, canceled, scheduled', 'only that one is canceled');
+
+    -- A server that spools a push answers with the time instead of an offset.
+    v_first := queen.reference_v1('spooled', NULL, 'report', p_deliver_at => clock_timestamp());
+    PERFORM queen.log_replay_spool_v1(gen_random_uuid(), 1, 0, 10, '{spooled}', '{Default}', '{1}', '{1}', '{report}');
+    PERFORM pg_temp.run('spooled');
+    v_second := pg_temp.enqueue('spooled', '2', NULL);
+    PERFORM pg_temp.is(pg_temp.jobs_of(v_first, v_second), 'completed 1, pending', 'after a spool');
+
+    -- Each priority has partitions of its own, so both jobs can have the offset 0.
+    PERFORM queen.configure_queue_v1('ranked', '{"ordered": false, "dedupWindowSeconds": 0}');
+    v_first := queen.enqueue_v1('ranked', '1', p_transaction_id => 'report', p_priority => 'low');
+    v_second := queen.enqueue_v1('ranked', '2', p_transaction_id => 'report', p_priority => 'high');
+    PERFORM pg_temp.run('ranked');
+    PERFORM pg_temp.is(pg_temp.jobs_of(v_first, v_second), 'pending, completed 2', 'priorities');
+END $$;
+
+DO $$ -- enqueueing twice with one id and time stores two timers, which have the same reference
+DECLARE
+    v_job text;
+    v_again text;
+BEGIN
+    FOR i IN 1..2 LOOP
+        v_job := queen.enqueue_v1('twice', '1', p_transaction_id => 'report', p_deliver_at => now() - interval '1 s');
+    END LOOP;
+    PERFORM pg_temp.is(j.state, 'canceled', 'the answer') FROM queen.cancel_job_v1(v_job) j;
+    PERFORM queen.log_fire_timers_step_v1();
+    PERFORM pg_temp.is(count(*), 0, 'deliveries') FROM queen.pop_v1('twice');
+    v_again := queen.enqueue_v1('twice', '2', p_transaction_id => 'report', p_deliver_at => now() - interval '1 s');
+    PERFORM queen.log_fire_timers_step_v1();
+    PERFORM pg_temp.is(pg_temp.jobs_of(v_job, v_again), 'canceled, pending', 'a new job with the id and time of a canceled one');
+END $$;
+
+DO $$ -- compaction deletes the message of a timer before the group has received it
+DECLARE
+    v_job text;
+BEGIN
+    PERFORM queen.configure_queue_v1('compacted', '{"cleanupPolicy": "compact"}');
+    v_job := queen.reference_v1('compacted', 'p', t.transaction_id, p_deliver_at => t.deliver_at)
+    FROM queen.schedule_v2('compacted', '1', now() - interval '1 s', NULL, 'p', 'report', p_message_key => 'k') t;
+    PERFORM queen.log_fire_timers_step_v1(), queen.push_v1('compacted', '2', 'p', p_key => 'k');
+    PERFORM queen.log_compact_step_v1(pg_temp.partition_id('compacted'), 1000, now() + interval '1 day') FROM generate_series(1, 5);
+    PERFORM pg_temp.run('compacted');
+    PERFORM pg_temp.is(pg_temp.jobs_of(v_job, queen.reference_v1('compacted', 'p', 'report', 0)), 'unknown, unknown', 'it never ran');
+END $$;
+
+DO $$ -- what is recorded about a job goes when compaction deletes it, although an old key holds the log start
+DECLARE
+    v_id uuid;
+    r record;
+BEGIN
+    PERFORM queen.configure_queue_v1('prices', '{"cleanupPolicy": "compact"}');
+    PERFORM queen.define_job_queue_v1('prices', '{"ordered": true}');
+    FOR i IN 0..9 LOOP
+        PERFORM queen.schedule_v2('prices', '1', now() - interval '1 s', NULL, 'p', 'job-' || i, p_message_key => least(i, 1)::text);
+        PERFORM queen.log_fire_timers_step_v1();
+        PERFORM queen.cancel_job_v1(queen.reference_v1('prices', 'p', 'job-' || i, i)) WHERE i = 5;
+        FOR r IN SELECT * FROM queen.pop_v1('prices') LOOP
+            PERFORM queen.set_output_v1(r.partition_id, i, r.lease_id, to_json(i));
+            PERFORM queen.ack_lease_v1(r.lease_id);
+        END LOOP;
+    END LOOP;
+    v_id := pg_temp.partition_id('prices');
+    PERFORM queen.log_compact_step_v1(v_id, 1000, now() + interval '1 day') FROM generate_series(1, 5);
+    PERFORM pg_temp.is(concat_ws(' ',
+        (SELECT count(*) FROM queen.log_outcomes WHERE partition_id = v_id),
+        (SELECT count(*) FROM queen.log_timer_outcomes WHERE partition_id = v_id),
+        (SELECT count(*) FROM queen.log_cancellations WHERE partition_id = v_id),
+        (SELECT count(*) FROM queen.kv WHERE key LIKE 'output/' || v_id || '%')), '2 2 0 2', 'outcomes, timers, cancellations and outputs');
+    PERFORM pg_temp.is(string_agg(concat_ws(' ', j.state, j.output), ', ' ORDER BY i), 'completed 0, unknown, unknown, completed 9', 'the jobs')
+    FROM unnest('{0,4,5,9}'::int[]) i, queen.get_job_v2(queen.reference_v1('prices', 'p', 'job-' || i, i)) j;
+END $$;
+
+DO $$ -- a deleted job is listed with its dead letter, although a later run that replaced it has failed too
+BEGIN
+    PERFORM queen.configure_queue_v1('replaced', '{"retryLimit": 0}');
+    FOR i IN 0..1 LOOP
+        PERFORM queen.push_v1('replaced', '1', 'p');
+        PERFORM queen.seek_consumer_group_v1('replaced', 'g', p_partition => 'p', p_offset => 0) WHERE i = 1;
+        PERFORM queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, 'g', 'dlq')
+        FROM queen.pop_v1('replaced', 1, 'g', p_conflation => true) m;
+    END LOOP;
+    UPDATE queen.log_partitions SET log_start = 1 WHERE id = pg_temp.partition_id('replaced');
+    PERFORM pg_temp.is(json_array_length(queen.list_jobs_v1('replaced', 'dead_letter', 'g') -> 'jobs'), 2, 'listed jobs');
+END $$;
+
+DO $$ -- after a redrive a job has two messages, and neither runs once it is canceled
+DECLARE
+    v_job text;
+    v_queue text;
+BEGIN
+    FOREACH v_queue IN ARRAY '{seek after,seek before}'::text[] LOOP
+        v_job := queen.enqueue_v1(v_queue, '1', 'p');
+        PERFORM queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, NULL, 'dlq') FROM queen.pop_v1(v_queue) m;
+        PERFORM queen.replay_dead_letter_v1(j.dead_letter_id) FROM queen.get_job_v2(v_job) j;
+        PERFORM queen.seek_consumer_group_v1(v_queue, '__QUEUE_MODE__', p_partition => 'p', p_offset => 0) WHERE v_queue = 'seek before';
+        PERFORM pg_temp.is(j.state, 'canceled', v_queue) FROM queen.cancel_job_v1(v_job) j;
+        PERFORM queen.seek_consumer_group_v1(v_queue, '__QUEUE_MODE__', p_partition => 'p', p_offset => 0);
+        PERFORM pg_temp.is(count(*), 0, v_queue || ': deliveries') FROM queen.pop_v1(v_queue);
+        PERFORM pg_temp.is(pg_temp.jobs_of(v_job), 'canceled', v_queue || ': the status');
+    END LOOP;
+END $$;
+
+DO $$ -- the dead letter of another group does not decide the status of a task's job, even after retention
+DECLARE
+    v_job text;
+BEGIN
+    PERFORM queen.ensure_job_queue_v1('audited', '{}');
+    v_job := queen.enqueue_v1('audited', '1', 'p');
+    PERFORM pg_temp.run('audited');
+    PERFORM queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, 'audit', 'dlq')
+    FROM queen.pop_v1('audited', 1, 'audit', p_subscription_mode => 'all') m;
+    PERFORM queen.log_retention_step_v1(pg_temp.partition_id('audited'), 'infinity') FROM generate_series(1, 2);
+    PERFORM pg_temp.is(j.state, 'dead_letter', 'for the other group') FROM queen.get_job_v2(v_job, 'audit') j;
+    PERFORM pg_temp.is(pg_temp.jobs_of(v_job), 'unknown', 'for the task');
+END $$;
+
+DO $$ -- the reference of a deleted timer does not turn to an earlier message with its id
+BEGIN
+    PERFORM queen.enqueue_v1('earlier', '1', 'p', 'report');
+    PERFORM pg_temp.is(pg_temp.jobs_of(queen.reference_v1('earlier', 'p', 'report', p_deliver_at => now() + interval '30 minutes')),
+        'unknown', 'half an hour later');
+END $$;
+
+DO $$ -- a conflating group gets the newest message that is not canceled, however many are, and whichever push stored them
+BEGIN
+    PERFORM queen.log_subscribe_v1('newest', 'g', 'all', p_conflation => true) FROM queen.configure_queue_v1('newest', '{}');
+    PERFORM queen.push_many_v1('newest', array_agg(to_json(i)), array_agg('p'::text)) FROM generate_series(0, 1500) i;
+    PERFORM queen.cancel_job_v1(queen.reference_v1('newest', 'p', m.transaction_id, m."offset")) FROM queen.read_v1('newest', 'p', 1500) m;
+    INSERT INTO queen.log_cancellations (partition_id, "offset", queue_id, consumer_group, canceled_at)
+    SELECT x.partition_id, i, x.queue_id, x.consumer_group, x.canceled_at FROM queen.log_cancellations x, generate_series(2, 1499) i
+    WHERE x."offset" = 1500;
+    PERFORM pg_temp.is(string_agg(m.payload::text, ' '), '1', 'the delivery') FROM queen.pop_v1('newest', 1, 'g', p_conflation => true) m;
+END $$;
+
+DO $$ -- a job keeps its attempts and its back-off when one that it has replaced is dead-lettered
+DECLARE
+    v_job text;
+BEGIN
+    PERFORM queen.configure_queue_v1('waits', '{"retryBackoffMs": 60000}'), queen.enqueue_v1('waits', '1', 'p');
+    v_job := queen.enqueue_v1('waits', '2', 'p');
+    PERFORM queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, 'g', 'failed')
+    FROM queen.pop_v1('waits', 1, 'g', p_subscription_mode => 'all', p_conflation => true) m;
+    PERFORM queen.dead_letter_message_v1('waits', 'g', 'p', 0);
+    PERFORM pg_temp.is(concat_ws(' ', j.state, j.attempts, j.run_at > now()), 'retrying 1 t', 'the later job') FROM queen.get_job_v2(v_job, 'g') j;
+END $$;
+
+DO $$ -- a replaced job does not get the output of a later run of the message that replaced it
+DECLARE
+    v_job text := queen.enqueue_v1('rerun', '1', 'p');
+    m record;
+BEGIN
+    PERFORM queen.enqueue_v1('rerun', '2', 'p');
+    FOR i IN 1..2 LOOP
+        SELECT * INTO STRICT m FROM queen.pop_v2('rerun', 1, 'g', p_subscription_mode => 'all', p_conflation => true);
+        PERFORM queen.set_output_v1(m.partition_id, m."offset", m.lease_id, to_json(i), 'g');
+        PERFORM queen.ack_lease_v1(m.lease_id, 'g');
+        PERFORM pg_temp.is(concat_ws(' ', j.state, j.output), CASE i WHEN 1 THEN 'completed 1' ELSE 'completed' END, 'run ' || i)
+        FROM queen.get_job_v2(v_job, 'g') j;
+        PERFORM queen.seek_consumer_group_v1('rerun', 'g', p_partition => 'p', p_offset => 1);
+    END LOOP;
+END $$;
+
+DO $$ -- a task runs every few months with the same id, and cleanup deletes its partition in between
+DECLARE
+    v_jobs text[];
+    v_queue text;
+    m record;
+BEGIN
+    FOREACH v_queue IN ARRAY '{rare,rare in order}'::text[] LOOP
+        PERFORM queen.define_job_queue_v1(v_queue, jsonb_build_object('ordered', v_queue <> 'rare'));
+        PERFORM queen.log_subscribe_v1(v_queue, '__QUEUE_MODE__', 'all');
+        FOR i IN 1..3 LOOP
+            v_jobs[i] := queen.enqueue_v1(v_queue, to_json(i), CASE WHEN v_queue = 'rare' THEN 'Default' ELSE 'p' END, 'report');
+            PERFORM pg_temp.is(pg_temp.jobs_of(VARIADIC v_jobs[1:i]), repeat('unknown, ', i - 1) || 'pending', v_queue);
+            PERFORM pg_temp.is((queen.count_jobs_v1(v_queue) ->> 'pending') || (queen.count_jobs_v1(v_queue) ->> 'completed'), '10', 'the counts');
+            SELECT * INTO STRICT m FROM queen.log_claim_v1(v_queue, '__QUEUE_MODE__');
+            PERFORM pg_temp.is(m.skipped IS NULL, true, 'no message is reported as missed');
+            PERFORM queen.ack_lease_v1(m.lease_id);
+            PERFORM pg_temp.is(pg_temp.jobs_of(v_jobs[i]), 'completed', v_queue);
+            PERFORM pg_temp.is(count(*), 0, 'violations') FROM queen.verify_v1(v_queue);
+            PERFORM queen.log_retention_step_v1(m.partition_id, 'infinity') FROM generate_series(1, 2);
+            PERFORM queen.log_cleanup_partitions_step_v1(p_now => now() + interval '90 days');
+            PERFORM pg_temp.is(count(*), 0, 'partitions') FROM queen.log_partitions WHERE id = m.partition_id;
+        END LOOP;
+    END LOOP;
+
+    v_jobs[4] := queen.enqueue_v1('source', '4');
+    PERFORM queen.ack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id, NULL, 'dlq') FROM queen.pop_v1('source') p;
+    PERFORM queen.replay_dead_letter_v1(j.dead_letter_id, 'rare in order', 'p') FROM queen.get_job_v2(v_jobs[4]) j;
+    PERFORM pg_temp.is(j."offset", 3, 'a redrive creates the partition') FROM queen.get_job_v2(v_jobs[4]) j;
+END $$;
+ROLLBACK;
