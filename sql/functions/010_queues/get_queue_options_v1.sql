@@ -9,8 +9,7 @@ CREATE OR REPLACE FUNCTION queen.get_queue_options_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_values json := queen._options_document(queen._find_queue(p_queue, queen._tenant(p_tenant_id)));
 BEGIN

@@ -12,8 +12,7 @@ CREATE OR REPLACE FUNCTION queen.get_queue_v1(
     p_max_partitions integer DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     r_queue queen.queues := queen._find_queue(p_queue, queen._tenant(p_tenant_id));
     r_stored queen.stats := (

@@ -19,11 +19,9 @@ CREATE OR REPLACE FUNCTION queen.list_partitions_v1(
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_custom_plan
 -- A merge join would read partitions and cursors in the random order of their ids.
 SET enable_mergejoin = off
-SET work_mem = '64MB'
-SET jit = off AS $$
+SET work_mem = '64MB' AS $$
 DECLARE
     v_queue_id uuid := (queen._find_queue(p_queue, queen._tenant(p_tenant_id))).id;
     r_after record := queen._parse_page(p_sort, '{name,pending,lag,age,leased}', p_limit, p_after);

@@ -10,10 +10,7 @@ CREATE OR REPLACE FUNCTION queen.list_queues_v1(
     p_cached boolean DEFAULT false
 ) RETURNS json
 LANGUAGE sql STABLE SECURITY DEFINER
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
     SELECT json_build_object('queues', coalesce(json_agg(
         json_build_object(
             'id', s.id,

@@ -10,10 +10,7 @@ CREATE OR REPLACE FUNCTION queen.log_queue_stats_all_v1(
     p_cached boolean DEFAULT false
 ) RETURNS SETOF queen.queue_stats_row
 LANGUAGE sql STABLE SECURITY DEFINER
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
     WITH live AS (
         SELECT q.id, q.name, coalesce(q.namespace, '') AS namespace, coalesce(q.task, '') AS task, q.created_at
         FROM queen.queues q

@@ -6,8 +6,6 @@
  */
 CREATE OR REPLACE FUNCTION queen._find_stored(p_groups queen._placed_group[], p_ids text[]) RETURNS bigint[]
 LANGUAGE plpgsql VOLATILE
-SET enable_sort = off
-SET jit = off
 AS $$
 DECLARE
     v_matches queen._hash_match[];

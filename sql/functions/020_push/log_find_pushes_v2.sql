@@ -15,9 +15,6 @@ CREATE OR REPLACE FUNCTION queen.log_find_pushes_v2(
 ) RETURNS SETOF queen.found_push_row_v2
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET jit = off
 AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);

@@ -34,10 +34,6 @@ CREATE OR REPLACE FUNCTION queen.log_push_v1(
 ) RETURNS SETOF queen.push_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_sort = off
-SET jit = off
 AS $$
 DECLARE
     r_appended queen._appended;

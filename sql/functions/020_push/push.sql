@@ -20,10 +20,6 @@ CREATE OR REPLACE FUNCTION queen._push(
     p_headers text[] DEFAULT NULL
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_sort = off
-SET jit = off
 AS $$
 DECLARE
     r_spread queen._spread_groups;

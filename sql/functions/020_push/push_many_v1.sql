@@ -9,10 +9,6 @@ CREATE OR REPLACE FUNCTION queen.push_many_v1(
 ) RETURNS SETOF queen.pushed_message
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_sort = off
-SET jit = off
 AS $$
 BEGIN
     RETURN QUERY SELECT * FROM queen._push_many(p_queue, p_payloads, p_partitions, p_transaction_ids, p_keys, NULL);

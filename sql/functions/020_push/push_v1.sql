@@ -14,10 +14,6 @@ CREATE OR REPLACE FUNCTION queen.push_v1(
 ) RETURNS SETOF queen.pushed_message
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_sort = off
-SET jit = off
 AS $$
 BEGIN
     RETURN NEXT queen._push_one(p_queue, p_payload, p_partition, p_transaction_id, p_key, NULL);

@@ -19,8 +19,7 @@ CREATE OR REPLACE FUNCTION queen._uncopied_offsets(p_partition_id uuid, p_txns_s
 RETURNS bigint[]
 LANGUAGE plpgsql STABLE
 SET enable_bitmapscan = on
-SET gin_fuzzy_search_limit = 0
-SET jit = off AS $$
+SET gin_fuzzy_search_limit = 0 AS $$
 BEGIN
     RETURN ARRAY(
         SELECT t.base_offset + unnest(array_positions(t.hashes, p_hash)) - 1

@@ -7,9 +7,7 @@
  * Raises:    QN400 with the option name as detail.
  */
 CREATE OR REPLACE FUNCTION queen._configure_order(r_before queen.queues, r_queue queen.queues) RETURNS void
-LANGUAGE plpgsql VOLATILE
-SET enable_seqscan = off
-SET jit = off AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_needs record;
     v_ids uuid[];

@@ -80,9 +80,7 @@ CREATE OR REPLACE FUNCTION queen._limited_until(
     p_counted_at timestamptz,
     p_leases text[]
 ) RETURNS timestamptz
-LANGUAGE plpgsql STABLE
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_controls queen.partition_controls;
     v_until timestamptz;

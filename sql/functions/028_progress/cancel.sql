@@ -4,8 +4,7 @@
 
 -- Reports whether a message has been canceled for a group.
 CREATE OR REPLACE FUNCTION queen._is_canceled(p_partition_id uuid, p_group text, p_offset bigint) RETURNS boolean
-LANGUAGE plpgsql STABLE
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN EXISTS (
         SELECT FROM queen.log_cancellations x
@@ -20,8 +19,7 @@ END $$;
  * Locks:     the cursors, the open message and the dead letter, SKIP LOCKED; as _await_ack.
  */
 CREATE OR REPLACE FUNCTION queen._apply_cancellation(r queen.log_cancellations) RETURNS void
-LANGUAGE plpgsql VOLATILE
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     c queen.log_consumers;
     r_message queen.log_open_messages;

@@ -5,11 +5,7 @@
  * Bounds:    the rows that it deletes, and the outputs of other groups among them.
  */
 CREATE OR REPLACE FUNCTION queen._forget_endings(p_group text, p_ids uuid[], p_positions bigint[]) RETURNS void
-LANGUAGE plpgsql VOLATILE STRICT
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off AS $$
+LANGUAGE plpgsql VOLATILE STRICT AS $$
 DECLARE
     v_tenant uuid := queen._partition_tenant(p_ids[1]);
 BEGIN
@@ -41,8 +37,7 @@ END $$;
  * Bounds:    p_max rows of each table and group; NULL means no limit.
  */
 CREATE OR REPLACE FUNCTION queen._forget_jobs(p_partition_id uuid, p_from bigint, p_below bigint, p_max integer) RETURNS integer
-LANGUAGE plpgsql VOLATILE
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_below bigint := coalesce(p_below, 9223372036854775807);
     v_rows integer;
@@ -74,8 +69,7 @@ END $$;
  */
 CREATE OR REPLACE FUNCTION queen._forget_references(p_partition_id uuid, p_from bigint, p_below bigint, p_max integer DEFAULT NULL)
 RETURNS integer
-LANGUAGE plpgsql VOLATILE
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r record;
 BEGIN

@@ -43,11 +43,7 @@ $$;
  */
 CREATE OR REPLACE FUNCTION queen._states(p_partition_id uuid, p_group text, p_from bigint, p_to bigint, p_now timestamptz)
 RETURNS TABLE (state text, offsets int8multirange)
-LANGUAGE plpgsql STABLE
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 DECLARE
     c_states CONSTANT text[] := '{unknown,canceling,canceled,running,queued,retrying,pending}';
     r record;

@@ -13,7 +13,6 @@ CREATE OR REPLACE FUNCTION queen.pop_discovery_v1(
 ) RETURNS SETOF queen.popped_message
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
 AS $$
 BEGIN
     RETURN QUERY

@@ -14,11 +14,6 @@ CREATE OR REPLACE FUNCTION queen.pop_v2(
 ) RETURNS SETOF queen.popped_message_v2
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET enable_sort = off
-SET jit = off
 AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();

@@ -14,9 +14,6 @@ CREATE OR REPLACE FUNCTION queen.read_v2(
 ) RETURNS SETOF queen.popped_message_v2
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
 AS $$
 DECLARE
     r_head queen.partition_head;

@@ -82,8 +82,7 @@ END $$;
  */
 CREATE OR REPLACE FUNCTION queen._start_wide_search(p_queue_id uuid, p_group text, p_since timestamptz, p_mark timestamptz)
 RETURNS void
-LANGUAGE plpgsql VOLATILE
-SET jit = off AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_started uuid[];
     v_written timestamptz[];

@@ -3,10 +3,7 @@
 
 -- Reports whether a queue has more than p_partitions, where NULL is no limit. A Kafka topic never exceeds the default.
 CREATE OR REPLACE FUNCTION queen._is_wide(p_queue_id uuid, p_partitions integer DEFAULT 1024) RETURNS boolean
-LANGUAGE plpgsql STABLE
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET enable_sort = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
     PERFORM FROM queen.log_partitions p WHERE p.queue_id = p_queue_id AND p_partitions IS NOT NULL
     ORDER BY p.last_write_at OFFSET greatest(p_partitions, 0) LIMIT 1;
@@ -21,11 +18,7 @@ END $$;
  * Bounds:    as _is_wide, and the result; without p_group, also the groups of the queue.
  */
 CREATE OR REPLACE FUNCTION queen._searched_partitions(p_queue_id uuid, p_group text) RETURNS uuid[]
-LANGUAGE plpgsql STABLE
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET enable_sort = off
-SET jit = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_from timestamptz;
     v_held uuid[];
@@ -64,11 +57,7 @@ CREATE OR REPLACE FUNCTION queen._watermark_since(
     OUT watermark timestamptz,
     OUT held uuid[]
 )
-LANGUAGE plpgsql STABLE
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET enable_sort = off
-SET jit = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_since timestamptz := date_trunc('second', greatest(p_since, 'epoch'));
     v_ids uuid[];

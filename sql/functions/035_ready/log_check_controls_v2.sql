@@ -15,10 +15,6 @@ CREATE OR REPLACE FUNCTION queen.log_check_controls_v2(
 ) RETURNS SETOF queen.refusal_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
 AS $$
 DECLARE
     c_soon CONSTANT double precision := 0.05;

@@ -8,11 +8,6 @@ CREATE OR REPLACE FUNCTION queen.log_check_partitions_v1(p_partition_ids uuid[],
 RETURNS SETOF queen.pending_partition_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET enable_sort = off
-SET jit = off
 AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();

@@ -14,11 +14,7 @@ CREATE OR REPLACE FUNCTION queen.log_list_changes_v2(p_position text, p_max_rows
 RETURNS SETOF queen.changes_row_v2
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
 SET enable_memoize = off
-SET jit = off
 AS $$
 DECLARE
     v_second bigint := date_part('epoch', clock_timestamp());

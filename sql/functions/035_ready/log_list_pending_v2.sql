@@ -18,11 +18,6 @@ CREATE OR REPLACE FUNCTION queen.log_list_pending_v2(
 ) RETURNS SETOF queen.pending_partition_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET enable_sort = off
-SET jit = off
 AS $$
 DECLARE
     r_pop queen._pop_request;

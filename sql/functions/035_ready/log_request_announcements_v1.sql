@@ -14,9 +14,6 @@ CREATE OR REPLACE FUNCTION queen.log_request_announcements_v1(p_position bigint,
 RETURNS SETOF queen.announcement_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
 AS $$
 DECLARE
     v_next xid8 := pg_snapshot_xmax(pg_current_snapshot());

@@ -19,11 +19,6 @@ CREATE OR REPLACE FUNCTION queen.log_seconds_until_ready_v1(
 ) RETURNS SETOF double precision
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET enable_sort = off
-SET jit = off
 AS $$
 BEGIN
     PERFORM queen._check_lengths('p_queues', queen._list_length(p_queues), queen._list_length(p_partitions),

@@ -7,11 +7,6 @@
 CREATE OR REPLACE FUNCTION queen.ack_lease_v1(p_lease_id text, p_group text DEFAULT NULL) RETURNS SETOF queen.ack_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_sort = off
-SET jit = off
-SET enable_bitmapscan = off
 AS $$
 DECLARE
     r_row queen.completion_row;

@@ -15,11 +15,6 @@ CREATE OR REPLACE FUNCTION queen.ack_offset_v1(
 ) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_sort = off
-SET jit = off
-SET enable_bitmapscan = off
 AS $$
 DECLARE
     r_result queen.completion_row;

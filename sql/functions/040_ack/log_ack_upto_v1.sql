@@ -15,11 +15,6 @@ CREATE OR REPLACE FUNCTION queen.log_ack_upto_v1(
 ) RETURNS SETOF queen.ack_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET enable_sort = off
-SET jit = off
 AS $$
 DECLARE
     v_rows queen.completion_row[];

@@ -7,8 +7,7 @@
  */
 CREATE OR REPLACE FUNCTION queen._count_groups(p_tenant_id uuid, p_at timestamptz, p_queue text DEFAULT NULL)
 RETURNS SETOF queen.group_stats
-LANGUAGE plpgsql STABLE
-SET plan_cache_mode = force_custom_plan AS $$
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN QUERY
     SELECT g.*

@@ -12,8 +12,7 @@ CREATE OR REPLACE FUNCTION queen.get_consumer_group_v1(
     p_max_partitions integer DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     -- The group's queues in which only partitions with pending messages are listed.

@@ -9,10 +9,7 @@ CREATE OR REPLACE FUNCTION queen.list_consumer_groups_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE sql VOLATILE SECURITY DEFINER
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
     WITH live AS MATERIALIZED (
         SELECT q.id FROM queen.queues q WHERE q.tenant_id = (SELECT queen._tenant(p_tenant_id)) AND q.deleted_at IS NULL
     ), large AS MATERIALIZED (

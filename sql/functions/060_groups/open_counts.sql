@@ -10,9 +10,7 @@
  */
 CREATE OR REPLACE FUNCTION queen._count_open(p_partition_id uuid, p_group text, p_next_due timestamptz, p_at timestamptz)
 RETURNS queen._open_counts
-LANGUAGE plpgsql STABLE STRICT
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE STRICT AS $$
 DECLARE
     r queen._open_counts;
     v_log_start bigint := (SELECT p.log_start FROM queen.log_partitions p WHERE p.id = p_partition_id);
@@ -46,9 +44,7 @@ END $$;
  */
 CREATE OR REPLACE FUNCTION queen._count_open_backlog(p_partition_id uuid, p_group text, p_at timestamptz)
 RETURNS queen._open_counts
-LANGUAGE plpgsql STABLE
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r queen._open_counts;
     r_counted record;
@@ -78,10 +74,7 @@ END $$;
 
 -- Returns the lowest offset that a cursor has open and that is still stored, or NULL. This takes one index lookup.
 CREATE OR REPLACE FUNCTION queen._first_open(p_partition_id uuid, p_group text, p_next_due timestamptz) RETURNS bigint
-LANGUAGE plpgsql STABLE STRICT
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_sort = off AS $$
+LANGUAGE plpgsql STABLE STRICT AS $$
 BEGIN
     RETURN (
         SELECT m."offset" FROM queen.log_open_messages m
@@ -97,9 +90,7 @@ CREATE OR REPLACE FUNCTION queen._has_open_lease(
     p_next_due timestamptz,
     p_at timestamptz
 ) RETURNS boolean
-LANGUAGE plpgsql STABLE STRICT
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE STRICT AS $$
 BEGIN
     RETURN EXISTS (
         SELECT FROM queen.log_open_messages m
@@ -110,9 +101,7 @@ END $$;
 -- Returns an open message as _as_cursor does, or NULL if the cursor does not have it open.
 CREATE OR REPLACE FUNCTION queen._open_cursor(p_partition_id uuid, p_group text, p_next_due timestamptz, p_offset bigint)
 RETURNS queen.log_consumers
-LANGUAGE plpgsql STABLE STRICT
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE STRICT AS $$
 BEGIN
     RETURN (
         SELECT queen._as_cursor(m) FROM queen.log_open_messages m

@@ -74,9 +74,7 @@ $$;
  */
 CREATE OR REPLACE FUNCTION queen._lag_limit(p_queue_id uuid, p_group text, p_max_partitions integer, p_pending_only boolean)
 RETURNS integer
-LANGUAGE plpgsql STABLE
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF queen._max_listed_partitions() < (
         SELECT sum(greatest(g.lagging_partitions, CASE WHEN NOT p_pending_only THEN g.partitions END)) FROM queen.group_stats g

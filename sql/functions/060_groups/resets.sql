@@ -12,8 +12,7 @@ $$;
 
 -- Reports whether the partitions of a queue that were written since p_since are too many for one step.
 CREATE OR REPLACE FUNCTION queen._needs_steps(p_queue_id uuid, p_since timestamptz) RETURNS boolean
-LANGUAGE plpgsql STABLE
-SET enable_sort = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
     PERFORM FROM queen.log_partitions p WHERE p.queue_id = p_queue_id AND p.last_write_at >= queen._watermark_bound(p_since)
     ORDER BY p.last_write_at OFFSET queen._reset_step_size() LIMIT 1;
@@ -61,8 +60,7 @@ END $$;
  * Bounds:    p_partitions partitions of any queue, with the group's cursors; _reset_step_size open messages.
  */
 CREATE OR REPLACE FUNCTION queen._reset_step(p_queue_id uuid, p_group text, p_partitions integer) RETURNS integer
-LANGUAGE plpgsql VOLATILE
-SET enable_bitmapscan = off AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     c_end CONSTANT uuid := 'ffffffff-ffff-ffff-ffff-ffffffffffff';
     r queen.group_resets;

@@ -15,8 +15,7 @@ CREATE OR REPLACE FUNCTION queen._seek_partitions(
     OUT watermark timestamptz,
     OUT held uuid[]
 )
-LANGUAGE plpgsql STABLE
-SET enable_sort = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
     watermark := CASE WHEN p_since IS NULL THEN p_mark END;
     held := '{}';

@@ -33,8 +33,7 @@ END $$;
  */
 CREATE OR REPLACE FUNCTION queen._store_partition_controls(r_old queen.partition_controls, r_new queen.partition_controls)
 RETURNS void
-LANGUAGE plpgsql VOLATILE
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_id uuid;
 BEGIN

@@ -15,8 +15,7 @@ CREATE OR REPLACE FUNCTION queen.set_group_controls_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_group text := coalesce(p_group, '__QUEUE_MODE__');

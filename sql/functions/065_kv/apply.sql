@@ -105,8 +105,6 @@ CREATE OR REPLACE FUNCTION queen._kv_execute(
     p_limits jsonb
 ) RETURNS jsonb[]
 LANGUAGE plpgsql VOLATILE
-SET enable_seqscan = off
-SET plan_cache_mode = force_generic_plan
 AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();

@@ -7,8 +7,6 @@
 CREATE OR REPLACE FUNCTION queen.get_kv_backlog_v1() RETURNS SETOF queen.kv_backlog_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET enable_sort = off
-SET jit = off
 AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();

@@ -11,8 +11,6 @@ CREATE OR REPLACE FUNCTION queen.kv_get_v1(
 ) RETURNS SETOF queen.kv_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET enable_seqscan = off
-SET jit = off
 AS $$
 DECLARE
     v_tenant uuid := CASE WHEN p_tenant_id IS NULL THEN queen._current_tenant() ELSE queen._tenant(p_tenant_id) END;

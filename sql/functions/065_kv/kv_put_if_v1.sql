@@ -16,8 +16,6 @@ CREATE OR REPLACE FUNCTION queen.kv_put_if_v1(
 ) RETURNS SETOF queen.kv_result_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET enable_seqscan = off
-SET jit = off
 AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();

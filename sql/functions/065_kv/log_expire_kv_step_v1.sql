@@ -9,9 +9,6 @@
 CREATE OR REPLACE FUNCTION queen.log_expire_kv_step_v1(p_max_rows integer DEFAULT 1000) RETURNS SETOF queen.step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET enable_seqscan = off
-SET enable_sort = off
-SET jit = off
 AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();

@@ -28,7 +28,6 @@ CREATE OR REPLACE FUNCTION queen._kv_scan(
     p_now timestamptz
 ) RETURNS SETOF queen.kv
 LANGUAGE plpgsql STABLE
-SET enable_sort = off
 AS $$
 BEGIN
     RETURN QUERY

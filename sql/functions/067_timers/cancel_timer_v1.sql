@@ -2,10 +2,6 @@
 CREATE OR REPLACE FUNCTION queen.cancel_timer_v1(p_queue text, p_timer_key text) RETURNS SETOF queen.timer_result_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
 AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();

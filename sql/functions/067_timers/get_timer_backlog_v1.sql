@@ -8,11 +8,6 @@ CREATE OR REPLACE FUNCTION queen.get_timer_backlog_v1(p_limit integer DEFAULT 20
 RETURNS SETOF queen.timer_backlog_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
-SET enable_sort = off
 AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();

@@ -10,11 +10,7 @@ CREATE OR REPLACE FUNCTION queen.list_timer_queues_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET enable_sort = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_max constant integer := 10000;
     v_tenant uuid := queen._tenant(p_tenant_id);

@@ -18,11 +18,6 @@ CREATE OR REPLACE FUNCTION queen.log_fire_timers_step_v1(
 ) RETURNS SETOF queen.timer_fire_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
-SET enable_sort = off
 SET enable_incremental_sort = off
 AS $$
 DECLARE

@@ -7,10 +7,6 @@
 CREATE OR REPLACE FUNCTION queen.log_seconds_until_timer_v1() RETURNS double precision
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET enable_sort = off
-SET jit = off
 AS $$
 DECLARE
     v_first timestamptz;

@@ -9,7 +9,6 @@ CREATE OR REPLACE FUNCTION queen.schedule_v1(
 ) RETURNS SETOF queen.timer_result_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
 AS $$
 BEGIN
     RETURN QUERY SELECT * FROM queen.schedule_v2(p_queue, p_payload, p_deliver_at, p_timer_key, p_partition,

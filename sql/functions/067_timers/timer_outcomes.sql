@@ -66,8 +66,7 @@ END $$;
 
 -- Deletes up to p_max_rows expired outcomes of canceled timers, and returns their number. Locks them SKIP LOCKED.
 CREATE OR REPLACE FUNCTION queen._forget_canceled_timers(p_max_rows integer) RETURNS integer
-LANGUAGE plpgsql VOLATILE
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_count integer;
 BEGIN

@@ -13,8 +13,6 @@ CREATE OR REPLACE FUNCTION queen.log_refresh_kv_usage_step_v1(
 ) RETURNS SETOF queen.step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET enable_seqscan = off
-SET jit = off
 AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();

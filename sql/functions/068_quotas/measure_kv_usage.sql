@@ -9,10 +9,7 @@ CREATE OR REPLACE FUNCTION queen._measure_kv_usage(
     p_exact_rows integer DEFAULT 200000
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE
-SET enable_seqscan = off
-SET enable_sort = off
 SET enable_incremental_sort = off
-SET jit = off
 AS $$
 DECLARE
     r_usage queen.kv_usage;

@@ -3,10 +3,6 @@ CREATE OR REPLACE FUNCTION queen.delete_schedule_v1(p_queue text, p_name text, p
 RETURNS boolean
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
 AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);

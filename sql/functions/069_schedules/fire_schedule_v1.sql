@@ -8,10 +8,6 @@ CREATE OR REPLACE FUNCTION queen.fire_schedule_v1(p_queue text, p_name text, p_t
 RETURNS SETOF queen.timer_result_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
 AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);

@@ -7,7 +7,6 @@
 CREATE OR REPLACE FUNCTION queen.get_schedule_backlog_v1() RETURNS SETOF queen.schedule_backlog_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
 AS $$
 BEGIN
     PERFORM queen._require_whole_server();

@@ -12,9 +12,6 @@ CREATE OR REPLACE FUNCTION queen.list_schedules_v1(
 ) RETURNS SETOF queen.schedule_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_custom_plan
-SET enable_sort = off
-SET jit = off
 AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);

@@ -39,10 +39,6 @@ CREATE OR REPLACE FUNCTION queen.log_transaction_v1(
 ) RETURNS SETOF queen.transaction_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
 AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);

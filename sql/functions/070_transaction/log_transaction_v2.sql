@@ -35,7 +35,6 @@ CREATE OR REPLACE FUNCTION queen.log_transaction_v2(
 ) RETURNS SETOF queen.transaction_result_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
 AS $$
 BEGIN
     IF p_kv IS NOT NULL THEN

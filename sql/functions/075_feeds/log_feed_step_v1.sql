@@ -13,11 +13,6 @@ CREATE OR REPLACE FUNCTION queen.log_feed_step_v1(p_queue_id uuid, p_max_rows in
 RETURNS SETOF queen.feed_step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET enable_sort = off
-SET jit = off
 AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait('50ms');

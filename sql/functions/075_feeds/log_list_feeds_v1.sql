@@ -7,8 +7,6 @@
 CREATE OR REPLACE FUNCTION queen.log_list_feeds_v1() RETURNS SETOF queen.feed_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET enable_seqscan = off
-SET jit = off
 AS $$
 BEGIN
     PERFORM queen._require_whole_server();

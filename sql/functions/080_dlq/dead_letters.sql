@@ -19,8 +19,7 @@ $$;
 -- letter has no queue_id yet.
 CREATE OR REPLACE FUNCTION queen._dead_letter_queue(p_tenant_id uuid, p_queue text, p_partition text DEFAULT NULL)
 RETURNS uuid
-LANGUAGE plpgsql STABLE
-SET enable_sort = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (
         SELECT q.id FROM queen._named_queue(p_tenant_id, p_queue COLLATE "C") q

@@ -14,8 +14,7 @@ CREATE OR REPLACE FUNCTION queen.delete_dead_letters_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_custom_plan AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_queue_id uuid := queen._dead_letter_queue(v_tenant, p_queue);

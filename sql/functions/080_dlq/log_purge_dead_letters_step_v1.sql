@@ -17,11 +17,7 @@ CREATE OR REPLACE FUNCTION queen.log_purge_dead_letters_step_v1(
     p_now timestamptz DEFAULT NULL
 ) RETURNS SETOF queen.step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_custom_plan
-SET enable_seqscan = off
-SET enable_sort = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     r_out queen.step_row;
     v_now timestamptz := coalesce(p_now, clock_timestamp());

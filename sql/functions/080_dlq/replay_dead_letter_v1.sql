@@ -21,9 +21,6 @@ CREATE OR REPLACE FUNCTION queen.replay_dead_letter_v1(
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET jit = off
 AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();

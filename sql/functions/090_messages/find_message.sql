@@ -5,8 +5,7 @@
  * Bounds:    four index lookups, and one more for each message with the id.
  */
 CREATE OR REPLACE FUNCTION queen._find_hashed(p_partition_id uuid, p_log_start bigint, p_transaction_id text) RETURNS bigint
-LANGUAGE plpgsql STABLE
-SET enable_sort = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_hash bigint := hashtextextended(p_transaction_id COLLATE "C", queen._id_seed(p_partition_id));
     v_prefix text := queen._id_prefix(p_transaction_id);

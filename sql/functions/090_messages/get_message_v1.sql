@@ -11,8 +11,6 @@ CREATE OR REPLACE FUNCTION queen.get_message_v1(
 ) RETURNS SETOF queen.message_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
-SET enable_seqscan = off
 AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);

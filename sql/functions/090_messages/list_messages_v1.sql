@@ -22,8 +22,6 @@ CREATE OR REPLACE FUNCTION queen.list_messages_v1(
 ) RETURNS SETOF queen.message_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
-SET plan_cache_mode = force_custom_plan
 AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
@@ -82,10 +80,7 @@ CREATE OR REPLACE FUNCTION queen._matching_partitions(
     p_task text,
     p_from timestamptz
 ) RETURNS TABLE (id uuid)
-LANGUAGE plpgsql STABLE
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET enable_sort = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN QUERY
     SELECT p.id

@@ -13,10 +13,7 @@ CREATE OR REPLACE FUNCTION queen._matching_offsets(
     p_to timestamptz,
     p_max_rows bigint
 ) RETURNS TABLE (at bigint, created_at timestamptz)
-LANGUAGE plpgsql STABLE
--- Called for each partition, so reuse the plans.
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_head queen.partition_head;
     v_low bigint;

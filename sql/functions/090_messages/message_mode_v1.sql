@@ -11,10 +11,7 @@ CREATE OR REPLACE FUNCTION queen.message_mode_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS SETOF queen.message_mode_row
 LANGUAGE sql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
--- Statistics from a time with one queue would make the planner scan all partitions for each queue.
-SET enable_nestloop = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
     SELECT coalesce(bool_or(c.consumer_group = '__QUEUE_MODE__'), false),
            count(DISTINCT c.consumer_group) FILTER (WHERE c.consumer_group <> '__QUEUE_MODE__')
     FROM (

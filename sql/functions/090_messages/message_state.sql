@@ -7,10 +7,7 @@
  */
 CREATE OR REPLACE FUNCTION queen._message_states(p_partition_id uuid, p_queue_id uuid, p_group text, p_from bigint, p_to bigint)
 RETURNS TABLE (state text, offsets int8multirange)
-LANGUAGE plpgsql STABLE
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET jit = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r record;
     v_counted text[];

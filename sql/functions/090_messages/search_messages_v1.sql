@@ -22,11 +22,7 @@ CREATE OR REPLACE FUNCTION queen.search_messages_v1(
     p_match json DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_sort = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     r_after record := queen._parse_page(p_order, '{newest,oldest}', p_limit, p_after);

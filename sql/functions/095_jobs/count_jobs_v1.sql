@@ -14,10 +14,7 @@ CREATE OR REPLACE FUNCTION queen.count_jobs_v1(
     p_max_partitions integer DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_group text := coalesce(p_group, '__QUEUE_MODE__');
     v_queue_id uuid := queen._jobs_queue(p_queue, v_group, p_tenant_id);

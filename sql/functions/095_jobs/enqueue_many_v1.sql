@@ -9,11 +9,7 @@
 CREATE OR REPLACE FUNCTION queen.enqueue_many_v1(p_queue text, p_payloads json[], p_options jsonb DEFAULT NULL)
 RETURNS SETOF queen.enqueued_job
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._current_tenant();

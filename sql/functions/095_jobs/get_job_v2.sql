@@ -8,11 +8,7 @@
 CREATE OR REPLACE FUNCTION queen.get_job_v2(p_reference text, p_group text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL)
 RETURNS SETOF queen.job_row_v2
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 BEGIN
     RETURN NEXT queen._job_status(queen._tenant(p_tenant_id), p_reference, p_group);
 END $$;

@@ -14,11 +14,7 @@ CREATE OR REPLACE FUNCTION queen.log_enqueue_v1(
     p_tenant_id uuid
 ) RETURNS SETOF queen.enqueued_job
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN

@@ -12,10 +12,7 @@ CREATE OR REPLACE FUNCTION queen.log_list_canceled_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS SETOF queen.canceled_message_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN

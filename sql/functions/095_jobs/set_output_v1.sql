@@ -16,11 +16,7 @@ CREATE OR REPLACE FUNCTION queen.set_output_v1(
     p_error text DEFAULT NULL
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 BEGIN
     PERFORM queen._store_job_value('output', p_partition_id, p_offset, p_lease_id, p_output, p_group, p_ttl_seconds, p_tenant_id, p_error);
 END $$;

@@ -8,11 +8,7 @@ CREATE OR REPLACE FUNCTION queen.set_progress_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 BEGIN
     PERFORM queen._store_job_value('progress', p_partition_id, p_offset, p_lease_id, p_progress, p_group, NULL, p_tenant_id, NULL);
 END $$;

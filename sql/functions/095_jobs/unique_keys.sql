@@ -35,11 +35,7 @@ END $$;
 -- Reports whether the job that has taken a key still holds it. A redrive may have moved the job to another queue.
 CREATE OR REPLACE FUNCTION queen._holds_key(p_tenant_id uuid, p_queue text, p_reference text) RETURNS boolean
 LANGUAGE plpgsql STABLE
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET enable_sort = on
-SET jit = off AS $$
+SET enable_sort = on AS $$
 DECLARE
     r queen.job_row_v2;
 BEGIN
@@ -123,8 +119,7 @@ END $$;
  * Locks:     the rows, SKIP LOCKED.
  */
 CREATE OR REPLACE FUNCTION queen._forget_unique_keys(p_max_rows integer) RETURNS integer
-LANGUAGE plpgsql VOLATILE
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_rows tid[] := ARRAY(
         SELECT x.ctid FROM queen.unique_keys x WHERE x.check_at < now() ORDER BY x.check_at LIMIT p_max_rows FOR UPDATE SKIP LOCKED);

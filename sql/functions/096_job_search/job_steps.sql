@@ -16,11 +16,7 @@ CREATE OR REPLACE FUNCTION queen._job_step(
     p_limit integer,
     p_tenant_id uuid
 ) RETURNS json
-LANGUAGE plpgsql VOLATILE
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     f queen._job_filter := queen._parse_job_filter(queen._tenant(p_tenant_id), p_filter, CASE p_action
         WHEN 'retry' THEN '{retrying}' WHEN 'redrive' THEN '{dead_letter}' ELSE '{scheduled,pending,running,retrying}' END::text[]);

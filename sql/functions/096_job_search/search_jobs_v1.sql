@@ -12,11 +12,7 @@ CREATE OR REPLACE FUNCTION queen.search_jobs_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     f queen._job_filter := queen._parse_job_filter(queen._tenant(p_tenant_id), p_filter,
         '{scheduled,pending,running,retrying,dead_letter,canceled,completed}');

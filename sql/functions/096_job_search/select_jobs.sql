@@ -11,12 +11,7 @@
  * Bounds:    f.max_jobs jobs, and f.budget.
  */
 CREATE OR REPLACE FUNCTION queen._select_jobs(f queen._job_filter, r_from queen._job_run) RETURNS SETOF queen._job_run
-LANGUAGE plpgsql STABLE
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET enable_sort = off
-SET jit = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_wanted integer := f.max_jobs;
     v_states text[];

@@ -8,7 +8,6 @@ CREATE OR REPLACE FUNCTION queen.log_fetch_v1(
 ) RETURNS SETOF queen.fetch_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
 AS $$
 BEGIN
     PERFORM queen._check_name(u.name, 'partition') FROM unnest(p_partitions) u (name) WHERE u.name IS NULL;

@@ -19,10 +19,6 @@ CREATE OR REPLACE FUNCTION queen.log_fetch_v2(
 ) RETURNS SETOF queen.fetch_row_v2
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
 AS $$
 DECLARE
     r_head record;

@@ -19,10 +19,6 @@ CREATE OR REPLACE FUNCTION queen.log_partitions_changed_v1(
 ) RETURNS SETOF queen.changed_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
 SET max_parallel_workers_per_gather = 0
 AS $$
 DECLARE

@@ -56,7 +56,6 @@ $$;
 CREATE OR REPLACE FUNCTION queen.repair_sequences_v1() RETURNS void
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
 AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();

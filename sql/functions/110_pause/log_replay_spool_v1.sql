@@ -28,9 +28,6 @@ CREATE OR REPLACE FUNCTION queen.log_replay_spool_v1(
 ) RETURNS SETOF queen.spool_step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET jit = off
 AS $$
 DECLARE
     r_out queen.spool_step_row;

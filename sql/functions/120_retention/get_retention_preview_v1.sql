@@ -13,10 +13,7 @@ CREATE OR REPLACE FUNCTION queen.get_retention_preview_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     r_queue queen.queues;
     r_rules queen.retention_cutoff_row;

@@ -11,10 +11,7 @@ CREATE OR REPLACE FUNCTION queen.list_partition_pins_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS SETOF queen.partition_pin_row
 LANGUAGE sql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
--- Statistics from a time with one queue would make the planner scan all partitions for each queue.
-SET enable_nestloop = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
     WITH queue AS MATERIALIZED (
         SELECT q.id, q.name,
             queen._deletes_completed(q) AS completes,

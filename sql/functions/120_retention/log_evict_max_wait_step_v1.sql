@@ -14,10 +14,6 @@ CREATE OR REPLACE FUNCTION queen.log_evict_max_wait_step_v1(
 ) RETURNS SETOF queen.retention_step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
 AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();

@@ -15,7 +15,6 @@ CREATE OR REPLACE FUNCTION queen.log_forget_groups_step_v1(
 ) RETURNS SETOF queen.step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
 AS $$
 DECLARE
     r_out queen.step_row;

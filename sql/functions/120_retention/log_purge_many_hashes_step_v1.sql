@@ -16,10 +16,6 @@ CREATE OR REPLACE FUNCTION queen.log_purge_many_hashes_step_v1(
 ) RETURNS integer[]
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
 AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();

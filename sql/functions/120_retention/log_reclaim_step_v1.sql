@@ -16,9 +16,6 @@
 CREATE OR REPLACE FUNCTION queen.log_reclaim_step_v1(p_max_rows integer DEFAULT 1000) RETURNS SETOF queen.step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET jit = off
 AS $$
 DECLARE
     r_out queen.step_row;

@@ -14,7 +14,6 @@ CREATE OR REPLACE FUNCTION queen.log_retention_cutoffs_v1(
 ) RETURNS SETOF queen.retention_cutoff_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
 AS $$
 DECLARE
     v_now timestamptz := coalesce(p_now, clock_timestamp());

@@ -28,9 +28,6 @@ CREATE OR REPLACE FUNCTION queen.log_retention_due_v1(
 ) RETURNS SETOF queen.retention_due_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_custom_plan
-SET enable_seqscan = off
-SET jit = off
 AS $$
 DECLARE
     v_max integer := least(greatest(coalesce(p_max_rows, 5000), 1), 100000);

@@ -17,9 +17,6 @@ CREATE OR REPLACE FUNCTION queen.log_touch_groups_v1(
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET jit = off
 AS $$
 BEGIN
     PERFORM queen._check_lengths('p_queues', queen._list_length(p_queues), queen._list_length(p_namespaces),

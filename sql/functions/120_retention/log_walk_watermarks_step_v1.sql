@@ -14,9 +14,6 @@ CREATE OR REPLACE FUNCTION queen.log_walk_watermarks_step_v1(
 ) RETURNS SETOF queen.walk_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_custom_plan
-SET enable_seqscan = off
-SET jit = off
 AS $$
 DECLARE
     r_out queen.walk_row;

@@ -20,12 +20,8 @@ CREATE OR REPLACE FUNCTION queen._scan_consumed(
     p_horizon timestamptz
 ) RETURNS TABLE (queue_id uuid, id uuid, oldest_live_at timestamptz)
 LANGUAGE plpgsql VOLATILE
-SET plan_cache_mode = force_generic_plan
-SET enable_sort = off
 SET enable_hashjoin = off
-SET enable_mergejoin = off
-SET enable_bitmapscan = off
-SET jit = off AS $$
+SET enable_mergejoin = off AS $$
 DECLARE
     r_queue record;
     r record;

@@ -13,7 +13,6 @@ CREATE OR REPLACE FUNCTION queen._scan_sizes(
     p_horizon timestamptz
 ) RETURNS TABLE (queue_id uuid, id uuid, oldest_live_at timestamptz)
 LANGUAGE plpgsql VOLATILE
-SET plan_cache_mode = force_generic_plan
 SET enable_hashjoin = off
 SET enable_mergejoin = off AS $$
 DECLARE

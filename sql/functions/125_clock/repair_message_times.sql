@@ -6,8 +6,7 @@
  * Locks:     the caller has called _stop_writers, and holds the pointers.
  */
 CREATE OR REPLACE FUNCTION queen._repair_message_times(p_now timestamptz) RETURNS bigint
-LANGUAGE plpgsql VOLATILE
-SET plan_cache_mode = force_custom_plan AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_ids uuid[] := ARRAY(
         SELECT p.id FROM queen.log_partitions p

@@ -14,10 +14,6 @@ CREATE OR REPLACE FUNCTION queen.get_latest_v1(
 ) RETURNS SETOF queen.latest_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
 AS $$
 DECLARE
     r_queue queen.queues;

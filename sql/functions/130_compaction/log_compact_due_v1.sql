@@ -11,8 +11,6 @@ CREATE OR REPLACE FUNCTION queen.log_compact_due_v1(
 ) RETURNS SETOF queen.compact_due_row
 LANGUAGE sql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET enable_seqscan = off
-SET jit = off
 AS $$
     WITH compacted AS MATERIALIZED (
         SELECT q.* FROM queen._compacted_queues() q

@@ -16,13 +16,9 @@ CREATE OR REPLACE FUNCTION queen.log_compact_step_v1(
 ) RETURNS SETOF queen.compact_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
 SET enable_hashjoin = off
 SET enable_mergejoin = off
 SET enable_material = off
-SET jit = off
 SET work_mem = '32MB'
 AS $$
 DECLARE

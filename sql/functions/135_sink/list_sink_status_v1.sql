@@ -7,7 +7,6 @@
 CREATE OR REPLACE FUNCTION queen.list_sink_status_v1(p_tenant_id uuid DEFAULT NULL) RETURNS SETOF queen.sink_status_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
 AS $$
 DECLARE
     -- While this is in the future, so are the timestamps of new messages, and no window reaches them.

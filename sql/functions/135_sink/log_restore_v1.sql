@@ -23,10 +23,6 @@ CREATE OR REPLACE FUNCTION queen.log_restore_v1(
 ) RETURNS bigint
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_sort = off
-SET jit = off
 AS $$
 DECLARE
     v_tenant uuid := queen._current_tenant();

@@ -19,11 +19,6 @@ CREATE OR REPLACE FUNCTION queen.log_sink_due_v1(
 ) RETURNS text[]
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off
-SET enable_sort = off
-SET plan_cache_mode = force_custom_plan
-SET jit = off
 AS $$
 DECLARE
     v_queues text[] := p_queues;

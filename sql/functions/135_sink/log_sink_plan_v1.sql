@@ -17,10 +17,6 @@ CREATE OR REPLACE FUNCTION queen.log_sink_plan_v1(
 ) RETURNS SETOF queen.sink_window_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
 SET work_mem = '32MB'
 AS $$
 DECLARE

@@ -16,11 +16,6 @@ CREATE OR REPLACE FUNCTION queen.log_sink_read_v2(
 ) RETURNS SETOF queen.sink_segment_row_v2
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
-SET enable_sort = off
 AS $$
 DECLARE
     v_queue_id uuid := (SELECT q.id FROM queen._named_queue(queen._sink_tenant(), p_queue) q);

@@ -8,8 +8,7 @@
 CREATE OR REPLACE FUNCTION queen._busy_cursors(p_now timestamptz) RETURNS SETOF queen.log_consumers
 LANGUAGE plpgsql STABLE ROWS 100
 SET enable_nestloop = on
-SET enable_seqscan = on
-SET plan_cache_mode = force_custom_plan AS $$
+SET enable_seqscan = on AS $$
 DECLARE
     r_queues record := queen._live_queues_by_ranges();
 BEGIN
@@ -33,8 +32,7 @@ CREATE OR REPLACE FUNCTION queen._failing_cursors() RETURNS SETOF queen.log_cons
 LANGUAGE plpgsql STABLE ROWS 100
 SET enable_nestloop = on
 SET enable_seqscan = on
-SET work_mem = '64MB'
-SET plan_cache_mode = force_custom_plan AS $$
+SET work_mem = '64MB' AS $$
 DECLARE
     r_queues record := queen._live_queues_by_ranges();
 BEGIN

@@ -5,9 +5,7 @@
  * Bounds:    one index lookup per queue, and the deletions since p_since.
  */
 CREATE OR REPLACE FUNCTION queen._changed_logs(p_since timestamptz) RETURNS SETOF uuid
-LANGUAGE plpgsql STABLE
-SET enable_seqscan = off
-SET enable_sort = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF p_since = '-infinity' THEN
         RETURN QUERY SELECT q.id FROM queen.queues q WHERE q.deleted_at IS NULL;
@@ -25,9 +23,7 @@ END $$;
 
 -- Returns the queue of each dead letter since p_since. Without statistics, the planner would read all dead letters.
 CREATE OR REPLACE FUNCTION queen._queues_with_new_dead_letters(p_since timestamptz) RETURNS SETOF uuid
-LANGUAGE plpgsql STABLE
-SET enable_seqscan = off
-SET enable_sort = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN QUERY
     SELECT (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = l.partition_id)

@@ -7,11 +7,7 @@
 CREATE OR REPLACE FUNCTION queen._count_range(p_queue_id uuid, p_first_id uuid, p_next_id uuid, p_at timestamptz)
 RETURNS queen.counted_ranges
 LANGUAGE plpgsql STABLE
-SET plan_cache_mode = force_generic_plan
-SET enable_nestloop = off
-SET enable_mergejoin = off
-SET enable_seqscan = off
-SET enable_sort = off AS $$
+SET enable_mergejoin = off AS $$
 DECLARE
     r_counted record;
     r_counts queen.queue_count_row;

@@ -8,13 +8,8 @@
 CREATE OR REPLACE FUNCTION queen._count_whole_queues(p_queue_ids uuid[], p_at timestamptz)
 RETURNS TABLE (queues queen.queue_count_row[], groups queen.group_stats[])
 LANGUAGE plpgsql STABLE ROWS 1
-SET plan_cache_mode = force_custom_plan
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off
 -- With many partitions the planner prefers a merge join, which reads a page for each of those with random ids.
 SET enable_mergejoin = off
--- The estimated cost of rarely executed lookups would make the planner sort all partitions.
-SET enable_sort = off
 SET enable_seqscan = off
 SET work_mem = '64MB' AS $$
 DECLARE

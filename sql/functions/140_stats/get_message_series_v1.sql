@@ -18,9 +18,7 @@ CREATE OR REPLACE FUNCTION queen.get_message_series_v1(
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 -- With many partitions the planner prefers a merge join, which reads a page for each of those with random ids.
-SET enable_mergejoin = off
-SET plan_cache_mode = force_custom_plan
-SET jit = off AS $$
+SET enable_mergejoin = off AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_from timestamptz := coalesce(p_from, statement_timestamp() - interval '24 hours');

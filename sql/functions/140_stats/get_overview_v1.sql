@@ -9,8 +9,7 @@ CREATE OR REPLACE FUNCTION queen.get_overview_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE sql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
     WITH who AS MATERIALIZED (
         SELECT t.id, t.id = '00000000-0000-0000-0000-000000000001' AS whole
         FROM (SELECT queen._tenant(p_tenant_id) AS id) t

@@ -43,8 +43,7 @@ CREATE OR REPLACE FUNCTION queen.get_stats_history_v1(
     p_consumer_group text DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_type text := 'tenant';

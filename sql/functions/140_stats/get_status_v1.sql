@@ -14,10 +14,7 @@ CREATE OR REPLACE FUNCTION queen.get_status_v1(
     p_task text DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();
     v_to timestamptz := coalesce(p_to, v_now);
@@ -91,9 +88,7 @@ $$;
 
 -- Counts the active leases on all queues.
 CREATE OR REPLACE FUNCTION queen._status_leases(p_now timestamptz) RETURNS json
-LANGUAGE sql STABLE
-SET enable_nestloop = on
-SET enable_seqscan = off AS $$
+LANGUAGE sql STABLE AS $$
     SELECT json_build_object(
         'active', count(DISTINCT (c.partition_id, c.consumer_group, l.lease_id)),
         'partitionsWithLeases', count(DISTINCT c.partition_id),

@@ -19,10 +19,7 @@ CREATE OR REPLACE FUNCTION queen._group_holds(r_queues queen.queues[], p_current
     since timestamptz,
     holds_back boolean
 )
-LANGUAGE sql STABLE
--- Statistics from a time with one queue would make the planner scan all rows for each queue.
-SET enable_nestloop = on
-SET enable_seqscan = off AS $$
+LANGUAGE sql STABLE AS $$
     SELECT q.id, c.name, c.partitions, c.messages, c.since,
         queen._deletes_completed(q) AND (c.all_idle OR c.name <> ALL (i.groups))
     FROM unnest(r_queues) q

@@ -8,10 +8,7 @@
  * Bounds:    one row per range.
  */
 CREATE OR REPLACE FUNCTION queen._too_large_to_scan(p_queue_id uuid DEFAULT NULL) RETURNS SETOF uuid
-LANGUAGE plpgsql STABLE ROWS 1
-SET plan_cache_mode = force_generic_plan
-SET enable_nestloop = on
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE ROWS 1 AS $$
 BEGIN
     RETURN QUERY
     SELECT r.queue_id FROM queen.counted_ranges r
@@ -54,10 +51,7 @@ END $$;
  */
 CREATE OR REPLACE FUNCTION queen._leased_cursors(p_queue_id uuid, p_group text, p_now timestamptz)
 RETURNS SETOF queen.log_consumers
-LANGUAGE plpgsql STABLE ROWS 100
-SET plan_cache_mode = force_generic_plan
-SET enable_nestloop = on
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE ROWS 100 AS $$
 BEGIN
     RETURN QUERY
     SELECT c.*
@@ -88,10 +82,7 @@ $$;
  * Bounds:    as many rows.
  */
 CREATE OR REPLACE FUNCTION queen._newest_partitions(p_queue_id uuid) RETURNS SETOF queen.log_partitions
-LANGUAGE plpgsql STABLE
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET enable_sort = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN QUERY
     SELECT p.* FROM queen.log_partitions p WHERE p.queue_id = p_queue_id

@@ -11,8 +11,7 @@ CREATE OR REPLACE FUNCTION queen.list_group_pins_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     r_queue queen.queues := queen._find_queue(p_queue, queen._tenant(p_tenant_id));
     r_after record := queen._parse_page('age', '{age}', p_limit, p_after);

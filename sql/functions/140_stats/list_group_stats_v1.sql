@@ -14,11 +14,7 @@ CREATE OR REPLACE FUNCTION queen.list_group_stats_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
--- With missing or stale statistics, a nested loop join would be quadratic.
-SET enable_nestloop = off
-SET plan_cache_mode = force_custom_plan
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     r_after record := queen._parse_page(p_sort, '{name,state,pending,lag,age}', p_limit, p_after);

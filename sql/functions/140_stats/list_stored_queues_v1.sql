@@ -14,10 +14,7 @@ CREATE OR REPLACE FUNCTION queen.list_stored_queues_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN

@@ -9,10 +9,7 @@ CREATE OR REPLACE FUNCTION queen.list_tasks_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE sql STABLE SECURITY DEFINER
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
     SELECT queen._with_flag(json_build_object('tasks', coalesce(json_agg(
         json_build_object(
             'task', l.label,

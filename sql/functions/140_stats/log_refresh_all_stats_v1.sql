@@ -15,11 +15,7 @@ CREATE OR REPLACE FUNCTION queen.log_refresh_all_stats_v1(
     p_due_only boolean DEFAULT false
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_custom_plan
-SET jit = off
 SET work_mem = '64MB'
 SET enable_seqscan = on AS $$
 DECLARE

@@ -10,11 +10,7 @@
  */
 CREATE OR REPLACE FUNCTION queen.log_refresh_retained_bytes_v1(p_changed_only boolean DEFAULT false) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off
 SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
-SET plan_cache_mode = force_custom_plan
 SET enable_seqscan = on AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();

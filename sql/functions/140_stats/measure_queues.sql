@@ -42,9 +42,7 @@ $$;
  */
 CREATE OR REPLACE FUNCTION queen._measure_ranges(p_queue_ids uuid[])
 RETURNS TABLE (queue_id uuid, bytes bigint, segments bigint)
-LANGUAGE sql VOLATILE
-SET enable_nestloop = on
-SET enable_seqscan = off AS $$
+LANGUAGE sql VOLATILE AS $$
     WITH measured AS MATERIALIZED (
         SELECT q.id, (r.stored).first_id, (r.stored).counted_at, r.is_current AND NOT k.is_known AS is_new,
             CASE WHEN k.is_known THEN (r.stored).retained_bytes ELSE m.bytes END AS bytes,

@@ -11,9 +11,7 @@ CREATE OR REPLACE FUNCTION queen._queue_totals(
     OUT total bigint,
     OUT size_bytes bigint
 )
-LANGUAGE plpgsql STABLE
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_has_ranges boolean := queen._has_ranges(p_queue_id);
 BEGIN

@@ -8,8 +8,7 @@
 -- _refresh_ranges reaches the range in its rotation, which also corrects the counts after a manual edit.
 
 CREATE OR REPLACE FUNCTION queen._has_ranges(p_queue_id uuid) RETURNS boolean
-LANGUAGE plpgsql STABLE
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN EXISTS (SELECT FROM queen.counted_ranges r WHERE r.queue_id = p_queue_id);
 END $$;
@@ -27,11 +26,7 @@ $$;
  * Bounds:    the queue's ranges and groups; the partitions written, deletions, seeks and dead letters since p_since.
  */
 CREATE OR REPLACE FUNCTION queen._changed_ranges(p_queue_id uuid, p_since timestamptz) RETURNS uuid[]
-LANGUAGE plpgsql STABLE
-SET plan_cache_mode = force_generic_plan
-SET enable_nestloop = on
-SET enable_seqscan = off
-SET enable_sort = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_first_ids uuid[] := ARRAY(
         SELECT r.first_id FROM queen.counted_ranges r WHERE r.queue_id = p_queue_id ORDER BY r.first_id);
@@ -88,8 +83,7 @@ END $$;
  */
 CREATE OR REPLACE FUNCTION queen._ranges(p_queue_id uuid)
 RETURNS TABLE (stored queen.counted_ranges, next_id uuid, is_current boolean)
-LANGUAGE plpgsql STABLE ROWS 10
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE ROWS 10 AS $$
 DECLARE
     v_changed uuid[] := queen._changed_ranges(p_queue_id, (
         SELECT CASE WHEN p.started_at <= clock_timestamp() THEN p.scanned_to ELSE '-infinity' END
@@ -117,9 +111,7 @@ $$;
  */
 CREATE OR REPLACE FUNCTION queen._unfinished_partitions(p_queue_id uuid, p_group text DEFAULT NULL)
 RETURNS SETOF queen.partition_head
-LANGUAGE plpgsql STABLE ROWS 100
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE ROWS 100 AS $$
 BEGIN
     IF NOT queen._has_ranges(p_queue_id)
         OR (CASE WHEN p_group IS NOT NULL THEN queen._subscribed_groups(p_queue_id, p_group) <> '{}' END) THEN

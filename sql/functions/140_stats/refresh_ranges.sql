@@ -101,9 +101,7 @@ CREATE OR REPLACE FUNCTION queen._refresh_range(
     p_at timestamptz,
     p_max_partitions integer
 ) RETURNS void
-LANGUAGE plpgsql VOLATILE
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_bounds uuid[] := r.first_id || ARRAY(
         SELECT p.id

@@ -5,9 +5,7 @@
 -- them that are in a back-off.
 CREATE OR REPLACE FUNCTION queen._count_retrying(p_partition_id uuid, p_queue_id uuid, p_group text, p_from bigint, p_to bigint)
 RETURNS TABLE (retrying bigint, backing_off bigint)
-LANGUAGE plpgsql STABLE ROWS 1
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE ROWS 1 AS $$
 BEGIN
     RETURN QUERY
     SELECT (SELECT sum(upper(u) - lower(u)) FROM unnest(x.offsets) u)::bigint,
@@ -38,9 +36,7 @@ END $$;
  * Bounds:    the queue's ranges, and the cursors and open messages in a range for each 1,000 of _max_counted_partitions.
  */
 CREATE OR REPLACE FUNCTION queen._estimate_retrying(p_queue_id uuid, p_group text, OUT retrying bigint, OUT backing_off bigint)
-LANGUAGE plpgsql STABLE
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
     SELECT coalesce(sum(c.retrying * r.weight), 0), coalesce(sum(c.backing_off * r.weight), 0) INTO retrying, backing_off
     FROM (

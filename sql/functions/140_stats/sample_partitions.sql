@@ -9,9 +9,7 @@
  */
 CREATE OR REPLACE FUNCTION queen._ranked_ranges(p_queue_id uuid, p_group text, p_skipped uuid[])
 RETURNS TABLE (first_id uuid, next_id uuid, partitions bigint, pending bigint, leases bigint, place bigint)
-LANGUAGE plpgsql STABLE ROWS 10
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE ROWS 10 AS $$
 BEGIN
     RETURN QUERY
     SELECT o.first_id, o.next_id, o.partitions, o.pending, o.leases, row_number() OVER (ORDER BY o.is_stuck DESC, o.turn, o.first_id)
@@ -46,10 +44,7 @@ CREATE OR REPLACE FUNCTION queen._sample_partitions(
     p_skipped uuid[],
     p_max_partitions bigint
 ) RETURNS SETOF queen.partition_head
-LANGUAGE plpgsql STABLE ROWS 100
-SET plan_cache_mode = force_generic_plan
-SET enable_bitmapscan = off -- it would read a whole range or queue before the limit applies
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE ROWS 100 AS $$
 BEGIN
     IF p_max_partitions < 1 THEN
         PERFORM queen._raise('QN400', 'maxPartitions must be at least 1', 'maxPartitions');

@@ -3,11 +3,7 @@
 
 -- Counts a queue's partitions that were written since a time, up to one more than _max_counted_partitions.
 CREATE OR REPLACE FUNCTION queen._count_written(p_queue_id uuid, p_since timestamptz) RETURNS bigint
-LANGUAGE plpgsql STABLE STRICT
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET enable_sort = off AS $$
+LANGUAGE plpgsql STABLE STRICT AS $$
 BEGIN
     RETURN (
         SELECT count(*) FROM (
@@ -24,10 +20,7 @@ END $$;
  * Bounds:    for each queue as _count_written, and as _ranges.
  */
 CREATE OR REPLACE FUNCTION queen._too_large_to_count(p_queue_ids uuid[]) RETURNS SETOF uuid
-LANGUAGE plpgsql STABLE ROWS 10
-SET plan_cache_mode = force_generic_plan
-SET enable_nestloop = on
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE ROWS 10 AS $$
 DECLARE
     v_max integer := queen._max_counted_partitions();
 BEGIN
@@ -59,10 +52,7 @@ END $$;
  * Bounds:    the groups of the queue.
  */
 CREATE OR REPLACE FUNCTION queen._stored_groups(p_queue_id uuid) RETURNS SETOF queen.group_stats
-LANGUAGE plpgsql STABLE ROWS 2
-SET plan_cache_mode = force_generic_plan
-SET enable_nestloop = on
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE ROWS 2 AS $$
 BEGIN
     RETURN QUERY
     SELECT g.* FROM queen.group_stats g

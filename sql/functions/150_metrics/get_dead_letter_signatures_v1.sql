@@ -12,8 +12,7 @@ CREATE OR REPLACE FUNCTION queen.get_dead_letter_signatures_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     r_queue queen.queues := queen._find_queue(p_queue, queen._tenant(p_tenant_id));
 BEGIN

@@ -13,10 +13,7 @@ CREATE OR REPLACE FUNCTION queen.get_partition_liveness_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
--- Statistics from a time with one queue would make the planner scan all partitions for each queue.
-SET enable_seqscan = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_now timestamptz := statement_timestamp();

@@ -8,8 +8,7 @@
 CREATE OR REPLACE FUNCTION queen.get_postgres_stats_v1() RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET quote_all_identifiers = off
-SET jit = off AS $$
+SET quote_all_identifiers = off AS $$
 BEGIN
     PERFORM queen._require_whole_server();
     RETURN json_build_object(

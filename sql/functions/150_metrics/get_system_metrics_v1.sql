@@ -12,8 +12,7 @@ CREATE OR REPLACE FUNCTION queen.get_system_metrics_v1(
     p_worker_id integer DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_to timestamptz := coalesce(p_to, statement_timestamp());
     v_from timestamptz := queen._series_start(coalesce(p_from, least(statement_timestamp(), v_to) - interval '1 hour'));

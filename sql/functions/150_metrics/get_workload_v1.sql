@@ -18,10 +18,7 @@ CREATE OR REPLACE FUNCTION queen.get_workload_v1(
     p_max_rows integer DEFAULT 1000
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_group_by text := coalesce(p_group_by, 'namespace');

@@ -11,10 +11,7 @@ CREATE OR REPLACE FUNCTION queen.list_lag_v1(
     p_stored boolean DEFAULT false
 ) RETURNS SETOF queen.lag_row
 LANGUAGE sql STABLE SECURITY DEFINER
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off
 SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
 SET work_mem = '32MB'
 AS $$
     WITH visible AS NOT MATERIALIZED (

@@ -6,10 +6,7 @@
 CREATE OR REPLACE FUNCTION queen.list_queue_metrics_v1(p_within_seconds integer DEFAULT 300)
 RETURNS SETOF queen.queue_metrics_row
 LANGUAGE sql STABLE SECURITY DEFINER
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off
 SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
 SET work_mem = '32MB'
 AS $$
     SELECT q.name, greatest(extract(epoch FROM now() - r.bucket_time), 0)::double precision,

@@ -9,7 +9,6 @@ CREATE OR REPLACE FUNCTION queen.list_restrictions_v1(p_max_rows integer DEFAULT
 RETURNS SETOF queen.restriction_row
 LANGUAGE sql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
 AS $$
     WITH visible AS MATERIALIZED (
         SELECT q.id, q.name, q.paused_at, bool_or(q.has_controls) OVER (PARTITION BY q.name) AS has_controls

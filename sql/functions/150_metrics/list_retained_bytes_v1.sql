@@ -8,10 +8,7 @@
 CREATE OR REPLACE FUNCTION queen.list_retained_bytes_v1(p_max_rows integer DEFAULT 1000)
 RETURNS SETOF queen.retained_bytes_row
 LANGUAGE sql STABLE SECURITY DEFINER
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off
 SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
 AS $$
     SELECT q.name, sum(s.retained_bytes)::bigint, sum(s.segment_count)::bigint, count(*) OVER ()
     FROM queen.stats s

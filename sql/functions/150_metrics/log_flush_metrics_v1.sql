@@ -19,7 +19,6 @@ CREATE OR REPLACE FUNCTION queen.log_flush_metrics_v1(
 ) RETURNS SETOF queen.step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
 AS $$
 DECLARE
     r_out queen.step_row;

@@ -11,7 +11,6 @@ CREATE OR REPLACE FUNCTION queen.log_fold_partition_events_step_v1(p_max_rows in
 RETURNS SETOF queen.step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
 AS $$
 DECLARE
     r_out queen.step_row;

@@ -31,8 +31,7 @@ END $$;
  */
 CREATE OR REPLACE FUNCTION queen._add_reported_pushes(r_counters queen.queue_lag_metrics[], p_uncounted uuid[])
 RETURNS queen.queue_lag_metrics[]
-LANGUAGE plpgsql VOLATILE
-SET enable_nestloop = off AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_differences queen.queue_lag_metrics[];
 BEGIN

@@ -16,10 +16,7 @@ END $$;
 
 -- Returns the counts, rates and percentiles of a task or tenant in the steps that begin from p_since to before p_until.
 CREATE OR REPLACE FUNCTION queen._task_activity(p_subject_id uuid, p_step integer, p_since timestamptz, p_until timestamptz) RETURNS jsonb
-LANGUAGE plpgsql STABLE
-SET plan_cache_mode = force_generic_plan
-SET enable_nestloop = on
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_seconds numeric := greatest(extract(epoch FROM p_until - p_since), 1);
 BEGIN
@@ -41,8 +38,7 @@ END $$;
 -- Counts the stored messages of a queue that are canceled for a group, among 2,000 cancellations. A bulk
 -- cancellation subscribes the group of a task, so only single ones have to be counted in this way.
 CREATE OR REPLACE FUNCTION queen._count_canceled(p_queue_id uuid, p_group text) RETURNS bigint
-LANGUAGE plpgsql STABLE
-SET enable_seqscan = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (
         SELECT count(DISTINCT (x.partition_id, x."offset"))
@@ -62,10 +58,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._task_states(p_tenant_id uuid) RETURNS TABLE (
     queue_id uuid, queue text, consumer_group text, paused boolean, workers bigint, running bigint, without_worker boolean,
     pending bigint, lag_seconds bigint, dead_letters bigint, counted_at timestamptz)
-LANGUAGE plpgsql STABLE
-SET plan_cache_mode = force_custom_plan
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN QUERY
     SELECT t.id, t.name, t.consumer_group, t.paused, t.workers, t.running,

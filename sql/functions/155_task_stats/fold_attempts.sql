@@ -7,11 +7,7 @@
  * Bounds:    stops after ten seconds, and leaves the rest to the next refresh.
  */
 CREATE OR REPLACE FUNCTION queen._fold_attempts(p_at timestamptz) RETURNS void
-LANGUAGE plpgsql VOLATILE
-SET plan_cache_mode = force_generic_plan
-SET enable_nestloop = on
-SET enable_seqscan = off
-SET enable_bitmapscan = off AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     c_rows CONSTANT integer := 2000;
     v_stop_at timestamptz := clock_timestamp() + interval '10 seconds';

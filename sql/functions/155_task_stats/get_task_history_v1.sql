@@ -10,8 +10,7 @@ CREATE OR REPLACE FUNCTION queen.get_task_history_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_subject uuid := queen._tenant(p_tenant_id);
     r record := queen._task_window(p_seconds);

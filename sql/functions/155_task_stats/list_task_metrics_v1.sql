@@ -7,9 +7,7 @@
 CREATE OR REPLACE FUNCTION queen.list_task_metrics_v1(p_bounds double precision[], p_max_rows integer DEFAULT 1000)
 RETURNS SETOF queen.task_metrics_row
 LANGUAGE sql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET enable_seqscan = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
     SELECT queen._check_lengths('p_bounds', queen._list_length(p_bounds));
     SELECT t.queue, t.workers, t.without_worker, t.completed, t.retried, t.failed,
         queen._cumulative_counts(queen._add_histograms(t.waits), p_bounds), t.wait_seconds,

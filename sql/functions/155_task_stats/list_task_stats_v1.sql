@@ -14,9 +14,7 @@ CREATE OR REPLACE FUNCTION queen.list_task_stats_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET enable_seqscan = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     r_after record := queen._parse_page(p_sort, '{name,pending,failures}', p_limit, p_after);

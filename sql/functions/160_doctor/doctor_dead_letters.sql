@@ -4,9 +4,7 @@
  * Bounds:    one row and one index lookup for each task.
  */
 CREATE OR REPLACE FUNCTION queen._doctor_dead_letters(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
-LANGUAGE sql VOLATILE
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off AS $$
+LANGUAGE sql VOLATILE AS $$
     SELECT 'dead letters', 'warning', queen._queue_label(q),
         format('the task has %s, the oldest since %s. Redrive or delete them with regent dlq%s',
             queen._pluralize(s.dead_letter_messages, 'dead letter'), queen._utc(l.failed_at),

@@ -6,9 +6,7 @@
  * Bounds:    one row per group and queue.
  */
 CREATE OR REPLACE FUNCTION queen._doctor_group_states(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
-LANGUAGE sql VOLATILE
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off AS $$
+LANGUAGE sql VOLATILE AS $$
     SELECT
         'group state', 'note', format('group %s on %s', g.consumer_group, queen._queue_label(q)),
         format('the group is %s: %s pending in %s, with a lag of %s s', s.state, queen._pluralize(g.lag, 'message'),

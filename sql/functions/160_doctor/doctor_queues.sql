@@ -10,8 +10,6 @@ CREATE OR REPLACE FUNCTION queen._doctor_groups(
     p_stuck interval
 ) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off
 SET enable_mergejoin = off
 SET work_mem = '32MB' AS $$
     WITH large AS MATERIALIZED (

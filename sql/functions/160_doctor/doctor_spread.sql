@@ -6,8 +6,7 @@
  * Bounds:    a few index lookups per queue.
  */
 CREATE OR REPLACE FUNCTION queen._doctor_spread(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
-LANGUAGE sql VOLATILE
-SET enable_seqscan = off AS $$
+LANGUAGE sql VOLATILE AS $$
     SELECT
         'single partition', 'note', queen._queue_label(q),
         format('%s wait behind one consumer of group %s. The queue has only the default partition, so other consumers '

@@ -18,8 +18,7 @@ CREATE OR REPLACE FUNCTION queen.doctor_v1(
 ) RETURNS SETOF queen.doctor_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 -- queen is left out of the path, so that names in findings and statements are schema-qualified.
-SET search_path = pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := CASE WHEN NOT queen._sees_all_tenants() THEN queen._current_tenant() END;
     v_late interval := p_late_seconds * interval '1 s';

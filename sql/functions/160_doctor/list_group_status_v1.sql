@@ -11,10 +11,7 @@ CREATE OR REPLACE FUNCTION queen.list_group_status_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS SETOF queen.group_status_row
 LANGUAGE sql VOLATILE SECURITY DEFINER
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
     SELECT
         q.name, g.consumer_group,
         g.partitions, g.lagging_partitions, g.lag,

@@ -10,8 +10,7 @@ CREATE OR REPLACE FUNCTION queen.list_partition_status_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS SETOF queen.partition_status_row
 LANGUAGE sql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
     SELECT p.* FROM queen._partition_counts(queen._tenant(p_tenant_id), p_queue) p ORDER BY p.queue, p.partition
 $$;
 COMMENT ON FUNCTION queen.list_partition_status_v1(text, uuid) IS

@@ -10,11 +10,7 @@ CREATE OR REPLACE FUNCTION queen.list_retention_status_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS SETOF queen.retention_status_row
 LANGUAGE sql VOLATILE SECURITY DEFINER
--- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off
-SET search_path = queen, pg_catalog, pg_temp
-SET enable_seqscan = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
     SELECT
         q.name,
         r.rules OR q.max_wait_time_seconds > 0,

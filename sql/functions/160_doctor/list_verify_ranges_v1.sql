@@ -9,8 +9,7 @@ CREATE OR REPLACE FUNCTION queen.list_verify_ranges_v1(
     p_max_rows integer DEFAULT 1000
 ) RETURNS SETOF queen.verify_range_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_all boolean := queen._sees_all_tenants();
     v_tenant uuid := queen._current_tenant();

@@ -8,9 +8,7 @@ CREATE OR REPLACE FUNCTION queen._partition_counts(
     p_tenant_id uuid,
     p_queue text
 ) RETURNS SETOF queen.partition_status_row
-LANGUAGE sql VOLATILE
--- Statistics from a time with one queue would make the planner scan all partitions for each queue.
-SET enable_seqscan = off AS $$
+LANGUAGE sql VOLATILE AS $$
     SELECT
         q.name, b.name, b.log_start, b.head_offset,
         b.total, b.pending, b.processing, b.pending - b.processing, greatest(b.total - b.pending - d.dead, 0), d.dead,

@@ -7,8 +7,7 @@
  */
 CREATE OR REPLACE FUNCTION queen.verify_orphans_v1() RETURNS SETOF queen.verify_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     r record;
 BEGIN

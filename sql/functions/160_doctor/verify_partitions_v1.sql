@@ -13,10 +13,7 @@ CREATE OR REPLACE FUNCTION queen.verify_partitions_v1(
     p_to_offset bigint DEFAULT 9223372036854775807
 ) RETURNS SETOF queen.verify_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
-SET enable_seqscan = off
-SET plan_cache_mode = force_generic_plan AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_all boolean := queen._sees_all_tenants();
     v_tenant uuid := queen._current_tenant();

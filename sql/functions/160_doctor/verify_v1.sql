@@ -7,8 +7,7 @@
  */
 CREATE OR REPLACE FUNCTION queen.verify_v1(p_queue text DEFAULT NULL) RETURNS SETOF queen.verify_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_queue uuid;
     v_id uuid := '00000000-0000-0000-0000-000000000000';

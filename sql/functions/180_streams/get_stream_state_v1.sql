@@ -13,10 +13,7 @@ CREATE OR REPLACE FUNCTION queen.get_stream_state_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS SETOF queen.stream_state_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_prefix text := coalesce(p_key_prefix, '');
@@ -54,7 +51,6 @@ COMMENT ON FUNCTION queen.get_stream_state_v1(uuid, uuid, text[], text, bigint, 
 CREATE OR REPLACE FUNCTION queen._state_with_prefix(p_query_id uuid, p_partition_id uuid, p_prefix text)
 RETURNS TABLE (key text, value json, window_end numeric, updated_at timestamptz)
 LANGUAGE plpgsql STABLE
-SET plan_cache_mode = force_custom_plan
 AS $$
 BEGIN
     RETURN QUERY

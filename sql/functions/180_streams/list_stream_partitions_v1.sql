@@ -14,12 +14,8 @@ CREATE OR REPLACE FUNCTION queen.list_stream_partitions_v1(
 ) RETURNS SETOF queen.stream_partition_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_sort = off
 SET enable_incremental_sort = off
-SET enable_hashagg = off
-SET jit = off AS $$
+SET enable_hashagg = off AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_query uuid := (SELECT q.id FROM queen_streams.queries q WHERE q.tenant_id = v_tenant AND q.name = p_name);

@@ -6,9 +6,7 @@
 CREATE OR REPLACE FUNCTION queen.list_stream_queries_v1(p_tenant_id uuid DEFAULT NULL)
 RETURNS SETOF queen.stream_query_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET enable_seqscan = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN

@@ -14,10 +14,7 @@ CREATE OR REPLACE FUNCTION queen.list_stream_state_v1(
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET TimeZone = 'UTC'
-SET enable_seqscan = off
-SET enable_sort = off
-SET jit = off AS $$
+SET TimeZone = 'UTC' AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_query uuid := (SELECT q.id FROM queen_streams.queries q WHERE q.tenant_id = v_tenant AND q.name = p_name);

@@ -34,11 +34,7 @@ CREATE OR REPLACE FUNCTION queen.log_stream_cycle_v1(
     p_headers text[] DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_state_ops integer := coalesce(cardinality(p_state_keys), 0);

@@ -15,7 +15,6 @@ CREATE OR REPLACE FUNCTION queen.log_delete_records_v1(
 ) RETURNS SETOF queen.topic_offset_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
 AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);

@@ -3,7 +3,6 @@ CREATE OR REPLACE FUNCTION queen.log_describe_topic_v1(p_topic text, p_tenant_id
 RETURNS SETOF queen.topic_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
 AS $$
 BEGIN
     RETURN QUERY

@@ -26,11 +26,7 @@ CREATE OR REPLACE FUNCTION queen.log_fetch_v3(
 ) RETURNS SETOF queen.fetch_row_v3
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
 SET enable_memoize = off
-SET jit = off
 AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);

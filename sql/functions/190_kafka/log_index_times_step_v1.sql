@@ -9,10 +9,6 @@
 CREATE OR REPLACE FUNCTION queen.log_index_times_step_v1(p_max_rows integer DEFAULT 200) RETURNS SETOF queen.step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
 AS $$
 DECLARE
     v_max integer := least(greatest(p_max_rows, 1), 10000);

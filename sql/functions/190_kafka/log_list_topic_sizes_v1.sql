@@ -3,7 +3,6 @@ CREATE OR REPLACE FUNCTION queen.log_list_topic_sizes_v1(p_topics text[], p_tena
 RETURNS SETOF queen.topic_size_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET jit = off
 AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);

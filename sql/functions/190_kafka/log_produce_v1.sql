@@ -32,11 +32,7 @@ CREATE OR REPLACE FUNCTION queen.log_produce_v1(
 ) RETURNS SETOF queen.produce_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
 SET enable_memoize = off
-SET jit = off
 AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);

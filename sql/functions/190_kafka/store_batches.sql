@@ -35,7 +35,6 @@ CREATE OR REPLACE FUNCTION queen._store_batches(
     p_max_times bigint[] DEFAULT NULL
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE
-SET enable_sort = off
 AS $$
 DECLARE
     v_ends integer[];

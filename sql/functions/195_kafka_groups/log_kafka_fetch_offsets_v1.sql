@@ -21,8 +21,7 @@ CREATE OR REPLACE FUNCTION queen.log_kafka_fetch_offsets_v1(
     p_max_bytes integer DEFAULT NULL
 ) RETURNS SETOF queen.kafka_offset_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_all boolean := p_topics IS NULL;

@@ -18,8 +18,7 @@ CREATE OR REPLACE FUNCTION queen.log_kafka_heartbeat_v1(
     p_report_ms integer DEFAULT NULL
 ) RETURNS SETOF queen.kafka_outcome_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);

@@ -12,9 +12,7 @@ CREATE OR REPLACE FUNCTION queen.log_kafka_describe_consumers_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS SETOF queen.kafka_consumers_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET enable_seqscan = off
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     r_group queen.kafka_groups := queen._kafka_lock_group(queen._tenant(p_tenant_id), p_group);

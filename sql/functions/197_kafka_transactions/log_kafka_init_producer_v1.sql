@@ -16,8 +16,7 @@ CREATE OR REPLACE FUNCTION queen.log_kafka_init_producer_v1(
     p_max_timeout_ms integer DEFAULT 900000
 ) RETURNS SETOF queen.kafka_producer_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET jit = off AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     c_last_epoch CONSTANT integer := 32766; -- the protocol has 15 bits, and a timeout needs one more epoch
     v_timeout text := queen._limit_lock_wait();

@@ -13,10 +13,6 @@ CREATE OR REPLACE FUNCTION queen.log_check_controls_v1(
 ) RETURNS double precision
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
 AS $$
 DECLARE
     v_queue_id uuid := (SELECT q.id FROM queen._named_queue(queen._tenant(p_tenant_id), p_queue) q);

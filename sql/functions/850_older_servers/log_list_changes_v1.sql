@@ -15,11 +15,6 @@ CREATE OR REPLACE FUNCTION queen.log_list_changes_v1(p_position text, p_queue_id
 RETURNS SETOF queen.changes_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET enable_sort = off
-SET jit = off
 AS $$
 DECLARE
     v_server text := queen.get_timeline_v1() || '/' || date_part('epoch', pg_postmaster_start_time());

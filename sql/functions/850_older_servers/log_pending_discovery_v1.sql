@@ -8,10 +8,6 @@ CREATE OR REPLACE FUNCTION queen.log_pending_discovery_v1(
 ) RETURNS SETOF integer
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
 AS $$
 BEGIN
     PERFORM queen._check_lengths('p_namespaces', queen._list_length(p_namespaces), queen._list_length(p_tasks),

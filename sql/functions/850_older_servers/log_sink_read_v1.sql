@@ -9,7 +9,6 @@ CREATE OR REPLACE FUNCTION queen.log_sink_read_v1(
 ) RETURNS SETOF queen.sink_segment_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
 AS $$
 BEGIN
     RETURN QUERY
