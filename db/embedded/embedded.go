@@ -14,6 +14,8 @@ import (
 	"log/slog"
 	"os"
 	"time"
+
+	"regent.local/regent/db/internal/pgbin"
 )
 
 // ErrLocked means that another launcher holds the data directory.
@@ -24,12 +26,11 @@ var ErrPort = errors.New("cannot listen on the requested port")
 
 // ErrVersion means that the data directory and the server programs have
 // different major versions, or that the programs are too old.
-var ErrVersion = errors.New("incompatible PostgreSQL version")
+var ErrVersion = pgbin.ErrVersion
 
 const (
 	superuser  = "postgres"
 	maintainDB = "postgres"
-	minMajor   = 15
 
 	defaultMaxConnections = 100
 
@@ -151,7 +152,7 @@ func newLauncher(ctx context.Context, o Options) (*launcher, error) {
 	if err != nil {
 		return nil, err
 	}
-	major, err := majorVersion(ctx, binDir)
+	major, err := pgbin.Major(ctx, binDir)
 	if err != nil {
 		return nil, err
 	}

@@ -7,14 +7,14 @@ import (
 	"fmt"
 	"os"
 
-	"regent.local/regent/db/embedded"
+	"regent.local/regent/db/internal/pgbin"
 )
 
 func main() {
 	if os.Getenv("REGENT_TEST_DSN") != "" {
 		return
 	}
-	dir, err := embedded.EnsureBinaries(context.Background(), "", os.Stderr)
+	dir, err := pgbin.Ensure(context.Background(), "", os.Stderr)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "regent:", err)
 		os.Exit(1)

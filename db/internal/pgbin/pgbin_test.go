@@ -1,4 +1,4 @@
-package embedded
+package pgbin
 
 import (
 	"bytes"
@@ -25,7 +25,7 @@ func fakePrograms(t *testing.T, dir string) string {
 	return dir
 }
 
-func TestFindBinariesOrder(t *testing.T) {
+func TestFindOrder(t *testing.T) {
 	explicit, env, linked := fakePrograms(t, t.TempDir()), fakePrograms(t, t.TempDir()), fakePrograms(t, t.TempDir())
 	path := t.TempDir()
 	require.NoError(t, os.Symlink(filepath.Join(linked, "postgres"), filepath.Join(path, "postgres")))
@@ -33,7 +33,7 @@ func TestFindBinariesOrder(t *testing.T) {
 	t.Setenv("PG_BINDIR", env)
 
 	find := func(explicit string) string {
-		dir, err := FindBinaries(explicit)
+		dir, err := Find(explicit)
 		require.NoError(t, err)
 		return dir
 	}
@@ -43,7 +43,7 @@ func TestFindBinariesOrder(t *testing.T) {
 	require.Equal(t, linked, find(""), "a link in PATH is resolved")
 
 	t.Setenv("PG_BINDIR", filepath.Join(env, "missing"))
-	_, err := FindBinaries("")
+	_, err := Find("")
 	require.ErrorContains(t, err, "PG_BINDIR")
 	require.NotErrorIs(t, err, ErrNoBinaries, "a wrong explicit directory does not trigger an installation")
 }
@@ -60,7 +60,7 @@ func TestNewestFolderWins(t *testing.T) {
 
 // The test is not parallel: if another test forks while a script is being written, running the script fails as busy.
 func TestOldProgramsAreRefused(t *testing.T) {
-	_, err := majorVersion(context.Background(), fakePrograms(t, t.TempDir()))
+	_, err := Major(context.Background(), fakePrograms(t, t.TempDir()))
 	require.ErrorIs(t, err, ErrVersion)
 	require.ErrorContains(t, err, "version 14, Regent needs 15 or newer")
 }
@@ -162,10 +162,10 @@ func TestNoDefaultClusterKeepsOtherLines(t *testing.T) {
 	}
 }
 
-func TestEnsureBinariesKeepsWhatIsThere(t *testing.T) {
+func TestEnsureKeepsWhatIsThere(t *testing.T) {
 	dir := fakePrograms(t, t.TempDir())
 	var said bytes.Buffer
-	got, err := EnsureBinaries(context.Background(), dir, &said)
+	got, err := Ensure(context.Background(), dir, &said)
 	require.NoError(t, err)
 	require.Equal(t, dir, got)
 	require.Empty(t, said.String())

@@ -1,4 +1,4 @@
-package embedded
+package pgbin
 
 import (
 	"context"
@@ -14,11 +14,11 @@ import (
 
 const installPackage = "apt-get install -y --no-install-recommends postgresql"
 
-// EnsureBinaries is like FindBinaries, but may install the programs. If none are found and the process is root on
+// Ensure is like Find, but may install the programs. If none are found and the process is root on
 // Debian or a derivative, it installs the postgresql package without a default cluster and reports progress to log.
 // Otherwise it returns an error that matches ErrNoBinaries and includes the command to run. It never removes anything.
-func EnsureBinaries(ctx context.Context, explicit string, log io.Writer) (dir string, err error) {
-	dir, err = FindBinaries(explicit)
+func Ensure(ctx context.Context, explicit string, log io.Writer) (dir string, err error) {
+	dir, err = Find(explicit)
 	if !errors.Is(err, ErrNoBinaries) {
 		return dir, err
 	}
@@ -29,7 +29,7 @@ func EnsureBinaries(ctx context.Context, explicit string, log io.Writer) (dir st
 	if err := in.install(ctx); err != nil {
 		return "", fmt.Errorf("install PostgreSQL: %w; try manually: %s", err, installPackage)
 	}
-	return FindBinaries("")
+	return Find("")
 }
 
 // installer is the part of a host that an installation touches.
