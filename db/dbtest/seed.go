@@ -9,6 +9,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"time"
+
+	"regent.local/regent/db/embedded"
 )
 
 // Except in a long run, the tests of all packages start from copies of one cluster, the seed, because initdb and the migrations take
@@ -48,8 +50,9 @@ func seedPath() (string, error) {
 	if err = errors.Join(err, failure); err != nil {
 		return "", err
 	}
+	programs, _ := embedded.FindBinaries("") // starting the server reports the error
 	sum := sha256.New()
-	fmt.Fprintln(sum, time.Now().Truncate(seedLifetime).Unix(), os.Geteuid(), os.Getenv("PG_BINDIR"))
+	fmt.Fprintln(sum, time.Now().Truncate(seedLifetime).Unix(), os.Geteuid(), programs)
 	for _, pattern := range seedSources {
 		names, _ := filepath.Glob(filepath.Join(root, pattern))
 		for _, name := range names {

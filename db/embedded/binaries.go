@@ -3,6 +3,10 @@ package embedded
 import (
 	"context"
 	"io"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
 
 	"regent.local/regent/db/internal/pgbin"
 )
@@ -11,15 +15,27 @@ import (
 var ErrNoBinaries = pgbin.ErrNoBinaries
 
 // FindBinaries returns the directory that contains postgres and initdb. It tries, in order: explicit, PG_BINDIR, the
-// directory of `postgres` in PATH, `pg_config --bindir`, and the newest package directory. A named directory that lacks
-// the programs is a separate error; if none is named and nothing is found, the error is ErrNoBinaries.
+// directory of `postgres` in PATH, `pg_config --bindir`, the newest package directory, and a private copy that
+// EnsureBinaries has installed. A named directory that lacks the programs is a separate error; if none is named and
+// nothing is found, the error is ErrNoBinaries.
 func FindBinaries(explicit string) (dir string, err error) {
-	return pgbin.Find(explicit)
+	return pgbin.Find(context.Background(), explicit, 0)
 }
 
-// EnsureBinaries is like FindBinaries, but may install the programs. If none are found and the process is root on
-// Debian or a derivative, it installs the postgresql package without a default cluster and reports progress to log.
-// Otherwise it returns an error that matches ErrNoBinaries and includes the command to run. It never removes anything.
+// EnsureBinaries is like FindBinaries, but may install the programs, and reports progress to log. As root on Debian or a
+// derivative, it installs the postgresql package without a default cluster. For other users it puts a private copy in
+// their cache directory, with apt-get or micromamba. If it has no way, it returns an error that matches ErrNoBinaries and
+// includes the command to run.
 func EnsureBinaries(ctx context.Context, explicit string, log io.Writer) (dir string, err error) {
-	return pgbin.Ensure(ctx, explicit, log)
+	return pgbin.Ensure(ctx, explicit, 0, log)
+}
+
+// binariesFor prefers the programs of the version that made the cluster, if there is one.
+func binariesFor(ctx context.Context, o Options) (string, error) {
+	text, _ := os.ReadFile(filepath.Join(layoutOf(o.DataDir).pgdata, "PG_VERSION")) // checkCluster reports errors
+	major, _ := strconv.Atoi(strings.TrimSpace(string(text)))
+	if o.Install {
+		return pgbin.Ensure(ctx, o.BinDir, major, os.Stderr)
+	}
+	return pgbin.Find(ctx, o.BinDir, major)
 }

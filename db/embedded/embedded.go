@@ -167,13 +167,6 @@ func newLauncher(ctx context.Context, o Options) (*launcher, error) {
 	return l, nil
 }
 
-func binariesFor(ctx context.Context, o Options) (string, error) {
-	if o.Install {
-		return EnsureBinaries(ctx, o.BinDir, os.Stderr)
-	}
-	return FindBinaries(o.BinDir)
-}
-
 // prepare brings the locked data directory into a state in which postgres can
 // start on it.
 func (l *launcher) prepare(ctx context.Context, major int) error {

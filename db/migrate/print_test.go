@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db/dbtest/prerequisite"
+	"regent.local/regent/db/embedded"
 )
 
 func printed(t *testing.T, src source) string {
@@ -23,11 +24,20 @@ func printed(t *testing.T, src source) string {
 	return b.String()
 }
 
+// findPsql looks beside the server first, because a private copy of PostgreSQL is not in PATH.
+func findPsql() (string, error) {
+	bin, _ := embedded.FindBinaries("")
+	if path, err := exec.LookPath(filepath.Join(bin, "psql")); err == nil {
+		return path, nil
+	}
+	return exec.LookPath("psql")
+}
+
 // runPrinted executes a printed file as its header says, without psql where a
 // machine has none.
 func runPrinted(t *testing.T, b testDB, text string) error {
 	t.Helper()
-	psql, err := exec.LookPath("psql")
+	psql, err := findPsql()
 	if err != nil {
 		_, err := b.conn.Exec(t.Context(), strings.Replace(text, `\set ON_ERROR_STOP on`, "", 1), pgx.QueryExecModeSimpleProtocol)
 		return err
@@ -147,7 +157,7 @@ func TestPrintedFileRefuses(t *testing.T) {
 	})
 	t.Run("no transaction", func(t *testing.T) {
 		t.Parallel()
-		psql, err := exec.LookPath("psql")
+		psql, err := findPsql()
 		if err != nil {
 			prerequisite.Missing(t, "psql is not installed")
 		}

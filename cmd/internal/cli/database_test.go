@@ -14,6 +14,7 @@ import (
 	"regent.local/regent/cmd/internal/term"
 	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/dbtest/prerequisite"
+	"regent.local/regent/db/embedded"
 )
 
 // serveOn starts a server and returns the flags that reach it.
@@ -120,10 +121,10 @@ func TestSchemaOnlyDump(t *testing.T) {
 	dbtest.Slow(t)
 	t.Parallel()
 	source, _ := ownDatabase(t, "dump_source")
-	copied, conn := ownDatabase(t, "dump_target")
+	copied, _ := ownDatabase(t, "dump_target")
 	succeed(t, nil, "", "migrate", "up", "--dsn", source)
-	var bin string
-	require.NoError(t, conn.QueryRow(t.Context(), "SELECT setting FROM pg_config WHERE name = 'BINDIR'").Scan(&bin))
+	bin, err := embedded.FindBinaries("")
+	require.NoError(t, err)
 	if _, err := os.Stat(filepath.Join(bin, "pg_dump")); err != nil {
 		prerequisite.Missing(t, "this PostgreSQL has no pg_dump")
 	}

@@ -31,7 +31,9 @@ every start. When started as root, it runs as another user.
 Dev looks for PostgreSQL in --pg-bin, PG_BINDIR, PATH, pg_config and the usual
 package directories. If it finds none and runs as root on Debian or Ubuntu, it
 installs the postgresql package with apt-get, without the default cluster.
-Otherwise it prints the install command and exits.
+For other users it puts a private copy in regent/postgresql in their cache
+directory, with apt-get or micromamba. If neither works, it prints the install
+command and exits. With --pg-bin or PG_BINDIR, it installs nothing.
 
 --demo simulates a shop. A worker runs its tasks, some of whose jobs fail and are
 retried. demo.orders has a slow group, demo.payments collects dead letters, one

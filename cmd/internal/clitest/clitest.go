@@ -17,6 +17,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/embedded"
 )
 
 // ClearDatabaseEnv resets the database variables to their defaults.
@@ -136,6 +138,9 @@ func Main(m *testing.M, program RunFunc) {
 	_ = os.Setenv("XDG_CONFIG_HOME", "/nonexistent")
 	_ = os.Setenv("REGENT_URL", "http://"+ClosedAddr)
 	_ = os.Setenv("NO_PROXY", "*")
+	if bin, err := embedded.FindBinaries(""); err == nil { // for the psql of a private copy of PostgreSQL
+		_ = os.Setenv("PATH", os.Getenv("PATH")+string(filepath.ListSeparator)+bin)
+	}
 	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
 		return nil, errors.New("DNS is disabled in tests")
 	}}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -141,8 +142,18 @@ func (d *database) migrateAndServe(ctx context.Context, cfg api.Config, ready re
 }
 
 func (d *database) banner() string {
-	return "  psql  psql \"$(cat " + shellQuote(d.dsnPath) + ")\"\n" +
+	return "  psql  " + psqlCommand(d.current().BinDir()) + " \"$(cat " + shellQuote(d.dsnPath) + ")\"\n" +
 		"  data  " + d.options.DataDir + "\n"
+}
+
+// psqlCommand returns the path of the psql in binDir, unless the shell finds one by its name.
+func psqlCommand(binDir string) string {
+	for _, program := range []string{"psql", filepath.Join(binDir, "psql")} {
+		if _, err := exec.LookPath(program); err == nil {
+			return shellQuote(program)
+		}
+	}
+	return "psql"
 }
 
 // shellQuote quotes s for a POSIX shell where that is needed.

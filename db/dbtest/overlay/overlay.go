@@ -43,7 +43,13 @@ func Start(t *testing.T, admin *pgx.Conn) Server {
 	prefix := commonPrefix(bin, share, lib)
 	at := func(dir string) string { return filepath.Join(root, strings.TrimPrefix(dir, prefix)) }
 	program, extensions := at(bin), filepath.Join(at(share), "extension")
-	linkInto(t, program, bin, "postgres")
+	tools := bin
+	if os.Getenv("REGENT_TEST_DSN") == "" {
+		// The programs of a private copy may run only through its scripts, which locate their libraries.
+		tools, err = embedded.FindBinaries("")
+		require.NoError(t, err)
+	}
+	linkInto(t, program, tools, "postgres")
 	copyProgram(t, filepath.Join(bin, "postgres"), filepath.Join(program, "postgres"))
 	linkInto(t, at(share), share, "extension")
 	linkInto(t, extensions, filepath.Join(share, "extension"), "")
@@ -58,11 +64,12 @@ func Start(t *testing.T, admin *pgx.Conn) Server {
 	conn, err := pgx.Connect(t.Context(), s.DSN())
 	require.NoError(t, err)
 	defer conn.Close(t.Context())
-	if os.Getenv("PG_BINDIR") != "" && config(t, conn, "SHAREDIR") == share {
-		t.Skip("the build in PG_BINDIR has a fixed share directory, as conda-forge's builds do")
+	_, err = os.Stat(filepath.Join(prefix, "conda-meta"))
+	if (err == nil || os.Getenv("PG_BINDIR") != "") && config(t, conn, "SHAREDIR") == share {
+		t.Skip("this build of PostgreSQL has a fixed share directory, as conda-forge's builds do")
 	}
 	require.Equal(t, at(share), config(t, conn, "SHAREDIR"))
-	return Server{DSN: s.DSN(), ExtensionDir: extensions, BinDir: bin}
+	return Server{DSN: s.DSN(), ExtensionDir: extensions, BinDir: tools}
 }
 
 func config(t *testing.T, conn *pgx.Conn, name string) (value string) {

@@ -33,22 +33,45 @@ var packageGlobs = []string{
 	"/home/linuxbrew/.linuxbrew/opt/postgresql@*/bin",
 }
 
-// Find returns the directory that contains postgres and initdb. It tries, in order: explicit, PG_BINDIR, the
-// directory of `postgres` in PATH, `pg_config --bindir`, and the newest package directory. A named directory that lacks
-// the programs is a separate error; if none is named and nothing is found, the error is ErrNoBinaries.
-func Find(explicit string) (dir string, err error) {
+// Find returns the directory of programs that explicit or PG_BINDIR names, or else that of the system's PostgreSQL or of
+// a private copy. It prefers programs of the given major version; zero means any supported one. It can return unsuitable
+// programs if there are no others, so that the caller can say what is wrong with them.
+func Find(ctx context.Context, explicit string, major int) (dir string, err error) {
 	if explicit != "" {
 		return namedBinaries("the given directory", explicit)
 	}
 	if env := os.Getenv("PG_BINDIR"); env != "" {
 		return namedBinaries("PG_BINDIR", env)
 	}
-	for _, find := range []func() string{fromPath, fromPgConfig, func() string { return newest(packageGlobs) }} {
-		if dir := find(); dir != "" && hasPrograms(dir) {
-			return dir, nil
-		}
+	system := findSystem()
+	if suits(ctx, system, major) {
+		return system, nil
+	}
+	if dir = cmp.Or(findPrivate(ctx, major), system); dir != "" {
+		return dir, nil
+	}
+	if major != 0 {
+		return Find(ctx, "", 0)
 	}
 	return "", ErrNoBinaries
+}
+
+func findSystem() string {
+	for _, find := range []func() string{fromPath, fromPgConfig, func() string { return newest(packageGlobs) }} {
+		if dir := find(); dir != "" && hasPrograms(dir) {
+			return dir
+		}
+	}
+	return ""
+}
+
+// suits reports whether the server in dir runs and has the major version, or any supported one if that is zero.
+func suits(ctx context.Context, dir string, major int) bool {
+	if dir == "" {
+		return false
+	}
+	found, err := Major(ctx, dir)
+	return err == nil && (major == 0 || found == major)
 }
 
 func namedBinaries(source, dir string) (string, error) {
@@ -133,7 +156,8 @@ func Major(ctx context.Context, binDir string) (int, error) {
 	}
 	major, _ := strconv.Atoi(string(m[1]))
 	if major < minMajor {
-		return 0, fmt.Errorf("%w: %q holds version %d, Regent needs %d or newer", ErrVersion, binDir, major, minMajor)
+		return 0, fmt.Errorf("%w: %q holds version %d, Regent needs %d or newer; install that and point PG_BINDIR at it",
+			ErrVersion, binDir, major, minMajor)
 	}
 	return major, nil
 }

@@ -14,22 +14,34 @@ import (
 
 const installPackage = "apt-get install -y --no-install-recommends postgresql"
 
-// Ensure is like Find, but may install the programs. If none are found and the process is root on
-// Debian or a derivative, it installs the postgresql package without a default cluster and reports progress to log.
-// Otherwise it returns an error that matches ErrNoBinaries and includes the command to run. It never removes anything.
-func Ensure(ctx context.Context, explicit string, log io.Writer) (dir string, err error) {
-	dir, err = Find(explicit)
-	if !errors.Is(err, ErrNoBinaries) {
-		return dir, err
+// Ensure is like Find, but installs PostgreSQL if no directory is named and nothing suitable is found: the system's
+// package as root on Debian, and a private copy for other users. It reports progress to log.
+func Ensure(ctx context.Context, explicit string, major int, log io.Writer) (string, error) {
+	return hostInstaller(log).ensure(ctx, explicit, major)
+}
+
+func (in installer) ensure(ctx context.Context, explicit string, major int) (string, error) {
+	found, err := Find(ctx, explicit, major)
+	if explicit != "" || os.Getenv("PG_BINDIR") != "" || suits(ctx, found, major) {
+		return found, err
 	}
-	in := hostInstaller(log)
-	if !in.root || !in.debian {
-		return "", fmt.Errorf("%w; install them with: %s", ErrNoBinaries, in.command())
+	if sources := in.sources(); len(sources) > 0 {
+		dir, failure := in.installPrivate(ctx, sources, major)
+		if failure == nil || ctx.Err() != nil {
+			return dir, failure
+		}
+		in.logf("cannot install a private copy of PostgreSQL: %v", failure)
 	}
-	if err := in.install(ctx); err != nil {
-		return "", fmt.Errorf("install PostgreSQL: %w; try manually: %s", err, installPackage)
+	switch {
+	case found != "":
+		return found, nil
+	case in.root && in.debian:
+		if err := in.install(ctx); err != nil {
+			return "", fmt.Errorf("install PostgreSQL: %w; try manually: %s", err, installPackage)
+		}
+		return Find(ctx, "", major)
 	}
-	return Find("")
+	return "", fmt.Errorf("%w; install them with: %s", ErrNoBinaries, in.command())
 }
 
 // installer is the part of a host that an installation touches.

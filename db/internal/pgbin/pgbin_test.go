@@ -27,13 +27,12 @@ func fakePrograms(t *testing.T, dir string) string {
 
 func TestFindOrder(t *testing.T) {
 	explicit, env, linked := fakePrograms(t, t.TempDir()), fakePrograms(t, t.TempDir()), fakePrograms(t, t.TempDir())
-	path := t.TempDir()
+	path := emptyHost(t).path
 	require.NoError(t, os.Symlink(filepath.Join(linked, "postgres"), filepath.Join(path, "postgres")))
-	t.Setenv("PATH", path)
 	t.Setenv("PG_BINDIR", env)
 
 	find := func(explicit string) string {
-		dir, err := Find(explicit)
+		dir, err := Find(t.Context(), explicit, 0)
 		require.NoError(t, err)
 		return dir
 	}
@@ -43,7 +42,7 @@ func TestFindOrder(t *testing.T) {
 	require.Equal(t, linked, find(""), "a link in PATH is resolved")
 
 	t.Setenv("PG_BINDIR", filepath.Join(env, "missing"))
-	_, err := Find("")
+	_, err := Find(t.Context(), "", 0)
 	require.ErrorContains(t, err, "PG_BINDIR")
 	require.NotErrorIs(t, err, ErrNoBinaries, "a wrong explicit directory does not trigger an installation")
 }
@@ -165,7 +164,7 @@ func TestNoDefaultClusterKeepsOtherLines(t *testing.T) {
 func TestEnsureKeepsWhatIsThere(t *testing.T) {
 	dir := fakePrograms(t, t.TempDir())
 	var said bytes.Buffer
-	got, err := Ensure(context.Background(), dir, &said)
+	got, err := Ensure(context.Background(), dir, 0, &said)
 	require.NoError(t, err)
 	require.Equal(t, dir, got)
 	require.Empty(t, said.String())

@@ -6,6 +6,8 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"os/signal"
+	"syscall"
 
 	"regent.local/regent/db/internal/pgbin"
 )
@@ -14,7 +16,12 @@ func main() {
 	if os.Getenv("REGENT_TEST_DSN") != "" {
 		return
 	}
-	dir, err := pgbin.Ensure(context.Background(), "", os.Stderr)
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	dir, err := pgbin.Ensure(ctx, "", 0, os.Stderr)
+	if err == nil {
+		_, err = pgbin.Major(ctx, dir)
+	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "regent:", err)
 		os.Exit(1)
