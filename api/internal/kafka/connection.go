@@ -38,6 +38,7 @@ type connection struct {
 	topicNames   map[uuid.UUID]string // of the ids in its Fetch requests
 	idle         *idleFetch           // its previous Fetch request, if that found nothing
 	committedSum int64                // one more than the sum of the offsets in its previous OffsetCommit request
+	failed       bool                 // a request has failed, so no further response may be sent
 
 	socket net.Conn
 	ctx    context.Context // ends when no further request will be read
@@ -112,17 +113,16 @@ func (c *connection) closeOn(f func() error) {
 func (c *connection) send(next reply) error {
 	defer c.response.Release()
 	frame, err := next()
-	if frame != nil {
+	if frame != nil && !c.failed {
 		c.response.Refund(c.response.Bytes() - cap(frame))
 		defer c.watchTransfer(c.response, func() { c.socket.Close() })()
 		_ = c.socket.SetWriteDeadline(time.Now().Add(c.cfg.BodyTimeout))
 		if _, failure := c.socket.Write(frame); failure != nil {
 			err = failure
+			c.socket.Close()
 		}
 	}
-	if err != nil {
-		c.socket.Close()
-	}
+	c.failed = c.failed || err != nil
 	return err
 }
 

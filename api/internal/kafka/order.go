@@ -28,6 +28,10 @@ type batchOrder struct {
 	// turn, and so would all that follow them, each with a commit of its own.
 	repeating atomic.Bool
 	latest    chan struct{} // closed when the latest Produce request has its response; used only by the reading goroutine
+
+	// others counts the requests other than Produce that have been read and have not succeeded. If one fails, no later
+	// request gets a response, so a batch behind it waits for its turn. Stored any sooner, it would be stored twice.
+	others atomic.Int32
 }
 
 var errHeldBack = refuse(kerr.RequestTimedOut, "an earlier batch for the partition has not been stored; the client must send that first")

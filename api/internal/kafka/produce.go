@@ -99,7 +99,10 @@ func (r *request) beginProduce(message kmsg.Request) func() (kmsg.Response, erro
 	in := message.(*kmsg.ProduceRequest)
 	// The last attempt should end before the client gives up, or the client's repetition would be stored as well.
 	lastAttempt := time.Now().Add(time.Duration(in.TimeoutMillis) * time.Millisecond / 2)
-	if r.order.repeating.Load() {
+	postponed := r.order.others.Load() > 0 && in.Acks != 0 && in.TransactionID == nil
+	if postponed {
+		r.order.repeating.Store(true) // later batches must wait for these, as for repeated ones
+	} else if r.order.repeating.Load() {
 		<-r.order.latest
 		r.order.repeating.Store(false)
 	}
@@ -118,7 +121,7 @@ func (r *request) beginProduce(message kmsg.Request) func() (kmsg.Response, erro
 	var calls sync.WaitGroup
 	switch {
 	case refused != nil:
-	case in.TransactionID == nil:
+	case in.TransactionID == nil && !postponed:
 		r.submit(nil, all, &calls)
 	default:
 		unsent = all
@@ -127,6 +130,12 @@ func (r *request) beginProduce(message kmsg.Request) func() (kmsg.Response, erro
 	r.order.latest = answered
 	return func() (kmsg.Response, error) {
 		defer close(answered)
+		if postponed && r.ctx.Err() != nil {
+			for _, b := range unsent {
+				b.Err = r.explainDropped(r.ctx.Err())
+			}
+			unsent = nil
+		}
 		for {
 			r.submit(in.TransactionID, unsent, &calls)
 			calls.Wait()

@@ -171,11 +171,15 @@ func (c *connection) begin(frame []byte, charge *admission.Hold) (reply, error) 
 	}
 	if r.key != kmsg.Produce {
 		charge.Refund((decodingFactor - decodedFactor) * len(frame))
+		c.order.others.Add(1)
 	}
 	c.stats.requests.WithLabelValues(r.key.Name()).Inc()
 	respond := r.api.begin(r, in)
 	return func() (frame []byte, err error) {
 		out, err := respond()
+		if err == nil && r.key != kmsg.Produce {
+			c.order.others.Add(-1)
+		}
 		if out != nil {
 			frame = encodeResponse(head.correlationID, out, r.response.Bytes()/responseCopies)
 		}

@@ -23,6 +23,16 @@ func (b *broker) memoryInUse() int64 {
 	return used
 }
 
+// stallFetch returns a consumer that has read only the start of a response.
+func (b *broker) stallFetch(topic string) socket {
+	consumer := b.dial()
+	require.NoError(b.T, consumer.Conn.(*net.TCPConn).SetReadBuffer(4096))
+	consumer.send(fetchRequest(topic, 0))
+	_, err := io.ReadFull(consumer, make([]byte, 4))
+	require.NoError(b.T, err)
+	return consumer
+}
+
 func TestResponsesShrinkToTheBudgetAndStillDeliverEverything(t *testing.T) {
 	t.Parallel()
 	const budget, small = 2 << 20, 40
@@ -57,17 +67,13 @@ func TestAStalledClientLosesItsMemoryToOthers(t *testing.T) {
 		return func() bool { return b.memoryInUse() >= bytes }
 	}
 
-	consumer := b.dial()
-	require.NoError(t, consumer.Conn.(*net.TCPConn).SetReadBuffer(4096))
-	consumer.send(fetchRequest("t", 0))
-	_, err := io.ReadFull(consumer, make([]byte, 4))
-	require.NoError(t, err)
+	b.stallFetch("t")
 	require.True(t, charged(16e6)(), "a response counts until it has been sent")
 	partition, _ := fetched(ask[*kmsg.FetchResponse](b.dial(), fetchRequest("t", 0)), 0, 0)
 	require.Len(t, partition.Records, 1)
 	b.Await("the responses are gone", func() bool { return !charged(1)() })
 
-	_, err = b.dial().Write(binary.BigEndian.AppendUint32(nil, 10e6))
+	_, err := b.dial().Write(binary.BigEndian.AppendUint32(nil, 10e6))
 	require.NoError(t, err)
 	b.Await("the announced request is charged", charged(10e6))
 	request := patient(produceRequest("t", 0, encodeBatch(notIdempotent, strings.Repeat("x", 500_000))))
@@ -119,11 +125,7 @@ func TestEveryLargeResponseWaitsForMemory(t *testing.T) {
 	}
 	require.Len(t, want[0].(*kmsg.ListTransactionsResponse).TransactionStates, 700)
 
-	consumer := b.dial()
-	require.NoError(t, consumer.Conn.(*net.TCPConn).SetReadBuffer(4096))
-	consumer.send(fetchRequest("t", 0))
-	_, err := io.ReadFull(consumer, make([]byte, 4))
-	require.NoError(t, err)
+	consumer := b.stallFetch("t")
 	var sockets []socket
 	for i, request := range requests {
 		sockets = append(sockets, b.dial())

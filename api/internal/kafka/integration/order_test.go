@@ -2,10 +2,13 @@ package integration
 
 import (
 	"fmt"
+	"io"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -91,6 +94,46 @@ func TestNoBatchOvertakesOneThatWasRefusedDuringAPause(t *testing.T) {
 		require.Equal(t, "REQUEST_TIMED_OUT", resultOf(response).error)
 	}
 	require.Zero(t, b.StoredCount())
+}
+
+// The refusal of the first batch ends the connection, and with it the wait of Metadata for memory. Nothing after that
+// request can be answered, so the producer sends the second batch again.
+func TestLocksAndShortMemoryStoreNoBatchTwice(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t, func(c *api.Config) {
+		c.LockTimeout, c.MaxInflightBytes, c.HeaderTimeout, c.BodyTimeout = 100*time.Millisecond, 1<<20, time.Hour, time.Hour
+	})
+	b.createTopic("t", 2)
+	b.createTopic("large", 1)
+	b.Exec(`SELECT queen.push_v1('large', to_json(repeat('x', 16000000)))`) // more than the buffers of a socket take
+	defer b.stallFetch("large").Close()
+	defer b.LockPartition("t", "Default-0")()
+
+	first := produceRequest("t", 0, encodeBatch(notIdempotent, "1"))
+	metadata := &kmsg.MetadataRequest{Version: 4, Topics: slices.Repeat([]kmsg.MetadataRequestTopic{{Topic: new("t")}}, 700)}
+	second := patient(produceRequest("t", 1, encodeBatch(notIdempotent, "2")))
+	unread := slices.Repeat([]kmsg.Request{&kmsg.ApiVersionsRequest{}}, 500)
+	s := b.dial()
+	s.send(append([]kmsg.Request{first, metadata, second}, unread...)...)
+	require.Equal(t, produced{"REQUEST_TIMED_OUT", -1}, resultOf(s.receive(first)))
+	_, err := s.Read(make([]byte, 1))
+	assert.ErrorIs(t, err, io.EOF, "a reset can make a producer lose earlier responses")
+	assert.Equal(t, produced{"", 0}, resultOf(ask[*kmsg.ProduceResponse](b.dial(), second)))
+}
+
+func TestBatchesBetweenOtherRequestsAreStoredInOrder(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	b.createTopic("t", 1)
+	s, metadata, produce := b.dial(), &kmsg.MetadataRequest{Version: 12}, produceRequest("t", 0, encodeBatch(notIdempotent, "1"))
+	const rounds, batches = 2, 20 // more than the server reads ahead
+	s.send(slices.Repeat(append([]kmsg.Request{metadata}, slices.Repeat([]kmsg.Request{produce}, batches)...), rounds)...)
+	for offset := range int64(rounds * batches) {
+		if offset%batches == 0 {
+			require.NotNil(t, s.receive(metadata))
+		}
+		require.Equal(t, produced{"", offset}, resultOf(s.receive(produce)))
+	}
 }
 
 func TestProducersWaitWhileMemoryIsShort(t *testing.T) {
