@@ -40,7 +40,6 @@ func testClients(t *testing.T, r *installation) {
 	}
 	t.Run("confluent-kafka", func(t *testing.T) { program(t, r.tls, allCodecs, peers+"/python/bin/python", "testdata/client.py") })
 	t.Run("kafkajs", func(t *testing.T) { program(t, r.sasl, allCodecs[:2], "node", "testdata/client.mjs") })
-	t.Run("kcat", func(t *testing.T) { testClient(t, r, allCodecs, kcat(t, r)) })
 	t.Run("platformatic", func(t *testing.T) {
 		testClient(t, r, allCodecs[:4], r.program(t, r.sasl, "node", "testdata/platformatic.mjs"))
 	})

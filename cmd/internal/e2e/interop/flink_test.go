@@ -19,12 +19,10 @@ import (
 // their ids, and the second lists them.
 var flinkSinks = []string{"INCREMENTING", "POOLING"}
 
-// TestFlink installs Flink itself, so that CI does not download it.
+// TestFlink installs Flink itself, because no other test needs it.
 func TestFlink(t *testing.T) {
-	if peers == "" {
-		t.Skip("run make test-kafka")
-	}
 	dbtest.Long(t)
+	needPeers(t)
 	dir := t.TempDir()
 	run(t, "", nil, "mvn", "--quiet", "--batch-mode", "--file", "testdata/flink/pom.xml",
 		"org.apache.maven.plugins:maven-dependency-plugin:2.8:copy-dependencies", "-DincludeScope=runtime",

@@ -13,7 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/clitest"
-	"regent.local/regent/db/dbtest"
 )
 
 const franzPackage = "github.com/twmb/franz-go/pkg/kgo"
@@ -76,12 +75,9 @@ func testFranz(t *testing.T, r *installation) {
 	out, err := exec.Command("go", "test", "-vet=off", "-c", "-o", program, franzPackage).CombinedOutput()
 	require.NoError(t, err, "%s", out)
 
-	records, timeout := "2000", 2*patience
-	if dbtest.IsLong() {
-		records, timeout = "", 12*patience // franz-go's default is 500,000
-	}
+	const timeout = 12 * patience // several tests send 500,000 records each
 	cmd := exec.Command(program, "-test.v=test2json", "-test.parallel=8", "-test.timeout="+timeout.String(), "-test.run=^("+strings.Join(names, "|")+")$")
-	cmd.Dir, cmd.Env = dir, append(clitest.Program(t).Env, "KGO_SEEDS="+r.open, "KGO_TEST_RECORDS="+records, "KGO_LOG_LEVEL=none")
+	cmd.Dir, cmd.Env = dir, append(clitest.Program(t).Env, "KGO_SEEDS="+r.open, "KGO_LOG_LEVEL=none")
 	raw, _ := cmd.CombinedOutput() // the results decide, because TestTxnEtl fails
 	convert := exec.Command("go", "tool", "test2json")
 	convert.Stdin = strings.NewReader(string(raw))

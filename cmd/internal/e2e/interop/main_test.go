@@ -22,6 +22,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/dbtest/loopback"
 )
 
@@ -31,16 +32,31 @@ const patience = 5 * time.Minute
 // peers is the directory that .tools/install/kafka has filled.
 var peers = os.Getenv("REGENT_TEST_KAFKA_DIR")
 
-func TestKafka(t *testing.T) {
-	if peers == "" {
+// TestKcat is the short run. It needs no other client.
+func TestKcat(t *testing.T) {
+	if os.Getenv("REGENT_TEST_KAFKA") == "" {
 		t.Skip("run make test-kafka")
 	}
+	r := startRegent(t)
+	t.Run("Client", func(t *testing.T) { testClient(t, r, allCodecs, kcat(t, r)) })
+	t.Run("Example", func(t *testing.T) { testExample(t, r) })
+}
+
+func needPeers(t *testing.T) {
+	if peers == "" {
+		t.Skip("run REGENT_TEST_LONG=1 make test-kafka")
+	}
+}
+
+func TestKafka(t *testing.T) {
+	dbtest.Long(t)
+	needPeers(t)
 	r := startRegent(t)
 	// The first tests have short deadlines of their own and the second fills the machine, so nothing runs beside them.
 	t.Run("Franz", func(t *testing.T) { testFranz(t, r) })
 	t.Run("Memory", func(t *testing.T) { testMemory(t, r) })
 	for name, test := range map[string]func(*testing.T, *installation){
-		"Comparison": testComparison, "Clients": testClients, "Example": testExample, "Producers": testProducers,
+		"Comparison": testComparison, "Clients": testClients, "Producers": testProducers,
 		"Streams": testStreams, "Connect": testConnect, "Tools": testTools, "Spring": testSpring, "GoClients": testGoClients,
 		"Members": testMembers,
 	} {

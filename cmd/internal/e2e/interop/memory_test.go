@@ -15,8 +15,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sync/errgroup"
-
-	"regent.local/regent/db/dbtest"
 )
 
 const podPartitions = 16
@@ -35,9 +33,7 @@ func testMemory(t *testing.T, r *installation) {
 	p.serveManyClients()
 	p.serveLargeBatches()
 	p.serveLargeGroup()
-	if dbtest.IsLong() {
-		p.serveLongRequests(client)
-	}
+	p.serveLongRequests(client)
 }
 
 // together runs clients at the same time, and checks the most memory that the server has had so far.

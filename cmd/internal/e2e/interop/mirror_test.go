@@ -33,9 +33,7 @@ var mirrorFailure = regexp.MustCompile(`.*(Task threw an uncaught|Could not (cre
 // have left, so the first records travel from Kafka to Regent and back.
 func TestMirrorMaker(t *testing.T) {
 	dbtest.Long(t)
-	if peers == "" {
-		t.Skip("run make test-long")
-	}
+	needPeers(t)
 	page, err := os.ReadFile("../../../../docs/events/kafka-migration.md")
 	require.NoError(t, err)
 	blocks := regexp.MustCompile("(?s)```properties\n(.*?)```").FindAllStringSubmatch(string(page), -1)

@@ -1,4 +1,4 @@
-<!-- Apache Flink and its Kafka connector, for make test-long. -->
+<!-- Apache Flink and its Kafka connector, for TestFlink. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>local.regent</groupId>
