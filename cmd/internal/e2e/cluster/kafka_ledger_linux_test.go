@@ -6,8 +6,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"testing"
 
@@ -88,9 +86,20 @@ func (l logs) put(p topicPartition, offset int64, number int) bool {
 	return !found || old == number
 }
 
+func (l logs) String() string {
+	var text []byte
+	for p, numbers := range l {
+		for _, offset := range slices.Sorted(maps.Keys(numbers)) {
+			text = fmt.Appendf(text, "%s/%d at %d: record %d\n", p.topic, p.partition, offset, numbers[offset])
+		}
+	}
+	return string(text)
+}
+
 // kafkaLedger records what Kafka clients sent, were told and received.
 type kafkaLedger struct {
-	t *testing.T
+	t       *testing.T
+	journal *journal
 
 	mu        sync.Mutex
 	writes    []*write
@@ -109,7 +118,7 @@ type groupPartition struct {
 }
 
 func newKafkaLedger(t *testing.T) *kafkaLedger {
-	return &kafkaLedger{t: t, pending: map[string]map[*write]bool{}, delivered: logs{}, latest: map[partitionKey]int64{},
+	return &kafkaLedger{t: t, journal: newJournal(t), pending: map[string]map[*write]bool{}, delivered: logs{}, latest: map[partitionKey]int64{},
 		offsets: map[string]map[topicPartition]int64{readers: {}, copiers: {}, newReaders: {}, newCopiers: {}},
 		next:    map[groupPartition]int64{}, receipts: totals{}}
 }
@@ -171,8 +180,7 @@ func (l *kafkaLedger) deliver(records []*kgo.Record) {
 	defer l.mu.Unlock()
 	for _, r := range records {
 		p := topicPartition{r.Topic, r.Partition}
-		digits, _, _ := strings.Cut(string(r.Value), ".")
-		number, err := strconv.Atoi(digits)
+		number, err := numberOf(r)
 		assert.NoError(l.t, err)
 		assert.True(l.t, l.delivered.put(p, r.Offset, number), "%v: consumers received different records at offset %d", p, r.Offset)
 	}
@@ -270,6 +278,9 @@ func fetchAll(t *testing.T, s *server, p topicPartition) map[int64]int {
 func (l *kafkaLedger) check(stored logs, s *server) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	defer func() {
+		keepIfFailed(l.t, "records", fmt.Appendf(nil, "stored:\n%vdelivered:\n%v", stored, l.delivered))
+	}()
 	violations := map[string][]string{}
 	expect := func(holds bool, kind, format string, args ...any) {
 		if !holds {
@@ -292,10 +303,11 @@ func (l *kafkaLedger) check(stored logs, s *server) {
 			w := l.writeOf[number]
 			r := w.records[number-w.first]
 			if len(offsetsOf[number]) > 0 {
-				expect(w.mayRepeat(), w.producer+": stored twice", "%v at %d", p, offset)
+				expect(w.mayRepeat(), w.producer+": stored twice", "record %d in %v at %v and %d\n%s",
+					number, p, offsetsOf[number], offset, l.journal.history(number))
 				totals.add(w.producer, "repeated", 1)
 			} else if number < last[w.producer] {
-				expect(w.mayBeOvertaken(), w.producer+": reordered", "%v at %d", p, offset)
+				expect(w.mayBeOvertaken(), w.producer+": reordered", "record %d in %v at %d\n%s", number, p, offset, l.journal.history(number))
 				totals.add(w.producer, "overtaken", 1)
 			}
 			expect(p == topicPartition{r.Topic, r.Partition}, "in the wrong partition", "%v at %d", p, offset)

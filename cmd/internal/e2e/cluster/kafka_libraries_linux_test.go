@@ -62,7 +62,8 @@ func (c *kafkaClients) startLibraries(seeds *rand.Rand) map[string]*library {
 	jars, _ := filepath.Glob(peers + "/lib/slf4j-*.jar")
 	client, _ := filepath.Glob(peers + "/lib/kafka-clients-*.jar")
 	start(java, plainJava, "java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m",
-		"-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp", strings.Join(append(jars, client...), ":"), testdata+"/Ledger.java")
+		"-Dorg.slf4j.simpleLogger.showDateTime=true", "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS",
+		"-Dorg.slf4j.simpleLogger.defaultLogLevel=info", "-cp", strings.Join(append(jars, client...), ":"), testdata+"/Ledger.java")
 	// The JVM compiles its program first, which takes long if the other clients are already running.
 	await(c.t, "the first record of "+java, func() bool { return c.progress.snapshot()[java] > 0 })
 	return byProducer

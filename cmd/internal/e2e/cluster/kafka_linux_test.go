@@ -60,6 +60,7 @@ func TestKafkaClients(t *testing.T) {
 	for round := range rounds {
 		for _, fault := range faults {
 			fault()
+			d.proxy.ledger.journal.add(nil, "fault ended")
 			d.awaitProgress(d.brokers...)
 		}
 		t.Logf("round %d of %d done", round+1, rounds)
@@ -138,12 +139,19 @@ func (d *kafkaDeployment) awaitProgress(running ...*broker) {
 	}
 }
 
+// begin counts a fault and notes its time.
+func (d *kafkaDeployment) begin(fault string) {
+	d.faults.add(fault, 1)
+	d.proxy.ledger.journal.add(nil, "fault: %s", fault)
+}
+
 // dropResponses drops a response to each request that changes something, and then those to EndTxn until a producer
 // has to give up without knowing the outcome.
 func (d *kafkaDeployment) dropResponses() {
 	keys := []kmsg.Key{kmsg.Produce, kmsg.Fetch, kmsg.InitProducerID, kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn,
 		kmsg.TxnOffsetCommit, kmsg.EndTxn, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.Heartbeat, kmsg.ConsumerGroupHeartbeat}
 	before := d.proxy.dropped.snapshot()
+	d.begin("responses dropped")
 	d.proxy.dropNext(keys...)
 	await(d.t, "dropped responses", func() bool {
 		return !slices.ContainsFunc(keys, func(k kmsg.Key) bool { return d.proxy.dropped.snapshot()[k.Name()] == before[k.Name()] })
@@ -159,9 +167,9 @@ func (d *kafkaDeployment) dropResponses() {
 func (d *kafkaDeployment) killServers() {
 	for i, b := range d.brokers {
 		killed := b.cmd
+		d.begin("server " + b.name + " killed")
 		b.stop(syscall.SIGKILL)
 		require.Equal(d.t, syscall.SIGKILL, killed.ProcessState.Sys().(syscall.WaitStatus).Signal(), "server %s had already ended", b.name)
-		d.faults.add("server "+b.name+" killed", 1)
 		d.awaitProgress(d.brokers[1-i])
 		b.start(d.binary, b.dsn)
 		d.awaitProgress(d.brokers...)
@@ -170,16 +178,16 @@ func (d *kafkaDeployment) killServers() {
 
 func (d *kafkaDeployment) switchOver() {
 	d.awaitHealthy()
+	d.begin("switchover")
 	d.requestSwitchover(func() { d.awaitPromotion() })
-	d.faults.add("switchover", 1)
 }
 
 func (d *kafkaDeployment) killPrimary() {
 	d.awaitHealthy()
 	old := d.primary
+	d.begin("primary killed")
 	old.kill()
 	d.awaitPromotion()
-	d.faults.add("primary killed", 1)
 	old.start()
 }
 
@@ -187,8 +195,8 @@ func (d *kafkaDeployment) killPrimary() {
 func (d *kafkaDeployment) freezePrimary() {
 	d.awaitHealthy()
 	old := d.primary
+	d.begin("primary frozen")
 	old.signal(syscall.SIGSTOP)
 	d.awaitPromotion()
-	d.faults.add("primary frozen", 1)
 	old.signal(syscall.SIGCONT)
 }

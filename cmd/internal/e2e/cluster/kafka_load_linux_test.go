@@ -19,6 +19,7 @@ func (d *kafkaDeployment) overload() {
 	d.awaitProgress()
 
 	d.lockPartition(func() {
+		d.begin("memory short")
 		for _, producer := range libraryProducers {
 			d.clients.libraries[producer].send(producer, d.random, 200, 5000)
 		}
@@ -27,7 +28,6 @@ func (d *kafkaDeployment) overload() {
 		})
 		d.awaitRefusals("kgo") // franz-go has the shortest timeout
 	})
-	d.faults.add("memory short", 1)
 	d.awaitBacklog()
 
 	d.lockPartition(func() { d.awaitRefusals(libraryProducers...) })
@@ -41,8 +41,8 @@ func (d *kafkaDeployment) lockPartition(meanwhile func()) {
 	defer func() { _ = tx.Rollback(d.t.Context()) }()
 	_, err = tx.Exec(d.t.Context(), `SELECT queen.push_v1($1, '0', p_partition => $2)`, input, fmt.Sprint("Default-", d.random.IntN(partitions)))
 	require.NoError(d.t, err)
+	d.begin("partition locked")
 	meanwhile()
-	d.faults.add("partition locked", 1)
 }
 
 func (b *broker) memoryInUse() (bytes float64) {
@@ -79,10 +79,11 @@ func (d *kafkaDeployment) hangCommit(producer string, late bool) {
 	d.awaitBacklog()
 	h := &hang{key: []byte(producer + ":"), late: late, ended: make(chan struct{})}
 	defer close(h.ended)
+	d.begin("commit hung")
 	d.network.hang.Store(h)
 	await(d.t, "a commit of "+producer, h.began.Load)
 	await(d.t, "further batches of "+producer, func() bool { return d.clients.ledger.unsettled(producer) >= 15 })
+	d.begin("database connections reset")
 	d.network.resetAll()
 	d.awaitBacklog()
-	d.faults.add("commit hung and reset", 1)
 }

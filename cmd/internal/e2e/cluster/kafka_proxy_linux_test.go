@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"encoding/binary"
+	"fmt"
 	"io"
 	"math/rand/v2"
 	"net"
@@ -47,29 +48,50 @@ func (p *kafkaProxy) shuffled() []string {
 	return slices.Concat(p.servers[first:], p.servers[:first])
 }
 
-type requestHeader struct {
-	key      kmsg.Key
-	version  int16
-	clientID string
+// journaled are the requests that the proxy decodes and adds to the journal. Producers send Metadata between their batches.
+var journaled = []kmsg.Key{kmsg.Produce, kmsg.Metadata, kmsg.InitProducerID, kmsg.AddPartitionsToTxn, kmsg.TxnOffsetCommit, kmsg.EndTxn}
+
+// exchange is a request that waits for its response.
+type exchange struct {
+	key             kmsg.Key
+	clientID, label string
+	records         []int
+	response        kmsg.Response // nil unless the request is journaled
 }
 
-func readHeader(frame []byte) requestHeader {
+func (p *kafkaProxy) readRequest(route string, frame []byte) exchange {
 	b := kbin.Reader{Src: frame}
-	key, version, _ := kmsg.Key(b.Int16()), b.Int16(), b.Int32()
-	return requestHeader{key, version, b.String()}
+	key, version, correlationID := kmsg.Key(b.Int16()), b.Int16(), b.Int32()
+	e := exchange{key: key, clientID: b.String()}
+	e.label = fmt.Sprintf("%s %s %s %d", route, e.clientID, key.Name(), correlationID)
+	if slices.Contains(journaled, key) {
+		request := key.Request()
+		request.SetVersion(version)
+		if request.IsFlexible() {
+			kmsg.SkipTags(&b)
+		}
+		_ = request.ReadFrom(b.Src)
+		e.records, e.response = p.ledger.journal.addRequest(e.label, request), request.ResponseKind()
+	}
+	return e
 }
 
-// refusesBatch reports whether the response to the request asks the producer to send a batch again.
-func (h requestHeader) refusesBatch(frame []byte) bool {
-	if h.key != kmsg.Produce {
-		return false
+func (p *kafkaProxy) readResponse(e exchange, frame []byte) {
+	if e.response == nil {
+		return
 	}
-	response, b := kmsg.ProduceResponse{Version: h.version}, kbin.Reader{Src: frame[4:]}
-	if response.IsFlexible() {
+	b := kbin.Reader{Src: frame[4:]}
+	if e.response.IsFlexible() {
 		kmsg.SkipTags(&b)
 	}
-	_ = response.ReadFrom(b.Src)
-	return slices.ContainsFunc(response.Topics, func(t kmsg.ProduceResponseTopic) bool {
+	_ = e.response.ReadFrom(b.Src)
+	p.ledger.journal.addMessage(e.records, e.label+" answered", e.response)
+}
+
+// refusesBatch reports whether the response asks the producer to send a batch again.
+func (e exchange) refusesBatch() bool {
+	response, ok := e.response.(*kmsg.ProduceResponse)
+	return ok && slices.ContainsFunc(response.Topics, func(t kmsg.ProduceResponseTopic) bool {
 		return slices.ContainsFunc(t.Partitions, func(p kmsg.ProduceResponseTopicPartition) bool {
 			return kerr.IsRetriable(kerr.ErrorForCode(p.ErrorCode))
 		})
@@ -77,42 +99,55 @@ func (h requestHeader) refusesBatch(frame []byte) bool {
 }
 
 func (p *kafkaProxy) relay(client, server net.Conn) (request, respond func()) {
-	asked, clientLeft := make(chan requestHeader, 1000), make(chan struct{}) // responses come in the order of the requests
+	asked, clientLeft := make(chan exchange, 1000), make(chan struct{}) // responses come in the order of the requests
+	route := fmt.Sprint(client.RemoteAddr(), ">", server.LocalAddr(), ">", server.RemoteAddr())
 	var producer atomic.Pointer[string]
-	// After a refusal, the server answers all that it has read. Any other end of a connection leaves outcomes unknown.
+	// After a refusal, the server confirms all that it has stored. Any other end of a connection leaves outcomes unknown.
 	var orderly atomic.Bool
-	end := func() {
-		if name := producer.Load(); name != nil && !orderly.Load() {
-			p.ledger.note(*name, lostOutcome)
+	end := func(direction string) (isOrderly bool) {
+		isOrderly = orderly.Load()
+		if name := producer.Load(); name != nil {
+			p.ledger.journal.add(nil, "%s %s: end of %s, %d unanswered, orderly %t", route, *name, direction, len(asked), isOrderly)
+			if !isOrderly {
+				p.ledger.note(*name, lostOutcome)
+			}
 		}
+		return isOrderly
 	}
 	request = func() {
 		defer close(clientLeft)
-		defer end()
 		copyFrames(server, client, func(frame []byte) bool {
-			head := readHeader(frame)
-			if head.key == kmsg.Produce && producer.Swap(&head.clientID) == nil {
-				p.ledger.note(head.clientID, reconnection)
+			e := p.readRequest(route, frame)
+			if e.key == kmsg.Produce && producer.Swap(&e.clientID) == nil {
+				p.ledger.note(e.clientID, reconnection)
 			}
-			asked <- head
+			asked <- e
 			return true
 		})
+		if end("requests") { // the server may have closed, but a slow client must still be able to read its responses
+			_, _ = io.Copy(io.Discard, client)
+		}
 	}
 	respond = func() {
 		refused := false
 		complete := copyFrames(client, server, func(frame []byte) bool {
-			head := <-asked
+			e := <-asked
+			p.readResponse(e, frame)
 			p.answered.add(server.RemoteAddr().String(), 1)
-			if head.refusesBatch(frame) {
+			if e.refusesBatch() {
 				refused = true
-				if p.refused.add(head.clientID, 1); !p.onlyLoad.Load() {
-					p.ledger.note(head.clientID, lostOutcome)
+				if p.refused.add(e.clientID, 1); !p.onlyLoad.Load() {
+					p.ledger.note(e.clientID, lostOutcome)
 				}
 			}
-			return !p.drops(head.key)
+			if p.drops(e.key) {
+				p.ledger.journal.add(e.records, "%s: response dropped", e.label)
+				return false
+			}
+			return true
 		})
 		orderly.Store(refused && complete)
-		if end(); orderly.Load() { // closing at once could reset the connection and lose the last responses
+		if end("responses") { // closing at once could reset the connection and lose the last responses
 			_ = client.(*net.TCPConn).CloseWrite()
 			<-clientLeft
 		}

@@ -19,7 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// process is a program that can be started repeatedly. A failed test prints the end of its log.
+// process is a program that can be started repeatedly. A failed test keeps its log.
 type process struct {
 	t   *testing.T
 	Dir string
@@ -33,12 +33,23 @@ func newProcess(t *testing.T, name string) *process {
 	p := &process{t: t, Dir: dir}
 	t.Cleanup(func() {
 		p.stop(syscall.SIGKILL)
-		if log, _ := os.ReadFile(dir + "/log"); t.Failed() {
-			t.Logf("log of %s:\n%s", name, log[max(0, len(log)-6000):])
-		}
+		log, _ := os.ReadFile(dir + "/log")
+		keepIfFailed(t, name, log)
 		os.RemoveAll(dir)
 	})
 	return p
+}
+
+// keepIfFailed saves a log of a failed test in a directory that later runs leave alone.
+func keepIfFailed(t *testing.T, name string, log []byte) {
+	if !t.Failed() {
+		return
+	}
+	path, err := filepath.Abs(fmt.Sprintf("%s/.cache/cluster/%s-%d/%s.log", root, t.Name(), os.Getpid(), name))
+	require.NoError(t, err)
+	require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
+	require.NoError(t, os.WriteFile(path, log, 0o644))
+	t.Logf("%s ends with:\n%s", path, log[max(0, len(log)-2000):])
 }
 
 // dropRoot makes the process run as postgres if the test runs as root.

@@ -49,7 +49,7 @@ def consume(group: str, protocol: str) -> None:
             report("received", number, message.offset(), message.partition(), group)
 
 
-common: dict[str, Any] = {"bootstrap.servers": broker, "error_cb": report_fatal}
+common: dict[str, Any] = {"bootstrap.servers": broker, "error_cb": report_fatal, "debug": "broker,eos"}
 producers = {
     name: Producer(common | {"client.id": name}),
     other: Producer(common | {"client.id": other, "enable.idempotence": True}),
