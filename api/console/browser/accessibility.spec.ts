@@ -1,17 +1,12 @@
 // Checks every page and dialog with axe-core. With SCREENSHOTS set to a directory, also saves a picture of each.
-import { execFileSync } from 'node:child_process';
 import { expect, type Page } from '@playwright/test';
 import axe from 'axe-core';
 import { abandonedGroup, failedPayments, jobsInEveryState, keyAndTimer, streamState, stuckGroup } from './data.js';
-import { button, link, loaded, screenshot, test } from './fixtures.js';
+import { button, link, loaded, long, screenshot, test } from './fixtures.js';
 
 const tags = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
 
 const themes: ('dark' | 'light')[] = ['dark', 'light'];
-
-// In CI, axe checks each view at only one of the widths. They take turns, and the commit's hash chooses the first.
-const sampled = process.env.CI === 'true';
-let turn = sampled ? execFileSync('git', ['rev-parse', 'HEAD'])[0] % 4 : 0;
 
 /**
  * Checks the current view at 320 pixels in one theme, and at desktop width in the other. The themes change places for
@@ -21,17 +16,14 @@ async function check(page: Page, name: string): Promise<void> {
   await loaded(page);
   if (!await page.evaluate(() => 'axe' in window)) await page.evaluate(axe.source);
   themes.reverse();
-  const chosenWidth = turn++ % 4 < 2 ? 320 : 1360; // for two views, so that it is seen in both themes
   for (const [width, colorScheme] of [[320, themes[0]], [1360, themes[1]]] as const) {
     await page.setViewportSize({ width, height: 860 });
     await page.emulateMedia({ colorScheme });
     const view = `${name}-${width}-${colorScheme}`;
-    if (!sampled || width === chosenWidth) {
-      const options: axe.RunOptions = { runOnly: tags, resultTypes: ['violations'], preload: false };
-      const { violations, passes } = await page.evaluate<axe.AxeResults>(`axe.run(${JSON.stringify(options)})`);
-      expect(passes.map((rule) => rule.id), view).toContain('color-contrast');
-      expect.soft(violations.map((v) => `${v.id}: ${v.nodes[0].html} ${v.nodes[0].failureSummary}`), view).toEqual([]);
-    }
+    const options: axe.RunOptions = { runOnly: tags, resultTypes: ['violations'], preload: false };
+    const { violations, passes } = await page.evaluate<axe.AxeResults>(`axe.run(${JSON.stringify(options)})`);
+    expect(passes.map((rule) => rule.id), view).toContain('color-contrast');
+    expect.soft(violations.map((v) => `${v.id}: ${v.nodes[0].html} ${v.nodes[0].failureSummary}`), view).toEqual([]);
     expect.soft(await page.evaluate(() => document.documentElement.scrollWidth), view).toBeLessThanOrEqual(width);
     const cutOff = await page.locator('.table').evaluateAll((tables) => tables
       .filter((table) => table.checkVisibility() && table.scrollWidth > table.clientWidth).map((table) => table.ariaLabel));
@@ -79,7 +71,10 @@ const pages: { name: string; url: string; follow?: (string | RegExp)[]; dialogs?
 
 test.use({ settings: { REGENT_SINK_DIR: 'archive', QUEEN_S3_QUEUES: 'events', QUEEN_S3_MAX_WINDOW_MS: '1000' } });
 
-test('every page and dialog is accessible', async ({ page, server }) => {
+// The short run opens each page, but checks only these with axe-core, and no dialogs.
+const mainPages = ['overview', 'jobs', 'group'];
+
+test('every page opens, and pages and dialogs are accessible', { tag: '@short' }, async ({ page, server }) => {
   test.slow();
   await page.goto('./');
   await button(page, 'Pause refresh').click();
@@ -88,9 +83,14 @@ test('every page and dialog is accessible', async ({ page, server }) => {
   await streamState(server);
   await server.refreshCounts();
   for (const { name, url, follow, dialogs } of pages) {
-    await page.goto(url);
+    const response = await page.goto(url);
+    expect(response?.status(), name).toBe(name.startsWith('missing-') ? 404 : 200);
     for (const label of follow ?? []) await link(page, label).click();
-    await check(page, name);
+    await loaded(page);
+    await expect(page.locator('h1'), name).toBeVisible();
+    await expect(page.locator('.failure:visible'), name).toHaveCount(0);
+    if (long || mainPages.includes(name)) await check(page, name);
+    if (!long) continue;
     for (const label of dialogs ?? []) {
       await button(page, label).click();
       await expect(page.getByRole('dialog')).toBeVisible();

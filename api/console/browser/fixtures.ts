@@ -6,6 +6,9 @@ import { join } from 'node:path';
 import { test as base, expect, type Locator, type Page } from '@playwright/test';
 import { Server } from './server.js';
 
+/** Without REGENT_TEST_LONG=1, only the tests with the tag `@short` run. */
+export const long = Boolean(process.env.REGENT_TEST_LONG);
+
 async function withDirectory(use: (dir: string) => Promise<void>): Promise<void> {
   const dir = mkdtempSync(join(tmpdir(), 'regent-browser-'));
   try {

@@ -3,7 +3,7 @@ import { expect } from '@playwright/test';
 import { enqueueMails, startWorker, workers } from './data.js';
 import { button, figure, link, row, screenshot, test } from './fixtures.js';
 
-test('follow an outage from the alert to the drained queue', async ({ page, server }) => {
+test('follow an outage from the alert to the drained queue', { tag: '@short' }, async ({ page, server }) => {
   const dialog = page.getByRole('dialog');
   const sections = page.getByRole('navigation', { name: 'Sections' });
   const progress = page.locator('.bulk').last();

@@ -3,7 +3,7 @@ import { expect } from '@playwright/test';
 import { abandonedGroup, failedPayments, stuckGroup } from './data.js';
 import { button, figure, link, row, test } from './fixtures.js';
 
-test('find the message that blocks a lagging group and seek past it', async ({ page, server }) => {
+test('find the message that blocks a lagging group and seek past it', { tag: '@short' }, async ({ page, server }) => {
   await stuckGroup(server);
   await server.refreshCounts();
   await page.goto('/');
@@ -24,7 +24,7 @@ test('find the message that blocks a lagging group and seek past it', async ({ p
   expect(await server.pop('orders', 'billing', 'batch=1')).toMatchObject([{ transactionId: 'order-17' }]);
 });
 
-test('read why a message fails, dead-letter it and redrive it to its group alone', async ({ page, server }) => {
+test('read why a message fails, dead-letter it and redrive it to its group alone', { tag: '@short' }, async ({ page, server }) => {
   await stuckGroup(server);
   await server.refreshCounts();
   await page.goto('/');
@@ -132,7 +132,7 @@ test('find a message by transaction id and see where every group stands', async 
   ]);
 });
 
-test('create a queue on an empty install, push a message and watch it arrive', async ({ page, server }) => {
+test('create a queue on an empty install, push a message and watch it arrive', { tag: '@short' }, async ({ page, server }) => {
   await page.goto('/');
   const pushCommand = await page.locator('.command code').innerText();
   await button(page, 'Create queue').click();

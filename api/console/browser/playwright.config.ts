@@ -1,8 +1,10 @@
 import { defineConfig } from '@playwright/test';
+import { long } from './fixtures.js';
 
 export default defineConfig({
   outputDir: '../../../.cache/browser',
   reporter: 'list',
+  grep: long ? undefined : /@short/,
   workers: 1,
   timeout: 600_000,
   expect: { timeout: 60_000 },
