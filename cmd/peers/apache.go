@@ -37,11 +37,11 @@ func startApache(ctx context.Context) (*apache, error) {
 	if err != nil {
 		return nil, fmt.Errorf("install Apache Kafka: %w", err)
 	}
-	address, err := freeAddress()
+	address, err := reserveAddress(ctx)
 	if err != nil {
 		return nil, err
 	}
-	controller, err := freeAddress()
+	controller, err := reserveAddress(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -89,10 +89,23 @@ func compileTime(pid int) (total time.Duration) {
 	return total
 }
 
-func freeAddress() (string, error) {
+// reserveAddress returns an address on which nothing listens. Until ctx is done, an open connection keeps the kernel from
+// assigning its port to another socket. A server can still bind it with SO_REUSEADDR.
+func reserveAddress(ctx context.Context) (string, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return "", err
 	}
-	return listener.Addr().String(), listener.Close()
+	defer listener.Close()
+	hold := func(conn net.Conn, err error) error {
+		if err == nil {
+			context.AfterFunc(ctx, func() { _ = conn.Close() })
+		}
+		return err
+	}
+	address := listener.Addr().String()
+	if err := hold(net.Dial("tcp", address)); err != nil {
+		return "", err
+	}
+	return address, hold(listener.Accept())
 }

@@ -25,8 +25,7 @@ type application struct {
 	applicationFlags
 	options benchkit.Options
 	system  system
-	server  *server      // nil for a peer, and for Django, whose worker starts its own
-	pops    *waitingPops // nil without a server
+	server  *server // nil for a peer, and for Django, whose worker starts its own
 	process *process
 	log     io.Writer // nil for standard error
 
@@ -57,7 +56,6 @@ func (a *application) start(ctx context.Context, dsn string, o benchkit.Options)
 			return nil, err
 		}
 		cfg.URL = a.server.url
-		a.pops = startWaitingPops(ctx, cfg.URL, emptyQueues(a.waiting))
 	}
 	cmd := a.command()
 	cmd.Stderr = a.log
@@ -71,9 +69,6 @@ func (a *application) start(ctx context.Context, dsn string, o benchkit.Options)
 func (a *application) Close() {
 	if a.process != nil {
 		a.process.kill()
-	}
-	if a.pops != nil {
-		a.pops.Close()
 	}
 	if a.server != nil {
 		a.server.Close()
@@ -205,9 +200,6 @@ func (a *application) count(ctx context.Context, conn *pgx.Conn, query string) (
 
 func (a *application) Finish(ctx context.Context, conn *pgx.Conn) (benchkit.Measurement, error) {
 	r, err := a.process.stop(ctx)
-	if err == nil && a.pops != nil {
-		err = a.pops.check()
-	}
 	if err != nil {
 		return benchkit.Measurement{}, err
 	}

@@ -52,9 +52,9 @@ const withoutOpenMessages = `SELECT (%s) - (SELECT count(*) FROM queen.log_open_
 func (s system) isRegent() bool { return s.clients == nil }
 
 type applicationFlags struct {
-	tree, systemName, client, via                  string
-	partitions, spread, handlers, waiting, cpuRate int
-	task, unordered, headers, limits, batches      bool
+	tree, systemName, client, via         string
+	partitions, spread, handlers, cpuRate int
+	task, unordered, batches              bool
 }
 
 func newApplicationCmd() *cobra.Command {
@@ -71,7 +71,7 @@ func newApplicationCmd() *cobra.Command {
 	m.Long = `Measures a program of cmd/peers/apps. With --op push, --producers callers push one message at a time.
 With drain, --handlers consume a backlog of --preload messages (default: one per partition). With e2e,
 both run at once. With mixed, jobs arrive at --rate, and some are slow or fail; the latencies are the
-waits for a job's first start. --size adds pending timers to Regent's database.`
+waits for a job's first start.`
 	m.setDefault("producers", "32")
 	m.setDefault("batch", "1")
 	m.addTreeFlag(&a.tree)
@@ -80,15 +80,12 @@ waits for a job's first start. --size adds pending timers to Regent's database.`
 	f.StringVar(&a.client, "client", "go", "go, typescript, python, asyncio or django")
 	f.BoolVar(&a.task, "task", false, "enqueue and run a task with default options, instead of pushing and consuming messages")
 	f.IntVar(&a.cpuRate, "cpu-rate", 0, "after measuring the delay at --rate, measure the CPU time at this rate")
-	f.StringVar(&a.via, "via", "client", "how to push: client, transaction or timer (due at once)")
+	f.StringVar(&a.via, "via", "client", "how to push: client or transaction")
 	f.IntVar(&a.partitions, "partitions", 10_000, "partitions of the queue; 0: pushes name none, with --unordered or --spread")
 	f.BoolVar(&a.unordered, "unordered", false, "give Regent's queue the option ordered: false")
 	f.IntVar(&a.spread, "spread", 0, "the option spreadPartitions of Regent's queue")
 	f.IntVar(&a.handlers, "handlers", 100, "handlers that run at once; 0 for the default of Regent's Go client")
-	f.BoolVar(&a.headers, "headers", false, "give each message a header of 55 bytes")
-	f.BoolVar(&a.limits, "limits", false, "give the group a concurrency limit and a rate limit that it does not reach")
 	f.BoolVar(&a.batches, "batches", false, "consume through consumeBatch of the TypeScript client")
-	f.IntVar(&a.waiting, "waiting", 0, "further queues, each empty and with a waiting pop")
 	m.complete = a.complete
 	m.amend = func(r *benchkit.Result) {
 		a.amend(r)
@@ -120,16 +117,12 @@ func (a *application) complete(o *benchkit.Options) error {
 		return fmt.Errorf("--system must be one of %s", strings.Join(slices.Sorted(maps.Keys(systems)), ", "))
 	case !slices.Contains([]string{"go", "typescript", "python", "asyncio", "django"}, a.client):
 		return errors.New("--client must be go, typescript, python, asyncio or django")
-	case !slices.Contains([]string{"client", "transaction", "timer"}, a.via):
-		return errors.New("--via must be client, transaction or timer")
-	case !a.system.isRegent() && (a.via == "timer" || o.Size > 0 || a.headers || a.limits || a.waiting > 0):
-		return errors.New("--via timer, --size, --headers, --limits and --waiting need --system regent")
-	case a.headers && a.via != "client":
-		return errors.New("--headers needs --via client")
+	case a.via != "client" && a.via != "transaction":
+		return errors.New("--via must be client or transaction")
 	case a.batches && a.client != "typescript":
 		return errors.New("--batches needs --client typescript")
-	case a.task && (a.via == "timer" || o.Size > 0 || a.spread > 0 || a.headers || a.limits || a.batches || a.waiting > 0):
-		return errors.New("--task cannot be combined with --via timer, --size, --spread, --headers, --limits, --batches or --waiting")
+	case a.task && (a.spread > 0 || a.batches):
+		return errors.New("--task cannot be combined with --spread or --batches")
 	case a.client == "django" && (!a.task || o.Op == "mixed"):
 		return errors.New("--client django needs --task, and has no --op mixed")
 	case a.client != "go" && !a.task && (o.Op == "push" || o.Op == "e2e" || a.via != "client"):
@@ -156,10 +149,7 @@ func (a *application) complete(o *benchkit.Options) error {
 }
 
 func (f applicationFlags) contents(o benchkit.Options) queueContents {
-	return queueContents{
-		tree: f.tree, partitions: f.partitions, unordered: f.unordered, task: f.task, spread: f.spread, backlog: o.Preload, timers: o.Size,
-		headers: f.headers, limits: f.limits, emptyQueues: f.waiting,
-	}
+	return queueContents{tree: f.tree, partitions: f.partitions, unordered: f.unordered, task: f.task, spread: f.spread, backlog: o.Preload}
 }
 
 // installsItself reports whether only the application can create and fill the system's tables.
@@ -192,9 +182,6 @@ func (f applicationFlags) processConfig(dsn string, o benchkit.Options) processC
 		SDK: filepath.Join(f.tree, "bin/bench/sdk/index.js"), Program: regentBinary(f.tree),
 		Consume: o.Op != "push", Handlers: f.handlers, ReportEvery: o.Preload / progressSteps,
 		Rate: o.Rate, Partitions: f.partitions, Via: f.via, Batches: f.batches,
-	}
-	if f.headers {
-		cfg.Headers = json.RawMessage(traceHeaders)
 	}
 	if o.Op == "mixed" {
 		cfg.Mixed, cfg.Payloads = true, mixedPayloads(o)

@@ -74,7 +74,7 @@ func (t *kafkaTarget) start(ctx context.Context, dsn string, o benchkit.Options)
 }
 
 func (t *kafkaTarget) startRegent(ctx context.Context) (err error) {
-	if t.address, err = freeAddress(); err != nil {
+	if t.address, err = reserveAddress(ctx); err != nil {
 		return err
 	}
 	if err := migrate(ctx, t.tree, t.dsn); err != nil {

@@ -26,8 +26,8 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
 	root := &cobra.Command{Use: "peers", Short: "Compare Regent with its released version and other queues", SilenceErrors: true, SilenceUsage: true}
-	root.AddCommand(newSuiteCmd(), newApplicationCmd(), newSQLCmd(), newRiverCmd(), newKVCmd(), newTimersCmd(), newConsoleCmd(),
-		newIdleCmd(), newWaitingCmd(), newKafkaCmd(), newRebalanceCmd(), newInstructionsCmd(), newGuardCmd(), newBuffersCmd(), newHostCmd())
+	root.AddCommand(newSuiteCmd(), newApplicationCmd(), newSQLCmd(), newRiverCmd(), newKVCmd(),
+		newWaitingCmd(), newKafkaCmd(), newRebalanceCmd(), newInstructionsCmd(), newGuardCmd(), newBuffersCmd(), newHostCmd())
 	if err := root.ExecuteContext(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, "peers:", err)
 		os.Exit(1)

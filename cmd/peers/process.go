@@ -63,7 +63,6 @@ type processConfig struct {
 	Rate        int               `json:"rate"`
 	Partitions  int               `json:"partitions"` // 0: pushes name none
 	Via         string            `json:"via"`
-	Headers     json.RawMessage   `json:"headers"`
 }
 
 type processReport struct {

@@ -72,11 +72,8 @@ type queueContents struct {
 	task       bool // an unordered queue has the defaults of a task, and is consumed in queue mode
 	spread     int  // the option spreadPartitions
 	backlog    int  // messages that the group has not consumed, spread evenly
-	timers     int  // due tomorrow
 	// randomIDs gives the messages ids like those of the SQL workloads, not the time-ordered ones of the clients.
 	randomIDs bool
-	headers   bool // each message has traceHeaders
-	limits    bool // the group has unreachedLimits
 	// backingOff means that the first message of each partition has failed instead, and is retried tomorrow.
 	backingOff  bool
 	retrying    int // messages of an unordered queue that have failed, and are retried during the next day
@@ -93,11 +90,6 @@ func (q queueContents) consumed() int {
 	}
 	return q.partitions
 }
-
-const (
-	traceHeaders    = `{"traceparent": "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"}`
-	unreachedLimits = `{"maxConcurrency": 10000, "rateLimit": {"messages": 1000000, "perSeconds": 1}}`
-)
 
 // These statements consume the first message of up to 1,000 partitions, and return a row for each.
 const (
@@ -149,24 +141,14 @@ func (q queueContents) fill(ctx context.Context, conn *pgx.Conn, o benchkit.Opti
 	if err := q.fillConsumed(ctx, conn, o); err != nil {
 		return err
 	}
-	if q.limits {
-		if _, err := conn.Exec(ctx, `SELECT queen.set_group_controls_v1($1, $2, $3)`, queue, consumerGroup, unreachedLimits); err != nil {
-			return err
-		}
+	if q.spreads() {
+		return q.pushSingly(ctx, conn, q.backlog, payloads(o, 100))
 	}
 	// As in the push workloads, a batch of 100 goes to one partition unless there are more partitions than that.
-	var err error
-	if q.spreads() {
-		err = q.pushSingly(ctx, conn, q.backlog, payloads(o, 100))
-	} else if q.partitions > 100 {
-		err = q.push(ctx, conn, q.backlog, 1, payloads(o, 1000))
-	} else {
-		err = q.push(ctx, conn, q.backlog, 100, payloads(o, 100))
+	if q.partitions > 100 {
+		return q.push(ctx, conn, q.backlog, 1, payloads(o, 1000))
 	}
-	if err != nil || q.timers == 0 {
-		return err
-	}
-	return insertTimers(ctx, conn, o, "1 day", []string{"{}"})
+	return q.push(ctx, conn, q.backlog, 100, payloads(o, 100))
 }
 
 func (q queueContents) configure(ctx context.Context, conn *pgx.Conn) error {
@@ -254,11 +236,7 @@ func (q queueContents) push(ctx context.Context, conn *pgx.Conn, n, stride int, 
 		for i := first; i < min(first+len(batch), n); i++ {
 			partitions, ids = append(partitions, q.partitionName(i/stride)), append(ids, q.newID())
 		}
-		call, args := `push_many_v1($1, $2, $3, $4)`, []any{queue, batch[:len(ids)], partitions, ids}
-		if q.headers {
-			call, args = `push_many_v2($1, $2, $3, $4, p_headers => $5)`, append(args, slices.Repeat([]string{traceHeaders}, len(ids)))
-		}
-		if _, err := conn.Exec(ctx, `SELECT FROM queen.`+call, args...); err != nil {
+		if _, err := conn.Exec(ctx, `SELECT FROM queen.push_many_v1($1, $2, $3, $4)`, queue, batch[:len(ids)], partitions, ids); err != nil {
 			return err
 		}
 	}

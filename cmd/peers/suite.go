@@ -25,7 +25,6 @@ const defaultRounds, defaultSeconds = 3, "1.5"
 // suite runs workloads on one PostgreSQL server.
 type suite struct {
 	releasedTree          string
-	release4Tree          string
 	topics, rows, systems []string
 	rounds                int    // 0: each workload's own
 	seconds               string // empty: each workload's own
@@ -41,7 +40,7 @@ func newSuiteCmd() *cobra.Command {
 		Use:   "suite",
 		Short: "Run the workloads and print the comparison",
 		Long: `Starts a private PostgreSQL with fsync on, and runs the systems of each workload in alternation.
-The flags other than --released and --release-4 can also be set in the environment: --rows as BENCH_ROWS, and so on.
+The flags other than --released can also be set in the environment: --rows as BENCH_ROWS, and so on.
 
 The default topics are tasks-go, tasks-ts, tasks-py, tasks-django, applications, unordered, mixed, sql, status, kv and
 kafka, which needs Java and Maven. Each command that --list prints also runs alone, and with --perf FILE profiles the
@@ -64,7 +63,6 @@ machine after its set-up. A drain needs a larger backlog to last longer:
 	}
 	f := cmd.Flags()
 	f.StringVar(&s.releasedTree, "released", "", "built source tree of the released version; without it that version is left out")
-	f.StringVar(&s.release4Tree, "release-4", "", "the same for 6180ea2, with which some rows of ordered queues are compared")
 	f.StringSliceVar(&s.topics, "topics", nil, "run these topics, or all")
 	f.StringSliceVar(&s.rows, "rows", nil, "run the rows with these names, which may contain *")
 	f.StringSliceVar(&s.systems, "systems", nil, "run only these systems, such as regent,released,river")
@@ -122,11 +120,7 @@ func (s *suite) selected() ([]workload, error) {
 		return found
 	}
 	for _, t := range topics {
-		names := []string{t.name, "all"}
-		if slices.Contains(everydayTopics, t.name) {
-			names = append(names, "everyday")
-		}
-		whole := matches("--topics", s.topics, names...) || t.byDefault && len(s.topics)+len(s.rows) == 0
+		whole := matches("--topics", s.topics, t.name, "all") || t.byDefault && len(s.topics)+len(s.rows) == 0
 		for _, w := range t.workloads {
 			if !matches("--rows", s.rows, w.name) && !whole {
 				continue
@@ -193,11 +187,8 @@ func (s *suite) measure(ctx context.Context, w workload) (results map[string][]*
 
 // tree returns the source tree of a run, which is empty for a version that is left out.
 func (s *suite) tree(r run) string {
-	switch r.system {
-	case released:
+	if r.system == released {
 		return s.releasedTree
-	case release4:
-		return s.release4Tree
 	}
 	return "."
 }
@@ -208,7 +199,7 @@ func (s *suite) commandLine(r run) []string {
 	line := slices.Concat([]string{os.Args[0]}, args)
 	if args[0] == "bench" {
 		line[0] = regentBinary(tree)
-	} else if r.isReleased() {
+	} else if r.system == released {
 		line = append(line, "--tree", tree)
 	}
 	if s.seconds != "" || !slices.Contains(args, "--seconds") {
@@ -219,7 +210,7 @@ func (s *suite) commandLine(r run) []string {
 
 func (s *suite) runOnce(ctx context.Context, r run) (_ *benchkit.Result, err error) {
 	line := append(s.commandLine(r), "--dsn", s.dsn)
-	if line[1] == "kafka" && r.system != current && !r.isReleased() {
+	if line[1] == "kafka" && r.system != current && r.system != released {
 		if s.apache == nil {
 			if s.apache, err = startApache(ctx); err != nil {
 				return nil, err

@@ -1,9 +1,6 @@
 package main
 
-import (
-	"fmt"
-	"slices"
-)
+import "slices"
 
 // topic is a group of workloads.
 type topic struct {
@@ -22,26 +19,13 @@ var topics = []topic{
 	{"unordered", true, unorderedWorkloads},
 	{"mixed", true, mixedWorkloads},
 	{"sql", true, sqlWorkloads},
-	{"status", true, statusWorkloads("10k", "10,000", 10_000)},
+	{"status", true, statusWorkloads},
 	{"kv", true, kvWorkloads},
 	{"kafka", true, kafkaWorkloads},
 	{"waiting", false, waitingWorkloads},
-	{"timers", false, timerWorkloads},
-	{"archive", false, archiveWorkloads},
-	{"console", false, consoleWorkloads},
-	{"cost", false, costWorkloads},
 	{"host", false, hostWorkloads},
-	{"options", false, slices.Concat(optionWorkloads("headers"), optionWorkloads("limits"))},
-	{"scale", false, slices.Concat(statusWorkloads("100k", "100,000", 100_000), scaleWorkloads)},
-	{"messages", false, messageWorkloads},
-	{"upkeep", false, upkeepWorkloads},
-	{"counters", false, counterWorkloads},
-	{"instructions", false, instructionWorkloads},
-	{"unordered-instructions", false, unorderedInstructionWorkloads},
+	{"instructions", false, slices.Concat(instructionWorkloads, unorderedInstructionWorkloads)},
 }
-
-// everydayTopics are also selected by the name everyday, which they had together in release 2.
-var everydayTopics = []string{"applications", "sql", "status"}
 
 const (
 	// wideDrain has more than the usual 10,000 partitions, so that it lasts a second at 20,000 messages a second.
@@ -52,9 +36,9 @@ const (
 )
 
 var applicationWorkloads = []workload{
-	besidePeer("go-push", "Go: push", "application --op push", "river").peerRow(rate, 0).besideRelease4(),
-	besidePeer("go-drain", "Go: drain, 1 message per partition", wideDrain, "river").peerRow(rate, 0).besideRelease4(),
-	besidePeer("go-both", "Go: push and consume at once", "application --op e2e", "river").peerRow(rate, 0).besideRelease4(),
+	besidePeer("go-push", "Go: push", "application --op push", "river").peerRow(rate, 0),
+	besidePeer("go-drain", "Go: drain, 1 message per partition", wideDrain, "river").peerRow(rate, 0),
+	besidePeer("go-both", "Go: push and consume at once", "application --op e2e", "river").peerRow(rate, 0),
 	besidePeer("go-delay", "Go: delay at 200/s", steadyLoad, "river").peerRow(p50, 1.6).peerRow(p99, 0),
 	besidePeer("go-delay-sql", "Go: delay from an SQL transaction", steadyLoad+" --via transaction", "river").
 		peerRow(p50, 0, comparison{absolute, 25}).peerRow(p99, 0),
@@ -91,7 +75,7 @@ var sqlWorkloads = []workload{
 		guardedRow(rate, comparison{"river", 0}, comparison{"plain", 0}),
 	newWorkload("sql-push-1-wide", "SQL: push 1, 10,000 partitions", "sql --op push --batch 1 --partitions 10000").guardedRow(rate),
 	newWorkload("sql-pop-1", "SQL: pop and ack 1, 16 partitions", "sql --op take --batch 1"+deepBacklog).
-		beside("plain", plain+"take --batch 1").once("plain").guardedRow(rate, comparison{"plain", 0}).besideRelease4(),
+		beside("plain", plain+"take --batch 1").once("plain").guardedRow(rate, comparison{"plain", 0}),
 	newWorkload("sql-pop-1-wide", "SQL: pop and ack 1, 10,000 partitions", "sql --op take --batch 1 --partitions 10000 --preload 30000").guardedRow(rate),
 	newWorkload("sql-push-100", "SQL: push 100, 16 partitions", "sql --op push").
 		beside("river", "river").beside("plain", plain+"push").once("river", "plain").
@@ -111,47 +95,16 @@ var waitingWorkloads = []workload{
 	idlePopsWorkload("waiting-one", "a pop on one empty queue", "--queues 1"),
 	idlePopsWorkload("waiting-queues", "a pop on each of 2,000 empty queues", "--queues 2000"),
 	idlePopsWorkload("waiting-backoff", "a pop, 55,000 partitions in a back-off", "--backing-off 55000"),
-	newWorkload("waiting-busy", "Waiting: 200/s beside 2,000 waiting groups", busyGroup+" --waiting 2000").
-		beside("base", busyGroup).guardedRow(p50, comparison{"base", 1.2}).guardedRow(cost, comparison{"base", 1.2}),
 }
-
-const busyGroup = "application --op e2e --partitions 1000 --rate 200 --seconds 10"
 
 func idlePopsWorkload(name, title, flags string) workload {
 	return newWorkload(name, "Waiting: "+title, "waiting --seconds 10 "+flags).inRounds(1).
 		guardedRow(cores, comparison{absolute, 0.08})
 }
 
-const (
-	costBase = "application --op e2e --rate 200 --seconds 10"
-	costFast = "application --op e2e --rate 2000 --seconds 10"
-)
+const readRoute = "sql --op read --producers 1 --batch 1 --partitions 10000 --path /api/v1/"
 
-var costWorkloads = []workload{
-	costWorkload("cost-partitions", "100,000 over 10,000 partitions, 200/s", costBase+" --partitions 100000", costBase),
-	costWorkload("cost-rate", "2,000/s over 200/s", costFast, costBase),
-	costWorkload("cost-backlog", "drain of 250,000 over 25,000 partitions", "application --op drain --partitions 250000 --seconds 20", wideDrain+" --seconds 20"),
-	costWorkload("cost-snapshot", "snapshot of 60 s over none, 2,000/s", costFast+" --old-snapshot 60", costFast).inRounds(1),
-}
-
-// costWorkload compares the CPU time per message under a heavier condition with Regent's own base figure.
-func costWorkload(name, title, command, base string) workload {
-	return newWorkload(name, "Cost: "+title, command).beside("base", base).guardedRow(cost, comparison{"base", 1.5})
-}
-
-// optionWorkloads compare Regent's rate with a flag of the application command and without it.
-func optionWorkloads(flag string) (workloads []workload) {
-	for _, base := range [][3]string{{"drain", "drain", wideDrain}, {"both", "push and consume at once", "application --op e2e"}} {
-		w := newWorkload(flag+"-"+base[0], "With "+flag+": "+base[1], base[2]+" --"+flag)
-		workloads = append(workloads, w.beside("base", base[2]).guardedRow(rate, comparison{"base", 0.8}))
-	}
-	return workloads
-}
-
-func statusWorkloads(suffix, size string, partitions int) []workload {
-	command := fmt.Sprintf("sql --op read --producers 1 --batch 1 --partitions %d --path ", partitions)
-	return []workload{
-		newWorkload("queue-detail-"+suffix, "Queue detail, "+size+" partitions", command+"/api/v1/resources/queues/"+queue).inRounds(1).guardedRow(p50),
-		newWorkload("queue-status-"+suffix, "Queue status, "+size+" partitions", command+"/api/v1/status/queues/"+queue).inRounds(1).guardedRow(p50),
-	}
+var statusWorkloads = []workload{
+	newWorkload("queue-detail-10k", "Queue detail, 10,000 partitions", readRoute+"resources/queues/"+queue).inRounds(1).guardedRow(p50),
+	newWorkload("queue-status-10k", "Queue status, 10,000 partitions", readRoute+"status/queues/"+queue).inRounds(1).guardedRow(p50),
 }

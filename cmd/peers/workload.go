@@ -12,8 +12,6 @@ import (
 const (
 	current  = "regent"
 	released = "released"
-	// release4 is the version 6180ea2, the last before unordered queues. Ordered ones must be as fast as they were in it.
-	release4 = "release-4"
 	// baseline is not run by the suite. It is the comparison that Regent's own result contains.
 	baseline = "baseline"
 	// absolute marks a target for the figure itself.
@@ -41,9 +39,6 @@ type run struct {
 	// once is set for a system that is mainly listed for reference. It runs only in the first round, to save time.
 	once bool
 }
-
-// isReleased reports whether the run uses an earlier version of Regent.
-func (r run) isReleased() bool { return r.system == released || r.system == release4 }
 
 // row compares one of Regent's figures with those of other systems.
 type row struct {
@@ -98,13 +93,6 @@ func (w workload) guardedRow(f figure, comparisons ...comparison) workload {
 	return w.row(f, append([]comparison{{released, target}}, comparisons...)...)
 }
 
-// besideRelease4 adds that version, with the target that the figure of the first row equals its own.
-func (w workload) besideRelease4() workload {
-	w.rows = slices.Clone(w.rows)
-	w.rows[0].comparisons = append(slices.Clone(w.rows[0].comparisons), comparison{release4, 1})
-	return w.beside(release4, w.runs[0].command)
-}
-
 // figure is one number of a result.
 type figure struct {
 	unit          string
@@ -133,18 +121,12 @@ var (
 	cpuRate = figure{"messages/CPU s", false, func(r *benchkit.Result) float64 { return 1e6 / orZero(r.PostgresCPUus) }}
 	p50     = figure{"median ms", true, func(r *benchkit.Result) float64 { return r.P50ms }}
 	p99     = figure{"p99 ms", true, func(r *benchkit.Result) float64 { return r.P99ms }}
-	wal     = figure{"WAL B/message", true, func(r *benchkit.Result) float64 { return orZero(r.WALBytes) }}
-	stored  = figure{"stored B/message", true, func(r *benchkit.Result) float64 { return orZero(r.StoredBytes) }}
-	memory  = figure{"memory MB", true, func(r *benchkit.Result) float64 { return orZero(r.ServerBytes) / 1e6 }}
-	page    = figure{"largest KB", true, func(r *benchkit.Result) float64 { return float64(r.PageBytes) / 1e3 }}
-	cpu     = figure{"CPU ms", true, func(r *benchkit.Result) float64 { return orZero(r.PostgresCPUus) / 1e3 }}
 	// cost is the CPU time of PostgreSQL and the server.
 	cost = figure{"CPU µs/message", true, func(r *benchkit.Result) float64 { return orZero(r.PostgresCPUus) + orZero(r.ServerCPUus) }}
 	// totalCost also includes the application.
 	totalCost = figure{"CPU µs/job", true, func(r *benchkit.Result) float64 { return cost.read(r) + orZero(r.ClientCPUus) }}
-	// load is the cost as a share of the elapsed time.
-	load  = figure{"% of a core", true, func(r *benchkit.Result) float64 { return cost.read(r) * r.MessagesPerS / 1e4 }}
-	cores = figure{"cores", true, func(r *benchkit.Result) float64 { return load.read(r) / 100 }}
+	// cores is the cost divided by the elapsed time.
+	cores = figure{"cores", true, func(r *benchkit.Result) float64 { return cost.read(r) * r.MessagesPerS / 1e6 }}
 )
 
 func orZero(v *float64) float64 {

@@ -28,8 +28,7 @@ type config struct {
 	Connections      int32
 	Rate             int    // pushes per second; 0: no limit
 	Partitions       int    // 0: pushes name none
-	Via              string // client, transaction or timer
-	Headers          map[string]string
+	Via              string // client or transaction
 }
 
 // order is the payload. Sent is the time of the push, in microseconds since 1970.

@@ -28,22 +28,13 @@ func newRegent(cfg config) (client, error) {
 }
 
 func (c *regentClient) push(ctx context.Context, partition string, o order) error {
-	sqlPartition := cmp.Or(partition, "Default")
-	switch c.Via {
-	case "transaction":
+	if c.Via == "transaction" {
 		return pgx.BeginFunc(ctx, c.pool, func(tx pgx.Tx) error {
-			_, err := tx.Exec(ctx, `SELECT queen.push_v1($1, $2, $3)`, queue, o, sqlPartition)
+			_, err := tx.Exec(ctx, `SELECT queen.push_v1($1, $2, $3)`, queue, o, cmp.Or(partition, "Default"))
 			return err
 		})
-	case "timer":
-		_, err := c.pool.Exec(ctx, `SELECT queen.schedule_v1($1, $2, now(), NULL, $3)`, queue, o, sqlPartition)
-		return err
 	}
-	item := regent.Item[order]{Value: o, Partition: partition}
-	if c.Headers != nil {
-		item.Headers = &c.Headers
-	}
-	results, err := regent.Push(ctx, c.client, queue, item)
+	results, err := regent.Push(ctx, c.client, queue, regent.Item[order]{Value: o, Partition: partition})
 	if err == nil && results[0].Status != "queued" {
 		return fmt.Errorf("a message is %s", results[0].Status)
 	}

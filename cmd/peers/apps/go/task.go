@@ -1,5 +1,3 @@
-//go:build !notasks
-
 package main
 
 import (
