@@ -73,9 +73,7 @@ func (h *letterBulkHandler) redrive(ctx context.Context, in *letterBatchInput) (
 	for _, row := range rows {
 		counts[row.Result]++
 		if in.Body.Details {
-			results = append(results, wire.RedriveResult{DlqID: row.DlqID.String(), Result: row.Result, Queue: row.Queue,
-				Partition: row.Partition, ConsumerGroup: row.ConsumerGroup, TransactionID: row.TransactionID,
-				FailedAt: row.FailedAt.UTC(), Offset: row.Offset, Error: codec.Deref(row.Error)})
+			results = append(results, redriveResultOf(row))
 		}
 		if row.Result == "moved" {
 			h.waiting.Poke()
@@ -86,6 +84,12 @@ func (h *letterBulkHandler) redrive(ctx context.Context, in *letterBatchInput) (
 	}
 	return &typedReply[wire.RedriveResponse]{wire.RedriveResponse{Moved: counts["moved"], Duplicate: counts["duplicate"],
 		Failed: counts["failed"], Busy: counts["busy"], Gone: counts["gone"], Kept: kept, Next: next, Results: results}}, nil
+}
+
+func redriveResultOf(row db.ReplayRow) wire.RedriveResult {
+	return wire.RedriveResult{DlqID: row.DlqID.String(), Result: row.Result, Queue: row.Queue,
+		Partition: row.Partition, ConsumerGroup: row.ConsumerGroup, TransactionID: row.TransactionID,
+		FailedAt: row.FailedAt.UTC(), Offset: row.Offset, Error: codec.Deref(row.Error)}
 }
 
 // replayKept individually replays the dead letters that a step skipped because their partition was locked or their

@@ -93,7 +93,7 @@ func (h *jobHandler) get(ctx context.Context, in *getJobInput) (*typedReply[wire
 		return nil, err
 	}
 	if len(rows) > 0 { // unless it has just started
-		reply.Body.Why = &wire.JobWait{Cause: rows[0].Cause, Text: rows[0].Explanation, Until: inUTC(rows[0].WaitsUntil), BlockedBy: rows[0].BlockedBy}
+		reply.Body.Why = new(jobWaitOf(rows[0]))
 	}
 	return reply, nil
 }
@@ -150,14 +150,22 @@ func (h *jobHandler) call(ctx context.Context, what string, in *jobInput,
 	if err != nil {
 		return nil, h.fail(ctx, what, err)
 	}
-	return &typedReply[wire.Job]{wire.Job{
+	return &typedReply[wire.Job]{jobOf(h.keyring.For(tenant), row)}, nil
+}
+
+func jobOf(keys encryption.Cipher, row db.JobRowV2) wire.Job {
+	return wire.Job{
 		Reference: row.Reference, State: row.State, Queue: row.Queue, Partition: row.Partition, TransactionID: row.TransactionID,
 		PartitionID: optionalID(row.PartitionID), Offset: row.Offset, ConsumerGroup: row.ConsumerGroup, Attempts: row.Attempts,
 		LastError: row.LastError, Worker: row.Worker, RunAt: inUTC(row.RunAt), Limited: row.Limited,
-		DeadLetterID: optionalID(row.DeadLetterID), Output: json.RawMessage(h.keyring.For(tenant).Decrypt(string(row.Output))),
+		DeadLetterID: optionalID(row.DeadLetterID), Output: json.RawMessage(keys.Decrypt(string(row.Output))),
 		StartedAt: inUTC(row.StartedAt), FinishedAt: inUTC(row.FinishedAt), ReplacedBy: row.ReplacedBy, OutputError: row.OutputError,
-		Progress: json.RawMessage(h.keyring.For(tenant).Decrypt(string(row.Progress))), ExpiresAt: inUTC(row.ExpiresAt), Expired: row.Expired,
-	}}, nil
+		Progress: json.RawMessage(keys.Decrypt(string(row.Progress))), ExpiresAt: inUTC(row.ExpiresAt), Expired: row.Expired,
+	}
+}
+
+func jobWaitOf(row db.JobWaitRow) wire.JobWait {
+	return wire.JobWait{Cause: row.Cause, Text: row.Explanation, Until: inUTC(row.WaitsUntil), BlockedBy: row.BlockedBy}
 }
 
 func optionalID(id *uuid.UUID) *string {

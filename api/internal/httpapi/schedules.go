@@ -93,22 +93,16 @@ func (h *scheduleHandler) setPaused(paused bool) func(context.Context, *Schedule
 	}
 }
 
-// withPayload responds with the result of a call. It appends the payload itself, which an encoder would reformat.
+// withPayload responds with the result of a call.
 func (h *scheduleHandler) withPayload(ctx context.Context, row db.ScheduleRow, err error) (*rawReply, error) {
-	var schedule wire.PeriodicSchedule
-	var out bytes.Buffer
+	var body []byte
 	if err == nil {
-		schedule, err = scheduleOf(row)
-	}
-	if err == nil {
-		err = writeJSON(&out, schedule)
+		body, err = renderSchedule(h.keyring.For(auth.Tenant(ctx)), row)
 	}
 	if err != nil {
 		return nil, h.fail(ctx, "schedules", err)
 	}
-	body := append(bytes.TrimSuffix(out.Bytes(), []byte("}\n")), `,"payload":`...)
-	body = codec.AppendData(body, h.keyring.For(auth.Tenant(ctx)).Decrypt(string(row.Payload)))
-	return &rawReply{ContentType: "application/json", Body: append(body, '}')}, nil
+	return &rawReply{ContentType: "application/json", Body: body}, nil
 }
 
 func (h *scheduleHandler) list(ctx context.Context, in *listSchedulesInput) (*typedReply[wire.SchedulePage], error) {
@@ -117,12 +111,10 @@ func (h *scheduleHandler) list(ctx context.Context, in *listSchedulesInput) (*ty
 	}
 	page, err := readValue(ctx, h.base, "schedules", func(ctx context.Context, q db.Querier) (page wire.SchedulePage, err error) {
 		rows, err := q.ListSchedules(ctx, db.ListSchedulesParams{Queue: in.Queue, After: in.After, MaxRows: in.Limit, TenantID: new(auth.Tenant(ctx))})
-		page.Schedules = make([]wire.PeriodicSchedule, len(rows))
-		for i := 0; i < len(rows) && err == nil; i++ {
-			page.Schedules[i], err = scheduleOf(rows[i])
-			page.Next = codec.Deref(rows[i].NextPage)
+		if err != nil {
+			return page, err
 		}
-		return page, err
+		return schedulePageOf(rows)
 	})
 	return &typedReply[wire.SchedulePage]{page}, err
 }
@@ -135,9 +127,7 @@ func (h *scheduleHandler) fire(ctx context.Context, in *SchedulePath) (*typedRep
 	if err != nil {
 		return nil, h.fail(ctx, "schedules", err)
 	}
-	return &typedReply[wire.ScheduleFiring]{wire.ScheduleFiring{
-		MessageID: row.MessageID.String(), TransactionID: *row.TransactionID, ScheduledAt: row.DeliverAt.UTC(),
-	}}, nil
+	return &typedReply[wire.ScheduleFiring]{firingOf(row)}, nil
 }
 
 func (h *scheduleHandler) delete(ctx context.Context, in *SchedulePath) (*typedReply[wire.ScheduleDeletion], error) {
@@ -163,6 +153,30 @@ func (h *scheduleHandler) cronTimes(ctx context.Context, in *cronTimesInput) (*t
 		return q.CronTimes(ctx, in.Cron, codec.NilIfEmpty(in.Timezone))
 	})
 	return &typedReply[wire.CronTimes]{wire.CronTimes{Next: allInUTC(times)}}, err
+}
+
+func firingOf(row db.TimerResultRow) wire.ScheduleFiring {
+	return wire.ScheduleFiring{MessageID: row.MessageID.String(), TransactionID: *row.TransactionID, ScheduledAt: row.DeliverAt.UTC()}
+}
+
+// renderSchedule appends the payload itself, which an encoder would reformat.
+func renderSchedule(keys encryption.Cipher, row db.ScheduleRow) ([]byte, error) {
+	var out bytes.Buffer
+	schedule, err := scheduleOf(row)
+	if err == nil {
+		err = writeJSON(&out, schedule)
+	}
+	body := append(bytes.TrimSuffix(out.Bytes(), []byte("}\n")), `,"payload":`...)
+	return append(codec.AppendData(body, keys.Decrypt(string(row.Payload))), '}'), err
+}
+
+func schedulePageOf(rows []db.ScheduleRow) (page wire.SchedulePage, err error) {
+	page.Schedules = make([]wire.PeriodicSchedule, len(rows))
+	for i := 0; i < len(rows) && err == nil; i++ {
+		page.Schedules[i], err = scheduleOf(rows[i])
+		page.Next = codec.Deref(rows[i].NextPage)
+	}
+	return page, err
 }
 
 // scheduleOf converts a row, without its payload.

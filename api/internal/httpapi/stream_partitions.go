@@ -62,7 +62,11 @@ func (h *streamQueryHandler) listPartitions(ctx context.Context, in *listStreamP
 		rows, page.NextAfter = rows[:in.Limit], new(rows[in.Limit-1].PartitionID.String())
 	}
 	for _, r := range rows {
-		page.Rows = append(page.Rows, wire.StreamPartition{PartitionID: r.PartitionID.String(), Queue: r.Queue, Partition: r.Partition, StateKeys: r.StateKeys})
+		page.Rows = append(page.Rows, streamPartitionOf(r))
 	}
 	return &listStreamPartitionsOutput{page}, nil
+}
+
+func streamPartitionOf(r db.StreamPartitionRow) wire.StreamPartition {
+	return wire.StreamPartition{PartitionID: r.PartitionID.String(), Queue: r.Queue, Partition: r.Partition, StateKeys: r.StateKeys}
 }

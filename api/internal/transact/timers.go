@@ -31,7 +31,7 @@ func (c *Committer) ApplyTimers(ctx context.Context, t *Timers, tenant uuid.UUID
 	}
 	results := make([]wire.TimerResult, len(rows))
 	for i, row := range rows {
-		results[i] = timerResult(row, t.operations[i].Partition)
+		results[i] = TimerResult(row, t.operations[i].Partition)
 	}
 	return results, err
 }
@@ -101,7 +101,8 @@ func (t *Timers) rejectEncrypted(err error, firstGroup int) error {
 	return err
 }
 
-func timerResult(row db.TimerResultRow, partition string) wire.TimerResult {
+// TimerResult converts the result of an operation on a timer of the partition.
+func TimerResult(row db.TimerResultRow, partition string) wire.TimerResult {
 	result := wire.TimerResult{OK: row.Status != "absent", Status: row.Status, Queue: row.Queue, TimerKey: row.TimerKey, Txn: row.TransactionID}
 	if row.MessageID != nil && row.DeliverAt != nil {
 		result.MessageID, result.DeliverAt = row.MessageID.String(), row.DeliverAt.UTC().Format(codec.TimeLayout)

@@ -77,7 +77,7 @@ func (t *Transaction) applyStateRow(row db.TransactionResultRow) error {
 			return errBadResults
 		}
 		op := t.timers.operations[row.Item]
-		return t.addStateResult(row.Kind, int(row.Item), timerResult(db.TimerResultRow{
+		return t.addStateResult(row.Kind, int(row.Item), TimerResult(db.TimerResultRow{
 			Status: *row.TimerStatus, Queue: op.Queue, TimerKey: op.Key,
 			TransactionID: row.TransactionID, MessageID: row.MessageID, DeliverAt: row.DeliverAt,
 		}, op.Partition))

@@ -2,9 +2,7 @@ package client
 
 import (
 	"context"
-	"fmt"
 	"net/http"
-	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
 	"regent.local/regent/api/wire"
@@ -71,36 +69,19 @@ func (c *SQL) Job(ctx context.Context, action JobAction, reference, group string
 		}
 		return err
 	})
-	job := wire.Job{
-		Reference: row.Reference, State: row.State, Queue: row.Queue, Partition: row.Partition, TransactionID: row.TransactionID,
-		PartitionID: optionalText(row.PartitionID), Offset: row.Offset, ConsumerGroup: row.ConsumerGroup, Attempts: row.Attempts,
-		LastError: row.LastError, Worker: row.Worker, Limited: row.Limited, DeadLetterID: optionalText(row.DeadLetterID), Output: row.Output,
-		RunAt: inMilliseconds(row.RunAt), StartedAt: inMilliseconds(row.StartedAt), FinishedAt: inMilliseconds(row.FinishedAt), ReplacedBy: row.ReplacedBy,
-		Progress: row.Progress, ExpiresAt: inMilliseconds(row.ExpiresAt), Expired: row.Expired,
+	if err != nil {
+		return wire.Job{}, err
 	}
+	job, err := fromRow[wire.Job](row)
 	if err != nil || action != JobStatus || !job.Waits() {
 		return job, err
 	}
 	err = c.Run(ctx, RetryIdempotent, func() error {
 		rows, err := c.Queries.ExplainJob(ctx, db.ExplainJobParams{Reference: job.Reference, ConsumerGroup: args.ConsumerGroup})
 		if len(rows) > 0 {
-			job.Why = &wire.JobWait{Cause: rows[0].Cause, Text: rows[0].Explanation, Until: inMilliseconds(rows[0].WaitsUntil), BlockedBy: rows[0].BlockedBy}
+			job.Why, err = fromRow[*wire.JobWait](rows[0])
 		}
 		return err
 	})
 	return job, err
-}
-
-func inMilliseconds(at *time.Time) *time.Time {
-	if at == nil {
-		return nil
-	}
-	return new(at.UTC().Truncate(time.Millisecond))
-}
-
-func optionalText[T fmt.Stringer](value *T) *string {
-	if value == nil {
-		return nil
-	}
-	return new((*value).String())
 }

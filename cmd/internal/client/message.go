@@ -9,9 +9,6 @@ import (
 	"regent.local/regent/cmd/internal/term"
 )
 
-// milliLayout is how the browsing routes write a time.
-const milliLayout = "2006-01-02T15:04:05.000Z"
-
 // BrowsedMessage is a message returned by the list and show routes.
 type BrowsedMessage struct {
 	Queue          string          `json:"queue"`

@@ -258,6 +258,22 @@ func document(ctx context.Context, run runFunc, policy RetryPolicy, call func() 
 	return text, err
 }
 
+// fromRow converts a row as the routes do.
+func fromRow[T any](row any) (response T, err error) {
+	if err := api.DecodeRow(row, &response); err != nil {
+		return response, term.WithCode(term.ExitServer, fmt.Errorf("read result: %w", err))
+	}
+	return response, nil
+}
+
+func fromRows[T, Row any](rows []Row) (responses []T, err error) {
+	responses = make([]T, len(rows))
+	for i := 0; i < len(rows) && err == nil; i++ {
+		responses[i], err = fromRow[T](rows[i])
+	}
+	return responses, err
+}
+
 // Queues implements Client.
 func (c *SQL) Queues(ctx context.Context) (json.RawMessage, error) {
 	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListQueues(ctx, OwnTenant(), false) })

@@ -27,7 +27,6 @@ func (c *SQL) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset
 	for i := range rows {
 		ids[i] = rows[i].ID
 	}
-	letters := sqlLetters(rows)
 	headers, err := c.readHeaders(ctx, func() ([]json.RawMessage, error) { return c.Queries.DeadLetterHeaders(ctx, OwnTenant(), ids) })
 	if err != nil {
 		return nil, err
@@ -40,24 +39,11 @@ func (c *SQL) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset
 	if err != nil {
 		return nil, fmt.Errorf("read stack traces: %w", err)
 	}
+	letters, err := fromRows[DeadLetter](rows)
 	for i := range letters {
 		letters[i].Headers, letters[i].Stack = headers[i], stacks[i]
 	}
-	return letters, nil
-}
-
-func sqlLetters(rows []db.DeadLetterRow) []DeadLetter {
-	letters := make([]DeadLetter, len(rows))
-	for i, r := range rows {
-		letters[i] = DeadLetter{ID: r.ID.String(), TransactionID: r.TransactionID, PartitionID: r.PartitionID.String(), Queue: r.Queue, Partition: r.Partition,
-			ConsumerGroup: r.ConsumerGroup, ErrorMessage: r.Error, RetryCount: int(r.RetryCount), FailedAt: r.FailedAt.UTC(), Data: json.RawMessage("null")}
-		if r.Payload != nil && json.Valid([]byte(*r.Payload)) {
-			letters[i].Data = json.RawMessage(*r.Payload)
-		} else if r.Payload != nil {
-			letters[i].Data = JSONText(*r.Payload)
-		}
-	}
-	return letters
+	return letters, err
 }
 
 func searchParams(f DeadLetterFilter) db.SearchDeadLettersParams {
@@ -75,10 +61,14 @@ func (c *SQL) MatchingDeadLetters(ctx context.Context, f DeadLetterFilter) ([]De
 			rows, err = c.Queries.SearchDeadLetters(ctx, arg)
 			return err
 		})
+		if err != nil {
+			return nil, false, err
+		}
 		if len(rows) == MaxPage {
 			arg.AfterFailedAt, arg.AfterID = &rows[MaxPage-1].FailedAt, &rows[MaxPage-1].ID
 		}
-		return sqlLetters(rows), len(rows) < MaxPage, err
+		letters, err := fromRows[DeadLetter](rows)
+		return letters, len(rows) < MaxPage, err
 	})
 }
 
@@ -132,12 +122,7 @@ func (c *SQL) Replay(ctx context.Context, id string, o ReplayOptions) (ReplayRes
 	if err != nil {
 		return ReplayResult{}, fmt.Errorf("replay %s: %w", id, err)
 	}
-	return sqlOutcome(row), nil
-}
-
-func sqlOutcome(r db.ReplayRow) ReplayResult {
-	return ReplayResult{DlqID: r.DlqID.String(), Result: r.Result, Queue: r.Queue, Partition: r.Partition, ConsumerGroup: r.ConsumerGroup,
-		TransactionID: r.TransactionID, FailedAt: r.FailedAt.UTC(), Offset: r.Offset, Error: Deref(r.Error)}
+	return fromRow[ReplayResult](row)
 }
 
 // Redrive runs one transaction per step. Dead letters that a step found locked are replayed
@@ -170,7 +155,10 @@ func (c *SQL) Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions,
 func (c *SQL) replayBusy(ctx context.Context, rows []db.ReplayRow, onlyGroup bool) ([]ReplayResult, error) {
 	done := make([]ReplayResult, 0, len(rows))
 	for _, r := range rows {
-		o := sqlOutcome(r)
+		o, err := fromRow[ReplayResult](r)
+		if err != nil {
+			return done, err
+		}
 		if o.Result == "busy" {
 			alone, err := c.Replay(ctx, o.DlqID, ReplayOptions{OnlyGroup: onlyGroup})
 			if err != nil {

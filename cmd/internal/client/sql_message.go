@@ -28,9 +28,11 @@ func (c *SQL) Messages(ctx context.Context, r BrowseRequest) ([]BrowsedMessage, 
 // browsed converts rows and adds their headers.
 func (c *SQL) browsed(ctx context.Context, rows []db.MessageRow) ([]BrowsedMessage, error) {
 	arg := db.MessageHeadersParams{TenantID: OwnTenant()}
-	messages := make([]BrowsedMessage, len(rows))
-	for i, r := range rows {
-		messages[i] = sqlBrowsed(&r)
+	messages, err := fromRows[BrowsedMessage](rows)
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range rows {
 		arg.PartitionIds, arg.Offsets, arg.MessageIds = append(arg.PartitionIds, r.PartitionID), append(arg.Offsets, r.Offset), append(arg.MessageIds, r.ID)
 	}
 	headers, err := c.readHeaders(ctx, func() ([]json.RawMessage, error) { return c.Queries.MessageHeaders(ctx, arg) })
@@ -38,20 +40,6 @@ func (c *SQL) browsed(ctx context.Context, rows []db.MessageRow) ([]BrowsedMessa
 		messages[i].Headers = headers[i]
 	}
 	return messages, err
-}
-
-func sqlBrowsed(r *db.MessageRow) BrowsedMessage {
-	m := BrowsedMessage{Queue: r.Queue, Partition: r.Partition, PartitionID: r.PartitionID.String(), Status: r.Status, CreatedAt: r.CreatedAt.UTC().Format(milliLayout),
-		State: r.State, TraceID: r.TraceID, ProducerSub: r.ProducerSub}
-	if r.LeaseExpiresAt != nil {
-		at := r.LeaseExpiresAt.UTC().Format(milliLayout)
-		m.LeaseExpiresAt = &at
-	}
-	if m.Data = json.RawMessage("null"); r.Payload != nil && json.Valid([]byte(*r.Payload)) {
-		id := r.ID.String()
-		m.ID, m.TransactionID, m.Data = &id, &r.TransactionID, json.RawMessage(*r.Payload)
-	}
-	return m
 }
 
 // Message implements Client.
@@ -72,9 +60,10 @@ func (c *SQL) Message(ctx context.Context, a MessageAddress) (BrowsedMessage, er
 		return BrowsedMessage{}, a.errNoMessage()
 	}
 	messages, err := c.browsed(ctx, rows[:1])
-	m := messages[0]
-	m.ErrorMessage, m.RetryCount, m.ConsumerGroups = rows[0].Error, rows[0].RetryCount, rows[0].Groups
-	return m, err
+	if err != nil {
+		return BrowsedMessage{}, err
+	}
+	return messages[0], nil
 }
 
 // DeleteMessage implements Client.
@@ -111,5 +100,5 @@ func (c *SQL) RetryMessage(ctx context.Context, a MessageAddress, onlyGroup bool
 	case len(rows) == 0:
 		return ReplayResult{Result: "gone"}, nil
 	}
-	return sqlOutcome(rows[0]), nil
+	return fromRow[ReplayResult](rows[0])
 }

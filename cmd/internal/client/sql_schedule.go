@@ -46,42 +46,36 @@ func (c *SQL) changeSchedule(ctx context.Context, what string, call func() (db.S
 	if err != nil {
 		return wire.PeriodicSchedule{}, fmt.Errorf("%s: %w", what, err)
 	}
-	return scheduleOf(row)
+	return fromRow[wire.PeriodicSchedule](row)
 }
 
 // Schedule implements Client.
 func (c *SQL) Schedule(ctx context.Context, queue, name string) (*wire.PeriodicSchedule, error) {
-	page, err := c.readSchedules(ctx, "show schedule", func() ([]db.ScheduleRow, error) {
-		return c.Queries.GetSchedule(ctx, db.GetScheduleParams{Queue: queue, Name: name})
+	var rows []db.ScheduleRow
+	err := c.Run(ctx, RetryIdempotent, func() (err error) {
+		rows, err = c.Queries.GetSchedule(ctx, db.GetScheduleParams{Queue: queue, Name: name})
+		return err
 	})
-	if len(page.Schedules) == 0 {
-		return nil, err
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("show schedule: %w", err)
+	case len(rows) == 0:
+		return nil, nil
 	}
-	return &page.Schedules[0], err
+	return fromRow[*wire.PeriodicSchedule](rows[0])
 }
 
 // Schedules implements Client.
 func (c *SQL) Schedules(ctx context.Context, queue, after string, limit int) (wire.SchedulePage, error) {
-	return c.readSchedules(ctx, "list schedules", func() ([]db.ScheduleRow, error) {
-		return c.Queries.ListSchedules(ctx, db.ListSchedulesParams{Queue: queue, After: after, MaxRows: int32(limit)})
-	})
-}
-
-func (c *SQL) readSchedules(ctx context.Context, what string, call func() ([]db.ScheduleRow, error)) (page wire.SchedulePage, err error) {
 	var rows []db.ScheduleRow
-	err = c.Run(ctx, RetryIdempotent, func() (err error) {
-		rows, err = call()
+	err := c.Run(ctx, RetryIdempotent, func() (err error) {
+		rows, err = c.Queries.ListSchedules(ctx, db.ListSchedulesParams{Queue: queue, After: after, MaxRows: int32(limit)})
 		return err
 	})
 	if err != nil {
-		return page, fmt.Errorf("%s: %w", what, err)
+		return wire.SchedulePage{}, fmt.Errorf("list schedules: %w", err)
 	}
-	page.Schedules = make([]wire.PeriodicSchedule, len(rows))
-	for i := 0; i < len(rows) && err == nil; i++ {
-		page.Schedules[i], err = scheduleOf(rows[i])
-		page.Next = Deref(rows[i].NextPage)
-	}
-	return page, err
+	return fromRow[wire.SchedulePage](rows)
 }
 
 // FireScheduleNow implements Client.
@@ -94,7 +88,7 @@ func (c *SQL) FireScheduleNow(ctx context.Context, queue, name string) (wire.Sch
 	if err != nil {
 		return wire.ScheduleFiring{}, fmt.Errorf("fire schedule: %w", err)
 	}
-	return wire.ScheduleFiring{MessageID: row.MessageID.String(), TransactionID: *row.TransactionID, ScheduledAt: row.DeliverAt.UTC()}, nil
+	return fromRow[wire.ScheduleFiring](row)
 }
 
 // RemoveSchedule implements Client.
@@ -122,27 +116,4 @@ func (c *SQL) CronTimes(ctx context.Context, cron, timezone string) (times []tim
 		times[i] = times[i].UTC()
 	}
 	return times, nil
-}
-
-// scheduleOf converts a row, with its times as the schedule routes return them.
-func scheduleOf(r db.ScheduleRow) (s wire.PeriodicSchedule, err error) {
-	s = wire.PeriodicSchedule{
-		Status: Deref(r.Status), Queue: r.Queue, Name: r.Name, Cron: r.Cron, Timezone: r.Timezone, Partition: r.Partition,
-		CatchUp: r.CatchUp, Paused: r.Paused, Next: r.Next, LastFiredAt: r.LastFiredAt, LastMissedAt: r.LastMissedAt,
-		LastError: r.LastError, Encrypted: r.Encrypted, ProducerSub: r.ProducerSub, CreatedAt: r.CreatedAt, UpdatedAt: r.UpdatedAt,
-		Warnings: r.Warnings, Payload: r.Payload,
-	}
-	times := []*time.Time{s.LastFiredAt, s.LastMissedAt, &s.CreatedAt, &s.UpdatedAt}
-	for i := range s.Next {
-		times = append(times, &s.Next[i])
-	}
-	for _, at := range times {
-		if at != nil {
-			*at = at.UTC().Truncate(time.Millisecond)
-		}
-	}
-	if r.Headers != nil {
-		err = json.Unmarshal(r.Headers, &s.Headers)
-	}
-	return s, err
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"time"
 
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
@@ -38,12 +37,11 @@ func (c *SQL) applyTimer(ctx context.Context, verb, partition string, call func(
 	if err != nil {
 		return TimerResult{}, fmt.Errorf("%s timer: %w", verb, err)
 	}
-	result := TimerResult{OK: row.Status != "absent", Status: row.Status, Queue: row.Queue, TimerKey: row.TimerKey, Txn: row.TransactionID}
+	result, err := fromRow[TimerResult](row)
 	if row.MessageID != nil && row.DeliverAt != nil {
-		result.MessageID, result.DeliverAt = row.MessageID.String(), timerTime(*row.DeliverAt)
 		result.Reference = wire.Reference(row.Queue, partition, Deref(row.TransactionID), wire.NotBefore(*row.DeliverAt))
 	}
-	return result, nil
+	return result, err
 }
 
 // Timer implements Client.
@@ -55,7 +53,7 @@ func (c *SQL) Timer(ctx context.Context, queue, key string) (*Timer, error) {
 		}
 		return c.Queries.GetTimer(ctx, db.GetTimerParams{Queue: queue, TimerKey: key})
 	})
-	if len(found) == 0 {
+	if err != nil || len(found) == 0 {
 		return nil, err
 	}
 	if found[0].Headers, err = decodeHeaders(headers); err != nil {
@@ -80,16 +78,9 @@ func (c *SQL) readTimers(ctx context.Context, what string, call func() ([]db.Tim
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", what, err)
 	}
-	timers := make([]Timer, len(rows))
-	for i, r := range rows {
-		timers[i] = Timer{
-			Queue: r.Queue, Key: r.TimerKey, Partition: r.Partition, TransactionID: r.TransactionID, MessageID: r.MessageID.String(),
-			Encrypted: r.Encrypted, ProducerSub: r.ProducerSub, Attempts: r.Attempts, LastError: r.LastError, Data: r.Payload,
-			DeliverAt: timerTime(r.DeliverAt), CreatedAt: timerTime(r.CreatedAt), UpdatedAt: timerTime(r.UpdatedAt),
-		}
+	timers, err := fromRows[Timer](rows)
+	for i := range timers {
+		timers[i].Data = rows[i].Payload
 	}
-	return timers, nil
+	return timers, err
 }
-
-// timerTime formats a time as the timer routes do.
-func timerTime(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000000Z") }

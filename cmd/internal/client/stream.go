@@ -50,8 +50,5 @@ func (c *SQL) StreamPartitions(ctx context.Context, r StreamPartitionsRequest) (
 	if err != nil {
 		return nil, fmt.Errorf("list the partitions of %q: %w", r.Query, err)
 	}
-	for _, p := range rows {
-		partitions = append(partitions, wire.StreamPartition{PartitionID: p.PartitionID.String(), Queue: p.Queue, Partition: p.Partition, StateKeys: p.StateKeys})
-	}
-	return partitions, nil
+	return fromRows[wire.StreamPartition](rows)
 }
