@@ -24,11 +24,11 @@ func TestGuidesShowEveryOption(t *testing.T) {
 		outcomes            []string
 	}{
 		{
-			"python", "python/regent/_task_options.py", `(?s)class TaskOptions\(.*?\n\n\n`, `(?m)^    (\w+): `, "=",
+			"python", "python/regent/_tasks/_options.py", `(?s)class TaskOptions\(.*?\n\n\n`, `(?m)^    (\w+): `, "=",
 			[]string{"raise DeadLetter(", "raise RetryAfter(", "raise Postpone(", "raise RuntimeError(", "raise JobCanceled", "    return "},
 		},
 		{
-			"ts", "ts/src/task-options.ts", `(?s)interface TaskOptions<.*?\n}`, `(?m)(?:^  |[,|] ')(\w+)(?:\?:|'[ >])`, ":",
+			"ts", "ts/src/tasks/options.ts", `(?s)interface TaskOptions<.*?\n}`, `(?m)(?:^  |[,|] ')(\w+)(?:\?:|'[ >])`, ":",
 			[]string{"throw new DeadLetter(", "throw new RetryAfter(", "throw new Postpone(", "throw new Error(", "throwIfAborted()", "  return "},
 		},
 		{

@@ -23,7 +23,7 @@ func TestClientsHaveTheSameLeaseStates(t *testing.T) {
 	for _, kind := range []string{"lease", "call", "acks", "hold"} {
 		inGo := states("go/worker_states.go", `const \(\s+`+kind+`[^)]*`, `\t`+kind+`(\w+)`)
 		require.NotEmpty(t, inGo, kind)
-		require.Equal(t, inGo, states("ts/src/lease.ts", `(?i)`+kind+`_?states? = .*`, `'(\w+)'`), kind)
-		require.Equal(t, inGo, states("python/regent/_lease.py", `(?i)`+kind+`state = .*`, `"(\w+)"`), kind)
+		require.Equal(t, inGo, states("ts/src/worker/lease.ts", `(?i)`+kind+`_?states? = .*`, `'(\w+)'`), kind)
+		require.Equal(t, inGo, states("python/regent/_worker/_lease.py", `(?i)`+kind+`state = .*`, `"(\w+)"`), kind)
 	}
 }

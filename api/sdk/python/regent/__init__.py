@@ -10,41 +10,43 @@ import threading
 from collections.abc import Callable, Sequence
 from typing import Any, Literal, Self, Unpack, overload
 
-from . import _fork, _http, _jobs, _output, _shared_push, _steps, _transaction
-from ._abandon import HandlersAbandoned
+from . import _stored_names, _transaction
+from ._core import _fork, _http, _steps
+from ._operations import _jobs, _output, _shared_push
+from ._worker._abandon import HandlersAbandoned
 from ._async_client import AsyncRegent
 from ._batcher import Batcher
-from ._bytes import encode_bytes, key_bytes, value_bytes
-from ._http import check
-from ._calls import Calls
-from ._console import console_asgi, console_wsgi
-from ._current_job import CurrentJob, current_job
-from ._embed import URL, ChildTransport, ClientOptions
-from ._jobs import job_reference
-from ._kv import KV, AsyncKV, Entry, WriteResult
-from ._middleware import Delivery, HandlerMiddleware, Middleware, Outgoing, PushMiddleware
-from ._options import ConsumeOptions, Options, WorkOptions
-from ._outbox import push_in_transaction, push_in_transaction_async
-from ._outcome import HandlerTimeout, JobCanceled, Postpone, RetryAfter
-from ._periodic import AsyncSchedules, Schedules
-from ._queues import AsyncGroup, AsyncQueue, Group, Queue
+from ._operations._bytes import encode_bytes, key_bytes, value_bytes
+from ._core._http import check
+from ._worker._calls import Calls
+from ._embedding._console import console_asgi, console_wsgi
+from ._worker._current_job import CurrentJob, current_job
+from ._embedding._embed import URL, ChildTransport, ClientOptions
+from ._operations._jobs import job_reference
+from ._operations._kv import KV, AsyncKV, Entry, WriteResult
+from ._core._middleware import Delivery, HandlerMiddleware, Middleware, Outgoing, PushMiddleware
+from ._worker._options import ConsumeOptions, Options, WorkOptions
+from ._sql._outbox import push_in_transaction, push_in_transaction_async
+from ._core._outcome import HandlerTimeout, JobCanceled, Postpone, RetryAfter
+from ._operations._periodic import AsyncSchedules, Schedules
+from ._operations._queues import AsyncGroup, AsyncQueue, Group, Queue
 from ._registry import AsyncWorker, Worker, add_all
-from ._statements import Pushed, Scheduled
+from ._sql._statements import Pushed, Scheduled
 from ._stream_loop import AsyncStream, Stream
 from ._streams import Cycle
-from ._supervisor import StopForced
-from ._task import BaseTask, PreparedJob, define
-from ._task_decorators import ArgumentTaskDecorator, TaskDecorator
-from ._task_failure import Failure
-from ._task_job import AsyncJobHandle, JobFailed, JobHandle, JobStatus, NoOutput
-from ._task_kinds import ArgumentTask, AsyncArgumentTask, AsyncTask, Task
-from ._task_options import TaskOptions
-from ._threads import BlockingWorker
-from ._timers import AsyncTimers, Timers
+from ._supervisor._supervisor import StopForced
+from ._tasks._task import BaseTask, PreparedJob, define
+from ._tasks._decorators import ArgumentTaskDecorator, TaskDecorator
+from ._worker._task_failure import Failure
+from ._tasks._job import AsyncJobHandle, JobFailed, JobHandle, JobStatus, NoOutput
+from ._tasks._kinds import ArgumentTask, AsyncArgumentTask, AsyncTask, Task
+from ._tasks._options import TaskOptions
+from ._worker._threads import BlockingWorker
+from ._operations._timers import AsyncTimers, Timers
 from ._transaction import Transaction
-from ._types import DeadLetter, ErrorHook, Handler, Item, LeaseLost, Message, Priority, RegentError, RolledBack
-from ._within import AsyncDatabaseTransaction, DatabaseTransaction, within, within_async
-from ._worker import canceled, job_canceled
+from ._core._types import DeadLetter, ErrorHook, Handler, Item, LeaseLost, Message, Priority, RegentError, RolledBack
+from ._sql._within import AsyncDatabaseTransaction, DatabaseTransaction, within, within_async
+from ._worker._worker import canceled, job_canceled
 from .rest.models.configure_options import ConfigureOptions
 from .rest.models.job import Job
 from .rest.models.popped_message import PoppedMessage

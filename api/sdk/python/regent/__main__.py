@@ -7,11 +7,11 @@ import importlib
 import sys
 from typing import Any
 
-from . import _processes
-from ._abandon import HandlersAbandoned
-from ._lifetime import Lifetime
 from ._registry import AsyncWorker, Worker, add_all
-from ._supervisor import StopForced
+from ._supervisor import _processes
+from ._supervisor._supervisor import StopForced
+from ._worker._abandon import HandlersAbandoned
+from ._worker._lifetime import Lifetime
 
 
 def main() -> int:

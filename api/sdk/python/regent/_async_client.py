@@ -5,25 +5,27 @@ import os
 from collections.abc import Callable, Sequence
 from typing import Any, Literal, Self, Unpack, overload
 
-from . import _fork, _http, _jobs, _output, _shared_push, _steps, _transaction
-from ._calls import Calls
-from ._current_job import current_job
-from ._embed import URL, ChildTransport, ClientOptions
-from ._kv import AsyncKV
-from ._middleware import HandlerMiddleware, Middleware, PushMiddleware
-from ._options import ConsumeOptions, Options, WorkOptions
-from ._periodic import AsyncSchedules
-from ._queues import AsyncQueue
+from . import _transaction
+from ._core import _fork, _http, _steps
+from ._core._middleware import HandlerMiddleware, Middleware, PushMiddleware
+from ._core._types import ErrorHook, Handler, Item, Message
+from ._embedding._embed import URL, ChildTransport, ClientOptions
+from ._operations import _jobs, _output, _shared_push
+from ._operations._kv import AsyncKV
+from ._operations._periodic import AsyncSchedules
+from ._operations._queues import AsyncQueue
+from ._operations._timers import AsyncTimers
 from ._registry import AsyncWorker, add_all
+from ._sql._within import AsyncDatabaseTransaction
 from ._stream_loop import AsyncStream
-from ._task import BaseTask, define
-from ._task_decorators import AsyncArgumentTaskDecorator, AsyncTaskDecorator
-from ._task_kinds import AsyncArgumentTask, AsyncTask
-from ._task_options import TaskOptions
-from ._timers import AsyncTimers
-from ._types import ErrorHook, Handler, Item, Message
-from ._within import AsyncDatabaseTransaction
-from ._worker import Worker, canceled, job_canceled
+from ._tasks._decorators import AsyncArgumentTaskDecorator, AsyncTaskDecorator
+from ._tasks._kinds import AsyncArgumentTask, AsyncTask
+from ._tasks._options import TaskOptions
+from ._tasks._task import BaseTask, define
+from ._worker._calls import Calls
+from ._worker._current_job import current_job
+from ._worker._options import ConsumeOptions, Options, WorkOptions
+from ._worker._worker import Worker, canceled, job_canceled
 from .rest.models.push_result import PushResult
 
 

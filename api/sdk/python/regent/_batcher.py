@@ -2,14 +2,15 @@
 
 from typing import Self
 
-from . import _push, _steps
-from ._collector import Limits, Outcome, PerProcess
-from ._encoding import encode_json
-from ._headers import sending
-from ._items import encode_items
-from ._numbers import check_numbers
-from ._steps import Caller, Steps
-from ._types import Item, RegentError
+from ._core import _steps
+from ._core._encoding import encode_json
+from ._core._headers import sending
+from ._core._items import encode_items
+from ._core._numbers import check_numbers
+from ._core._steps import Caller, Steps
+from ._core._types import Item, RegentError
+from ._operations import _push
+from ._operations._collector import Limits, Outcome, PerProcess
 
 _MAX_BYTES = 4 << 20  # the size at which a batch is sent; it is far below the server's limit for a request
 

@@ -11,20 +11,21 @@ import threading
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, ClassVar, Literal, TypeVar, Unpack, overload
 
-from . import _definition, _django_slots
-from ._calls import Calls
-from ._encoding import encode_json
-from ._lifetime import Lifetime
-from ._options import HandleOptions, Options, WorkOptions, whole
-from ._periodic import set_request
-from ._queues import QUEUE_MODE
-from ._report import Reporter
-from ._slots import Slots
-from ._steps import Caller, Request, Steps
-from ._supervisor import AsyncSupervisor, BlockingSupervisor, Consumer, Declaration
-from ._task import BaseTask
-from ._task_handler import task_handler
-from ._types import Message, Priority
+from ._core._encoding import encode_json
+from ._core._steps import Caller, Request, Steps
+from ._core._types import Message, Priority
+from ._django_support import _django_slots
+from ._operations._periodic import set_request
+from ._operations._queues import QUEUE_MODE
+from ._supervisor._report import Reporter
+from ._supervisor._supervisor import AsyncSupervisor, BlockingSupervisor, Consumer, Declaration
+from ._tasks import _definition
+from ._tasks._handler import task_handler
+from ._tasks._task import BaseTask
+from ._worker._calls import Calls
+from ._worker._lifetime import Lifetime
+from ._worker._options import HandleOptions, Options, WorkOptions, whole
+from ._worker._slots import Slots
 
 H = TypeVar("H", bound=Callable[[Message[Any]], object])
 B = TypeVar("B", bound=Callable[[list[Message[Any]]], object])

@@ -6,16 +6,16 @@ from typing import Unpack
 import httpx
 
 from . import _streams
-from ._call import CallingWorker, Outcome, Result
-from ._calls import Calls
-from ._http import rejected
-from ._lease import Lease
-from ._options import LoopOptions, Options
-from ._steps import awaitable, blocking, run, run_async
+from ._core._http import rejected
+from ._core._steps import awaitable, blocking, run, run_async
+from ._core._types import RegentError, RolledBack
 from ._streams import Cycle, Query
-from ._threads import BlockingWorker
-from ._types import RegentError, RolledBack
-from ._worker import Worker
+from ._worker._call import CallingWorker, Outcome, Result
+from ._worker._calls import Calls
+from ._worker._lease import Lease
+from ._worker._options import LoopOptions, Options
+from ._worker._threads import BlockingWorker
+from ._worker._worker import Worker
 
 _PAUSE = 1  # how many seconds a batch is held after its state could not be read or committed, before it is released
 

@@ -7,14 +7,14 @@ from typing import Any
 
 import httpx
 
-from ._decode import decode_pop
-from ._headers import sending
-from ._items import encode_items
-from ._lease import Popped, error_text
-from ._numbers import check_numbers, parsed
-from ._options import default_name
-from ._steps import Caller, Request, Resource, Steps, members, segment
-from ._types import Item, Message, RegentError, RolledBack
+from ._core._decode import decode_pop
+from ._core._headers import sending
+from ._core._items import encode_items
+from ._core._numbers import check_numbers, parsed
+from ._core._steps import Caller, Request, Resource, Steps, members, segment
+from ._core._types import Item, Message, RegentError, RolledBack
+from ._worker._lease import Popped, error_text
+from ._worker._options import default_name
 from .rest.models.popped_message import PoppedMessage
 from .rest.models.stream_partition import StreamPartition
 

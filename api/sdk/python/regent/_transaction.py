@@ -4,14 +4,14 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Any, Self
 
-from ._encoding import to_text
-from ._headers import sending
-from ._items import encode_items, timer_headers
-from ._kv import expiry, numbers
-from ._own_ack import note_own_ack
-from ._steps import Caller, Request, Steps, members
-from ._timers import schedule_operation
-from ._types import Item, Message, Priority, RolledBack
+from ._core._encoding import to_text
+from ._core._headers import sending
+from ._core._items import encode_items, timer_headers
+from ._core._steps import Caller, Request, Steps, members
+from ._core._types import Item, Message, Priority, RolledBack
+from ._operations._kv import expiry, numbers
+from ._operations._timers import schedule_operation
+from ._worker._own_ack import note_own_ack
 from .rest.models.popped_message import PoppedMessage
 from .rest.models.transaction_result import TransactionResult
 

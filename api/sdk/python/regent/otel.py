@@ -12,8 +12,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from opentelemetry import context, metrics, propagate, trace
 from opentelemetry.propagators.textmap import TextMapPropagator
 
-from ._middleware import Delivery, HandlerMiddleware, Outgoing, PushMiddleware
-from ._outcome import Postpone
+from ._core._middleware import Delivery, HandlerMiddleware, Outgoing, PushMiddleware
+from ._core._outcome import Postpone
 
 __all__ = ["handler_middleware", "push_middleware"]
 

@@ -9,7 +9,7 @@ import logging
 from collections.abc import AsyncIterator, Iterator
 from typing import TYPE_CHECKING, Any
 
-from ._middleware import HandlerMiddleware
+from ._core._middleware import HandlerMiddleware
 
 if TYPE_CHECKING:
     from sqlalchemy.ext.asyncio import async_scoped_session

@@ -20,7 +20,7 @@ from consumers import URL, QuietTest, dead_letters, drain_with, eventually, quer
 from patience import SLOWDOWN
 
 from regent import AsyncRegent, HandlersAbandoned, Item, Message, Regent
-from regent._alone import process_gate
+from regent._worker._alone import process_gate
 from regent.testing import drain, drain_batch
 
 

@@ -14,7 +14,7 @@ import httpx
 from patience import PATIENCE, eventually
 
 from regent import AsyncRegent, Item, JobFailed, Regent
-from regent._own_ack import schedulers
+from regent._worker._own_ack import schedulers
 
 URL = os.environ["REGENT_URL"]
 
@@ -98,7 +98,7 @@ class Idle(unittest.TestCase):
 
         children, parents = self.task("child", echo), self.task("parent", parent)
         with (
-            mock.patch("regent._blocking_wait.STUCK_TIME", 0.1),
+            mock.patch("regent._tasks._blocking_wait.STUCK_TIME", 0.1),
             self.assertLogs("regent") as logs,
             self.working([children, parents], asynchronous=True),
             self.assertRaisesRegex(JobFailed, "wait blocks the event loop .* asyncio.to_thread"),

@@ -6,7 +6,7 @@ import unittest
 import httpx
 
 from regent import AsyncRegent, Item, Regent, RegentError, Transaction, job_reference
-from regent._reference import build_reference
+from regent._core._reference import build_reference
 
 URL = os.environ["REGENT_URL"]
 

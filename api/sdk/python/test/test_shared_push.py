@@ -64,7 +64,7 @@ class SharedPushes(unittest.IsolatedAsyncioTestCase):
             await asyncio.gather(*(push(first if n < 6 else second, n) for n in range(12)))
         self.assertEqual(seen, set(range(12)))
 
-    @mock.patch("regent._shared_push._CLOSE_WAIT", 600)
+    @mock.patch("regent._operations._shared_push._CLOSE_WAIT", 600)
     async def test_aclose_waits_for_pushes_that_have_begun(self) -> None:
         async with AsyncRegent(URL) as regent:
             pushes = [asyncio.create_task(regent.push(self.queue, Item(n))) for n in range(6)]
@@ -72,7 +72,7 @@ class SharedPushes(unittest.IsolatedAsyncioTestCase):
         await asyncio.gather(*pushes)
         self.assertEqual(self.stored(), list(range(6)))
 
-    @mock.patch("regent._shared_push._CLOSE_WAIT", 600)
+    @mock.patch("regent._operations._shared_push._CLOSE_WAIT", 600)
     def test_close_waits_for_the_push_of_another_thread(self) -> None:
         begun, closed = threading.Event(), threading.Event()
         regent = Regent(URL)
@@ -92,7 +92,7 @@ class SharedPushes(unittest.IsolatedAsyncioTestCase):
             push.result()
         self.assertEqual(self.stored(), [1])
 
-    @mock.patch("regent._shared_push._CLOSE_WAIT", 0.05)
+    @mock.patch("regent._operations._shared_push._CLOSE_WAIT", 0.05)
     async def test_aclose_gives_up_on_a_server_that_does_not_respond(self) -> None:
         with socket.create_server(("127.0.0.1", 0)) as silent:
             async with AsyncRegent(f"http://127.0.0.1:{silent.getsockname()[1]}", timeout=600) as regent:

@@ -166,7 +166,7 @@ class Slots(unittest.TestCase):
         children, parents = self.task("child", child), self.task("parent", parent)
         on_loop = self.task("blocking", blocking_parent)
         jobs = [parents.enqueue(n) for n in range(6)]
-        with mock.patch("regent._slots.STALL_TIME", math.inf), self.working(max_running=1):
+        with mock.patch("regent._worker._slots.STALL_TIME", math.inf), self.working(max_running=1):
             self.assertEqual([job.wait(PATIENCE) for job in jobs], list(range(6)))
             self.assertEqual(on_loop.enqueue(7).wait(PATIENCE), 7)
         self.assertEqual(self.meter.peak, 1)
@@ -175,9 +175,9 @@ class Slots(unittest.TestCase):
         holder, other = self.task("holder", self.hold), self.task("other", lambda n: n)
         for i in range(4):
             holder.enqueue(i)
-        with mock.patch("regent._slots.STALL_TIME", math.inf), self.working(max_running=2):
+        with mock.patch("regent._worker._slots.STALL_TIME", math.inf), self.working(max_running=2):
             eventually(lambda: self.meter.now == 2)
-            with self.assertLogs("regent") as logs, mock.patch("regent._slots.STALL_TIME", 0.1):
+            with self.assertLogs("regent") as logs, mock.patch("regent._worker._slots.STALL_TIME", 0.1):
                 self.assertEqual([job.wait(PATIENCE) for job in [other.enqueue(n) for n in (1, 2, 3)]], [1, 2, 3])
             [warning] = [line for line in logs.output if "slots of" in line]
             self.assertRegex(warning, r"all 2 slots .* by '.*\.holder' \(2\); the other tasks")
@@ -236,6 +236,6 @@ class Slots(unittest.TestCase):
                     stop.set()
                     await worker
 
-        with mock.patch("regent._slots.STALL_TIME", math.inf):
+        with mock.patch("regent._worker._slots.STALL_TIME", math.inf):
             self.assertEqual(asyncio.run(main()), [1, 2, 3, 4, 5])
         self.assertLessEqual(self.meter.peak, 2)

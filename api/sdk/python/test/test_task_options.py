@@ -19,7 +19,7 @@ from patience import PATIENCE, eventually
 from test_tasks import URL, Case, ignore
 
 from regent import AsyncRegent, JobFailed, Message, Postpone, Regent, RegentError, RetryAfter, current_job
-from regent._lease import Lease
+from regent._worker._lease import Lease
 from regent.testing import capture, drain, pushed
 
 
@@ -186,7 +186,7 @@ class Jobs(Case):
         def an_hour_later(lease: Lease, start: int, end: int) -> bool:
             sql = "UPDATE queen.log_cancellations SET expires_at = now() WHERE partition_id = %s"
             self.database.execute(sql, [lease.partition])
-            with mock.patch("regent._lease.time") as clock:
+            with mock.patch("regent._worker._lease.time") as clock:
                 clock.time.return_value, clock.monotonic.return_value = time.time() + 3601, time.monotonic() + 3601
                 return has_expired(lease, start, end)
 
@@ -207,7 +207,7 @@ class Many(Case):
         def task(text: str) -> None: ...
 
         self.intercept(respond)
-        self.enterContext(mock.patch.multiple("regent._task_bulk", _MAX_JOBS=3, _MAX_BYTES=100))
+        self.enterContext(mock.patch.multiple("regent._tasks._bulk", _MAX_JOBS=3, _MAX_BYTES=100))
         texts = [*"abcd", "x" * 200, *"ef"]
         jobs = task.enqueue_many(iter(texts))
         self.assertEqual((sizes, [m.value for m in pushed(self.regent, self.name)]), ([3, 1, 1, 2], texts))
@@ -312,7 +312,7 @@ class Progress(Case):
             current_job().set_progress(2)
 
         job = count.enqueue(None)
-        with mock.patch("regent._current_job._INTERVAL", 3600), self.working():
+        with mock.patch("regent._worker._current_job._INTERVAL", 3600), self.working():
             job.wait(PATIENCE)
         self.assertEqual(job.status().progress, 2)
 

@@ -243,7 +243,7 @@ class Definitions(Case):
         def task(_: int) -> None:
             stop.wait()
 
-        self.enterContext(mock.patch("regent._supervisor.REPORT_INTERVAL", 0.05))
+        self.enterContext(mock.patch("regent._supervisor._supervisor.REPORT_INTERVAL", 0.05))
         for module in "_supervisor", "_report":
             self.enterContext(mock.patch(f"regent.{module}.REMOVAL_TIME", PATIENCE))
         for run in work, work_async:
@@ -303,7 +303,7 @@ class Definitions(Case):
         task = self.regent.task(self.name)(ignore)
         for _ in range(2):
             task.enqueue(1)
-        with mock.patch("regent._definition._REPEAT_AFTER", 0):
+        with mock.patch("regent._tasks._definition._REPEAT_AFTER", 0):
             task.enqueue(1)
         self.assertEqual((len(sent), len(pushed(self.regent, self.name))), (2, 3))
 
@@ -487,7 +487,7 @@ class Jobs(Case):
         self.intercept(lambda request: failures.pop() if failures and "outputs" in request.url.path else None)
         task = self.regent.task(self.name)(lambda _, message: message.attempt)
         job = task.enqueue(1)
-        with mock.patch("regent._http.PUSH_TRIES", 2):
+        with mock.patch("regent._core._http.PUSH_TRIES", 2):
             drain(self.regent, task, on_error=ignore)
         self.assertEqual((job.wait(0), failures), (1, []))
 
@@ -565,7 +565,7 @@ class Transactions(Case):
                 self.assertEqual(job.status().state, "unknown")
                 self.assertRaisesRegex(TimeoutError, "may be open", job.wait, 0.05)
             self.assertEqual(job.wait(PATIENCE), "A")
-        with mock.patch("regent._enqueue._COMMIT_TIME", 0.01), self.database.transaction(force_rollback=True):
+        with mock.patch("regent._tasks._enqueue._COMMIT_TIME", 0.01), self.database.transaction(force_rollback=True):
             job = task.enqueue("b", within=self.database)
         self.assertRaisesRegex(JobFailed, "unknown.*rolled back", job.wait)
 

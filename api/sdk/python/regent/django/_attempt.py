@@ -9,15 +9,16 @@ from typing import Any
 
 from django.db import connections
 
-from .. import _outcome, _statements
-from .._encoding import encode_json
-from .._options import default_name
-from .._outcome import HandlerTimeout, JobCanceled, Postpone
-from .._output import output_members
-from .._task_failure import REPORTED, capture
-from .._task_handler import warn_of_output
-from .._task_job import capture_of
-from .._types import Message
+from .._core import _outcome
+from .._core._encoding import encode_json
+from .._core._outcome import HandlerTimeout, JobCanceled, Postpone
+from .._core._types import Message
+from .._operations._output import output_members
+from .._sql import _statements
+from .._tasks._handler import warn_of_output
+from .._tasks._job import capture_of
+from .._worker._options import default_name
+from .._worker._task_failure import REPORTED, capture
 from ._calls import Call, Record, task_of, task_result
 from ._client import regent
 from ._database import alias, execute

@@ -12,10 +12,10 @@ from django.core.exceptions import ImproperlyConfigured
 from django.db import connections
 from django.utils.module_loading import autodiscover_modules, import_string
 
-from .._enqueue import EnqueueOptions
-from .._jobs import fields_of, job_reference
-from .._task import PreparedJob
-from .._task_job import JobHandle
+from .._operations._jobs import fields_of, job_reference
+from .._tasks._enqueue import EnqueueOptions
+from .._tasks._job import JobHandle
+from .._tasks._task import PreparedJob
 from . import _result_ids, _results
 from ._attempt import save_metadata
 from ._calls import Call, Record, add_tasks_of_other_backends, declared, task_result

@@ -10,18 +10,20 @@ from django.db import DatabaseError, connections, transaction
 from django.db.transaction import TransactionManagementError
 from django.utils import timezone
 
-from .. import Regent, _jobs, _statements
-from .._django_database import Alias
-from .._embed import URL, ChildTransport
-from .._enqueue import JobOptions, NewJob
-from .._output import output_members
-from .._steps import Steps, run
-from .._task import define
-from .._task_decorators import E, WithPayload
-from .._task_job import JobHandle, JobStatus, capture_of
-from .._task_kinds import ArgumentTask, BlockingTask, Task
-from .._task_options import TaskOptions
-from .._types import Message, Priority, RegentError
+from .. import Regent
+from .._core._steps import Steps, run
+from .._core._types import Message, Priority, RegentError
+from .._django_support._django_database import Alias
+from .._embedding._embed import URL, ChildTransport
+from .._operations import _jobs
+from .._operations._output import output_members
+from .._sql import _statements
+from .._tasks._decorators import E, WithPayload
+from .._tasks._enqueue import JobOptions, NewJob
+from .._tasks._job import JobHandle, JobStatus, capture_of
+from .._tasks._kinds import ArgumentTask, BlockingTask, Task
+from .._tasks._options import TaskOptions
+from .._tasks._task import define
 from ..rest.models.job import Job
 from ..rest.types import Unset
 from ._database import alias, direct_alias, execute, in_test_case, in_transaction

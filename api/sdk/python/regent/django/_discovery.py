@@ -7,7 +7,7 @@ from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured
 from django.utils.module_loading import autodiscover_modules
 
-from .._task import BaseTask
+from .._tasks._task import BaseTask
 from ._client import regent
 
 

@@ -3,8 +3,8 @@
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, TypeVar, Unpack
 
-from .._task_job import JobHandle
-from .._task_options import TaskOptions
+from .._tasks._job import JobHandle
+from .._tasks._options import TaskOptions
 from ._backend import OPTIONS_ATTRIBUTE, Backend
 from ._queue_task import check_options
 

@@ -9,15 +9,15 @@ from typing import Any
 from django.conf import settings
 from django.utils.module_loading import import_string
 
-from .._encoding import encode_typed
-from .._enqueue import NewJob, check_key
-from .._payload_key import payload_key
-from .._task import check_task
-from .._task_arguments import Parameters, PayloadFunction
-from .._task_function import signature_of
-from .._task_options import KEY_OPTIONS
-from .._task_retries import retry_test
-from .._types import Message
+from .._core._encoding import encode_typed
+from .._core._types import Message
+from .._tasks._arguments import Parameters, PayloadFunction
+from .._tasks._enqueue import NewJob, check_key
+from .._tasks._function import signature_of
+from .._tasks._options import KEY_OPTIONS
+from .._tasks._payload_key import payload_key
+from .._tasks._task import check_task
+from .._worker._task_retries import retry_test
 from ._attempt import attempt
 from ._calls import Call, Record, find_task
 from ._client import DjangoTask, priority_of, regent

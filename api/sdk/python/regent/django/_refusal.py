@@ -7,9 +7,9 @@ from typing import Any
 
 from django.db import Error
 
-from .. import _statements
-from .._task_failure import REFUSAL_RETRY_MS, Refused, current_rollout, refusal_members
-from .._types import Message
+from .._core._types import Message
+from .._sql import _statements
+from .._worker._task_failure import REFUSAL_RETRY_MS, Refused, current_rollout, refusal_members
 from ._database import execute
 
 _REFUSE = """

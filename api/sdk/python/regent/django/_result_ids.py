@@ -13,7 +13,7 @@ import uuid
 import zlib
 from datetime import datetime
 
-from .._enqueue import GeneratedId
+from .._tasks._enqueue import GeneratedId
 
 _PARTITION = re.compile(r"(?!Default$)[\w~]{1,16}", re.ASCII)
 _ID = re.compile(r"(?=.{6,63}$)([!-~]+)-[0-9a-f]{4}(?:\.([\w~]{1,16}))?", re.ASCII)

@@ -2,12 +2,12 @@
 
 from typing import Any
 
-from .. import _statements
-from .._decoders import decoder
-from .._enqueue import timer_key
-from .._jobs import fields_of
-from .._statements import Operation
-from .._task_job import capture_of
+from .._core._decoders import decoder
+from .._operations._jobs import fields_of
+from .._sql import _statements
+from .._sql._statements import Operation
+from .._tasks._enqueue import timer_key
+from .._tasks._job import capture_of
 from ..rest.models.job import Job
 from ._calls import Call, Error, Record, task_of, task_result
 from ._client import regent

@@ -8,7 +8,7 @@ from django.core.management import CommandError
 from django.core.management.commands.migrate import Command as Migrate
 from django.db import connections
 
-from .._django_database import connection_string
+from .._django_support._django_database import connection_string
 from ._client import regent
 from ._database import alias, direct_alias
 

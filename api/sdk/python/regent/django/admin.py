@@ -8,7 +8,7 @@ from django.http import HttpResponse
 from django.urls import path, re_path
 from django.views.decorators.csrf import csrf_exempt
 
-from .._console import forward
+from .._embedding._console import forward
 from ._client import regent
 from .models import Console
 

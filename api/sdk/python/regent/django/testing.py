@@ -11,16 +11,16 @@ from typing import Any
 from asgiref.sync import async_to_sync
 from django.db import connections
 
-from .._current_job import CurrentJob, as_current_job
-from .._encoding import encode_json
-from .._middleware import Delivery
-from .._outcome import Postpone
-from .._output import leased_members, output_members
-from .._statements import _query, job, set_output
-from .._task import BaseTask
-from .._task_function import MISMATCH
-from .._task_handler import warn_of_output
-from .._types import DeadLetter, Message
+from .._core._encoding import encode_json
+from .._core._middleware import Delivery
+from .._core._outcome import Postpone
+from .._core._types import DeadLetter, Message
+from .._operations._output import leased_members, output_members
+from .._sql._statements import _query, job, set_output
+from .._tasks._function import MISMATCH
+from .._tasks._handler import warn_of_output
+from .._tasks._task import BaseTask
+from .._worker._current_job import CurrentJob, as_current_job
 from ..testing import message as new_message
 from ._client import regent
 from ._database import alias, execute

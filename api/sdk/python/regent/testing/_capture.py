@@ -11,12 +11,13 @@ from typing import Any, overload
 
 import httpx
 
-from .. import AsyncRegent, Regent, _django
-from .._call import current_cancellation
-from .._current_job import CurrentJob, as_current_job
-from .._fork import running_loop
-from .._middleware import Delivery
-from .._types import Message
+from .. import AsyncRegent, Regent
+from .._core._fork import running_loop
+from .._core._middleware import Delivery
+from .._core._types import Message
+from .._django_support import _django
+from .._worker._call import current_cancellation
+from .._worker._current_job import CurrentJob, as_current_job
 from ._captured_job import CapturedJob
 from ._memory import Memory
 from ._redirect import replacing

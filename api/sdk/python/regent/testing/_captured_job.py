@@ -5,14 +5,14 @@ import uuid
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from .._encoding import encode_json
-from .._enqueue import NewJob
-from .._items import Encoded, new_id
-from .._own_ack import CAPTURED_LEASE
-from .._payload_key import payload_key
-from .._reference import build_reference
-from .._task import BaseTask
-from .._types import Message
+from .._core._encoding import encode_json
+from .._core._items import Encoded, new_id
+from .._core._reference import build_reference
+from .._core._types import Message
+from .._tasks._enqueue import NewJob
+from .._tasks._payload_key import payload_key
+from .._tasks._task import BaseTask
+from .._worker._own_ack import CAPTURED_LEASE
 from ._message import message as new_message
 
 _Source = BaseTask[Any, Any]

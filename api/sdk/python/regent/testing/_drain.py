@@ -9,14 +9,15 @@ import time
 from collections.abc import Callable, Coroutine, Iterator
 from typing import Any, TypedDict, Unpack, cast, overload
 
-from .. import AsyncRegent, Regent, _jobs
-from .._middleware import Delivery
-from .._numbers import check_numbers
-from .._outcome import RetryAfter
-from .._reference import build_reference
-from .._steps import Request, Steps, run, run_async, segment
-from .._task import BaseTask
-from .._types import ErrorHook, Handler, Message
+from .. import AsyncRegent, Regent
+from .._core._middleware import Delivery
+from .._core._numbers import check_numbers
+from .._core._outcome import RetryAfter
+from .._core._reference import build_reference
+from .._core._steps import Request, Steps, run, run_async, segment
+from .._core._types import ErrorHook, Handler, Message
+from .._operations import _jobs
+from .._tasks._task import BaseTask
 from ..rest.models.popped_message import PoppedMessage
 
 _INTERVAL = 0.02  # how often the pending messages are counted, and how long a pop waits

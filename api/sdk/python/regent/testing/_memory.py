@@ -11,16 +11,16 @@ from typing import Any
 
 import httpx
 
-from .. import _jobs
-from .._encoding import encode_json
-from .._enqueue import Enqueued, NewJob, as_messages
-from .._headers import with_middleware
-from .._lease import Cancellation, error_text
-from .._outcome import Postpone
-from .._steps import drive
-from .._task import BaseTask
-from .._task_handler import warn_of_output
-from .._types import Message
+from .._core._encoding import encode_json
+from .._core._headers import with_middleware
+from .._core._outcome import Postpone
+from .._core._steps import drive
+from .._core._types import Message
+from .._operations import _jobs
+from .._tasks._enqueue import Enqueued, NewJob, as_messages
+from .._tasks._handler import warn_of_output
+from .._tasks._task import BaseTask
+from .._worker._lease import Cancellation, error_text
 from ..rest.models.job import Job
 from ._captured_job import CapturedJob, unique_key, unknown_status
 

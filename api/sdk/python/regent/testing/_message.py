@@ -6,10 +6,10 @@ from collections.abc import Mapping
 from datetime import UTC, datetime
 from typing import Any, TypeVar
 
-from .._encoding import encode_typed
-from .._items import copy_headers
-from .._numbers import check_numbers
-from .._types import Message
+from .._core._encoding import encode_typed
+from .._core._items import copy_headers
+from .._core._numbers import check_numbers
+from .._core._types import Message
 from ..rest.models.popped_message import PoppedMessage
 from ..rest.types import UNSET
 

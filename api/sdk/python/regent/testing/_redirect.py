@@ -6,10 +6,11 @@ from typing import Any
 
 import httpx
 
-from .. import AsyncRegent, Regent, _fork
-from .._embed import Borrowed, ChildTransport
-from .._steps import Checks
-from .._task_job import Capturing
+from .. import AsyncRegent, Regent
+from .._core import _fork
+from .._core._steps import Checks
+from .._embedding._embed import Borrowed, ChildTransport
+from .._tasks._job import Capturing
 
 
 @contextlib.contextmanager

@@ -9,8 +9,8 @@ import threading
 from typing import IO, Self, cast
 
 from .. import Regent
-from .._numbers import check_numbers
-from .._program import ADVICE, find_program
+from .._core._numbers import check_numbers
+from .._embedding._program import ADVICE, find_program
 
 _STOP_TIMEOUT = 60
 

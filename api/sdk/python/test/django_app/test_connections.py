@@ -70,7 +70,7 @@ class SlotsTest(ProjectTest):
         self.wait_for(lambda: self.count("started") + self.count("kept") == 2 or "PoolTimeout" in self.log())
 
         # The only slot stays held, so the last job needs the reserve.
-        program = "import regent._slots as s, django.core.management as m; s.STALL_TIME = 0.5"
+        program = "import regent._worker._slots as s, django.core.management as m; s.STALL_TIME = 0.5"
         self.start("manage.py", "shell", "-c", f"{program}; m.call_command('regent_worker', 'slow-0', 'slow-1')")
         self.wait_for(lambda: self.count("started") == 2 or "PoolTimeout" in self.log())
         self.sql("SELECT queen.enqueue_v1('slow-1', '0')")

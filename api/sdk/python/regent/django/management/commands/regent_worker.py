@@ -7,9 +7,10 @@ from django.core.exceptions import ImproperlyConfigured
 from django.core.management import BaseCommand, CommandError
 from django.db import connections
 
-from .... import HandlersAbandoned, _processes
-from ...._lifetime import Lifetime
+from .... import HandlersAbandoned
 from ...._registry import add_all
+from ...._supervisor import _processes
+from ...._worker._lifetime import Lifetime
 from ..._client import regent
 from ..._discovery import discover
 

@@ -22,7 +22,7 @@ from django.test import Client, SimpleTestCase, TestCase, TransactionTestCase, o
 from django.utils import timezone
 
 from regent import DeadLetter, NoOutput, RegentError
-from regent._django_database import connection_string
+from regent._django_support._django_database import connection_string
 from regent.django import Backend, enqueue_many, job_of, options, regent
 from regent.django.testing import run_tasks
 from regent.testing import capture
@@ -316,7 +316,7 @@ class Options(TestCase):
         results[1].refresh()
         self.assertEqual(results[1].return_value, results[0].id)
         self.assertFalse(job_of(tasks.export.enqueue(1)).duplicate)
-        with mock.patch("regent._task_bulk._MAX_JOBS", 1), self.assertRaisesRegex(TypeError, r"jobs\[2\]") as caught:
+        with mock.patch("regent._tasks._bulk._MAX_JOBS", 1), self.assertRaisesRegex(TypeError, r"jobs\[2\]") as caught:
             enqueue_many(echo, [(1,), (2,), "3"])
         self.assertEqual([echo.get_result(result.id).args for result in vars(caught.exception)["jobs"]], [[1]])
 

@@ -1,0 +1,1 @@
+"""What all other parts use: values, errors, encoding, requests and waits."""

@@ -1,0 +1,133 @@
+"""Requests, error responses and retry rules that the synchronous and asyncio clients share."""
+
+import contextlib
+import functools
+import json
+import math
+import random
+from collections.abc import Mapping
+from typing import Any, cast
+
+import httpx
+
+from ..rest.client import AuthenticatedClient, Client
+from ..rest.types import Response
+from ._fork import LIMITS
+from ._numbers import check_numbers
+from ._types import RegentError
+
+PUSH_TRIES = 8
+
+
+def attempt_limit(tries: int | None) -> int | None:
+    """Check the argument tries of a client, and return it as at least 1."""
+    check_numbers(tries=tries, unlimited=True)
+    return None if tries is None else max(tries, 1)
+
+
+def _timeout(timeout: float) -> httpx.Timeout:
+    if not isinstance(timeout, httpx.Timeout | tuple):
+        check_numbers(timeout=timeout, unlimited=True)
+    return httpx.Timeout(None if timeout == math.inf else timeout)
+
+
+def new_client(url: str, token: str | None, timeout: float) -> AuthenticatedClient:
+    """Return a client for the generated functions."""
+    arguments = {"limits": LIMITS}
+    if token:
+        return AuthenticatedClient(base_url=url, token=token, timeout=_timeout(timeout), httpx_args=arguments)
+    # The generated functions are annotated with AuthenticatedClient, but work with either class.
+    return cast(AuthenticatedClient, Client(base_url=url, timeout=_timeout(timeout), httpx_args=arguments))
+
+
+def settings(url: str, token: str | None, timeout: float) -> dict[str, Any]:
+    """Return the arguments with which that client would create an httpx client."""
+    headers = {"Authorization": f"Bearer {token}"} if token else {}
+    return {"base_url": url, "timeout": _timeout(timeout), "headers": headers}
+
+
+@functools.lru_cache(maxsize=1000)
+def absolute_url(base: httpx.URL, path: str) -> httpx.URL:
+    """Join them as httpx would for each request, which takes longer than all else in building one."""
+    return base.copy_with(raw_path=base.raw_path + httpx.URL(path).raw_path.lstrip(b"/"))
+
+
+def after_wait(timeout: httpx.Timeout, wait: float) -> httpx.Timeout:
+    """Return the timeout of a request that the server may hold for wait seconds."""
+    return timeout if timeout.read is None else httpx.Timeout(**timeout.as_dict() | {"read": timeout.read + wait})
+
+
+def missing_results(count: int, what: str) -> str:
+    return f"the response does not have results for {count} {what}"
+
+
+def results(response: httpx.Response, count: int, what: str, member: str | None = None) -> list[dict[str, Any]]:
+    """Return a result for each item of a request, or raise an error after which the request can be repeated."""
+    with contextlib.suppress(ValueError, TypeError, KeyError):
+        found = response.json()[member] if member else response.json()
+        if isinstance(found, list) and len(found) == count:
+            return found
+    raise httpx.RemoteProtocolError(missing_results(count, what))
+
+
+def check(response: Response[Any]) -> Any:
+    """Return the body of a successful response and raise RegentError for any other.
+
+    Use it with the generated functions: check(get_queue.sync_detailed("orders", client=regent.rest)).
+    """
+    if 200 <= response.status_code < 300:
+        return response.parsed
+    raise response_error(response.status_code, response.headers, response.content)
+
+
+def response_error(status: int, headers: Mapping[str, str], content: bytes) -> RegentError:
+    """Convert an error response to an exception."""
+    try:
+        body = json.loads(content)
+    except ValueError:
+        body = None
+    if not isinstance(body, dict):  # a proxy's page, or the items of a push that failed as a whole
+        body = {}
+    after = headers.get("Retry-After", "0")
+    return RegentError(
+        body.get("detail") or body.get("error") or httpx.codes.get_reason_phrase(status),
+        int(status),
+        body.get("code", ""),
+        bool(body.get("retryable", status in (429, 503))),
+        float(after) if after.isdigit() else 0,
+    )
+
+
+def raise_for_error_page(response: httpx.Response) -> None:
+    """Raise RegentError for a proxy's error page, which the generated code cannot parse."""
+    if response.status_code >= 400 and not response.headers.get("Content-Type", "").startswith("application/json"):
+        raise response_error(response.status_code, response.headers, b"")
+
+
+async def raise_for_error_page_async(response: httpx.Response) -> None:
+    raise_for_error_page(response)
+
+
+def transient(error: Exception) -> bool:
+    """Report whether an error is a connection error, a proxy's report of one, or retryable."""
+    if isinstance(error, RegentError):
+        return error.retryable or error.status in (408, 502, 504)
+    return not isinstance(error, httpx.UnsupportedProtocol)
+
+
+def rejected(error: Exception) -> bool:
+    """Report whether the server has refused the request itself, so that waiting cannot help."""
+    return isinstance(error, RegentError) and not transient(error) and error.status < 500
+
+
+def retry_delay(attempt: int, error: Exception) -> float:
+    """Return a delay that doubles from 0.1 to 10 seconds, with jitter, and honors Retry-After."""
+    limit = min(0.1 * (1 << min(attempt - 1, 7)), 10)
+    return max(random.uniform(limit / 2, limit), error.after if isinstance(error, RegentError) else 0)
+
+
+def reject_ignored_headers(response: httpx.Response) -> None:
+    """Raise RegentError if a write has reached an older server than the one that require_support asked."""
+    if 'unknown member "headers"' in response.headers.get("Regent-Warning", ""):
+        text = "the server does not support headers and has applied the request without them; upgrade all servers"
+        raise RegentError(text, 501, "unsupported")

@@ -1,0 +1,213 @@
+"""Runs one definition of an operation in both the synchronous and the asyncio client.
+
+An operation is a generator that yields requests and receives their decoded responses, or their errors.
+"""
+
+import asyncio
+import functools
+import json
+import time
+from collections.abc import Awaitable, Callable, Coroutine, Generator
+from dataclasses import dataclass, field
+from typing import Any, Concatenate, ParamSpec, Protocol, TypeVar, cast
+from urllib.parse import quote
+
+import httpx
+
+from ..rest.client import AuthenticatedClient
+from . import _http, _slashes
+from ._encoding import encode_json
+from ._middleware import Middleware
+from ._types import RegentError
+
+
+@dataclass
+class Request:
+    """By default a POST if it has a body, otherwise a GET. Unless repeatable, it is retried only after a 429."""
+
+    path: str
+    body: object = None  # bytes are sent as they are
+    params: dict[str, Any] | None = None
+    repeatable: bool = False
+    method: str | None = None
+    missing_ok: bool = False  # a 404 gives None
+    wait: float = 0  # how long the server may wait before it responds
+    timeout: float = 0  # replaces the client's
+    decode: Callable[[bytes], Any] = json.loads
+    verify: Callable[[Any], None] | None = None  # raises RegentError for a failure inside a successful response
+    extensions: dict[str, Any] | None = None  # of httpx
+
+    def build(self, http: httpx.Client | httpx.AsyncClient) -> httpx.Request:
+        method = self.method or ("GET" if self.body is None else "POST")
+        options: dict[str, Any] = {"params": self.params, "extensions": self.extensions}
+        if self.body is not None:
+            options["content"] = self.body if isinstance(self.body, bytes) else encode_json(self.body)
+            options["headers"] = {"Content-Type": "application/json"}
+        if self.wait:
+            options["timeout"] = _http.after_wait(http.timeout, self.wait)
+        elif self.timeout:
+            options["timeout"] = self.timeout
+        return http.build_request(method, _http.absolute_url(http.base_url, self.path), **options)
+
+    def attempt(self, http: httpx.Client, number: int) -> Any:
+        """Return the decoded response. Attempts are numbered from 1."""
+        return _decode(self, http.send(self.build(http)))
+
+    async def attempt_async(self, http: httpx.AsyncClient, number: int) -> Any:
+        return _decode(self, await http.send(self.build(http)))
+
+
+@dataclass
+class Checks:
+    """What a client has found out about its server."""
+
+    headers: bool = False  # it stores headers
+    priorities: bool = False  # it applies priorities
+    slashes: bool = False  # no proxy decodes the slashes in paths
+    definitions: dict[str, float] = field(default_factory=dict)  # when it was last sent that of each task
+
+
+class Caller(Protocol):
+    """A client, or a resource with a client's settings."""
+
+    rest: AuthenticatedClient
+    _tries: int | None
+    _checks: Checks
+    _middleware: Middleware
+
+
+class Resource:
+    """The base of the objects that group a client's operations."""
+
+    def __init__(self, client: Caller):
+        self.rest, self._tries, self._checks = client.rest, client._tries, client._checks
+        self._middleware = client._middleware
+
+
+C = TypeVar("C", bound=Caller)
+P = ParamSpec("P")
+R = TypeVar("R")
+T = TypeVar("T")
+Steps = Generator[Request, Any, T]
+
+
+def blocking(operation: Callable[Concatenate[C, P], Steps[T]]) -> Callable[Concatenate[C, P], T]:
+    """Turn an operation into a plain method."""
+
+    @functools.wraps(operation)
+    def method(self: C, /, *args: P.args, **kwargs: P.kwargs) -> T:
+        return run(self, operation(self, *args, **kwargs))
+
+    return method
+
+
+def awaitable(operation: Callable[Concatenate[C, P], Steps[T]]) -> Callable[Concatenate[C, P], Coroutine[Any, Any, T]]:
+    """Turn an operation into an async method."""
+
+    @functools.wraps(operation)
+    async def method(self: C, /, *args: P.args, **kwargs: P.kwargs) -> T:
+        return await run_async(self, operation(self, *args, **kwargs))
+
+    return method
+
+
+def run(caller: Caller, steps: Steps[T]) -> T:
+    """Make an operation's requests and return its result."""
+    return drive(steps, functools.partial(_send, caller))
+
+
+async def run_async(caller: Caller, steps: Steps[T]) -> T:
+    """Do the same as run with asyncio."""
+    return await drive_async(steps, functools.partial(_send_async, caller))
+
+
+def drive(steps: Generator[R, Any, T], send: Callable[[R], object]) -> T:
+    """Answer everything that steps yields with the result or the error of send, and return its result."""
+    try:
+        request = next(steps)
+        while True:
+            try:
+                response = send(request)
+            except BaseException as error:
+                request = steps.throw(error)
+            else:
+                request = steps.send(response)
+    except StopIteration as done:
+        return cast(T, done.value)
+
+
+async def drive_async(steps: Generator[R, Any, T], send: Callable[[R], Awaitable[object]]) -> T:
+    """Do the same as drive with asyncio."""
+    try:
+        request = next(steps)
+        while True:
+            try:
+                response = await send(request)
+            except BaseException as error:
+                request = steps.throw(error)
+            else:
+                request = steps.send(response)
+    except StopIteration as done:
+        return cast(T, done.value)
+
+
+def single(request: Request) -> Steps[Any]:
+    """Return the operation that makes one request."""
+    return (yield request)
+
+
+def members(**values: Any) -> dict[str, Any]:
+    """Return the arguments that are not None."""
+    return {name: value for name, value in values.items() if value is not None}
+
+
+def segment(name: str) -> str:
+    """Encode a name as one path segment. httpx would resolve unencoded dots."""
+    return quote(name, safe="").replace(".", "%2E")
+
+
+def _send(caller: Caller, request: Request) -> Any:
+    http, attempt = caller.rest.get_httpx_client(), 1
+    while True:
+        try:
+            if not caller._checks.slashes and _slashes.depends_on_slashes(request.path):
+                with _slashes.unless_rejected():
+                    _slashes.reject_decoding_proxy(http.get(_slashes.PROBE))
+                caller._checks.slashes = True
+            return request.attempt(http, attempt)
+        except (RegentError, httpx.TransportError) as error:
+            time.sleep(_delay_or_raise(caller, request, attempt, error))
+            attempt += 1
+
+
+async def _send_async(caller: Caller, request: Request) -> Any:
+    http, attempt = caller.rest.get_async_httpx_client(), 1
+    while True:
+        try:
+            if not caller._checks.slashes and _slashes.depends_on_slashes(request.path):
+                with _slashes.unless_rejected():
+                    _slashes.reject_decoding_proxy(await http.get(_slashes.PROBE))
+                caller._checks.slashes = True
+            return await request.attempt_async(http, attempt)
+        except (RegentError, httpx.TransportError) as error:
+            await asyncio.sleep(_delay_or_raise(caller, request, attempt, error))
+            attempt += 1
+
+
+def _decode(request: Request, response: httpx.Response) -> Any:
+    if request.missing_ok and response.status_code == 404:
+        return None
+    if not response.is_success:
+        raise _http.response_error(response.status_code, response.headers, response.content)
+    _http.reject_ignored_headers(response)
+    body = request.decode(response.content) if response.content else None
+    if request.verify:
+        request.verify(body)
+    return body
+
+
+def _delay_or_raise(caller: Caller, request: Request, attempt: int, error: Exception) -> float:
+    retry = _http.transient(error) if request.repeatable else isinstance(error, RegentError) and error.status == 429
+    if not retry or attempt >= (caller._tries or _http.PUSH_TRIES):
+        raise error
+    return _http.retry_delay(attempt, error)

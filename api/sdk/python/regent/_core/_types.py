@@ -1,0 +1,107 @@
+"""The values and errors that the clients exchange with an application."""
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, Generic, Literal
+
+from ..rest.models.popped_message import PoppedMessage
+from ._reference import build_reference
+
+if TYPE_CHECKING:
+    from typing_extensions import TypeVar  # type checkers know it without an installation
+
+    V = TypeVar("V", default=Any)
+else:
+    from typing import TypeVar
+
+    V = TypeVar("V")
+
+
+class RegentError(Exception):
+    """An error response from the server.
+
+    status is the HTTP status and code a stable identifier such as QN404. If retryable is true, the
+    same request may succeed later; after is the number of seconds that the server asks to wait.
+    """
+
+    def __init__(self, text: str, status: int, code: str = "", retryable: bool = False, after: float = 0):
+        super().__init__(f"{text} ({status} {code})".strip())
+        self.text, self.status, self.code, self.retryable, self.after = text, status, code, retryable, after
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return type(self), (self.text, self.status, self.code, self.retryable, self.after), vars(self)
+
+
+class DeadLetter(Exception):
+    """Raised by a handler to dead-letter the message without further attempts."""
+
+
+class LeaseLost(Exception):
+    """Reported when a lease ended before its messages were acknowledged. The server redelivers them."""
+
+
+class RolledBack(Exception):
+    """A transaction or a stream cycle changed nothing.
+
+    reason is duplicate, ack_rejected or kv_precondition for a transaction, and QN404 or QN409 for a cycle.
+    """
+
+    def __init__(self, text: str, reason: str = ""):
+        super().__init__(text)
+        self.reason = reason
+
+
+Priority = Literal["high", "normal", "low"]
+"""Decides which messages of an unordered queue start first. It cannot be combined with a partition."""
+
+
+@dataclass
+class Item:
+    """One message to push. A missing id is generated, so that a retried push stores nothing twice."""
+
+    value: Any
+    partition: str | None = None
+    id: str | None = None
+    key: str | None = None
+    headers: Mapping[str, str] | None = None
+    priority: Priority | None = None
+
+
+@dataclass
+class Message(Generic[V]):
+    """A delivered message: its decoded payload and its metadata.
+
+    A handler whose parameter is annotated as Message[T] receives the payload as a T.
+
+    attempt is 1 when this message is handled for the first time, and rises with each retry.
+    info.delivery_attempt is that number for the first message of the batch.
+    """
+
+    value: V
+    info: PoppedMessage
+    attempt: int = 1
+    queue: str = field(default="", compare=False)
+
+    @property
+    def reference(self) -> str:
+        """Identifies the message as a job, for job_status or a task's method job."""
+        info = self.info
+        position = str(info.offset) if isinstance(info.offset, int) else ""
+        return build_reference(self.queue, info.partition, info.transaction_id, position)
+
+    @property
+    def headers(self) -> dict[str, str]:
+        """The headers that the message was pushed with, which may be empty."""
+        return self.info.headers or {}
+
+    @property
+    def last_attempt(self) -> bool:
+        """Whether the job has no retry left, so that an error makes it a dead letter. Only a task's queue tells."""
+        return bool(self.info.last_attempt)
+
+
+Handler = Callable[[Message], object]
+"""Processes one message. If it returns an awaitable, that is awaited."""
+
+ErrorHook = Callable[[BaseException, PoppedMessage | None], object]
+"""Receives an error that a consumer recovers from, with the message if its handler failed."""

@@ -1,0 +1,1 @@
+"""The operations over HTTP: pushes, timers, schedules, keys, queues and single jobs."""

@@ -1,0 +1,77 @@
+"""The status, cancellation and retry of single jobs."""
+
+import base64
+from typing import Any
+
+from .._core._encoding import to_text
+from .._core._reference import build_reference
+from .._core._steps import Caller, Request, Steps, members, segment
+from .._core._types import RegentError
+from ..rest.models.job import Job
+from ..rest.types import Unset
+
+
+def job_reference(queue: str, partition: str | None, id: str) -> str:
+    """Return the reference of a job from the queue, partition and id of its push or timer.
+
+    The job is found within the deduplication window or among the newest messages of its partition. The reference that a
+    push returns has no such limit.
+    """
+    if not (text := to_text("id", id)):
+        raise ValueError("id must not be empty")
+    return build_reference(queue, to_text("partition", partition), text, "")
+
+
+def require_reference(reference: str | Unset) -> str:
+    """Return a reference, which an application may have taken from the result of an older server."""
+    if not isinstance(reference, str) or not reference:
+        raise TypeError("reference must be the text that a push has returned; an older server returns none")
+    return reference
+
+
+def fields_of(reference: str) -> list[str]:
+    """Return the queue, partition, id and position of a reference."""
+    return base64.urlsafe_b64decode(require_reference(reference) + "==").decode().split("\x1f")
+
+
+def queue_of(reference: str) -> str | None:
+    """Return the queue that a reference names, or None if it is not a reference."""
+    try:
+        parts = fields_of(reference)
+    except ValueError:
+        return None
+    return parts[0] if len(parts) >= 4 else None
+
+
+def status(self: Caller, reference: str | Unset, *, group: str | None = None) -> Steps[Job]:
+    """Return what has become of a job in a consumer group. A job that is not found has the state unknown.
+
+    Without group, it reports the one that is furthest behind. Queue mode is "__QUEUE_MODE__".
+    """
+    return _call("GET", reference, "", group)
+
+
+def cancel(self: Caller, reference: str | Unset, *, group: str | None = None) -> Steps[Job]:
+    """Cancel a job for one group or for all, and return its status.
+
+    After the state canceled, it is not delivered again. canceling means that a consumer has it, and that it will not be
+    retried.
+    """
+    return _call("POST", reference, "/cancel", group)
+
+
+def retry(self: Caller, reference: str | Unset, *, group: str | None = None) -> Steps[Job]:
+    """End the back-off of a job in one group or in all, and return its status."""
+    return _call("POST", reference, "/retry", group)
+
+
+def _call(method: str, reference: str | Unset, action: str, group: str | None) -> Steps[Job]:
+    path = f"/api/v1/jobs/{segment(require_reference(reference))}{action}"
+    try:
+        response: Any = yield Request(path, params=members(consumerGroup=group), repeatable=True, method=method)
+    except RegentError as error:
+        if error.code != "no_such_route":
+            raise
+        text = "the server does not support the status, cancellation and retry of jobs; upgrade it"
+        raise RegentError(text, 501, "unsupported") from None
+    return Job.from_dict(response)

@@ -1,0 +1,1 @@
+"""Operations inside the application's own database transaction."""

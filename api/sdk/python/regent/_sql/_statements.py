@@ -1,0 +1,298 @@
+"""The SQL that runs in an application's transaction.
+
+Each statement takes only texts, usually one JSON text, and returns one JSON text. Its result thus depends on none of
+the application's settings for rows and types, and a payload reaches the database as it was encoded.
+"""
+
+import functools
+import itertools
+import json
+import re
+from collections.abc import Generator, Iterable
+from dataclasses import dataclass, field
+from datetime import UTC, datetime, timedelta
+from typing import Any, NamedTuple, TypeVar
+
+from .._core._encoding import encode_json, to_text
+from .._core._items import Encoded, copy_headers, recent_feature
+from .._core._reference import build_reference
+from .._core._types import Item, Message, RegentError
+from ..rest.models.job import Job
+
+T = TypeVar("T")
+
+_PUSH = """
+SELECT coalesce(json_agg(json_build_array(p.status, p.message_id, p.transaction_id, p.partition, p."offset")
+                         ORDER BY p.item), '[]')::text AS pushed
+FROM json_to_record(CAST($1 AS text)::json)
+         AS i (queue text, payloads text[], partitions text[], ids text[], keys text[], headers text[],
+               definition jsonb),
+     queen.push_many_{version}({queue}, i.payloads::json[], i.partitions, i.ids, i.keys{headers}) AS p"""
+
+# Django and many other libraries prepare no statements. Without arrays and JSON to unpack, PostgreSQL plans and runs
+# the push of one message with a third less work.
+_PUSH_ONE = """
+SELECT json_build_array(p.status, p.message_id, p.transaction_id, p.partition, p."offset")::text AS pushed
+FROM queen.push_{version}({queue}, ?::json, ?, ?, ?{headers}) AS p"""
+
+_SCHEDULE = """
+SELECT json_build_array(s.status, s.timer_key, s.message_id, s.transaction_id, s.deliver_at)::text
+FROM json_to_record(CAST($1 AS text)::json)
+         AS i (queue text, key text, payload text, at timestamptz, delay float8, partition text, id text,
+               headers jsonb, definition jsonb),
+     queen.schedule_{version}({queue}, i.payload::json,
+                              coalesce(i.at, clock_timestamp() + make_interval(secs => i.delay)), i.key,
+                              i.partition, i.id{headers}) AS s"""
+
+_ENQUEUE = """
+SELECT json_agg(json_build_array(e.reference, e.duplicate) ORDER BY e.item)::text
+FROM json_to_record(CAST($1 AS text)::json) AS i (queue text, payloads text[], options jsonb, definition jsonb),
+     queen.enqueue_many_v1({queue}, i.payloads::json[], i.options) AS e"""
+
+# As an argument of the push, it is evaluated first.
+_DEFINED_QUEUE = "CASE WHEN queen.ensure_job_queue_v1(i.queue, i.definition) IS NOT NULL THEN i.queue END"
+
+_HAS_FUNCTION = "SELECT to_json(to_regproc(CAST($1 AS text)::json ->> 'name') IS NOT NULL)::text"
+
+_CANCEL = """
+SELECT to_json(c.status = 'cancelled')::text
+FROM json_to_record(CAST($1 AS text)::json) AS i (queue text, key text), queen.cancel_timer_v1(i.queue, i.key) AS c"""
+
+_JOB = """
+SELECT json_build_object('reference', i.reference, 'state', j.state, 'queue', j.queue, 'partition', j.partition,
+    'transactionId', j.transaction_id, 'partitionId', j.partition_id, 'offset', j."offset",
+    'consumerGroup', j.consumer_group, 'attempts', j.attempts, 'lastError', j.last_error, 'worker', j.worker,
+    'runAt', j.run_at, 'limited', j.limited, 'deadLetterId', j.dead_letter_id, 'output', j.output::text{more})::text
+FROM json_to_record(CAST($1 AS text)::json) AS i (reference text, consumers text),
+     queen.{function}(i.reference, i.consumers) AS j"""
+
+_MORE_OF_JOB = """,
+    'outputError', j.output_error, 'expired', j.expired, 'expiresAt', j.expires_at, 'progress', j.progress::text,
+    'startedAt', j.started_at, 'finishedAt', j.finished_at"""
+
+_ACK = """
+SELECT count(*)::text
+FROM json_to_record(CAST($1 AS text)::json) AS i (partition uuid, position bigint, lease text, consumers text),
+     queen.ack_offset_v1(i.partition, i.position, i.lease, i.consumers)"""
+
+_SET_OUTPUT = """
+SELECT count(*)::text
+FROM json_to_record(CAST($1 AS text)::json)
+         AS i ("partitionId" uuid, "offset" bigint, "leaseId" text, output text, "consumerGroup" text,
+               "ttlSeconds" integer),
+     queen.set_output_v1(i."partitionId", i."offset", i."leaseId", i.output::json, i."consumerGroup", i."ttlSeconds")"""
+
+
+class Statement(NamedTuple):
+    """SQL and the values of its parameters. It has each of $1, $2 and so on once, in this order."""
+
+    sql: str
+    arguments: tuple[str | None, ...]
+
+    def sql_with(self, placeholder: str) -> str:
+        """Return the SQL in a driver's notation for parameters, in which \\1 stands for the number."""
+        return _with_placeholder(self.sql, placeholder)
+
+
+@functools.cache
+def _with_placeholder(sql: str, placeholder: str) -> str:
+    return re.sub(r"\$(\d)", placeholder, sql)
+
+
+Operation = Generator[Statement, str, T]
+"""Yields a statement and receives its only value, or its error."""
+
+
+@dataclass(frozen=True)
+class Pushed:
+    """The result for one item. status is "queued", or "duplicate" with the original's id and offset."""
+
+    status: str
+    message_id: str
+    transaction_id: str
+    partition: str
+    offset: int
+    reference: str = field(default="", compare=False)
+
+
+@dataclass(frozen=True)
+class Scheduled:
+    """A timer, with the ids that its message will have. status is "scheduled", or "rescheduled" if it replaced one."""
+
+    status: str
+    key: str
+    message_id: str
+    transaction_id: str
+    deliver_at: datetime
+    reference: str = field(default="", compare=False)
+
+
+def encode_messages(queue: str, items: Iterable[Item]) -> list[Encoded]:
+    """Return items in the form that push middleware works on. The database generates missing ids."""
+    return [
+        {
+            "queue": queue,
+            "payload": encode_json(item.value).decode(),
+            "partition": to_text("partition", item.partition),
+            "transactionId": to_text("id", item.id) or None,
+            "key": to_text("key", item.key),
+            "headers": copy_headers(item.headers, item.priority) or {},
+        }
+        for item in items
+    ]
+
+
+def push(queue: str, messages: list[Encoded], definition: dict[str, Any] | None = None) -> Operation[list[Pushed]]:
+    """Push messages. With the definition of a task, first create the queue unless it exists."""
+    queue = to_text("queue", queue) or ""  # psycopg would send the name of an enum's member, not its value
+    yield from _require_features(messages, definition)
+    if len(messages) == 1:
+        rows = [(yield from _push_one(queue, messages[0], definition))]
+    else:
+        rows = yield from _push_many(queue, messages, definition)
+    return [
+        Pushed(status, message_id, id, partition, offset, build_reference(queue, partition, id, str(offset)))
+        for status, message_id, id, partition, offset in rows
+    ]
+
+
+def _push_one(queue: str, message: Encoded, definition: dict[str, Any] | None) -> Operation[Any]:
+    arguments = [queue, message["payload"], _partition(message), message["transactionId"], message["key"]]
+    if definition:
+        arguments[:0] = queue, encode_json(definition).decode()
+    if headers := message.get("headers"):
+        arguments.append(encode_json(headers).decode())
+    return _run(Statement(_push_one_sql(bool(definition), bool(headers)), tuple(arguments)), bool(definition))
+
+
+@functools.cache
+def _push_one_sql(has_definition: bool, has_headers: bool) -> str:
+    queue = "CASE WHEN queen.ensure_job_queue_v1(?, ?::jsonb) IS NOT NULL THEN ? END" if has_definition else "?"
+    sql = _PUSH_ONE.format(version="v2" if has_headers else "v1", queue=queue, headers=", ?::jsonb" * has_headers)
+    numbers = itertools.count(1)
+    return re.sub(r"\?", lambda _: f"CAST(${next(numbers)} AS text)", sql)
+
+
+def _push_many(queue: str, messages: list[Encoded], definition: dict[str, Any] | None) -> Operation[Any]:
+    headers = [encode_json(m["headers"]).decode() if m.get("headers") else None for m in messages]
+    return _query(
+        _versioned(_PUSH, ", i.headers::jsonb[]" if any(headers) else "", definition),
+        definition=definition,
+        queue=queue,
+        payloads=[m["payload"] for m in messages],
+        partitions=[_partition(m) for m in messages],
+        ids=[m["transactionId"] for m in messages],
+        keys=[m["key"] for m in messages],
+        headers=headers,
+    )
+
+
+def schedule(
+    key: str, message: Encoded, delay: float | None, at: str | None, definition: dict[str, Any] | None = None
+) -> Operation[Scheduled]:
+    yield from _require_features([message], definition)
+    status, key, message_id, transaction_id, deliver_at = yield from _query(
+        _versioned(_SCHEDULE, ", i.headers" if message.get("headers") else "", definition),
+        definition=definition,
+        queue=message["queue"],
+        key=to_text("key", key) or "",  # for NULL, the function would invent a key instead of rejecting it
+        payload=message["payload"],
+        delay=delay,
+        at=at,
+        partition=_partition(message),
+        id=message["transactionId"],
+        headers=message.get("headers"),
+    )
+    due = datetime.fromisoformat(deliver_at).astimezone(UTC)
+    milliseconds = (due - datetime.fromtimestamp(0, UTC)) // timedelta(milliseconds=1)
+    reference = build_reference(message["queue"], message["partition"], transaction_id, f"@{milliseconds}")
+    return Scheduled(status, key, message_id, transaction_id, due, reference)
+
+
+def enqueue(
+    queue: str, definition: dict[str, Any], payloads: list[str], options: list[Encoded]
+) -> Operation[list[tuple[str, bool]]]:
+    """Return the reference of each job, and whether it is a duplicate."""
+    sql = _ENQUEUE.format(queue=_DEFINED_QUEUE)
+    return list((yield from _query(sql, queue=queue, definition=definition, payloads=payloads, options=options)))
+
+
+def has(function: str) -> Operation[bool]:
+    """Report whether the schema has a function."""
+    return bool((yield from _query(_HAS_FUNCTION, name=f"queen.{function}")))
+
+
+def job_status(reference: str, group: str | None) -> Operation[Job]:
+    """Return as much as the schema can tell. A missing function would abort the application's transaction."""
+    return (yield from job("get_job_v2" if (yield from has("get_job_v2")) else "get_job_v1", reference, group))
+
+
+def job(function: str, reference: str, group: str | None) -> Operation[Job]:
+    more = _MORE_OF_JOB if function == "get_job_v2" else ""
+    row = yield from _query(_JOB.format(function=function, more=more), reference=reference, consumers=group or None)
+    for name in ("outputError", "expired", "expiresAt", "startedAt", "finishedAt"):
+        if not row.get(name):
+            row.pop(name, None)
+    for name in ("output", "progress"):  # they are text, so that none differs from the JSON null
+        if (text := row.pop(name, None)) is not None:
+            row[name] = json.loads(text)
+    return Job.from_dict(row)
+
+
+def cancel(queue: str, key: str) -> Operation[bool]:
+    return bool((yield from _query(_CANCEL, queue=queue, key=to_text("key", key))))
+
+
+def ack(message: Message) -> Operation[None]:
+    info = message.info
+    if not isinstance(info.offset, int):
+        raise ValueError("the message has no offset, because its server is too old to acknowledge it in a transaction")
+    yield from _query(
+        _ACK, partition=info.partition_id, position=info.offset, lease=info.lease_id, consumers=info.consumer_group
+    )
+
+
+def set_output(members: dict[str, Any], value: Any) -> Operation[None]:
+    yield from _query(_SET_OUTPUT, **members, output=encode_json(value).decode())
+
+
+def _require_features(messages: list[Encoded], definition: dict[str, Any] | None) -> Operation[None]:
+    """Raise RegentError if the schema would ignore a header. With a definition, the statement itself fails there."""
+    feature = None if definition else recent_feature(messages)
+    if feature and not (yield from has("reference_v1")):  # references were added together with priorities
+        text = f"the schema does not support {feature}, so nothing was stored; run regent migrate up"
+        raise RegentError(text, 501, "unsupported")
+
+
+def _query(sql: str, **members: object) -> Operation[Any]:
+    return (yield from _run(Statement(sql, (encode_json(members).decode(),)), bool(members.get("definition"))))
+
+
+def _run(statement: Statement, is_for_task: bool) -> Operation[Any]:
+    try:
+        return json.loads((yield statement))
+    except Exception as error:
+        if is_for_task and _sqlstate(error) in ("3F000", "42883"):  # no such schema or function
+            remedy = 'install or upgrade it with "regent migrate up", or start a worker that has migrate=True'
+            raise RegentError(
+                f"the database has no schema for tasks, or an older one; {remedy}", 501, "unsupported"
+            ) from error
+        raise
+
+
+def _sqlstate(error: BaseException | None) -> str | None:
+    """Return the code of a driver's error, also if Django or SQLAlchemy has wrapped it."""
+    if error is None:
+        return None
+    return getattr(error, "sqlstate", None) or getattr(error, "pgcode", None) or _sqlstate(error.__cause__)
+
+
+def _versioned(template: str, headers: str, definition: dict[str, Any] | None) -> str:
+    """Use the function that takes headers only if there are any, because an older database does not have it."""
+    queue = _DEFINED_QUEUE if definition else "i.queue"
+    return template.format(version="v2" if headers else "v1", headers=headers, queue=queue)
+
+
+def _partition(message: Encoded) -> str:
+    partition: str | None = message["partition"]
+    return "Default" if partition is None else partition

@@ -1,0 +1,1 @@
+"""Runs the consume loops of several queues together, in one process or in several."""

@@ -1,0 +1,71 @@
+"""Keeps a worker in the server's list and its definitions active, and shows an orchestrator that it is alive."""
+
+import contextlib
+import logging
+import os
+import time
+import uuid
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+import httpx
+
+from .._core._http import transient
+from .._core._steps import Request, Steps
+from .._core._types import RegentError
+from .._worker._options import default_name
+from .._worker._task_failure import HOOK_SUFFIX
+
+REPORT_INTERVAL = 15  # the server lists a worker for four times as long
+REMOVAL_TIME = 1  # how long the end of a worker may wait for its removal from the list
+_ALIVE_INTERVAL = 5
+
+_log = logging.getLogger("regent")
+
+
+class Reporter:
+    """The reports of one run of a worker. A failure stops nothing."""
+
+    def __init__(self, definitions: Mapping[str, dict[str, Any]], schedules: list[tuple[str, str]]):
+        self.definitions = definitions  # by queue
+        self._schedules = [{"queue": queue, "name": name} for queue, name in schedules]
+        self._path = f"/api/v1/workers/{uuid.uuid4()}"
+        self._name = default_name()
+        self._logged: list[str] = []
+        self._alive_file = os.environ.get("REGENT_WORKER_ALIVE_FILE")
+        self._alive_due = 0.0
+
+    def report(self, running: Mapping[str, int]) -> Steps[None]:
+        """Send the number of running jobs of each task, and log the warnings that are new."""
+        tasks = [{"queue": q, "definition": d, "running": running.get(q, 0)} for q, d in self.definitions.items()]
+        body = {"name": self._name, "tasks": tasks, "schedules": self._schedules}
+        try:
+            warnings = (yield Request(self._path, body, method="PUT", timeout=REPORT_INTERVAL))["warnings"]
+        except RegentError as error:
+            if transient(error) or error.status >= 500:
+                return
+            warnings = [f"it cannot report itself: {error}"]
+            if error.status == 404:  # an older server has no list
+                has_hook = any(queue.endswith(HOOK_SUFFIX) for queue in self.definitions)
+                warnings = ["its server is too old to run on_failure"] if has_hook else []
+        except (httpx.HTTPError, ValueError):
+            return
+        for warning in warnings:
+            if warning not in self._logged:
+                _log.warning("regent: worker has a warning: %s", warning)
+        self._logged = warnings
+
+    def remove(self) -> Steps[None]:
+        """Leave the list. The client may have been closed, if the worker did not wait for this."""
+        with contextlib.suppress(RegentError, httpx.HTTPError, ValueError, RuntimeError):
+            yield Request(self._path, method="DELETE", timeout=REMOVAL_TIME)
+
+    def show_alive(self) -> None:
+        """Write the file if it is due. The server is not asked, because restarting workers would not end an outage."""
+        if self._alive_file and time.monotonic() >= self._alive_due:
+            self._alive_due = time.monotonic() + _ALIVE_INTERVAL
+            try:
+                Path(self._alive_file).touch()
+            except OSError as error:
+                _log.warning("regent: cannot write REGENT_WORKER_ALIVE_FILE: %r", error)

@@ -1,0 +1,364 @@
+"""One run of a worker for several queues. It runs the loop of consume for each handler, and stops them together."""
+
+import asyncio
+import contextlib
+import contextvars
+import functools
+import logging
+import math
+import threading
+import time
+from collections import Counter
+from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
+from dataclasses import dataclass
+from typing import Any
+
+import httpx
+
+from .._core import _http, _steps
+from .._core._hangup import Hangup
+from .._core._pool import GrowingPool
+from .._core._steps import Caller, Resource, Steps
+from .._core._types import RegentError
+from .._django_support import _django
+from .._worker._abandon import HandlersAbandoned
+from .._worker._calls import Calls
+from .._worker._exits import ends_consume
+from .._worker._idle import IdleTasks
+from .._worker._lifetime import Lifetime
+from .._worker._options import Options
+from .._worker._slots import Share, Slots
+from .._worker._threads import BlockingWorker, ThreadedWorker
+from .._worker._worker import Worker as Loop
+from ._report import REMOVAL_TIME, REPORT_INTERVAL, Reporter
+from ._request_log import hide_requests
+from ._shared_loop import SharedLoop
+from ._signals import Signals, exit_soon
+
+_POLL_INTERVAL = 0.05  # neither a threading.Event nor a signal can be awaited
+_FORCED_STOP_TIME = 2  # how long canceled handlers have to end after a second signal, so that messages are released
+
+_log = logging.getLogger("regent")
+
+
+class StopForced(Exception):
+    """Raised by a worker's run after a second signal. If an error had already stopped it, that is the cause."""
+
+    __module__ = "regent"
+
+
+@dataclass
+class Consumer:
+    """A handler with its options. name is how errors refer to it."""
+
+    name: str
+    options: Options
+    calls: Calls
+    blocks: bool = False  # the handler needs a thread even in the asyncio client
+    awaits: bool = False  # it is a plain wrapper of an async function
+    is_task: bool = False
+    slots: Slots | None = None  # that it shares with the worker's other tasks
+
+
+@dataclass
+class Declaration:
+    """Sets a schedule or defines the queue of a task. name is how errors refer to it."""
+
+    name: str
+    steps: Callable[[], Steps[None]]
+    precedes_pops: bool  # a pop would create the queue with other options
+
+
+class _Supervisor:
+    """The decisions that both clients share."""
+
+    lifetime: Lifetime | None = None
+
+    def __init__(
+        self,
+        client: Caller,
+        stop: threading.Event | asyncio.Event | None,
+        declarations: list[Declaration],
+        reporter: Reporter,
+    ):
+        self._client, self._stop, self._declarations, self._reporter = client, stop, declarations, reporter
+        hide_requests(client.rest._base_url)
+        self._once = Resource(client)
+        self._once._tries = 1
+        self._signals = Signals()
+        self._signal_logged = False
+        self._loops: list[Loop] = []
+        self._slots: Slots | None = None
+        self._idle: IdleTasks | None = None
+        self._errors: list[BaseException] = []
+        self._stopping = threading.Event()
+        # The consumers wait for the schedules, so that an invalid one ends the worker before any handler has run. They
+        # do not wait for retries: timers can be switched off while pops work.
+        self._may_consume = False
+
+    @contextlib.contextmanager
+    def _supervising(
+        self, consumers: list[Consumer], no_signals: bool, start_waiting: Callable[[IdleTasks], object]
+    ) -> Iterator[None]:
+        with contextlib.nullcontext() if no_signals else self._signals.handle(), contextlib.ExitStack() as stack:
+            if len(tasks := [consumer.options for consumer in consumers if consumer.is_task]) > 1:
+                self._idle = stack.enter_context(contextlib.closing(IdleTasks(tasks, start_waiting)))
+            yield
+        self._raise_error()
+
+    def _add(self, consumer: Consumer, loop: Loop) -> None:
+        consumer.options.stop, loop.lifetime = self._stopping, self.lifetime
+        loop.idle_tasks = self._idle if consumer.is_task else None
+        if consumer.slots:
+            self._slots, loop.share = consumer.slots, Share(consumer.slots, consumer.options.queue)
+            loop.django.idle = next((other for other in self._loops if other.share), loop).django.idle
+            loop.django.limit = consumer.slots.connections
+        self._loops.append(loop)
+
+    async def _report(self, name: str, work: Callable[[], Coroutine[Any, Any, None]]) -> None:
+        with self._reporting(name):
+            await work()
+
+    def _poll(self) -> bool:
+        """Pass on every reason to stop, and report whether the worker may wait any longer."""
+        self._reporter.show_alive()
+        if self.lifetime:
+            self._follow(self.lifetime)
+        first, second = self._signals.first, self._signals.second
+        # A loop that has failed waits for its handlers before it raises. The others stop meanwhile.
+        if first or (self._stop and self._stop.is_set()) or any(loop.is_stopping() for loop in self._loops):
+            self._stopping.set()
+        if first and not self._signal_logged:
+            self._signal_logged = True
+            _log.warning("regent: stopping; a second signal cancels the running handlers")
+        if second:
+            self._cancel()
+        if self._slots and not self._stopping.is_set():
+            self._slots.check_stall()
+        return not second or time.monotonic() < second + _FORCED_STOP_TIME
+
+    def _next_report(self) -> Steps[None]:
+        running: Counter[str] = Counter()
+        for loop in self._loops:
+            running[loop.options.queue] += len(loop.scheduler.running)
+        return self._reporter.report(running)
+
+    def _follow(self, lifetime: Lifetime) -> None:
+        """Stop if the parent says so, or when a retiring process has only abandoned handlers left.
+
+        Until then these keep their leases, so that no other worker runs the same jobs at the same time.
+        """
+        lifetime.poll(max((loop.lease_seconds for loop in self._loops), default=0))
+        has_retired = lifetime.is_retiring and not any(loop.scheduler.count["running"] for loop in self._loops)
+        if lifetime.must_stop or has_retired:
+            self._stopping.set()
+        if lifetime.must_cancel and not self._signals.second:
+            self._signals.second = time.monotonic()
+
+    def _cancel(self) -> None:
+        """Stop without a grace period."""
+        self._stopping.set()
+        for loop in self._loops:
+            loop.interrupt() if isinstance(loop, ThreadedWorker) else loop.cancel()
+
+    @contextlib.contextmanager
+    def _reporting(self, name: str) -> Iterator[None]:
+        """Stop after an error. It is logged at once, because another queue's handler can delay the end of the run."""
+        try:
+            yield
+        except (asyncio.CancelledError, GeneratorExit):
+            raise
+        except BaseException as error:
+            error.add_note(f"in {name}")
+            self._errors.append(error)
+            self._stopping.set()
+            if not (self.lifetime and isinstance(error, HandlersAbandoned)):  # that is how a process retires
+                _log.warning("regent: worker failed (%s): %r", name, error)
+
+    def _retry_delay(self, declaration: Declaration, attempt: int, error: Exception) -> float:
+        """Return the delay after a failed attempt at a declaration, or raise the error if consume would."""
+        server_error = isinstance(error, RegentError) and error.status >= 500 and error.code != "unsupported"
+        if not (_http.transient(error) or server_error) or attempt == self._client._tries:
+            raise error
+        _log.warning("regent: request failed, retrying (%s): %r", declaration.name, error)
+        self._may_consume = not declaration.precedes_pops
+        return _http.retry_delay(attempt, error)
+
+    def _raise_error(self) -> None:
+        errors = list(self._errors)
+        abandoned = [error for error in errors if isinstance(error, HandlersAbandoned)]
+        if self._signals.handled and (abandoned or any(loop.abandoned.running() for loop in self._loops)):
+            exit_soon()
+        for error in filter(ends_consume, errors):
+            raise error
+        if self._signals.second:
+            raise StopForced("a second signal has forced the worker to stop") from next(iter(errors), None)
+        if abandoned:
+            causes = (error.__cause__ if error in abandoned else error for error in errors)
+            raise HandlersAbandoned([m for e in abandoned for m in e.messages]) from next(filter(None, causes), None)
+        if errors:
+            raise errors[0]
+
+
+class BlockingSupervisor(_Supervisor):
+    """Gives each loop a thread, except that the plain tasks of a worker with a limit share one."""
+
+    def run(self, consumers: list[Consumer], no_signals: bool) -> None:
+        threads: list[threading.Thread] = []
+        with self._supervising(consumers, no_signals, self._start_waiting):
+            try:
+                self._poll()
+                self._start("the schedules", self._declare)
+                while not (self._may_consume or self._stopping.wait(0.005)):
+                    self._poll()
+                if not self._stopping.is_set():
+                    self._start_loops(consumers, threads)
+                with self._listed():
+                    self._join(threads)
+            except BaseException:  # from a signal handler of the application; a second one does not wait
+                self._cancel()
+                self._join(threads)
+                raise
+
+    def _start_loops(self, consumers: list[Consumer], threads: list[threading.Thread]) -> None:
+        client, shared, sharing = self._client.rest.get_httpx_client(), None, []
+        for consumer in consumers:
+            if consumer.slots and consumer.blocks and not consumer.awaits:
+                shared = shared or SharedLoop(client, consumer.slots.limit, self._exit)
+                self._add(consumer, member := shared.add(consumer.options, consumer.calls))
+                sharing.append(functools.partial(self._report, consumer.name, member.run))
+            else:  # an async function may block its event loop, for example in the method wait of a job
+                self._add(consumer, loop := BlockingWorker(consumer.options, client, consumer.calls))
+                threads.append(self._start(consumer.name, loop.run_blocking))
+        if shared:
+            threads.append(self._start("the tasks", functools.partial(shared.run, sharing)))
+
+    def _start_waiting(self, idle: IdleTasks) -> None:
+        idle.hangup = idle.hangup or Hangup()
+        self._start("the idle tasks", functools.partial(_steps.run, self._once, idle.requests()))
+
+    def _exit(self, error: BaseException) -> None:
+        self._errors.append(error)
+        self._cancel()
+
+    def _start(self, name: str, work: Callable[[], None]) -> threading.Thread:
+        def main() -> None:
+            with self._reporting(name):
+                work()
+            _django.end_thread()
+
+        thread = threading.Thread(target=contextvars.copy_context().run, args=(main,), name="regent", daemon=True)
+        thread.start()
+        return thread
+
+    @contextlib.contextmanager
+    def _listed(self) -> Iterator[None]:
+        """Report a worker that has tasks until the block ends."""
+        if not (self._loops and self._reporter.definitions):
+            yield
+            return
+        ended = threading.Event()
+
+        def report() -> None:
+            while not ended.is_set():
+                _steps.run(self._once, self._next_report())
+                ended.wait(REPORT_INTERVAL)
+            _steps.run(self._once, self._reporter.remove())
+
+        thread = self._start("the reports", report)
+        try:
+            yield
+        finally:
+            ended.set()
+        thread.join(0 if self._signals.second else REMOVAL_TIME)
+
+    def _join(self, threads: list[threading.Thread]) -> None:
+        while any(thread.is_alive() for thread in threads) and self._poll():
+            time.sleep(_POLL_INTERVAL)
+
+    def _declare(self) -> None:
+        """Nothing waits for this after a stop, because a blocking request cannot be canceled."""
+        for declaration in self._declarations:
+            with self._reporting(declaration.name):
+                attempt = 0
+                while not self._stopping.is_set():
+                    try:
+                        _steps.run(self._once, declaration.steps())
+                        break
+                    except (RegentError, httpx.TransportError) as error:
+                        if not self._stopping.is_set():
+                            self._stopping.wait(self._retry_delay(declaration, attempt := attempt + 1, error))
+        self._may_consume = True
+
+
+class AsyncSupervisor(_Supervisor):
+    """Gives each loop a task."""
+
+    _waiting: asyncio.Task[None] | None = None  # for the idle tasks
+
+    async def run(self, consumers: list[Consumer], no_signals: bool) -> None:
+        tasks: list[asyncio.Task[None]] = []
+        keep = next((consumer.slots.limit for consumer in consumers if consumer.slots), math.inf)
+        threads = GrowingPool(self._errors.append, _django.end_thread, keep=keep)
+        with self._supervising(consumers, no_signals, self._start_waiting):
+            self._poll()
+            setting = asyncio.create_task(self._declare())
+            try:
+                while not (self._may_consume or self._stopping.is_set()):
+                    await asyncio.wait([setting], timeout=_POLL_INTERVAL)
+                    self._poll()
+                for consumer in [] if self._stopping.is_set() else consumers:
+                    loop = Loop(consumer.options, self._client.rest.get_async_httpx_client().request, consumer.calls)
+                    loop.threads = threads if consumer.blocks else None
+                    self._add(consumer, loop)
+                    tasks.append(asyncio.create_task(self._report(consumer.name, loop.run)))
+                async with self._listed():
+                    await self._join(tasks)
+            except asyncio.CancelledError:
+                self._cancel()
+                await self._join(tasks)
+                raise
+            finally:
+                setting.cancel()
+                threads.close()
+                if self._waiting:
+                    self._waiting.cancel()
+
+    def _start_waiting(self, idle: IdleTasks) -> None:
+        self._waiting = asyncio.create_task(_steps.run_async(self._once, idle.requests()))
+
+    @contextlib.asynccontextmanager
+    async def _listed(self) -> AsyncIterator[None]:
+        """Report a worker that has tasks until the block ends."""
+        if not (self._loops and self._reporter.definitions):
+            yield
+            return
+
+        async def report() -> None:
+            while True:
+                await _steps.run_async(self._once, self._next_report())
+                await asyncio.sleep(REPORT_INTERVAL)
+
+        task = asyncio.create_task(self._report("the reports", report))
+        try:
+            yield
+        finally:
+            task.cancel()
+        if not self._signals.second:
+            await _steps.run_async(self._once, self._reporter.remove())
+
+    async def _join(self, tasks: list[asyncio.Task[None]]) -> None:
+        while not all(task.done() for task in tasks) and self._poll():
+            await asyncio.wait(tasks, timeout=_POLL_INTERVAL)
+
+    async def _declare(self) -> None:
+        for declaration in self._declarations:
+            with self._reporting(declaration.name):
+                attempt = 0
+                while not self._stopping.is_set():
+                    try:
+                        await _steps.run_async(self._once, declaration.steps())
+                        break
+                    except (RegentError, httpx.TransportError) as error:
+                        await asyncio.sleep(self._retry_delay(declaration, attempt := attempt + 1, error))
+        self._may_consume = True

@@ -1,0 +1,1 @@
+"""Tasks: their definitions, the enqueuing of their jobs, their handlers and their results."""

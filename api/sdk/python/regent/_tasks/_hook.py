@@ -1,0 +1,35 @@
+"""Turns the option on_failure of a task into the function of another task."""
+
+import inspect
+from collections.abc import Callable
+from typing import Any
+
+from .._core._types import Message
+from .._worker._task_failure import Failure
+from ._arguments import AMBIGUOUS
+from ._function import TaskFunction
+
+
+def hook_function(function: TaskFunction, on_failure: Callable[[Failure[Any]], object]) -> Callable[..., object]:
+    """Return the function of the task that runs on_failure. It has no output."""
+
+    def failure(message: Message) -> Failure[Any]:
+        texts = [message.headers.get(f"regent-failure-{name}", "") for name in ("error", "reference", "dead-letter")]
+        try:
+            # This job lacks the headers of the failed one. If that had needed them, its error would say so.
+            payload = function.read(message.value, {}, prefer_names=AMBIGUOUS not in texts[0])
+        except Exception:  # that may be why the job has failed
+            payload = None
+        return Failure(payload, message.value, *texts)
+
+    async def finish(result: object) -> None:
+        if inspect.isawaitable(result):
+            await result
+
+    async def call_async(_: Any, message: Message) -> None:
+        await finish(on_failure(failure(message)))
+
+    def call(_: Any, message: Message) -> Any:
+        return finish(result) if inspect.isawaitable(result := on_failure(failure(message))) else None
+
+    return call_async if inspect.iscoroutinefunction(on_failure) else call

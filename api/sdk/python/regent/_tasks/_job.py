@@ -1,0 +1,272 @@
+"""The job that a task's enqueue returns."""
+
+import asyncio
+import math
+import time
+from collections.abc import Callable, Generator
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any, Generic, Literal, Protocol, TypeVar, cast
+
+import httpx
+
+from .._core import _http
+from .._core._fork import running_loop
+from .._core._numbers import check_numbers
+from .._core._steps import Caller, Resource, Steps, drive, drive_async, run, run_async
+from .._core._types import RegentError
+from .._django_support import _django_slots
+from .._operations import _jobs
+from .._worker._slots import Loan, current_loan
+from .._worker._worker import canceled
+from ..rest.models.job import Job
+from ..rest.types import Unset
+from ._blocking_wait import BlockingWait
+from ._enqueue import Enqueued, NewJob
+from ._function import MISMATCH, TaskFunction
+from ._options import TaskSettings
+
+R = TypeVar("R", covariant=True)
+
+State = Literal[
+    "scheduled", "pending", "running", "retrying", "canceling", "canceled", "completed", "dead_letter", "unknown"
+]
+
+_FIRST_POLL, _MAX_POLL = 0.02, 1
+
+
+@dataclass(frozen=True)
+class JobStatus(Generic[R]):
+    """What has become of a job."""
+
+    state: State
+    attempts: int | None
+    last_error: str | None
+    output: R | None
+    run_at: datetime | None
+    """The time of its timer or of its next retry."""
+    worker: str | None
+    started_at: datetime | None = None
+    """When it was last delivered."""
+    finished_at: datetime | None = None
+    output_error: str | None = None
+    """Why the function's result could not be stored."""
+    progress: Any = None
+    """The JSON that the function has last given to set_progress."""
+    expired: bool = False
+    """The job is canceled because it has not started in time."""
+    expires_at: datetime | None = None
+
+
+class JobFailed(Exception):
+    """Raised by wait for a job whose state is dead_letter, canceled or unknown."""
+
+    __module__ = "regent"
+
+    def __init__(self, text: str, status: JobStatus[Any]):
+        super().__init__(text, status)
+        self.status = status
+
+    def __str__(self) -> str:
+        return str(self.args[0])
+
+
+class NoOutput(Exception):
+    """Raised by wait for a job that has completed, but whose function's result could not be stored."""
+
+    __module__ = "regent"
+
+
+class _Task(Protocol):
+    name: str
+    _settings: TaskSettings
+    _function: TaskFunction
+
+    @property
+    def client(self) -> Caller: ...
+
+
+class Capturing(Protocol):
+    """Keeps the jobs of a client in memory; see regent.testing.capture."""
+
+    def add(self, task: Any, jobs: list[NewJob]) -> list[Enqueued]: ...
+    def finish(self, reference: str) -> None: ...
+    async def finish_async(self, reference: str) -> None: ...
+    def stored(self, reference: str) -> tuple[Job, Any]: ...
+
+
+def capture_of(client: Caller) -> Capturing | None:
+    return getattr(client, "_capture", None)
+
+
+class _Handle(Generic[R]):
+    reference: str
+    """Identifies the job. Store it to get the job back from the task's method job."""
+    duplicate: bool
+    """Whether the id or the unique key was taken when it was enqueued. The handle then refers to the first job."""
+
+    _mismatch: TypeError | None = None  # of the output in the latest status
+
+    def __init__(self, task: _Task, reference: str, unseen_for: float = 0, duplicate: bool = False):
+        """unseen_for is how long wait takes the state unknown to mean that the job is not visible yet."""
+        self._task, self.reference, self._unseen_for, self.duplicate = task, reference, unseen_for, duplicate
+
+    def __repr__(self) -> str:
+        return f"<job {self.reference} of task {self._task.name!r}>"
+
+    def _call(self, operation: Callable[..., Steps[Job]]) -> Steps[JobStatus[R]]:
+        job = yield from operation(self._task.client, self.reference, group=self._task._settings.group)
+        if job.state != "unknown":
+            self._unseen_for = 0
+        output, progress, self._mismatch = None, None if isinstance(job.progress, Unset) else job.progress, None
+        if not isinstance(job.output, Unset) and job.output is not None:
+            decode = self._task._function.decode_output
+            try:
+                output = decode(job.output)
+            except MISMATCH as error:  # usually the function has reported its progress with set_output
+                progress = job.output if progress is None else progress
+                self._mismatch = TypeError(
+                    f"the output does not match the type that {self._task.name!r} returns: {error}"
+                )
+        ending = (job.started_at or None, job.finished_at or None, job.output_error or None)
+        later = (progress, bool(job.expired), job.expires_at or None)
+        return JobStatus(job.state.value, job.attempts, job.last_error, output, job.run_at, job.worker, *ending, *later)
+
+    def _result(self, output: R | None) -> R:
+        """Return the output of a completed job. One of another type stays only if the function has returned None."""
+        if self._mismatch and output is None:
+            try:
+                self._task._function.decode_output(None)
+            except MISMATCH:
+                raise self._mismatch from None
+        return cast(R, output)
+
+    def _poller(self) -> Caller:
+        """Return a client without retries, which could outlast the timeout of wait."""
+        poller = Resource(self._task.client)
+        poller._tries = 1
+        return poller
+
+    def _wait(self, timeout: float | None) -> Generator[float, Any, R]:
+        """Yield the delay before each poll, and receive its status or its error."""
+        check_numbers(timeout=timeout, unlimited=True)
+        began, delay, subject = time.monotonic(), 0.0, f"the job of task {self._task.name!r}"
+        end = math.inf if timeout is None else began + timeout
+        while True:
+            try:
+                status: JobStatus[R] = yield delay
+            except (RegentError, httpx.TransportError) as error:
+                if not _http.transient(error):
+                    raise
+                latest = f"its status cannot be read: {error}"
+            else:
+                if status.state == "completed" and status.output_error:
+                    raise NoOutput(f"{subject} has completed, but its result cannot be stored: {status.output_error}")
+                if status.state == "completed":
+                    return self._result(status.output)
+                latest = self._describe(status)
+                expected = status.state == "unknown" and time.monotonic() < began + self._unseen_for
+                if status.state in ("dead_letter", "canceled", "unknown") and not expected:
+                    raise JobFailed(f"{subject} has failed: {latest}", status)
+            if (left := end - time.monotonic()) <= 0:
+                raise TimeoutError(f"{subject} has not finished after {timeout:g} s: {latest}")
+            delay = min(max(1.5 * delay, _FIRST_POLL), _MAX_POLL, left)
+
+    def _describe(self, status: JobStatus[R]) -> str:
+        text = f"its state is {status.state}"
+        if status.state == "unknown" and 0 < self._unseen_for < math.inf:
+            return f"{text}; the transaction that enqueued it may be open or rolled back"
+        return f"{text}, and its last error is {status.last_error}" if status.last_error else text
+
+
+class JobHandle(_Handle[R]):
+    """One job of a task. Until the transaction that enqueued it commits, its state is unknown."""
+
+    def status(self) -> JobStatus[R]:
+        """Return the job's state, attempts, last error and output."""
+        return run(self._task.client, self._call(_jobs.status))
+
+    def cancel(self) -> JobStatus[R]:
+        """Cancel the job and return its status. canceling means that a worker has it, and it will not be retried."""
+        return run(self._task.client, self._call(_jobs.cancel))
+
+    def retry(self) -> JobStatus[R]:
+        """End the job's back-off and return its status."""
+        return run(self._task.client, self._call(_jobs.retry))
+
+    def wait(self, timeout: float | None = None) -> R:
+        """Return the job's output when it has completed, or None if it has none.
+
+        After an enqueue within a transaction, it waits up to ten seconds for the commit. A task that calls it gives up
+        its slot of max_running meanwhile, and afterward waits for one.
+
+        Raises:
+            JobFailed: The job is a dead letter, canceled or unknown.
+            NoOutput: It has completed, but what the function has returned could not be stored.
+            TimeoutError: It has not finished after timeout seconds. It is not canceled.
+            RuntimeError: An async function has called it, and so blocks the event loop that must run the job.
+        """
+        if capture := capture_of(self._task.client):
+            capture.finish(self.reference)
+            timeout = 0
+        loan: Loan | None = None
+        may_wait, blocking = False, BlockingWait(self._task.name)
+
+        def poll(delay: float) -> JobStatus[R]:
+            nonlocal loan, may_wait
+            if delay and not loan and (loan := current_loan.get()):
+                # A handler that keeps its connection may hold locks that the others wait for, so it resumes at once. So
+                # does one that blocks an event loop, whose other handlers could not give back their slots.
+                may_wait = not running_loop() and _django_slots.give_up_connections()
+                if not may_wait:
+                    _django_slots.replace_connection(loan)
+                loan.begin_wait(running_loop())
+            time.sleep(delay)
+            status = self._poll(lent=may_wait)
+            if delay:
+                blocking.check(status.state, status.worker)
+            return status
+
+        try:
+            return drive(self._wait(timeout), poll)
+        finally:
+            if loan:
+                loan.end_wait(lambda: not may_wait or canceled())
+                _django_slots.forget(loan)
+
+    def _poll(self, lent: bool) -> JobStatus[R]:
+        """Read the status for wait. lent means that the caller has given up its slot and its connections."""
+        return run(self._poller(), self._call(_jobs.status))
+
+
+class AsyncJobHandle(_Handle[R]):
+    """One job of a task of an AsyncRegent. The methods are those of JobHandle."""
+
+    async def status(self) -> JobStatus[R]:
+        return await run_async(self._task.client, self._call(_jobs.status))
+
+    async def cancel(self) -> JobStatus[R]:
+        return await run_async(self._task.client, self._call(_jobs.cancel))
+
+    async def retry(self) -> JobStatus[R]:
+        return await run_async(self._task.client, self._call(_jobs.retry))
+
+    async def wait(self, timeout: float | None = None) -> R:
+        if capture := capture_of(self._task.client):
+            await capture.finish_async(self.reference)
+            timeout = 0
+        loan: Loan | None = None
+
+        async def poll(delay: float) -> JobStatus[R]:
+            nonlocal loan
+            if delay and not loan and (loan := current_loan.get()):
+                loan.begin_wait()
+            await asyncio.sleep(delay)
+            return await run_async(self._poller(), self._call(_jobs.status))
+
+        try:
+            return await drive_async(self._wait(timeout), poll)
+        finally:
+            if loan:
+                task = asyncio.current_task()
+                await loan.end_wait_async(lambda: canceled() or bool(task and task.cancelling()))

@@ -1,0 +1,183 @@
+"""Tasks: a function with the queue that feeds it."""
+
+import copy
+import functools
+import json
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, ClassVar, Generic, Self, TypeVar, Unpack, cast
+
+from .._core._encoding import encode_typed
+from .._core._steps import Caller, members
+from .._operations import _jobs
+from .._worker._task_failure import HOOK_SUFFIX
+from ._arguments import ArgumentFunction, PayloadFunction
+from ._celery_names import METHODS, no_option
+from ._enqueue import EnqueueOptions, NewJob, check_options, merge_options
+from ._function import TaskFunction, signature_of, takes_payload
+from ._hook import hook_function
+from ._options import KEY_OPTIONS, TaskOptions, TaskSettings, in_seconds
+
+V = TypeVar("V")
+R = TypeVar("R")
+
+NO_PAYLOAD = object()
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class PreparedJob:
+    """A checked job that is not stored yet. A task's prepare returns it, and its enqueue_many takes it."""
+
+    _task: "BaseTask[Any, Any]"
+    _data: Any
+    _size: int
+    _partition: str | None
+    _unique: bool | str
+    _options: dict[str, Any]
+
+
+class BaseTask(Generic[V, R]):
+    """What the tasks of both clients share. V is the type of the payload, and R that of the output."""
+
+    name: str
+    """The name of the task and of its queue."""
+
+    _function_kind: ClassVar[type[TaskFunction]] = PayloadFunction
+    _within: object = None
+
+    def __init__(
+        self, client: Caller | Callable[[], Caller], name: str, function: Callable[..., Any], options: TaskOptions
+    ):
+        """client can be a function, which is called at each use, for a framework that learns its database late."""
+        functools.update_wrapper(cast(Any, self), function, updated=())
+        self.name, self._client, self._original = name, client, function
+        self._function, self._plain = self._function_kind(name, function), self  # _plain is the task without using
+        given: Any = dict(options)
+        for option in (*KEY_OPTIONS, "unique"):
+            if callable(given.get(option)):
+                given[option] = self._function.key_function(option, given[option])
+        self._settings = check_task(name, given)
+        self._options: dict[str, Any] = {}
+        self._sets_concurrency = "concurrency" in options
+        self._hook: BaseTask[Any, Any] | None = None  # the task that runs on_failure
+        if on_failure := self._settings.on_failure:
+            self._hook = BaseTask(client, name + HOOK_SUFFIX, hook_function(self._function, on_failure), {})
+        self._worker_definition = self._settings.definition  # a producer leaves the schedule to the workers
+        if self._settings.cron:
+            schedule = members(name="cron", cron=self._settings.cron, timezone=self._settings.timezone)
+            self._worker_definition = self._settings.definition | {"schedules": [schedule | self._periodic().members()]}
+
+    def __repr__(self) -> str:
+        return f"<task {self.name!r}>"
+
+    if not TYPE_CHECKING:  # which would otherwise accept any attribute
+
+        def __getattr__(self, name: str) -> Any:
+            if name in METHODS:
+                raise AttributeError(f"a task has no method {name!r} (use {METHODS[name]})")
+            return object.__getattribute__(self, name)
+
+    @property
+    def client(self) -> Caller:
+        return self._client() if callable(self._client) else self._client
+
+    def using(self, *, within: object = None, **options: Unpack[EnqueueOptions]) -> Self:
+        """Return a copy of the task whose jobs have these options, which are those of Task.enqueue.
+
+        Calls can be chained. A later option replaces an earlier one, except that headers are combined.
+        """
+        task = copy.copy(self)
+        task._options = merge_options(self._options, check_options(options))
+        task._within = self._within if within is None else within
+        return task
+
+    def _describe(self, value: Any) -> tuple[object, dict[str, Any]]:
+        """Return what a test sees as the task and the arguments of a job."""
+        return self._plain, self._function.arguments(value)
+
+    def _prepare(self, value: Any, options: dict[str, Any], encoded: tuple[Any, int] | None = None) -> PreparedJob:
+        data, size = encoded or self._function.encode(value)
+        options, settings = merge_options(self._options, options), self._settings
+        unique = options.get("unique_key") or settings.unique_of(value)
+        if unique is True:
+            unique = self._function.default_key(data) or True
+        return PreparedJob(self, data, size, settings.partition_of(value), unique, options)
+
+    def _new_job(self, job: PreparedJob) -> NewJob:
+        options = job._options if job._task is self else merge_options(self._options, job._options)
+        unique, priority = options.get("unique_key", job._unique), self._settings.priority_of(options.get("priority"))
+        expires = None if "expires_at" in options else options.get("expires", self._settings.expires)
+        headers = {**options.get("headers", {}), **self._function.headers}
+        return NewJob(job._data, job._size, job._partition, priority, unique, expires, headers, options)
+
+    def _periodic(self) -> NewJob:
+        """Return the job of cron. Its types are not checked, because they may be defined later."""
+        value = self._function.periodic_value()
+        return self._new_job(self._prepare(value, {}, (json.loads(encode_typed(value)), 0)))
+
+    def _new_item(self, item: object) -> NewJob:
+        """Return the job for an item of enqueue_many."""
+        if not isinstance(item, PreparedJob):
+            if isinstance(self._function, ArgumentFunction):
+                raise TypeError(f"task {self.name!r} has arguments, so each job must come from its prepare")
+            return self._new_job(self._prepare(item, {}))
+        if item._task._plain is not self._plain:
+            raise ValueError(f"the job was prepared by task {item._task.name!r}, not by {self.name!r}")
+        if item._task._within is not None and item._task._within is not self._within:
+            raise ValueError("within applies to all jobs: write task.using(within=...).enqueue_many(...)")
+        return self._new_job(item)
+
+    def _prepare_payload(self, payload: Any, more: tuple[object, ...], options: EnqueueOptions) -> PreparedJob:
+        unknown = options.keys() - EnqueueOptions.__optional_keys__
+        if more or unknown or payload is NO_PAYLOAD:
+            start = no_option("enqueue", unknown) + ", and " if unknown else ""
+            remedy = "for none, several or keywords, define it with arguments=True"
+            raise TypeError(f"{start}task {self.name!r} takes one payload; {remedy}")
+        return self._prepare(payload, check_options(options))
+
+    def _prepare_call(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> PreparedJob:
+        assert isinstance(self._function, ArgumentFunction)
+        return self._prepare(self._function.bind(args, kwargs), {})
+
+    def _own(self, reference: str) -> str:
+        """Check a reference, which an application may have taken from a request."""
+        if _jobs.queue_of(reference) != self.name:
+            raise ValueError(f"reference is not that of a job of task {self.name!r}")
+        return reference
+
+
+Kinds = tuple[type[BaseTask[Any, Any]], type[BaseTask[Any, Any]]]
+"""A client's classes for tasks with a payload and with arguments."""
+
+
+def check_task(name: str, options: TaskOptions) -> TaskSettings:
+    """Check the name and the options of a task."""
+    if not isinstance(name, str):
+        raise TypeError('a task needs a name, which is also that of its queue: write task("name")')
+    if not name:
+        raise ValueError("the name of a task must not be empty")
+    if unknown := options.keys() - TaskOptions.__optional_keys__:
+        raise TypeError(no_option("a task", unknown))
+    return TaskSettings(**in_seconds(options))
+
+
+def define(
+    kinds: Kinds,
+    client: Caller | Callable[[], Caller],
+    tasks: dict[str, BaseTask[Any, Any]],
+    name: str,
+    arguments: bool,
+    options: TaskOptions,
+) -> Callable[[Any], Any]:
+    """Return the decorator that creates a task and adds it to tasks."""
+    check_task(name, options)  # without parentheses after task, the decorator would never be called
+    if not isinstance(arguments, bool):
+        raise TypeError(f"arguments must be True or False, not {arguments!r}")
+
+    def decorate(function: Callable[..., Any]) -> BaseTask[Any, Any]:
+        task = kinds[arguments or not takes_payload(signature_of(name, function))](client, name, function, options)
+        if tasks.setdefault(name, task) is not task:
+            raise ValueError(f"there is already a task {name!r}")
+        return task
+
+    return decorate

@@ -1,0 +1,1 @@
+"""The consume loop of one queue, from the pop to the ack."""

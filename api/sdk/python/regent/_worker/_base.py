@@ -1,0 +1,187 @@
+"""What the parts of a worker share."""
+
+import asyncio
+import contextvars
+import inspect
+import logging
+from collections.abc import Awaitable, Callable, Coroutine
+from typing import Any, TypeVar
+
+import httpx
+
+from .._core._http import response_error, retry_delay, transient
+from .._core._pool import Inbox, Pool
+from .._core._steps import Caller, Steps, run_async
+from .._core._types import RegentError
+from .._core._waiting import Interrupted, Interrupter
+from .._django_support._django import AsyncRequests
+from ..rest.models.popped_message import PoppedMessage
+from ._alone import process_gate
+from ._exits import ends_consume
+from ._idle import IdleTasks
+from ._lease import RunningCall
+from ._lifetime import Lifetime
+from ._options import Options
+from ._slots import Share
+
+T = TypeVar("T")
+
+_log = logging.getLogger("regent")
+
+
+class WorkerBase:
+    """The settings of a worker, its stop, its tasks and requests, and the handling of errors."""
+
+    pop_linger: float = 0.25
+    """How many seconds a pop may continue after a stop.
+
+    If it were interrupted while its response is under way, its leases could not be released.
+    """
+
+    threads: Pool | None = None
+    """Runs the handler, unless that is called on the event loop."""
+
+    share: Share | None = None
+    """The slots of a task whose worker has a limit."""
+
+    lifetime: Lifetime | None = None
+    """Set in a process that a command has started, and will replace."""
+
+    idle_tasks: IdleTasks | None = None
+    """Set for a task whose worker has several."""
+
+    inline: bool
+    """Whether the runner's tasks call the handler themselves. With a timeout they must be free to abandon it."""
+
+    loop: asyncio.AbstractEventLoop
+    inbox: Inbox
+    _task: asyncio.Task[Any]  # of consume
+    _earlier_cancellations: int  # that this task had received when consume began
+
+    def __init__(self, options: Options, send: Callable[..., Awaitable[httpx.Response]], batches: bool):
+        self.options = options
+        self.batches = batches  # a call may have a whole lease
+        self.lease_seconds = int(options.lease)
+        self.stopping = Interrupter()  # no further handler may start
+        self.canceled = Interrupter()  # the grace period is over
+        self.gate = process_gate()
+        self.running_calls: set[RunningCall] = set()
+        self.django = AsyncRequests(self.canceled)
+        self._send = send
+        self._failure: BaseException | None = None
+        self._tasks: set[asyncio.Task[Any]] = set()
+        self.context = contextvars.copy_context()  # every task and every call starts from a copy
+
+    def is_stopping(self) -> bool:
+        """Report, in any thread, whether no further handler may start."""
+        return self.stopping.is_set() or (self.options.stop is not None and self.options.stop.is_set())
+
+    def stop_requested(self) -> bool:
+        """Do the same as is_stopping in the event loop, and end the waits that a stop ends."""
+        if stopping := self.is_stopping():
+            self.stopping.set()
+        return stopping
+
+    def is_retiring(self) -> bool:
+        """Report whether the process starts no further job. Unlike a stop, that does not limit the running ones."""
+        return self.lifetime is not None and self.lifetime.is_retiring
+
+    def task_canceled(self) -> bool:
+        """Report whether the task of consume has been canceled, as all tasks are when the event loop shuts down.
+
+        Any other cancellation comes from the application's code, such as a watchdog, and concerns only that code.
+        """
+        return self._task.cancelling() > self._earlier_cancellations
+
+    def cancel(self) -> None:
+        """Stop without a grace period, or end it."""
+        self.stopping.set()
+        if not self.canceled.is_set():
+            self.canceled.set()
+            for call in self.running_calls:
+                call.cancel()
+
+    def fail(self, error: BaseException) -> None:
+        """Stop, and make consume raise error. One such as SystemExit takes precedence and allows no grace period."""
+        if self._failure is None or ends_consume(error) > ends_consume(self._failure):
+            self._failure = error
+        if ends_consume(error):
+            self.cancel()
+        self.stopping.set()
+
+    def spawn(self, work: Coroutine[Any, Any, T], then: Callable[[T | None], None]) -> None:
+        """Run work in a task and pass its result to then. If it raises or is canceled, stop and pass None."""
+
+        def done(task: asyncio.Task[T]) -> None:
+            self._tasks.remove(task)
+            result = None
+            if task.cancelled():
+                self.cancel()
+            elif error := task.exception():
+                self.fail(error)
+            else:
+                result = task.result()
+            then(result)
+
+        task = asyncio.create_task(work, context=self.context.copy())
+        self._tasks.add(task)
+        task.add_done_callback(done)
+
+    async def run_steps(self, caller: Caller, steps: Steps[T]) -> T:
+        """Run an operation of the client."""
+        return await run_async(caller, steps)
+
+    async def request(self, method: str, path: str, **arguments: Any) -> httpx.Response:
+        """Make one request and raise RegentError for an error response."""
+        response = await self._send(method, path, **arguments)
+        if not response.is_success:
+            raise response_error(response.status_code, response.headers, response.content)
+        return response
+
+    async def pop(self, path: str, params: dict[str, Any]) -> httpx.Response:
+        """Make a request that waits for messages."""
+        return await self.request("GET", path, params=params)
+
+    async def retry(self, call: Callable[[], Awaitable[T]], until: Interrupter, linger: float = 0) -> T:
+        """Repeat call until it succeeds or is rejected. Raise Interrupted at most linger seconds after until."""
+        attempt = 1
+        while True:
+            try:
+                result = await until.limit(call(), linger)
+            except (RegentError, httpx.TransportError) as error:
+                server_error = isinstance(error, RegentError) and error.status >= 500
+                if not (transient(error) or server_error) or attempt == self.options.tries:
+                    raise
+                await self.report("request failed, retrying", error)
+                if not await until.sleep(retry_delay(attempt, error)):
+                    raise Interrupted from error
+                attempt += 1
+            else:
+                if attempt > 1:
+                    _log.info("regent: reconnected (queue=%r)", self.options.queue)
+                return result
+
+    def describe(self, m: PoppedMessage | None) -> str:
+        """Return the names that a log line needs."""
+        text = f"queue={self.options.queue!r} group={self.options.group!r}"
+        return f"{text} partition={m.partition!r} transaction_id={m.transaction_id!r}" if m else text
+
+    async def report(
+        self,
+        what: str,
+        error: BaseException,
+        m: PoppedMessage | None = None,
+        attempt: int = 1,
+        about: PoppedMessage | None = None,
+        level: int = logging.WARNING,
+    ) -> None:
+        """Log an error and pass it to on_error. m is the message that has failed, and about one that is only logged."""
+        context = f"{self.describe(m)} attempt={attempt}" if m else self.describe(about)
+        _log.log(level, "regent: %s (%s): %r", what, context, error, exc_info=error if m or about else None)
+        try:
+            if self.options.on_error and inspect.isawaitable(result := self.options.on_error(error, m)):
+                await result
+        except (Exception, asyncio.CancelledError) as failure:
+            if isinstance(failure, asyncio.CancelledError) and self.task_canceled():
+                raise
+            _log.exception("regent: error hook failed")

@@ -1,0 +1,225 @@
+"""Pops as many leases as a worker can start soon."""
+
+import asyncio
+import contextlib
+import functools
+import itertools
+import math
+import operator
+import random
+import time
+from typing import Any
+
+import httpx
+
+from .._core import _slashes
+from .._core._decode import decode_pop
+from .._core._steps import segment
+from .._core._waiting import Interrupted
+from ._base import WorkerBase
+from ._controls import HOLD_TIME, SHARE_INTERVAL, Controls
+from ._dispatch import Scheduler
+from ._lease import Lease
+from ._lease_age import Instant
+from ._pace import ROTATION_TIME
+from ._slots import Share
+
+MAX_LEASES_PER_POP = 1000  # the server's limit
+# Fetching pauses at this number of finished leases without an answered ack. It limits the work that is repeated if
+# acks stall and the process then dies.
+_MAX_UNACKNOWLEDGED = 1000
+_DEFAULT_BATCH = 100
+_LONG_WAIT = 10
+BRIEF_WAIT = 0.1  # of a pop that keeps slots from other tasks
+_IDLE_LEASES = 2  # what a pop without a slot asks for; with only one, every job would look like a backlog
+_GATE_INTERVAL = 0.05  # how often a closed gate is checked, since another thread may open it
+
+
+class Fetcher:
+    """Makes a worker's pops."""
+
+    def __init__(self, worker: WorkerBase, scheduler: Scheduler, controls: Controls):
+        self._worker = worker
+        self._scheduler = scheduler
+        self._controls = controls
+        self._in_flight = 0
+        self._returned = asyncio.Event()  # a pop has ended
+        # The latest messages came from a server that ignores the parameter leases. Each free slot then needs a pop of
+        # its own, and nothing is leased ahead.
+        self._one_per_pop = False
+        # A pop asks for the lower of these numbers of messages per lease; see fit_batch.
+        self._permitted = self._timely = worker.options.batch or _DEFAULT_BATCH
+        self._unchecked_slashes = "/" in worker.options.queue
+        self._gate_timer: asyncio.TimerHandle | None = None
+        # After a stop, a pop outlasts the acks, because the messages that they release may go to it.
+        count = scheduler.count
+        worker.stopping.progress = lambda: math.nan if count["finishing"] + count["finished"] else count["ended"]
+
+    def reconsider(self) -> None:
+        """Start the pops that can be made now."""
+        worker = self._worker
+        while (count := self._plan()) > 0 and not (worker.stop_requested() or worker.is_retiring()):
+            if worker.gate.suspects:
+                self._gate_timer = self._gate_timer or worker.loop.call_later(_GATE_INTERVAL, self._check_gate)
+                return
+            self._in_flight += 1
+            if not self._one_per_pop and self._scheduler.pace.ahead and self._controls.older_than(SHARE_INTERVAL):
+                worker.spawn(self._controls.refresh(SHARE_INTERVAL), self._refreshed)
+            else:
+                brief = bool(worker.share and (worker.share.expected or self._scheduler.free))
+                if worker.share:
+                    worker.share.polling = not brief
+                fetch = self._fetch(count, count > self._scheduler.free, brief)
+                worker.spawn(fetch, functools.partial(self._fetched, count, brief))
+
+    def _check_gate(self) -> None:
+        self._gate_timer = None
+        self.reconsider()
+
+    def fit_batch(self, lease: Lease) -> None:
+        """Adapt the batch size after a lease has run.
+
+        If the controls have ended it early, the messages that it did not start have kept their tokens from other
+        partitions, so further leases ask only for as many as it did.
+
+        Nor do they ask for more than would have run within ROTATION_TIME, since the rest would be sent only to be
+        released. A batch handler keeps its size, because a smaller call need not be a faster one.
+        """
+        batch, batches, now = self._worker.options.batch, self._worker.batches, time.monotonic()
+        most = batch or _DEFAULT_BATCH
+        if lease.call == "refused" and lease.completed and not batches:
+            self._permitted = lease.completed
+        elif self._permitted < most and lease.completed >= self._permitted and now - lease.granted < HOLD_TIME / 2:
+            self._permitted = min(2 * self._permitted, most)
+        if batch is None and not batches and lease.completed:
+            self._timely = max(int(ROTATION_TIME * lease.completed / max(now - lease.first_call, 1e-9)), 1)
+
+    async def close(self) -> None:
+        """Wait for the last pop of a worker that is stopping."""
+        while self._in_flight:
+            self._returned.clear()
+            await self._returned.wait()
+
+    def _plan(self) -> int:
+        """Return the number of leases for the next pop, which is 0 if there should be none yet."""
+        if self._in_flight and not self._one_per_pop:  # the usual case, which is checked several times for each job
+            return 0
+        scheduler, share = self._scheduler, self._controls.share
+        free, waiting, ahead = scheduler.free, len(scheduler.waiting), min(scheduler.pace.ahead, share)
+        if scheduler.count["finishing"] + scheduler.count["finished"] >= _MAX_UNACKNOWLEDGED:
+            return 0
+        if self._worker.share:
+            return 0 if self._in_flight else self._plan_shared(self._worker.share, ahead)
+        if self._one_per_pop:
+            return 1 if self._in_flight < free else 0
+        if free:  # any waiting lease waits for its lane, not for a slot
+            return min(free + ahead, MAX_LEASES_PER_POP)
+        return ahead - waiting if waiting <= ahead / 2 else 0  # refilling any earlier would make many small pops
+
+    def _plan_shared(self, share: Share, ahead: int) -> int:
+        """Do the same for a task that shares its slots."""
+        scheduler, available = self._scheduler, share.slots.free > 0
+        waiting, ahead = len(scheduler.waiting), min(ahead, scheduler.pace.ahead_with(share.held or available))
+        if scheduler.free:
+            return min(scheduler.free + ahead, MAX_LEASES_PER_POP)
+        if waiting or share.expected or not scheduler.room:
+            return ahead - waiting if waiting <= ahead / 2 else 0
+        return min(scheduler.room, _IDLE_LEASES) + ahead if available else 1
+
+    async def _fetch(self, count: int, ahead: bool, brief: bool) -> list[Lease]:
+        worker, started = self._worker, time.monotonic()
+        wait = min(worker.options.wait, BRIEF_WAIT) if brief else _varied(worker.options.wait)
+        try:
+            leases = await self._split(*await self._pop(count, ahead, wait), ahead)
+        except Interrupted:
+            return []
+        if not (leases or brief):
+            # A paused server responds immediately.
+            await worker.stopping.sleep(started + min(worker.options.wait, 1) - time.monotonic())
+            await self._park()
+        elif leases and worker.idle_tasks:
+            worker.idle_tasks.mark_busy(worker.options.queue)
+        return leases
+
+    async def _park(self) -> None:
+        """Wait until an idle task should pop again."""
+        worker, named = self._worker, asyncio.Event()
+        wake = functools.partial(worker.inbox.put, named.set)
+        if worker.idle_tasks and not worker.is_stopping() and worker.idle_tasks.park(worker.options.queue, wake):
+            with contextlib.suppress(Interrupted):
+                await worker.stopping.limit(named.wait())
+
+    def _refreshed(self, _: None) -> None:
+        self._in_flight -= 1
+        self._returned.set()
+        self.reconsider()
+
+    def _fetched(self, count: int, brief: bool, leases: list[Lease] | None) -> None:
+        scheduler = self._scheduler
+        self._in_flight -= 1
+        self._returned.set()
+        if share := self._worker.share:
+            share.polling, share.expected = False, 2 * count if len(leases or ()) >= count else 0
+        if leases:
+            self._one_per_pop = not leases[0].separate
+        elif not brief:
+            scheduler.pace.reset()  # the measurements are no longer recent
+        scheduler.add(leases or [])
+
+    async def _pop(self, count: int, ahead: bool, wait: float) -> tuple[dict[str, Any], Instant]:
+        """Return a response and the time at which its request was sent."""
+        worker, options = self._worker, self._worker.options
+        if self._unchecked_slashes:
+            with _slashes.unless_rejected():
+                _slashes.reject_decoding_proxy(
+                    await worker.retry(lambda: worker.request("GET", _slashes.PROBE), worker.stopping)
+                )
+            self._unchecked_slashes = False
+        path = "/api/v1/pop/queue/" + segment(options.queue)
+        batch = min(self._permitted, self._timely)
+        params = {
+            "batch": batch,
+            "partitions": 1,
+            "leases": count,
+            "wait": True,
+            "timeout": int(1000 * wait),
+            "leaseSeconds": worker.lease_seconds,
+            "subscriptionMode": options.subscription_mode,
+            "worker": options.name,
+            "isolateCrashes": True,
+            "unorderedBatch": batch if worker.batches else 1,  # a job must not wait for another one in its lease
+            **({"leaseAhead": True} if ahead else {}),
+            **({"conflation": True} if options.conflation else {}),
+            **({} if options.group is None else {"consumerGroup": options.group}),
+        }
+
+        async def attempt() -> tuple[dict[str, Any], Instant]:
+            sent = Instant.now()
+            response = await worker.pop(path, params)
+            response.stream = httpx.ByteStream(b"")  # it refers to the response, which would keep the content alive
+            return decode_pop(response.content) if response.content else {}, sent
+
+        return await worker.retry(attempt, worker.stopping, worker.pop_linger)
+
+    async def _split(self, popped: dict[str, Any], sent: Instant, ahead: bool) -> list[Lease]:
+        """Divide a response into its leases, and report the messages that they skip."""
+        runs = itertools.groupby(popped.get("messages", ()), operator.itemgetter("partitionId", "leaseId"))
+        # An older server does not tell when in a long poll the leases began, so they may have begun at once.
+        leased = sent.plus(popped.get("leasedAfterMs", 0) / 1000)
+        leases = [Lease(list(messages), popped, ahead, sent, leased) for _, messages in runs]
+        options = self._worker.options
+        if options.conflation and not popped.get("conflation") and (leases or popped.get("conflationConflict")):
+            # The scheduler releases the leases of a worker that is stopping.
+            owner = f"group {options.group!r} of queue {options.queue!r}"
+            self._worker.fail(ValueError(f"conflation needs a new group, because {owner} was created without it"))
+        for lease in leases:
+            first = lease.messages[0]
+            if skipped := (first if lease.separate else popped).get("skipped"):
+                text = f"retention deleted {skipped} unread messages of partition {first['partition']!r}"
+                await self._worker.report("messages skipped", RuntimeError(text))
+        return leases
+
+
+def _varied(wait: float) -> float:
+    """Keep the pops of many idle queues from ending together. httpx takes seconds to start 150 requests at once."""
+    return wait if wait < _LONG_WAIT else wait * random.uniform(0.5, 1)

@@ -1,0 +1,85 @@
+"""The reports of a task's dead letters, and the jobs that a worker does not understand."""
+
+import asyncio
+import contextlib
+import contextvars
+import sys
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+from typing import Any, Generic, TypeVar
+
+import httpx
+
+from .._core import _http
+from .._core._outcome import Postpone
+from .._core._types import DeadLetter, RegentError
+from .._operations._output import leased_members
+from ..rest.models.popped_message import PoppedMessage
+from ._lease import error_text
+
+V = TypeVar("V", covariant=True)
+
+HOOK_SUFFIX = ".on_failure"
+"""Makes the name of the task to which the server reports the dead letters of another."""
+
+_REFUSAL_TIMEOUT = 5
+REFUSAL_RETRY_MS = 1000
+"""The delay of a job that the worker does not understand, if the server cannot be asked."""
+
+current_rollout = contextvars.ContextVar("regent.rollout", default=0)
+"""The option rollout of the task that a worker is running, for a function that refuses jobs itself."""
+
+
+@dataclass(frozen=True)
+class Failure(Generic[V]):
+    """A job that has become a dead letter; see the option on_failure of Regent.task."""
+
+    payload: V | None
+    """None if data does not match the task's type. For a task with arguments, it is a dict of them by name."""
+    data: Any
+    """The payload as it was decoded from JSON."""
+    error: str
+    """The first 2000 characters of the last error."""
+    reference: str
+    """That of the job, for the task's method job."""
+    dead_letter_id: str
+    """It is the same if the hook runs again for the same failure."""
+
+
+REPORTED = "_regent_reported"
+"""The attribute of an error that Django has logged, so that an error tracker does not count it twice."""
+
+
+def capture(error: BaseException) -> None:
+    """Give a job's last error to Sentry if the application uses it.
+
+    From version 3 on, Sentry ignores the log by default. If it does read the log, it drops an exception that it has
+    just received in the same thread.
+    """
+    if sentry := sys.modules.get("sentry_sdk"):
+        with contextlib.suppress(Exception):
+            sentry.capture_exception(error)
+
+
+class Undecodable(DeadLetter):
+    """The payload of a job does not match its task's type."""
+
+
+class Refused(Postpone):
+    """Leaves a job to another worker. Its function has not run, so it returns its token to a rate limit."""
+
+
+def refusal_members(info: PoppedMessage, error: BaseException, rollout: int) -> dict[str, Any]:
+    return leased_members(info) | {"error": error_text(error), "rolloutSeconds": rollout}
+
+
+async def refusal_delay_ms(request: Callable[..., Awaitable[httpx.Response]], members: dict[str, Any]) -> int:
+    """Return for how long a job waits for a newer worker, or 0 if it fails."""
+    try:
+        async with asyncio.timeout(_REFUSAL_TIMEOUT):
+            return int((await request("POST", "/api/v1/refusals", json=members)).json()["postponeMs"])
+    except RegentError as error:
+        # An older server rejects the request. After a conflict, the ack reports the lost lease.
+        return 0 if _http.rejected(error) and error.status != 409 else REFUSAL_RETRY_MS
+    except (httpx.TransportError, TimeoutError):
+        return REFUSAL_RETRY_MS

@@ -1,0 +1,64 @@
+"""Decides what follows a failed attempt at a job of a task."""
+
+import logging
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any, Literal
+
+from .._core._outcome import Delayed
+from .._core._types import DeadLetter
+from .._django_support._django import is_lost_connection
+
+RetryOn = type[BaseException] | tuple[type[BaseException], ...] | Callable[[Any], object]
+
+Verdict = Literal["retry", "repeat", "last", "reject"]
+"""repeat delivers the job again without counting a failure. After last and reject, it is a dead letter."""
+
+_DEFAULT_LIMIT = 12  # that of a new queue
+_REPEAT_DELAY_MS = 8000  # pgbouncer refuses connections for up to 15 seconds after its database is back
+_REPEATS = 2  # a job that crashes its worker is also delivered three times
+
+_log = logging.getLogger("regent")
+
+
+def retry_test(retry_on: RetryOn) -> Callable[[BaseException], object]:
+    """Return the option retry_on as a function."""
+    classes: Any = tuple(retry_on) if isinstance(retry_on, tuple | list) else (retry_on,)
+    if all(isinstance(each, type) and issubclass(each, BaseException) for each in classes):
+        return lambda error: isinstance(error, classes)
+    if isinstance(retry_on, type | tuple) or not callable(retry_on):
+        raise TypeError(f"retry_on must be an exception class, a tuple of them or a function, not {retry_on!r}")
+    return retry_on
+
+
+@dataclass(frozen=True)
+class Retries:
+    """The options of a task that concern a failure."""
+
+    test: Callable[[BaseException], object] | None
+    limit: int | None
+    backoff: float | None
+
+    def verdict(self, error: BaseException, attempt: int, last_attempt: bool) -> Verdict:
+        if isinstance(error, DeadLetter):
+            return "reject"
+        if is_lost_connection(error):  # like a crash, it says nothing about the job
+            limit = _DEFAULT_LIMIT if self.limit is None else self.limit
+            if last_attempt and attempt <= limit + _REPEATS:
+                return "repeat"
+        elif not last_attempt and not self._accepts(error):
+            return "reject"
+        return "last" if last_attempt else "retry"
+
+    @property
+    def repeat_delay_ms(self) -> int:
+        return 0 if self.backoff == 0 else _REPEAT_DELAY_MS
+
+    def _accepts(self, error: BaseException) -> bool:
+        if self.test is None or isinstance(error, Delayed) or not isinstance(error, Exception):
+            return True
+        try:
+            return bool(self.test(error))
+        except Exception:
+            _log.exception("regent: retry_on has failed, so the job is retried")
+            return True

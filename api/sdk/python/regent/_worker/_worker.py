@@ -1,0 +1,132 @@
+"""The consume loop. It runs on asyncio; _threads adapts it to the synchronous client."""
+
+import asyncio
+import contextlib
+import contextvars
+import time
+from collections.abc import Awaitable, Callable
+from typing import Any, cast
+
+import httpx
+
+from .._core._outcome import deadline
+from .._core._pool import Inbox
+from ._abandon import Abandoned
+from ._ack import Acker
+from ._call import CallingWorker, current_cancellation
+from ._calls import Calls
+from ._cancel import Cancellations
+from ._controls import Controls
+from ._dispatch import Scheduler
+from ._exits import ends_consume
+from ._fetch import Fetcher
+from ._lease import Lease
+from ._options import Options
+from ._own_ack import schedulers
+from ._renew import Renewer
+from ._run import Runner
+from ._stops import watching
+
+_current: contextvars.ContextVar["Worker"] = contextvars.ContextVar("regent.worker")
+
+
+def canceled() -> bool:
+    """Report, inside a handler, whether its job is canceled, or its timeout or the grace period after a stop is over.
+
+    Python cannot interrupt a plain function. One that runs for long should check this and raise any
+    exception. After a stop, its message is then released without counting as a failure.
+    """
+    worker = _current.get(None)
+    return job_canceled() or (worker is not None and (worker.canceled.is_set() or time.monotonic() >= deadline.get()))
+
+
+def job_canceled() -> bool:
+    """Report, inside a handler, whether one of its messages has been canceled."""
+    cancellation = current_cancellation.get(None)
+    return cancellation is not None and cancellation.found
+
+
+class Worker(CallingWorker):
+    """One consume call.
+
+    A lease passes through its parts in this order: the fetcher pops it, the scheduler gives it a slot, the runner
+    calls its handlers while the renewer extends it, and the acker reports the results. The Go and TypeScript clients
+    have the same parts. Here they are driven by callbacks and have no tasks that live as long as the worker, because
+    asyncio.run cancels every task when it ends, and the leases must still be released then.
+    """
+
+    def __init__(self, options: Options, send: Callable[..., Awaitable[httpx.Response]], calls: Calls):
+        super().__init__(options, send, calls.batches)
+        self.controls = Controls(self)
+        self.scheduler = Scheduler(
+            self,
+            start=self._start,
+            submit=lambda lease: self.acker.submit(lease),
+            reconsider=lambda: self.fetcher.reconsider(),
+        )
+        self.fetcher: Fetcher = Fetcher(self, self.scheduler, self.controls)
+        self.renewer = Renewer(self, self.scheduler)
+        self.cancellations = Cancellations(self, self.scheduler)
+        self.acker: Acker = Acker(self, self.scheduler, self.renewer, self.controls)
+        self.abandoned = Abandoned(self, self.scheduler, self.renewer)
+        self.runner: Runner = Runner(self, calls, self.scheduler, self.fetcher, self.renewer, self.acker)
+        self.context.run(_current.set, self)
+
+    async def run(self) -> None:
+        """Return when the worker has stopped and all its leases have ended."""
+        self.loop, canceled = asyncio.get_running_loop(), False
+        self.inbox = Inbox(self.loop)
+        if self.share:
+            self.share.loop, self.share.wake = self.loop, lambda: self.inbox.put(self.scheduler.dispatch)
+        self.inline = not self.threads and not self.options.timeout
+        self._task = cast(asyncio.Task[Any], asyncio.current_task())
+        self._earlier_cancellations = self._task.cancelling()
+        schedulers.add(self.scheduler)
+        try:
+            with contextlib.nullcontext() if self.options.stop is None else watching(self.is_stopping, self._stop_soon):
+                self.fetcher.reconsider()
+                await self.stopping.wait()
+            await self._close()
+        except asyncio.CancelledError:
+            canceled = True
+            self.cancel()
+            await self._close()
+            raise
+        finally:
+            schedulers.discard(self.scheduler)
+            if self.share:
+                self.share.wake = lambda: None
+            self.renewer.close()
+            self.cancellations.close()
+            self.django.close()
+            for lease in self.scheduler.held:  # only if the task was canceled twice
+                self.gate.leave(lease)
+                self.gate.end_turn(lease)
+            abandoned = self.abandoned.close(canceled)
+        if abandoned and not (self._failure and ends_consume(self._failure)):
+            raise abandoned from self._failure
+        if self._failure:
+            raise self._failure
+
+    def _start(self, lease: Lease) -> None:
+        self.renewer.start(lease)
+        self.cancellations.start()
+        self.runner.start(lease)
+
+    def _stop_soon(self, error: Exception | None) -> None:
+        """Stop from another thread."""
+        with contextlib.suppress(RuntimeError):  # the loop has already ended
+            self.loop.call_soon_threadsafe(lambda: self.fail(error) if error else self.stopping.set())
+
+    async def _close(self) -> None:
+        grace = asyncio.get_running_loop().call_later(self.options.grace, self.cancel)
+        try:
+            self.acker.flush()
+            await self.fetcher.close()
+            await self.scheduler.close()
+            self.renewer.close()
+            self.cancellations.close()
+            while self._tasks:
+                await asyncio.wait(self._tasks)
+        finally:
+            grace.cancel()
