@@ -1,7 +1,7 @@
 // The programs of ../../bytes_programs_test.go.
 import assert from 'node:assert/strict';
 import { Batcher, encodeBytes, keyBytes, pushInTransaction, Transaction, valueBytes } from '../src/index.js';
-import { message } from '../src/testing/message.js';
+import { message } from '../src/tasks/unleased-message.js';
 import { say, type Program } from './programs.js';
 
 const show = (bytes: Buffer | null) => (bytes ? `x${bytes.toString('hex')}` : 'null');

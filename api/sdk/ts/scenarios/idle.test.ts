@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Regent, type TaskOptions } from '../src/index.js';
-import { registrationOf } from '../src/task.js';
+import { registrationOf } from '../src/tasks/task.js';
 import { url } from './fixture.js';
 
 async function until(condition: () => boolean): Promise<void> {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { jobReference, Regent, Transaction } from '../src/index.js';
-import { reference } from '../src/jobs.js';
+import { reference } from '../src/operations/jobs.js';
 import { regent, url } from './fixture.js';
 
 await test('references are those of SQL', () => {

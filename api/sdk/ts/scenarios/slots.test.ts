@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Regent, type Task, type TaskJob } from '../src/index.js';
-import { stall } from '../src/slots.js';
+import { stall } from '../src/worker/slots.js';
 import { latch, url } from './fixture.js';
 
 /** A client with its tasks, which counts the handlers that run at once. */

@@ -1,11 +1,11 @@
-import type { Caller } from './caller.js';
 import type { Regent } from './client.js';
-import { Collector, type Collected } from './collector.js';
-import { sending } from './headers.js';
-import { checkNumbers } from './numbers.js';
-import { encodeItems, ItemsFailed, pushEncoded } from './push.js';
-import { hasStatus } from './retry.js';
-import type { Item } from './types.js';
+import type { Caller } from './core/caller.js';
+import { sending } from './core/headers.js';
+import { checkNumbers } from './core/numbers.js';
+import { hasStatus } from './core/retry.js';
+import type { Item } from './core/types.js';
+import { Collector, type Collected } from './operations/collector.js';
+import { encodeItems, ItemsFailed, pushEncoded } from './operations/push.js';
 
 /** The length of messages that ends a batch. It is far below the server's limit for a request. */
 const MAX_BATCH_LENGTH = 4 << 20;

@@ -1,7 +1,7 @@
 import { defaultTextMapSetter, type Context, type TextMapPropagator } from '@opentelemetry/api';
-import { errorText } from './errors.js';
-import type { Outgoing } from './middleware.js';
-import type { MessageHeaders } from './types.js';
+import { errorText } from './core/errors.js';
+import type { Outgoing } from './core/middleware.js';
+import type { MessageHeaders } from './core/types.js';
 
 /** The server's limits for one message. */
 const MAX_HEADERS = 128;

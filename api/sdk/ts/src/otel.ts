@@ -6,11 +6,11 @@ import {
   context, defaultTextMapGetter, isSpanContextValid, metrics, propagation, ROOT_CONTEXT, SpanKind, SpanStatusCode, trace,
   type Attributes, type Context, type Link, type Meter, type MeterProvider, type Span, type TextMapPropagator, type TracerProvider,
 } from '@opentelemetry/api';
-import { errorText, errorType } from './errors.js';
-import type { HandlerMiddleware, PushMiddleware } from './middleware.js';
+import { errorText, errorType } from './core/errors.js';
+import type { HandlerMiddleware, PushMiddleware } from './core/middleware.js';
+import { Postpone } from './core/outcome.js';
+import type { MessageHeaders } from './core/types.js';
 import { Injector } from './otel-headers.js';
-import { Postpone } from './outcome.js';
-import type { MessageHeaders } from './types.js';
 
 /** The providers and the propagator default to the global ones, even if those are registered later. */
 export interface TelemetryOptions {

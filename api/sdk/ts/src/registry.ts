@@ -1,11 +1,11 @@
-import type { Caller } from './caller.js';
-import { batchCalls, singleCalls, type Calls } from './calls.js';
-import { toSettings, type BatchHandler, type ConsumeHandler, type WorkerOptions } from './consumer.js';
-import { toText } from './encoding.js';
-import { scheduleRequest, type SetScheduleOptions } from './periodic.js';
-import type { SchemaOptions } from './schema.js';
-import { describe, Supervisor, type Declaration, type Registration, type RunOptions } from './supervisor.js';
-import { registrationOf, type AnyTask } from './task.js';
+import type { Caller } from './core/caller.js';
+import { toText } from './core/encoding.js';
+import type { SchemaOptions } from './core/schema.js';
+import { scheduleRequest, type SetScheduleOptions } from './operations/periodic.js';
+import { describe, Supervisor, type Declaration, type Registration, type RunOptions } from './supervisor/supervisor.js';
+import { registrationOf, type AnyTask } from './tasks/task.js';
+import { batchCalls, singleCalls, type Calls } from './worker/calls.js';
+import { toSettings, type BatchHandler, type ConsumeHandler, type WorkerOptions } from './worker/consumer.js';
 
 /** The options of Regent.consume. The signal is an option of Worker.run. */
 export type HandleOptions<T> = Omit<WorkerOptions, 'signal'> & SchemaOptions<T>;

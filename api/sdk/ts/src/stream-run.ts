@@ -1,13 +1,13 @@
-import { surround, type CallingWorker, type Calls } from './calls.js';
-import { checked } from './encoding.js';
-import { RolledBack } from './errors.js';
-import { Repeat } from './failure.js';
+import { checked } from './core/encoding.js';
+import { RolledBack } from './core/errors.js';
+import { pushItems } from './core/items.js';
+import { hasStatus, rejected, sleep } from './core/retry.js';
+import { validator, type StandardSchema } from './core/schema.js';
+import type { Item, Message } from './core/types.js';
 import type { StreamCycleRequest, StreamPushItem, StreamStateOp } from './gen/types.gen.js';
-import { pushItems } from './items.js';
-import type { Span } from './lease.js';
-import { hasStatus, rejected, sleep } from './retry.js';
-import { validator, type StandardSchema } from './schema.js';
-import type { Item, Message } from './types.js';
+import { surround, type CallingWorker, type Calls } from './worker/calls.js';
+import { Repeat } from './worker/failure.js';
+import type { Span } from './worker/lease.js';
 
 /** How long a batch is held after its state could not be read or committed, before it is released. */
 const PAUSE_MS = 1000;

@@ -1,15 +1,15 @@
-import type { Caller } from './caller.js';
-import { defaultName, requireFunction, type ConsumeOptions } from './consumer.js';
-import { RolledBack } from './errors.js';
+import type { Caller } from './core/caller.js';
+import { RolledBack } from './core/errors.js';
+import { sending } from './core/headers.js';
+import { checkNumbers, fromText } from './core/numbers.js';
+import { pop } from './core/pop.js';
+import type { SchemaOptions } from './core/schema.js';
+import type { Message } from './core/types.js';
 import { commitStreamCycle, getStreamState, listStreamPartitions, registerStreamQuery } from './gen/sdk.gen.js';
 import type { StreamCycleRequest, StreamPartition } from './gen/types.gen.js';
-import { sending } from './headers.js';
-import { pop } from './pop.js';
-import { checkNumbers, fromText } from './numbers.js';
-import type { SchemaOptions } from './schema.js';
 import { Cycle, cycleCalls, type CycleHandler } from './stream-run.js';
-import type { Message } from './types.js';
-import { Worker } from './worker.js';
+import { defaultName, requireFunction, type ConsumeOptions } from './worker/consumer.js';
+import { Worker } from './worker/worker.js';
 
 // Programs can import this name from dist/stream.js.
 export { Cycle };

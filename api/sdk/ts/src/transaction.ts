@@ -1,14 +1,14 @@
-import type { Caller } from './caller.js';
-import { RolledBack } from './errors.js';
+import type { Caller } from './core/caller.js';
+import { RolledBack } from './core/errors.js';
+import { sending } from './core/headers.js';
+import { pushItems } from './core/items.js';
+import { checkNumbers } from './core/numbers.js';
+import type { Item, Message } from './core/types.js';
 import { transaction } from './gen/sdk.gen.js';
 import type { KvOperation, TimerOperation, TransactionOperation, TransactionResult } from './gen/types.gen.js';
-import { sending } from './headers.js';
-import { pushItems } from './items.js';
-import { withExpiry, type DeleteOptions, type IncrementOptions, type PutOptions } from './kv.js';
-import { checkNumbers } from './numbers.js';
-import { flushProgress, noteOwnAck } from './own-ack.js';
-import { scheduleOperation, type TimerOptions } from './timers.js';
-import type { Item, Message } from './types.js';
+import { withExpiry, type DeleteOptions, type IncrementOptions, type PutOptions } from './operations/kv.js';
+import { scheduleOperation, type TimerOptions } from './operations/timers.js';
+import { flushProgress, noteOwnAck } from './worker/own-ack.js';
 
 /** The message of each ack operation, whose offset is not part of the request. */
 const acknowledged = new WeakMap<TransactionOperation, Message<unknown>>();

@@ -1,8 +1,8 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 import type { Regent } from '../index.js';
-import type { EnqueueOptions } from '../job-store.js';
-import { registrationOf, type AnyTask } from '../task.js';
-import { requireKnown } from '../task-options.js';
+import type { EnqueueOptions } from '../tasks/job-store.js';
+import { requireKnown } from '../tasks/options.js';
+import { registrationOf, type AnyTask } from '../tasks/task.js';
 import { MemoryStore, type MemoryJob } from './memory-store.js';
 import { divert, type Redirection } from './redirect.js';
 

@@ -1,15 +1,15 @@
-import { batchCalls, singleCalls, type Calls } from '../calls.js';
-import type { BatchHandler, ConsumeHandler, WorkerOptions } from '../consumer.js';
+import { toNumber } from '../core/numbers.js';
+import { sleep } from '../core/retry.js';
+import type { SchemaOptions } from '../core/schema.js';
+import { settlesWithin } from '../core/waiting.js';
 import { getQueueDepth } from '../gen/sdk.gen.js';
 import type { PartitionDepth } from '../gen/types.gen.js';
 import type { Regent } from '../index.js';
-import { toNumber } from '../numbers.js';
-import { QUEUE_MODE } from '../queue.js';
-import { sleep } from '../retry.js';
-import type { SchemaOptions } from '../schema.js';
-import { registrationOf, type AnyTask } from '../task.js';
-import { settlesWithin } from '../waiting.js';
-import { Worker } from '../worker.js';
+import { QUEUE_MODE } from '../operations/queue.js';
+import { registrationOf, type AnyTask } from '../tasks/task.js';
+import { batchCalls, singleCalls, type Calls } from '../worker/calls.js';
+import type { BatchHandler, ConsumeHandler, WorkerOptions } from '../worker/consumer.js';
+import { Worker } from '../worker/worker.js';
 import { ignoreMissing } from './missing.js';
 
 /** The options of consume, with no back-off by default. With onError, a handler's error does not end the call. */

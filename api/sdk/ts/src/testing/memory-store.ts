@@ -1,20 +1,20 @@
 import { randomUUID } from 'node:crypto';
-import type { Caller } from '../caller.js';
-import { chainHandler } from '../chain.js';
-import { DeadLetter, errorText } from '../errors.js';
+import type { Caller } from '../core/caller.js';
+import { chainHandler } from '../core/chain.js';
+import { DeadLetter, errorText } from '../core/errors.js';
+import { throughMiddleware } from '../core/headers.js';
+import { JobCanceled, Postpone, RetryAfter } from '../core/outcome.js';
 import type { Job } from '../gen/types.gen.js';
-import { throughMiddleware } from '../headers.js';
-import type { EncodedJob, JobAction, JobStore, StoredJob } from '../job-store.js';
-import { reference } from '../jobs.js';
-import { JobCanceled, Postpone, RetryAfter } from '../outcome.js';
-import { CAPTURED_LEASE } from '../own-ack.js';
-import { registrationOf, type AnyTask, type TaskRegistration } from '../task.js';
-import { mayRetry } from '../task-failure.js';
-import { toTaskMessage } from '../task-message.js';
-import { DEFAULT_BACKOFF_MS, DEFAULT_RETRY_LIMIT } from '../task-options.js';
-import { encodeTaskValue } from '../task-values.js';
-import { withTimeout } from '../timeout.js';
-import { message } from './message.js';
+import { reference } from '../operations/jobs.js';
+import type { EncodedJob, JobAction, JobStore, StoredJob } from '../tasks/job-store.js';
+import { toTaskMessage } from '../tasks/message.js';
+import { DEFAULT_BACKOFF_MS, DEFAULT_RETRY_LIMIT } from '../tasks/options.js';
+import { registrationOf, type AnyTask, type TaskRegistration } from '../tasks/task.js';
+import { message } from '../tasks/unleased-message.js';
+import { encodeTaskValue } from '../tasks/values.js';
+import { CAPTURED_LEASE } from '../worker/own-ack.js';
+import { mayRetry } from '../worker/task-failure.js';
+import { withTimeout } from '../worker/timeout.js';
 
 const RANKS: Record<string, number> = { high: -1, low: 1 };
 

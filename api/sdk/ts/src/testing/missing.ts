@@ -1,4 +1,4 @@
-import { RegentError } from '../errors.js';
+import { RegentError } from '../core/errors.js';
 
 /** Rethrows any error but that for a missing queue. A wrong URL also has status 404, and must not pass for an empty queue. */
 export function ignoreMissing(error: unknown): undefined {

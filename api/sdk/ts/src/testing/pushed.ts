@@ -1,6 +1,6 @@
 import { AssertionError } from 'node:assert';
 import { isDeepStrictEqual } from 'node:util';
-import { encodeValue, toText } from '../encoding.js';
+import { encodeValue, toText } from '../core/encoding.js';
 import { searchMessages } from '../gen/sdk.gen.js';
 import type { StoredMessage } from '../gen/types.gen.js';
 import type { Regent } from '../index.js';

@@ -1,5 +1,5 @@
 /// <reference lib="esnext.disposable" preserve="true" />
-import type { Caller } from '../caller.js';
+import type { Caller } from '../core/caller.js';
 import type { Config } from '../gen/client/index.js';
 import type { Regent } from '../index.js';
 

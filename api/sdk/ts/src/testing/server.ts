@@ -2,9 +2,9 @@
 import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
+import { checkNumbers, toNumber } from '../core/numbers.js';
+import { ADVICE, findProgram } from '../embedding/program.js';
 import { Regent, type RegentOptions } from '../index.js';
-import { checkNumbers, toNumber } from '../numbers.js';
-import { ADVICE, findProgram } from '../program.js';
 
 /** The options of Server.start. Those of a client apply to Server.client. */
 export interface ServerOptions extends RegentOptions {

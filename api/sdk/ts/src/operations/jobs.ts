@@ -1,0 +1,64 @@
+import type { Caller } from '../core/caller.js';
+import { toText } from '../core/encoding.js';
+import { RegentError, unsupported } from '../core/errors.js';
+import { cancelJob, getJob, retryJob } from '../gen/sdk.gen.js';
+import type { Job } from '../gen/types.gen.js';
+
+/** Selects the consumer group of a job. */
+export interface JobOptions {
+  /** Queue mode is __QUEUE_MODE__. By default, the status is that of the group furthest behind, and a change affects all. */
+  group?: string;
+}
+
+/** A result with the reference of its job. */
+export type WithReference<T> = T & { reference: string };
+
+/**
+ * Returns the reference of a job from the queue, partition and id of its push or timer. The job is found within the
+ * deduplication window or among the newest messages of its partition; the reference that a push returns has no such limit.
+ */
+export function jobReference(queue: string, partition: string | undefined, id: string): string {
+  if (!id) throw new TypeError('id must not be empty');
+  return reference(toText('queue', queue), toText('partition', partition), toText('id', id), '');
+}
+
+/** Builds the same text as queen.reference_v1, which an older database does not have. */
+export function reference(queue: string, partition: string | undefined, id: string, position: string | number): string {
+  return Buffer.from([queue, partition ?? 'Default', id, position].join('\x1f')).toString('base64url');
+}
+
+/** Returns a reference, which an application may have taken from the result of an older server. */
+export function requireReference(text: string | undefined): string {
+  if (typeof text !== 'string' || text === '') throw new TypeError('reference must be the text that a push has returned; an older server returns none');
+  return text;
+}
+
+/** Returns the queue that a reference names. */
+export function queueOf(text: string): string {
+  return Buffer.from(requireReference(text), 'base64url').toString().split('\x1f')[0];
+}
+
+/** Calls one of the routes that return a job. All are safe to repeat. */
+export async function callJob(caller: Caller, action: 'status' | 'cancel' | 'retry', text: string | undefined, { group }: JobOptions): Promise<Job> {
+  const request = { path: { reference: requireReference(text) }, query: { consumerGroup: group || undefined } };
+  try {
+    if (action === 'cancel') return await caller.read((client) => cancelJob({ client, ...request }));
+    if (action === 'retry') return await caller.read((client) => retryJob({ client, ...request }));
+    return await caller.read((client) => getJob({ client, ...request }));
+  } catch (error) {
+    if (!(error instanceof RegentError) || error.code !== 'no_such_route') throw error;
+    throw unsupported('the server does not support the status, cancellation and retry of jobs; upgrade it');
+  }
+}
+
+/** Returns the query that calls a function for a job. The output is text, so that none differs from the JSON null. */
+export function jobStatement(name: 'get_job_v1' | 'cancel_job_v1', text: string | undefined, { group }: JobOptions) {
+  return {
+    text: `SELECT i.reference, j.state, j.queue, j.partition, j.transaction_id AS "transactionId", j.partition_id AS "partitionId",
+        j."offset", j.consumer_group AS "consumerGroup", j.attempts, j.last_error AS "lastError", j.worker,
+        to_char(j.run_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') AS "runAt", j.limited,
+        j.dead_letter_id AS "deadLetterId", j.output::text
+      FROM json_to_record($1::text::json) AS i (reference text, consumers text), queen.${name}(i.reference, i.consumers) AS j`,
+    argument: JSON.stringify({ reference: requireReference(text), consumers: group || undefined }),
+  };
+}

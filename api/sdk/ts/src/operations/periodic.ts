@@ -1,0 +1,74 @@
+import type { Caller } from '../core/caller.js';
+import { checked } from '../core/encoding.js';
+import { RegentError } from '../core/errors.js';
+import { hasUncheckedPriority, requirePriorities, withPriority } from '../core/headers.js';
+import type { Priority } from '../core/types.js';
+import { deleteSchedule, fireSchedule, getSchedule, listSchedules, pauseSchedule, resumeSchedule, setSchedule } from '../gen/sdk.gen.js';
+import type { PeriodicSchedule, ScheduleFiring, ScheduleRequest } from '../gen/types.gen.js';
+
+/** The optional parts of a schedule's definition. */
+export type SetScheduleOptions = Omit<ScheduleRequest, 'cron' | 'payload'> & { priority?: Priority };
+
+/** Checks a definition and returns its request. */
+export function scheduleRequest(cron: string, value: unknown, { priority, ...options }: SetScheduleOptions): ScheduleRequest {
+  return { ...options, cron, payload: checked(value), headers: withPriority(options.headers, priority) };
+}
+
+/** The periodic schedules of one queue; see Regent.schedules. */
+export class Schedules<T> {
+  constructor(
+    private readonly caller: Caller,
+    private readonly queue: string,
+  ) {}
+
+  /** Pushes value at the times of cron. The same definition changes nothing, so every worker can call this when it starts. */
+  async set(name: string, cron: string, value: T, options: SetScheduleOptions = {}): Promise<PeriodicSchedule> {
+    const body = scheduleRequest(cron, value, options);
+    if (hasUncheckedPriority(this.caller, [body])) await requirePriorities(this.caller);
+    return this.caller.read((client) => setSchedule({ client, path: this.path(name), body }));
+  }
+
+  /** Returns a schedule with its payload, or undefined. */
+  async get(name: string): Promise<PeriodicSchedule | undefined> {
+    try {
+      return await this.caller.read((client) => getSchedule({ client, path: this.path(name) }));
+    } catch (error) {
+      if (error instanceof RegentError && error.status === 404) return undefined;
+      throw error;
+    }
+  }
+
+  /** Yields the schedules in byte order of their names, without payloads. */
+  async *list(): AsyncGenerator<PeriodicSchedule> {
+    let after: string | undefined;
+    do {
+      const page = await this.caller.read((client) => listSchedules({ client, query: { queue: this.queue, after } }));
+      yield* page.schedules;
+      after = page.next;
+    } while (after);
+  }
+
+  /** Stops a schedule. The times that pass until resume never fire. */
+  pause(name: string): Promise<PeriodicSchedule> {
+    return this.caller.read((client) => pauseSchedule({ client, path: this.path(name) }));
+  }
+
+  /** Continues a paused schedule with its next time. */
+  resume(name: string): Promise<PeriodicSchedule> {
+    return this.caller.read((client) => resumeSchedule({ client, path: this.path(name) }));
+  }
+
+  /** Sends the message of a schedule now, in addition to its regular times. */
+  fire(name: string): Promise<ScheduleFiring> {
+    return this.caller.write((client) => fireSchedule({ client, path: this.path(name) }));
+  }
+
+  /** Deletes a schedule. Resolves to false if there was none. */
+  async delete(name: string): Promise<boolean> {
+    return (await this.caller.write((client) => deleteSchedule({ client, path: this.path(name) }))).deleted;
+  }
+
+  private path(name: string): { queue: string; name: string } {
+    return { queue: this.queue, name };
+  }
+}

@@ -1,0 +1,69 @@
+// Concurrent pushes of single messages share requests. The Go client's operation_shared_push.go has the rules.
+import type { Caller } from '../core/caller.js';
+import { sending } from '../core/headers.js';
+import { transient } from '../core/retry.js';
+import type { Item } from '../core/types.js';
+import type { PushResult } from '../gen/types.gen.js';
+import { Collector, itemLength, type Collected } from './collector.js';
+import { encodeItems, ItemsFailed, pushEncoded, pushOnce, type EncodedItem } from './push.js';
+
+/** A request stays below the 1 MiB that many proxies allow, even if each character has three bytes. */
+const LIMITS = { atOnce: 1, most: Infinity, size: 500, length: 192 << 10, lingerMs: 1 };
+/** A longer message gains nothing from sharing. */
+const MAX_SHARED_LENGTH = 64 << 10;
+
+/** The implementations of fetch that are known not to depend on their caller's context. */
+export const plainFetches = new WeakSet<typeof fetch>([globalThis.fetch].filter(Boolean));
+
+/** The destinations with requests in flight. The key stands for a client's server, which a test can replace. */
+const active = new WeakMap<Caller['checks'], Map<string, Collector<PushResult | undefined>>>();
+
+/** Pushes an application's messages through the middleware. */
+export function pushMessages<T>(caller: Caller, queue: string, items: Item<T>[], generateId?: () => string): Promise<PushResult[]> {
+  const encoded = encodeItems(queue, items, generateId);
+  const mayShare = items.length === 1 && (items[0].id ?? '') === '' && encoded[0].key === undefined;
+  return sending(caller, encoded, () => {
+    if (!mayShare || itemLength(encoded[0]) > MAX_SHARED_LENGTH || mayUseContext(caller)) return pushEncoded(caller, encoded);
+    let attempts = 0;
+    return caller.retry(() => (attempts++ === 0 ? pushShared(caller, encoded[0]) : pushOnce(caller, encoded)));
+  });
+}
+
+/** Reports whether a request passes through code of the application, which may take credentials from an AsyncLocalStorage. */
+function mayUseContext({ client }: Caller): boolean {
+  const { fetch = globalThis.fetch, auth } = client.getConfig();
+  const { request, response, error } = client.interceptors;
+  return !plainFetches.has(fetch) || typeof auth === 'function' || [request, response, error].some(({ fns }) => fns.some(Boolean));
+}
+
+/** Makes one attempt at a push of one message. */
+async function pushShared(caller: Caller, item: EncodedItem): Promise<PushResult[]> {
+  const collectors = active.get(caller.checks) ?? new Map<string, Collector<PushResult | undefined>>();
+  active.set(caller.checks, collectors);
+  const destination = `${item.queue}\0${item.partition ?? ''}`;
+  const collector = collectors.get(destination);
+  if (collector && !collector.hasRoom) {
+    const result = await collector.push(item);
+    return result ? [result] : pushOnce(caller, [item]);
+  }
+  if (collector) return collector.run(() => pushOnce(caller, [item]));
+  const fresh = new Collector<PushResult | undefined>(LIMITS, (batch) => pushTogether(caller, batch));
+  collectors.set(destination, fresh);
+  const results = fresh.run(() => pushOnce(caller, [item]));
+  void fresh.idle().then(() => collectors.delete(destination));
+  return results;
+}
+
+/** Makes one request. A message that gets no result needs a request of its own. */
+async function pushTogether(caller: Caller, batch: Collected<PushResult | undefined>[]): Promise<void> {
+  let results: PushResult[] = [];
+  try {
+    results = await pushOnce(caller, batch.map(({ item }) => item));
+  } catch (error) {
+    if (error instanceof ItemsFailed) results = error.results;
+    else if (transient(error)) return batch.forEach(({ reject }) => reject(error));
+  }
+  for (const [i, { resolve }] of batch.entries()) {
+    resolve(results.length === batch.length && results[i].status !== 'failed' ? { ...results[i], index: 0 } : undefined);
+  }
+}

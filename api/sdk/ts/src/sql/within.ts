@@ -1,0 +1,214 @@
+import type { Caller } from '../core/caller.js';
+import { encodeValue, toText } from '../core/encoding.js';
+import { unsupported } from '../core/errors.js';
+import { recentFeature, throughMiddleware, withMessageKey, type Unsent } from '../core/headers.js';
+import { members } from '../core/items.js';
+import type { MiddlewareOptions } from '../core/middleware.js';
+import type { Item, Message } from '../core/types.js';
+import type { Job, QueueDefinition } from '../gen/types.gen.js';
+import { jobStatement, reference, type JobOptions, type WithReference } from '../operations/jobs.js';
+import { outputRequest, type OutputOptions } from '../operations/output.js';
+import { deliverAt, type TimerOptions } from '../operations/timers.js';
+import { CAPTURED_LEASE, flushProgress, noteOwnAck } from '../worker/own-ack.js';
+import { adapt, type Adapter, type TransactionHandle } from './adapters.js';
+import { pushOneCall, pushStatement, queueArgument, toRows, withReferences, type Pushed, type Statement } from './outbox.js';
+
+/** The result of DatabaseTransaction.schedule. */
+export interface Scheduled {
+  /** rescheduled if it has replaced a pending timer. */
+  status: 'scheduled' | 'rescheduled';
+  key: string;
+  /** The ids that the message will have. */
+  messageId: string;
+  transactionId: string;
+  /** The message is not pushed before this time. UTC, with microseconds. */
+  deliverAt: string;
+}
+
+/** Is Regent.within for a process that needs no client, because it only sends messages in its own transactions. */
+export function within(handle: TransactionHandle, { pushMiddleware }: Pick<MiddlewareOptions, 'pushMiddleware'> = {}): DatabaseTransaction {
+  return new DatabaseTransaction({ middleware: { pushMiddleware } }, handle);
+}
+
+/**
+ * Sends messages in the application's transaction on Regent's database; see Regent.within. Its operations commit or
+ * roll back with that transaction. Errors are the library's and are not retried.
+ */
+export class DatabaseTransaction {
+  private readonly adapter: Adapter;
+  /** PostgreSQL's id of the transaction in which the previous operation ran. */
+  private xid?: string;
+
+  constructor(
+    private readonly caller: Pick<Caller, 'middleware' | 'ensureSchema'>,
+    handle: TransactionHandle,
+    /** For a task: each push or timer first creates its queue with this definition, unless it exists. */
+    private readonly definition?: QueueDefinition,
+  ) {
+    this.adapter = adapt(handle);
+  }
+
+  /** Pushes messages, and locks their partitions against other pushes until the transaction ends. */
+  async push<T>(queue: string, ...items: Item<T>[]): Promise<WithReference<Pushed>[]> {
+    const name = required('queue', queue);
+    const rows = toRows(name, items);
+    const send = () => (rows.length === 1 ? this.pushOne(pushOneCall(rows[0], this.definition)) : this.run<Pushed>(pushStatement(name, rows, this.definition)));
+    return withReferences(name, await this.sending(rows, send));
+  }
+
+  private async pushOne({ call, values }: ReturnType<typeof pushOneCall>): Promise<Pushed[]> {
+    const select = `SELECT json_build_array(p.status, p.message_id, p.transaction_id, p.partition, p."offset")::text AS result FROM ${call} AS p`;
+    const [status, messageId, transactionId, partition, offset] = await this.guarded<[Pushed['status'], string, string, string, number]>(select, values);
+    return [{ status, messageId, transactionId, partition, offset }];
+  }
+
+  /** Schedules or replaces a timer. The delay counts from this call, not from the start of the transaction. */
+  async schedule(queue: string, key: string, value: unknown, options: TimerOptions): Promise<WithReference<Scheduled>> {
+    const at = deliverAt(options);
+    if (!at && !Number.isFinite(options?.delayMs)) throw new TypeError('delayMs must be a finite number, unless at is given');
+    const { partition, id, headers } = members(options);
+    const timer = {
+      queue: required('queue', queue), key: required('key', key), payload: encodeValue(value), delay: options.delayMs,
+      at, partition, txn: id, headers: withMessageKey(headers, options.messageKey), definition: this.definition,
+    };
+    const [scheduled] = await this.sending([timer], () => {
+      const due = `coalesce(i.at, clock_timestamp() + i.delay * interval '1 millisecond')`;
+      const common = `${queueArgument(this.definition)}, i.payload::json, ${due}, i.key, coalesce(i.partition, 'Default'), i.txn`;
+      // An older database does not have the function that takes headers.
+      const call = timer.headers ? `schedule_v2(${common}, i.headers)` : `schedule_v1(${common})`;
+      return this.run<Scheduled>({
+        text: `SELECT t.status, t.timer_key AS key, t.message_id AS "messageId", t.transaction_id AS "transactionId",
+            to_char(t.deliver_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') AS "deliverAt"
+          FROM json_to_record($1::text::json)
+              AS i (queue text, key text, payload text, at timestamptz, delay float8, partition text, txn text, headers jsonb, definition jsonb),
+            queen.${call} AS t`,
+        argument: JSON.stringify(timer),
+      });
+    });
+    return { ...scheduled, reference: reference(timer.queue, partition, scheduled.transactionId, `@${Date.parse(scheduled.deliverAt)}`) };
+  }
+
+  /** Calls send inside the push middleware, unless the schema would ignore a header. References came with priorities. */
+  private sending<R>(messages: Unsent[], send: () => Promise<R>): Promise<R> {
+    return throughMiddleware(this.caller, messages, async () => {
+      const feature = !this.definition && recentFeature(messages); // with a definition, the statement itself fails there
+      if (feature && !(await this.hasFunction('reference_v1'))) {
+        throw unsupported(`the schema does not support ${feature}, so nothing was stored; run regent migrate up`);
+      }
+      return send();
+    });
+  }
+
+  /**
+   * Stores jobs of a task, whose payloads are JSON text.
+   * @internal
+   */
+  enqueueMany(queue: string, payloads: string[], options: object[]): Promise<{ reference: string; duplicate: boolean }[]> {
+    return this.run({
+      text: `SELECT j.reference, j.duplicate
+        FROM json_to_record($1::text::json) AS i (queue text, payloads text[], options jsonb, definition jsonb),
+          queen.enqueue_many_v1(${queueArgument(this.definition)}, i.payloads::json[], i.options) AS j
+        ORDER BY j.item`,
+      argument: JSON.stringify({ queue, payloads, options, definition: this.definition }),
+    });
+  }
+
+  /**
+   * Reports whether the schema is recent enough to have a function. Calling a missing one would abort the transaction.
+   * @internal
+   */
+  async hasFunction(name: string): Promise<boolean> {
+    await this.ensureSchema();
+    return (await this.value(`SELECT (to_regproc('queen.${name}') IS NOT NULL)::text AS result`)) === 'true';
+  }
+
+  /** Is Regent.jobStatus inside the transaction, whose pushes it sees. An encrypted output is returned as stored. It has no progress or expiry. */
+  async jobStatus(reference: string | undefined, options: JobOptions = {}): Promise<Job> {
+    return this.job(jobStatement('get_job_v1', reference, options));
+  }
+
+  /** Is Regent.cancelJob inside the transaction, which must be READ COMMITTED. */
+  async cancelJob(reference: string | undefined, options: JobOptions = {}): Promise<Job> {
+    return this.job(jobStatement('cancel_job_v1', reference, options));
+  }
+
+  private async job(statement: Statement): Promise<Job> {
+    const [{ output, ...job }] = await this.run<Job & { output: string | null }>(statement);
+    return output === null ? job : { ...job, output: JSON.parse(output) as unknown };
+  }
+
+  /** Cancels a timer. Resolves to false if it does not exist, which includes that it has fired. */
+  async cancel(queue: string, key: string): Promise<boolean> {
+    const [{ status }] = await this.run<{ status: string }>({
+      text: 'SELECT t.status FROM json_to_record($1::text::json) AS i (queue text, key text), queen.cancel_timer_v1(i.queue, i.key) AS t',
+      argument: JSON.stringify({ queue: required('queue', queue), key: required('key', key) }),
+    });
+    return status === 'cancelled';
+  }
+
+  /**
+   * Completes a delivered message and those before it in its batch, so that the handler's changes happen exactly once.
+   * If the lease is lost or the message is already completed, it fails with SQLSTATE QN409, which aborts the transaction.
+   */
+  async ack(message: Message<unknown>): Promise<void> {
+    const { partitionId, offset, leaseId, consumerGroup } = message;
+    if (!Number.isSafeInteger(offset)) throw new TypeError('ack needs a delivered message whose offset is an integer below 2^53');
+    if (leaseId === CAPTURED_LEASE) return;
+    const flushing = flushProgress(message);
+    if (flushing) await flushing;
+    await this.run({
+      text: `SELECT queen.ack_offset_v1(i.partition_id, i."offset", i.lease_id, i.consumer_group)::text
+        FROM json_to_record($1::text::json) AS i (partition_id uuid, "offset" bigint, lease_id text, consumer_group text)`,
+      argument: JSON.stringify({ partition_id: partitionId, offset, lease_id: leaseId, consumer_group: consumerGroup }),
+    });
+    noteOwnAck(message);
+  }
+
+  /** Is Regent.setOutput in the transaction. Call it before ack, which ends the lease. */
+  async setOutput(message: Message<unknown>, value: unknown, options: OutputOptions = {}): Promise<void> {
+    await this.run({
+      text: `SELECT queen.set_output_v1(i."partitionId", i."offset", i."leaseId", i.output::json, i."consumerGroup", i."ttlSeconds")::text
+        FROM json_to_record($1::text::json)
+          AS i ("partitionId" uuid, "offset" bigint, "leaseId" text, output text, "consumerGroup" text, "ttlSeconds" integer)`,
+      argument: JSON.stringify({ ...outputRequest(message, value, options), output: encodeValue(value) }),
+    });
+  }
+
+  /** Runs a statement, unless the handle is outside a transaction, and returns its rows. */
+  private run<R>({ text, argument }: Statement): Promise<R[]> {
+    return this.guarded(`SELECT (SELECT coalesce(json_agg(r), '[]') FROM (${text}) AS r)::text AS result`, [argument]);
+  }
+
+  /**
+   * Runs a SELECT of one JSON text, which the application's type parsers and name mappings leave alone, and parses that.
+   *
+   * Several libraries go on executing queries after their transaction has ended, and do not tell. So the database
+   * decides: two statements see the same transaction id only inside one transaction block. The condition names no column,
+   * so PostgreSQL tests it before it calls a function in FROM.
+   */
+  private async guarded<R>(select: string, values: string[]): Promise<R> {
+    await this.ensureSchema();
+    if (this.xid === undefined || this.adapter.reusable) this.xid = await this.value('SELECT pg_current_xact_id()::text AS result');
+    const result = await this.value(`${select} WHERE pg_current_xact_id()::text = $${values.length + 1}::text`, ...values, this.xid ?? '');
+    if (result === undefined) throw new Error(`the transaction has ended or has not begun: pass ${this.adapter.expected}, and await each call before it ends`);
+    return JSON.parse(result) as R;
+  }
+
+  /** After a failed lookup such as that of to_regproc, the transaction could still miss the schema when it exists. */
+  private ensureSchema(): Promise<void> | undefined {
+    return this.caller.ensureSchema?.(async () => 'true' === await this.value(`SELECT (count(*) > 0)::text AS result
+      FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_namespace n ON n.oid = p.pronamespace WHERE n.nspname = 'queen' AND p.proname = 'push_many_v1'`));
+  }
+
+  /** Returns the only column of a query's row, whatever name the library has given it, or undefined without a row. */
+  private async value(text: string, ...values: string[]): Promise<string | undefined> {
+    const [row] = await this.adapter.query(text, values);
+    return row && String(Object.values(row)[0]);
+  }
+}
+
+/** Returns a name as text. SQL would replace a missing timer key with a random one. */
+function required(field: string, name: string): string {
+  if (name === undefined || name === null) throw new TypeError(`${field} must be a string`);
+  return toText(field, name);
+}

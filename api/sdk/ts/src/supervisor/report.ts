@@ -1,0 +1,53 @@
+import { randomUUID } from 'node:crypto';
+import { closeSync, openSync, utimesSync } from 'node:fs';
+import type { Caller } from '../core/caller.js';
+import { check, RegentError } from '../core/errors.js';
+import { bounded, rejected, sleep } from '../core/retry.js';
+import { removeWorker, reportWorker } from '../gen/sdk.gen.js';
+import type { WorkerReport } from '../gen/types.gen.js';
+import { defaultName } from '../worker/consumer.js';
+import { HOOK_SUFFIX } from '../worker/task-failure.js';
+
+/** How often a worker with tasks reports itself. The server lists it for four times as long. */
+const REPORT_INTERVAL_MS = 15_000;
+/** How long the end of a worker may wait for its removal from the server's list. */
+const REMOVAL_MS = 1000;
+const ALIVE_INTERVAL_MS = 5000;
+
+type Warn = (text: string, detail: unknown) => void;
+
+/** Keeps a worker in the server's list and its definitions active, until the signal is aborted. A failure stops nothing. */
+export async function report(caller: Caller, describe: () => Omit<WorkerReport, 'name'>, warn: Warn, ended: AbortSignal): Promise<void> {
+  const request = { client: caller.client, path: { id: randomUUID() } };
+  const name = defaultName();
+  let logged: string[] = [];
+  do {
+    const send = async (signal: AbortSignal) => check(await reportWorker({ ...request, body: { name, ...describe() }, signal }))?.warnings;
+    const warnings = await bounded({ timeoutMs: REPORT_INTERVAL_MS, signal: ended }, send).catch((error: unknown) => {
+      if (!(error instanceof RegentError && rejected(error))) return undefined;
+      if (error.status !== 404) return [`it cannot report itself: ${error.message}`];
+      // An older server has no list.
+      return describe().tasks.some(({ queue }) => queue.endsWith(HOOK_SUFFIX)) ? ['its server is too old to run onFailure'] : [];
+    });
+    for (const warning of warnings ?? []) if (!logged.includes(warning)) warn('worker has a warning', warning);
+    logged = warnings ?? logged;
+  } while (await sleep(REPORT_INTERVAL_MS, ended));
+  await bounded({ timeoutMs: REMOVAL_MS }, (signal) => removeWorker({ ...request, signal })).catch(() => undefined);
+}
+
+/**
+ * Writes the file for an orchestrator's liveness check until the signal is aborted. That does not depend on the server,
+ * because restarting workers would not end an outage.
+ */
+export async function showAlive(warn: Warn, ended: AbortSignal): Promise<void> {
+  const path = process.env.REGENT_WORKER_ALIVE_FILE;
+  if (!path) return;
+  do {
+    try {
+      closeSync(openSync(path, 'a'));
+      utimesSync(path, new Date(), new Date());
+    } catch (error) {
+      warn('cannot write REGENT_WORKER_ALIVE_FILE', error);
+    }
+  } while (await sleep(ALIVE_INTERVAL_MS, ended));
+}

@@ -1,0 +1,92 @@
+import type { Caller } from '../core/caller.js';
+import { members } from '../core/items.js';
+import { checkNumbers, fromText } from '../core/numbers.js';
+import { parse, type StandardSchema } from '../core/schema.js';
+import type { Priority } from '../core/types.js';
+import { queueOf } from '../operations/jobs.js';
+import { deliverAt, timeText, type TimerOptions } from '../operations/timers.js';
+import { DatabaseStore } from './database-store.js';
+import { TaskJob } from './job.js';
+import type { EncodedJob, EnqueueOptions, JobStore, StoredJob } from './job-store.js';
+import { checkPriority, expiry, jobKeys, requireKnown, type TaskSettings } from './options.js';
+import { encodeTaskValue, NO_PAYLOAD, type OnConversion } from './values.js';
+
+export type { EnqueueOptions };
+
+const OPTIONS = ['delayMs', 'at', 'id', 'uniqueKey', 'expiresMs', 'expiresAt', 'priority', 'headers', 'within'];
+
+/** Enqueues and finds the jobs of one task. */
+export class Enqueuer<T, R> {
+  private readonly database: DatabaseStore;
+  private hasWarned = false;
+
+  constructor(
+    private readonly caller: Caller,
+    readonly queue: string,
+    private readonly settings: TaskSettings<T>,
+    /** parameters is the length of the handler, which leaves out those with a default. hasDefault means that it has only such. */
+    private readonly task: { schema?: StandardSchema<T>; priority?: Priority; parameters: number; hasDefault: boolean },
+  ) {
+    this.database = new DatabaseStore(caller, queue, settings.definition, settings.worker.group);
+  }
+
+  get store(): JobStore {
+    return this.caller.captured?.(this.queue) ?? this.database;
+  }
+
+  async enqueue(payload: unknown, options: EnqueueOptions = {}): Promise<TaskJob<R>> {
+    const { store } = this;
+    return this.handle(store, await store.storeOne(await this.encode(payload, options)));
+  }
+
+  /** Checks a job. It reads the payload and the options before it first waits, so later changes to them have no effect. */
+  async encode(payload: unknown, options: EnqueueOptions): Promise<EncodedJob> {
+    const { settings, task: { schema, parameters, hasDefault } } = this;
+    requireKnown('enqueue', options, OPTIONS);
+    options = { ...options };
+    checkPriority(options.priority, settings.key);
+    checkNumbers({ delayMs: options.delayMs });
+    const due = { delayMs: fromText(options.delayMs ?? undefined), deliverAt: deliverAt(options as TimerOptions) };
+    // JSON has no undefined. A handler without parameters does not miss it, and for one with a default or its message a header marks it.
+    const isMarked = payload === undefined && (parameters > 1 || hasDefault) && !schema && !settings.schedule;
+    const isAbsent = isMarked || (payload === undefined && (parameters === 0 || settings.schedule !== undefined));
+    const text = isAbsent ? 'null' : encodeTaskValue(payload, 'payload', schema ? undefined : this.onConversion);
+    const given = members({ id: options.id, headers: options.headers, priority: options.priority ?? this.task.priority });
+    const headers = isMarked ? { ...given.headers, [NO_PAYLOAD]: 'true' } : given.headers;
+    const expires = this.expiry(options);
+    // The schema checks what the worker is going to receive, in which a Date has become a string, for example.
+    const received = schema ? await parse(schema, JSON.parse(text), invalid) : (payload as T);
+    return { text, options, members: { ...due, ...expires, ...jobKeys(settings, received, options.uniqueKey), transactionId: given.id, headers } };
+  }
+
+  /** Checks a reference, which an application may have taken from a request, and returns its job. */
+  job(reference: string): TaskJob<R> {
+    return this.handle(this.store, { reference, duplicate: false, unseenForMs: 0 });
+  }
+
+  handle(store: JobStore, { reference = '', duplicate, unseenForMs }: StoredJob): TaskJob<R> {
+    if (queueOf(reference) !== this.queue) throw new TypeError(`reference is not that of a job of task ${JSON.stringify(this.queue)}`);
+    return new TaskJob(store, reference, duplicate, unseenForMs);
+  }
+
+  private expiry(options: EnqueueOptions): { expiresMs?: number; expiresAt?: string } {
+    const [expiresMs, expiresAt] = [expiry(options.expiresMs), timeText('expiresAt', options.expiresAt)];
+    if (expiresMs && expiresAt) throw new TypeError('a job must have either expiresMs or expiresAt');
+    return expiresAt ? { expiresAt } : { expiresMs: expiresMs ?? this.settings.expiresMs };
+  }
+
+  /**
+   * These values are only reported, because JavaScript programs rely on the text of a URL or of a database's id, and restore
+   * a Buffer with Buffer.from. The type checker refuses them; see Sendable.
+   */
+  private readonly onConversion: OnConversion = (value, place) => {
+    if (this.hasWarned) return;
+    this.hasWarned = true;
+    const text = `the ${place} an object of type ${value.constructor?.name ?? 'Object'}, which the handler receives as the result of its toJSON`;
+    process.emitWarning(`task ${JSON.stringify(this.queue)}: ${text}; enqueue that result, or give the task a schema`, 'RegentWarning');
+  };
+}
+
+function invalid(issues: string): Error {
+  return new TypeError(`the payload does not match the schema: ${issues}`);
+}

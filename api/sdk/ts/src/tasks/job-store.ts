@@ -1,0 +1,52 @@
+import type { MessageHeaders, Priority } from '../core/types.js';
+import type { Job, NewJob } from '../gen/types.gen.js';
+import type { TransactionHandle } from '../sql/adapters.js';
+
+/** The options of Task.enqueue. */
+export interface EnqueueOptions {
+  /** Starts the job after this delay. */
+  delayMs?: number;
+  /** Starts the job at this time, by the database's clock. Text must be RFC 3339, with a zone. */
+  at?: Date | string;
+  /** Jobs with the same id, key and priority are stored once within the deduplication window. One that is still scheduled is replaced. */
+  id?: string;
+  /** No job is stored while another of the task with this key is unfinished. It replaces the key of the task's option unique. */
+  uniqueKey?: string;
+  /** The job never starts if it has not started this long after it became due. It replaces the task's expiresMs. */
+  expiresMs?: number;
+  /** Is expiresMs with a time, in the form of at. */
+  expiresAt?: Date | string;
+  priority?: Priority;
+  /** Text that travels with the job. */
+  headers?: MessageHeaders;
+  /** The application's transaction, with which the job commits or rolls back. No server is needed once there is a schema. */
+  within?: TransactionHandle;
+}
+
+/** A job that has been checked. */
+export interface EncodedJob {
+  /** The payload as JSON. */
+  text: string;
+  /** The job's options together with those of its task. The priority is one of the headers. */
+  members: { [K in Exclude<keyof NewJob, 'payload' | 'priority'>]?: NonNullable<NewJob[K]> };
+  /** The options as the application has given them. */
+  options: EnqueueOptions;
+}
+
+export interface StoredJob {
+  reference?: string;
+  duplicate: boolean;
+  /** How long the state unknown may mean that the job is not visible yet. */
+  unseenForMs: number;
+}
+
+export type JobAction = 'status' | 'cancel' | 'retry';
+
+/** Where the jobs of one task go: to the database, or to a test's capture. */
+export interface JobStore {
+  storeOne(job: EncodedJob): Promise<StoredJob>;
+  /** Stores all jobs or none. They all have the same option within. */
+  storeMany(jobs: EncodedJob[]): Promise<StoredJob[]>;
+  /** TaskJob.wait passes the signal that ends it, and makes its own retries. */
+  call(action: JobAction, reference: string, waiting?: AbortSignal): Promise<Partial<Job> & Pick<Job, 'state'>>;
+}

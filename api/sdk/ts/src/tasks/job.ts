@@ -1,0 +1,160 @@
+import { errorText } from '../core/errors.js';
+import { toNumber } from '../core/numbers.js';
+import { bounded, sleep, transient } from '../core/retry.js';
+import type { Job } from '../gen/types.gen.js';
+import { currentLoan, type Loan } from '../worker/slots.js';
+import type { JobAction, JobStore } from './job-store.js';
+
+const FIRST_POLL_MS = 20;
+const MAX_POLL_MS = 1000;
+
+/** What has become of a job whose handler returns R. */
+export interface JobStatus<R> {
+  reference: string;
+  /** unknown also means that the job's transaction has not committed. */
+  state: Job['state'];
+  /** The deliveries so far. */
+  attempts?: number;
+  lastError?: string;
+  /** The time of its timer or of its next retry. */
+  runAt?: Date;
+  /** The name of the worker that has it or had it last. */
+  worker?: string;
+  /** What the handler has returned, as it was decoded from JSON. It stays as long as the job. */
+  output?: R;
+  /** When it was last delivered. */
+  startedAt?: Date;
+  /** When it ended. */
+  finishedAt?: Date;
+  /** Why the handler's result could not be stored. */
+  outputError?: string;
+  /** The latest value of the handler's setProgress. It stays through retries and after the end. */
+  progress?: unknown;
+  /** The time after which it does not start. */
+  expiresAt?: Date;
+  /** The state is canceled because it had not started by that time. */
+  expired?: boolean;
+}
+
+/** The options of TaskJob.wait. */
+export interface WaitOptions {
+  /** By default there is no limit. */
+  timeoutMs?: number;
+  /** Ends the wait, but not the job. */
+  signal?: AbortSignal;
+}
+
+/** Thrown by TaskJob.wait if the job is a dead letter, is canceled, has expired or is unknown. */
+export class JobFailed extends Error {
+  override name = 'JobFailed';
+
+  constructor(readonly status: JobStatus<unknown>) {
+    super(
+      status.state === 'unknown' ? 'the job is unknown: its transaction is open or has rolled back, or it has been deleted'
+      : status.expired ? 'the job expired before it started'
+      : status.state === 'canceled' ? 'the job was canceled'
+      : `the job is a dead letter: ${status.lastError}`,
+    );
+  }
+}
+
+/** Thrown by TaskJob.wait if the job has completed, but its handler's result could not be stored. */
+export class NoOutput extends Error {
+  override name = 'NoOutput';
+}
+
+/** Thrown by TaskJob.wait after timeoutMs. The job goes on. */
+export class WaitTimeout extends Error {
+  override name = 'WaitTimeout';
+}
+
+/** A job of a task whose handler returns R. Its methods ask the server, which sees only committed transactions. */
+export class TaskJob<R> {
+  // These fields are hidden, so that a job can be logged or sent as JSON without the client's token.
+  readonly #store: JobStore;
+  readonly #duplicate: boolean;
+  /** How long wait takes the state unknown to mean that the job is not visible yet. */
+  #unseenForMs: number;
+
+  constructor(
+    store: JobStore,
+    /** Identifies the job. Store it to find the job again with Task.job. */
+    readonly reference: string,
+    duplicate: boolean,
+    unseenForMs: number,
+  ) {
+    this.#store = store;
+    this.#duplicate = duplicate;
+    this.#unseenForMs = unseenForMs;
+  }
+
+  /** Whether enqueue has found the job's id or unique key taken. This is then the first job. */
+  get duplicate(): boolean {
+    return this.#duplicate;
+  }
+
+  status(): Promise<JobStatus<R>> {
+    return this.call('status');
+  }
+
+  /** After the state canceled, the handler is not called again. canceling means that it is running, and its signal is aborted. */
+  cancel(): Promise<JobStatus<R>> {
+    return this.call('cancel');
+  }
+
+  /** Ends the back-off after a failed attempt. */
+  retry(): Promise<JobStatus<R>> {
+    return this.call('retry');
+  }
+
+  /**
+   * Resolves to the output when the job has completed, or throws JobFailed, NoOutput or WaitTimeout. It outlasts an outage of
+   * the server, and waits up to ten seconds for the commit of the job's transaction. A task that calls it gives up its slot
+   * of maxRunning meanwhile, and afterward waits for one.
+   */
+  async wait({ timeoutMs = Infinity, signal }: WaitOptions = {}): Promise<R> {
+    const limits = { timeoutMs: toNumber('timeoutMs', timeoutMs, { least: 0 }), signal };
+    signal?.throwIfAborted();
+    const began = performance.now();
+    let latest = 'its status has not been read';
+    let loan: Loan | undefined;
+    const result = bounded(limits, async (ended) => {
+      for (let delayMs = FIRST_POLL_MS; !ended.aborted; delayMs = Math.min(1.5 * delayMs, MAX_POLL_MS)) {
+        try {
+          const status = await this.call('status', ended);
+          if (status.state === 'completed' && status.outputError) {
+            throw new NoOutput(`the job has completed, but has no output, because its result cannot be stored: ${status.outputError}`);
+          }
+          if (status.state === 'completed') return status.output as R;
+          const expected = status.state === 'unknown' && performance.now() < began + this.#unseenForMs;
+          if (['dead_letter', 'canceled', 'unknown'].includes(status.state) && !expected) throw new JobFailed(status);
+          latest = `its state is ${status.state}`;
+        } catch (error) {
+          if (error instanceof JobFailed || error instanceof NoOutput || !transient(error)) throw error;
+          if (!ended.aborted) latest = `its status cannot be read: ${errorText(error)}`;
+        }
+        if (!loan) {
+          loan = currentLoan.getStore();
+          loan?.beginWait();
+        }
+        await sleep(delayMs, ended);
+      }
+      signal?.throwIfAborted();
+      throw new WaitTimeout(`the job has not finished after ${timeoutMs} ms: ${latest}`);
+    });
+    return result.finally(() => loan?.endWait());
+  }
+
+  private async call(action: JobAction, waiting?: AbortSignal): Promise<JobStatus<R>> {
+    const job = await this.#store.call(action, this.reference, waiting);
+    const { state, attempts, lastError, runAt, worker, output, startedAt, finishedAt, outputError, progress, expiresAt, expired } = job;
+    if (state !== 'unknown') this.#unseenForMs = 0;
+    return {
+      reference: this.reference, state, attempts: attempts ?? undefined, lastError: lastError ?? undefined,
+      runAt: runAt ? new Date(runAt) : undefined, worker: worker ?? undefined, output: output as R | undefined,
+      startedAt: startedAt ? new Date(startedAt) : undefined, finishedAt: finishedAt ? new Date(finishedAt) : undefined,
+      ...(outputError && { outputError }), ...(progress !== undefined && { progress }),
+      ...(expiresAt && { expiresAt: new Date(expiresAt) }), ...(expired && { expired }),
+    };
+  }
+}

@@ -1,0 +1,98 @@
+import type { Caller } from '../core/caller.js';
+import { toText } from '../core/encoding.js';
+import { parse, validator } from '../core/schema.js';
+import type { Delivered, MessageHeaders } from '../core/types.js';
+import type { Registration } from '../supervisor/supervisor.js';
+import { requireFunction } from '../worker/consumer.js';
+import { HOOK_SUFFIX, hookHandler } from '../worker/task-failure.js';
+import { taskCalls, type JobHandler } from './calls.js';
+import { Enqueuer, type EnqueueOptions } from './enqueue.js';
+import { enqueueMany, isPrepared, prepare, type EnqueueManyOptions, type PreparedJob, type PrepareOptions } from './enqueue-many.js';
+import type { TaskJob } from './job.js';
+import { toTaskMessage, type TaskMessage } from './message.js';
+import { toTaskSettings, type TaskOptions } from './options.js';
+import { message } from './unleased-message.js';
+import { NO_PAYLOAD, type Json } from './values.js';
+
+/** A task whose handler takes T and returns R; see Regent.task. With a schema, Input is the type that the schema accepts. */
+export interface Task<T, R, Input = T> {
+  /** Calls the handler directly, as a unit test would. */
+  (payload: T, message?: Delivered<T>): Promise<R>;
+  /** Also the name of its queue. */
+  readonly name: string;
+  /** Stores a job, and creates the queue if it does not exist. */
+  readonly enqueue: (payload: Input, options?: EnqueueOptions) => Promise<TaskJob<R>>;
+  /**
+   * Stores many jobs and returns them in order. It sends them in chunks of up to 1000, so an iterable need not fit in memory.
+   * Without within, each chunk commits by itself. It throws EnqueueFailed, which has the jobs that were stored.
+   */
+  readonly enqueueMany: (jobs: Iterable<Input | PreparedJob> | AsyncIterable<Input | PreparedJob>, options?: EnqueueManyOptions) => Promise<TaskJob<R>[]>;
+  /** Gives one job of enqueueMany its own options. It stores nothing. */
+  readonly prepare: (payload: Input, options?: PrepareOptions) => PreparedJob;
+  /** Returns the job with a reference. It makes no request. */
+  readonly job: (reference: string) => TaskJob<R>;
+}
+
+/** A task whose jobs have the output that R becomes as JSON. A direct call still returns R. */
+export type JsonTask<T, R, Input = T> = ((payload: T, message?: Delivered<T>) => Promise<R>) & Task<T, Json<R>, Input>;
+
+/** Any task, whatever its types. */
+export type AnyTask = Pick<Task<never, unknown>, 'name' | 'enqueue' | 'job'>;
+
+export interface TaskRegistration extends Registration {
+  /** The task that runs onFailure. */
+  hook?: AnyTask;
+  /** With these, a test runs a job without a worker. decode returns the payload that the handler receives. */
+  decode(data: unknown, headers?: MessageHeaders): Promise<unknown>;
+  handler(this: void, payload: unknown, message: TaskMessage<unknown>): unknown;
+}
+
+/** The key is global, because a bundler can give a task and its worker separate copies of this module. */
+const REGISTRATION = Symbol.for('regent-client.task');
+
+const ignore = async () => {};
+
+/** Checks a definition and returns its task. */
+export function defineTask<T, R, Input>(
+  caller: Caller, name: string, options: TaskOptions<T, Input>, handler: JobHandler<T, R>,
+): Task<T, R, Input> {
+  if (typeof name !== 'string' || name === '') throw new TypeError('the name of a task must be a string that is not empty');
+  const queue = toText('name', name);
+  const parameters = requireFunction(handler).length;
+  const settings = toTaskSettings(options, parameters);
+  const { definition, schedule, rolloutMs, retryOn } = settings;
+  const { schema, priority, onFailure, graceMs, leaseMs, onError } = options;
+  validator(schema);
+  // A job without a payload is stored with null.
+  const revive = (data: T, headers?: MessageHeaders) => (data === null && (schedule || headers?.[NO_PAYLOAD]) ? (undefined as T) : data);
+  const handle = taskCalls<T, R>((data, m) => handler(revive(data, m.headers), m), { schema }, schedule ? { ...definition, schedules: [schedule] } : definition);
+  const calls = { ...handle, retryOn, failures: { rolloutMs, hasHook: onFailure !== undefined } };
+  const hook = onFailure && defineTask(caller, queue + HOOK_SUFFIX, { graceMs, leaseMs, onError }, hookHandler(onFailure, schema));
+  const decode = async (data: T, headers?: MessageHeaders) => (schema ? parse(schema, data, (issues) => new TypeError(issues)) : revive(data, headers));
+  const registration: TaskRegistration = { queue, options: settings.worker, calls, hook, decode, handler };
+  // Only its source tells a handler whose parameter has a default from one that has no parameter.
+  const hasDefault = parameters === 0 && !/^[^(]*\(\s*\)/.test(String(handler));
+  const enqueuer = new Enqueuer<T, R>(caller, queue, settings, { schema, priority, parameters, hasDefault });
+  const call = async (payload: T, given: Delivered<T> = toTaskMessage(message(payload), queue, ignore)) => handler(payload, asTaskMessage(given, queue));
+  return Object.assign(Object.defineProperties(call, { name: { value: queue }, [REGISTRATION]: { value: registration } }), {
+    async enqueue(payload: Input, options?: EnqueueOptions) {
+      if (isPrepared(payload)) throw new TypeError('the result of prepare is for enqueueMany');
+      return enqueuer.enqueue(payload, options);
+    },
+    enqueueMany: (jobs: Iterable<unknown> | AsyncIterable<unknown>, options?: EnqueueManyOptions) => enqueueMany(enqueuer, jobs, options),
+    prepare: (payload: Input, options?: PrepareOptions) => prepare(queue, payload, options),
+    job: (reference: string) => enqueuer.job(reference),
+  });
+}
+
+/** A direct call can pass on the message of a plain handler, whose progress is ignored. */
+function asTaskMessage<T>(given: Delivered<T>, queue: string): TaskMessage<T> {
+  return Object.isExtensible(given) && !('setProgress' in given) ? toTaskMessage(given, queue, ignore) : (given as TaskMessage<T>);
+}
+
+/** Returns what a worker needs to run a task. */
+export function registrationOf(task: AnyTask): TaskRegistration {
+  const registration = (task as { [REGISTRATION]?: TaskRegistration } | undefined)?.[REGISTRATION];
+  if (!registration) throw new TypeError('task must be a result of Regent.task');
+  return registration;
+}

@@ -1,0 +1,81 @@
+import { types } from 'node:util';
+import { encodeValue } from '../core/encoding.js';
+
+type JsonValue = string | number | boolean | null | undefined | readonly JsonValue[] | { readonly [key: string]: JsonValue };
+type Method = (...parameters: never[]) => unknown;
+type Data<T> = { [K in keyof T as T[K] extends Method ? never : K]: T[K] };
+type Changed = { 'this does not arrive as it is: declare its JSON form, or give the task a schema': never };
+/** Whether J, the result of the toJSON of T, may have all the data of T. */
+type Keeps<T, J> = Record<never, never> extends J ? true : [J] extends [object & Data<T>] ? true : false;
+
+/** The header of a job whose payload is undefined, and is stored as null. */
+export const NO_PAYLOAD = 'regent-no-payload';
+
+/** What a value of type T is after it has been stored as JSON. A Date becomes a string, for example. */
+export type Json<T> =
+  unknown extends T ? T
+  : T extends JsonValue | void ? T
+  : T extends bigint ? string
+  : T extends { toJSON(): infer J } ? J
+  : T extends readonly (infer E)[] ? (number extends T['length'] ? Json<E>[] : { [K in keyof T]: Json<T[K]> })
+  : { [K in keyof T as 0 extends 1 & T[K] ? K : T[K] extends Method ? never : K]: Json<T[K]> };
+
+/** What enqueue takes if the handler takes T without a schema. No value fits a part that would arrive as something else. */
+export type Sendable<T> =
+  unknown extends T ? T
+  : T extends JsonValue | void | Method ? T
+  : T extends bigint | Date ? { 'this arrives as a string: declare it as one, or give the task a schema': never }
+  : T extends ArrayBufferView | ReadonlyMap<unknown, unknown> | ReadonlySet<unknown> | Promise<unknown> ? Changed
+  : T extends { toJSON(): infer J } ? (Keeps<T, J> extends true ? { [K in keyof T]: Sendable<T[K]> } : Changed)
+  : T extends readonly (infer E)[] ? (number extends T['length'] ? readonly Sendable<E>[] : { [K in keyof T]: Sendable<T[K]> })
+  : { [K in keyof T]: Sendable<T[K]> };
+
+/** No argument fits this while T has a type parameter, for which Json and Sendable cannot be evaluated. */
+export type Concrete<T> = T extends { readonly 'never matches': typeof encodeValue } ? (0 extends 1 & T ? unknown : never) : unknown;
+
+/** The kinds of objects whose content is not in their properties, or is not read back from them. */
+const OPAQUE = /^\[object (?!Object\]|Array\]|String\]|Number\]|Boolean\])(.+)\]$/;
+
+/** Is called for each object other than a Date that its toJSON replaces. place begins a sentence, as in "payload is". */
+export type OnConversion = (value: object, place: string) => void;
+
+/** Is encodeValue for a payload or an output. It also throws for what has no JSON form, such as a promise or an Error. */
+export function encodeTaskValue(value: unknown, field: string, onConversion?: OnConversion): string {
+  const text = encodeValue(value, field);
+  JSON.stringify(value, function (this: Record<string, unknown>, key, member: unknown) {
+    const lost = describeLoss(this, key, member);
+    if (lost) throw new TypeError(`${place(field, key)} ${lost}`);
+    if (onConversion && hasToJson(this[key])) onConversion(this[key], place(field, key));
+    return typeof member === 'bigint' ? null : member;
+  });
+  return text;
+}
+
+function place(field: string, key: string): string {
+  return key ? `${field} holds in ${JSON.stringify(key)}` : `${field} is`;
+}
+
+function hasToJson(value: unknown): value is object {
+  return typeof value === 'object' && value !== null && typeof (value as { toJSON?: unknown }).toJSON === 'function' && !types.isDate(value);
+}
+
+/** member is holder[key], or the result of its toJSON. */
+function describeLoss(holder: Record<string, unknown>, key: string, member: unknown): string | undefined {
+  if (member === null) return holder[key] instanceof Date ? 'an invalid Date' : undefined;
+  if (typeof member === 'function' || typeof member === 'symbol') {
+    // The functions of a class's instance are its methods.
+    return Array.isArray(holder) || isPlain(holder) ? `a ${typeof member}, which JSON does not have` : undefined;
+  }
+  if (typeof member !== 'object') return undefined;
+  if (typeof (member as { then?: unknown }).then === 'function') return 'a promise; await it first';
+  if (member instanceof Error) return 'an Error, which JSON does not have; use its message';
+  const kind = OPAQUE.exec(Object.prototype.toString.call(member))?.[1];
+  // A class of the application may have a tag too.
+  const hasData = kind !== 'Error' && !ArrayBuffer.isView(member) && Object.keys(member).length > 0;
+  return kind && !hasData ? `an object of type ${kind}, which JSON does not have` : undefined;
+}
+
+function isPlain(value: object): boolean {
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
+}

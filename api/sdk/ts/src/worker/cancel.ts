@@ -1,0 +1,46 @@
+import { check } from '../core/errors.js';
+import { JobCanceled } from '../core/outcome.js';
+import { bounded, rejected, sleep } from '../core/retry.js';
+import { listCancellations } from '../gen/sdk.gen.js';
+import type { WorkerBase } from './base.js';
+import type { Scheduler } from './dispatch.js';
+import type { Lease } from './lease.js';
+
+/** How often a worker asks whether the messages of its leases have been canceled. */
+const INTERVAL_MS = 2000;
+/** The age from which it asks about a lease, so that quick handlers cause no requests. */
+const AGE_MS = 1500;
+/** Limits a request, so that a lost one does not delay the next for long. */
+const TIMEOUT_MS = 3000;
+/** How long it does not ask after a server has rejected the request, as an older one does. */
+const PAUSE_MS = 60_000;
+/** The server's limit for one request. */
+const MAX_RANGES = 10_000;
+
+/** Runs until the worker has finished. It reports no errors, because the pops and renewals report an outage. */
+export async function watchCancellations(worker: WorkerBase, scheduler: Scheduler, finished: AbortSignal): Promise<void> {
+  while (await sleep(INTERVAL_MS, finished)) {
+    const before = performance.now() - AGE_MS;
+    const held = [...scheduler.running.values()].filter((lease) => lease.governed && lease.granted <= before);
+    try {
+      while (held.length > 0) await readCancellations(worker, held.splice(0, MAX_RANGES), finished);
+    } catch (error) {
+      if (rejected(error)) await sleep(PAUSE_MS, finished);
+    }
+  }
+}
+
+/** Marks the canceled messages of some leases, and cancels the calls that have one. */
+async function readCancellations({ client, options, batches }: WorkerBase, leases: Lease[], finished: AbortSignal): Promise<void> {
+  const ranges = leases.map(({ partition, messages }) => ({
+    partitionId: partition, firstOffset: messages[0].offset ?? 0, lastOffset: messages[messages.length - 1].offset ?? 0,
+  }));
+  const body = { consumerGroup: options.group || undefined, ranges };
+  const response = check(await bounded({ timeoutMs: TIMEOUT_MS, signal: finished }, (signal) => listCancellations({ client, body, signal })));
+  const canceled = new Set(response?.canceled.map((m) => `${m.partitionId} ${m.offset}`));
+  if (canceled.size === 0) return;
+  for (const lease of leases) {
+    lease.canceled = lease.messages.map((m) => canceled.has(`${m.partitionId} ${m.offset}`));
+    if (lease.hasCanceled(lease.completed, lease.completed + lease.callSize(batches))) lease.controller?.abort(new JobCanceled());
+  }
+}

@@ -1,0 +1,196 @@
+import { check } from '../core/errors.js';
+import { pop } from '../core/pop.js';
+import { bounded, RESPONSE_TIMEOUT_MS, sleep } from '../core/retry.js';
+import { Signal } from '../core/waiting.js';
+import type { PopResponse } from '../gen/types.gen.js';
+import { gate } from './alone.js';
+import type { WorkerBase } from './base.js';
+import { HOLD_MS, type Controls } from './controls.js';
+import type { Scheduler } from './dispatch.js';
+import { Lease } from './lease.js';
+import { Instant } from './lease-age.js';
+import { ROTATION_MS } from './pace.js';
+import type { Share } from './slots.js';
+
+/** The server's limit. */
+export const MAX_LEASES_PER_POP = 1000;
+/**
+ * The number of finished leases without an answered ack at which fetching pauses. It limits the work that is repeated
+ * if acks stall and the process then dies.
+ */
+const MAX_UNACKNOWLEDGED = 1000;
+/**
+ * How long a pop may continue after a stop. If it were interrupted while its response is under way, its leases could
+ * not be released.
+ */
+const POP_LINGER_MS = 250;
+/** The wait of a pop that keeps slots from other tasks. */
+const BRIEF_WAIT_MS = 100;
+/** What a pop without a slot asks for. With only one, every job would look like a backlog. */
+const IDLE_LEASES = 2;
+
+/** Pops as many leases as the worker can start soon. */
+export class Fetcher {
+  private readonly wake = new Signal();
+  private inFlight = 0;
+  /**
+   * The latest messages came from a server that ignores the parameter leases. Each free slot then needs a pop of its
+   * own, and nothing is leased ahead.
+   */
+  private onePerPop = false;
+  // A pop asks for the lower of these numbers of messages per lease; see fitBatch.
+  private permitted: number;
+  private timely: number;
+
+  constructor(
+    private readonly worker: WorkerBase,
+    private readonly scheduler: Scheduler,
+    private readonly controls: Controls,
+  ) {
+    this.permitted = this.timely = worker.options.batch;
+  }
+
+  /** Resolves when the worker is stopping and its last pop has ended. */
+  async run(): Promise<void> {
+    const { signal } = this.worker.stopping;
+    signal.addEventListener('abort', () => this.wake.send());
+    const pops = new Set<Promise<unknown>>();
+    for (; await gate.awaitOpen(signal); await this.wake.wait()) {
+      for (let leases = this.plan(); leases > 0; leases = this.plan()) {
+        this.inFlight++;
+        const pop: Promise<unknown> = this.fetch(leases, leases > this.scheduler.free).then(() => pops.delete(pop));
+        pops.add(pop);
+      }
+    }
+    await Promise.all(pops);
+  }
+
+  /** Wakes the loop if it can pop now. */
+  reconsider(): void {
+    if (this.plan() > 0) this.wake.send();
+  }
+
+  /**
+   * Adapts the batch size after a lease has run. If the controls have ended it early, the messages that it did not start
+   * have kept their tokens from other partitions, so further leases ask only for as many as it did.
+   *
+   * Nor do they ask for more than would have run within ROTATION_MS, since the rest would be sent only to be released.
+   * A batch handler keeps its size, because a smaller call need not be a faster one.
+   */
+  fitBatch({ call, completed, granted, firstCall }: Lease): void {
+    const { options, batches } = this.worker;
+    if (call === 'refused' && completed > 0 && !batches) this.permitted = completed;
+    else if (this.permitted < options.batch && completed >= this.permitted && performance.now() - granted < HOLD_MS / 2) {
+      this.permitted = Math.min(2 * this.permitted, options.batch);
+    }
+    if (options.rotates && !batches && completed > 0) {
+      this.timely = Math.max(Math.floor((ROTATION_MS * completed) / (performance.now() - firstCall)), 1);
+    }
+  }
+
+  /** Returns the number of leases for the next pop, which is 0 if there should be none yet. */
+  private plan(): number {
+    const { free, waiting, count, pace } = this.scheduler;
+    if (count.finishing + count.finished >= MAX_UNACKNOWLEDGED) return 0;
+    if (this.onePerPop) return this.inFlight < free ? 1 : 0;
+    if (this.inFlight > 0) return 0;
+    const ahead = Math.min(pace.ahead, this.controls.share);
+    if (this.worker.share) return this.planShared(this.worker.share, ahead);
+    // While a slot is free, any waiting lease waits for its lane.
+    if (free > 0) return Math.min(free + ahead, MAX_LEASES_PER_POP);
+    // Refilling any earlier would make many small pops.
+    return waiting.length <= ahead / 2 ? ahead - waiting.length : 0;
+  }
+
+  /** Is plan for a task that shares its slots. */
+  private planShared(share: Share, mostAhead: number): number {
+    const { free, room, waiting, pace } = this.scheduler;
+    const available = share.slots.free > 0;
+    const ahead = Math.min(mostAhead, pace.aheadWith(share.held || Number(available)));
+    if (free > 0) return Math.min(free + ahead, MAX_LEASES_PER_POP);
+    if (waiting.length > 0 || share.expected > 0 || room === 0) return waiting.length <= ahead / 2 ? ahead - waiting.length : 0;
+    return available ? Math.min(room, IDLE_LEASES) + ahead : 1;
+  }
+
+  /** Makes one pop and passes its leases to the scheduler. */
+  private async fetch(count: number, ahead: boolean): Promise<void> {
+    const { controls, scheduler } = this;
+    const { options, stopping, share, idleTasks } = this.worker;
+    if (!this.onePerPop && scheduler.pace.ahead > 0 && controls.shareOutdated) {
+      await controls.refresh();
+      this.inFlight--;
+      return this.reconsider(); // the planned pop is out of date
+    }
+    const started = performance.now();
+    const brief = share !== undefined && (share.expected > 0 || scheduler.free > 0);
+    if (share) share.polling = !brief;
+    let leases: Lease[] = [];
+    try {
+      leases = await this.pop(count, ahead, brief ? Math.min(options.waitMs, BRIEF_WAIT_MS) : options.waitMs);
+    } catch (error) {
+      if (!stopping.signal.aborted) this.worker.fail(error);
+    }
+    if (leases.length > 0) {
+      this.onePerPop = !leases[0].separate;
+      idleTasks?.markBusy(this.worker);
+    } else if (!brief) {
+      // A paused server responds immediately.
+      await sleep(started + Math.min(options.waitMs, 1000) - performance.now(), stopping.signal);
+      await idleTasks?.park(this.worker);
+      scheduler.pace.reset(); // the measurements are no longer recent
+    }
+    if (share) {
+      share.polling = false;
+      share.expected = leases.length >= count ? 2 * count : 0;
+    }
+    this.inFlight--;
+    scheduler.add(leases);
+  }
+
+  private async pop(leases: number, ahead: boolean, waitMs: number): Promise<Lease[]> {
+    const { caller, client, queue, options, stopping } = this.worker;
+    const { group, name, subscriptionMode, leaseSeconds, conflation } = options;
+    const batch = Math.min(this.permitted, this.timely);
+    const query = {
+      consumerGroup: group, subscriptionMode, batch, partitions: 1, leases, leaseAhead: ahead || undefined,
+      wait: true, timeout: waitMs, leaseSeconds, worker: name, isolateCrashes: true, conflation: conflation || undefined,
+      unorderedBatch: this.worker.batches ? batch : 1, // a job must not wait for another one in its lease
+    };
+    // After a stop, the pop outlasts the acks, because the messages that they release may go to it.
+    const { count } = this.scheduler;
+    const progress = () => (count.finishing + count.finished > 0 ? NaN : count.ended);
+    const limits = { timeoutMs: waitMs + RESPONSE_TIMEOUT_MS, signal: stopping.signal, lingerMs: POP_LINGER_MS, progress };
+    let sent!: Instant;
+    const response = await this.worker.retry(stopping.signal, () =>
+      bounded(limits, async (signal) => {
+        await caller.guardSlashes({ queue }, signal);
+        sent = new Instant();
+        return check(await pop({ client, path: { queue }, query, signal }));
+      }),
+    );
+    const popped: Partial<PopResponse> = response ?? {};
+    if (conflation && !popped.conflation && (popped.messages?.length || popped.conflationConflict)) {
+      // The scheduler releases the leases of a worker that is stopping.
+      const owner = `group ${JSON.stringify(group)} of queue ${JSON.stringify(queue)}`;
+      this.worker.fail(new Error(`conflation needs a new group, because ${owner} was created without it`));
+    }
+    return this.split(popped, ahead, sent);
+  }
+
+  /** Divides a response into its leases, and reports the messages that they skip. */
+  private split(popped: Partial<PopResponse>, ahead: boolean, sent: Instant): Lease[] {
+    const { messages = [], separateLeases, skipped: skippedInAll } = popped;
+    const leases: Lease[] = [];
+    for (let start = 0, end = 0; start < messages.length; start = end) {
+      const first = messages[start];
+      while (end < messages.length && messages[end].leaseId === first.leaseId && messages[end].partitionId === first.partitionId) end++;
+      const skipped = separateLeases ? first.skipped : skippedInAll;
+      if (skipped) {
+        const text = `retention deleted ${skipped} unread messages of partition ${JSON.stringify(first.partition)}`;
+        this.worker.report('messages skipped', new Error(text));
+      }
+      leases.push(new Lease(messages.slice(start, end), popped, ahead, sent));
+    }
+    return leases;
+  }
+}

@@ -1,0 +1,128 @@
+import { AsyncResource } from 'node:async_hooks';
+import { TimeSlice } from '../core/waiting.js';
+import type { AckItem } from '../gen/types.gen.js';
+import type { Acker } from './ack.js';
+import { gate } from './alone.js';
+import type { CallingWorker, Calls } from './calls.js';
+import type { Controls } from './controls.js';
+import type { Scheduler } from './dispatch.js';
+import { failureAcks } from './failure.js';
+import type { Fetcher } from './fetch.js';
+import type { Lease, Span } from './lease.js';
+import { mayExpire } from './lease-age.js';
+import { runningLeases } from './own-ack.js';
+import { ROTATION_MS } from './pace.js';
+import type { Renewer } from './renew.js';
+
+/** The delay of a message that cannot run alone, because another handler does not end. */
+const ALONE_RETRY_MS = 5000;
+
+/** Calls the handlers of the leases that have a slot. */
+export class Runner {
+  private readonly slice = new TimeSlice();
+  /** Holds the AsyncLocalStorage context of the call of consume. */
+  private readonly context = new AsyncResource('regent.consume');
+
+  constructor(
+    private readonly worker: CallingWorker,
+    private readonly calls: Calls,
+    private readonly parts: { controls: Controls; scheduler: Scheduler; fetcher: Fetcher; renewer: Renewer; acker: Acker },
+  ) {}
+
+  async run(lease: Lease): Promise<void> {
+    const { scheduler, fetcher, acker } = this.parts;
+    const started = performance.now();
+    await Promise.resolve(); // no handler may run inside the scheduler
+    runningLeases.set(lease.id, lease);
+    try {
+      lease.ending = await this.handleAll(lease);
+    } catch (error) {
+      this.worker.fail(error);
+      lease.ending = lease.endAt(lease.ack(lease.completed, 'retry'), lease.completed, lease.messages.length);
+    }
+    runningLeases.delete(lease.id);
+    if (!lease.ending) lease.completed = lease.messages.length;
+    const elapsedMs = performance.now() - started;
+    scheduler.pace.observe(elapsedMs);
+    fetcher.fitBatch(lease);
+    // A second turn of this length would be too long. The next pop cannot get the partition while it is leased.
+    if (this.worker.options.rotates && elapsedMs > 2 * ROTATION_MS && !lease.unordered && scheduler.free === 0) acker.deferred = true;
+    scheduler.finish(lease);
+  }
+
+  /**
+   * Calls the handler until it fails or may not start again. Returns the acks that end the lease then, or nothing if
+   * all messages were completed.
+   */
+  private async handleAll(lease: Lease): Promise<AckItem[] | undefined> {
+    const { worker, calls, slice } = this;
+    const { acker, renewer, controls } = this.parts;
+    const { messages } = lease;
+    const refusal = lease.handling === 'alone' && (await this.takeTurn(lease));
+    if (refusal) return refusal;
+    // An older server blames only the leases that were not taken ahead, or have been extended.
+    const mustConfirm = lease.hasTurn || (!lease.governed && lease.ahead && lease.redelivered);
+    if (mustConfirm && !(await renewer.confirm(lease))) return lease.release(0);
+
+    const size = lease.callSize(calls.batches);
+    const active = () => !worker.stopping.signal.aborted && lease.hold !== 'dropped';
+    for (let start = 0; start < messages.length; start += size) {
+      const answered = start > 0 ? acker.progress(lease) : undefined;
+      if (answered) await answered;
+      if (!active() || (start > 0 && this.mustGiveWay(lease))) return lease.release(start);
+      // A failure ends its lease, so only the first message can have failed before.
+      const span: Span = { lease, start, end: start + size, attempt: start === 0 ? messages[0].deliveryAttempt : 1 };
+      try {
+        const prepared = calls.prepare && (await calls.prepare(worker, span));
+        while (slice.over) await slice.next();
+        let permitted;
+        while ((permitted = controls.permit(lease, start)) !== false && active()) {
+          if (permitted === undefined) await controls.refresh();
+          else if (!mayExpire(lease.renewed, worker.options.leaseSeconds)) break;
+          else if (!(await renewer.confirm(lease))) return lease.release(start);
+        }
+        // Nothing may be awaited from the last check to the call, because another handler could block the event loop.
+        if (permitted === false) lease.call = 'refused';
+        if (!permitted || !active() || lease.hasCanceled(start, span.end) || lease.hasExpired(start, span.attempt)) return lease.release(start);
+        if (!gate.enter(lease)) return lease.release(start);
+        lease.call = 'started';
+        if (start === 0) lease.firstCall = performance.now();
+        const call = () => calls.handle(worker, span, prepared);
+        await this.isolated(worker.share ? () => worker.share?.lending(call, () => lease.controller?.signal) : call);
+        if (span.unstarted) return lease.release(start); // middleware has caught the error
+      } catch (error) {
+        return span.unstarted ? lease.release(start) : await failureAcks(worker, span, error);
+      } finally {
+        if (worker.plain && !calls.batches && lease.controller?.signal.aborted === false) worker.idleControllers.push(lease.controller);
+        lease.controller = undefined;
+        gate.leave(lease);
+      }
+    }
+    return undefined;
+  }
+
+  /**
+   * Reports whether a lease has had its slot for so long that other partitions come before its next call. The batch size
+   * cannot prevent that for the first lease, or if the handler has become slower.
+   */
+  private mustGiveWay(lease: Lease): boolean {
+    return this.worker.options.rotates && lease.governed && performance.now() - lease.firstCall >= ROTATION_MS;
+  }
+
+  /** Waits until a lease can run alone. Returns the acks that release it if it cannot. */
+  private async takeTurn(lease: Lease): Promise<AckItem[] | undefined> {
+    const { worker } = this;
+    const { partition, transactionId } = lease.messages[0];
+    await gate.takeTurn(lease, worker.stopping.signal, worker.options.leaseSeconds * 1000);
+    this.parts.acker.flush(); // a crash would lose the lingering acks
+    if (lease.hasTurn) return void worker.log('message may have crashed a consumer, and runs alone', { partition, transactionId });
+    if (worker.stopping.signal.aborted) return lease.release(0);
+    worker.log('message must run alone, but another handler does not end', { partition, transactionId });
+    return lease.release(0).map((ack) => ({ ...ack, defaultRetryAfterMs: ALONE_RETRY_MS }));
+  }
+
+  /** Each call needs a copy of the context, because before Node 24 enterWith changes the resource in which it runs. */
+  private isolated<R>(call: () => R): R {
+    return this.context.runInAsyncScope(() => new AsyncResource('regent.handler').runInAsyncScope(call));
+  }
+}

@@ -1,0 +1,85 @@
+import { check, DeadLetter, errorText } from '../core/errors.js';
+import { RetryAfter } from '../core/outcome.js';
+import { bounded, hasStatus, rejected, RESPONSE_TIMEOUT_MS } from '../core/retry.js';
+import { isUndecodable, parse, type StandardSchema } from '../core/schema.js';
+import type { Delivered } from '../core/types.js';
+import { ensureJobQueue, refuseJob } from '../gen/sdk.gen.js';
+import type { PoppedMessage } from '../gen/types.gen.js';
+import type { WorkerBase } from './base.js';
+
+/** Makes the name of the task to which the server reports the dead letters of another. */
+export const HOOK_SUFFIX = '.on_failure';
+const REFUSAL_TIMEOUT_MS = 5000;
+/** The delay of a job that the worker does not understand, if the server cannot be asked. */
+const REFUSAL_RETRY_MS = 1000;
+
+/** A job that has become a dead letter; see TaskOptions.onFailure. */
+export interface Failure<T> {
+  /** undefined if data does not match the schema. */
+  payload: T | undefined;
+  /** The payload as it was decoded from JSON. */
+  data: unknown;
+  /** The first 2000 characters of the last error. */
+  error: string;
+  /** That of the job, for Task.job. */
+  reference: string;
+  /** It is the same if the hook runs again for the same failure. */
+  deadLetterId: string;
+}
+
+/** The option retryOn as a function. */
+export type RetryOn = (error: unknown) => unknown;
+
+const unsentOutputs = new WeakSet<object>();
+
+/** Marks the error of a job whose handler has succeeded, but whose output has not reached the server. */
+export function asUnsentOutput(error: unknown): unknown {
+  if (error instanceof Object) unsentOutputs.add(error);
+  return error;
+}
+
+/** Reports whether retryOn lets a job be retried after an error. If it throws, the job keeps its retries. */
+export async function mayRetry(retryOn: RetryOn | undefined, error: unknown, report: (error: unknown) => void): Promise<boolean> {
+  if (!retryOn || error instanceof RetryAfter || unsentOutputs.has(error as object)) return true;
+  try {
+    return Boolean(await retryOn(error));
+  } catch (failure) {
+    report(failure);
+    return true;
+  }
+}
+
+/** Returns the handler of the task that runs onFailure. */
+export function hookHandler<T>(onFailure: (failure: Failure<T>) => unknown, schema?: StandardSchema<T>) {
+  return async (data: unknown, { headers = {} }: Delivered<unknown>): Promise<void> => {
+    const payload = schema ? await parse(schema, data, (issues) => new DeadLetter(issues)).catch(() => undefined) : (data as T);
+    const header = (name: string) => headers[`regent-failure-${name}`] ?? '';
+    await onFailure({ payload, data, error: header('error'), reference: header('reference'), deadLetterId: header('dead-letter') });
+  };
+}
+
+/** Creates the queue of a task's hook. The task's worker must wait for that, or its first dead letters would be missed. */
+export async function createHookQueue(worker: WorkerBase): Promise<void> {
+  const { caller, client, stopping } = worker;
+  const path = { queue: worker.queue + HOOK_SUFFIX };
+  const create = async (signal: AbortSignal) => {
+    await caller.guardSlashes(path, signal);
+    return check(await ensureJobQueue({ client, path, body: {}, signal }));
+  };
+  await worker.retry(stopping.signal, () => bounded({ timeoutMs: RESPONSE_TIMEOUT_MS, signal: stopping.signal }, create));
+}
+
+/** Returns the milliseconds for which a job waits for a newer worker after an error, or 0 if it fails. */
+export async function refusalDelayMs(worker: WorkerBase, m: PoppedMessage, error: unknown): Promise<number> {
+  const { client, canceled, rolloutMs } = worker;
+  if (!rolloutMs || !isUndecodable(error)) return 0;
+  const { partitionId, offset = 0, leaseId, consumerGroup } = m;
+  const body = { partitionId, offset, leaseId, consumerGroup, error: errorText(error), rolloutSeconds: Math.min(Math.ceil(rolloutMs / 1000), 2 ** 31 - 1) };
+  try {
+    const limits = { timeoutMs: REFUSAL_TIMEOUT_MS, signal: canceled.signal };
+    return check(await bounded(limits, (signal) => refuseJob({ client, body, signal })))?.postponeMs ?? REFUSAL_RETRY_MS;
+  } catch (failure) {
+    // An older server rejects the request. After a conflict, the ack reports the lost lease.
+    return rejected(failure) && !hasStatus(failure, 409) ? 0 : REFUSAL_RETRY_MS;
+  }
+}

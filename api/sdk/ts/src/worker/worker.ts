@@ -1,0 +1,85 @@
+import { setMaxListeners } from 'node:events';
+import type { Caller } from '../core/caller.js';
+import { forwardAbort } from '../core/retry.js';
+import { Abandoner, HandlersAbandoned } from './abandon.js';
+import { Acker } from './ack.js';
+import { WorkerBase } from './base.js';
+import type { Calls } from './calls.js';
+import { watchCancellations } from './cancel.js';
+import type { WorkerOptions } from './consumer.js';
+import { Controls } from './controls.js';
+import { Scheduler } from './dispatch.js';
+import { Fetcher } from './fetch.js';
+import { Renewer } from './renew.js';
+import { Runner } from './run.js';
+import { Share, type Slots } from './slots.js';
+import { applyDefinition } from './task-definition.js';
+import { createHookQueue } from './task-failure.js';
+
+/**
+ * One call of Regent.consume. A lease passes through its parts in this order: the fetcher pops it, the scheduler gives
+ * it a slot, the runner calls its handlers while the renewer extends it, and the acker reports the results. The Go and
+ * Python clients have the same parts.
+ */
+export class Worker extends WorkerBase {
+  readonly abandoner: Abandoner;
+  private readonly fetcher: Fetcher;
+  private readonly scheduler: Scheduler;
+  private readonly renewer: Renewer;
+  private readonly acker: Acker;
+
+  constructor(caller: Caller, queue: string, options: WorkerOptions, private readonly calls: Calls) {
+    super(caller, queue, options, calls.batches);
+    this.isTask = calls.task !== undefined;
+    this.rolloutMs = calls.failures?.rolloutMs ?? 0;
+    this.retryOn = calls.retryOn;
+    const controls = new Controls(this);
+    this.scheduler = new Scheduler(this, {
+      start: (lease) => void runner.run(lease),
+      submit: (lease) => this.acker.submit(lease),
+      reconsider: () => this.fetcher.reconsider(),
+    });
+    this.fetcher = new Fetcher(this, this.scheduler, controls);
+    this.renewer = new Renewer(this, this.scheduler);
+    this.acker = new Acker(this, this.scheduler, this.renewer, controls);
+    this.abandoner = new Abandoner(this, this.scheduler, this.renewer);
+    const runner = new Runner(this, calls, { controls, scheduler: this.scheduler, fetcher: this.fetcher, renewer: this.renewer, acker: this.acker });
+  }
+
+  /** Makes a loop that has not started use the slots of all tasks. */
+  join(slots: Slots): void {
+    this.share = new Share(slots, this.queue, () => this.scheduler.dispatch());
+  }
+
+  /** The number of leases whose handlers are running. */
+  get running(): number {
+    return this.scheduler.running.size;
+  }
+
+  /**
+   * Resolves when the worker has stopped and all its leases have ended. With onDefined, which is called before the first
+   * pop, the caller must report the task to the server from then on.
+   */
+  async run(onDefined?: () => void): Promise<void> {
+    const { signal, graceMs } = this.options;
+    const links = [forwardAbort(signal, this.stopping), forwardAbort(this.stopping.signal, this.canceled, graceMs)];
+    this.canceled.signal.addEventListener('abort', () => {
+      for (const lease of this.scheduler.running.values()) lease.controller?.abort();
+      for (const controller of this.idleControllers) controller.abort();
+    });
+    const finished = new AbortController();
+    setMaxListeners(0, finished.signal);
+    const others = Promise.all([this.acker.run(finished.signal), this.renewer.run(finished.signal), watchCancellations(this, this.scheduler, finished.signal)]);
+    if (this.calls.task) await applyDefinition(this, this.calls.task, !!onDefined).catch((error) => this.stopping.signal.aborted || this.fail(error));
+    if (this.calls.failures?.hasHook && !this.stopping.signal.aborted) await createHookQueue(this).catch((error) => this.stopping.signal.aborted || this.fail(error));
+    onDefined?.();
+    await this.fetcher.run();
+    await this.scheduler.close();
+    finished.abort();
+    await others;
+    for (const unlink of links) unlink();
+    const abandoned = this.abandoner.messages();
+    if (abandoned.length > 0) throw new HandlersAbandoned(abandoned, this.failure && { cause: this.failure.error });
+    if (this.failure) throw this.failure.error;
+  }
+}
