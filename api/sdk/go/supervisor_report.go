@@ -71,7 +71,7 @@ func (s *supervisor) reportedTasks() (tasks []rest.ReportedTask) {
 		if loop, started := s.taskLoops.Load(r.queue); started {
 			w := loop.(*worker)
 			w.mu.Lock()
-			task.Running = int32(len(w.scheduler.running))
+			task.Running = int32(len(w.dispatcher.running))
 			w.mu.Unlock()
 		}
 		tasks = append(tasks, task)

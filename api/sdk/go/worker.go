@@ -17,7 +17,7 @@ import (
 const responseTimeout = time.Minute
 
 // worker is one call of Consume. A lease passes through its parts in this order: the fetcher pops
-// it, the scheduler gives it a slot, a runner calls its handlers while the renewer extends it, and
+// it, the dispatcher gives it a slot, a runner calls its handlers while the renewer extends it, and
 // the acker reports the results. The TypeScript and Python clients have the same parts.
 type worker struct {
 	Consumer
@@ -47,15 +47,15 @@ type worker struct {
 
 	// mu guards the remaining fields and all leases. It is never held during a request or a call of the
 	// application's code. Methods that need it held say so.
-	mu        sync.Mutex
-	err       error // why the worker has stopped
-	abandoned []abandonedCall
-	tooMany   *AbandonedError // set if MaxAbandoned was reached
-	controls  *controls
-	fetcher   *fetcher
-	scheduler *scheduler
-	acker     *acker
-	renewer   *renewer
+	mu         sync.Mutex
+	err        error // why the worker has stopped
+	abandoned  []abandonedCall
+	tooMany    *AbandonedError // set if MaxAbandoned was reached
+	controls   *controls
+	fetcher    *fetcher
+	dispatcher *dispatcher
+	acker      *acker
+	renewer    *renewer
 }
 
 func newWorker(ctx context.Context, c *Client, queue string, o Consumer) *worker {
@@ -63,7 +63,7 @@ func newWorker(ctx context.Context, c *Client, queue string, o Consumer) *worker
 	w.stopping, w.stop = context.WithCancel(ctx)
 	w.canceled, w.cancel = outlive(context.WithValue(w.stopping, workerKey{}, w), o.Grace)
 	w.controls = &controls{worker: w}
-	w.fetcher, w.scheduler, w.acker, w.renewer = newFetcher(w), newScheduler(w), newAcker(w), &renewer{w}
+	w.fetcher, w.dispatcher, w.acker, w.renewer = newFetcher(w), newDispatcher(w), newAcker(w), &renewer{w}
 	return w
 }
 
@@ -79,7 +79,7 @@ func (w *worker) run() error {
 		defer w.cancel()
 		defer finish()
 		w.fetcher.run()
-		w.scheduler.close()
+		w.dispatcher.close()
 	})
 	for range w.Concurrency - 1 {
 		w.runners.Go(func() { w.runLeases(nil) })

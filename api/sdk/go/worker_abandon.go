@@ -101,7 +101,7 @@ func closesWithin(c <-chan struct{}, d time.Duration) bool {
 }
 
 // abandon gives up a call and returns its failure. With ReleaseAbandoned it returns at once. Otherwise it hands the slot
-// to another runner and keeps the lease, until the handler returns or the scheduler lets the partition go.
+// to another runner and keeps the lease, until the handler returns or the dispatcher lets the partition go.
 func (w *worker) abandon(d delivery, returned <-chan struct{}, cause error) error {
 	l, m := d.lease, &d.lease.messages[d.from]
 	failure := &hangError{cause: cause, stack: stackOfLease(l.id)}
@@ -120,7 +120,7 @@ func (w *worker) abandon(d delivery, returned <-chan struct{}, cause error) erro
 	w.runners.Go(func() { w.runLeases(replaced) })
 	select {
 	case <-returned:
-	case <-w.scheduler.setAside(l):
+	case <-w.dispatcher.setAside(l):
 		w.setCall(l, callOutlived)
 	}
 	return failure

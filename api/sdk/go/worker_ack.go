@@ -142,7 +142,7 @@ func (a *acker) submitRunning() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.timer = nil
-	for _, l := range a.scheduler.running {
+	for _, l := range a.dispatcher.running {
 		if l.distinct && l.completed > l.sent {
 			a.submit(l)
 		}
@@ -167,7 +167,7 @@ func (a *acker) collect() []leaseAcks {
 		a.lingering.Stop()
 		a.lingering = nil
 	}
-	a.scheduler.dispatch()
+	a.dispatcher.dispatch()
 	return parts
 }
 
@@ -269,7 +269,7 @@ func (a *acker) finishRequest(parts []leaseAcks, failed bool) {
 			a.settle(l.lease)
 		}
 	}
-	a.scheduler.dispatch()
+	a.dispatcher.dispatch()
 }
 
 // settle is called when nothing of a lease is due or in flight. The mutex must be held.
@@ -280,7 +280,7 @@ func (a *acker) settle(l *lease) {
 		l.answered = nil
 	}
 	if l.finished() {
-		a.scheduler.end(l)
+		a.dispatcher.end(l)
 	}
 }
 

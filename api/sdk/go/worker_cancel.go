@@ -41,7 +41,7 @@ func (w *worker) watchCancellations(ctx context.Context) {
 	for sleep(ctx, cancelInterval) {
 		var held []*lease
 		w.mu.Lock()
-		for _, l := range w.scheduler.running {
+		for _, l := range w.dispatcher.running {
 			if l.governed && time.Since(l.granted) >= cancelAge {
 				held = append(held, l)
 			}

@@ -84,7 +84,7 @@ func (f *fetcher) linger(ctx context.Context) {
 	progress := func() (ended int, acking bool) {
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		count := &f.scheduler.count
+		count := &f.dispatcher.count
 		return count[leaseEnded], count[leaseFinishing]+count[leaseFinished] > 0
 	}
 	for before, _ := progress(); sleep(ctx, popLinger); {
@@ -105,11 +105,11 @@ func (f *fetcher) reconsider() {
 
 // plan returns the size of the next pop, which is 0 if there should be none yet. The mutex must be held.
 func (f *fetcher) plan() popSize {
-	s := f.scheduler
-	free, ahead := s.free(), min(s.pace.ahead, f.controls.share())
-	missing := ahead - len(s.waiting) - f.requested
+	d := f.dispatcher
+	free, ahead := d.free(), min(d.pace.ahead, f.controls.share())
+	missing := ahead - len(d.waiting) - f.requested
 	switch {
-	case s.count[leaseFinishing]+s.count[leaseFinished] >= maxUnacknowledged:
+	case d.count[leaseFinishing]+d.count[leaseFinished] >= maxUnacknowledged:
 		return popSize{}
 	case f.share != nil && f.inFlight == 0:
 		return f.planShared(free, ahead)
@@ -122,7 +122,7 @@ func (f *fetcher) plan() popSize {
 	case free > 0: // any waiting lease waits for its lane, not for a slot
 		leases := min(free+ahead, maxLeasesPerPop)
 		return popSize{leases: leases, ahead: leases > free}
-	case len(s.waiting) <= ahead/2: // refilling any earlier would make many small pops
+	case len(d.waiting) <= ahead/2: // refilling any earlier would make many small pops
 		return popSize{leases: missing, ahead: true}
 	}
 	return popSize{}
@@ -130,22 +130,22 @@ func (f *fetcher) plan() popSize {
 
 // planShared is plan for a task that shares its slots.
 func (f *fetcher) planShared(free, ahead int) popSize {
-	s := f.scheduler
+	d := f.dispatcher
 	held, available := f.share.count()
 	if available {
 		held = max(held, 1)
 	}
-	ahead = min(ahead, s.pace.aheadWith(held))
+	ahead = min(ahead, d.pace.aheadWith(held))
 	switch {
 	case free > 0:
 		leases := min(free+ahead, maxLeasesPerPop)
 		return popSize{leases: leases, ahead: leases > free, brief: true}
-	case len(s.waiting) > ahead/2:
+	case len(d.waiting) > ahead/2:
 		return popSize{}
-	case len(s.waiting) > 0 || f.share.expected > 0 || s.room() == 0:
-		return popSize{leases: ahead - len(s.waiting), ahead: true, brief: f.share.expected > 0}
+	case len(d.waiting) > 0 || f.share.expected > 0 || d.room() == 0:
+		return popSize{leases: ahead - len(d.waiting), ahead: true, brief: f.share.expected > 0}
 	case available:
-		return popSize{leases: min(s.room(), idleLeases) + ahead, ahead: true}
+		return popSize{leases: min(d.room(), idleLeases) + ahead, ahead: true}
 	}
 	return popSize{leases: 1, ahead: true}
 }
@@ -168,10 +168,10 @@ func (f *fetcher) fitBatch(l *lease) {
 	}
 }
 
-// fetch makes one pop and passes its leases to the scheduler.
+// fetch makes one pop and passes its leases to the dispatcher.
 func (f *fetcher) fetch(ctx context.Context, size popSize) {
 	f.mu.Lock()
-	mayLeaseAhead := !f.onePerPop && f.scheduler.pace.ahead > 0
+	mayLeaseAhead := !f.onePerPop && f.dispatcher.pace.ahead > 0
 	f.mu.Unlock()
 	if mayLeaseAhead && f.controls.refresh(shareInterval) { // the planned pop is then out of date
 		f.mu.Lock()
@@ -180,7 +180,7 @@ func (f *fetcher) fetch(ctx context.Context, size popSize) {
 		if f.share != nil {
 			f.share.polling = false
 		}
-		f.scheduler.dispatch() // the task may need a slot before it can pop
+		f.dispatcher.dispatch() // the task may need a slot before it can pop
 		return
 	}
 	started := time.Now()
@@ -190,7 +190,7 @@ func (f *fetcher) fetch(ctx context.Context, size popSize) {
 	}
 	leases := f.split(&popped, size, sent)
 	if f.Conflation && !orZero(popped.Conflation) && (len(leases) > 0 || orZero(popped.ConflationConflict)) {
-		// The scheduler releases the leases of a worker that is stopping.
+		// The dispatcher releases the leases of a worker that is stopping.
 		f.fail(fmt.Errorf("the option Conflation needs a new group, because group %q of queue %q was created without it", f.Group, f.queue))
 	}
 	if len(leases) == 0 && !size.brief {
@@ -215,9 +215,9 @@ func (f *fetcher) fetch(ctx context.Context, size popSize) {
 	if len(leases) > 0 {
 		f.onePerPop = !leases[0].separate
 	} else if !size.brief {
-		f.scheduler.pace.reset() // the measurements are no longer recent
+		f.dispatcher.pace.reset() // the measurements are no longer recent
 	}
-	f.scheduler.add(leases)
+	f.dispatcher.add(leases)
 }
 
 // pop also returns when it sent the request that was answered.

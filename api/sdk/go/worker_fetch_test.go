@@ -20,14 +20,14 @@ func TestOnlyABacklogOfFastJobsGetsASecondPop(t *testing.T) {
 		"":                        func(*worker) {},
 		"no backlog":              func(w *worker) { w.fetcher.backlog = false },
 		"two pops":                func(w *worker) { w.fetcher.inFlight = 2 },
-		"slower handlers":         func(w *worker) { w.scheduler.pace.ahead = 1500 },
-		"leases that still wait":  func(w *worker) { w.scheduler.waiting = make([]*lease, 500) },
+		"slower handlers":         func(w *worker) { w.dispatcher.pace.ahead = 1500 },
+		"leases that still wait":  func(w *worker) { w.dispatcher.waiting = make([]*lease, 500) },
 		"a limit on concurrency":  func(w *worker) { w.controls.limits.maxConcurrency = 10_000 },
 		"slots that tasks share":  func(w *worker) { newSlots(100).join(w) },
-		"acks that do not return": func(w *worker) { w.scheduler.count[leaseFinished] = 1000 },
+		"acks that do not return": func(w *worker) { w.dispatcher.count[leaseFinished] = 1000 },
 	} {
 		w := newWorker(t.Context(), nil, "q", Consumer{Concurrency: 100})
-		w.scheduler.pace.ahead = 2000
+		w.dispatcher.pace.ahead = 2000
 		w.fetcher.inFlight, w.fetcher.requested, w.fetcher.backlog = 1, 1000, true
 		change(w)
 		var want popSize
@@ -69,7 +69,7 @@ func TestTheLeaseOfALateResponseIsReleasedHalfASecondAfterItsPop(t *testing.T) {
 			l := newLease(messages, &rest.PopResponse{SeparateLeases: new(true), WaitedMs: new(int64(0))}, true, time.Now().Add(-age))
 			w.mu.Lock()
 			defer w.mu.Unlock()
-			w.scheduler.add([]*lease{l})
+			w.dispatcher.add([]*lease{l})
 			return l
 		}
 		running, newer, older := receive(0), receive(0), receive(450*time.Millisecond)
@@ -108,7 +108,7 @@ func TestAPopThatOnlyReadsTheControlsLeavesNothingRequested(t *testing.T) {
 		w := newWorker(t.Context(), lateResponse(`{"maxConcurrency": 32}`).client(t), "q", Consumer{Concurrency: 10})
 		defer w.cancel()
 		defer w.stop()
-		w.scheduler.pace.ahead = 2000
+		w.dispatcher.pace.ahead = 2000
 		w.fetcher.inFlight, w.fetcher.requested, w.fetcher.backlog = 2, 1800, true
 		w.fetcher.fetch(t.Context(), popSize{leases: 800})
 		require.Equal(t, []int{1, 1000}, []int{w.fetcher.inFlight, w.fetcher.requested})

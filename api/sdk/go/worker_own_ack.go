@@ -21,7 +21,7 @@ func noteOwnAck(ctx context.Context, m *rest.PoppedMessage) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, l := range w.scheduler.running {
+	for _, l := range w.dispatcher.running {
 		if l.id == m.LeaseID {
 			i := slices.IndexFunc(l.messages, func(leased rest.PoppedMessage) bool { return leased.ID == m.ID })
 			l.ownAcks = max(l.ownAcks, i+1)

@@ -47,7 +47,7 @@ func (r *renewer) collect() map[extension][]*lease {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	due := map[extension][]*lease{}
-	for _, l := range r.scheduler.running {
+	for _, l := range r.dispatcher.running {
 		state := l.extension()
 		if l.hold != holdDropped && !l.renewing && (l.renewed.age() >= r.Lease/4 || state.timedOut != l.reported.timedOut || r.overdue(l) > 0) {
 			l.renewing, l.counts = true, !l.governed

@@ -24,12 +24,12 @@ var (
 	errUnstarted = errors.New("the handler was not called")
 )
 
-// runLeases is a runner: it runs one lease after another until the scheduler or until is closed.
+// runLeases is a runner: it runs one lease after another until the dispatcher or until is closed.
 func (w *worker) runLeases(until <-chan struct{}) {
 	calls := new(callContext)
 	for {
 		select {
-		case l, open := <-w.scheduler.starts:
+		case l, open := <-w.dispatcher.starts:
 			if !open {
 				return
 			}
@@ -55,13 +55,13 @@ func (w *worker) runLease(l *lease, calls *callContext) {
 			l.completed = len(l.messages)
 		}
 		elapsed := time.Since(started)
-		w.scheduler.pace.observe(elapsed)
+		w.dispatcher.pace.observe(elapsed)
 		w.fetcher.fitBatch(l)
-		if w.rotates && elapsed > 2*rotationTime && !l.unordered && w.scheduler.free() == 0 {
+		if w.rotates && elapsed > 2*rotationTime && !l.unordered && w.dispatcher.free() == 0 {
 			// A second turn of this length would be too long. The next pop cannot get the partition while it is leased.
 			w.acker.deferred.Store(true)
 		}
-		w.scheduler.finish(l)
+		w.dispatcher.finish(l)
 	}()
 	if ending = w.prepare(l); ending == nil {
 		ending = w.handleAll(l, calls)

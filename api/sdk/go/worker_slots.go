@@ -59,7 +59,7 @@ func newSlots(limit int) *slots { return &slots{limit: limit, free: limit, moved
 
 // join makes a loop that has not started use the slots.
 func (s *slots) join(w *worker) {
-	w.share = &share{slots: s, task: w.queue, wake: w.scheduler.wake}
+	w.share = &share{slots: s, task: w.queue, wake: w.dispatcher.wake}
 	w.handle = w.share.lending(w.handle)
 	s.mu.Lock()
 	defer s.mu.Unlock()

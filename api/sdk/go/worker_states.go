@@ -3,7 +3,7 @@ package regent
 // A lease has four states, which change independently. The TypeScript and Python clients use the same names, and this
 // table describes all three.
 //
-//	state  Where the lease is in the worker. Only the scheduler changes it, and only to a later value.
+//	state  Where the lease is in the worker. Only the dispatcher changes it, and only to a later value.
 //
 //	  waiting    It has no slot yet.
 //	  running    It has a slot, and a runner calls its handlers.

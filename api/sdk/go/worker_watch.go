@@ -17,7 +17,7 @@ type watch struct {
 func (r *renewer) warnOfSlowHandlers() {
 	var warnings []func()
 	r.mu.Lock()
-	for _, l := range r.scheduler.running {
+	for _, l := range r.dispatcher.running {
 		if l.call < callStarted {
 			continue
 		} else if l.watch.since.IsZero() || l.watch.index != l.completed {

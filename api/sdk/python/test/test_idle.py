@@ -14,7 +14,7 @@ import httpx
 from patience import PATIENCE, eventually
 
 from regent import AsyncRegent, Item, JobFailed, Regent
-from regent._worker._own_ack import schedulers
+from regent._worker._own_ack import dispatchers
 
 URL = os.environ["REGENT_URL"]
 
@@ -116,8 +116,8 @@ class Idle(unittest.TestCase):
                 if "/pop/" in response.url.path:
                     await response.aread()
                     stop.set()
-                    [scheduler] = [each for each in schedulers.copy() if each._worker.options.stop is stop]
-                    scheduler._worker.stop_requested()  # it would otherwise notice the stop a little later
+                    [dispatcher] = [each for each in dispatchers.copy() if each._worker.options.stop is stop]
+                    dispatcher._worker.stop_requested()  # it would otherwise notice the stop a little later
                     time.sleep(0.3)
                     for _ in range(3):  # httpx needs several turns to read a response
                         await asyncio.sleep(0)

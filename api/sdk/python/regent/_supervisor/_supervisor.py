@@ -140,7 +140,7 @@ class _Supervisor:
     def _next_report(self) -> Steps[None]:
         running: Counter[str] = Counter()
         for loop in self._loops:
-            running[loop.options.queue] += len(loop.scheduler.running)
+            running[loop.options.queue] += len(loop.dispatcher.running)
         return self._reporter.report(running)
 
     def _follow(self, lifetime: Lifetime) -> None:
@@ -149,7 +149,7 @@ class _Supervisor:
         Until then these keep their leases, so that no other worker runs the same jobs at the same time.
         """
         lifetime.poll(max((loop.lease_seconds for loop in self._loops), default=0))
-        has_retired = lifetime.is_retiring and not any(loop.scheduler.count["running"] for loop in self._loops)
+        has_retired = lifetime.is_retiring and not any(loop.dispatcher.count["running"] for loop in self._loops)
         if lifetime.must_stop or has_retired:
             self._stopping.set()
         if lifetime.must_cancel and not self._signals.second:

@@ -5,7 +5,7 @@ import logging
 import time
 
 from .._core._fork import running_loop
-from .._worker._own_ack import schedulers
+from .._worker._own_ack import dispatchers
 
 STUCK_TIME = 10.0
 """For how many seconds another worker may still take a job that this one cannot run."""
@@ -25,7 +25,7 @@ class BlockingWait:
         """Raise RuntimeError if the unfinished job has long needed the event loop that the caller is blocking."""
         if not (loop := running_loop()):
             return
-        workers = [scheduler._worker for scheduler in schedulers.copy()]
+        workers = [dispatcher._worker for dispatcher in dispatchers.copy()]
         names = {worker.options.queue: worker.options.name for worker in workers if worker.loop is loop}
         if len(names) > 1 or self._task in names:
             _warn(self._task)

@@ -14,7 +14,7 @@ from .._core._outcome import HandlerTimeout, JobCanceled
 from .._django_support import _django_slots
 from ..rest.models.popped_message import PoppedMessage
 from ._base import WorkerBase
-from ._dispatch import Scheduler
+from ._dispatch import Dispatcher
 from ._lease import RunningCall
 from ._renew import Renewer
 
@@ -46,9 +46,9 @@ def _quote(name: str) -> str:
 class Abandoned:
     """The abandoned calls of a worker."""
 
-    def __init__(self, worker: WorkerBase, scheduler: Scheduler, renewer: Renewer):
+    def __init__(self, worker: WorkerBase, dispatcher: Dispatcher, renewer: Renewer):
         self._worker = worker
-        self._scheduler = scheduler
+        self._dispatcher = dispatcher
         self._renewer = renewer
         self._calls: list[RunningCall] = []  # they may still be running
         self._too_many: list[RunningCall] = []  # those that reached max_abandoned
@@ -57,7 +57,7 @@ class Abandoned:
         """Give up a call and return its failure.
 
         With release_abandoned this returns at once. Otherwise it frees the slot and keeps the lease, until the handler
-        returns or the scheduler lets the partition go.
+        returns or the dispatcher lets the partition go.
         """
         worker, lease, options = self._worker, call.lease, self._worker.options
         failure: Exception = HandlerTimeout(f"the handler timed out after {options.timeout:g} s, and was abandoned")
@@ -78,7 +78,7 @@ class Abandoned:
             await self._renewer.confirm(lease)  # from now on, another handler can crash the process
         worker.gate.leave(lease)
         if not options.release_abandoned:
-            await asyncio.wait([call.ended, self._scheduler.set_aside(lease)], return_when=asyncio.FIRST_COMPLETED)
+            await asyncio.wait([call.ended, self._dispatcher.set_aside(lease)], return_when=asyncio.FIRST_COMPLETED)
             if not call.ended.done():
                 lease.call = "outlived"
         return failure

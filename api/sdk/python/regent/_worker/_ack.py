@@ -14,7 +14,7 @@ from .._core._types import RegentError
 from .._core._waiting import Interrupted
 from ._base import WorkerBase
 from ._controls import SHARE_INTERVAL, Controls
-from ._dispatch import Scheduler
+from ._dispatch import Dispatcher
 from ._lease import Ack, Lease
 from ._renew import Renewer
 
@@ -41,9 +41,9 @@ class Acker:
     A lease is in at most one request at a time, so its acks arrive in order.
     """
 
-    def __init__(self, worker: WorkerBase, scheduler: Scheduler, renewer: Renewer, controls: Controls):
+    def __init__(self, worker: WorkerBase, dispatcher: Dispatcher, renewer: Renewer, controls: Controls):
         self._worker = worker
-        self._scheduler = scheduler
+        self._dispatcher = dispatcher
         self._renewer = renewer
         self._controls = controls
         self._next: list[Lease] = []  # leases that are due and not being sent
@@ -66,7 +66,7 @@ class Acker:
                 self.flush()
         elif lease.acks == "sending":
             lease.acks = "due_again"
-        if self._pausing and self._next_request and not self._scheduler.waiting:
+        if self._pausing and self._next_request and not self._dispatcher.waiting:
             self._next_request.cancel()
             self._next_request, self._pausing = self._worker.loop.call_soon(self._send_next), False
 
@@ -114,7 +114,7 @@ class Acker:
 
     def _submit_running(self) -> None:
         self._timer = None
-        for lease in self._scheduler.running.values():
+        for lease in self._dispatcher.running.values():
             if lease.distinct and lease.completed > lease.sent:
                 self.submit(lease)
 
@@ -124,7 +124,7 @@ class Acker:
         if self._is_urgent and (parts := self._collect()):
             self._next_request = asyncio.get_running_loop().call_later(_SLOW_ACK, self._send_next)
             self._start(parts, self._next_request)
-        self._scheduler.dispatch()
+        self._dispatcher.dispatch()
 
     def _collect(self) -> Parts:
         if self._lingering:
@@ -151,11 +151,11 @@ class Acker:
                     self._finish_request(lease, failed=again is None)
             if successor and successor is self._next_request:
                 successor.cancel()
-                if self._scheduler.waiting:
+                if self._dispatcher.waiting:
                     self._next_request, self._pausing = loop.call_at(earliest, self._send_next), True
                 else:
                     self._send_next()
-            self._scheduler.dispatch()
+            self._dispatcher.dispatch()
 
         self._worker.spawn(self._send(parts), finish)
 
@@ -211,7 +211,7 @@ class Acker:
         if lease.answered:
             lease.answered.set()
         if lease.finished:
-            self._scheduler.end(lease)
+            self._dispatcher.end(lease)
 
 
 def _unsent_acks(lease: Lease) -> list[Ack]:

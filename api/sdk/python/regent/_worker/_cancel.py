@@ -9,7 +9,7 @@ from .._core._http import rejected
 from .._core._types import RegentError
 from .._core._waiting import Interrupted, Interrupter
 from ._base import WorkerBase
-from ._dispatch import Scheduler
+from ._dispatch import Dispatcher
 from ._lease import Lease
 
 _INTERVAL = 2  # how often a worker asks
@@ -22,9 +22,9 @@ _MAX_RANGES = 10_000  # the server's limit for one request
 class Cancellations:
     """Asks the server at intervals. It reports no errors, because the pops and renewals report an outage."""
 
-    def __init__(self, worker: WorkerBase, scheduler: Scheduler):
+    def __init__(self, worker: WorkerBase, dispatcher: Dispatcher):
         self._worker = worker
-        self._scheduler = scheduler
+        self._dispatcher = dispatcher
         self._closed = Interrupter()
         self._timer: asyncio.TimerHandle | None = None
 
@@ -44,9 +44,9 @@ class Cancellations:
 
     def _check(self) -> None:
         before = time.monotonic() - _AGE
-        if held := [lease for lease in self._scheduler.running.values() if lease.governed and lease.granted <= before]:
+        if held := [lease for lease in self._dispatcher.running.values() if lease.governed and lease.granted <= before]:
             self._worker.spawn(self._ask(held), self._schedule)
-        elif self._scheduler.running:
+        elif self._dispatcher.running:
             self._schedule()
         else:
             self._timer = None

@@ -15,7 +15,7 @@ from ._slots import Share
 _ORDER = {state: i for i, state in enumerate(get_args(LeaseState))}
 
 
-class Scheduler:
+class Dispatcher:
     """Starts leases in the order of their arrival.
 
     There is a slot for each unit of concurrency, and a lane never runs in two slots. A lease that finds no slot
@@ -37,7 +37,7 @@ class Scheduler:
         self.running: dict[Lane, Lease] = {}  # the leases that are running or aside, by lane
         self.held: set[Lease] = set()  # leases that have not ended
         self._worker = worker
-        # These call the runner, the acker and the fetcher, which all depend on the scheduler.
+        # These call the runner, the acker and the fetcher, which all depend on the dispatcher.
         self._run, self._submit, self._reconsider = start, submit, reconsider
         self._latest: dict[Lane, Lease] = {}  # each lane's newest lease that has not ended
         self._ended = asyncio.Event()  # a lease has

@@ -18,7 +18,7 @@ from .._core._steps import segment
 from .._core._waiting import Interrupted
 from ._base import WorkerBase
 from ._controls import HOLD_TIME, SHARE_INTERVAL, Controls
-from ._dispatch import Scheduler
+from ._dispatch import Dispatcher
 from ._lease import Lease
 from ._lease_age import Instant
 from ._pace import ROTATION_TIME
@@ -38,9 +38,9 @@ _GATE_INTERVAL = 0.05  # how often a closed gate is checked, since another threa
 class Fetcher:
     """Makes a worker's pops."""
 
-    def __init__(self, worker: WorkerBase, scheduler: Scheduler, controls: Controls):
+    def __init__(self, worker: WorkerBase, dispatcher: Dispatcher, controls: Controls):
         self._worker = worker
-        self._scheduler = scheduler
+        self._dispatcher = dispatcher
         self._controls = controls
         self._in_flight = 0
         self._returned = asyncio.Event()  # a pop has ended
@@ -52,7 +52,7 @@ class Fetcher:
         self._unchecked_slashes = "/" in worker.options.queue
         self._gate_timer: asyncio.TimerHandle | None = None
         # After a stop, a pop outlasts the acks, because the messages that they release may go to it.
-        count = scheduler.count
+        count = dispatcher.count
         worker.stopping.progress = lambda: math.nan if count["finishing"] + count["finished"] else count["ended"]
 
     def reconsider(self) -> None:
@@ -63,13 +63,13 @@ class Fetcher:
                 self._gate_timer = self._gate_timer or worker.loop.call_later(_GATE_INTERVAL, self._check_gate)
                 return
             self._in_flight += 1
-            if not self._one_per_pop and self._scheduler.pace.ahead and self._controls.older_than(SHARE_INTERVAL):
+            if not self._one_per_pop and self._dispatcher.pace.ahead and self._controls.older_than(SHARE_INTERVAL):
                 worker.spawn(self._controls.refresh(SHARE_INTERVAL), self._refreshed)
             else:
-                brief = bool(worker.share and (worker.share.expected or self._scheduler.free))
+                brief = bool(worker.share and (worker.share.expected or self._dispatcher.free))
                 if worker.share:
                     worker.share.polling = not brief
-                fetch = self._fetch(count, count > self._scheduler.free, brief)
+                fetch = self._fetch(count, count > self._dispatcher.free, brief)
                 worker.spawn(fetch, functools.partial(self._fetched, count, brief))
 
     def _check_gate(self) -> None:
@@ -104,9 +104,9 @@ class Fetcher:
         """Return the number of leases for the next pop, which is 0 if there should be none yet."""
         if self._in_flight and not self._one_per_pop:  # the usual case, which is checked several times for each job
             return 0
-        scheduler, share = self._scheduler, self._controls.share
-        free, waiting, ahead = scheduler.free, len(scheduler.waiting), min(scheduler.pace.ahead, share)
-        if scheduler.count["finishing"] + scheduler.count["finished"] >= _MAX_UNACKNOWLEDGED:
+        dispatcher, share = self._dispatcher, self._controls.share
+        free, waiting, ahead = dispatcher.free, len(dispatcher.waiting), min(dispatcher.pace.ahead, share)
+        if dispatcher.count["finishing"] + dispatcher.count["finished"] >= _MAX_UNACKNOWLEDGED:
             return 0
         if self._worker.share:
             return 0 if self._in_flight else self._plan_shared(self._worker.share, ahead)
@@ -118,13 +118,13 @@ class Fetcher:
 
     def _plan_shared(self, share: Share, ahead: int) -> int:
         """Do the same for a task that shares its slots."""
-        scheduler, available = self._scheduler, share.slots.free > 0
-        waiting, ahead = len(scheduler.waiting), min(ahead, scheduler.pace.ahead_with(share.held or available))
-        if scheduler.free:
-            return min(scheduler.free + ahead, MAX_LEASES_PER_POP)
-        if waiting or share.expected or not scheduler.room:
+        dispatcher, available = self._dispatcher, share.slots.free > 0
+        waiting, ahead = len(dispatcher.waiting), min(ahead, dispatcher.pace.ahead_with(share.held or available))
+        if dispatcher.free:
+            return min(dispatcher.free + ahead, MAX_LEASES_PER_POP)
+        if waiting or share.expected or not dispatcher.room:
             return ahead - waiting if waiting <= ahead / 2 else 0
-        return min(scheduler.room, _IDLE_LEASES) + ahead if available else 1
+        return min(dispatcher.room, _IDLE_LEASES) + ahead if available else 1
 
     async def _fetch(self, count: int, ahead: bool, brief: bool) -> list[Lease]:
         worker, started = self._worker, time.monotonic()
@@ -155,7 +155,7 @@ class Fetcher:
         self.reconsider()
 
     def _fetched(self, count: int, brief: bool, leases: list[Lease] | None) -> None:
-        scheduler = self._scheduler
+        dispatcher = self._dispatcher
         self._in_flight -= 1
         self._returned.set()
         if share := self._worker.share:
@@ -163,8 +163,8 @@ class Fetcher:
         if leases:
             self._one_per_pop = not leases[0].separate
         elif not brief:
-            scheduler.pace.reset()  # the measurements are no longer recent
-        scheduler.add(leases or [])
+            dispatcher.pace.reset()  # the measurements are no longer recent
+        dispatcher.add(leases or [])
 
     async def _pop(self, count: int, ahead: bool, wait: float) -> tuple[dict[str, Any], Instant]:
         """Return a response and the time at which its request was sent."""
@@ -209,7 +209,7 @@ class Fetcher:
         leases = [Lease(list(messages), popped, ahead, sent, leased) for _, messages in runs]
         options = self._worker.options
         if options.conflation and not popped.get("conflation") and (leases or popped.get("conflationConflict")):
-            # The scheduler releases the leases of a worker that is stopping.
+            # The dispatcher releases the leases of a worker that is stopping.
             owner = f"group {options.group!r} of queue {options.queue!r}"
             self._worker.fail(ValueError(f"conflation needs a new group, because {owner} was created without it"))
         for lease in leases:

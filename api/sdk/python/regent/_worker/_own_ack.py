@@ -3,13 +3,13 @@
 from collections.abc import Iterator
 
 from ..rest.models.popped_message import PoppedMessage
-from ._dispatch import Scheduler
+from ._dispatch import Dispatcher
 from ._lease import Lease
 
 CAPTURED_LEASE = "regent-captured-job"
 """The lease of every captured job. No database knows such a job, which completes when its function returns."""
 
-schedulers: set[Scheduler] = set()
+dispatchers: set[Dispatcher] = set()
 """Those of the running workers. A context variable would not reach the threads that a handler starts."""
 
 
@@ -24,7 +24,7 @@ def has_own_ack(message: PoppedMessage) -> bool:
 
 
 def _positions(message: PoppedMessage) -> Iterator[tuple[Lease, int]]:
-    for scheduler in schedulers.copy():
-        for lease in scheduler.running.copy().values():
+    for dispatcher in dispatchers.copy():
+        for lease in dispatcher.running.copy().values():
             if lease.id == message.lease_id:
                 yield lease, [m["id"] for m in lease.messages].index(str(message.id))

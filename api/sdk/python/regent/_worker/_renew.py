@@ -14,7 +14,7 @@ from .._core._types import LeaseLost, RegentError
 from .._core._waiting import Interrupted, Interrupter
 from .._operations._queues import QUEUE_MODE
 from ._base import WorkerBase
-from ._dispatch import Scheduler
+from ._dispatch import Dispatcher
 from ._fetch import MAX_LEASES_PER_POP
 from ._lease import Lease
 from ._lease_age import Instant
@@ -43,9 +43,9 @@ class Renewer:
     It never extends one that is waiting, because an older server takes an extension to mean that it has started.
     """
 
-    def __init__(self, worker: WorkerBase, scheduler: Scheduler):
+    def __init__(self, worker: WorkerBase, dispatcher: Dispatcher):
         self._worker = worker
-        self._scheduler = scheduler
+        self._dispatcher = dispatcher
         self._closed = Interrupter()
         self._timer: asyncio.TimerHandle | None = None
         self._checked = time.monotonic()
@@ -70,12 +70,12 @@ class Renewer:
         """
         worker = self._worker
         self._note_check()
-        warn_of_slow_handlers(worker, self._scheduler.running.values())
+        warn_of_slow_handlers(worker, self._dispatcher.running.values())
         self._timer = None
-        if self._scheduler.held:
+        if self._dispatcher.held:
             self._schedule()
         due: dict[_State, list[Lease]] = {}
-        for lease in self._scheduler.running.values():
+        for lease in self._dispatcher.running.values():
             state = _state(lease)
             old = lease.renewed.age() >= worker.lease_seconds / 4
             needed = old or state.timed_out != lease.reported_timeout or overdue(worker, lease)

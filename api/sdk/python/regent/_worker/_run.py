@@ -11,7 +11,7 @@ from ..rest.models.popped_message import PoppedMessage
 from ._ack import Acker
 from ._call import CallingWorker, Outcome
 from ._calls import Calls
-from ._dispatch import Scheduler
+from ._dispatch import Dispatcher
 from ._exits import ends_consume, is_interrupt
 from ._fetch import Fetcher
 from ._lease import Ack, Lease, error_text, stack_text
@@ -36,14 +36,14 @@ class Runner:
         self,
         worker: CallingWorker,
         calls: Calls,
-        scheduler: Scheduler,
+        dispatcher: Dispatcher,
         fetcher: Fetcher,
         renewer: Renewer,
         acker: Acker,
     ):
         self._worker = worker
         self._calls = calls
-        self._scheduler = scheduler
+        self._dispatcher = dispatcher
         self._fetcher = fetcher
         self._renewer = renewer
         self._acker = acker
@@ -79,12 +79,12 @@ class Runner:
                 return self.start(lease, i)
             lease.completed = count
         elapsed = time.monotonic() - lease.started
-        self._scheduler.pace.observe(elapsed)
+        self._dispatcher.pace.observe(elapsed)
         self._fetcher.fit_batch(lease)
-        if self._rotates and elapsed > 2 * ROTATION_TIME and not (lease.unordered or self._scheduler.free):
+        if self._rotates and elapsed > 2 * ROTATION_TIME and not (lease.unordered or self._dispatcher.free):
             # A second turn of this length would be too long. The next pop cannot get the partition while it is leased.
             self._acker.defer()
-        self._scheduler.finish(lease)
+        self._dispatcher.finish(lease)
 
     def _clean_up(self, task: asyncio.Task[None]) -> None:
         """Finish a lease whose task was canceled outside a handler, or interrupted."""
@@ -93,7 +93,7 @@ class Runner:
             self._worker.fail(error)
         self._worker.cancel()
         lease.ending = lease.end_at(lease.ack(lease.completed, "retry"), lease.completed, len(lease.messages))
-        self._scheduler.finish(lease)
+        self._dispatcher.finish(lease)
 
     async def _prepare(self, lease: Lease) -> list[Ack]:
         """Do what must precede a lease that may have crashed a consumer. Return its release if it cannot start."""

@@ -17,12 +17,12 @@ from ._call import CallingWorker, current_cancellation
 from ._calls import Calls
 from ._cancel import Cancellations
 from ._controls import Controls
-from ._dispatch import Scheduler
+from ._dispatch import Dispatcher
 from ._exits import ends_consume
 from ._fetch import Fetcher
 from ._lease import Lease
 from ._options import Options
-from ._own_ack import schedulers
+from ._own_ack import dispatchers
 from ._renew import Renewer
 from ._run import Runner
 from ._stops import watching
@@ -49,7 +49,7 @@ def job_canceled() -> bool:
 class Worker(CallingWorker):
     """One consume call.
 
-    A lease passes through its parts in this order: the fetcher pops it, the scheduler gives it a slot, the runner
+    A lease passes through its parts in this order: the fetcher pops it, the dispatcher gives it a slot, the runner
     calls its handlers while the renewer extends it, and the acker reports the results. The Go and TypeScript clients
     have the same parts. Here they are driven by callbacks and have no tasks that live as long as the worker, because
     asyncio.run cancels every task when it ends, and the leases must still be released then.
@@ -58,18 +58,18 @@ class Worker(CallingWorker):
     def __init__(self, options: Options, send: Callable[..., Awaitable[httpx.Response]], calls: Calls):
         super().__init__(options, send, calls.batches)
         self.controls = Controls(self)
-        self.scheduler = Scheduler(
+        self.dispatcher = Dispatcher(
             self,
             start=self._start,
             submit=lambda lease: self.acker.submit(lease),
             reconsider=lambda: self.fetcher.reconsider(),
         )
-        self.fetcher: Fetcher = Fetcher(self, self.scheduler, self.controls)
-        self.renewer = Renewer(self, self.scheduler)
-        self.cancellations = Cancellations(self, self.scheduler)
-        self.acker: Acker = Acker(self, self.scheduler, self.renewer, self.controls)
-        self.abandoned = Abandoned(self, self.scheduler, self.renewer)
-        self.runner: Runner = Runner(self, calls, self.scheduler, self.fetcher, self.renewer, self.acker)
+        self.fetcher: Fetcher = Fetcher(self, self.dispatcher, self.controls)
+        self.renewer = Renewer(self, self.dispatcher)
+        self.cancellations = Cancellations(self, self.dispatcher)
+        self.acker: Acker = Acker(self, self.dispatcher, self.renewer, self.controls)
+        self.abandoned = Abandoned(self, self.dispatcher, self.renewer)
+        self.runner: Runner = Runner(self, calls, self.dispatcher, self.fetcher, self.renewer, self.acker)
         self.context.run(_current.set, self)
 
     async def run(self) -> None:
@@ -77,11 +77,11 @@ class Worker(CallingWorker):
         self.loop, canceled = asyncio.get_running_loop(), False
         self.inbox = Inbox(self.loop)
         if self.share:
-            self.share.loop, self.share.wake = self.loop, lambda: self.inbox.put(self.scheduler.dispatch)
+            self.share.loop, self.share.wake = self.loop, lambda: self.inbox.put(self.dispatcher.dispatch)
         self.inline = not self.threads and not self.options.timeout
         self._task = cast(asyncio.Task[Any], asyncio.current_task())
         self._earlier_cancellations = self._task.cancelling()
-        schedulers.add(self.scheduler)
+        dispatchers.add(self.dispatcher)
         try:
             with contextlib.nullcontext() if self.options.stop is None else watching(self.is_stopping, self._stop_soon):
                 self.fetcher.reconsider()
@@ -93,13 +93,13 @@ class Worker(CallingWorker):
             await self._close()
             raise
         finally:
-            schedulers.discard(self.scheduler)
+            dispatchers.discard(self.dispatcher)
             if self.share:
                 self.share.wake = lambda: None
             self.renewer.close()
             self.cancellations.close()
             self.django.close()
-            for lease in self.scheduler.held:  # only if the task was canceled twice
+            for lease in self.dispatcher.held:  # only if the task was canceled twice
                 self.gate.leave(lease)
                 self.gate.end_turn(lease)
             abandoned = self.abandoned.close(canceled)
@@ -123,7 +123,7 @@ class Worker(CallingWorker):
         try:
             self.acker.flush()
             await self.fetcher.close()
-            await self.scheduler.close()
+            await self.dispatcher.close()
             self.renewer.close()
             self.cancellations.close()
             while self._tasks:

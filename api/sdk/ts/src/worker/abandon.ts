@@ -3,7 +3,7 @@ import { settlesWithin } from '../core/waiting.js';
 import type { PoppedMessage } from '../gen/types.gen.js';
 import { gate } from './alone.js';
 import type { WorkerBase } from './base.js';
-import type { Scheduler } from './dispatch.js';
+import type { Dispatcher } from './dispatch.js';
 import type { Span } from './lease.js';
 import type { Renewer } from './renew.js';
 
@@ -33,7 +33,7 @@ export class Abandoner {
 
   constructor(
     private readonly worker: WorkerBase,
-    private readonly scheduler: Scheduler,
+    private readonly dispatcher: Dispatcher,
     private readonly renewer: Renewer,
   ) {}
 
@@ -61,7 +61,7 @@ export class Abandoner {
 
   /**
    * With releaseAbandoned, it does not wait for the call. Otherwise it frees the slot and keeps the lease, until the
-   * call ends or the scheduler lets the partition go.
+   * call ends or the dispatcher lets the partition go.
    */
   private async abandon(span: Span, call: Promise<void>, hang: Error): Promise<void> {
     const { worker } = this;
@@ -77,7 +77,7 @@ export class Abandoner {
     if (lease.hasTurn) await this.renewer.confirm(lease); // from now on, another handler can crash the process
     gate.leave(lease);
     if (worker.options.releaseAbandoned) return;
-    await Promise.race([ended, this.scheduler.setAside(lease)]);
+    await Promise.race([ended, this.dispatcher.setAside(lease)]);
     if (this.running.has(span)) lease.call = 'outlived';
   }
 }

@@ -5,7 +5,7 @@ import { ackBatch } from '../gen/sdk.gen.js';
 import type { AckItem, AckResult } from '../gen/types.gen.js';
 import type { WorkerBase } from './base.js';
 import type { Controls } from './controls.js';
-import type { Scheduler } from './dispatch.js';
+import type { Dispatcher } from './dispatch.js';
 import type { Lease } from './lease.js';
 import type { Renewer } from './renew.js';
 
@@ -49,7 +49,7 @@ export class Acker {
 
   constructor(
     private readonly worker: WorkerBase,
-    private readonly scheduler: Scheduler,
+    private readonly dispatcher: Dispatcher,
     private readonly renewer: Renewer,
     private readonly controls: Controls,
   ) {}
@@ -118,7 +118,7 @@ export class Acker {
 
   private submitRunning(): void {
     this.timer = undefined;
-    for (const lease of this.scheduler.running.values()) {
+    for (const lease of this.dispatcher.running.values()) {
       if (lease.distinct && lease.completed > lease.sent) this.submit(lease);
     }
   }
@@ -136,7 +136,7 @@ export class Acker {
     this.next = [];
     this.lingering?.abort();
     this.lingering = undefined;
-    this.scheduler.dispatch();
+    this.dispatcher.dispatch();
     return parts;
   }
 
@@ -165,7 +165,7 @@ export class Acker {
       if (reason) this.renewer.lose(part.lease, reason);
       this.finishRequest(part.lease);
     }
-    this.scheduler.dispatch();
+    this.dispatcher.dispatch();
   }
 
   /** Returns a result for each item. It retries until the grace period is over, and always makes one attempt. */
@@ -188,7 +188,7 @@ export class Acker {
       lease.hold = 'dropped';
       this.finishRequest(lease);
     }
-    this.scheduler.dispatch();
+    this.dispatcher.dispatch();
   }
 
   private finishRequest(lease: Lease): void {
@@ -202,7 +202,7 @@ export class Acker {
     lease.acks = 'settled';
     lease.answered?.();
     lease.answered = undefined;
-    if (lease.finished) this.scheduler.end(lease);
+    if (lease.finished) this.dispatcher.end(lease);
   }
 }
 

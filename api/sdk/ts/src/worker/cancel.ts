@@ -3,7 +3,7 @@ import { JobCanceled } from '../core/outcome.js';
 import { bounded, rejected, sleep } from '../core/retry.js';
 import { listCancellations } from '../gen/sdk.gen.js';
 import type { WorkerBase } from './base.js';
-import type { Scheduler } from './dispatch.js';
+import type { Dispatcher } from './dispatch.js';
 import type { Lease } from './lease.js';
 
 /** How often a worker asks whether the messages of its leases have been canceled. */
@@ -18,10 +18,10 @@ const PAUSE_MS = 60_000;
 const MAX_RANGES = 10_000;
 
 /** Runs until the worker has finished. It reports no errors, because the pops and renewals report an outage. */
-export async function watchCancellations(worker: WorkerBase, scheduler: Scheduler, finished: AbortSignal): Promise<void> {
+export async function watchCancellations(worker: WorkerBase, dispatcher: Dispatcher, finished: AbortSignal): Promise<void> {
   while (await sleep(INTERVAL_MS, finished)) {
     const before = performance.now() - AGE_MS;
-    const held = [...scheduler.running.values()].filter((lease) => lease.governed && lease.granted <= before);
+    const held = [...dispatcher.running.values()].filter((lease) => lease.governed && lease.granted <= before);
     try {
       while (held.length > 0) await readCancellations(worker, held.splice(0, MAX_RANGES), finished);
     } catch (error) {

@@ -4,7 +4,7 @@ import { HOLD_MS } from './controls.js';
 import { LEASE_STATES, type Lease, type LeaseState } from './lease.js';
 import { Pace } from './pace.js';
 
-/** How the scheduler calls the runner, the acker and the fetcher, which all depend on it. */
+/** How the dispatcher calls the runner, the acker and the fetcher, which all depend on it. */
 interface Hooks {
   start(lease: Lease): void;
   submit(lease: Lease): void;
@@ -16,7 +16,7 @@ interface Hooks {
  * in two slots. A lease that finds no slot within HOLD_MS is released for other workers, so it needs no renewal.
  * With maxRunning, a lease also needs one of the slots that all tasks share.
  */
-export class Scheduler {
+export class Dispatcher {
   /** The number of leases in each state. */
   readonly count = { waiting: 0, running: 0, aside: 0, finishing: 0, finished: 0, ended: 0 };
   readonly pace: Pace;

@@ -6,7 +6,7 @@ import type { PopResponse } from '../gen/types.gen.js';
 import { gate } from './alone.js';
 import type { WorkerBase } from './base.js';
 import { HOLD_MS, type Controls } from './controls.js';
-import type { Scheduler } from './dispatch.js';
+import type { Dispatcher } from './dispatch.js';
 import { Lease } from './lease.js';
 import { Instant } from './lease-age.js';
 import { ROTATION_MS } from './pace.js';
@@ -44,7 +44,7 @@ export class Fetcher {
 
   constructor(
     private readonly worker: WorkerBase,
-    private readonly scheduler: Scheduler,
+    private readonly dispatcher: Dispatcher,
     private readonly controls: Controls,
   ) {
     this.permitted = this.timely = worker.options.batch;
@@ -58,7 +58,7 @@ export class Fetcher {
     for (; await gate.awaitOpen(signal); await this.wake.wait()) {
       for (let leases = this.plan(); leases > 0; leases = this.plan()) {
         this.inFlight++;
-        const pop: Promise<unknown> = this.fetch(leases, leases > this.scheduler.free).then(() => pops.delete(pop));
+        const pop: Promise<unknown> = this.fetch(leases, leases > this.dispatcher.free).then(() => pops.delete(pop));
         pops.add(pop);
       }
     }
@@ -90,7 +90,7 @@ export class Fetcher {
 
   /** Returns the number of leases for the next pop, which is 0 if there should be none yet. */
   private plan(): number {
-    const { free, waiting, count, pace } = this.scheduler;
+    const { free, waiting, count, pace } = this.dispatcher;
     if (count.finishing + count.finished >= MAX_UNACKNOWLEDGED) return 0;
     if (this.onePerPop) return this.inFlight < free ? 1 : 0;
     if (this.inFlight > 0) return 0;
@@ -104,7 +104,7 @@ export class Fetcher {
 
   /** Is plan for a task that shares its slots. */
   private planShared(share: Share, mostAhead: number): number {
-    const { free, room, waiting, pace } = this.scheduler;
+    const { free, room, waiting, pace } = this.dispatcher;
     const available = share.slots.free > 0;
     const ahead = Math.min(mostAhead, pace.aheadWith(share.held || Number(available)));
     if (free > 0) return Math.min(free + ahead, MAX_LEASES_PER_POP);
@@ -112,17 +112,17 @@ export class Fetcher {
     return available ? Math.min(room, IDLE_LEASES) + ahead : 1;
   }
 
-  /** Makes one pop and passes its leases to the scheduler. */
+  /** Makes one pop and passes its leases to the dispatcher. */
   private async fetch(count: number, ahead: boolean): Promise<void> {
-    const { controls, scheduler } = this;
+    const { controls, dispatcher } = this;
     const { options, stopping, share, idleTasks } = this.worker;
-    if (!this.onePerPop && scheduler.pace.ahead > 0 && controls.shareOutdated) {
+    if (!this.onePerPop && dispatcher.pace.ahead > 0 && controls.shareOutdated) {
       await controls.refresh();
       this.inFlight--;
       return this.reconsider(); // the planned pop is out of date
     }
     const started = performance.now();
-    const brief = share !== undefined && (share.expected > 0 || scheduler.free > 0);
+    const brief = share !== undefined && (share.expected > 0 || dispatcher.free > 0);
     if (share) share.polling = !brief;
     let leases: Lease[] = [];
     try {
@@ -137,14 +137,14 @@ export class Fetcher {
       // A paused server responds immediately.
       await sleep(started + Math.min(options.waitMs, 1000) - performance.now(), stopping.signal);
       await idleTasks?.park(this.worker);
-      scheduler.pace.reset(); // the measurements are no longer recent
+      dispatcher.pace.reset(); // the measurements are no longer recent
     }
     if (share) {
       share.polling = false;
       share.expected = leases.length >= count ? 2 * count : 0;
     }
     this.inFlight--;
-    scheduler.add(leases);
+    dispatcher.add(leases);
   }
 
   private async pop(leases: number, ahead: boolean, waitMs: number): Promise<Lease[]> {
@@ -157,7 +157,7 @@ export class Fetcher {
       unorderedBatch: this.worker.batches ? batch : 1, // a job must not wait for another one in its lease
     };
     // After a stop, the pop outlasts the acks, because the messages that they release may go to it.
-    const { count } = this.scheduler;
+    const { count } = this.dispatcher;
     const progress = () => (count.finishing + count.finished > 0 ? NaN : count.ended);
     const limits = { timeoutMs: waitMs + RESPONSE_TIMEOUT_MS, signal: stopping.signal, lingerMs: POP_LINGER_MS, progress };
     let sent!: Instant;
@@ -170,7 +170,7 @@ export class Fetcher {
     );
     const popped: Partial<PopResponse> = response ?? {};
     if (conflation && !popped.conflation && (popped.messages?.length || popped.conflationConflict)) {
-      // The scheduler releases the leases of a worker that is stopping.
+      // The dispatcher releases the leases of a worker that is stopping.
       const owner = `group ${JSON.stringify(group)} of queue ${JSON.stringify(queue)}`;
       this.worker.fail(new Error(`conflation needs a new group, because ${owner} was created without it`));
     }

@@ -4,7 +4,7 @@ import { extendLease, extendLeases } from '../gen/sdk.gen.js';
 import { QUEUE_MODE } from '../operations/queue.js';
 import { gate } from './alone.js';
 import type { WorkerBase } from './base.js';
-import type { Scheduler } from './dispatch.js';
+import type { Dispatcher } from './dispatch.js';
 import { MAX_LEASES_PER_POP } from './fetch.js';
 import type { Lease } from './lease.js';
 import { Instant } from './lease-age.js';
@@ -43,7 +43,7 @@ export class Renewer {
 
   constructor(
     private readonly worker: WorkerBase,
-    private readonly scheduler: Scheduler,
+    private readonly dispatcher: Dispatcher,
   ) {}
 
   /**
@@ -55,8 +55,8 @@ export class Renewer {
     const leaseMs = this.worker.options.leaseSeconds * 1000;
     while (await sleep(Math.min(leaseMs / 12, 1000), finished)) {
       this.noteCheck();
-      warnOfSlowHandlers(this.worker, this.scheduler.running.values());
-      const due = [...this.scheduler.running.values()].filter(
+      warnOfSlowHandlers(this.worker, this.dispatcher.running.values());
+      const due = [...this.dispatcher.running.values()].filter(
         (l) => l.hold !== 'dropped' && !l.renewing && (l.renewed.ageMs >= leaseMs / 4 || stateOf(l).timedOut !== l.reportedTimeout || overdue(this.worker, l) > 0),
       );
       for (const state of STATES) {

@@ -5,7 +5,7 @@ import type { Acker } from './ack.js';
 import { gate } from './alone.js';
 import type { CallingWorker, Calls } from './calls.js';
 import type { Controls } from './controls.js';
-import type { Scheduler } from './dispatch.js';
+import type { Dispatcher } from './dispatch.js';
 import { failureAcks } from './failure.js';
 import type { Fetcher } from './fetch.js';
 import type { Lease, Span } from './lease.js';
@@ -26,13 +26,13 @@ export class Runner {
   constructor(
     private readonly worker: CallingWorker,
     private readonly calls: Calls,
-    private readonly parts: { controls: Controls; scheduler: Scheduler; fetcher: Fetcher; renewer: Renewer; acker: Acker },
+    private readonly parts: { controls: Controls; dispatcher: Dispatcher; fetcher: Fetcher; renewer: Renewer; acker: Acker },
   ) {}
 
   async run(lease: Lease): Promise<void> {
-    const { scheduler, fetcher, acker } = this.parts;
+    const { dispatcher, fetcher, acker } = this.parts;
     const started = performance.now();
-    await Promise.resolve(); // no handler may run inside the scheduler
+    await Promise.resolve(); // no handler may run inside the dispatcher
     runningLeases.set(lease.id, lease);
     try {
       lease.ending = await this.handleAll(lease);
@@ -43,11 +43,11 @@ export class Runner {
     runningLeases.delete(lease.id);
     if (!lease.ending) lease.completed = lease.messages.length;
     const elapsedMs = performance.now() - started;
-    scheduler.pace.observe(elapsedMs);
+    dispatcher.pace.observe(elapsedMs);
     fetcher.fitBatch(lease);
     // A second turn of this length would be too long. The next pop cannot get the partition while it is leased.
-    if (this.worker.options.rotates && elapsedMs > 2 * ROTATION_MS && !lease.unordered && scheduler.free === 0) acker.deferred = true;
-    scheduler.finish(lease);
+    if (this.worker.options.rotates && elapsedMs > 2 * ROTATION_MS && !lease.unordered && dispatcher.free === 0) acker.deferred = true;
+    dispatcher.finish(lease);
   }
 
   /**

@@ -8,7 +8,7 @@ import type { Calls } from './calls.js';
 import { watchCancellations } from './cancel.js';
 import type { WorkerOptions } from './consumer.js';
 import { Controls } from './controls.js';
-import { Scheduler } from './dispatch.js';
+import { Dispatcher } from './dispatch.js';
 import { Fetcher } from './fetch.js';
 import { Renewer } from './renew.js';
 import { Runner } from './run.js';
@@ -17,14 +17,14 @@ import { applyDefinition } from './task-definition.js';
 import { createHookQueue } from './task-failure.js';
 
 /**
- * One call of Regent.consume. A lease passes through its parts in this order: the fetcher pops it, the scheduler gives
+ * One call of Regent.consume. A lease passes through its parts in this order: the fetcher pops it, the dispatcher gives
  * it a slot, the runner calls its handlers while the renewer extends it, and the acker reports the results. The Go and
  * Python clients have the same parts.
  */
 export class Worker extends WorkerBase {
   readonly abandoner: Abandoner;
   private readonly fetcher: Fetcher;
-  private readonly scheduler: Scheduler;
+  private readonly dispatcher: Dispatcher;
   private readonly renewer: Renewer;
   private readonly acker: Acker;
 
@@ -34,26 +34,26 @@ export class Worker extends WorkerBase {
     this.rolloutMs = calls.failures?.rolloutMs ?? 0;
     this.retryOn = calls.retryOn;
     const controls = new Controls(this);
-    this.scheduler = new Scheduler(this, {
+    this.dispatcher = new Dispatcher(this, {
       start: (lease) => void runner.run(lease),
       submit: (lease) => this.acker.submit(lease),
       reconsider: () => this.fetcher.reconsider(),
     });
-    this.fetcher = new Fetcher(this, this.scheduler, controls);
-    this.renewer = new Renewer(this, this.scheduler);
-    this.acker = new Acker(this, this.scheduler, this.renewer, controls);
-    this.abandoner = new Abandoner(this, this.scheduler, this.renewer);
-    const runner = new Runner(this, calls, { controls, scheduler: this.scheduler, fetcher: this.fetcher, renewer: this.renewer, acker: this.acker });
+    this.fetcher = new Fetcher(this, this.dispatcher, controls);
+    this.renewer = new Renewer(this, this.dispatcher);
+    this.acker = new Acker(this, this.dispatcher, this.renewer, controls);
+    this.abandoner = new Abandoner(this, this.dispatcher, this.renewer);
+    const runner = new Runner(this, calls, { controls, dispatcher: this.dispatcher, fetcher: this.fetcher, renewer: this.renewer, acker: this.acker });
   }
 
   /** Makes a loop that has not started use the slots of all tasks. */
   join(slots: Slots): void {
-    this.share = new Share(slots, this.queue, () => this.scheduler.dispatch());
+    this.share = new Share(slots, this.queue, () => this.dispatcher.dispatch());
   }
 
   /** The number of leases whose handlers are running. */
   get running(): number {
-    return this.scheduler.running.size;
+    return this.dispatcher.running.size;
   }
 
   /**
@@ -64,17 +64,17 @@ export class Worker extends WorkerBase {
     const { signal, graceMs } = this.options;
     const links = [forwardAbort(signal, this.stopping), forwardAbort(this.stopping.signal, this.canceled, graceMs)];
     this.canceled.signal.addEventListener('abort', () => {
-      for (const lease of this.scheduler.running.values()) lease.controller?.abort();
+      for (const lease of this.dispatcher.running.values()) lease.controller?.abort();
       for (const controller of this.idleControllers) controller.abort();
     });
     const finished = new AbortController();
     setMaxListeners(0, finished.signal);
-    const others = Promise.all([this.acker.run(finished.signal), this.renewer.run(finished.signal), watchCancellations(this, this.scheduler, finished.signal)]);
+    const others = Promise.all([this.acker.run(finished.signal), this.renewer.run(finished.signal), watchCancellations(this, this.dispatcher, finished.signal)]);
     if (this.calls.task) await applyDefinition(this, this.calls.task, !!onDefined).catch((error) => this.stopping.signal.aborted || this.fail(error));
     if (this.calls.failures?.hasHook && !this.stopping.signal.aborted) await createHookQueue(this).catch((error) => this.stopping.signal.aborted || this.fail(error));
     onDefined?.();
     await this.fetcher.run();
-    await this.scheduler.close();
+    await this.dispatcher.close();
     finished.abort();
     await others;
     for (const unlink of links) unlink();
