@@ -16,8 +16,7 @@ import (
 // against every server. The workers also run on an unordered queue, through the current server and those that can start
 // on its schema. Subtests are named language, client, program and server.
 //
-// The current server is tested with its own client and that of the latest release in every language. The commit chooses
-// one language for the other pairs.
+// Unless the run is long, the released server gets only the programs that store jobs, and the test helpers.
 func TestClients(t *testing.T) {
 	t.Parallel()
 	servers := map[*tree]*installation{}
@@ -29,16 +28,14 @@ func TestClients(t *testing.T) {
 	for _, r := range selectedFrom(4) {
 		onCurrentSchema[r] = servers[current].addServer(r)
 	}
-	for i, l := range languages {
-		allPairs := dbtest.Chosen(t.Name(), i, len(languages))
+	for _, l := range languages {
 		for _, client := range withCurrent(selected) {
-			if !allPairs && client != current && client != latest {
-				continue
-			}
-			omitted := func(server *tree) bool { return !allPairs && server != current }
 			t.Run(l.name+"/client="+client.name, func(t *testing.T) {
 				t.Parallel()
 				for _, p := range l.programs(t, client) {
+					omitted := func(server *tree) bool {
+						return server != current && !dbtest.IsLong() && !p.storesJobs() && p.kind() != "helpers"
+					}
 					for _, server := range slices.DeleteFunc(serversFor(p, client), omitted) {
 						t.Run(p.name()+"/server="+server.name, func(t *testing.T) {
 							t.Parallel()
@@ -167,6 +164,17 @@ ordered 3 4
 latest 6
 fair 7 8
 `},
+	// Each unique job is enqueued again in another way, together with one new job. The hook waits for the second half.
+	"task_options": {6, `ended completed 1 21
+ended dead_letter 1 -1
+expired canceled
+duplicates true true true true false true true true
+outputs 2 4 6 10 12
+failure dead_letter
+paused 0 6 29 2 * Europe/Berlin
+duplicate false
+`},
+	"arguments": {6, "duplicates True True\nZoë 2001 3.00\nBen 2001 0.20\nAda en\nCho de\n"},
 }
 
 var queues atomic.Int64

@@ -39,7 +39,7 @@ func (in *installation) requireIndexReplaced(known int, maintain func()) {
 // Deduplication stays exact during an interrupted upgrade, and the server of the release then frees the index.
 func TestReleasedServerReplacesTheIndexOfHashes(t *testing.T) {
 	t.Parallel()
-	forEach(t, selected, func(t *testing.T, released *tree) {
+	forEach(t, newestUnlessLong(releases[:5]), func(t *testing.T, released *tree) {
 		in := install(t, released)
 		in.pushRandomIDs(0, 100)
 		in.serve(released)

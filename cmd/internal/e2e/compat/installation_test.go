@@ -39,6 +39,7 @@ func newInstallation(t *testing.T, dsn string) *installation {
 func install(t *testing.T, r *tree) *installation {
 	t.Helper()
 	in := newInstallation(t, dbtest.NewEmpty(t).DSN)
+	in.reportDatabaseLog()
 	in.run(r, "", "migrate", "up")
 	in.logIn(r)
 	return in
@@ -89,7 +90,7 @@ func (in *installation) command(r *tree, args ...string) *exec.Cmd {
 	cmd.Env = []string{
 		"HOME=" + in.dir, "DATABASE_URL=" + in.dsn, "PORT=" + in.port, "DB_POOL_SIZE=8", "REGENT_API_KEYS=true",
 		"FILE_BUFFER_DIR=spool", "QUEEN_ENCRYPTION_KEY=" + strings.Repeat("5a", 32), "LOG_LEVEL=warn",
-		"REGENT_KAFKA_PORT=" + in.kafkaPort,
+		"REGENT_KAFKA_PORT=" + in.kafkaPort, "REGENT_KAFKA_SESSION_TIMEOUT_MS=" + strconv.Itoa(int(kafkaTimeout)),
 	}
 	return cmd
 }
@@ -115,7 +116,7 @@ func (in *installation) serve(r *tree, settings ...string) (stop func()) {
 		_ = cmd.Process.Signal(syscall.SIGTERM)
 		_ = cmd.Wait()
 		if in.t.Failed() {
-			in.t.Logf("warnings of server %s:\n%s", r.name, warnings(readFile(in.t, in.logPath())))
+			in.t.Logf("warnings of server %s (%s):\n%s", r.name, cmd.ProcessState, warnings(readFile(in.t, in.logPath())))
 		}
 	})
 	in.t.Cleanup(stop)
@@ -136,6 +137,24 @@ func (in *installation) addServer(r *tree) *installation {
 
 // logPath returns the log file of the server that was started last.
 func (in *installation) logPath() string { return filepath.Join(in.dir, "server.log") }
+
+// reportDatabaseLog makes a test that fails print what PostgreSQL has logged about its database, which includes errors,
+// waits for locks and slow statements. The log is deleted with the cluster when the tests end.
+func (in *installation) reportDatabaseLog() {
+	path := filepath.Join(in.query(`SHOW data_directory`)[0], "../postgres.log")
+	entry := regexp.MustCompile(`(?m)^.*\] ` + in.conn.Config().Database + ` .*(\n\t.*){0,5}`)
+	in.t.Cleanup(func() {
+		if !in.t.Failed() {
+			return
+		}
+		log, err := os.ReadFile(path)
+		if err != nil {
+			in.t.Log("cannot read the log of PostgreSQL:", err) // as with REGENT_TEST_DSN
+			return
+		}
+		in.t.Logf("log of PostgreSQL:\n%s", strings.Join(entry.FindAllString(string(log), -1), "\n"))
+	})
+}
 
 // warnings returns the lines of a log that are not informational.
 func warnings(log string) string {
@@ -229,6 +248,9 @@ func (in *installation) useCLI(r *tree, queue string, target ...string) {
 	if r.release >= 5 {
 		in.useJobCommands(queue+"-jobs", run)
 	}
+	if r.release >= 6 {
+		in.useTaskCommands(queue+"-task", run)
+	}
 	run("", "queue", "delete", queue, "--yes")
 }
 
@@ -242,4 +264,17 @@ func (in *installation) useJobCommands(queue string, run func(stdin string, args
 	run(run("", "pop", queue, "--batch", "1", "-o", "ndjson"), "ack", "--status", "failed", "--error", "disk full", "-")
 	require.Regexp(in.t, `(?s)"state": ?"retrying".*"lastError": ?"disk full"`, job("status", "high"))
 	require.Regexp(in.t, `"runAt": ?null`, job("retry", "high"))
+}
+
+func (in *installation) useTaskCommands(queue string, run func(stdin string, args ...string) string) {
+	in.exec(`SELECT queen.define_job_queue_v1($1, jsonb_build_object('retryLimit', i), p_reports => true) FROM generate_series(1, 2) i`, queue)
+	run("", "worker", "retire", queue, "2")
+	require.Regexp(in.t, `(?s)"retired".*"in_force"`, run("", "worker", "definitions", queue))
+
+	run(`{"user":7}`+"\n"+`{"user":8}`+"\n", "push", queue, "-")
+	run("", "job", "cancel", "--task", queue, "--field", "user=8", "--yes")
+	run(run("", "pop", queue, "--batch", "1", "-o", "ndjson"), "ack", "--status", "dlq", "--error", "disk full", "-")
+	run("", "job", "redrive", "--task", queue, "--error", "disk", "--yes")
+	require.Contains(in.t, run("", "job", "list", "--task", queue, "--field", "user=7"), `"pending"`)
+	require.Contains(in.t, run("", "job", "list", "--task", queue, "--field", "user=8"), `"canceled"`)
 }

@@ -56,7 +56,7 @@ func TestUpgradeInterruptedAfterEachStep(t *testing.T) {
 				if released.release >= 5 {
 					jobs.requireKept()
 					jobs.finish()
-					jobs = in.storeJobs(jobCases, jobKinds)
+					jobs = in.storeJobs(released.jobCases(), jobKinds)
 				}
 			}
 			replaceJobs()
@@ -64,17 +64,13 @@ func TestUpgradeInterruptedAfterEachStep(t *testing.T) {
 
 			pending := in.pendingMigrations()
 			for i, version := range pending {
-				// What a migration breaks usually stays broken, so only a long run checks everything after each. The
-				// commit chooses a third of the others for a short check.
-				thorough := dbtest.IsLong() || (len(pending)-1-i)%16 == 0
-				if !thorough && (released != latest || !dbtest.Chosen(t.Name(), i%3, 3)) {
-					continue
-				}
+				// What a migration breaks usually stays broken, so only a long run checks everything after each.
+				thorough := dbtest.IsLong() || i == len(pending)-1
 				in.migrateUntil(version)
 				newInstallation(t, in.dsn).serve(released)()
 				traffic.awaitProgress()
 				if thorough && released.release >= 4 {
-					in.startKafka().finish()
+					in.startKafka(released).finish()
 					traffic.paused(replaceJobs)
 				}
 				in.exec(`SELECT queen.log_refresh_all_stats_v1(p_wait => true)`)

@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -17,10 +18,17 @@ type jobCalls interface {
 	push(j *job) (reference string, duplicate bool)
 	// schedule sets a timer as the client libraries do for a task.
 	schedule(j *job, at time.Time) (reference string)
+	enqueue(name string, options jobOptions) enqueuedJob
 	pop(batch, leaseSeconds int) []leasedJob
+	setProgress(m leasedJob, progress string)
 	setOutput(m leasedJob, output string)
 	// ack requires that the ack is accepted. The error and the delay apply unless the status is completed.
 	ack(m leasedJob, status, failure string, delay time.Duration)
+}
+
+type enqueuedJob struct {
+	Reference string
+	Duplicate bool
 }
 
 // leasedJob is a popped message, whose payload is the name of its job.
@@ -64,12 +72,22 @@ func (c sqlCalls) schedule(j *job, at time.Time) string {
 		c.queue, j.name, c.partition, j.id, toJSON(j.timerHeaders()), at)[0]
 }
 
+func (c sqlCalls) enqueue(name string, options jobOptions) enqueuedJob {
+	return decode[enqueuedJob](c.installation, c.query(`SELECT to_json(j)::text
+		FROM queen.enqueue_many_v1($1, ARRAY[to_json($2::text)], $3::text::jsonb || jsonb_build_object('partition', $4::text)) j`,
+		c.queue, name, toJSON(options), c.partition)[0])
+}
+
 func (c sqlCalls) pop(batch, leaseSeconds int) []leasedJob {
 	return decode[[]leasedJob](c.installation, c.query(`
 		SELECT coalesce(json_agg(json_build_object('data', payload, 'transactionId', transaction_id, 'partitionId', partition_id,
 			'leaseId', lease_id, 'offset', "offset", 'deliveryAttempt', delivery_attempt)), '[]')::text
 		FROM queen.pop_v2($1, $2, $3, p_lease_seconds => $4, p_conflation => $5)`,
 		c.queue, batch, c.group, leaseSeconds, c.conflating)[0])
+}
+
+func (c sqlCalls) setProgress(m leasedJob, progress string) {
+	c.exec(`SELECT queen.set_progress_v1($1, $2, $3, $4::text::json, $5)`, m.PartitionID, m.Offset, m.LeaseID, progress, c.group)
 }
 
 func (c sqlCalls) setOutput(m leasedJob, output string) {
@@ -109,6 +127,13 @@ func (c httpCalls) schedule(j *job, at time.Time) string {
 		c.request("POST", "/timers", toJSON(map[string]any{"operations": []any{operation}}))).Results[0].Reference
 }
 
+func (c httpCalls) enqueue(name string, options jobOptions) enqueuedJob {
+	item := jobOptions{"payload": name, "partition": c.partition, "transactionId": c.newID()}
+	maps.Copy(item, options)
+	return decode[struct{ Jobs []enqueuedJob }](c.installation,
+		c.request("POST", "/jobs", toJSON(map[string]any{"queue": c.queue, "jobs": []any{item}}))).Jobs[0]
+}
+
 // pop has the parameters that the workers of the client libraries send.
 func (c httpCalls) pop(batch, leaseSeconds int) []leasedJob {
 	path := fmt.Sprintf("/pop/queue/%s?leases=1&batch=%d&unorderedBatch=%[2]d&leaseSeconds=%d&isolateCrashes=true&worker=%s",
@@ -117,6 +142,12 @@ func (c httpCalls) pop(batch, leaseSeconds int) []leasedJob {
 		path += fmt.Sprintf("&consumerGroup=%s&subscriptionMode=all&conflation=%t", c.group, c.conflating)
 	}
 	return decode[struct{ Messages []leasedJob }](c.installation, cmp.Or(c.request("GET", path, ""), "{}")).Messages
+}
+
+func (c httpCalls) setProgress(m leasedJob, progress string) {
+	c.request("POST", "/progress", toJSON(map[string]any{
+		"partitionId": m.PartitionID, "offset": m.Offset, "leaseId": m.LeaseID, "consumerGroup": c.group, "progress": json.RawMessage(progress),
+	}))
 }
 
 func (c httpCalls) setOutput(m leasedJob, output string) {

@@ -7,8 +7,15 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// These cases stand for users' data, so do not adapt them to a later version.
-var jobCases = slices.Concat(unfinishedCases, canceledCases, finishedCases, scheduledCases)
+// jobCases returns the cases that a release from 5 on can store. They stand for users' data, so do not adapt them to a
+// later version.
+func (r *tree) jobCases() []jobCase {
+	cases := slices.Concat(unfinishedCases, canceledCases, finishedCases, scheduledCases)
+	if r.release >= 6 {
+		cases = append(cases, jobOptionCases...)
+	}
+	return cases
+}
 
 func deliversEach(k jobKind) bool   { return !k.conflating }
 func conflates(k jobKind) bool      { return k.conflating }

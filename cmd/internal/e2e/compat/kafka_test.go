@@ -24,6 +24,7 @@ type kafkaSession struct {
 	record                    *kgo.Record
 	idempotent, transactional *kmsg.InitProducerIDResponse
 	member                    *kmsg.JoinGroupResponse
+	finishRebalance           func() // nil before release 6
 }
 
 // The partitions of the topic, by what writes to them.
@@ -37,8 +38,9 @@ const (
 const kafkaTimeout = int32(15 * time.Minute / time.Millisecond)
 
 // startKafka leaves a topic with settings, a record that no message can hold as it is, an idempotent producer, a group
-// with a member and committed offsets, and an open transaction with a record and an offset.
-func (in *installation) startKafka() *kafkaSession {
+// with a member and committed offsets, and an open transaction with a record and an offset. From release 6 on, it also
+// leaves a rebalance in the consumer protocol.
+func (in *installation) startKafka(server *tree) *kafkaSession {
 	k := &kafkaSession{installation: in, name: newQueueName()}
 	k.client = in.newKafkaClient(kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	defer k.client.Close()
@@ -60,6 +62,9 @@ func (in *installation) startKafka() *kafkaSession {
 	k.joinGroup()
 	k.commitOffset(1)
 	k.openTransaction(2)
+	if server.release >= 6 {
+		k.finishRebalance = k.startRebalance()
+	}
 	return k
 }
 
@@ -70,6 +75,9 @@ func (k *kafkaSession) finish() {
 	defer k.client.Close()
 	k.requireVersionsAreKept()
 	k.requireTopicSettings()
+	if k.finishRebalance != nil {
+		k.finishRebalance()
+	}
 
 	require.EqualValues(t, 2, k.produce(ofIdempotent, 2, "sent twice"), "a repeated batch gets its first offset")
 	require.EqualValues(t, 3, k.produce(ofIdempotent, 3, "next in sequence"))

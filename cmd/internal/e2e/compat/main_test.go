@@ -2,14 +2,11 @@ package compat
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
-	"hash/crc32"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -29,9 +26,9 @@ var releases = []*tree{
 
 var latest = releases[len(releases)-1]
 
-// selected lists the releases that get every test, oldest first. A long run selects all. Any other selects the latest
-// and one more, by the hash of the commit, so that the time does not grow with each release.
-var selected = releases
+// selected lists the releases whose programs and servers are tested, oldest first: the latest, or in a long run all.
+// Every run tests the data of every release.
+var selected = newestUnlessLong(releases)
 
 // current is the working tree.
 var current = &tree{name: "current", release: migrate.Release}
@@ -44,31 +41,19 @@ func TestMain(m *testing.M) {
 		fmt.Println("skipped: run make test-compat")
 		return
 	}
-	if err := errors.Join(selectReleases(), buildTrees()); err != nil {
+	if err := buildTrees(); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
-	dbtest.Main(m)
+	dbtest.Main(m, dbtest.WithSetting("log_line_prefix", "%m [%p] %d "), dbtest.WithSetting("log_lock_waits", "on"),
+		dbtest.WithSetting("log_min_duration_statement", "2s"))
 }
 
-// selectReleases sets selected. REGENT_TEST_COMPAT_RELEASE replaces the hash with the number of a release.
-func selectReleases() error {
+func newestUnlessLong(trees []*tree) []*tree {
 	if dbtest.IsLong() {
-		return nil
+		return trees
 	}
-	commit, err := exec.Command("git", "rev-parse", "HEAD").Output()
-	if err != nil {
-		return fmt.Errorf("read the commit: %w", err)
-	}
-	number := 1 + int(crc32.ChecksumIEEE(commit)%uint32(len(releases)-1))
-	if text := os.Getenv("REGENT_TEST_COMPAT_RELEASE"); text != "" {
-		if number, err = strconv.Atoi(text); err != nil || number < 1 || number > len(releases) {
-			return fmt.Errorf("REGENT_TEST_COMPAT_RELEASE must be from 1 to %d, not %q", len(releases), text)
-		}
-	}
-	selected = slices.Compact([]*tree{releases[number-1], latest})
-	fmt.Printf("REGENT_TEST_COMPAT_RELEASE=%d selects the releases of this run\n", number)
-	return nil
+	return trees[len(trees)-1:]
 }
 
 // selectedFrom returns the selected releases from a number on.

@@ -23,14 +23,15 @@ func requireKept(t *testing.T, list func(*tree) []string) {
 	t.Helper()
 	after := list(current)
 	for _, released := range selected {
-		if released != latest && !dbtest.IsLong() {
-			continue
-		}
 		before := list(released)
 		require.NotEmpty(t, before)
-		lost := slices.DeleteFunc(before, func(item string) bool { return slices.Contains(after, item) })
-		assert.Empty(t, strings.Join(lost, "\n"), "removed or changed since %s", released.name)
+		assert.Empty(t, missing(before, after), "removed or changed since %s", released.name)
 	}
+}
+
+// missing returns the items of before that are not in after, one on each line.
+func missing(before, after []string) string {
+	return strings.Join(slices.DeleteFunc(slices.Clone(before), func(item string) bool { return slices.Contains(after, item) }), "\n")
 }
 
 // search returns the first group of each match in the non-test files with the given extension below dir.

@@ -30,6 +30,11 @@ func (s source) kind() string {
 // startsServer reports whether the program runs a server of its own instead of calling the one that it is given.
 func (s source) startsServer() bool { return s.kind() == "helpers" || s.kind() == "embedded" }
 
+// storesJobs reports whether the program can stop halfway, and leave its jobs to another run.
+func (s source) storesJobs() bool {
+	return slices.Contains([]string{"tasks", "task_options", "arguments"}, s.kind())
+}
+
 // program is a fixture that has been built with the client of one tree.
 type program struct {
 	source
@@ -93,7 +98,7 @@ func (s source) buildPath(client *tree) string {
 }
 
 // sources returns the programs to run with a client. The current one runs all of them, and a released one the newest
-// program of each kind that was written up to its release.
+// program of each kind that was written up to its release. One that is not selected only stores jobs.
 func (l language) sources(t *testing.T, client *tree) (sources []source) {
 	t.Helper()
 	for _, r := range releases[:min(client.release, len(releases))] {
@@ -106,6 +111,9 @@ func (l language) sources(t *testing.T, client *tree) (sources []source) {
 			}
 			sources = append(sources, source(path))
 		}
+	}
+	if !slices.Contains(withCurrent(selected), client) {
+		sources = slices.DeleteFunc(sources, func(s source) bool { return !s.storesJobs() })
 	}
 	return sources
 }

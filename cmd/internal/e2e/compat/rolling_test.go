@@ -17,6 +17,7 @@ var frequentLoops = [][]string{
 	{}, // the loop "timers" also fires schedules
 	{"feed"},
 	{"time index"},
+	{}, // the loop "stats" also records the history of tasks
 }
 
 // During a rolling upgrade, a released server keeps running on the new schema. It does all its work before the
@@ -49,7 +50,7 @@ func TestReleasedServerSurvivesMigration(t *testing.T) {
 				in.archiveMessages(released, "jsonl", label)
 			}
 			if released.release >= 4 {
-				in.startKafka().finish()
+				in.startKafka(released).finish()
 				in.requireFeedCopies()
 			}
 		}
@@ -59,7 +60,7 @@ func TestReleasedServerSurvivesMigration(t *testing.T) {
 		running.upgrading = true
 		var kafka *kafkaSession
 		if released.release >= 4 {
-			kafka = in.startKafka()
+			kafka = in.startKafka(released)
 		}
 		migrate(in)
 		running.finish()
@@ -70,7 +71,7 @@ func TestReleasedServerSurvivesMigration(t *testing.T) {
 			in.requireEveryTick()
 		}
 		if released.release >= 5 {
-			in.storeJobs(jobCases, jobKinds).finish()
+			in.storeJobs(released.jobCases(), jobKinds).finish()
 		}
 		if released.release >= 4 {
 			kafka.finish()

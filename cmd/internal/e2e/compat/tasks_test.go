@@ -1,59 +1,122 @@
 package compat
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 )
 
-// djangoOutput is what the Django project prints about the results of its tasks, before and after it runs the rest.
-const djangoOutput = `statuses SUCCESSFUL FAILED READY READY READY
+// djangoProjects lists the projects, with what they print when they finish their jobs.
+var djangoProjects = []struct {
+	release      int
+	file, output string
+}{
+	{5, "manage.py", `statuses SUCCESSFUL FAILED READY READY READY
 returned [21, 1] [2] True
 failed 2 builtins.ZeroDivisionError builtins.ZeroDivisionError
 priorities -10 10 Ada Grace
 ran 2
 Hello, Ada; Grüß dich, Grace; Hello, Edsger; billed 7 2001-02-03; canceled
-`
+`},
+	{6, "with_options.py", `FAILED 1 50 DeadLetter
+duplicates True True
+returned 7-en 8-de Bonn Köln/Süd Ada
+failure __main__.convert ['intro.mov']
+`},
+}
 
 // Applications keep the references and result ids of the jobs that they have stored with a release. They then move to the
 // current client, whose Django app upgrades the schema, and finish those jobs.
+//
+// Old workers also receive the jobs of new producers, so the current client must store them in the same form.
 func TestTasksSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	for _, released := range selectedFrom(5) {
-		t.Run(released.name, func(t *testing.T) {
-			in := install(t, released)
-			stop := in.serve(released)
-			stored := map[string][]string{"django": strings.Fields(in.runScript(djangoProject(t, released), released, "django", "store"))}
-			for _, l := range languages {
-				stored[l.name] = strings.Fields(in.runScript(newest(l.programs(t, released), "tasks"), released, l.name, "store"))
-				require.NotEmpty(t, stored[l.name])
-			}
-			stop()
+	forEach(t, releases[4:], func(t *testing.T, released *tree) {
+		in := install(t, released)
+		stop := in.serve(released)
+		references := in.storeTasks(slices.Concat(djangoPrograms(t, released, released), taskPrograms(t, released, released)))
+		form := in.storedForm()
+		stop()
+		in.finishTasks(djangoPrograms(t, released, current), references)
+		stop = in.serve(current)
+		in.finishTasks(taskPrograms(t, released, current), references)
+		in.run(current, "", "verify")
+		stop()
+		if !slices.Contains(selected, released) {
+			return
+		}
 
-			require.NotEmpty(t, stored["django"])
-			require.Equal(t, djangoOutput, in.runScript(djangoProject(t, current), current, "django", stored["django"]...))
-			in.serve(current)
-			for _, l := range languages {
-				require.Equal(t, scripts["tasks"].output, in.runScript(newest(l.programs(t, current), "tasks"), current, l.name, stored[l.name]...), l.name)
-			}
+		in = install(t, current)
+		in.serve(current)
+		references = in.storeTasks(slices.Concat(djangoPrograms(t, released, current), taskPrograms(t, released, current)))
+		require.Empty(t, missing(form, in.storedForm()), "only the release stores this")
+		// The Django app starts the server of its own release, although the schema is newer.
+		in.finishTasks(slices.Concat(djangoPrograms(t, released, released), taskPrograms(t, released, released)), references)
+		in.run(current, "", "verify")
+	})
+}
 
-			// The app starts the server of its own release, also when another application has upgraded the schema.
-			for _, client := range []*tree{released, current} {
-				require.Equal(t, djangoOutput, in.runScript(djangoProject(t, client), client, newQueueName()), client.name)
+// taskProgram is a program that stores jobs in one run and finishes them in another.
+type taskProgram struct {
+	program
+	client        *tree
+	queue, output string
+}
+
+// taskPrograms returns the programs of a release, except those for Django, built with a client.
+func taskPrograms(t *testing.T, released, client *tree) (programs []taskProgram) {
+	for _, l := range languages {
+		for _, p := range l.programs(t, client) {
+			if script := scripts[p.kind()]; p.storesJobs() && script.oldestServer <= released.release {
+				programs = append(programs, taskProgram{p, client, l.name + "-" + p.kind(), script.output})
 			}
-			in.run(current, "", "verify")
-		})
+		}
+	}
+	return programs
+}
+
+// djangoPrograms returns the projects of a release with Django 6 and the app of a client.
+func djangoPrograms(t *testing.T, released, client *tree) (programs []taskProgram) {
+	installing.Lock()
+	python, err := runTool("install/django", "6")
+	installing.Unlock()
+	require.NoError(t, err)
+	for _, project := range djangoProjects {
+		if project.release <= released.release {
+			p := preparePython(t, client, source(releases[project.release-1].fixture("django_project/"+project.file)))[0]
+			p.argv[0] = python
+			programs = append(programs, taskProgram{p, client, "django", project.output})
+		}
+	}
+	return programs
+}
+
+// storeTasks returns the references that each program has printed.
+func (in *installation) storeTasks(programs []taskProgram) map[source][]string {
+	references := map[source][]string{}
+	for _, p := range programs {
+		references[p.source] = strings.Fields(in.runScript(p.program, p.client, p.queue, "store"))
+		require.NotEmpty(in.t, references[p.source], p.name())
+	}
+	return references
+}
+
+func (in *installation) finishTasks(programs []taskProgram, references map[source][]string) {
+	for _, p := range programs {
+		require.Equal(in.t, p.output, in.runScript(p.program, p.client, p.queue, references[p.source]...), "%s with client %s", p.name(), p.client.name)
 	}
 }
 
-// djangoProject returns the project of release 5 with Django 6 and the app of a client.
-func djangoProject(t *testing.T, client *tree) program {
-	p := preparePython(t, client, source(releases[4].fixture("django_project/manage.py")))[0]
-	installing.Lock()
-	defer installing.Unlock()
-	var err error
-	p.argv[0], err = runTool("install/django", "6")
-	require.NoError(t, err)
-	return p
+// storedForm returns a line for each message and for each of its headers, without what differs from run to run.
+func (in *installation) storedForm() []string {
+	in.awaitRow("the due timers", `SELECT FROM queen.queues q, LATERAL queen.list_timers_v1(q.name) t WHERE t.deliver_at <= now() HAVING count(*) = 0`)
+	form := in.query(`
+		SELECT concat_ws(' ', q.name, regexp_replace(p.name, '^Default.*', 'Default'), m.payload::jsonb, h.key,
+			CASE WHEN h.key !~ '^regent-(failure-.*|.*-at)$' THEN h.value END)
+		FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id, LATERAL queen.read_v2(q.name, p.name) m,
+			LATERAL (SELECT * FROM jsonb_each_text(m.headers) UNION ALL SELECT NULL, NULL) h`)
+	require.NotEmpty(in.t, form)
+	return form
 }

@@ -52,7 +52,7 @@ func testUpgrade(t *testing.T, in *installation, released *tree, kinds []jobKind
 	tenant := in.storeForTenant(released)
 	var jobs storedJobs
 	if released.release >= 5 {
-		jobs = in.storeJobs(slices.Concat(jobCases, slowJobCases), kinds)
+		jobs = in.storeJobs(slices.Concat(released.jobCases(), slowJobCases), kinds)
 	}
 	if released.release >= 2 {
 		in.scheduleTimers()
@@ -61,11 +61,14 @@ func testUpgrade(t *testing.T, in *installation, released *tree, kinds []jobKind
 	if released.release >= 5 {
 		jobs = append(jobs, in.storeJobs([]jobCase{dueTimers}, kinds)...)
 	}
+	if released.release >= 6 {
+		jobs = append(jobs, in.storeJobs([]jobCase{failureHook}, kinds)...)
+	}
 	var kafka *kafkaSession
 	if released.release >= 4 {
-		kafka = in.startKafka()
+		kafka = in.startKafka(released)
 	}
-	in.spoolMessages()
+	spooled := in.spoolMessages()
 	if released.release >= 3 {
 		in.spoolHeaders()
 		in.setEncryptedSchedule()
@@ -81,6 +84,9 @@ func testUpgrade(t *testing.T, in *installation, released *tree, kinds []jobKind
 
 	stop = in.serve(current)
 	in.drainSpool()
+	if released.release >= 6 {
+		require.Contains(t, in.request("GET", "/jobs/"+spooled+"?consumerGroup=check", ""), `"state":"running"`)
+	}
 	require.Equal(t, []string{`{"card": "4111"}`, `"spooled"`}, in.pop("vault"))
 	require.Equal(t, []string{`"held"`}, in.popAs("courier", "parcels"))
 	require.Equal(t, []string{`"of the tenant"`}, tenant.pop("vault"))
@@ -148,7 +154,8 @@ func (in *installation) releaseBehindScan() {
 	in.exec(`SELECT queen.ack_v1(partition_id, ARRAY[transaction_id], lease_id, 'courier', 'retry') FROM parcels WHERE partition = 'returned'`)
 }
 
-func (in *installation) spoolMessages() {
+// spoolMessages returns the reference of the first message for the queue late, if the server gives one.
+func (in *installation) spoolMessages() string {
 	// After a change over HTTP, a released server's periodic read can briefly restore the old value, so wait for that read.
 	in.exec(`SELECT queen.set_maintenance_v1(p_push_paused => true)`)
 	await(in.t, "paused pushes", func() bool {
@@ -157,6 +164,7 @@ func (in *installation) spoolMessages() {
 	spooled := in.request("POST", "/push", `{"items":[{"queue":"vault","payload":"spooled"},
 		{"queue":"late","payload":1.50},{"queue":"late","payload":2,"transactionId":"two"}]}`)
 	require.Equal(in.t, 3, strings.Count(spooled, `"buffered"`))
+	return decode[[]struct{ Reference string }](in, spooled)[1].Reference
 }
 
 func (in *installation) drainSpool() {
