@@ -11,6 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api"
@@ -35,24 +36,18 @@ func (s *statements) TraceQueryStart(ctx context.Context, _ *pgx.Conn, query pgx
 
 func (*statements) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
 
-// awaitRate waits for a window of time with at most perSecond statements a second. The test polls as a server would,
-// and a window counts only if that has exceeded the rate. Otherwise the machine may just have been slow.
-func (s *statements) awaitRate(t *testing.T, db *dbtest.Database, perSecond int, window time.Duration) {
+// awaitRate waits until the servers have stopped polling, and have settled at no more than perSecond statements a second
+// for a window of time.
+func (s *statements) awaitRate(t *testing.T, perSecond int, window time.Duration, servers ...*Server) {
 	t.Helper()
-	reference, limit := &statements{}, perSecond*int(window/time.Second)
-	for began := time.Now(); ; time.Sleep(time.Second / time.Duration(4*perSecond)) {
-		exec(t, db, "SELECT")
-		reference.TraceQueryStart(t.Context(), nil, pgx.TraceQueryStartData{})
-		names, fastEnough := s.within(window), len(reference.within(window)) > 2*limit
-		if time.Since(began) > window && len(names) <= limit && fastEnough {
-			return
+	time.Sleep(window)
+	require.EventuallyWithT(t, func(t *assert.CollectT) {
+		for _, server := range servers {
+			require.NotNil(t, components.Of(server.api).Notifier.Unchanged(), "a server polls")
 		}
-		if time.Since(began) > window+patience {
-			require.LessOrEqual(t, len(names), limit, "statements in %s: %v", window, names)
-			dbtest.Undecided(t, "even polling stays near %d statements a second", perSecond)
-			return
-		}
-	}
+		names := s.within(window)
+		require.LessOrEqual(t, len(names), perSecond*int(window/time.Second), "statements in %s: %v", window, names)
+	}, patience, 50*time.Millisecond)
 }
 
 // within returns the names of the statements that have begun in the last window.
@@ -91,12 +86,20 @@ func startIdle(t *testing.T, db *dbtest.Database, queues int, record *statements
 
 func TestAnIdleServerRunsFiveStatementsASecond(t *testing.T) {
 	t.Parallel()
-	db, record, window := newAnnouncingDatabase(t), &statements{}, 20*time.Second
-	if testing.Short() {
-		window = 4 * time.Second
-	}
-	_, workers := startIdle(t, db, 35, record, t.TempDir()) // without a key, a spool needs the list of encrypted queues
-	record.awaitRate(t, db, 5, window)
+	checkIdleServer(t, 4*time.Second)
+}
+
+// The longer window includes the work that is done only every ten seconds.
+func TestAnIdleServerStaysAtFiveStatementsASecond(t *testing.T) {
+	dbtest.Slow(t)
+	t.Parallel()
+	checkIdleServer(t, 20*time.Second)
+}
+
+func checkIdleServer(t *testing.T, window time.Duration) {
+	db, record := newAnnouncingDatabase(t), &statements{}
+	s, workers := startIdle(t, db, 35, record, t.TempDir()) // without a key, a spool needs the list of encrypted queues
+	record.awaitRate(t, 5, window, s)
 	exec(t, db, `SELECT queen.push_v1('34', '"pushed"')`)
 	workers[34].expect("pushed")
 }
@@ -105,10 +108,11 @@ func TestEightIdleServersRunFortyStatementsASecondOnTwentyFourConnections(t *tes
 	dbtest.Slow(t)
 	t.Parallel()
 	db, record := newAnnouncingDatabase(t), &statements{}
-	for range 8 {
-		startIdle(t, db, 4, record, "")
+	servers := make([]*Server, 8)
+	for i := range servers {
+		servers[i], _ = startIdle(t, db, 4, record, "")
 	}
-	record.awaitRate(t, db, 40, 20*time.Second)
+	record.awaitRate(t, 40, 20*time.Second, servers...)
 	awaitTrue(t, db, `SELECT count(*) <= 24 FROM pg_stat_activity
 		WHERE datname = current_database() AND application_name IN ('regent', 'regent listen')`)
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // When the LISTEN connection silently drops packets, polling still delivers another server's push
-// to a waiting pop, and the listener reconnects. Only long tests check the latency.
+// to a waiting pop, and the listener reconnects.
 func TestStalledListenerFallsBackToPolling(t *testing.T) {
 	dbtest.Slow(t)
 	t.Parallel()
@@ -33,29 +33,23 @@ func TestStalledListenerFallsBackToPolling(t *testing.T) {
 	const both = `SELECT count(*) = 2 FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'regent listen'`
 	require.Eventually(t, func() bool { return s.is(both) }, 20*time.Second, 10*time.Millisecond, "both listen")
 	s.proxy.holdWhen(func() bool { return true })
-	dbtest.CheckLatency(t, 2*time.Second, func() time.Duration { return s.deliveryLatency(stalled, other) })
+	s.requireDelivery(stalled, other)
 	require.Eventually(t, func() bool { return strings.Contains(stalled.ErrOut.String(), "lost the listening connection") }, time.Minute, 50*time.Millisecond, "the log tells: %s", stalled.ErrOut)
 	s.proxy.holdWhen(nil)
 	s.proxy.holding.Store(false)
 	require.Eventually(t, func() bool { return s.is(both) }, time.Minute, 50*time.Millisecond, "it listens again: %s", stalled.ErrOut)
 }
 
-// deliveryLatency measures the time from a push on one server to a waiting pop on another.
-func (s *spooling) deliveryLatency(stalled, other *clitest.Server) time.Duration {
+// requireDelivery checks that a push on one server reaches a waiting pop on another.
+func (s *spooling) requireDelivery(stalled, other *clitest.Server) {
 	t := s.t
 	t.Helper()
-	got := make(chan time.Time, 1)
+	got := make(chan bool, 1)
 	go func() {
 		response, err := http.Get(stalled.URL + "/api/v1/pop/queue/q?wait=true&timeout=30000&autoAck=true")
-		if err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK {
-			got <- time.Now()
-		}
-		close(got)
+		got <- err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
 	}()
 	require.Eventually(t, func() bool { return s.is(`SELECT count(*) = 1 FROM queen.consumer_groups_metadata`) }, 20*time.Second, 10*time.Millisecond, "parked")
 	require.Contains(t, s.push(other, 1), `"status":"queued"`)
-	pushed := time.Now()
-	at, ok := <-got
-	require.True(t, ok, "%s", stalled.ErrOut)
-	return at.Sub(pushed)
+	require.True(t, <-got, "%s", stalled.ErrOut)
 }

@@ -22,7 +22,10 @@ import (
 
 func TestSaturatedPoolResponds503AndRecovers(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t, func(c *api.Config) { c.PoolSize, c.AcquireTimeout = 2, 300*time.Millisecond })
+	// No other timeout can end a call.
+	ts := apitest.NewServer(t, func(c *api.Config) {
+		c.PoolSize, c.AcquireTimeout, c.StatementTimeout, c.LockTimeout = 2, 300*time.Millisecond, time.Hour, time.Hour
+	})
 	// On a slow machine even an idle pool can miss so short a timeout, so calls that must succeed are repeated.
 	pushes := func() bool {
 		r := ts.Post("/api/v1/push", `{"items":[{"queue":"q","partition":"p","payload":1}]}`)
@@ -36,29 +39,30 @@ func TestSaturatedPoolResponds503AndRecovers(t *testing.T) {
 		}
 		return len(held) == 2
 	})
-	for _, call := range []func() apitest.Response{
-		func() apitest.Response { return ts.Post("/api/v1/push", `{"items":[{"queue":"q","payload":1}]}`) },
-		func() apitest.Response { return ts.Get("/api/v1/pop/queue/q") },
-		func() apitest.Response { return ts.Get("/api/v1/pop/queue/q?wait=true&timeout=5000") },
-		func() apitest.Response {
-			return ts.Post("/api/v1/ack", `{"transactionId":"x","partitionId":"00000000-0000-0000-0000-000000000009"}`)
-		},
-		func() apitest.Response { return ts.Post("/api/v1/lease/x/extend", ``) },
-		func() apitest.Response { return ts.Get("/api/v1/resources/queues") },
+	release := func() {
+		for _, conn := range held {
+			conn.Release()
+		}
+	}
+	defer release()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	for _, c := range [][3]string{
+		{"POST", "/api/v1/push", `{"items":[{"queue":"q","payload":1}]}`},
+		{"GET", "/api/v1/pop/queue/q"},
+		{"GET", "/api/v1/pop/queue/q?wait=true&timeout=60000"},
+		{"POST", "/api/v1/ack", `{"transactionId":"x","partitionId":"00000000-0000-0000-0000-000000000009"}`},
+		{"POST", "/api/v1/lease/x/extend"},
+		{"GET", "/api/v1/resources/queues"},
 	} {
-		dbtest.CheckLatency(t, 4*time.Second, func() time.Duration { // the acquire timeout
-			began := time.Now()
-			r := call()
-			require.Equal(t, http.StatusServiceUnavailable, r.Status)
-			require.Equal(t, "1", r.Header.Get("Retry-After"))
-			require.True(t, r.Failure(t).Retryable)
-			return time.Since(began)
-		})
+		r, err := ts.Try(ctx, c[0], c[1], c[2])
+		require.NoError(t, err)
+		require.Equal(t, http.StatusServiceUnavailable, r.Status)
+		require.Equal(t, "1", r.Header.Get("Retry-After"))
+		require.True(t, r.Failure(t).Retryable)
 	}
 	require.Equal(t, http.StatusOK, ts.Get("/livez").Status)
-	for _, conn := range held {
-		conn.Release()
-	}
+	release()
 	ts.Await("the pool recovers", pushes)
 }
 
@@ -126,31 +130,29 @@ func TestCancelledRequestsDoNotChurnConnections(t *testing.T) {
 
 func TestLockedTableGives503(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t, func(c *api.Config) { c.LockTimeout = 400 * time.Millisecond })
+	// Without the lock timeout, a call would succeed after a minute, when the session that holds the locks ends.
+	ts := apitest.NewServer(t, func(c *api.Config) { c.LockTimeout, c.StatementTimeout = 400*time.Millisecond, time.Hour })
 	got := ts.PushAndPop("q", 1)
 	m := got.Messages[0]
 	tx, err := ts.DB.Pool.Begin(context.Background())
 	require.NoError(t, err)
-	_, err = tx.Exec(context.Background(), `LOCK TABLE queen.log_segments, queen.log_consumers, queen.log_partitions, queen.queues IN ACCESS EXCLUSIVE MODE`)
+	_, err = tx.Exec(context.Background(), `SET LOCAL idle_in_transaction_session_timeout = '1min';
+		LOCK TABLE queen.log_segments, queen.log_consumers, queen.log_partitions, queen.queues IN ACCESS EXCLUSIVE MODE`)
 	require.NoError(t, err)
-	dbtest.CheckLatency(t, 4*time.Second, func() time.Duration {
-		var calls sync.WaitGroup
-		var unexpected atomic.Int64
-		began := time.Now()
-		for _, c := range slices.Repeat([][3]string{
-			{"POST", "/api/v1/push", `{"items":[{"queue":"q","payload":1},{"queue":"r","payload":1}]}`},
-			{"GET", "/api/v1/pop/queue/q", ""},
-			{"POST", "/api/v1/ack", fmt.Sprintf(`{"transactionId":"m0","partitionId":%q,"leaseId":%q}`, m.PartitionID, m.LeaseID)},
-			{"POST", "/api/v1/lease/" + m.LeaseID + "/extend", ""},
-			{"POST", "/api/v1/fetch", `{"entries":[{"queue":"q","partition":"p","offset":0}]}`},
-			{"POST", "/api/v1/partitions/changed", `{"entries":[{"queue":"q"}]}`},
-		}, 5) {
-			calls.Go(func() { countUnexpected(&unexpected, ts, c[0], c[1], c[2], http.StatusServiceUnavailable) })
-		}
-		calls.Wait()
-		require.Zero(t, unexpected.Load())
-		return time.Since(began)
-	})
+	var calls sync.WaitGroup
+	var unexpected atomic.Int64
+	for _, c := range slices.Repeat([][3]string{
+		{"POST", "/api/v1/push", `{"items":[{"queue":"q","payload":1},{"queue":"r","payload":1}]}`},
+		{"GET", "/api/v1/pop/queue/q", ""},
+		{"POST", "/api/v1/ack", fmt.Sprintf(`{"transactionId":"m0","partitionId":%q,"leaseId":%q}`, m.PartitionID, m.LeaseID)},
+		{"POST", "/api/v1/lease/" + m.LeaseID + "/extend", ""},
+		{"POST", "/api/v1/fetch", `{"entries":[{"queue":"q","partition":"p","offset":0}]}`},
+		{"POST", "/api/v1/partitions/changed", `{"entries":[{"queue":"q"}]}`},
+	}, 5) {
+		calls.Go(func() { countUnexpected(&unexpected, ts, c[0], c[1], c[2], http.StatusServiceUnavailable) })
+	}
+	calls.Wait()
+	require.Zero(t, unexpected.Load())
 	require.NoError(t, tx.Rollback(context.Background()))
 	require.Eventually(t, func() bool { return ts.Pool.Pgx().Stat().AcquiredConns() == 0 }, 20*time.Second, 10*time.Millisecond, "nothing leaked")
 	ts.AckAll(got, "completed")

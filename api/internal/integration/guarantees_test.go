@@ -20,6 +20,7 @@ import (
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 	"regent.local/regent/db/dbtest"
@@ -377,12 +378,10 @@ func TestConfigurationAppliesImmediatelyOnEveryServer(t *testing.T) {
 	require.GreaterOrEqual(t, time.Since(began), hold*9/10, "the next pop holds back")
 	one.Exec(`UPDATE queen.log_consumers SET worker_id = NULL, lease_expires_at = NULL, batch_end = NULL`)
 	fresh("hold", `{"minPopWaitTime":0}`)
-	dbtest.CheckLatency(t, hold*4/5, func() time.Duration { // and the next does not
-		began := time.Now()
-		require.Len(t, two.Pop("hold", "wait=true&batch=10").Messages, 1)
-		one.Exec(`UPDATE queen.log_consumers SET worker_id = NULL, lease_expires_at = NULL, batch_end = NULL`)
-		return time.Since(began)
-	})
+	holds := two.Counters.Get(metrics.FillWaits)
+	require.Positive(t, holds)
+	require.Len(t, two.Pop("hold", "wait=true&batch=10").Messages, 1)
+	require.Equal(t, holds, two.Counters.Get(metrics.FillWaits), "and the next does not")
 }
 
 // Retention waits for a group whose pop is waiting on another server, even while delivery is delayed: the pop

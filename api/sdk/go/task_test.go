@@ -502,11 +502,7 @@ func TestAWorkerIsListedUntilItStops(t *testing.T) {
 	job := must(regent.NewTaskWithOutput("doubling", orderOptions{}, double).Enqueue(t.Context(), c, order{}))
 	must(wait(t, job))
 	require.Equal(t, "first", must(job.Status(t.Context())).Worker, "its jobs have the same name for it")
-	began := time.Now()
 	stop()
-	if time.Since(began) >= time.Second {
-		dbtest.Undecided(t, "the worker did not wait any longer for its removal")
-		return
-	}
-	require.Empty(t, list())
+	// The worker waits only briefly for its removal. Without one, it would be listed for at least another 45 seconds.
+	require.Eventually(t, func() bool { return len(list()) == 0 }, 30*time.Second, 10*time.Millisecond)
 }

@@ -154,11 +154,12 @@ func (l *deliveryLog) burst(perSecond float64) (most float64) {
 	return most
 }
 
-// drainWithLimits consumes total messages with eight workers on two servers, and two that use SQL transactions.
-func drainWithLimits(t *testing.T, total int32, controls string) *deliveryLog {
+// drainWithLimits stores messages, and checks that exactly total of them reach eight workers on two servers and two
+// that use SQL transactions.
+func drainWithLimits(t *testing.T, stored, total int32, controls string) *deliveryLog {
 	first := apitest.NewServer(t)
 	servers, log := []*apitest.Server{first, apitest.NewServerOn(t, first.DB)}, &deliveryLog{}
-	first.Fill("q", int(total)/3, 3)
+	first.Fill("q", int(stored)/3, 3)
 	first.SetControls(controls)
 	var workers sync.WaitGroup
 	loop := func(step func(began time.Time)) {
@@ -194,13 +195,15 @@ func drainWithLimits(t *testing.T, total int32, controls string) *deliveryLog {
 	}
 	workers.Wait()
 	require.Equal(t, total, log.done.Load())
+	first.PopNothing("q", "consumerGroup=g")
 	return log
 }
 
 func TestConcurrencyLimitHoldsAcrossServersAndSQL(t *testing.T) {
 	dbtest.Slow(t)
 	t.Parallel()
-	log := drainWithLimits(t, apitest.Size[int32](240, 600), `{"maxConcurrency":3}`)
+	total := apitest.Size[int32](240, 600)
+	log := drainWithLimits(t, total, total, `{"maxConcurrency":3}`)
 	t.Logf("at most %d partitions were leased at once", log.highest)
 	require.EqualValues(t, 3, log.highest)
 }
@@ -208,11 +211,11 @@ func TestConcurrencyLimitHoldsAcrossServersAndSQL(t *testing.T) {
 func TestRateLimitHoldsAcrossServersAndSQL(t *testing.T) {
 	dbtest.Slow(t)
 	t.Parallel()
-	log := drainWithLimits(t, 180, `{"rateLimit":{"messages":30,"perSeconds":1}}`)
+	log := drainWithLimits(t, 180, 180, `{"rateLimit":{"messages":30,"perSeconds":1}}`)
 	burst, took := log.burst(30), log.pops[len(log.pops)-1].ended.Sub(log.pops[0].began)
 	t.Logf("180 messages in %s; no period had more than %.1f above the rate", took, burst)
 	require.LessOrEqual(t, burst, 30.0)
-	if took > 7*time.Second { // the limit allows them in five
-		dbtest.Undecided(t, "the consumers took %s, so they may not have reached the rate", took)
-	}
+
+	// Slow consumers stay below that rate anyway, but not below this one.
+	drainWithLimits(t, 180, 60, `{"rateLimit":{"messages":60,"perSeconds":31536000}}`)
 }

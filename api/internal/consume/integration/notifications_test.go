@@ -4,6 +4,8 @@ import (
 	"context"
 	"net/http"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -11,27 +13,20 @@ import (
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
+	"regent.local/regent/api/internal/notify"
 	"regent.local/regent/db/dbtest"
 )
 
 func TestBrokenListenerReconnectsAndRechecks(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t)
-	other := apitest.NewServerOn(t, ts.DB)
-	heard := func() bool { return ts.Notifier.Peers() == 1 && other.Notifier.Peers() == 1 }
-	require.Eventually(t, heard, 20*time.Second, 10*time.Millisecond, "servers know each other")
-
-	dbtest.CheckLatency(t, 2*time.Second, func() time.Duration {
-		waiting := ts.PopLater("/api/v1/pop/queue/q?wait=true&timeout=20000&autoAck=true")
-		ts.WaitForWaiters(1)
+	ts, other := apitest.TwoServers(t)
+	f := fallbacksOf(ts)
+	waiting := ts.PopLater("/api/v1/pop/queue/q?autoAck=true&" + longWait)
+	ts.WaitForWaiters(1)
+	f.requireWakeUp(t, waiting, func() {
 		ts.Exec(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'regent listen'`)
 		other.PushOne("q", "p", `1`)
-		pushed := time.Now()
-		got := <-waiting
-		require.NoError(t, got.Err)
-		require.Equal(t, http.StatusOK, got.Status)
-		return got.EndedAt.Sub(pushed)
-	})
+	}, feed)
 	require.Eventually(t, func() bool {
 		return ts.QueryInt(`SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'regent listen'`) == 2
 	}, 20*time.Second, 20*time.Millisecond, "both listen again")
@@ -40,20 +35,18 @@ func TestBrokenListenerReconnectsAndRechecks(t *testing.T) {
 func TestPushNotifiesAnotherServer(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t)
-	other := apitest.NewServerOn(t, ts.DB)
-	require.Eventually(t, func() bool { return ts.Notifier.Peers() == 1 && other.Notifier.Peers() == 1 }, 20*time.Second, 10*time.Millisecond)
-	name := strings.Repeat("ü", 255) // never in the payload, which is limited
-	for range 3 {
-		dbtest.CheckLatency(t, 200*time.Millisecond, func() time.Duration {
-			waiting := ts.PopLater("/api/v1/pop/queue/" + strings.Repeat("%C3%BC", 255) + "?wait=true&timeout=10000&autoAck=true")
-			ts.WaitForWaiters(1)
-			time.Sleep(120 * time.Millisecond) // past the throttle
-			other.PushOne(name, "p", `1`)
-			pushed := time.Now()
-			got := <-waiting
-			require.Equal(t, http.StatusOK, got.Status)
-			return got.EndedAt.Sub(pushed)
-		})
+	var heard atomic.Int32
+	var tasks sync.WaitGroup
+	t.Cleanup(tasks.Wait)
+	other := notify.New(ts.Pool, apitest.Log())
+	tasks.Go(func() { other.Send(t.Context()) })
+	tasks.Go(func() {
+		other.Listen(t.Context(), "", notify.Handlers{Connected: func() {}, Pushed: func() { heard.Add(1) }})
+	})
+	ts.Await("the server knows the other", func() bool { return ts.Notifier.Peers() == 1 })
+	for pushes := range int32(3) {
+		ts.PushOne(strings.Repeat("ü", 255), "p", `1`) // the name is never in the payload, which is limited
+		ts.Await("the notification arrives", func() bool { return heard.Load() == pushes+1 })
 	}
 }
 
@@ -89,22 +82,17 @@ func TestPushWakesAPopOnAnotherServer(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			one, two := apitest.TwoServers(t, change...)
+			of := map[*apitest.Server]*fallbacks{one: fallbacksOf(one), two: fallbacksOf(two)}
 			one.Configure(`{"queue":"q"}`)
 			for _, target := range []string{
-				"/api/v1/pop/queue/q?wait=true&timeout=20000&autoAck=true&consumerGroup=all",
-				"/api/v1/pop/queue/q/partition/p?wait=true&timeout=20000&autoAck=true&consumerGroup=pinned",
+				"/api/v1/pop/queue/q?autoAck=true&consumerGroup=all&" + longWait,
+				"/api/v1/pop/queue/q/partition/p?autoAck=true&consumerGroup=pinned&" + longWait,
 			} {
 				for _, pair := range [][2]*apitest.Server{{one, two}, {two, one}} {
-					dbtest.CheckLatency(t, 500*time.Millisecond, func() time.Duration {
-						waiting := pair[0].PopLater(target)
-						pair[0].WaitForWaiters(1)
-						pair[1].PushOne("q", "p", `1`)
-						pushed := time.Now()
-						got := <-waiting
-						require.Equal(t, http.StatusOK, got.Status, target)
-						one.Exec(`UPDATE queen.log_consumers c SET committed = h.head_offset FROM queen.partition_head h WHERE h.id = c.partition_id`)
-						return got.EndedAt.Sub(pushed)
-					})
+					waiting := pair[0].PopLater(target)
+					pair[0].WaitForWaiters(1)
+					of[pair[0]].requireWakeUp(t, waiting, func() { pair[1].PushOne("q", "p", `1`) }, feed, checks)
+					one.Exec(`UPDATE queen.log_consumers c SET committed = h.head_offset FROM queen.partition_head h WHERE h.id = c.partition_id`)
 				}
 			}
 		})

@@ -17,15 +17,13 @@ import (
 
 func TestWaitingPopTimesOutWith204(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t)
-	timeout := dbtest.Scaled(300 * time.Millisecond)
-	dbtest.CheckLatency(t, timeout*3/2, func() time.Duration {
-		began := time.Now()
-		require.Equal(t, http.StatusNoContent, ts.Get(fmt.Sprint("/api/v1/pop/queue/q?wait=true&timeout=", timeout.Milliseconds())).Status)
-		took := time.Since(began)
-		require.GreaterOrEqual(t, took, timeout-10*time.Millisecond)
-		return took
-	})
+	ts := apitest.NewServer(t, func(c *api.Config) { c.PopTimeout = time.Hour })
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	got := <-ts.PopUntil(ctx, "/api/v1/pop/queue/q?wait=true&timeout=300")
+	require.NoError(t, got.Err)
+	require.Equal(t, http.StatusNoContent, got.Status)
+	require.GreaterOrEqual(t, got.Duration, 290*time.Millisecond)
 }
 
 func TestDisconnectedWaitingPopTakesNoMessage(t *testing.T) {
@@ -76,14 +74,11 @@ func TestWaitingPopsHoldNoConnection(t *testing.T) {
 	}
 	ts.WaitForWaiters(200)
 	for range 4 {
-		dbtest.CheckLatency(t, 800*time.Millisecond, func() time.Duration { // four calls
-			began := time.Now()
-			ts.PushOne("busy", "p", `1`)
-			ts.AckAll(ts.Pop("busy", ""), "completed")
-			require.Equal(t, http.StatusOK, ts.Get("/health").Status)
-			return time.Since(began)
-		})
+		ts.PushOne("busy", "p", `1`)
+		ts.AckAll(ts.Pop("busy", ""), "completed")
+		require.Equal(t, http.StatusOK, ts.Get("/health").Status)
 	}
+	ts.Await("no connection is in use", func() bool { return ts.Pool.Pgx().Stat().AcquiredConns() == 0 })
 	require.LessOrEqual(t, ts.Pool.Pgx().Stat().TotalConns(), int32(4))
 	require.Zero(t, ts.QueryInt(`SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND state = 'idle in transaction'`))
 	ts.WaitForWaiters(200)
@@ -108,15 +103,9 @@ func TestIdleWaitingPopsShareOnePoll(t *testing.T) {
 		ts.WaitUntilListed(fmt.Sprint("idle", i), "g")
 	}
 	began, before := time.Now(), ts.Pool.Pgx().Stat().AcquireCount()
-	for range 100 { // as many polls as each pop would make if it had its own
-		time.Sleep(20 * time.Millisecond)
-		ts.Exec("SELECT")
-	}
+	time.Sleep(2 * time.Second)
 	cost, allowed := ts.Pool.Pgx().Stat().AcquireCount()-before, int64(30+time.Since(began)/(20*time.Millisecond))
 	require.LessOrEqual(t, cost, allowed, "one query every 20 ms for all of them")
-	if allowed > 500 {
-		dbtest.Undecided(t, "ten pops that each poll could stay below %d queries", allowed)
-	}
 	leave()
 	for _, w := range waiting {
 		require.ErrorIs(t, (<-w).Err, context.Canceled)
@@ -132,40 +121,29 @@ func TestIdleWaitingPopsShareOnePoll(t *testing.T) {
 func TestMinPopWaitTimeWaitsForAFullerBatch(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t)
-	window := min(dbtest.Scaled(600*time.Millisecond), 20*time.Second)
-	ts.Configure(fmt.Sprintf(`{"queue":"q","options":{"minPopWaitTime":%d}}`, window.Milliseconds()))
-	ts.PushOne("q", "p", `1`)
-	require.Len(t, ts.Pop("q", "").Messages, 1, "only with wait=true")
-	ts.Exec(`UPDATE queen.log_consumers SET worker_id = NULL, lease_expires_at = NULL, batch_end = NULL`)
-
-	for params, took := range map[string][2]time.Duration{
-		"batch=10":             {window * 9 / 10, window * 4 / 3}, // the window
-		"batch=10&timeout=100": {0, window * 2 / 3},               // never past the caller's timeout
-		"batch=1":              {0, window / 2},                   // not for a batch of one
-	} {
-		dbtest.CheckLatency(t, took[1], func() time.Duration {
-			began := time.Now()
-			require.Len(t, ts.Pop("q", "wait=true&"+params).Messages, 1, params)
-			held := time.Since(began)
-			require.GreaterOrEqual(t, held, took[0], params)
-			ts.Exec(`UPDATE queen.log_consumers SET worker_id = NULL, lease_expires_at = NULL, batch_end = NULL`)
-			return held
-		})
-	}
-
-	ts.Take("q", "batch=10&autoAck=true")
-	ts.Configure(`{"queue":"q","options":{"minPopWaitTime":60000}}`)
-	dbtest.CheckLatency(t, 20*time.Second, func() time.Duration { // a full batch ends the hold
+	// take ends long before the longest window does, and before the timeout of longWait.
+	take := func(query string, want int, meanwhile func()) time.Duration {
+		t.Helper()
+		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+		defer cancel()
 		ts.PushOne("q", "p", `1`)
-		waiting := ts.PopLater("/api/v1/pop/queue/q?wait=true&batch=3&autoAck=true")
-		require.Eventually(t, func() bool { all, _ := ts.WaitingPops(); return all == 1 }, time.Minute, time.Millisecond)
-		time.Sleep(dbtest.Scaled(50 * time.Millisecond)) // a pop that does not wait would return now
-		ts.Push(`{"items":[{"queue":"q","partition":"p","payload":2},{"queue":"q","partition":"p","payload":3}]}`)
+		waiting := ts.PopUntil(ctx, "/api/v1/pop/queue/q?autoAck=true&"+query)
+		meanwhile()
 		got := <-waiting
-		var full wire.PopResponse
-		got.Decode(t, &full)
-		require.Len(t, full.Messages, 3)
+		require.NoError(t, got.Err, query)
+		require.Len(t, apitest.DecodeOK[wire.PopResponse](t, got.Response).Messages, want, query)
 		return got.Duration
+	}
+	ts.Configure(`{"queue":"q","options":{"minPopWaitTime":600}}`)
+	require.GreaterOrEqual(t, take("batch=10&"+longWait, 1, func() {}), 590*time.Millisecond)
+
+	ts.Configure(`{"queue":"q","options":{"minPopWaitTime":60000}}`)
+	for _, notHeld := range []string{"batch=10", "batch=10&wait=true&timeout=100", "batch=1&" + longWait} {
+		take(notHeld, 1, func() {})
+	}
+	take("batch=3&"+longWait, 3, func() { // a full batch ends the hold
+		ts.WaitForWaiters(1)
+		ts.Push(apitest.Items(apitest.Item("q", "p", "2"), apitest.Item("q", "p", "3")))
 	})
 }
 

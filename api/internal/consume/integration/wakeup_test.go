@@ -12,7 +12,6 @@ import (
 
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/internal/metrics"
-	"regent.local/regent/db/dbtest"
 )
 
 // beforeListing is a long timeout that still ends before the periodic listing, which would hide a missing wake-up.
@@ -20,20 +19,16 @@ const beforeListing = "timeout=9000"
 
 func TestPushWakesAWaitingPop(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t)
-	for round := range 10 {
-		for _, route := range []string{"/api/v1/pop/queue/q?", "/api/v1/pop/queue/q/partition/p?"} {
-			dbtest.CheckLatency(t, 100*time.Millisecond, func() time.Duration {
-				waiting := ts.PopLater(route + "wait=true&timeout=10000&autoAck=true")
-				ts.WaitForWaiters(1)
-				time.Sleep(time.Duration(round) * time.Millisecond)
-				ts.PushOne("q", "p", `1`)
-				pushed := time.Now()
-				got := <-waiting
-				require.NoError(t, got.Err)
-				require.Equal(t, http.StatusOK, got.Status)
-				return got.EndedAt.Sub(pushed)
-			})
+	ts := apitest.NewServer(t, apitest.WithoutListener)
+	f := fallbacksOf(ts)
+	// The pops share one deadline, so that a delay of seconds in each fails the test too.
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	for range 10 {
+		for _, route := range []string{"/api/v1/pop/queue/q", "/api/v1/pop/queue/q/partition/p"} {
+			waiting := ts.PopUntil(ctx, route+"?autoAck=true&"+longWait)
+			ts.WaitForWaiters(1)
+			f.requireWakeUp(t, waiting, func() { ts.PushOne("q", "p", `1`) })
 		}
 	}
 }
@@ -41,40 +36,23 @@ func TestPushWakesAWaitingPop(t *testing.T) {
 func TestNoWakeUpIsLostBetweenTheEmptyCheckAndTheWait(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t)
-	other := apitest.NewServerOn(t, ts.DB)
+	f, pushers := fallbacksOf(ts), []*apitest.Server{ts, apitest.NewServerOn(t, ts.DB)}
 	for round := range apitest.Size(24, 500) {
-		pusher := ts
-		if round%2 == 1 {
-			pusher = other
-		}
-		tried := 0
-		dbtest.CheckLatency(t, time.Second, func() time.Duration {
-			tried++
-			waiting := ts.PopLater("/api/v1/pop/queue/q?wait=true&timeout=10000&autoAck=true")
+		f.requireWakeUp(t, ts.PopLater("/api/v1/pop/queue/q?autoAck=true&"+longWait), func() {
 			time.Sleep(time.Duration(round%6) * time.Millisecond)
-			pusher.PushOne("q", fmt.Sprint("new", round, "-", tried), `1`)
-			pushed := time.Now()
-			got := <-waiting
-			require.NoError(t, got.Err)
-			require.Equal(t, http.StatusOK, got.Status)
-			return got.EndedAt.Sub(pushed)
-		})
+			pushers[round%2].PushOne("q", fmt.Sprint("new", round), `1`)
+		}, feed, checks)
 	}
 }
 
 func TestSQLPushWakesAWaitingPop(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t, apitest.WithoutListener)
+	f := fallbacksOf(ts)
 	for range 3 {
-		dbtest.CheckLatency(t, 500*time.Millisecond, func() time.Duration {
-			waiting := ts.PopLater("/api/v1/pop/queue/q?wait=true&timeout=10000&autoAck=true")
-			ts.WaitForWaiters(1)
-			ts.Exec(`SELECT * FROM queen.push_v1('q', '1'::json)`)
-			pushed := time.Now()
-			got := <-waiting
-			require.Equal(t, http.StatusOK, got.Status)
-			return got.EndedAt.Sub(pushed)
-		})
+		waiting := ts.PopLater("/api/v1/pop/queue/q?autoAck=true&" + longWait)
+		ts.WaitForWaiters(1)
+		f.requireWakeUp(t, waiting, func() { ts.Exec(`SELECT * FROM queen.push_v1('q', '1'::json)`) }, feed)
 	}
 }
 
@@ -124,20 +102,14 @@ func TestManyPartitionsWakeManyPops(t *testing.T) {
 func TestAckThatFreesAPartitionWakesAWaitingPop(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t, apitest.WithoutListener)
+	f := fallbacksOf(ts)
 	for _, status := range []string{"completed", "retry"} {
 		queue := status
-		dbtest.CheckLatency(t, 100*time.Millisecond, func() time.Duration {
-			queue += "+"
-			ts.Push(fmt.Sprintf(`{"items":[{"queue":%[1]q,"payload":1},{"queue":%[1]q,"payload":2}]}`, queue))
-			got := ts.Pop(queue, "batch=1")
-			waiting := ts.PopLater("/api/v1/pop/queue/" + queue + "?wait=true&" + beforeListing)
-			ts.WaitForWaiters(1)
-			ts.AckAll(got, status)
-			acked := time.Now()
-			next := <-waiting
-			require.Equal(t, http.StatusOK, next.Status)
-			return next.EndedAt.Sub(acked)
-		})
+		ts.PushSeries(queue, "p", 2)
+		got := ts.Take(queue, "batch=1&leaseSeconds=3600")
+		waiting := ts.PopLater("/api/v1/pop/queue/" + queue + "?" + longWait)
+		ts.WaitForWaiters(1)
+		f.requireWakeUp(t, waiting, func() { ts.AckAll(got, status) })
 	}
 }
 
@@ -156,16 +128,14 @@ func TestDelayedMessageWakesAWaitingPop(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	require.Equal(t, http.StatusOK, ts.Post("/api/v1/configure", `{"queue":"q","options":{"delayedProcessing":2}}`).Status)
-	dbtest.CheckLatency(t, 2750*time.Millisecond, func() time.Duration {
-		began := time.Now()
-		ts.PushOne("q", "p", `1`)
-		before := popCalls(ts)
-		require.Len(t, ts.Pop("q", "wait=true&timeout=10000&autoAck=true").Messages, 1)
-		took := time.Since(began)
-		require.Greater(t, took, 1900*time.Millisecond, "not before 2 s")
-		require.Less(t, popCalls(ts)-before, int64(5), "no busy loop of empty claims")
-		return took
-	})
+	f := fallbacksOf(ts)
+	waiting := ts.PopLater("/api/v1/pop/queue/q?consumerGroup=g&autoAck=true&" + longWait)
+	ts.WaitForWaiters(1)
+	ts.WaitUntilListed("q", "g")
+	began, before := time.Now(), popCalls(ts)
+	f.requireWakeUp(t, waiting, func() { ts.PushOne("q", "p", `1`) }, checks)
+	require.Greater(t, time.Since(began), 1900*time.Millisecond, "not before 2 s")
+	require.Less(t, popCalls(ts)-before, int64(5), "no busy loop of empty claims")
 }
 
 // Pops that wait are woken by a push to any queue with their labels, by a seek, and when a group is deleted.

@@ -138,30 +138,43 @@ func TestTransactionWakesWaitingPops(t *testing.T) {
 func TestLockedPartitionDelaysOnlyItsOwnTransactions(t *testing.T) {
 	dbtest.Slow(t)
 	t.Parallel()
-	ts := apitest.NewServer(t, func(c *api.Config) { c.LockTimeout, c.AcquireTimeout = 700*time.Millisecond, 5*time.Second })
+	const blocked = `{"operations":[{"type":"push","queue":"other","payload":1},{"type":"push","queue":"q","partition":"held","payload":1}]}`
+	// The calls on the first server wait for as long as the lock is held, and those on the second time out.
+	ts := apitest.NewServer(t, func(c *api.Config) {
+		c.LockTimeout, c.AcquireTimeout, c.StatementTimeout = time.Hour, time.Hour, time.Hour
+	})
+	impatient := apitest.NewServerOn(t, ts.DB, func(c *api.Config) { c.LockTimeout = 300 * time.Millisecond })
 	ts.PushOne("q", "held", `0`)
 	release := ts.LockPartition("q", "held")
 	defer release()
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
 	var calls sync.WaitGroup
-	for range 12 { // more than the pool has connections
-		calls.Go(func() {
-			r, err := ts.Try(t.Context(), "POST", "/api/v1/transaction", `{"operations":[{"type":"push","queue":"other","payload":1},{"type":"push","queue":"q","partition":"held","payload":1}]}`)
-			if err != nil || r.Status != http.StatusServiceUnavailable || r.Header.Get("Retry-After") != "1" {
-				t.Errorf("held: %v %d %s", err, r.Status, r.Body)
-			}
-		})
+	t.Cleanup(calls.Wait)
+	block := func(on *apitest.Server, status int, retryAfter string) {
+		for range 12 { // more than the pool has connections
+			calls.Go(func() {
+				r, err := on.Try(ctx, "POST", "/api/v1/transaction", blocked)
+				if err != nil || r.Status != status || r.Header.Get("Retry-After") != retryAfter {
+					t.Errorf("held: %v %d %s", err, r.Status, r.Body)
+				}
+			})
+		}
 	}
-	for i := range 20 {
-		dbtest.CheckLatency(t, 600*time.Millisecond, func() time.Duration {
-			began := time.Now()
-			require.True(t, ts.Transact(`{"operations":[{"type":"push","queue":"q","partition":"free","payload":1}]}`).Success, "call %d", i)
-			return time.Since(began)
-		})
-	}
+	block(impatient, http.StatusServiceUnavailable, "1")
 	calls.Wait()
-	require.Zero(t, ts.QueryInt(`SELECT count(*) FROM queen.log_segments s JOIN queen.log_partitions p ON p.id = s.partition_id JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'other'`))
+	require.Empty(t, ts.StoredByTime("other"))
+
+	block(ts, http.StatusOK, "")
+	ts.WaitForBlockedSession()
+	for range 20 {
+		r, err := ts.Try(ctx, "POST", "/api/v1/transaction", `{"operations":[{"type":"push","queue":"q","partition":"free","payload":1}]}`)
+		require.NoError(t, err)
+		require.True(t, apitest.DecodeOK[apitest.TransactionResponse](t, r).Success)
+	}
 	release()
-	require.True(t, ts.Transact(`{"operations":[{"type":"push","queue":"q","partition":"held","payload":1}]}`).Success)
+	calls.Wait()
+	require.Len(t, ts.StoredByTime("other"), 12)
 }
 
 // This includes queues that the server does not yet know to be encrypted. Without a key, nothing is written.
