@@ -478,7 +478,6 @@ func TestAPushWithoutItsResultIsRepeated(t *testing.T) {
 
 func TestWrongTypesDoNotCompile(t *testing.T) {
 	dbtest.Slow(t)
-	t.Parallel()
 	const file = "testdata/wrongtypes/main.go"
 	out, _ := exec.CommandContext(t.Context(), "go", "build", "-gcflags=-e", "-o", os.DevNull, file).CombinedOutput()
 	for i, line := range strings.Split(string(must(os.ReadFile(file))), "\n") {

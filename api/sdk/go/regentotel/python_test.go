@@ -5,7 +5,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"testing"
 
 	"github.com/stretchr/testify/require"
 
@@ -14,9 +13,6 @@ import (
 
 // sharePythonTrace has Python push over HTTP and in a database transaction, and set a timer in that transaction.
 func sharePythonTrace(f *fixture) {
-	if testing.Short() {
-		f.Skip("slow test: run make test ALL=1")
-	}
 	client, err := filepath.Abs("../../python")
 	require.NoError(f, err)
 	root := filepath.Join(client, "../../..")

@@ -18,14 +18,15 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// runApplication runs the program that the manual compares with River, and makes its schedule fire.
-func runApplication(t *testing.T, server *regenttest.Server) {
+// TestApplicationFromRiver runs the program that the manual compares with River, and makes its schedule fire.
+func TestApplicationFromRiver(t *testing.T) {
 	dbtest.Slow(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	defer cancel()
 	path := filepath.Join(t.TempDir(), "newsletter")
 	out, err := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", path, "regent.local/regent/docs/examples/from-river/regent").CombinedOutput()
 	require.NoError(t, err, "%s", out)
+	server := regenttest.Start(t)
 	cmd := exec.CommandContext(ctx, path)
 	cmd.Env = append(os.Environ(), "REGENT_URL="+server.URL)
 	log := bufio.NewScanner(must(cmd.StderrPipe()))

@@ -135,8 +135,6 @@ func TestHelpers(t *testing.T) {
 		}), `partition "a": 1 pending`)
 	})
 
-	t.Run("the example application", func(t *testing.T) { runApplication(t, server) })
-
 	t.Run("Close stops the database", func(t *testing.T) {
 		conn, err := pgx.Connect(t.Context(), server.DSN)
 		require.NoError(t, err)

@@ -29,7 +29,7 @@ var blameScenarios = []scenario{
 		f.awaitDone(10)
 		require.Regexp(f, `^5 maxDeliveries.*$`, strings.Join(f.deadLetters(), "\n"))
 	}},
-	{name: "lost responses and acks that come too late are no crashes", quick: true, run: func(f *fixture) {
+	{name: "lost responses and acks that come too late are no crashes", tier: quick, run: func(f *fixture) {
 		f.configure(`{"maxDeliveries":3}`)
 		f.push("a", "ok")
 		var pops, acks atomic.Int32
@@ -92,7 +92,7 @@ var blameScenarios = []scenario{
 	}},
 	{name: "a handler that does not end delays only the message that must run alone", run: func(f *fixture) {
 		f.push("a", "wait")
-		f.start(workerConfig{Concurrency: 3, LeaseMs: 2000})
+		f.start(workerConfig{Concurrency: 3, LeaseMs: keptLease})
 		f.await(1, "run 1")
 		f.pushSuspect("b", "ok")
 		f.await(1, "must run alone")
@@ -114,7 +114,7 @@ var blameScenarios = []scenario{
 	}},
 	{name: "the process continues when an operator dead-letters a message that hangs while it runs alone", run: func(f *fixture) {
 		f.pushSuspect("a", "ignore")
-		f.start(workerConfig{Concurrency: 2, LeaseMs: 2000})
+		f.start(workerConfig{Concurrency: 2, LeaseMs: keptLease})
 		f.await(1, "blocks all handlers of the process")
 		f.push("b", "ok")
 		f.query(`SELECT queen.dead_letter_message_v1('q', 'g', 'a', 0)::text`)

@@ -50,7 +50,7 @@ var cancelScenarios = []scenario{
 		require.ElementsMatch(f, []string{"4", "5", "6"}, f.query(`SELECT value::text FROM queen_streams.state`))
 		require.NotContains(f, f.output.String(), "failed")
 	}},
-	{name: "cancel: an older server is not asked again, and refuses outputs", long: true, run: func(f *fixture) {
+	{name: "cancel: an older server is not asked again, and refuses outputs", tier: long, run: func(f *fixture) {
 		f.onRequest(func(w http.ResponseWriter, r *request) bool {
 			unknown := r.URL.Path == "/api/v1/cancellations" || r.URL.Path == "/api/v1/outputs"
 			if unknown {

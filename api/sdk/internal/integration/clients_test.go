@@ -1,5 +1,8 @@
 // Package integration tests the Go, TypeScript and Python clients against a real server. The tests of
 // a language are skipped if its toolchain is unavailable. Their working directory is api/sdk.
+//
+// A compiler or installer can keep a worker from renewing its leases. A test therefore runs them before it calls
+// t.Parallel, when no other test is running.
 package integration
 
 import (
@@ -37,7 +40,7 @@ func TestMain(m *testing.M) {
 		if err := os.Chdir(filepath.Join(root, "api", "sdk")); err != nil {
 			log.Fatal(err)
 		}
-		dbtest.Main(m, dbtest.WithParallelism(3)) // the longest tests run one program each, which often waits
+		dbtest.Main(m, dbtest.WithParallelism(4)) // a test waits for about half of its time
 	} else if err := runGoWorker(config); err != nil {
 		log.Fatal(err)
 	}
@@ -114,7 +117,7 @@ var regentCommand = testprogram.Build
 type toolChain struct {
 	dir          string // of the client
 	fetch, build []string
-	// If product is set, the build is repeated only if one of the files below sources is newer.
+	// If product is set, the build is repeated only if one of the files below the patterns in sources is newer.
 	product         string
 	sources         []string
 	once            sync.Once
@@ -123,17 +126,16 @@ type toolChain struct {
 
 var (
 	node = toolChain{dir: "ts", build: []string{"npm", "run", "--silent", "pretest"}, fetch: []string{tool("install/node"), "."},
-		product: "build/scenarios/worker.js", sources: []string{"src", "scenarios", "tsconfig.json", "package.json"}}
-	// Without bytecode, which the environment may keep Python from writing, each worker takes seconds to start.
+		product: "build/integration/tasks.test.js", sources: []string{"src", "scenarios", "integration/*.ts", "tsconfig*.json", "package.json"}}
 	python = toolChain{dir: "python", build: []string{pythonProgram, "-m", "compileall", "-q", "regent"}, fetch: []string{tool("install/python")}}
 	// pythonProgram is the virtual environment's interpreter, relative to the client's directory.
 	pythonProgram = filepath.Join("..", "..", "..", ".cache", "python", "bin", "python")
 )
 
 // clientEnv returns the environment of a client program. It has no root certificates, which httpx would spend a fifth of
-// a second loading for each client.
+// a second loading for each client. Python may write bytecode, without which each program takes seconds to start.
 func clientEnv(variables ...string) []string {
-	return slices.Concat(os.Environ(), []string{"SSL_CERT_FILE=", "SSL_CERT_DIR=/nonexistent", "NODE_EXTRA_CA_CERTS="}, variables)
+	return slices.Concat(os.Environ(), []string{"SSL_CERT_FILE=", "SSL_CERT_DIR=/nonexistent", "NODE_EXTRA_CA_CERTS=", "PYTHONDONTWRITEBYTECODE="}, variables)
 }
 
 // slowdownVariable gives the tests of other languages the factor of dbtest.Scaled.
@@ -144,13 +146,10 @@ func slowdownVariable() string {
 // tool returns the absolute path of a script in .tools.
 func tool(name string) string { return filepath.Join(root, ".tools", name) }
 
-// run runs a program in the client's directory and returns its output, or the reason why the
-// toolchain is unavailable.
-func (c *toolChain) run(t *testing.T, url, program string, args ...string) (out, missing string) {
+// run runs a program in the client's directory and returns its output.
+func (c *toolChain) run(t *testing.T, url, program string, args ...string) string {
 	t.Helper()
-	if missing := c.ready(t); missing != "" {
-		return "", missing
-	}
+	requireTools(t, c)
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, program, args...)
@@ -159,15 +158,28 @@ func (c *toolChain) run(t *testing.T, url, program string, args ...string) (out,
 	cmd.WaitDelay = time.Minute // after the timeout, a process that the program has started may still hold the output open
 	printed, err := cmd.CombinedOutput()
 	require.NoError(t, err, "%s", printed)
-	return string(printed), ""
+	return string(printed)
 }
 
-// ready prepares the toolchain, and returns the reason if it is unavailable.
-func (c *toolChain) ready(t *testing.T) (missing string) {
+// requireTools prepares toolchains, and ends the test if one is unavailable. That of Go is nil.
+func requireTools(t *testing.T, chains ...*toolChain) {
 	t.Helper()
-	c.once.Do(c.prepare)
-	require.Empty(t, c.broken)
-	return c.missing
+	for _, c := range chains {
+		if c == nil {
+			continue
+		}
+		c.once.Do(c.prepare)
+		require.Empty(t, c.broken)
+		if c.missing != "" {
+			prerequisite.Missing(t, "%s", c.missing)
+		}
+	}
+}
+
+// prepareLanguages is for a test whose subtests each require the toolchain of their language.
+func prepareLanguages() {
+	node.once.Do(node.prepare)
+	python.once.Do(python.prepare)
 }
 
 func (c *toolChain) prepare() {
@@ -188,12 +200,14 @@ func (c *toolChain) isBuilt() bool {
 		return false
 	}
 	for _, source := range c.sources {
-		err = errors.Join(err, filepath.Walk(filepath.Join(c.dir, source), func(_ string, file os.FileInfo, err error) error {
-			if err == nil && !file.ModTime().Before(product.ModTime()) {
-				return errors.New("it is newer")
-			}
-			return err
-		}))
+		for _, path := range must(filepath.Glob(filepath.Join(c.dir, source))) {
+			err = errors.Join(err, filepath.Walk(path, func(_ string, file os.FileInfo, err error) error {
+				if err == nil && !file.ModTime().Before(product.ModTime()) {
+					return errors.New("it is newer")
+				}
+				return err
+			}))
+		}
 	}
 	return err == nil
 }
@@ -213,16 +227,14 @@ func (c *toolChain) try(command []string) error {
 
 func TestTypeScriptClient(t *testing.T) {
 	dbtest.Slow(t)
+	requireTools(t, &node)
 	t.Parallel()
-	if _, missing := node.run(t, serve(t), "npm", "test", "--ignore-scripts"); missing != "" {
-		prerequisite.Missing(t, "%s", missing)
-	}
+	node.run(t, serve(t), "npm", "test", "--ignore-scripts")
 }
 
 func TestQueenMQClient(t *testing.T) {
 	dbtest.Slow(t)
+	requireTools(t, &python)
 	t.Parallel()
-	if _, missing := python.run(t, serve(t), pythonProgram, "test/queen_mq.py"); missing != "" {
-		prerequisite.Missing(t, "%s", missing)
-	}
+	python.run(t, serve(t), pythonProgram, "test/queen_mq.py")
 }

@@ -92,7 +92,7 @@ var controlScenarios = []scenario{
 	{name: "a slow batch call keeps its tokens", run: func(f *fixture) {
 		f.push("a", "ok", "ok", "wait")
 		f.limitCalls(3)
-		f.start(workerConfig{Loop: "batch", Concurrency: 2, LeaseMs: 2000})
+		f.start(workerConfig{Loop: "batch", Concurrency: 2, LeaseMs: keptLease})
 		f.await(1, "run 3")
 		f.push("b", "ok")
 		require.Never(f, func() bool { return len(f.lines("run")) > 3 }, dbtest.Scaled(2*beyondHold), 20*time.Millisecond)

@@ -20,7 +20,6 @@ import (
 	"regent.local/regent/api"
 	"regent.local/regent/api/sdk/go"
 	"regent.local/regent/db/dbtest"
-	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 // fleetOrder is the payload of an application's tasks, whose handlers request its URL.
@@ -182,16 +181,13 @@ func (d *deployment) startLoad() (stop func()) {
 
 // TestTasksInProduction is the short form of TestDjangoInProduction.
 func TestTasksInProduction(t *testing.T) {
-	dbtest.Slow(t)
+	dbtest.Long(t)
+	prepareLanguages()
 	t.Parallel()
 	for _, l := range languages[:2] {
 		t.Run(l.name, func(t *testing.T) {
 			t.Parallel()
-			if l.tools != nil {
-				if missing := l.tools.ready(t); missing != "" {
-					prerequisite.Missing(t, "%s", missing)
-				}
-			}
+			requireTools(t, l.tools)
 			d := &deployment{fixture: &fixture{T: t, language: l, db: dbtest.New(t)}}
 			d.url = serveOn(t, func(cfg *api.Config) { cfg.DatabaseURL, cfg.PoolSize = d.db.DSN, 4 })
 			handlers := httptest.NewServer(d)

@@ -21,7 +21,6 @@ import (
 	"regent.local/regent/api/sdk/go"
 	"regent.local/regent/db/dberr"
 	"regent.local/regent/db/dbtest"
-	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 // An errorRow is an error that a user can get. Its code, message, retryability, HTTP status
@@ -180,14 +179,14 @@ type reportedError struct {
 // TestErrorsMatchAcrossInterfaces checks every error in SQL, Go, HTTP, the CLI and the clients.
 func TestErrorsMatchAcrossInterfaces(t *testing.T) {
 	dbtest.Slow(t)
+	prepareLanguages()
+	regentBinary := must(regentCommand())
 	t.Parallel()
 	database := dbtest.New(t)
 	sessions, servers := errorSessions(t, database), errorServers(t, database)
 	key, hash, err := api.NewKey()
 	require.NoError(t, err)
 	_, err = sessions[""].Exec(t.Context(), `SELECT queen.create_api_key_v1('reader', 'read-only', $1)`, hash)
-	require.NoError(t, err)
-	regentBinary, err := regentCommand()
 	require.NoError(t, err)
 
 	var requests []map[string]any
@@ -219,17 +218,12 @@ func TestErrorsMatchAcrossInterfaces(t *testing.T) {
 	require.NoError(t, err)
 	list := filepath.Join(t.TempDir(), "errors.json")
 	require.NoError(t, os.WriteFile(list, asked, 0o600))
-	for via, run := range map[string]func(*testing.T) (out, missing string){
-		"TypeScript client": func(t *testing.T) (string, string) { return node.run(t, "", "node", "errors.mjs", list) },
-		"Python client":     func(t *testing.T) (string, string) { return python.run(t, "", pythonProgram, "errors.py", list) },
+	for via, run := range map[string]func(*testing.T) string{
+		"TypeScript client": func(t *testing.T) string { return node.run(t, "", "node", "errors.mjs", list) },
+		"Python client":     func(t *testing.T) string { return python.run(t, "", pythonProgram, "errors.py", list) },
 	} {
 		t.Run(via, func(t *testing.T) {
-			dbtest.Slow(t)
-			out, missing := run(t)
-			if missing != "" {
-				prerequisite.Missing(t, "%s", missing)
-			}
-			requireClient(t, via, len(requests), out)
+			requireClient(t, via, len(requests), run(t))
 		})
 	}
 }

@@ -23,7 +23,7 @@ const (
 
 // expiryScenarios let a lease expire in each place where a worker can be held up before a call.
 var expiryScenarios = []scenario{
-	{name: "expiry: a worker that was frozen while it waited starts nothing", quick: true, run: func(f *fixture) {
+	{name: "expiry: a worker that was frozen while it waited starts nothing", run: func(f *fixture) {
 		f.freezeAt((*request).isPop, "")
 	}},
 	{name: "expiry: nor does it with an older server, or after a renewal whose response has waited", run: func(f *fixture) {
@@ -108,8 +108,7 @@ var expiryScenarios = []scenario{
 		})
 		// renewsFirst pushes a job when the worker has waited for long, and reports whether a renewal precedes its call.
 		renewsFirst := func() bool {
-			f.await(1, "request /api/v1/pop")
-			time.Sleep(mostOfLease)
+			time.Sleep(keptLease * time.Millisecond)
 			before := len(f.output.String())
 			f.spread(1, "ok")
 			f.awaitDone(f.pushed)
@@ -118,14 +117,14 @@ var expiryScenarios = []scenario{
 			return strings.Contains(requests, "extend")
 		}
 		hidden.Store("leasedAfterMs")
-		f.start(workerConfig{LeaseMs: shortLease})
-		for !renewsFirst() { // Python's first pop is short
-			require.Less(f, f.pushed, 10)
-		}
+		f.spread(1, "ok") // Python's first pop is short
+		f.start(workerConfig{LeaseMs: keptLease})
+		f.awaitDone(1)
+		f.await(1, "run 1")
+		f.await(2, "request /api/v1/pop")
+		require.True(f, renewsFirst())
 		hidden.Store("")
-		for renewsFirst() { // a slow machine can make it necessary
-			require.Less(f, f.pushed, 20)
-		}
+		require.False(f, renewsFirst())
 	}},
 }
 

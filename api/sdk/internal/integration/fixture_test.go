@@ -31,6 +31,9 @@ import (
 // waitLimit bounds every wait of a scenario. It is far below the workers' pop wait of one hour.
 const waitLimit = time.Minute
 
+// keptLease is the lease time, in milliseconds, of a scenario that waits for renewals but must not lose a lease.
+const keptLease = 5000
+
 // fixture is the database, server and worker process of one scenario in one language.
 type fixture struct {
 	*testing.T
@@ -53,19 +56,6 @@ type fixture struct {
 	intercept atomic.Pointer[func(http.ResponseWriter, *request) bool]
 	// connections has the client address of each request as a key.
 	connections sync.Map
-	// keepsLeases means that the scenario needs a worker to keep leases of a few seconds, and slowRenewal that the server
-	// has taken long over one.
-	keepsLeases bool
-	slowRenewal atomic.Bool
-}
-
-// Errorf skips a scenario instead of failing it if the machine has been too slow for a worker to keep its leases.
-func (f *fixture) Errorf(format string, args ...any) {
-	f.Helper()
-	if f.keepsLeases && (f.slowRenewal.Load() || strings.Contains(f.output.String(), "the worker could not run for")) {
-		f.Skipf("the machine was too slow to judge this: "+format, args...)
-	}
-	f.T.Errorf(format, args...)
 }
 
 type transcript struct {
@@ -162,7 +152,6 @@ func (f *fixture) spread(n int, action string) {
 
 func (f *fixture) start(cfg workerConfig) {
 	cfg.URL, cfg.Gate = f.url, f.gate
-	f.keepsLeases = shortLease < cfg.LeaseMs && cfg.LeaseMs <= 3000
 	config, err := json.Marshal(cfg)
 	require.NoError(f, err)
 	ctx, cancel := context.WithCancel(f.Context())

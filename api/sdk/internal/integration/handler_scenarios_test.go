@@ -14,7 +14,7 @@ var handlerScenarios = []scenario{
 	{name: "a timeout cancels the handler and is a failure, and order holds if the handler ignores it", run: func(f *fixture) {
 		f.configure(`{"retryLimit":0}`)
 		f.push("a", "wait", "ignore", "ok")
-		f.start(workerConfig{TimeoutMs: 500, LeaseMs: 3000, Concurrency: 2})
+		f.start(workerConfig{TimeoutMs: 500, LeaseMs: keptLease, Concurrency: 2})
 		// The first call can be logged too, if it is slow to return.
 		f.awaitOutput(`(?s)run 2.*handler is still running`)
 		require.Equal(f, "1 2", f.handled())
@@ -76,7 +76,7 @@ var handlerScenarios = []scenario{
 			}
 			return fails
 		})
-		f.start(workerConfig{Loop: "stream", LeaseMs: 4000})
+		f.start(workerConfig{Loop: "stream", LeaseMs: keptLease})
 		f.await(1, "run 4")
 		f.await(len(f.lines("extend"))+1, "extend 1")
 		f.terminate()

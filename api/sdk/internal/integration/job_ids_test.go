@@ -30,8 +30,8 @@ for n in range(20):
 // Each client computes PostgreSQL's hash, so that the ids from the same 128 ms select the same partition.
 func TestJobsOfTheSameTimeShareAPartition(t *testing.T) {
 	dbtest.Slow(t)
-	t.Parallel()
 	requireTools(t, &node, &python)
+	t.Parallel()
 	f := &fixture{T: t, db: dbtest.Reused(t)}
 	url := serveOn(t, func(cfg *api.Config) { cfg.DatabaseURL, cfg.PoolSize = f.db.DSN, 4 })
 	client, count := must(regent.New(url)), regent.NewTask("count", regent.TaskOptions[int]{}, nil)

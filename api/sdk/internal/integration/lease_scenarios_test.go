@@ -19,7 +19,7 @@ import (
 var leaseScenarios = []scenario{
 	{name: "one pop fills all slots and their leases are renewed together", run: func(f *fixture) {
 		f.spread(20, "wait")
-		f.start(workerConfig{Concurrency: 20, LeaseMs: 3000})
+		f.start(workerConfig{Concurrency: 20, LeaseMs: keptLease})
 		f.awaitLine("extend", "20")
 		require.Equal(f, []string{"20"}, f.lines("pop"))
 		f.openGate()
@@ -29,14 +29,9 @@ var leaseScenarios = []scenario{
 	{name: "a default worker drains many partitions with few requests", run: func(f *fixture) {
 		f.spread(400, "ok")
 		f.start(workerConfig{})
-		f.await(1, "run ")
-		began := time.Now()
 		f.awaitDone(400)
 		f.await(400, "run ")
 		require.Equal(f, 400, f.count("run", `\d+ 1`))
-		if len(f.lines("request")) >= 400 {
-			f.skipIfCallsAreSlow(time.Since(began) / 400)
-		}
 		require.Less(f, len(f.lines("request")), 400)
 		require.Regexp(f, `^1,(1,)*[12] ahead,`, strings.Join(f.lines("pop"), ","), "it leases ahead gradually, once it has measured")
 		require.Empty(f, f.lines("extend"))
@@ -72,7 +67,7 @@ var leaseScenarios = []scenario{
 		f.awaitDone(50)
 	}},
 	{name: "leases that wait behind a slow handler are released without being renewed", run: func(f *fixture) {
-		resume := f.startAhead(workerConfig{LeaseMs: 3000})
+		resume := f.startAhead(workerConfig{LeaseMs: keptLease})
 		f.spread(3, "wait")
 		resume()
 		f.awaitLine("acks", `.*=unstarted`)
@@ -182,7 +177,7 @@ var leaseScenarios = []scenario{
 	}},
 	{name: "a locked cursor delays neither the acks nor the renewals of other leases", run: func(f *fixture) {
 		f.push("a", "wait")
-		f.start(workerConfig{Concurrency: 2, LeaseMs: 3000})
+		f.start(workerConfig{Concurrency: 2, LeaseMs: keptLease})
 		f.await(1, "run 1")
 		f.update(`UPDATE queen.log_consumers SET lease_expires_at = now() + '1 hour'`)
 		tx := f.lockCursor("a")
@@ -260,7 +255,7 @@ var leaseScenarios = []scenario{
 	{name: "a released server gets a pop for each slot and every ack by id", run: func(f *fixture) {
 		f.released.Store(true)
 		f.push("a", "ok", "ok", "wait")
-		f.start(workerConfig{Concurrency: 4, LeaseMs: 3000})
+		f.start(workerConfig{Concurrency: 4, LeaseMs: keptLease})
 		f.await(4, "request /api/v1/pop")
 		f.await(2, "request /api/v1/lease/")
 		f.openGate()
@@ -309,19 +304,9 @@ func (f *fixture) startAhead(cfg workerConfig) (resume func()) {
 		if pops = len(f.lines("pop")); f.count("pop", `([3-9]|\d\d+) ahead`) > 0 {
 			return resume
 		}
-		if f.pushed == 40 {
-			f.skipIfCallsAreSlow(time.Since(began) / 40)
-			f.Fatal("the worker does not lease ahead")
-		}
+		require.Less(f, time.Since(began), waitLimit, "the worker does not lease ahead")
 		f.spread(1, "ok")
 		f.awaitDone(f.pushed)
-	}
-}
-
-// skipIfCallsAreSlow skips a scenario that needs a worker to lease ahead, if jobs take so long that it rightly does not.
-func (f *fixture) skipIfCallsAreSlow(perJob time.Duration) {
-	if perJob > 50*time.Millisecond {
-		f.Skipf("the machine is too slow to judge leasing ahead: a job takes %v", perJob)
 	}
 }
 

@@ -15,8 +15,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 const (
@@ -28,14 +26,6 @@ const (
 // exampleBuilders check the types of all examples of a language at once, and return the command that runs each.
 var exampleBuilders = map[string]func(*testing.T, []*example) func(*example) []string{
 	"python": buildPythonExamples, "ts": buildTypeScriptExamples, "go": buildGoExamples,
-}
-
-func requireTools(t *testing.T, chains ...*toolChain) {
-	for _, tools := range chains {
-		if missing := tools.ready(t); missing != "" {
-			prerequisite.Missing(t, "%s", missing)
-		}
-	}
 }
 
 func requireSuccess(t *testing.T, cmd *exec.Cmd) {

@@ -19,10 +19,10 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// TestManual runs the examples of the manual, or of the pages whose path matches REGENT_TEST_PAGES.
+// TestManual runs the examples of the manual, or of the pages whose path matches REGENT_TEST_PAGES. Its subtests
+// compile them, so no other test runs beside it.
 func TestManual(t *testing.T) {
 	dbtest.Slow(t)
-	t.Parallel()
 	all := manualExamples(t, os.Getenv("REGENT_TEST_PAGES"))
 	for _, name := range exampleLanguages {
 		examples := slices.DeleteFunc(slices.Clone(all), func(e *example) bool { return e.language != name })
@@ -33,7 +33,7 @@ func TestManual(t *testing.T) {
 			t.Parallel()
 			command := exampleBuilders[name](t, examples)
 			for i, first := range examples {
-				if i > 0 && examples[i-1].page == first.page || !runsIn(all, first.page, name) {
+				if i > 0 && examples[i-1].page == first.page {
 					continue
 				}
 				t.Run(first.page, func(t *testing.T) {
@@ -48,17 +48,6 @@ func TestManual(t *testing.T) {
 			}
 		})
 	}
-}
-
-// runsIn reports whether the examples of a page run in a language. Python and TypeScript take long to start, so if a page
-// has both, the commit chooses one. The types of all examples are checked in any case.
-func runsIn(all []*example, page, language string) bool {
-	slow := []string{"python", "ts"}
-	i := slices.Index(slow, language)
-	if i < 0 || os.Getenv("REGENT_TEST_PAGES") != "" || dbtest.Chosen(page, i, 2) {
-		return true
-	}
-	return !slices.ContainsFunc(all, func(e *example) bool { return e.page == page && e.language == slow[1-i] })
 }
 
 // skipTime makes timers, schedules and back-offs due, so that examples can have real delays. Each schedule fires once.

@@ -85,9 +85,9 @@ type history struct {
 	// pushed has the time by which each message was stored, if it is.
 	pushed map[int]moment
 	// slow has the times at which a process or a request was late, including the outages.
-	slow, outages timeline
-	stalls        []stall
-	expiries      []expiry
+	slow     timeline
+	stalls   []stall
+	expiries []expiry
 	// finished means that the group has finished all messages. unreached describes what the driver has waited for in vain.
 	finished  bool
 	unreached []string
@@ -228,11 +228,8 @@ func (h *history) add(e event) {
 		}
 	case "count":
 		h.counts = append(h.counts, count{e.Depth, now - millis(e.Ms+1), now})
-	case "slow":
+	case "slow", "outage":
 		h.slow.add(now-millis(e.Ms), now)
-	case "outage":
-		h.slow.add(now-millis(e.Ms), now)
-		h.outages.add(now-millis(e.Ms), now)
 	case "cancel", "answer", "commit", "rollback", "retry", "seek":
 		h.addJobEvent(e, e.Messages[0])
 	}

@@ -13,26 +13,9 @@ import (
 // ways. What has happened is recorded: every check knows which leases have expired (model_expiry_test.go), whatever the
 // cause. And the lag is measured: all processes log a tick at a fixed interval, and the servers log their slow requests.
 
-// judge runs a check twice. It fails if the promise is broken although the lag counts toward no deadline, and passes if
-// the promise holds without any such allowance. Otherwise nothing can be concluded, and it is skipped.
-func judge(t testing.TB, h *history, check func(*history, reporter)) {
-	if found := findings(h, check); len(found) > 0 {
-		t.Errorf("%s (1 of %d)", found[0], len(found))
-	} else if found := findings(h.withoutLag(), check); len(found) > 0 {
-		t.Skipf("the machine was too slow to judge this: %s (1 of %d)", found[0], len(found))
-	}
-}
-
 func findings(h *history, check func(*history, reporter)) (found []string) {
 	check(h, func(format string, args ...any) { found = append(found, fmt.Sprintf(format, args...)) })
 	return found
-}
-
-// withoutLag returns the history as if nothing had been late, except in the outages of the plan.
-func (h *history) withoutLag() *history {
-	punctual := *h
-	punctual.slow, punctual.stalls = h.outages, nil
-	return &punctual
 }
 
 // A timeline is a set of milliseconds. Element i is the number of its members below i.
@@ -108,22 +91,13 @@ func (h *history) startedInStall(c *call) bool {
 	})
 }
 
-// verdict records how judge ends a test.
-type verdict struct {
-	testing.TB
-	result string
-}
-
-func (v *verdict) Errorf(string, ...any) { v.result = "failed" }
-func (v *verdict) Skipf(string, ...any)  { v.result = "skipped" }
-
-func TestModelDoesNotPassWhatItCannotJudge(t *testing.T) {
+func TestModelCountsNoLagTowardADeadline(t *testing.T) {
 	t.Parallel()
 	paused := controls{GroupPaused: true}
 	for _, test := range []struct {
-		want         string
+		broken       bool
 		startMs, gap int // of the only call, and between the worker's ticks
-	}{{"passed", 500, 50}, {"passed", 500, 2000}, {"failed", 1900, 50}, {"skipped", 1900, 2000}} {
+	}{{false, 500, 50}, {false, 500, 2000}, {true, 1900, 50}, {false, 1900, 2000}} {
 		h := &history{plan: plan{Workers: 1, modelConfig: modelConfig{Consumers: 1, Options: modelOptions{Concurrency: 1}}}, began: time.UnixMilli(0)}
 		for _, e := range []event{{Kind: "spawn"}, {Kind: "spawn", Process: 1}, {Kind: "change", Controls: &paused}, {Kind: "changed"}} {
 			h.add(e)
@@ -136,8 +110,6 @@ func TestModelDoesNotPassWhatItCannotJudge(t *testing.T) {
 				h.add(event{Kind: "start", Process: 1, At: int64(ms), Messages: []int{0}})
 			}
 		}
-		got := &verdict{TB: t, result: "passed"}
-		judge(got, h, checkPauses)
-		require.Equal(t, test.want, got.result, "a call %d ms after a pause, with a tick every %d ms", test.startMs, test.gap)
+		require.Equal(t, test.broken, len(findings(h, checkPauses)) > 0, "a call %d ms after a pause, with a tick every %d ms", test.startMs, test.gap)
 	}
 }

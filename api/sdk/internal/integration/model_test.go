@@ -11,10 +11,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"golang.org/x/sync/errgroup"
 
 	"regent.local/regent/db/dbtest"
-	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 var modelLanguages = []language{
@@ -26,32 +24,27 @@ var modelLanguages = []language{
 
 // TestModelOfWorkers draws a plan from each seed (model_plan_test.go) and runs it with worker processes in each
 // language (model_worker_test.go). It then checks the log of their handler calls (model_history_test.go) against what
-// the manual promises (model_checks_test.go). Each check is a subtest, which is skipped if the machine was too slow to
-// judge it (model_lag_test.go).
+// the manual promises (model_checks_test.go). Each check is a subtest. Its deadlines do not count the time in which a
+// process or the database stood still (model_lag_test.go).
 func TestModelOfWorkers(t *testing.T) {
 	dbtest.Slow(t)
+	prepareLanguages()
 	t.Parallel()
-	var runs errgroup.Group
-	runs.SetLimit(5) // more than t.Parallel would allow, because a run mostly waits
-	for _, seed := range modelSeeds(t) {
+	everyLanguage := dbtest.IsLong() || os.Getenv("REGENT_MODEL_SEED") != ""
+	for n, seed := range modelSeeds(t) {
 		for i, l := range modelLanguages {
-			// To save time, a seed runs in one language.
-			skipped := int(seed)%len(modelLanguages) != i
-			if skipped && !dbtest.IsLong() && os.Getenv("REGENT_MODEL_SEED") == "" {
-				continue
+			if everyLanguage || n%len(modelLanguages) == i {
+				t.Run(fmt.Sprintf("%d/%s", seed, l.name), func(t *testing.T) {
+					t.Parallel()
+					runModel(t, l, seed)
+				})
 			}
-			runs.Go(func() error {
-				t.Run(fmt.Sprintf("%d/%s", seed, l.name), func(t *testing.T) { runModel(t, l, seed) })
-				return nil
-			})
 		}
 	}
-	require.NoError(t, runs.Wait())
 }
 
-// modelSeeds returns REGENT_MODEL_SEED, or one seed for every two themes and one without a theme. Each theme has two
-// seeds, of which the second has an unordered queue, and the commit chooses one of the four. A long run has all, and many
-// random ones. A seed fixes the plan, but not how the processes interleave.
+// modelSeeds returns REGENT_MODEL_SEED, or a seed with an ordered queue and one with an unordered queue for each language.
+// A long run has both seeds of every theme, and many random ones. A seed fixes the plan, but not how the processes interleave.
 func modelSeeds(t *testing.T) (seeds []uint64) {
 	if text := os.Getenv("REGENT_MODEL_SEED"); text != "" {
 		for word := range strings.SplitSeq(text, ",") {
@@ -61,24 +54,21 @@ func modelSeeds(t *testing.T) (seeds []uint64) {
 		}
 		return seeds
 	}
-	for i := range 2*len(themes) + 1 {
-		theme, round := i%len(themes), i/len(themes)
-		if round == 2 || dbtest.Chosen(fmt.Sprint("themes ", theme/2), 2*round+theme%2, 4) {
-			seeds = append(seeds, uint64(i+1))
-		}
+	if !dbtest.IsLong() {
+		unordered := uint64(len(themes))
+		return []uint64{1, 3, 6, 14, unordered + 18, unordered + 15, unordered + 11, unordered + 7}
 	}
-	for dbtest.IsLong() && len(seeds) < 80 {
+	for i := range 2*len(themes) + 1 {
+		seeds = append(seeds, uint64(i+1))
+	}
+	for len(seeds) < 80 {
 		seeds = append(seeds, uint64(rand.Uint32()))
 	}
 	return seeds
 }
 
 func runModel(t *testing.T, l language, seed uint64) {
-	if l.tools != nil {
-		if missing := l.tools.ready(t); missing != "" {
-			prerequisite.Missing(t, "%s", missing)
-		}
-	}
+	requireTools(t, l.tools)
 	p := drawPlan(seed)
 	t.Logf("REGENT_MODEL_SEED=%d: %s", seed, must(json.Marshal(p)))
 	d := newDriver(t, l, p)
@@ -86,9 +76,8 @@ func runModel(t *testing.T, l language, seed uint64) {
 	require.NotContains(t, d.output.String(), impossibleTransition)
 	for _, c := range modelChecks {
 		t.Run(c.name, func(t *testing.T) {
-			judge(t, d.history, c.check)
-			if !d.finished && !t.Failed() {
-				t.Skip("the run did not finish")
+			if found := findings(d.history, c.check); len(found) > 0 {
+				t.Errorf("%s (1 of %d)", found[0], len(found))
 			}
 		})
 	}

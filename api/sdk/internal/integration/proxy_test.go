@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"strings"
-	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
 )
@@ -44,11 +43,6 @@ func (f *fixture) proxy(server http.Handler, w http.ResponseWriter, r *http.Requ
 	if intercept := f.intercept.Load(); intercept != nil && (*intercept)(w, parsed) {
 		return
 	}
-	defer func(began time.Time) {
-		if strings.HasSuffix(r.URL.Path, "/extend") && time.Since(began) > 750*time.Millisecond {
-			f.slowRenewal.Store(true)
-		}
-	}(time.Now())
 	switch {
 	case status == dropConnection:
 		panic(http.ErrAbortHandler)

@@ -2,6 +2,9 @@ package integration
 
 import (
 	"log/slog"
+	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -10,25 +13,32 @@ import (
 	"regent.local/regent/api"
 	"regent.local/regent/db"
 	"regent.local/regent/db/dbtest"
-	"regent.local/regent/db/dbtest/prerequisite"
 	"regent.local/regent/workers"
 )
 
-// TestPythonClient runs the client's own tests. The quick ones are those of tasks and jobs.
+var pythonTaskTests = []string{"test_tasks", "test_task_failures", "test_task_arguments", "test_task_options", "test_capture", "test_jobs"}
+
+func TestPythonTasks(t *testing.T) { runPythonTests(t, pythonTaskTests) }
+
+// TestPythonClient runs the rest of the client's own tests.
 func TestPythonClient(t *testing.T) {
-	t.Parallel()
-	if missing := python.ready(t); missing != "" {
-		prerequisite.Missing(t, "%s", missing)
+	dbtest.Slow(t)
+	var modules []string
+	for _, path := range must(filepath.Glob(filepath.Join(python.dir, "test", "test_*.py"))) {
+		if name := strings.TrimSuffix(filepath.Base(path), ".py"); !slices.Contains(pythonTaskTests, name) {
+			modules = append(modules, name)
+		}
 	}
-	program, err := regentCommand()
-	require.NoError(t, err)
+	require.NotEmpty(t, modules)
+	runPythonTests(t, modules, "REGENT_BIN="+must(regentCommand()))
+}
+
+func runPythonTests(t *testing.T, modules []string, variables ...string) {
+	requireTools(t, &python)
+	t.Parallel()
 	f := &fixture{db: dbtest.New(t)}
 	t.Cleanup(workers.Start(t.Context(), workers.Timers(db.New(f.db.Pool), workers.TimerConfig{Every: 100 * time.Millisecond}, nil, slog.Default())))
 	url := serveOn(t, func(cfg *api.Config) { cfg.DatabaseURL, cfg.PoolSize = f.db.DSN, 8 })
-	tests := []string{"discover", "test"}
-	if testing.Short() {
-		tests = []string{"test_tasks", "test_task_failures", "test_task_arguments", "test_task_options", "test_capture", "test_jobs"}
-	}
-	python.run(t, url, "env", append([]string{"DATABASE_URL=" + f.databaseURL(), "REGENT_BIN=" + program, "PYTHONPATH=.:test",
-		pythonProgram, "-m", "unittest"}, tests...)...)
+	command := []string{"DATABASE_URL=" + f.databaseURL(), "PYTHONPATH=.:test", pythonProgram, "-m", "unittest"}
+	python.run(t, url, "env", slices.Concat(variables, command, modules)...)
 }

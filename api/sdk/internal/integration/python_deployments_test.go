@@ -20,7 +20,8 @@ import (
 
 // TestDjangoInProduction gives deployments.py a server with PostgreSQL's default limit of 100 connections.
 func TestDjangoInProduction(t *testing.T) {
-	dbtest.Slow(t)
+	dbtest.Long(t)
+	django := installDjango(t, "6")
 	t.Parallel()
 	for name, pooled := range map[string]bool{"direct": false, "pgbouncer": true} {
 		t.Run(name, func(t *testing.T) {
@@ -50,7 +51,7 @@ func TestDjangoInProduction(t *testing.T) {
 				require.NoError(t, err)
 				variables = append(variables, fmt.Sprintf("POOLER=%s", address))
 			}
-			runDjango(t, &dbtest.Database{Pool: pool}, "6", variables, "deployments")
+			django.run(t, &dbtest.Database{Pool: pool}, variables, "deployments")
 		})
 	}
 }

@@ -16,43 +16,46 @@ import (
 	"regent.local/regent/db/dbtest/prerequisite"
 )
 
-// TestDjango runs real projects on Django 6 with psycopg 3, and on Django 5.2 with django-tasks and psycopg2. The
-// quick test runs only the project's own tests, and only on the version that needs no newer Python than the client.
-func TestDjango(t *testing.T) {
+// TestDjangoTasks runs a project's own tests, on the version of Django that needs no newer Python than the client.
+func TestDjangoTasks(t *testing.T) {
+	django := installDjango(t, "5")
 	t.Parallel()
-	t.Run("5", func(t *testing.T) {
-		t.Parallel()
-		var tests []string
-		if testing.Short() {
-			tests = []string{"test_app.AppTest.test_the_test_runner"}
-		}
-		runDjango(t, dbtest.New(t), "5", nil, tests...)
-	})
-	t.Run("6", func(t *testing.T) {
-		dbtest.Slow(t)
-		t.Parallel()
-		database := dbtest.New(t)
-		pooler, err := pgconn.ParseConfig(dbtest.StartPooler(t, database.Pool.Config().ConnConfig).DSN(database.Name))
-		require.NoError(t, err)
-		address, err := json.Marshal(map[string]any{"HOST": pooler.Host, "PORT": pooler.Port})
-		require.NoError(t, err)
-		runDjango(t, database, "6", []string{"POOLER=" + string(address)})
-	})
+	django.run(t, dbtest.New(t), nil, "test_app.AppTest.test_the_test_runner")
+}
+
+// TestDjango5 runs real projects on Django 5.2 with django-tasks and psycopg2.
+func TestDjango5(t *testing.T) {
+	dbtest.Long(t)
+	django := installDjango(t, "5")
+	t.Parallel()
+	django.run(t, dbtest.New(t), nil)
+}
+
+// TestDjango6 runs real projects on Django 6 with psycopg 3.
+func TestDjango6(t *testing.T) {
+	dbtest.Slow(t)
+	django := installDjango(t, "6")
+	t.Parallel()
+	database := dbtest.New(t)
+	pooler, err := pgconn.ParseConfig(dbtest.StartPooler(t, database.Pool.Config().ConnConfig).DSN(database.Name))
+	require.NoError(t, err)
+	address, err := json.Marshal(map[string]any{"HOST": pooler.Host, "PORT": pooler.Port})
+	require.NoError(t, err)
+	django.run(t, database, []string{"POOLER=" + string(address)})
 }
 
 // TestWagtail runs the tasks of Wagtail's newest long-term release.
 func TestWagtail(t *testing.T) {
 	dbtest.Long(t)
+	django := installDjango(t, "wagtail")
 	t.Parallel()
-	runDjango(t, dbtest.New(t), "wagtail", nil, "wagtail_site")
+	django.run(t, dbtest.New(t), nil, "wagtail_site")
 }
 
-// runDjango runs the named tests, or else all, in an environment of .tools/install/django.
-func runDjango(t *testing.T, database *dbtest.Database, environment string, variables []string, tests ...string) {
-	program, err := regentCommand()
-	require.NoError(t, err)
-	client, err := filepath.Abs(python.dir)
-	require.NoError(t, err)
+// A djangoEnvironment has the paths of Python, in an environment of .tools/install/django, and of the regent command.
+type djangoEnvironment struct{ interpreter, program string }
+
+func installDjango(t *testing.T, environment string) djangoEnvironment {
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
 	defer cancel()
 	var problems strings.Builder
@@ -62,12 +65,18 @@ func runDjango(t *testing.T, database *dbtest.Database, environment string, vari
 	if err != nil {
 		prerequisite.Missing(t, "install Django %s: %v\n%s", environment, err, &problems)
 	}
-	f := &fixture{db: database}
-	cmd := exec.CommandContext(ctx, strings.TrimSpace(string(interpreter)), append([]string{"-m", "unittest"}, tests...)...)
+	return djangoEnvironment{strings.TrimSpace(string(interpreter)), must(regentCommand())}
+}
+
+// run runs the named tests, or else all.
+func (d djangoEnvironment) run(t *testing.T, database *dbtest.Database, variables []string, tests ...string) {
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
+	defer cancel()
+	f, client := &fixture{db: database}, must(filepath.Abs(python.dir))
+	cmd := exec.CommandContext(ctx, d.interpreter, append([]string{"-m", "unittest"}, tests...)...)
 	cmd.Dir = filepath.Join(client, "test", "django_app")
-	// Without bytecode, each command would compile Django again.
-	cmd.Env = clientEnv(append(variables, "DATABASE_URL="+f.databaseURL(), "REGENT_BIN="+program,
-		"PYTHONPATH="+client+":"+filepath.Join(client, "test"), "PYTHONDONTWRITEBYTECODE=")...)
+	cmd.Env = clientEnv(append(variables, "DATABASE_URL="+f.databaseURL(), "REGENT_BIN="+d.program,
+		"PYTHONPATH="+client+":"+filepath.Join(client, "test"))...)
 	out, err := cmd.CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	t.Logf("%s", out)

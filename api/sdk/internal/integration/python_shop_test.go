@@ -32,10 +32,7 @@ type shop struct {
 // TestPythonShopExample follows the README of the example application from top to bottom.
 func TestPythonShopExample(t *testing.T) {
 	dbtest.Slow(t)
-	t.Parallel()
-	if missing := python.ready(t); missing != "" {
-		prerequisite.Missing(t, "%s", missing)
-	}
+	requireTools(t, &python)
 	if _, err := exec.LookPath("curl"); err != nil {
 		prerequisite.Missing(t, "%s", err)
 	}
@@ -46,6 +43,7 @@ func TestPythonShopExample(t *testing.T) {
 	install, server, web, worker, order, points := blocks[0], blocks[1], blocks[2], blocks[3], blocks[4], blocks[5]
 
 	require.Regexp(t, `= \d+ passed in `, s.run(install))
+	t.Parallel()
 	s.start(server, "http://127.0.0.1:6632/readyz")
 	s.start(web, "http://127.0.0.1:8000/customers/customer-4")
 	s.start(worker, "http://127.0.0.1:6632/api/v1/schedules/sales-reports/daily")

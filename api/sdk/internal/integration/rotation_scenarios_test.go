@@ -3,9 +3,9 @@ package integration
 import (
 	"fmt"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -43,30 +43,25 @@ var rotationScenarios = []scenario{
 		require.Equal(f, []string{"100"}, slices.Compact(f.lines("size")))
 	}},
 	{name: "turns: after a call of more than a second, another partition comes next", run: func(f *fixture) {
-		f.onRequest(func(_ http.ResponseWriter, r *request) bool {
-			if r.isPop() {
-				time.Sleep(5 * time.Millisecond) // an ack that was sent at the same time would come first
-				f.output.addLine("served pop")
-			} else if r.Acknowledgments != nil {
-				f.output.addLine("served ack")
-			}
-			return false
+		// The worker delays its ack by 20 ms, so that its pop arrives first. A busy machine can undo that head start, so
+		// the delay and its effect are checked separately.
+		var acked atomic.Pointer[time.Time]
+		resume := f.hold(func(r *request) bool {
+			return r.Acknowledgments != nil && acked.CompareAndSwap(nil, new(time.Now()))
 		})
+		f.push("a", "wait", "ok")
 		f.start(workerConfig{})
-		// The order depends on a head start of the pop over the ack, which a busy machine can undo.
-		for trials, passed := 0, false; !passed; trials++ {
-			require.Less(f, trials, 8)
-			require.NoError(f, os.RemoveAll(f.gate))
-			f.push("a", "wait", "ok")
-			f.awaitLine("run", fmt.Sprint(f.pushed-1, " 1"))
-			f.push("b", "ok")
-			time.Sleep(2 * beyondHold)
-			before := len(f.lines("served"))
-			f.openGate()
-			f.awaitDone(f.pushed)
-			f.await(f.pushed, "run ")
-			passed = f.lines("served")[before] == "pop" && strings.HasSuffix(f.handled(), fmt.Sprint(f.pushed, f.pushed-1))
-		}
+		f.await(1, "run 1")
+		f.push("b", "ok")
+		time.Sleep(2 * beyondHold)
+		opened := time.Now()
+		f.openGate()
+		f.await(1, "run 3")
+		resume()
+		f.awaitDone(3)
+		f.await(3, "run ")
+		require.Equal(f, "1 3 2", f.handled())
+		require.Greater(f, acked.Load().Sub(opened), 15*time.Millisecond)
 	}},
 	{name: "turns: with an older server, a lease runs to its end and the next is smaller", run: func(f *fixture) {
 		f.ungoverned.Store(true)

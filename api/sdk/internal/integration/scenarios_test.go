@@ -14,7 +14,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db/dbtest"
-	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 // language is a client and the command that starts its worker.
@@ -34,16 +33,24 @@ var languages = []language{
 
 const hourMs = 3_600_000
 
-// A scenario is something that every client must do. The long ones use real time and default options, and only the
-// quick ones run under -short.
+// A tier says which test runs a scenario.
+type tier int
+
+const (
+	slow  tier = iota
+	quick      // needs no short lease, because other packages are compiled and tested beside it
+	long       // uses real time and default options
+)
+
+// A scenario is something that every client must do.
 type scenario struct {
-	name        string
-	quick, long bool
-	run         func(*fixture)
+	name string
+	tier tier
+	run  func(*fixture)
 }
 
 var scenarios = []scenario{
-	{name: "the back-off grows with each attempt", run: func(f *fixture) {
+	{name: "the back-off grows with each attempt", tier: quick, run: func(f *fixture) {
 		f.push("a", "ok", "fail", "ok")
 		f.start(workerConfig{BackoffMs: 8})
 		f.awaitDone(3)
@@ -121,7 +128,7 @@ var scenarios = []scenario{
 		f.await(1, "run 4")
 		require.Regexp(f, `^3 .*$`, strings.Join(f.deadLetters(), "\n"))
 	}},
-	{name: "partitions run concurrently and finished work is acknowledged", quick: true, run: func(f *fixture) {
+	{name: "partitions run concurrently and finished work is acknowledged", tier: quick, run: func(f *fixture) {
 		f.push("a", "ok", "wait", "ok")
 		f.push("b", "ok", "wait", "ok")
 		f.start(workerConfig{Concurrency: 3})
@@ -160,7 +167,7 @@ var scenarios = []scenario{
 		f.requireExit(1)
 		require.Len(f, f.lines("request"), 3)
 	}},
-	{name: "a stop lets the handler finish and releases the rest", run: func(f *fixture) {
+	{name: "a stop lets the handler finish and releases the rest", tier: quick, run: func(f *fixture) {
 		f.push("a", "wait", "ok", "ok")
 		f.start(workerConfig{Batch: 100, GraceMs: hourMs})
 		f.await(1, "run 1")
@@ -181,7 +188,7 @@ var scenarios = []scenario{
 	}},
 	{name: "a lost lease is logged and ends the batch", run: func(f *fixture) {
 		f.push("a", "wait", "ok")
-		f.start(workerConfig{Batch: 100, LeaseMs: 2000})
+		f.start(workerConfig{Batch: 100, LeaseMs: keptLease})
 		f.await(1, "run 1")
 		f.expireLeases()
 		f.await(1, "regent: lease lost")
@@ -216,7 +223,7 @@ var scenarios = []scenario{
 		// A request can start before the connection of the previous one is back in the pool.
 		require.LessOrEqual(f, connections, callers*rounds/2)
 	}},
-	{name: "five seconds of failures dead-letter nothing", long: true, run: func(f *fixture) {
+	{name: "five seconds of failures dead-letter nothing", tier: long, run: func(f *fixture) {
 		for i := range 200 {
 			f.push(fmt.Sprint(i%10), "fail")
 		}
@@ -227,7 +234,7 @@ var scenarios = []scenario{
 		f.awaitDone(200)
 		require.Empty(f, f.deadLetters())
 	}},
-	{name: "reconnection outlasts the tries of a push", long: true, run: func(f *fixture) {
+	{name: "reconnection outlasts the tries of a push", tier: long, run: func(f *fixture) {
 		f.push("a", "ok")
 		f.outage.Store(dropConnection)
 		f.start(workerConfig{})
@@ -249,41 +256,31 @@ func (f *fixture) requireDelays(want ...int) {
 	}
 }
 
-// languages returns those in which a scenario runs. Unless it is quick, these are Go and one more, which the commit
-// chooses. Python's two kinds of worker share most of their code, so together they are chosen as often as TypeScript.
-func (s scenario) languages() []language {
-	return filter(languages, func(l language) bool {
-		switch {
-		case s.quick || l.name == "Go":
-			return true
-		case l.name == "TypeScript":
-			return dbtest.Chosen(s.name, 0, 4) || dbtest.Chosen(s.name, 1, 4)
-		case l.name == "Python":
-			return dbtest.Chosen(s.name, 2, 4)
-		}
-		return dbtest.Chosen(s.name, 3, 4)
-	})
-}
+func TestScenariosQuick(t *testing.T) { runScenarios(t, quick) }
 
 func TestScenarios(t *testing.T) {
+	dbtest.Slow(t)
+	runScenarios(t, slow)
+}
+
+func TestScenariosLong(t *testing.T) {
+	dbtest.Long(t)
+	runScenarios(t, long)
+}
+
+func runScenarios(t *testing.T, of tier) {
+	prepareLanguages()
 	t.Parallel()
 	for _, scenario := range slices.Concat(scenarios, leaseScenarios, deliveryScenarios, inputScenarios, handlerScenarios, transactionScenarios,
 		controlScenarios, blameScenarios, supervisorScenarios, bytesScenarios, unorderedScenarios, rotationScenarios, conflationScenarios,
 		cancelScenarios, expiryScenarios, sharedPushScenarios) {
-		if testing.Short() && !scenario.quick {
+		if scenario.tier != of {
 			continue
 		}
-		for _, l := range scenario.languages() {
+		for _, l := range languages {
 			t.Run(scenario.name+"/"+l.name, func(t *testing.T) {
 				t.Parallel()
-				if scenario.long {
-					dbtest.Long(t)
-				}
-				if l.tools != nil {
-					if missing := l.tools.ready(t); missing != "" {
-						prerequisite.Missing(t, "%s", missing)
-					}
-				}
+				requireTools(t, l.tools)
 				scenario.run(newFixture(t, l))
 			})
 		}

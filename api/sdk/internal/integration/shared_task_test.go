@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/sdk/go"
-	"regent.local/regent/db/dbtest"
 )
 
 // Each client writes the same payload in its own way: with another order of members, other escapes and another number.
@@ -34,9 +33,8 @@ print(job.duplicate, job.reference, drain(regent, welcome))`
 )
 
 func TestTheClientsShareATask(t *testing.T) {
-	dbtest.Slow(t)
-	t.Parallel()
 	requireTools(t, &node, &python)
+	t.Parallel()
 	type arguments struct {
 		User     int     `json:"user"`
 		Language string  `json:"language"`
@@ -46,9 +44,9 @@ func TestTheClientsShareATask(t *testing.T) {
 	welcome := regent.NewTaskWithOutput[arguments, string]("welcome", regent.TaskOptions[arguments]{Unique: true}, nil)
 	job := must(welcome.Enqueue(t.Context(), must(regent.New(url)), arguments{7, "<é🙂>", 1}))
 
-	printed, _ := node.run(t, url, "node", "--input-type=module", "--eval", welcomeInTypeScript)
+	printed := node.run(t, url, "node", "--input-type=module", "--eval", welcomeInTypeScript)
 	require.Equal(t, fmt.Sprintln("true", job.Reference()), printed)
-	printed, _ = python.run(t, url, pythonProgram, "-c", welcomeInPython)
+	printed = python.run(t, url, pythonProgram, "-c", welcomeInPython)
 	require.Equal(t, fmt.Sprintln("True", job.Reference(), 1), printed)
 	require.Equal(t, "7 <é🙂> 1.0", must(job.Wait(t.Context())))
 	require.Equal(t, "50", must(job.Status(t.Context())).Progress)

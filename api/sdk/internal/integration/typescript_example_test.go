@@ -14,7 +14,7 @@ import (
 // TestApplicationFromBullMQ checks the types of the example, and runs its unit test and then its worker.
 func TestApplicationFromBullMQ(t *testing.T) {
 	dbtest.Slow(t)
-	p := newNodeProject(t).withProgram()
+	must(regentCommand())
 	requireTools(t, &node, &nodePackages)
 	dir := must(os.MkdirTemp(nodePackages.dir, "manual-")) // below the packages that it imports
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
@@ -22,6 +22,7 @@ func TestApplicationFromBullMQ(t *testing.T) {
 	requireSuccess(t, exec.CommandContext(t.Context(), filepath.Join(node.dir, "node_modules/.bin/tsc"), "-p", dir))
 	programs := filepath.Join("..", filepath.Base(dir), "build", "regent")
 
+	p := newNodeProject(t).withProgram()
 	unitTest := p.command(t.Context(), filepath.Join(programs, "tasks.test"))
 	unitTest.Env = append(unitTest.Env, "DATABASE_URL=")
 	requireSuccess(t, unitTest)

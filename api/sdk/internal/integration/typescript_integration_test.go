@@ -106,9 +106,17 @@ func (p nodeProject) run(program string) string {
 	return string(out)
 }
 
+// TestTypeScriptTasks runs the tests in ts/integration that do not need nodePackages.
+func TestTypeScriptTasks(t *testing.T) {
+	requireTools(t, &node)
+	p := newNodeProject(t)
+	for _, name := range []string{"tasks", "enqueue", "failures", "capture"} {
+		p.run("../../build/integration/" + name + ".test")
+	}
+}
+
 func TestTypeScriptIntegration(t *testing.T) {
 	dbtest.Slow(t)
-	t.Parallel()
 	examples := codeBlocks(t, "ts/README.md", "ts")
 	stale, err := filepath.Glob(filepath.Join(nodeLibraries.dir, "example-*.ts"))
 	require.NoError(t, err)
@@ -130,6 +138,12 @@ func TestTypeScriptIntegration(t *testing.T) {
 		require.NotEmpty(t, programs)
 		return programs
 	}
+	// A program in this directory imports version 1 of Drizzle.
+	out, err := exec.CommandContext(t.Context(), "sh", "-ec", `cd "$1"; "$0" .; mkdir -p build; cp "../build/$2.js" build/example.js`,
+		tool("install/node"), filepath.Join(nodeLibraries.dir, "drizzle1"), examplesWith(t, "drizzle-orm")[0]).CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	must(regentCommand())
+	t.Parallel()
 
 	t.Run("Within", func(t *testing.T) { newNodeProject(t).run("within.test") })
 
@@ -146,23 +160,13 @@ func TestTypeScriptIntegration(t *testing.T) {
 	t.Run("Drizzle1", func(t *testing.T) {
 		p := newNodeProject(t)
 		p.query(`CREATE TABLE orders (id bigint PRIMARY KEY, customer text)`)
-		// A program in this directory imports that version.
-		out, err := exec.CommandContext(t.Context(), "sh", "-ec", `cd "$1"; "$0" .; mkdir -p build; cp "../build/$2.js" build/example.js`,
-			tool("install/node"), filepath.Join(nodeLibraries.dir, "drizzle1"), examplesWith(t, "drizzle-orm")[0]).CombinedOutput()
-		require.NoError(t, err, "%s", out)
 		p.run("../drizzle1/build/example")
 		require.Equal(t, []string{`{"id":17}`}, p.query(`SELECT payload::text FROM queen.pop_v1('orders')`))
 	})
 
-	t.Run("Tasks", func(t *testing.T) { newNodeProject(t).run("tasks.test") })
+	t.Run("TasksInTransactions", func(t *testing.T) { newNodeProject(t).run("task-transactions.test") })
 
-	t.Run("Enqueue", func(t *testing.T) {
-		p := newNodeProject(t)
-		p.run("enqueue.test")
-		p.run("capture.test")
-	})
-
-	t.Run("Failures", func(t *testing.T) { newNodeProject(t).run("failures.test") })
+	t.Run("Sentry", func(t *testing.T) { newNodeProject(t).run("sentry.test") })
 
 	t.Run("Embedding", func(t *testing.T) {
 		p := newNodeProject(t).withProgram()

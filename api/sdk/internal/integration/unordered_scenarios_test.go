@@ -28,7 +28,7 @@ var unorderedScenarios = []scenario{
 	{name: "unordered: a slow, failed or postponed job delays no other", run: func(f *fixture) {
 		f.configure(`{"ordered":false}`)
 		f.push("a", "wait", "fail", "retry after", "postpone", "dead", "ok", "ok")
-		f.start(workerConfig{Concurrency: 2, BackoffMs: hourMs, LeaseMs: 3000})
+		f.start(workerConfig{Concurrency: 2, BackoffMs: hourMs, LeaseMs: keptLease})
 		f.awaitDone(3)
 		f.await(3, "run 4 1")
 		f.await(1, "handler is still running")
@@ -42,7 +42,7 @@ var unorderedScenarios = []scenario{
 	{name: "unordered: one partition fills all slots, and a stop releases each job", run: func(f *fixture) {
 		f.configure(`{"ordered":false}`)
 		f.push("a", "wait", "wait", "wait", "ok")
-		f.start(workerConfig{Concurrency: 3, LeaseMs: 3000, GraceMs: 20})
+		f.start(workerConfig{Concurrency: 3, LeaseMs: keptLease, GraceMs: 20})
 		f.await(3, "handler is still running") // for longer than the lease time
 		require.ElementsMatch(f, []string{"1 1", "2 1", "3 1"}, f.lines("run"))
 		f.terminate()

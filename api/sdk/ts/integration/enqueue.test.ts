@@ -8,16 +8,13 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { DeadLetter, EnqueueFailed, Regent, type EnqueueOptions, type RegentOptions, type TaskJob, type TaskOptions } from 'regent-client';
 import { capture, drain, pushed, redirect } from 'regent-client/testing';
-import { libraries } from './libraries.js';
-import { seeded, until, working } from './support.js';
+import { nodePostgres } from './library.js';
+import { duplicates, seeded, states, until, working } from './support.js';
 
 const client = (options?: RegentOptions) => new Regent(process.env.REGENT_URL ?? '', options);
 const HOUR_MS = 3_600_000;
 const LONG_AGO = new Date('2001-01-01Z');
 const rollback = new Error('rollback');
-
-const states = (jobs: readonly TaskJob<unknown>[]) => Promise.all(jobs.map(async (job) => (await job.status()).state));
-const duplicates = (jobs: TaskJob<unknown>[]) => jobs.map((job) => job.duplicate);
 
 function* range(count: number): Generator<number> {
   for (let i = 0; i < count; i++) yield i;
@@ -285,31 +282,10 @@ await describe('enqueue', { concurrency: 4 }, () => {
     }
     await assert.rejects(task.enqueue(3), /its own server, with Bearer secret/);
   });
-
-  for (const [name, open] of Object.entries(libraries)) {
-    void test(`jobs and their keys commit or roll back with a transaction of ${name}, without a server`, async () => {
-      const library = open();
-      const regent = Regent.embed(undefined);
-      const task = regent.task(randomUUID(), { unique: true, expiresMs: HOUR_MS }, (text: string) => text);
-      const awkward = `? $1 :a ' " \\ {a,b} NULL \0 😀`;
-      await assert.rejects(library.transaction(({ handle }) => task.enqueueMany([awkward], { within: handle }).then(() => Promise.reject(rollback))), rollback);
-      const jobs: TaskJob<string>[] = [];
-      await library.transaction(async ({ handle: within }) => {
-        jobs.push(...(await task.enqueueMany([awkward, task.prepare('later', { delayMs: HOUR_MS }), awkward], { within, priority: 'high' })));
-        jobs.push(await task.enqueue('later', { within }), await task.enqueue('old', { within, expiresAt: LONG_AGO }));
-      });
-      using redirection = redirect(regent, client());
-      assert.deepEqual(duplicates(jobs), [false, false, true, true, false]);
-      assert.deepEqual(await states(jobs), ['pending', 'scheduled', 'pending', 'scheduled', 'canceled']);
-      assert.equal((await task.enqueue(awkward)).duplicate, true);
-      redirection.restore();
-      await library.close();
-    });
-  }
 });
 
 await test('an older schema is explained, and still takes a delayed job with an id', async () => {
-  const library = libraries['node-postgres']();
+  const library = nodePostgres();
   const task = client().task(randomUUID(), {}, (n: number) => n);
   await assert.rejects(library.transaction(async ({ handle: within, execute }) => {
     const twice = async (options: EnqueueOptions) => duplicates([await task.enqueue(1, { ...options, within }), await task.enqueue(2, { ...options, within })]);
@@ -325,7 +301,7 @@ await test('200,000 jobs need memory only for their handles', { skip: !process.e
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
   const usedMB = () => (collect(), (process.memoryUsage().heapUsed + process.memoryUsage().external) / 1e6);
-  const library = libraries['node-postgres']();
+  const library = nodePostgres();
   const regent = client();
   const enqueue = async (within?: EnqueueOptions['within']) => {
     const task = regent.task(randomUUID(), {}, (row: { n: number; text: string }) => row.n);

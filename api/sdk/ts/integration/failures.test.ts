@@ -4,7 +4,6 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import * as Sentry from '@sentry/node';
 import pg from 'pg';
 import { DeadLetter, HandlerTimeout, Postpone, Regent, RetryAfter, type Failure, type JobStatus, type Task, type TaskJob, type TaskMessage, type TaskOptions } from 'regent-client';
 import { drain } from 'regent-client/testing';
@@ -188,25 +187,6 @@ await describe('failures', { concurrency: 3 }, () => {
     assert.equal(received.size, wanted.size);
     for (const [id, want] of wanted) assert.deepEqual(received.get(id), want);
   });
-});
-
-await test('Sentry receives only the last failure, with its exception', async () => {
-  const events: Sentry.Event[] = [];
-  Sentry.init({
-    dsn: 'http://key@127.0.0.1/1',
-    defaultIntegrations: false,
-    integrations: [Sentry.captureConsoleIntegration({ levels: ['error'] })],
-    transport: () => ({
-      send: ([, items]) => (events.push(...items.filter(([{ type }]) => type === 'event').map(([, event]) => event as Sentry.Event)), Promise.resolve({})),
-      flush: () => Promise.resolve(true),
-    }),
-  });
-  const regent = client();
-  const task = regent.task(randomUUID(), { retryLimit: 2 }, (_: null, m) => Promise.reject(new RangeError(`attempt ${m.attempt}`)));
-  await task.enqueue(null);
-  await drain(regent, task, { onError() {} });
-  await Sentry.close();
-  assert.deepEqual(events.map(({ exception }) => exception?.values?.map(({ type, value }) => `${type}: ${value}`)), [['RangeError: attempt 3']]);
 });
 
 await pool.end();

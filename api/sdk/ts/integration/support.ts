@@ -1,5 +1,6 @@
 // What the tests of tasks share.
 import { setTimeout as sleep } from 'node:timers/promises';
+import type pg from 'pg';
 import type { JobStatus, Regent, TaskJob } from 'regent-client';
 
 /** Runs the client's tasks during body, and returns what the worker has logged. */
@@ -20,6 +21,15 @@ export async function until<R>(job: TaskJob<R>, wanted: JobStatus<R>['state'] | 
     const status = await job.status();
     if (typeof wanted === 'string' ? status.state === wanted : wanted(status)) return status;
   }
+}
+
+export const states = (jobs: readonly TaskJob<unknown>[]) => Promise.all(jobs.map(async (job) => (await job.status()).state));
+export const duplicates = (jobs: TaskJob<unknown>[]) => jobs.map((job) => job.duplicate);
+
+/** Returns the options of a queue that a task sets. */
+export async function settings(pool: pg.Pool, queue: string): Promise<unknown[] | undefined> {
+  const text = 'SELECT ordered, retry_limit, retry_backoff_ms, max_deliveries FROM queen.queues WHERE name = $1';
+  return (await pool.query<unknown[]>({ text, values: [queue], rowMode: 'array' })).rows[0];
 }
 
 /** Returns a generator of whole numbers below a limit. */

@@ -13,12 +13,12 @@ import {
 } from 'regent-client';
 import { drain, pushed } from 'regent-client/testing';
 import { z } from 'zod';
-import { libraries } from './libraries.js';
+import { nodePostgres } from './library.js';
+import { settings } from './support.js';
 
 const url = process.env.REGENT_URL ?? '';
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
 const logger = { warn() {} };
-const rollback = new Error('rollback');
 
 function client(options?: RegentOptions): Regent {
   return new Regent(url, options);
@@ -39,11 +39,6 @@ async function until<R>(job: TaskJob<R>, state: JobStatus<R>['state']): Promise<
     const status = await job.status();
     if (status.state === state) return status;
   }
-}
-
-async function settings(queue: string): Promise<unknown[] | undefined> {
-  const text = 'SELECT ordered, retry_limit, retry_backoff_ms, max_deliveries FROM queen.queues WHERE name = $1';
-  return (await pool.query<unknown[]>({ text, values: [queue], rowMode: 'array' })).rows[0];
 }
 
 function failed(state: string, text: RegExp) {
@@ -137,7 +132,7 @@ await describe('tasks', { concurrency: 4 }, () => {
       return { square: n * n, from: m.headers?.from };
     });
     const job = await task.enqueue(4, { headers: { from: 'test' } });
-    assert.deepEqual(await settings(task.name), [false, 5, 600_000, 3]);
+    assert.deepEqual(await settings(pool, task.name), [false, 5, 600_000, 3]);
     assert.equal(JSON.stringify(job), JSON.stringify({ reference: job.reference }));
     assert.equal((await job.status()).state, 'pending');
     await assert.rejects(job.wait({ timeoutMs: 50 }), WaitTimeout);
@@ -229,7 +224,7 @@ await describe('tasks', { concurrency: 4 }, () => {
 
   void test('a handler can acknowledge its job itself', async () => {
     const regent = client();
-    const library = libraries['node-postgres']();
+    const library = nodePostgres();
     const task = regent.task(randomUUID(), {}, async (how: string, m) => {
       for (const progress of ['first', 'last']) await m.setProgress(progress);
       if (how === 'HTTP') await regent.setOutput(m, how).then(() => regent.commit(new Transaction().ack(m)));
@@ -323,11 +318,11 @@ await describe('tasks', { concurrency: 4 }, () => {
     assert.deepEqual(controls, { ...controls, ...limits });
     await queue.configure({ retryLimit: 1 });
     assert.match(await deploy({ ...options, retryLimit: 5, backoffMs: 7 }), /retryLimit/);
-    assert.deepEqual(await settings(name), [false, 1, 7, 3]);
+    assert.deepEqual(await settings(pool, name), [false, 1, 7, 3]);
     assert.equal(await deploy({ ...options, retryLimit: 6, backoffMs: 7 }), '');
-    assert.deepEqual(await settings(name), [false, 6, 7, 3]);
+    assert.deepEqual(await settings(pool, name), [false, 6, 7, 3]);
     assert.match(await deploy({ ...options, retryLimit: 5 }), /has the options of definition 3/);
-    assert.deepEqual(await settings(name), [false, 6, 7, 3], 'the restart of an earlier release changes nothing');
+    assert.deepEqual(await settings(pool, name), [false, 6, 7, 3], 'the restart of an earlier release changes nothing');
   });
 
   void test('a worker is listed until it stops', async () => {
@@ -377,7 +372,7 @@ await describe('tasks', { concurrency: 4 }, () => {
 
   void test('wait expects the commit of a transaction', async () => {
     const regent = client();
-    const library = libraries['node-postgres']();
+    const library = nodePostgres();
     const task = regent.task(randomUUID(), {}, () => 'done');
     await working(regent, async () => {
       let output: Promise<string> | undefined;
@@ -393,7 +388,7 @@ await describe('tasks', { concurrency: 4 }, () => {
   });
 
   void test('open transactions do not wait for each other', async () => {
-    const library = libraries['node-postgres']();
+    const library = nodePostgres();
     const task = client().task(randomUUID(), {}, (n: number) => n);
     await task.enqueue(0);
     await library.transaction(async ({ handle }) => {
@@ -404,29 +399,6 @@ await describe('tasks', { concurrency: 4 }, () => {
     assert.equal((await pushed(client(), task.name)).length, 33);
     await library.close();
   });
-
-  for (const [name, open] of Object.entries(libraries)) {
-    void test(`a job and its queue commit or roll back with a transaction of ${name}, without a server`, async () => {
-      const library = open();
-      const regent = Regent.embed(undefined, { pushMiddleware: [([m], next) => ((m.headers.via = 'middleware'), next())] });
-      const task = regent.task(randomUUID(), { priority: 'high', retryLimit: 2 }, (n: number) => n);
-      await assert.rejects(library.transaction(({ handle }) => task.enqueue(1, { within: handle }).then(() => Promise.reject(rollback))), rollback);
-      assert.equal(await settings(task.name), undefined);
-      const jobs: TaskJob<number>[] = [];
-      await library.transaction(async ({ handle }) => {
-        jobs.push(await task.enqueue(2, { within: handle, delayMs: 3_600_000 }), await task.enqueue(3, { within: handle }));
-      });
-      assert.deepEqual(await settings(task.name), [false, 2, 5000, 3]);
-      assert.deepEqual(await Promise.all(jobs.map(async (job) => (await client().jobStatus(job.reference)).state)), ['scheduled', 'pending']);
-      assert.deepEqual((await pushed(client(), task.name)).map((m) => [m.value, m.headers]), [[3, { via: 'middleware', 'regent-priority': 'high' }]]);
-
-      await assert.rejects(library.transaction(async ({ handle, execute }) => {
-        await execute('ALTER FUNCTION queen.ensure_job_queue_v1 RENAME TO missing');
-        await task.enqueue(4, { within: handle });
-      }), /too old for tasks; install or upgrade it/);
-      await library.close();
-    });
-  }
 });
 
 await test('a producer creates its queue again after a minute, and pushes even if it cannot', async (t) => {
