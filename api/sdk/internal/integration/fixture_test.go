@@ -29,7 +29,7 @@ import (
 )
 
 // waitLimit bounds every wait of a scenario. It is far below the workers' pop wait of one hour.
-const waitLimit = time.Minute
+var waitLimit = min(dbtest.Scaled(time.Minute), 5*time.Minute)
 
 // keptLease is the lease time, in milliseconds, of a scenario that waits for renewals but must not lose a lease.
 const keptLease = 5000

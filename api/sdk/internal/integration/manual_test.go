@@ -62,7 +62,7 @@ func (f *fixture) runExample(e *example, command []string) {
 	if e.setUp != "" {
 		f.exec(e.setUp)
 	}
-	ctx, cancel := context.WithTimeout(f.Context(), dbtest.Scaled(waitLimit))
+	ctx, cancel := context.WithTimeout(f.Context(), waitLimit)
 	defer cancel()
 	var output transcript
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)

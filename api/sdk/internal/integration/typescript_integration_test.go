@@ -99,7 +99,7 @@ func (p nodeProject) command(ctx context.Context, program string) *exec.Cmd {
 
 func (p nodeProject) run(program string) string {
 	p.Helper()
-	ctx, cancel := context.WithTimeout(p.Context(), 5*time.Minute)
+	ctx, cancel := context.WithTimeout(p.Context(), 5*waitLimit)
 	defer cancel()
 	out, err := p.command(ctx, program).CombinedOutput()
 	require.NoError(p, err, "%s: %s", program, out)
@@ -111,7 +111,9 @@ func TestTypeScriptTasks(t *testing.T) {
 	requireTools(t, &node)
 	p := newNodeProject(t)
 	for _, name := range []string{"tasks", "enqueue", "failures", "capture"} {
-		p.run("../../build/integration/" + name + ".test")
+		t.Run(name, func(t *testing.T) {
+			nodeProject{&fixture{T: t}, p.env}.run("../../build/integration/" + name + ".test")
+		})
 	}
 }
 
