@@ -30,15 +30,16 @@ func TestPythonClient(t *testing.T) {
 		}
 	}
 	require.NotEmpty(t, modules)
-	runPythonTests(t, modules, "REGENT_BIN="+must(regentCommand()))
+	runPythonTests(t, modules)
 }
 
-func runPythonTests(t *testing.T, modules []string, variables ...string) {
+func runPythonTests(t *testing.T, modules []string) {
 	requireTools(t, &python)
+	program := must(regentCommand())
 	t.Parallel()
 	f := &fixture{db: dbtest.New(t)}
 	t.Cleanup(workers.Start(t.Context(), workers.Timers(db.New(f.db.Pool), workers.TimerConfig{Every: 100 * time.Millisecond}, nil, slog.Default())))
 	url := serveOn(t, func(cfg *api.Config) { cfg.DatabaseURL, cfg.PoolSize = f.db.DSN, 8 })
-	command := []string{"DATABASE_URL=" + f.databaseURL(), "PYTHONPATH=.:test", pythonProgram, "-m", "unittest"}
-	python.run(t, url, "env", slices.Concat(variables, command, modules)...)
+	command := []string{"DATABASE_URL=" + f.databaseURL(), "REGENT_BIN=" + program, "PYTHONPATH=.:test", pythonProgram, "-m", "unittest"}
+	python.run(t, url, "env", slices.Concat(command, modules)...)
 }
