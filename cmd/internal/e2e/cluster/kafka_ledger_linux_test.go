@@ -161,10 +161,10 @@ func (l *kafkaLedger) settleAt(number int, result outcome, offset int64) string 
 	return w.producer
 }
 
-func (l *kafkaLedger) unsettled(producer string) int {
+func (l *kafkaLedger) unsettled(producer string) []*write {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return len(l.pending[producer])
+	return slices.Collect(maps.Keys(l.pending[producer]))
 }
 
 func (l *kafkaLedger) note(producer string, what incident) {

@@ -21,6 +21,9 @@ const (
 	java, plainJava                  = "java", "java-plain"
 )
 
+// maxUnsettled is the number of records without an outcome at which such a producer pauses.
+const maxUnsettled = 200
+
 var libraryProducers = []string{librdkafka, idempotentLibrdkafka, java, plainJava}
 
 // library is a program in testdata with two producers, a classic consumer whose group has the name of the first, and
@@ -71,11 +74,11 @@ func (c *kafkaClients) startLibraries(seeds *rand.Rand) map[string]*library {
 
 func (l *library) produce(producer string, random *rand.Rand) {
 	for pause(l.producing, sendEvery) {
-		if l.ledger.unsettled(producer) < 200 {
+		if len(l.ledger.unsettled(producer)) < maxUnsettled {
 			l.send(producer, random, 1+random.IntN(4), 1)
 		}
 	}
-	poll(func() bool { return l.ledger.unsettled(producer) == 0 || l.t.Context().Err() != nil })
+	poll(func() bool { return len(l.ledger.unsettled(producer)) == 0 || l.t.Context().Err() != nil })
 }
 
 // send passes records to a producer. Zeros after the decimal point give a value its size.

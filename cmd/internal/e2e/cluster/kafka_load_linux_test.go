@@ -59,9 +59,13 @@ func (d *kafkaDeployment) awaitRefusals(clientIDs ...string) {
 	}
 }
 
+// awaitBacklog waits for the outcomes of the records that the producers have now. On a slow machine they always have some.
 func (d *kafkaDeployment) awaitBacklog() {
 	for _, producer := range libraryProducers {
-		await(d.t, "the backlog of "+producer, func() bool { return d.clients.ledger.unsettled(producer) < 10 })
+		backlog := d.clients.ledger.unsettled(producer)
+		await(d.t, "the backlog of "+producer, func() bool {
+			return !slices.ContainsFunc(d.clients.ledger.unsettled(producer), func(w *write) bool { return slices.Contains(backlog, w) })
+		})
 	}
 }
 
@@ -82,7 +86,8 @@ func (d *kafkaDeployment) hangCommit(producer string, late bool) {
 	d.begin("commit hung")
 	d.network.hang.Store(h)
 	await(d.t, "a commit of "+producer, h.began.Load)
-	await(d.t, "further batches of "+producer, func() bool { return d.clients.ledger.unsettled(producer) >= 15 })
+	enough := min(len(d.clients.ledger.unsettled(producer))+10, maxUnsettled)
+	await(d.t, "further batches of "+producer, func() bool { return len(d.clients.ledger.unsettled(producer)) >= enough })
 	d.begin("database connections reset")
 	d.network.resetAll()
 	d.awaitBacklog()
