@@ -71,9 +71,7 @@ const pages: { name: string; url: string; follow?: (string | RegExp)[]; dialogs?
 
 test.use({ settings: { REGENT_SINK_DIR: 'archive', QUEEN_S3_QUEUES: 'events', QUEEN_S3_MAX_WINDOW_MS: '1000' } });
 
-// The short run opens each page, but checks only these with axe-core, and no dialogs.
-const mainPages = ['overview', 'jobs', 'group'];
-
+// The short run opens each page, but checks only the empty overview and the jobs with axe-core.
 test('every page opens, and pages and dialogs are accessible', { tag: '@short' }, async ({ page, server }) => {
   test.slow();
   await page.goto('./');
@@ -89,7 +87,7 @@ test('every page opens, and pages and dialogs are accessible', { tag: '@short' }
     await loaded(page);
     await expect(page.locator('h1'), name).toBeVisible();
     await expect(page.locator('.failure:visible'), name).toHaveCount(0);
-    if (long || mainPages.includes(name)) await check(page, name);
+    if (long || name === 'jobs') await check(page, name);
     if (!long) continue;
     for (const label of dialogs ?? []) {
       await button(page, label).click();

@@ -19,6 +19,8 @@ test('follow an outage from the alert to the drained queue', { tag: '@short' }, 
     await link(page, /^mail-/).click();
     await expect(page.locator('#details')).toContainText('Why it does not run: No worker has this task.');
     await screenshot(page, 'outage-2-why');
+    await link(page, 'Show workers').click();
+    await expect(page).toHaveURL(/workers/);
   });
 
   const take = await startWorker(server, 'mailer-1', 1);
@@ -27,7 +29,7 @@ test('follow an outage from the alert to the drained queue', { tag: '@short' }, 
     await server.ack(workers, await take(9), 'dlq');
     await server.drain('emails', workers, 'failed');
     await server.refreshCounts();
-    await link(page, 'Show workers').click();
+    await page.reload();
     await link(page, 'mailer-1').click();
     await expect(page.locator('#list tbody tr')).toHaveText([new RegExp(`emails.*${slow.transactionId}.*"user".*Running.*mailer-1`)]);
     await screenshot(page, 'outage-3-worker');

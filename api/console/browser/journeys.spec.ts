@@ -3,7 +3,7 @@ import { expect } from '@playwright/test';
 import { abandonedGroup, failedPayments, stuckGroup } from './data.js';
 import { button, figure, link, row, test } from './fixtures.js';
 
-test('find the message that blocks a lagging group and seek past it', { tag: '@short' }, async ({ page, server }) => {
+test('find the message that blocks a lagging group and seek past it', async ({ page, server }) => {
   await stuckGroup(server);
   await server.refreshCounts();
   await page.goto('/');
