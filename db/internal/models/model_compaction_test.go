@@ -36,7 +36,7 @@ type compactionRun struct {
 	ctx         context.Context
 	rng         *randv2.Rand
 	conn        *pgx.Conn
-	q           *generated.Queries
+	q           queries
 	partitionID uuid.UUID
 	frames      []keyedFrame // every one ever pushed; the index is the offset
 	bases       []int64      // of the segments
@@ -62,7 +62,7 @@ type keyedGroup struct {
 func runCompaction(t *testing.T, seed uint64) {
 	d := dbtest.New(t)
 	r := &compactionRun{t: t, ctx: context.Background(), rng: randv2.New(randv2.NewPCG(seed, 2)), conn: d.Conn(t), groups: map[string]*keyedGroup{}}
-	r.q = generated.New(r.conn)
+	r.q = newQueries(r.conn)
 	defer func() {
 		if t.Failed() {
 			t.Logf("the last steps were:\n%s", strings.Join(r.trace[max(0, len(r.trace)-25):], "\n"))

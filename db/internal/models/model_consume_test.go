@@ -100,7 +100,7 @@ func (r *modelRun) pop() modelCall {
 	var got []popped
 	return modelCall{
 		text: fmt.Sprintf("pop %+v part %v", a, deref(a.part)),
-		run: func(q *generated.Queries) (err error) {
+		run: func(q queries) (err error) {
 			if a.perMessage {
 				got, err = r.popMessages(q, a)
 			} else {
@@ -122,7 +122,7 @@ func deref(s *string) string {
 // hour keeps leases alive however slow the machine is; expire ends them.
 var hour = int32(3600)
 
-func (r *modelRun) popSet(q *generated.Queries, a modelPop) ([]popped, error) {
+func (r *modelRun) popSet(q queries, a modelPop) ([]popped, error) {
 	rows, err := q.Pop(r.ctx, generated.PopParams{Queue: a.queue, Partition: a.part, ConsumerGroup: &a.group, Batch: int32(a.batch),
 		MaxPartitions: int32(a.cap), LeaseSeconds: &hour, AutoAck: a.autoAck, SubscriptionMode: &a.mode, SubscriptionFrom: &a.from, TenantID: enginetest.Tenant,
 		Conflation: a.conflation})
@@ -156,7 +156,7 @@ func (r *modelRun) popSet(q *generated.Queries, a modelPop) ([]popped, error) {
 	return got, err
 }
 
-func (r *modelRun) popMessages(q *generated.Queries, a modelPop) ([]popped, error) {
+func (r *modelRun) popMessages(q queries, a modelPop) ([]popped, error) {
 	rows, err := q.PopMessages(r.ctx, generated.PopMessagesParams{Queue: a.queue, Partition: a.part, ConsumerGroup: &a.group, Batch: int32(a.batch),
 		MaxPartitions: int32(a.cap), LeaseSeconds: &hour, AutoAck: a.autoAck, SubscriptionMode: a.mode, SubscriptionFrom: &a.from})
 	var got []popped
@@ -493,7 +493,7 @@ func (r *modelRun) ack() modelCall {
 	var rows []generated.AckRow
 	return modelCall{
 		text: text,
-		run:  func(q *generated.Queries) (err error) { rows, err = q.Ack(r.ctx, params); return err },
+		run:  func(q queries) (err error) { rows, err = q.Ack(r.ctx, params); return err },
 		apply: func() {
 			results := make([]modelAckResult, len(params.TransactionIds))
 			for _, row := range rows {
@@ -547,7 +547,7 @@ func (r *modelRun) ackUpto() modelCall {
 	var rows []generated.AckRow
 	return modelCall{
 		text: fmt.Sprintf("ack %s %s up to %d, ok %t, lease %s", p.name, group, upto, ok, lease),
-		run: func(q *generated.Queries) (err error) {
+		run: func(q queries) (err error) {
 			rows, err = q.AckUpto(r.ctx, generated.AckUptoParams{PartitionIds: []uuid.UUID{p.id}, ConsumerGroups: []string{group},
 				LeaseIds: []string{lease}, Offsets: []int64{upto}, Ok: ok})
 			return err
@@ -567,7 +567,7 @@ func (r *modelRun) extend() modelCall {
 	var row generated.LeaseRow
 	return modelCall{
 		text: "extend " + lease,
-		run: func(q *generated.Queries) (err error) {
+		run: func(q queries) (err error) {
 			row, err = q.ExtendLease(r.ctx, generated.ExtendLeaseParams{LeaseID: lease, Seconds: 7200, TenantID: enginetest.Tenant})
 			return err
 		},
@@ -623,7 +623,7 @@ func (r *modelRun) configure() modelCall {
 	var result json.RawMessage
 	return modelCall{
 		text: fmt.Sprintf("configure %s %s", queue, raw),
-		run: func(q *generated.Queries) (err error) {
+		run: func(q queries) (err error) {
 			result, err = q.ConfigureQueue(r.ctx, generated.ConfigureQueueParams{Queue: queue, Options: raw, TenantID: enginetest.Tenant})
 			return err
 		},
@@ -654,7 +654,7 @@ func (r *modelRun) deleteQueue() modelCall {
 	var result []byte
 	return modelCall{
 		text: "delete " + queue,
-		run: func(q *generated.Queries) (err error) {
+		run: func(q queries) (err error) {
 			result, err = q.DeleteQueue(r.ctx, queue, enginetest.Tenant)
 			return err
 		},

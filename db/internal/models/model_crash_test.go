@@ -7,7 +7,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
-	generated "regent.local/regent/db"
 	"regent.local/regent/db/internal/enginetest"
 )
 
@@ -20,7 +19,7 @@ func (r *modelRun) crash(call modelCall) {
 	if call.resolveUnknown != nil && r.chance(40) {
 		r.note("crash at the end of: %s", call.text)
 		done := make(chan error, 1)
-		go func() { done <- call.run(generated.New(victim)) }()
+		go func() { done <- call.run(newQueries(victim)) }()
 		time.Sleep(time.Duration(r.rng.IntN(12000)) * time.Microsecond)
 		enginetest.Terminate(r.t, r.conn, pid)
 		if err := <-done; err != nil {
@@ -38,7 +37,7 @@ func (r *modelRun) crash(call modelCall) {
 	_, err = blocker.Exec(r.ctx, "LOCK TABLE queen."+pgx.Identifier{table}.Sanitize()+" IN "+mode+" MODE")
 	require.NoError(r.t, err)
 	done := make(chan error, 1)
-	go func() { done <- call.run(generated.New(victim)) }()
+	go func() { done <- call.run(newQueries(victim)) }()
 	outcome, ended := r.untilBlocked(pid, done)
 	if !ended {
 		enginetest.Terminate(r.t, r.conn, pid)

@@ -52,7 +52,7 @@ func (r *modelRun) replay() modelCall {
 			}
 		}
 	}
-	return r.moving(text, m, func(q *generated.Queries) ([]generated.ReplayRow, error) {
+	return r.moving(text, m, func(q queries) ([]generated.ReplayRow, error) {
 		row, err := q.ReplayDeadLetter(r.ctx, generated.ReplayDeadLetterParams{ID: id, TenantID: enginetest.Tenant})
 		return []generated.ReplayRow{row}, err
 	})
@@ -66,15 +66,15 @@ func (r *modelRun) redrive() modelCall {
 		queue := r.queue()
 		arg.Queue = &queue
 	}
-	return r.moving(fmt.Sprintf("redrive of %d", arg.MaxRows), m, func(q *generated.Queries) ([]generated.ReplayRow, error) {
+	return r.moving(fmt.Sprintf("redrive of %d", arg.MaxRows), m, func(q queries) ([]generated.ReplayRow, error) {
 		return q.RedriveDeadLettersStep(r.ctx, arg)
 	})
 }
 
-func (r *modelRun) moving(text string, m *moves, call func(q *generated.Queries) ([]generated.ReplayRow, error)) modelCall {
+func (r *modelRun) moving(text string, m *moves, call func(q queries) ([]generated.ReplayRow, error)) modelCall {
 	return modelCall{
 		text:  text,
-		run:   func(q *generated.Queries) (err error) { m.rows, err = call(q); return err },
+		run:   func(q queries) (err error) { m.rows, err = call(q); return err },
 		apply: func() { r.applyMoves(m) },
 		resolveUnknown: func() {
 			// Dead letters that disappeared were moved, in the order in which they were stored.

@@ -52,7 +52,7 @@ func newDeliveryRun(t *testing.T, seed uint64) *deliveryRun {
 	db := dbtest.New(t)
 	r := &deliveryRun{db: db, clock: db.Clock(t), partitions: 2, promise: &promise{queues: map[string]*promisedQueue{}}}
 	r.modelRun = &modelRun{t: t, ctx: t.Context(), rng: randv2.New(randv2.NewPCG(seed, 2)), conn: db.Conn(t)}
-	r.q = generated.New(r.conn)
+	r.q = newQueries(r.conn)
 	r.promise.groups = []*promisedGroup{
 		{name: "billing", mode: "all"}, {name: "audit", mode: "new"}, {name: queueMode, mode: "all"},
 		{name: "mail", mode: "new", namespace: "shop"}, {name: "report", mode: "all", namespace: "shop"},

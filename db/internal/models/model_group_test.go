@@ -34,7 +34,7 @@ func (r *modelRun) seek() modelCall {
 	var missing bool
 	return modelCall{
 		text: fmt.Sprintf("seek %s %s part %s to %s", arg.ConsumerGroup, arg.Queue, deref(arg.Partition), deref(arg.Since)),
-		run: func(q *generated.Queries) error {
+		run: func(q queries) error {
 			_, err := q.SeekConsumerGroup(r.ctx, arg)
 			if missing = enginetest.SQLState(err) == "QN404"; missing {
 				return nil
@@ -75,7 +75,7 @@ func (r *modelRun) deleteGroup() modelCall {
 	var result []byte
 	return modelCall{
 		text: fmt.Sprintf("delete group %s on %s, metadata %t", arg.ConsumerGroup, deref(arg.Queue), arg.DeleteMetadata),
-		run:  func(q *generated.Queries) (err error) { result, err = q.DeleteConsumerGroup(r.ctx, arg); return err },
+		run:  func(q queries) (err error) { result, err = q.DeleteConsumerGroup(r.ctx, arg); return err },
 		apply: func() {
 			var got struct{ DeletedPartitions int }
 			require.NoError(r.t, json.Unmarshal(result, &got))
@@ -132,7 +132,7 @@ func (r *modelRun) subscribe() modelCall {
 	var result []byte
 	return modelCall{
 		text: fmt.Sprintf("subscription of %s from %s", arg.ConsumerGroup, text),
-		run:  func(q *generated.Queries) (err error) { result, err = q.UpdateSubscription(r.ctx, arg); return err },
+		run:  func(q queries) (err error) { result, err = q.UpdateSubscription(r.ctx, arg); return err },
 		apply: func() {
 			var got struct{ RowsUpdated int }
 			require.NoError(r.t, json.Unmarshal(result, &got))
@@ -278,7 +278,7 @@ func (r *modelRun) transact() modelCall {
 	var rejected string
 	return modelCall{
 		text: text + fmt.Sprintf(" required %q", arg.RequiredLeases),
-		run: func(q *generated.Queries) (err error) {
+		run: func(q queries) (err error) {
 			rows, err = q.Transaction(r.ctx, arg)
 			if rejected = enginetest.SQLState(err); rejected == "QN409" || rejected == "23505" {
 				return nil

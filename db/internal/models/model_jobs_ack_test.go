@@ -64,7 +64,7 @@ func (r *jobsRun) drawJobAck(l *jobLease) jobAck {
 }
 
 // runAck returns the result of each item, or nil if a transaction was rejected.
-func (r *jobsRun) runAck(q *generated.Queries, a jobAck) (rows []generated.AckRow, err error) {
+func (r *jobsRun) runAck(q queries, a jobAck) (rows []generated.AckRow, err error) {
 	l, n := a.lease, len(a.tasks)
 	arg := generated.AckParams{PartitionIds: []uuid.UUID{l.reader.id}, ConsumerGroups: []string{l.reader.group}, LeaseIds: []*string{&l.id},
 		Counts: []int32{int32(n)}, Statuses: a.statuses, Errors: make([]*string, n), TenantID: enginetest.Tenant}
@@ -89,7 +89,7 @@ func (r *jobsRun) runAck(q *generated.Queries, a jobAck) (rows []generated.AckRo
 	return q.Ack(r.ctx, arg)
 }
 
-func (r *jobsRun) ackRows(q *generated.Queries, sql string, args ...any) ([]generated.AckRow, error) {
+func (r *jobsRun) ackRows(q queries, sql string, args ...any) ([]generated.AckRow, error) {
 	rows, err := q.db.Query(r.ctx, sql, args...)
 	if err != nil {
 		return nil, err
@@ -109,7 +109,7 @@ func (r *jobsRun) ackItems(l *jobLease) modelCall {
 	var rows []generated.AckRow
 	return modelCall{
 		text: fmt.Sprintf("ack %v as %v by %s, delay %v, %s", a.tasks, a.statuses, a.via, a.delay, l),
-		run:  func(q *generated.Queries) (err error) { rows, err = r.runAck(q, a); return err },
+		run:  func(q queries) (err error) { rows, err = r.runAck(q, a); return err },
 		apply: func() {
 			if rows == nil {
 				require.True(r.t, slices.ContainsFunc(a.tasks, func(t *task) bool { return !r.holds(l, t) }), "the transaction was rejected")
@@ -205,7 +205,7 @@ func (r *jobsRun) ackOffset(l *jobLease, t *task) modelCall {
 	var accepted, released bool
 	return modelCall{
 		text: fmt.Sprintf("ack up to %s in SQL, %s", t, l),
-		run: func(q *generated.Queries) error {
+		run: func(q queries) error {
 			err := q.db.QueryRow(r.ctx, ackOffsetSQL, l.reader.id, t.offset, l.id, l.reader.group).Scan(&released)
 			accepted = err == nil
 			return unlessConflict(err)
@@ -224,7 +224,7 @@ func (r *jobsRun) ackLease(l *jobLease) modelCall {
 	var rows []generated.AckRow
 	return modelCall{
 		text: fmt.Sprint("complete all of ", l),
-		run: func(q *generated.Queries) (err error) {
+		run: func(q queries) (err error) {
 			rows, err = r.ackRows(q, `SELECT * FROM queen.ack_lease_v1($1, $2)`, l.id, l.reader.group)
 			return err
 		},
@@ -241,7 +241,7 @@ func (r *jobsRun) ackLease(l *jobLease) modelCall {
 func (r *jobsRun) release(l *jobLease) modelCall {
 	return modelCall{
 		text: fmt.Sprint("release ", l),
-		run: func(q *generated.Queries) error {
+		run: func(q queries) error {
 			_, err := q.AckUpto(r.ctx, generated.AckUptoParams{PartitionIds: []uuid.UUID{l.reader.id}, ConsumerGroups: []string{l.reader.group},
 				LeaseIds: []string{l.id}, Offsets: []int64{l.tasks[len(l.tasks)-1].offset}})
 			return err
@@ -266,7 +266,7 @@ func (r *jobsRun) completeLeases(leases []*jobLease) modelCall {
 	var rows []generated.CompletionRow
 	return modelCall{
 		text: fmt.Sprint("complete ", leases),
-		run:  func(q *generated.Queries) (err error) { rows, err = q.Complete(r.ctx, arg); return err },
+		run:  func(q queries) (err error) { rows, err = q.Complete(r.ctx, arg); return err },
 		apply: func() {
 			require.Len(r.t, rows, len(leases))
 			for _, row := range rows {
@@ -285,7 +285,7 @@ func (r *jobsRun) extendLease(l *jobLease) modelCall {
 	var rows []generated.ExtensionRow
 	return modelCall{
 		text: fmt.Sprintf("extend %s by %v, alone %t, timed out %t", l, by, arg.Alone, *arg.TimedOut),
-		run:  func(q *generated.Queries) (err error) { rows, err = q.ExtendLeases(r.ctx, arg); return err },
+		run:  func(q queries) (err error) { rows, err = q.ExtendLeases(r.ctx, arg); return err },
 		apply: func() {
 			active := slices.DeleteFunc(r.parts(l.id), func(part *jobLease) bool { return !r.isActive(part) })
 			require.EqualValues(r.t, len(active), rows[0].Renewed, "extended partitions")

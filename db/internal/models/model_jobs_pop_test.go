@@ -48,7 +48,7 @@ func (r *jobsRun) popJobs(a jobPop, delivered *bool) modelCall {
 	var rows []generated.SliceRow
 	return modelCall{
 		text: fmt.Sprintf("pop %+v", a),
-		run:  func(q *generated.Queries) (err error) { rows, err = r.runPop(q, a); return err },
+		run:  func(q queries) (err error) { rows, err = r.runPop(q, a); return err },
 		apply: func() {
 			if delivered != nil {
 				*delivered = len(rows) > 0
@@ -74,7 +74,7 @@ func (r *jobsRun) popJobs(a jobPop, delivered *bool) modelCall {
 	}
 }
 
-func (r *jobsRun) runPop(q *generated.Queries, a jobPop) (rows []generated.SliceRow, err error) {
+func (r *jobsRun) runPop(q queries, a jobPop) (rows []generated.SliceRow, err error) {
 	seconds := int32(a.leaseTime.Seconds())
 	if !a.plain {
 		arg := generated.ClaimParams{Queue: jobsQueue, ConsumerGroup: a.group, Batch: a.batch, MaxPartitions: a.limit, LeaseMode: a.mode,
@@ -94,7 +94,7 @@ func (r *jobsRun) runPop(q *generated.Queries, a jobPop) (rows []generated.Slice
 	return rows, err
 }
 
-func (r *jobsRun) plainPop(q *generated.Queries, a jobPop, seconds int32) ([]generated.PopRow, error) {
+func (r *jobsRun) plainPop(q queries, a jobPop, seconds int32) ([]generated.PopRow, error) {
 	if a.byLabel {
 		return q.PopDiscovery(r.ctx, generated.PopDiscoveryParams{Namespace: r.options.Namespace, ConsumerGroup: &a.group, Batch: a.batch,
 			MaxPartitions: a.limit, LeaseSeconds: &seconds, AutoAck: a.mode == "none", SubscriptionMode: new("all"), TenantID: enginetest.Tenant})

@@ -60,7 +60,7 @@ func newJobsRun(t *testing.T, seed uint64) *jobsRun {
 	db := dbtest.New(t)
 	r := &jobsRun{clock: db.Clock(t), other: db.Conn(t), switches: seed%3 > 0, deadLetters: map[uuid.UUID]*task{}}
 	r.modelRun = &modelRun{t: t, ctx: t.Context(), rng: randv2.New(randv2.NewPCG(seed, 3)), dsn: db.DSN, conn: db.Conn(t)}
-	r.q, r.slots = generated.New(r.conn), map[string]int{}
+	r.q, r.slots = newQueries(r.conn), map[string]int{}
 	r.exec("SELECT setseed($1)", float64(seed%1000)/1000)
 	r.options = jobOptions{
 		Namespace: "n", RetryLimit: r.rng.IntN(4), BackoffMs: oneOf(r, 0, hourMs), BackoffMaxMs: 3 * hourMs, MaxDeliveries: oneOf(r, 0, 1, 2, 3),
@@ -168,7 +168,7 @@ func (r *jobsRun) seekJobs() modelCall {
 	to := max(p.start, int64(len(p.jobs)-r.rng.IntN(8)))
 	return modelCall{
 		text: fmt.Sprintf("seek %s of %s to %d", p.name, group, to),
-		run: func(q *generated.Queries) error {
+		run: func(q queries) error {
 			_, err := q.db.Exec(r.ctx, `SELECT queen.seek_consumer_group_v1($1, $2, p_partition => $3, p_offset => $4)`, jobsQueue, group, p.name, to)
 			return err
 		},
@@ -183,7 +183,7 @@ func (r *jobsRun) deadLetterJob(t *task) modelCall {
 	}
 	return modelCall{
 		text: fmt.Sprint("dead-letter ", t),
-		run: func(q *generated.Queries) error {
+		run: func(q queries) error {
 			_, err := q.db.Exec(r.ctx, `SELECT queen.dead_letter_message_v1($1, $2, $3, $4)`, jobsQueue, t.reader.group, t.reader.name, t.offset)
 			return err
 		},

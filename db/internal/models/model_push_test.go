@@ -145,7 +145,7 @@ func (r *modelRun) push() modelCall {
 	require.NoError(r.t, r.conn.QueryRow(r.ctx, "SELECT clock_timestamp()").Scan(&started))
 	return modelCall{
 		text: text,
-		run:  func(q *generated.Queries) (err error) { rows, err = q.Push(r.ctx, params); return err },
+		run:  func(q queries) (err error) { rows, err = q.Push(r.ctx, params); return err },
 		apply: func() {
 			for i, g := range groups {
 				r.applyGroup(g, rowsOf(rows, i), false)

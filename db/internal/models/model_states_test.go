@@ -69,7 +69,7 @@ func newStatesRun(t *testing.T, seed uint64) *statesRun {
 	db := dbtest.New(t)
 	r := &statesRun{clock: db.Clock(t), other: db.Conn(t), began: time.Now(), main: queueMode, starts: map[string][]time.Duration{}}
 	r.modelRun = &modelRun{t: t, ctx: t.Context(), rng: rand.New(rand.NewPCG(seed, 4)), conn: db.Conn(t)}
-	r.q, r.jobHistory = generated.New(r.conn), newJobHistory()
+	r.q, r.jobHistory = newQueries(r.conn), newJobHistory()
 	r.statesOptions = statesOptions{isTask: seed%4 != 3, conflates: seed%3 == 2, keepsLetters: r.chance(85), limitsAge: r.chance(25),
 		concurrency: r.rng.IntN(4), perHour: r.rng.IntN(4) / 3 * 4}
 	if r.conflates {

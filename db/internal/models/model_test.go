@@ -36,7 +36,7 @@ type modelRun struct {
 	rng    *randv2.Rand
 	dsn    string
 	conn   *pgx.Conn
-	q      *generated.Queries
+	q      queries
 	m      *model
 	trace  []string
 	leases []string // every lease id ever returned
@@ -48,7 +48,7 @@ type modelRun struct {
 func runModel(t *testing.T, seed uint64) {
 	db := dbtest.New(t)
 	r := &modelRun{t: t, ctx: context.Background(), rng: randv2.New(randv2.NewPCG(seed, 1)), dsn: db.DSN, conn: db.Conn(t), m: newModel(), stepsBack: seed%2 == 0}
-	r.q = generated.New(r.conn)
+	r.q = newQueries(r.conn)
 	defer func() {
 		if t.Failed() {
 			t.Logf("the last steps were:\n%s", strings.Join(r.trace[max(0, len(r.trace)-25):], "\n"))
@@ -76,7 +76,7 @@ func runModel(t *testing.T, seed uint64) {
 // modelCall is one API call. run executes it; apply checks the result and updates the model.
 type modelCall struct {
 	text  string
-	run   func(q *generated.Queries) error
+	run   func(q queries) error
 	apply func()
 	// resolveUnknown determines after a lost response whether the call committed, and applies it if so. It is nil when
 	// that cannot be determined.
@@ -147,12 +147,12 @@ func (r *modelRun) draw() modelCall {
 	case roll < 96:
 		return r.configure()
 	case roll < 97:
-		return modelCall{text: "reclaim", apply: func() {}, run: func(q *generated.Queries) error {
+		return modelCall{text: "reclaim", apply: func() {}, run: func(q queries) error {
 			_, err := q.ReclaimStep(r.ctx, int32(1+r.rng.IntN(40)))
 			return err
 		}}
 	case roll < 98:
-		return modelCall{text: "settle", apply: func() {}, run: func(q *generated.Queries) error {
+		return modelCall{text: "settle", apply: func() {}, run: func(q queries) error {
 			_, err := q.SettleHeadsStep(r.ctx, 500, -5)
 			return err
 		}}
@@ -401,3 +401,11 @@ func (r *modelRun) compareDead() {
 	}
 	require.ElementsMatch(r.t, want, got, "dead letters")
 }
+
+// queries adds the connection to the generated wrappers, for the calls that have no wrapper.
+type queries struct {
+	*generated.Queries
+	db generated.DBTX
+}
+
+func newQueries(db generated.DBTX) queries { return queries{generated.New(db), db} }

@@ -23,11 +23,11 @@ type ackRace struct {
 func newAckRace(t *testing.T) ackRace {
 	t.Helper()
 	r := enginetest.NewRace(t, `SELECT queen.push_many_v1('q', ARRAY['0','1','2']::json[], '{p}', '{m0,m1,m2}')`)
-	return ackRace{r, take(r, r.A)}
+	return ackRace{r, ackRace{Race: r}.take(r.A)}
 }
 
 // take leases all messages for group g and returns the lease id.
-func take(r enginetest.Race, s *dbtest.Session) string {
+func (r ackRace) take(s *dbtest.Session) string {
 	r.T.Helper()
 	s.Exec(r.T, enginetest.PopLease)
 	lease, _ := s.Rows()[0][0].(string)
@@ -35,7 +35,7 @@ func take(r enginetest.Race, s *dbtest.Session) string {
 }
 
 // ack builds a statement that acks messages of p under a lease. It returns each message's error, or ok.
-func ack(r enginetest.Race, lease, status, ids string) string {
+func (r ackRace) ack(lease, status, ids string) string {
 	return fmt.Sprintf(`SELECT coalesce(split_part(a.error, ':', 1), 'ok') FROM queen.ack_v1('%s', '{%s}', nullif('%s', ''), 'g', '%s', 'why') a`, r.PartitionID(), ids, lease, status)
 }
 
@@ -50,15 +50,15 @@ func TestLateAckAfterTakeover(t *testing.T) {
 			r := newAckRace(t)
 			r.Exec(enginetest.EndLeases)
 			r.B.Exec(t, enginetest.Begin)
-			second := take(r, r.B)
+			second := r.take(r.B)
 			require.NotEmpty(t, second)
-			r.Blocked(r.A, ack(r, r.lease, status, "m0,m1"))
+			r.Blocked(r.A, r.ack(r.lease, status, "m0,m1"))
 			r.B.Exec(t, enginetest.Commit)
 			r.Done(r.A)
 			r.Got(r.A, invalidLease, invalidLease)
 			require.Equal(t, []string{fmt.Sprintf("-1 2 %s 0 2", second)}, enginetest.Column[string](t, r.DB,
 				"SELECT concat_ws(' ', committed, batch_end, worker_id, batch_retry_count, attempt_count) FROM queen.log_consumers"), "the new owner is untouched")
-			r.Wants(r.B, ack(r, second, "completed", "m0,m1,m2"), "ok", "ok", "ok")
+			r.Wants(r.B, r.ack(second, "completed", "m0,m1,m2"), "ok", "ok", "ok")
 			r.Check()
 		})
 	}
@@ -66,8 +66,8 @@ func TestLateAckAfterTakeover(t *testing.T) {
 		r := newAckRace(t)
 		r.Exec(enginetest.EndLeases)
 		r.B.Exec(t, enginetest.Begin)
-		take(r, r.B)
-		r.Blocked(r.A, ack(r, r.lease, "completed", "m0"))
+		r.take(r.B)
+		r.Blocked(r.A, r.ack(r.lease, "completed", "m0"))
 		r.B.Exec(t, enginetest.RollBack)
 		r.Done(r.A)
 		r.Got(r.A, invalidLease)
@@ -92,8 +92,8 @@ func TestAcksOfOneCursor(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := newAckRace(t)
 			r.A.Exec(t, enginetest.Begin)
-			r.A.Exec(t, ack(r, r.lease, "completed", c.first))
-			r.Blocked(r.B, ack(r, r.lease, "completed", c.second))
+			r.A.Exec(t, r.ack(r.lease, "completed", c.first))
+			r.Blocked(r.B, r.ack(r.lease, "completed", c.second))
 			r.A.Exec(t, enginetest.Commit)
 			r.Done(r.B)
 			r.Got(r.B, c.results...)
@@ -104,8 +104,8 @@ func TestAcksOfOneCursor(t *testing.T) {
 	t.Run("two failures count as one retry", func(t *testing.T) {
 		r := newAckRace(t)
 		r.A.Exec(t, enginetest.Begin)
-		r.A.Exec(t, ack(r, r.lease, "failed", "m0"))
-		r.Blocked(r.B, ack(r, r.lease, "failed", "m0"))
+		r.A.Exec(t, r.ack(r.lease, "failed", "m0"))
+		r.Blocked(r.B, r.ack(r.lease, "failed", "m0"))
 		r.A.Exec(t, enginetest.Commit)
 		r.Done(r.B)
 		r.Got(r.B, invalidLease)
@@ -115,8 +115,8 @@ func TestAcksOfOneCursor(t *testing.T) {
 	t.Run("lease-less, downward", func(t *testing.T) {
 		r := newAckRace(t)
 		r.A.Exec(t, enginetest.Begin)
-		r.A.Exec(t, ack(r, "", "completed", "m1"))
-		r.Blocked(r.B, ack(r, "", "completed", "m0"))
+		r.A.Exec(t, r.ack("", "completed", "m1"))
+		r.Blocked(r.B, r.ack("", "completed", "m0"))
 		r.A.Exec(t, enginetest.Commit)
 		r.Done(r.B)
 		require.Equal(t, int64(1), r.Cursor())
@@ -145,7 +145,7 @@ func TestDeadLetterMovesWithItsCursor(t *testing.T) {
 		t.Run(end, func(t *testing.T) {
 			r := newAckRace(t)
 			r.A.Exec(t, enginetest.Begin)
-			r.Wants(r.A, ack(r, r.lease, "dlq", "m0"), "ok")
+			r.Wants(r.A, r.ack(r.lease, "dlq", "m0"), "ok")
 			require.Equal(t, []string{"-1"}, enginetest.Column[string](t, r.DB, "SELECT committed::text FROM queen.log_consumers UNION ALL SELECT 'filed' FROM queen.log_dlq"))
 			r.A.Exec(t, end)
 			require.Equal(t, want, enginetest.Column[string](t, r.DB, `SELECT committed::text FROM queen.log_consumers UNION ALL SELECT concat_ws(' ', "offset", payload, error) FROM queen.log_dlq`))
@@ -158,7 +158,7 @@ func TestDeadLetterMovesWithItsCursor(t *testing.T) {
 		r.B.Exec(t, enginetest.LockPartitionP)
 		r.B.Exec(t, enginetest.DropUpTo, int64(100))
 		r.B.Exec(t, "SELECT queen._reclaim_prefix($1, 100)", r.PartitionID())
-		r.Wants(r.A, ack(r, r.lease, "dlq", "m1"), "ok") // an ack does not wait for a partition lock
+		r.Wants(r.A, r.ack(r.lease, "dlq", "m1"), "ok") // an ack does not wait for a partition lock
 		r.B.Exec(t, enginetest.Commit)
 		require.Equal(t, []string{"1 1 why"}, enginetest.Column[string](t, r.DB, `SELECT concat_ws(' ', "offset", payload, error) FROM queen.log_dlq`))
 		r.Check()
@@ -174,7 +174,7 @@ func TestExtendAgainstAckAndPop(t *testing.T) {
 	t.Run("the batch is finished", func(t *testing.T) {
 		r := newAckRace(t)
 		r.A.Exec(t, enginetest.Begin)
-		r.A.Exec(t, ack(r, r.lease, "completed", "m0,m1,m2"))
+		r.A.Exec(t, r.ack(r.lease, "completed", "m0,m1,m2"))
 		r.Blocked(r.B, extend(r.lease))
 		r.A.Exec(t, enginetest.Commit)
 		r.Done(r.B)
@@ -185,7 +185,7 @@ func TestExtendAgainstAckAndPop(t *testing.T) {
 		r := newAckRace(t)
 		r.Exec(enginetest.EndLeases)
 		r.B.Exec(t, enginetest.Begin)
-		second := take(r, r.B)
+		second := r.take(r.B)
 		r.Blocked(r.A, extend(r.lease))
 		r.B.Exec(t, enginetest.Commit)
 		r.Done(r.A)
@@ -198,7 +198,7 @@ func TestExtendAgainstAckAndPop(t *testing.T) {
 		r.A.Exec(t, enginetest.Begin)
 		r.Wants(r.A, extend(r.lease), int32(1))
 		r.Wants(r.B, enginetest.PopAll)
-		r.Blocked(r.B, ack(r, r.lease, "completed", "m0"))
+		r.Blocked(r.B, r.ack(r.lease, "completed", "m0"))
 		r.A.Exec(t, enginetest.Commit)
 		r.Done(r.B)
 		r.Got(r.B, "ok")
@@ -218,7 +218,7 @@ func TestEmptyPartitionAdvanceAgainstAck(t *testing.T) {
 	t.Run("ack first", func(t *testing.T) {
 		r := emptied(t)
 		r.A.Exec(t, enginetest.Begin)
-		r.Wants(r.A, ack(r, r.lease, "completed", "m1"), "ok")
+		r.Wants(r.A, r.ack(r.lease, "completed", "m1"), "ok")
 		r.Exec("SELECT 1")
 		r.Wants(r.B, enginetest.PopAll)
 		r.A.Exec(t, enginetest.Commit)
@@ -233,7 +233,7 @@ func TestEmptyPartitionAdvanceAgainstAck(t *testing.T) {
 		r.Exec(enginetest.EndLeases)
 		r.B.Exec(t, enginetest.Begin)
 		r.Wants(r.B, enginetest.PopAll)
-		r.Blocked(r.A, ack(r, "", "completed", "m0,m1"))
+		r.Blocked(r.A, r.ack("", "completed", "m0,m1"))
 		r.B.Exec(t, enginetest.Commit)
 		r.Done(r.A)
 		require.Equal(t, int64(2), r.Cursor())
@@ -285,7 +285,7 @@ func TestAckAgainstQueueDelete(t *testing.T) {
 	t.Parallel()
 	t.Run("delete first", func(t *testing.T) {
 		r := newAckRace(t)
-		statement := ack(r, r.lease, "dlq", "m0")
+		statement := r.ack(r.lease, "dlq", "m0")
 		r.B.Exec(t, enginetest.Begin)
 		r.B.Exec(t, enginetest.DeleteQ)
 		r.Blocked(r.A, statement)
@@ -299,7 +299,7 @@ func TestAckAgainstQueueDelete(t *testing.T) {
 		r := newAckRace(t)
 		r.B.Exec(t, enginetest.Begin)
 		r.B.Exec(t, enginetest.DeleteQ)
-		r.Blocked(r.A, ack(r, r.lease, "dlq", "m0"))
+		r.Blocked(r.A, r.ack(r.lease, "dlq", "m0"))
 		r.B.Exec(t, enginetest.RollBack)
 		r.Done(r.A)
 		r.Got(r.A, "ok")
@@ -309,7 +309,7 @@ func TestAckAgainstQueueDelete(t *testing.T) {
 		t.Run("ack first/"+status, func(t *testing.T) {
 			r := newAckRace(t)
 			r.A.Exec(t, enginetest.Begin)
-			r.Wants(r.A, ack(r, r.lease, status, "m0"), "ok")
+			r.Wants(r.A, r.ack(r.lease, status, "m0"), "ok")
 			r.B.Exec(t, enginetest.DeleteQ)
 			r.A.Exec(t, enginetest.Commit)
 			r.Exec(enginetest.ReclaimAll)
