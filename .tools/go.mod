@@ -7,7 +7,6 @@ tool (
 	github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen
 	github.com/sqlc-dev/sqlc/cmd/sqlc
 	golang.org/x/perf/cmd/benchstat
-	gotest.tools/gotestsum
 	honnef.co/go/tools/cmd/staticcheck
 )
 

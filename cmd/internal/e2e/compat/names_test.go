@@ -151,7 +151,7 @@ func TestPythonSignaturesAreKept(t *testing.T) {
 func TestHTTPAPIIsKept(t *testing.T) {
 	t.Parallel()
 	forEach(t, selected, func(t *testing.T, released *tree) {
-		output(t, exec.Command("go", "-C", current.path(".tools/test/compat"), "tool", "oasdiff", "breaking",
+		output(t, exec.Command("go", "-C", current.path(".tools/test/oasdiff"), "tool", "oasdiff", "breaking",
 			released.path("api/openapi.yaml"), current.path("api/openapi.yaml"), "--fail-on", "WARN", "--format", "singleline",
 			"--severity-levels", current.path("testdata/compat/oasdiff-levels.txt"),
 			"--err-ignore", current.path("testdata/compat/oasdiff-accepted.txt")))

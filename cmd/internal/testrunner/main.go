@@ -1,0 +1,78 @@
+// Command testrunner runs the Go tests of one or more tiers, in all modules below the given folders. Run it from the root
+// of the repository.
+//
+// Unlike "go test", it links every test program before it starts the first, so that no lease expires because a compiler
+// has the processor. It links only the packages that have a test to run, and keeps the programs for the next run.
+package main
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"runtime"
+	"strings"
+	"syscall"
+	"time"
+)
+
+type options struct {
+	tiers   []string
+	folders []string
+	race    bool
+	jobs    int
+	timeout time.Duration
+}
+
+func main() {
+	var o options
+	tiers := flag.String("tiers", quick, "the tiers to run, separated by commas: quick, slow or long")
+	flag.BoolVar(&o.race, "race", false, "use the race detector")
+	flag.IntVar(&o.jobs, "p", runtime.GOMAXPROCS(0), "the number of packages to test at once")
+	flag.DurationVar(&o.timeout, "timeout", 40*time.Minute, "the time limit of each package")
+	flag.Parse()
+	o.tiers, o.folders = strings.Split(*tiers, ","), flag.Args()
+
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	err := run(ctx, o, os.Stdout)
+	stop()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
+
+func run(ctx context.Context, o options, out io.Writer) error {
+	packages, err := find(o.folders, o.tiers)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "Building the tests of %d packages\n", len(packages))
+	began := time.Now()
+	if err := build(ctx, o, packages); err != nil {
+		return err
+	}
+	built := childrenCPU()
+	fmt.Fprintf(out, "Built in %s\n", times(time.Since(began), built))
+
+	began = time.Now()
+	results := testAll(ctx, o, packages, out)
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	fmt.Fprintf(out, "Tested in %s\n", times(time.Since(began), childrenCPU()-built))
+	return summarize(out, results)
+}
+
+// childrenCPU returns the processor time of the commands that have ended, and of their children.
+func childrenCPU() time.Duration {
+	var usage syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_CHILDREN, &usage) // fails only for invalid arguments
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+}
+
+func times(elapsed, cpu time.Duration) string {
+	return fmt.Sprintf("%3.0f s, CPU %3.0f s", elapsed.Seconds(), cpu.Seconds())
+}
