@@ -43,6 +43,7 @@ postgresql:
 
 ## Build and run
 
+run: export REGENT_TEST_DSN :=
 run: postgresql build ## Build and start Regent with its own PostgreSQL in ./.regent
 	REGENT_KAFKA_PORT="$${REGENT_KAFKA_PORT-9092}" bin/regent dev
 

@@ -62,8 +62,9 @@ var idleShapes = map[string]string{
 
 // Once maintenance has seen an idle queue, it does not read its partitions, cursors, segments or dead letters again,
 // whether a server runs it or run_maintenance_v1, and whatever the planner's statistics are.
+//
+//test:slow
 func TestIdleMaintenanceReadsNoPartitions(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for name, shape := range idleShapes {
 		t.Run(name, func(t *testing.T) {
@@ -87,8 +88,9 @@ func TestIdleMaintenanceReadsNoPartitions(t *testing.T) {
 }
 
 // The scan watermark of a feed's group advances once no older transaction is open, including those of other tests.
+//
+//test:slow
 func TestIdleFeedReadsNoPartitions(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	conn := dbtest.New(t).Conn(t)
 	execScript(t, conn, idleQueue+withOptions("topic", `{"numberedPartitions": 2}`)+withOptions("big", `{"feedQueue": "topic"}`)+

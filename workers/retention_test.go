@@ -62,8 +62,9 @@ func aged(t *testing.T, d *dbtest.Database, segments int, queues ...string) {
 
 // The loop deletes expired segments and hash rows and logs a summary. A locked partition does not block the others and
 // is swept later.
+//
+//test:slow
 func TestRetentionLoop(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	d := dbtest.Reused(t)
 	aged(t, d, 9, "a", "b")

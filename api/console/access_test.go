@@ -14,6 +14,7 @@ import (
 	"regent.local/regent/api"
 )
 
+//test:quick
 func TestLogin(t *testing.T) {
 	s := newSite(t, requireKeys)
 	form := "token=" + s.newKey("read-only", "")

@@ -6,8 +6,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"regent.local/regent/db/dbtest"
 )
 
 func TestDeletionsNeedTheNameAndAreLogged(t *testing.T) {
@@ -73,7 +71,6 @@ func TestSkipFailsIfTheGroupHasMoved(t *testing.T) {
 }
 
 func TestBulkActionsCoverTheFilterUpToThePreview(t *testing.T) {
-	dbtest.Slow(t)
 	for action, confirm := range map[string]string{"redrive": "", "purge": "orders"} {
 		t.Run(action, func(t *testing.T) {
 			s := newSite(t)

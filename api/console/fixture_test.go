@@ -1,3 +1,4 @@
+//test:slow
 package console_test
 
 import (

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+//test:quick
 func TestJobsAreListedCanceledAndRetried(t *testing.T) {
 	s := newSite(t)
 	const jobs = "jobs?queue=mail&group=sender"

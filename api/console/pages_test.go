@@ -68,7 +68,6 @@ func (r response) links() (urls []string) {
 }
 
 func TestEveryPageForEveryRole(t *testing.T) {
-	dbtest.Slow(t)
 	s := newSite(t)
 	s.populate(markup)
 	s.populateTask(markup)
@@ -109,7 +108,6 @@ func TestEveryPageForEveryRole(t *testing.T) {
 }
 
 func TestNamesThatLookLikePaths(t *testing.T) {
-	dbtest.Slow(t)
 	for _, name := range []string{"..", "/"} {
 		t.Run(name, func(t *testing.T) {
 			s := newSite(t)
@@ -121,7 +119,6 @@ func TestNamesThatLookLikePaths(t *testing.T) {
 }
 
 func TestTenantSeesOnlyItsOwn(t *testing.T) {
-	dbtest.Slow(t)
 	const id = "00000000-0000-0000-0000-0000000000aa"
 	s := newSite(t)
 	s.populate("private")

@@ -28,7 +28,6 @@ func startPostgres(t *testing.T, dir string) (*embedded.Server, *dbtest.Database
 
 // The database is filled as a primary and restarted as a standby.
 func TestLoginAndEveryPageOnAStandby(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	root, err := os.MkdirTemp("", "regent-standby-")
 	require.NoError(t, err)

@@ -24,7 +24,6 @@ import (
 )
 
 func TestDatabaseRestart(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	dir, err := os.MkdirTemp("", "regent-")
 	require.NoError(t, err)

@@ -91,7 +91,6 @@ func TestAnIdleServerRunsFiveStatementsASecond(t *testing.T) {
 
 // The longer window includes the work that is done only every ten seconds.
 func TestAnIdleServerStaysAtFiveStatementsASecond(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	checkIdleServer(t, 20*time.Second)
 }
@@ -105,7 +104,6 @@ func checkIdleServer(t *testing.T, window time.Duration) {
 }
 
 func TestEightIdleServersRunFortyStatementsASecondOnTwentyFourConnections(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	db, record := newAnnouncingDatabase(t), &statements{}
 	servers := make([]*Server, 8)

@@ -1,3 +1,4 @@
+//test:slow
 package regentserver
 
 import (

@@ -60,6 +60,7 @@ func TestServerLeavesNothingBehind(t *testing.T) {
 	}
 }
 
+//test:quick
 func TestSchedulesAndRetentionRun(t *testing.T) {
 	t.Parallel()
 	db := dbtest.New(t)
@@ -73,7 +74,6 @@ func TestSchedulesAndRetentionRun(t *testing.T) {
 }
 
 func TestServersInOneProcess(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	shared, other := dbtest.NewEmpty(t), dbtest.New(t)
 	servers, failures := make([]*Server, 3), make([]error, 3)

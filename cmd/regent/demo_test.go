@@ -10,11 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/clitest"
-	"regent.local/regent/db/dbtest"
 )
 
 func TestDemoProducesTrafficAndProblems(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	dir, err := clitest.NewDir()
 	require.NoError(t, err)

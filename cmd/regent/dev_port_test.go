@@ -10,12 +10,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/clitest"
-	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/dbtest/loopback"
 )
 
 func TestDevKeepsItsConnectionStringWithAFixedPort(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	dir, err := clitest.NewDir()
 	require.NoError(t, err)

@@ -25,7 +25,6 @@ import (
 	"regent.local/regent/cmd/internal/daemon"
 	"regent.local/regent/cmd/internal/ingest"
 	"regent.local/regent/cmd/internal/term"
-	"regent.local/regent/db/dbtest"
 )
 
 // decodeLines reads NDJSON.
@@ -200,7 +199,6 @@ func TestTailMovesNothing(t *testing.T) {
 }
 
 func TestTailFollows(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	s := clitest.Shared(t)
 	dsn := s.DSN(t)
@@ -264,7 +262,6 @@ func requireOnce(t *testing.T, numbers map[string][]int, lines, partitions int) 
 }
 
 func TestPushResumesAfterKill(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	s := clitest.Shared(t)
 	const lines, partitions = 12000, 7
@@ -365,7 +362,6 @@ func TestPushValidatesProgressFile(t *testing.T) {
 }
 
 func TestDevLosesNothing(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	root, err := clitest.NewDir()
 	require.NoError(t, err)
@@ -422,7 +418,6 @@ func status(url string) int {
 }
 
 func TestDevThatCannotListenStartsNothing(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	_, port, _ := strings.Cut(strings.TrimPrefix(clitest.Shared(t).URL, "http://"), ":")
 	dir := filepath.Join(t.TempDir(), "data")
@@ -445,7 +440,6 @@ func TestDevThatCannotListenStartsNothing(t *testing.T) {
 }
 
 func TestDevInterruptedDuringStartup(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	dir, err := clitest.NewDir()
 	require.NoError(t, err)
@@ -464,7 +458,6 @@ func TestDevInterruptedDuringStartup(t *testing.T) {
 }
 
 func TestServeChecksTheSchema(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	base := clitest.Shared(t).DSN(t)
 	conn, err := pgx.Connect(t.Context(), base)

@@ -10,13 +10,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/clitest"
-	"regent.local/regent/db/dbtest"
 )
 
 // When the LISTEN connection silently drops packets, polling still delivers another server's push
 // to a waiting pop, and the listener reconnects.
 func TestStalledListenerFallsBackToPolling(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	s := newSpooling(t)
 	proxied, err := url.Parse(s.dsn)

@@ -12,12 +12,10 @@ import (
 
 	"regent.local/regent/cmd/internal/clitest"
 	"regent.local/regent/cmd/internal/term"
-	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/dbtest/loopback"
 )
 
 func TestOnlyDevGoesOnWithoutItsKafkaPort(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	address := loopback.Address(t)
 	program := func(args ...string) *exec.Cmd {

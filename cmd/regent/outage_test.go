@@ -13,12 +13,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/clitest"
-	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/embedded"
 )
 
 func TestServeStartsAndSpoolsDuringAnOutage(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	root, err := os.MkdirTemp("", "regent-outage-")
 	require.NoError(t, err)

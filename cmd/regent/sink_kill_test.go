@@ -83,6 +83,8 @@ func (d *sinkDatabase) push(from, to int) {
 
 // Half of the messages are an expired backlog that only the hold keeps; the rest arrive while the server is killed ten
 // times. Each restart changes the file format.
+//
+//test:stage
 func TestSinkKilledTenTimes(t *testing.T) {
 	s3test.NeedDuckDB(t)
 	t.Parallel()

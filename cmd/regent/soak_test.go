@@ -68,7 +68,6 @@ func TestSoak(t *testing.T) {
 // TestSoakSmall is the soak in seconds. Its push gives up early, so that it has to be
 // run again.
 func TestSoakSmall(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	newSoak(t, soakPlan{
 		events: 10_000, kills: []soakKill{{at: 0.2}, {at: 0.5, postgres: true}}, limit: 2 * time.Minute,

@@ -21,7 +21,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/clitest"
-	"regent.local/regent/db/dbtest"
 )
 
 // spooling is a database and a spool directory used by successive servers.
@@ -172,7 +171,6 @@ func (w *proxy) holdWhen(reached func() bool) {
 // A server is killed at each step of spool replay. Its successor stores every buffered message
 // exactly once and in order, even without a dedup window.
 func TestKilledReplayStoresEveryMessageOnce(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	const stored = `SELECT count(*) = 3 FROM queen.log_segments`
 	for name, stop := range map[string]func(s *spooling) (reached func() bool, release func()){

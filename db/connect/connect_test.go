@@ -1,3 +1,4 @@
+//test:slow
 package connect_test
 
 import (

@@ -19,10 +19,12 @@ func Long(t testing.TB) {
 	}
 }
 
-// Slow skips the test under the flag -short, which "make test" passes. Unlike a long test, a slow one runs in CI.
+// Slow skips the test under the flag -short.
+//
+// Deprecated: "make test" does not pass that flag. Write the comment //test:slow above the test.
 func Slow(t testing.TB) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("slow test: run make test ALL=1")
+		t.Skip("slow test")
 	}
 }

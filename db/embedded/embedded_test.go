@@ -1,3 +1,4 @@
+//test:slow
 package embedded
 
 import (
@@ -43,13 +44,9 @@ func launchAndWait(dir string) {
 	<-s.Done()
 }
 
-// newDir returns a data directory that does not exist yet, under a parent that other users can traverse. Tests
-// that need one run initdb, so it skips them as dbtest.Slow would, which this package cannot import.
+// newDir returns a data directory that does not exist yet, under a parent that other users can traverse.
 func newDir(t *testing.T) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("slow test: run make test ALL=1")
-	}
 	parent, err := os.MkdirTemp("", "regent-embedded-")
 	require.NoError(t, err)
 	require.NoError(t, os.Chmod(parent, 0o711))
@@ -107,6 +104,7 @@ func killHard(t *testing.T, pid int) {
 	require.NoError(t, syscall.Kill(pid, syscall.SIGKILL))
 }
 
+//test:quick
 func TestFirstStart(t *testing.T) {
 	t.Parallel()
 	dir := newDir(t)

@@ -21,6 +21,8 @@ func lines(t *testing.T, conn *pgx.Conn, sql string) []string {
 }
 
 // No function is overloaded or granted to PUBLIC, and every public function has a comment and a fixed search_path.
+//
+//test:quick
 func TestFunctionRules(t *testing.T) {
 	t.Parallel()
 	b := setup(t)

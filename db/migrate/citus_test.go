@@ -24,7 +24,6 @@ $$;
 CREATE EVENT TRIGGER refuse_propagation ON ddl_command_start EXECUTE FUNCTION public.refuse_propagation()`
 
 func TestSchemaChangesStayOnCitusCoordinator(t *testing.T) {
-	slow(t)
 	t.Parallel()
 	propagates := func(t *testing.T, b testDB) {
 		t.Helper()

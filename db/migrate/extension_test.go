@@ -53,7 +53,6 @@ func TestExtensionFilesHaveNoPlaceholder(t *testing.T) {
 // TestExtension runs the scripts on a server of their own. The parts share its
 // extension folder, so they run one after the other.
 func TestExtension(t *testing.T) {
-	slow(t)
 	t.Parallel()
 	o := startExtensionServer(t)
 	execSQL(t, o.conn, `CREATE ROLE queen_reader; CREATE ROLE queen_writer; CREATE ROLE queen_admin; CREATE ROLE queen_server`)

@@ -1,3 +1,4 @@
+//test:slow
 package migrate
 
 import (
@@ -147,12 +148,4 @@ func (l *logBuffer) logger() *slog.Logger { return slog.New(slog.NewTextHandler(
 func eventually(t *testing.T, what string, cond func() bool) {
 	t.Helper()
 	require.Eventually(t, cond, 20*time.Second, 20*time.Millisecond, what)
-}
-
-// slow is dbtest.Slow, whose package imports this one.
-func slow(t *testing.T) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("slow test: run make test ALL=1")
-	}
 }

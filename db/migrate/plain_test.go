@@ -24,7 +24,6 @@ func runPlain(t *testing.T, conn *pgx.Conn, text string) error {
 }
 
 func TestPlainScriptEqualsMigration(t *testing.T) {
-	slow(t)
 	t.Parallel()
 	var text strings.Builder
 	require.NoError(t, PrintPlain(&text, 0))

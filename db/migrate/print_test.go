@@ -97,7 +97,6 @@ func requireSameCatalogue(t *testing.T, want, got testDB) {
 }
 
 func TestPrintedFileEqualsMigration(t *testing.T) {
-	slow(t)
 	t.Parallel()
 	src, err := builtin()
 	require.NoError(t, err)
@@ -189,6 +188,8 @@ func TestForwardPart(t *testing.T) {
 }
 
 // Numbers rise by one, so that nobody slips a file in between.
+//
+//test:quick
 func TestMigrationNumbersHaveNoGap(t *testing.T) {
 	t.Parallel()
 	src, err := builtin()

@@ -10,7 +10,6 @@ import (
 
 // Backup and reset scripts that know only schema queen leave one schema without the other.
 func TestEitherSchemaCanBeMissing(t *testing.T) {
-	slow(t)
 	t.Parallel()
 	b := setup(t)
 	require.NoError(t, Up(t.Context(), b.dsn, nil))

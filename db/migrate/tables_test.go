@@ -57,7 +57,6 @@ func newOwner(t *testing.T, b testDB) (role, dsn string) {
 }
 
 func TestUpgradeOutlastsTheTimeoutsOfItsRole(t *testing.T) {
-	slow(t)
 	t.Parallel()
 	b := setup(t)
 	role, dsn := newOwner(t, b)
@@ -139,7 +138,6 @@ func TestRepeatedUpgradeDropsTheLeftovers(t *testing.T) {
 
 // A migrator whose machine is suspended or cut off cannot release its locks itself.
 func TestHungMigratorLosesItsLocks(t *testing.T) {
-	slow(t)
 	t.Parallel()
 	b := setup(t)
 	require.NoError(t, up(t.Context(), b.dsn, nil, small(1, 1)))
@@ -164,6 +162,8 @@ func TestUpgradeByAnAdministrator(t *testing.T) {
 }
 
 // Outside a transaction, nothing limits a wait for a lock or undoes half of a migration.
+//
+//test:quick
 func TestMigrationsWithoutATransactionOnlyChangeIndexes(t *testing.T) {
 	t.Parallel()
 	src, err := builtin()

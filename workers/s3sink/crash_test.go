@@ -15,7 +15,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db"
-	"regent.local/regent/db/dbtest"
 )
 
 var errInjected = errors.New("injected failure")
@@ -88,7 +87,6 @@ func (f *fixture) leaveIntent(queue string) {
 // A window is interrupted at each event in turn. Then compaction changes it, and it is finished by another server with
 // other settings, or by the same server under its unexpired lease. A frozen owner continues after the takeover.
 func TestEveryInterruptionArchivesOnce(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for _, mode := range []string{"killed", "disconnected", "frozen"} {
 		t.Run(mode, func(t *testing.T) {

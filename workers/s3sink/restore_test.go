@@ -127,6 +127,7 @@ func TestInterruptedRestoreStoresEachMessageOnce(t *testing.T) {
 	require.Equal(t, restorable(f.stored("q")), restorable(f.stored("copy")))
 }
 
+//test:quick
 func TestRestoreOptions(t *testing.T) {
 	f := setup(t)
 	for i := range 4 {

@@ -14,10 +14,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db"
-	"regent.local/regent/db/dbtest"
 	"regent.local/regent/workers/s3sink/s3test"
 )
 
+//test:quick
 func TestLayoutAndManifest(t *testing.T) {
 	f := setup(t)
 	f.push("a/b", time.Hour-time.Microsecond, "{\r\n\"total\": 42.50}")
@@ -97,7 +97,6 @@ func TestWindowWaitsForItsAgeOrHour(t *testing.T) {
 }
 
 func TestLateCommitIsArchived(t *testing.T) {
-	dbtest.Slow(t)
 	f := setup(t)
 	f.exec(`SELECT queen.push_v1('q', '1', 'a')`)
 	late := f.db.Session(t, "late")
@@ -181,7 +180,6 @@ func TestQueryOfTheManual(t *testing.T) {
 }
 
 func TestPagesOfAnySizeCoverTheWindow(t *testing.T) {
-	dbtest.Slow(t)
 	f := setup(t)
 	for hour := range 3 {
 		f.exec(`SELECT queen.push_v1('q', to_json($1::int * 100 + n), CASE WHEN n > 6 THEN '3' ELSE (n * ($1 + 1))::text END)

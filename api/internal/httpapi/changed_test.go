@@ -13,7 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/internal/apitest"
-	"regent.local/regent/db/dbtest"
 )
 
 // changedPage is a response of partitions/changed, as sent: times as text.
@@ -257,8 +256,9 @@ func TestChangedNeverRoundsSinceUp(t *testing.T) {
 }
 
 // An idle transaction holds the safe time, the response says so, and it continues when the transaction ends.
+//
+//test:slow
 func TestChangedNamesTheSessionThatHoldsTheSafeTime(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	tx, err := ts.DB.Pool.Begin(context.Background())

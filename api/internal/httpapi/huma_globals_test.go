@@ -10,12 +10,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/internal/apitest"
-	"regent.local/regent/db/dbtest"
 )
 
 // An application that embeds a server may use Huma for its own routes.
+//
+//test:slow
 func TestOtherHumaAPIsKeepTheirDefaults(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	apitest.NewServer(t)
 	_, application := humatest.New(t)

@@ -11,7 +11,6 @@ import (
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
-	"regent.local/regent/db/dbtest"
 )
 
 // extremeNumbers are not 64-bit integers. Some even exceed PostgreSQL's numeric type.
@@ -84,8 +83,9 @@ func (n schemaNode) plain(known map[string]schemaNode, depth int) string {
 }
 
 // Extreme numbers in any parameter or body field return success or a 400, never an internal or PostgreSQL error.
+//
+//test:slow
 func TestExtremeNumbersCauseNoServerError(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	ts.PushOne("q", "p", `1`)

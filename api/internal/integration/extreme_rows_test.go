@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/internal/apitest"
-	"regent.local/regent/db/dbtest"
 )
 
 // Extreme values for every timestamp column and every numeric option.
@@ -46,8 +45,9 @@ var extremeUpdates = map[string][]string{
 }
 
 // Extreme values in a row break no maintenance step or route. Values that would are rejected on write.
+//
+//test:slow
 func TestExtremeStoredValuesBreakNoRouteOrMaintenanceStep(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	cases := map[string]string{}

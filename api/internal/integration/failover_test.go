@@ -17,8 +17,9 @@ import (
 )
 
 // The old primary stays up and writable, and never responds to the push that is in progress.
+//
+//test:slow
 func TestServerLeavesAReplacedPrimary(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	ts := rs.onBothHosts(func(c *api.Config) { c.StatementTimeout, c.AcquireTimeout = 0, time.Minute })
@@ -59,8 +60,9 @@ func TestServerLeavesAReplacedPrimary(t *testing.T) {
 }
 
 // One address leads first to the old primary and then to the new one, as a DNS name or a proxy does.
+//
+//test:slow
 func TestOneAddressNeverReturnsToAnOlderTimeline(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	cfg := api.DefaultConfig()
@@ -107,8 +109,9 @@ func TestServerRunsWithoutAccessToTheTimeline(t *testing.T) {
 }
 
 // An asynchronous failover gives an offset to another message, which only the timeline reveals.
+//
+//test:slow
 func TestAsynchronousFailoverChangesTheReportedTimeline(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	rs.Exec(`ALTER SYSTEM RESET synchronous_standby_names`)

@@ -147,8 +147,8 @@ func TestConcurrentFirstUseCreatesAQueueOnce(t *testing.T) {
 	require.Equal(t, 5, ts.QueryInt(`SELECT count(*) FROM queen.partition_head WHERE head_offset = 39`))
 }
 
+//test:slow
 func TestOppositePartitionOrdersNeverDeadlock(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	ts.Configure(`{"queue":"q","options":{"retentionEnabled":true,"retentionMessages":20}}`)
@@ -229,8 +229,8 @@ func TestConcurrentPopsLeaseAMessageOnce(t *testing.T) {
 	}
 }
 
+//test:slow
 func TestEveryMessageIsDeadLetteredOnceDespiteFaults(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	messages := apitest.Size(120, 500)
@@ -277,8 +277,9 @@ func TestEveryMessageIsDeadLetteredOnceDespiteFaults(t *testing.T) {
 }
 
 // Added columns and recreated functions must not break the statements that a running server has prepared.
+//
+//test:slow
 func TestPreparedStatementsSurviveAnUpgrade(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	round := func() {

@@ -17,7 +17,6 @@ import (
 
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/internal/httpapi"
-	"regent.local/regent/db/dbtest"
 )
 
 // A control character in any name is a 400 before any database call.
@@ -136,8 +135,9 @@ func randomRequest(random *rand.Rand) (method, target, body string) {
 }
 
 // Random input gets a documented response on every route. REGENT_FUZZ_SECONDS and long runs extend the test.
+//
+//test:slow
 func TestRandomInputReturnsDocumentedStatus(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	// A run has a number of requests and not a length, so a slow machine tries as many.

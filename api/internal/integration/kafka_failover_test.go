@@ -12,13 +12,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"regent.local/regent/api/internal/apitest"
-	"regent.local/regent/db/dbtest"
 )
 
 // A pooler can keep a server on a replaced primary, or lead it to that node after it has become a standby. A consumer
 // that has already read more from the new primary must be told to try again, or it would reset its position.
+//
+//test:slow
 func TestAnOutdatedDatabaseDoesNotResetAKafkaConsumer(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	rs.Configure(`{"queue":"t","options":{"numberedPartitions":1}}`)

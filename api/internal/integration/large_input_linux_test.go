@@ -10,7 +10,6 @@ import (
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
-	"regent.local/regent/db/dbtest"
 )
 
 func jsonArray(element string, n int) string {
@@ -25,8 +24,8 @@ func jsonMembers(n int) string {
 	return strings.Join(members, ",")
 }
 
+//test:slow
 func TestOversizedInputIsRejectedInLittleMemory(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	s, _ := apitest.NewStream(t, apitest.WithNewDatabase, func(c *api.Config) { c.MaxItems = 20_000 })
 	const put = `{"op":"put","ns":"n","key":"k","forever":true,`

@@ -45,8 +45,9 @@ func withPooler(dsn string) func(*api.Config) {
 
 // Everything works with far fewer server connections than the pool has, though
 // each transaction may run on another one.
+//
+//test:slow
 func TestWorksBehindATransactionPooler(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	db := dbtest.New(t)
 	dsn := startPooler(t, db)
@@ -89,8 +90,9 @@ func TestWorksBehindATransactionPooler(t *testing.T) {
 
 // A pooler's backend continues a push after the pooler has exited. The push must not commit once the server has sent
 // it again. In session mode, nothing in the server's configuration says that there is a pooler.
+//
+//test:slow
 func TestPushIsStoredOnceWhenThePoolerRestarts(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	const sessionMode = `pool_mode = session
 default_pool_size = 20
@@ -147,6 +149,8 @@ ignore_startup_parameters = client_min_messages,default_transaction_isolation,st
 
 // Behind a pooler, notifications arrive over a direct connection if one is configured. With or without them, a waiting
 // pop is woken and does not have to poll.
+//
+//test:slow
 func TestWakeUpsBehindATransactionPooler(t *testing.T) {
 	t.Parallel()
 	db := dbtest.New(t)
@@ -176,8 +180,9 @@ func TestWakeUpsBehindATransactionPooler(t *testing.T) {
 }
 
 // A listening connection that receives no notifications is logged.
+//
+//test:slow
 func TestListeningThroughAPoolerIsReported(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	db := dbtest.New(t)
 	dsn := startPooler(t, db)
@@ -239,6 +244,8 @@ func startLossyProxy(t *testing.T, target *pgx.ConnConfig, drop *atomic.Bool) *p
 }
 
 // pgbouncer reports a lost server connection as an error of its own, even after the commit.
+//
+//test:slow
 func TestPushIsStoredOnceWhenThePoolerLosesTheResponse(t *testing.T) {
 	t.Parallel()
 	var drop atomic.Bool

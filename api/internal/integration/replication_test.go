@@ -23,8 +23,9 @@ import (
 
 // A commit whose wait for the standby was interrupted is visible on the primary, but a failover
 // would lose it. Neither that request nor its retry may report success.
+//
+//test:slow
 func TestNoSuccessBeforeReplication(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	impatient := apitest.NewServerOn(t, rs.DB, func(c *api.Config) { c.AcquireTimeout = time.Second })
@@ -95,8 +96,9 @@ func runInBackground(ts *apitest.Server, sql string) (stop func()) {
 }
 
 // The age of a statement, of a transaction or of the last commit says nothing about the health of a standby.
+//
+//test:slow
 func TestLongJobsDoNotAffectReadiness(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	reader := rs.onBothHosts(func(c *api.Config) { c.ReadOnly, c.MaxReplicaLag = true, 6*time.Second })
@@ -168,8 +170,8 @@ const (
 	increment  = `[{"op":"incr","ns":"n","key":"k","delta":1,"forever":true}]`
 )
 
+//test:slow
 func TestReplicationFunctionsAreNotNeededWithoutAStandby(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ts := revokeReplicationFunctions(apitest.NewServerOn(t, dbtest.New(t)))
 	ts.Push(pushWithID)
@@ -182,8 +184,8 @@ func TestReplicationFunctionsAreNotNeededWithoutAStandby(t *testing.T) {
 	require.NotContains(t, string(r.Body), "pg_logical_emit_message")
 }
 
+//test:slow
 func TestDoctorReportsThatTheWaitForAStandbyIsDenied(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	ts := revokeReplicationFunctions(rs.Server)
@@ -200,8 +202,9 @@ func TestDoctorReportsThatTheWaitForAStandbyIsDenied(t *testing.T) {
 }
 
 // A sink such as Flink's commits after its checkpoint, and cannot repeat the transaction.
+//
+//test:slow
 func TestAKafkaTransactionCommitsAfterASynchronousSwitchover(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	rs.Exec(`SELECT queen.configure_queue_v1('t', '{"numberedPartitions": 1}')`)
@@ -225,8 +228,8 @@ func TestAKafkaTransactionCommitsAfterASynchronousSwitchover(t *testing.T) {
 	require.Equal(t, []string{"1"}, after.StoredByPartition("t"))
 }
 
+//test:slow
 func TestDoctorNamesAStandbyThatHoldsBackVacuum(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	reader, err := pgx.Connect(t.Context(), rs.standby.DSN())

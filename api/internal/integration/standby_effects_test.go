@@ -6,12 +6,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db"
-	"regent.local/regent/db/dbtest"
 )
 
 // A transaction that has notified holds a lock of the whole cluster while it waits for a synchronous standby.
+//
+//test:slow
 func TestAPushThatWaitsForTheStandbyBlocksNoOtherCommit(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	rs.Exec(`SELECT queen.push_v1('q', '1', 'a'), queen.push_v1('q', '1', 'b')`)
@@ -34,8 +34,9 @@ func TestAPushThatWaitsForTheStandbyBlocksNoOtherCommit(t *testing.T) {
 
 // With hot_standby_feedback, a snapshot on a standby keeps row versions on the primary. A slot keeps them even after the
 // standby has gone.
+//
+//test:slow
 func TestAnOldSnapshotOnAStandbyIsNoticed(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	rs.Exec(`ALTER SYSTEM RESET synchronous_standby_names`)

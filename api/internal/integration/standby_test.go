@@ -14,7 +14,6 @@ import (
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/internal/httpapi"
-	"regent.local/regent/db/dbtest"
 )
 
 // onlyReads reports whether a read-only server must serve an operation.
@@ -24,8 +23,9 @@ func onlyReads(op *huma.Operation) bool {
 }
 
 // Every route either responds on a standby as it does on the primary, or is rejected as a write.
+//
+//test:slow
 func TestStandbyServesReadsAndRejectsWritesOnEveryRoute(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	there, key := populate(rs.Server, apitest.TenantA), rs.CreateAPIKey("ops", "admin", "")
@@ -65,8 +65,8 @@ func TestStandbyServesReadsAndRejectsWritesOnEveryRoute(t *testing.T) {
 	require.ErrorContains(t, err, "read-only transaction")
 }
 
+//test:slow
 func TestStandbyReportsLag(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	reader := rs.onBothHosts(func(c *api.Config) { c.ReadOnly, c.MaxReplicaLag = true, time.Millisecond })
@@ -111,8 +111,9 @@ func TestStandbyReportsLag(t *testing.T) {
 }
 
 // A mistyped name must not look like a delay that will pass.
+//
+//test:slow
 func TestStandbyThatIsCurrentReportsAnUnknownQueue(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	reader := rs.onBothHosts(func(c *api.Config) { c.ReadOnly = true })
@@ -139,8 +140,9 @@ func TestStandbyThatIsCurrentReportsAnUnknownQueue(t *testing.T) {
 
 // A commit that waits for the synchronous standby is already visible on other standbys, but not yet on the primary.
 // A reader that falls back to the primary must not be told that the offset it has reached is out of range.
+//
+//test:slow
 func TestPrimaryCanBeBehindAStandby(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	rs := newReplicaSet(t)
 	onStandby := rs.onBothHosts(func(c *api.Config) { c.ReadOnly = true })

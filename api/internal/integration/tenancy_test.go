@@ -184,8 +184,9 @@ var routeParameters = map[string]string{"queue": "{queue}", "partition": "{parti
 	"transactionId": "{transactionId}", "subscriptionMode": "all"}
 
 // For another tenant, every route returns the same bytes as on an empty database, and changes nothing.
+//
+//test:slow
 func TestAnotherTenantSeesNothingOverHTTP(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for name, c := range map[string]struct{ owner, stranger string }{
 		"the owner is the default tenant": {apitest.TenantA, apitest.TenantB}, "the caller is the default tenant": {apitest.TenantB, apitest.TenantA}, "neither is the default tenant": {apitest.TenantB, tenantC},
@@ -275,8 +276,9 @@ var serverWideFunctions = []string{"log_retention_step_v1", "log_evict_max_wait_
 var skippedFunctions = []string{"log_settle_heads_step_v1", "log_mark_clock_v1", "log_fold_partition_events_step_v1"}
 
 // A role that is mapped to a tenant sees nothing of another tenant, through any function or view that it may use.
+//
+//test:slow
 func TestAnotherTenantSeesNothingInSQL(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	require.NoError(t, migrate.Roles(t.Context(), ts.DB.DSN, nil))

@@ -1,3 +1,4 @@
+//test:slow
 package notify
 
 import (
@@ -98,6 +99,7 @@ var changes = map[string][2]string{
 	},
 }
 
+//test:quick
 func TestEveryChangeIsAnnounced(t *testing.T) {
 	d := newTestDatabase(t)
 	for name, change := range changes {
@@ -260,7 +262,6 @@ func TestServerThatHearsNothingKeepsPolling(t *testing.T) {
 // Transactions push, stay open and commit while two servers begin and end announcements. A channel that a server had
 // before a commit must be closed when the server has heard a mark that was sent after it.
 func TestModelAnnouncesEveryCommit(t *testing.T) {
-	dbtest.Slow(t)
 	d := newTestDatabase(t)
 	servers := []*testServer{d.startServer(""), d.startServer("")}
 	conn, wanted := d.Conn(t), 8

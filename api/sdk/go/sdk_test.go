@@ -148,8 +148,8 @@ func TestPayloadAtTheNestingLimitAffectsNoOtherPartition(t *testing.T) {
 	require.EqualValues(t, 2, arrays.Load(), "the deeper ones arrive as strings")
 }
 
+//test:slow
 func TestLeaseIsRenewedWhileAHandlerWorks(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	c := serve(t, nil)
 	_, err := regent.Push(t.Context(), c, "q", orders(1)...)

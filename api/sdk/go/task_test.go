@@ -476,8 +476,8 @@ func TestAPushWithoutItsResultIsRepeated(t *testing.T) {
 	regenttest.RequirePushed(t, c, "q", 1, "")
 }
 
+//test:slow
 func TestWrongTypesDoNotCompile(t *testing.T) {
-	dbtest.Slow(t)
 	const file = "testdata/wrongtypes/main.go"
 	out, _ := exec.CommandContext(t.Context(), "go", "build", "-gcflags=-e", "-o", os.DevNull, file).CombinedOutput()
 	for i, line := range strings.Split(string(must(os.ReadFile(file))), "\n") {

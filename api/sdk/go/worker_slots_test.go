@@ -16,7 +16,6 @@ import (
 
 	"regent.local/regent/api/sdk/go"
 	"regent.local/regent/api/sdk/go/rest"
-	"regent.local/regent/db/dbtest"
 )
 
 // meter counts the handlers that run at once.
@@ -164,8 +163,9 @@ func (f taskFixture) reserveSlots(t *testing.T) {
 }
 
 // A lease waits for its slot for too long while the worker reads the controls, which it does before it leases ahead.
+//
+//test:slow
 func TestATaskKeepsItsTurnAfterASlowReadOfTheControls(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	var slow atomic.Bool
 	release := make(chan struct{})

@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/clitest"
-	"regent.local/regent/db/dbtest"
 )
 
 // knownStates builds the queues that wantQueues and wantGroups describe. Each payload is one byte.
@@ -85,7 +84,6 @@ var (
 
 // SQL, HTTP, the command line and the console give the same answers about queues in known states.
 func TestAllInterfacesAgree(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	in := newInterfaces(t, "agreement")
 	execAll(t, in.conn, knownStates...)

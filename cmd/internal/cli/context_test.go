@@ -18,7 +18,6 @@ import (
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
 	"regent.local/regent/db/connect"
-	"regent.local/regent/db/dbtest"
 )
 
 func TestContextCommands(t *testing.T) {
@@ -319,7 +318,6 @@ func TestDSNValidation(t *testing.T) {
 
 // No error contains four consecutive letters of a password.
 func TestNoErrorShowsAPassword(t *testing.T) {
-	dbtest.Slow(t)
 	clitest.IsolateConfig(t)
 	clitest.ClearDatabaseEnv(t)
 	t.Setenv("REGENT_LISTEN", "")

@@ -28,7 +28,6 @@ func serveOn(t *testing.T, dsn string, env ...string) []string {
 }
 
 func TestCommandsThroughPooler(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	dsn, conn := ownDatabase(t, "pooled")
 	succeed(t, nil, "", "migrate", "up", "--dsn", dsn)
@@ -61,7 +60,6 @@ func TestCommandsThroughPooler(t *testing.T) {
 }
 
 func TestUnusualDatabaseDefaults(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	dsn, conn := ownDatabase(t, "unusual")
 	for _, setting := range []string{"synchronous_commit = off", "default_transaction_isolation = serializable", "standard_conforming_strings = off",
@@ -84,7 +82,6 @@ func TestUnusualDatabaseDefaults(t *testing.T) {
 }
 
 func TestLatin1Database(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	dsn, conn := ownDatabase(t, "latin", "ENCODING 'LATIN1' LOCALE 'C' TEMPLATE template0")
 	rejected := clitest.Call(t, "", "migrate", "up", "--dsn", dsn)
@@ -118,7 +115,6 @@ func TestLatin1Database(t *testing.T) {
 }
 
 func TestSchemaOnlyDump(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	source, _ := ownDatabase(t, "dump_source")
 	copied, _ := ownDatabase(t, "dump_target")

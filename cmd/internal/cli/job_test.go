@@ -15,6 +15,7 @@ func (s session) reference(output string) string {
 	return found[1]
 }
 
+//test:quick
 func TestJobCommands(t *testing.T) {
 	eachBackend(t, func(s session) {
 		t := s.t

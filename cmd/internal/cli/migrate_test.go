@@ -10,12 +10,10 @@ import (
 
 	"regent.local/regent/cmd/internal/clitest"
 	"regent.local/regent/cmd/internal/term"
-	"regent.local/regent/db/dbtest"
 )
 
 // The extension itself is tested in db/migrate; here another one bears its name.
 func TestMigrateOnAnExtensionDatabase(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	base := clitest.Shared(t).DSN(t)
 	exec := func(dsn, sql string) {

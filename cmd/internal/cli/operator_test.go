@@ -17,7 +17,6 @@ import (
 
 	"regent.local/regent/cmd/internal/clitest"
 	"regent.local/regent/cmd/internal/term"
-	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/migrate"
 )
 
@@ -53,7 +52,6 @@ func execAll(t *testing.T, conn *pgx.Conn, statements ...string) {
 
 // Not parallel, because it changes server-wide settings.
 func TestDoctorCommand(t *testing.T) {
-	dbtest.Slow(t)
 	dsn, conn := ownDatabase(t, "doctor_command")
 	// Maintenance counts as stalled after a minute, which a slow machine may exceed.
 	maintained := func() { execAll(t, conn, `CALL queen.run_maintenance_v1()`) }
@@ -170,7 +168,6 @@ func TestDoctorComparesClocks(t *testing.T) {
 
 // A missing privilege gives advice and exit code 3.
 func TestOperatorCommandsOfPlainRole(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	dsn, conn := ownDatabase(t, "plain_role")
 	require.Equal(t, 0, clitest.Call(t, "", "migrate", "up", "--dsn", dsn).Code)
@@ -244,7 +241,6 @@ func TestVerifyCommand(t *testing.T) {
 }
 
 func TestVerifyWhileOthersWrite(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	dsn, conn := ownDatabase(t, "verify_live")
 	require.Equal(t, 0, clitest.Call(t, "", "migrate", "up", "--dsn", dsn).Code)
@@ -295,7 +291,6 @@ func TestVerifyWhileOthersWrite(t *testing.T) {
 }
 
 func TestTop(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	s := clitest.Shared(t)
 	for name, backend := range clitest.Backends(t, s) {

@@ -130,6 +130,7 @@ func TestPushOfOneLineArrayNamesTheFormat(t *testing.T) {
 	require.Contains(t, nested.Err, `nothing at $["shop"]; nothing after it`)
 }
 
+//test:quick
 func TestPushFormats(t *testing.T) {
 	t.Parallel()
 	backend := []string{"--url", clitest.Shared(t).URL}

@@ -17,6 +17,8 @@ const referenceWidth = 110
 var update = flag.Bool("update", false, "rewrite docs/reference/cli.md")
 
 // TestReference checks that the CLI reference matches the command tree.
+//
+//test:quick
 func TestReference(t *testing.T) {
 	const path = "../../../docs/reference/cli.md"
 	root := newRootCmd()

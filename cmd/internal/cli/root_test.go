@@ -1,3 +1,4 @@
+//test:slow
 package cli
 
 import (

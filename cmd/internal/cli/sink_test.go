@@ -11,11 +11,9 @@ import (
 
 	"regent.local/regent/cmd/internal/clitest"
 	"regent.local/regent/cmd/internal/term"
-	"regent.local/regent/db/dbtest"
 )
 
 func TestSinkCommands(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	dsn, _ := ownDatabase(t, "archived")
 	dir := t.TempDir()

@@ -11,14 +11,12 @@ import (
 
 	"regent.local/regent/cmd/internal/clitest"
 	"regent.local/regent/cmd/internal/term"
-	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/embedded"
 	"regent.local/regent/db/migrate"
 )
 
 // PostgreSQL reports a commit as successful if its wait for the synchronous standby is canceled.
 func TestUnreplicatedSQLWriteFails(t *testing.T) {
-	dbtest.Slow(t)
 	dir, err := clitest.NewDir()
 	require.NoError(t, err)
 	defer os.RemoveAll(dir)

@@ -9,12 +9,10 @@ import (
 
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/clitest"
-	"regent.local/regent/db/dbtest"
 )
 
 // Commands work on a queue whose partitions are too many to list within the statement timeout.
 func TestCommandsOnAQueueWithTooManyPartitionsToList(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	dir, err := clitest.NewDir()
 	require.NoError(t, err)

@@ -46,7 +46,6 @@ func emptied(table string) string {
 // The buffers touched by frequent statements do not grow with the retained history, whatever the ids and the planner's
 // statistics are.
 func TestHotStatementsTouchTheSameBuffersInALongHistory(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for kind, txn := range map[string]string{
 		"rising ids": "lpad(i::text, 40, '0')",

@@ -1,4 +1,6 @@
 // Package cost checks that the buffers, rows, memory and storage that a call uses stay within their bounds.
+//
+//test:slow
 package cost
 
 import (

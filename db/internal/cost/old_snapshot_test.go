@@ -101,7 +101,6 @@ BEGIN
 END $$`
 
 func TestRarePushesBesideAnOldSnapshotStayCheap(t *testing.T) {
-	dbtest.Slow(t)
 	r := besideOldSnapshot(t)
 	r.Exec(rarePushes)
 	// The mean of each half hour counts, because the rare push that updates the row reads all its versions.

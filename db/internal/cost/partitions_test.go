@@ -31,7 +31,6 @@ func manyPartitions(t *testing.T) (n int, full bool) {
 // A pop that finds two pending partitions among many reads about as many buffers as a pop on a queue with only two
 // partitions. A long run also compares latency.
 func TestManyPartitions(t *testing.T) {
-	dbtest.Slow(t)
 	n, full := manyPartitions(t)
 	timed := full || dbtest.IsLong()
 	if !timed {

@@ -27,7 +27,6 @@ var crowded = []string{
 
 // Frequent statements touch about as many buffers with generic plans as with custom plans, on small and large queues.
 func TestGenericPlansCostAsMuchAsCustomPlans(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	db := dbtest.New(t)
 	loader := db.Conn(t)
@@ -138,7 +137,6 @@ func TestPlansMadeOnEmptyTablesUseIndexes(t *testing.T) {
 // The rows read per message stay constant while one connection fills and drains a queue, whatever the statistics were
 // when it planned its statements.
 func TestCostIsLinear(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	const (
 		messages = 500

@@ -141,7 +141,6 @@ func rowMeter(t *testing.T, dsn string) func(query string) int {
 // Each read processes a bounded number of rows per partition, whether the planner's statistics are missing, stale or
 // current.
 func TestAdministrativeReadsAreLinear(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	many := enginetest.Sized(600, 10_000)
 	for queues, partitions := range map[int]int{1: enginetest.Sized(600, 100_000), many: many} {

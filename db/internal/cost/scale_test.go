@@ -12,7 +12,6 @@ import (
 
 // Finding a duplicate takes a few lookups, however many partitions the push has and however long the ids of a segment are.
 func TestRepeatedPushTouchesFewBuffersPerMessage(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		partition, id string

@@ -50,7 +50,6 @@ var untouchedTables = []string{
 //
 // The test is not parallel, because PostgreSQL reuses no index page while an older transaction is open in any database.
 func TestSteadyState(t *testing.T) {
-	dbtest.Slow(t)
 	// An index needs the vacuums of two cycles before it can reuse a page.
 	const warmUp, compared, page = 3, 3, 8192
 	db := dbtest.New(t)

@@ -75,8 +75,8 @@ func TestDeletingClockMarksHidesNothing(t *testing.T) {
 	require.Equal(t, []string{repairNow + ";"}, enginetest.Column[string](t, r.DB, clockFix), "the problem is still reported")
 }
 
+//test:slow
 func TestMaintenanceRepairsASearchThatMissesAPartition(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	const ofP7 = `(SELECT id FROM queen.log_partitions WHERE name = 'p7')`
 	for cause, statements := range map[string][]string{
@@ -120,8 +120,8 @@ func TestSearchRepairReachesEveryPartition(t *testing.T) {
 	require.Equal(t, []int32{0, 0, 1}, repaired)
 }
 
+//test:slow
 func TestRepairAfterTheClockWasADayAhead(t *testing.T) {
-	dbtest.Slow(t)
 	r := newClockRace(t)
 	r.Exec(`SELECT queen.configure_queue_v1('delayed', '{"delayedProcessing": 60}'),
 		queen.configure_queue_v1('short', '{"retentionEnabled": true, "retentionSeconds": 60}'),

@@ -69,8 +69,9 @@ func consumer(queue, status string, conflation bool, times int) string {
 }
 
 // Whatever keeps a message coming back, the advice lets the group finish, and only that message is a dead letter.
+//
+//test:slow
 func TestDoctorUnblocksAStuckPartition(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	const expire = `UPDATE queen.log_consumers SET lease_expires_at = now() - interval '1 s' WHERE worker_id IS NOT NULL`
 	for name, c := range map[string]struct {

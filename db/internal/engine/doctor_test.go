@@ -173,8 +173,9 @@ const smallClockStep = `DO $$
 	END $$`
 
 // Each problem is reported once and is resolved by the suggested fix. A healthy database has no findings.
+//
+//test:slow
 func TestDoctor(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ctx := context.Background()
 	db := dbtest.New(t)
@@ -226,8 +227,9 @@ func TestDoctor(t *testing.T) {
 }
 
 // The doctor also reports server and session problems. This test does not run in parallel.
+//
+//test:slow
 func TestDoctorOfServer(t *testing.T) {
-	dbtest.Slow(t)
 	ctx := context.Background()
 	db := dbtest.New(t)
 	conn := db.Conn(t)

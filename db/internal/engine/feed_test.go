@@ -28,8 +28,9 @@ const (
 
 // Producers commit out of order or roll back, and hold partitions of the target. Two feeders run steps of random size,
 // and some of their transactions are rolled back or lose their backend.
+//
+//test:slow
 func TestFeedCopiesOnceAndInOrder(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	enginetest.ForSeeds(t, enginetest.Sized(2, 20), func(t *testing.T, seed uint64) {
 		d := dbtest.Reused(t)

@@ -62,8 +62,9 @@ var leaseEnds = map[string]string{
 }
 
 // A server does not poll a long lease, or the slot that it holds. However the lease ends, the feed must report it.
+//
+//test:slow
 func TestChangesReportEveryEndOfALongLease(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for name, end := range leaseEnds {
 		t.Run(name, func(t *testing.T) {
@@ -85,8 +86,9 @@ func TestChangesReportEveryEndOfALongLease(t *testing.T) {
 
 // The end of a short lease is not recorded. If its transaction stays open until the lease is long, servers must go on
 // asking.
+//
+//test:slow
 func TestAShortLeaseThatEndsInAnOpenTransactionIsPolled(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for name, end := range leaseEnds {
 		t.Run(name, func(t *testing.T) {

@@ -47,8 +47,9 @@ func TestRepairedKeyVersionsAreNew(t *testing.T) {
 }
 
 // The steps are those of docs/operate/backup.md. The source is a cluster of its own, with other transaction ids.
+//
+//test:slow
 func TestMoveByLogicalReplication(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	source, sourceDSN := startPublisher(t)
 	target := dbtest.NewEmpty(t)

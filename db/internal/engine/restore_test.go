@@ -33,8 +33,9 @@ func dumpAndRestore(t *testing.T, from, to string, dumpOptions ...string) {
 }
 
 // Roles belong to the whole server, so this test does not run in parallel.
+//
+//test:slow
 func TestRolesAfterRestoreWithoutPrivileges(t *testing.T) {
-	dbtest.Slow(t)
 	source, restored := dbtest.New(t), dbtest.NewEmpty(t)
 	dumpAndRestore(t, source.DSN, restored.DSN, "--no-acl")
 	conn := restored.Conn(t)

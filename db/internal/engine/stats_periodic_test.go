@@ -43,8 +43,9 @@ const (
 )
 
 // The periodic tasks skip a quiet queue, and notice every kind of change to it.
+//
+//test:slow
 func TestPeriodicRefreshNoticesChanges(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for name, c := range map[string]struct{ before, change string }{
 		"push":                  {change: `SELECT queen.push_v1('q', '3', 'p')`},
@@ -92,8 +93,9 @@ func TestPeriodicRefreshNoticesChanges(t *testing.T) {
 }
 
 // No periodic task passes a transaction that commits long after it has written.
+//
+//test:slow
 func TestPeriodicTasksNoticeALateCommit(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	d := dbtest.Reused(t)
 	const due = `SELECT (SELECT count(*) FROM queen.log_retention_due_v1(p_resume => true) WHERE phase = 1)

@@ -50,8 +50,9 @@ const (
 )
 
 // Every kind of change to a finished partition shows at once in the live counts, and in the next refresh.
+//
+//test:slow
 func TestFinishedRangesNoticeChanges(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	d := dbtest.Reused(t)
 	enginetest.RunScript(t, d, largeQueue+`SELECT queen.configure_queue_v1('q', '{"cleanupPolicy": "compact,delete"}');`+anHourPasses+

@@ -87,8 +87,9 @@ UNION ALL
 SELECT concat_ws(' ', 'a row of no queue', s) FROM queen.stats s WHERE s.stat_type = 'queue' AND s.queue_id NOT IN (SELECT w.id FROM want w)`
 
 // After random operations, every stored or reported count equals a frame-by-frame recount.
+//
+//test:slow
 func TestStatsEqualARecount(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	seed := enginetest.TestSeed(t)
 	d := dbtest.New(t)
@@ -264,8 +265,9 @@ func TestRefreshRaces(t *testing.T) {
 
 // A queue that is deleted during a refresh or a measurement: neither
 // waits for the other, none fails, and no row of it is left.
+//
+//test:slow
 func TestRefreshAgainstADelete(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	const removeQ = `DELETE FROM queen.queues WHERE name = 'q'`
 	const other = `SELECT queen.push_v1('r', '1', 'p')`

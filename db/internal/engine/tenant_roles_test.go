@@ -12,8 +12,9 @@ import (
 
 // A role that loses its tenant mapping is rejected, instead of acting for the default tenant, until the doctor's
 // statement restores the mapping.
+//
+//test:slow
 func TestLostTenantMappingFailsClosed(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	const (
 		create = `CREATE ROLE $role; GRANT USAGE ON SCHEMA queen TO $role;

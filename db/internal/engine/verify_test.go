@@ -146,8 +146,9 @@ func TestVerifyReportsEveryViolation(t *testing.T) {
 
 // The invariants and view counts hold after random keyed pushes, tombstones, compaction, prefix deletion and hash
 // purges.
+//
+//test:slow
 func TestVerifyAfterCompaction(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ctx := context.Background()
 	conn := dbtest.New(t).Conn(t)

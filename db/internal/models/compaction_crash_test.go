@@ -49,7 +49,6 @@ END $$`
 // A compaction step is atomic. Its backend is killed before the first statement and after each one, and the database
 // must be unchanged each time. Once the step has committed, its changes survive the kill.
 func TestCompactionCrash(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ctx := context.Background()
 	d := dbtest.New(t)

@@ -1,4 +1,6 @@
 // Package models compares the stored functions with models, under random operations and crashes.
+//
+//test:slow
 package models
 
 import (

@@ -25,7 +25,6 @@ const compactionSteps = 120
 // After each one: remaining messages are unchanged and in order, missing ones were superseded or were tombstones, the newest value of
 // each key is readable, the counters are exact, and each group receives every remaining message once.
 func TestModelCompaction(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	enginetest.ForSeeds(t, enginetest.Sized(2, 80), runCompaction)
 }

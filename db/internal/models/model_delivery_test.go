@@ -21,7 +21,6 @@ import (
 // TestModelDelivery holds the database to the promise, with random operations of users, the real maintenance procedure
 // and a clock that jumps in both directions. It uses only public functions.
 func TestModelDelivery(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	enginetest.ForSeeds(t, enginetest.Sized(2, 80), func(t *testing.T, seed uint64) {
 		r := newDeliveryRun(t, seed)

@@ -30,9 +30,6 @@ const (
 func TestModelJobStates(t *testing.T) {
 	t.Parallel()
 	enginetest.ForSeeds(t, enginetest.Sized(6, 300), func(t *testing.T, seed uint64) {
-		if seed > 2 {
-			dbtest.Slow(t)
-		}
 		r := newStatesRun(t, seed)
 		defer func() {
 			if t.Failed() {

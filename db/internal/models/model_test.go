@@ -24,7 +24,6 @@ const modelSteps = 250
 // TestModel applies random operations to the database and to an in-memory log. After each operation it compares the
 // two and checks every invariant.
 func TestModel(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	enginetest.ForSeeds(t, enginetest.Sized(2, 80), runModel)
 }

@@ -27,7 +27,6 @@ type wideRun struct {
 
 // A group cannot tell that a wide queue leaves out cursors. The other model tests check the narrow queue.
 func TestWideQueuesBehaveLikeOthers(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for seed := range enginetest.Sized(2, 24) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

@@ -32,7 +32,6 @@ var redriveGroups = []string{"plain", "limited", "__QUEUE_MODE__"}
 // However groups pop, complete and fail, each receives exactly the messages for all groups and those redriven to it, in
 // order and with their headers.
 func TestRedriveToOneGroupProperty(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	enginetest.ForSeeds(t, enginetest.Sized(2, 20), func(t *testing.T, seed uint64) {
 		r := &redriveRun{t: t, rng: rand.New(rand.NewPCG(seed, 0)), conn: dbtest.Reused(t).Conn(t), owed: map[[2]string][]owedMessage{}}

@@ -27,7 +27,6 @@ CROSS JOIN LATERAL unnest(xpath('/table/row', query_to_xml('SELECT to_jsonb(y) A
 // the database must be unchanged each time. In the end all rows of the queue are gone, no orphans remain and the
 // retention history counts each frame once.
 func TestReclaimCrash(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	sizes := map[string]int32{"six rows": 6}
 	if dbtest.IsLong() {

@@ -84,7 +84,6 @@ type safeTimeTrial struct {
 // Consumers mirror a queue by passing each safeTime as the next since, while writers push in short, long, rolled-back
 // and prepared transactions. No message may ever appear below a safe time.
 func TestModelSafeTime(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for name, trial := range map[string]safeTimeTrial{
 		"unmodified":    {steps: enginetest.Sized(1, 12), hold: enginetest.Sized(6*time.Second, 12*time.Second), pause: 100 * time.Millisecond, masked: true, pages: true},
@@ -99,7 +98,6 @@ func TestModelSafeTime(t *testing.T) {
 
 // TestModelSafeTime detects each deliberately broken variant. A long run keeps the five-second margin.
 func TestModelSafeTimeDetectsBrokenVariants(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	trial := safeTimeTrial{steps: enginetest.Sized(300, 30), hold: 7 * time.Second}
 	gap := time.Second

@@ -195,7 +195,6 @@ func TestMaskedActivityHoldsSafeTime(t *testing.T) {
 // The clock steps back while a mark is uncommitted. A concurrent push cannot see the mark and gets an earlier
 // timestamp, so neither the safe time nor a scan watermark may reach the mark until that push ends.
 func TestClockStepsBackDuringMark(t *testing.T) {
-	dbtest.Slow(t)
 	const ahead, behind = "clock_timestamp() + interval '1 minute'", "clock_timestamp()"
 	r := enginetest.NewRace(t, `SELECT queen.push_v1('q', '1', 'other')`, `SELECT queen.log_mark_clock_v1()`)
 	edit(t, r.DB, "_mark_clock", behind, ahead)
@@ -266,7 +265,6 @@ func TestSafeTimeAsTheNextSince(t *testing.T) {
 
 // A page is an index scan that probes only the partitions it returns.
 func TestChangedPagesUseIndexScans(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	db := dbtest.New(t)
 	conn := db.Conn(t)

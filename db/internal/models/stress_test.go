@@ -76,7 +76,6 @@ type stressClient struct {
 
 // Ten clients work on the same partitions. Their results are then compared with one snapshot of the database.
 func TestStressMix(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for name, open := range map[string]func(testing.TB) *dbtest.Database{"C": dbtest.New, "ICU": dbtest.ICU} {
 		t.Run(name, func(t *testing.T) {
@@ -562,7 +561,6 @@ func (s *stress) compareStored(tx pgx.Tx, part int, start int64, own []stressPus
 
 // Queues are deleted while traffic recreates them. Only retryable errors occur and no rows are left behind.
 func TestStressDelete(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	seed := enginetest.TestSeed(t)
 	db := dbtest.New(t)

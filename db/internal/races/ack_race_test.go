@@ -22,8 +22,9 @@ type ackRace struct {
 
 func newAckRace(t *testing.T) ackRace {
 	t.Helper()
-	r := enginetest.NewRace(t, `SELECT queen.push_many_v1('q', ARRAY['0','1','2']::json[], '{p}', '{m0,m1,m2}')`)
-	return ackRace{r, ackRace{Race: r}.take(r.A)}
+	r := ackRace{Race: enginetest.NewRace(t, `SELECT queen.push_many_v1('q', ARRAY['0','1','2']::json[], '{p}', '{m0,m1,m2}')`)}
+	r.lease = r.take(r.A)
+	return r
 }
 
 // take leases all messages for group g and returns the lease id.
@@ -42,8 +43,9 @@ func (r ackRace) ack(lease, status, ids string) string {
 const invalidLease = "invalid or expired lease"
 
 // An ack that waited while another consumer took over the batch is rejected.
+//
+//test:slow
 func TestLateAckAfterTakeover(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for _, status := range []string{"completed", "failed", "retry", "dlq"} {
 		t.Run(status, func(t *testing.T) {
@@ -76,8 +78,9 @@ func TestLateAckAfterTakeover(t *testing.T) {
 }
 
 // Acks of one cursor are serialized, see each other's result and never move the cursor back.
+//
+//test:slow
 func TestAcksOfOneCursor(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		first, second string // ids, both completed under the lease
@@ -280,8 +283,9 @@ func TestAckBatchesInOppositeOrders(t *testing.T) {
 }
 
 // An ack races with the deletion of its queue.
+//
+//test:slow
 func TestAckAgainstQueueDelete(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	t.Run("delete first", func(t *testing.T) {
 		r := newAckRace(t)

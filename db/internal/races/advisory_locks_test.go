@@ -21,8 +21,8 @@ func popPartitions(n int) string {
 	return fmt.Sprintf(`SELECT count(*) FROM queen.pop_v1('q', %[1]d, 'g', p_max_partitions => %[1]d)`, n)
 }
 
+//test:slow
 func TestLargeCallsHoldFewAdvisoryLocks(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	const manyQueues = `SELECT queen.push_v1('n.' || i, '1') FROM generate_series(1, 200) i`
 	const byLabels = `SELECT count(*) FROM queen.pop_discovery_v1('n', NULL, 1000, 'g', NULL, true, 0)`
@@ -59,8 +59,9 @@ func TestLargeCallsHoldFewAdvisoryLocks(t *testing.T) {
 }
 
 // A wide pop replaces the locks of new cursors and slots with one. Other pops neither wait for it nor exceed the limit.
+//
+//test:slow
 func TestWidePopBesideAnotherPop(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	limit := setControls(`{"maxConcurrency": 150}`)
 	for name, before := range map[string][]string{

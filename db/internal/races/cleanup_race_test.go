@@ -5,7 +5,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/internal/enginetest"
 )
 
@@ -19,8 +18,9 @@ const (
 
 // Partition cleanup never waits for a push or pop. A push that waited for cleanup creates a new partition; a call that
 // came first keeps the partition alive.
+//
+//test:slow
 func TestCleanupAgainstUse(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for name, use := range map[string]string{"push": enginetest.PushNext, "first contact": `SELECT queen.pop_v1('q', 1, 'new', 'p')`, "pop": enginetest.PopAll} {
 		for _, end := range []string{enginetest.Commit, enginetest.RollBack} {

@@ -135,8 +135,9 @@ func TestCompactionAgainstPush(t *testing.T) {
 
 // An uncommitted pop protects the messages it may have read. A pop during an open step, including a group's first,
 // returns nothing rather than a message that is being removed.
+//
+//test:slow
 func TestCompactionAgainstPop(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	t.Run("pop first", func(t *testing.T) {
 		r := newCompactionRace(t)

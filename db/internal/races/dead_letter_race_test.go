@@ -279,8 +279,9 @@ func TestPurgeAgainstReplay(t *testing.T) {
 }
 
 // A backend that dies between the push and the delete has done neither.
+//
+//test:slow
 func TestKilledReplayChangesNothing(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for _, table := range []string{"log_segments", "log_txns", "log_dlq"} {
 		for name, sql := range map[string]string{"replay": "", "redrive": redriveAll} {
@@ -304,8 +305,9 @@ func TestKilledReplayChangesNothing(t *testing.T) {
 }
 
 // Redrives, replays, deletes, purges and failing consumers run concurrently.
+//
+//test:slow
 func TestDeadLettersUnderStress(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	seed := enginetest.TestSeed(t)
 	db := dbtest.Reused(t)

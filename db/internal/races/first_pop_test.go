@@ -100,15 +100,16 @@ func TestCleanupGoesOnAfterAGroupHasSubscribed(t *testing.T) {
 }
 
 // A pop of one partition creates a cursor without a subscription. What it has left there must stay pending.
+//
+//test:slow
 func TestFirstPopKeepsEarlierCursorsOfDormantPartitions(t *testing.T) {
-	dbtest.Slow(t)
 	r := dormantQueue(t, 1100, `SELECT queen.push_v1('q', '2', 'p7')`,
 		`SELECT queen.pop_v1('q', 1, 'g', 'p7', p_auto_ack => true)`)
 	r.Wants(r.A, popAsNew, "p7:2")
 }
 
+//test:slow
 func TestFirstPopCostsTheSameInAnyNumberOfDormantPartitions(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for _, n := range []int{1100, enginetest.Sized(4000, 100_000)} {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
@@ -204,8 +205,9 @@ func TestFirstPopCreatesTheCursorsOfRecentPartitionsTogether(t *testing.T) {
 }
 
 // Consumers start together while retention runs. Each message is either delivered once or reported as skipped.
+//
+//test:slow
 func TestConsumersOfAWideQueueRaceWithRetention(t *testing.T) {
-	dbtest.Slow(t)
 	r := dormantQueue(t, 1100)
 	r.Wants(r.A, subscribeToAll, int64(1))
 	const pop = `SELECT count(*) + coalesce(sum(skipped), 0)::bigint
@@ -234,8 +236,9 @@ func TestConsumersOfAWideQueueRaceWithRetention(t *testing.T) {
 }
 
 // Every pop reads the list of the scan watermark, so a backlog from an earlier seek must not end up there.
+//
+//test:slow
 func TestFirstPopAfterASeekListsFewPartitions(t *testing.T) {
-	dbtest.Slow(t)
 	r := dormantQueue(t, 1500)
 	r.Exec(`UPDATE queen.log_partitions SET last_write_at = last_write_at + substr(name, 2)::int * interval '1 s'`)
 	r.Exec(`SELECT queen.seek_consumer_group_v1('q', 'g', false, '2000-01-01')`)

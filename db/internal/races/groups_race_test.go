@@ -7,7 +7,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
-	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/internal/enginetest"
 )
 
@@ -23,8 +22,9 @@ const (
 
 // A seek waits for an open pop or ack and then overrides it. A later ack finds its lease gone. A pop never waits for a
 // seek.
+//
+//test:slow
 func TestSeekAgainstPopAndAck(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for name, seek := range map[string]struct {
 		sql  string
@@ -86,8 +86,9 @@ func TestSeekAgainstPopAndAck(t *testing.T) {
 }
 
 // A seek invalidates any scan watermark computed from the earlier cursors.
+//
+//test:slow
 func TestSeekAgainstScanWatermark(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for name, seek := range map[string]string{"queue": seekBack, "partition": seekPart} {
 		setup := func(t *testing.T, floored bool) enginetest.Race {
@@ -251,8 +252,9 @@ func TestDeleteGroupAgainstPop(t *testing.T) {
 
 // Concurrent seeks, deletes, pops, acks and pushes cause no deadlock or error. A final seek to the start redelivers
 // every message in order.
+//
+//test:slow
 func TestGroupsUnderLoad(t *testing.T) {
-	dbtest.Slow(t)
 	r := enginetest.NewRace(t, `SELECT queen.push_many_v1('q', ARRAY(SELECT '1'::json FROM generate_series(1, 40)), ARRAY(SELECT 'p' || i % 8 FROM generate_series(1, 40) i))`)
 	statements := []string{
 		seekBack, seekEnd, deleteGroup, advanceWatermark, enginetest.PopWide, enginetest.PopWide,

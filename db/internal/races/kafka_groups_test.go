@@ -27,8 +27,8 @@ const (
 	seekToTwo   = `SELECT queen.seek_consumer_group_v1('q', 'g', p_partition => 'Default-0', p_offset => 2)`
 )
 
+//test:slow
 func TestKafkaGroupRaces(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	t.Run("two servers create the same group", func(t *testing.T) {
 		r := enginetest.NewRace(t, kafkaTopic)
@@ -181,8 +181,9 @@ func (m *kafkaModel) commit(c *kafkaConsumer) {
 
 // Consumers join, stall, die and commit in a random order. The partition never has two owners whose commits are
 // accepted, and once the failures end, all consumers reach the same stable generation.
+//
+//test:slow
 func TestKafkaGroupModel(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for seed := range uint64(3) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/internal/enginetest"
 )
 
@@ -48,8 +47,9 @@ func TestNewPartitionLocksItsQueueForReleasedFunctions(t *testing.T) {
 }
 
 // A transaction protects its first queues with advisory locks, and the others with row locks.
+//
+//test:slow
 func TestNewPartitionOfADeletedQueueLeavesNoOrphan(t *testing.T) {
-	dbtest.Slow(t)
 	const pushNew = `SELECT queen.push_v1('q', '1', 'new')`
 	for name, first := range map[string]string{
 		"first queue":     `SELECT 1`,

@@ -172,8 +172,9 @@ func TestRepeatableReadPassesOverPartitionsWrittenSinceItsSnapshot(t *testing.T)
 }
 
 // Prepared transactions stand in for 200 connections. The first round creates the partitions, and the second finds them.
+//
+//test:slow
 func TestTwoHundredOpenTransactionsEnqueueWithoutWaiting(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	conn, _ := enginetest.StartCluster(t, map[string]string{"max_prepared_transactions": "200", "autovacuum": "off"})
 	exec := func(sql string) {

@@ -9,7 +9,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
-	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/internal/enginetest"
 )
 
@@ -45,8 +44,9 @@ func TestLeaseIsMeasuredFromTheClaim(t *testing.T) {
 
 // One of fifty concurrent pops gets the message and the others return no rows and no error. The same holds after the
 // lease expires.
+//
+//test:slow
 func TestOnlyOneOfFiftyPopsGetsTheMessage(t *testing.T) {
-	dbtest.Slow(t)
 	r := enginetest.NewRace(t, enginetest.PushNext)
 	var won atomic.Int64
 	enginetest.Together(t, r.DB, 50, 12, func(conn *pgx.Conn, client, round int) error {
@@ -95,8 +95,9 @@ func TestEveryMessageToOneConsumer(t *testing.T) {
 }
 
 // The call that registers a group creates its cursors. Concurrent calls wait for it and then see its result.
+//
+//test:slow
 func TestConcurrentRegistrationsOfAGroup(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	t.Run("the winner commits", func(t *testing.T) {
 		r := enginetest.NewRace(t, enginetest.LongRegistrationWait, enginetest.PushNext, "SELECT queen.push_v1('q', '1', 'r')")
@@ -162,8 +163,9 @@ func TestNewGroupReceivesLaterPartitions(t *testing.T) {
 }
 
 // A pop never waits for an ack, a push or another pop. It skips what is locked.
+//
+//test:slow
 func TestPopNeverWaits(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	t.Run("for an ack", func(t *testing.T) {
 		r := enginetest.NewRace(t, enginetest.PushNext, enginetest.PushNext, enginetest.PushNext)
@@ -227,8 +229,9 @@ func TestPopNeverWaits(t *testing.T) {
 }
 
 // A pop during queue deletion returns nothing or a retryable error, and leaves no orphan rows.
+//
+//test:slow
 func TestPopAgainstQueueDelete(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	const known = `SELECT queen.pop_v1('q', 1, 'g', p_auto_ack => true)`
 	for name, c := range map[string]struct {

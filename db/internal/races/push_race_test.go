@@ -9,7 +9,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
-	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/internal/enginetest"
 )
 
@@ -116,8 +115,9 @@ func TestTimestampIsTakenUnderTheLock(t *testing.T) {
 
 // Above READ COMMITTED a push is accepted; one that another push overtook is a serialization failure, never a unique
 // violation.
+//
+//test:slow
 func TestPushAboveReadCommitted(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	const snapshot = "SELECT count(*) FROM queen.queues"
 	others := map[string][]string{
@@ -284,8 +284,9 @@ func TestPushesInOppositeOrders(t *testing.T) {
 
 // Concurrent first uses all succeed and create one queue, one partition and one cursor. Offsets have no gaps and
 // configured options are kept.
+//
+//test:slow
 func TestConcurrentFirstUse(t *testing.T) {
-	dbtest.Slow(t)
 	r := enginetest.NewRace(t)
 	const clients, rounds = 40, 3
 	enginetest.Together(t, r.DB, clients, rounds, func(conn *pgx.Conn, client, round int) error {
@@ -352,8 +353,9 @@ func TestConfigureAgainstFirstPush(t *testing.T) {
 
 // A push after a delete goes to a new queue or returns a retryable error. A delete after a push removes the pushed
 // rows. Neither leaves orphan rows.
+//
+//test:slow
 func TestPushAgainstQueueDelete(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	t.Run("delete first", func(t *testing.T) {
 		r := enginetest.NewRace(t, enginetest.PushNext)

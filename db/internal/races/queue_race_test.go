@@ -185,8 +185,9 @@ func TestConcurrentConfigureWaitsForTheQueueRow(t *testing.T) {
 
 // A lock on the queue row makes a delete fail after five seconds without changes. An open push does not block
 // it.
+//
+//test:slow
 func TestDeleteQueueTimesOutOnALockedQueue(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	r := newQueueRace(t)
 	r.a.Exec(t, `BEGIN`)

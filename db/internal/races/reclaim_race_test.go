@@ -5,14 +5,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/internal/enginetest"
 )
 
 // Deleting a queue does not wait for calls in progress. Reclaim skips locked rows and removes them once the other
 // transaction ends.
+//
+//test:slow
 func TestReclaimAgainstOpenTransactions(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		before []string

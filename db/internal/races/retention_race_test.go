@@ -9,7 +9,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
-	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/internal/enginetest"
 )
 
@@ -215,8 +214,9 @@ func TestTwoSweepersOnOnePartition(t *testing.T) {
 }
 
 // A step killed at any write changes nothing. The next step continues and deletes nothing twice.
+//
+//test:slow
 func TestStepsKilledAtEveryWrite(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for name, step := range map[string]string{
 		"retention": `SELECT * FROM queen.log_retention_step_v1(` + enginetest.PartitionP + `, clock_timestamp() + interval '1 hour', NULL, NULL, 2, p_max_rows => 2)`,

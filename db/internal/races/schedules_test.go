@@ -41,8 +41,9 @@ func randomCronField(random *rand.Rand, low, high int, names string) string {
 
 // The library fires whenever the clock shows a matching time. That is also the rule here, except for fixed times of day
 // at a clock change, which sql/tests/069_schedules/schedule_times.sql covers.
+//
+//test:slow
 func TestCronTimesAgreeWithALibrary(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	conn, random, compared := dbtest.New(t).Conn(t), rand.New(rand.NewPCG(1, 2)), 0
 	parser := cron.NewParser(cron.SecondOptional | cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow)

@@ -7,7 +7,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
-	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/internal/enginetest"
 )
 
@@ -28,8 +27,9 @@ func wantsHead(r enginetest.Race, offset int64, settled bool) {
 
 // Settling races with a push that would not update the partition row. Settling never waits. A push that waited for it
 // must notice that the row is now settled and update it.
+//
+//test:slow
 func TestSettleAgainstASkippingPush(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	t.Run("push first", func(t *testing.T) {
 		r := enginetest.NewRace(t, enginetest.PushNext, enginetest.KeepFresh)
@@ -101,8 +101,9 @@ func TestSettleAgainstASkippingPush(t *testing.T) {
 }
 
 // Deleting a whole log races with a push, in both orders and from every state of the partition row.
+//
+//test:slow
 func TestTotalDeletionAgainstAPush(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for name, before := range map[string][]string{
 		"settled":        {enginetest.PushNext, enginetest.PushNext, enginetest.PushNext, enginetest.SettleNow},

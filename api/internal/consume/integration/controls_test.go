@@ -15,7 +15,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/internal/apitest"
-	"regent.local/regent/db/dbtest"
 )
 
 func TestWaitingPopsContinueWhenTheControlsAllow(t *testing.T) {
@@ -199,8 +198,8 @@ func drainWithLimits(t *testing.T, stored, total int32, controls string) *delive
 	return log
 }
 
+//test:slow
 func TestConcurrencyLimitHoldsAcrossServersAndSQL(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	total := apitest.Size[int32](240, 600)
 	log := drainWithLimits(t, total, total, `{"maxConcurrency":3}`)
@@ -208,8 +207,8 @@ func TestConcurrencyLimitHoldsAcrossServersAndSQL(t *testing.T) {
 	require.EqualValues(t, 3, log.highest)
 }
 
+//test:slow
 func TestRateLimitHoldsAcrossServersAndSQL(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	log := drainWithLimits(t, 180, 180, `{"rateLimit":{"messages":30,"perSeconds":1}}`)
 	burst, took := log.burst(30), log.pops[len(log.pops)-1].ended.Sub(log.pops[0].began)

@@ -15,7 +15,6 @@ import (
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/wire"
-	"regent.local/regent/db/dbtest"
 )
 
 // queuedPops counts the shared pops that wait for a call.
@@ -179,8 +178,9 @@ func waitForBlockedPop(ts *apitest.Server) {
 
 // Queued pops time out and leave the queue. The running one returns its result however late, or releases it if
 // its client has left.
+//
+//test:slow
 func TestPopsQueuedBehindASlowCallTimeOut(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ts := apitest.NewServer(t, func(c *api.Config) { c.AcquireTimeout, c.LockTimeout = 20*time.Second, 20*time.Second })
 	const target, waiting = "/api/v1/pop/queue/q?batch=10&partitions=5", "&wait=true&timeout=1000"

@@ -12,7 +12,6 @@ import (
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/wire"
-	"regent.local/regent/db/dbtest"
 )
 
 func TestWaitingPopTimesOutWith204(t *testing.T) {
@@ -89,8 +88,8 @@ func TestWaitingPopsHoldNoConnection(t *testing.T) {
 	ts.WaitForWaiters(0)
 }
 
+//test:slow
 func TestIdleWaitingPopsShareOnePoll(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	ctx, leave := context.WithCancel(t.Context())

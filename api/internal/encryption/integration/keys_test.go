@@ -44,6 +44,7 @@ func TestPushIsRejectedWithoutAValidKey(t *testing.T) {
 	}
 }
 
+//test:quick
 func TestRotatedKeysDecryptOldMessages(t *testing.T) {
 	t.Parallel()
 	first := apitest.NewServer(t, apitest.WithKeys(apitest.KeyA, ""))

@@ -1,4 +1,6 @@
 // Package integration tests package encryption as part of a running server.
+//
+//test:slow
 package integration
 
 import (

@@ -65,6 +65,7 @@ func decryptEnvelope(t testing.TB, key, stored string) (text, kid string) {
 	return strings.TrimRight(string(plain), " \t"), parts["kid"]
 }
 
+//test:quick
 func TestEncryptedPayloadsAreReturnedUnchanged(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t, apitest.WithKeys(apitest.KeyA, ""))

@@ -152,7 +152,6 @@ func requireNoEmptyBatch(t *testing.T, response *kmsg.FetchResponse, partition i
 }
 
 func TestFetchReachesTheEndWithoutEmptyBatches(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	b := newBroker(t)
 	s := b.dial()

@@ -139,6 +139,7 @@ func TestRestartsCauseNoRebalance(t *testing.T) {
 	static.Close()
 }
 
+//test:quick
 func TestWorkersAndKafkaConsumersTakeTurns(t *testing.T) {
 	inBothProtocols(t, func(t *testing.T, b *broker) {
 		b.createTopic("t", 1)

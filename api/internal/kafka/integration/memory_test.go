@@ -15,7 +15,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"regent.local/regent/api"
-	"regent.local/regent/db/dbtest"
 )
 
 func (b *broker) memoryInUse() int64 {
@@ -95,7 +94,6 @@ func (b *broker) largeGroup() (join *kmsg.JoinGroupRequest) {
 }
 
 func TestEveryLargeResponseWaitsForMemory(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	b := newBroker(t, func(c *api.Config) { c.MaxInflightBytes, c.HeaderTimeout, c.BodyTimeout = 1<<20, time.Hour, time.Hour })
 	b.createTopic("t", 1)

@@ -98,6 +98,7 @@ func TestHeadersAndKeysAreLimitedOnlyByTheBatch(t *testing.T) {
 	require.Zero(t, b.QueryInt(`SELECT count(*) FROM queen.verify_v1()`))
 }
 
+//test:quick
 func TestKafkaAndNativeProducersAgree(t *testing.T) {
 	t.Parallel()
 	b := newBroker(t)
@@ -141,6 +142,7 @@ func (s socket) newProducerID() int64 {
 	return response.ProducerID
 }
 
+//test:quick
 func TestSequencesStoreEachBatchOnceAndInOrder(t *testing.T) {
 	t.Parallel()
 	one := newBroker(t)

@@ -65,7 +65,6 @@ func requireSafeRestore(t *testing.T, b *broker, backUp func() (*broker, func() 
 }
 
 func TestClientsNoticeTheRestoreOfADump(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	bin, err := embedded.FindBinaries("")
 	require.NoError(t, err)
@@ -86,7 +85,6 @@ func TestClientsNoticeTheRestoreOfADump(t *testing.T) {
 
 // The recovery of a physical backup ends as the promotion of an asynchronous standby does: on a new timeline.
 func TestClientsNoticeTheRecoveryOfAPhysicalBackup(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	root, err := os.MkdirTemp("", "regent-backup-")
 	require.NoError(t, err)

@@ -11,7 +11,6 @@ import (
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
-	"regent.local/regent/db/dbtest"
 )
 
 // initWith starts the producer again with a timeout.
@@ -63,7 +62,6 @@ func TestTheLimitsOfATransactionAreSettingsThatItsErrorsName(t *testing.T) {
 // Flink's sink asks for a timeout of one hour, and commits a checkpoint's transaction again after an outage.
 func TestACheckpointOf80MegabytesCommitsAfterAnOutageOf20Minutes(t *testing.T) {
 	t.Parallel()
-	dbtest.Slow(t)
 	b := newPipeline(t)
 	x := newTransactor(b.dialAsJava(), "x")
 	require.Empty(t, x.initWith(time.Hour))

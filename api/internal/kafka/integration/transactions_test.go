@@ -57,6 +57,7 @@ func (b *broker) ageTransactions(by string) {
 	b.Exec(`UPDATE queen.kafka_transactions SET changed_at = changed_at - $1::interval`, by)
 }
 
+//test:quick
 func TestNoReaderSeesATransactionUntilItCommits(t *testing.T) {
 	t.Parallel()
 	b := newPipeline(t)

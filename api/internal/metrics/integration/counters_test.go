@@ -33,6 +33,8 @@ func queueTotal(ts *apitest.Server, queue, column string) int {
 }
 
 // Process, cluster and queue totals stay exact under concurrent calls and flushes.
+//
+//test:quick
 func TestCountersAreExact(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t)

@@ -1,4 +1,6 @@
 // Package integration tests package metrics as part of a running server.
+//
+//test:slow
 package integration
 
 import (

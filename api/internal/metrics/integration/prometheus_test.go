@@ -45,6 +45,8 @@ func withoutScrapeCache(ts *apitest.Server) *apitest.Server {
 }
 
 // The golden file lists the name, type and labels of every series. Each series must also have a help text.
+//
+//test:quick
 func TestPrometheusSeriesMatchTheGoldenFile(t *testing.T) {
 	t.Parallel()
 	ts := withoutScrapeCache(apitest.NewServer(t))

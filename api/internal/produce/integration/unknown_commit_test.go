@@ -10,7 +10,6 @@ import (
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
-	"regent.local/regent/db/dbtest"
 )
 
 // A push whose response is lost after the commit is recognized, also if it created its queue and partition or had
@@ -98,8 +97,9 @@ func TestRunningPushIsTerminatedBeforeItIsRetried(t *testing.T) {
 }
 
 // While the outcome cannot be determined, the response is 503.
+//
+//test:slow
 func TestPushWithUnknownOutcomeIs503WhileTheDatabaseIsUnavailable(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ts, link := apitest.NewServerWithLink(t, apitest.WithLongLockWait)
 	ts.PushOne("q", "p", "0")

@@ -24,6 +24,8 @@ import (
 )
 
 // Buffered messages are replayed in order, with the ids that the response reported.
+//
+//test:quick
 func TestPushIsBufferedWhileTheDatabaseIsUnavailable(t *testing.T) {
 	t.Parallel()
 	ts, link := apitest.NewSpoolServer(t, t.TempDir())
@@ -110,7 +112,6 @@ func TestPushDoesNotOvertakeTheSpool(t *testing.T) {
 }
 
 func TestPushThatTimesOutBehindTheSpoolIsBuffered(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ts, link := apitest.NewSpoolServer(t, t.TempDir(), func(c *api.Config) { c.BufferBatch = 1 })
 	link.SetDown(true)
@@ -241,7 +242,6 @@ func TestUnusableDirectoryFailsPushesAndStartup(t *testing.T) {
 
 // While the database fails repeatedly, each producer's messages are stored once and in order.
 func TestRepeatedOutagesKeepOrderAndCount(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ts, link := apitest.NewSpoolServer(t, t.TempDir(), func(c *api.Config) { c.AcquireTimeout, c.BufferEvents = 5*time.Second, 20 })
 	require.Equal(t, http.StatusOK, ts.Post("/api/v1/configure", `{"queue":"q","options":{"dedupWindowSeconds":0}}`).Status)

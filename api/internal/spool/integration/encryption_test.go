@@ -15,7 +15,6 @@ import (
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/db"
-	"regent.local/regent/db/dbtest"
 )
 
 // A server with a key encrypts the spool for all queues. A later run decrypts it with any of its keys, and stores each
@@ -72,7 +71,6 @@ func TestSpoolIsEncryptedIfTheServerHasAKey(t *testing.T) {
 // A server without a key never spools for a queue that it knows to be encrypted. If it could not load these queues, it
 // spools nothing.
 func TestServerWithoutKeySpoolsNothingForEncryptedQueues(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ts, link := apitest.NewSpoolServer(t, t.TempDir(), apitest.WithoutListener)
 	ts.Exec(`SELECT queen.configure_queue_v1('secret', '{"encryptionEnabled": true}'), queen.configure_queue_v1('gone', '{"encryptionEnabled": true}')`)

@@ -19,6 +19,8 @@ import (
 )
 
 // Replay is exactly once without a dedup window, also when the response to it is lost.
+//
+//test:quick
 func TestReplayWithLostResponseIsExactlyOnce(t *testing.T) {
 	t.Parallel()
 	for _, transfer := range []apitest.Transfer{apitest.CallResponse, apitest.CallRequest} {

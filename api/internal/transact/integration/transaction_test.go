@@ -15,7 +15,6 @@ import (
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/wire"
-	"regent.local/regent/db/dbtest"
 )
 
 // ackOp is the operation that acknowledges a delivered message.
@@ -135,8 +134,9 @@ func TestTransactionWakesWaitingPops(t *testing.T) {
 }
 
 // An idle transaction that has pushed delays only transactions on its partition, and those use only a part of the pool.
+//
+//test:slow
 func TestLockedPartitionDelaysOnlyItsOwnTransactions(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	const blocked = `{"operations":[{"type":"push","queue":"other","payload":1},{"type":"push","queue":"q","partition":"held","payload":1}]}`
 	// The calls on the first server wait for as long as the lock is held, and those on the second time out.

@@ -11,7 +11,6 @@ import (
 
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/wire"
-	"regent.local/regent/db/dbtest"
 )
 
 // limitedQueue creates an unordered queue whose leases outlast the test, and gives its group g the controls.
@@ -29,7 +28,6 @@ func buffersRead(ts *apitest.Server) int {
 
 // Both queues are in one database, so that their indexes have the same depth.
 func TestClaimCostDoesNotDependOnPartitionsAtTheirLimit(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	for name, controls := range map[string]string{
 		"concurrency": `{"partitionConcurrency": 1}`, "rate": `{"partitionRate": {"messages": 1, "perSeconds": 86400}}`,

@@ -12,7 +12,6 @@ import (
 
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/wire"
-	"regent.local/regent/db/dbtest"
 )
 
 // startListing makes the server follow a queue for group g, which has nothing pending.
@@ -54,7 +53,6 @@ func rowsRead(ts *apitest.Server) int {
 // A search would read each of the 3,000 partitions on every pop, because an open transaction holds
 // the scan watermark back.
 func TestPopCostDoesNotDependOnRecentWrites(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	const partitions, rounds = 3000, 10
 	ts, other := apitest.TwoServers(t, apitest.WithNewDatabase)
@@ -156,7 +154,6 @@ func TestWaitingPopGetsALateCommit(t *testing.T) {
 
 // Nothing reports a cursor that is moved by hand. The periodic listing finds it.
 func TestPeriodicListingRepairsTheList(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	ts.PushOne("q", "p", "1")
@@ -169,7 +166,6 @@ func TestPeriodicListingRepairsTheList(t *testing.T) {
 // With P ready partitions and one consumer, each is served within 2P pops, whichever servers the
 // pops and acks go to and whether or not the backlog fits into their lists.
 func TestEveryReadyPartitionIsServedInTurn(t *testing.T) {
-	dbtest.Slow(t)
 	t.Parallel()
 	const partitions = 12
 	one := apitest.NewServer(t, apitest.WithoutListener)

@@ -15,12 +15,12 @@ import (
 
 	regent "regent.local/regent/api/sdk/go"
 	"regent.local/regent/api/sdk/go/regenttest"
-	"regent.local/regent/db/dbtest"
 )
 
 // TestApplicationFromRiver runs the program that the manual compares with River, and makes its schedule fire.
+//
+//test:slow
 func TestApplicationFromRiver(t *testing.T) {
-	dbtest.Slow(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	defer cancel()
 	path := filepath.Join(t.TempDir(), "newsletter")

@@ -225,15 +225,15 @@ func (c *toolChain) try(command []string) error {
 	return nil
 }
 
+//test:slow
 func TestTypeScriptClient(t *testing.T) {
-	dbtest.Slow(t)
 	requireTools(t, &node)
 	t.Parallel()
 	node.run(t, serve(t), "npm", "test", "--ignore-scripts")
 }
 
+//test:slow
 func TestQueenMQClient(t *testing.T) {
-	dbtest.Slow(t)
 	requireTools(t, &python)
 	t.Parallel()
 	python.run(t, serve(t), pythonProgram, "test/queen_mq.py")

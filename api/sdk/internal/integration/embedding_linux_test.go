@@ -32,6 +32,8 @@ type application struct {
 }
 
 // TestEmbedding runs in the project that .tools/test/dist has installed, where the program is not on the PATH.
+//
+//test:stage
 func TestEmbedding(t *testing.T) {
 	project := os.Getenv("REGENT_TEST_PROJECT")
 	if project == "" {

@@ -177,8 +177,9 @@ type reportedError struct {
 }
 
 // TestErrorsMatchAcrossInterfaces checks every error in SQL, Go, HTTP, the CLI and the clients.
+//
+//test:slow
 func TestErrorsMatchAcrossInterfaces(t *testing.T) {
-	dbtest.Slow(t)
 	prepareLanguages()
 	regentBinary := must(regentCommand())
 	t.Parallel()

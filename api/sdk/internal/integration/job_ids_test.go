@@ -28,8 +28,9 @@ for n in range(20):
 )
 
 // Each client computes PostgreSQL's hash, so that the ids from the same 128 ms select the same partition.
+//
+//test:slow
 func TestJobsOfTheSameTimeShareAPartition(t *testing.T) {
-	dbtest.Slow(t)
 	requireTools(t, &node, &python)
 	t.Parallel()
 	f := &fixture{T: t, db: dbtest.Reused(t)}

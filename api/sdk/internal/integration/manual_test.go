@@ -21,8 +21,9 @@ import (
 
 // TestManual runs the examples of the manual, or of the pages whose path matches REGENT_TEST_PAGES. Its subtests
 // compile them, so no other test runs beside it.
+//
+//test:slow
 func TestManual(t *testing.T) {
-	dbtest.Slow(t)
 	all := manualExamples(t, os.Getenv("REGENT_TEST_PAGES"))
 	for _, name := range exampleLanguages {
 		examples := slices.DeleteFunc(slices.Clone(all), func(e *example) bool { return e.language != name })

@@ -26,8 +26,9 @@ var modelLanguages = []language{
 // language (model_worker_test.go). It then checks the log of their handler calls (model_history_test.go) against what
 // the manual promises (model_checks_test.go). Each check is a subtest. Its deadlines do not count the time in which a
 // process or the database stood still (model_lag_test.go).
+//
+//test:slow
 func TestModelOfWorkers(t *testing.T) {
-	dbtest.Slow(t)
 	prepareLanguages()
 	t.Parallel()
 	everyLanguage := dbtest.IsLong() || os.Getenv("REGENT_MODEL_SEED") != ""

@@ -19,6 +19,8 @@ import (
 )
 
 // TestNextJS follows the guide for Next.js with the packages that .tools/test/dist has built.
+//
+//test:stage
 func TestNextJS(t *testing.T) {
 	dist := os.Getenv("REGENT_TEST_DIST")
 	if dist == "" {

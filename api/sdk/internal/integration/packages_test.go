@@ -88,6 +88,8 @@ func installationEnv(t *testing.T, repo string) []string {
 }
 
 // TestPackages installs each client in every way that its README describes, and runs the examples with the first.
+//
+//test:stage
 func TestPackages(t *testing.T) {
 	repo := os.Getenv("REGENT_TEST_REPO")
 	if repo == "" {

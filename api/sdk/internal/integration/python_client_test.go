@@ -21,8 +21,9 @@ var pythonTaskTests = []string{"test_tasks", "test_task_failures", "test_task_ar
 func TestPythonTasks(t *testing.T) { runPythonTests(t, pythonTaskTests) }
 
 // TestPythonClient runs the rest of the client's own tests.
+//
+//test:slow
 func TestPythonClient(t *testing.T) {
-	dbtest.Slow(t)
 	var modules []string
 	for _, path := range must(filepath.Glob(filepath.Join(python.dir, "test", "test_*.py"))) {
 		if name := strings.TrimSuffix(filepath.Base(path), ".py"); !slices.Contains(pythonTaskTests, name) {

@@ -32,8 +32,9 @@ func TestDjango5(t *testing.T) {
 }
 
 // TestDjango6 runs real projects on Django 6 with psycopg 3.
+//
+//test:slow
 func TestDjango6(t *testing.T) {
-	dbtest.Slow(t)
 	django := installDjango(t, "6")
 	t.Parallel()
 	database := dbtest.New(t)

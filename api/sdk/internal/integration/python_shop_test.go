@@ -14,7 +14,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/dbtest/loopback"
 	"regent.local/regent/db/dbtest/prerequisite"
 )
@@ -30,8 +29,9 @@ type shop struct {
 }
 
 // TestPythonShopExample follows the README of the example application from top to bottom.
+//
+//test:slow
 func TestPythonShopExample(t *testing.T) {
-	dbtest.Slow(t)
 	requireTools(t, &python)
 	if _, err := exec.LookPath("curl"); err != nil {
 		prerequisite.Missing(t, "%s", err)

@@ -258,8 +258,8 @@ func (f *fixture) requireDelays(want ...int) {
 
 func TestScenariosQuick(t *testing.T) { runScenarios(t, quick) }
 
+//test:slow
 func TestScenarios(t *testing.T) {
-	dbtest.Slow(t)
 	runScenarios(t, slow)
 }
 

@@ -7,13 +7,12 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"regent.local/regent/db/dbtest"
 )
 
 // TestApplicationFromBullMQ checks the types of the example, and runs its unit test and then its worker.
+//
+//test:slow
 func TestApplicationFromBullMQ(t *testing.T) {
-	dbtest.Slow(t)
 	must(regentCommand())
 	requireTools(t, &node, &nodePackages)
 	dir := must(os.MkdirTemp(nodePackages.dir, "manual-")) // below the packages that it imports

@@ -117,8 +117,8 @@ func TestTypeScriptTasks(t *testing.T) {
 	}
 }
 
+//test:slow
 func TestTypeScriptIntegration(t *testing.T) {
-	dbtest.Slow(t)
 	examples := codeBlocks(t, "ts/README.md", "ts")
 	stale, err := filepath.Glob(filepath.Join(nodeLibraries.dir, "example-*.ts"))
 	require.NoError(t, err)

@@ -1,4 +1,6 @@
 // Package sentrytest tests the Go client with Sentry's SDK. It is a module of its own, so that no user depends on that.
+//
+//test:slow
 package sentrytest
 
 import (
@@ -16,13 +18,11 @@ import (
 	"regent.local/regent/api/sdk/go/regenttest"
 	"regent.local/regent/api/sdk/go/rest"
 	"regent.local/regent/api/sdk/internal/program"
-	"regent.local/regent/db/dbtest"
 )
 
 func TestMain(m *testing.M) { program.Main(m) }
 
 func TestSentryReceivesOnlyTheLastFailure(t *testing.T) {
-	dbtest.Slow(t)
 	server, transport := regenttest.Start(t), &sentry.MockTransport{}
 	require.NoError(t, sentry.Init(sentry.ClientOptions{Dsn: "http://key@127.0.0.1/1", Transport: transport}))
 	task := regent.NewTask("t", regent.TaskOptions[int]{RetryLimit: new(2)}, func(_ context.Context, m regent.Message[int]) error {

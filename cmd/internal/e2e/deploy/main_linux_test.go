@@ -1,3 +1,4 @@
+//test:stage
 package deploy
 
 import (

@@ -16,7 +16,6 @@ import (
 
 	"regent.local/regent/cmd/internal/cli"
 	"regent.local/regent/cmd/internal/clitest"
-	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/dbtest/prerequisite"
 )
 
@@ -109,8 +108,8 @@ func emptyDatabase(t *testing.T, page string) string {
 	return fmt.Sprintf("psql \"$(cat .regent/dsn)\" -qc 'CREATE DATABASE %q'\nexport DATABASE_URL='%s'\n", address.Path, address)
 }
 
+//test:slow
 func TestConsoleExamples(t *testing.T) {
-	dbtest.Slow(t)
 	for _, program := range []string{"psql", "curl"} {
 		if _, err := exec.LookPath(program); err != nil {
 			prerequisite.Missing(t, "%s is not installed", program)

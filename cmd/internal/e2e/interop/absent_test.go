@@ -1,3 +1,4 @@
+//test:stage
 package interop
 
 import "github.com/twmb/franz-go/pkg/kmsg"
