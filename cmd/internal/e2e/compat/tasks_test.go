@@ -113,7 +113,8 @@ func (in *installation) finishTasks(programs []taskProgram, references map[sourc
 func (in *installation) storedForm() []string {
 	in.awaitRow("the due timers", `SELECT FROM queen.queues q, LATERAL queen.list_timers_v1(q.name) t WHERE t.deliver_at <= now() HAVING count(*) = 0`)
 	form := in.query(`
-		SELECT concat_ws(' ', q.name, regexp_replace(p.name, '^Default.*', 'Default'), m.payload::jsonb, h.key,
+		SELECT concat_ws(' ', q.name, regexp_replace(p.name, '^Default.*', 'Default'),
+			regexp_replace(m.payload::jsonb::text, '(?<="enqueued_at": ")[0-9T:.-]+', ''), h.key,
 			CASE WHEN h.key !~ '^regent-(failure-.*|.*-at)$' THEN h.value END)
 		FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id, LATERAL queen.read_v2(q.name, p.name) m,
 			LATERAL (SELECT * FROM jsonb_each_text(m.headers) UNION ALL SELECT NULL, NULL) h`)

@@ -102,7 +102,7 @@ def finish(ids: list[str]) -> None:
     results = [*map(export.get_result, ids[1:3]), *map(deliver.get_result, ids[3:]), fired]
     work(*results, expected_failures=1)
     print("returned", *(result.return_value for result in results))
-    print("failure", failures[0]["task"], failures[0]["args"])
+    print("failure", failures[0].task, failures[0].args)
 
 
 call_command("migrate", verbosity=0)
