@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -23,24 +22,17 @@ var frequentLoops = [][]string{
 // During a rolling upgrade, a released server keeps running on the new schema. It does all its work before the
 // migration too, so that its connections hold statements that were prepared for the old functions.
 //
-// Calls wait while the functions are replaced, and the worker's leases must outlast that. The test therefore does not
-// share the processors with the other tests, and migrates one database at a time.
+// The server must log no warning afterward, not even for a timeout, so the test does not run beside the others.
 func TestReleasedServerSurvivesMigration(t *testing.T) {
-	var migrating sync.Mutex
-	migrate := func(in *installation) {
-		migrating.Lock()
-		defer migrating.Unlock()
-		in.run(current, "", "migrate", "up")
-	}
 	forEach(t, selected, func(t *testing.T, released *tree) {
+		programs := slices.DeleteFunc(golang.programs(t, released), func(p program) bool {
+			return p.startsServer() || p.kind() == "batch_worker" // it needs an unordered queue
+		})
 		in := install(t, released)
 		in.runFixtures(released, "before.sql") // gives maintenance something to do
 		in.exec(`SELECT queen.configure_queue_v1('jsonl-encrypted', '{"encryptionEnabled": true}')`)
 		in.serve(released, append(sinkSettings("jsonl"), "LOG_LEVEL=debug", "RETENTION_INTERVAL=1000", "STATS_INTERVAL_MS=1000",
 			"RETAINED_BYTES_INTERVAL_MS=1000", "METRICS_FLUSH_MS=1000", "REGENT_COMPACTION_INTERVAL_MS=1000", "QUEEN_KV_USAGE_EVERY_MS=1000")...)
-		programs := slices.DeleteFunc(golang.programs(t, released), func(p program) bool {
-			return p.startsServer() || p.kind() == "batch_worker" // it needs an unordered queue
-		})
 		work := func(label string) {
 			in.useCLI(released, label)
 			for _, p := range programs {
@@ -57,13 +49,14 @@ func TestReleasedServerSurvivesMigration(t *testing.T) {
 
 		work("before")
 		running := in.startWorker(newest(programs, "worker"))
-		running.upgrading = true
 		var kafka *kafkaSession
 		if released.release >= 4 {
 			kafka = in.startKafka(released)
 		}
-		migrate(in)
-		running.finish()
+		in.run(current, "", "migrate", "up")
+		in.awaitRow("the calls that began before the upgrade ended", `SELECT FROM pg_stat_activity
+			WHERE datname = current_database() AND xact_start < $1::text::timestamptz HAVING count(*) = 0`, in.query(`SELECT now()::text`)[0])
+		running.finishAfterUpgrade()
 		// A maintenance step that was running while the functions were replaced may have failed, and has now logged that.
 		migrated := len(readFile(t, in.logPath()))
 		work("after")

@@ -29,9 +29,9 @@ type worker struct {
 	upgrading bool
 }
 
-// upgradeErrors matches what the manual allows while the functions are replaced: a renewal waits until it times out, or
-// a running call fails with status 500.
-var upgradeErrors = regexp.MustCompile(`/leases/extend": context deadline exceeded|\(500 \w*\)`)
+// upgradeErrors matches what the manual allows while the functions are replaced: a renewal waits until it times out, a
+// lease expires, or a running call fails with status 500.
+var upgradeErrors = regexp.MustCompile(`/leases/extend": context deadline exceeded|lease lost|\(500 \w*\)`)
 
 // startWorker returns when the program is handling the first message of all three partitions at once.
 func (in *installation) startWorker(p program) *worker {
@@ -71,9 +71,25 @@ func (w *worker) finish() {
 
 	w.resume()
 	w.requireDeliveries("a2", "a2", "a3", "b2", "b2", "b3", "c2", "c3")
+	w.stop()
+}
 
+// finishAfterUpgrade is finish for a program whose renewals have waited for an upgrade. If that took longer than its
+// leases of nine seconds, it handles some messages again, but the results must be the same.
+func (w *worker) finishAfterUpgrade() {
+	w.upgrading = true
+	w.resume()
+	got := w.readUntil(func(got []string) bool { return missing([]string{"a3", "b3", "c3"}, got) == "" })
+	require.Subset(w.t, got, []string{"a2", "a3", "b2", "b3", "c2", "c3"})
+	require.Subset(w.t, []string{"a1", "a2", "a3", "b1", "b2", "b3", "c1", "c2", "c3"}, got)
+	w.t.Logf("handled after the upgrade: %s", got)
+	w.stop()
+}
+
+// stop ends the program while it is handling a3, b3 and c3.
+func (w *worker) stop() {
 	require.NoError(w.t, w.input.Close())
-	require.False(w.t, w.output.Scan(), "printed after the stop: %s", w.output.Text())
+	require.Empty(w.t, w.readUntil(func([]string) bool { return false }), "printed after the stop")
 	require.NoError(w.t, w.cmd.Wait())
 	require.Equal(w.t, []string{`"a4"`, `"b4"`, `"c4"`},
 		w.query(`SELECT payload::text FROM unnest('{a,b,c}'::text[]) p, LATERAL queen.pop_v1($1, 10, 'app', p) ORDER BY 1`, w.queue),
