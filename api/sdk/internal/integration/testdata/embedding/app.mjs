@@ -8,6 +8,7 @@ const [mode, dsn, gate] = process.argv.slice(2);
 const regent = await Regent.start(dsn);
 
 if (mode === 'calls') {
+  // eslint-disable-next-line @typescript-eslint/no-unused-vars
   for await (const _ of createInterface(process.stdin)) {
     console.log(await regent.kv('n').increment('k', 1).then(({ value }) => `count ${value}`, (error) => `error ${error.message}`));
   }
