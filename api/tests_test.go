@@ -62,7 +62,7 @@ func discardedCall(node ast.Node) string {
 		return ""
 	}
 	call, ok := statement.X.(*ast.CallExpr)
-	if !ok {
+	if !ok || len(call.Args) == 1 && types.ExprString(call.Args[0]) == "t.Context()" { // a component's loop of the same name
 		return ""
 	}
 	if method, ok := call.Fun.(*ast.SelectorExpr); ok && types.ExprString(method.X) != "huma" {

@@ -20,7 +20,6 @@ import (
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/internal/ident"
-	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 	"regent.local/regent/db/dbtest"
@@ -378,11 +377,13 @@ func TestConfigurationAppliesImmediatelyOnEveryServer(t *testing.T) {
 	require.Len(t, two.Pop("hold", "wait=true&batch=10").Messages, 1)
 	require.GreaterOrEqual(t, time.Since(began), hold*9/10, "the next pop holds back")
 	one.Exec(`UPDATE queen.log_consumers SET worker_id = NULL, lease_expires_at = NULL, batch_end = NULL`)
+	fresh("hold", `{"minPopWaitTime":60000}`)
+	require.Len(t, two.Pop("hold", "wait=true&batch=10&timeout=200").Messages, 1, "the timeout ends the hold")
+	one.Exec(`UPDATE queen.log_consumers SET worker_id = NULL, lease_expires_at = NULL, batch_end = NULL`)
 	fresh("hold", `{"minPopWaitTime":0}`)
-	holds := two.Counters.Get(metrics.FillWaits)
-	require.Positive(t, holds)
-	require.Len(t, two.Pop("hold", "wait=true&batch=10").Messages, 1)
-	require.Equal(t, holds, two.Counters.Get(metrics.FillWaits), "and the next does not")
+	began = time.Now()
+	require.Len(t, two.Pop("hold", "wait=true&batch=10&timeout=60000").Messages, 1)
+	require.Less(t, time.Since(began), 50*time.Second, "and the next does not")
 }
 
 // Retention waits for a group whose pop is waiting on another server, even while delivery is delayed: the pop

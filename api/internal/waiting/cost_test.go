@@ -36,6 +36,8 @@ func (s *testServer) consumeTrickle(t *testing.T) {
 }
 
 // Whatever else waits or is blocked, a message costs one claim of one partition, and the only other call is the feed's.
+//
+//test:slow
 func TestCostDependsOnlyOnTraffic(t *testing.T) {
 	t.Parallel()
 	block := func(s *testServer, lease string) {
@@ -300,6 +302,7 @@ func TestAPopOutlastsAnOutageThatBeginsAfterItsFirstAttempt(t *testing.T) {
 	})
 }
 
+//test:slow
 func TestNoCallsAfterTheLastPop(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -476,6 +476,7 @@ func runModel(t *testing.T, seed uint64) {
 	}
 }
 
+//test:slow
 func TestModelLosesNoWakeUp(t *testing.T) {
 	t.Parallel()
 	first, seeds := uint64(0), uint64(500)

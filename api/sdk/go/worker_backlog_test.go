@@ -17,6 +17,8 @@ import (
 )
 
 // The backlog is large enough for pops that overlap. Afterward the worker must still notice a single job.
+//
+//test:slow
 func TestBacklogOfFastJobsRunsEachOnceAndEndsInOneIdleRequest(t *testing.T) {
 	t.Parallel()
 	const jobs = 12_000

@@ -17,10 +17,9 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// testAll prints a line for each package when it ends. Those with the most tests start first, so that all end at about
-// the same time.
+// testAll prints a line for each package when it ends. The largest start first, so that all end at about the same time.
 func testAll(ctx context.Context, o options, packages []testPackage, out io.Writer) (results []result) {
-	slices.SortStableFunc(packages, func(a, b testPackage) int { return cmp.Compare(len(b.tests), len(a.tests)) })
+	slices.SortStableFunc(packages, func(a, b testPackage) int { return cmp.Compare(b.size(), a.size()) })
 	var mu sync.Mutex
 	var running errgroup.Group
 	running.SetLimit(max(o.jobs, 1))
@@ -39,6 +38,17 @@ func testAll(ctx context.Context, o options, packages []testPackage, out io.Writ
 	}
 	_ = running.Wait() // the errors are in the results
 	return results
+}
+
+// size returns the bytes of a package's test files.
+func (p testPackage) size() (bytes int64) {
+	paths, _ := filepath.Glob(filepath.Join(p.dir, "*_test.go"))
+	for _, path := range paths {
+		if file, err := os.Stat(path); err == nil {
+			bytes += file.Size()
+		}
+	}
+	return bytes
 }
 
 // execute writes to a file, because a pipe would make it wait for any process that a failed test has left.

@@ -33,6 +33,8 @@ func withOutage(t *testing.T, arguments string) *pgx.Conn {
 }
 
 // The flag -v shows the counts.
+//
+//test:slow
 func TestAPageOfJobsCostsTheSameInALargeQueue(t *testing.T) {
 	t.Parallel()
 	large := enginetest.Sized(5000, 100_000)

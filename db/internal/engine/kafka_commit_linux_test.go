@@ -9,6 +9,8 @@ import (
 )
 
 // The transaction has 300 batches of 200 records of 1,000 bytes, which alternate between three partitions.
+//
+//test:slow
 func TestALargeKafkaCommitNeedsLittleMemoryAndKeepsItsOrder(t *testing.T) {
 	t.Parallel()
 	db := dbtest.New(t)

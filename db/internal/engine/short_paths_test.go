@@ -203,6 +203,8 @@ var shortPathOperations = []shortPathOperation{
 }
 
 // The same operations have the same results, notices and effects with the short paths as with the general code alone.
+//
+//test:slow
 func TestShortPathsAgreeWithTheGeneralCode(t *testing.T) {
 	t.Parallel()
 	enginetest.ForSeeds(t, enginetest.Sized(1, 12), func(t *testing.T, seed uint64) {

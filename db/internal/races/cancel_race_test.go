@@ -97,6 +97,7 @@ func TestCancellationThatCommitsBeforeANewCursorHolds(t *testing.T) {
 	r.Wants(r.B, enginetest.TakeRest, offsets(2, 3, 4)...)
 }
 
+//test:slow
 func TestOneTransactionCancelsThousandsOfJobs(t *testing.T) {
 	r := enginetest.NewRace(t, fmt.Sprintf(enginetest.ConfigureQ, false))
 	r.Exec(`CREATE TABLE jobs AS SELECT queen.reference_v1('q', partition, transaction_id, "offset") AS reference

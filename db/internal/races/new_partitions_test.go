@@ -13,6 +13,8 @@ const createQ = `SELECT queen.configure_queue_v1('q')`
 
 // The cluster's counters also count other tests, so this one reads the rows. A row that a subtransaction wrote has that
 // id as its xmin, and a row that several transactions have locked has a multixact as its xmax.
+//
+//test:slow
 func TestNewPartitionsNeedNoSubtransactionOrMultixact(t *testing.T) {
 	for name, push := range map[string]string{
 		"one message": `SELECT queen.push_v1('q', '1', '%s' || i) FROM generate_series(1, 100) i`,

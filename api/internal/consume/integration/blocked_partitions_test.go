@@ -9,6 +9,8 @@ import (
 )
 
 // A pop that does not wait finds the one deliverable message, however many older partitions have none.
+//
+//test:slow
 func TestPopFindsAMessageBehindManyBlockedPartitions(t *testing.T) {
 	t.Parallel()
 	// The new message is made an hour old, and its partition stays the last that was written.

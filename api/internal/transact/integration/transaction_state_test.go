@@ -99,6 +99,7 @@ func TestRequiredKeyCommitsATransactionOnce(t *testing.T) {
 	require.Equal(t, 10, ts.QueryInt(`SELECT sum(frames) FROM queen.log_segments`))
 }
 
+//test:slow
 func TestKeysAndTimersWorkInALatin1Database(t *testing.T) {
 	t.Parallel()
 	admin := dbtest.NewEmpty(t)

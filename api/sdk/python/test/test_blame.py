@@ -257,7 +257,7 @@ class Starts(QuietTest):
         blockers: list[asyncio.Task[None]] = []
         regent.push(self.queue, Item(0), Item(1))
         for constant in ("_controls.HOLD_TIME", "_calls.HOLD_TIME", "_controls._TICK"):  # the real ones take minutes
-            self.enterContext(mock.patch(f"regent.{constant}", 0.01))
+            self.enterContext(mock.patch(f"regent._worker.{constant}", 0.01))
         drain_with(AsyncRegent, self.queue, handle, give_up_after=60)
         self.assertEqual(started, [0, 1])
 

@@ -245,7 +245,7 @@ class Definitions(Case):
 
         self.enterContext(mock.patch("regent._supervisor._supervisor.REPORT_INTERVAL", 0.05))
         for module in "_supervisor", "_report":
-            self.enterContext(mock.patch(f"regent.{module}.REMOVAL_TIME", PATIENCE))
+            self.enterContext(mock.patch(f"regent._supervisor.{module}.REMOVAL_TIME", PATIENCE))
         for run in work, work_async:
             alive, stop = self.enterContext(tempfile.TemporaryDirectory()) + "/alive", threading.Event()
             with mock.patch.dict(os.environ, REGENT_WORKER_NAME=self.name, REGENT_WORKER_ALIVE_FILE=alive):
