@@ -3,9 +3,12 @@ import type { PushRequest } from '../gen/types.gen.js';
 import type { Caller } from './caller.js';
 import { chainPush } from './chain.js';
 import { toText } from './encoding.js';
-import { unsupported, type RegentError } from './errors.js';
+import { rejectIgnoredHeaders, unsupported, type RegentError } from './errors.js';
 import { hasStatus } from './retry.js';
 import type { MessageHeaders, Priority } from './types.js';
+
+// Programs can import these names from dist/headers.js.
+export { rejectIgnoredHeaders, type MessageHeaders };
 
 /** Returns a copy that the caller cannot change, or undefined if there are no headers. */
 export function copyHeaders(headers?: MessageHeaders | null): MessageHeaders | undefined {
