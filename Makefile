@@ -81,7 +81,7 @@ test: postgresql ## Run the quick tests; IN=FOLDER runs only some
 test-slow: postgresql ## Run the slow tests, without the quick ones (needs npm and python3)
 	@$(RUNNER) -tiers slow $(IN)
 
-test-release: ## Run every stage at full size; STAGES='...' runs only some (needs root, npm, python3 and micromamba)
+test-release: ## Run every stage at full size; STAGES='...' runs only some (needs root, a C compiler, npm, python3 and micromamba)
 	@CI=true REGENT_TEST_LONG=1 .tools/test/stages $(STAGES)
 
 ## Stages of test-release; REGENT_TEST_LONG=1 gives those of CI their full size

@@ -42,6 +42,7 @@ func firstAttempts(fault s3test.Fault) s3test.Fault {
 
 func isListing(r *http.Request) bool { return r.URL.Query().Has("list-type") }
 
+//test:stage
 func TestReadersOutlastTemporaryFaults(t *testing.T) {
 	f := setupBucket(t)
 	f.archiveWindows(3)
@@ -94,6 +95,7 @@ func ignoringRanges(f *fixture) s3test.Fault {
 	}
 }
 
+//test:stage
 func TestListingContinuesAfterAFailedPage(t *testing.T) {
 	t.Parallel()
 	bucket := s3test.Bucket(t)
@@ -117,6 +119,7 @@ func TestListingContinuesAfterAFailedPage(t *testing.T) {
 	require.Equal(t, want, keys)
 }
 
+//test:stage
 func TestUploadWhoseResponseIsLostIsArchivedOnce(t *testing.T) {
 	f := setupBucket(t)
 	f = f.behind(t, firstAttempts(func(w http.ResponseWriter, r *http.Request, server http.Handler) {
@@ -142,6 +145,7 @@ func refusing(part string, status int, code string) s3test.Fault {
 	}
 }
 
+//test:stage
 func TestUnreadableWindowIsAGap(t *testing.T) {
 	f := setupBucket(t)
 	f.push("q", 0, "1")
@@ -185,6 +189,7 @@ func TestUnreadableWindowIsAGap(t *testing.T) {
 	require.ErrorContains(t, err, manifest)
 }
 
+//test:stage
 func TestOnlyTemporaryFailuresAreRepeated(t *testing.T) {
 	t.Parallel()
 	bucket := s3test.Bucket(t)

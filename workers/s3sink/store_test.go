@@ -42,6 +42,7 @@ func TestFirstUploadWins(t *testing.T) {
 	require.ErrorIs(t, s.put(t.Context(), "empty", contentOf(nil)), errExists)
 }
 
+//test:stage
 func TestBucketErrorsNameTheSetting(t *testing.T) {
 	t.Parallel()
 	env := s3test.Bucket(t).Env
@@ -53,6 +54,7 @@ func TestBucketErrorsNameTheSetting(t *testing.T) {
 	}
 }
 
+//test:stage
 func TestRotatedCredentialsFile(t *testing.T) {
 	t.Parallel()
 	env, file := s3test.Bucket(t).Env, filepath.Join(t.TempDir(), "credentials")
@@ -84,6 +86,7 @@ func TestUploadHeadersAndServerThatOverwrites(t *testing.T) {
 	}
 }
 
+//test:stage
 func TestHoldKeepsMessagesWhileTheBucketIsDown(t *testing.T) {
 	t.Parallel()
 	f := &fixture{s3test.Bucket(t), t, dbtest.Reused(t)}

@@ -168,6 +168,7 @@ func TestMissingKeyStopsDecryption(t *testing.T) {
 	require.Equal(t, `"SECRET"`, payloads(f.archived("q")))
 }
 
+//test:stage
 func TestQueryOfTheManual(t *testing.T) {
 	s3test.NeedDuckDB(t)
 	f := setup(t)

@@ -205,13 +205,14 @@ func TestChangedMissesNoPartitionUnderConcurrentWrites(t *testing.T) {
 		stop := make(chan struct{})
 		var writers sync.WaitGroup
 		writers.Go(func() {
+			rng := rand.New(rand.NewPCG(1, 0))
 			for n := 0; ; n++ {
 				select {
 				case <-stop:
 					return
 				default:
 				}
-				body := apitest.Items(apitest.Item("q", fmt.Sprint("p", 1+rand.IntN(parts)), `1`), apitest.Item("q", fmt.Sprint("new", n), `1`))
+				body := apitest.Items(apitest.Item("q", fmt.Sprint("p", 1+rng.IntN(parts)), `1`), apitest.Item("q", fmt.Sprint("new", n), `1`))
 				if r, err := ts.Try(context.Background(), "POST", "/api/v1/push", body); err != nil || r.Status != http.StatusCreated {
 					t.Errorf("%d %s %v", r.Status, r.Body, err)
 					return
@@ -244,8 +245,9 @@ func TestChangedNeverRoundsSinceUp(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	ts.PushOne("q", "p", `1`)
+	rng := rand.New(rand.NewPCG(1, 0))
 	for range apitest.Size(50, 200) {
-		at := time.Unix(1_600_000_000+rand.Int64N(1e8), rand.Int64N(1e9)).UTC() // a write cannot lie in the future
+		at := time.Unix(1_600_000_000+rng.Int64N(1e8), rng.Int64N(1e9)).UTC() // a write cannot lie in the future
 		// The last microsecond that lists the partition is 2 s after its timestamp.
 		ts.Exec(`UPDATE queen.log_partitions SET last_write_at = $1::timestamptz - interval '2 s'`, at.Truncate(time.Microsecond))
 		got := postChanged(ts, changedEntry("q", at.Format(time.RFC3339Nano), "", 0), changedEntry("q", at.Truncate(time.Microsecond).Add(time.Microsecond).Format(time.RFC3339Nano), "", 0),

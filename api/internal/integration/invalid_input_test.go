@@ -147,7 +147,7 @@ func TestRandomInputReturnsDocumentedStatus(t *testing.T) {
 		require.NoError(t, err)
 		length = parsed
 	}
-	seed := uint64(time.Now().UnixNano())
+	seed := uint64(apitest.Size(1, rand.Int()))
 	t.Log("seed", seed)
 	ts.PushOne("q", "p", `1`)
 	var routes []string

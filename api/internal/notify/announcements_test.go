@@ -264,13 +264,17 @@ func TestServerThatHearsNothingKeepsPolling(t *testing.T) {
 func TestModelAnnouncesEveryCommit(t *testing.T) {
 	d := newTestDatabase(t)
 	servers := []*testServer{d.startServer(""), d.startServer("")}
-	conn, wanted := d.Conn(t), 8
+	conn, wanted, seed := d.Conn(t), 8, uint64(1)
 	if dbtest.IsLong() {
-		wanted = 200
+		wanted, seed = 200, rand.Uint64()
 	}
-	pause := func() { time.Sleep(rand.N([]time.Duration{time.Millisecond, 3 * quietAfter}[rand.IntN(2)])) }
+	t.Log("seed", seed)
+	rng := rand.New(rand.NewPCG(seed, 0))
+	pause := func() {
+		time.Sleep([]time.Duration{time.Millisecond, 3 * quietAfter}[rng.IntN(2)] * time.Duration(rng.IntN(100)) / 100)
+	}
 	for round, checked := 0, 0; checked < wanted; round++ {
-		switch rand.IntN(6) {
+		switch rng.IntN(6) {
 		case 0:
 			d.exec(endListeners)
 		case 1:

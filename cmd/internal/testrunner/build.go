@@ -36,7 +36,7 @@ func build(ctx context.Context, o options, packages []testPackage) error {
 		modules[p.module], targets[t] = append(modules[p.module], source), append(targets[t], source)
 	}
 	goCommand := func(module string, sources []string, arguments ...string) error {
-		cmd := exec.CommandContext(ctx, "go", slices.Concat(arguments, []string{fmt.Sprint("-race=", o.race), "-buildvcs=false"}, sources)...)
+		cmd := exec.CommandContext(ctx, goProgram, slices.Concat(arguments, []string{fmt.Sprint("-race=", o.race), "-buildvcs=false"}, sources)...)
 		cmd.Dir, cmd.Stderr = module, os.Stderr
 		if err := cmd.Run(); err != nil {
 			return fmt.Errorf("build the tests: %w", err)

@@ -1,11 +1,12 @@
 // Command testrunner runs the Go tests of one or more tiers, in all modules below the given folders. Run it from the root
 // of the repository.
 //
-// Unlike "go test", it links every test program before it starts the first, so that no lease expires because a compiler
-// has the processor. It links only the packages that have a test to run, and keeps the programs for the next run.
+// Unlike "go test", it links every test program before it starts the first, because compilers would delay the tests that
+// depend on leases. It links only the packages that have a test to run, and keeps the programs for the next run.
 package main
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -17,6 +18,8 @@ import (
 	"syscall"
 	"time"
 )
+
+var goProgram = cmp.Or(os.Getenv("GO"), "go")
 
 type options struct {
 	tiers   []string

@@ -35,7 +35,7 @@ func (r *result) readLog(ctx context.Context) error {
 		return err
 	}
 	defer log.Close()
-	convert := exec.CommandContext(ctx, "go", "tool", "test2json")
+	convert := exec.CommandContext(ctx, goProgram, "tool", "test2json")
 	convert.Stdin = log
 	events, err := convert.Output()
 	if err != nil {

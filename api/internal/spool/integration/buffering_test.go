@@ -256,9 +256,10 @@ func TestRepeatedOutagesKeepOrderAndCount(t *testing.T) {
 	})
 	loops.Go(func() {
 		// It stays a little longer each time, so that a slow machine gets something done too.
-		for more := 0; pool.Sleep(ctx, time.Duration(more+rand.IntN(150))*time.Millisecond); more += 5 {
+		rng := rand.New(rand.NewPCG(1, 0))
+		for more := 0; pool.Sleep(ctx, time.Duration(more+rng.IntN(150))*time.Millisecond); more += 5 {
 			link.SetDown(true)
-			pool.Sleep(ctx, time.Duration(rand.IntN(100))*time.Millisecond)
+			pool.Sleep(ctx, time.Duration(rng.IntN(100))*time.Millisecond)
 			link.SetDown(false)
 		}
 	})

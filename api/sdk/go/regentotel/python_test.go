@@ -7,8 +7,6 @@ import (
 	"strings"
 
 	"github.com/stretchr/testify/require"
-
-	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 // sharePythonTrace has Python push over HTTP and in a database transaction, and set a timer in that transaction.
@@ -17,7 +15,7 @@ func sharePythonTrace(f *fixture) {
 	require.NoError(f, err)
 	root := filepath.Join(client, "../../..")
 	if out, err := exec.CommandContext(f.ctx, filepath.Join(root, ".tools/install/python")).CombinedOutput(); err != nil {
-		prerequisite.Missing(f.T, "installing the Python environment: %v\n%s", err, out)
+		f.Fatalf("installing the Python environment: %v\n%s", err, out)
 	}
 	python := filepath.Join(root, ".cache/python/bin/python")
 	producer := exec.CommandContext(f.ctx, python, filepath.Join(client, "test/traced_producer.py"), f.URL, f.DSN, f.queue)

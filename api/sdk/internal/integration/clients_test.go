@@ -113,9 +113,10 @@ func startServerOn(t *testing.T, cfg api.Config, pool *pgxpool.Pool) *api.Server
 var regentCommand = testprogram.Build
 
 // A toolChain runs the client of one language. It installs dependencies and builds the client
-// once, recording a failed installation in missing and a failed build in broken.
+// once, recording an absent language in missing and a failed installation or build in broken.
 type toolChain struct {
-	dir          string // of the client
+	dir          string   // of the client
+	probe        []string // fails if the machine lacks the language
 	fetch, build []string
 	// If product is set, the build is repeated only if one of the files below the patterns in sources is newer.
 	product         string
@@ -126,8 +127,10 @@ type toolChain struct {
 
 var (
 	node = toolChain{dir: "ts", build: []string{"npm", "run", "--silent", "pretest"}, fetch: []string{tool("install/node"), "."},
+		probe:   []string{"npm", "--version"},
 		product: "build/integration/tasks.test.js", sources: []string{"src", "scenarios", "integration/*.ts", "tsconfig*.json", "package.json"}}
-	python = toolChain{dir: "python", build: []string{pythonProgram, "-m", "compileall", "-q", "regent"}, fetch: []string{tool("install/python")}}
+	python = toolChain{dir: "python", build: []string{pythonProgram, "-m", "compileall", "-q", "regent"}, fetch: []string{tool("install/python")},
+		probe: []string{"python3", "-c", "import ensurepip, tomllib"}} // venv needs the first, and the second came with 3.11
 	// pythonProgram is the virtual environment's interpreter, relative to the client's directory.
 	pythonProgram = filepath.Join("..", "..", "..", ".cache", "python", "bin", "python")
 )
@@ -183,13 +186,15 @@ func prepareLanguages() {
 }
 
 func (c *toolChain) prepare() {
-	if err := c.try(c.fetch); err != nil {
+	if err := c.try(c.probe); err != nil {
 		c.missing = err.Error()
-	} else if c.isBuilt() {
 		return
-	} else if err := c.try(c.build); errors.Is(err, exec.ErrNotFound) {
-		c.missing = err.Error() // the dependencies were already installed
-	} else if err != nil {
+	}
+	err := c.try(c.fetch)
+	if err == nil && !c.isBuilt() {
+		err = c.try(c.build)
+	}
+	if err != nil {
 		c.broken = err.Error()
 	}
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db/dbtest"
-	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 // TestDjangoTasks runs a project's own tests, on the version of Django that needs no newer Python than the client.
@@ -57,15 +56,14 @@ func TestWagtail(t *testing.T) {
 type djangoEnvironment struct{ interpreter, program string }
 
 func installDjango(t *testing.T, environment string) djangoEnvironment {
+	requireTools(t, &python)
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
 	defer cancel()
 	var problems strings.Builder
 	install := exec.CommandContext(ctx, tool("install/django"), environment)
 	install.Stderr = &problems
 	interpreter, err := install.Output()
-	if err != nil {
-		prerequisite.Missing(t, "install Django %s: %v\n%s", environment, err, &problems)
-	}
+	require.NoError(t, err, "install Django %s: %s", environment, &problems)
 	return djangoEnvironment{strings.TrimSpace(string(interpreter)), must(regentCommand())}
 }
 

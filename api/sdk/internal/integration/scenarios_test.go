@@ -273,7 +273,7 @@ func runScenarios(t *testing.T, of tier) {
 	t.Parallel()
 	for _, scenario := range slices.Concat(scenarios, leaseScenarios, deliveryScenarios, inputScenarios, handlerScenarios, transactionScenarios,
 		controlScenarios, blameScenarios, supervisorScenarios, bytesScenarios, unorderedScenarios, rotationScenarios, conflationScenarios,
-		cancelScenarios, expiryScenarios, sharedPushScenarios) {
+		cancelScenarios, leaseAgeScenarios, sharedPushScenarios) {
 		if scenario.tier != of {
 			continue
 		}

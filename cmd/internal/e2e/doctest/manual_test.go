@@ -17,6 +17,7 @@ import (
 	"regent.local/regent/cmd/internal/cli"
 	"regent.local/regent/cmd/internal/clitest"
 	"regent.local/regent/db/dbtest/prerequisite"
+	"regent.local/regent/db/embedded"
 )
 
 const (
@@ -94,7 +95,9 @@ func shell(t *testing.T, venv, script string) string {
 	cmd := exec.CommandContext(t.Context(), "bash", "-eo", "pipefail", "-c", script)
 	var stderr bytes.Buffer
 	cmd.Dir, cmd.Stderr = dir, &stderr
-	cmd.Env = append(program.Env, "PATH="+dir+":"+venv+"/bin:"+os.Getenv("PATH"), "REGENT_URL="+server.URL)
+	postgresql, err := embedded.FindBinaries("")
+	require.NoError(t, err)
+	cmd.Env = append(program.Env, "PATH="+dir+":"+venv+"/bin:"+os.Getenv("PATH")+":"+postgresql, "REGENT_URL="+server.URL)
 	out, err := cmd.Output()
 	require.NoError(t, err, "%s\n%s", out, &stderr)
 	return string(out)
@@ -110,10 +113,8 @@ func emptyDatabase(t *testing.T, page string) string {
 
 //test:slow
 func TestConsoleExamples(t *testing.T) {
-	for _, program := range []string{"psql", "curl"} {
-		if _, err := exec.LookPath(program); err != nil {
-			prerequisite.Missing(t, "%s is not installed", program)
-		}
+	if _, err := exec.LookPath("curl"); err != nil {
+		prerequisite.Missing(t, "curl is not installed")
 	}
 	venv := installPython(t)
 	t.Run("worker.py", func(t *testing.T) { runReadmeWorker(t, venv) })

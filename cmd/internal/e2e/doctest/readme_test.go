@@ -32,9 +32,7 @@ func installPython(t *testing.T) string {
 	require.NoError(t, os.CopyFS(filepath.Join(checkout, client), os.DirFS(root+client)))
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", install)
 	cmd.Dir, cmd.Stderr = checkout, t.Output()
-	if err := cmd.Run(); err != nil {
-		prerequisite.Missing(t, "installing the Python client needs a package registry: %v", err)
-	}
+	require.NoError(t, cmd.Run(), "install the Python client")
 	return filepath.Join(checkout, ".venv")
 }
 

@@ -1,3 +1,5 @@
+// This half of the comparison has no code of Regent, so "make lint" only compiles it.
+//
 //test:stage
 package main
 

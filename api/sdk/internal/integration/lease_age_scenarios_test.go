@@ -21,8 +21,8 @@ const (
 	mostOfLease = 800 * time.Millisecond
 )
 
-// expiryScenarios let a lease expire in each place where a worker can be held up before a call.
-var expiryScenarios = []scenario{
+// leaseAgeScenarios let a lease expire in each place where a worker can be held up before a call.
+var leaseAgeScenarios = []scenario{
 	{name: "expiry: a worker that was frozen while it waited starts nothing", run: func(f *fixture) {
 		f.freezeAt((*request).isPop, "")
 	}},
