@@ -12,9 +12,8 @@ import (
 
 // TestSQLUnderUnusualSettings runs the SQL tests as a caller with dbtest.UnusualSettings. The settings are attached to
 // the public functions, so that they apply to all of Regent's code but not to the literals of the tests.
-//
-//test:slow
 func TestSQLUnderUnusualSettings(t *testing.T) {
+	dbtest.Long(t)
 	t.Parallel()
 	files, err := filepath.Glob(filepath.Join("..", "..", "..", "sql", "tests", "[0-9]*", "*.sql"))
 	require.NoError(t, err)
