@@ -34,7 +34,7 @@ func main() {
 	tiers := flag.String("tiers", quick, "the tiers to run, separated by commas: quick, slow or long")
 	flag.BoolVar(&o.race, "race", false, "use the race detector")
 	flag.IntVar(&o.jobs, "p", runtime.GOMAXPROCS(0), "the number of packages to test at once")
-	flag.DurationVar(&o.timeout, "timeout", 40*time.Minute, "the time limit of each package")
+	flag.DurationVar(&o.timeout, "timeout", time.Hour, "the time limit of each package")
 	flag.Parse()
 	o.tiers, o.folders = strings.Split(*tiers, ","), flag.Args()
 
