@@ -171,11 +171,11 @@ func TestSingletonEndsWithItsClaim(t *testing.T) {
 		t.Run(change, func(t *testing.T) {
 			t.Parallel()
 			d := dbtest.Reused(t)
-			runs, ended := make(chan struct{}, 1), make(chan struct{})
+			runs, ended := make(chan struct{}, 1), make(chan error, 1)
 			loop := task(db.New(d.Pool), "a", time.Hour, func(ctx context.Context) (workers.Result, error) {
 				runs <- struct{}{}
 				<-ctx.Done()
-				close(ended)
+				ended <- ctx.Err()
 				return workers.Result{}, ctx.Err()
 			})
 			loop.Lease.Renew = 10 * time.Millisecond
@@ -184,7 +184,7 @@ func TestSingletonEndsWithItsClaim(t *testing.T) {
 			<-runs
 			_, err := d.Pool.Exec(t.Context(), `UPDATE queen.maintenance_leases SET `+change)
 			require.NoError(t, err)
-			<-ended
+			require.ErrorIs(t, <-ended, context.Canceled, "the step ends before its timeout")
 			poll(t, d, left)
 		})
 	}

@@ -495,3 +495,30 @@ func TestReaderNeverPassesAnOpenPush(t *testing.T) {
 	}
 	r.Check()
 }
+
+// Once a push has been abandoned, it has either committed or never will.
+func TestPushAgainstItsAbandonment(t *testing.T) {
+	t.Parallel()
+	const push = `SELECT queen.log_push_v1('{q}', '{p}', '{1}', '{1}', p_call_id => 7)`
+	const abandon = `SELECT queen.log_abandon_push_v1(7)`
+	const stored = `SELECT count(*) FROM queen.log_segments`
+	t.Run("the push is first", func(t *testing.T) {
+		r := enginetest.NewRace(t)
+		r.A.Exec(t, enginetest.Begin)
+		r.A.Exec(t, push)
+		r.Blocked(r.B, abandon)
+		r.A.Exec(t, enginetest.Commit)
+		r.Done(r.B)
+		r.Wants(r.B, stored, int64(1))
+	})
+	t.Run("the abandonment is first", func(t *testing.T) {
+		r := enginetest.NewRace(t)
+		r.B.Exec(t, enginetest.Begin)
+		for _, step := range []string{abandon, enginetest.Commit} {
+			r.B.Exec(t, step)
+			r.A.Go(push)
+			r.Fails(r.A, "QN503")
+		}
+		r.Wants(r.B, stored, int64(0))
+	})
+}

@@ -261,15 +261,17 @@ await describe('tasks', { concurrency: 4 }, () => {
     const task = regent.task(randomUUID(), { priority: 'low', concurrency: 1 }, (name: string) => void seen.push(name));
     await task.enqueue('low', { id: 'once' });
     await task.enqueue('repeated', { id: 'once' });
+    await task.enqueue('normal', { priority: 'normal' });
     await task.enqueue('high', { priority: 'high' });
-    assert.equal(await drain(regent, task), 2);
+    assert.equal((await pushed(regent, task.name)).find((m) => m.value === 'low')?.headers?.['regent-priority'], 'low');
+    assert.equal(await drain(regent, task), 3);
     await task.enqueue('replaced', { id: 'timer', delayMs: 3_600_000 });
     const timed = await task.enqueue('timed', { id: 'timer', at: new Date() });
     await working(regent, async () => {
       await timed.wait();
       await (await task.enqueue('repeated', { id: 'timer', delayMs: 0 })).wait();
     });
-    assert.deepEqual(seen, ['high', 'low', 'timed']);
+    assert.deepEqual(seen, ['high', 'normal', 'low', 'timed']);
     assert.equal(await regent.timers(task.name).get('timer'), undefined);
   });
 
