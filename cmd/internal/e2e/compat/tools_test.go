@@ -66,6 +66,7 @@ func drizzle(project string) migrationTool {
 }
 
 func TestMigrationTools(t *testing.T) {
+	dbtest.Long(t)
 	t.Parallel()
 	for _, tool := range migrationTools {
 		t.Run(tool.name, func(t *testing.T) {
