@@ -29,8 +29,8 @@ import (
 // nodeLibraries is the project that tests the TypeScript client with other libraries. Its build also checks types, and
 // needs nodePackages, which installs those libraries.
 var (
-	nodePackages  = toolChain{dir: "ts/integration", fetch: node.fetch, build: []string{"true"}}
-	nodeLibraries = toolChain{dir: nodePackages.dir, fetch: []string{"true"}, build: []string{"npm", "run", "--silent", "build"}}
+	nodePackages  = toolChain{dir: "ts/integration", probe: node.probe, fetch: node.fetch, build: []string{"true"}}
+	nodeLibraries = toolChain{dir: nodePackages.dir, probe: node.probe, fetch: []string{"true"}, build: []string{"npm", "run", "--silent", "build"}}
 )
 
 // A nodeProject runs compiled programs of nodeLibraries against a database and a server of their own.
