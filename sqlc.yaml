@@ -84,6 +84,7 @@ sql:
           queen_found_push_row_v2: FoundPushRowV2
           queen_maintenance_row: MaintenanceRow
           queen_encrypted_queue_row: EncryptedQueueRow
+          queen_encrypted_target_row: EncryptedTargetRow
           queen_spool_step_row: SpoolStepRow
           queen_cluster_metrics_row: ClusterMetricsRow
           queen_kv_namespace_row: KVNamespaceRow

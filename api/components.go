@@ -29,6 +29,7 @@ func (s *Server) openResources() (err error) {
 	if p.Keyring, err = encryption.NewKeyring(c.EncryptionKey, c.EncryptionKeys, s.log); err != nil {
 		return err
 	}
+	p.Keyring.Database = p.Pool
 	p.Auth, err = auth.New(auth.Config{
 		JWT: c.JWT, APIKeys: c.APIKeys, SkipPaths: c.SkipPaths, TenancyHeader: c.TenancyHeader,
 		Tenant: c.Tenant, RateLimit: c.RateLimit, RateBurst: c.RateBurst,

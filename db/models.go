@@ -153,6 +153,12 @@ type EncryptedQueueRow struct {
 	Queue    string
 }
 
+// An encrypted queue, with the partition by which the caller has named it, if any.
+type EncryptedTargetRow struct {
+	Queue       string
+	PartitionID *uuid.UUID
+}
+
 // The result of enqueuing the job at a position, which counts from 0. A duplicate has the reference and id of the first job.
 type EnqueuedJob struct {
 	Item          int32

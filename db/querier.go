@@ -142,6 +142,8 @@ type Querier interface {
 	FetchV2(ctx context.Context, arg FetchV2Params) ([]FetchRowV2, error)
 	// FetchV3 reads partitions of topics by offset, up to a number of bytes. Each entry has at least one row.
 	FetchV3(ctx context.Context, arg FetchV3Params) ([]FetchRowV3, error)
+	// FindEncrypted returns those of the given queues and partitions that are encrypted.
+	FindEncrypted(ctx context.Context, arg FindEncryptedParams) ([]EncryptedTargetRow, error)
 	// FindPush returns the segments stored by the push with this nonce, or none if it did not commit.
 	FindPush(ctx context.Context, arg FindPushParams) ([]PushRow, error)
 	// FindPushes returns the segments stored by a push with an unknown commit outcome. A group without a row did

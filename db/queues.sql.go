@@ -56,6 +56,38 @@ func (q *Queries) DeleteQueue(ctx context.Context, queue string, tenantID uuid.U
 	return result, err
 }
 
+const findEncrypted = `-- name: FindEncrypted :many
+SELECT queue, partition_id FROM queen.log_find_encrypted_v1(
+    p_queues => $1::text[], p_partition_ids => $2::uuid[], p_tenant_id => $3::uuid)
+`
+
+type FindEncryptedParams struct {
+	Queues       []string
+	PartitionIds []uuid.UUID
+	TenantID     uuid.UUID
+}
+
+// FindEncrypted returns those of the given queues and partitions that are encrypted.
+func (q *Queries) FindEncrypted(ctx context.Context, arg FindEncryptedParams) ([]EncryptedTargetRow, error) {
+	rows, err := q.db.Query(ctx, findEncrypted, arg.Queues, arg.PartitionIds, arg.TenantID)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []EncryptedTargetRow
+	for rows.Next() {
+		var i EncryptedTargetRow
+		if err := rows.Scan(&i.Queue, &i.PartitionID); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const getQueue = `-- name: GetQueue :one
 SELECT queen.get_queue_v1(p_queue => $1::text, p_tenant_id => $2::uuid)::json AS result
 `

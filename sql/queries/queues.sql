@@ -2,6 +2,11 @@
 -- ListEncryptedQueues returns the encrypted queues of all tenants.
 SELECT * FROM queen.log_encrypted_queues_v1();
 
+-- name: FindEncrypted :many
+-- FindEncrypted returns those of the given queues and partitions that are encrypted.
+SELECT * FROM queen.log_find_encrypted_v1(
+    p_queues => @queues::text[], p_partition_ids => @partition_ids::uuid[], p_tenant_id => @tenant_id::uuid);
+
 -- name: ConfigureQueue :one
 -- ConfigureQueue creates a queue or changes its options, and returns the full configuration.
 SELECT queen.configure_queue_v1(

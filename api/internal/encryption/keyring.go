@@ -2,8 +2,8 @@
 // logs a key or a payload.
 //
 // The stored functions accept only envelopes for an encrypted queue. A writer asks
-// [Keyring.ShouldEncrypt], passes each payload through [Cipher.Prepare] and sends its assumption
-// as p_sealed. If the assumption is wrong, the database rejects the messages with QN409; the writer
+// [Keyring.EncryptedQueues], passes each payload through [Cipher.Prepare] and sends the answer
+// as p_sealed. If the setting has changed since, the database rejects the messages with QN409; the writer
 // then calls [QueueCache.Correct] and retries. A reader passes each payload through [Cipher.Decrypt].
 package encryption
 
@@ -33,6 +33,8 @@ var errBadKey = errors.New("is not 64 hexadecimal characters")
 type Keyring struct {
 	// Queues caches which queues are encrypted.
 	Queues *QueueCache
+	// Database must be set before the keyring is used for writes.
+	Database Database
 
 	current *cipherKey            // encrypts; nil if there is none
 	keys    map[string]*cipherKey // decrypt, by id
@@ -132,11 +134,6 @@ func (r *Keyring) MaxSize(n int) int {
 	}
 	n += markLen
 	return n + n/3 + 128 + len(r.current.id)
-}
-
-// ShouldEncrypt reports whether there is a current key and the queue was last seen encrypted.
-func (r *Keyring) ShouldEncrypt(queue ident.QueueKey) bool {
-	return r.HasKey() && r.Queues.IsEncrypted(queue)
 }
 
 // CheckSpool returns an error if payloads of the queue must not be written to disk: there is no

@@ -34,7 +34,7 @@ var (
 )
 
 // QueueCache records which queues are encrypted. A server without a key relies on it to keep their
-// payloads out of the spool while the database is unavailable. It is updated by periodic loads, by
+// payloads out of its spool and its database calls. It is updated by periodic loads, by
 // the results of the server's own calls and by notifications from the database.
 //
 // Every update takes a sequence number. Only a load that started later can undo it, because a load
@@ -73,7 +73,7 @@ func hashQueue(tenant uuid.UUID, queue string) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// Track enables loading. A server needs it if it has a spool and no key.
+// Track enables loading. A server needs it if it has no key.
 func (c *QueueCache) Track() { c.tracking.Store(true) }
 
 // Tracking reports whether Track was called.
@@ -109,6 +109,16 @@ func (c *QueueCache) checkPlaintext(queue ident.QueueKey) error {
 		}
 	}
 	return nil
+}
+
+// isAllPlaintext reports whether it is known that no queue is encrypted.
+func (c *QueueCache) isAllPlaintext() bool {
+	if c.checkPlaintext(ident.QueueKey{}) != nil {
+		return false
+	}
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return len(c.encrypted)+len(c.stale) == 0
 }
 
 // outdated reports whether other calls succeeded long after the last load. The caller holds the

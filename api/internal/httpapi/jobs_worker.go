@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/wire"
@@ -117,7 +118,7 @@ func (h *jobWorkerHandler) setOutput(ctx context.Context, in *outputInput) (*str
 	if body.Error != nil {
 		body.Error = new(codec.EscapeNUL(*body.Error))
 	}
-	return nil, h.store(ctx, "output", body.Output, func(ctx context.Context, q db.Querier, output []byte) error {
+	return nil, h.store(ctx, partition, "output", body.Output, func(ctx context.Context, q db.Querier, output []byte) error {
 		return q.SetOutput(ctx, db.SetOutputParams{
 			PartitionID: partition, MessageOffset: body.Offset, LeaseID: body.LeaseID, TtlSeconds: body.TTLSeconds, TenantID: &tenant, Error: body.Error,
 			ConsumerGroup: codec.NilIfEmpty(codec.Deref(body.ConsumerGroup)), Output: output,
@@ -131,7 +132,7 @@ func (h *jobWorkerHandler) setProgress(ctx context.Context, in *progressInput) (
 	if err != nil {
 		return nil, err
 	}
-	return nil, h.store(ctx, "progress", body.Progress, func(ctx context.Context, q db.Querier, progress []byte) error {
+	return nil, h.store(ctx, partition, "progress", body.Progress, func(ctx context.Context, q db.Querier, progress []byte) error {
 		return q.SetProgress(ctx, db.SetProgressParams{
 			PartitionID: partition, MessageOffset: body.Offset, LeaseID: body.LeaseID, TenantID: &tenant,
 			ConsumerGroup: codec.NilIfEmpty(codec.Deref(body.ConsumerGroup)), Progress: progress,
@@ -139,20 +140,21 @@ func (h *jobWorkerHandler) setProgress(ctx context.Context, in *progressInput) (
 	})
 }
 
-// store calls set with a job's output or progress, and again with its envelope if the queue is encrypted.
-func (h *jobWorkerHandler) store(ctx context.Context, member string, value json.RawMessage, set func(context.Context, db.Querier, []byte) error) error {
+// store calls set with a job's output or progress, or with its envelope if the queue is encrypted.
+func (h *jobWorkerHandler) store(ctx context.Context, partition uuid.UUID, member string, value json.RawMessage, set func(context.Context, db.Querier, []byte) error) error {
 	if len(value) > maxOutput {
 		return wire.NewError(http.StatusRequestEntityTooLarge, "", member+" is larger than 64 KiB")
 	}
-	write := func(encrypted bool) error {
-		prepared := []byte(h.keyring.For(auth.Tenant(ctx)).Prepare(string(value), encrypted))
-		return h.pool.Write(ctx, func(ctx context.Context, q db.Querier) error { return set(ctx, q, prepared) })
+	encrypted, err := h.keyring.EncryptedPartitions(ctx, auth.Tenant(ctx), []uuid.UUID{partition})
+	if err == nil && encrypted[partition] {
+		err = h.keyring.RequireKey()
 	}
-	err := write(false)
+	if err == nil {
+		prepared := []byte(h.keyring.For(auth.Tenant(ctx)).Prepare(string(value), encrypted[partition]))
+		err = h.pool.Write(ctx, func(ctx context.Context, q db.Querier) error { return set(ctx, q, prepared) })
+	}
 	if err != nil && dberr.From(err).Code == "QN409" && dberr.From(err).Detail == member {
-		if err = h.keyring.RequireKey(); err == nil {
-			err = write(true)
-		}
+		err = batch.ErrBusy // the queue has just become encrypted
 	}
 	if err != nil {
 		return h.fail(ctx, "store the "+member+" of a job", err)

@@ -17,6 +17,7 @@ import (
 	"regent.local/regent/api/internal/admission"
 	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/pool"
@@ -276,11 +277,22 @@ func (r *request) produceResponse(in *kmsg.ProduceRequest, entries []*sentBatch)
 // store makes one call for the batches of several partitions. It does not repeat a call whose outcome is unknown. The
 // client does, and the sequence numbers of an idempotent one then prevent duplicates.
 func (l *Listener) store(partitions []*batch.Batch[*recordBatch], wait bool, transactionalID *string) (map[*batch.Batch[*recordBatch]]batch.Retry, error) {
+	topics := make([]string, len(partitions))
+	for i, p := range partitions {
+		topics[i] = p.Key.Queue
+	}
+	encrypted, err := l.Keyring.EncryptedQueues(context.Background(), partitions[0].Key.Tenant, topics)
+	if err != nil {
+		return nil, err
+	}
+	if len(encrypted) > 0 && l.Keyring.RequireKey() != nil {
+		return batch.Refuse(partitions, encrypted, refuse(kerr.RequestTimedOut, "the topic is encrypted, and this server has no QUEEN_ENCRYPTION_KEY")), nil
+	}
 	parts := inOrder(partitions)
 	if len(parts) == 0 {
 		return nil, nil
 	}
-	args, began := l.produceArguments(parts), time.Now()
+	args, began := l.produceArguments(parts, encrypted), time.Now()
 	args.SkipLocked, args.TransactionalID = !wait, transactionalID
 	var rows []db.ProduceRow
 	last := parts[len(parts)-1].entries[len(parts[len(parts)-1].entries)-1]
@@ -288,9 +300,9 @@ func (l *Listener) store(partitions []*batch.Batch[*recordBatch], wait bool, tra
 	if last.Work.isSliced() {
 		run = l.Pool.Transact
 	}
-	err := run(context.Background(), func(ctx context.Context, q db.Querier) (err error) {
+	err = run(context.Background(), func(ctx context.Context, q db.Querier) (err error) {
 		if rows, err = q.Produce(ctx, args); err == nil && last.Work.isSliced() && isAccepted(rows[len(rows)-1]) {
-			return l.storeRest(ctx, q, last, transactionalID)
+			return l.storeRest(ctx, q, last, encrypted, transactionalID)
 		}
 		return err
 	})
@@ -298,22 +310,19 @@ func (l *Listener) store(partitions []*batch.Batch[*recordBatch], wait bool, tra
 		return nil, err
 	}
 	l.Counters.ObserveCall(metrics.PushCall, began, len(args.Payloads))
-	retry, sealed := map[*batch.Batch[*recordBatch]]batch.Retry{}, args.Sealed
+	retry := map[*batch.Batch[*recordBatch]]batch.Retry{}
 	for _, p := range parts {
 		queue := ident.QueueKey{Tenant: p.Key.Tenant, Queue: p.Key.Queue}
 		switch rows[0].Status {
 		case "busy":
 			retry[p.Batch] = batch.RetryWaiting
 		case "encryption":
-			if l.Keyring.Queues.Correct(queue, sealed[0]); sealed[0] || l.Keyring.RequireKey() == nil {
-				retry[p.Batch] = batch.RetryWaiting
-			} else {
-				p.Fail(refuse(kerr.RequestTimedOut, "the topic is encrypted, and this server has no QUEEN_ENCRYPTION_KEY"))
-			}
+			l.Keyring.Queues.Correct(queue, encrypted[queue.Queue])
+			retry[p.Batch] = batch.RetryWaiting
 		default:
 			l.applyRows(queue, p.entries, rows)
 		}
-		rows, sealed = rows[len(p.entries):], sealed[len(p.entries):]
+		rows = rows[len(p.entries):]
 	}
 	return retry, nil
 }
@@ -322,7 +331,7 @@ func isAccepted(row db.ProduceRow) bool { return row.Status == "stored" || row.S
 
 // storeRest follows the first slice of a batch with the others. Its transaction still has the lock that the first has
 // taken, so nothing can come between them.
-func (l *Listener) storeRest(ctx context.Context, q db.Querier, entry *produceEntry, transactionalID *string) (err error) {
+func (l *Listener) storeRest(ctx context.Context, q db.Querier, entry *produceEntry, encrypted encryption.Encrypted[string], transactionalID *string) (err error) {
 	next := *entry.Work
 	next.sequence = -1
 	part := callPart{&batch.Batch[*recordBatch]{Key: entry.Key}, []*produceEntry{{Work: &next}}}
@@ -331,7 +340,7 @@ func (l *Listener) storeRest(ctx context.Context, q db.Querier, entry *produceEn
 		if next.recordSlice, err = next.convertAfter(next.recordSlice); err != nil {
 			return err
 		}
-		args := l.produceArguments([]callPart{part})
+		args := l.produceArguments([]callPart{part}, encrypted)
 		args.TransactionalID = transactionalID
 		rows, err := q.Produce(ctx, args)
 		if err != nil {
@@ -362,11 +371,11 @@ func (l *Listener) written(queue ident.QueueKey, partition int32, partitionID uu
 	l.Notifier.Pushed(queue.Tenant, queue.Queue)
 }
 
-func (l *Listener) produceArguments(partitions []callPart) db.ProduceParams {
+func (l *Listener) produceArguments(partitions []callPart, encrypted encryption.Encrypted[string]) db.ProduceParams {
 	args := db.ProduceParams{TenantID: partitions[0].Key.Tenant, MaxTransactionBytes: l.cfg.MaxTransactionBytes}
 	cipher := l.Keyring.For(args.TenantID)
 	for _, p := range partitions {
-		sealed := l.Keyring.ShouldEncrypt(ident.QueueKey{Tenant: p.Key.Tenant, Queue: p.Key.Queue})
+		sealed := encrypted[p.Key.Queue]
 		for _, entry := range p.entries {
 			b := entry.Work
 			args.Topics, args.Partitions = append(args.Topics, p.Key.Queue), append(args.Partitions, b.partition)

@@ -74,7 +74,7 @@ func New(cfg Config, deps Deps) *Producer {
 	p.pushes = batch.NewDispatcher(deps.Batch, batch.Handler[*pushGroup]{
 		Send: p.sendPush, CanJoin: canJoin, Divert: p.divertPushes, Fail: p.failPushes, Finished: p.countPushed,
 	})
-	if p.spool != nil && !p.keyring.HasKey() {
+	if !p.keyring.HasKey() {
 		p.keyring.Queues.Track()
 	}
 	return p

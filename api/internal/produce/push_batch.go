@@ -1,6 +1,7 @@
 package produce
 
 import (
+	"context"
 	"crypto/rand"
 	"encoding/binary"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"regent.local/regent/api/internal/batch"
+	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/wire"
@@ -40,8 +42,19 @@ func canJoin(b *pushBatch, next *pushEntry) bool {
 // sendPush stores the pending items of the batches. If the response is lost, it looks up what was
 // stored and sends only the rest again.
 func (p *Producer) sendPush(batches []*pushBatch, wait bool) (map[*pushBatch]batch.Retry, error) {
+	queues := make([]string, len(batches))
+	for i, b := range batches {
+		queues[i] = b.Key.Queue
+	}
+	encrypted, err := p.keyring.EncryptedQueues(context.Background(), batches[0].Key.Tenant, queues)
+	if err != nil {
+		return nil, err
+	}
+	if len(encrypted) > 0 && p.keyring.RequireKey() != nil {
+		return batch.Refuse(batches, encrypted, encryption.ErrNoKey), nil
+	}
 	for try := 1; ; try++ {
-		args, slots, err := p.pushArguments(batches, !wait)
+		args, slots, err := p.pushArguments(batches, encrypted, !wait)
 		if err != nil {
 			return nil, err
 		}
@@ -96,7 +109,7 @@ func (p *Producer) wakePushed(batches []*pushBatch, rows []db.PushRow) {
 
 // pushArguments flattens the pending items into arrays, with one group per batch. It also returns,
 // for each group, where the results of its items belong.
-func (p *Producer) pushArguments(batches []*pushBatch, skipLocked bool) (db.PushParams, [][]*result, error) {
+func (p *Producer) pushArguments(batches []*pushBatch, encrypted encryption.Encrypted[string], skipLocked bool) (db.PushParams, [][]*result, error) {
 	items := 0
 	for _, b := range batches {
 		items += b.Items
@@ -109,7 +122,7 @@ func (p *Producer) pushArguments(batches []*pushBatch, skipLocked bool) (db.Push
 	}
 	slots, all := make([][]*result, len(batches)), make([]*result, 0, items)
 	for i, b := range batches {
-		args.Sealed[i] = p.keyring.ShouldEncrypt(queueOf(b.Key))
+		args.Sealed[i] = encrypted[b.Key.Queue]
 		from := len(all)
 		for _, entry := range b.Entries {
 			entry.Work.eachPending(func(item *pushItem, v *result) {
@@ -171,11 +184,8 @@ func (p *Producer) applyRows(batches []*pushBatch, slots [][]*result, encrypted 
 		case row.Status == "busy":
 			retry[b] = batch.RetryWaiting
 		case row.Status == "failed" && row.Code != nil && *row.Code == "QN409":
-			if err := p.correctEncryption(b, encrypted[row.Grp]); err != nil {
-				b.Fail(err)
-			} else {
-				retry[b] = batch.RetryWaiting
-			}
+			p.keyring.Queues.Correct(queueOf(b.Key), encrypted[row.Grp])
+			retry[b] = batch.RetryWaiting
 		case row.Status == "failed" && len(b.Entries) > 1:
 			retry[b] = batch.RetrySeparately
 		case row.Status == "failed":
@@ -190,16 +200,6 @@ func (p *Producer) applyRows(batches []*pushBatch, slots [][]*result, encrypted 
 		}
 	}
 	return retry, nil
-}
-
-// correctEncryption records that a batch did not match its queue's encryption setting. It returns
-// nil if the batch can be retried.
-func (p *Producer) correctEncryption(b *pushBatch, encrypted bool) error {
-	p.keyring.Queues.Correct(queueOf(b.Key), encrypted)
-	if encrypted {
-		return nil
-	}
-	return p.keyring.RequireKey()
 }
 
 // rowError returns the error of a rejected group as if the database had raised it.

@@ -12,6 +12,7 @@ import (
 
 	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/spool"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
@@ -164,7 +165,18 @@ func (p *Producer) storeAndAdvance(ctx context.Context, c *spool.Chunk, records 
 }
 
 func (p *Producer) replayStep(ctx context.Context, c *spool.Chunk, records []*spool.Record) (row db.SpoolStepRow, err error) {
-	args := p.replayArguments(c, records)
+	queues := make([]string, len(records))
+	for i, r := range records {
+		queues[i] = r.Queue
+	}
+	encrypted, err := p.keyring.EncryptedQueues(ctx, c.Records[0].Tenant, queues)
+	if err != nil {
+		return row, err
+	}
+	if len(encrypted) > 0 && !p.keyring.HasKey() {
+		return row, errNeedsKey
+	}
+	args := p.replayArguments(c, records, encrypted)
 	err = p.pool.Write(ctx, func(ctx context.Context, q db.Querier) (err error) {
 		row, err = q.ReplaySpool(ctx, args)
 		return err
@@ -173,7 +185,7 @@ func (p *Producer) replayStep(ctx context.Context, c *spool.Chunk, records []*sp
 }
 
 // replayArguments flattens the records into arrays, with one group per record.
-func (p *Producer) replayArguments(c *spool.Chunk, records []*spool.Record) db.ReplaySpoolParams {
+func (p *Producer) replayArguments(c *spool.Chunk, records []*spool.Record, encrypted encryption.Encrypted[string]) db.ReplaySpoolParams {
 	id, number := c.File()
 	args := db.ReplaySpoolParams{
 		SpoolID: id, File: number, FromPosition: c.From, ToPosition: c.To, TenantID: c.Records[0].Tenant,
@@ -184,11 +196,10 @@ func (p *Producer) replayArguments(c *spool.Chunk, records []*spool.Record) db.R
 		args.Queues = append(args.Queues, r.Queue)
 		args.Partitions = append(args.Partitions, r.Partition)
 		args.Counts = append(args.Counts, int32(len(r.Items)))
-		encrypted := p.keyring.ShouldEncrypt(r.Key().QueueKey)
-		args.Sealed = append(args.Sealed, encrypted)
+		args.Sealed = append(args.Sealed, encrypted[r.Queue])
 		for i := range r.Items {
 			item := &r.Items[i]
-			args.Payloads = append(args.Payloads, p.keyring.For(r.Tenant).Prepare(p.plaintext(r, item), encrypted))
+			args.Payloads = append(args.Payloads, p.keyring.For(r.Tenant).Prepare(p.plaintext(r, item), encrypted[r.Queue]))
 			args.TransactionIds = append(args.TransactionIds, &item.TransactionID)
 			keys, headers, producers = append(keys, item.Key), append(headers, item.Headers), append(producers, item.Producer)
 		}

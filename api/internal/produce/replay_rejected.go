@@ -16,6 +16,9 @@ import (
 // errLostKey rejects a record whose key this server no longer has.
 var errLostKey = wire.NewError(http.StatusConflict, "", "it was encrypted with a key that is missing from REGENT_ENCRYPTION_KEYS")
 
+// errNeedsKey rejects a record whose queue has become encrypted.
+var errNeedsKey = wire.NewError(http.StatusConflict, "", "its queue is encrypted, and this server has no QUEEN_ENCRYPTION_KEY")
+
 // checkKeys returns errLostKey if a payload cannot be decrypted.
 func (p *Producer) checkKeys(records []*spool.Record) error {
 	for _, r := range records {
@@ -33,8 +36,8 @@ func (p *Producer) checkKeys(records []*spool.Record) error {
 func (p *Producer) handleRejection(ctx context.Context, c *spool.Chunk, cause error) error {
 	record, rejections := c.Records[0], c.CountRejection()
 	if queue := record.Key().QueueKey; dberr.From(cause).Code == "QN409" {
-		// The assumption about the queue's encryption may have been wrong.
-		p.keyring.Queues.Correct(queue, p.keyring.ShouldEncrypt(queue))
+		// The queue's encryption may have changed, so the next attempt asks.
+		p.keyring.Queues.Correct(queue, p.keyring.HasKey())
 	}
 	log := p.log.With("file", c.Path(), "position", c.From, "error", wire.Clip(cause.Error(), 300))
 	switch {
@@ -56,7 +59,7 @@ func (p *Producer) handleRejection(ctx context.Context, c *spool.Chunk, cause er
 
 // needsKey reports whether a rejected record will succeed after a restart with the right key.
 func (p *Producer) needsKey(err error) bool {
-	return errors.Is(err, errLostKey) || !p.keyring.HasKey() && dberr.From(err).Code == "QN409"
+	return errors.Is(err, errLostKey) || errors.Is(err, errNeedsKey) || !p.keyring.HasKey() && dberr.From(err).Code == "QN409"
 }
 
 // failedItems returns the messages of a rejected record as plaintext, or encrypted if their queue

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/pool"
@@ -30,9 +31,9 @@ func (c *Committer) Enqueue(ctx context.Context, queue ident.QueueKey, jobs []wi
 		return nil, err
 	}
 	var rows []db.EnqueuedJob
-	err = c.withEncryptionRetries(queue.Tenant, []string{queue.Queue}, func() ([]bool, error) {
-		args := c.jobArguments(queue, jobs, subject)
-		return []bool{args.Sealed}, c.pool.CallLocking(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
+	err = c.withEncryption(ctx, queue.Tenant, []string{queue.Queue}, func(encrypted encryption.Encrypted[string]) error {
+		args := c.jobArguments(queue, jobs, subject, encrypted[queue.Queue])
+		return c.pool.CallLocking(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
 			args.LockTimeoutMs = lockTimeoutMs
 			rows, err = db.New(connect.UTF8(conn)).StoreJobs(ctx, args)
 			// Clients take a duplicate as proof of an earlier commit, and a call that has only those may write nothing.
@@ -119,9 +120,9 @@ func checkJob(job wire.NewJob) (member, reason string) {
 	return "headers", reason
 }
 
-func (c *Committer) jobArguments(queue ident.QueueKey, jobs []wire.NewJob, subject *string) db.StoreJobsParams {
+func (c *Committer) jobArguments(queue ident.QueueKey, jobs []wire.NewJob, subject *string, encrypted bool) db.StoreJobsParams {
 	args := db.StoreJobsParams{
-		Queue: queue.Queue, Payloads: make([]string, len(jobs)), Sealed: c.keyring.ShouldEncrypt(queue), ProducerSub: subject, TenantID: queue.Tenant,
+		Queue: queue.Queue, Payloads: make([]string, len(jobs)), Sealed: encrypted, ProducerSub: subject, TenantID: queue.Tenant,
 	}
 	options := make([]wire.NewJob, len(jobs))
 	for i, job := range jobs {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/internal/quota"
 	"regent.local/regent/api/wire"
@@ -28,8 +28,8 @@ func (c *Committer) SetSchedule(ctx context.Context, args db.StoreScheduleParams
 		return row, err
 	}
 	payload := string(args.Payload)
-	err = c.withEncryptionRetries(args.TenantID, []string{args.Queue}, func() ([]bool, error) {
-		args.Sealed = c.keyring.ShouldEncrypt(ident.QueueKey{Tenant: args.TenantID, Queue: args.Queue})
+	err = c.withEncryption(ctx, args.TenantID, []string{args.Queue}, func(encrypted encryption.Encrypted[string]) error {
+		args.Sealed = encrypted[args.Queue]
 		cipher := c.keyring.For(args.TenantID)
 		// Every envelope is different. Sending the stored one again lets the database see that nothing has changed.
 		if len(existing) > 0 && existing[0].Encrypted == args.Sealed && cipher.IsCurrentEnvelope(string(existing[0].Payload), payload) {
@@ -37,7 +37,7 @@ func (c *Committer) SetSchedule(ctx context.Context, args db.StoreScheduleParams
 		} else {
 			args.Payload = []byte(cipher.Prepare(payload, args.Sealed))
 		}
-		return []bool{args.Sealed}, c.pool.Write(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		return c.pool.Write(ctx, func(ctx context.Context, q db.Querier) (err error) {
 			row, err = q.StoreSchedule(ctx, args)
 			return err
 		})

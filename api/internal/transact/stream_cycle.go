@@ -24,9 +24,9 @@ import (
 func (c *Committer) CommitCycle(ctx context.Context, cycle *Cycle, tenant uuid.UUID, subject *string) (*wire.StreamCycleResult, error) {
 	cycle.args.TenantID, cycle.args.ProducerSub = tenant, subject
 	var document []byte
-	err := c.withEncryptionRetries(tenant, cycle.args.Queues, func() ([]bool, error) {
-		args := cycle.arguments(c.keyring)
-		return args.Sealed, c.pool.CallLocking(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
+	err := c.withEncryption(ctx, tenant, cycle.args.Queues, func(encrypted encryption.Encrypted[string]) error {
+		args := cycle.arguments(c.keyring, encrypted)
+		return c.pool.CallLocking(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
 			args.LockTimeoutMs = lockTimeoutMs
 			document, err = db.New(connect.UTF8(conn)).StreamCycle(ctx, args)
 			// A conflict may result from an earlier attempt that committed.
@@ -48,10 +48,10 @@ func (c *Committer) CommitCycle(ctx context.Context, cycle *Cycle, tenant uuid.U
 }
 
 // arguments adds the messages to the arguments, encrypted where their queue requires it.
-func (c *Cycle) arguments(keyring *encryption.Keyring) db.StreamCycleParams {
+func (c *Cycle) arguments(keyring *encryption.Keyring, queues encryption.Encrypted[string]) db.StreamCycleParams {
 	args := c.args
 	for i, items := range c.groups {
-		encrypted := keyring.ShouldEncrypt(ident.QueueKey{Tenant: args.TenantID, Queue: args.Queues[i]})
+		encrypted := queues[args.Queues[i]]
 		args.Sealed, args.Counts = append(args.Sealed, encrypted), append(args.Counts, int32(len(items)))
 		for _, item := range items {
 			payload := cmp.Or(string(item.Payload), string(item.Data), "{}")

@@ -50,9 +50,9 @@ func (c *Committer) admit(ctx context.Context, tenant uuid.UUID, call quota.Call
 }
 
 func (c *Committer) applyTimers(ctx context.Context, t *Timers, args db.ApplyTimersParams) (rows []db.TimerResultRow, err error) {
-	err = c.withEncryptionRetries(args.TenantID, t.queues(), func() (encrypted []bool, err error) {
-		if args.Operations, encrypted, err = t.argument(c.keyring, args.TenantID, 0); err != nil {
-			return nil, err
+	err = c.withEncryption(ctx, args.TenantID, t.queues(), func(encrypted encryption.Encrypted[string]) (err error) {
+		if args.Operations, err = t.argument(c.keyring.For(args.TenantID), encrypted, 0); err != nil {
+			return err
 		}
 		err = c.pool.CallLocking(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
 			args.LockTimeoutMs = lockTimeoutMs
@@ -62,34 +62,33 @@ func (c *Committer) applyTimers(ctx context.Context, t *Timers, args db.ApplyTim
 			}
 			return err
 		})
-		return encrypted, t.rejectEncrypted(err, 0)
+		return t.rejectEncrypted(err, 0)
 	})
 	return rows, err
 }
 
-// queues returns the queue of each operation.
-func (t *Timers) queues() (queues []string) {
-	for _, op := range t.operations {
-		queues = append(queues, op.Queue)
+// queues returns the queue of each operation, or "" for one that has no payload to encrypt.
+func (t *Timers) queues() []string {
+	queues := make([]string, len(t.operations))
+	for i, op := range t.operations {
+		if !op.Cancel && !op.Encrypted {
+			queues[i] = op.Queue
+		}
 	}
 	return queues
 }
 
-// argument encodes the operations for the database, numbered from firstGroup, and reports whose payloads it encrypted.
-// It returns nil if there are none.
-func (t *Timers) argument(keyring *encryption.Keyring, tenant uuid.UUID, firstGroup int) (text []byte, encrypted []bool, err error) {
+// argument encodes the operations for the database, numbered from firstGroup. It returns nil if there are none.
+func (t *Timers) argument(cipher encryption.Cipher, encrypted encryption.Encrypted[string], firstGroup int) ([]byte, error) {
 	if len(t.operations) == 0 {
-		return nil, nil, nil
+		return nil, nil
 	}
 	sent := slices.Clone(t.operations)
-	for i := range sent {
+	for i, queue := range t.queues() {
 		op := &sent[i]
-		op.Sealed = !op.Cancel && !op.Encrypted && keyring.ShouldEncrypt(ident.QueueKey{Tenant: tenant, Queue: op.Queue})
-		op.Group, op.Payload = firstGroup+i, keyring.For(tenant).Prepare(op.Payload, op.Sealed)
-		encrypted = append(encrypted, op.Sealed)
+		op.Group, op.Sealed, op.Payload = firstGroup+i, encrypted[queue], cipher.Prepare(op.Payload, encrypted[queue])
 	}
-	text, err = jsonv2.Marshal(sent)
-	return text, encrypted, err
+	return jsonv2.Marshal(sent)
 }
 
 // rejectEncrypted returns err, or a 400 error if it shows that a payload marked as encrypted is for an encrypted queue.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -51,13 +50,13 @@ func (c *Committer) transact(ctx context.Context, t *Transaction) (rows []db.Tra
 	for _, g := range t.partitions {
 		queues = append(queues, g.queue)
 	}
-	err = c.withEncryptionRetries(t.tenant, append(queues, t.timers.queues()...), func() (encrypted []bool, err error) {
-		args, err := t.arguments(c.keyring)
+	err = c.withEncryption(ctx, t.tenant, append(queues, t.timers.queues()...), func(encrypted encryption.Encrypted[string]) (err error) {
+		args, err := t.arguments(c.keyring, encrypted)
 		if err == nil {
-			args.Timers, encrypted, err = t.timers.argument(c.keyring, t.tenant, len(queues))
+			args.Timers, err = t.timers.argument(c.keyring.For(t.tenant), encrypted, len(queues))
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
 		err = c.pool.CallLocking(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
 			args.RequireLease, args.LockTimeoutMs = c.cfg.AckRequireLease, lockTimeoutMs
@@ -70,13 +69,13 @@ func (c *Committer) transact(ctx context.Context, t *Transaction) (rows []db.Tra
 			}
 			return err
 		})
-		return slices.Concat(args.Sealed, encrypted), t.timers.rejectEncrypted(err, len(queues))
+		return t.timers.rejectEncrypted(err, len(queues))
 	})
 	return rows, err
 }
 
 // arguments flattens the operations into arrays and records their positions.
-func (t *Transaction) arguments(keyring *encryption.Keyring) (db.TransactionV2Params, error) {
+func (t *Transaction) arguments(keyring *encryption.Keyring, queues encryption.Encrypted[string]) (db.TransactionV2Params, error) {
 	nonces, err := produce.RandomNonces(len(t.partitions))
 	args := db.TransactionV2Params{Nonces: nonces, RequiredLeases: t.required, TenantID: t.tenant, ProducerSub: t.producer}
 	if t.kv != nil {
@@ -84,7 +83,7 @@ func (t *Transaction) arguments(keyring *encryption.Keyring) (db.TransactionV2Pa
 	}
 	t.pushes, t.acks = nil, nil
 	for _, g := range t.partitions {
-		encrypted := keyring.ShouldEncrypt(ident.QueueKey{Tenant: t.tenant, Queue: g.queue})
+		encrypted := queues[g.queue]
 		args.Sealed = append(args.Sealed, encrypted)
 		args.Queues, args.Partitions = append(args.Queues, g.queue), append(args.Partitions, g.partition)
 		args.Counts = append(args.Counts, int32(len(g.items)))

@@ -48,3 +48,6 @@ COMMENT ON VIEW queen.spool_step_row IS
 'The result of replaying part of a spool file. replayed is false if the file was at a different position and nothing '
 'was stored. position is the current position. groups lists the zero-based push groups that stored messages, and '
 'frames the number stored by each.';
+
+CREATE OR REPLACE VIEW queen.encrypted_target_row AS SELECT ''::text AS queue, NULL::uuid AS partition_id WHERE false;
+COMMENT ON VIEW queen.encrypted_target_row IS 'An encrypted queue, with the partition by which the caller has named it, if any.';
