@@ -105,27 +105,55 @@ func TestLiteralsDoNotDependOnSettings(t *testing.T) {
 }
 
 var (
-	progressWrite  = regexp.MustCompile(`(?s)(?:INSERT INTO|DELETE FROM) queen\.log_consumers\b|UPDATE queen\.log_consumers c\s+SET (.*?)\b(?:FROM|WHERE)\b`)
-	limitColumns   = regexp.MustCompile(`^(?:rate_tokens|rate_counted_at|counted_leases|token_position)$`)
-	assignedColumn = regexp.MustCompile(`(?:^|,)\s*(\w+) = `)
+	progressWrite = regexp.MustCompile(`(?is)\b_store_(?:cursor|open_message)\s*\(|` +
+		`\b(?:INTO|DELETE\s+FROM|TRUNCATE|UPDATE)\s+(?:ONLY\s+)?(?:queen\.)?log_(?:consumers|open_messages)\b(?:(?:\s+\w+){0,2}?\s+SET\s([^;]*))?`)
+	parentheses     = regexp.MustCompile(`\([^()]*\)`)
+	afterSetList    = regexp.MustCompile(`(?is)\b(?:FROM|WHERE|RETURNING)\b.*`)
+	limitAssignment = regexp.MustCompile(`^\s*(?:rate_tokens|rate_counted_at|counted_leases|token_position)\s*=`)
 )
 
-// The state of a job follows from its group's cursor, so whoever moves one must also record what has become of the
-// messages. Folder 028_progress does that. Only the statements whose cost counts for every message are elsewhere.
+// writesProgress reports whether SQL changes a cursor or an open message, apart from the state of the limits.
+func writesProgress(text string) bool {
+	for _, write := range progressWrite.FindAllStringSubmatch(commentOrString.ReplaceAllString(text, " "), -1) {
+		assignments := write[1]
+		for parentheses.MatchString(assignments) {
+			assignments = parentheses.ReplaceAllString(assignments, " ")
+		}
+		for assignment := range strings.SplitSeq(afterSetList.ReplaceAllString(assignments, ""), ",") {
+			if !limitAssignment.MatchString(assignment) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func TestWritesOfProgressAreRecognized(t *testing.T) {
+	for text, want := range map[string]bool{
+		"UPDATE queen.log_consumers SET committed = 1":                                    true,
+		"update queen.log_open_messages AS other\nset (due_at, attempts) = (now(), 1)":    true,
+		"UPDATE queen.log_consumers x SET rate_tokens = (SELECT 1 FROM t), committed = 1": true,
+		"DELETE FROM queen.log_open_messages":                                             true,
+		"MERGE INTO queen.log_consumers c USING t":                                        true,
+		"PERFORM queen._store_cursor(c)":                                                  true,
+		"UPDATE queen.log_consumers x SET rate_tokens = least(a, b) FROM t, u":            false,
+		"SELECT * INTO r FROM queen.log_consumers c FOR UPDATE":                           false,
+	} {
+		assert.Equal(t, want, writesProgress(text), text)
+	}
+}
+
+// The state of a job follows from its group's cursor and open messages, so whoever changes them must also record what has
+// become of the messages. Folder 028_progress does that. Only the statements that lease and complete ordered batches are
+// elsewhere, because their cost counts for every message.
 func TestOnlyProgressWritesPositionsAndLeases(t *testing.T) {
 	var writers []string
 	for _, f := range readFunctionFiles(t) {
 		text, err := Functions.ReadFile(f.path)
 		require.NoError(t, err)
-		for _, write := range progressWrite.FindAllStringSubmatch(commentOrString.ReplaceAllString(string(text), " "), -1) {
-			columns := matchedNames(assignedColumn, write[1])
-			onlyLimits := len(columns) > 0 && len(slices.DeleteFunc(columns, limitColumns.MatchString)) == 0
-			if f.folder != "028_progress" && !onlyLimits {
-				writers = append(writers, strings.TrimPrefix(f.path, "functions/"))
-			}
+		if f.folder != "028_progress" && writesProgress(string(text)) {
+			writers = append(writers, strings.TrimPrefix(f.path, "functions/"))
 		}
 	}
-	require.Equal(t, []string{
-		"030_pop/deliver.sql", "030_pop/lease_one.sql", "030_pop/open_messages.sql", "040_ack/complete_one.sql", "040_ack/completion.sql",
-	}, slices.Compact(writers))
+	require.Equal(t, []string{"030_pop/deliver.sql", "040_ack/completion.sql"}, writers)
 }

@@ -58,6 +58,11 @@ SELECT
 WHERE false;
 COMMENT ON VIEW queen.canceled_message_row IS 'A message that has been canceled for a group.';
 
+-- In a list of these, an offset has the state of the first rule that includes it; see _states.
+CREATE OR REPLACE VIEW queen._state_rule AS
+SELECT NULL::text AS name, NULL::text AS state, NULL::int8multirange AS offsets
+WHERE false;
+
 -- The parts of a reference; see reference_v1.
 CREATE OR REPLACE VIEW queen._reference AS
 SELECT

@@ -1,8 +1,5 @@
-/*
- * The part of _states for offsets that the group has finished, or that are deleted. p_canceled are those that have a
- * cancellation. Releases before 5 recorded no outcomes, and those before 6 none for a seek, so their dead letters and
- * the cursor's sought_past count too, unless a later completion is recorded.
- */
+-- The part of _states for offsets that the group has finished, or that are deleted. p_canceled are those that have a
+-- cancellation.
 CREATE OR REPLACE FUNCTION queen._endings(
     r_part queen.log_partitions,
     c queen.log_consumers,
@@ -11,13 +8,13 @@ CREATE OR REPLACE FUNCTION queen._endings(
 ) RETURNS TABLE (state text, offsets int8multirange)
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    c_states CONSTANT text[] := '{dead_letter,unknown,canceled,dead_letter,discarded,redriven,skipped,unknown,completed}';
     r record;
     v_from bigint := lower(p_offsets);
     v_to bigint := upper(p_offsets) - 1;
     v_deleted int8multirange := queen._offsets(v_from, r_part.log_start - 1);
     v_older int8multirange;
-    v_candidates int8multirange[];
+    v_rules queen._state_rule[];
+    r_rule queen._state_rule;
 BEGIN
     SELECT * INTO r
     FROM (
@@ -39,23 +36,35 @@ BEGIN
         ) o
     ) outcomes, (
         SELECT coalesce(range_agg(queen._just(d."offset")), '{}') AS letters,
-            coalesce(range_agg(queen._just(d."offset")) FILTER (WHERE NOT d.has_outcome AND (
-                SELECT o.state = 'completed' AND o.finished_at > d.failed_at
-                FROM queen._outcome_at(r_part.id, c.consumer_group, d."offset") o) IS NOT TRUE), '{}') AS unrecorded
+            coalesce(range_agg(queen._just(d."offset")) FILTER (WHERE NOT d.has_outcome), '{}') AS unrecorded
         FROM queen.log_dlq d
         WHERE d.partition_id = r_part.id AND d."offset" BETWEEN v_from AND v_to AND d.consumer_group = c.consumer_group
     ) letters;
     v_older := queen._offsets(v_from, coalesce(c.first_received, queen._first_received(r_part, c)) - 1) - coalesce(c.sought_past, '{}');
-    r.canceled := r.canceled + p_canceled * (r.skipped + v_older + coalesce(c.sought_past, '{}'));
+    r.canceled := r.canceled + p_canceled * (r.skipped + v_older);
     IF NOT isempty(p_canceled * p_offsets - r.canceled) THEN
         r.canceled := r.canceled + queen._canceled_before_end(r_part.id, c.consumer_group, p_canceled * p_offsets - r.canceled);
     END IF;
-    v_candidates := ARRAY[v_deleted * r.letters, v_deleted, r.canceled,
-        r.letters * (r.failed + r.redriven - r.replaced + v_older) + r.shares_letter + (r.unrecorded - r.skipped),
-        r.failed, r.redriven, r.skipped + coalesce(c.sought_past, '{}'), v_older, p_offsets];
-    FOR i IN 1..cardinality(c_states) LOOP
-        state := c_states[i];
-        offsets := p_offsets * v_candidates[i];
+    v_rules := ARRAY[
+        ('deleted, but has a dead letter', 'dead_letter', v_deleted * r.letters),
+        ('deleted', 'unknown', v_deleted),
+        ('canceled', 'canceled', r.canceled),
+        ('failed, and has a dead letter', 'dead_letter', r.letters * (r.failed + r.redriven - r.replaced)),
+        ('replaced by one that has a dead letter', 'dead_letter', r.shares_letter),
+        ('failed in a deleted group of this name', 'dead_letter', r.letters * v_older),
+        ('failed, and has no dead letter', 'discarded', r.failed),
+        ('redriven', 'redriven', r.redriven),
+        ('passed by a seek', 'skipped', r.skipped)
+    ]::queen._state_rule[];
+    IF c.sought_past IS NOT NULL OR NOT isempty(r.unrecorded) THEN
+        v_rules := v_rules || queen._older_rules(c, r.unrecorded, p_canceled);
+    END IF;
+    FOREACH r_rule IN ARRAY v_rules || ARRAY[
+        ('older than the group', 'unknown', v_older),
+        ('any other finished one', 'completed', p_offsets)
+    ]::queen._state_rule[] LOOP
+        state := r_rule.state;
+        offsets := p_offsets * r_rule.offsets;
         CONTINUE WHEN isempty(offsets);
         p_offsets := p_offsets - offsets;
         RETURN NEXT;
@@ -94,20 +103,4 @@ BEGIN
     RETURN EXISTS (
         SELECT FROM queen.log_dlq d
         WHERE d.partition_id = p_partition_id AND d."offset" = p_offset AND queen._matches_group(d.consumer_group, p_group));
-END $$;
-
--- Estimates the first_received of a cursor from release 5 or earlier, from its subscription and its count. After a seek
--- that is not possible, and the result is 0.
-CREATE OR REPLACE FUNCTION queen._first_received(r_part queen.log_partitions, r_cursor queen.log_consumers) RETURNS bigint
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    IF r_cursor.sought_past IS NOT NULL OR r_cursor.committed - r_cursor.total_consumed < r_part.log_start THEN
-        RETURN 0;
-    END IF;
-    RETURN coalesce((
-        SELECT least(queen._position_since(r_part.id, m.subscription_timestamp, NULL), r_cursor.committed - r_cursor.total_consumed) + 1
-        FROM queen.consumer_groups_metadata m
-        WHERE m.queue_id = r_part.queue_id AND m.consumer_group = r_cursor.consumer_group AND m.subscription_mode <> 'all'
-          AND NOT m.kafka_only
-        LIMIT 1), 0);
 END $$;

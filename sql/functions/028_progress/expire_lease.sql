@@ -81,3 +81,23 @@ BEGIN
             OR r_cursor.lease_expires_at > clock_timestamp() - interval '59 minutes')
         AND NOT EXISTS (SELECT FROM queen.log_lease_members m WHERE m.lease_id = r_cursor.worker_id);
 END $$;
+
+-- Stores and returns the result of _expire_lease for a locked cursor.
+CREATE OR REPLACE FUNCTION queen._expire_cursor_lease(r queen.log_consumers, p_queue_id uuid) RETURNS queen.log_consumers
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    r := queen._expire_lease(r, p_queue_id, queen._is_single(r));
+    PERFORM queen._store_cursor(r);
+    RETURN r;
+END $$;
+
+-- Does the same for a locked open message in the form of _as_cursor. It keeps its place among those that are due.
+CREATE OR REPLACE FUNCTION queen._expire_open_lease(r_cursor queen.log_consumers, p_queue_id uuid) RETURNS queen.log_consumers
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r queen.log_consumers := queen._expire_lease(r_cursor, p_queue_id, queen._lease_length(r_cursor.worker_id) = 1);
+BEGIN
+    r.retry_at := r_cursor.lease_expires_at;
+    PERFORM queen._store_open_message(r, r_cursor.batch_end);
+    RETURN r;
+END $$;

@@ -101,6 +101,21 @@ BEGIN
     RETURN coalesce(cardinality(v_outcomes), 0);
 END $$;
 
+-- Moves a locked cursor past a message that an operator has given up on. The caller records the failure.
+CREATE OR REPLACE FUNCTION queen._pass_given_up(r queen.log_consumers, p_offset bigint) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._cancel_expired(r, p_offset);
+    r := queen._after_offset(r, p_offset);
+    IF (r.lease_conflated AND r.attempt_offset > p_offset) IS NOT TRUE THEN
+        r.attempt_offset := NULL;
+        r.attempt_count := 0;
+    END IF;
+    r.isolated_to := NULL;
+    r.handling := NULL;
+    PERFORM queen._store_cursor(r);
+END $$;
+
 -- Moves a locked cursor forward to an offset, past messages that are deleted, unreadable or for another group.
 CREATE OR REPLACE FUNCTION queen._pass_unreceived(r queen.log_consumers, p_offset bigint, p_log_start bigint) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$

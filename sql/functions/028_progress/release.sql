@@ -1,5 +1,5 @@
--- Outside of delivery and the batched completion, a function changes one cursor by reading it under its lock, applying
--- the functions of this folder to the row, and passing the result to _store_cursor.
+-- Except for deliveries and batched completions, a function of this folder changes one cursor by reading it under its lock,
+-- changing the row in memory, and passing the result to _store_cursor.
 
 -- Returns a cursor without its lease.
 CREATE OR REPLACE FUNCTION queen._without_lease(r queen.log_consumers) RETURNS queen.log_consumers
@@ -49,6 +49,12 @@ BEGIN
         last_error_at = r.last_error_at, last_stack = r.last_stack, stalled_since = r.stalled_since
     WHERE c.partition_id = r.partition_id AND c.consumer_group = r.consumer_group;
 END $$;
+
+-- Ends the lease of a locked cursor without moving it.
+CREATE OR REPLACE FUNCTION queen._release_cursor(r queen.log_consumers) RETURNS void
+LANGUAGE sql VOLATILE AS $$
+    SELECT queen._store_cursor(queen._without_lease(r))
+$$;
 
 -- Locks a cursor FOR UPDATE and returns it, or NULL fields if there is none.
 CREATE OR REPLACE FUNCTION queen._lock_cursor(p_partition_id uuid, p_group text) RETURNS queen.log_consumers

@@ -45,7 +45,6 @@ CREATE OR REPLACE FUNCTION queen._states(p_partition_id uuid, p_group text, p_fr
 RETURNS TABLE (state text, offsets int8multirange)
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    c_states CONSTANT text[] := '{unknown,canceling,canceled,running,queued,retrying,pending}';
     r record;
     r_lease record;
     c queen.log_consumers;
@@ -53,7 +52,7 @@ DECLARE
     v_foreign int8multirange := '{}';
     v_unfinished int8multirange;
     v_expired int8multirange := '{}';
-    v_candidates int8multirange[];
+    r_rule queen._state_rule;
 BEGIN
     SELECT p AS part, (SELECT x FROM queen.log_consumers x WHERE x.partition_id = p.id AND x.consumer_group = p_group) AS cursor, (
         SELECT coalesce(range_agg(queen._just(x."offset")), '{}') FROM queen.log_cancellations x
@@ -78,64 +77,23 @@ BEGIN
         v_expired := queen._expired_offsets(c, v_unfinished * v_left, p_now);
     END IF;
 
-    -- An offset has the first state whose candidates include it.
-    v_candidates := ARRAY[v_foreign, v_unfinished * r.canceled * r_lease.leased, v_unfinished * r.canceled + v_expired,
-        v_unfinished * r_lease.running, v_unfinished * r_lease.leased, v_unfinished * r_lease.retrying, v_unfinished];
-    FOR i IN 1..cardinality(c_states) LOOP
-        state := c_states[i];
-        offsets := v_left * v_candidates[i];
+    FOREACH r_rule IN ARRAY ARRAY[
+        ('redriven to another group', 'unknown', v_foreign),
+        ('canceled during its lease', 'canceling', v_unfinished * r.canceled * r_lease.leased),
+        ('canceled or expired', 'canceled', v_unfinished * r.canceled + v_expired),
+        ('its handler has it', 'running', v_unfinished * r_lease.running),
+        ('leased behind others', 'queued', v_unfinished * r_lease.leased),
+        ('delivered before', 'retrying', v_unfinished * r_lease.retrying),
+        ('any other unfinished one', 'pending', v_unfinished)
+    ]::queen._state_rule[] LOOP
+        state := r_rule.state;
+        offsets := v_left * r_rule.offsets;
         CONTINUE WHEN isempty(offsets);
         v_left := v_left - offsets;
         RETURN NEXT;
     END LOOP;
     IF NOT isempty(v_left) THEN
         RETURN QUERY SELECT * FROM queen._endings(r.part, c, v_left, r.canceled);
-    END IF;
-END $$;
-
--- Returns the offsets from p_from to p_to that a cursor has open, that have a live lease of their own, and that are
--- running or retrying unless they are canceled.
-CREATE OR REPLACE FUNCTION queen._lease_states(
-    c queen.log_consumers,
-    p_log_start bigint,
-    p_from bigint,
-    p_to bigint,
-    p_now timestamptz,
-    OUT open int8multirange,
-    OUT leased int8multirange,
-    OUT running int8multirange,
-    OUT retrying int8multirange
-)
-LANGUAGE plpgsql STABLE AS $$
-DECLARE
-    v_next bigint;
-    v_tried int8multirange; -- the next message, or those that a conflated delivery has covered
-BEGIN
-    open := '{}';
-    leased := '{}';
-    retrying := '{}';
-    IF c.next_due IS NOT NULL AND p_from <= c.committed THEN
-        SELECT coalesce(range_agg(m.at), '{}'), coalesce(range_agg(m.at) FILTER (WHERE m.has_lease), '{}'),
-            coalesce(range_agg(m.at) FILTER (WHERE m.tried), '{}')
-        INTO open, leased, retrying
-        FROM (
-            SELECT queen._just(x."offset") AS at, x.lease_id IS NOT NULL AND x.due_at > p_now AS has_lease,
-                x.attempts > 0 OR x.due_at > p_now OR x.last_error IS NOT NULL AS tried
-            FROM queen.log_open_messages x
-            WHERE x.partition_id = c.partition_id AND x.consumer_group = c.consumer_group AND x."offset" BETWEEN p_from AND p_to
-        ) m;
-    END IF;
-    running := leased;
-    IF p_to <= c.committed OR num_nonnulls(c.attempt_offset, c.retry_at, c.last_error) = 0 THEN
-        RETURN;
-    END IF;
-    v_next := (SELECT m.at FROM queen._message_offsets(c.partition_id, c.consumer_group, greatest(c.committed + 1, p_log_start), 1) m);
-    v_tried := queen._offsets(v_next, queen._last_tried(c, v_next));
-    IF c.lease_expires_at > p_now THEN
-        leased := leased + queen._offsets(CASE WHEN c.lease_conflated THEN c.batch_end ELSE c.committed + 1 END, c.batch_end);
-        running := running + v_tried * queen._offsets(c.committed + 1, c.batch_end);
-    ELSIF queen._is_retrying(c, v_next, p_now) THEN
-        retrying := retrying + v_tried;
     END IF;
 END $$;
 

@@ -1,4 +1,5 @@
--- What a cursor or an open row says about a message that is neither finished nor canceled. All functions are inlined.
+-- What a cursor or an open row says about a message that is neither finished nor canceled. All functions but the last are
+-- inlined.
 
 CREATE OR REPLACE FUNCTION queen._open_state(m queen.log_open_messages, p_now timestamptz) RETURNS text
 LANGUAGE sql IMMUTABLE AS $$
@@ -31,3 +32,49 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN p_state = 'retrying' AND c.lease_expires_at <= p_now THEN 'the lease expired'
         WHEN p_offset = c.last_error_offset OR c.lease_conflated AND p_state <> 'pending' THEN c.last_error END
 $$;
+
+-- Applies these rules to a range. Returns the offsets that a cursor has open, that have a live lease of their own, and
+-- that are running or retrying unless they are canceled.
+CREATE OR REPLACE FUNCTION queen._lease_states(
+    c queen.log_consumers,
+    p_log_start bigint,
+    p_from bigint,
+    p_to bigint,
+    p_now timestamptz,
+    OUT open int8multirange,
+    OUT leased int8multirange,
+    OUT running int8multirange,
+    OUT retrying int8multirange
+)
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_next bigint;
+    v_tried int8multirange; -- the next message, or those that a conflated delivery has covered
+BEGIN
+    open := '{}';
+    leased := '{}';
+    retrying := '{}';
+    IF c.next_due IS NOT NULL AND p_from <= c.committed THEN
+        SELECT coalesce(range_agg(m.at), '{}'), coalesce(range_agg(m.at) FILTER (WHERE m.state = 'running'), '{}'),
+            coalesce(range_agg(m.at) FILTER (WHERE m.state = 'retrying'), '{}')
+        INTO open, leased, retrying
+        FROM (
+            SELECT queen._just(x."offset") AS at, queen._open_state(x, p_now) AS state
+            FROM queen.log_open_messages x
+            WHERE x.partition_id = c.partition_id AND x.consumer_group = c.consumer_group AND x."offset" BETWEEN p_from AND p_to
+            OFFSET 0 -- computes each state once
+        ) m;
+    END IF;
+    running := leased;
+    IF p_to <= c.committed OR num_nonnulls(c.attempt_offset, c.retry_at, c.last_error) = 0 THEN
+        RETURN;
+    END IF;
+    v_next := (SELECT m.at FROM queen._message_offsets(c.partition_id, c.consumer_group, greatest(c.committed + 1, p_log_start), 1) m);
+    v_tried := queen._offsets(v_next, queen._last_tried(c, v_next));
+    IF c.lease_expires_at > p_now THEN
+        leased := leased + queen._offsets(CASE WHEN c.lease_conflated THEN c.batch_end ELSE c.committed + 1 END, c.batch_end);
+        running := running + v_tried * queen._offsets(c.committed + 1, c.batch_end);
+    ELSIF queen._is_retrying(c, v_next, p_now) THEN
+        retrying := retrying + v_tried;
+    END IF;
+END $$;

@@ -114,8 +114,8 @@ BEGIN
         r_cursor := queen._as_cursor(r_message);
         IF r_message."offset" < r_batch.log_start THEN
             v_deleted := v_deleted + 1;
-            r_cursor.committed := r_message."offset";
-            PERFORM queen._store_open_message(r_cursor, r_message."offset");
+            PERFORM queen._forget_open_message(r_batch.partition_id, r_pop.consumer_group, r_message."offset");
+            CONTINUE;
         ELSIF queen._is_being_canceled(r_pop.queue_id, r_batch.partition_id, r_message."offset") THEN
             CONTINUE;
         ELSIF queen._is_canceled(r_batch.partition_id, r_pop.consumer_group, r_message."offset") THEN
@@ -128,9 +128,7 @@ BEGIN
             END IF;
         ELSIF r_message.lease_id IS NOT NULL AND r_pop.auto_ack IS NOT TRUE THEN
             CONTINUE WHEN queen._await_consumer(r_pop, r_cursor);
-            r_cursor := queen._expire_lease(r_cursor, r_pop.queue_id, queen._lease_length(r_message.lease_id) = 1);
-            r_cursor.retry_at := r_message.due_at;
-            PERFORM queen._store_open_message(r_cursor, r_message."offset");
+            r_cursor := queen._expire_open_lease(r_cursor, r_pop.queue_id);
         END IF;
         CONTINUE WHEN r_cursor.committed = r_message."offset";
         r_batch.isolated := r_cursor.expired_count > 0 AND r_pop.max_deliveries > 0 AND r_pop.auto_ack IS NOT TRUE;

@@ -26,8 +26,7 @@ BEGIN
                 r_batch.messages := 0;
                 RETURN r_batch;
             END IF;
-            r_cursor := queen._expire_lease(r_cursor, r_pop.queue_id, queen._is_single(r_cursor));
-            PERFORM queen._store_cursor(r_cursor);
+            r_cursor := queen._expire_cursor_lease(r_cursor, r_pop.queue_id);
             r_batch := queen._reload_cursor(r_pop, r_batch);
         END IF;
     END IF;

@@ -10,9 +10,7 @@ DECLARE
             r_batch.last_offset + 1, 1) o));
 BEGIN
     IF r_batch.kind = 'due' THEN
-        DELETE FROM queen.log_open_messages m
-        WHERE m.partition_id = r_batch.partition_id AND m.consumer_group = r_pop.consumer_group
-          AND m."offset" = r_batch.first_offset;
+        PERFORM queen._forget_open_message(r_batch.partition_id, r_pop.consumer_group, r_batch.first_offset);
         PERFORM queen._update_next_due(r_batch.partition_id, r_pop.consumer_group, r_batch.next_due,
             p_deleted => (r_batch.first_offset < v_log_start)::integer);
         RETURN;

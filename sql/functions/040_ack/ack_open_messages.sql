@@ -12,7 +12,6 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_statuses text[] := queen._lower_all(r_ack.statuses);
     v_offsets bigint[] := queen._resolve_open_items(r_ack);
-    r_completed record;
     v_applied bigint[];
     v_dead_items integer[];
     v_released boolean;
@@ -34,18 +33,7 @@ BEGIN
             ORDER BY v_offsets[i], i)) r;
     END IF;
     IF 'completed' = ANY (v_statuses) THEN
-        WITH done AS (
-            DELETE FROM queen.log_open_messages m
-            WHERE m.partition_id = r_ack.partition_id AND m.consumer_group = r_ack.consumer_group AND m."offset" = ANY (v_offsets)
-              AND m.lease_id = r_ack.lease_id COLLATE "C" AND m.due_at > clock_timestamp()
-            RETURNING m."offset", m.leased_at, queen._message_outcome(m, 'completed') AS outcome
-        )
-        SELECT array_agg(d."offset") AS offsets, min(d.leased_at) AS leased_at, array_agg(d.outcome) AS outcomes INTO r_completed FROM done d;
-        v_applied := v_applied || r_completed.offsets;
-        PERFORM queen._record_outcomes(r_completed.outcomes) FROM queen._owner(r_ack.partition_id) o WHERE queen._records_completions(o.queue_id);
-        IF queen._is_long_lease(r_completed.leased_at, clock_timestamp()) THEN
-            PERFORM queen._record_lease_changes(ARRAY[r_ack.partition_id], ARRAY[r_ack.consumer_group]);
-        END IF;
+        v_applied := v_applied || queen._complete_locked(r_ack, v_offsets);
     END IF;
     v_released := v_applied IS NOT NULL AND NOT EXISTS (
         SELECT FROM queen._leased_messages(r_ack.lease_id, r_ack.partition_id, r_ack.consumer_group));

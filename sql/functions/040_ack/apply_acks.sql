@@ -61,7 +61,6 @@ BEGIN
         p_has_delay => 0 <= ANY (r_ack.retry_after_ms || r_ack.default_retry_after_ms));
     IF r_decision.committed > r_cursor.committed OR r_decision.released THEN
         r_after := queen._acknowledge(r_cursor, r_ack, r_decision, r_resolved.at, v_statuses);
-        PERFORM queen._store_cursor(r_after);
         IF r_after.retry_at IS NOT NULL THEN
             PERFORM queen._leave_order(r_ack.partition_id, r_ack.consumer_group);
         END IF;

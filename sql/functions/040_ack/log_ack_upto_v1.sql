@@ -70,7 +70,7 @@ BEGIN
             CONTINUE;
         END IF;
         v_error := (queen._check_completion(NULL, p_partition_ids[i], p_groups[i], p_lease_ids[i], p_offsets[i])).error;
-        PERFORM queen._store_cursor(queen._without_lease(c)) FROM queen.log_consumers c
+        PERFORM queen._release_cursor(c) FROM queen.log_consumers c
         WHERE c.partition_id = p_partition_ids[i] AND c.consumer_group = p_groups[i] AND c.worker_id = p_lease_ids[i]
           AND v_error IS NULL;
         v_rows := array_append(v_rows, queen._completion_result(i - 1, v_error, p_lease_released => FOUND,

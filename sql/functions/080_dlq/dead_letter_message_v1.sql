@@ -24,7 +24,6 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_queue_id uuid := (queen._find_queue(p_queue, v_tenant)).id;
     r_cursor queen.log_consumers;
-    r_after queen.log_consumers;
 BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_name(p_group, 'consumerGroup'), queen._check_name(p_partition, 'partition');
@@ -38,15 +37,7 @@ BEGIN
             PERFORM queen._raise('QN409', format('the group has already finished the message at offset %s', p_offset));
         END IF;
     ELSE
-        PERFORM queen._require_no_reset(v_queue_id, p_group), queen._cancel_expired(r_cursor, p_offset);
-        r_after := queen._after_offset(r_cursor, p_offset);
-        IF (r_cursor.lease_conflated AND r_after.attempt_offset > p_offset) IS NOT TRUE THEN
-            r_after.attempt_offset := NULL;
-            r_after.attempt_count := 0;
-        END IF;
-        r_after.isolated_to := NULL;
-        r_after.handling := NULL;
-        PERFORM queen._store_cursor(r_after);
+        PERFORM queen._require_no_reset(v_queue_id, p_group), queen._pass_given_up(r_cursor, p_offset);
     END IF;
     -- A canceled job gets no dead letter, whose redrive would run it, unless the messages that it replaces need one.
     PERFORM queen._record_failure(r_cursor, p_offset,

@@ -31,11 +31,7 @@ BEGIN
     ELSIF (SELECT o.tenant_id = v_tenant FROM queen._owner(p_partition_id) o) IS NOT TRUE THEN
         NULL;
     ELSIF queen._is_open_lease(p_lease_id) THEN
-        UPDATE queen.log_open_messages m
-        SET refused_at = least(m.refused_at, clock_timestamp()), last_error = v_error, last_error_at = clock_timestamp()
-        WHERE m.partition_id = p_partition_id AND m.consumer_group = v_group AND m."offset" = p_offset
-          AND m.lease_id = p_lease_id COLLATE "C" AND m.due_at > clock_timestamp()
-        RETURNING m.refused_at INTO v_since;
+        v_since := queen._refuse_open(p_partition_id, v_group, p_offset, p_lease_id, v_error);
     ELSE
         v_since := queen._refuse_in_order(queen._lock_cursor(p_partition_id, v_group), p_offset, p_lease_id, v_error, p_rollout_seconds);
     END IF;

@@ -34,11 +34,7 @@ BEGIN
     GET DIAGNOSTICS v_rows = ROW_COUNT;
     v_left := v_left - v_rows;
     -- A cursor would take all its open messages with it, however many there are.
-    DELETE FROM queen.log_open_messages m WHERE m.ctid = ANY (ARRAY(
-        SELECT x.ctid FROM queen.log_open_messages x WHERE x.partition_id = p_partition_id LIMIT v_left
-        FOR UPDATE SKIP LOCKED));
-    GET DIAGNOSTICS v_rows = ROW_COUNT;
-    v_left := v_left - v_rows;
+    v_left := v_left - queen._reclaim_open_messages(p_partition_id, v_left);
     -- _delete_cursors has no limit on outcomes, and would miss one whose cursor an earlier release has deleted.
     v_left := v_left - queen._forget_jobs(p_partition_id, 0, NULL, v_left);
     DELETE FROM queen.log_outcomes o WHERE o.ctid = ANY (ARRAY(

@@ -1,7 +1,6 @@
 /*
- * Returns a cursor as it is after the ack that _decide_acks has decided on, returns the tokens of unstarted messages, and
- * records the outcomes. p_offsets and p_statuses have an element for each item of the request.
- * The caller holds the cursor and stores the result.
+ * Applies the ack that _decide_acks has decided on to a cursor that the caller holds, and returns the result. It also
+ * refunds the tokens of unstarted messages and records the outcomes. p_offsets and p_statuses have an element for each item.
  */
 CREATE OR REPLACE FUNCTION queen._acknowledge(
     r_cursor queen.log_consumers,
@@ -74,5 +73,6 @@ BEGIN
     END IF;
     r.handling := queen._next_handling(r.handling, r_decision.stop_status, r_ack.retry_after_ms[v_item]);
     r.handling_to := CASE WHEN r_decision.stop_status = 'split' THEN r_cursor.batch_end ELSE r.handling_to END;
+    PERFORM queen._store_cursor(r);
     RETURN r;
 END $$;

@@ -34,3 +34,18 @@ BEGIN
     WHERE x.partition_id = c.partition_id AND x.consumer_group = c.consumer_group;
     RETURN c.refused_at;
 END $$;
+
+-- Does the same for an open message, and locks it.
+CREATE OR REPLACE FUNCTION queen._refuse_open(p_partition_id uuid, p_group text, p_offset bigint, p_lease_id text, p_error text)
+RETURNS timestamptz
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_since timestamptz;
+BEGIN
+    UPDATE queen.log_open_messages m
+    SET refused_at = least(m.refused_at, clock_timestamp()), last_error = p_error, last_error_at = clock_timestamp()
+    WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" = p_offset
+      AND m.lease_id = p_lease_id COLLATE "C" AND m.due_at > clock_timestamp()
+    RETURNING m.refused_at INTO v_since;
+    RETURN v_since;
+END $$;
