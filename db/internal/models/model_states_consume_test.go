@@ -52,7 +52,7 @@ func (r *statesRun) claim(group, mode string) bool {
 	for _, p := range r.readLetters() {
 		r.note("  %s has crashed too often", p)
 		require.True(r.t, p.ending == nil && p.lease != nil && !r.isLeased(p), "%s became a dead letter without an expired lease", p)
-		e := r.end(p, "dead_letter", r.isConflated(group))
+		e := r.end(p, "dead_letter", r.isConflated(p))
 		e.lastError = "maxDeliveries"
 	}
 	var l *heldLease
@@ -65,7 +65,7 @@ func (r *statesRun) claim(group, mode string) bool {
 				id = leaseOfMessage(row.LeaseID, offset)
 			}
 			if l == nil || l.id != id || l.messages[0].partition != p.partition {
-				l = &heldLease{id: id, worker: worker, since: r.now, until: r.now + statesLease, conflated: r.isConflated(group)}
+				l = &heldLease{id: id, worker: worker, since: r.now, until: r.now + statesLease, conflated: r.isConflated(p)}
 			}
 			r.receive(p, l, int(row.DeliveryAttempt))
 			if mode == "none" {
@@ -100,6 +100,9 @@ func (r *statesRun) receive(p *progress, l *heldLease, attempt int) {
 	if p.group == r.main {
 		r.starts[p.partition] = append(r.starts[p.partition], r.now)
 		r.checkLimits(p.partition, l)
+		if r.checkDelivery != nil {
+			r.checkDelivery(p)
+		}
 	}
 }
 
@@ -175,7 +178,7 @@ func (r *statesRun) completeAll(group string) {
 		require.Nil(r.t, row.Error)
 		for _, p := range r.held(leases[row.Item]) {
 			r.note("complete %s", p)
-			r.end(p, "completed", r.isConflated(group))
+			r.end(p, "completed", r.isConflated(p))
 		}
 	}
 }

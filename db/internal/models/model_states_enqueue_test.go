@@ -19,6 +19,10 @@ func (r *statesRun) drawOptions(j *enqueued, unordered bool) map[string]any {
 	options := map[string]any{"partition": j.partition}
 	if r.isTask && r.chance(60) { // elsewhere, any group may decide whether a job has ended
 		j.key = r.pick("k", "l", "m")
+		if r.conflates { // TestModelPairs has keys that pass from job to job within a call
+			j.key = fmt.Sprint(j.partition, j.number%5)
+			j.id = ""
+		}
 		options["uniqueKey"] = j.key
 	}
 	if r.chance(50) {
@@ -83,13 +87,13 @@ func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJo
 		sameID := slices.IndexFunc(jobs[:i], func(e *enqueued) bool {
 			return j.id != "" && e.id == j.id && e.partition == j.partition && (e.due == 0) == (j.due == 0)
 		})
-		known := slices.IndexFunc(r.logs[j.partition], func(m *storedMessage) bool { return m.id == j.id && m.storedAt == r.now && j.due <= r.now })
+		known := slices.IndexFunc(r.messages(), func(m *storedMessage) bool { return r.repeatsID(j, m) && j.due <= r.now })
 		switch {
 		case sameID >= 0:
 			j.replacedBy = jobs[sameID]
 		case known >= 0:
-			j.message = r.logs[j.partition][known]
-		case holders[j.key] != nil:
+			j.message = r.messages()[known]
+		case holders[j.key] != nil && !r.takesKey(j, holders[j.key], jobs, rows[i].Duplicate):
 			j.replacedBy = holders[j.key]
 		default:
 			stored = append(stored, j)
@@ -101,10 +105,9 @@ func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJo
 		}
 		require.True(r.t, rows[i].Duplicate, "%s repeats %v or %v", j, j.replacedBy, j.message)
 	}
+	r.readLogs()
 	for _, j := range stored {
 		if j.due == 0 {
-			require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT partition FROM queen.get_job_v2($1)`, j.reference).Scan(&j.partition))
-			r.readLog(j.partition)
 			require.NotNil(r.t, j.message, "%s was not stored", j)
 		}
 	}
@@ -121,9 +124,29 @@ func (r *statesRun) replaceTimer(j *enqueued) (replaced bool) {
 	return replaced
 }
 
-// holdsKey reports whether the job that last took a key is unfinished.
+// holdsKey reports whether the job that last took a key is unfinished, and will not expire before it is due.
 func (r *statesRun) holdsKey(j *enqueued) bool {
-	return j != nil && strings.Contains("scheduled pending running retrying canceling", r.expect(j, r.main).states[0])
+	if j == nil {
+		return false
+	}
+	j = j.latest()
+	return strings.Contains("scheduled pending running retrying canceling", r.expect(j, r.main).states[0]) &&
+		(j.timer != "scheduled" || j.expires == 0 || j.expires > j.due)
+}
+
+// takesKey reports whether a job of a call takes its unique key from an unfinished one. With one_run_per, it must do so
+// if another job would run between them. It may if there is such a job at all, so the answer isDuplicate then decides.
+func (r *statesRun) takesKey(j, holder *enqueued, call []*enqueued, isDuplicate bool) bool {
+	if !r.hasOneRunPer(j.partition) {
+		return false
+	}
+	holder = holder.latest()
+	if m := holder.message; m != nil && m.partition == j.partition && m.offset+1 < len(r.logs[m.partition]) {
+		return true
+	}
+	return !isDuplicate && slices.ContainsFunc(r.jobs, func(other *enqueued) bool {
+		return other != j && other != holder && other.partition == j.partition && (other.timer == "scheduled" || slices.Contains(call, other))
+	})
 }
 
 // checkRedrivenKey checks that a dead letter is kept exactly if its key is held. moved is its new message, or nil.

@@ -43,6 +43,8 @@ type storedMessage struct {
 	partition, id string
 	partitionID   uuid.UUID
 	offset        int
+	requested     int // the offset at which its job entered the partition
+	job           *enqueued
 	storedAt      time.Duration
 	key           string
 	expires       time.Duration
@@ -106,6 +108,7 @@ func (p *progress) isForeign() bool { return p.onlyGroup != "" && p.onlyGroup !=
 func (h *jobHistory) store(partition string, partitionID uuid.UUID, id string) *storedMessage {
 	m := &storedMessage{partition: partition, partitionID: partitionID, id: id, offset: len(h.logs[partition]), storedAt: h.now,
 		canceled: map[string]int{}, redrivenTo: map[string][]*storedMessage{}, progress: map[string]*progress{}}
+	m.requested = m.offset
 	h.logs[partition] = append(h.logs[partition], m)
 	return m
 }
@@ -189,6 +192,11 @@ func (h *jobHistory) isUnfinished(p *progress) bool {
 	return p.ending == nil && !p.deleted && !p.isForeign() && !h.isCanceled(p)
 }
 
+// isCancelable includes a skipped job, because after the answer canceled no seek may run it.
+func (h *jobHistory) isCancelable(p *progress) bool {
+	return (p.ending == nil || p.ending.state == "skipped") && !p.deleted && !p.isForeign() && !h.isCanceled(p)
+}
+
 func (h *jobHistory) hasUnfinished() bool {
 	for group := range h.groups {
 		if slices.ContainsFunc(h.messages(), func(m *storedMessage) bool { return h.isUnfinished(m.in(group)) }) {
@@ -215,7 +223,7 @@ func (h *jobHistory) cancelJob(j *enqueued, group string) (undo func()) {
 	var current []*storedMessage
 	var readers []string
 	for reader := range h.groups {
-		if p := h.expect(j, reader).progress; (group == "" || group == reader) && p != nil && h.isUnfinished(p) {
+		if p := h.expect(j, reader).progress; (group == "" || group == reader) && p != nil && h.isCancelable(p) {
 			current, readers = append(current, p.storedMessage), append(readers, reader)
 		}
 	}
@@ -254,6 +262,9 @@ func (h *jobHistory) recordRedrive(i int, to *storedMessage, onlyGroup bool) {
 	h.letters, l.redrivenTo[l.group] = slices.Delete(h.letters, i, i+1), append(l.redrivenTo[l.group], to)
 	if e := l.in(l.group).ending; e != nil && e.of.storedMessage == l.storedMessage {
 		e.redriven = true
+	}
+	if to.partition == l.partition {
+		to.requested = l.requested
 	}
 	if onlyGroup {
 		to.onlyGroup = l.group

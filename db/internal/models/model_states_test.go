@@ -60,6 +60,8 @@ type statesRun struct {
 	began  time.Time
 	main   string                     // the group of the workers
 	starts map[string][]time.Duration // its deliveries from each partition that were not returned unstarted
+	// checkDelivery, if set, judges each delivery to the main group.
+	checkDelivery func(*progress)
 }
 
 func newStatesRun(t *testing.T, seed uint64) *statesRun {
@@ -200,8 +202,15 @@ func (r *statesRun) elapse() {
 	r.now += time.Hour
 	r.note("it is %v", r.now)
 	r.clock.Step(r.t, time.Hour)
+	r.fireTimers()
+	if r.chance(60) {
+		r.applyRetention()
+	}
+}
+
+func (r *statesRun) fireTimers() {
 	r.exec(`SELECT queen.log_fire_timers_step_v1()`)
-	r.readLog("a", "b", "c")
+	r.readLogs()
 	for _, j := range r.jobs {
 		if j.timer == "scheduled" && j.replacedBy == nil && j.due < r.now {
 			j.timer = "fired"
@@ -209,31 +218,46 @@ func (r *statesRun) elapse() {
 			r.findOriginal(j)
 		}
 	}
-	if r.expireJobs(); r.chance(60) {
-		r.applyRetention()
-	}
+	r.expireJobs()
 }
 
 // findOriginal gives a job that was not stored the message of which it is a duplicate.
 func (r *statesRun) findOriginal(j *enqueued) {
-	for _, m := range r.logs[j.partition] {
-		if j.message == nil && m.id == j.id && m.storedAt == r.now {
+	for _, m := range r.messages() {
+		if j.message == nil && r.repeatsID(j, m) {
 			j.message = m
 		}
 	}
 	require.NotNil(r.t, j.message, "%s was neither stored nor a duplicate", j)
 }
 
-// readLog learns the new messages of partitions. The payload of each is the number of its job.
+// repeatsID reports whether a job has the id of a message within the deduplication window.
+func (r *statesRun) repeatsID(j *enqueued, m *storedMessage) bool {
+	return m.id == j.id && m.job.partition == j.partition && m.storedAt == r.now
+}
+
+// readLogs calls readLog for the partitions that have grown.
+func (r *statesRun) readLogs() {
+	var heads map[string]int
+	require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT json_object_agg(name, head_offset) FROM queen.partition_head`).Scan(&heads))
+	for _, partition := range slices.Sorted(maps.Keys(heads)) {
+		if heads[partition] >= len(r.logs[partition]) {
+			r.readLog(partition)
+		}
+	}
+}
+
+// readLog learns the new messages of partitions. The header job, or else the payload, is the number of its job.
 func (r *statesRun) readLog(partitions ...string) {
 	for _, partition := range partitions {
-		rows, _ := r.conn.Query(r.ctx, `SELECT m.partition_id, m.transaction_id, m.payload::text::integer
-			FROM queen.partition_head h, queen.read_v1('q', h.name, $2) m WHERE h.name = $1`, partition, len(r.logs[partition]))
+		rows, _ := r.conn.Query(r.ctx, `SELECT m.partition_id, m.transaction_id, coalesce(m.headers ->> 'job', m.payload::text)::integer
+			FROM queen.partition_head h, queen.read_v2('q', h.name, $2) m WHERE h.name = $1`, partition, len(r.logs[partition]))
 		var m storedMessage
 		var number int
 		_, err := pgx.ForEachRow(rows, []any{&m.partitionID, &m.id, &number}, func() error {
 			stored := r.store(partition, m.partitionID, m.id)
 			r.note("  %s has job %d", stored, number)
+			stored.job = r.jobs[number]
 			if stored.key = r.jobs[number].key; !strings.HasPrefix(m.id, "dlq:") {
 				r.jobs[number].message, stored.expires = stored, r.jobs[number].expires
 			}
@@ -326,10 +350,14 @@ func (r *statesRun) handleLetter() {
 	require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT result, partition FROM queen.replay_dead_letter_v1($1, p_partition => nullif($2, ''),
 		p_only_group => $3)`, l.id, r.pick("", "", "b"), onlyGroup).Scan(&result, &partition))
 	r.note("redrive %s, only to its group %t: %s", l.progress, onlyGroup, result)
+	isOutdated := partition == l.partition && (!onlyGroup || l.group == r.main) && r.hasNewerRequest(l.storedMessage)
 	if result != "moved" { // its payload or its group may be gone
-		r.checkRedrivenKey(l.key, result, nil)
+		if !isOutdated {
+			r.checkRedrivenKey(l.key, result, nil)
+		}
 		return
 	}
+	require.False(r.t, isOutdated, "%s would replace a newer job", l.progress)
 	r.readLog(partition)
 	moved := r.logs[partition][len(r.logs[partition])-1]
 	r.checkRedrivenKey(l.key, result, moved)
@@ -348,12 +376,26 @@ func (r *statesRun) deadLetterNext() {
 		require.NoError(r.t, err)
 		p := m.in(group)
 		r.endLease(p.lease, p)
-		r.end(p, "dead_letter", r.isConflated(group)).lastError = "given up"
+		r.end(p, "dead_letter", r.isConflated(p)).lastError = "given up"
 		r.readLetters()
 	}
 }
 
-func (r *statesRun) isConflated(group string) bool { return r.conflates && group == r.main }
+// isConflated reports whether a message replaces the earlier ones of its partition. A task's jobs without a key do not.
+func (r *statesRun) isConflated(p *progress) bool {
+	return r.conflates && p.group == r.main && (!r.isTask || r.hasOneRunPer(p.partition))
+}
+
+func (r *statesRun) hasOneRunPer(partition string) bool {
+	return r.conflates && r.isTask && !strings.HasPrefix(partition, "Default")
+}
+
+// hasNewerRequest reports whether a later job with the one_run_per key of a message is unfinished.
+func (r *statesRun) hasNewerRequest(m *storedMessage) bool {
+	return r.hasOneRunPer(m.partition) && slices.ContainsFunc(r.logs[m.partition], func(other *storedMessage) bool {
+		return other.requested > m.requested && r.isUnfinished(other.in(r.main))
+	})
+}
 
 // finish checks that every job that is not canceled ends, and that retention then leaves nothing of any.
 func (r *statesRun) finish() {

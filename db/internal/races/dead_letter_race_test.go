@@ -110,9 +110,9 @@ func TestRedriveAgainstRedrive(t *testing.T) {
 		id := enginetest.Scalar[uuid.UUID](t, r.DB, `SELECT id FROM queen.log_dlq WHERE transaction_id = 'm1'`)
 		r.A.Exec(t, enginetest.Begin)
 		r.Wants(r.A, fmt.Sprintf(`SELECT result FROM queen.replay_dead_letter_v1('%s', 'x')`, id), "moved")
-		r.Wants(r.B, redriveAll, "moved", "busy", "moved")
+		r.Wants(r.B, redriveAll, "moved", "busy", "busy")
 		r.A.Exec(t, enginetest.Commit)
-		r.Wants(r.B, redriveAll)
+		r.Wants(r.B, redriveAll, "moved")
 		wantsDeadLetters(r, 3)
 	})
 	t.Run("against a push that idles", func(t *testing.T) {

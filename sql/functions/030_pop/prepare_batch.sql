@@ -35,12 +35,12 @@ BEGIN
         r_batch := queen._skip_other_groups(r_pop, r_batch);
     END IF;
     r_batch.isolated := r_cursor.isolated_to >= r_batch.first_offset;
-    p_messages := CASE WHEN r_batch.isolated THEN 1 ELSE p_messages END;
+    p_messages := CASE WHEN r_batch.isolated OR r_pop.conflates THEN 1 ELSE p_messages END;
 
     IF r_batch.log_start > r_batch.head_offset THEN
         r_batch.last_offset := r_batch.head_offset;
         PERFORM queen._skip_unreadable(r_pop, r_batch);
-    ELSIF r_pop.conflates THEN
+    ELSIF r_pop.conflates AND NOT queen._runs_every_job(r_pop.queue_id, r_pop.consumer_group, r_batch.partition) THEN
         r_batch.last_offset := queen._latest_offset(r_batch, v_visible, r_pop.consumer_group);
         r_batch.first_offset := r_batch.last_offset;
         r_batch.messages := num_nonnulls(r_batch.last_offset);

@@ -29,7 +29,7 @@ BEGIN
     PERFORM queen._check_name(p_group, 'consumerGroup'), queen._check_name(p_partition, 'partition');
     PERFORM queen._kafka_evict(v_tenant, p_group, p_queue);
     r_cursor := queen._lock_cursor((SELECT p.id FROM queen._named_partition(v_queue_id, p_partition) p), p_group);
-    r_cursor.lease_conflated := queen._conflates(v_queue_id, p_group);
+    r_cursor.lease_conflated := queen._conflates(v_queue_id, p_group) AND NOT queen._runs_every_job(v_queue_id, p_group, p_partition);
     PERFORM queen._check_dead_letter(r_cursor, p_offset, p_reason);
     IF p_offset <= r_cursor.committed THEN
         r_cursor := queen._cursor_at(r_cursor, p_offset);

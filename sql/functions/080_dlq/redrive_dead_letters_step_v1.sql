@@ -124,7 +124,7 @@ BEGIN
     FROM (SELECT unnest(p_ids) EXCEPT SELECT unnest(v_moved)) u (id)
     LEFT JOIN LATERAL (
         SELECT l.id, q.name AS queue, p.name AS partition, l.consumer_group, l.transaction_id, l.failed_at,
-               coalesce(queen._replay_error(l.payload, q.encryption_enabled),
+               coalesce(queen._letter_error(l, q.encryption_enabled),
                    queen._only_group_error(p.id, queen._only_group(l, p_only_group))) AS replay_error
         FROM queen.log_dlq l
         JOIN queen.log_partitions p ON p.id = l.partition_id

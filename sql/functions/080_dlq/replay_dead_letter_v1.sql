@@ -45,7 +45,7 @@ BEGIN
     IF r_part.id IS NOT NULL THEN
         PERFORM FROM queen.log_dlq d WHERE d.id = p_id FOR UPDATE;
         SELECT * INTO r_out FROM queen._move_dead_letters((SELECT q FROM queen.queues q WHERE q.id = r_part.queue_id),
-            ARRAY[p_id], ARRAY[r_part.id], ARRAY[p_only_group], p_sealed_payload);
+            ARRAY[p_id], ARRAY[r_part.id], ARRAY[p_only_group], p_sealed_payload, p_by_id => true);
         IF r_out.result = 'busy' THEN
             PERFORM queen._raise('55P03', 'another transaction is enqueuing a job with the unique key of the dead letter; try again');
         END IF;

@@ -14,15 +14,19 @@ CREATE OR REPLACE FUNCTION queen._move_dead_letters(
     p_ids uuid[],
     p_partition_ids uuid[],
     p_only_group boolean[],
-    p_sealed_payload text
+    p_sealed_payload text,
+    p_by_id boolean DEFAULT false -- see _keep_outdated
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_replays queen._replay[] := queen._reserve_replay_keys(r_queue,
-        queen._lock_replays(p_ids, p_partition_ids, p_only_group, r_queue.encryption_enabled AND p_sealed_payload IS NULL));
+    v_replays queen._replay[] := queen._lock_replays(p_ids, p_partition_ids, p_only_group,
+        r_queue.encryption_enabled AND p_sealed_payload IS NULL);
     v_pushed queen._replay[];
     v_letters queen._replay[];
 BEGIN
+    v_replays := queen._keep_outdated(r_queue, v_replays, p_by_id);
+    v_replays := queen._reserve_replay_keys(r_queue, v_replays);
+    v_replays := queen._wait_behind_busy(r_queue, v_replays);
     -- A loop, because a segment is for all groups or for one.
     FOR v_letters IN
         SELECT array_agg(u ORDER BY u.partition_id, u.item) FROM unnest(v_replays) u WHERE u.result IS NULL
@@ -62,7 +66,7 @@ BEGIN
         FROM unnest(p_ids, p_partition_ids, p_only_group) WITH ORDINALITY u (id, partition_id, only_group, item)
         LEFT JOIN LATERAL (
             SELECT x.consumer_group, x.transaction_id, x.failed_at, queen._only_group(x, u.only_group) AS only_group,
-                queen._unique_key(x.headers) AS unique_key, queen._replay_error(x.payload, p_needs_envelope) AS error
+                queen._unique_key(x.headers) AS unique_key, queen._letter_error(x, p_needs_envelope) AS error
             FROM queen.log_dlq x WHERE x.id = u.id FOR UPDATE SKIP LOCKED) d ON true
     LOOP
         IF r.failed_at IS NULL THEN
@@ -139,6 +143,20 @@ BEGIN
         END LOOP;
     END LOOP;
     RETURN p_replays;
+END $$;
+
+-- Returns the reason why a dead letter cannot be redriven, or NULL. A seek back lets its job be canceled after its failure.
+CREATE OR REPLACE FUNCTION queen._letter_error(r queen.log_dlq, p_encrypted boolean) RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    PERFORM FROM queen.log_cancellations x
+    WHERE x.partition_id = r.partition_id AND x."offset" = r."offset" AND x.consumer_group IN ('', r.consumer_group) AND x.canceled_at > r.failed_at;
+    IF FOUND THEN
+        IF (SELECT s.state IN ('canceled', 'canceling') FROM queen._states(r.partition_id, r.consumer_group, r."offset", r."offset", now()) s) THEN
+            RETURN 'its job has been canceled since it failed';
+        END IF;
+    END IF;
+    RETURN queen._replay_error(r.payload, p_encrypted);
 END $$;
 
 /*

@@ -34,10 +34,12 @@ BEGIN
         r_place := queen._find_job(v_tenant, r_ref); -- a timer may also have fired meanwhile
     END LOOP;
     -- There is one message, unless a group's dead letter has been redriven. The others of that job are then canceled for
-    -- that group too, because a seek can make any of them pending.
+    -- that group too, because a seek can make any of them pending. For the same reason, a job that counts as canceled only
+    -- because a seek has skipped it is canceled for good.
     FOR r_job IN
         WITH RECURSIVE unfinished AS MATERIALIZED (
             SELECT * FROM queen._jobs_at(r_place, r_ref, p_group) j WHERE j.state IN ('pending', 'running', 'retrying')
+                OR j.state = 'canceled' AND j.expired IS NOT TRUE AND NOT queen._is_canceled(j.partition_id, j.consumer_group, j."offset")
         ), related (partition_id, "offset", consumer_group) AS (
             SELECT r_place.partition_id, r_place."offset", j.consumer_group COLLATE "C" FROM unfinished j
             UNION
@@ -48,7 +50,7 @@ BEGIN
         )
         SELECT c.*, o.queue_id
         FROM (
-            SELECT j.partition_id, j."offset", p_group COLLATE "C" AS consumer_group, true AS is_current FROM unfinished j
+            SELECT j.partition_id, j."offset", p_group COLLATE "C" AS consumer_group, j.state <> 'canceled' AS is_current FROM unfinished j
             UNION
             SELECT m.*, false FROM related m
             WHERE (m.partition_id, m."offset") NOT IN (SELECT j.partition_id, j."offset" FROM unfinished j)

@@ -33,10 +33,12 @@ BEGIN
 
     v_keys := ARRAY(SELECT j.unique_key FROM unnest(p_jobs) j WHERE j.unique_key IS NOT NULL);
     IF v_keys <> '{}' THEN
+        p_jobs := queen._keys_of_last_requests(p_tenant_id, p_queue, p_jobs);
         FOR r IN
             SELECT k.items, h.reference
             FROM (SELECT j.unique_key COLLATE "C" AS key, array_agg(j.item ORDER BY j.item) AS items FROM unnest(p_jobs) j GROUP BY 1) k
-            FULL JOIN queen._reserve_keys(p_tenant_id, p_queue, v_keys) h ON h.key COLLATE "C" = k.key -- FULL rules out a nested loop
+            FULL JOIN queen._reserve_keys(p_tenant_id, p_queue, v_keys, queen._outdated_holders(p_tenant_id, p_queue, p_jobs)) h
+                ON h.key COLLATE "C" = k.key -- FULL rules out a nested loop
             WHERE num_nonnulls(k.key) = 1
         LOOP
             FOR i IN 2..cardinality(r.items) LOOP
@@ -106,7 +108,8 @@ BEGIN
     LOOP
         -- With an id of its own, the timer records where it has fired.
         r.transaction_id := coalesce(r_job.id, queen._id_base(clock_timestamp(), nextval('queen.log_timers_id_seq'))::text);
-        r.timer_key := coalesce(r_job.timer_key, r.transaction_id);
+        r.timer_key := coalesce(r_job.timer_key,
+            concat(replace(replace(nullif(r_job.partition, 'Default'), '%', '%25'), '/', '%2F') || '/', r.transaction_id));
         r.partition := r_job.partition;
         r.payload := r_job.payload;
         r.headers := r_job.headers;

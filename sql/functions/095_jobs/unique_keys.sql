@@ -32,23 +32,48 @@ BEGIN
     RETURN CASE WHEN NOT queen._is_bad_key(v_key) THEN v_key END;
 END $$;
 
--- Reports whether the job that has taken a key still holds it. A redrive may have moved the job to another queue.
-CREATE OR REPLACE FUNCTION queen._holds_key(p_tenant_id uuid, p_queue text, p_reference text) RETURNS boolean
-LANGUAGE plpgsql STABLE
+-- Returns the state of a job as far as its unique key is concerned. One that a redrive has moved to another queue is
+-- unknown, and one that will expire before it is due is canceled.
+CREATE OR REPLACE FUNCTION queen._holder_state(p_tenant_id uuid, p_reference text) RETURNS text
+LANGUAGE plpgsql STABLE STRICT
 SET enable_sort = on AS $$
 DECLARE
+    r_ref queen._reference := queen._parse_reference(p_reference);
     r queen.job_row_v2;
 BEGIN
-    IF p_reference IS NOT NULL THEN
-        r := queen._job_status(p_tenant_id, p_reference, NULL);
+    -- For the stored message of a task, its state in one group decides, unless the job goes on as another message.
+    SELECT s.state INTO r.state
+    FROM queen.queue_definitions d
+    CROSS JOIN LATERAL (SELECT * FROM queen._named_partition(d.queue_id, r_ref.partition) OFFSET 0) p
+    CROSS JOIN LATERAL queen._states(p.id, queen._definition_group(d.definition), r_ref."offset", r_ref."offset", clock_timestamp()) s
+    WHERE d.tenant_id = p_tenant_id AND d.queue = r_ref.queue AND d.expires_at IS NULL AND r_ref."offset" IS NOT NULL
+      AND (queen._stored_subscription(d.queue_id, queen._definition_group(d.definition))).id IS NOT NULL
+      AND queen._id_at(p.id, 0, r_ref."offset") = r_ref.transaction_id COLLATE "C";
+    IF r.state NOT IN ('discarded', 'redriven', 'unknown') THEN
+        RETURN queen._job_word(r.state);
     END IF;
-    RETURN (r.state IN ('scheduled', 'pending', 'running', 'retrying', 'canceling') AND r.queue = p_queue COLLATE "C") IS TRUE;
+    r := queen._job_status(p_tenant_id, p_reference, NULL);
+    RETURN CASE WHEN r.queue <> r_ref.queue COLLATE "C" THEN 'unknown'
+        WHEN r.state = 'scheduled' AND r.expires_at <= r.run_at THEN 'canceled' ELSE r.state END;
 END $$;
+
+-- Reports whether the job that has taken a key still holds it. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._holds_key(p_tenant_id uuid, p_reference text) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT (queen._holder_state(p_tenant_id, p_reference) IN ('scheduled', 'pending', 'running', 'retrying', 'canceling')) IS TRUE
+$$;
+
+-- Reports whether a job keeps its key only until its handler has stopped, so that it will not do the work of a duplicate.
+-- The function is inlined.
+CREATE OR REPLACE FUNCTION queen._is_canceling(p_tenant_id uuid, p_reference text) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT queen._holder_state(p_tenant_id, p_reference) IS NOT DISTINCT FROM 'canceling'
+$$;
 
 /*
  * Returns those of the given keys that are held, with their jobs, and reserves the others for _assign_keys. A key that is
  * held is not locked, so the transactions that enqueue duplicates do not wait for each other. p_ended has references of
- * jobs that the caller knows to have ended, which saves reading their status.
+ * jobs that give up their key, or that the caller knows to have ended.
  *
  * Locks:     the free keys in order, before any timer or partition.
  * Isolation: any. Above READ COMMITTED, the snapshot decides whether a job has ended, and a key that another transaction
@@ -67,7 +92,7 @@ BEGIN
     INTO r_seen
     FROM (SELECT DISTINCT unnest(p_keys) COLLATE "C") u (key) CROSS JOIN LATERAL (
         SELECT x.key, x.reference, CASE WHEN p_ended IS NOT NULL AND x.reference IN (SELECT unnest(p_ended)) THEN false
-            ELSE queen._holds_key(p_tenant_id, p_queue, x.reference) END AS held
+            ELSE queen._holds_key(p_tenant_id, x.reference) END AS held
         FROM queen.unique_keys x
         WHERE x.tenant_id = p_tenant_id AND x.queue = p_queue AND x.key = u.key OFFSET 0) k;
     WITH locked AS (
@@ -84,7 +109,7 @@ BEGIN
     RETURN QUERY
     SELECT * FROM unnest(r_seen.keys, r_seen.holders)
     UNION ALL
-    SELECT * FROM unnest(r_new.keys, r_new.holders) n (key, holder) WHERE queen._holds_key(p_tenant_id, p_queue, n.holder);
+    SELECT * FROM unnest(r_new.keys, r_new.holders) n (key, holder) WHERE queen._holds_key(p_tenant_id, n.holder);
 END $$;
 
 -- Calls _reserve_keys for a caller that already holds later locks, and so must not wait. Returns the keys that are held,
@@ -125,7 +150,7 @@ DECLARE
         SELECT x.ctid FROM queen.unique_keys x WHERE x.check_at < now() ORDER BY x.check_at LIMIT p_max_rows FOR UPDATE SKIP LOCKED);
 BEGIN
     IF v_rows <> '{}' THEN
-        DELETE FROM queen.unique_keys k WHERE k.ctid = ANY (v_rows) AND NOT queen._holds_key(k.tenant_id, k.queue, k.reference);
+        DELETE FROM queen.unique_keys k WHERE k.ctid = ANY (v_rows) AND NOT queen._holds_key(k.tenant_id, k.reference);
         UPDATE queen.unique_keys k
         SET checks = least(k.checks + 1, 10), check_at = now() + least(interval '10 minutes' * 2 ^ k.checks, interval '1 day')
         WHERE k.ctid = ANY (v_rows);

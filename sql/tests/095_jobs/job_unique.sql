@@ -25,7 +25,7 @@ BEGIN
         PERFORM pg_temp.pass('2 minutes'), pg_temp.is(pg_temp.enqueue(q, 9, jsonb_build_array(k || '{"expiresMs": 60000}')), '9', q || ' expired');
         PERFORM pg_temp.is(pg_temp.take(q), '9', q), pg_temp.end_job(q, 9, 'dlq');
         PERFORM pg_temp.is(pg_temp.enqueue(q, 10, jsonb_build_array(k)), '10', q || ' dead letter');
-        PERFORM pg_temp.take(q), pg_temp.end_job(q, 10, 'dlq'), pg_temp.enqueue(q, 11, jsonb_build_array(k));
+        PERFORM pg_temp.take(q), pg_temp.end_job(q, 10, 'dlq'), pg_temp.enqueue(q, 11, jsonb_build_array(k || '{"partition": "other"}'));
 
         v_letter := (pg_temp.job(q, 9)).dead_letter_id;
         PERFORM pg_temp.is((SELECT r.result || ': ' || r.error FROM queen.replay_dead_letter_v1(v_letter) r),

@@ -27,7 +27,9 @@ var uniqueCases = []jobCase{
 	{"unique, running and pending", nil, func(q *jobQueue) func() {
 		running, pending := q.start(q.enqueue("running", byKey), 1), q.enqueue(`pending "é" <&>`, byPayload)
 		return func() {
-			q.requireHolder(running, "another payload", byKey)
+			if !q.conflating || !q.task { // with one_run_per, this request would have to run after the pending job
+				q.requireHolder(running, "another payload", byKey)
+			}
 			q.requireHolder(pending, pending.name, byPayload)
 			q.complete(running, "")
 			q.run(pending)

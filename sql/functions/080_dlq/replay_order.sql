@@ -1,0 +1,98 @@
+-- A redrive appends old messages. These rules keep it from reversing an order on which consumers rely.
+
+-- Returns replays in which those that follow a busy one in an ordered partition are busy too.
+CREATE OR REPLACE FUNCTION queen._wait_behind_busy(r_queue queen.queues, p_replays queen._replay[]) RETURNS queen._replay[]
+LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+    r queen._replay;
+    v_blocked uuid[];
+BEGIN
+    FOREACH r IN ARRAY CASE WHEN r_queue.ordered THEN p_replays ELSE '{}' END LOOP
+        IF r.result = 'busy' THEN
+            v_blocked := array_append(v_blocked, r.partition_id);
+        ELSIF r.result IS NULL AND r.partition_id = ANY (v_blocked) THEN
+            r.result := 'busy';
+            r.error := 'an earlier dead letter of its partition is busy; try again';
+            p_replays[r.item] := r;
+        END IF;
+    END LOOP;
+    RETURN p_replays;
+END $$;
+
+-- Returns the offset at which the job of a message entered its partition. That of a redriven message is older than its own.
+CREATE OR REPLACE FUNCTION queen._requested_offset(p_partition_id uuid, p_offset bigint) RETURNS bigint
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r queen.log_redrives;
+BEGIN
+    LOOP
+        SELECT * INTO r FROM queen.log_redrives x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset;
+        EXIT WHEN NOT FOUND OR r.origin_partition_id <> p_partition_id OR r.origin_offset NOT BETWEEN 0 AND p_offset - 1;
+        p_offset := r.origin_offset;
+    END LOOP;
+    RETURN p_offset;
+END $$;
+
+/*
+ * Returns the highest _requested_offset of a task's jobs after p_after that are unfinished, or with p_or_completed
+ * completed, or NULL. One that retention has deleted counts as completed unless it has left a dead letter.
+ *
+ * Bounds:    as _states.
+ */
+CREATE OR REPLACE FUNCTION queen._newest_request(p_partition_id uuid, p_after bigint, p_or_completed boolean) RETURNS bigint
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_offsets int8multirange;
+    v_last bigint;
+    v_newest bigint;
+BEGIN
+    SELECT range_agg(CASE WHEN s.state = 'unknown' THEN s.offsets * queen._offsets(0, h.log_start - 1) ELSE s.offsets END) INTO v_offsets
+    FROM queen.partition_head h, queen._states(h.id, 'tasks', p_after + 1, h.head_offset, clock_timestamp()) s
+    WHERE h.id = p_partition_id AND (s.state IN ('pending', 'running', 'retrying') OR p_or_completed AND s.state IN ('canceling', 'completed', 'unknown'));
+    -- The loop ends at the last message that is not a redrive.
+    WHILE upper(v_offsets) - 1 > coalesce(v_newest, -1) LOOP
+        v_last := upper(v_offsets) - 1;
+        v_newest := greatest(v_newest, queen._requested_offset(p_partition_id, v_last));
+        v_offsets := v_offsets - queen._offsets(v_last, v_last);
+    END LOOP;
+    RETURN v_newest;
+END $$;
+
+/*
+ * Returns replays in which those that would replace a newer job of a task with one_run_per, or run after it, are duplicates.
+ * A dead letter that an operator has chosen by its id may run once the newer jobs have ended, and one that moves to another
+ * partition is a new request there.
+ *
+ * Locks:     the caller holds the partitions, so no newer job can arrive.
+ */
+CREATE OR REPLACE FUNCTION queen._keep_outdated(r_queue queen.queues, p_replays queen._replay[], p_by_id boolean) RETURNS queen._replay[]
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r record;
+    v_partition_id uuid;
+    v_newest bigint;
+BEGIN
+    IF NOT queen._has_one_run_per(r_queue.tenant_id, r_queue.name) THEN
+        RETURN p_replays;
+    END IF;
+    FOR r IN
+        SELECT u.item, u.partition_id, d.requested, min(d.requested) OVER (PARTITION BY u.partition_id) AS oldest
+        FROM unnest(p_replays) u CROSS JOIN LATERAL (
+            SELECT x.partition_id, queen._requested_offset(x.partition_id, x."offset") AS requested FROM queen.log_dlq x
+            WHERE x.id = u.dlq_id OFFSET 0) d
+        WHERE u.result IS NULL AND d.partition_id = u.partition_id AND d.requested >= 0 AND coalesce(u.only_group, 'tasks') = 'tasks'
+          AND NOT queen._is_default_or_spread(u.partition)
+        ORDER BY u.partition_id, u.item
+    LOOP
+        IF r.partition_id IS DISTINCT FROM v_partition_id THEN
+            v_partition_id := r.partition_id;
+            v_newest := queen._newest_request(r.partition_id, r.oldest, p_or_completed => NOT p_by_id);
+        END IF;
+        IF r.requested < v_newest THEN
+            p_replays[r.item].result := 'duplicate';
+            p_replays[r.item].error := 'its task has one_run_per, and a newer job of its key has replaced it; the dead letter is kept';
+        END IF;
+        v_newest := greatest(v_newest, r.requested);
+    END LOOP;
+    RETURN p_replays;
+END $$;

@@ -1,0 +1,64 @@
+-- On a task with one_run_per, the last request for a key must run last. After "on" and "off", another "on" is therefore no
+-- duplicate of the first, and takes its unique key. Both are in one partition, so they never run at the same time.
+
+-- Returns the jobs of a call, without the unique keys that a later one of them takes in this way.
+CREATE OR REPLACE FUNCTION queen._keys_of_last_requests(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[]) RETURNS queen._new_job[]
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    i integer;
+BEGIN
+    IF cardinality(p_jobs) < 3 OR NOT queen._has_one_run_per(p_tenant_id, p_queue) THEN
+        RETURN p_jobs;
+    END IF;
+    FOR i IN
+        WITH jobs AS (
+            SELECT j.ordinality, j.partition, j.unique_key, row_number() OVER (PARTITION BY j.partition ORDER BY j.item)
+                - row_number() OVER (PARTITION BY j.partition, j.unique_key ORDER BY j.item) AS others_before
+            FROM unnest(p_jobs) WITH ORDINALITY j WHERE NOT queen._is_default_or_spread(j.partition)
+        )
+        SELECT k.ordinality
+        FROM (SELECT j.*, max(j.others_before) OVER (PARTITION BY j.partition, j.unique_key) AS most FROM jobs j) k
+        WHERE k.others_before < k.most
+    LOOP
+        p_jobs[i].unique_key := NULL;
+    END LOOP;
+    RETURN p_jobs;
+END $$;
+
+-- Returns the references of the stored jobs whose unique keys the jobs of a call take in this way, or NULL.
+CREATE OR REPLACE FUNCTION queen._outdated_holders(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[]) RETURNS text[]
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF NOT queen._has_one_run_per(p_tenant_id, p_queue) THEN
+        RETURN NULL;
+    END IF;
+    RETURN (
+        SELECT array_agg(k.reference)
+        FROM (
+            SELECT DISTINCT ON (x.unique_key) x.unique_key, x.partition, x.deliver_at,
+                x.item > min(x.item) OVER (PARTITION BY x.partition) AS follows_another
+            FROM unnest(p_jobs) x ORDER BY x.unique_key, x.item
+        ) j
+        CROSS JOIN LATERAL (
+            SELECT x.reference, queen._parse_reference(x.reference) AS parts FROM queen.unique_keys x
+            WHERE x.tenant_id = p_tenant_id AND x.queue = p_queue AND x.key = j.unique_key AND x.reference IS NOT NULL OFFSET 0) k
+        WHERE (k.parts).partition = j.partition AND NOT queen._is_default_or_spread(j.partition)
+          AND (j.follows_another OR queen._has_successor(p_tenant_id, k.parts, greatest(j.deliver_at, clock_timestamp()))));
+END $$;
+
+/*
+ * Reports whether another job will have followed a job in its partition by p_until.
+ *
+ * Bounds:    as _find_job, and the delayed jobs of the partition, whose timer keys begin with its name.
+ */
+CREATE OR REPLACE FUNCTION queen._has_successor(p_tenant_id uuid, r_ref queen._reference, p_until timestamptz) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r queen._job_place := queen._find_job(p_tenant_id, r_ref);
+    v_prefix text := replace(replace(r_ref.partition, '%', '%25'), '/', '%2F');
+BEGIN
+    RETURN EXISTS (SELECT FROM queen.partition_head h WHERE h.id = r.partition_id AND h.head_offset > r."offset") OR EXISTS (
+        SELECT FROM queen.log_timers t
+        WHERE t.tenant_id = p_tenant_id AND t.queue = r_ref.queue AND t.timer_key >= v_prefix || '/' AND t.timer_key < v_prefix || '0'
+          AND (t.deliver_at <= p_until) IS TRUE AND (t.message_id <= (r.timer).message_id) IS NOT TRUE); -- ids sort in firing order
+END $$;

@@ -1,0 +1,69 @@
+-- On a task with one_run_per, only a newer request with the same key replaces a job.
+BEGIN;
+\ir ../lib/ack.sql
+\ir ../lib/unordered.sql
+\ir ../lib/refusal.sql
+\ir ../lib/enqueue.sql
+SELECT FROM unnest('{keyless,redriven,unique,delayed,foreign}'::text[]) q, queen.define_job_queue_v1(q, '{"ordered": true, "conflation": true}');
+CREATE FUNCTION pg_temp.redrive(p_n integer) RETURNS text LANGUAGE sql AS $$
+    SELECT result FROM queen.replay_dead_letter_v1((pg_temp.job('redriven', p_n)).dead_letter_id)
+$$;
+
+DO $$
+DECLARE
+    q text := 'keyless';
+BEGIN
+    PERFORM pg_temp.enqueue(q, 0, '[{}, {}, {}, {}, {"delayMs": 60000}]');
+    PERFORM queen.cancel_job_v1((pg_temp.job(q, 2)).reference);
+    PERFORM pg_temp.is(pg_temp.take(q), '0', q), pg_temp.end_job(q, 0, 'failed'), pg_temp.pass('2 minutes');
+    PERFORM pg_temp.is(pg_temp.job_states(q), 'retrying pending canceled pending pending', q);
+    PERFORM pg_temp.is(pg_temp.run_all(q), '0|1|3|4', q);
+    PERFORM pg_temp.is((SELECT payload::text FROM queen.pop_v1(q, 10, 'other', p_conflation => true)), '4', 'another conflating group');
+    PERFORM queen.push_many_v1('plain', '{1,2}');
+    PERFORM pg_temp.is((SELECT payload::text FROM queen.pop_v1('plain', 10, 'tasks', p_conflation => true)), '2', 'a queue without a task');
+END $$;
+
+DO $$
+DECLARE
+    q text := 'redriven';
+    k jsonb := '[{"partition": "p"}]';
+BEGIN
+    PERFORM pg_temp.enqueue(q, 1, k), pg_temp.take(q), pg_temp.end_job(q, 1, 'dlq'), pg_temp.enqueue(q, 2, k);
+    PERFORM pg_temp.is(pg_temp.redrive(1), 'duplicate', 'the newer job waits');
+    PERFORM pg_temp.is(pg_temp.take(q), '2', q), pg_temp.end_job(q, 2, 'dlq');
+    PERFORM pg_temp.is(pg_temp.redrive(1), 'moved', 'the newer job has failed'), pg_temp.take(q), pg_temp.end_job(q, 1, 'dlq');
+    PERFORM pg_temp.is((SELECT string_agg(r.result, ' ') FROM queen.redrive_dead_letters_step_v1(q) r), 'moved duplicate', 'the older job has failed last');
+    PERFORM pg_temp.is(pg_temp.run_all(q), '2', q);
+    PERFORM pg_temp.is((SELECT r.result FROM queen.redrive_dead_letters_step_v1(q) r), 'duplicate', 'the newer job has completed');
+    PERFORM pg_temp.is(pg_temp.redrive(1), 'moved', 'an operator asks for this very job');
+END $$;
+
+DO $$
+DECLARE
+    q text := 'unique';
+    v_on jsonb := '{"partition": "a/b", "uniqueKey": "on"}';
+    v_off jsonb := '{"partition": "a/b", "uniqueKey": "off"}';
+    v_options jsonb;
+    v_results text[] := '{}';
+BEGIN
+    PERFORM pg_temp.is(pg_temp.enqueue(q, 0, jsonb_build_array(v_on, v_off, v_on, v_on)), '0 1 2 3=2', 'one call');
+    PERFORM pg_temp.is(pg_temp.take(q), '2', q), pg_temp.is(pg_temp.enqueue(q, 4, jsonb_build_array(v_on)), '4=2', 'a running job keeps its key');
+    PERFORM pg_temp.is(pg_temp.enqueue(q, 5, jsonb_build_array(v_off, v_on)), '5 6', 'another job comes between');
+    PERFORM pg_temp.end_job(q, 2), pg_temp.is(pg_temp.run_all(q), '6', q);
+    FOREACH v_options IN ARRAY ARRAY[v_on, v_on, v_off, v_on, v_on] LOOP
+        v_results := v_results || pg_temp.enqueue('delayed', cardinality(v_results), jsonb_build_array(v_options || '{"delayMs": 60000}'));
+    END LOOP;
+    PERFORM pg_temp.is(array_to_string(v_results, ' '), '0 1=0 2 3 4=3', 'delayed jobs');
+    PERFORM pg_temp.pass('2 minutes'), pg_temp.is(pg_temp.run_all('delayed'), '3', 'delayed jobs');
+END $$;
+
+-- A worker in another language needs only the name of the group, and doctor reports one that names none.
+DO $$
+BEGIN
+    PERFORM pg_temp.enqueue('foreign', 1, '[{"partition": "p"}, {"partition": "p"}]');
+    PERFORM queen.pop_v1('foreign', 10, p_auto_ack => true);
+    PERFORM pg_temp.is((SELECT payload::text FROM queen.pop_v1('foreign', 10, 'tasks')), '2', 'the definition decides about conflation');
+    EXECUTE (SELECT d.statement FROM queen.doctor_v1() d WHERE d.check_name = 'wrong group');
+    ASSERT NOT EXISTS (SELECT FROM queen._doctor_wrong_groups(NULL));
+END $$;
+ROLLBACK;
