@@ -68,6 +68,8 @@ sql:
           queen_feed_row: FeedRow
           queen_job_row: JobRow
           queen_job_wait_row: JobWaitRow
+          queen_job_rule_row: JobRuleRow
+          queen_enqueued_job_v2: EnqueuedJobV2
           queen_enqueued_job: EnqueuedJob
           queen_job_row_v2: JobRowV2
           queen_canceled_message_row: CanceledMessageRow

@@ -1748,6 +1748,9 @@ components:
       type: object
     EnqueuedJob:
       properties:
+        canceling:
+          description: It is a duplicate of a running job that has been canceled, so its work will not be done.
+          type: boolean
         duplicate:
           description: Whether its id or unique key was taken. reference and transactionId are then those of the first job.
           type: boolean
@@ -2769,6 +2772,34 @@ components:
           type: string
       required:
         - jobs
+      type: object
+    JobRules:
+      properties:
+        expiresMs:
+          description: Cancels a job unless it starts within this time after it is due.
+          examples:
+            - 300000
+          format: int64
+          minimum: 1
+          type:
+            - integer
+            - "null"
+        needsPartition:
+          description: The code computes a partition, so other callers must give it.
+          type: boolean
+        needsUniqueKey:
+          description: The code computes a uniqueKey, so other callers must give it.
+          type: boolean
+        priority:
+          description: high, normal or low. A job with a partition does not get it.
+          examples:
+            - high
+          type:
+            - string
+            - "null"
+        unique:
+          description: A job is a duplicate while one with an equal payload is unfinished.
+          type: boolean
       type: object
     JobSearchPage:
       properties:
@@ -4456,6 +4487,11 @@ components:
     NewJob:
       additionalProperties: false
       properties:
+        debounceKey:
+          description: Replaces the scheduled job with this key and partition, and is then reported as its duplicate. It has at most 512 bytes, and needs a delayed job that is alone in its request.
+          type:
+            - string
+            - "null"
         delayMs:
           description: Makes the job a timer that is due after this time.
           format: int64
@@ -5729,6 +5765,9 @@ components:
         conflation:
           description: Whether the task has one run for each partition. Its workers then use the group tasks instead of queue mode.
           type: boolean
+        jobs:
+          $ref: "#/components/schemas/JobRules"
+          description: The rules for each job, which /api/v1/enqueue applies. Without this member they are unknown.
         maxConcurrency:
           description: Jobs that may run at once.
           examples:
@@ -16795,6 +16834,125 @@ paths:
       tags:
         - operations
       x-access-level: admin
+  /api/v1/enqueue:
+    post:
+      description: "Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error."
+      operationId: enqueue-task-jobs
+      requestBody:
+        content:
+          application/json:
+            example:
+              queue: emails
+              jobs:
+                - payload:
+                    user: 7
+                  transactionId: welcome-7
+                  unique: true
+                  expiresMs: 300000
+            schema:
+              $ref: "#/components/schemas/EnqueueRequest"
+        description: The jobs.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                jobs:
+                  - reference: ZW1haWxzH0RlZmF1bHQfd2VsY29tZS03HzEwOTA
+                    duplicate: false
+                    transactionId: welcome-7
+              schema:
+                $ref: "#/components/schemas/EnqueueResponse"
+          description: The jobs.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Enqueue jobs of a task
+      tags:
+        - jobs
+      x-access-level: write-only
   /api/v1/fetch:
     post:
       description: "Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB."
@@ -17062,7 +17220,7 @@ paths:
         - jobs
       x-access-level: read-only
     post:
-      description: "Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error."
+      description: "For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error."
       operationId: enqueue-jobs
       requestBody:
         content:
@@ -17175,7 +17333,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Enqueue jobs that may be delayed, unique or expire
+      summary: Enqueue jobs with only the given options
       tags:
         - jobs
       x-access-level: write-only

@@ -153,6 +153,67 @@ func (q *Queries) EnqueueJobs(ctx context.Context, arg EnqueueJobsParams) ([]Enq
 	return items, nil
 }
 
+const enqueueTaskJob = `-- name: EnqueueTaskJob :one
+SELECT item, reference, duplicate, transaction_id, canceling FROM queen.enqueue_v2(p_queue => $1::text, p_payload => $2::json, p_options => $3::jsonb)
+`
+
+type EnqueueTaskJobParams struct {
+	Queue   string
+	Payload []byte
+	Options json.RawMessage
+}
+
+// EnqueueTaskJob stores a job with the rules of its task.
+func (q *Queries) EnqueueTaskJob(ctx context.Context, arg EnqueueTaskJobParams) (EnqueuedJobV2, error) {
+	row := q.db.QueryRow(ctx, enqueueTaskJob, arg.Queue, arg.Payload, arg.Options)
+	var i EnqueuedJobV2
+	err := row.Scan(
+		&i.Item,
+		&i.Reference,
+		&i.Duplicate,
+		&i.TransactionID,
+		&i.Canceling,
+	)
+	return i, err
+}
+
+const enqueueTaskJobs = `-- name: EnqueueTaskJobs :many
+SELECT item, reference, duplicate, transaction_id, canceling FROM queen.enqueue_many_v2(p_queue => $1::text, p_payloads => $2::json[], p_options => $3::jsonb)
+`
+
+type EnqueueTaskJobsParams struct {
+	Queue    string
+	Payloads [][]byte
+	Options  json.RawMessage
+}
+
+// EnqueueTaskJobs stores jobs with the rules of their task, and returns a row for each.
+func (q *Queries) EnqueueTaskJobs(ctx context.Context, arg EnqueueTaskJobsParams) ([]EnqueuedJobV2, error) {
+	rows, err := q.db.Query(ctx, enqueueTaskJobs, arg.Queue, arg.Payloads, arg.Options)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []EnqueuedJobV2
+	for rows.Next() {
+		var i EnqueuedJobV2
+		if err := rows.Scan(
+			&i.Item,
+			&i.Reference,
+			&i.Duplicate,
+			&i.TransactionID,
+			&i.Canceling,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const explainJob = `-- name: ExplainJob :many
 SELECT cause, explanation, waits_until, blocked_by FROM queen.explain_job_v1(
     p_reference => $1::text,
@@ -347,6 +408,36 @@ func (q *Queries) ListCanceled(ctx context.Context, arg ListCanceledParams) ([]C
 	return items, nil
 }
 
+const listJobRules = `-- name: ListJobRules :many
+SELECT queue, rule, header, warning FROM queen.log_list_job_rules_v1(p_tenant_id => $1::uuid, p_queue => $2::text)
+`
+
+// ListJobRules returns the rules that one task or all have for their jobs.
+func (q *Queries) ListJobRules(ctx context.Context, tenantID uuid.UUID, queue *string) ([]JobRuleRow, error) {
+	rows, err := q.db.Query(ctx, listJobRules, tenantID, queue)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []JobRuleRow
+	for rows.Next() {
+		var i JobRuleRow
+		if err := rows.Scan(
+			&i.Queue,
+			&i.Rule,
+			&i.Header,
+			&i.Warning,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const listLimitedPartitions = `-- name: ListLimitedPartitions :one
 SELECT queen.list_limited_partitions_v1(
     p_queue => $1::text,
@@ -521,30 +612,32 @@ func (q *Queries) SetProgress(ctx context.Context, arg SetProgressParams) error 
 	return err
 }
 
-const storeJobs = `-- name: StoreJobs :many
-SELECT item, reference, duplicate, transaction_id FROM queen.log_enqueue_v1(
+const storeJobsV2 = `-- name: StoreJobsV2 :many
+SELECT item, reference, duplicate, transaction_id, canceling FROM queen.log_enqueue_v2(
     p_queue => $1::text,
     p_payloads => $2::text[],
     p_options => $3::jsonb,
     p_sealed => $4::boolean,
     p_producer_sub => $5::text,
     p_lock_timeout_ms => nullif($6::integer, 0),
-    p_tenant_id => $7::uuid)
+    p_tenant_id => $7::uuid,
+    p_apply_definition => $8::boolean)
 `
 
-type StoreJobsParams struct {
-	Queue         string
-	Payloads      []string
-	Options       json.RawMessage
-	Sealed        bool
-	ProducerSub   *string
-	LockTimeoutMs int32
-	TenantID      uuid.UUID
+type StoreJobsV2Params struct {
+	Queue           string
+	Payloads        []string
+	Options         json.RawMessage
+	Sealed          bool
+	ProducerSub     *string
+	LockTimeoutMs   int32
+	TenantID        uuid.UUID
+	ApplyDefinition bool
 }
 
-// StoreJobs is EnqueueJobs for a server, which names the tenant and may have encrypted the payloads.
-func (q *Queries) StoreJobs(ctx context.Context, arg StoreJobsParams) ([]EnqueuedJob, error) {
-	rows, err := q.db.Query(ctx, storeJobs,
+// StoreJobsV2 is EnqueueTaskJobs for a server, which names the tenant and may have encrypted the payloads.
+func (q *Queries) StoreJobsV2(ctx context.Context, arg StoreJobsV2Params) ([]EnqueuedJobV2, error) {
+	rows, err := q.db.Query(ctx, storeJobsV2,
 		arg.Queue,
 		arg.Payloads,
 		arg.Options,
@@ -552,19 +645,21 @@ func (q *Queries) StoreJobs(ctx context.Context, arg StoreJobsParams) ([]Enqueue
 		arg.ProducerSub,
 		arg.LockTimeoutMs,
 		arg.TenantID,
+		arg.ApplyDefinition,
 	)
 	if err != nil {
 		return nil, err
 	}
 	defer rows.Close()
-	var items []EnqueuedJob
+	var items []EnqueuedJobV2
 	for rows.Next() {
-		var i EnqueuedJob
+		var i EnqueuedJobV2
 		if err := rows.Scan(
 			&i.Item,
 			&i.Reference,
 			&i.Duplicate,
 			&i.TransactionID,
+			&i.Canceling,
 		); err != nil {
 			return nil, err
 		}

@@ -167,6 +167,15 @@ type EnqueuedJob struct {
 	TransactionID string
 }
 
+// Like enqueued_job. canceling means that the job is a duplicate of a running one that has been canceled, so its work will not be done.
+type EnqueuedJobV2 struct {
+	Item          int32
+	Reference     string
+	Duplicate     bool
+	TransactionID string
+	Canceling     bool
+}
+
 // The result of extending one lease; item is its position in the call, from 0. renewed counts the partitions in which it was extended. locked means that another transaction prevented this in at least one.
 type ExtensionRow struct {
 	Item      int32
@@ -303,6 +312,14 @@ type JobRowV2 struct {
 	Progress      []byte
 	ExpiresAt     *time.Time
 	Expired       bool
+}
+
+// A rule that a task has for its jobs. A message skips it unless the name of one of its headers begins with header, or, if that is empty, unless it has a partition.
+type JobRuleRow struct {
+	Queue   string
+	Rule    string
+	Header  string
+	Warning string
 }
 
 // Why a job does not run. cause is scheduled, paused, no_worker, backoff, behind, limit, delay or ready, and explanation is a sentence. blocked_by is the reference of the job that must finish first.

@@ -7,6 +7,7 @@ package db
 
 import (
 	"context"
+	"encoding/json"
 	"time"
 
 	"github.com/google/uuid"
@@ -326,6 +327,61 @@ func (q *Queries) SinkRead(ctx context.Context, arg SinkReadParams) ([]SinkSegme
 			&i.ProducerSubs,
 			&i.Offsets,
 			&i.MessageIds,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
+const storeJobs = `-- name: StoreJobs :many
+SELECT item, reference, duplicate, transaction_id FROM queen.log_enqueue_v1(
+    p_queue => $1::text,
+    p_payloads => $2::text[],
+    p_options => $3::jsonb,
+    p_sealed => $4::boolean,
+    p_producer_sub => $5::text,
+    p_lock_timeout_ms => nullif($6::integer, 0),
+    p_tenant_id => $7::uuid)
+`
+
+type StoreJobsParams struct {
+	Queue         string
+	Payloads      []string
+	Options       json.RawMessage
+	Sealed        bool
+	ProducerSub   *string
+	LockTimeoutMs int32
+	TenantID      uuid.UUID
+}
+
+// StoreJobs is EnqueueJobs for a server, which names the tenant and may have encrypted the payloads.
+func (q *Queries) StoreJobs(ctx context.Context, arg StoreJobsParams) ([]EnqueuedJob, error) {
+	rows, err := q.db.Query(ctx, storeJobs,
+		arg.Queue,
+		arg.Payloads,
+		arg.Options,
+		arg.Sealed,
+		arg.ProducerSub,
+		arg.LockTimeoutMs,
+		arg.TenantID,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []EnqueuedJob
+	for rows.Next() {
+		var i EnqueuedJob
+		if err := rows.Scan(
+			&i.Item,
+			&i.Reference,
+			&i.Duplicate,
+			&i.TransactionID,
 		); err != nil {
 			return nil, err
 		}

@@ -117,6 +117,10 @@ type Querier interface {
 	EnqueueJob(ctx context.Context, arg EnqueueJobParams) (string, error)
 	// EnqueueJobs stores jobs of the session's tenant, and returns a row for each.
 	EnqueueJobs(ctx context.Context, arg EnqueueJobsParams) ([]EnqueuedJob, error)
+	// EnqueueTaskJob stores a job with the rules of its task.
+	EnqueueTaskJob(ctx context.Context, arg EnqueueTaskJobParams) (EnqueuedJobV2, error)
+	// EnqueueTaskJobs stores jobs with the rules of their task, and returns a row for each.
+	EnqueueTaskJobs(ctx context.Context, arg EnqueueTaskJobsParams) ([]EnqueuedJobV2, error)
 	// EnsureJobQueue creates a queue with the defaults for jobs and Definition, a JSON object. It returns false if the queue exists.
 	EnsureJobQueue(ctx context.Context, arg EnsureJobQueueParams) (bool, error)
 	// EvictMaxWaitStep enforces maxWaitTimeSeconds on one partition by deleting a batch of segments older than the
@@ -336,6 +340,8 @@ type Querier interface {
 	ListGroupPins(ctx context.Context, arg ListGroupPinsParams) ([]byte, error)
 	// ListGroupStats returns a page of consumer groups with their stored lag.
 	ListGroupStats(ctx context.Context, arg ListGroupStatsParams) ([]byte, error)
+	// ListJobRules returns the rules that one task or all have for their jobs.
+	ListJobRules(ctx context.Context, tenantID uuid.UUID, queue *string) ([]JobRuleRow, error)
 	// ListJobs returns a page of the jobs that have a state in a group.
 	ListJobs(ctx context.Context, arg ListJobsParams) ([]byte, error)
 	// ListKVNamespaces returns the key-value namespaces with their number of keys.
@@ -628,6 +634,8 @@ type Querier interface {
 	SinkRelease(ctx context.Context, arg SinkReleaseParams) error
 	// StoreJobs is EnqueueJobs for a server, which names the tenant and may have encrypted the payloads.
 	StoreJobs(ctx context.Context, arg StoreJobsParams) ([]EnqueuedJob, error)
+	// StoreJobsV2 is EnqueueTaskJobs for a server, which names the tenant and may have encrypted the payloads.
+	StoreJobsV2(ctx context.Context, arg StoreJobsV2Params) ([]EnqueuedJobV2, error)
 	// StoreSchedule is SetSchedule for a server, which names the tenant and may have encrypted the payload.
 	StoreSchedule(ctx context.Context, arg StoreScheduleParams) (ScheduleRow, error)
 	// StreamCycle atomically changes state, pushes messages and acknowledges a batch. A nil state value deletes its key,

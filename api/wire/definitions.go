@@ -19,6 +19,16 @@ type QueueDefinition struct {
 
 	RetryBackoffMaxMs *int32          `json:"retryBackoffMaxMs,omitempty" nullable:"true" minimum:"0" doc:"Longest delay between attempts; 3600000 in a new queue." example:"600000"`
 	Schedules         *[]TaskSchedule `json:"schedules,omitempty" doc:"Up to 1000 periodic jobs. The queue has those of the definition in force. A producer's are ignored."`
+	Jobs              *JobRules       `json:"jobs,omitempty" doc:"The rules for each job, which /api/v1/enqueue applies. Without this member they are unknown."`
+}
+
+// JobRules is what the code of a task does to each of its jobs.
+type JobRules struct {
+	Unique         bool    `json:"unique,omitempty" doc:"A job is a duplicate while one with an equal payload is unfinished."`
+	NeedsUniqueKey bool    `json:"needsUniqueKey,omitempty" doc:"The code computes a uniqueKey, so other callers must give it."`
+	NeedsPartition bool    `json:"needsPartition,omitempty" doc:"The code computes a partition, so other callers must give it."`
+	Priority       *string `json:"priority,omitempty" nullable:"true" doc:"high, normal or low. A job with a partition does not get it." example:"high"`
+	ExpiresMs      *int64  `json:"expiresMs,omitempty" nullable:"true" minimum:"1" doc:"Cancels a job unless it starts within this time after it is due." example:"300000"`
 }
 
 // TaskSchedule is a periodic job of a task. Like the rest of a definition, its payload is never encrypted.

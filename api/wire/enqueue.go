@@ -32,6 +32,7 @@ type NewJob struct {
 	UniqueKey     *string           `json:"uniqueKey,omitempty" nullable:"true" doc:"Like unique, with this key in place of the payload. It has at most 1024 bytes, and is not encrypted." example:"user-7"`
 	ExpiresMs     *int64            `json:"expiresMs,omitempty" nullable:"true" minimum:"1" doc:"Cancels the job unless it starts within this time after it is due." example:"300000"`
 	ExpiresAt     *time.Time        `json:"expiresAt,omitempty" nullable:"true" doc:"Instead of expiresMs."`
+	DebounceKey   *string           `json:"debounceKey,omitempty" nullable:"true" doc:"Replaces the scheduled job with this key and partition, and is then reported as its duplicate. It has at most 512 bytes, and needs a delayed job that is alone in its request."`
 }
 
 // EnqueueResponse has a result for each job, in the order of the request.
@@ -44,4 +45,5 @@ type EnqueuedJob struct {
 	Reference     string `json:"reference" doc:"Identifies the job in later calls."`
 	Duplicate     bool   `json:"duplicate" doc:"Whether its id or unique key was taken. reference and transactionId are then those of the first job."`
 	TransactionID string `json:"transactionId" example:"welcome-7"`
+	Canceling     bool   `json:"canceling,omitempty" doc:"It is a duplicate of a running job that has been canceled, so its work will not be done."`
 }

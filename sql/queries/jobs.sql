@@ -119,13 +119,26 @@ SELECT * FROM queen.enqueue_many_v1(
     p_payloads => @payloads::json[],
     p_options => sqlc.narg('options')::jsonb);
 
--- name: StoreJobs :many
--- StoreJobs is EnqueueJobs for a server, which names the tenant and may have encrypted the payloads.
-SELECT * FROM queen.log_enqueue_v1(
+-- name: EnqueueTaskJob :one
+-- EnqueueTaskJob stores a job with the rules of its task.
+SELECT * FROM queen.enqueue_v2(p_queue => @queue::text, p_payload => @payload::json, p_options => sqlc.narg('options')::jsonb);
+
+-- name: EnqueueTaskJobs :many
+-- EnqueueTaskJobs stores jobs with the rules of their task, and returns a row for each.
+SELECT * FROM queen.enqueue_many_v2(p_queue => @queue::text, p_payloads => @payloads::json[], p_options => sqlc.narg('options')::jsonb);
+
+-- name: ListJobRules :many
+-- ListJobRules returns the rules that one task or all have for their jobs.
+SELECT * FROM queen.log_list_job_rules_v1(p_tenant_id => @tenant_id::uuid, p_queue => sqlc.narg('queue')::text);
+
+-- name: StoreJobsV2 :many
+-- StoreJobsV2 is EnqueueTaskJobs for a server, which names the tenant and may have encrypted the payloads.
+SELECT * FROM queen.log_enqueue_v2(
     p_queue => @queue::text,
     p_payloads => @payloads::text[],
     p_options => @options::jsonb,
     p_sealed => @sealed::boolean,
     p_producer_sub => sqlc.narg('producer_sub')::text,
     p_lock_timeout_ms => nullif(@lock_timeout_ms::integer, 0),
-    p_tenant_id => @tenant_id::uuid);
+    p_tenant_id => @tenant_id::uuid,
+    p_apply_definition => @apply_definition::boolean);

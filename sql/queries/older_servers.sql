@@ -60,3 +60,14 @@ SELECT * FROM queen.log_sink_read_v1(
     p_end => @until::timestamptz,
     p_partition => @partition::text,
     p_offset => @from_offset::bigint);
+
+-- name: StoreJobs :many
+-- StoreJobs is EnqueueJobs for a server, which names the tenant and may have encrypted the payloads.
+SELECT * FROM queen.log_enqueue_v1(
+    p_queue => @queue::text,
+    p_payloads => @payloads::text[],
+    p_options => @options::jsonb,
+    p_sealed => @sealed::boolean,
+    p_producer_sub => sqlc.narg('producer_sub')::text,
+    p_lock_timeout_ms => nullif(@lock_timeout_ms::integer, 0),
+    p_tenant_id => @tenant_id::uuid);

@@ -10,9 +10,10 @@ import (
 
 // base holds what every handler needs.
 type base struct {
-	cfg  Config
-	pool *pool.Pool
-	log  *slog.Logger
+	cfg   Config
+	pool  *pool.Pool
+	log   *slog.Logger
+	rules jobRules
 }
 
 // rawReply is a response whose body is already encoded.

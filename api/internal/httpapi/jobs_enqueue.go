@@ -19,30 +19,68 @@ type enqueueHandler struct {
 	committer *transact.Committer
 }
 
-type enqueueInput struct{ Body wire.EnqueueRequest }
-
-func (h *enqueueHandler) register(api *router) {
-	route(api, auth.WriteOnly, huma.Operation{
-		OperationID: "enqueue-jobs", Method: http.MethodPost, Path: "/api/v1/jobs", Tags: []string{"jobs"},
-		Summary: "Enqueue jobs that may be delayed, unique or expire",
-		Description: "Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the " +
-			"first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown " +
-			"member is an error.",
-		RequestBody: requiredBody("The jobs.", wire.EnqueueRequest{Queue: "emails", Jobs: []wire.NewJob{
-			{Payload: json.RawMessage(`{"user":7}`), TransactionID: new("welcome-7"), Unique: true, ExpiresMs: new(int64(300000))}}}),
-		Responses: map[string]*huma.Response{"200": jsonReply[wire.EnqueueResponse](api, "The jobs.", wire.EnqueueResponse{Jobs: []wire.EnqueuedJob{
-			{Reference: wire.Reference("emails", "Default", "welcome-7", wire.AtOffset(1090)), TransactionID: "welcome-7"}}})},
-	}, h.enqueue)
+type enqueueInput struct {
+	Body wire.EnqueueRequest
+	memberWarnings
 }
 
-func (h *enqueueHandler) enqueue(ctx context.Context, in *enqueueInput) (*typedReply[wire.EnqueueResponse], error) {
+func (h *enqueueHandler) register(api *router) {
+	operation := func(id, path, summary, description string) huma.Operation {
+		return huma.Operation{
+			OperationID: id, Method: http.MethodPost, Path: path, Tags: []string{"jobs"}, Summary: summary,
+			Description: description + " Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: " +
+				"those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An " +
+				"unknown member is an error.",
+			RequestBody: requiredBody("The jobs.", wire.EnqueueRequest{Queue: "emails", Jobs: []wire.NewJob{
+				{Payload: json.RawMessage(`{"user":7}`), TransactionID: new("welcome-7"), Unique: true, ExpiresMs: new(int64(300000))}}}),
+			Responses: map[string]*huma.Response{"200": jsonReply[wire.EnqueueResponse](api, "The jobs.", wire.EnqueueResponse{Jobs: []wire.EnqueuedJob{
+				{Reference: wire.Reference("emails", "Default", "welcome-7", wire.AtOffset(1090)), TransactionID: "welcome-7"}}})},
+		}
+	}
+	route(api, auth.WriteOnly, operation("enqueue-task-jobs", "/api/v1/enqueue", "Enqueue jobs of a task",
+		"Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. "+
+			"If the task's code computes a key, partition or uniqueKey is required."), h.withRules)
+	route(api, auth.WriteOnly, operation("enqueue-jobs", "/api/v1/jobs", "Enqueue jobs with only the given options",
+		"For callers that have the task's code, and send all of its options; others use /api/v1/enqueue."), h.asGiven)
+}
+
+func (h *enqueueHandler) withRules(ctx context.Context, in *enqueueInput) (*typedReply[wire.EnqueueResponse], error) {
+	if invalid := checkName("queue", in.Body.Queue); invalid != nil {
+		return nil, invalid
+	}
+	rules, err := h.readJobRules(ctx, &in.Body.Queue)
+	if err != nil {
+		return nil, h.fail(ctx, "enqueue jobs", err)
+	}
+	for _, rule := range rules {
+		switch rule.Rule {
+		case "unknown":
+			in.response.AppendHeader(warningHeader, rule.Warning)
+		case "unique": // the database applies this too, but cannot derive a key from a payload that the server has encrypted
+			for i := range in.Body.Jobs {
+				in.Body.Jobs[i].Unique = true
+			}
+		}
+	}
+	return h.enqueue(ctx, in, true)
+}
+
+func (h *enqueueHandler) asGiven(ctx context.Context, in *enqueueInput) (*typedReply[wire.EnqueueResponse], error) {
+	reply, err := h.enqueue(ctx, in, false)
+	if err == nil {
+		h.warnOfSkippedRules(ctx, &in.memberWarnings, transact.JobMessages(in.Body))
+	}
+	return reply, err
+}
+
+func (h *enqueueHandler) enqueue(ctx context.Context, in *enqueueInput, applyDefinition bool) (*typedReply[wire.EnqueueResponse], error) {
 	if invalid := checkName("queue", in.Body.Queue); invalid != nil {
 		return nil, invalid
 	}
 	if err := codec.CheckCount("jobs", len(in.Body.Jobs), h.cfg.MaxItems); err != nil {
 		return nil, err
 	}
-	jobs, err := h.committer.Enqueue(ctx, ident.QueueKey{Tenant: auth.Tenant(ctx), Queue: in.Body.Queue}, in.Body.Jobs, auth.Subject(ctx))
+	jobs, err := h.committer.Enqueue(ctx, ident.QueueKey{Tenant: auth.Tenant(ctx), Queue: in.Body.Queue}, in.Body.Jobs, auth.Subject(ctx), applyDefinition)
 	if err != nil {
 		return nil, h.fail(ctx, "enqueue jobs", err)
 	}

@@ -174,6 +174,7 @@ var routeBodies = map[string]string{
 	"retry-message":       `{}`,
 	"set-output":          `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","output":1}`,
 	"set-progress":        `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","progress":1}`,
+	"enqueue-task-jobs":   `{"queue":"{queue}","jobs":[{"payload":1,"transactionId":"of-task"}]}`,
 	"enqueue-jobs":        `{"queue":"{queue}","jobs":[{"payload":1,"transactionId":"new","unique":true,"expiresMs":60000},{"payload":2,"transactionId":"later","delayMs":60000}]}`,
 	"refuse-job":          `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","error":"why","rolloutSeconds":600}`,
 	"list-cancellations":  `{"consumerGroup":"{group}","ranges":[{"partitionId":"{partitionId}","firstOffset":0,"lastOffset":9}]}`,

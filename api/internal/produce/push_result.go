@@ -6,6 +6,7 @@ import (
 	"github.com/google/uuid"
 
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/wire"
 )
 
@@ -60,6 +61,16 @@ func (r *PushRequest) NotSpooled() bool {
 		}
 	}
 	return failed
+}
+
+// Stored yields the messages that have reached the database.
+func (r *PushRequest) Stored(yield func(ident.Addressed) bool) {
+	for i := range r.items {
+		item, g := &r.items[i], r.items[i].group
+		if g.results[item.slot].status == pushQueued && !yield(ident.Addressed{Queue: g.queue, Partition: g.partition, Headers: codec.Deref(item.headers)}) {
+			return
+		}
+	}
 }
 
 // Render returns the response body: one result per item, in request order.

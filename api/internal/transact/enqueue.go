@@ -25,19 +25,19 @@ var errPaused = wire.NewError(http.StatusServiceUnavailable, "", "pushes are pau
 
 // Enqueue stores jobs, all or nothing. The delayed ones are subject to the limits of timers, and the others to a pause
 // of pushes.
-func (c *Committer) Enqueue(ctx context.Context, queue ident.QueueKey, jobs []wire.NewJob, subject *string) ([]wire.EnqueuedJob, error) {
+func (c *Committer) Enqueue(ctx context.Context, queue ident.QueueKey, jobs []wire.NewJob, subject *string, applyDefinition bool) ([]wire.EnqueuedJob, error) {
 	refund, err := c.admitJobs(ctx, queue.Tenant, jobs)
 	if err != nil {
 		return nil, err
 	}
-	var rows []db.EnqueuedJob
+	var rows []db.EnqueuedJobV2
 	err = c.withEncryption(ctx, queue.Tenant, []string{queue.Queue}, func(encrypted encryption.Encrypted[string]) error {
 		args := c.jobArguments(queue, jobs, subject, encrypted[queue.Queue])
 		return c.pool.CallLocking(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
-			args.LockTimeoutMs = lockTimeoutMs
-			rows, err = db.New(connect.UTF8(conn)).StoreJobs(ctx, args)
+			args.LockTimeoutMs, args.ApplyDefinition = lockTimeoutMs, applyDefinition
+			rows, err = db.New(connect.UTF8(conn)).StoreJobsV2(ctx, args)
 			// Clients take a duplicate as proof of an earlier commit, and a call that has only those may write nothing.
-			if err == nil && !slices.ContainsFunc(rows, func(r db.EnqueuedJob) bool { return !r.Duplicate }) {
+			if err == nil && !slices.ContainsFunc(rows, func(r db.EnqueuedJobV2) bool { return !r.Duplicate }) {
 				return c.pool.AwaitReplication(ctx, conn)
 			}
 			return err
@@ -52,7 +52,7 @@ func (c *Committer) Enqueue(ctx context.Context, queue ident.QueueKey, jobs []wi
 	results := make([]wire.EnqueuedJob, len(rows))
 	var pushed, scheduled int
 	for i, row := range rows {
-		results[i] = wire.EnqueuedJob{Reference: row.Reference, Duplicate: row.Duplicate, TransactionID: row.TransactionID}
+		results[i] = wire.EnqueuedJob{Reference: row.Reference, Duplicate: row.Duplicate, TransactionID: row.TransactionID, Canceling: row.Canceling}
 		if !row.Duplicate && isDelayed(jobs[i]) {
 			scheduled++
 		} else if !row.Duplicate {
@@ -111,17 +111,17 @@ func checkJob(job wire.NewJob) (member, reason string) {
 	if !codec.IsPayload(job.Payload) {
 		return "payload", "is nested too deeply"
 	}
-	for i, text := range []*string{job.TransactionID, job.Partition, job.Priority, job.UniqueKey} {
+	for i, text := range []*string{job.TransactionID, job.Partition, job.Priority, job.UniqueKey, job.DebounceKey} {
 		if reason := codec.CheckText(codec.Deref(text)); reason != "" {
-			return []string{"transactionId", "partition", "priority", "uniqueKey"}[i], reason
+			return []string{"transactionId", "partition", "priority", "uniqueKey", "debounceKey"}[i], reason
 		}
 	}
 	_, reason = codec.EncodeHeaders(job.Headers)
 	return "headers", reason
 }
 
-func (c *Committer) jobArguments(queue ident.QueueKey, jobs []wire.NewJob, subject *string, encrypted bool) db.StoreJobsParams {
-	args := db.StoreJobsParams{
+func (c *Committer) jobArguments(queue ident.QueueKey, jobs []wire.NewJob, subject *string, encrypted bool) db.StoreJobsV2Params {
+	args := db.StoreJobsV2Params{
 		Queue: queue.Queue, Payloads: make([]string, len(jobs)), Sealed: encrypted, ProducerSub: subject, TenantID: queue.Tenant,
 	}
 	options := make([]wire.NewJob, len(jobs))

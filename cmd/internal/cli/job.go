@@ -14,8 +14,8 @@ import (
 )
 
 func newJobCmd() *cobra.Command {
-	return parentCmd("job", "List jobs, and show, cancel, retry or redrive one or many",
-		newJobListCmd(), newJobRedriveCmd(),
+	return parentCmd("job", "Enqueue and list jobs, and show, cancel, retry or redrive one or many",
+		newJobEnqueueCmd(), newJobListCmd(), newJobRedriveCmd(),
 		jobCmd(client.JobStatus, &cobra.Command{
 			Short: "Show what has become of a job",
 			Long: `Status finds a job by the reference that its push or timer returned, or by --queue

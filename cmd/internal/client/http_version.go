@@ -61,7 +61,7 @@ func (c *HTTP) sendMessages(ctx context.Context, policy RetryPolicy, headers []w
 		}
 		return response, err
 	})
-	if err == nil && slices.ContainsFunc(warnings, func(w string) bool { return strings.Contains(w, "headers") }) {
+	if err == nil && slices.ContainsFunc(warnings, func(w string) bool { return strings.Contains(w, `member "headers"`) }) {
 		return nil, errors.New("one of the servers is too old for headers, and stored these messages without them")
 	}
 	return body, err

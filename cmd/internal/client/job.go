@@ -11,6 +11,8 @@ import (
 
 // JobClient is the part of Client that works with jobs.
 type JobClient interface {
+	// Enqueue stores a job with the rules of its task.
+	Enqueue(ctx context.Context, task string, job wire.NewJob) (wire.EnqueuedJob, error)
 	// Job applies an action to a job and returns its status. An empty group means all groups.
 	Job(ctx context.Context, action JobAction, reference, group string) (wire.Job, error)
 	// SearchJobs returns a page of the matching jobs, which can be empty although more follow.

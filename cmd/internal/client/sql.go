@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"regent.local/regent/api"
@@ -49,6 +50,13 @@ func OpenPool(ctx context.Context, cfg api.Config, retry Retrier) (*SQL, error) 
 	config, err := api.PoolConfig(cfg)
 	if err != nil {
 		return nil, err
+	}
+	next := config.ConnConfig.OnNotice
+	config.ConnConfig.OnNotice = func(conn *pgconn.PgConn, notice *pgconn.Notice) {
+		retry.warnOfRules(notice.Message)
+		if next != nil {
+			next(conn, notice)
+		}
 	}
 	pool, err := pgxpool.NewWithConfig(ctx, config)
 	if err != nil {

@@ -59,7 +59,11 @@ func deliveryTopic(name, queue string, setup ...string) historyTopic {
 		{"enqueue_v1, later", `SELECT queen.enqueue_v1('$q', '1', p_transaction_id => 'other', p_deliver_at => now() + interval '1 day')`},
 		{"enqueue_many_v1", `SELECT queen.enqueue_many_v1('$q', '{1,2,3}', ('[{"uniqueKey": "' || i || '", "expiresMs": 9999},
 			{"transactionId": "job", "partition": "live1", "delayMs": 1}, {"unique": true, "delayMs": 1}]')::jsonb) FROM generate_series(1, 2) i`},
-		{"log_enqueue_v1", `SELECT queen.log_enqueue_v1('$q', '{1}', '[{"transactionId": "other", "uniqueKey": "k"}]', false, NULL, NULL, NULL)`},
+		{"enqueue_v2", `SELECT queen.enqueue_v2('$q', to_json(i), NULL, '{}') FROM generate_series(1, 2) i`},
+		{"enqueue_many_v2", `SELECT queen.enqueue_many_v2('$q', ARRAY[to_json(i)], '{"unique": true, "debounceKey": "k", "delayMs": 1}')
+			FROM generate_series(1, 2) i`},
+		{"log_list_job_rules_v1", `SELECT queen.log_list_job_rules_v1(NULL, '$q')`},
+		{"log_enqueue_v2", `SELECT queen.log_enqueue_v2('$q', '{1}', '[{"transactionId": "other", "uniqueKey": "k"}]', false, NULL, NULL, NULL)`},
 
 		{"pop_v2", `SELECT queen.pop_v2('$q', 1, 'g')`},
 		{"pop_v2, expired jobs", `SELECT queen.pop_v2('$q', 1000 + j.item, 'g', 'live1') FROM queen.enqueue_many_v1('$q', '{1,2}',

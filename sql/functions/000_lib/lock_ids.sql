@@ -123,6 +123,12 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT uuid_hash_extended(p_partition_id, p_offset)
 $$;
 
+-- Orders the unique jobs that replace each other under one timer key.
+CREATE OR REPLACE FUNCTION queen._timer_lock(p_tenant_id uuid, p_queue text, p_timer_key text) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT hashtextextended((p_queue || E'\x1f' || p_timer_key) COLLATE "C", uuid_hash_extended(p_tenant_id, -95))
+$$;
+
 -- Guards a server's row of kafka_servers.
 CREATE OR REPLACE FUNCTION queen._kafka_server_lock(p_server_id uuid) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$

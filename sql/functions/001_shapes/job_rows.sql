@@ -37,6 +37,19 @@ WHERE false;
 COMMENT ON VIEW queen.enqueued_job IS
 'The result of enqueuing the job at a position, which counts from 0. A duplicate has the reference and id of the first job.';
 
+CREATE OR REPLACE VIEW queen.enqueued_job_v2 AS
+SELECT j.*, false AS canceling FROM queen.enqueued_job j
+WHERE false;
+COMMENT ON VIEW queen.enqueued_job_v2 IS
+'Like enqueued_job. canceling means that the job is a duplicate of a running one that has been canceled, so its work will not be done.';
+
+CREATE OR REPLACE VIEW queen.job_rule_row AS
+SELECT ''::text AS queue, ''::text AS rule, ''::text AS header, ''::text AS warning
+WHERE false;
+COMMENT ON VIEW queen.job_rule_row IS
+'A rule that a task has for its jobs. A message skips it unless the name of one of its headers begins with header, or, if '
+'that is empty, unless it has a partition.';
+
 -- A job that is about to be stored; see _parse_job.
 CREATE OR REPLACE VIEW queen._new_job AS
 SELECT

@@ -104,5 +104,6 @@ SELECT
     NULL::bigint AS at,
     NULL::uuid AS message_id,
     NULL::text AS transaction_id,
-    NULL::timestamptz AS created_at
+    NULL::timestamptz AS created_at,
+    NULL::boolean AS is_task
 WHERE false;

@@ -21,15 +21,13 @@ DECLARE
     v_numbered integer;
     v_ordered boolean;
     v_number integer; -- of a spread partition
-    v_pooled boolean; -- the transaction's first push has found a free partition in the pool
-    v_setting text;
+    v_is_task boolean;
     r_locked record;
     r_partition queen.log_partitions;
     v_tail bigint; -- the base offset of the last segment, if the partition's row is behind it
     v_offset bigint;
     v_stamp timestamptz;
     v_mark timestamptz;
-    v_ahead timestamptz;
     v_cum bigint;
     v_high text COLLATE "C";
     v_id_base uuid;
@@ -39,25 +37,13 @@ DECLARE
     v_out_of_order boolean;
     v_bytes bigint;
 BEGIN
-    SELECT q.id, q.dedup_window_seconds, q.ever_spread, q.spread_partitions, q.numbered_partitions, q.ordered
-    INTO v_queue_id, v_window, v_ever_spread, v_spread, v_numbered, v_ordered FROM queen.queues q
+    SELECT q.id, q.dedup_window_seconds, q.ever_spread, q.spread_partitions, q.numbered_partitions, q.ordered, q.records_completions
+    INTO v_queue_id, v_window, v_ever_spread, v_spread, v_numbered, v_ordered, v_is_task FROM queen.queues q
     WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled;
     IF NOT FOUND OR current_setting('transaction_isolation') <> 'read committed' THEN
         RETURN NULL;
     ELSIF v_ever_spread THEN
-        IF NOT v_ordered AND p_id IS NULL AND p_key IS NULL THEN
-            IF p_partition = 'Default' AND (current_setting('regent.pooled_partitions', true) <> ''
-                OR strpos(p_headers, '"regent-priority"') > 0) IS NOT TRUE THEN
-                SELECT p AS partition, p.ctid INTO r_locked FROM queen.log_partitions p
-                WHERE p.queue_id = v_queue_id AND queen._is_pooled(p.name, 0)
-                ORDER BY p.name LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED;
-                v_pooled := FOUND;
-            END IF;
-        END IF;
-        IF v_pooled THEN
-            v_number := right((r_locked.partition).name, 4);
-            v_setting := set_config('regent.pooled_partitions', concat(v_queue_id, '0', v_number, ' '), true);
-        ELSIF p_partition = 'Default' AND (NOT v_ordered OR v_spread + v_numbered > 0) THEN
+        IF p_partition = 'Default' AND (NOT v_ordered OR v_spread + v_numbered > 0) THEN
             p_nonce := coalesce(p_nonce, queen._draw_nonce()) & 4398046511103;
             v_number := queen._one_number(ROW(v_queue_id, p_tenant_id, p_queue, queen._spread_width(v_spread, v_ordered),
                 v_numbered, v_ordered), p_id, p_key, p_headers, p_nonce);
@@ -65,14 +51,12 @@ BEGIN
         END IF;
     END IF;
     -- The lookup is that of _named_partition.
-    IF v_pooled THEN
-        NULL;
-    ELSIF p_skip_locked THEN
-        SELECT p AS partition, p.ctid INTO r_locked FROM queen.log_partitions p
+    IF p_skip_locked THEN
+        SELECT p AS partition INTO r_locked FROM queen.log_partitions p
         WHERE p.queue_id = v_queue_id AND p.name BETWEEN p_partition AND p_partition
         ORDER BY p.name DESC FOR NO KEY UPDATE SKIP LOCKED;
     ELSE
-        SELECT p AS partition, p.ctid INTO r_locked FROM queen.log_partitions p
+        SELECT p AS partition INTO r_locked FROM queen.log_partitions p
         WHERE p.queue_id = v_queue_id AND p.name BETWEEN p_partition AND p_partition
         ORDER BY p.name DESC FOR NO KEY UPDATE;
     END IF;
@@ -126,15 +110,7 @@ BEGIN
     END IF;
     IF r_partition.settled OR r_partition.oldest_live_at IS NULL OR r_partition.oldest_txn_at IS NULL
        OR v_stamp > r_partition.last_write_at + interval '1 second' THEN
-        IF queen._rare_updates_until() > v_stamp THEN
-            v_ahead := queen._write_ahead(queen._rare_updates_until(), v_stamp, r_partition);
-        END IF;
-        UPDATE queen.log_partitions p
-        SET last_write_at = greatest(p.last_write_at, date_trunc('second', v_stamp), v_ahead), last_offset = v_offset,
-            last_stamp = v_stamp, last_cum = v_cum,
-            settled = v_ahead IS NULL AND queen._stays_settled(p.settled, p.last_stamp, v_stamp),
-            oldest_live_at = coalesce(p.oldest_live_at, v_stamp), oldest_txn_at = coalesce(p.oldest_txn_at, v_stamp)
-        WHERE p.ctid = r_locked.ctid;
+        PERFORM queen._record_head(r_partition.id, v_offset, v_stamp, v_cum);
     END IF;
-    RETURN ROW(r_partition.id, r_partition.name, v_offset, v_id_base, v_id, v_stamp)::queen._appended;
+    RETURN ROW(r_partition.id, r_partition.name, v_offset, v_id_base, v_id, v_stamp, v_is_task)::queen._appended;
 END $$;

@@ -61,3 +61,22 @@ BEGIN
     END IF;
     RETURN v_out_of_order;
 END $$;
+
+-- Updates the row of a partition after a push of one message, as _write_segments does. The caller holds the row.
+CREATE OR REPLACE FUNCTION queen._record_head(p_partition_id uuid, p_offset bigint, p_stamp timestamptz, p_cum bigint)
+RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_ahead timestamptz;
+BEGIN
+    IF queen._rare_updates_until() > p_stamp THEN
+        SELECT queen._write_ahead(queen._rare_updates_until(), p_stamp, p) INTO v_ahead
+        FROM queen.log_partitions p WHERE p.id = p_partition_id;
+    END IF;
+    UPDATE queen.log_partitions p
+    SET last_write_at = greatest(p.last_write_at, date_trunc('second', p_stamp), v_ahead), last_offset = p_offset,
+        last_stamp = p_stamp, last_cum = p_cum,
+        settled = v_ahead IS NULL AND queen._stays_settled(p.settled, p.last_stamp, p_stamp),
+        oldest_live_at = coalesce(p.oldest_live_at, p_stamp), oldest_txn_at = coalesce(p.oldest_txn_at, p_stamp)
+    WHERE p.id = p_partition_id;
+END $$;

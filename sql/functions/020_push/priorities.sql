@@ -37,6 +37,14 @@ BEGIN
             -- The push will create the deleted queue of a task again, as _inherit_definition describes.
             SELECT d.definition -> 'ordered' <> 'false' FROM queen.queue_definitions d
             WHERE d.tenant_id = p_tenant_id AND d.queue = m.queue AND d.created_queue AND d.expires_at IS NOT NULL), true)
+            -- While a deployment adds or removes a task's order, its other version can still have priorities.
+            AND NOT EXISTS (
+                SELECT FROM queen.queue_definitions d
+                WHERE d.tenant_id = p_tenant_id AND d.queue = m.queue AND d.definition -> 'ordered' = 'true'
+                  AND (d.definition ? 'jobs' OR EXISTS (
+                      SELECT FROM queen.task_definitions t
+                      WHERE t.tenant_id = d.tenant_id AND t.queue = d.queue AND t.definition -> 'ordered' = 'false' OFFSET 0))
+                OFFSET 0)
             THEN format('a priority needs an unordered queue; configure %s with ordered set to false', to_json(m.queue))
         END
     INTO v_problem

@@ -45,6 +45,7 @@ BEGIN
     END IF;
 
     v_timeout := queen._limit_lock_wait();
+    PERFORM queen._warn_of_skipped_rules(queen._current_tenant(), p_queue, v_partitions, v_headers);
     IF v_partitions[1] COLLATE "C" = ALL (v_partitions) THEN
         v_rows := queen._push_partition(queen._current_tenant(), p_queue, v_partitions[1], v_payloads,
             p_transaction_ids, p_keys, p_headers => v_headers);

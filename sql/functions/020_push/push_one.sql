@@ -37,6 +37,9 @@ BEGIN
     END IF;
     r_appended := queen._append_one(v_tenant, p_queue, p_partition, v_payload, p_transaction_id, p_key, v_headers, NULL,
         false, NULL, NULL);
+    IF r_appended.is_task IS NOT FALSE THEN
+        PERFORM queen._warn_of_skipped_rules(v_tenant, p_queue, ARRAY[p_partition], ARRAY[v_headers]);
+    END IF;
     IF r_appended.at IS NOT NULL THEN
         v_timeout := set_config('lock_timeout', v_timeout, true);
         RETURN ROW(0, 'queued', r_appended.message_id, r_appended.transaction_id, r_appended.at,

@@ -35,6 +35,7 @@ BEGIN
     r.headers := queen._headers_text(queen._with_message_key(p_headers, p_message_key));
     r.deliver_at := p_deliver_at;
     RETURN NEXT queen._store_timer(r, nextval('queen.log_timers_id_seq'));
+    PERFORM queen._warn_of_skipped_rules(r.tenant_id, p_queue, ARRAY[r.partition], ARRAY[r.headers]);
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.schedule_v2(text, json, timestamptz, text, text, text, jsonb, text) IS

@@ -46,9 +46,16 @@ BEGIN
     END IF;
 END $$;
 
+-- Returns what precedes a debounce key in the key of its timer, after the job's partition; see _parse_job.
+CREATE OR REPLACE FUNCTION queen._debounce_prefix() RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT '%debounce/'
+$$;
+
 /*
  * Creates or replaces a timer. Its message id is a UUIDv7 of deliver_at and p_sequence, so ids sort in firing order.
  * If an earlier job with its id had the same time, it is due a millisecond later, so that their references differ.
+ * A debounced job keeps its first id, so that all of its references lead to the one that runs.
  *
  * Locks:     the timer row. If it is being fired, the call waits and then creates a new timer.
  * Raises:    as _check_timer.
@@ -57,6 +64,7 @@ CREATE OR REPLACE FUNCTION queen._store_timer(r queen.log_timers, p_sequence big
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();
+    v_keeps_id boolean := strpos(r.timer_key, queen._debounce_prefix()) > 0;
     r_out queen.timer_result_row;
 BEGIN
     PERFORM queen._check_timer(r);
@@ -74,10 +82,11 @@ BEGIN
         coalesce(r.transaction_id, r.message_id::text), r.payload, r.encrypted IS TRUE, r.producer_sub, r.deliver_at,
         r.deliver_at, v_now, v_now, r.headers, r.expires_at, r.from_definition)
     ON CONFLICT (tenant_id, queue, timer_key) DO UPDATE
-    SET partition = excluded.partition, message_id = excluded.message_id, transaction_id = excluded.transaction_id,
+    SET partition = excluded.partition, message_id = excluded.message_id,
+        transaction_id = CASE WHEN v_keeps_id THEN t.transaction_id ELSE excluded.transaction_id END,
         payload = excluded.payload, encrypted = excluded.encrypted, producer_sub = excluded.producer_sub,
         deliver_at = excluded.deliver_at, fire_at = excluded.fire_at, attempts = 0, last_error = NULL,
-        earlier_times = CASE WHEN (t.transaction_id, t.partition) = (excluded.transaction_id, excluded.partition)
+        earlier_times = CASE WHEN v_keeps_id OR (t.transaction_id, t.partition) = (excluded.transaction_id, excluded.partition)
             THEN (array_remove(queen._timer_times(t), date_trunc('milliseconds', excluded.deliver_at)))[: 1000] END,
         expires_at = excluded.expires_at, from_definition = excluded.from_definition,
         headers = excluded.headers, updated_at = greatest(v_now, t.created_at + interval '1 microsecond')

@@ -40,7 +40,7 @@ BEGIN
 END $$;
 
 -- Returns the partitions that the name in a reference stands for. Default includes all spread partitions, those of normal
--- priority first, and Default-high and Default-low those of one priority.
+-- priority first, and Default-high and Default-low those of one priority, or Default if the queue was ordered.
 CREATE OR REPLACE FUNCTION queen._referenced_partitions(p_queue_id uuid, p_name text) RETURNS queen.log_partitions[]
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
@@ -51,6 +51,8 @@ BEGIN
             SELECT p.id FROM queen._spread_partitions(p_queue_id) p WHERE p_name = 'Default'
             UNION ALL
             SELECT p.id FROM queen._prefixed_partitions(p_queue_id, p_name || '-') p WHERE p_name IN ('Default-high', 'Default-low')
+            UNION ALL
+            SELECT p.id FROM queen._named_partition(p_queue_id, 'Default') p WHERE p_name IN ('Default-high', 'Default-low')
         ) u
         CROSS JOIN LATERAL (SELECT x FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) o (part));
 END $$;

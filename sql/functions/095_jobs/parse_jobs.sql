@@ -9,8 +9,8 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._check_job_options(p_options jsonb) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    c_names CONSTANT text[] := '{transactionId,partition,priority,headers,delayMs,deliverAt,unique,uniqueKey,expiresMs,expiresAt}';
-    c_types CONSTANT text[] := '{string,string,string,object,number,string,boolean,string,number,string}';
+    c_names CONSTANT text[] := '{transactionId,partition,priority,headers,delayMs,deliverAt,unique,uniqueKey,expiresMs,expiresAt,debounceKey}';
+    c_types CONSTANT text[] := '{string,string,string,object,number,string,boolean,string,number,string,string}';
 BEGIN
     IF (CASE WHEN jsonb_typeof(p_options) = 'object' THEN p_options - c_names <> '{}' ELSE true END) THEN
         PERFORM queen._check_members(p_options, 'options', '', c_names, '{}');
@@ -50,12 +50,13 @@ BEGIN
     RETURN v_at;
 END $$;
 
--- Returns a job with the options of enqueue_many_v1. Raises QN400 with the option as detail.
+-- Returns a job with the options of enqueue_many_v2. Raises QN400 with the option as detail.
 CREATE OR REPLACE FUNCTION queen._parse_job(p_payload text, p_options jsonb, p_now timestamptz) RETURNS queen._new_job
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r queen._new_job;
     v_priority text;
+    v_debounce_key text := p_options ->> 'debounceKey';
     v_headers jsonb;
     v_problem text;
 BEGIN
@@ -79,11 +80,15 @@ BEGIN
     v_priority := coalesce(p_options ->> 'priority', v_headers ->> 'regent-priority');
     -- As with pushes, an id counts only within its partition. The client libraries build the same key.
     r.timer_key := CASE WHEN r.deliver_at IS NOT NULL
-        THEN coalesce(replace(replace(p_options ->> 'partition', '%', '%25'), '/', '%2F') || '/', '') || r.id END;
+        THEN coalesce(replace(replace(p_options ->> 'partition', '%', '%25'), '/', '%2F') || '/', '')
+            || coalesce(queen._debounce_prefix() || v_debounce_key, r.id) END;
     v_problem := CASE
         WHEN octet_length(r.id) NOT BETWEEN 1 AND 65535 OR r.id COLLATE "C" ~ E'[\\x01-\\x1f\\x7f]'
             THEN 'transactionId must have 1 to 65535 bytes and no control character'
         WHEN r.partition = '' OR queen._is_bad_name(r.partition) THEN 'partition must have 1 to 255 characters and no control character'
+        WHEN v_debounce_key IS NOT NULL AND r.deliver_at IS NULL THEN 'debounceKey needs delayMs or deliverAt'
+        WHEN queen._is_bad_key(v_debounce_key) OR octet_length(v_debounce_key) > 512 THEN 'debounceKey must have 1 to 512 bytes and no control character'
+        WHEN v_debounce_key IS NOT NULL AND octet_length(r.timer_key) > 1024 THEN 'debounceKey is too long together with its partition'
         WHEN octet_length(r.timer_key) > 1024 THEN 'transactionId of a delayed job must have at most 1024 bytes together with its partition'
         WHEN queen._is_bad_key(r.unique_key) THEN 'uniqueKey must have 1 to 1024 bytes and no control character'
         WHEN (p_options ->> 'expiresMs')::numeric < 1 THEN 'expiresMs must be at least 1'
@@ -98,14 +103,16 @@ BEGIN
     RETURN r;
 END $$;
 
--- Returns the jobs for the arguments of enqueue_many_v1. Raises QN400, which names the position of a job, or QN413.
-CREATE OR REPLACE FUNCTION queen._parse_jobs(p_payloads text[], p_options jsonb) RETURNS queen._new_job[]
+-- Returns the jobs for the arguments of enqueue_many_v2. Raises QN400, which names the position of a job, or QN413.
+CREATE OR REPLACE FUNCTION queen._parse_jobs(p_payloads text[], p_options jsonb, p_rules jsonb, p_max_jobs integer)
+RETURNS queen._new_job[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();
     v_each boolean := jsonb_typeof(p_options) = 'array';
     v_item integer := 0;
     v_payload text;
+    v_options jsonb;
     v_field text;
     r queen._new_job;
     v_jobs queen._new_job[] := '{}';
@@ -114,8 +121,8 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_payloads must not be null', 'p_payloads');
     ELSIF NOT queen._is_list(p_payloads) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_payloads');
-    ELSIF cardinality(p_payloads) > 10000 THEN
-        PERFORM queen._raise('QN413', 'jobs has more than 10000 elements; split the call', 'jobs');
+    ELSIF cardinality(p_payloads) > p_max_jobs THEN
+        PERFORM queen._raise('QN413', format('jobs has more than %s elements; split the call', p_max_jobs), 'jobs');
     ELSIF (CASE WHEN v_each THEN jsonb_array_length(p_options) <> cardinality(p_payloads) END) THEN
         PERFORM queen._raise('QN400', 'p_options must be one object, or an array with one for each payload', 'p_options');
     END IF;
@@ -123,7 +130,11 @@ BEGIN
     -- A loop, so that an error can name its job. It writes nothing.
     BEGIN
         FOREACH v_payload IN ARRAY p_payloads LOOP
-            r := queen._parse_job(v_payload, CASE WHEN v_each THEN p_options -> v_item ELSE p_options END, v_now);
+            v_options := CASE WHEN v_each THEN p_options -> v_item ELSE p_options END;
+            IF v_options ->> 'debounceKey' IS NOT NULL AND cardinality(p_payloads) > 1 THEN
+                PERFORM queen._raise('QN400', 'debounceKey needs a call with only one job', 'debounceKey');
+            END IF;
+            r := queen._parse_job(v_payload, CASE WHEN p_rules <> '{}' THEN queen._apply_job_rules(v_options, p_rules) ELSE v_options END, v_now);
             v_item := v_item + 1;
             r.item := v_item;
             v_jobs := array_append(v_jobs, r);
@@ -137,7 +148,7 @@ BEGIN
     RETURN v_jobs;
 END $$;
 
--- Returns the headers in which a schedule holds options that enqueue_many_v1 also has.
+-- Returns the headers in which a schedule holds options that enqueue_many_v2 also has.
 CREATE OR REPLACE FUNCTION queen._schedule_headers(p_payload text, p_options jsonb) RETURNS jsonb
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN

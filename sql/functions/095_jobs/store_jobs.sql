@@ -1,6 +1,10 @@
 /*
- * Implements enqueue_many_v1 and log_enqueue_v1. A job is a duplicate first by its id and then by its key, so that one
- * which is repeated after its end neither runs again nor takes the key from a later job of the call.
+ * Stores jobs for all functions that enqueue them. A job is a duplicate first by its id and then by its key, so that one
+ * which is repeated after its end neither runs again nor takes the key from a later job of the call. p_sealed tells
+ * whether a server has encrypted the payloads, and is NULL for other callers.
+ *
+ * Locks:     as _release_replaced_jobs and _reserve_keys, then the timers in key order, then as push_many_v2.
+ * Raises:    QN409 if the encryption does not match the queue's.
  */
 CREATE OR REPLACE FUNCTION queen._enqueue(
     p_tenant_id uuid,
@@ -15,10 +19,16 @@ DECLARE
     v_same integer[] := array_fill(NULL::integer, ARRAY[v_count]); -- the earlier job of the call that each repeats
     v_results queen.enqueued_job[] := array_fill(NULL::queen.enqueued_job, ARRAY[v_count]);
     v_keys text[];
+    v_replaced text[]; -- timer keys
     r_out queen.enqueued_job;
     r record;
 BEGIN
     PERFORM queen._check_timer_key(p_queue, '-');
+    IF (p_sealed IS TRUE) <> ((SELECT q.encryption_enabled FROM queen._named_queue(p_tenant_id, p_queue) q) IS TRUE) THEN
+        PERFORM queen._raise('QN409', 'the queue is encrypted: enqueue its jobs over HTTP') WHERE p_sealed IS NULL;
+        PERFORM queen._raise('QN409', 'the encryption of the payload does not match the queue', 'p_sealed[0]');
+    END IF;
+    p_sealed := p_sealed IS TRUE;
     FOR r IN
         SELECT j.item, min(j.item) OVER (PARTITION BY j.id COLLATE "C", j.partition COLLATE "C",
             CASE WHEN j.deliver_at IS NULL THEN queen._priority_base(j.headers) END) AS first
@@ -31,6 +41,9 @@ BEGIN
     END LOOP;
     p_jobs := ARRAY(SELECT j FROM unnest(p_jobs) j WHERE v_same[j.item] IS NULL AND (v_results[j.item]).item IS NULL);
 
+    IF EXISTS (SELECT FROM unnest(p_jobs) j WHERE j.timer_key IS NOT NULL) THEN
+        v_replaced := queen._release_replaced_jobs(p_tenant_id, p_queue, p_jobs);
+    END IF;
     v_keys := ARRAY(SELECT j.unique_key FROM unnest(p_jobs) j WHERE j.unique_key IS NOT NULL);
     IF v_keys <> '{}' THEN
         p_jobs := queen._keys_of_last_requests(p_tenant_id, p_queue, p_jobs);
@@ -50,6 +63,11 @@ BEGIN
         p_jobs := ARRAY(SELECT j FROM unnest(p_jobs) j WHERE v_same[j.item] IS NULL AND (v_results[j.item]).item IS NULL);
     END IF;
 
+    -- A scheduled job is no longer wanted even if its replacement is the duplicate of another job.
+    IF v_replaced IS NOT NULL THEN
+        PERFORM queen._delete_timer(p_tenant_id, p_queue, t.key)
+        FROM (SELECT unnest(v_replaced) EXCEPT SELECT j.timer_key FROM unnest(p_jobs) j) t (key);
+    END IF;
     FOR r_out IN SELECT * FROM queen._schedule_jobs(p_tenant_id, p_queue, p_jobs, p_sealed, p_producer_sub) LOOP
         v_results[r_out.item] := r_out;
     END LOOP;
@@ -116,8 +134,8 @@ BEGIN
         r.deliver_at := r_job.deliver_at;
         r.expires_at := r_job.expires_at;
         r_stored := queen._store_timer(r, r_job.sequence);
-        RETURN NEXT ROW(r_job.item, queen.reference_v1(p_queue, r.partition, r.transaction_id, p_deliver_at => r_stored.deliver_at),
-            r_stored.status = 'rescheduled', r.transaction_id)::queen.enqueued_job;
+        RETURN NEXT ROW(r_job.item, queen.reference_v1(p_queue, r.partition, r_stored.transaction_id, p_deliver_at => r_stored.deliver_at),
+            r_stored.status = 'rescheduled', r_stored.transaction_id)::queen.enqueued_job;
     END LOOP;
 END $$;
 

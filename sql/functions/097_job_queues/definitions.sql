@@ -1,6 +1,6 @@
 -- A definition holds the options that the code of a task gives its queue, and the limits of its consumers. Its member
 -- ordered says whether the task needs order, and conflation whether it has one run for each key. task_schedules.sql
--- describes the member schedules.
+-- describes the member schedules, and 020_push/job_rules.sql the member jobs.
 
 -- Returns the group of a task's workers. Queue mode cannot conflate.
 CREATE OR REPLACE FUNCTION queen._definition_group(p_definition jsonb) RETURNS text
@@ -26,11 +26,33 @@ BEGIN
         HAVING count(*) > 0);
 END $$;
 
+-- Returns the member jobs without the rules that have their default, or NULL if it is not an object.
+CREATE OR REPLACE FUNCTION queen._full_job_rules(p_rules jsonb) RETURNS jsonb
+LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE AS $$
+BEGIN
+    RETURN CASE WHEN jsonb_typeof(p_rules) = 'object' THEN (
+        SELECT jsonb_build_object('jobs', coalesce(jsonb_object_agg(m.key, m.value), '{}'))
+        FROM jsonb_each(p_rules) m WHERE m.value NOT IN ('null', 'false', '"normal"')) END;
+END $$;
+
+-- Raises QN400 for an invalid member jobs.
+CREATE OR REPLACE FUNCTION queen._check_job_rules(p_rules jsonb) RETURNS void
+LANGUAGE plpgsql VOLATILE STRICT AS $$
+BEGIN
+    PERFORM queen._check_members(p_rules, 'jobs', 'jobs.', '{expiresMs,needsPartition,needsUniqueKey,priority,unique}', '{}');
+    PERFORM queen._raise('QN400', format('jobs.%s must be %s', m.key, CASE m.key WHEN 'priority' THEN 'high, normal or low'
+        WHEN 'expiresMs' THEN 'a positive whole number' ELSE 'true or false' END), 'jobs.' || m.key)
+    FROM jsonb_each(p_rules) m
+    WHERE m.value <> 'null' AND NOT CASE m.key WHEN 'priority' THEN m.value IN ('"high"', '"normal"', '"low"')
+        WHEN 'expiresMs' THEN m.value::text COLLATE "C" ~ '^[1-9][0-9]{0,17}$' ELSE m.value IN ('true', 'false') END;
+END $$;
+
 -- Returns the form in which definitions are stored and compared.
 CREATE OR REPLACE FUNCTION queen._full_definition(p_definition jsonb) RETURNS jsonb
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT '{"ordered": false, "conflation": false}' || jsonb_strip_nulls(p_definition - 'schedules')
         || coalesce(queen._full_schedules(p_definition -> 'schedules'), '{}')
+        || coalesce(queen._full_job_rules(p_definition -> 'jobs'), '{}')
 $$;
 
 -- Returns _full_definition. Raises QN400 with the member as detail. The functions that store the limits check their values.
@@ -38,8 +60,9 @@ CREATE OR REPLACE FUNCTION queen._parse_definition(p_definition jsonb) RETURNS j
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM queen._check_members(p_definition, 'definition', '',
-        '{conflation,ordered,retryBackoffMaxMs,retryBackoffMs,retryLimit,schedules}'::text[] || queen._definition_limits(), '{}');
-    PERFORM queen._parse_options(p_definition - queen._definition_limits() - 'conflation' - 'schedules', false),
+        '{conflation,jobs,ordered,retryBackoffMaxMs,retryBackoffMs,retryLimit,schedules}'::text[] || queen._definition_limits(), '{}');
+    PERFORM queen._parse_options(p_definition - queen._definition_limits() - '{conflation,jobs,schedules}'::text[], false),
+        queen._check_job_rules(nullif(p_definition -> 'jobs', 'null')),
         queen._check_task_schedules(nullif(p_definition -> 'schedules', 'null'));
     IF jsonb_typeof(p_definition -> 'conflation') NOT IN ('boolean', 'null') THEN
         PERFORM queen._raise('QN400', 'conflation must be true or false', 'conflation');
@@ -59,8 +82,8 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._apply_definition(r_queue queen.queues, p_group text, p_changes jsonb) RETURNS jsonb
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_options jsonb := p_changes - 'conflation' - 'schedules' - queen._definition_limits();
-    v_limits jsonb := p_changes - 'conflation' - 'schedules' - ARRAY(SELECT jsonb_object_keys(v_options));
+    v_options jsonb := p_changes - '{conflation,jobs,schedules}'::text[] - queen._definition_limits();
+    v_limits jsonb := p_changes - '{conflation,jobs,schedules}'::text[] - ARRAY(SELECT jsonb_object_keys(v_options));
     v_result jsonb;
 BEGIN
     IF v_options <> '{}' THEN

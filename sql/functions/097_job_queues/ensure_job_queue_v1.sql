@@ -16,7 +16,7 @@ CREATE OR REPLACE FUNCTION queen.ensure_job_queue_v1(
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    -- Clients call this with every job in a transaction, so it saves the call of _tenant.
+    -- Older clients call this with every job in a transaction, so it saves the call of _tenant.
     v_tenant uuid := CASE WHEN p_tenant_id IS NULL THEN queen._current_tenant() ELSE queen._tenant(p_tenant_id) END;
     v_created boolean;
     r_queue queen.queues;
@@ -45,4 +45,5 @@ COMMENT ON FUNCTION queen.ensure_job_queue_v1(text, jsonb, uuid, boolean) IS
 'Creates a queue for jobs, with retries for three hours, crash protection and a day of retention, and returns true. An '
 'existing queue gets the options that nobody has set, unless a task has defined it or another program uses it. p_definition '
 'has any of ordered (false by default), retryLimit, retryBackoffMs, retryBackoffMaxMs, conflation, and the limits maxConcurrency, rateLimit, '
-'partitionConcurrency and partitionRate. They need p_change_limits, and apply to queue mode, or with conflation to the group tasks.';
+'partitionConcurrency and partitionRate. They need p_change_limits, and apply to queue mode, or with conflation to the group tasks. '
+'Its member jobs has the rules that enqueue_v2 applies: unique, needsUniqueKey, needsPartition, priority and expiresMs.';

@@ -1891,6 +1891,9 @@ type EnqueueResponse struct {
 
 // EnqueuedJob defines model for EnqueuedJob.
 type EnqueuedJob struct {
+	// Canceling It is a duplicate of a running job that has been canceled, so its work will not be done.
+	Canceling *bool `json:"canceling,omitempty"`
+
 	// Duplicate Whether its id or unique key was taken. reference and transactionId are then those of the first job.
 	Duplicate bool `json:"duplicate"`
 
@@ -2516,6 +2519,28 @@ type JobPage struct {
 
 	// Next Pass it as after for the next page, even if this one is empty.
 	Next *string `json:"next,omitempty"`
+}
+
+// JobRules defines model for JobRules.
+type JobRules struct {
+	// ExpiresMs Cancels a job unless it starts within this time after it is due.
+	//
+	// Example: 300000
+	ExpiresMs *int64 `json:"expiresMs,omitempty"`
+
+	// NeedsPartition The code computes a partition, so other callers must give it.
+	NeedsPartition *bool `json:"needsPartition,omitempty"`
+
+	// NeedsUniqueKey The code computes a uniqueKey, so other callers must give it.
+	NeedsUniqueKey *bool `json:"needsUniqueKey,omitempty"`
+
+	// Priority high, normal or low. A job with a partition does not get it.
+	//
+	// Example: high
+	Priority *string `json:"priority,omitempty"`
+
+	// Unique A job is a duplicate while one with an equal payload is unfinished.
+	Unique *bool `json:"unique,omitempty"`
 }
 
 // JobSearchPage defines model for JobSearchPage.
@@ -3566,6 +3591,9 @@ type NamespaceNumbers struct {
 
 // NewJob defines model for NewJob.
 type NewJob struct {
+	// DebounceKey Replaces the scheduled job with this key and partition, and is then reported as its duplicate. It has at most 512 bytes, and needs a delayed job that is alone in its request.
+	DebounceKey *string `json:"debounceKey,omitempty"`
+
 	// DelayMs Makes the job a timer that is due after this time.
 	DelayMs *int64 `json:"delayMs,omitempty"`
 
@@ -4306,7 +4334,8 @@ type QueueCounts struct {
 // QueueDefinition defines model for QueueDefinition.
 type QueueDefinition struct {
 	// Conflation Whether the task has one run for each partition. Its workers then use the group tasks instead of queue mode.
-	Conflation *bool `json:"conflation,omitempty"`
+	Conflation *bool     `json:"conflation,omitempty"`
+	Jobs       *JobRules `json:"jobs,omitempty"`
 
 	// MaxConcurrency Jobs that may run at once.
 	//
@@ -8712,6 +8741,9 @@ type RedriveDeadLettersJSONRequestBody = DeadLetterBatchRequest
 // ReplayDeadLetterJSONRequestBody defines body for ReplayDeadLetter for application/json ContentType.
 type ReplayDeadLetterJSONRequestBody = ReplayRequest
 
+// EnqueueTaskJobsJSONRequestBody defines body for EnqueueTaskJobs for application/json ContentType.
+type EnqueueTaskJobsJSONRequestBody = EnqueueRequest
+
 // FetchJSONRequestBody defines body for Fetch for application/json ContentType.
 type FetchJSONRequestBody = FetchRequest
 
@@ -9594,6 +9626,24 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/doctor (the `RunDoctor` operationId).
 	RunDoctor(ctx context.Context, params *RunDoctorParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// EnqueueTaskJobsWithBody Enqueue jobs of a task
+	//
+	// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/enqueue (the `EnqueueTaskJobs` operationId).
+	EnqueueTaskJobsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// EnqueueTaskJobs Enqueue jobs of a task
+	//
+	// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/enqueue (the `EnqueueTaskJobs` operationId).
+	EnqueueTaskJobs(ctx context.Context, body EnqueueTaskJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// FetchWithBody Read messages by offset
 	//
 	// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.
@@ -9619,18 +9669,18 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/jobs (the `FindJob` operationId).
 	FindJob(ctx context.Context, params *FindJobParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// EnqueueJobsWithBody Enqueue jobs that may be delayed, unique or expire
+	// EnqueueJobsWithBody Enqueue jobs with only the given options
 	//
-	// Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	// For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 	//
 	// Takes any type of body and a specified content type.
 	//
 	// Corresponds with POST /api/v1/jobs (the `EnqueueJobs` operationId).
 	EnqueueJobsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// EnqueueJobs Enqueue jobs that may be delayed, unique or expire
+	// EnqueueJobs Enqueue jobs with only the given options
 	//
-	// Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	// For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -11621,6 +11671,44 @@ func (c *Client) RunDoctor(ctx context.Context, params *RunDoctorParams, reqEdit
 	return c.Client.Do(req)
 }
 
+// EnqueueTaskJobsWithBody Enqueue jobs of a task
+//
+// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/enqueue (the `EnqueueTaskJobs` operationId).
+func (c *Client) EnqueueTaskJobsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewEnqueueTaskJobsRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// EnqueueTaskJobs Enqueue jobs of a task
+//
+// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/enqueue (the `EnqueueTaskJobs` operationId).
+func (c *Client) EnqueueTaskJobs(ctx context.Context, body EnqueueTaskJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewEnqueueTaskJobsRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // FetchWithBody Read messages by offset
 //
 // Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.
@@ -11676,9 +11764,9 @@ func (c *Client) FindJob(ctx context.Context, params *FindJobParams, reqEditors 
 	return c.Client.Do(req)
 }
 
-// EnqueueJobsWithBody Enqueue jobs that may be delayed, unique or expire
+// EnqueueJobsWithBody Enqueue jobs with only the given options
 //
-// Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+// For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 //
 // Takes any type of body and a specified content type.
 //
@@ -11695,9 +11783,9 @@ func (c *Client) EnqueueJobsWithBody(ctx context.Context, contentType string, bo
 	return c.Client.Do(req)
 }
 
-// EnqueueJobs Enqueue jobs that may be delayed, unique or expire
+// EnqueueJobs Enqueue jobs with only the given options
 //
-// Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+// For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -16728,6 +16816,46 @@ func NewRunDoctorRequest(server string, params *RunDoctorParams) (*http.Request,
 	if err != nil {
 		return nil, err
 	}
+
+	return req, nil
+}
+
+// NewEnqueueTaskJobsRequest calls the generic EnqueueTaskJobs builder with application/json body
+func NewEnqueueTaskJobsRequest(server string, body EnqueueTaskJobsJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewEnqueueTaskJobsRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewEnqueueTaskJobsRequestWithBody constructs an http.Request for the EnqueueTaskJobs method, with any body, and a specified content type
+func NewEnqueueTaskJobsRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/enqueue")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
 
 	return req, nil
 }
@@ -23471,6 +23599,24 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/doctor (the `RunDoctor` operationId).
 	RunDoctorWithResponse(ctx context.Context, params *RunDoctorParams, reqEditors ...RequestEditorFn) (*RunDoctorReply, error)
 
+	// EnqueueTaskJobsWithBodyWithResponse Enqueue jobs of a task
+	//
+	// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/enqueue (the `EnqueueTaskJobs` operationId).
+	EnqueueTaskJobsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*EnqueueTaskJobsReply, error)
+
+	// EnqueueTaskJobsWithResponse Enqueue jobs of a task
+	//
+	// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/enqueue (the `EnqueueTaskJobs` operationId).
+	EnqueueTaskJobsWithResponse(ctx context.Context, body EnqueueTaskJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*EnqueueTaskJobsReply, error)
+
 	// FetchWithBodyWithResponse Read messages by offset
 	//
 	// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.
@@ -23498,18 +23644,18 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/jobs (the `FindJob` operationId).
 	FindJobWithResponse(ctx context.Context, params *FindJobParams, reqEditors ...RequestEditorFn) (*FindJobReply, error)
 
-	// EnqueueJobsWithBodyWithResponse Enqueue jobs that may be delayed, unique or expire
+	// EnqueueJobsWithBodyWithResponse Enqueue jobs with only the given options
 	//
-	// Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	// For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /api/v1/jobs (the `EnqueueJobs` operationId).
 	EnqueueJobsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*EnqueueJobsReply, error)
 
-	// EnqueueJobsWithResponse Enqueue jobs that may be delayed, unique or expire
+	// EnqueueJobsWithResponse Enqueue jobs with only the given options
 	//
-	// Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	// For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -28805,6 +28951,117 @@ func (r RunDoctorReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r RunDoctorReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// EnqueueTaskJobsReply429Headers the declared response headers of an HTTP 429 response for EnqueueTaskJobs
+type EnqueueTaskJobsReply429Headers struct {
+	RetryAfter *int
+}
+
+// EnqueueTaskJobsReply503Headers the declared response headers of an HTTP 503 response for EnqueueTaskJobs
+type EnqueueTaskJobsReply503Headers struct {
+	RetryAfter *int
+}
+
+type EnqueueTaskJobsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *EnqueueResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *EnqueueTaskJobsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *EnqueueTaskJobsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r EnqueueTaskJobsReply) GetJSON200() *EnqueueResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r EnqueueTaskJobsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r EnqueueTaskJobsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r EnqueueTaskJobsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r EnqueueTaskJobsReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r EnqueueTaskJobsReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r EnqueueTaskJobsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r EnqueueTaskJobsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r EnqueueTaskJobsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r EnqueueTaskJobsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r EnqueueTaskJobsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r EnqueueTaskJobsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r EnqueueTaskJobsReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -40666,6 +40923,36 @@ func (c *ClientWithResponses) RunDoctorWithResponse(ctx context.Context, params 
 	return ParseRunDoctorReply(rsp)
 }
 
+// EnqueueTaskJobsWithBodyWithResponse Enqueue jobs of a task
+//
+// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/enqueue (the `EnqueueTaskJobs` operationId).
+func (c *ClientWithResponses) EnqueueTaskJobsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*EnqueueTaskJobsReply, error) {
+	rsp, err := c.EnqueueTaskJobsWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseEnqueueTaskJobsReply(rsp)
+}
+
+// EnqueueTaskJobsWithResponse Enqueue jobs of a task
+//
+// Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. If the task's code computes a key, partition or uniqueKey is required. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/enqueue (the `EnqueueTaskJobs` operationId).
+func (c *ClientWithResponses) EnqueueTaskJobsWithResponse(ctx context.Context, body EnqueueTaskJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*EnqueueTaskJobsReply, error) {
+	rsp, err := c.EnqueueTaskJobs(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseEnqueueTaskJobsReply(rsp)
+}
+
 // FetchWithBodyWithResponse Read messages by offset
 //
 // Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.
@@ -40711,9 +40998,9 @@ func (c *ClientWithResponses) FindJobWithResponse(ctx context.Context, params *F
 	return ParseFindJobReply(rsp)
 }
 
-// EnqueueJobsWithBodyWithResponse Enqueue jobs that may be delayed, unique or expire
+// EnqueueJobsWithBodyWithResponse Enqueue jobs with only the given options
 //
-// Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+// For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -40726,9 +41013,9 @@ func (c *ClientWithResponses) EnqueueJobsWithBodyWithResponse(ctx context.Contex
 	return ParseEnqueueJobsReply(rsp)
 }
 
-// EnqueueJobsWithResponse Enqueue jobs that may be delayed, unique or expire
+// EnqueueJobsWithResponse Enqueue jobs with only the given options
 //
-// Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+// For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -46604,6 +46891,111 @@ func ParseRunDoctorReply(rsp *http.Response) (*RunDoctorReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers RunDoctorReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseEnqueueTaskJobsReply parses an HTTP response from a EnqueueTaskJobsWithResponse call
+func ParseEnqueueTaskJobsReply(rsp *http.Response) (*EnqueueTaskJobsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &EnqueueTaskJobsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest EnqueueResponse
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers EnqueueTaskJobsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers EnqueueTaskJobsReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

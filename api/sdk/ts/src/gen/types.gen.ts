@@ -989,6 +989,10 @@ export type EnqueueResponse = {
 
 export type EnqueuedJob = {
     /**
+     * It is a duplicate of a running job that has been canceled, so its work will not be done.
+     */
+    canceling?: boolean;
+    /**
      * Whether its id or unique key was taken. reference and transactionId are then those of the first job.
      */
     duplicate: boolean;
@@ -1643,6 +1647,29 @@ export type JobPage = {
      * Pass it as after for the next page, even if this one is empty.
      */
     next?: string;
+};
+
+export type JobRules = {
+    /**
+     * Cancels a job unless it starts within this time after it is due.
+     */
+    expiresMs?: number | null;
+    /**
+     * The code computes a partition, so other callers must give it.
+     */
+    needsPartition?: boolean;
+    /**
+     * The code computes a uniqueKey, so other callers must give it.
+     */
+    needsUniqueKey?: boolean;
+    /**
+     * high, normal or low. A job with a partition does not get it.
+     */
+    priority?: string | null;
+    /**
+     * A job is a duplicate while one with an equal payload is unfinished.
+     */
+    unique?: boolean;
 };
 
 export type JobSearchPage = {
@@ -2667,6 +2694,10 @@ export type NamespaceNumbers = {
 
 export type NewJob = {
     /**
+     * Replaces the scheduled job with this key and partition, and is then reported as its duplicate. It has at most 512 bytes, and needs a delayed job that is alone in its request.
+     */
+    debounceKey?: string | null;
+    /**
      * Makes the job a timer that is due after this time.
      */
     delayMs?: number | null;
@@ -3429,6 +3460,10 @@ export type QueueDefinition = {
      * Whether the task has one run for each partition. Its workers then use the group tasks instead of queue mode.
      */
     conflation?: boolean;
+    /**
+     * The rules for each job, which /api/v1/enqueue applies. Without this member they are unknown.
+     */
+    jobs?: JobRules;
     /**
      * Jobs that may run at once.
      */
@@ -9037,6 +9072,62 @@ export type RunDoctorResponses = {
 };
 
 export type RunDoctorResponse = RunDoctorResponses[keyof RunDoctorResponses];
+
+export type EnqueueTaskJobsData = {
+    /**
+     * The jobs.
+     */
+    body: EnqueueRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/enqueue';
+};
+
+export type EnqueueTaskJobsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type EnqueueTaskJobsError = EnqueueTaskJobsErrors[keyof EnqueueTaskJobsErrors];
+
+export type EnqueueTaskJobsResponses = {
+    /**
+     * The jobs.
+     */
+    200: EnqueueResponse;
+};
+
+export type EnqueueTaskJobsResponse = EnqueueTaskJobsResponses[keyof EnqueueTaskJobsResponses];
 
 export type FetchData = {
     /**

@@ -94,6 +94,7 @@ _MODULES = {
     "Job": "job",
     "JobCounts": "job_counts",
     "JobPage": "job_page",
+    "JobRules": "job_rules",
     "JobSearchPage": "job_search_page",
     "JobState": "job_state",
     "JobStateCount": "job_state_count",
@@ -476,6 +477,7 @@ __all__ = (
     "Job",
     "JobCounts",
     "JobPage",
+    "JobRules",
     "JobSearchPage",
     "JobState",
     "JobStateCount",
@@ -858,6 +860,7 @@ if TYPE_CHECKING:
     from .job import Job
     from .job_counts import JobCounts
     from .job_page import JobPage
+    from .job_rules import JobRules
     from .job_search_page import JobSearchPage
     from .job_state import JobState
     from .job_state_count import JobStateCount

@@ -6,6 +6,8 @@ from typing import Any, TypeVar
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 T = TypeVar("T", bound="EnqueuedJob")
 
 
@@ -17,11 +19,14 @@ class EnqueuedJob:
             first job.
         reference (str): Identifies the job in later calls.
         transaction_id (str):
+        canceling (bool | Unset): It is a duplicate of a running job that has been canceled, so its work will not be
+            done.
     """
 
     duplicate: bool
     reference: str
     transaction_id: str
+    canceling: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -30,6 +35,8 @@ class EnqueuedJob:
         reference = self.reference
 
         transaction_id = self.transaction_id
+
+        canceling = self.canceling
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -40,6 +47,8 @@ class EnqueuedJob:
                 "transactionId": transaction_id,
             }
         )
+        if canceling is not UNSET:
+            field_dict["canceling"] = canceling
 
         return field_dict
 
@@ -52,10 +61,13 @@ class EnqueuedJob:
 
         transaction_id = d.pop("transactionId")
 
+        canceling = d.pop("canceling", UNSET)
+
         enqueued_job = cls(
             duplicate=duplicate,
             reference=reference,
             transaction_id=transaction_id,
+            canceling=canceling,
         )
 
         enqueued_job.additional_properties = d

@@ -28,6 +28,8 @@ class NewJob:
         unique (bool | Unset): Makes the job a duplicate while a unique job with an equal payload is unfinished.
         unique_key (None | str | Unset): Like unique, with this key in place of the payload. It has at most 1024 bytes,
             and is not encrypted.
+        debounce_key (None | str | Unset): Replaces the scheduled job with this key and partition, and is then reported
+            as its duplicate. It has at most 512 bytes, and needs a delayed job that is alone in its request.
     """
 
     payload: Any
@@ -41,6 +43,7 @@ class NewJob:
     transaction_id: None | str | Unset = UNSET
     unique: bool | Unset = UNSET
     unique_key: None | str | Unset = UNSET
+    debounce_key: None | str | Unset = UNSET
 
     def to_dict(self) -> dict[str, Any]:
         payload = self.payload
@@ -101,6 +104,12 @@ class NewJob:
         else:
             unique_key = self.unique_key
 
+        debounce_key: None | str | Unset
+        if isinstance(self.debounce_key, Unset):
+            debounce_key = UNSET
+        else:
+            debounce_key = self.debounce_key
+
         field_dict: dict[str, Any] = {}
 
         field_dict.update(
@@ -128,6 +137,8 @@ class NewJob:
             field_dict["unique"] = unique
         if unique_key is not UNSET:
             field_dict["uniqueKey"] = unique_key
+        if debounce_key is not UNSET:
+            field_dict["debounceKey"] = debounce_key
 
         return field_dict
 
@@ -228,6 +239,15 @@ class NewJob:
 
         unique_key = _parse_unique_key(d.pop("uniqueKey", UNSET))
 
+        def _parse_debounce_key(data: object) -> None | str | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(None | str | Unset, data)
+
+        debounce_key = _parse_debounce_key(d.pop("debounceKey", UNSET))
+
         new_job = cls(
             payload=payload,
             delay_ms=delay_ms,
@@ -240,6 +260,7 @@ class NewJob:
             transaction_id=transaction_id,
             unique=unique,
             unique_key=unique_key,
+            debounce_key=debounce_key,
         )
 
         return new_job

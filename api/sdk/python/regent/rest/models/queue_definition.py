@@ -9,6 +9,7 @@ from attrs import field as _attrs_field
 from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
+    from ..models.job_rules import JobRules
     from ..models.rate_limit_type_0 import RateLimitType0
     from ..models.task_schedule import TaskSchedule
 
@@ -32,6 +33,7 @@ class QueueDefinition:
         retry_backoff_max_ms (int | None | Unset): Longest delay between attempts; 3600000 in a new queue.
         schedules (list[TaskSchedule] | Unset): Up to 1000 periodic jobs. The queue has those of the definition in
             force. A producer's are ignored.
+        jobs (JobRules | Unset):
     """
 
     max_concurrency: int | None | Unset = UNSET
@@ -44,6 +46,7 @@ class QueueDefinition:
     conflation: bool | Unset = UNSET
     retry_backoff_max_ms: int | None | Unset = UNSET
     schedules: list[TaskSchedule] | Unset = UNSET
+    jobs: JobRules | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -106,6 +109,10 @@ class QueueDefinition:
                 schedules_item = schedules_item_data.to_dict()
                 schedules.append(schedules_item)
 
+        jobs: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.jobs, Unset):
+            jobs = self.jobs.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
@@ -129,11 +136,14 @@ class QueueDefinition:
             field_dict["retryBackoffMaxMs"] = retry_backoff_max_ms
         if schedules is not UNSET:
             field_dict["schedules"] = schedules
+        if jobs is not UNSET:
+            field_dict["jobs"] = jobs
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.job_rules import JobRules  # noqa: PLC0415
         from ..models.rate_limit_type_0 import RateLimitType0  # noqa: PLC0415
         from ..models.task_schedule import TaskSchedule  # noqa: PLC0415
 
@@ -235,6 +245,13 @@ class QueueDefinition:
 
                 schedules.append(schedules_item)
 
+        _jobs = d.pop("jobs", UNSET)
+        jobs: JobRules | Unset
+        if isinstance(_jobs, Unset):
+            jobs = UNSET
+        else:
+            jobs = JobRules.from_dict(_jobs)
+
         queue_definition = cls(
             max_concurrency=max_concurrency,
             ordered=ordered,
@@ -246,6 +263,7 @@ class QueueDefinition:
             conflation=conflation,
             retry_backoff_max_ms=retry_backoff_max_ms,
             schedules=schedules,
+            jobs=jobs,
         )
 
         queue_definition.additional_properties = d

@@ -100,9 +100,10 @@ def sync_detailed(
     client: AuthenticatedClient,
     body: EnqueueRequest,
 ) -> Response[EnqueueResponse | Error]:
-    """Enqueue jobs that may be delayed, unique or expire
+    """Enqueue jobs with only the given options
 
-     Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId:
+     For callers that have the task's code, and send all of its options; others use /api/v1/enqueue.
+    Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId:
     those that the first attempt has stored are then duplicates. The quotas and switches of timers apply
     to delayed jobs. An unknown member is an error.
 
@@ -133,9 +134,10 @@ def sync(
     client: AuthenticatedClient,
     body: EnqueueRequest,
 ) -> EnqueueResponse | Error | None:
-    """Enqueue jobs that may be delayed, unique or expire
+    """Enqueue jobs with only the given options
 
-     Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId:
+     For callers that have the task's code, and send all of its options; others use /api/v1/enqueue.
+    Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId:
     those that the first attempt has stored are then duplicates. The quotas and switches of timers apply
     to delayed jobs. An unknown member is an error.
 
@@ -161,9 +163,10 @@ async def asyncio_detailed(
     client: AuthenticatedClient,
     body: EnqueueRequest,
 ) -> Response[EnqueueResponse | Error]:
-    """Enqueue jobs that may be delayed, unique or expire
+    """Enqueue jobs with only the given options
 
-     Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId:
+     For callers that have the task's code, and send all of its options; others use /api/v1/enqueue.
+    Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId:
     those that the first attempt has stored are then duplicates. The quotas and switches of timers apply
     to delayed jobs. An unknown member is an error.
 
@@ -192,9 +195,10 @@ async def asyncio(
     client: AuthenticatedClient,
     body: EnqueueRequest,
 ) -> EnqueueResponse | Error | None:
-    """Enqueue jobs that may be delayed, unique or expire
+    """Enqueue jobs with only the given options
 
-     Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId:
+     For callers that have the task's code, and send all of its options; others use /api/v1/enqueue.
+    Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId:
     those that the first attempt has stored are then duplicates. The quotas and switches of timers apply
     to delayed jobs. An unknown member is an error.
 

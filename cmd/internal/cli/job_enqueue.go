@@ -1,0 +1,75 @@
+package cli
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"regent.local/regent/api/wire"
+	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/term"
+)
+
+func newJobEnqueueCmd() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "enqueue TASK [PAYLOAD]",
+		Short: "Enqueue a job of a task",
+		Long: `Enqueue stores a job with the uniqueness, priority and expiry of its task. PAYLOAD
+is JSON, and null by default. If the task's code computes a key from the payload,
+give that key with --partition or --unique-key.`,
+		Example: `  regent job enqueue receipts '{"order": 18}'
+  regent job enqueue reindex '{"page": 7}' --partition 7 --in 30s --debounce page-7`,
+		Args: cobra.RangeArgs(1, 2),
+	}
+	var job wire.NewJob
+	var headers wire.Headers
+	var delay, expires time.Duration
+	fl := cmd.Flags()
+	text := func(into **string, name, usage string) {
+		fl.Func(name, usage, func(value string) error { *into = &value; return nil })
+	}
+	text(&job.TransactionID, "id", "`id` under which the job is stored only once")
+	text(&job.Partition, "partition", "`key` of a task with order_by, one_run_per or partition_by")
+	text(&job.UniqueKey, "unique-key", "`key` that only one unfinished job can have")
+	text(&job.DebounceKey, "debounce", "replace the scheduled job with this `key`; needs --in or --at")
+	fl.Var((*term.DurationFlag)(&delay), "in", "delay, such as 90s, 2h or 7d")
+	at := fl.String("at", "", "time, such as 2027-02-01 (UTC) or RFC 3339")
+	fl.Var((*term.DurationFlag)(&expires), "expires", "cancel the job unless it starts within this time after it is due")
+	addHeaderFlags(cmd, &headers)
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) (err error) {
+		if fl.Changed("in") && fl.Changed("at") {
+			return errors.New("--in cannot be combined with --at")
+		}
+		if job.DeliverAt, err = timeOf("at", *at, time.Now()); err != nil {
+			return err
+		}
+		if fl.Changed("in") {
+			job.DelayMs = new(delay.Milliseconds())
+		}
+		if fl.Changed("expires") {
+			job.ExpiresMs = new(expires.Milliseconds())
+		}
+		job.Payload, job.Headers = json.RawMessage("null"), headers
+		if len(args) > 1 {
+			if err := json.Unmarshal([]byte(args[1]), &job.Payload); err != nil {
+				return fmt.Errorf("PAYLOAD is not JSON (a string needs double quotes): %w", err)
+			}
+		}
+		stored, err := c.Enqueue(cmd.Context(), args[0], job)
+		if err != nil {
+			return fmt.Errorf("enqueue task %q: %w", args[0], err)
+		}
+		if stored.Canceling {
+			return term.NothingToDo("the job repeats a running one that is being canceled; enqueue it again when that has ended")
+		}
+		return format.Print(cmd, stored, func() term.Table {
+			if stored.Duplicate {
+				return term.Lines("repeats or replaces an earlier job; reference " + stored.Reference)
+			}
+			return term.Lines("enqueued; reference " + stored.Reference)
+		})
+	})
+}

@@ -1,0 +1,30 @@
+/*
+ * Works like enqueue_many_v2 for a server, which has validated the payloads. p_sealed tells whether it has encrypted them,
+ * and must match the queue's setting. p_lock_timeout_ms limits each wait until the transaction ends. The rules of the
+ * task apply only with p_apply_definition.
+ *
+ * Raises:    as enqueue_many_v2; QN409 with detail p_sealed[0] for an encryption mismatch; QN403 as _tenant.
+ */
+CREATE OR REPLACE FUNCTION queen.log_enqueue_v2(
+    p_queue text,
+    p_payloads text[],
+    p_options jsonb,
+    p_sealed boolean,
+    p_producer_sub text,
+    p_lock_timeout_ms integer,
+    p_tenant_id uuid,
+    p_apply_definition boolean DEFAULT false
+) RETURNS SETOF queen.enqueued_job_v2
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp AS $$
+DECLARE
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    v_rules jsonb := CASE WHEN p_apply_definition THEN queen._job_rules(v_tenant, p_queue) END;
+BEGIN
+    PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true) WHERE p_lock_timeout_ms IS NOT NULL;
+    RETURN QUERY SELECT j.*, CASE WHEN j.duplicate THEN queen._is_canceling(v_tenant, j.reference) ELSE false END
+    FROM queen._enqueue(v_tenant, p_queue, queen._parse_jobs(p_payloads, p_options, v_rules, 10000),
+        p_sealed IS TRUE, p_producer_sub) j;
+END $$;
+COMMENT ON FUNCTION queen.log_enqueue_v2(text, text[], jsonb, boolean, text, integer, uuid, boolean) IS
+'Stores jobs for a server, which may have encrypted their payloads.';
