@@ -5177,7 +5177,7 @@ components:
           format: date-time
           type: string
         warnings:
-          description: The parts of the expression that another scheduler reads differently.
+          description: The parts of the expression that another scheduler reads differently, and after a change the rules of a task that the schedule skips.
           items:
             type: string
           type: array
@@ -8207,6 +8207,9 @@ components:
       type: object
     ScheduleRequest:
       properties:
+        applyDefinition:
+          description: Takes the uniqueness, priority and expiry that are not given from the task of the queue, and refuses a missing key.
+          type: boolean
         catchUp:
           description: "Which missed times fire after an outage: the latest (the default), all of the last 1000, or none."
           enum:
@@ -22603,7 +22606,7 @@ paths:
       x-access-level: read-only
   /api/v1/resources/queues/{queue}/definitions/retire:
     post:
-      description: The next definition is applied at once. This one stays retired until it has had no worker for five minutes. Returns 409 if there is no other.
+      description: The next definition is applied at once. This one stays retired until it has had no worker for five minutes, or a worker that has started since has it while no other definition has a worker. Returns 409 if there is no other.
       operationId: retire-definition
       parameters:
         - description: Name of the queue, percent-encoded.
@@ -24336,7 +24339,7 @@ paths:
         - schedules
       x-access-level: read-only
     put:
-      description: A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply.
+      description: A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply. A schedule that a task declares keeps whatever the request omits, and its payload if that of the request is null.
       operationId: set-schedule
       parameters:
         - description: Name of the queue, which need not exist.

@@ -925,7 +925,7 @@ type ScheduleBacklogRow struct {
 	LateSeconds float64
 }
 
-// A schedule with its next five times, or none while it is paused. After a change, status is created, updated or unchanged. Lists omit the payload, and set next_page in their last row if more schedules follow. warnings names the parts of the expression that another scheduler reads differently.
+// A schedule with its next five times, or none while it is paused. After a change, status is created, updated or unchanged. Lists omit the payload, and set next_page in their last row if more schedules follow. warnings names the parts of the expression that another scheduler reads differently, and after a change the rules of a task that it skips.
 type ScheduleRow struct {
 	Status       *string
 	Queue        string

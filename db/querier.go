@@ -608,6 +608,8 @@ type Querier interface {
 	SetProgress(ctx context.Context, arg SetProgressParams) error
 	// SetSchedule creates or replaces a schedule of the session's tenant. A nil argument selects the default.
 	SetSchedule(ctx context.Context, arg SetScheduleParams) (ScheduleRow, error)
+	// SetTaskSchedule is SetJobSchedule with the rules of the queue's task, which the functions of release 6 do not know.
+	SetTaskSchedule(ctx context.Context, arg SetTaskScheduleParams) (ScheduleRow, error)
 	// SettleHeadsStep copies the head of idle partitions to their partition rows, which saves readers a segment
 	// lookup.
 	SettleHeadsStep(ctx context.Context, maxRows int32, quietSeconds int32) (StepRow, error)

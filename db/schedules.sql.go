@@ -394,6 +394,80 @@ func (q *Queries) SetSchedule(ctx context.Context, arg SetScheduleParams) (Sched
 	return i, err
 }
 
+const setTaskSchedule = `-- name: SetTaskSchedule :one
+SELECT status, queue, name, cron, timezone, payload, partition, headers, catch_up, paused, next, last_fired_at, last_missed_at, last_error, encrypted, producer_sub, created_at, updated_at, next_page, warnings FROM queen.set_schedule_v1(
+    p_queue => $1::text,
+    p_name => $2::text,
+    p_cron => $3::text,
+    p_payload => $4::json,
+    p_timezone => $5::text,
+    p_partition => $6::text,
+    p_headers => $7::jsonb,
+    p_catch_up => $8::text,
+    p_paused => $9::boolean,
+    p_unique => $10::boolean,
+    p_unique_key => $11::text,
+    p_expires_ms => $12::bigint,
+    p_apply_definition => true)
+`
+
+type SetTaskScheduleParams struct {
+	Queue     string
+	Name      string
+	Cron      string
+	Payload   []byte
+	Timezone  *string
+	Partition *string
+	Headers   json.RawMessage
+	CatchUp   *string
+	Paused    *bool
+	IsUnique  bool
+	UniqueKey *string
+	ExpiresMs *int64
+}
+
+// SetTaskSchedule is SetJobSchedule with the rules of the queue's task, which the functions of release 6 do not know.
+func (q *Queries) SetTaskSchedule(ctx context.Context, arg SetTaskScheduleParams) (ScheduleRow, error) {
+	row := q.db.QueryRow(ctx, setTaskSchedule,
+		arg.Queue,
+		arg.Name,
+		arg.Cron,
+		arg.Payload,
+		arg.Timezone,
+		arg.Partition,
+		arg.Headers,
+		arg.CatchUp,
+		arg.Paused,
+		arg.IsUnique,
+		arg.UniqueKey,
+		arg.ExpiresMs,
+	)
+	var i ScheduleRow
+	err := row.Scan(
+		&i.Status,
+		&i.Queue,
+		&i.Name,
+		&i.Cron,
+		&i.Timezone,
+		&i.Payload,
+		&i.Partition,
+		&i.Headers,
+		&i.CatchUp,
+		&i.Paused,
+		&i.Next,
+		&i.LastFiredAt,
+		&i.LastMissedAt,
+		&i.LastError,
+		&i.Encrypted,
+		&i.ProducerSub,
+		&i.CreatedAt,
+		&i.UpdatedAt,
+		&i.NextPage,
+		&i.Warnings,
+	)
+	return i, err
+}
+
 const storeSchedule = `-- name: StoreSchedule :one
 SELECT status, queue, name, cron, timezone, payload, partition, headers, catch_up, paused, next, last_fired_at, last_missed_at, last_error, encrypted, producer_sub, created_at, updated_at, next_page, warnings FROM queen.log_set_schedule_v1(
     p_queue => $1::text,
@@ -407,22 +481,28 @@ SELECT status, queue, name, cron, timezone, payload, partition, headers, catch_u
     p_paused => $9::boolean,
     p_sealed => $10::boolean,
     p_producer_sub => $11::text,
-    p_tenant_id => $12::uuid)
+    p_tenant_id => $12::uuid,
+    p_apply_definition => $13::boolean,
+    p_payload_key => $14::text,
+    p_null_payload => $15::boolean)
 `
 
 type StoreScheduleParams struct {
-	Queue       string
-	Name        string
-	Cron        string
-	Payload     []byte
-	Timezone    *string
-	Partition   *string
-	Headers     json.RawMessage
-	CatchUp     *string
-	Paused      *bool
-	Sealed      bool
-	ProducerSub *string
-	TenantID    uuid.UUID
+	Queue           string
+	Name            string
+	Cron            string
+	Payload         []byte
+	Timezone        *string
+	Partition       *string
+	Headers         json.RawMessage
+	CatchUp         *string
+	Paused          *bool
+	Sealed          bool
+	ProducerSub     *string
+	TenantID        uuid.UUID
+	ApplyDefinition bool
+	PayloadKey      *string
+	NullPayload     bool
 }
 
 // StoreSchedule is SetSchedule for a server, which names the tenant and may have encrypted the payload.
@@ -440,6 +520,9 @@ func (q *Queries) StoreSchedule(ctx context.Context, arg StoreScheduleParams) (S
 		arg.Sealed,
 		arg.ProducerSub,
 		arg.TenantID,
+		arg.ApplyDefinition,
+		arg.PayloadKey,
+		arg.NullPayload,
 	)
 	var i ScheduleRow
 	err := row.Scan(

@@ -19,6 +19,8 @@ type ScheduleRequest struct {
 	Unique     bool              `json:"unique,omitempty" doc:"Skips a time while a unique job with an equal payload is unfinished, such as the previous one. The key is shown as the header regent-unique-key."`
 	UniqueKey  *string           `json:"uniqueKey,omitempty" minLength:"1" maxLength:"1024" doc:"Like unique, with this key in place of the payload."`
 	ExpiresMs  *int64            `json:"expiresMs,omitempty" minimum:"1" doc:"Cancels a job unless it starts within this time after it is due. Shown as the header regent-expires-ms."`
+
+	ApplyDefinition bool `json:"applyDefinition,omitempty" doc:"Takes the uniqueness, priority and expiry that are not given from the task of the queue, and refuses a missing key."`
 }
 
 // PeriodicSchedule is a stored schedule.
@@ -40,7 +42,7 @@ type PeriodicSchedule struct {
 	ProducerSub  *string           `json:"producerSub" nullable:"true" doc:"The authenticated subject that last changed the definition."`
 	CreatedAt    time.Time         `json:"createdAt"`
 	UpdatedAt    time.Time         `json:"updatedAt"`
-	Warnings     []string          `json:"warnings,omitempty" doc:"The parts of the expression that another scheduler reads differently."`
+	Warnings     []string          `json:"warnings,omitempty" doc:"The parts of the expression that another scheduler reads differently, and after a change the rules of a task that the schedule skips."`
 	Payload      json.RawMessage   `json:"payload,omitempty" doc:"The payload, byte for byte as it was set. Lists omit it."`
 }
 

@@ -27,6 +27,23 @@ SELECT * FROM queen.set_schedule_v1(
     p_unique_key => sqlc.narg('unique_key')::text,
     p_expires_ms => sqlc.narg('expires_ms')::bigint);
 
+-- name: SetTaskSchedule :one
+-- SetTaskSchedule is SetJobSchedule with the rules of the queue's task, which the functions of release 6 do not know.
+SELECT * FROM queen.set_schedule_v1(
+    p_queue => @queue::text,
+    p_name => @name::text,
+    p_cron => @cron::text,
+    p_payload => @payload::json,
+    p_timezone => sqlc.narg('timezone')::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_headers => sqlc.narg('headers')::jsonb,
+    p_catch_up => sqlc.narg('catch_up')::text,
+    p_paused => sqlc.narg('paused')::boolean,
+    p_unique => @is_unique::boolean,
+    p_unique_key => sqlc.narg('unique_key')::text,
+    p_expires_ms => sqlc.narg('expires_ms')::bigint,
+    p_apply_definition => true);
+
 -- name: StoreSchedule :one
 -- StoreSchedule is SetSchedule for a server, which names the tenant and may have encrypted the payload.
 SELECT * FROM queen.log_set_schedule_v1(
@@ -41,7 +58,10 @@ SELECT * FROM queen.log_set_schedule_v1(
     p_paused => sqlc.narg('paused')::boolean,
     p_sealed => @sealed::boolean,
     p_producer_sub => sqlc.narg('producer_sub')::text,
-    p_tenant_id => @tenant_id::uuid);
+    p_tenant_id => @tenant_id::uuid,
+    p_apply_definition => @apply_definition::boolean,
+    p_payload_key => sqlc.narg('payload_key')::text,
+    p_null_payload => @null_payload::boolean);
 
 -- name: GetSchedule :many
 -- GetSchedule returns a schedule with its payload, or no row.

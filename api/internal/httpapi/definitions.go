@@ -7,12 +7,16 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/transact"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
 
 // definitionHandler creates and updates the queues of tasks.
-type definitionHandler struct{ *base }
+type definitionHandler struct {
+	*base
+	committer *transact.Committer
+}
 
 type definitionInput struct {
 	Queue   string `path:"queue" doc:"Name of the queue, percent-encoded." example:"emails"`
@@ -70,8 +74,8 @@ func (h *definitionHandler) register(api *router) {
 		OperationID: "retire-definition", Method: http.MethodPost, Path: path + "s/retire", Tags: []string{"queues"},
 		Errors:  []int{http.StatusNotFound, http.StatusConflict},
 		Summary: "Stop using a definition of a task",
-		Description: "The next definition is applied at once. This one stays retired until it has had no worker for five minutes. " +
-			"Returns 409 if there is no other.",
+		Description: "The next definition is applied at once. This one stays retired until it has had no worker for five minutes, " +
+			"or a worker that has started since has it while no other definition has a worker. Returns 409 if there is no other.",
 		RequestBody: requiredBody("The definition.", map[string]any{"number": 2}),
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.TaskDefinitions](api, "The definitions after the change.", list)},
 	}, h.retire)
@@ -80,6 +84,9 @@ func (h *definitionHandler) register(api *router) {
 func (h *definitionHandler) ensure(ctx context.Context, in *definitionInput) (*typedReply[wire.EnsureJobQueueResponse], error) {
 	if invalid := checkName("queue", in.Queue); invalid != nil {
 		return nil, invalid
+	}
+	if err := h.committer.CheckTaskSchedules(in.Body); err != nil {
+		return nil, err
 	}
 	args := db.EnsureJobQueueParams{
 		Queue: in.Queue, Definition: in.RawBody, WithoutLimits: !auth.Allows(ctx, auth.Admin), TenantID: new(auth.Tenant(ctx)),
@@ -99,6 +106,9 @@ func (h *definitionHandler) ensure(ctx context.Context, in *definitionInput) (*t
 }
 
 func (h *definitionHandler) define(ctx context.Context, in *defineInput) (*typedReply[wire.DefineJobQueueResponse], error) {
+	if err := h.committer.CheckTaskSchedules(in.Body); err != nil {
+		return nil, err
+	}
 	return defineQueue(ctx, h.base, in.Queue, in.RawBody, in.Reports)
 }
 

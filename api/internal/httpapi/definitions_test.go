@@ -2,6 +2,7 @@ package httpapi_test
 
 import (
 	"net/http"
+	"strings"
 	"sync"
 	"testing"
 
@@ -35,6 +36,19 @@ func TestOnlyAnAdministratorChangesTheLimitsOfATask(t *testing.T) {
 	require.Equal(t, []string{`maxConcurrency of queue "q" is null instead of the task's 9, because changing a limit needs the role admin`}, got.Warnings)
 	require.Equal(t, []string{"maxConcurrency"}, define(t, as("admin"), `{"maxConcurrency":9,"retryLimit":1}`).Changed)
 	require.Empty(t, define(t, worker, `{"maxConcurrency":9,"retryLimit":1}`).Warnings)
+}
+
+func TestATasksScheduleHasTheSizeLimitOfOtherSchedules(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, func(c *api.Config) { c.TimerMaxPayloadBytes = 100 })
+	definition := func(bytes int) string {
+		return `{"schedules":[{"name":"cron","cron":"@yearly","payload":"` + strings.Repeat("x", bytes-2) + `"}]}`
+	}
+	require.Equal(t, http.StatusRequestEntityTooLarge, ts.Send("PUT", definitionPath, definition(101)).Status)
+	require.Equal(t, http.StatusRequestEntityTooLarge, ts.Post(definitionPath, definition(101)).Status)
+	require.Equal(t, http.StatusRequestEntityTooLarge, ts.Send("PUT", "/api/v1/workers/0199c2f4-6d1e-7b3a-9c55-2f1f4e6a8b70",
+		`{"name":"w","schedules":[],"tasks":[{"queue":"q","running":0,"definition":`+definition(101)+`}]}`).Status)
+	require.True(t, define(t, ts, definition(100)).Created)
 }
 
 func TestWorkersAndProducersThatStartTogetherCreateOneQueue(t *testing.T) {

@@ -22,7 +22,8 @@ func (h *scheduleHandler) register(api *router) {
 		OperationID: "set-schedule", Method: http.MethodPut, Path: schedulePath, Tags: []string{"schedules"},
 		Summary: "Create or replace a schedule",
 		Description: "A schedule pushes its payload once at each time of a cron expression. Setting the same definition again " +
-			"changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply.",
+			"changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply. " +
+			"A schedule that a task declares keeps whatever the request omits, and its payload if that of the request is null.",
 		RequestBody: jsonBody[wire.ScheduleRequest](api, "The definition. An unknown member is an error.",
 			wire.ScheduleRequest{Cron: "0 6 * * *", Timezone: new("Europe/Berlin"), Payload: json.RawMessage(`{"report":"sales"}`)}),
 		Responses: map[string]*huma.Response{"200": one("created", false)},

@@ -11,12 +11,16 @@ import (
 	"github.com/google/uuid"
 
 	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/transact"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
 
 // workerHandler keeps the list of the workers that run tasks.
-type workerHandler struct{ *base }
+type workerHandler struct {
+	*base
+	committer *transact.Committer
+}
 
 // WorkerPath names a worker. Huma reads only exported embedded types.
 type WorkerPath struct {
@@ -65,6 +69,11 @@ func (h *workerHandler) list(ctx context.Context, _ *struct{}) (*typedReply[wire
 }
 
 func (h *workerHandler) report(ctx context.Context, in *reportInput) (*typedReply[wire.WorkerReportResponse], error) {
+	for _, task := range in.Body.Tasks {
+		if err := h.committer.CheckTaskSchedules(task.Definition); err != nil {
+			return nil, err
+		}
+	}
 	tasks, _ := json.Marshal(append([]wire.ReportedTask{}, in.Body.Tasks...)) // these types can always be encoded
 	schedules, _ := json.Marshal(append([]wire.ReportedSchedule{}, in.Body.Schedules...))
 	args := db.ReportWorkerParams{

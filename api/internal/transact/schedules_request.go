@@ -22,12 +22,12 @@ var (
 
 // scheduleRequest holds the members of a wire.ScheduleRequest while they are read.
 type scheduleRequest struct {
-	cron, timezone, partition, catchUp, messageKey, uniqueKey codec.OptionalText
-	headers                                                   codec.OptionalHeaders
-	payload                                                   string
-	paused, unique                                            *bool
-	expiresMs                                                 *int64
-	seenPayload, seenPaused, seenUnique, seenExpiresMs        bool
+	cron, timezone, partition, catchUp, messageKey, uniqueKey     codec.OptionalText
+	headers                                                       codec.OptionalHeaders
+	payload                                                       string
+	paused, unique, apply                                         *bool
+	expiresMs                                                     *int64
+	seenPayload, seenPaused, seenUnique, seenExpiresMs, seenApply bool
 }
 
 // ParseSchedule parses the definition of a schedule. The database validates the expression and the zone.
@@ -41,16 +41,18 @@ func (c *Committer) ParseSchedule(body []byte) (args db.StoreScheduleParams, err
 		return args, s.Missing("cron")
 	case !r.seenPayload:
 		return args, s.Missing("payload")
-	case len(r.payload) > c.cfg.Timers.MaxPayloadBytes:
-		return args, payloadTooLargeToSchedule("payload", c.cfg.Timers.MaxPayloadBytes)
-	case !codec.IsJSON("[[[" + r.payload + "]]]"): // the levels around a payload in a pop response
-		return args, wire.BadField("payload", "is nested too deeply")
 	case r.messageKey.Present && r.messageKey.Text == "":
 		return args, wire.BadField("messageKey", "must not be empty")
 	}
+	if err := c.checkSchedulePayload("payload", r.payload); err != nil {
+		return args, err
+	}
 	args = db.StoreScheduleParams{
 		Cron: r.cron.Text, Timezone: r.timezone.Pointer(), Partition: r.partition.Pointer(), CatchUp: r.catchUp.Pointer(),
-		Payload: []byte(r.payload), Paused: r.paused,
+		Payload: []byte(r.payload), Paused: r.paused, ApplyDefinition: r.apply != nil && *r.apply, NullPayload: r.payload == "null",
+	}
+	if args.ApplyDefinition {
+		args.PayloadKey = new(payloadKey(r.payload))
 	}
 	if r.headers.Text != nil {
 		args.Headers = []byte(*r.headers.Text)
@@ -62,6 +64,29 @@ func (c *Committer) ParseSchedule(body []byte) (args db.StoreScheduleParams, err
 		args.Headers, err = json.Marshal(headers)
 	}
 	return args, err
+}
+
+// CheckTaskSchedules applies the limits of ParseSchedule to the payloads in the definition of a task.
+func (c *Committer) CheckTaskSchedules(definition wire.QueueDefinition) error {
+	if definition.Schedules == nil {
+		return nil
+	}
+	for i, schedule := range *definition.Schedules {
+		if err := c.checkSchedulePayload("schedules["+strconv.Itoa(i)+"].payload", string(schedule.Payload)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *Committer) checkSchedulePayload(field, payload string) error {
+	switch {
+	case len(payload) > c.cfg.Timers.MaxPayloadBytes:
+		return payloadTooLargeToSchedule(field, c.cfg.Timers.MaxPayloadBytes)
+	case !codec.IsJSON("[[[" + payload + "]]]"): // the levels around a payload in a pop response
+		return wire.BadField(field, "is nested too deeply")
+	}
+	return nil
 }
 
 // optionHeaders returns the options that a schedule stores as headers. The database validates them.
@@ -102,6 +127,8 @@ func (r *scheduleRequest) scan(s *codec.Scanner, name string) (err error) {
 		return scanOptional(s, member, &r.seenPaused, &r.paused, "a boolean")
 	case "unique":
 		return scanOptional(s, member, &r.seenUnique, &r.unique, "a boolean")
+	case "applyDefinition":
+		return scanOptional(s, member, &r.seenApply, &r.apply, "a boolean")
 	case "uniqueKey":
 		return r.uniqueKey.Scan(s, member, codec.CheckKey)
 	case "expiresMs":

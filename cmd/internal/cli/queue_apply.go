@@ -227,7 +227,7 @@ func planQueue(cmd *cobra.Command, c client.Client, q manifestQueue, earlier []a
 	case len(a.Changes) > 0:
 		a.Result = "changed"
 	}
-	err = a.planSchedules(cmd.Context(), c, string(after.Options["encryptionEnabled"]) == "true")
+	err = a.planSchedules(cmd, c, string(after.Options["encryptionEnabled"]) == "true")
 	return a, err
 }
 

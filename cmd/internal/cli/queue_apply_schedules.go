@@ -2,7 +2,6 @@ package cli
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -22,23 +21,32 @@ type scheduleChange struct {
 	To     string `json:"to,omitempty"`
 }
 
-// planSchedules adds the changes of a queue's schedules to its plan, and has the server check their expressions.
-func (a *applied) planSchedules(ctx context.Context, c client.Client, encrypted bool) error {
-	wanted := a.from.schedules
+// planSchedules adds the changes of a queue's schedules to its plan, and has the server check their expressions. It
+// neither changes the schedules that a task declares, nor creates one again that its code has ended.
+func (a *applied) planSchedules(cmd *cobra.Command, c client.Client, encrypted bool) error {
+	ctx, wanted := cmd.Context(), a.from.schedules
 	if wanted == nil {
 		return nil
 	}
 	if _, overSQL := c.(*client.SQL); overSQL && encrypted && len(wanted) > 0 {
 		return fmt.Errorf("queue %q is encrypted: set its schedules over HTTP", a.Queue)
 	}
+	declared, err := client.DeclaredSchedules(ctx, c, a.Queue)
+	if err != nil {
+		return err
+	}
 	for _, name := range slices.Sorted(maps.Keys(wanted)) {
 		d := wanted[name].definition
 		if _, err := c.CronTimes(ctx, d.Cron, *d.Timezone); err != nil {
 			return fmt.Errorf("schedule %q at line %d: %w", name, wanted[name].line, err)
 		}
+		isDeclared, wasDeclared := declared[name]
 		switch stored, err := c.Schedule(ctx, a.Queue, name); {
 		case err != nil:
 			return err
+		case isDeclared || wasDeclared && stored == nil:
+			fmt.Fprintf(cmd.ErrOrStderr(), "regent: warning: schedule %q of queue %q belongs to the code of its task, "+
+				"and is ignored; remove or rename it in the manifest\n", name, a.Queue)
 		case stored == nil:
 			a.Schedules = append(a.Schedules, scheduleChange{name, "created", "", d.Cron})
 		case stored.Encrypted != encrypted || !hasDefinition(*stored, d):
@@ -47,7 +55,7 @@ func (a *applied) planSchedules(ctx context.Context, c client.Client, encrypted 
 	}
 	all, err := client.AllSchedules(ctx, c, a.Queue)
 	for _, stored := range all {
-		if _, kept := wanted[stored.Name]; !kept {
+		if _, kept := wanted[stored.Name]; !kept && !declared[stored.Name] {
 			a.Schedules = append(a.Schedules, scheduleChange{stored.Name, "deleted", stored.Cron, ""})
 		}
 	}

@@ -26,7 +26,8 @@ func newQueueExportCmd() *cobra.Command {
 		Long: `Export prints a manifest that "regent queue apply" reads: the options that differ
 from their defaults, and the schedules. The payloads of an encrypted queue's
 schedules are decrypted, so such a queue can be exported only over HTTP. The
-output is YAML on a terminal or with -o yaml, and otherwise JSON.`,
+output is YAML on a terminal or with -o yaml, and otherwise JSON. A schedule
+that a task declares belongs to its code, and is left out.`,
 		Example: `  regent queue export orders reports -o yaml > queues.yaml`,
 		Args:    cobra.MinimumNArgs(1),
 	}
@@ -65,6 +66,10 @@ func exportQueue(cmd *cobra.Command, c client.Client, name string) (exportedQueu
 
 func exportSchedules(ctx context.Context, c client.Client, queue string) (map[string]wire.ScheduleRequest, error) {
 	listed, err := client.AllSchedules(ctx, c, queue)
+	if err != nil || len(listed) == 0 {
+		return nil, err
+	}
+	declared, err := client.DeclaredSchedules(ctx, c, queue)
 	if err != nil {
 		return nil, err
 	}
@@ -75,6 +80,7 @@ func exportSchedules(ctx context.Context, c client.Client, queue string) (map[st
 		case err != nil:
 			return nil, err
 		case s == nil: // deleted since it was listed
+		case declared[s.Name]:
 		case s.Encrypted && overSQL:
 			return nil, fmt.Errorf("the payload of schedule %q is encrypted: export queue %q over HTTP", s.Name, queue)
 		default:

@@ -2,8 +2,10 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -26,15 +28,19 @@ func newScheduleCmd() *cobra.Command {
 
 func newScheduleSetCmd() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "set QUEUE NAME CRON PAYLOAD",
+		Use:   "set QUEUE NAME CRON [PAYLOAD]",
 		Short: "Create or replace a schedule",
 		Long: `Set makes a schedule push PAYLOAD, which is JSON, at the times of CRON: five
 fields, or six with leading seconds; @hourly, @daily, @weekly, @monthly or
 @yearly; or @every with a duration. Setting the same definition again changes
-nothing, and a paused schedule stays paused unless you give --paused=false.`,
+nothing, and a paused schedule stays paused unless you give --paused=false.
+
+Without PAYLOAD, it changes only the times of an existing schedule, and what the
+flags give. The same holds for a task's own schedule if PAYLOAD is null.`,
 		Example: `  regent schedule set reports daily '0 6 * * mon-fri' '{"report": "sales"}' --timezone Europe/Berlin
-  regent schedule set health ping '@every 90s' null --catch-up none`,
-		Args: cobra.ExactArgs(4),
+  regent schedule set health ping '@every 90s' null --catch-up none
+  regent schedule set cleanup cron '0 4 * * *'`,
+		Args: cobra.RangeArgs(3, 4),
 	}
 	fl := cmd.Flags()
 	timezone := fl.String("timezone", "UTC", "IANA name of the zone in which CRON is read")
@@ -47,19 +53,30 @@ nothing, and a paused schedule stays paused unless you give --paused=false.`,
 	unique := fl.Bool("unique", false, "skip a time while a unique job with this payload is unfinished")
 	uniqueKey := fl.String("unique-key", "", "like --unique, with this key in place of the payload")
 	expires := fl.Duration("expires", 0, "cancel a job unless it starts within this time (default: never)")
+	apply := fl.Bool("apply-definition", false, "take the uniqueness, priority and expiry that are not given from the queue's task")
 	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) (err error) {
-		d := wire.ScheduleRequest{Cron: args[2], Timezone: timezone, Partition: partition, Headers: headers, Unique: *unique}
+		d, err := scheduleToChange(cmd.Context(), c, args)
+		if err != nil {
+			return err
+		}
+		d.Unique, d.ApplyDefinition = *unique, *apply
+		maps.Copy(d.Headers, headers)
+		if fl.Changed("timezone") {
+			d.Timezone = timezone
+		}
+		if fl.Changed("partition") {
+			d.Partition = partition
+		}
 		if fl.Changed("unique-key") {
 			d.UniqueKey = uniqueKey
 		}
 		if fl.Changed("expires") {
 			d.ExpiresMs = new(expires.Milliseconds())
 		}
-		if err := json.Unmarshal([]byte(args[3]), &d.Payload); err != nil {
-			return fmt.Errorf("PAYLOAD is not JSON (a string needs double quotes): %w", err)
-		}
-		if d.CatchUp, err = catchUpPolicy(*catchUp); err != nil {
-			return fmt.Errorf("--catch-up: %w", err)
+		if fl.Changed("catch-up") {
+			if d.CatchUp, err = catchUpPolicy(*catchUp); err != nil {
+				return fmt.Errorf("--catch-up: %w", err)
+			}
 		}
 		if fl.Changed("paused") {
 			d.Paused = paused
@@ -67,6 +84,27 @@ nothing, and a paused schedule stays paused unless you give --paused=false.`,
 		s, err := putSchedule(cmd, c, args[0], args[1], d)
 		return printScheduleChange(cmd, format, s, err)
 	})
+}
+
+// scheduleToChange returns the request for the arguments of set. Without a payload, the stored schedule supplies the rest.
+func scheduleToChange(ctx context.Context, c client.Client, args []string) (wire.ScheduleRequest, error) {
+	d := wire.ScheduleRequest{Cron: args[2], Headers: wire.Headers{}}
+	if len(args) > 3 {
+		if err := json.Unmarshal([]byte(args[3]), &d.Payload); err != nil {
+			return d, fmt.Errorf("PAYLOAD is not JSON (a string needs double quotes): %w", err)
+		}
+		return d, nil
+	}
+	s, err := c.Schedule(ctx, args[0], args[1])
+	if s == nil {
+		return d, cmp.Or(err, fmt.Errorf(noSchedule+"; give a PAYLOAD to create it", args[0], args[1]))
+	}
+	if _, overSQL := c.(*client.SQL); overSQL && s.Encrypted {
+		return d, fmt.Errorf("the payload of schedule %q is encrypted: change it over HTTP", s.Name)
+	}
+	d.Payload, d.Timezone, d.Partition, d.CatchUp = s.Payload, &s.Timezone, &s.Partition, &s.CatchUp
+	maps.Copy(d.Headers, s.Headers)
+	return d, nil
 }
 
 // putSchedule sets a schedule and writes its warnings to standard error.

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/clitest"
@@ -99,5 +100,33 @@ func TestManifestSchedules(t *testing.T) {
 		run(term.ExitUser, "", "schedule", "show", queue, "b")
 		require.Regexp(t, `warning: schedule "c".*crontab`, apply(0, first+"  c: {cron: '0 0 */2 * 1-5', payload: 1}").Err)
 		require.Regexp(t, "^regent: warning: .*dlqAfterMaxRetries.*\n$", run(0, "", "queue", "configure", queue, "--dead-letter-queue=false").Err)
+	}
+}
+
+func TestOperatorsAndManifestsKeepWhatATaskDeclares(t *testing.T) {
+	t.Parallel()
+	server := clitest.Shared(t)
+	conn, err := pgx.Connect(t.Context(), server.DSN(t))
+	require.NoError(t, err)
+	defer conn.Close(t.Context())
+	for name, backend := range clitest.Backends(t, server) {
+		queue, run := "declared-schedules-"+name, runner(t, backend)
+		define := func(schedules string) {
+			_, err := conn.Exec(t.Context(), "SELECT queen.define_job_queue_v1($1, $2)", queue, `{"schedules":[`+schedules+`]}`)
+			require.NoError(t, err)
+		}
+		define(`{"name":"cron","cron":"0 0 29 2 *","timezone":"Asia/Tokyo","payload":7,"unique":true,"priority":"high","expiresMs":9000}`)
+		const rest = `.*Asia/Tokyo.*"regent-expires-ms":"9000","regent-priority":"high","regent-unique-key".*"payload":7`
+		require.Regexp(t, "0 1 29 2"+rest, run(0, "", "schedule", "set", queue, "cron", "0 1 29 2 *", "null", "-o", "ndjson").Out)
+		require.Regexp(t, "0 2 29 2"+rest, run(0, "", "schedule", "set", queue, "cron", "0 2 29 2 *", "-o", "ndjson").Out)
+		require.Contains(t, run(term.ExitUser, "", "schedule", "set", queue, "new", "@yearly").Err, "give a PAYLOAD")
+
+		exported := run(0, "", "queue", "export", queue, "-o", "yaml").Out
+		require.NotContains(t, exported, "cron")
+		outdated := exported + "  schedules: {cron: {cron: '@yearly', payload: 7}}"
+		require.Contains(t, run(term.ExitNothing, outdated, "queue", "apply", "-f", "-").Err, "belongs to the code")
+		run(term.ExitNothing, exported+"  schedules: {}", "queue", "apply", "-f", "-", "--yes")
+		define("")
+		run(term.ExitNothing, outdated, "queue", "apply", "-f", "-")
 	}
 }

@@ -1,10 +1,13 @@
 package client
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"time"
 
 	"regent.local/regent/api/wire"
+	"regent.local/regent/db/dberr"
 )
 
 // ScheduleClient is the part of Client that works with periodic schedules.
@@ -33,4 +36,25 @@ func AllSchedules(ctx context.Context, c ScheduleClient, queue string) ([]wire.P
 			return all, err
 		}
 	}
+}
+
+// DeclaredSchedules has an entry for each schedule that the task of a queue has ever declared. It is true for those of
+// the definition in force.
+func DeclaredSchedules(ctx context.Context, c WorkerClient, queue string) (map[string]bool, error) {
+	declared := map[string]bool{}
+	text, err := c.Definitions(ctx, queue)
+	// The queue may not exist yet, and before release 6 no task had schedules.
+	if err != nil && (notFound(err) || dberr.From(err).Code == "QN404" || errors.Is(err, ErrOldServer) || IsNotInstalled(err)) {
+		return declared, nil
+	}
+	var list wire.TaskDefinitions
+	if err == nil {
+		err = Decode(text, &list)
+	}
+	for _, d := range list.Definitions {
+		for _, s := range *cmp.Or(d.Definition.Schedules, new([]wire.TaskSchedule)) {
+			declared[s.Name] = declared[s.Name] || d.State == "in_force"
+		}
+	}
+	return declared, err
 }

@@ -25,7 +25,7 @@ WHERE false;
 COMMENT ON VIEW queen.schedule_row IS
 'A schedule with its next five times, or none while it is paused. After a change, status is created, updated or '
 'unchanged. Lists omit the payload, and set next_page in their last row if more schedules follow. warnings names '
-'the parts of the expression that another scheduler reads differently.';
+'the parts of the expression that another scheduler reads differently, and after a change the rules of a task that it skips.';
 
 CREATE OR REPLACE VIEW queen.schedule_backlog_row AS
 SELECT

@@ -1,6 +1,7 @@
 /*
  * Creates or replaces a schedule for a server. p_sealed tells whether the server encrypted the payload, and must match
- * the queue's setting. Locks and isolation are those of set_schedule_v1.
+ * the queue's setting. Locks and isolation are those of set_schedule_v1. p_payload_key and p_null_payload say what an
+ * encrypted payload hides: its unique key, and whether it is the JSON null.
  *
  * Raises:    QN400; QN409 with detail p_sealed[0] for an encryption mismatch, as in log_apply_timers_v1; 55P03.
  */
@@ -16,7 +17,10 @@ CREATE OR REPLACE FUNCTION queen.log_set_schedule_v1(
     p_paused boolean DEFAULT NULL,
     p_sealed boolean DEFAULT false,
     p_producer_sub text DEFAULT NULL,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_apply_definition boolean DEFAULT false,
+    p_payload_key text DEFAULT NULL,
+    p_null_payload boolean DEFAULT false
 ) RETURNS SETOF queen.schedule_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -24,6 +28,8 @@ AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     r queen.schedules;
+    r_declared queen.schedules;
+    r_out queen.schedule_row;
 BEGIN
     r.tenant_id := queen._tenant(p_tenant_id);
     r.encrypted := p_sealed IS TRUE;
@@ -39,9 +45,25 @@ BEGIN
     r.headers := p_headers;
     r.catch_up := p_catch_up;
     r.producer_sub := p_producer_sub;
-    RETURN NEXT queen._store_schedule(r, p_paused);
+    SELECT * INTO r_declared FROM queen.schedules s
+    WHERE s.tenant_id = r.tenant_id AND s.queue = r.queue AND s.name = r.name AND s.definition IS NOT NULL
+    FOR UPDATE;
+    IF FOUND THEN
+        r := queen._keep_declared(r, r_declared, p_null_payload OR json_typeof(p_payload) = 'null');
+    ELSIF p_apply_definition THEN
+        r := queen._with_task_rules(r, p_payload_key);
+    END IF;
+    r_out := queen._store_schedule(r, p_paused);
+    r_out.warnings := r_out.warnings || ARRAY(
+        SELECT format('queue %s belongs to a task, but the schedule lacks its %s; set it through the task, or apply the definition',
+            to_json(r.queue), string_agg(s.member, ', '))
+        FROM queen._skipped_by_schedule(r, NULL) s WHERE r_declared.name IS NULL HAVING count(*) > 0
+        UNION ALL
+        -- UTC is the default in SQL and in the command line of earlier releases, so the caller may not have chosen it.
+        SELECT format('timezone has changed from %s to UTC', r_declared.timezone) WHERE r.timezone = 'UTC' AND r_declared.timezone <> 'UTC');
+    RETURN NEXT r_out;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.log_set_schedule_v1(text, text, text, json, text, text, jsonb, text, boolean, boolean, text,
-    uuid) IS
+    uuid, boolean, text, boolean) IS
 'Creates or replaces a schedule for a server, which may have encrypted its payload.';

@@ -89,7 +89,7 @@ BEGIN
         RETURN r;
     END IF;
     v_fields := queen._cron_fields(p_cron);
-    r.timezone := lower(p_timezone COLLATE "C");
+    r.timezone := lower(queen._zone_with_area(p_timezone) COLLATE "C");
     r.seconds := queen._parse_cron_field(v_fields[1], 'second', 0, 59);
     r.minutes := queen._parse_cron_field(v_fields[2], 'minute', 0, 59);
     r.hours := queen._parse_cron_field(v_fields[3], 'hour', 0, 23);
@@ -109,18 +109,22 @@ BEGIN
     RETURN r;
 END $$;
 
--- Returns a warning for each part of a valid expression that the scheduler it was probably written for reads
+-- Returns a warning for each part of a valid expression and zone that their author has probably meant
 -- differently. r is its rule.
-CREATE OR REPLACE FUNCTION queen._cron_warnings(p_cron text, r queen.schedule_rule) RETURNS text[]
+CREATE OR REPLACE FUNCTION queen._time_warnings(p_cron text, p_timezone text, r queen.schedule_rule) RETURNS text[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_fields text[];
 BEGIN
-    IF coalesce(r.weekdays, 0) = 0 THEN
-        RETURN '{}';
+    IF r.weekdays <> 0 THEN
+        v_fields := queen._cron_fields(p_cron);
     END IF;
-    v_fields := queen._cron_fields(p_cron);
     RETURN array_remove(ARRAY[
+        CASE WHEN r.every_seconds IS NOT NULL AND p_cron COLLATE "C" ~ '[[:blank:]][0-9]+M[[:blank:]]*$' THEN
+            'cron reads M after @every as minutes; write m for minutes, or use @monthly or five fields for months' END,
+        CASE WHEN r.every_seconds IS NULL AND lower(p_timezone COLLATE "C") IN ('est', 'mst') THEN format(
+            'cron ignores daylight saving time in the zone %s; to follow it, name a zone such as America/New_York',
+            to_json(p_timezone)) END,
         CASE WHEN r.days <> 0 AND (v_fields[4] LIKE '*%' OR v_fields[6] LIKE '*%') THEN format(
             'cron fires on each day that matches either the day of month %s or the day of week %s; '
             'crontab requires both if one begins with *', to_json(v_fields[4]), to_json(v_fields[6])) END,

@@ -1,7 +1,7 @@
 /*
  * Creates or replaces a schedule in the caller's transaction.
  *
- * Locks:     the schedule row if it changes; waits at most 5 s, or the caller's lock_timeout if that is shorter.
+ * Locks:     the schedule row if it changes or a task declares it; waits at most 5 s, or the caller's shorter lock_timeout.
  * Isolation: any; above READ COMMITTED, a change of a schedule that has fired meanwhile causes 40001.
  * Raises:    QN400; QN409 for an encrypted queue; 55P03.
  */
@@ -18,11 +18,14 @@ CREATE OR REPLACE FUNCTION queen.set_schedule_v1(
     p_message_key text DEFAULT NULL,
     p_unique boolean DEFAULT false,
     p_unique_key text DEFAULT NULL,
-    p_expires_ms bigint DEFAULT NULL
+    p_expires_ms bigint DEFAULT NULL,
+    p_apply_definition boolean DEFAULT false
 ) RETURNS SETOF queen.schedule_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 AS $$
+DECLARE
+    r_out queen.schedule_row;
 BEGIN
     IF (SELECT q.encryption_enabled FROM queen._named_queue(queen._current_tenant(), p_queue) q) THEN
         PERFORM queen._raise('QN409', 'the queue is encrypted: set its schedules over HTTP');
@@ -31,12 +34,17 @@ BEGIN
         p_headers := coalesce(nullif(p_headers, 'null'), '{}') || queen._schedule_headers(p_payload::text,
             jsonb_build_object('unique', p_unique, 'uniqueKey', p_unique_key, 'expiresMs', p_expires_ms));
     END IF;
-    RETURN QUERY
-    SELECT * FROM queen.log_set_schedule_v1(p_queue, p_name, p_cron, p_payload, p_timezone, p_partition,
-        queen._with_message_key(p_headers, p_message_key), p_catch_up, p_paused);
+    SELECT * INTO r_out FROM queen.log_set_schedule_v1(p_queue, p_name, p_cron, p_payload, p_timezone, p_partition,
+        queen._with_message_key(p_headers, p_message_key), p_catch_up, p_paused, p_apply_definition => p_apply_definition);
+    IF r_out.warnings <> '{}' THEN
+        RAISE WARNING '%', array_to_string(r_out.warnings, '; ');
+    END IF;
+    RETURN NEXT r_out;
 END $$;
-COMMENT ON FUNCTION queen.set_schedule_v1(text, text, text, json, text, text, jsonb, text, boolean, text, boolean, text, bigint) IS
+COMMENT ON FUNCTION queen.set_schedule_v1(text, text, text, json, text, text, jsonb, text, boolean, text, boolean, text, bigint, boolean) IS
 'Creates or replaces a schedule that pushes p_payload at the times of a cron expression. Setting the same definition '
 'again changes nothing. p_catch_up is latest, all or none. If p_paused is NULL, a paused schedule stays paused. '
 'p_message_key is the key of each message. With p_unique or p_unique_key, a time is skipped while an unfinished job has '
-'that key. A job expires unless it starts within p_expires_ms of its time.';
+'that key. A job expires unless it starts within p_expires_ms of its time. With p_apply_definition, the queue''s task supplies '
+'the uniqueness, priority and expiry that are not given. A schedule that a task declares keeps its headers, partition and '
+'payload unless others are given, and its zone if p_timezone is NULL.';

@@ -27,7 +27,7 @@ BEGIN
     END IF;
     SELECT p_status, r.queue, r.name, r.cron, r.timezone, queen._as_json(r.payload), r.partition, r.headers, r.catch_up,
            r.fire_at IS NULL AS paused, v_next, r.last_fired_at, r.last_missed_at, r.last_error, r.encrypted,
-           r.producer_sub, r.created_at, r.updated_at, NULL AS next_page, queen._cron_warnings(r.cron, r.rule)
+           r.producer_sub, r.created_at, r.updated_at, NULL AS next_page, queen._time_warnings(r.cron, r.timezone, r.rule)
     INTO r_out;
     RETURN r_out;
 END $$;

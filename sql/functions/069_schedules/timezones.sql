@@ -1,5 +1,23 @@
+-- Returns the zone for which an IANA name without an area stands, and any other name as it is. PostgreSQL would read some
+-- of them, such as CET, as an abbreviation with a fixed offset, and lacks others without the package tzdata-legacy.
+CREATE OR REPLACE FUNCTION queen._zone_with_area(p_timezone text) RETURNS text
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT coalesce('{
+        "cet": "Europe/Brussels", "met": "Europe/Brussels", "eet": "Europe/Athens", "wet": "Europe/Lisbon",
+        "est": "America/Panama", "mst": "America/Phoenix", "hst": "Pacific/Honolulu", "est5edt": "America/New_York",
+        "cst6cdt": "America/Chicago", "mst7mdt": "America/Denver", "pst8pdt": "America/Los_Angeles",
+        "gmt": "UTC", "gmt0": "UTC", "gmt+0": "UTC", "gmt-0": "UTC", "greenwich": "UTC", "uct": "UTC", "universal": "UTC", "zulu": "UTC",
+        "cuba": "America/Havana", "egypt": "Africa/Cairo", "eire": "Europe/Dublin", "gb": "Europe/London", "gb-eire": "Europe/London",
+        "hongkong": "Asia/Hong_Kong", "iceland": "Atlantic/Reykjavik", "iran": "Asia/Tehran", "israel": "Asia/Jerusalem",
+        "jamaica": "America/Jamaica", "japan": "Asia/Tokyo", "kwajalein": "Pacific/Kwajalein", "libya": "Africa/Tripoli",
+        "navajo": "America/Denver", "nz": "Pacific/Auckland", "nz-chat": "Pacific/Chatham", "poland": "Europe/Warsaw",
+        "portugal": "Europe/Lisbon", "prc": "Asia/Shanghai", "roc": "Asia/Taipei", "rok": "Asia/Seoul",
+        "singapore": "Asia/Singapore", "turkey": "Europe/Istanbul", "w-su": "Europe/Moscow"
+    }'::jsonb ->> lower(p_timezone COLLATE "C"), p_timezone) COLLATE "default"
+$$;
+
 /*
- * Accepts UTC and the IANA names of the form Area/Location. AT TIME ZONE also takes abbreviations, which ignore
+ * Accepts UTC and the names of the IANA time zone database. AT TIME ZONE also takes abbreviations, which ignore
  * daylight saving time, and POSIX rules such as Europe/Berlin+1, whose sign is inverted. An abbreviation has no slash
  * and a POSIX rule needs a digit, so the pattern excludes both without the cost of reading pg_timezone_names.
  *
@@ -8,6 +26,7 @@
 CREATE OR REPLACE FUNCTION queen._check_timezone(p_timezone text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
+    p_timezone := queen._zone_with_area(p_timezone);
     IF char_length(p_timezone) <= 64 AND p_timezone COLLATE "C"
         ~* '^(utc|etc/gmt(0|[+-][0-9]|[+]1[0-2]|-1[0-4])|(?!posix/|right/)[a-z]+(/[a-z_-]+){1,2})$' THEN
         BEGIN

@@ -49,9 +49,6 @@ BEGIN
         IF queen._has_timer_expired(r_place.timer) THEN
             r := queen._as_expired(r);
         END IF;
-    ELSIF r.state = 'pending' AND r.consumer_group IS NULL AND queen._is_canceled(r.partition_id, v_task_group, r."offset") THEN
-        -- Before the first pop the queue has no group, but the job can already be canceled in that of its task.
-        SELECT * INTO r FROM queen._jobs_at(r_place, r_ref, v_task_group);
     END IF;
     r.expired := r.expired IS TRUE;
     r.transaction_id := r_ref.transaction_id;

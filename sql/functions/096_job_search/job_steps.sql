@@ -70,26 +70,10 @@ BEGIN
     ELSE
         -- _job_groups has chosen any other group because it reads the queue, and not through Kafka.
         PERFORM queen._check_cancelable(p_runs[1].queue_id, p_runs[1].partition_id, f.consumer_group) WHERE f.consumer_group IS NOT NULL;
-        PERFORM queen._subscribe_task(f.tenant_id, p_runs[1].queue, p_runs[1].consumer_group);
         r := queen._cancel_runs(p_runs);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN r;
-END $$;
-
-/*
- * Subscribes the group of a task as its first worker would. Until then the group can have no cursors to pass the canceled
- * jobs, which would go on counting as pending.
- *
- * Locks:     as _register_unless_busy.
- */
-CREATE OR REPLACE FUNCTION queen._subscribe_task(p_tenant_id uuid, p_queue text, p_group text) RETURNS void
-LANGUAGE plpgsql VOLATILE AS $$
-BEGIN
-    PERFORM queen._subscribe(queen._new_pop(p_tenant_id, p_group), p_queue, false, p_group <> '__QUEUE_MODE__', NULL)
-    FROM queen.queue_definitions d
-    WHERE d.tenant_id = p_tenant_id AND d.queue = p_queue AND d.expires_at IS NULL AND queen._definition_group(d.definition) = p_group
-      AND (queen._stored_subscription(d.queue_id, p_group)).id IS NULL;
 END $$;
 
 /*

@@ -58,7 +58,8 @@ BEGIN
         'ordered to true, or give the task another name', to_json(q.name)), 'ordered')
     FROM queen.queues q WHERE q.id = r_queue.id AND NOT q.ordered AND v_wanted -> 'ordered' = 'true' AND r_own.state = 'active';
     SELECT CASE
-        WHEN r_own.state = 'retired' THEN format('has the options of definition %s, because an operator has retired this worker''s', f.number)
+        WHEN r_own.state = 'retired' THEN format('has the options of definition %s, because an operator has retired this worker''s; '
+            'that returns when no other definition has a worker', f.number)
         WHEN f.number <> r_own.number THEN format('has the options of definition %s of its task instead of this worker''s, until '
             'that has had no worker for five minutes or is retired', f.number)
         WHEN f.definition <> v_wanted THEN 'stays ordered until the earlier definitions of its task have had no worker for five '
@@ -66,6 +67,7 @@ BEGIN
     INTO v_reason FROM queen._definition_in_force(r_queue.tenant_id, r_queue.name) f;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN json_build_object('created', v_created, 'changed', v_result -> 'changed', 'warnings', v_result -> 'warnings'
+        || queen._task_schedule_warnings(v_wanted -> 'schedules')
         || CASE WHEN v_reason IS NULL THEN '[]' ELSE jsonb_build_array(format('queue %s %s', to_json(r_queue.name), v_reason)) END);
 END $$;
 COMMENT ON FUNCTION queen.define_job_queue_v1(text, jsonb, boolean, uuid, boolean) IS

@@ -127,7 +127,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     DELETE FROM queen.queue_definitions d
     WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND d.queue_id <> r_queue.id;
-    UPDATE queen.queue_definitions d SET expires_at = r_queue.deleted_at + queen._return_period()
+    UPDATE queen.queue_definitions d SET expires_at = r_queue.deleted_at + queen._return_period(), ended_schedules = NULL
     WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name;
     PERFORM queen._apply_task_schedules(r_queue, NULL) WHERE r_queue.records_completions;
 END $$;

@@ -56,10 +56,29 @@ BEGIN
 END $$;
 
 /*
+ * Subscribes the group of a task to all messages, so that retention keeps its jobs until a worker has run them. Unlike a
+ * first pop, it creates no cursors, and so needs none of the group's locks. It records no activity either, because
+ * groupIdleSeconds must not apply before the first worker.
+ *
+ * Locks:     the caller holds the queue row. Then the new subscription.
+ */
+CREATE OR REPLACE FUNCTION queen._subscribe_definition(r_queue queen.queues, p_group text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    INSERT INTO queen.consumer_groups_metadata (tenant_id, consumer_group, queue_id, subscription_mode,
+        subscription_timestamp, conflation, cursors_deleted_at)
+    SELECT r_queue.tenant_id, p_group, r_queue.id, 'all', 'epoch', p_group <> '__QUEUE_MODE__',
+        -- Messages that retention has deleted until now must not be reported as skipped.
+        (SELECT clock_timestamp() FROM queen.log_partitions p WHERE p.queue_id = r_queue.id LIMIT 1)
+    WHERE (queen._stored_subscription(r_queue.id, p_group)).id IS NULL AND NOT queen._has_reset(r_queue.id, p_group)
+    ON CONFLICT DO NOTHING;
+END $$;
+
+/*
  * Gives a queue its first definition, except for the options and limits that somebody has set. With p_owns, the task
  * also decides about order and retention.
  *
- * Locks:     the caller holds the queue row. Then as _apply_definition.
+ * Locks:     the caller holds the queue row. Then as _apply_definition and _subscribe_definition.
  */
 CREATE OR REPLACE FUNCTION queen._first_definition(r_queue queen.queues, p_definition jsonb, p_owns boolean)
 RETURNS void
@@ -71,6 +90,7 @@ DECLARE
 BEGIN
     PERFORM queen._apply_definition(r_queue, v_group, (queen._task_defaults(r_queue, p_owns) || p_definition) - v_set);
     PERFORM queen._store_definition(r_queue, p_definition, p_owns);
+    PERFORM queen._subscribe_definition(r_queue, v_group);
 END $$;
 
 /*

@@ -2,7 +2,8 @@
  * During a deployment, the workers of a task have different definitions. The newest active one is in force, where the
  * order is that in which they were first seen, so that no restart changes it. A definition lapses when it has had no
  * worker for _lapse_period while another had one, and is active again as soon as a worker returns with it. One that an
- * operator has retired stays so until it lapses.
+ * operator has retired stays so until it lapses, or until a worker that has started since then has it while no active
+ * definition has a worker. 098_workers/lapse_removed_tasks.sql lets the last definition of a task lapse.
  *
  * Workers of release 5 are seen only when they start. Their definitions rank below those of workers that report
  * themselves, and without any such worker the last start wins.
@@ -32,6 +33,16 @@ LANGUAGE sql STABLE AS $$
         AND greatest(r_absent.last_seen_at, r_reported.reported_since) < now() - queen._lapse_period()
 $$;
 
+-- Reports whether a running worker has an active definition of a task. A report from before an upgrade has no hashes.
+CREATE OR REPLACE FUNCTION queen._has_active_worker(p_tenant_id uuid, p_queue text) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT EXISTS (
+        SELECT FROM queen.task_definitions t JOIN queen.workers w USING (tenant_id)
+        WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.state = 'active'
+          AND least(t.last_seen_at, w.reported_at) > now() - queen._worker_timeout()
+          AND (w.definition_hashes IS NULL OR (w.definition_hashes -> p_queue)::bigint = jsonb_hash_extended(t.definition, 0)))
+$$;
+
 -- Returns the definition in force. It needs order if any active one does, because their workers still rely on it.
 CREATE OR REPLACE FUNCTION queen._definition_in_force(p_tenant_id uuid, p_queue text)
 RETURNS TABLE (number integer, may_change_limits boolean, definition jsonb)
@@ -52,6 +63,7 @@ $$;
 
 /*
  * Records that a worker has a definition, lets others lapse, and returns the worker's. The newest 100 are remembered.
+ * If its definition is retired, the worker has started after that: log_report_worker_v1 causes no call for an earlier one.
  *
  * Locks:     the caller holds the queue row. Then the queue's task_definitions.
  */
@@ -71,7 +83,8 @@ BEGIN
     FROM queen.task_definitions t WHERE t.tenant_id = r_queue.tenant_id AND t.queue = r_queue.name
     HAVING bool_or(t.definition = p_definition) IS NOT TRUE;
     UPDATE queen.task_definitions t
-    SET state = CASE t.state WHEN 'lapsed' THEN 'active' ELSE t.state END,
+    SET state = CASE WHEN t.state = 'retired' AND (NOT p_reports OR queen._has_active_worker(t.tenant_id, t.queue))
+            THEN 'retired' ELSE 'active' END,
         may_change_limits = p_may_change_limits, last_seen_at = now(),
         reported_at = CASE WHEN p_reports THEN now() ELSE t.reported_at END,
         reported_since = CASE WHEN p_reports THEN queen._reported_since(t.reported_at, t.reported_since) ELSE t.reported_since END

@@ -19,7 +19,7 @@ DECLARE
 BEGIN
     PERFORM queen._require_read_committed();
     SELECT q.* INTO r_queue FROM queen.queues q WHERE q.id = r_queue.id AND q.records_completions FOR NO KEY UPDATE;
-    UPDATE queen.task_definitions t SET state = 'retired'
+    UPDATE queen.task_definitions t SET state = 'retired', retired_at = now()
     WHERE t.tenant_id = r_queue.tenant_id AND t.queue = r_queue.name AND t.number = p_number;
     IF NOT FOUND THEN
         PERFORM queen._raise('QN404', format('queue %s has no definition %s', to_json(p_queue), p_number), 'number');
@@ -39,4 +39,5 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.retire_definition_v1(text, integer, uuid) IS
 'Stops using a definition of a task at once, applies the next one with its limits, and returns the list of definitions. It '
-'stays retired until it has had no worker for five minutes.';
+'stays retired until it has had no worker for five minutes, or a worker that has started since has it while no other '
+'definition has a worker.';

@@ -21,7 +21,7 @@ BEGIN
     RETURN r;
 END $$;
 
--- Raises QN400 for an invalid list.
+-- Raises QN400 for an invalid list, and QN413 as _print_payloads.
 CREATE OR REPLACE FUNCTION queen._check_task_schedules(p_schedules jsonb) RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 DECLARE
@@ -32,6 +32,7 @@ BEGIN
     IF (CASE WHEN jsonb_typeof(p_schedules) = 'array' THEN jsonb_array_length(p_schedules) > 1000 ELSE true END) THEN
         PERFORM queen._raise('QN400', 'schedules must be an array of at most 1000 objects', 'schedules');
     END IF;
+    PERFORM queen._print_payloads(ARRAY[p_schedules]);
     BEGIN
         FOR i IN 0..jsonb_array_length(p_schedules) - 1 LOOP
             v_name := (queen._task_schedule(p_schedules -> i)).name;
@@ -60,6 +61,48 @@ BEGIN
         WHERE s.tenant_id = r_queue.tenant_id AND s.queue = r_queue.name AND s.name = m ->> 'name');
 END $$;
 
+-- Returns the warnings about the expressions and zones in a valid list, which may be NULL.
+CREATE OR REPLACE FUNCTION queen._task_schedule_warnings(p_schedules jsonb) RETURNS jsonb
+LANGUAGE sql VOLATILE AS $$
+    SELECT coalesce(jsonb_agg(w), '[]')
+    FROM jsonb_to_recordset(p_schedules) s (cron text, timezone text),
+        unnest(queen._time_warnings(s.cron, s.timezone, queen._parse_rule(s.cron, 'UTC', now()))) w
+$$;
+
+-- Deletes the schedules of a task that has no active definition, and keeps their rows for _restore_task_schedules. The
+-- caller holds the queue row.
+CREATE OR REPLACE FUNCTION queen._end_task_schedules(r_queue queen.queues) RETURNS void
+LANGUAGE sql VOLATILE AS $$
+    WITH ended AS (
+        DELETE FROM queen.schedules s WHERE s.tenant_id = r_queue.tenant_id AND s.queue = r_queue.name AND s.definition IS NOT NULL
+        RETURNING to_jsonb(s) || jsonb_build_object('updated_at', now()) AS schedule
+    )
+    UPDATE queen.queue_definitions d SET ended_schedules = (SELECT jsonb_agg(e.schedule) FROM ended e)
+    WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name
+$$;
+
+-- Restores those schedules with an operator's pause or change. A task that returns within a day has probably been rolled
+-- back, so the times in between count as missed. The caller holds the queue row.
+CREATE OR REPLACE FUNCTION queen._restore_task_schedules(r_queue queen.queues) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r queen.schedules;
+BEGIN
+    FOR r IN
+        SELECT s.* FROM queen.queue_definitions d, jsonb_populate_recordset(NULL::queen.schedules, d.ended_schedules) s
+        WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name
+    LOOP
+        IF r.fire_at < now() AND r.updated_at < now() - interval '24 hours' AND r.last_error IS NULL THEN
+            r.next_at := queen._next_time(r.rule, now());
+            r.fire_at := r.next_at;
+        END IF;
+        INSERT INTO queen.schedules VALUES (r.*) ON CONFLICT DO NOTHING;
+    END LOOP;
+    IF FOUND THEN
+        UPDATE queen.queue_definitions d SET ended_schedules = NULL WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name;
+    END IF;
+END $$;
+
 /*
  * Gives a queue the schedules of a list, which may be NULL, and deletes those that an earlier list had. An operator's
  * change or pause lasts until the code changes the same schedule, but a deleted schedule returns.
@@ -72,6 +115,7 @@ DECLARE
     v_member jsonb;
     r queen.schedules;
 BEGIN
+    PERFORM queen._restore_task_schedules(r_queue);
     DELETE FROM queen.schedules s
     WHERE s.tenant_id = r_queue.tenant_id AND s.queue = r_queue.name AND s.definition IS NOT NULL
       AND s.name NOT IN (SELECT m ->> 'name' FROM jsonb_array_elements(p_schedules) m);

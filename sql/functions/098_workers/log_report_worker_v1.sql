@@ -4,7 +4,7 @@
  * It changes no queue, because it would then hold the locks of many. Instead it returns as unsettled the positions in
  * p_tasks, from 0, for which the server must call define_job_queue_v1.
  *
- * Locks:     the worker's row; task_definitions and schedules, SKIP LOCKED.
+ * Locks:     the worker's row; task_definitions and schedules, SKIP LOCKED; as _lapse_removed_tasks.
  * Isolation: READ COMMITTED only.
  * Bounds:    the definitions of the worker's tasks, and as _unattended.
  * Raises:    QN400 for an invalid name.
@@ -24,6 +24,8 @@ DECLARE
     v_queues text[];
     v_definitions jsonb[];
     v_running jsonb;
+    v_hashes jsonb;
+    r_worker queen.workers;
 BEGIN
     PERFORM queen._require_read_committed(), queen._check_name(p_name, 'name');
     SELECT array_agg(t.queue ORDER BY t.n), array_agg(queen._full_definition(t.definition) ORDER BY t.n),
@@ -31,19 +33,25 @@ BEGIN
     INTO v_queues, v_definitions, v_running
     FROM ROWS FROM (jsonb_to_recordset(p_tasks) AS (queue text, definition jsonb, running integer))
         WITH ORDINALITY t (queue, definition, running, n);
-    INSERT INTO queen.workers AS w (tenant_id, id, started_at, reported_at, reported_since, name, tasks)
-    VALUES (v_tenant, p_id, now(), now(), now(), p_name, v_running)
+    SELECT coalesce(jsonb_object_agg(u.queue, jsonb_hash_extended(u.definition, 0)), '{}') INTO v_hashes
+    FROM unnest(v_queues, v_definitions) u (queue, definition) WHERE u.queue IS NOT NULL;
+    INSERT INTO queen.workers AS w (tenant_id, id, started_at, reported_at, reported_since, name, tasks, definition_hashes)
+    VALUES (v_tenant, p_id, now(), now(), now(), p_name, v_running, v_hashes)
     ON CONFLICT (tenant_id, id) DO UPDATE
-    SET reported_at = now(), reported_since = queen._reported_since(w.reported_at, w.reported_since), name = p_name, tasks = v_running;
+    SET reported_at = now(), reported_since = queen._reported_since(w.reported_at, w.reported_since), name = p_name, tasks = v_running,
+        definition_hashes = v_hashes
+    RETURNING w.* INTO r_worker;
 
     -- Many workers share these rows, so each is written only if it is not recent.
     UPDATE queen.task_definitions t
-    SET last_seen_at = now(), reported_at = now(), reported_since = queen._reported_since(t.reported_at, t.reported_since)
+    SET last_seen_at = now(), reported_at = now(), reported_since = queen._reported_since(t.reported_at, t.reported_since),
+        worker_tasks = CASE WHEN t.definition ? 'schedules' THEN v_queues[:100] END
     WHERE t.ctid = ANY (ARRAY(
         SELECT x.ctid FROM unnest(v_queues, v_definitions) u (queue, definition), LATERAL (
             SELECT d.ctid FROM queen.task_definitions d
             WHERE d.tenant_id = v_tenant AND d.queue = u.queue AND d.definition = u.definition
-              AND d.reported_at < now() - interval '10 s'
+              AND (d.reported_at < now() - interval '10 s'
+                OR d.reported_at IS NOT NULL AND d.worker_tasks IS NULL AND d.definition ? 'schedules')
             FOR NO KEY UPDATE SKIP LOCKED) x));
     UPDATE queen.schedules s SET declared_at = now()
     WHERE s.ctid = ANY (ARRAY(
@@ -52,6 +60,7 @@ BEGIN
             WHERE d.tenant_id = v_tenant AND d.queue = u.queue AND d.name = u.name
               AND (d.declared_at > now() - interval '1 minute') IS NOT TRUE
             FOR NO KEY UPDATE SKIP LOCKED) x));
+    PERFORM queen._lapse_removed_tasks(r_worker, v_queues) WHERE r_worker.reported_since < now() - queen._lapse_period();
 
     RETURN json_build_object(
         'unsettled', ARRAY(
@@ -62,13 +71,19 @@ BEGIN
                 CROSS JOIN LATERAL queen._definition_in_force(t.tenant_id, t.queue) f
                 CROSS JOIN LATERAL queen._withheld_members(d.created_queue, f.may_change_limits) withheld
                 WHERE t.tenant_id = v_tenant AND t.queue = u.queue AND t.definition = u.definition
-                  AND t.state <> 'lapsed' AND t.reported_at IS NOT NULL AND (t.may_change_limits OR NOT p_change_limits)
+                  AND t.state = 'active' AND t.reported_at IS NOT NULL AND (t.may_change_limits OR NOT p_change_limits)
                   AND d.expires_at IS NULL AND d.definition - withheld = f.definition - withheld
                   AND NOT EXISTS (
                       SELECT FROM jsonb_array_elements(f.definition -> 'schedules') m WHERE (
                           SELECT true FROM queen.schedules s WHERE s.tenant_id = t.tenant_id AND s.queue = t.queue AND s.name = m ->> 'name') IS NULL)
                   AND NOT EXISTS (
                       SELECT FROM queen.task_definitions o WHERE o.tenant_id = t.tenant_id AND o.queue = t.queue AND queen._must_lapse(o, t))
+                OFFSET 0)
+              -- A worker with a retired definition changes nothing, unless that definition must return.
+              AND NOT EXISTS (
+                SELECT FROM queen.task_definitions t
+                WHERE t.tenant_id = v_tenant AND t.queue = u.queue AND t.definition = u.definition AND t.state = 'retired'
+                  AND ((r_worker.started_at > t.retired_at) IS NOT TRUE OR queen._has_active_worker(t.tenant_id, t.queue))
                 OFFSET 0)),
         'warnings', ARRAY(SELECT format('queue %s: %s', to_json(u.queue), u.finding) FROM queen._unattended(v_tenant) u ORDER BY 1 LIMIT 100));
 END $$;

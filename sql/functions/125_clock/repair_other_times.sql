@@ -81,6 +81,7 @@ BEGIN
     SET last_seen_at = p_now, reported_at = CASE WHEN t.reported_at > p_now THEN p_now ELSE t.reported_at END,
         reported_since = CASE WHEN t.reported_since > p_now THEN p_now ELSE t.reported_since END
     WHERE t.last_seen_at > p_now;
+    UPDATE queen.task_definitions t SET retired_at = p_now WHERE t.retired_at > p_now;
     DELETE FROM queen.workers w WHERE w.reported_at > p_now; -- those that are running report again
 END $$;
 

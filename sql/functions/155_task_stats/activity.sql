@@ -35,8 +35,8 @@ BEGIN
         ) s);
 END $$;
 
--- Counts the stored messages of a queue that are canceled for a group, among 2,000 cancellations. A bulk
--- cancellation subscribes the group of a task, so only single ones have to be counted in this way.
+-- Counts the stored messages of a queue that are canceled for a group, among 2,000 cancellations. Only the
+-- partitions in which the group has no cursor count, because elsewhere the cursor passes such messages.
 CREATE OR REPLACE FUNCTION queen._count_canceled(p_queue_id uuid, p_group text) RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
@@ -44,6 +44,7 @@ BEGIN
         SELECT count(DISTINCT (x.partition_id, x."offset"))
         FROM (SELECT * FROM queen.log_cancellations y WHERE y.queue_id = p_queue_id LIMIT 2000) x
         WHERE x.consumer_group IN ('', p_group)
+          AND (SELECT true FROM queen.log_consumers c WHERE c.partition_id = x.partition_id AND c.consumer_group = p_group) IS NULL
           AND x."offset" >= (SELECT p.log_start FROM queen.log_partitions p WHERE p.id = x.partition_id));
 END $$;
 
@@ -53,7 +54,7 @@ END $$;
  * Workers of release 5 and consumers in SQL do not report themselves, so a task is without a worker only if its group also
  * holds no lease and has been inactive. A server marks a group whose pops are waiting as active once a minute.
  *
- * Bounds:    a few lookups for each task, and the tasks of each worker; as _count_canceled for one that never had a worker.
+ * Bounds:    a few lookups for each task, and the tasks of each worker; as _count_canceled for one without a worker.
  */
 CREATE OR REPLACE FUNCTION queen._task_states(p_tenant_id uuid) RETURNS TABLE (
     queue_id uuid, queue text, consumer_group text, paused boolean, workers bigint, running bigint, without_worker boolean,
@@ -72,9 +73,9 @@ BEGIN
             q.paused_at IS NOT NULL OR q.has_controls AND (
                 SELECT c.paused_at FROM queen._controls(q.id, queen._definition_group(d.definition)) c) IS NOT NULL AS paused,
             coalesce(w.workers, 0) AS workers, coalesce(w.running, 0) AS running, coalesce(g.leases, 0) AS leases,
-            -- A group that has never popped has no stored counts.
-            coalesce(g.lag, greatest(s.total_messages - CASE WHEN s.total_messages BETWEEN 1 AND 1000
-                THEN queen._count_canceled(q.id, queen._definition_group(d.definition)) ELSE 0 END, 0)) AS pending,
+            -- A group that is new or deleted has no stored counts.
+            greatest(coalesce(g.lag, s.total_messages) - CASE WHEN w.workers IS NULL AND coalesce(g.lag, s.total_messages) BETWEEN 1 AND 1000
+                THEN queen._count_canceled(q.id, queen._definition_group(d.definition)) ELSE 0 END, 0) AS pending,
             queen._lag_seconds(CASE WHEN g.lag IS NULL THEN s.oldest_pending_at ELSE g.oldest_pending_at END, s.last_computed_at) AS lag_seconds,
             coalesce(s.dead_letter_messages, 0) AS dead_letters, s.last_computed_at AS counted_at
         FROM queen.queue_definitions d

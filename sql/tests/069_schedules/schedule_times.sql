@@ -104,7 +104,7 @@ BEGIN
         SELECT '@daily', 'Asia/Renamed', 'timezone', 'tzdata-legacy'
         UNION ALL
         SELECT '@every 1s', z, 'timezone', 'unknown'
-        FROM unnest(ARRAY['', 'Mars/Olympus', 'Europe', 'CEST', 'EST', 'UTC+2', '+02:00', 'EST5EDT', 'Europe/Berlin1',
+        FROM unnest(ARRAY['', 'Mars/Olympus', 'Europe', 'CEST', 'PST', 'UTC+2', '+02:00', 'EST4EDT', 'Europe/Berlin1',
             'Foo/Bar-3', 'Etc/GMT+13', 'posix/Europe/Berlin', 'localtime', '../Europe/Berlin', 'Europe/Berlin ']) z
     LOOP
         BEGIN
@@ -115,7 +115,8 @@ BEGIN
             ASSERT v_field = r.field AND strpos(sqlerrm, r.cause) > 0, r.cron || ': ' || sqlerrm;
         END;
     END LOOP;
-    PERFORM queen._check_timezone(z.name) FROM pg_timezone_names z WHERE z.name ~ '/' AND z.name !~ '^(posix|right)/';
+    PERFORM queen._check_timezone(z.name) FROM pg_timezone_names z WHERE z.name !~ '^(posix|right/|localtime|Factory)';
+    ASSERT queen.cron_times_v1('0 8 1 1,7 *', 'CET', '2026-12-01Z', 2) = '{2027-01-01 07:00Z, 2027-07-01 06:00Z}', 'CET has summer time';
 END $$;
 
 -- An expression that another scheduler reads differently is stored with a warning.

@@ -78,4 +78,22 @@ BEGIN
     PERFORM queen.define_job_queue_v1('e', jsonb_set(v_text, '{schedules,0,payload}', '{"args": [], "name": "", "days": 0}'));
     ASSERT pg_temp.refusal(format('SELECT queen.define_job_queue_v1(%L, %L)', 'e', v_text)) LIKE 'QN409 %';
 END $$;
+
+DO $$ -- an operator changes the time of a task's schedule
+DECLARE
+    r_before queen.schedule_row;
+    r queen.schedule_row;
+BEGIN
+    ASSERT queen.define_job_queue_v1('o', '{"schedules": [{"name": "cron", "cron": "@every 1M", "timezone": "CET", "payload": {"task": "t"},
+        "unique": true, "expiresMs": 9000, "partition": "k"}]}') #>> '{warnings,0}' LIKE 'cron reads M after @every as minutes%';
+    r_before := queen.get_schedule_v1('o', 'cron');
+    r := queen.set_schedule_v1('o', 'cron', '@every 1H30M', 'null', NULL);
+    ASSERT (r.cron, r.timezone, r.payload::text, r.partition, r.headers, r.warnings)
+        = ('@every 1H30M', 'CET', '{"task": "t"}', 'k', r_before.headers, '{}'), r;
+    r := queen.set_schedule_v1('o', 'cron', '@daily', '2', p_expires_ms => 5);
+    ASSERT (r.payload::text, r.headers, r.warnings) = ('2', r_before.headers || '{"regent-expires-ms": "5"}', '{timezone has changed from CET to UTC}'), r;
+    ASSERT (queen.set_schedule_v1('o', 'cron', '@daily', 'null', 'EST')).warnings[1] LIKE 'cron ignores daylight saving time%';
+    ASSERT pg_temp.refusal(format('SELECT queen.define_job_queue_v1(%L, %L)', 'o',
+        '{"schedules": [{"name": "a", "cron": "@daily", "payload": [' || repeat('1e-16000,', 5000) || '0]}]}')) LIKE 'QN413 %';
+END $$;
 ROLLBACK;

@@ -20,8 +20,9 @@ DECLARE
     c CONSTANT interval := '30 s';
 BEGIN
     FOR i IN 1..extract(epoch FROM p_time) / 30 LOOP
-        UPDATE queen.task_definitions SET last_seen_at = last_seen_at - c, reported_at = reported_at - c, reported_since = reported_since - c;
-        UPDATE queen.workers SET reported_at = reported_at - c, reported_since = reported_since - c;
+        UPDATE queen.task_definitions SET last_seen_at = last_seen_at - c, reported_at = reported_at - c, reported_since = reported_since - c,
+            retired_at = retired_at - c;
+        UPDATE queen.workers SET started_at = started_at - c, reported_at = reported_at - c, reported_since = reported_since - c;
         UPDATE queen.schedules SET declared_at = declared_at - c;
         PERFORM pg_temp.report(d) FROM unnest(p_definitions) d;
     END LOOP;
@@ -103,8 +104,8 @@ BEGIN
     PERFORM pg_temp.start(old), pg_temp.start(new), pg_temp.run('6 min', new);
     ASSERT jsonb_path_query_array(queen.list_definitions_v1('q')::jsonb, '$.definitions[*].state') = '["in_force", "lapsed"]';
     ASSERT jsonb_path_query_array(queen.retire_definition_v1('q', 2)::jsonb, '$.definitions[*].state') = '["retired", "in_force"]';
-    ASSERT pg_temp.start(new) LIKE '%has retired%';
     PERFORM pg_temp.start(new, false), pg_temp.run('6 min', new), pg_temp.run('6 min', old, new);
+    ASSERT pg_temp.start(new) LIKE '%has retired%';
     ASSERT pg_temp.options() = 'f 12 1';
     BEGIN
         PERFORM queen.retire_definition_v1('q', 1);
@@ -113,6 +114,59 @@ BEGIN
     END;
     PERFORM pg_temp.run('6 min', old), pg_temp.start(new);
     ASSERT pg_temp.options() = 't 12', 'it can be deployed again';
+END $$;
+ROLLBACK TO empty;
+
+DO $$ -- a retired definition is deployed again before it has lapsed
+DECLARE
+    old CONSTANT jsonb := '{}';
+    new CONSTANT jsonb := '{"ordered": true, "schedules": [{"name": "cron", "cron": "@daily"}]}';
+    v_way text;
+BEGIN
+    PERFORM pg_temp.start(old), pg_temp.start(new);
+    FOREACH v_way IN ARRAY '{stop first, start first, crash}'::text[] LOOP
+        PERFORM queen.log_remove_worker_v1(md5(new::text)::uuid, NULL), queen.retire_definition_v1('q', 2), pg_temp.run('1 min', old);
+        ASSERT pg_temp.options() = 'f 12' AND NOT EXISTS (SELECT FROM queen.schedules), v_way;
+        PERFORM queen.log_remove_worker_v1(md5(old::text)::uuid, NULL) WHERE v_way = 'stop first';
+        PERFORM pg_temp.start(new);
+        IF v_way <> 'stop first' THEN
+            PERFORM pg_temp.run('1 min', old, new);
+            ASSERT pg_temp.options() = 'f 12', 'a restart during the rollback does not undo it';
+            PERFORM queen.log_remove_worker_v1(md5(old::text)::uuid, NULL) WHERE v_way = 'start first';
+            PERFORM pg_temp.run(CASE v_way WHEN 'crash' THEN interval '1 min' ELSE '30 s' END, new);
+        END IF;
+        ASSERT pg_temp.options() = 't 12' AND EXISTS (SELECT FROM queen.schedules), v_way;
+    END LOOP;
+END $$;
+ROLLBACK TO empty;
+
+DO $$ -- a periodic task is removed from its program, which goes on with the task q
+DECLARE
+    cron CONSTANT jsonb := '{"schedules": [{"name": "cron", "cron": "@yearly"}]}';
+    v_queues text;
+BEGIN
+    PERFORM pg_temp.start('{}'), queen.define_job_queue_v1(q, cron, p_reports => true) FROM unnest('{removed,paused,late,other}'::text[]) q;
+    PERFORM queen.pause_schedule_v1('paused', 'cron'), queen.set_schedule_v1('removed', 'own', '@yearly', '1'), pg_temp.report('{}');
+    UPDATE queen.workers SET started_at = started_at - interval '1 min';
+    FOREACH v_queues IN ARRAY '{q removed paused late, other}'::text[] LOOP
+        PERFORM queen.log_report_worker_v1(gen_random_uuid(), 'earlier', jsonb_agg(jsonb_build_object(
+            'queue', q, 'definition', CASE q WHEN 'q' THEN '{}' ELSE cron END)), '[]', true, NULL)
+        FROM string_to_table(v_queues, ' ') q;
+    END LOOP;
+    PERFORM pg_temp.run('6 min', '{}');
+    ASSERT (SELECT count(*) FROM queen.schedules) = 5, 'an older worker ends no schedule';
+    PERFORM queen.log_remove_worker_v1(md5('{}')::uuid, NULL), pg_temp.run('5 min', '{}');
+    ASSERT (SELECT count(*) FROM queen.schedules) = 5, 'a rollout has five minutes';
+    UPDATE queen.schedules SET next_at = '2020-01-01Z', fire_at = '2020-01-01Z' WHERE fire_at IS NOT NULL;
+    PERFORM pg_temp.run('1 min', '{}');
+    ASSERT ARRAY(SELECT queue || ' ' || name FROM queen.schedules ORDER BY 1) = '{other cron, removed own}', 'another program keeps its own';
+    ASSERT queen.list_definitions_v1('removed') #>> '{definitions,0,state}' = 'lapsed';
+
+    UPDATE queen.queue_definitions SET ended_schedules = jsonb_set(ended_schedules, '{0,updated_at}', '"2020-01-01Z"') WHERE queue = 'late';
+    PERFORM queen.define_job_queue_v1(q, cron, p_reports => true) FROM unnest('{removed,paused,late}'::text[]) q;
+    ASSERT (queen.get_schedule_v1('paused', 'cron')).paused;
+    ASSERT (queen.get_schedule_v1('removed', 'cron')).next[1] = '2020-01-01Z', 'a rollback makes up for a missed time';
+    ASSERT (queen.get_schedule_v1('late', 'cron')).next[1] > now(), 'a much later return does not';
 END $$;
 ROLLBACK TO empty;
 

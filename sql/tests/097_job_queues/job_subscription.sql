@@ -1,0 +1,28 @@
+-- A job waits for the first worker of its task, whoever else reads the queue and however the queue came to be.
+BEGIN;
+\ir ../lib/ack.sql
+\ir ../lib/unordered.sql
+\ir ../lib/enqueue.sql
+DO $$
+DECLARE
+    v_queue text;
+BEGIN
+    PERFORM queen.configure_queue_v1(q, '{}') FROM unnest('{configured,shared}'::text[]) q;
+    PERFORM queen.pop_v1('shared', 1, 'audit');
+    PERFORM queen.ensure_job_queue_v1(q) FROM unnest('{new,configured,deleted}'::text[]) q;
+    PERFORM queen.ensure_job_queue_v1('conflating', '{"ordered": true, "conflation": true}'), queen.define_job_queue_v1('shared');
+    PERFORM queen.delete_queue_v1('deleted');
+    FOREACH v_queue IN ARRAY '{new,configured,deleted,conflating,shared}'::text[] LOOP
+        PERFORM pg_temp.enqueue(v_queue, 1, '[{"partition": "k"}]');
+        ASSERT NOT EXISTS (SELECT FROM queen._doctor_unstarted_tasks(NULL)) OR v_queue = 'shared', 'a worker has time to start';
+        PERFORM queen.configure_queue_v1(v_queue, '{"retentionEnabled": true, "completedRetentionSeconds": 60, "groupIdleSeconds": 300}');
+        PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v1(v_queue, 1, 'audit', p_auto_ack => true, p_subscription_mode => 'all')), 1, v_queue);
+        PERFORM queen.log_retention_step_v1(p.id, p_completed_before => now() + interval '2 days') FROM queen.log_partitions p;
+        PERFORM pg_temp.is(pg_temp.job_states(v_queue), 'pending', v_queue);
+        PERFORM pg_temp.is((SELECT d.object FROM queen._doctor_unstarted_tasks(NULL) d), 'queue ' || v_queue, 'the doctor');
+        PERFORM pg_temp.is(pg_temp.run_all(v_queue), '1', v_queue);
+        PERFORM queen.log_retention_step_v1(p.id, p_completed_before => now() + interval '2 days') FROM queen.log_partitions p;
+        PERFORM pg_temp.is(pg_temp.job_states(v_queue), 'unknown', v_queue);
+    END LOOP;
+END $$;
+ROLLBACK;
