@@ -1,5 +1,7 @@
 package wire
 
+import "encoding/json"
+
 // AckRequest is one acknowledgment.
 type AckRequest struct {
 	AckItem
@@ -26,6 +28,19 @@ type AckItem struct {
 	Split               *bool   `json:"split,omitempty" doc:"With status retry: the batch has failed as a whole. The delivery does not count toward deliveryAttempt, and the messages are delivered again with the handling singly."`
 	Stack               *string `json:"stack,omitempty" doc:"Stack trace of the failure. A dead letter keeps the first 16000 characters."`
 	RetryAfterSeconds   *int32  `json:"retryAfterSeconds,omitempty" minimum:"0" doc:"Replaces retryAfterMs, which ends at 24 days."`
+}
+
+// AckOutputsRequest is many acknowledgments of one group, with the outputs of their jobs.
+type AckOutputsRequest struct {
+	ConsumerGroup   *string         `json:"consumerGroup,omitempty" nullable:"true" maxLength:"255" doc:"Group that received the messages." example:"billing"`
+	Acknowledgments []AckOutputItem `json:"acknowledgments" doc:"At most 250000 by default (REGENT_MAX_ITEMS)."`
+}
+
+// AckOutputItem is an acknowledgment that can have an output.
+type AckOutputItem struct {
+	AckItem
+	Output      json.RawMessage `json:"output,omitempty" doc:"Any JSON value of at most 64 KiB. Every acknowledgment of its lease needs leaseId, offset and the status completed."`
+	OutputError *string         `json:"outputError,omitempty" doc:"Why the handler's result cannot be stored. It has the same requirements."`
 }
 
 // AckResult is the result of one acknowledgment.

@@ -30,6 +30,7 @@ type Job struct {
 	ExpiresAt     *time.Time      `json:"expiresAt,omitempty" doc:"The time by which it must have started."`
 	Expired       bool            `json:"expired,omitempty" doc:"Whether it is canceled because it had not started by expiresAt."`
 	Why           *JobWait        `json:"why,omitempty" doc:"Only with explain, and while it is scheduled, pending or retrying."`
+	OutputPending bool            `json:"outputPending,omitempty" doc:"Its handler has completed it in a transaction, and the worker has yet to store the result."`
 }
 
 // Waits reports whether a job is still to run, but does not run now.
@@ -45,7 +46,15 @@ type OutputRequest struct {
 	ConsumerGroup *string         `json:"consumerGroup,omitempty" nullable:"true" maxLength:"255" doc:"Group that received the message." example:"billing"`
 	Output        json.RawMessage `json:"output" doc:"Any JSON value of at most 64 KiB."`
 	TTLSeconds    *int32          `json:"ttlSeconds,omitempty" nullable:"true" minimum:"1" maximum:"31536000" doc:"Seconds until it expires. By default that is a day, and on the queue of a task it stays as long as the job."`
-	Error         *string         `json:"error,omitempty" doc:"Why the handler's result cannot be stored. The job then has no output, and this is its outputError."`
+	Error         *string         `json:"error,omitempty" doc:"Why the handler's result cannot be stored. The job then has no output, and this is its outputError unless it is empty."`
+}
+
+// ReservationRequest reserves the output of a leased job.
+type ReservationRequest struct {
+	PartitionID   string  `json:"partitionId" doc:"The value from the popped message." example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
+	Offset        int64   `json:"offset" minimum:"0" doc:"The value from the popped message."`
+	LeaseID       string  `json:"leaseId" doc:"The value from the popped message."`
+	ConsumerGroup *string `json:"consumerGroup,omitempty" nullable:"true" maxLength:"255" doc:"Group that received the message." example:"billing"`
 }
 
 // ProgressRequest stores the progress of a leased message.

@@ -78,3 +78,14 @@ SELECT * FROM queen.log_extend_lease_v1(
     p_lease_id => @lease_id::text,
     p_seconds => @seconds::integer,
     p_tenant_id => @tenant_id::uuid);
+
+-- name: CompleteWithOutputs :many
+-- CompleteWithOutputs is Complete that also stores the outputs of the completed messages.
+SELECT * FROM queen.log_complete_with_outputs_v1(
+    p_outputs => @outputs::jsonb,
+    p_partition_ids => @partition_ids::uuid[],
+    p_consumer_groups => @consumer_groups::text[],
+    p_lease_ids => @lease_ids::text[],
+    p_offsets => @offsets::bigint[],
+    p_skip_locked => @skip_locked::boolean,
+    p_tenant_id => @tenant_id::uuid);

@@ -38,6 +38,15 @@ SELECT queen.set_output_v1(
     p_tenant_id => sqlc.narg('tenant_id')::uuid,
     p_error => sqlc.narg('error')::text);
 
+-- name: ReserveOutput :exec
+-- ReserveOutput lets the holder of a lease store an output after it has completed the job.
+SELECT queen.log_reserve_output_v1(
+    p_partition_id => @partition_id::uuid,
+    p_offset => @message_offset::bigint,
+    p_lease_id => @lease_id::text,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_tenant_id => @tenant_id::uuid);
+
 -- name: RefuseJob :one
 -- RefuseJob records that a worker does not understand a leased job, and returns the milliseconds to postpone it, or 0.
 SELECT queen.refuse_job_v1(

@@ -23,6 +23,7 @@ type ackFields struct {
 	offset                        codec.OptionalInteger
 	unstarted, split              flag
 	stack                         codec.OptionalText
+	output                        *ackOutput
 }
 
 // Scan reads the named member.

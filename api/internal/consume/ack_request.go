@@ -34,7 +34,8 @@ type ackItem struct {
 	status string
 	reason *string
 	stack  string
-	group  *ackGroup // nil if the partition id is invalid
+	output *ackOutput // or nil
+	group  *ackGroup  // nil if the partition id is invalid
 	slot   int
 
 	retryAfter, defaultRetryAfter int32 // milliseconds, or noDelay
@@ -83,6 +84,19 @@ func ParseAck(body []byte) (*AckRequest, error) {
 
 // ParseAckBatch parses the body of a batch ack. It ignores a consumerGroup inside an item.
 func ParseAckBatch(body []byte, maxItems int) (*AckRequest, error) {
+	return parseAcks(body, maxItems, false)
+}
+
+// ParseAckOutputs is ParseAckBatch for items that can have outputs.
+func ParseAckOutputs(body []byte, maxItems int) (*AckRequest, error) {
+	r, err := parseAcks(body, maxItems, true)
+	if err != nil {
+		return nil, err
+	}
+	return r, r.checkOutputs()
+}
+
+func parseAcks(body []byte, maxItems int, withOutputs bool) (*AckRequest, error) {
 	s := codec.NewScanner(codec.RepairAckErrors(body))
 	r := &AckRequest{group: ident.QueueMode}
 	var group codec.OptionalText
@@ -100,7 +114,12 @@ func ParseAckBatch(body []byte, maxItems int) (*AckRequest, error) {
 					return err
 				}
 				var item ackFields
-				err := s.Object(func(name string) error { return item.Scan(s, name) })
+				err := s.Object(func(name string) error {
+					if withOutputs && (name == "output" || name == "outputError") {
+						return item.scanOutput(s, name)
+					}
+					return item.Scan(s, name)
+				})
 				if err == nil {
 					r.place(&item)
 				}
@@ -128,7 +147,7 @@ func (r *AckRequest) setGroup(group codec.OptionalText) {
 
 // place adds an acknowledgment to its group.
 func (r *AckRequest) place(f *ackFields) {
-	item := ackItem{id: f.ID.Text, status: f.status(), reason: f.Reason(), stack: codec.EscapeNUL(f.stack.Text), offset: noOffset}
+	item := ackItem{id: f.ID.Text, status: f.status(), reason: f.Reason(), stack: codec.EscapeNUL(f.stack.Text), offset: noOffset, output: f.output}
 	if f.offset.Present {
 		item.offset = f.offset.N
 	}
@@ -151,7 +170,7 @@ func (r *AckRequest) place(f *ackFields) {
 		g.byOffset, g.upto = g.byOffset && g.allCompleted && f.offset.Present, max(g.upto, f.offset.N)
 		item.group, item.slot = g, len(g.items)
 		g.items = append(g.items, int32(len(r.items)))
-		g.bytes += len(item.id) + len(codec.Deref(item.reason)) + len(item.stack) + ident.ItemOverhead
+		g.bytes += len(item.id) + len(codec.Deref(item.reason)) + len(item.stack) + item.output.size() + ident.ItemOverhead
 	}
 	r.items = append(r.items, item)
 }

@@ -23,10 +23,14 @@ func (c *Consumer) complete(tenant uuid.UUID, groups []*ackGroup, wait bool) err
 	for i, g := range groups {
 		args.PartitionIds[i], args.ConsumerGroups[i], args.LeaseIds[i], args.Offsets[i] = g.partition, g.request.group, g.lease, g.upto
 	}
+	outputs, err := c.encodeOutputs(tenant, groups)
+	if err != nil {
+		return err
+	}
 	var rows []db.CompletionRow
 	began := time.Now()
-	err := c.pool.CallConn(context.Background(), func(ctx context.Context, conn *pgx.Conn) (err error) {
-		rows, err = db.New(conn).Complete(ctx, args)
+	err = c.pool.CallConn(context.Background(), func(ctx context.Context, conn *pgx.Conn) (err error) {
+		rows, err = callComplete(ctx, db.New(conn), args, outputs)
 		if err == nil && slices.ContainsFunc(rows, func(row db.CompletionRow) bool { return row.Noop }) {
 			return c.pool.AwaitReplication(ctx, conn) // the earlier ack may not be replicated yet
 		}

@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"context"
+	"maps"
 	"net/http"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -39,6 +40,15 @@ func (h *ackHandler) register(api *router) {
 	op.RequestBody = jsonBody[wire.AckBatchRequest](api, "The acknowledgments.", map[string]any{"consumerGroup": "billing", "acknowledgments": []any{item}})
 	op.Responses = map[string]*huma.Response{"200": result["200"]}
 	route(api, auth.ReadWrite, op, h.ackBatch)
+
+	// Outputs have a route of their own, because an older server would ignore them as members of the one above.
+	completion := maps.Clone(item)
+	completion["offset"], completion["output"] = 1090, map[string]any{"invoice": 4711}
+	op.OperationID, op.Path, op.Summary = "ack-with-outputs", "/api/v1/ack/outputs", "Acknowledge messages and store their outputs"
+	op.Description += " An output commits together with its completion. If it cannot be stored, the job completes with an outputError."
+	op.RequestBody = jsonBody[wire.AckOutputsRequest](api, "The acknowledgments.", map[string]any{"consumerGroup": "billing", "acknowledgments": []any{completion}})
+	op.Responses = map[string]*huma.Response{"200": result["200"]}
+	route(api, auth.ReadWrite, op, h.ackWithOutputs)
 }
 
 func (h *ackHandler) ackOne(ctx context.Context, in *ackInput) (*rawReply, error) {
@@ -52,6 +62,15 @@ func (h *ackHandler) ackOne(ctx context.Context, in *ackInput) (*rawReply, error
 
 func (h *ackHandler) ackBatch(ctx context.Context, in *ackInput) (*rawReply, error) {
 	request, err := consume.ParseAckBatch(in.RawBody, h.cfg.MaxItems)
+	if err != nil {
+		return nil, err
+	}
+	in.warnOf(request.Unknown, codec.RequestMembers)
+	return h.ack(ctx, request)
+}
+
+func (h *ackHandler) ackWithOutputs(ctx context.Context, in *ackInput) (*rawReply, error) {
+	request, err := consume.ParseAckOutputs(in.RawBody, h.cfg.MaxItems)
 	if err != nil {
 		return nil, err
 	}

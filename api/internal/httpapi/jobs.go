@@ -160,7 +160,7 @@ func jobOf(keys encryption.Cipher, row db.JobRowV2) wire.Job {
 		LastError: row.LastError, Worker: row.Worker, RunAt: inUTC(row.RunAt), Limited: row.Limited,
 		DeadLetterID: optionalID(row.DeadLetterID), Output: json.RawMessage(keys.Decrypt(string(row.Output))),
 		StartedAt: inUTC(row.StartedAt), FinishedAt: inUTC(row.FinishedAt), ReplacedBy: row.ReplacedBy, OutputError: row.OutputError,
-		Progress: json.RawMessage(keys.Decrypt(string(row.Progress))), ExpiresAt: inUTC(row.ExpiresAt), Expired: row.Expired,
+		Progress: json.RawMessage(keys.Decrypt(string(row.Progress))), ExpiresAt: inUTC(row.ExpiresAt), Expired: row.Expired, OutputPending: row.OutputPending,
 	}
 }
 

@@ -73,7 +73,8 @@ func TestEveryDeadLetterOfATaskReachesItsHook(t *testing.T) {
 		ackIn(ts, `,"status":"dlq"`, ts.Pop(queue, "consumerGroup=audit&subscriptionMode=all").Messages[0])
 		require.Empty(t, notified(), "the dead letter of another group")
 
-		crashed := pushJob(ts, queue)
+		crashed := ts.Push(fmt.Sprintf(`{"items":[{"queue":%q,"partition":"p","payload":{"n":1},"headers":
+			{"tenant":"acme","large":"%016000d","regent-failure-error":"forged","regent-arguments":"1"}}]}`, queue, 0))[0].Reference
 		for len(ts.Pop(queue, "").Messages) > 0 {
 			ts.Exec(`UPDATE queen.log_consumers SET lease_expires_at = now() WHERE worker_id IS NOT NULL`)
 			ts.Exec(`UPDATE queen.log_consumers SET next_due = now() WHERE next_due > now()`)
@@ -85,6 +86,8 @@ func TestEveryDeadLetterOfATaskReachesItsHook(t *testing.T) {
 		require.Len(t, messages, 1, queue)
 		headers := *messages[0].Headers
 		require.Equal(t, map[string]any{"n": 1.0}, messages[0].Data)
+		require.Equal(t, "acme", headers["tenant"])
+		require.NotContains(t, headers, "regent-arguments")
 		require.Contains(t, headers["regent-failure-error"], "maxDeliveries")
 		require.Equal(t, *job.DeadLetterID, headers["regent-failure-dead-letter"])
 		require.Equal(t, job.Offset, jobOf(ts, headers["regent-failure-reference"]).Offset)

@@ -12,14 +12,12 @@ import (
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 	"regent.local/regent/db/dberr"
 )
-
-// maxOutput is the size limit of an output or progress before encryption.
-const maxOutput = 64 << 10
 
 // jobWorkerHandler serves the calls that a worker makes about the jobs that it holds.
 type jobWorkerHandler struct {
@@ -28,6 +26,8 @@ type jobWorkerHandler struct {
 }
 
 type outputInput struct{ Body wire.OutputRequest }
+
+type reservationInput struct{ Body wire.ReservationRequest }
 
 type progressInput struct{ Body wire.ProgressRequest }
 
@@ -40,11 +40,19 @@ func (h *jobWorkerHandler) register(api *router) {
 	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "set-output", Method: http.MethodPost, Path: "/api/v1/outputs", Tags: tags, Errors: []int{http.StatusConflict},
 		Summary: "Store the output of a job",
-		Description: "Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of " +
+		Description: "Replaces any earlier output. Returns 409 unless the lease is live or has reserved the output. The output of " +
 			"an encrypted queue is encrypted.",
 		RequestBody: requiredBody("The message and its output.", wire.OutputRequest{PartitionID: examplePartitionID, Offset: 1090,
 			LeaseID: exampleLeaseID, ConsumerGroup: new("billing"), Output: json.RawMessage(`{"invoice":4711}`)}),
 	}, h.setOutput)
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "reserve-output", Method: http.MethodPost, Path: "/api/v1/outputs/reserve", Tags: tags,
+		Summary: "Announce an output that will follow the completion of a job",
+		Description: "For the handler of a task that completes its job in a transaction. The lease can then store the output after " +
+			"that, and until it does the job has outputPending. It has no effect unless the lease is live.",
+		RequestBody: requiredBody("The message.", wire.ReservationRequest{PartitionID: examplePartitionID, Offset: 1090,
+			LeaseID: exampleLeaseID, ConsumerGroup: new("billing")}),
+	}, h.reserveOutput)
 	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "set-progress", Method: http.MethodPost, Path: "/api/v1/progress", Tags: tags, Errors: []int{http.StatusConflict},
 		Summary: "Store the progress of a job",
@@ -126,6 +134,22 @@ func (h *jobWorkerHandler) setOutput(ctx context.Context, in *outputInput) (*str
 	})
 }
 
+func (h *jobWorkerHandler) reserveOutput(ctx context.Context, in *reservationInput) (*struct{}, error) {
+	body := &in.Body
+	partition, err := checkLeased(body.PartitionID, body.ConsumerGroup, body.LeaseID)
+	if err != nil {
+		return nil, err
+	}
+	args := db.ReserveOutputParams{
+		PartitionID: partition, MessageOffset: body.Offset, LeaseID: body.LeaseID, TenantID: auth.Tenant(ctx),
+		ConsumerGroup: codec.NilIfEmpty(codec.Deref(body.ConsumerGroup)),
+	}
+	if err := h.pool.Write(ctx, func(ctx context.Context, q db.Querier) error { return q.ReserveOutput(ctx, args) }); err != nil {
+		return nil, h.fail(ctx, "reserve the output of a job", err)
+	}
+	return nil, nil
+}
+
 func (h *jobWorkerHandler) setProgress(ctx context.Context, in *progressInput) (*struct{}, error) {
 	body, tenant := &in.Body, auth.Tenant(ctx)
 	partition, err := checkLeased(body.PartitionID, body.ConsumerGroup, body.LeaseID)
@@ -142,7 +166,7 @@ func (h *jobWorkerHandler) setProgress(ctx context.Context, in *progressInput) (
 
 // store calls set with a job's output or progress, or with its envelope if the queue is encrypted.
 func (h *jobWorkerHandler) store(ctx context.Context, partition uuid.UUID, member string, value json.RawMessage, set func(context.Context, db.Querier, []byte) error) error {
-	if len(value) > maxOutput {
+	if len(value) > consume.MaxOutput {
 		return wire.NewError(http.StatusRequestEntityTooLarge, "", member+" is larger than 64 KiB")
 	}
 	encrypted, err := h.keyring.EncryptedPartitions(ctx, auth.Tenant(ctx), []uuid.UUID{partition})

@@ -173,6 +173,8 @@ var routeBodies = map[string]string{
 	"record-trace":        `{"partitionId":"{partitionId}","transactionId":"{transactionId}","data":{"b":1},"traceNames":["{traceName}"]}`,
 	"retry-message":       `{}`,
 	"set-output":          `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","output":1}`,
+	"ack-with-outputs":    `{"consumerGroup":"{group}","acknowledgments":[{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","output":1}]}`,
+	"reserve-output":      `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}"}`,
 	"set-progress":        `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","progress":1}`,
 	"enqueue-task-jobs":   `{"queue":"{queue}","jobs":[{"payload":1,"transactionId":"of-task"}]}`,
 	"enqueue-jobs":        `{"queue":"{queue}","jobs":[{"payload":1,"transactionId":"new","unique":true,"expiresMs":60000},{"payload":2,"transactionId":"later","delayMs":60000}]}`,

@@ -7,7 +7,7 @@ actions:
     update: {x-go-type: json.RawMessage}
   - target: $.components.schemas[*].properties.data
     update: {x-go-type: json.RawMessage}
-  - target: $.components.schemas['Job','ListedJob','OutputRequest'].properties.output
+  - target: $.components.schemas['Job','ListedJob','OutputRequest','AckOutputItem'].properties.output
     update: {x-go-type: json.RawMessage, x-go-type-skip-optional-pointer: true}
   - target: $.components.schemas['Job','ListedJob','ProgressRequest'].properties.progress
     update: {x-go-type: json.RawMessage, x-go-type-skip-optional-pointer: true}

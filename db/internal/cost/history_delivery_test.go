@@ -91,6 +91,10 @@ func deliveryTopic(name, queue string, setup ...string) historyTopic {
 		{"ack_offset_v1", `SELECT queen.ack_offset_v1(p.partition_id, p."offset", p.lease_id, 'g')` + popped},
 		{"nack_v1", `SELECT queen.nack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id, 'g', p_retry_after_ms => 1000)` + popped},
 		{"log_complete_v1", `SELECT queen.log_complete_v1(ARRAY[p.partition_id], '{g}', ARRAY[p.lease_id], ARRAY[p.last_offset])` + claimed},
+		{"log_complete_with_outputs_v1", `SELECT queen.log_complete_with_outputs_v1(
+			jsonb_build_array(to_jsonb(p) || '{"item": 0, "consumer_group": "g", "output": "1"}'),
+			ARRAY[p.partition_id], '{g}', ARRAY[p.lease_id], ARRAY[p."offset"])` + popped},
+		{"log_reserve_output_v1", `SELECT queen.log_reserve_output_v1(p.partition_id, p."offset", p.lease_id, 'g')` + popped},
 		{"log_extend_leases_v1", `SELECT queen.log_extend_leases_v1(ARRAY[p.lease_id], p_consumer_group => 'g', p_alive => true)` + claimed},
 		{"log_list_canceled_v1", `SELECT queen.log_list_canceled_v1('g', ARRAY[p.partition_id], ARRAY[p.first_offset], ARRAY[p.last_offset])` + claimed},
 		{"refuse_job_v1", `SELECT queen.refuse_job_v1(p.partition_id, p."offset", p.lease_id, 'why', 600, 'g')` + popped},

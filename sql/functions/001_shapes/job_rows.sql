@@ -19,7 +19,8 @@ COMMENT ON VIEW queen.job_row IS 'The first columns of job_row_v2.';
 
 CREATE OR REPLACE VIEW queen.job_row_v2 AS
 SELECT j.*, ''::text AS reference, NULL::timestamptz AS started_at, NULL::timestamptz AS finished_at, NULL::bigint AS replaced_by,
-    NULL::text AS output_error, NULL::json AS progress, NULL::timestamptz AS expires_at, false AS expired
+    NULL::text AS output_error, NULL::json AS progress, NULL::timestamptz AS expires_at, false AS expired,
+    false AS output_pending
 FROM queen.job_row j
 WHERE false;
 COMMENT ON VIEW queen.job_row_v2 IS
@@ -29,7 +30,17 @@ COMMENT ON VIEW queen.job_row_v2 IS
 'times, and has attempts and worker only if it has an output. replaced_by is the offset of the message that a conflating '
 'group has received instead, whose result the job shares. After a redrive, queue, partition and offset are those of the '
 'new message. output_error tells why the result of its handler could not be stored. expired means that it is canceled '
-'because it had not started by expires_at.';
+'because it had not started by expires_at. output_pending means that its handler has completed it in a transaction, '
+'and the worker has yet to store the result.';
+
+-- An output that arrives with an ack; see _accept_outputs.
+CREATE OR REPLACE VIEW queen._accepted_output AS
+SELECT
+    NULL::integer AS item, -- of the ack's result
+    NULL::text AS key,
+    NULL::jsonb AS value,
+    NULL::timestamptz AS expires_at
+WHERE false;
 
 CREATE OR REPLACE VIEW queen.enqueued_job AS
 SELECT 0::integer AS item, ''::text AS reference, false AS duplicate, ''::text AS transaction_id

@@ -1,7 +1,7 @@
 /*
  * Enqueues a job for the failure hook of a task, if the task has one: a task whose name is its own followed by
- * .on_failure. The job commits with the dead letter and has a copy of its payload, so it runs whatever has ended the
- * failed job, and whatever becomes of the dead letter.
+ * .on_failure. The job commits with the dead letter and has a copy of its payload and headers, so it runs whatever has
+ * ended the failed job, and whatever becomes of the dead letter.
  *
  * It starts as a timer that is due, because the caller holds a cursor and may not wait for a partition any more.
  *
@@ -24,14 +24,18 @@ BEGIN
     END IF;
     r.payload := coalesce(r_letter.payload, 'null');
     r.deliver_at := clock_timestamp();
-    r.headers := json_strip_nulls(json_build_object(
+    -- Regent's own headers, such as an expiry or a unique key, apply only to the failed job.
+    r.headers := ((
+        SELECT coalesce(jsonb_object_agg(h.key, h.value), '{}') FROM jsonb_each(r_letter.headers::jsonb) h
+        WHERE NOT starts_with(h.key, 'regent-')
+    ) || jsonb_strip_nulls(jsonb_build_object(
         'regent-failure-error', left(r_letter.error, 2000),
         'regent-failure-dead-letter', r_letter.id,
         -- Only an id of many kilobytes makes it too long for a header.
         'regent-failure-reference', (
             SELECT x.reference FROM queen.reference_v1(r_queue.name, queen._partition_name(r_letter.partition_id),
                 r_letter.transaction_id, nullif(r_letter."offset", -1)) x (reference)
-            WHERE length(x.reference) <= 8000)))::text;
+            WHERE length(x.reference) <= 8000))))::text;
     -- _store_timer would check the payload again, and an error here must not keep the job from ending.
     r.message_id := queen._id_base(r.deliver_at, nextval('queen.log_timers_id_seq'));
     INSERT INTO queen.log_timers (tenant_id, queue, timer_key, partition, message_id, transaction_id, payload, headers, encrypted,

@@ -15,6 +15,29 @@ LANGUAGE sql STABLE AS $$
     SELECT concat('output/', p_partition_id, '/-', lpad(p_offset::text, 19, '0'), ':', p_group)
 $$;
 
+-- Returns a row if a live lease holds a message. delivery has the members that are stored with its output. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._live_delivery(p_partition_id uuid, p_group text, p_offset bigint, p_lease_id text, p_now timestamptz)
+RETURNS TABLE (delivery jsonb, expires_at timestamptz)
+LANGUAGE sql STABLE AS $$
+    SELECT jsonb_build_object('worker', m.worker_name, 'attempts', m.attempts), m.due_at
+    FROM queen.log_open_messages m
+    WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" = p_offset
+      AND (m.lease_id = p_lease_id COLLATE "C" AND m.due_at > p_now) IS TRUE
+    UNION ALL
+    SELECT jsonb_build_object('worker', c.worker_name,
+        'attempts', greatest(queen._deliveries(c, p_offset), CASE WHEN c.lease_conflated THEN c.attempt_count END)), c.lease_expires_at
+    FROM queen.log_consumers c
+    WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group
+      AND (c.worker_id = p_lease_id COLLATE "C" AND c.lease_expires_at > p_now AND p_offset > c.committed AND p_offset <= c.batch_end) IS TRUE
+    LIMIT 1
+$$;
+
+-- Reports whether an output or progress exceeds 64 KiB. An envelope is a third larger than its content.
+CREATE OR REPLACE FUNCTION queen._is_too_large_value(p_value text, p_encrypted boolean) RETURNS boolean
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT octet_length(p_value) > CASE WHEN p_encrypted THEN 88000 ELSE 65536 END
+$$;
+
 -- Implements set_output_v1 and set_progress_v1. p_kind is output or progress.
 CREATE OR REPLACE FUNCTION queen._store_job_value(
     p_kind text,
@@ -35,33 +58,29 @@ DECLARE
     v_now timestamptz := clock_timestamp();
     v_encrypted boolean;
     v_stays boolean; -- with its job
-    r_cursor queen.log_consumers;
+    v_delivery jsonb;
 BEGIN
     SELECT q.encryption_enabled, q.records_completions AND p_ttl_seconds IS NULL INTO v_encrypted, v_stays
     FROM queen._owner(p_partition_id) o JOIN queen.queues q ON q.id = o.queue_id WHERE o.tenant_id = v_tenant;
-    r_cursor := (
-        SELECT queen._cursor_at(c, p_offset) FROM queen.log_consumers c
-        WHERE c.partition_id = p_partition_id AND c.consumer_group = v_group AND v_encrypted IS NOT NULL);
+    IF FOUND THEN
+        v_delivery := coalesce((SELECT d.delivery FROM queen._live_delivery(p_partition_id, v_group, p_offset, p_lease_id, v_now) d),
+            CASE WHEN p_kind = 'output' THEN queen._reserved_delivery(v_tenant, p_partition_id, v_group, p_offset, p_lease_id) END);
+    END IF;
     IF p_value IS NULL THEN
         PERFORM queen._raise('QN400', p_kind || ' must not be null; write the JSON null', p_kind);
     ELSIF p_ttl_seconds NOT BETWEEN 1 AND 31536000 THEN
         PERFORM queen._raise('QN400', 'ttlSeconds must be from 1 to 31536000', 'ttlSeconds');
-    ELSIF (r_cursor.worker_id = p_lease_id COLLATE "C" AND r_cursor.lease_expires_at > v_now
-        AND p_offset > r_cursor.committed AND p_offset <= r_cursor.batch_end) IS NOT TRUE THEN
+    ELSIF v_delivery IS NULL THEN
         PERFORM queen._raise('QN409', 'invalid or expired lease', 'leaseId');
     ELSIF v_encrypted AND p_error IS NULL AND NOT queen._are_envelopes(ARRAY[p_value::text]) THEN
         PERFORM queen._raise('QN409', format('the queue is encrypted: store the %s of its jobs over HTTP', p_kind), p_kind);
-    -- An envelope is a third larger than its content.
-    ELSIF octet_length(p_value::text) > (CASE WHEN v_encrypted THEN 88000 ELSE 65536 END) THEN
+    ELSIF queen._is_too_large_value(p_value::text, v_encrypted) THEN
         PERFORM queen._raise('QN413', p_kind || ' is larger than 64 KiB', p_kind);
     END IF;
     PERFORM queen._check_surrogates(ARRAY[p_value]);
     PERFORM queen._kv_put(v_tenant, 'regent.jobs', CASE p_kind WHEN 'output' THEN queen._output_key(p_partition_id, p_offset, v_group)
         ELSE queen._progress_key(p_partition_id, p_offset, v_group) END,
-        jsonb_build_object(CASE WHEN p_error IS NULL THEN p_kind ELSE 'error' END, coalesce(left(p_error, 1000), p_value::text),
-            'worker', r_cursor.worker_name,
-            'attempts', greatest(queen._deliveries(r_cursor, p_offset), CASE WHEN r_cursor.lease_conflated
-                THEN r_cursor.attempt_count END)),
+        v_delivery || jsonb_build_object(CASE WHEN p_error IS NULL THEN p_kind ELSE 'error' END, coalesce(left(p_error, 1000), p_value::text)),
         CASE WHEN NOT v_stays THEN v_now + make_interval(secs => coalesce(p_ttl_seconds, 86400)) END, NULL, v_now);
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;

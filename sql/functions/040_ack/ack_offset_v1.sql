@@ -2,7 +2,10 @@
  * Completes the leased messages of one partition up to an offset, or fails. Because a failure aborts the caller's
  * transaction, the other changes in that transaction are committed at most once per message.
  *
- * Locks:     the cursor, FOR UPDATE; waits as ack_v1.
+ * If the setting regent.output_follows names the lease, it first reserves the output. Unlike a parameter, a setting does
+ * not abort the application's transaction on an older schema.
+ *
+ * Locks:     as _reserve_output; the cursor, FOR UPDATE; waits as ack_v1.
  * Isolation: READ COMMITTED only.
  * Raises:    QN400 for a NULL argument or another isolation level; QN409 if the lease is not active, or the offset is
  *            already completed or beyond the lease.
@@ -25,6 +28,9 @@ BEGIN
     PERFORM queen._require_read_committed();
     IF v_missing IS NOT NULL THEN
         PERFORM queen._raise('QN400', v_missing || ' must not be null', v_missing);
+    ELSIF current_setting('regent.output_follows', true) = p_lease_id COLLATE "C" THEN
+        PERFORM set_config('regent.output_follows', '', true),
+            queen._reserve_output(queen._current_tenant(), p_partition_id, coalesce(p_group, '__QUEUE_MODE__'), p_offset, p_lease_id);
     END IF;
     r_result := (queen._complete_leases(queen._current_tenant(), ARRAY[p_partition_id],
         ARRAY[coalesce(left(p_group, 256), '__QUEUE_MODE__')], -- a longer name matches no group either

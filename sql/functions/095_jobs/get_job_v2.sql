@@ -51,6 +51,7 @@ BEGIN
         END IF;
     END IF;
     r.expired := r.expired IS TRUE;
+    r.output_pending := r.output_pending IS TRUE;
     r.transaction_id := r_ref.transaction_id;
     r.reference := CASE WHEN num_nonnulls(r_ref."offset", r_ref.stored_from) > 0 THEN p_reference
         WHEN r_place."offset" >= 0

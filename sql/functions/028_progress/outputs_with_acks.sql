@@ -1,0 +1,53 @@
+-- An output that arrives with a completion is checked before it, while the lease exists, and stored after it, so that a
+-- completion which is skipped or refused stores nothing.
+
+/*
+ * Returns the rows to store for those of p_outputs whose lease is live. p_outputs is an array of objects with the members
+ * below, where output is JSON as text. An output that is not allowed becomes an error of its job, and raises nothing.
+ *
+ * Bounds:    a few index lookups for each.
+ */
+CREATE OR REPLACE FUNCTION queen._accept_outputs(p_tenant_id uuid, p_outputs jsonb) RETURNS queen._accepted_output[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_now timestamptz := clock_timestamp();
+BEGIN
+    RETURN ARRAY(
+        SELECT ROW(u.item, queen._output_key(u.partition_id, u."offset", u.consumer_group),
+            d.delivery || CASE
+                WHEN queen._is_too_large_value(u.output, q.encryption_enabled) THEN '{"error": "the output is larger than 64 KiB"}'
+                WHEN q.encryption_enabled AND u.output IS NOT NULL AND NOT queen._are_envelopes(ARRAY[u.output])
+                    THEN '{"error": "the queue is encrypted, but the output was not"}'
+                ELSE jsonb_strip_nulls(jsonb_build_object('output', u.output, 'error', left(u.error, 1000))) END,
+            CASE WHEN NOT q.records_completions THEN v_now + interval '24 hours' END)::queen._accepted_output
+        FROM jsonb_to_recordset(p_outputs)
+            u (item integer, partition_id uuid, consumer_group text, lease_id text, "offset" bigint, output text, error text)
+        CROSS JOIN LATERAL (
+            SELECT x.tenant_id, x.encryption_enabled, x.records_completions FROM queen.queues x
+            WHERE x.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = u.partition_id) OFFSET 0) q
+        CROSS JOIN LATERAL queen._live_delivery(u.partition_id, u.consumer_group, u."offset", u.lease_id, v_now) d
+        WHERE q.tenant_id = p_tenant_id);
+END $$;
+
+/*
+ * Stores those of p_outputs whose item is in p_items. Of several for one message, the last counts.
+ *
+ * Locks:     the key-value rows. They come first in the lock order, so it waits for less time than a deadlock needs to be
+ *            detected. Only an open transaction of the same job's handler can hold one for long.
+ * Raises:    55P03.
+ */
+CREATE OR REPLACE FUNCTION queen._store_outputs(p_tenant_id uuid, p_outputs queen._accepted_output[], p_items integer[]) RETURNS void
+LANGUAGE plpgsql VOLATILE STRICT AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait('200ms');
+    v_now timestamptz := clock_timestamp();
+BEGIN
+    INSERT INTO queen.kv (tenant_id, namespace, key, value, expires_at, created_at, updated_at)
+    SELECT DISTINCT ON (o.key COLLATE "C") p_tenant_id, 'regent.jobs', o.key, o.value, o.expires_at, v_now, v_now
+    FROM unnest(p_outputs) WITH ORDINALITY o
+    WHERE (o.item IN (SELECT unnest(p_items))) IS TRUE -- IS TRUE makes it a hashed subplan instead of a nested loop
+    ORDER BY o.key COLLATE "C", o.ordinality DESC
+    ON CONFLICT (tenant_id, namespace, key) DO UPDATE
+    SET value = excluded.value, version = excluded.version, expires_at = excluded.expires_at, updated_at = v_now;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+END $$;

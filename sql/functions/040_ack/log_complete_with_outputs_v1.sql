@@ -1,0 +1,40 @@
+/*
+ * Calls log_complete_v1, and stores the outputs of the messages that it completes. p_outputs is as in _accept_outputs.
+ *
+ * Locks:     as log_complete_v1, then as _store_outputs.
+ * Isolation: READ COMMITTED only.
+ * Raises:    as log_complete_v1; 55P03.
+ */
+CREATE OR REPLACE FUNCTION queen.log_complete_with_outputs_v1(
+    p_outputs jsonb,
+    p_partition_ids uuid[],
+    p_consumer_groups text[],
+    p_lease_ids text[],
+    p_offsets bigint[],
+    p_skip_locked boolean DEFAULT false,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS SETOF queen.completion_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+AS $$
+DECLARE
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    v_outputs queen._accepted_output[];
+    v_applied integer[];
+    r queen.completion_row;
+BEGIN
+    PERFORM queen._check_positions(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
+    v_outputs := queen._accept_outputs(v_tenant, p_outputs);
+    FOR r IN
+        SELECT * FROM queen.log_complete_v1(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets, p_skip_locked,
+            p_tenant_id)
+    LOOP
+        IF r.error IS NULL AND NOT r.noop THEN
+            v_applied := array_append(v_applied, r.item);
+        END IF;
+        RETURN NEXT r;
+    END LOOP;
+    PERFORM queen._store_outputs(v_tenant, v_outputs, v_applied);
+END $$;
+COMMENT ON FUNCTION queen.log_complete_with_outputs_v1(jsonb, uuid[], text[], text[], bigint[], boolean, uuid) IS
+'Does the same as log_complete_v1, and stores the outputs of the completed messages in the same transaction.';
