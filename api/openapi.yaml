@@ -130,6 +130,89 @@ components:
           description: "With status retry: the consumer has not started this message, so the delivery does not count toward deliveryAttempt. Without retryAfterMs, it and the rest of its batch also return their tokens to a rate limit. The status unstarted means the same."
           type: boolean
       type: object
+    AckOutputItem:
+      properties:
+        defaultRetryAfterMs:
+          description: The delay to use if neither retryAfterMs nor the queue's retryBackoffMs gives one.
+          format: int32
+          minimum: 0
+          type: integer
+        error:
+          description: Reason, kept with a dead letter.
+          type:
+            - string
+            - "null"
+        leaseId:
+          description: As delivered. Without it the lease is not checked. An unordered queue requires it.
+          type:
+            - string
+            - "null"
+        offset:
+          description: The value from the popped message. Together with leaseId, it identifies the message in place of its id. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
+          format: int64
+          minimum: 0
+          type: integer
+        output:
+          description: Any JSON value of at most 64 KiB. Every acknowledgment of its lease needs leaseId, offset and the status completed.
+        outputError:
+          description: Why the handler's result cannot be stored. It has the same requirements.
+          type: string
+        partitionId:
+          description: The value from the popped message.
+          examples:
+            - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+          type: string
+        retryAfterMs:
+          description: "With status failed or retry: milliseconds before the partition, or in an unordered queue the message, is delivered to the group again. Overrides the queue's retryBackoffMs."
+          format: int32
+          minimum: 0
+          type: integer
+        retryAfterSeconds:
+          description: Replaces retryAfterMs, which ends at 24 days.
+          format: int32
+          minimum: 0
+          type: integer
+        split:
+          description: "With status retry: the batch has failed as a whole. The delivery does not count toward deliveryAttempt, and the messages are delivered again with the handling singly."
+          type: boolean
+        stack:
+          description: Stack trace of the failure. A dead letter keeps the first 16000 characters.
+          type: string
+        status:
+          description: completed (also success, acked, ok, or none), retry, unstarted, dlq; anything else is failed.
+          examples:
+            - completed
+          type:
+            - string
+            - "null"
+        transactionId:
+          description: The value from the popped message.
+          examples:
+            - order-4711
+          maxLength: 65535
+          type: string
+        unstarted:
+          description: "With status retry: the consumer has not started this message, so the delivery does not count toward deliveryAttempt. Without retryAfterMs, it and the rest of its batch also return their tokens to a rate limit. The status unstarted means the same."
+          type: boolean
+      type: object
+    AckOutputsRequest:
+      properties:
+        acknowledgments:
+          description: At most 250000 by default (REGENT_MAX_ITEMS).
+          items:
+            $ref: "#/components/schemas/AckOutputItem"
+          type: array
+        consumerGroup:
+          description: Group that received the messages.
+          examples:
+            - billing
+          maxLength: 255
+          type:
+            - string
+            - "null"
+      required:
+        - acknowledgments
+      type: object
     AckRequest:
       properties:
         consumerGroup:
@@ -2138,6 +2221,9 @@ components:
         outputError:
           description: Why the result of its handler could not be stored as the output.
           type: string
+        outputPending:
+          description: Its handler has completed it in a transaction, and the worker has yet to store the result.
+          type: boolean
         partition:
           examples:
             - customer-17
@@ -2650,6 +2736,9 @@ components:
         outputError:
           description: Why the result of its handler could not be stored as the output.
           type: string
+        outputPending:
+          description: Its handler has completed it in a transaction, and the worker has yet to store the result.
+          type: boolean
         partition:
           examples:
             - customer-17
@@ -3706,6 +3795,9 @@ components:
         outputError:
           description: Why the result of its handler could not be stored as the output.
           type: string
+        outputPending:
+          description: Its handler has completed it in a transaction, and the worker has yet to store the result.
+          type: boolean
         partition:
           examples:
             - customer-17
@@ -4589,7 +4681,7 @@ components:
             - string
             - "null"
         error:
-          description: Why the handler's result cannot be stored. The job then has no output, and this is its outputError.
+          description: Why the handler's result cannot be stored. The job then has no output, and this is its outputError unless it is empty.
           type: string
         leaseId:
           description: The value from the popped message.
@@ -7602,6 +7694,34 @@ components:
         - push
         - pop
         - ack
+      type: object
+    ReservationRequest:
+      properties:
+        consumerGroup:
+          description: Group that received the message.
+          examples:
+            - billing
+          maxLength: 255
+          type:
+            - string
+            - "null"
+        leaseId:
+          description: The value from the popped message.
+          type: string
+        offset:
+          description: The value from the popped message.
+          format: int64
+          minimum: 0
+          type: integer
+        partitionId:
+          description: The value from the popped message.
+          examples:
+            - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+          type: string
+      required:
+        - partitionId
+        - offset
+        - leaseId
       type: object
     RetentionBucket:
       properties:
@@ -11817,6 +11937,132 @@ paths:
       security:
         - token: []
       summary: Acknowledge messages of a group
+      tags:
+        - messages
+      x-access-level: read-write
+  /api/v1/ack/outputs:
+    post:
+      description: Returns 200 with a result for each acknowledgment. The request is safe to retry. An output commits together with its completion. If it cannot be stored, the job completes with an outputError.
+      operationId: ack-with-outputs
+      requestBody:
+        content:
+          application/json:
+            example:
+              acknowledgments:
+                - leaseId: 01890a5d-ac96-7000-8000-7d9f3b1e4a52
+                  offset: 1090
+                  output:
+                    invoice: 4711
+                  partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                  status: completed
+                  transactionId: order-4711
+              consumerGroup: billing
+            schema:
+              $ref: "#/components/schemas/AckOutputsRequest"
+        description: The acknowledgments.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                - dlq: false
+                  error: null
+                  index: 0
+                  leaseReleased: true
+                  noop: false
+                  success: true
+                  transactionId: order-4711
+              schema:
+                items:
+                  $ref: "#/components/schemas/AckResult"
+                type: array
+          description: One element an acknowledgment, in request order.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Acknowledge messages and store their outputs
       tags:
         - messages
       x-access-level: read-write
@@ -20117,7 +20363,7 @@ paths:
       x-access-level: read-write
   /api/v1/outputs:
     post:
-      description: Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of an encrypted queue is encrypted.
+      description: Replaces any earlier output. Returns 409 unless the lease is live or has reserved the output. The output of an encrypted queue is encrypted.
       operationId: set-output
       requestBody:
         content:
@@ -20230,6 +20476,113 @@ paths:
       security:
         - token: []
       summary: Store the output of a job
+      tags:
+        - jobs
+      x-access-level: read-write
+  /api/v1/outputs/reserve:
+    post:
+      description: For the handler of a task that completes its job in a transaction. The lease can then store the output after that, and until it does the job has outputPending. It has no effect unless the lease is live.
+      operationId: reserve-output
+      requestBody:
+        content:
+          application/json:
+            example:
+              partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+              offset: 1090
+              leaseId: 01890a5d-ac96-7000-8000-7d9f3b1e4a52
+              consumerGroup: billing
+            schema:
+              $ref: "#/components/schemas/ReservationRequest"
+        description: The message.
+        required: true
+      responses:
+        "204":
+          description: No Content
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Announce an output that will follow the completion of a job
       tags:
         - jobs
       x-access-level: read-write

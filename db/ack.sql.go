@@ -7,6 +7,7 @@ package db
 
 import (
 	"context"
+	"encoding/json"
 
 	"github.com/google/uuid"
 )
@@ -224,6 +225,63 @@ type CompleteParams struct {
 // Complete completes the messages of each lease up to an offset. With SkipLocked, a locked cursor has no row.
 func (q *Queries) Complete(ctx context.Context, arg CompleteParams) ([]CompletionRow, error) {
 	rows, err := q.db.Query(ctx, complete,
+		arg.PartitionIds,
+		arg.ConsumerGroups,
+		arg.LeaseIds,
+		arg.Offsets,
+		arg.SkipLocked,
+		arg.TenantID,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []CompletionRow
+	for rows.Next() {
+		var i CompletionRow
+		if err := rows.Scan(
+			&i.Item,
+			&i.Error,
+			&i.LeaseReleased,
+			&i.Noop,
+			&i.Completed,
+			&i.Conflated,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
+const completeWithOutputs = `-- name: CompleteWithOutputs :many
+SELECT item, error, lease_released, noop, completed, conflated FROM queen.log_complete_with_outputs_v1(
+    p_outputs => $1::jsonb,
+    p_partition_ids => $2::uuid[],
+    p_consumer_groups => $3::text[],
+    p_lease_ids => $4::text[],
+    p_offsets => $5::bigint[],
+    p_skip_locked => $6::boolean,
+    p_tenant_id => $7::uuid)
+`
+
+type CompleteWithOutputsParams struct {
+	Outputs        json.RawMessage
+	PartitionIds   []uuid.UUID
+	ConsumerGroups []string
+	LeaseIds       []string
+	Offsets        []int64
+	SkipLocked     bool
+	TenantID       uuid.UUID
+}
+
+// CompleteWithOutputs is Complete that also stores the outputs of the completed messages.
+func (q *Queries) CompleteWithOutputs(ctx context.Context, arg CompleteWithOutputsParams) ([]CompletionRow, error) {
+	rows, err := q.db.Query(ctx, completeWithOutputs,
+		arg.Outputs,
 		arg.PartitionIds,
 		arg.ConsumerGroups,
 		arg.LeaseIds,

@@ -290,7 +290,7 @@ func (q *Queries) GetJob(ctx context.Context, arg GetJobParams) (JobRow, error) 
 }
 
 const getJobV2 = `-- name: GetJobV2 :one
-SELECT state, queue, partition, transaction_id, partition_id, "offset", consumer_group, attempts, last_error, worker, run_at, limited, dead_letter_id, output, reference, started_at, finished_at, replaced_by, output_error, progress, expires_at, expired FROM queen.get_job_v2(
+SELECT state, queue, partition, transaction_id, partition_id, "offset", consumer_group, attempts, last_error, worker, run_at, limited, dead_letter_id, output, reference, started_at, finished_at, replaced_by, output_error, progress, expires_at, expired, output_pending FROM queen.get_job_v2(
     p_reference => $1::text,
     p_group => $2::text,
     p_tenant_id => $3::uuid)
@@ -329,6 +329,7 @@ func (q *Queries) GetJobV2(ctx context.Context, arg GetJobV2Params) (JobRowV2, e
 		&i.Progress,
 		&i.ExpiresAt,
 		&i.Expired,
+		&i.OutputPending,
 	)
 	return i, err
 }
@@ -504,6 +505,35 @@ func (q *Queries) RefuseJob(ctx context.Context, arg RefuseJobParams) (int32, er
 	var column_1 int32
 	err := row.Scan(&column_1)
 	return column_1, err
+}
+
+const reserveOutput = `-- name: ReserveOutput :exec
+SELECT queen.log_reserve_output_v1(
+    p_partition_id => $1::uuid,
+    p_offset => $2::bigint,
+    p_lease_id => $3::text,
+    p_group => $4::text,
+    p_tenant_id => $5::uuid)
+`
+
+type ReserveOutputParams struct {
+	PartitionID   uuid.UUID
+	MessageOffset int64
+	LeaseID       string
+	ConsumerGroup *string
+	TenantID      uuid.UUID
+}
+
+// ReserveOutput lets the holder of a lease store an output after it has completed the job.
+func (q *Queries) ReserveOutput(ctx context.Context, arg ReserveOutputParams) error {
+	_, err := q.db.Exec(ctx, reserveOutput,
+		arg.PartitionID,
+		arg.MessageOffset,
+		arg.LeaseID,
+		arg.ConsumerGroup,
+		arg.TenantID,
+	)
+	return err
 }
 
 const retryJob = `-- name: RetryJob :one

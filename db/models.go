@@ -288,7 +288,7 @@ type JobRow struct {
 	Output        []byte
 }
 
-// What has become of a message. state is scheduled, pending, running, retrying, canceling, canceled, completed, dead_letter or unknown. run_at is the time of a timer or of the next retry, and started_at that of the last delivery. limited means that a limit of its partition holds the job back. Except on the queue of a task, a completed job has no times, and has attempts and worker only if it has an output. replaced_by is the offset of the message that a conflating group has received instead, whose result the job shares. After a redrive, queue, partition and offset are those of the new message. output_error tells why the result of its handler could not be stored. expired means that it is canceled because it had not started by expires_at.
+// What has become of a message. state is scheduled, pending, running, retrying, canceling, canceled, completed, dead_letter or unknown. run_at is the time of a timer or of the next retry, and started_at that of the last delivery. limited means that a limit of its partition holds the job back. Except on the queue of a task, a completed job has no times, and has attempts and worker only if it has an output. replaced_by is the offset of the message that a conflating group has received instead, whose result the job shares. After a redrive, queue, partition and offset are those of the new message. output_error tells why the result of its handler could not be stored. expired means that it is canceled because it had not started by expires_at. output_pending means that its handler has completed it in a transaction, and the worker has yet to store the result.
 type JobRowV2 struct {
 	State         string
 	Queue         string
@@ -312,6 +312,7 @@ type JobRowV2 struct {
 	Progress      []byte
 	ExpiresAt     *time.Time
 	Expired       bool
+	OutputPending bool
 }
 
 // A rule that a task has for its jobs. A message skips it unless the name of one of its headers begins with header, or, if that is empty, unless it has a partition.

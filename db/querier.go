@@ -58,6 +58,8 @@ type Querier interface {
 	CompactStep(ctx context.Context, partitionID uuid.UUID, maxFrames int32) (CompactRow, error)
 	// Complete completes the messages of each lease up to an offset. With SkipLocked, a locked cursor has no row.
 	Complete(ctx context.Context, arg CompleteParams) ([]CompletionRow, error)
+	// CompleteWithOutputs is Complete that also stores the outputs of the completed messages.
+	CompleteWithOutputs(ctx context.Context, arg CompleteWithOutputsParams) ([]CompletionRow, error)
 	// ConfigureQueue creates a queue or changes its options, and returns the full configuration.
 	ConfigureQueue(ctx context.Context, arg ConfigureQueueParams) (json.RawMessage, error)
 	// ConfigureTopic creates a topic, or changes its number of partitions or its settings.
@@ -548,6 +550,8 @@ type Querier interface {
 	RequestAnnouncements(ctx context.Context, arg RequestAnnouncementsParams) (AnnouncementRow, error)
 	// RequestHints asks that pushes send a notification during the next seconds, and reports whether they can.
 	RequestHints(ctx context.Context, seconds int32) (bool, error)
+	// ReserveOutput lets the holder of a lease store an output after it has completed the job.
+	ReserveOutput(ctx context.Context, arg ReserveOutputParams) error
 	// Restore stores a batch of archived messages exactly once and returns the position in their source.
 	Restore(ctx context.Context, arg RestoreParams) (int64, error)
 	// RestorePositions returns how many rows of each source a restore has processed.

@@ -21,7 +21,7 @@ func SetOutput(ctx context.Context, c *Client, m rest.PoppedMessage, value any, 
 	if err != nil {
 		return err
 	}
-	noteOutput(ctx, &m, request.Output)
+	noteOutput(&m, request.Output)
 	_, err = post[any](ctx, c, transient, c.SetOutputWithBody, request)
 	if hasStatus(err, http.StatusNotFound) {
 		return unsupported("the server does not support outputs; upgrade it")
@@ -38,7 +38,7 @@ func (t *DatabaseTransaction) SetOutput(ctx context.Context, m rest.PoppedMessag
 	if err != nil {
 		return err
 	}
-	noteOutput(ctx, &m, r.Output)
+	noteOutput(&m, r.Output)
 	return t.query(ctx, outputStatement, r.PartitionID, r.Offset, r.LeaseID, string(r.Output), r.ConsumerGroup, r.TTLSeconds).Scan(new(string))
 }
 

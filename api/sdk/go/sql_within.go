@@ -24,6 +24,8 @@ FROM json_to_record($2::text::json) AS t (payload text, at timestamptz, seconds 
 
 	cancelStatement = `SELECT status = 'cancelled' FROM queen.cancel_timer_v1($1, $2)`
 	ackStatement    = `SELECT queen.ack_offset_v1($1::text::uuid, $2, $3, $4)`
+	// reservingAckStatement also announces that the job's output follows.
+	reservingAckStatement = `SELECT queen.ack_offset_v1($1::text::uuid, $2, set_config('regent.output_follows', $3, true), $4)`
 )
 
 // DatabaseTransaction pushes, schedules and acknowledges inside the application's own transaction on Regent's database.
@@ -131,7 +133,11 @@ func (t *DatabaseTransaction) Ack(ctx context.Context, m rest.PoppedMessage) err
 		return nil
 	}
 	flushProgress(ctx)
-	if err := t.query(ctx, ackStatement, m.PartitionID.String(), *m.Offset, m.LeaseID, m.ConsumerGroup).Scan(new(bool)); err != nil {
+	statement := ackStatement
+	if reserveOutput(&m) {
+		statement = reservingAckStatement
+	}
+	if err := t.query(ctx, statement, m.PartitionID.String(), *m.Offset, m.LeaseID, m.ConsumerGroup).Scan(new(bool)); err != nil {
 		return err
 	}
 	noteOwnAck(ctx, &m)

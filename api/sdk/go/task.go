@@ -3,18 +3,11 @@ package regent
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
-	"time"
 
 	"regent.local/regent/api/sdk/go/internal/observe"
-	"regent.local/regent/api/sdk/go/rest"
 )
-
-// lastOutputTime is how long an output may take to be stored once its handler's context is done.
-const lastOutputTime = 5 * time.Second
 
 // Task is a handler together with the queue that feeds it. P is the type of its payload, and R that of its output.
 // Producers and workers use the same task. It has no client and never changes, so it can be a package variable.
@@ -43,11 +36,11 @@ func NewTask[P any](name string, o TaskOptions[P], handle func(context.Context, 
 	return NewTaskWithOutput(name, o, func(ctx context.Context, m Message[P]) (NoOutput, error) { return NoOutput{}, handle(ctx, m) })
 }
 
-// NewTaskWithOutput is [NewTask] for a handler whose result, unless it is nil, is stored for a day as the job's output.
+// NewTaskWithOutput is [NewTask] for a handler whose result, unless it is nil, is stored as the job's output.
 // After a result that is not JSON or exceeds 64 KiB, the job completes with a warning and without an output.
 //
-// A handler that acknowledges its job in its own transaction calls [DatabaseTransaction.SetOutput] there, and its result
-// is ignored.
+// A handler that acknowledges its job in its own transaction can call [DatabaseTransaction.SetOutput] there, and its result
+// is then ignored. Otherwise the result is stored after that transaction, and a crash in between loses it.
 func NewTaskWithOutput[P, R any](name string, o TaskOptions[P], handle func(context.Context, Message[P]) (R, error)) *Task[P, R] {
 	settings, err := o.settings(name)
 	if err != nil {
@@ -118,60 +111,6 @@ func (t *Task[P, R]) registration(o Consumer) (registration, error) {
 	if t.options.Backoff < 0 { // a queue without a back-off leaves the delay to the loop
 		o.Backoff = -1
 	}
-	newHandler := func(w *worker) handler {
-		return singleHandler(func(ctx context.Context, m Message[P]) error {
-			return observe.Call(ctx, func() error {
-				output, err := t.handle(ctx, m)
-				if _, none := any(output).(NoOutput); err != nil || none {
-					return err
-				}
-				if err := w.storeOutput(ctx, &m.PoppedMessage, output, leavesOtherOutput[R](ctx)); err != nil {
-					return unsentOutputError{err}
-				}
-				return nil
-			})
-		})(w)
-	}
-	return registration{Consumer: o, queue: t.name, newHandler: newHandler, definition: &t.workerDefinition,
+	return registration{Consumer: o, queue: t.name, newHandler: t.newHandler, definition: &t.workerDefinition,
 		rollout: cmp.Or(t.options.Rollout, defaultRollout), retryOn: t.options.RetryOn}, nil
-}
-
-// storeOutput returns no error for an output that can never be stored, because another attempt would repeat the job's effects.
-// It stores null only if replace is set.
-func (w *worker) storeOutput(ctx context.Context, m *rest.PoppedMessage, output any, replace bool) error {
-	encoded, err := encodeValue(output)
-	if err == nil && string(encoded) == "null" && !replace {
-		return nil
-	}
-	ctx, cancel := outlive(ctx, lastOutputTime)
-	defer cancel()
-	if err == nil {
-		if err = w.sendOutput(ctx, m, encoded, nil); !isUnstorable(err) {
-			return err
-		}
-	}
-	w.Logger.Warn("regent: job has completed, but its output cannot be stored", "error", err, "partition", m.Partition, "transactionId", m.TransactionID)
-	if err = w.sendOutput(ctx, m, json.RawMessage("null"), new(errorText(err))); isUnstorable(err) {
-		return nil
-	}
-	return err
-}
-
-func isUnstorable(err error) bool { return rejected(err) && !hasStatus(err, http.StatusUnauthorized) }
-
-// sendOutput retries during an outage as an ack does, because a failure would run the job again.
-func (w *worker) sendOutput(ctx context.Context, m *rest.PoppedMessage, output json.RawMessage, whyNone *string) error {
-	request, err := outputRequest(m, output, 0)
-	if err != nil {
-		return err
-	}
-	request.Error = whyNone
-	err = w.retry(ctx, func() error {
-		_, err := post[any](ctx, w.client.once(), transient, w.client.SetOutputWithBody, request)
-		return err
-	})
-	if hasStatus(err, http.StatusConflict) { // the handler has acknowledged the job itself, or the ack will report a lost lease
-		return nil
-	}
-	return err
 }

@@ -4,8 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"math"
 	"net/http"
+	"strings"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -30,6 +32,8 @@ type Failure[P any] struct {
 	Reference string
 	// DeadLetterID is the same if the hook runs again for the same failure.
 	DeadLetterID string
+	// Headers are those of the job, except for Regent's own.
+	Headers Headers
 }
 
 // failureHook returns the task that runs OnFailure, or nil.
@@ -40,8 +44,9 @@ func (t *Task[P, R]) failureHook() AnyTask {
 	return hookTask(t.name, func(ctx context.Context, m Message[json.RawMessage]) error {
 		failure := Failure[P]{
 			Payload: new(P), Data: m.Value, Error: m.Headers["regent-failure-error"],
-			Reference: m.Headers["regent-failure-reference"], DeadLetterID: m.Headers["regent-failure-dead-letter"],
+			Reference: m.Headers["regent-failure-reference"], DeadLetterID: m.Headers["regent-failure-dead-letter"], Headers: maps.Clone(m.Headers),
 		}
+		maps.DeleteFunc(failure.Headers, func(name, _ string) bool { return strings.HasPrefix(name, "regent-") })
 		if json.Unmarshal(m.Value, failure.Payload) != nil {
 			failure.Payload = nil
 		}
@@ -58,15 +63,10 @@ type undecodableError struct{ error }
 
 func (e undecodableError) Unwrap() error { return e.error }
 
-// unsentOutputError marks the error of a job whose handler has succeeded, but whose output has not reached the server.
-type unsentOutputError struct{ error }
-
-func (e unsentOutputError) Unwrap() error { return e.error }
-
 // mayRetry reports whether the task's RetryOn allows another attempt after err. It does if it panics, because a dead
 // letter needs an operator.
 func (w *worker) mayRetry(err error) (retry bool) {
-	if _, unsent := errors.AsType[unsentOutputError](err); w.retryOn == nil || unsent || err == errGoexit {
+	if w.retryOn == nil || err == errGoexit {
 		return true
 	}
 	defer func() {

@@ -65,8 +65,9 @@ func (f taskFixture) lastFailure(t *testing.T) {
 	}}
 	task := regent.NewTask(t.Name(), o, func(_ context.Context, m regent.Message[order]) error { return fmt.Errorf("last=%v", m.LastAttempt) })
 	startWorker(t, f.c, slog.New(slog.NewTextHandler(log, nil)), task)
-	job := must(task.Enqueue(t.Context(), f.c, order{Number: 7}))
+	job := must(task.EnqueueWith(t.Context(), f.c, order{Number: 7}, regent.EnqueueOptions{Headers: regent.Headers{"tenant": "acme"}}))
 	failure := <-failures
+	require.Equal(t, regent.Headers{"tenant": "acme"}, failure.Headers)
 	require.Equal(t, []any{&order{Number: 7}, "last=true"}, []any{failure.Payload, failure.Error})
 	requireFailure(t, must(task.Job(f.c, failure.Reference)), rest.JobDeadLetter, "last=true")
 	require.Equal(t, failure.DeadLetterID, *must(f.c.JobStatus(t.Context(), job.Reference(), "")).DeadLetterID)

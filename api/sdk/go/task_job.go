@@ -58,6 +58,8 @@ type JobStatus[R any] struct {
 	ExpiresAt time.Time
 	// Expired means that it was canceled because it had not started by then.
 	Expired bool
+	// OutputPending means that the handler has completed the job in its own transaction, and its result has yet to be stored.
+	OutputPending bool
 }
 
 // JobFailedError is returned by [Job.Wait] for a job whose State is dead_letter, canceled or unknown.
@@ -134,7 +136,7 @@ func (j *Job[R]) status(job rest.Job) (JobStatus[R], error) {
 	status := JobStatus[R]{
 		State: job.State, Attempts: int(orZero(job.Attempts)), LastError: orZero(job.LastError), RunAt: orZero(job.RunAt), Worker: orZero(job.Worker),
 		StartedAt: orZero(job.StartedAt), FinishedAt: orZero(job.FinishedAt), OutputError: orZero(job.OutputError),
-		Progress: string(job.Progress), ExpiresAt: orZero(job.ExpiresAt), Expired: orZero(job.Expired),
+		Progress: string(job.Progress), ExpiresAt: orZero(job.ExpiresAt), Expired: orZero(job.Expired), OutputPending: orZero(job.OutputPending),
 	}
 	if _, none := any(status.Output).(*NoOutput); none || job.Output == nil {
 		return status, nil
@@ -174,6 +176,9 @@ func (j *Job[R]) Wait(ctx context.Context) (output R, err error) {
 			return output, err
 		case err != nil:
 			latest = fmt.Sprint("its status cannot be read: ", err)
+			continue
+		case orZero(job.OutputPending):
+			latest = "its state is completed, but its handler has not returned"
 			continue
 		case job.State == rest.JobCompleted:
 			return j.output(job)

@@ -43,7 +43,6 @@ type runningJob struct {
 	scheduled bool // a timer will send it
 	warned    bool
 	ended     bool
-	output    json.RawMessage // what the handler has last stored with SetOutput
 }
 
 type runningJobKey struct{}
@@ -158,25 +157,4 @@ func (j *runningJob) warn(err error) {
 	if first {
 		j.worker.Logger.Warn("regent: progress cannot be stored", "error", err, "partition", j.message.Partition, "transactionId", j.message.TransactionID)
 	}
-}
-
-// noteOutput records an output that the handler of ctx stores for its own job.
-func noteOutput(ctx context.Context, m *rest.PoppedMessage, output json.RawMessage) {
-	if j := runningJobOf(ctx); j != nil && j.message.ID == m.ID {
-		j.mu.Lock()
-		defer j.mu.Unlock()
-		j.output = output
-	}
-}
-
-// leavesOtherOutput reports whether the handler of ctx has stored an output that is no R, as it might to show its progress.
-func leavesOtherOutput[R any](ctx context.Context) bool {
-	j := runningJobOf(ctx)
-	if j == nil {
-		return false
-	}
-	j.mu.Lock()
-	output := j.output
-	j.mu.Unlock()
-	return output != nil && json.Unmarshal(output, new(R)) != nil
 }

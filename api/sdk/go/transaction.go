@@ -100,6 +100,9 @@ func (c *Client) Commit(ctx context.Context, t *Transaction) ([]rest.Transaction
 	}
 	for i := range t.acked {
 		flushProgress(ctx)
+		if err := c.requestReservation(ctx, &t.acked[i]); err != nil {
+			return nil, err
+		}
 		noteOwnAck(ctx, &t.acked[i])
 	}
 	var r rest.TransactionResponse

@@ -47,7 +47,7 @@ type acker struct {
 // leaseAcks is one lease's part of a request.
 type leaseAcks struct {
 	*lease
-	items []rest.AckItem
+	items []outgoingAck
 }
 
 func newAcker(w *worker) *acker { return &acker{worker: w, wake: newSignal()} }
@@ -124,15 +124,16 @@ func (a *acker) progress(l *lease) bool {
 	defer a.mu.Unlock()
 	l.completed, l.call = l.completed+1, callIdle
 	switch {
-	case !l.distinct:
-	case l.redelivered(): // the next message may have crashed the previous consumer
+	case l.distinct && l.redelivered(), l.output.exists():
+		// The next message may have crashed the previous consumer. Its handler may also acknowledge it in a transaction,
+		// which would complete this one without its output.
 		answered := make(chan struct{})
 		l.answered = answered
 		a.submit(l)
 		a.mu.Unlock()
 		<-answered
 		a.mu.Lock()
-	case a.timer == nil:
+	case l.distinct && a.timer == nil:
 		a.timer = time.AfterFunc(ackInterval, a.submitRunning)
 	}
 	return l.hold != holdDropped
@@ -172,7 +173,7 @@ func (a *acker) collect() []leaseAcks {
 }
 
 // unsentAcks returns the items for a lease's new results. The mutex must be held.
-func unsentAcks(l *lease) (items []rest.AckItem) {
+func unsentAcks(l *lease) (items []outgoingAck) {
 	if l.hold == holdDropped {
 		return nil
 	}
@@ -182,9 +183,16 @@ func unsentAcks(l *lease) (items []rest.AckItem) {
 		first = max(first, l.completed-1)
 	}
 	for i := first; i < l.completed; i++ {
-		items = append(items, *l.newAck(i, "completed"))
+		item := outgoingAck{AckItem: *l.newAck(i, "completed")}
+		if i == l.outputAt {
+			item.jobOutput, l.output = l.output, jobOutput{}
+		}
+		items = append(items, item)
 	}
-	return append(items, l.ending...)
+	for _, ack := range l.ending {
+		items = append(items, outgoingAck{AckItem: ack})
+	}
+	return items
 }
 
 // send makes one request. If it has several leases, those whose failure may have been caused by the
@@ -234,25 +242,27 @@ func firstError(results []ackResult) string {
 	return ""
 }
 
-// post returns a result for each item. It retries until the grace period is over, and always makes
-// one attempt.
+// post returns a result for each item.
 func (a *acker) post(parts []leaseAcks) (results []ackResult, err error) {
-	body := rest.AckBatchRequest{ConsumerGroup: optional(a.Group), Acknowledgments: make([]rest.AckItem, 0, len(parts))}
+	acks := make([]outgoingAck, 0, len(parts))
 	for _, part := range parts {
-		body.Acknowledgments = append(body.Acknowledgments, part.items...)
+		acks = append(acks, part.items...)
 	}
-	ctx, cancel := outlive(a.canceled, finalAckTimeout)
-	defer cancel()
-	err = a.retry(a.canceled, func() (err error) {
-		ctx, cancel := context.WithTimeout(ctx, responseTimeout)
-		defer cancel()
-		results, err = receive[[]ackResult](a.client.AckBatch(ctx, body))
-		if err == nil && len(results) != len(body.Acknowledgments) {
-			return fmt.Errorf("the response has %d results for %d acks", len(results), len(body.Acknowledgments))
+	err = a.retryAck(func(ctx context.Context) (err error) {
+		results, err = a.postAcks(ctx, acks, len(parts) > 1)
+		if err == nil && len(results) != len(acks) {
+			return fmt.Errorf("the response has %d results for %d acks", len(results), len(acks))
 		}
 		return err
 	})
 	return results, err
+}
+
+// retryAck repeats send until the grace period is over, and always makes one attempt.
+func (w *worker) retryAck(send func(context.Context) error) error {
+	ctx, cancel := outlive(w.canceled, finalAckTimeout)
+	defer cancel()
+	return w.retry(w.canceled, func() error { return send(ctx) })
 }
 
 func (a *acker) finishRequest(parts []leaseAcks, failed bool) {

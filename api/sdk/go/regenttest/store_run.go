@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -197,9 +198,15 @@ func (r *run) record(j *job, m rest.PoppedMessage, ack *rest.AckItem) (failed bo
 // reportFailure enqueues the job for the failure hook of a dead letter's task, if it has one. The mutex must be held.
 func (r *run) reportFailure(j *job) {
 	if hook, exists := r.tasks[j.Task+".on_failure"]; exists {
-		r.add(hook.Name, "", "").schedule(capture.Job{Task: hook.Name, Payload: j.Payload}, regent.EnqueueOptions{Headers: regent.Headers{
+		headers := regent.Headers{
 			"regent-failure-error": *j.status.LastError, "regent-failure-reference": j.status.Reference, "regent-failure-dead-letter": *j.status.DeadLetterID,
-		}})
+		}
+		for name, value := range j.options.Headers {
+			if !strings.HasPrefix(name, "regent-") {
+				headers[name] = value
+			}
+		}
+		r.add(hook.Name, "", "").schedule(capture.Job{Task: hook.Name, Payload: j.Payload}, regent.EnqueueOptions{Headers: headers})
 	}
 }
 

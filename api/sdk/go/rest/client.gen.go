@@ -917,6 +917,68 @@ type AckItem struct {
 	Unstarted *bool `json:"unstarted,omitempty"`
 }
 
+// AckOutputItem defines model for AckOutputItem.
+type AckOutputItem struct {
+	// DefaultRetryAfterMs The delay to use if neither retryAfterMs nor the queue's retryBackoffMs gives one.
+	DefaultRetryAfterMs *int32 `json:"defaultRetryAfterMs,omitempty"`
+
+	// Error Reason, kept with a dead letter.
+	Error *string `json:"error,omitempty"`
+
+	// LeaseID As delivered. Without it the lease is not checked. An unordered queue requires it.
+	LeaseID *string `json:"leaseId,omitempty"`
+
+	// Offset The value from the popped message. Together with leaseId, it identifies the message in place of its id. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
+	Offset *int64 `json:"offset,omitempty"`
+
+	// Output Any JSON value of at most 64 KiB. Every acknowledgment of its lease needs leaseId, offset and the status completed.
+	Output json.RawMessage `json:"output,omitempty"`
+
+	// OutputError Why the handler's result cannot be stored. It has the same requirements.
+	OutputError *string `json:"outputError,omitempty"`
+
+	// PartitionID The value from the popped message.
+	//
+	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+	PartitionID *string `json:"partitionId,omitempty"`
+
+	// RetryAfterMs With status failed or retry: milliseconds before the partition, or in an unordered queue the message, is delivered to the group again. Overrides the queue's retryBackoffMs.
+	RetryAfterMs *int32 `json:"retryAfterMs,omitempty"`
+
+	// RetryAfterSeconds Replaces retryAfterMs, which ends at 24 days.
+	RetryAfterSeconds *int32 `json:"retryAfterSeconds,omitempty"`
+
+	// Split With status retry: the batch has failed as a whole. The delivery does not count toward deliveryAttempt, and the messages are delivered again with the handling singly.
+	Split *bool `json:"split,omitempty"`
+
+	// Stack Stack trace of the failure. A dead letter keeps the first 16000 characters.
+	Stack *string `json:"stack,omitempty"`
+
+	// Status completed (also success, acked, ok, or none), retry, unstarted, dlq; anything else is failed.
+	//
+	// Example: completed
+	Status *string `json:"status,omitempty"`
+
+	// TransactionID The value from the popped message.
+	//
+	// Example: order-4711
+	TransactionID *string `json:"transactionId,omitempty"`
+
+	// Unstarted With status retry: the consumer has not started this message, so the delivery does not count toward deliveryAttempt. Without retryAfterMs, it and the rest of its batch also return their tokens to a rate limit. The status unstarted means the same.
+	Unstarted *bool `json:"unstarted,omitempty"`
+}
+
+// AckOutputsRequest defines model for AckOutputsRequest.
+type AckOutputsRequest struct {
+	// Acknowledgments At most 250000 by default (REGENT_MAX_ITEMS).
+	Acknowledgments []AckOutputItem `json:"acknowledgments"`
+
+	// ConsumerGroup Group that received the messages.
+	//
+	// Example: billing
+	ConsumerGroup *string `json:"consumerGroup,omitempty"`
+}
+
 // AckRequest defines model for AckRequest.
 type AckRequest struct {
 	// ConsumerGroup Group that received the message.
@@ -2143,6 +2205,9 @@ type FoundJob struct {
 	// OutputError Why the result of its handler could not be stored as the output.
 	OutputError *string `json:"outputError,omitempty"`
 
+	// OutputPending Its handler has completed it in a transaction, and the worker has yet to store the result.
+	OutputPending *bool `json:"outputPending,omitempty"`
+
 	// Partition Example: customer-17
 	Partition string `json:"partition"`
 
@@ -2454,6 +2519,9 @@ type Job struct {
 
 	// OutputError Why the result of its handler could not be stored as the output.
 	OutputError *string `json:"outputError,omitempty"`
+
+	// OutputPending Its handler has completed it in a transaction, and the worker has yet to store the result.
+	OutputPending *bool `json:"outputPending,omitempty"`
 
 	// Partition Example: customer-17
 	Partition string `json:"partition"`
@@ -3151,6 +3219,9 @@ type ListedJob struct {
 	// OutputError Why the result of its handler could not be stored as the output.
 	OutputError *string `json:"outputError,omitempty"`
 
+	// OutputPending Its handler has completed it in a transaction, and the worker has yet to store the result.
+	OutputPending *bool `json:"outputPending,omitempty"`
+
 	// Partition Example: customer-17
 	Partition string `json:"partition"`
 
@@ -3654,7 +3725,7 @@ type OutputRequest struct {
 	// Example: billing
 	ConsumerGroup *string `json:"consumerGroup,omitempty"`
 
-	// Error Why the handler's result cannot be stored. The job then has no output, and this is its outputError.
+	// Error Why the handler's result cannot be stored. The job then has no output, and this is its outputError unless it is empty.
 	Error *string `json:"error,omitempty"`
 
 	// LeaseID The value from the popped message.
@@ -5486,6 +5557,25 @@ type RequestEfficiency struct {
 
 	// Push Example: 100
 	Push float64 `json:"push"`
+}
+
+// ReservationRequest defines model for ReservationRequest.
+type ReservationRequest struct {
+	// ConsumerGroup Group that received the message.
+	//
+	// Example: billing
+	ConsumerGroup *string `json:"consumerGroup,omitempty"`
+
+	// LeaseID The value from the popped message.
+	LeaseID string `json:"leaseId"`
+
+	// Offset The value from the popped message.
+	Offset int64 `json:"offset"`
+
+	// PartitionID The value from the popped message.
+	//
+	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+	PartitionID string `json:"partitionId"`
 }
 
 // RetentionBucket defines model for RetentionBucket.
@@ -8711,6 +8801,9 @@ type AckJSONRequestBody = AckRequest
 // AckBatchJSONRequestBody defines body for AckBatch for application/json ContentType.
 type AckBatchJSONRequestBody = AckBatchRequest
 
+// AckWithOutputsJSONRequestBody defines body for AckWithOutputs for application/json ContentType.
+type AckWithOutputsJSONRequestBody = AckOutputsRequest
+
 // ListCancellationsJSONRequestBody defines body for ListCancellations for application/json ContentType.
 type ListCancellationsJSONRequestBody = CancellationsRequest
 
@@ -8776,6 +8869,9 @@ type ExtendLeasesJSONRequestBody = ExtendLeasesRequest
 
 // SetOutputJSONRequestBody defines body for SetOutput for application/json ContentType.
 type SetOutputJSONRequestBody = OutputRequest
+
+// ReserveOutputJSONRequestBody defines body for ReserveOutput for application/json ContentType.
+type ReserveOutputJSONRequestBody = ReservationRequest
 
 // PartitionsChangedJSONRequestBody defines body for PartitionsChanged for application/json ContentType.
 type PartitionsChangedJSONRequestBody = ChangedRequest
@@ -9256,6 +9352,24 @@ type ClientInterface interface {
 	//
 	// Corresponds with POST /api/v1/ack/batch (the `AckBatch` operationId).
 	AckBatch(ctx context.Context, body AckBatchJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// AckWithOutputsWithBody Acknowledge messages and store their outputs
+	//
+	// Returns 200 with a result for each acknowledgment. The request is safe to retry. An output commits together with its completion. If it cannot be stored, the job completes with an outputError.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/ack/outputs (the `AckWithOutputs` operationId).
+	AckWithOutputsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// AckWithOutputs Acknowledge messages and store their outputs
+	//
+	// Returns 200 with a result for each acknowledgment. The request is safe to retry. An output commits together with its completion. If it cannot be stored, the job completes with an outputError.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/ack/outputs (the `AckWithOutputs` operationId).
+	AckWithOutputs(ctx context.Context, body AckWithOutputsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// GetDeadLetterSignatures What the dead letters of a queue have in common
 	//
@@ -9910,7 +10024,7 @@ type ClientInterface interface {
 
 	// SetOutputWithBody Store the output of a job
 	//
-	// Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of an encrypted queue is encrypted.
+	// Replaces any earlier output. Returns 409 unless the lease is live or has reserved the output. The output of an encrypted queue is encrypted.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -9919,12 +10033,30 @@ type ClientInterface interface {
 
 	// SetOutput Store the output of a job
 	//
-	// Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of an encrypted queue is encrypted.
+	// Replaces any earlier output. Returns 409 unless the lease is live or has reserved the output. The output of an encrypted queue is encrypted.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with POST /api/v1/outputs (the `SetOutput` operationId).
 	SetOutput(ctx context.Context, body SetOutputJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ReserveOutputWithBody Announce an output that will follow the completion of a job
+	//
+	// For the handler of a task that completes its job in a transaction. The lease can then store the output after that, and until it does the job has outputPending. It has no effect unless the lease is live.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/outputs/reserve (the `ReserveOutput` operationId).
+	ReserveOutputWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ReserveOutput Announce an output that will follow the completion of a job
+	//
+	// For the handler of a task that completes its job in a transaction. The lease can then store the output after that, and until it does the job has outputPending. It has no effect unless the lease is live.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/outputs/reserve (the `ReserveOutput` operationId).
+	ReserveOutput(ctx context.Context, body ReserveOutputJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// PartitionsChangedWithBody List partitions, all or those written since a time
 	//
@@ -10822,6 +10954,44 @@ func (c *Client) AckBatchWithBody(ctx context.Context, contentType string, body 
 // Corresponds with POST /api/v1/ack/batch (the `AckBatch` operationId).
 func (c *Client) AckBatch(ctx context.Context, body AckBatchJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewAckBatchRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// AckWithOutputsWithBody Acknowledge messages and store their outputs
+//
+// Returns 200 with a result for each acknowledgment. The request is safe to retry. An output commits together with its completion. If it cannot be stored, the job completes with an outputError.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/ack/outputs (the `AckWithOutputs` operationId).
+func (c *Client) AckWithOutputsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewAckWithOutputsRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// AckWithOutputs Acknowledge messages and store their outputs
+//
+// Returns 200 with a result for each acknowledgment. The request is safe to retry. An output commits together with its completion. If it cannot be stored, the job completes with an outputError.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/ack/outputs (the `AckWithOutputs` operationId).
+func (c *Client) AckWithOutputs(ctx context.Context, body AckWithOutputsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewAckWithOutputsRequest(c.Server, body)
 	if err != nil {
 		return nil, err
 	}
@@ -12295,7 +12465,7 @@ func (c *Client) RetryMessage(ctx context.Context, partitionID string, transacti
 
 // SetOutputWithBody Store the output of a job
 //
-// Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of an encrypted queue is encrypted.
+// Replaces any earlier output. Returns 409 unless the lease is live or has reserved the output. The output of an encrypted queue is encrypted.
 //
 // Takes any type of body and a specified content type.
 //
@@ -12314,13 +12484,51 @@ func (c *Client) SetOutputWithBody(ctx context.Context, contentType string, body
 
 // SetOutput Store the output of a job
 //
-// Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of an encrypted queue is encrypted.
+// Replaces any earlier output. Returns 409 unless the lease is live or has reserved the output. The output of an encrypted queue is encrypted.
 //
 // Takes a body of the `application/json` content type.
 //
 // Corresponds with POST /api/v1/outputs (the `SetOutput` operationId).
 func (c *Client) SetOutput(ctx context.Context, body SetOutputJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewSetOutputRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ReserveOutputWithBody Announce an output that will follow the completion of a job
+//
+// For the handler of a task that completes its job in a transaction. The lease can then store the output after that, and until it does the job has outputPending. It has no effect unless the lease is live.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/outputs/reserve (the `ReserveOutput` operationId).
+func (c *Client) ReserveOutputWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewReserveOutputRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ReserveOutput Announce an output that will follow the completion of a job
+//
+// For the handler of a task that completes its job in a transaction. The lease can then store the output after that, and until it does the job has outputPending. It has no effect unless the lease is live.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/outputs/reserve (the `ReserveOutput` operationId).
+func (c *Client) ReserveOutput(ctx context.Context, body ReserveOutputJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewReserveOutputRequest(c.Server, body)
 	if err != nil {
 		return nil, err
 	}
@@ -14291,6 +14499,46 @@ func NewAckBatchRequestWithBody(server string, contentType string, body io.Reade
 	}
 
 	operationPath := fmt.Sprintf("/api/v1/ack/batch")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewAckWithOutputsRequest calls the generic AckWithOutputs builder with application/json body
+func NewAckWithOutputsRequest(server string, body AckWithOutputsJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewAckWithOutputsRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewAckWithOutputsRequestWithBody constructs an http.Request for the AckWithOutputs method, with any body, and a specified content type
+func NewAckWithOutputsRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/ack/outputs")
 	if operationPath[0] == '/' {
 		operationPath = "." + operationPath
 	}
@@ -18397,6 +18645,46 @@ func NewSetOutputRequestWithBody(server string, contentType string, body io.Read
 	}
 
 	operationPath := fmt.Sprintf("/api/v1/outputs")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewReserveOutputRequest calls the generic ReserveOutput builder with application/json body
+func NewReserveOutputRequest(server string, body ReserveOutputJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewReserveOutputRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewReserveOutputRequestWithBody constructs an http.Request for the ReserveOutput method, with any body, and a specified content type
+func NewReserveOutputRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/outputs/reserve")
 	if operationPath[0] == '/' {
 		operationPath = "." + operationPath
 	}
@@ -23176,6 +23464,24 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /api/v1/ack/batch (the `AckBatch` operationId).
 	AckBatchWithResponse(ctx context.Context, body AckBatchJSONRequestBody, reqEditors ...RequestEditorFn) (*AckBatchReply, error)
 
+	// AckWithOutputsWithBodyWithResponse Acknowledge messages and store their outputs
+	//
+	// Returns 200 with a result for each acknowledgment. The request is safe to retry. An output commits together with its completion. If it cannot be stored, the job completes with an outputError.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/ack/outputs (the `AckWithOutputs` operationId).
+	AckWithOutputsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*AckWithOutputsReply, error)
+
+	// AckWithOutputsWithResponse Acknowledge messages and store their outputs
+	//
+	// Returns 200 with a result for each acknowledgment. The request is safe to retry. An output commits together with its completion. If it cannot be stored, the job completes with an outputError.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/ack/outputs (the `AckWithOutputs` operationId).
+	AckWithOutputsWithResponse(ctx context.Context, body AckWithOutputsJSONRequestBody, reqEditors ...RequestEditorFn) (*AckWithOutputsReply, error)
+
 	// GetDeadLetterSignaturesWithResponse What the dead letters of a queue have in common
 	//
 	// Looks at the newest dead letters and gathers those whose errors differ only in ids and numbers.
@@ -23907,7 +24213,7 @@ type ClientWithResponsesInterface interface {
 
 	// SetOutputWithBodyWithResponse Store the output of a job
 	//
-	// Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of an encrypted queue is encrypted.
+	// Replaces any earlier output. Returns 409 unless the lease is live or has reserved the output. The output of an encrypted queue is encrypted.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -23916,12 +24222,30 @@ type ClientWithResponsesInterface interface {
 
 	// SetOutputWithResponse Store the output of a job
 	//
-	// Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of an encrypted queue is encrypted.
+	// Replaces any earlier output. Returns 409 unless the lease is live or has reserved the output. The output of an encrypted queue is encrypted.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /api/v1/outputs (the `SetOutput` operationId).
 	SetOutputWithResponse(ctx context.Context, body SetOutputJSONRequestBody, reqEditors ...RequestEditorFn) (*SetOutputReply, error)
+
+	// ReserveOutputWithBodyWithResponse Announce an output that will follow the completion of a job
+	//
+	// For the handler of a task that completes its job in a transaction. The lease can then store the output after that, and until it does the job has outputPending. It has no effect unless the lease is live.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/outputs/reserve (the `ReserveOutput` operationId).
+	ReserveOutputWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ReserveOutputReply, error)
+
+	// ReserveOutputWithResponse Announce an output that will follow the completion of a job
+	//
+	// For the handler of a task that completes its job in a transaction. The lease can then store the output after that, and until it does the job has outputPending. It has no effect unless the lease is live.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/outputs/reserve (the `ReserveOutput` operationId).
+	ReserveOutputWithResponse(ctx context.Context, body ReserveOutputJSONRequestBody, reqEditors ...RequestEditorFn) (*ReserveOutputReply, error)
 
 	// PartitionsChangedWithBodyWithResponse List partitions, all or those written since a time
 	//
@@ -25103,6 +25427,117 @@ func (r AckBatchReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r AckBatchReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// AckWithOutputsReply429Headers the declared response headers of an HTTP 429 response for AckWithOutputs
+type AckWithOutputsReply429Headers struct {
+	RetryAfter *int
+}
+
+// AckWithOutputsReply503Headers the declared response headers of an HTTP 503 response for AckWithOutputs
+type AckWithOutputsReply503Headers struct {
+	RetryAfter *int
+}
+
+type AckWithOutputsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *[]AckResult
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *AckWithOutputsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *AckWithOutputsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r AckWithOutputsReply) GetJSON200() *[]AckResult {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r AckWithOutputsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r AckWithOutputsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r AckWithOutputsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r AckWithOutputsReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r AckWithOutputsReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r AckWithOutputsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r AckWithOutputsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r AckWithOutputsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r AckWithOutputsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r AckWithOutputsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r AckWithOutputsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r AckWithOutputsReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -31601,6 +32036,110 @@ func (r SetOutputReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r SetOutputReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ReserveOutputReply429Headers the declared response headers of an HTTP 429 response for ReserveOutput
+type ReserveOutputReply429Headers struct {
+	RetryAfter *int
+}
+
+// ReserveOutputReply503Headers the declared response headers of an HTTP 503 response for ReserveOutput
+type ReserveOutputReply503Headers struct {
+	RetryAfter *int
+}
+
+type ReserveOutputReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ReserveOutputReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ReserveOutputReply503Headers
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ReserveOutputReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ReserveOutputReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ReserveOutputReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r ReserveOutputReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r ReserveOutputReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ReserveOutputReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ReserveOutputReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ReserveOutputReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ReserveOutputReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ReserveOutputReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ReserveOutputReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ReserveOutputReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -40218,6 +40757,36 @@ func (c *ClientWithResponses) AckBatchWithResponse(ctx context.Context, body Ack
 	return ParseAckBatchReply(rsp)
 }
 
+// AckWithOutputsWithBodyWithResponse Acknowledge messages and store their outputs
+//
+// Returns 200 with a result for each acknowledgment. The request is safe to retry. An output commits together with its completion. If it cannot be stored, the job completes with an outputError.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/ack/outputs (the `AckWithOutputs` operationId).
+func (c *ClientWithResponses) AckWithOutputsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*AckWithOutputsReply, error) {
+	rsp, err := c.AckWithOutputsWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseAckWithOutputsReply(rsp)
+}
+
+// AckWithOutputsWithResponse Acknowledge messages and store their outputs
+//
+// Returns 200 with a result for each acknowledgment. The request is safe to retry. An output commits together with its completion. If it cannot be stored, the job completes with an outputError.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/ack/outputs (the `AckWithOutputs` operationId).
+func (c *ClientWithResponses) AckWithOutputsWithResponse(ctx context.Context, body AckWithOutputsJSONRequestBody, reqEditors ...RequestEditorFn) (*AckWithOutputsReply, error) {
+	rsp, err := c.AckWithOutputs(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseAckWithOutputsReply(rsp)
+}
+
 // GetDeadLetterSignaturesWithResponse What the dead letters of a queue have in common
 //
 // Looks at the newest dead letters and gathers those whose errors differ only in ids and numbers.
@@ -41435,7 +42004,7 @@ func (c *ClientWithResponses) RetryMessageWithResponse(ctx context.Context, part
 
 // SetOutputWithBodyWithResponse Store the output of a job
 //
-// Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of an encrypted queue is encrypted.
+// Replaces any earlier output. Returns 409 unless the lease is live or has reserved the output. The output of an encrypted queue is encrypted.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -41450,7 +42019,7 @@ func (c *ClientWithResponses) SetOutputWithBodyWithResponse(ctx context.Context,
 
 // SetOutputWithResponse Store the output of a job
 //
-// Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The output of an encrypted queue is encrypted.
+// Replaces any earlier output. Returns 409 unless the lease is live or has reserved the output. The output of an encrypted queue is encrypted.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -41461,6 +42030,36 @@ func (c *ClientWithResponses) SetOutputWithResponse(ctx context.Context, body Se
 		return nil, err
 	}
 	return ParseSetOutputReply(rsp)
+}
+
+// ReserveOutputWithBodyWithResponse Announce an output that will follow the completion of a job
+//
+// For the handler of a task that completes its job in a transaction. The lease can then store the output after that, and until it does the job has outputPending. It has no effect unless the lease is live.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/outputs/reserve (the `ReserveOutput` operationId).
+func (c *ClientWithResponses) ReserveOutputWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ReserveOutputReply, error) {
+	rsp, err := c.ReserveOutputWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseReserveOutputReply(rsp)
+}
+
+// ReserveOutputWithResponse Announce an output that will follow the completion of a job
+//
+// For the handler of a task that completes its job in a transaction. The lease can then store the output after that, and until it does the job has outputPending. It has no effect unless the lease is live.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/outputs/reserve (the `ReserveOutput` operationId).
+func (c *ClientWithResponses) ReserveOutputWithResponse(ctx context.Context, body ReserveOutputJSONRequestBody, reqEditors ...RequestEditorFn) (*ReserveOutputReply, error) {
+	rsp, err := c.ReserveOutput(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseReserveOutputReply(rsp)
 }
 
 // PartitionsChangedWithBodyWithResponse List partitions, all or those written since a time
@@ -43265,6 +43864,111 @@ func ParseAckBatchReply(rsp *http.Response) (*AckBatchReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers AckBatchReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseAckWithOutputsReply parses an HTTP response from a AckWithOutputsWithResponse call
+func ParseAckWithOutputsReply(rsp *http.Response) (*AckWithOutputsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &AckWithOutputsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest []AckResult
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers AckWithOutputsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers AckWithOutputsReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
@@ -49403,6 +50107,107 @@ func ParseSetOutputReply(rsp *http.Response) (*SetOutputReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers SetOutputReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseReserveOutputReply parses an HTTP response from a ReserveOutputWithResponse call
+func ParseReserveOutputReply(rsp *http.Response) (*ReserveOutputReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ReserveOutputReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case rsp.StatusCode == 204:
+		break // No content-type
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ReserveOutputReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ReserveOutputReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

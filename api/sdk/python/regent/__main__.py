@@ -9,8 +9,6 @@ from typing import Any
 
 from ._registry import AsyncWorker, Worker, add_all
 from ._supervisor import _processes
-from ._supervisor._supervisor import StopForced
-from ._worker._abandon import HandlersAbandoned
 from ._worker._lifetime import Lifetime
 
 
@@ -25,16 +23,14 @@ def main() -> int:
     if not all(arguments.target.partition(":")):
         parser.error(f"the target must be a module and a name, such as app.tasks:regent, not {arguments.target!r}")
     if not (lifetime := Lifetime.inherit(arguments.max_jobs)):
-        return _processes.Parent(arguments.processes or 1).run()
-    worker = _worker(arguments)
-    worker._lifetime = lifetime
-    try:
+        return _processes.Parent(arguments.processes or 1, arguments.start_timeout).run()
+    with _processes.as_child(lifetime):
+        worker = _worker(arguments)
+        worker._lifetime = lifetime
         if isinstance(worker, AsyncWorker):
             asyncio.run(worker.run(max_running=arguments.max_running))
         else:
             worker.run(max_running=arguments.max_running)
-    except (HandlersAbandoned, StopForced):  # the reason has been logged
-        return 1
     return 0
 
 

@@ -9,7 +9,7 @@ import logging
 import math
 import threading
 from collections.abc import Callable, Iterator, Mapping
-from typing import Any, ClassVar, Literal, TypeVar, Unpack, overload
+from typing import Any, Literal, TypeVar, Unpack, overload
 
 from ._core._encoding import encode_json
 from ._core._steps import Caller, Request, Steps
@@ -37,7 +37,6 @@ _log = logging.getLogger("regent")
 
 
 class _Registry:
-    _asynchronous: ClassVar[bool] = False
     _lifetime: Lifetime | None = None  # set by the commands that run several processes
 
     def __init__(self, client: Caller):
@@ -78,7 +77,7 @@ class _Registry:
             raise TypeError(f"a worker cannot set the option {min(unknown)!r} for a task")
         if any(other.name == task.name for other in self._tasks.values()):
             raise ValueError(f"the worker already has a task {_quote(task.name)}")
-        handle = task_handler(task._function, self._client, task._settings.rollout, asynchronous=self._asynchronous)
+        handle = task_handler(task._function, task._settings.rollout)
         name = self._register(task.name, handle, task._settings.loop_options() | dict(options), batches=False)
         self._tasks[name] = task
         if "concurrency" in options or task._sets_concurrency:
@@ -222,8 +221,6 @@ class Worker(_Registry):
 
 class AsyncWorker(_Registry):
     """Runs the handlers of several queues in one call, and declares their schedules; see AsyncRegent.worker."""
-
-    _asynchronous = True
 
     async def run(
         self, *, stop: asyncio.Event | None = None, no_signals: bool = False, max_running: float | None = None

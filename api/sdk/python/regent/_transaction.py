@@ -10,6 +10,7 @@ from ._core._items import encode_items, timer_headers
 from ._core._steps import Caller, Request, Steps, members
 from ._core._types import Item, Message, Priority, RolledBack
 from ._operations._kv import expiry, numbers
+from ._operations._output import request_reservation
 from ._operations._timers import schedule_operation
 from ._worker._own_ack import note_own_ack
 from .rest.models.popped_message import PoppedMessage
@@ -99,6 +100,7 @@ def commit(self: Caller, transaction: Transaction) -> Steps[list[TransactionResu
 
 def _send(body: object, acked: list[PoppedMessage]) -> Steps[list[TransactionResult]]:
     for message in acked:
+        yield from request_reservation(message)
         note_own_ack(message)
     response = yield Request("/api/v1/transaction", body)
     if not response["success"]:

@@ -1,6 +1,8 @@
 """Jobs that a worker does not understand, the last failure, and values that would not arrive as they are."""
 
+import asyncio
 import dataclasses
+import decimal
 import enum
 import functools
 import logging
@@ -19,6 +21,7 @@ import pydantic
 import sentry_sdk
 from patience import PATIENCE, eventually
 from sentry_sdk.envelope import Envelope
+from sentry_sdk.integrations.asyncio import patch_asyncio
 from sentry_sdk.integrations.dedupe import DedupeIntegration
 from sentry_sdk.integrations.logging import LoggingIntegration
 from sentry_sdk.transport import Transport
@@ -62,13 +65,18 @@ class Rollouts(Case):
         self.assertEqual([((job.status().run_at or datetime.min) - datetime.now(UTC)).days for job in jobs], [89, 89])
 
 
+class Local(Transport):
+    def __init__(self, events: list[Any]):
+        super().__init__()
+        self.events = events
+
+    def capture_envelope(self, envelope: Envelope) -> None:
+        self.events.extend(filter(None, [envelope.get_event()]))
+
+
 class LastFailures(Case):
     def test_sentry_receives_only_the_last_without_any_settings(self) -> None:
         events: list[Any] = []
-
-        class Local(Transport):
-            def capture_envelope(self, envelope: Envelope) -> None:
-                events.extend(filter(None, [envelope.get_event()]))
 
         @self.regent.task(self.name, retry_limit=2)
         def send(_: None, message: Message) -> None:
@@ -78,7 +86,7 @@ class LastFailures(Case):
         errors: list[str] = []
         # The second is the default of version 2. The other defaults would patch the modules of the remaining tests.
         for integrations in [], [DedupeIntegration(), LoggingIntegration(level=None, event_level=logging.ERROR)]:
-            options: Any = {"default_integrations": False, "integrations": integrations, "transport": Local}
+            options: Any = {"default_integrations": False, "integrations": integrations, "transport": Local(events)}
             sentry_sdk.init("http://key@127.0.0.1/1", **options)
             send.enqueue(None)
             drain(self.regent, send, on_error=lambda error, _: errors.append(str(error)))
@@ -86,6 +94,36 @@ class LastFailures(Case):
         found = [event["exception"]["values"][0] for event in events]
         found = [(e["type"], e["value"], e["stacktrace"]["frames"][-1]["function"]) for e in found]
         self.assertEqual(found, [("OSError", "attempt 3, last: True", "send")] * 2)
+
+    def test_each_attempt_has_its_own_scope(self) -> None:
+        events: list[Any] = []
+        self.addCleanup(sentry_sdk.get_global_scope().set_client, None)
+        sentry_sdk.init("http://key@127.0.0.1/1", default_integrations=False, transport=Local(events))
+        sentry_sdk.set_user(None)  # the main thread now has a scope, which every context inherits
+        precision, users = decimal.getcontext().prec, ["a", "b", "c", "d", "nobody"]
+
+        def fail(user: str) -> None:
+            if user != "nobody":
+                sentry_sdk.set_user({"id": user})
+            decimal.getcontext().prec += 1
+            raise OSError(decimal.getcontext().prec - precision)
+
+        async def fail_async(user: str) -> None:
+            patch_asyncio()  # as AsyncioIntegration does
+            await asyncio.sleep(0)
+            fail(user)
+
+        kinds: list[tuple[Any, float | None]] = [(fail, None), (fail_async, None), (fail_async, PATIENCE)]
+        for number, (function, timeout) in enumerate(kinds):
+            task = self.regent.task(f"{self.name}{number}", retry_limit=1, timeout=timeout)(function)
+            for user in users:
+                task.enqueue(user, id=user)
+            drain(self.regent, task, on_error=lambda *_: None)
+            found = [(e["tags"]["regent.job"], e["tags"]["regent.task"], e.get("user", {}).get("id")) for e in events]
+            self.assertCountEqual(found, [(user, task.name, None if user == "nobody" else user) for user in users])
+            for event in events:
+                self.assertEqual(task.job(event["contexts"]["regent"]["reference"]).status().last_error, "OSError: 1")
+            events.clear()
 
     def test_the_hook_runs_after_a_timeout_a_crash_and_its_own_failure(self) -> None:
         failures: queue.Queue[Failure[Email]] = queue.Queue()
@@ -102,7 +140,8 @@ class LastFailures(Case):
             eventually(canceled)
 
         with self.working():
-            job, failure = send.enqueue(Email("slow")), failures.get(timeout=PATIENCE)
+            job, failure = send.enqueue(Email("slow"), headers={"tenant": "acme"}), failures.get(timeout=PATIENCE)
+            self.assertEqual(failure.headers, {"tenant": "acme"})
             self.assertEqual(failure.payload, Email("slow"))
             self.assertIn("timed out", failure.error)
             self.assertEqual(send.job(failure.reference).status(), job.status())

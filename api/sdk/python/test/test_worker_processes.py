@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from patience import PATIENCE, SLOWDOWN, eventually
-from process_tasks import define
+from process_tasks import await_subprocess, define
 
 from regent import JobFailed, Regent
 
@@ -32,9 +32,10 @@ class Processes(unittest.TestCase):
 
     def start(self, target: str, *arguments: str) -> "subprocess.Popen[bytes]":
         environment = os.environ | {"TASK": self.id(), "PYTHONPATH": os.pathsep.join(sys.path)}
+        environment["HANG_ONCE"] = str(self.directory / "hang")
         with (self.directory / "log").open("a") as log:
             command = [sys.executable, "-m", "regent", f"process_tasks:{target}", *arguments]
-            parent = subprocess.Popen(command, env=environment, stderr=log)
+            parent = subprocess.Popen(command, env=environment, stderr=log, start_new_session=True)
         self.addCleanup(self.end, parent)
         return parent
 
@@ -109,6 +110,44 @@ class Processes(unittest.TestCase):
         parent.terminate()
         self.assertEqual(parent.wait(PATIENCE), 1)
         eventually(lambda: not is_alive(child), self.log)
+
+    def test_subprocesses_end_with_a_stuck_job_a_crash_and_the_commands_group(self) -> None:
+        parent = self.start("regent", "--grace=0.1")
+        job, stuck = self.begin(self.plain, "shell", "stuck")
+        job.cancel()
+        eventually(lambda: not is_alive(stuck), self.log)
+        job, orphan = self.begin(self.plain, "shell", "crash")
+        os.kill(int((self.directory / "crash").read_text().split()[1]), signal.SIGKILL)
+        job.cancel()
+        eventually(lambda: not is_alive(orphan), self.log)
+        last = self.begin(self.plain, "shell", "last")[1]
+        os.killpg(parent.pid, signal.SIGKILL)
+        eventually(lambda: not is_alive(last), self.log)
+
+    def test_a_job_can_terminate_a_pool_and_an_awaited_subprocess_ends_with_its_job(self) -> None:
+        self.start("asynchronous")
+        job, worker = self.begin(self.plain, "pool", "pool")
+        self.assertEqual(job.wait(PATIENCE), worker)
+        job, awaited = self.begin(self.plain.client.task(f"{self.id()}.async")(await_subprocess), "", "awaited")
+        job.cancel()
+        eventually(lambda: not is_alive(awaited), self.log)
+
+    def test_a_thread_does_not_keep_a_process(self) -> None:
+        self.start("regent", "--max-jobs=1")
+        processes = [self.begin(self.plain, "thread", name)[1] for name in "abc"]
+        eventually(lambda: not any(map(is_alive, processes)), self.log)
+        self.assertNotIn("killing", self.log())
+
+    def test_a_process_that_hangs_before_its_worker_starts_is_replaced_or_stopped(self) -> None:
+        (marker := self.directory / "hang").touch()
+        parent = self.start("regent", "--start-timeout=600")
+        eventually(lambda: not marker.exists())
+        parent.terminate()
+        self.assertEqual(parent.wait(PATIENCE), 0)
+        marker.touch()
+        self.start("regent", f"--start-timeout={int(8 * SLOWDOWN)}")
+        self.begin(self.plain, "return", "job")
+        self.assertIn("has not started its worker", self.log())
 
     def test_a_worker_that_cannot_start_ends_the_command(self) -> None:
         self.assertEqual(self.start("run").wait(PATIENCE), 1)

@@ -109,9 +109,10 @@ await describe('failures', { concurrency: 3 }, () => {
     const task = regent.task(randomUUID(), { schema: z.string().transform(Number), retryLimit: 1, backoffMs: 0, rolloutMs: 0, onFailure }, (_, m) => {
       throw new Error(m.lastAttempt ? 'last' : 'early');
     });
-    await task.enqueue('7');
+    await task.enqueue('7', { headers: { tenant: 'acme' } });
     const lines = await working(regent, async () => {
       while (failures.length < 1) await sleep(20);
+      assert.deepEqual(failures[0].headers, { tenant: 'acme' });
       await regent.push(task.name, { value: 8 });
       while (failures.length < 2) await sleep(20);
     });

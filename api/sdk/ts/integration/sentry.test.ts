@@ -2,11 +2,12 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as Sentry from '@sentry/node';
 import { Regent } from 'regent-client';
 import { drain } from 'regent-client/testing';
 
-await test('Sentry receives only the last failure, with its exception', async () => {
+await test('Sentry receives only the last failure, with its exception and the scope of its attempt', async () => {
   const events: Sentry.Event[] = [];
   Sentry.init({
     dsn: 'http://key@127.0.0.1/1',
@@ -18,9 +19,15 @@ await test('Sentry receives only the last failure, with its exception', async ()
     }),
   });
   const regent = new Regent(process.env.REGENT_URL ?? '');
-  const task = regent.task(randomUUID(), { retryLimit: 2 }, (_: null, m) => Promise.reject(new RangeError(`attempt ${m.attempt}`)));
-  await task.enqueue(null);
+  const task = regent.task(randomUUID(), { retryLimit: 2 }, async (user: string, m) => {
+    if (user !== 'nobody') Sentry.setUser({ id: user });
+    await sleep(10);
+    throw new RangeError(`attempt ${m.attempt}`);
+  });
+  const users = ['a', 'b', 'c', 'd', 'nobody'];
+  for (const user of users) await task.enqueue(user, { id: user });
   await drain(regent, task, { onError() {} });
   await Sentry.close();
-  assert.deepEqual(events.map(({ exception }) => exception?.values?.map(({ type, value }) => `${type}: ${value}`)), [['RangeError: attempt 3']]);
+  const found = events.map(({ tags, user, exception }) => [tags?.['regent.job'], tags?.['regent.task'], user?.id ?? 'nobody', exception?.values?.[0].value]);
+  assert.deepEqual(found.sort(), users.map((user) => [user, task.name, user, 'attempt 3']));
 });

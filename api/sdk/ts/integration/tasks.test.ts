@@ -199,11 +199,34 @@ await describe('tasks', { concurrency: 4 }, () => {
     assert.deepEqual([...failures.values(), calls], [0, 0, 0, 1]);
   });
 
-  void test('retryOn is not asked about an output that has not reached the server', async () => {
-    let lost = 0;
-    const regent = client({ tries: 1, ...intercepting(({ url }) => (url.endsWith('/outputs') && !lost++ ? Response.json({}, { status: 503 }) : undefined)) });
-    const task = regent.task(randomUUID(), { retryOn: [RangeError], backoffMs: 0 }, (_, m) => m.attempt);
-    await working(regent, async () => assert.equal(await (await task.enqueue()).wait(), 2));
+  void test('an output is part of the ack, unless that reaches an older server', async () => {
+    const paths: string[] = [];
+    const regent = client(intercepting(({ url }) => {
+      const path = /\/v1\/(ack\/.*|outputs)$/.exec(url)?.[1];
+      return path && paths.push(path) === 1 ? Response.json({}, { status: 404 }) : undefined;
+    }));
+    const task = regent.task(randomUUID(), {}, (n: number) => n);
+    await working(regent, async () => {
+      for (const n of [0, 1]) assert.equal(await (await task.enqueue(n)).wait(), n);
+    });
+    assert.deepEqual(paths, ['ack/outputs', 'outputs', 'ack/batch', 'ack/outputs']);
+  });
+
+  void test("wait gives what a handler returns after its own ack, and the earlier jobs' results", async () => {
+    const regent = client();
+    const library = nodePostgres();
+    const task = regent.task(randomUUID(), { orderBy: () => 'key' }, async (how: string, m) => {
+      if (how === 'HTTP') await regent.commit(new Transaction().ack(m));
+      else if (how !== 'plain') await library.transaction(({ handle }) => within(handle).ack(m));
+      await assert.rejects(jobs[m.offset!].wait({ timeoutMs: 50 }), WaitTimeout);
+      return how === 'nothing' ? undefined : how;
+    });
+    const jobs: TaskJob<unknown>[] = await task.enqueueMany(['plain', 'SQL', 'plain', 'HTTP', 'nothing']);
+    const warnings = await working(regent, async () => {
+      assert.deepEqual(await Promise.all(jobs.map((job) => job.wait())), ['plain', 'SQL', 'plain', 'HTTP', undefined]);
+    });
+    assert.equal(warnings, '');
+    await library.close();
   });
 
   void test('a job without a payload gets the default of its parameter', async () => {

@@ -8,6 +8,7 @@ import { transaction } from './gen/sdk.gen.js';
 import type { KvOperation, TimerOperation, TransactionOperation, TransactionResult } from './gen/types.gen.js';
 import { withExpiry, type DeleteOptions, type IncrementOptions, type PutOptions } from './operations/kv.js';
 import { scheduleOperation, type TimerOptions } from './operations/timers.js';
+import { requestReservation } from './operations/output.js';
 import { flushProgress, noteOwnAck } from './worker/own-ack.js';
 
 /** The message of each ack operation, whose offset is not part of the request. */
@@ -77,6 +78,7 @@ export function commit(caller: Caller, { body }: Transaction): Promise<Transacti
   return sending(caller, [...pushes, ...timers.filter((timer) => timer.op !== 'cancel')], async () => {
     for (const message of messages) {
       await flushProgress(message);
+      await requestReservation(caller, message);
       noteOwnAck(message);
     }
     const response = await caller.write((client) => transaction({ client, body: { ...body, operations, timers } }));

@@ -68,10 +68,18 @@ def time_limit(seconds: float) -> Iterator[float]:
     try:
         yield end
     except Exception as error:
-        if time.monotonic() >= end:
+        if not end_time_limit():
             raise HandlerTimeout(text) from error
         raise
+    else:
+        if not end_time_limit():
+            raise HandlerTimeout(text)
     finally:
         deadline.set(math.inf)
-    if time.monotonic() >= end:
-        raise HandlerTimeout(text)
+
+
+def end_time_limit() -> bool:
+    """Report whether the application's function has ended in time. If so, what follows it cannot time out."""
+    if is_in_time := time.monotonic() < deadline.get():
+        deadline.set(math.inf)
+    return is_in_time

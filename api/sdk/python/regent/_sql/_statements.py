@@ -66,14 +66,18 @@ SELECT json_build_object('reference', i.reference, 'state', j.state, 'queue', j.
 FROM json_to_record(CAST($1 AS text)::json) AS i (reference text, consumers text),
      queen.{function}(i.reference, i.consumers) AS j"""
 
+# If the schema lacks the column output_pending, the name refers to the default in the outer query.
 _MORE_OF_JOB = """,
     'outputError', j.output_error, 'expired', j.expired, 'expiresAt', j.expires_at, 'progress', j.progress::text,
+    'outputPending', (SELECT (SELECT output_pending FROM (SELECT j.*) AS k) FROM (SELECT false AS output_pending) AS d),
     'startedAt', j.started_at, 'finishedAt', j.finished_at"""
 
 _ACK = """
 SELECT count(*)::text
-FROM json_to_record(CAST($1 AS text)::json) AS i (partition uuid, position bigint, lease text, consumers text),
-     queen.ack_offset_v1(i.partition, i.position, i.lease, i.consumers)"""
+FROM json_to_record(CAST($1 AS text)::json)
+         AS i (partition uuid, position bigint, lease text, consumers text, reserves boolean),
+     queen.ack_offset_v1(i.partition, i.position,
+         CASE WHEN i.reserves THEN set_config('regent.output_follows', i.lease, true) ELSE i.lease END, i.consumers)"""
 
 _SET_OUTPUT = """
 SELECT count(*)::text
@@ -230,7 +234,7 @@ def job_status(reference: str, group: str | None) -> Operation[Job]:
 def job(function: str, reference: str, group: str | None) -> Operation[Job]:
     more = _MORE_OF_JOB if function == "get_job_v2" else ""
     row = yield from _query(_JOB.format(function=function, more=more), reference=reference, consumers=group or None)
-    for name in ("outputError", "expired", "expiresAt", "startedAt", "finishedAt"):
+    for name in ("outputError", "outputPending", "expired", "expiresAt", "startedAt", "finishedAt"):
         if not row.get(name):
             row.pop(name, None)
     for name in ("output", "progress"):  # they are text, so that none differs from the JSON null
@@ -243,13 +247,12 @@ def cancel(queue: str, key: str) -> Operation[bool]:
     return bool((yield from _query(_CANCEL, queue=queue, key=to_text("key", key))))
 
 
-def ack(message: Message) -> Operation[None]:
+def ack(message: Message, reserves_output: bool) -> Operation[None]:
     info = message.info
     if not isinstance(info.offset, int):
         raise ValueError("the message has no offset, because its server is too old to acknowledge it in a transaction")
-    yield from _query(
-        _ACK, partition=info.partition_id, position=info.offset, lease=info.lease_id, consumers=info.consumer_group
-    )
+    place = {"partition": info.partition_id, "position": info.offset, "consumers": info.consumer_group}
+    yield from _query(_ACK, **place, lease=info.lease_id, reserves=reserves_output)
 
 
 def set_output(members: dict[str, Any], value: Any) -> Operation[None]:

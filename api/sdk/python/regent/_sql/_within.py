@@ -12,7 +12,7 @@ from .._core._middleware import Middleware, PushMiddleware
 from .._core._steps import Caller, P, T, drive, drive_async
 from .._core._types import Item, Message, Priority
 from .._operations._jobs import require_reference
-from .._operations._output import output_members
+from .._operations._output import output_members, reserve_output
 from .._operations._timers import deliver_at
 from .._worker._own_ack import CAPTURED_LEASE, note_own_ack
 from ..rest.models.job import Job
@@ -80,7 +80,7 @@ def _ack(self: _Within, message: Message) -> Operation[None]:
     cannot commit.
     """
     if message.info.lease_id != CAPTURED_LEASE:
-        yield from _statements.ack(message)
+        yield from _statements.ack(message, reserve_output(message.info))
         note_own_ack(message.info)
 
 

@@ -4,6 +4,7 @@ The children are not forks, so they share no thread, lock or connection with the
 """
 
 import argparse
+import contextlib
 import logging
 import math
 import os
@@ -11,9 +12,13 @@ import socket
 import subprocess
 import sys
 import time
+from collections.abc import Iterator
 
-from .._worker._lifetime import ALIVE, CHANNEL, FORCE, RETIRING, STOP, Channel
-from ._signals import Signals
+from .._worker._abandon import HandlersAbandoned
+from .._worker._lifetime import ALIVE, CHANNEL, DONE, FORCE, RETIRING, STARTING, STOP, Channel, Lifetime
+from .._worker._subprocesses import kill_group
+from ._signals import Signals, exit_soon
+from ._supervisor import StopForced
 
 _POLL_INTERVAL = 0.05
 _FIRST_DELAY = 0.1
@@ -22,6 +27,8 @@ _KILL_AFTER = 4  # seconds after the second signal, which is just before the par
 # Retiring processes delay their replacements once there are twice as many processes as wanted. Their jobs may be
 # waiting for others, so one is started anyway when none has taken jobs for this long.
 _MAX_PAUSE = 60
+# The seconds in which a process must load the application: at first, and at least once another has done so.
+_FIRST_START_TIMEOUT, _MIN_START_TIMEOUT = 60, 15
 
 _log = logging.getLogger("regent")
 
@@ -32,6 +39,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         ("--max-running", "how many jobs of all tasks run at once in each process; by default 20"),
         ("--processes", "run this many worker processes, and replace one that dies or has a handler that does not end"),
         ("--max-jobs", "replace a process after this many jobs"),
+        ("--start-timeout", "replace a process that has not loaded the application after this many seconds"),
     ):
         parser.add_argument(name, type=positive, help=text)
 
@@ -42,11 +50,28 @@ def positive(text: str) -> int:
     return int(text)
 
 
+@contextlib.contextmanager
+def as_child(lifetime: Lifetime) -> Iterator[None]:
+    """Surround the work of a child. Its process ends soon afterward, even if a thread does not."""
+    has_handlers = False
+    try:
+        yield
+    except (HandlersAbandoned, StopForced):
+        has_handlers = True
+        raise SystemExit(1) from None  # the reason has been logged
+    finally:
+        lifetime.end(has_handlers)
+        exit_soon()
+
+
 class _Process:
+    load_time: float | None = None  # the seconds until its first message
+    is_killed = False  # because it was blocked
+    is_done = False  # its worker has ended
     is_ready = False  # its worker has started
     is_retiring = False
 
-    def __init__(self) -> None:
+    def __init__(self, start_timeout: float):
         ours, theirs = socket.socketpair()
         with theirs:
             self.process = subprocess.Popen(
@@ -57,7 +82,7 @@ class _Process:
             )
         self.channel, self.began = Channel(ours), time.monotonic()
         # Polls are counted instead of seconds, so that a suspension of all processes is not taken for a hang.
-        self._polls_left = math.inf
+        self.start_timeout, self._polls_left = start_timeout, start_timeout / _POLL_INTERVAL
 
     def has_ended(self) -> bool:
         """Read its messages, and kill it if a handler keeps the whole interpreter or event loop from running."""
@@ -65,20 +90,29 @@ class _Process:
         self._polls_left -= 1
         for line in self.channel.receive():
             self.is_retiring |= line == RETIRING
-            if line.startswith(ALIVE):
+            self.is_done |= line == DONE
+            self.load_time = self.load_time or time.monotonic() - self.began
+            if line == STARTING:
+                self._polls_left = max(self.start_timeout, _MIN_START_TIMEOUT) / _POLL_INTERVAL
+            elif line.startswith(ALIVE):
                 self.is_ready, self._polls_left = True, int(line.removeprefix(ALIVE)) / _POLL_INTERVAL
         if self._polls_left < 0 and not ended:
-            _log.error("regent: killing process %d, which has been blocked for twice the lease time", self.process.pid)
-            self._polls_left = math.inf
+            late = f"has not started its worker in {self.start_timeout:.0f} s; see --start-timeout"
+            reason = "has been blocked for twice the lease time" if self.is_ready else late
+            _log.error("regent: killing process %d, which %s", self.process.pid, reason)
+            self._polls_left, self.is_killed = math.inf, True
             self.process.kill()
+        if ended and self.process.returncode:  # its unfinished jobs will run again
+            kill_group(self.process.pid)
         return ended
 
 
 class Parent:
     """Keeps count processes at work."""
 
-    def __init__(self, count: int):
-        self._count, self._signals = count, Signals()
+    def __init__(self, count: int, start_timeout: int | None = None):
+        self._count, self._start_timeout, self._signals = count, start_timeout, Signals()
+        self._learned_timeout = 0.0  # it grows until the slowest start fits
         self._processes: list[_Process] = []
         self._has_worked = False
         self._status = 0
@@ -101,30 +135,44 @@ class Parent:
         now, active = time.monotonic(), sum(not process.is_retiring for process in self._processes)
         if active:
             self._last_active = now
-        has_room = len(self._processes) < 2 * self._count or now - self._last_active >= _MAX_PAUSE
+        working = sum(not process.is_done for process in self._processes)
+        has_room = working < 2 * self._count or now - self._last_active >= _MAX_PAUSE
         if active < self._count and has_room and now >= self._next_start:
             try:
-                self._processes.append(_Process())
+                self._processes.append(_Process(self._start_timeout or self._learned_timeout or _FIRST_START_TIMEOUT))
             except OSError as error:  # such as a lack of memory
                 self._failed(f"a worker process cannot be started: {error}")
 
     def _poll(self, stopping: bool = False) -> None:
         time.sleep(_POLL_INTERVAL)
+        self._reap_orphans()
         for child in list(self._processes):
             ended = child.has_ended()
             self._has_worked |= child.is_ready
+            if child.load_time:
+                self._learned_timeout = max(self._learned_timeout, _MIN_START_TIMEOUT, 4 * child.load_time)
             if not ended:
                 continue
             self._processes.remove(child)
             child.channel.socket.close()
             status = child.process.returncode
-            if stopping or self._signals.first:  # Ctrl-C also reaches a child that is still starting
+            if stopping or self._signals.first:  # a signal ends a child that is still starting
                 self._status = self._status or int(status != 0 and child.is_ready)
+            elif child.is_killed and not child.is_ready:
+                self._learned_timeout = 2 * child.start_timeout
             elif not child.is_retiring:
                 if time.monotonic() - child.began > _MAX_DELAY and child.is_ready:
                     self._delay = _FIRST_DELAY
                 how = f"signal {-status}" if status < 0 else f"status {status}"
                 self._failed(f"process {child.process.pid} has ended with {how}")
+
+    def _reap_orphans(self) -> None:
+        """As the first process of a container, this one inherits the subprocesses of its children."""
+        with contextlib.suppress(ChildProcessError):
+            while os.getpid() == 1 and (ended := os.waitid(os.P_ALL, 0, os.WEXITED | os.WNOHANG | os.WNOWAIT)):
+                if any(child.process.pid == ended.si_pid for child in self._processes):
+                    break
+                os.waitpid(ended.si_pid, 0)
 
     def _failed(self, reason: str) -> None:
         if self._has_worked:
@@ -138,6 +186,8 @@ class Parent:
         """A message stops the children, because a signal that they have also received would count as a second one."""
         for child in self._processes:
             child.channel.send(STOP)
+            if not child.load_time:  # it does not read messages yet
+                child.process.terminate()
         while self._processes:
             if second := self._signals.second:
                 self._status = 1

@@ -15,6 +15,7 @@ from typing import Any, cast
 # Signals within this time count as one. A wrapper such as npm or timeout forwards a signal that the whole process
 # group has already received.
 _SAME_SIGNAL_TIME = 0.2
+_NUMBERS = (signal.SIGINT, signal.SIGTERM)
 _EXIT_TIME = 5  # how long the application has to end a process in which handlers may still be running
 
 _log = logging.getLogger("regent")
@@ -43,7 +44,7 @@ class Signals:
             yield
             return
         self.handled, shares_loop = True, _loop_has_other_tasks()
-        handlers = [_Handler.join(number, self) for number in (signal.SIGINT, signal.SIGTERM)]
+        handlers = [_Handler.join(number, self) for number in _NUMBERS]
         try:
             yield
         finally:
@@ -98,9 +99,42 @@ class _Handler:
         if self._in_use():
             for worker in self._workers:
                 worker.record(number)
-        else:  # a handler has forked and may be terminating its child, or the application has restored this too late
+        else:  # C code has forked without Python's hooks, or the application has restored this too late
             signal.signal(number, self._previous)
             signal.raise_signal(number)
+
+
+class _Fork(threading.local):
+    """Restores the previous handlers in a fork. Ours cannot run during a call of C code, so terminate would not end it.
+
+    The signals are blocked until then, because Python discards those that arrive first.
+    """
+
+    _blocked: frozenset[int] = frozenset()
+
+    def block(self) -> None:
+        numbers = frozenset(handler.number for handler in _installed())
+        self._blocked = numbers - signal.pthread_sigmask(signal.SIG_BLOCK, numbers)
+
+    def unblock(self) -> None:
+        signal.pthread_sigmask(signal.SIG_UNBLOCK, self._blocked)
+
+    def restore(self) -> None:
+        try:
+            for handler in _installed():
+                signal.signal(handler.number, handler._previous)
+        finally:
+            self.unblock()
+
+
+def _installed() -> list[_Handler]:
+    handlers: list[object] = [signal.getsignal(number) for number in _NUMBERS]
+    return [handler for handler in handlers if isinstance(handler, _Handler)]
+
+
+if hasattr(os, "register_at_fork"):
+    _fork = _Fork()
+    os.register_at_fork(before=_fork.block, after_in_parent=_fork.unblock, after_in_child=_fork.restore)
 
 
 def _loop_has_other_tasks() -> bool:

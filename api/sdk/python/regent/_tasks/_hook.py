@@ -5,7 +5,7 @@ from collections.abc import Callable
 from typing import Any
 
 from .._core._types import Message
-from .._worker._task_failure import Failure
+from .._worker._task_failure import Failure, application_headers
 from ._arguments import AMBIGUOUS
 from ._function import TaskFunction
 
@@ -14,13 +14,14 @@ def hook_function(function: TaskFunction, on_failure: Callable[[Failure[Any]], o
     """Return the function of the task that runs on_failure. It has no output."""
 
     def failure(message: Message) -> Failure[Any]:
-        texts = [message.headers.get(f"regent-failure-{name}", "") for name in ("error", "reference", "dead-letter")]
+        names = ("error", "reference", "dead-letter")
+        error, reference, letter = (message.headers.get(f"regent-failure-{name}", "") for name in names)
         try:
-            # This job lacks the headers of the failed one. If that had needed them, its error would say so.
-            payload = function.read(message.value, {}, prefer_names=AMBIGUOUS not in texts[0])
+            # This job lacks Regent's headers of the failed one. If that had needed them, its error would say so.
+            payload = function.read(message.value, {}, prefer_names=AMBIGUOUS not in error)
         except Exception:  # that may be why the job has failed
             payload = None
-        return Failure(payload, message.value, *texts)
+        return Failure(payload, message.value, error, reference, letter, application_headers(message.headers))
 
     async def finish(result: object) -> None:
         if inspect.isawaitable(result):

@@ -56,6 +56,8 @@ class JobStatus(Generic[R]):
     expired: bool = False
     """The job is canceled because it has not started in time."""
     expires_at: datetime | None = None
+    output_pending: bool = False
+    """The function has completed the job in its own transaction, and its result has yet to be stored."""
 
 
 class JobFailed(Exception):
@@ -129,7 +131,7 @@ class _Handle(Generic[R]):
                     f"the output does not match the type that {self._task.name!r} returns: {error}"
                 )
         ending = (job.started_at or None, job.finished_at or None, job.output_error or None)
-        later = (progress, bool(job.expired), job.expires_at or None)
+        later = (progress, bool(job.expired), job.expires_at or None, bool(job.output_pending))
         return JobStatus(job.state.value, job.attempts, job.last_error, output, job.run_at, job.worker, *ending, *later)
 
     def _result(self, output: R | None) -> R:
@@ -162,7 +164,7 @@ class _Handle(Generic[R]):
             else:
                 if status.state == "completed" and status.output_error:
                     raise NoOutput(f"{subject} has completed, but its result cannot be stored: {status.output_error}")
-                if status.state == "completed":
+                if status.state == "completed" and not status.output_pending:
                     return self._result(status.output)
                 latest = self._describe(status)
                 expected = status.state == "unknown" and time.monotonic() < began + self._unseen_for
@@ -174,6 +176,8 @@ class _Handle(Generic[R]):
 
     def _describe(self, status: JobStatus[R]) -> str:
         text = f"its state is {status.state}"
+        if status.output_pending:
+            return f"{text}, but its function has not returned"
         if status.state == "unknown" and 0 < self._unseen_for < math.inf:
             return f"{text}; the transaction that enqueued it may be open or rolled back"
         return f"{text}, and its last error is {status.last_error}" if status.last_error else text

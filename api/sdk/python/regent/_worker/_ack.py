@@ -16,6 +16,7 @@ from ._base import WorkerBase
 from ._controls import SHARE_INTERVAL, Controls
 from ._dispatch import Dispatcher
 from ._lease import Ack, Lease
+from ._output import FINAL_ACK_TIMEOUT, post_acks
 from ._renew import Renewer
 
 _ACK_INTERVAL = 0.1  # how often completed messages are acknowledged while a batch is in progress
@@ -28,7 +29,6 @@ _SLOW_ACK = 0.05
 _BUSY_GAP = 0.02
 # How long a deferred request waits, so that the pop for a free slot reaches the server first.
 _POP_HEAD_START = 0.02
-_FINAL_ACK_TIMEOUT = 5  # how long an ack may take once the grace period is over
 _INVALID_LEASE = "invalid or expired lease"  # the error of an ack whose lease has expired or has been taken over
 
 Parts = dict[Lease, list[Ack]]
@@ -66,7 +66,7 @@ class Acker:
                 self.flush()
         elif lease.acks == "sending":
             lease.acks = "due_again"
-        if self._pausing and self._next_request and not self._dispatcher.waiting:
+        if self._pausing and self._next_request and (lease.answered or not self._dispatcher.waiting):
             self._next_request.cancel()
             self._next_request, self._pausing = self._worker.loop.call_soon(self._send_next), False
 
@@ -105,7 +105,9 @@ class Acker:
         """Record that a message other than the last has been completed."""
         lease.completed += 1
         lease.call = "idle"
-        if lease.distinct and lease.redelivered:  # the next message may have crashed the previous consumer
+        # The next message may have crashed the previous consumer. Its handler may also acknowledge it in a transaction,
+        # which would complete this one without its output.
+        if (lease.distinct and lease.redelivered) or lease.outputs:
             lease.answered = asyncio.Event()
             self.submit(lease)
             await lease.answered.wait()
@@ -151,7 +153,7 @@ class Acker:
                     self._finish_request(lease, failed=again is None)
             if successor and successor is self._next_request:
                 successor.cancel()
-                if self._dispatcher.waiting:
+                if self._dispatcher.waiting and not any(lease.answered for lease in self._next):
                     self._next_request, self._pausing = loop.call_at(earliest, self._send_next), True
                 else:
                     self._send_next()
@@ -167,7 +169,7 @@ class Acker:
         """
         worker, again = self._worker, set()
         try:
-            answers = iter(await self._post([item for items in parts.values() for item in items]))
+            answers = iter(await self._post([item for items in parts.values() for item in items], len(parts) > 1))
         except (RegentError, httpx.TransportError, Interrupted) as error:
             if len(parts) > 1 and isinstance(error, RegentError) and error.status == 413:
                 return set(parts)
@@ -186,15 +188,13 @@ class Acker:
                 await self._renewer.lose(lease, reasons[0])
         return again
 
-    async def _post(self, items: list[Ack]) -> list[dict[str, Any]]:
+    async def _post(self, items: list[Ack], can_split: bool) -> list[dict[str, Any]]:
         """Return a result for each item. Retry until the grace period is over, and always make one attempt."""
-        worker, group = self._worker, self._worker.options.group
-        body = {"acknowledgments": items, **({"consumerGroup": group} if group else {})}
 
         async def attempt() -> list[dict[str, Any]]:
-            return results(await worker.request("POST", "/api/v1/ack/batch", json=body), len(items), "acks")
+            return results(await post_acks(self._worker, items, can_split), len(items), "acks")
 
-        return await worker.retry(attempt, worker.canceled, _FINAL_ACK_TIMEOUT)
+        return await self._worker.retry(attempt, self._worker.canceled, FINAL_ACK_TIMEOUT)
 
     def _finish_request(self, lease: Lease, failed: bool) -> None:
         if failed:
@@ -210,6 +210,7 @@ class Acker:
         lease.acks = "settled"
         if lease.answered:
             lease.answered.set()
+            lease.answered = None
         if lease.finished:
             self._dispatcher.end(lease)
 
@@ -221,5 +222,5 @@ def _unsent_acks(lease: Lease) -> list[Ack]:
     completed = range(lease.sent, lease.completed)
     if completed and lease.separate and lease.distinct and not lease.ending:
         # An older server ignores the offset and finds the same message by its id.
-        return [lease.ack(completed[-1], "completed")]
-    return [lease.ack(i, "completed") for i in completed] + lease.ending
+        completed = completed[-1:]
+    return [lease.ack(i, "completed", **lease.outputs.pop(i, {})) for i in completed] + lease.ending

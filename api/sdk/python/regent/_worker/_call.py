@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import contextvars
+import decimal
 import enum
 import functools
 import inspect
@@ -28,7 +29,9 @@ from ._exits import is_interrupt
 from ._lease import Cancellation, Lease, RunningCall
 from ._lease_age import may_expire
 from ._renew import Renewer
+from ._scope import same_scope
 from ._slots import Loan, current_loan
+from ._subprocesses import kill_awaited
 
 _Work = Callable[[], Coroutine[Any, Any, None]]
 _EXITS = (contextlib.ExitStack.__exit__.__code__, contextlib.AsyncExitStack.__aexit__.__code__)
@@ -98,7 +101,7 @@ class Call(RunningCall):
     def _start_apart(self) -> None:
         """Start the call in a thread or in another task."""
         # Middleware must begin and end in one context, and the handler must see the variables that it sets there.
-        context = self._worker.context.copy()
+        context = contextvars.copy_context()
         self.ended = self._worker.loop.create_future()
 
         def after_thread(work: _Work | None, _: BaseException | None) -> None:
@@ -157,6 +160,7 @@ class Call(RunningCall):
         if not worker.gate.enter(lease) or (worker.lifetime and not worker.lifetime.admit()):
             return False
         lease.call = "started"
+        decimal.setcontext(decimal.getcontext().copy())  # it is changed in place
         current_cancellation.set(self.cancellation)
         running_job.set(weakref.ref(self._job))
         if self._loan:
@@ -220,10 +224,13 @@ class Call(RunningCall):
     async def _in_task(self, work: _Work) -> None:
         try:
             self.coroutine = self._worker.django.surround(work, self._note_thread) if _django.loaded() else work()
-            await (until_orphaned(self.coroutine, self) if self._worker.options.timeout else self.coroutine)
+            with same_scope():
+                await (until_orphaned(self.coroutine, self) if self._worker.options.timeout else self.coroutine)
         except BaseException as error:
             if not self._worker.loop.is_running():  # the garbage collector is closing the coroutine
                 raise
+            if self._worker.lifetime:
+                kill_awaited(error)
             self._fail(error)
 
     def _note_thread(self) -> None:

@@ -4,11 +4,13 @@ from typing import Any
 
 from .._core._decoders import decoder, handler_value_type
 from .._core._types import DeadLetter, Message
+from .._operations._output import collecting_result
 from ..rest.models.popped_message import PoppedMessage
 from ._call import Call, CallingWorker, Outcome, Result
 from ._controls import HOLD_TIME
 from ._lease import Lease
 from ._options import Options
+from ._output import deliver
 from ._task_failure import Undecodable
 
 
@@ -26,7 +28,13 @@ class Calls:
 
     async def handle(self, worker: CallingWorker, lease: Lease, start: int, end: int, attempt: int) -> Result:
         messages = self._messages(lease, start, end, attempt)
-        return await self._call(worker, lease, start, messages, messages if self.batches else messages[0])
+        if not worker.options.retries:  # it is no task
+            return await self._call(worker, lease, start, messages, messages if self.batches else messages[0])
+        with collecting_result(lease.id, messages[0].info.offset) as result:
+            failure = await self._call(worker, lease, start, messages, messages[0])
+        if failure is None:
+            await deliver(worker, lease, start, result)
+        return failure
 
     def _messages(self, lease: Lease, start: int, end: int, attempt: int) -> list[Message]:
         infos = map(PoppedMessage.from_dict, lease.messages[start:end])

@@ -97,6 +97,7 @@ class Lease:
         # An older server may dead-letter the message if the lease expires: it was not taken ahead or has been extended.
         self.counts = not self.governed and not self.ahead
         self.ending: list[Ack] = []  # for the messages that are not completed, if the lease ends early
+        self.outputs: dict[int, dict[str, Any]] = {}  # the members for each completion, until that is sent
 
     @property
     def finished(self) -> bool:

@@ -9,11 +9,14 @@ import threading
 import time
 from typing import Self
 
+from ._subprocesses import kill_group, lead_group
+
 CHANNEL = "REGENT_WORKER_CHANNEL"
 """The variable with the descriptor of the socket to the parent."""
 
 # The lines that the two sides send. ALIVE is followed by the number of seconds within which the next one must come.
-ALIVE, RETIRING, STOP, FORCE = b"alive ", b"retiring", b"stop", b"force"
+# STARTING takes its place while the worker waits for the server.
+STARTING, ALIVE, RETIRING, DONE, STOP, FORCE = b"starting", b"alive ", b"retiring", b"done", b"stop", b"force"
 
 _INTERVAL = 0.5
 
@@ -62,6 +65,7 @@ class Lifetime:
         if (descriptor := os.environ.pop(CHANNEL, None)) is None:
             return None
         os.set_inheritable(int(descriptor), False)
+        lead_group()
         return cls(Channel(socket.socket(fileno=int(descriptor))), max_jobs)
 
     def admit(self) -> bool:
@@ -88,7 +92,13 @@ class Lifetime:
         lines = self._channel.receive()
         self.must_stop |= STOP in lines or self._channel.is_closed
         self.must_cancel |= FORCE in lines
-        if longest_lease and time.monotonic() - self._reported >= _INTERVAL:
+        if time.monotonic() - self._reported >= _INTERVAL:
             self._reported = time.monotonic()
             # A process that cannot run for this long has lost all its leases, so killing it harms no job.
-            self._channel.send(ALIVE + b"%d" % (2 * longest_lease + 2))
+            self._channel.send(ALIVE + b"%d" % (2 * longest_lease + 2) if longest_lease else STARTING)
+
+    def end(self, has_handlers: bool) -> None:
+        """Report that the worker has ended. Without a parent, end the subprocesses of handlers that still run."""
+        self._channel.send(DONE)
+        if has_handlers and self._channel.is_closed:
+            kill_group(os.getpid())

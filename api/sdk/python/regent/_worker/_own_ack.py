@@ -19,10 +19,6 @@ def note_own_ack(message: PoppedMessage) -> None:
         lease.own_acks = max(lease.own_acks, i + 1)
 
 
-def has_own_ack(message: PoppedMessage) -> bool:
-    return any(i < lease.own_acks for lease, i in _positions(message))
-
-
 def _positions(message: PoppedMessage) -> Iterator[tuple[Lease, int]]:
     for dispatcher in dispatchers.copy():
         for lease in dispatcher.running.copy().values():

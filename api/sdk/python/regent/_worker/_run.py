@@ -17,6 +17,7 @@ from ._fetch import Fetcher
 from ._lease import Ack, Lease, error_text, stack_text
 from ._pace import ROTATION_TIME
 from ._renew import Renewer
+from ._scope import attempt_scope
 from ._task_failure import REPORTED, Refused, Undecodable, capture, refusal_delay_ms, refusal_members
 
 _MAX_BACKOFF = 86_400  # the server takes the delay as 32 bits of milliseconds
@@ -118,11 +119,12 @@ class Runner:
             return lease.release(start)
         # A failure ends its lease, so only the first message can have failed before.
         attempt = 1 if start else lease.messages[0]["deliveryAttempt"]
-        try:
-            result = await self._calls.handle(worker, lease, start, end, attempt)
-        except (Exception, asyncio.CancelledError) as error:  # a payload or a stream cycle is invalid
-            return await self._ending(error, lease, start, end, attempt)
-        return [] if result is None else await self._ending(result, lease, start, end, attempt)
+        with attempt_scope(worker.options.queue, lease.messages[start], attempt):
+            try:
+                result = await self._calls.handle(worker, lease, start, end, attempt)
+            except (Exception, asyncio.CancelledError) as error:  # a payload or a stream cycle is invalid
+                return await self._ending(error, lease, start, end, attempt)
+            return [] if result is None else await self._ending(result, lease, start, end, attempt)
 
     def _must_give_way(self, lease: Lease) -> bool:
         """Report whether a lease has had its slot for so long that other partitions come before its next call.

@@ -4,8 +4,8 @@ import asyncio
 import contextlib
 import contextvars
 import sys
-from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
+from collections.abc import Awaitable, Callable, Mapping
+from dataclasses import dataclass, field
 from typing import Any, Generic, TypeVar
 
 import httpx
@@ -44,6 +44,13 @@ class Failure(Generic[V]):
     """That of the job, for the task's method job."""
     dead_letter_id: str
     """It is the same if the hook runs again for the same failure."""
+    headers: dict[str, str] = field(default_factory=dict, compare=False)
+    """Those of the job, except for Regent's own."""
+
+
+def application_headers(headers: Mapping[str, str]) -> dict[str, str]:
+    """Return the headers that a failed job passes on to its hook."""
+    return {name: value for name, value in headers.items() if not name.startswith("regent-")}
 
 
 REPORTED = "_regent_reported"

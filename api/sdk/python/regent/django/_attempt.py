@@ -13,11 +13,12 @@ from .._core import _outcome
 from .._core._encoding import encode_json
 from .._core._outcome import HandlerTimeout, JobCanceled, Postpone
 from .._core._types import Message
-from .._operations._output import output_members
+from .._operations._output import leased_members, result_of
 from .._sql import _statements
 from .._tasks._handler import warn_of_output
 from .._tasks._job import capture_of
 from .._worker._options import default_name
+from .._worker._scope import name_task
 from .._worker._task_failure import REPORTED, capture
 from ._calls import Call, Record, task_of, task_result
 from ._client import regent
@@ -39,6 +40,8 @@ def attempt(source: Any, call: Call, message: Message) -> Record:
 
     source is the QueueTask whose job it is.
     """
+    began = time.monotonic()
+    name_task(call.task)
     try:
         task = task_of(call, source.backend, source.django_queue)
     except LookupError as error:
@@ -59,12 +62,14 @@ def attempt(source: Any, call: Call, message: Message) -> Record:
 
     running = send("task_started", "RUNNING")
     context = [_context(framework, running, message)] if getattr(task, "takes_context", False) else []
+    _outcome.deadline.set(_outcome.deadline.get() + time.monotonic() - began)  # the timeout covers only the function
     token = _running.set((id, message, record))
     try:
         _keep(framework, message, record, task.call(*context, *call.args, **call.kwargs))
     except (Postpone, KeyboardInterrupt):  # neither counts as a failure
         raise
     except BaseException as error:
+        _outcome.end_time_limit()
         if is_mismatch(error, task.func, [*context, *call.args], call.kwargs):
             refuse(message, error)
         record.return_value, record.finished_at = None, datetime.now(UTC)
@@ -101,7 +106,7 @@ def save_metadata(id: str, metadata: dict[str, Any]) -> None:
 def _store(message: Message, record: Record) -> None:
     if capture_of(regent):
         return regent.set_output(message, record)
-    execute(_statements.set_output(output_members(message, None), record))
+    execute(_statements.set_output(leased_members(message.info), record))
 
 
 def _earlier_record(message: Message) -> Record:
@@ -114,7 +119,7 @@ def _earlier_record(message: Message) -> Record:
 
 def _keep(framework: Framework, message: Message, record: Record, value: object) -> None:
     """Add the return value to the record. Raise now what the worker would later, so that the signal is right."""
-    if time.monotonic() >= _outcome.deadline.get():
+    if not _outcome.end_time_limit():
         raise HandlerTimeout("the task has returned after its timeout")
     try:
         record.return_value, record.finished_at = framework.normalize_json(value), datetime.now(UTC)
@@ -122,7 +127,7 @@ def _keep(framework: Framework, message: Message, record: Record, value: object)
             raise ValueError("the result is larger than 64 KiB")
     except (TypeError, ValueError, RecursionError) as error:  # another attempt would repeat the task's effects
         record.return_value, record.finished_at = None, datetime.now(UTC)
-        warn_of_output(message, error)
+        result_of(message.info).members["outputError"] = warn_of_output(message, error)
 
 
 def _store_failure(message: Message, record: Record) -> None:

@@ -11,14 +11,13 @@ from typing import Any
 from asgiref.sync import async_to_sync
 from django.db import connections
 
-from .._core._encoding import encode_json
 from .._core._middleware import Delivery
 from .._core._outcome import Postpone
 from .._core._types import DeadLetter, Message
-from .._operations._output import leased_members, output_members
+from .._operations._output import collecting_result, leased_members
 from .._sql._statements import _query, job, set_output
 from .._tasks._function import MISMATCH
-from .._tasks._handler import warn_of_output
+from .._tasks._handler import encode_result
 from .._tasks._task import BaseTask
 from .._worker._current_job import CurrentJob, as_current_job
 from ..testing import message as new_message
@@ -69,8 +68,6 @@ SELECT count(*)::text
 FROM json_to_record(CAST($1 AS text)::json)
          AS i ("partitionId" uuid, "offset" bigint, "leaseId" text, "consumerGroup" text, progress text),
      queen.set_progress_v1(i."partitionId", i."offset", i."leaseId", i.progress::json, i."consumerGroup")"""
-
-_MAX_OUTPUT = 65536
 
 
 def run_tasks(*queues: str, scheduled: bool = False) -> int:
@@ -135,25 +132,18 @@ def _call(task: BaseTask[Any, Any], message: Message) -> None:
         message.value = task._function.read(message.value, message.headers)
     except MISMATCH as error:
         raise DeadLetter(f"the payload does not match its type: {error}") from error
-    with contextlib.ExitStack() as stack:
+    with collecting_result(message.info.lease_id, message.info.offset) as result, contextlib.ExitStack() as stack:
         for layer in regent._middleware.handler:
             manager: Any = layer(Delivery(task.name, message.info.consumer_group, [message], message.attempt))
             stack.enter_context(manager)
         if inspect.isawaitable(output := task._function.call(message)):
             output = async_to_sync(wait)(output)
-    if output is not None and _is_leased(message):
-        _store_output(task, message, output)
-
-
-def _store_output(task: BaseTask[Any, Any], message: Message, output: object) -> None:
-    members = output_members(message, None)
-    try:
-        if len(encode_json(output := task._function.encode_output(output))) > _MAX_OUTPUT:
-            raise ValueError("the output is larger than 64 KiB")
-    except (TypeError, ValueError, RecursionError) as error:
-        execute(_query(_NO_OUTPUT, **members, error=warn_of_output(message, error)))
-    else:
-        execute(set_output(members, output))
+    if result.is_reserved or (output is not None and _is_leased(message)):
+        members = {} if output is None else encode_result(task._function, message, output)
+        if "output" in members:
+            execute(set_output(leased_members(message.info), members["output"]))
+        else:
+            execute(_query(_NO_OUTPUT, **leased_members(message.info), error=members.get("outputError", "")))
 
 
 def _is_leased(message: Message) -> bool:

@@ -13,6 +13,7 @@ from .._tasks._enqueue import NewJob
 from .._tasks._payload_key import payload_key
 from .._tasks._task import BaseTask
 from .._worker._own_ack import CAPTURED_LEASE
+from .._worker._task_failure import application_headers
 from ._message import message as new_message
 
 _Source = BaseTask[Any, Any]
@@ -110,7 +111,8 @@ class CapturedJob:
     def _notice(self, error: str) -> Encoded:
         """Return the message for the task's on_failure."""
         texts = {"error": error[:2000], "reference": self.reference, "dead-letter": str(uuid.uuid4())}
-        return {"headers": {f"regent-failure-{name}": text for name, text in texts.items()}}
+        failure = {f"regent-failure-{name}": text for name, text in texts.items()}
+        return {"headers": application_headers(self._headers) | failure}
 
 
 def unique_key(job: NewJob) -> str | None:

@@ -11,21 +11,19 @@ from typing import Any
 
 import httpx
 
-from .._core._encoding import encode_json
 from .._core._headers import with_middleware
 from .._core._outcome import Postpone
 from .._core._steps import drive
 from .._core._types import Message
 from .._operations import _jobs
 from .._tasks._enqueue import Enqueued, NewJob, as_messages
-from .._tasks._handler import warn_of_output
+from .._tasks._handler import encode_result
 from .._tasks._task import BaseTask
 from .._worker._lease import Cancellation, error_text
 from ..rest.models.job import Job
 from ._captured_job import CapturedJob, unique_key, unknown_status
 
 _JOB_ROUTE = re.compile(r"/api/v1/jobs/([^/]+)(/cancel|/retry)?")
-_MAX_OUTPUT = 65536
 
 
 class Memory:
@@ -138,12 +136,7 @@ class Memory:
                     self._add(hook, notice, job._notice(error_text(error)))
 
     def store_output(self, job: CapturedJob, message: Message, output: object) -> None:
-        try:
-            if len(encode_json(data := job._source._function.encode_output(output))) > _MAX_OUTPUT:
-                raise ValueError("the output is larger than 64 KiB")
-            job._members["output"] = data
-        except Exception as error:
-            job._members |= {"output": None, "outputError": warn_of_output(message, error)}
+        job._members |= {"output": None} | encode_result(job._source._function, message, output)
 
     def respond(self, request: httpx.Request) -> httpx.Response:
         """Answer the requests of job handles and of set_output."""

@@ -1,6 +1,7 @@
 """The app with Django's commands, test runners and web servers."""
 
 import json
+import re
 import signal
 from typing import Any
 
@@ -31,6 +32,18 @@ class AppTest(ProjectTest):
         self.database["OPTIONS"] = {"pool": True, "server_side_binding": True}
         self.assertIn("13 passed", self.pytest("--no-migrations", "-k", "Commits or Console or TypedTasks"))
         self.assertEqual(self.databases(), [self.name])
+
+    @newest_only
+    def test_a_worker_process_with_sentry(self) -> None:
+        self.manage("migrate")
+        self.start("tracked.py", "regent_worker", "default", "--processes=1")
+        script = """from regent.django import job_of
+from shop.tasks import fail_as, note_once
+for user in "abcde": fail_as.enqueue(user)
+print(job_of(note_once.enqueue("once")).wait().return_value)"""
+        self.assertIn("ONCE", self.manage("shell", "-c", script))
+        self.wait_for(lambda: self.sql("SELECT count(*) FROM queen.log_dlq") == [5])
+        self.assertCountEqual(re.findall(r"event shop.tasks.fail_as (\w+)", self.log()), "abcde")
 
     def test_gunicorn_and_a_worker(self) -> None:
         self.database["ATOMIC_REQUESTS"] = True

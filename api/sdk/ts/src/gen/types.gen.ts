@@ -66,6 +66,76 @@ export type AckItem = {
     unstarted?: boolean;
 };
 
+export type AckOutputItem = {
+    /**
+     * The delay to use if neither retryAfterMs nor the queue's retryBackoffMs gives one.
+     */
+    defaultRetryAfterMs?: number;
+    /**
+     * Reason, kept with a dead letter.
+     */
+    error?: string | null;
+    /**
+     * As delivered. Without it the lease is not checked. An unordered queue requires it.
+     */
+    leaseId?: string | null;
+    /**
+     * The value from the popped message. Together with leaseId, it identifies the message in place of its id. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
+     */
+    offset?: number;
+    /**
+     * Any JSON value of at most 64 KiB. Every acknowledgment of its lease needs leaseId, offset and the status completed.
+     */
+    output?: unknown;
+    /**
+     * Why the handler's result cannot be stored. It has the same requirements.
+     */
+    outputError?: string;
+    /**
+     * The value from the popped message.
+     */
+    partitionId?: string;
+    /**
+     * With status failed or retry: milliseconds before the partition, or in an unordered queue the message, is delivered to the group again. Overrides the queue's retryBackoffMs.
+     */
+    retryAfterMs?: number;
+    /**
+     * Replaces retryAfterMs, which ends at 24 days.
+     */
+    retryAfterSeconds?: number;
+    /**
+     * With status retry: the batch has failed as a whole. The delivery does not count toward deliveryAttempt, and the messages are delivered again with the handling singly.
+     */
+    split?: boolean;
+    /**
+     * Stack trace of the failure. A dead letter keeps the first 16000 characters.
+     */
+    stack?: string;
+    /**
+     * completed (also success, acked, ok, or none), retry, unstarted, dlq; anything else is failed.
+     */
+    status?: string | null;
+    /**
+     * The value from the popped message.
+     */
+    transactionId?: string;
+    /**
+     * With status retry: the consumer has not started this message, so the delivery does not count toward deliveryAttempt. Without retryAfterMs, it and the rest of its batch also return their tokens to a rate limit. The status unstarted means the same.
+     */
+    unstarted?: boolean;
+};
+
+export type AckOutputsRequest = {
+    /**
+     * At most 250000 by default (REGENT_MAX_ITEMS).
+     */
+    acknowledgments: Array<AckOutputItem>;
+    /**
+     * Group that received the messages.
+     */
+    consumerGroup?: string | null;
+};
+
 export type AckRequest = {
     /**
      * Group that received the message.
@@ -1260,6 +1330,10 @@ export type FoundJob = {
      * Why the result of its handler could not be stored as the output.
      */
     outputError?: string;
+    /**
+     * Its handler has completed it in a transaction, and the worker has yet to store the result.
+     */
+    outputPending?: boolean;
     partition: string;
     /**
      * Null unless the message was found.
@@ -1577,6 +1651,10 @@ export type Job = {
      * Why the result of its handler could not be stored as the output.
      */
     outputError?: string;
+    /**
+     * Its handler has completed it in a transaction, and the worker has yet to store the result.
+     */
+    outputPending?: boolean;
     partition: string;
     /**
      * Null unless the message was found.
@@ -2299,6 +2377,10 @@ export type ListedJob = {
      * Why the result of its handler could not be stored as the output.
      */
     outputError?: string;
+    /**
+     * Its handler has completed it in a transaction, and the worker has yet to store the result.
+     */
+    outputPending?: boolean;
     partition: string;
     /**
      * Null unless the message was found.
@@ -2760,7 +2842,7 @@ export type OutputRequest = {
      */
     consumerGroup?: string | null;
     /**
-     * Why the handler's result cannot be stored. The job then has no output, and this is its outputError.
+     * Why the handler's result cannot be stored. The job then has no output, and this is its outputError unless it is empty.
      */
     error?: string;
     /**
@@ -3074,7 +3156,7 @@ export type PeriodicSchedule = {
     timezone: string;
     updatedAt: string;
     /**
-     * The parts of the expression that another scheduler reads differently.
+     * The parts of the expression that another scheduler reads differently, and after a change the rules of a task that the schedule skips.
      */
     warnings?: Array<string>;
 };
@@ -4442,6 +4524,25 @@ export type RequestEfficiency = {
     push: number;
 };
 
+export type ReservationRequest = {
+    /**
+     * Group that received the message.
+     */
+    consumerGroup?: string | null;
+    /**
+     * The value from the popped message.
+     */
+    leaseId: string;
+    /**
+     * The value from the popped message.
+     */
+    offset: number;
+    /**
+     * The value from the popped message.
+     */
+    partitionId: string;
+};
+
 export type RetentionBucket = {
     bucket: string;
     /**
@@ -4746,6 +4847,10 @@ export type SchedulePage = {
 };
 
 export type ScheduleRequest = {
+    /**
+     * Takes the uniqueness, priority and expiry that are not given from the task of the queue, and refuses a missing key.
+     */
+    applyDefinition?: boolean;
     /**
      * Which missed times fire after an outage: the latest (the default), all of the last 1000, or none.
      */
@@ -6786,6 +6891,62 @@ export type AckBatchResponses = {
 };
 
 export type AckBatchResponse = AckBatchResponses[keyof AckBatchResponses];
+
+export type AckWithOutputsData = {
+    /**
+     * The acknowledgments.
+     */
+    body: AckOutputsRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/ack/outputs';
+};
+
+export type AckWithOutputsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type AckWithOutputsError = AckWithOutputsErrors[keyof AckWithOutputsErrors];
+
+export type AckWithOutputsResponses = {
+    /**
+     * One element an acknowledgment, in request order.
+     */
+    200: Array<AckResult>;
+};
+
+export type AckWithOutputsResponse = AckWithOutputsResponses[keyof AckWithOutputsResponses];
 
 export type GetDeadLetterSignaturesData = {
     body?: never;
@@ -10651,6 +10812,62 @@ export type SetOutputResponses = {
 };
 
 export type SetOutputResponse = SetOutputResponses[keyof SetOutputResponses];
+
+export type ReserveOutputData = {
+    /**
+     * The message.
+     */
+    body: ReservationRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/outputs/reserve';
+};
+
+export type ReserveOutputErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ReserveOutputError = ReserveOutputErrors[keyof ReserveOutputErrors];
+
+export type ReserveOutputResponses = {
+    /**
+     * No Content
+     */
+    204: void;
+};
+
+export type ReserveOutputResponse = ReserveOutputResponses[keyof ReserveOutputResponses];
 
 export type PartitionsChangedData = {
     /**

@@ -7,7 +7,7 @@ import type { MiddlewareOptions } from '../core/middleware.js';
 import type { Item, Message } from '../core/types.js';
 import type { Job, QueueDefinition } from '../gen/types.gen.js';
 import { jobStatement, reference, type JobOptions, type WithReference } from '../operations/jobs.js';
-import { outputRequest, type OutputOptions } from '../operations/output.js';
+import { outputRequest, reservesOutput, type OutputOptions } from '../operations/output.js';
 import { deliverAt, type TimerOptions } from '../operations/timers.js';
 import { CAPTURED_LEASE, flushProgress, noteOwnAck } from '../worker/own-ack.js';
 import { adapt, type Adapter, type TransactionHandle } from './adapters.js';
@@ -156,8 +156,9 @@ export class DatabaseTransaction {
     if (leaseId === CAPTURED_LEASE) return;
     const flushing = flushProgress(message);
     if (flushing) await flushing;
+    const lease = reservesOutput(message) ? "set_config('regent.output_follows', i.lease_id, true)" : 'i.lease_id';
     await this.run({
-      text: `SELECT queen.ack_offset_v1(i.partition_id, i."offset", i.lease_id, i.consumer_group)::text
+      text: `SELECT queen.ack_offset_v1(i.partition_id, i."offset", ${lease}, i.consumer_group)::text
         FROM json_to_record($1::text::json) AS i (partition_id uuid, "offset" bigint, lease_id text, consumer_group text)`,
       argument: JSON.stringify({ partition_id: partitionId, offset, lease_id: leaseId, consumer_group: consumerGroup }),
     });

@@ -28,6 +28,8 @@ export interface JobStatus<R> {
   finishedAt?: Date;
   /** Why the handler's result could not be stored. */
   outputError?: string;
+  /** The handler has completed the job in its own transaction, and its result has yet to be stored. */
+  outputPending?: boolean;
   /** The latest value of the handler's setProgress. It stays through retries and after the end. */
   progress?: unknown;
   /** The time after which it does not start. */
@@ -125,10 +127,10 @@ export class TaskJob<R> {
           if (status.state === 'completed' && status.outputError) {
             throw new NoOutput(`the job has completed, but has no output, because its result cannot be stored: ${status.outputError}`);
           }
-          if (status.state === 'completed') return status.output as R;
+          if (status.state === 'completed' && !status.outputPending) return status.output as R;
           const expected = status.state === 'unknown' && performance.now() < began + this.#unseenForMs;
           if (['dead_letter', 'canceled', 'unknown'].includes(status.state) && !expected) throw new JobFailed(status);
-          latest = `its state is ${status.state}`;
+          latest = `its state is ${status.state}${status.outputPending ? ', but its handler has not returned' : ''}`;
         } catch (error) {
           if (error instanceof JobFailed || error instanceof NoOutput || !transient(error)) throw error;
           if (!ended.aborted) latest = `its status cannot be read: ${errorText(error)}`;
@@ -147,13 +149,13 @@ export class TaskJob<R> {
 
   private async call(action: JobAction, waiting?: AbortSignal): Promise<JobStatus<R>> {
     const job = await this.#store.call(action, this.reference, waiting);
-    const { state, attempts, lastError, runAt, worker, output, startedAt, finishedAt, outputError, progress, expiresAt, expired } = job;
+    const { state, attempts, lastError, runAt, worker, output, startedAt, finishedAt, outputError, outputPending, progress, expiresAt, expired } = job;
     if (state !== 'unknown') this.#unseenForMs = 0;
     return {
       reference: this.reference, state, attempts: attempts ?? undefined, lastError: lastError ?? undefined,
       runAt: runAt ? new Date(runAt) : undefined, worker: worker ?? undefined, output: output as R | undefined,
       startedAt: startedAt ? new Date(startedAt) : undefined, finishedAt: finishedAt ? new Date(finishedAt) : undefined,
-      ...(outputError && { outputError }), ...(progress !== undefined && { progress }),
+      ...(outputError && { outputError }), ...(outputPending && { outputPending }), ...(progress !== undefined && { progress }),
       ...(expiresAt && { expiresAt: new Date(expiresAt) }), ...(expired && { expired }),
     };
   }

@@ -13,7 +13,7 @@ import { registrationOf, type AnyTask, type TaskRegistration } from '../tasks/ta
 import { message } from '../tasks/unleased-message.js';
 import { encodeTaskValue } from '../tasks/values.js';
 import { CAPTURED_LEASE } from '../worker/own-ack.js';
-import { mayRetry } from '../worker/task-failure.js';
+import { applicationHeaders, mayRetry } from '../worker/task-failure.js';
 import { withTimeout } from '../worker/timeout.js';
 
 const RANKS: Record<string, number> = { high: -1, low: 1 };
@@ -213,7 +213,10 @@ export class MemoryStore implements JobStore {
     job.end({ state: 'dead_letter', lastError });
     job.controller = undefined;
     if (this.hook) {
-      const headers = { 'regent-failure-error': lastError.slice(0, 2000), 'regent-failure-reference': job.reference, 'regent-failure-dead-letter': randomUUID() };
+      const headers = {
+        ...applicationHeaders(job.encoded.members.headers),
+        'regent-failure-error': lastError.slice(0, 2000), 'regent-failure-reference': job.reference, 'regent-failure-dead-letter': randomUUID(),
+      };
       const stored = this.hook.add({ text: job.encoded.text, members: { headers }, options: {} }, JSON.parse(job.encoded.text));
       await this.hook.run(this.hook.byReference.get(stored.reference!)!);
     }

@@ -1,12 +1,11 @@
-import { check } from '../core/errors.js';
-import { bounded, hasStatus, RESPONSE_TIMEOUT_MS, sleep } from '../core/retry.js';
+import { hasStatus, sleep } from '../core/retry.js';
 import { settlesWithin, Signal } from '../core/waiting.js';
-import { ackBatch } from '../gen/sdk.gen.js';
-import type { AckItem, AckResult } from '../gen/types.gen.js';
+import type { AckOutputItem, AckResult } from '../gen/types.gen.js';
 import type { WorkerBase } from './base.js';
 import type { Controls } from './controls.js';
 import type { Dispatcher } from './dispatch.js';
 import type { Lease } from './lease.js';
+import { postAcks } from './output.js';
 import type { Renewer } from './renew.js';
 
 /** How often completed messages are acknowledged while a batch is in progress. */
@@ -19,15 +18,13 @@ const MAX_LINGERING = 256;
 const SLOW_ACK_MS = 50;
 /** How long a deferred request waits, so that the pop for a free slot reaches the server first. */
 const POP_HEAD_START_MS = 20;
-/** How long an ack may take once the grace period is over. */
-const FINAL_ACK_TIMEOUT_MS = 5000;
 /** The error of an ack whose lease has expired or has been taken over. */
 const INVALID_LEASE = 'invalid or expired lease';
 
 /** One lease's part of a request. */
 interface LeaseAcks {
   lease: Lease;
-  items: AckItem[];
+  items: AckOutputItem[];
 }
 
 /**
@@ -106,13 +103,13 @@ export class Acker {
   progress(lease: Lease): Promise<void> | undefined {
     lease.completed++;
     lease.call = 'idle';
-    if (!lease.distinct) return undefined;
-    if (lease.redelivered) {
-      // The next message may have crashed the previous consumer.
+    if ((lease.distinct && lease.redelivered) || lease.output?.index === lease.completed - 1) {
+      // The next message may have crashed the previous consumer. Its handler may also acknowledge it in a transaction,
+      // which would complete this one without its output.
       this.submit(lease);
       return new Promise((resolve) => (lease.answered = resolve));
     }
-    this.timer ??= setTimeout(() => this.submitRunning(), ACK_INTERVAL_MS);
+    if (lease.distinct) this.timer ??= setTimeout(() => this.submitRunning(), ACK_INTERVAL_MS);
     return undefined;
   }
 
@@ -147,7 +144,7 @@ export class Acker {
   private async send(parts: LeaseAcks[]): Promise<void> {
     let results: AckResult[];
     try {
-      results = await this.post(parts.flatMap((part) => part.items));
+      results = await this.post(parts.flatMap((part) => part.items), parts.length > 1);
     } catch (error) {
       if (parts.length > 1 && hasStatus(error, 413)) for (const part of parts) void this.send([part]);
       else this.giveUp(parts, error);
@@ -169,12 +166,9 @@ export class Acker {
   }
 
   /** Returns a result for each item. It retries until the grace period is over, and always makes one attempt. */
-  private post(acknowledgments: AckItem[]): Promise<AckResult[]> {
-    const { client, options, canceled } = this.worker;
-    const body = { consumerGroup: options.group, acknowledgments };
-    const limits = { timeoutMs: RESPONSE_TIMEOUT_MS, signal: canceled.signal, lingerMs: FINAL_ACK_TIMEOUT_MS };
-    return this.worker.retry(canceled.signal, async () => {
-      const results = check(await bounded(limits, (signal) => ackBatch({ client, body, signal })));
+  private post(acknowledgments: AckOutputItem[], canSplit: boolean): Promise<AckResult[]> {
+    return this.worker.retry(this.worker.canceled.signal, async () => {
+      const results = await postAcks(this.worker, acknowledgments, canSplit);
       if (Array.isArray(results) && results.length === acknowledgments.length) return results;
       throw new Error(`the response does not have results for ${acknowledgments.length} acks`);
     });
@@ -207,12 +201,12 @@ export class Acker {
 }
 
 /** Returns the items for a lease's new results. */
-function unsentAcks(lease: Lease): AckItem[] {
-  const { sent, completed, ending } = lease;
+function unsentAcks(lease: Lease): AckOutputItem[] {
+  const { sent, completed, ending, output } = lease;
   if (lease.hold === 'dropped') return [];
   // The last completion implies the others. An older server ignores its offset and finds the same message by its id.
   const first = lease.separate && lease.distinct && !ending ? Math.max(sent, completed - 1) : sent;
-  const items: AckItem[] = [];
-  for (let i = first; i < completed; i++) items.push(lease.ack(i, 'completed'));
+  const items: AckOutputItem[] = [];
+  for (let i = first; i < completed; i++) items.push(Object.assign(lease.ack(i, 'completed'), output?.index === i ? output.members : undefined));
   return ending ? [...items, ...ending] : items;
 }

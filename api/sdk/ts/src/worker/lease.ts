@@ -1,4 +1,4 @@
-import type { AckItem, PoppedMessage, PopResponse } from '../gen/types.gen.js';
+import type { AckItem, AckOutputItem, PoppedMessage, PopResponse } from '../gen/types.gen.js';
 import type { Instant } from './lease-age.js';
 
 // The table in the Go client's worker_states.go describes these states and their transitions.
@@ -7,6 +7,9 @@ export type LeaseState = (typeof LEASE_STATES)[number];
 type CallState = 'idle' | 'refused' | 'started' | 'timedOut' | 'abandoned' | 'outlived';
 type AcksState = 'settled' | 'due' | 'sending' | 'dueAgain';
 type HoldState = 'valid' | 'superseded' | 'dropped';
+
+/** The result of a task, or the reason why it cannot be stored. */
+export type JobOutput = Pick<AckOutputItem, 'output' | 'outputError'>;
 
 /** The messages of a lease from start to before end. */
 export interface Span {
@@ -78,6 +81,8 @@ export class Lease {
   letGo?: () => void;
   /** The number of messages whose handler has succeeded. */
   completed = 0;
+  /** The latest result of a task, for the completion of its message. */
+  output?: { index: number; members: JobOutput };
   /** The acks for the messages that are not completed, if the lease ends early. */
   ending?: AckItem[];
   /** The number of messages up to the last one that the handler has acknowledged in a transaction, which may roll back. */

@@ -13,6 +13,7 @@ import { mayExpire } from './lease-age.js';
 import { runningLeases } from './own-ack.js';
 import { ROTATION_MS } from './pace.js';
 import type { Renewer } from './renew.js';
+import { attemptContext } from './scope.js';
 
 /** The delay of a message that cannot run alone, because another handler does not end. */
 const ALONE_RETRY_MS = 5000;
@@ -72,6 +73,7 @@ export class Runner {
       if (!active() || (start > 0 && this.mustGiveWay(lease))) return lease.release(start);
       // A failure ends its lease, so only the first message can have failed before.
       const span: Span = { lease, start, end: start + size, attempt: start === 0 ? messages[0].deliveryAttempt : 1 };
+      const context = this.context.runInAsyncScope(() => attemptContext(worker.queue, span));
       try {
         const prepared = calls.prepare && (await calls.prepare(worker, span));
         while (slice.over) await slice.next();
@@ -88,10 +90,10 @@ export class Runner {
         lease.call = 'started';
         if (start === 0) lease.firstCall = performance.now();
         const call = () => calls.handle(worker, span, prepared);
-        await this.isolated(worker.share ? () => worker.share?.lending(call, () => lease.controller?.signal) : call);
+        await context.runInAsyncScope(worker.share ? () => worker.share?.lending(call, () => lease.controller?.signal) : call);
         if (span.unstarted) return lease.release(start); // middleware has caught the error
       } catch (error) {
-        return span.unstarted ? lease.release(start) : await failureAcks(worker, span, error);
+        return span.unstarted ? lease.release(start) : await context.runInAsyncScope(() => failureAcks(worker, span, error));
       } finally {
         if (worker.plain && !calls.batches && lease.controller?.signal.aborted === false) worker.idleControllers.push(lease.controller);
         lease.controller = undefined;
@@ -119,10 +121,5 @@ export class Runner {
     if (worker.stopping.signal.aborted) return lease.release(0);
     worker.log('message must run alone, but another handler does not end', { partition, transactionId });
     return lease.release(0).map((ack) => ({ ...ack, defaultRetryAfterMs: ALONE_RETRY_MS }));
-  }
-
-  /** Each call needs a copy of the context, because before Node 24 enterWith changes the resource in which it runs. */
-  private isolated<R>(call: () => R): R {
-    return this.context.runInAsyncScope(() => new AsyncResource('regent.handler').runInAsyncScope(call));
   }
 }

@@ -25,22 +25,21 @@ export interface Failure<T> {
   reference: string;
   /** It is the same if the hook runs again for the same failure. */
   deadLetterId: string;
+  /** Those of the job, except for Regent's own. */
+  headers?: Record<string, string>;
 }
 
 /** The option retryOn as a function. */
 export type RetryOn = (error: unknown) => unknown;
 
-const unsentOutputs = new WeakSet<object>();
-
-/** Marks the error of a job whose handler has succeeded, but whose output has not reached the server. */
-export function asUnsentOutput(error: unknown): unknown {
-  if (error instanceof Object) unsentOutputs.add(error);
-  return error;
+/** Returns the headers that a failed job passes on to its hook. */
+export function applicationHeaders(headers: Record<string, string> = {}): Record<string, string> {
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => !name.startsWith('regent-')));
 }
 
 /** Reports whether retryOn lets a job be retried after an error. If it throws, the job keeps its retries. */
 export async function mayRetry(retryOn: RetryOn | undefined, error: unknown, report: (error: unknown) => void): Promise<boolean> {
-  if (!retryOn || error instanceof RetryAfter || unsentOutputs.has(error as object)) return true;
+  if (!retryOn || error instanceof RetryAfter) return true;
   try {
     return Boolean(await retryOn(error));
   } catch (failure) {
@@ -54,7 +53,7 @@ export function hookHandler<T>(onFailure: (failure: Failure<T>) => unknown, sche
   return async (data: unknown, { headers = {} }: Delivered<unknown>): Promise<void> => {
     const payload = schema ? await parse(schema, data, (issues) => new DeadLetter(issues)).catch(() => undefined) : (data as T);
     const header = (name: string) => headers[`regent-failure-${name}`] ?? '';
-    await onFailure({ payload, data, error: header('error'), reference: header('reference'), deadLetterId: header('dead-letter') });
+    await onFailure({ payload, data, error: header('error'), reference: header('reference'), deadLetterId: header('dead-letter'), headers: applicationHeaders(headers) });
   };
 }
 

@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING
 _MODULES = {
     "AckBatchRequest": "ack_batch_request",
     "AckItem": "ack_item",
+    "AckOutputItem": "ack_output_item",
+    "AckOutputsRequest": "ack_outputs_request",
     "AckRequest": "ack_request",
     "AckResult": "ack_result",
     "BrowsedMessage": "browsed_message",
@@ -253,6 +255,7 @@ _MODULES = {
     "ReportedTask": "reported_task",
     "RequestCounts": "request_counts",
     "RequestEfficiency": "request_efficiency",
+    "ReservationRequest": "reservation_request",
     "RetentionBucket": "retention_bucket",
     "RetentionBucketRules": "retention_bucket_rules",
     "RetentionCut": "retention_cut",
@@ -393,6 +396,8 @@ _MODULES = {
 __all__ = (
     "AckBatchRequest",
     "AckItem",
+    "AckOutputItem",
+    "AckOutputsRequest",
     "AckRequest",
     "AckResult",
     "BrowsedMessage",
@@ -636,6 +641,7 @@ __all__ = (
     "ReportedTask",
     "RequestCounts",
     "RequestEfficiency",
+    "ReservationRequest",
     "RetentionBucket",
     "RetentionBucketRules",
     "RetentionCut",
@@ -776,6 +782,8 @@ __all__ = (
 if TYPE_CHECKING:
     from .ack_batch_request import AckBatchRequest
     from .ack_item import AckItem
+    from .ack_output_item import AckOutputItem
+    from .ack_outputs_request import AckOutputsRequest
     from .ack_request import AckRequest
     from .ack_result import AckResult
     from .browsed_message import BrowsedMessage
@@ -1019,6 +1027,7 @@ if TYPE_CHECKING:
     from .reported_task import ReportedTask
     from .request_counts import RequestCounts
     from .request_efficiency import RequestEfficiency
+    from .reservation_request import ReservationRequest
     from .retention_bucket import RetentionBucket
     from .retention_bucket_rules import RetentionBucketRules
     from .retention_cut import RetentionCut

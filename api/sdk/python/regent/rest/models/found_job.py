@@ -54,6 +54,8 @@ class FoundJob:
             shares its state, error and output.
         started_at (datetime.datetime | Unset): When it was last delivered.
         why (JobWait | Unset):
+        output_pending (bool | Unset): Its handler has completed it in a transaction, and the worker has yet to store
+            the result.
     """
 
     attempts: int | None
@@ -85,6 +87,7 @@ class FoundJob:
     replaced_by: int | Unset = UNSET
     started_at: datetime.datetime | Unset = UNSET
     why: JobWait | Unset = UNSET
+    output_pending: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -171,6 +174,8 @@ class FoundJob:
         if not isinstance(self.why, Unset):
             why = self.why.to_dict()
 
+        output_pending = self.output_pending
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -215,6 +220,8 @@ class FoundJob:
             field_dict["startedAt"] = started_at
         if why is not UNSET:
             field_dict["why"] = why
+        if output_pending is not UNSET:
+            field_dict["outputPending"] = output_pending
 
         return field_dict
 
@@ -373,6 +380,8 @@ class FoundJob:
         else:
             why = JobWait.from_dict(_why)
 
+        output_pending = d.pop("outputPending", UNSET)
+
         found_job = cls(
             attempts=attempts,
             consumer_group=consumer_group,
@@ -403,6 +412,7 @@ class FoundJob:
             replaced_by=replaced_by,
             started_at=started_at,
             why=why,
+            output_pending=output_pending,
         )
 
         found_job.additional_properties = d

@@ -47,6 +47,8 @@ class Job:
         expires_at (datetime.datetime | Unset): The time by which it must have started.
         progress (Any | Unset): The JSON value that its handler has last reported as its progress.
         why (JobWait | Unset):
+        output_pending (bool | Unset): Its handler has completed it in a transaction, and the worker has yet to store
+            the result.
     """
 
     attempts: int | None
@@ -72,6 +74,7 @@ class Job:
     expires_at: datetime.datetime | Unset = UNSET
     progress: Any | Unset = UNSET
     why: JobWait | Unset = UNSET
+    output_pending: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -140,6 +143,8 @@ class Job:
         if not isinstance(self.why, Unset):
             why = self.why.to_dict()
 
+        output_pending = self.output_pending
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -178,6 +183,8 @@ class Job:
             field_dict["progress"] = progress
         if why is not UNSET:
             field_dict["why"] = why
+        if output_pending is not UNSET:
+            field_dict["outputPending"] = output_pending
 
         return field_dict
 
@@ -301,6 +308,8 @@ class Job:
         else:
             why = JobWait.from_dict(_why)
 
+        output_pending = d.pop("outputPending", UNSET)
+
         job = cls(
             attempts=attempts,
             consumer_group=consumer_group,
@@ -325,6 +334,7 @@ class Job:
             expires_at=expires_at,
             progress=progress,
             why=why,
+            output_pending=output_pending,
         )
 
         job.additional_properties = d

@@ -23,7 +23,7 @@ class OutputRequest:
         ttl_seconds (int | None | Unset): Seconds until it expires. By default that is a day, and on the queue of a task
             it stays as long as the job.
         error (str | Unset): Why the handler's result cannot be stored. The job then has no output, and this is its
-            outputError.
+            outputError unless it is empty.
     """
 
     lease_id: str

@@ -1,5 +1,6 @@
 """manage.py regent_worker."""
 
+import contextlib
 from argparse import ArgumentParser
 from typing import Any
 
@@ -7,7 +8,6 @@ from django.core.exceptions import ImproperlyConfigured
 from django.core.management import BaseCommand, CommandError
 from django.db import connections
 
-from .... import HandlersAbandoned
 from ...._registry import add_all
 from ...._supervisor import _processes
 from ...._worker._lifetime import Lifetime
@@ -33,8 +33,8 @@ class Command(BaseCommand):
         except (ImproperlyConfigured, ValueError) as error:
             raise CommandError(error) from error
         worker._lifetime = Lifetime.inherit(arguments["max_jobs"])
-        if not worker._lifetime and (arguments["processes"] or arguments["max_jobs"]):
-            return self._run_processes(arguments["processes"] or 1)
+        if not worker._lifetime and (arguments["processes"] or arguments["max_jobs"] or arguments["start_timeout"]):
+            return self._run_processes(arguments["processes"] or 1, arguments["start_timeout"])
         try:
             regent._transport.start()
         except RuntimeError as error:
@@ -46,17 +46,14 @@ class Command(BaseCommand):
             self.stdout.write(f"Working on {', '.join(task.name for task in tasks)}.")
             self.stdout.flush()
         try:
-            worker.run(max_running=arguments["max_running"])
-        except HandlersAbandoned:
-            if not worker._lifetime:
-                raise
-            raise SystemExit(1) from None  # the reason has been logged
+            with _processes.as_child(worker._lifetime) if worker._lifetime else contextlib.nullcontext():
+                worker.run(max_running=arguments["max_running"])
         finally:
             regent._transport.stop_server()
 
-    def _run_processes(self, count: int) -> None:
+    def _run_processes(self, count: int, start_timeout: int | None) -> None:
         if not self._called_from_command_line:  # each child would run the caller's whole program
             raise CommandError("--processes and --max-jobs work only on the command line, not with call_command")
         connections.close_all()
-        if status := _processes.Parent(count).run():
+        if status := _processes.Parent(count, start_timeout).run():
             raise SystemExit(status)

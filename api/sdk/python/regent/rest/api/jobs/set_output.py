@@ -105,7 +105,7 @@ def sync_detailed(
 ) -> Response[Any | Error]:
     """Store the output of a job
 
-     Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The
+     Replaces any earlier output. Returns 409 unless the lease is live or has reserved the output. The
     output of an encrypted queue is encrypted.
 
     Args:
@@ -137,7 +137,7 @@ def sync(
 ) -> Any | Error | None:
     """Store the output of a job
 
-     Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The
+     Replaces any earlier output. Returns 409 unless the lease is live or has reserved the output. The
     output of an encrypted queue is encrypted.
 
     Args:
@@ -164,7 +164,7 @@ async def asyncio_detailed(
 ) -> Response[Any | Error]:
     """Store the output of a job
 
-     Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The
+     Replaces any earlier output. Returns 409 unless the lease is live or has reserved the output. The
     output of an encrypted queue is encrypted.
 
     Args:
@@ -194,7 +194,7 @@ async def asyncio(
 ) -> Any | Error | None:
     """Store the output of a job
 
-     Replaces any earlier output. Returns 409 unless the lease is live, so send it before the ack. The
+     Replaces any earlier output. Returns 409 unless the lease is live or has reserved the output. The
     output of an encrypted queue is encrypted.
 
     Args:

@@ -35,6 +35,21 @@ def echo(*args: object, **kwargs: object) -> object:
 
 
 @task
+def note_once(text: str) -> str:
+    with transaction.atomic():
+        Note.objects.create(text=text)
+        regent.within(connection).ack(current_job().message)
+    return text.upper()
+
+
+@task
+def fail_as(user: str) -> None:
+    importlib.import_module("sentry_sdk").set_user({"id": user})
+    time.sleep(0.1)
+    raise KeyError(user)
+
+
+@task
 def chain(text: str) -> None:
     note.enqueue(text)
 

@@ -135,6 +135,12 @@ class Results(TestCase):
         result.refresh()
         self.assertEqual((result.status, len(result.errors), seen[-1]), ("FAILED", 2, ("finished", "FAILED", 2)))
 
+    def test_a_task_that_completes_its_own_job_has_a_result(self) -> None:
+        result = tasks.note_once.enqueue("once")
+        run_tasks()
+        result.refresh()
+        self.assertEqual(result.return_value, "ONCE")
+
     def test_a_task_succeeds_without_a_result_that_cannot_be_stored(self) -> None:
         for how, text in (("object", "Unsupported type"), ("large", "64 KiB")):
             result = special.enqueue(how)

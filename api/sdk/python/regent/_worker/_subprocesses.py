@@ -1,0 +1,53 @@
+"""Keeps the subprocesses of a job from running on beside its retry, in the processes of a command."""
+
+import asyncio
+import contextlib
+import os
+import signal
+import subprocess
+import sys
+import threading
+import traceback
+
+_STOPS = (signal.SIGINT, signal.SIGTERM)
+_SENTINEL = """import os, signal
+for stop in signal.SIGINT, signal.SIGTERM: signal.signal(stop, signal.SIG_IGN)
+os.read(0, 1)"""
+
+
+def lead_group() -> None:
+    """Give this process and its subprocesses a process group of their own, for kill_group.
+
+    A process manager or a terminal ends the command by signaling its original group. A small process therefore stays
+    there, and this group receives the signal that kills it. The parent passes on those that only request a stop.
+    """
+    if os.getpgrp() == os.getpid():
+        return
+    quiet = subprocess.DEVNULL
+    sentinel = subprocess.Popen([sys.executable, "-ISc", _SENTINEL], stdin=subprocess.PIPE, stdout=quiet, stderr=quiet)
+    os.setsid()
+
+    def follow(group: int) -> None:
+        if (number := -sentinel.wait()) > 0 and number not in _STOPS:
+            os.killpg(group, number)
+
+    threading.Thread(target=follow, args=(os.getpid(),), name="regent", daemon=True).start()
+
+
+def kill_group(leader: int) -> None:
+    """Kill what is left of the group of a worker process."""
+    with contextlib.suppress(OSError):  # nothing is left
+        os.killpg(leader, signal.SIGKILL)
+
+
+def kill_awaited(error: BaseException | None) -> None:
+    """Kill the subprocess whose end an async handler was awaiting when it was canceled, as asyncio does not."""
+    seen: set[int] = set()
+    while error is not None and id(error) not in seen:
+        seen.add(id(error))
+        for frame, _ in traceback.walk_tb(error.__traceback__ if isinstance(error, asyncio.CancelledError) else None):
+            process = frame.f_locals.get("self") if frame.f_globals is vars(asyncio.subprocess) else None
+            if isinstance(process, asyncio.subprocess.Process):
+                with contextlib.suppress(OSError):  # it has ended
+                    process.kill()
+        error = error.__context__

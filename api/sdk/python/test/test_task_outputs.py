@@ -1,0 +1,64 @@
+"""How the result of a task reaches its job. Runs against the server at REGENT_URL and its database."""
+
+import time
+
+import httpx
+from patience import PATIENCE, SLOWDOWN
+from test_tasks import Case
+
+from regent import Message, NoOutput, Transaction, within
+from regent.testing import drain
+
+
+class Outputs(Case):
+    def test_an_output_outlasts_the_timeout_and_an_older_server(self) -> None:
+        paths: list[str] = []
+
+        def respond(request: httpx.Request) -> httpx.Response | None:
+            if (path := request.url.path.removeprefix("/api/v1/")).startswith(("ack", "outputs")):
+                paths.append(path)
+                if len(paths) == 1:
+                    time.sleep(SLOWDOWN)
+                    return httpx.Response(404)
+            return None
+
+        self.intercept(respond)
+        task = self.regent.task(self.name, timeout=SLOWDOWN, retry_limit=0)(lambda number: number)
+        with self.working():
+            self.assertEqual([task.enqueue(number).wait(PATIENCE) for number in (0, 1)], [0, 1])
+        self.assertEqual(paths, ["ack/outputs", "outputs", "ack/batch", "ack/outputs"])
+
+    def test_a_proxy_refuses_the_output(self) -> None:
+        self.intercept(lambda request: httpx.Response(413) if len(request.content) > 9000 else None)
+        task = self.regent.task(self.name)(lambda size: "x" * size)
+        large, small = task.enqueue(10_000), task.enqueue(1)
+        with self.assertLogs("regent", "WARNING"):
+            self.assertEqual(drain(self.regent, task), 2)
+        self.assertRaises(NoOutput, large.wait, 0)
+        self.assertEqual(small.wait(0), "x")
+
+    def test_a_result_follows_the_functions_own_ack(self) -> None:
+        @self.regent.task(self.name, order_by=lambda _: "key")  # so each ack would also complete the job before it
+        def book(how: str, message: Message) -> str | None:
+            if how == "HTTP":
+                self.regent.commit(Transaction().ack(message))
+            elif how != "plain":
+                with self.database.transaction(force_rollback=how == "rollback"):
+                    within(self.database).ack(message)
+                    self.assertTrue(within(self.database).job_status(message.reference).output_pending)
+            self.assertRaises(TimeoutError, book.job(message.reference).wait, 0)
+            return None if how == "nothing" else how
+
+        ways = ["plain", "SQL", "plain", "HTTP", "rollback"]
+        jobs = [book.enqueue(how) for how in (*ways, "nothing")]
+        with self.assertNoLogs("regent", "WARNING"):
+            drain(self.regent, book)
+        self.assertEqual([job.wait(0) for job in jobs], [*ways, None])
+
+    def test_the_worker_says_how_to_keep_a_result_that_an_older_server_cannot_reserve(self) -> None:
+        self.intercept(lambda request: httpx.Response(404) if request.url.path.endswith("/reserve") else None)
+        task = self.regent.task(self.name)(lambda _, message: len(self.regent.commit(Transaction().ack(message))))
+        task.enqueue(1)
+        with self.assertLogs("regent", "WARNING") as logs:
+            drain(self.regent, task)
+        self.assertIn("call set_output in the transaction", logs.output[0])

@@ -1,0 +1,30 @@
+import { AsyncResource } from 'node:async_hooks';
+import { reference } from '../operations/jobs.js';
+import type { Span } from './lease.js';
+
+interface SentryScope {
+  clearBreadcrumbs(): unknown;
+  setTransactionName(name: string): unknown;
+  setTags(tags: Record<string, string>): unknown;
+  setContext(name: string, context: object): unknown;
+}
+
+/** The global in which Sentry, from version 8 on, keeps its state. Unlike an import, it is also found in a bundle. */
+type SentryRegistry = { version?: string } & Record<string, { acs?: { withIsolationScope?<R>(run: (scope: SentryScope) => R): R } } | undefined>;
+
+/**
+ * Returns the asynchronous context of one attempt. Each needs a copy, because before Node 24 enterWith changes the resource
+ * in which it runs. If the application uses Sentry, the copy has its own scope, which names the task and the job.
+ */
+export function attemptContext(queue: string, { lease, start, attempt }: Span): AsyncResource {
+  const registry = (globalThis as { __SENTRY__?: SentryRegistry }).__SENTRY__;
+  const scoped = registry?.[registry.version ?? '']?.acs?.withIsolationScope?.((scope) => {
+    const { partition, transactionId, offset } = lease.messages[start];
+    scope.clearBreadcrumbs();
+    scope.setTransactionName(queue);
+    scope.setTags({ 'regent.task': queue, 'regent.job': transactionId });
+    scope.setContext('regent', { queue, reference: reference(queue, partition, transactionId, offset ?? ''), attempt });
+    return new AsyncResource('regent.handler');
+  });
+  return scoped ?? new AsyncResource('regent.handler');
+}
