@@ -35,6 +35,7 @@ type checks struct {
 	headers    atomic.Bool // it stores headers
 	priorities atomic.Bool // it applies priorities
 	slashes    atomic.Bool // no proxy decodes the slashes in paths
+	schema     schemaCheck
 
 	definitions sync.Map // the time.Time at which the definition of each task's queue was last sent, by name
 }

@@ -58,15 +58,31 @@ func NewSchedules(c *Client, queue string) *Schedules { return &Schedules{c, que
 
 // Set creates or replaces a schedule. The same definition changes nothing, so every worker can call Set when it starts.
 func (s *Schedules) Set(ctx context.Context, schedule Schedule) (rest.PeriodicSchedule, error) {
-	body, err := schedule.request(s.queue)
-	if err == nil {
-		err = s.client.requirePriorities(ctx, body.Headers)
+	stored, err := s.set(ctx, schedule)
+	for _, warning := range orZero(stored.Warnings) {
+		warnOfSchedule(s.queue, warning)
 	}
+	return stored, err
+}
+
+func warnOfSchedule(queue, warning string) {
+	warnOnce(fmt.Sprintf("schedule of queue %q: %s", queue, warning))
+}
+
+func (s *Schedules) set(ctx context.Context, schedule Schedule) (rest.PeriodicSchedule, error) {
+	body, err := schedule.request(s.queue)
 	if err != nil {
 		return rest.PeriodicSchedule{}, err
 	}
+	return s.put(ctx, schedule.Name, body)
+}
+
+func (s *Schedules) put(ctx context.Context, name string, body rest.ScheduleRequest) (rest.PeriodicSchedule, error) {
+	if err := s.client.requirePriorities(ctx, body.Headers); err != nil {
+		return rest.PeriodicSchedule{}, err
+	}
 	return s.repeat(ctx, func(ctx context.Context) (*http.Response, error) {
-		return s.client.SetSchedule(ctx, s.queue, schedule.Name, body)
+		return s.client.SetSchedule(ctx, s.queue, name, body)
 	})
 }
 

@@ -30,12 +30,7 @@ type Item[T any] struct {
 // to the server's spool while the database is unavailable. After an error some may have been
 // stored; pushing the same IDs again is safe. Errors from the server have type *Error.
 func Push[T any](ctx context.Context, c *Client, queue string, items ...Item[T]) (results []rest.PushResult, err error) {
-	return pushItems(ctx, c, queue, items, newID)
-}
-
-// pushItems is Push with the function that generates missing IDs.
-func pushItems[T any](ctx context.Context, c *Client, queue string, items []Item[T], generate func() string) (results []rest.PushResult, err error) {
-	encoded, err := encodeWithIDs(queue, items, generate)
+	encoded, err := encodeItems(queue, items)
 	if err != nil {
 		return nil, err
 	}
@@ -48,14 +43,10 @@ func pushItems[T any](ctx context.Context, c *Client, queue string, items []Item
 
 // encodeItems encodes the payloads and gives every item an ID.
 func encodeItems[T any](queue string, items []Item[T]) ([]rest.PushItem, error) {
-	return encodeWithIDs(queue, items, newID)
-}
-
-func encodeWithIDs[T any](queue string, items []Item[T], generate func() string) ([]rest.PushItem, error) {
 	encoded, err := encodeWithoutIDs(queue, items)
 	for i := range encoded {
 		if encoded[i].TransactionID == nil {
-			encoded[i].TransactionID = new(generate())
+			encoded[i].TransactionID = new(newID())
 		}
 	}
 	return encoded, err
@@ -77,11 +68,12 @@ func encodeWithoutIDs[T any](queue string, items []Item[T]) ([]rest.PushItem, er
 	return encoded, nil
 }
 
-func optional(text string) *string {
-	if text == "" {
+// optional returns nil for the zero value.
+func optional[T comparable](value T) *T {
+	if value == *new(T) {
 		return nil
 	}
-	return &text
+	return &value
 }
 
 // push stores items with retries. With mayShare there is one, whose first attempt may be part of another request.

@@ -95,7 +95,7 @@ func (s *supervisor) runAll() {
 	for _, d := range s.schedules {
 		name, logger := fmt.Sprintf("schedule %q of queue %q", d.Name, d.queue), s.logger.With("queue", d.queue, "schedule", d.Name)
 		s.declare(name, "regent: schedule has a warning", logger, start, func() ([]string, error) {
-			schedule, err := NewSchedules(once, d.queue).Set(s.stopping, d.Schedule)
+			schedule, err := NewSchedules(once, d.queue).set(s.stopping, d.Schedule)
 			return orZero(schedule.Warnings), err
 		})
 	}

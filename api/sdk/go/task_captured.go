@@ -24,6 +24,7 @@ func (c *Client) storeCaptured(jobs []newJob) []jobHandle {
 		handles[i].client = c
 		handles[i].reference, handles[i].duplicate = c.store.Enqueue(capture.Job{
 			Task: j.queue, Partition: j.partition, Payload: j.payload, UniquePayload: j.uniquePayload, Options: options,
+			DebounceKey: j.debounceKey, OneRunPer: orZero(j.definition.Conflation),
 		})
 	}
 	return handles

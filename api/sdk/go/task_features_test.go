@@ -314,7 +314,7 @@ func TestNewOptionsWithAnOlderServer(t *testing.T) {
 
 	tx := must(dbtest.Reused(t).Pool.Begin(ctx))
 	defer tx.Rollback(ctx)
-	must(tx.Exec(ctx, `DROP FUNCTION queen.enqueue_many_v1`))
+	must(tx.Exec(ctx, `DROP FUNCTION queen.enqueue_v2, queen.enqueue_many_v1`))
 	must(task.EnqueueWith(ctx, regent.WithinPgx(nil, tx), order{}, delayed))
 	_, err := task.EnqueueWith(ctx, regent.WithinPgx(nil, tx), order{}, regent.EnqueueOptions{UniqueKey: "k"})
 	require.ErrorContains(t, err, "regent migrate up")

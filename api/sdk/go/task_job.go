@@ -34,6 +34,7 @@ type jobHandle struct {
 	reference string
 	unseenFor time.Duration // how long Wait takes the state unknown to mean that the job is not visible yet
 	duplicate bool
+	canceling bool
 }
 
 // JobStatus is what has become of a job.
@@ -97,8 +98,12 @@ func (t *Task[P, R]) Job(c *Client, reference string) (*Job[R], error) {
 // Reference identifies the job. Store it to get the job back from [Task.Job].
 func (j *Job[R]) Reference() string { return j.reference }
 
-// Duplicate reports whether the enqueue found its ID or unique key taken. The job is then the earlier one.
+// Duplicate reports whether the enqueue found its ID, unique key or debounce key taken. The job is then the earlier one.
 func (j *Job[R]) Duplicate() bool { return j.duplicate }
+
+// Canceling reports whether the job is a duplicate of a running one that has been canceled, so that its work will not be
+// done. Enqueue it again when that one has ended.
+func (j *Job[R]) Canceling() bool { return j.canceling }
 
 // Status returns the job's state, attempts, last error, progress and output.
 func (j *Job[R]) Status(ctx context.Context) (JobStatus[R], error) {

@@ -22,7 +22,7 @@ const (
 	cronSchedule = "cron"
 )
 
-// TaskOptions holds the options of a task with the payload P. The zero value is valid. At most one of Priority, OrderBy,
+// TaskOptions holds the options of a task with the payload P. The zero value is valid. At most one of OrderBy,
 // OneRunPer and PartitionBy may be set.
 type TaskOptions[P any] struct {
 	// RetryLimit is the number of retries before a job becomes a dead letter, such as new(5). A new queue has 12.
@@ -37,7 +37,8 @@ type TaskOptions[P any] struct {
 	MaxConcurrency int
 	// RateLimit limits the attempts that all workers together start.
 	RateLimit Rate
-	// Priority is that of jobs that are enqueued without one.
+	// Priority is that of jobs that are enqueued without one. That of a task with a key only ranks it among the tasks
+	// of a worker that has reached MaxRunning.
 	Priority Priority
 	// OrderBy returns a key. Jobs with equal keys run one at a time, in order.
 	OrderBy func(P) string
@@ -84,13 +85,17 @@ type taskSettings[P any] struct {
 	key         func(P) string
 	// Producers send definition. Workers send workerDefinition, which also has the schedule.
 	definition, workerDefinition rest.QueueDefinition
+	schema                       *schemaCheck
 }
 
 func (o TaskOptions[P]) settings(name string) (s taskSettings[P], err error) {
 	if name == "" || !utf8.ValidString(name) {
 		return s, errors.New("the name must be UTF-8 and not empty")
 	}
-	s = taskSettings[P]{name: name, group: queueMode, options: o}
+	s = taskSettings[P]{name: name, group: queueMode, options: o, schema: new(schemaCheck)}
+	warnOfMissingUnit(name, "Expires", o.Expires)
+	warnOfMissingUnit(name, "Timeout", o.Timeout)
+	warnOfMissingUnit(name, "Rollout", o.Rollout)
 	keyOptions := []string{"OrderBy", "OneRunPer", "PartitionBy"}
 	for i, key := range []func(P) string{o.OrderBy, o.OneRunPer, o.PartitionBy} {
 		if key == nil {
@@ -116,8 +121,12 @@ func (o TaskOptions[P]) settings(name string) (s taskSettings[P], err error) {
 		s.group = conflatingGroup
 	}
 	s.definition, err = o.definition()
+	s.definition.Jobs = &rest.JobRules{
+		Unique: optional(o.Unique && o.UniqueBy == nil), NeedsUniqueKey: optional(o.UniqueBy != nil), NeedsPartition: optional(s.key != nil),
+		Priority: optional(string(o.Priority)), ExpiresMs: optional(wholeMilliseconds(o.Expires)),
+	}
 	s.workerDefinition = s.definition
-	if err = cmp.Or(err, s.checkPriority(o.Priority)); err == nil && o.Cron != "" {
+	if err = cmp.Or(err, o.Priority.check()); err == nil && o.Cron != "" {
 		s.workerDefinition.Schedules, err = s.schedules()
 	}
 	return s, err
@@ -132,12 +141,7 @@ func (s *taskSettings[P]) schedules() (*[]rest.TaskSchedule, error) {
 	schedule := rest.TaskSchedule{
 		Name: cronSchedule, Cron: s.options.Cron, Timezone: optional(s.options.Timezone), Payload: &j.payload,
 		Partition: optional(j.partition), Priority: optional(string(j.Priority)), UniqueKey: optional(j.UniqueKey),
-	}
-	if j.uniquePayload {
-		schedule.Unique = new(true)
-	}
-	if j.Expires != 0 {
-		schedule.ExpiresMs = new(wholeMilliseconds(j.Expires))
+		Unique: optional(j.uniquePayload), ExpiresMs: optional(wholeMilliseconds(j.Expires)),
 	}
 	return &[]rest.TaskSchedule{schedule}, nil
 }
@@ -191,16 +195,4 @@ func (o TaskOptions[P]) definition() (d rest.QueueDefinition, err error) {
 		}
 	}
 	return d, err
-}
-
-func (s *taskSettings[P]) checkPriority(p Priority) error {
-	switch {
-	case p == "":
-		return nil
-	case p != PriorityHigh && p != PriorityNormal && p != PriorityLow:
-		return fmt.Errorf("Priority must be high, normal or low, not %q", p)
-	case s.key != nil:
-		return fmt.Errorf("Priority cannot be combined with %s", s.keyOption)
-	}
-	return nil
 }

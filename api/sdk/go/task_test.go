@@ -111,6 +111,7 @@ func TestTasks(t *testing.T) {
 		"max running": f.maxRunning, "waiting handlers": f.waitingHandlers, "reserve slots": f.reserveSlots,
 		"retry on": f.retryOn, "max backoff": f.maxBackoff, "unique": f.unique, "duplicate ids": f.duplicateIDs, "expiry": f.expiry,
 		"cron": f.cron, "progress": f.progress, "many with options": f.manyWithOptions, "many in chunks": f.manyInChunks,
+		"debounce": f.debounce, "concurrent debounce": f.concurrentDebounce, "polling": f.polling, "set schedule": f.setSchedule,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -373,7 +374,6 @@ func TestInvalidTasks(t *testing.T) {
 	for want, o := range map[string]orderOptions{
 		"OrderBy cannot be combined with PartitionBy":                      {OrderBy: city, PartitionBy: city},
 		"OneRunPer cannot be combined with PartitionBy":                    {OneRunPer: city, PartitionBy: city},
-		"Priority cannot be combined with OneRunPer":                       {OneRunPer: city, Priority: regent.PriorityLow},
 		`Priority must be high, normal or low, not "urgent"`:               {Priority: "urgent"},
 		"PartitionConcurrency needs PartitionBy":                           {OrderBy: city, PartitionConcurrency: 1},
 		"PartitionRate needs OrderBy, OneRunPer or PartitionBy":            {PartitionRate: regent.Rate{Messages: 1, PerSeconds: 1}},
@@ -458,7 +458,7 @@ func TestEnqueueWithAnOlderSchema(t *testing.T) {
 	ctx := t.Context()
 	tx := must(dbtest.Reused(t).Pool.Begin(ctx))
 	defer tx.Rollback(ctx)
-	must(tx.Exec(ctx, `DROP FUNCTION queen.ensure_job_queue_v1`))
+	must(tx.Exec(ctx, `DROP FUNCTION queen.enqueue_v2, queen.enqueue_many_v1, queen.reference_v1`))
 	_, err := regent.NewTask("t", orderOptions{}, nil).Enqueue(ctx, regent.WithinPgx(nil, tx), order{})
 	require.ErrorContains(t, err, "regent migrate up")
 }

@@ -30,6 +30,8 @@ type Job struct {
 	Payload         json.RawMessage
 	// UniquePayload means that the payload is its unique key.
 	UniquePayload bool
+	DebounceKey   string
+	OneRunPer     bool
 	// Options is a regent.EnqueueOptions that includes what the task and the middleware add.
 	Options any
 }

@@ -1,0 +1,47 @@
+package regent
+
+import (
+	"log/slog"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+)
+
+const maxRememberedWarnings = 1000
+
+// warned has the warnings that this process has logged.
+var warned struct {
+	sync.Mutex
+	texts map[string]bool
+}
+
+// warnOnce logs a warning about a call that the program may repeat often.
+func warnOnce(warning string) {
+	warned.Lock()
+	if warned.texts == nil || len(warned.texts) > maxRememberedWarnings {
+		warned.texts = map[string]bool{}
+	}
+	known := warned.texts[warning]
+	warned.texts[warning] = true
+	warned.Unlock()
+	if !known {
+		slog.Warn("regent: " + warning)
+	}
+}
+
+// warnOfSkippedRules logs what the server says about messages that lack the options of their queue's task.
+func warnOfSkippedRules(r *http.Response) {
+	for _, warning := range r.Header["Regent-Warning"] {
+		if strings.Contains(warning, "belongs to a task") {
+			warnOnce(warning)
+		}
+	}
+}
+
+// warnOfMissingUnit logs a duration that was probably meant as a number of seconds or milliseconds.
+func warnOfMissingUnit(task, option string, d time.Duration) {
+	if d > 0 && d < time.Millisecond {
+		warnOnce(option + ` of task "` + task + `" is less than a millisecond; a time.Duration counts nanoseconds, so give it a unit, as in 300 * time.Second`)
+	}
+}
