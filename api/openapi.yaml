@@ -1909,7 +1909,7 @@ components:
           description: "With alone: the consumer sends this once more if it loses the lease, to show that it has not crashed. After an expiry, the server waits for that before it dead-letters the message."
           type: boolean
         alone:
-          description: "For a lease taken with isolateCrashes: no other handler runs in the process, so an expiry may dead-letter the message."
+          description: "For a lease taken with isolateCrashes: its message is the only one in the process that is suspected of a crash, so an expiry may dead-letter the message."
           type: boolean
         consumerGroup:
           description: Group of the leases; queue mode is __QUEUE_MODE__. Without it, all groups are searched.
@@ -1931,6 +1931,9 @@ components:
           maximum: 2147483647
           minimum: 1
           type: integer
+        stopping:
+          description: The consumer is stopping. If it is killed before its handlers end, the expiry of these leases does not count toward maxDeliveries.
+          type: boolean
         timedOut:
           description: Whether the handlers are still running after their timeout, which makes their partitions stuck. Omit it if they have no timeout.
           type: boolean
@@ -7646,6 +7649,10 @@ components:
           format: int32
           minimum: 0
           type: integer
+        waitsFor:
+          description: "Why the worker cannot start a job of this task: concurrency, maxRunning, abandoned (maxRunning, with slots that abandoned handlers hold), suspect (a job runs alone after crashes) or stop."
+          maxLength: 32
+          type: string
       required:
         - queue
         - definition
@@ -11252,6 +11259,11 @@ components:
       type: object
     WorkerReportResponse:
       properties:
+        priorities:
+          additionalProperties:
+            type: string
+          description: "For each task that waits for maxRunning and whose queue has priorities: high or normal if such a job is ready, and otherwise low."
+          type: object
         warnings:
           description: Tasks and schedules that no worker has, and definitions that cannot be applied.
           items:
@@ -11363,6 +11375,9 @@ components:
           description: Jobs whose handlers were running at the last report.
           format: int32
           type: integer
+        waitsFor:
+          description: "Why the worker could not start a job of this task: concurrency, maxRunning, abandoned, suspect or stop. Later releases may add others."
+          type: string
       required:
         - queue
         - running
@@ -29203,7 +29218,7 @@ paths:
         - jobs
       x-access-level: read-write
     put:
-      description: The client libraries send this every 15 seconds. It keeps the worker's definitions active, and lets others lapse.
+      description: The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
       operationId: report-worker
       parameters:
         - description: A UUID that the worker has chosen at its start.

@@ -344,7 +344,8 @@ SELECT item, renewed, expires_at, locked FROM queen.log_extend_leases_v1(
     p_timed_out => $5::boolean,
     p_unstarted => $6::integer[],
     p_consumer_group => $7::text,
-    p_alive => $8::boolean)
+    p_alive => $8::boolean,
+    p_stopping => $9::boolean)
 `
 
 type ExtendLeasesParams struct {
@@ -356,6 +357,7 @@ type ExtendLeasesParams struct {
 	Unstarted     []int32
 	ConsumerGroup *string
 	Alive         bool
+	Stopping      bool
 }
 
 // ExtendLeases extends the given leases without waiting for locks.
@@ -369,6 +371,7 @@ func (q *Queries) ExtendLeases(ctx context.Context, arg ExtendLeasesParams) ([]E
 		arg.Unstarted,
 		arg.ConsumerGroup,
 		arg.Alive,
+		arg.Stopping,
 	)
 	if err != nil {
 		return nil, err

@@ -14,6 +14,7 @@ type ReportedTask struct {
 	Queue      string          `json:"queue" maxLength:"255"`
 	Definition QueueDefinition `json:"definition"`
 	Running    int32           `json:"running" minimum:"0" doc:"Jobs whose handlers are running."`
+	WaitsFor   string          `json:"waitsFor,omitempty" maxLength:"32" doc:"Why the worker cannot start a job of this task: concurrency, maxRunning, abandoned (maxRunning, with slots that abandoned handlers hold), suspect (a job runs alone after crashes) or stop."`
 }
 
 // ReportedSchedule names a schedule of a worker.
@@ -24,7 +25,8 @@ type ReportedSchedule struct {
 
 // WorkerReportResponse tells a worker what it should log.
 type WorkerReportResponse struct {
-	Warnings []string `json:"warnings" doc:"Tasks and schedules that no worker has, and definitions that cannot be applied."`
+	Warnings   []string          `json:"warnings" doc:"Tasks and schedules that no worker has, and definitions that cannot be applied."`
+	Priorities map[string]string `json:"priorities,omitempty" doc:"For each task that waits for maxRunning and whose queue has priorities: high or normal if such a job is ready, and otherwise low."`
 }
 
 // WorkerRemoval tells whether a worker was in the list.
@@ -48,6 +50,7 @@ type ListedWorker struct {
 
 // WorkerTask is a task of a listed worker.
 type WorkerTask struct {
-	Queue   string `json:"queue"`
-	Running int32  `json:"running" doc:"Jobs whose handlers were running at the last report."`
+	Queue    string `json:"queue"`
+	Running  int32  `json:"running" doc:"Jobs whose handlers were running at the last report."`
+	WaitsFor string `json:"waitsFor,omitempty" doc:"Why the worker could not start a job of this task: concurrency, maxRunning, abandoned, suspect or stop. Later releases may add others."`
 }

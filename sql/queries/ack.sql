@@ -70,7 +70,8 @@ SELECT * FROM queen.log_extend_leases_v1(
     p_timed_out => sqlc.narg('timed_out')::boolean,
     p_unstarted => @unstarted::integer[],
     p_consumer_group => sqlc.narg('consumer_group')::text,
-    p_alive => @alive::boolean);
+    p_alive => @alive::boolean,
+    p_stopping => @stopping::boolean);
 
 -- name: ExtendLease :one
 -- ExtendLease extends all active leases with the given lease id.

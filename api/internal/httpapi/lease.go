@@ -69,7 +69,7 @@ func (h *leaseHandler) extendLeases(ctx context.Context, in *extendLeasesInput) 
 	}
 	rows, err := h.consumer.ExtendLeases(ctx, db.ExtendLeasesParams{
 		LeaseIds: in.Body.LeaseIDs, Seconds: in.Body.Seconds, Alone: in.Body.Alone, Alive: in.Body.Alive, TimedOut: in.Body.TimedOut,
-		Unstarted: in.Body.Unstarted, ConsumerGroup: codec.NilIfEmpty(in.Body.ConsumerGroup), TenantID: auth.Tenant(ctx),
+		Stopping: in.Body.Stopping, Unstarted: in.Body.Unstarted, ConsumerGroup: codec.NilIfEmpty(in.Body.ConsumerGroup), TenantID: auth.Tenant(ctx),
 	})
 	if err != nil {
 		return nil, h.fail(ctx, "extend leases", err)

@@ -46,7 +46,7 @@ func (h *workerHandler) register(api *router) {
 	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "report-worker", Method: http.MethodPut, Path: path + "/{id}", Tags: tags,
 		Summary:     "Report that a worker is running",
-		Description: "The client libraries send this every 15 seconds. It keeps the worker's definitions active, and lets others lapse.",
+		Description: "The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.",
 		RequestBody: requiredBody("The worker.", wire.WorkerReport{
 			Name: "web-1:42", Tasks: []wire.ReportedTask{{Queue: "emails", Running: 3}}, Schedules: []wire.ReportedSchedule{},
 		}),
@@ -80,8 +80,9 @@ func (h *workerHandler) report(ctx context.Context, in *reportInput) (*typedRepl
 		ID: in.ID, Name: in.Body.Name, Tasks: tasks, Schedules: schedules, ChangeLimits: auth.Allows(ctx, auth.Admin), TenantID: auth.Tenant(ctx),
 	}
 	type result struct {
-		Unsettled []int
-		Warnings  []string
+		Unsettled  []int
+		Warnings   []string
+		Priorities map[string]string
 	}
 	reported, err := writeDocument[result](ctx, h.base, "report a worker", func(ctx context.Context, q db.Querier) ([]byte, error) {
 		return q.ReportWorker(ctx, args)
@@ -101,7 +102,7 @@ func (h *workerHandler) report(ctx context.Context, in *reportInput) (*typedRepl
 			return nil, err
 		}
 	}
-	return &typedReply[wire.WorkerReportResponse]{wire.WorkerReportResponse{Warnings: warnings}}, nil
+	return &typedReply[wire.WorkerReportResponse]{wire.WorkerReportResponse{Warnings: warnings, Priorities: reported.Body.Priorities}}, nil
 }
 
 func (h *workerHandler) remove(ctx context.Context, in *WorkerPath) (*typedReply[wire.WorkerRemoval], error) {

@@ -19,8 +19,8 @@ type Worker struct {
 	NoSignals bool
 	// Logger is also that of each Consumer without one. The default is slog.Default().
 	Logger *slog.Logger
-	// MaxRunning limits the jobs that all tasks together run at once. The tasks take turns, and a handler gives up its
-	// slot while it is in [Job.Wait]. The default is no limit.
+	// MaxRunning limits the jobs that all tasks together run at once. A free slot goes to the highest priority, equal
+	// ones take turns, and a handler gives up its slot while it is in [Job.Wait]. The default is no limit.
 	MaxRunning int
 	// Grace is that of each task or Consumer without one. The default is 20 seconds.
 	Grace time.Duration

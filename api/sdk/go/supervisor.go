@@ -8,6 +8,8 @@ import (
 	"log/slog"
 	"sync"
 	"time"
+
+	"regent.local/regent/api/sdk/go/rest"
 )
 
 // forcedStopTime is how long canceled handlers have to return, so that their messages are released, after a second signal.
@@ -37,8 +39,8 @@ func (s *supervisor) run() error {
 		defer watchSignals(s.logger, s.stop, s.force)()
 	}
 	if s.MaxRunning > 0 {
-		s.slots = newSlots(s.MaxRunning)
-		go s.slots.watch(s.stopping, s.logger, s.stallTime)
+		s.slots = newSlots(s.MaxRunning, s.stallTime)
+		go s.slots.watch(s.stopping, s.logger, s.stop)
 	}
 	ended := make(chan struct{})
 	go func() {
@@ -133,7 +135,7 @@ func (s *supervisor) consume(r registration) {
 	}
 	loop := newLoop(s.stopping, s.client, r)
 	if s.slots != nil && r.definition != nil {
-		s.slots.join(loop)
+		s.slots.join(loop, keyedPriority(r.definition))
 	}
 	if s.idle != nil && r.definition != nil {
 		s.idle.join(loop)
@@ -152,6 +154,14 @@ func (s *supervisor) consume(r registration) {
 		}
 	}()
 	err = loop.run()
+}
+
+// keyedPriority returns the priority of a task whose jobs have a key, or else "".
+func keyedPriority(d *rest.QueueDefinition) Priority {
+	if jobs := orZero(d.Jobs); orZero(jobs.NeedsPartition) {
+		return Priority(orZero(jobs.Priority))
+	}
+	return ""
 }
 
 // fail logs the error at once, because another queue's handler can delay the end of Run.

@@ -18,6 +18,8 @@ import (
 const (
 	// reportInterval is how often a worker with tasks reports itself. The server lists it for four times as long.
 	reportInterval = 15 * time.Second
+	// changeInterval is how soon it reports again if it has become full or free, or needs the priorities of waiting jobs.
+	changeInterval = 2 * time.Second
 	// removalTime is how long the end of a worker may wait for its removal from the server's list.
 	removalTime = time.Second
 	// aliveInterval is how often a worker writes the file that REGENT_WORKER_ALIVE_FILE names.
@@ -33,13 +35,16 @@ func (s *supervisor) report(ctx context.Context) {
 		body.Schedules = append(body.Schedules, rest.ReportedSchedule{Queue: d.queue, Name: d.Name})
 	}
 	var logged []string
-	for active := true; active; active = sleep(ctx, reportInterval) {
+	var priorities map[string]string
+	for active := true; active; active = s.awaitReport(ctx, body.Tasks, len(priorities) > 0) {
 		body.Tasks = s.reportedTasks()
 		limited, cancel := context.WithTimeout(ctx, reportInterval)
 		response, err := call[rest.WorkerReportResponse](limited, c, transient, func(ctx context.Context) (*http.Response, error) {
 			return c.ReportWorker(ctx, id, body)
 		})
 		cancel()
+		priorities = orZero(response.Priorities)
+		s.rankTasks(priorities)
 		switch hasHook := slices.ContainsFunc(body.Tasks, isHook); {
 		case hasStatus(err, http.StatusNotFound) && hasHook:
 			response.Warnings = []string{"its server is too old to run OnFailure"}
@@ -60,6 +65,25 @@ func (s *supervisor) report(ctx context.Context) {
 	_, _ = call[rest.WorkerRemoval](ctx, c, transient, func(ctx context.Context) (*http.Response, error) { return c.RemoveWorker(ctx, id) })
 }
 
+// awaitReport reports whether ctx is still active when the next report is due.
+func (s *supervisor) awaitReport(ctx context.Context, reported []rest.ReportedTask, needsPriorities bool) bool {
+	same := func(a, b rest.ReportedTask) bool { return orZero(a.WaitsFor) == orZero(b.WaitsFor) }
+	for due := time.Now().Add(reportInterval); sleep(ctx, min(changeInterval, time.Until(due))); {
+		if needsPriorities || time.Until(due) <= 0 || !slices.EqualFunc(reported, s.reportedTasks(), same) {
+			return true
+		}
+	}
+	return false
+}
+
+func (s *supervisor) rankTasks(priorities map[string]string) {
+	for queue, priority := range priorities {
+		if loop, started := s.taskLoops.Load(queue); started && s.slots != nil {
+			loop.(*worker).share.noteReady(Priority(priority))
+		}
+	}
+}
+
 func isHook(task rest.ReportedTask) bool { return strings.HasSuffix(task.Queue, hookSuffix) }
 
 func (s *supervisor) reportedTasks() (tasks []rest.ReportedTask) {
@@ -71,7 +95,7 @@ func (s *supervisor) reportedTasks() (tasks []rest.ReportedTask) {
 		if loop, started := s.taskLoops.Load(r.queue); started {
 			w := loop.(*worker)
 			w.mu.Lock()
-			task.Running = int32(len(w.dispatcher.running))
+			task.Running, task.WaitsFor = int32(len(w.dispatcher.running)), optional(w.dispatcher.waitsFor())
 			w.mu.Unlock()
 		}
 		tasks = append(tasks, task)

@@ -28,10 +28,11 @@ type worker struct {
 	batches bool
 	// rotates means that the application has set no Batch, so leases are kept within rotationTime.
 	rotates bool
-	// isTask means that the handler is that of a task, and rollout and retryOn are its options.
-	isTask  bool
-	rollout time.Duration
-	retryOn func(error) bool
+	// isTask means that the handler is that of a task, and the next three are its options.
+	isTask     bool
+	rollout    time.Duration
+	retryOn    func(error) bool
+	retryLimit int
 	// share is nil except for a task of a Worker with MaxRunning.
 	share *share
 	// idleTasks is nil except for a task of a Worker that has several.

@@ -7,42 +7,38 @@ import (
 )
 
 // process is shared by all workers, because a crash ends them all.
-var process = gate{turn: make(chan struct{}, 1)}
+var process = gate{changed: make(chan struct{})}
 
-// gate lets a message that may have crashed a consumer run while no other handler does, so that another crash can be
-// blamed on it. It is closed from the moment that such a message arrives until its ack is answered. No other call
-// starts in that time, and no worker pops.
+// gate finds the message that crashes a process. A suspect is a message that the server has marked "alone". One suspect at
+// a time has the turn, until its ack is answered, and a crash in that time is blamed on it.
+//
+// To make that accurate, the gate closes when a suspect arrives: no ordinary call starts, and no worker pops. But a
+// handler can run for hours, so all suspects together keep it closed for only one lease time, and wait for the running
+// calls for only the first half. After that they run beside ordinary calls. The time is granted again when the process has
+// had no suspect for as long. The Python and TypeScript clients have the same rules.
 type gate struct {
-	turn chan struct{} // has an element while a message waits for the running calls to end, or runs alone
-
 	mu       sync.Mutex
-	suspects int           // messages that have the turn or wait for it
-	opened   chan struct{} // closed when the last of them has gone; nil while there are none
+	suspects []*pass       // the first has the turn, and the others wait for it
 	running  int           // calls, except abandoned ones
-	idle     chan struct{} // if not nil, closed when running reaches 0
+	changed  chan struct{} // closed and replaced when a wait may have ended
 
-	// A handler can run for hours, or wait for another one, so the wait for the running calls has a limit. No further
-	// wait begins until the calls that outlasted it have ended, and the next is twice as long.
-	waits    int // that have reached their limit
-	doubled  int // the number of those since the last successful wait
-	outlasts int // running calls that began before the latest of them
+	closedAt time.Time     // moved forward by the intervals without a suspect
+	limit    time.Duration // how long it stays closed from then
+	leftAt   time.Time     // when a suspect last left
 }
 
-// pass is one call's place in the gate.
-type pass struct {
-	inside bool
-	waits  int // gate.waits when the call began
-}
+// pass is the place of one lease in the gate.
+type pass struct{ inside bool }
 
 // enter reports whether a call may start. One that has the turn always may.
 func (g *gate) enter(p *pass, hasTurn bool) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.suspects > 0 && !hasTurn {
+	if !hasTurn && !g.isOpen() {
 		return false
 	}
 	g.running++
-	*p = pass{true, g.waits}
+	p.inside = true
 	return true
 }
 
@@ -54,80 +50,76 @@ func (g *gate) leave(p *pass) {
 		return
 	}
 	p.inside = false
-	if p.waits < g.waits {
-		g.outlasts--
+	g.running--
+	if len(g.suspects) > 0 {
+		g.announce()
 	}
-	if g.running--; g.running == 0 && g.idle != nil {
-		close(g.idle)
-		g.idle = nil
-	}
+}
+
+// blocks reports whether ordinary calls must wait.
+func (g *gate) blocks() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return !g.isOpen()
 }
 
 // awaitOpen waits until the gate is open or ctx is done.
 func (g *gate) awaitOpen(ctx context.Context) {
 	g.mu.Lock()
-	opened := g.opened
-	g.mu.Unlock()
-	if opened != nil {
-		select {
-		case <-opened:
-		case <-ctx.Done():
-		}
-	}
+	defer g.mu.Unlock()
+	g.await(ctx, g.limit, g.isOpen)
 }
 
-// takeTurn closes the gate and waits until no call is running. If it succeeds, call endTurn afterward.
-func (g *gate) takeTurn(ctx context.Context, limit time.Duration) bool {
-	g.addSuspects(1)
-	select {
-	case g.turn <- struct{}{}:
-	case <-ctx.Done():
-		g.addSuspects(-1)
+// takeTurn waits until a suspect may start. It fails if another one outlasts the closed gate. Otherwise call endTurn afterward.
+func (g *gate) takeTurn(ctx context.Context, p *pass, leaseTime time.Duration) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if len(g.suspects) == 0 {
+		var used time.Duration
+		if time.Since(g.leftAt) < leaseTime {
+			used = g.leftAt.Sub(g.closedAt)
+		}
+		g.closedAt, g.limit = time.Now().Add(-used), leaseTime
+	}
+	g.suspects = append(g.suspects, p)
+	g.await(ctx, g.limit, func() bool { return g.suspects[0] == p })
+	g.await(ctx, g.limit/2, func() bool { return g.running == 0 })
+	if g.suspects[0] != p || ctx.Err() != nil {
+		g.remove(p)
 		return false
 	}
-	idle := g.awaitIdle(ctx, limit)
-	if !idle {
-		g.endTurn()
-	}
-	return idle
+	return true
 }
 
-func (g *gate) endTurn() {
-	<-g.turn
-	g.addSuspects(-1)
-}
-
-func (g *gate) addSuspects(n int) {
+func (g *gate) endTurn(p *pass) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.suspects == 0 {
-		g.opened = make(chan struct{})
-	}
-	if g.suspects += n; g.suspects == 0 {
-		close(g.opened)
-		g.opened = nil
-	}
+	g.remove(p)
 }
 
-func (g *gate) awaitIdle(ctx context.Context, limit time.Duration) bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if g.running > 0 && g.outlasts == 0 {
-		idle, expired := make(chan struct{}), time.After(limit<<g.doubled)
-		g.idle = idle
+// isOpen needs the mutex held, as do the remaining methods.
+func (g *gate) isOpen() bool { return len(g.suspects) == 0 || time.Since(g.closedAt) >= g.limit }
+
+func (g *gate) remove(p *pass) {
+	g.suspects, g.leftAt = without(g.suspects, p), time.Now()
+	g.announce()
+}
+
+func (g *gate) announce() {
+	close(g.changed)
+	g.changed = make(chan struct{})
+}
+
+// await returns when a condition holds, ctx is done, or the gate has been closed for the given time.
+func (g *gate) await(ctx context.Context, closedFor time.Duration, holds func() bool) {
+	for !holds() && ctx.Err() == nil && time.Since(g.closedAt) < closedFor {
+		changed, expired := g.changed, time.After(closedFor-time.Since(g.closedAt))
 		g.mu.Unlock()
 		select {
-		case <-idle:
+		case <-changed:
 		case <-expired:
 		case <-ctx.Done():
 		}
 		g.mu.Lock()
-		if g.running > 0 && ctx.Err() == nil {
-			g.waits, g.doubled, g.outlasts = g.waits+1, g.doubled+1, g.running
-		}
 	}
-	if g.running == 0 {
-		g.doubled = 0
-	}
-	return g.running == 0
 }

@@ -8,32 +8,36 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestWaitForRunningCallsIsLimitedAndGrows(t *testing.T) {
+func TestSuspectsCloseTheGateForOneLeaseTimeInAll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		g := &gate{turn: make(chan struct{}, 1)}
-		startCall := func(d time.Duration) {
-			p := &pass{}
-			require.True(t, g.enter(p, false))
-			time.AfterFunc(d, func() { g.leave(p) })
-		}
-		requireTurn := func(want bool, after time.Duration) {
+		g := &gate{changed: make(chan struct{})}
+		var ordinary, first, second pass
+		requireTurn := func(p *pass, want bool, after time.Duration) {
 			t.Helper()
 			began := time.Now()
-			require.Equal(t, want, g.takeTurn(t.Context(), time.Minute))
+			require.Equal(t, want, g.takeTurn(t.Context(), p, time.Minute))
 			require.Equal(t, after, time.Since(began))
 		}
 
-		startCall(90 * time.Second)
-		requireTurn(false, time.Minute)
-		requireTurn(false, 0) // the same call is still running
-		time.Sleep(time.Minute)
-		startCall(90 * time.Second)
-		requireTurn(true, 90*time.Second)
+		require.True(t, g.enter(&ordinary, false))
+		requireTurn(&first, true, 30*time.Second) // beside the call that does not end
 		require.False(t, g.enter(&pass{}, false))
-		g.endTurn()
+		g.endTurn(&first)
+		require.False(t, g.blocks())
 
-		startCall(90 * time.Second)
-		requireTurn(false, time.Minute)
+		time.Sleep(10 * time.Second)
+		requireTurn(&first, true, 0)
+		requireTurn(&second, false, 30*time.Second) // the rest of the minute
+		require.False(t, g.blocks())
+		requireTurn(&second, false, 0)
+		g.endTurn(&first)
+		requireTurn(&second, true, 0)
+		require.False(t, g.blocks())
+		g.endTurn(&second)
+
 		time.Sleep(time.Minute)
+		time.AfterFunc(time.Second, func() { g.leave(&ordinary) })
+		requireTurn(&first, true, time.Second)
+		require.True(t, g.blocks())
 	})
 }

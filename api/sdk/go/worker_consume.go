@@ -170,6 +170,9 @@ func newLoop(ctx context.Context, c *Client, r registration) *worker {
 	}
 	w.rotates = r.Batch <= 0
 	w.isTask, w.rollout, w.retryOn = r.definition != nil, r.rollout, r.retryOn
+	if w.isTask {
+		w.retryLimit = int(*cmp.Or(r.definition.RetryLimit, new(int32(newQueueRetryLimit))))
+	}
 	return w
 }
 

@@ -40,8 +40,14 @@ func (d *dispatcher) move(l *lease, to leaseState) {
 	}
 	d.count[l.state]--
 	d.count[to]++
-	if d.share != nil && (l.state == leaseRunning || l.state == leaseFinishing) && to != leaseFinishing {
-		d.share.release()
+	switch {
+	case d.share == nil:
+	case to == leaseAside:
+		d.share.abandon()
+	case l.state == leaseAside:
+		d.share.reclaim()
+	case (l.state == leaseRunning || l.state == leaseFinishing) && to != leaseFinishing:
+		d.share.release(1)
 	}
 	l.state = to
 	if to != leaseRunning && to != leaseFinishing {
@@ -62,6 +68,21 @@ func (d *dispatcher) free() int {
 func (d *dispatcher) room() int { return d.Concurrency - d.busy() }
 
 func (d *dispatcher) busy() int { return d.count[leaseRunning] + d.count[leaseFinishing] }
+
+// waitsFor returns why no further lease can start, in the words of a report, or "" if one can.
+func (d *dispatcher) waitsFor() string {
+	switch {
+	case d.stopping.Err() != nil:
+		return "stop"
+	case process.blocks():
+		return "suspect"
+	case d.room() == 0:
+		return "concurrency"
+	case d.free() == 0:
+		return d.share.waitsFor()
+	}
+	return ""
+}
 
 // askForSlots tells the task's share how many slots it could use.
 func (d *dispatcher) askForSlots(arriving int) {

@@ -207,10 +207,7 @@ func (f *fetcher) fetch(ctx context.Context, size popSize) {
 	f.inFlight, f.requested = f.inFlight-1, f.requested-size.leases
 	f.backlog = len(leases) >= size.leases
 	if f.share != nil {
-		f.share.polling, f.share.expected = false, 0
-		if f.backlog {
-			f.share.expected = 2 * size.leases
-		}
+		f.updateShare(leases, size)
 	}
 	if len(leases) > 0 {
 		f.onePerPop = !leases[0].separate
@@ -218,6 +215,24 @@ func (f *fetcher) fetch(ctx context.Context, size popSize) {
 		f.dispatcher.pace.reset() // the measurements are no longer recent
 	}
 	f.dispatcher.add(leases)
+}
+
+// updateShare estimates the task's further jobs from the result of a pop. The mutex must be held.
+func (f *fetcher) updateShare(leases []*lease, size popSize) {
+	h := f.share
+	h.polling, h.expected = false, 0
+	if len(leases) == 0 {
+		return
+	}
+	hasFallen := h.notePopped(Priority(orZero(leases[0].messages[0].Headers)[priorityHeader]))
+	if free := f.dispatcher.free(); hasFallen && free > 0 {
+		h.release(free) // they were granted for a higher priority
+	}
+	if h.isUrgent() {
+		h.expected = f.Concurrency
+	} else if f.backlog {
+		h.expected = 2 * size.leases
+	}
 }
 
 // pop also returns when it sent the request that was answered.
@@ -231,7 +246,9 @@ func (f *fetcher) pop(ctx context.Context, size popSize) (popped rest.PopRespons
 	if f.Conflation {
 		params.Conflation = &f.Conflation
 	}
-	if size.brief {
+	if size.brief && f.share != nil && f.share.isUrgent() {
+		params.Timeout = new(0)
+	} else if size.brief {
 		params.Timeout = new(int(min(f.Wait, briefWait).Milliseconds()))
 	}
 	if size.ahead {

@@ -23,7 +23,7 @@ func TestOnlyABacklogOfFastJobsGetsASecondPop(t *testing.T) {
 		"slower handlers":         func(w *worker) { w.dispatcher.pace.ahead = 1500 },
 		"leases that still wait":  func(w *worker) { w.dispatcher.waiting = make([]*lease, 500) },
 		"a limit on concurrency":  func(w *worker) { w.controls.limits.maxConcurrency = 10_000 },
-		"slots that tasks share":  func(w *worker) { newSlots(100).join(w) },
+		"slots that tasks share":  func(w *worker) { newSlots(100, stallTime).join(w, "") },
 		"acks that do not return": func(w *worker) { w.dispatcher.count[leaseFinished] = 1000 },
 	} {
 		w := newWorker(t.Context(), nil, "q", Consumer{Concurrency: 100})

@@ -50,7 +50,7 @@ type lease struct {
 	context  *callContext // of its runner
 	canceled []bool       // for each message; nil until a cancellation is found
 
-	hasTurn   bool           // no other handler can run in the process; see gate
+	hasTurn   bool           // a crash of the process is blamed on its message; see gate
 	letGo     chan struct{}  // while the lease is aside, closing this ends the wait for its handler
 	completed int            // the number of messages whose handler has succeeded
 	ending    []rest.AckItem // for the messages that are not completed, if the lease ends early
@@ -140,11 +140,11 @@ func (l *lease) follows(earlier *lease, i int) bool {
 	return first != nil && last != nil && *first > *last && !(l.conflated && l.redelivered())
 }
 
-// endTurn lets other handlers start if the lease has kept them waiting. The worker's mutex must be held.
+// endTurn lets the next suspect start if the lease has the turn. The worker's mutex must be held.
 func (l *lease) endTurn() {
 	if l.hasTurn {
 		l.hasTurn = false
-		process.endTurn()
+		process.endTurn(&l.pass)
 	}
 }
 

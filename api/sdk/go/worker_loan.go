@@ -32,7 +32,7 @@ func (l *loan) beginWait() {
 	if l.repaid == nil && !l.closed {
 		l.repaid = make(chan struct{})
 		h.lent++
-		h.takeBack(h, 1)
+		h.takeBack(1)
 		h.handOut(nil)
 	}
 }

@@ -12,19 +12,23 @@ import (
 	"regent.local/regent/api/sdk/go/rest"
 )
 
-// lockedPause is the delay before another attempt to confirm a lease whose cursor is locked.
-const lockedPause = 100 * time.Millisecond
+const (
+	// lockedPause is the delay before another attempt to confirm a lease whose cursor is locked.
+	lockedPause = 100 * time.Millisecond
+	// stopNotice is the time after a stop at which the leases that are still running report it.
+	stopNotice = 200 * time.Millisecond
+)
 
 // renewer extends the running leases together. It never extends one that is waiting, because an older server takes an
 // extension to mean that the lease has started.
 type renewer struct{ *worker }
 
 // extension is what a renewal tells the server about its leases.
-type extension struct{ alone, timedOut bool }
+type extension struct{ alone, timedOut, stopping bool }
 
 // extension returns what a renewal would tell about a lease. The mutex must be held.
-func (l *lease) extension() extension {
-	return extension{l.hasTurn, l.call >= callTimedOut && l.governed}
+func (r *renewer) extension(l *lease) extension {
+	return extension{l.hasTurn, l.call >= callTimedOut && l.governed, r.stopping.Err() != nil && l.governed}
 }
 
 // run checks twelve times per lease time, and at least every second, for leases that have used a quarter of it, so each
@@ -32,7 +36,7 @@ func (l *lease) extension() extension {
 func (r *renewer) run(ctx context.Context) {
 	var requests sync.WaitGroup
 	defer requests.Wait()
-	for sleep(ctx, min(r.Lease/12, time.Second)) {
+	for r.awaitCheck(ctx) {
 		r.warnOfSlowHandlers()
 		for state, due := range r.collect() {
 			for leases := range slices.Chunk(due, maxLeasesPerPop) {
@@ -42,14 +46,25 @@ func (r *renewer) run(ctx context.Context) {
 	}
 }
 
+// awaitCheck reports whether ctx is still active when the next check is due. A stop brings it forward, because a kill counts
+// as a crash until the server knows of the stop.
+func (r *renewer) awaitCheck(ctx context.Context) bool {
+	interval := min(r.Lease/12, time.Second)
+	if r.stopping.Err() != nil {
+		return sleep(ctx, interval)
+	}
+	return sleep(r.stopping, interval) || sleep(ctx, min(interval, stopNotice))
+}
+
 // collect returns the leases that need more time, or have something new to report.
 func (r *renewer) collect() map[extension][]*lease {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	due := map[extension][]*lease{}
 	for _, l := range r.dispatcher.running {
-		state := l.extension()
-		if l.hold != holdDropped && !l.renewing && (l.renewed.age() >= r.Lease/4 || state.timedOut != l.reported.timedOut || r.overdue(l) > 0) {
+		state := r.extension(l)
+		hasNews := state.timedOut != l.reported.timedOut || state.stopping != l.reported.stopping
+		if l.hold != holdDropped && !l.renewing && (l.renewed.age() >= r.Lease/4 || hasNews || r.overdue(l) > 0) {
 			l.renewing, l.counts = true, !l.governed
 			due[state] = append(due[state], l)
 		}
@@ -86,7 +101,7 @@ func (r *renewer) renew(ctx context.Context, leases []*lease, state extension) {
 func (r *renewer) confirm(ctx context.Context, l *lease) bool {
 	r.mu.Lock()
 	l.counts = !l.governed
-	state := l.extension()
+	state := r.extension(l)
 	r.mu.Unlock()
 	for {
 		var results []rest.LeaseExtension
@@ -123,6 +138,9 @@ func (r *renewer) extend(ctx context.Context, leases []*lease, state extension) 
 	body := rest.ExtendLeasesRequest{Seconds: int32(r.Lease.Seconds()), ConsumerGroup: optional(cmp.Or(r.Group, queueMode))}
 	if state.alone {
 		body.Alone, body.Alive = &state.alone, &state.alone
+	}
+	if state.stopping {
+		body.Stopping = &state.stopping
 	}
 	if r.Timeout > 0 {
 		body.TimedOut = &state.timedOut

@@ -14,7 +14,7 @@ import (
 const (
 	// maxBackoff limits the delay, which the server takes as 32 bits of milliseconds.
 	maxBackoff = 24 * time.Hour
-	// aloneRetryMs is the delay of a message that cannot run alone, because another handler does not end.
+	// aloneRetryMs is the delay of a suspect that cannot start, because another one is running.
 	aloneRetryMs = 5000
 )
 
@@ -73,10 +73,10 @@ func (w *worker) runLease(l *lease, calls *callContext) {
 func (w *worker) prepare(l *lease) []rest.AckItem {
 	if l.has("alone") {
 		m := &l.messages[0]
-		if !process.takeTurn(w.stopping, w.Lease) {
+		if !process.takeTurn(w.stopping, &l.pass, w.Lease) {
 			acks := l.release(0)
 			if w.stopping.Err() == nil {
-				w.Logger.Warn("regent: message must run alone, but another handler does not end", "partition", m.Partition, "transactionId", m.TransactionID)
+				w.Logger.Warn("regent: message may have crashed a consumer, and waits for another such message", "partition", m.Partition, "transactionId", m.TransactionID)
 				acks[0].DefaultRetryAfterMs = new(int32(aloneRetryMs))
 			}
 			return acks
@@ -193,6 +193,11 @@ func (w *worker) failureAck(err error, d delivery) *rest.AckItem {
 	}
 	dead := errors.Is(err, ErrDead) || !delayed && !w.mayRetry(err)
 	if w.isTask && (orZero(m.LastAttempt) || dead) {
+		if !abandoned && w.stopExcuses(err, d) {
+			w.report("job has failed during a stop, and will run again", err, m, "attempt", d.attempt)
+			ack.Error = new(errorText(err))
+			return ack
+		}
 		w.reportAt(slog.LevelError, "job has failed for good", err, m, "attempt", d.attempt)
 	} else {
 		w.report("handler failed", err, m, "attempt", d.attempt)

@@ -1,6 +1,7 @@
 package regent
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -10,88 +11,109 @@ import (
 	"time"
 )
 
-const (
-	// stallTime is how long all slots must be held before the reserve is used. Their handlers may be waiting for jobs of
-	// the same worker in a way that it cannot see, such as by polling a table.
-	stallTime    = time.Minute
-	reserveSlots = 3
-)
+// stallTime is how long a task waits for a slot before it comes ahead of higher priorities. If no slot is free for as
+// long, the worker logs a warning.
+const stallTime = time.Minute
+
+// ranks orders the priorities. Any other value is normal.
+var ranks = map[Priority]int{PriorityHigh: 1, PriorityLow: -1}
 
 // slots limits the jobs that all tasks of a Worker run at once. The Python and TypeScript clients have the same rules.
 //
 // Each task's loop has a share. It says how many slots it could use, and starts only as many leases as it holds slots. A
-// slot that becomes free goes to the share that holds the fewest, and among equals to the one that has waited longest,
-// so slow jobs cannot crowd out quick ones.
+// slot that becomes free goes to the share whose next job has the highest priority. Among equals it goes to the one that
+// holds the fewest, and then to the one that has waited longest, so slow jobs cannot crowd out quick ones.
+//
+// A share that has waited for stallTime is overdue, and comes first. With many busy tasks some are always overdue, so
+// they pass a higher priority for only every second slot.
 //
 // A pop that waits for long must hold no slot, or idle tasks would hold them all. A loop therefore asks for slots only
 // while its pops come back full, and then waits only briefly. Otherwise it pops without a slot, for very few leases, and
-// releases those that get no slot within holdTime.
+// releases those that get no slot within holdTime. A share for which lower priorities wait asks for slots after any job
+// instead, and its pops then do not wait at all.
 type slots struct {
-	limit int
+	limit     int
+	stallTime time.Duration
 
 	// mu also guards the shares and loans. It is taken after the mutex of a loop, and the methods of slots that do not
 	// take it need it held.
-	mu        sync.Mutex
-	free      int // negative while the reserve is in use, or a handler has had to go on without a slot
-	shares    []*share
-	wanting   []*share // those that hold fewer slots than they want, longest wait first
-	returning []*loan
-	moved     time.Time // when a slot that is not of the reserve last changed hands
-	stalled   bool
+	mu            sync.Mutex
+	free          int // negative while a canceled handler goes on without a slot
+	shares        []*share
+	wanting       []*share // those that hold fewer slots than they want, longest wait first
+	returning     []*loan
+	moved         time.Time // when a slot last changed hands, or its handler was abandoned
+	warned        time.Time // the value of moved at the latest warning
+	servedOverdue bool      // with the latest slot
 }
 
 // share is the slots of one task.
 type share struct {
 	*slots
-	task string
-	wake func() // makes the loop use a new slot
+	task  string
+	wake  func()   // makes the loop use a new slot
+	keyed Priority // that of a task with a key, whose jobs have none
 
 	held, wanted int
-	lent         int // of those that it holds, by handlers that wait for another job
-	hasReserve   bool
+	lent         int       // of those that it holds, by handlers that wait for another job
+	hung         int       // further slots, which abandoned handlers keep
+	rank         int       // of its next job, as far as it is known
+	since        time.Time // when it began to wait for its next slot
 
 	// The mutex of the task's loop guards these.
 	expected int  // the number of leases that the next pop should be able to start
 	polling  bool // a pop without a slot is in flight, and the next must wait for it
 }
 
-func newSlots(limit int) *slots { return &slots{limit: limit, free: limit, moved: time.Now()} }
+func newSlots(limit int, stallTime time.Duration) *slots {
+	return &slots{limit: limit, stallTime: stallTime, free: limit, moved: time.Now()}
+}
 
 // join makes a loop that has not started use the slots.
-func (s *slots) join(w *worker) {
-	w.share = &share{slots: s, task: w.queue, wake: w.dispatcher.wake}
+func (s *slots) join(w *worker, keyed Priority) {
+	w.share = &share{slots: s, task: w.queue, wake: w.dispatcher.wake, keyed: keyed}
 	w.handle = w.share.lending(w.handle)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.shares = append(s.shares, w.share)
 }
 
-// watch opens the reserve whenever no slot has been free for the given time.
-func (s *slots) watch(ctx context.Context, logger *slog.Logger, after time.Duration) {
-	for sleep(ctx, after/20) {
-		if holders := s.stall(after); holders != "" {
-			logger.Warn("regent: all slots of MaxRunning stay held, so the other tasks share a reserve",
-				"tasks", holders, "slots", s.limit, "for", after, "reserve", reserveSlots)
+// watch warns whenever no slot has been free for stallTime. It stops the worker if jobs wait and abandoned handlers hold all
+// slots, because only the end of the process can free those.
+func (s *slots) watch(ctx context.Context, logger *slog.Logger, stop func()) {
+	for sleep(ctx, s.stallTime/20) {
+		holders, hopeless := s.stall()
+		if holders != "" {
+			logger.Warn("regent: all slots of MaxRunning stay held, so no other job can start", "tasks", holders, "slots", s.limit, "for", s.stallTime)
+		}
+		if hopeless {
+			stop()
 		}
 	}
 }
 
-// stall returns the tasks that hold the slots if it has opened the reserve.
-func (s *slots) stall(after time.Duration) string {
+// stall returns the tasks that hold the slots if a warning is due, and whether the worker must stop.
+func (s *slots) stall() (tasks string, hopeless bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.stalled || s.free > 0 || time.Since(s.moved) < after {
-		return ""
+	if s.free > 0 || time.Since(s.moved) < s.stallTime {
+		return "", false
 	}
 	var holders []string
 	for _, h := range s.shares {
-		if h.used() > 0 {
+		if h.used() > 0 && !s.warned.Equal(s.moved) {
 			holders = append(holders, fmt.Sprintf("%s (%d)", h.task, h.used()))
 		}
 	}
-	s.stalled = true
-	s.handOut(nil)
-	return strings.Join(holders, ", ")
+	s.warned = s.moved
+	return strings.Join(holders, ", "), s.allHung() >= s.limit && len(s.wanting)+len(s.returning) > 0
+}
+
+func (s *slots) allHung() (count int) {
+	for _, h := range s.shares {
+		count += h.hung
+	}
+	return count
 }
 
 // handOut gives away the free slots, and wakes their receivers except the caller.
@@ -101,30 +123,20 @@ func (s *slots) handOut(caller *share) {
 		if len(s.returning) > 0 {
 			s.repay(s.returning[0])
 		} else {
-			s.grant(slices.MinFunc(s.wanting, func(a, b *share) int { return a.used() - b.used() }), caller)
-		}
-	}
-	if !s.stalled {
-		return
-	}
-	for _, l := range slices.Clone(s.returning) {
-		if s.takeReserve(l.share) {
-			s.repay(l)
-		}
-	}
-	for _, h := range slices.Clone(s.wanting) {
-		if h.used() <= 0 && s.takeReserve(h) {
-			s.grant(h, caller)
+			s.grant(s.next(), caller)
 		}
 	}
 }
 
-func (s *slots) takeReserve(h *share) bool {
-	if h.hasReserve || s.free <= -reserveSlots {
-		return false
+// next chooses the share that gets a slot.
+func (s *slots) next() *share {
+	oldest := s.wanting[0]
+	best := slices.MinFunc(s.wanting, func(a, b *share) int { return cmp.Or(b.rank-a.rank, a.used()-b.used()) })
+	s.servedOverdue = time.Since(oldest.since) >= s.stallTime && (!s.servedOverdue || oldest.rank == best.rank)
+	if s.servedOverdue {
+		return oldest
 	}
-	h.hasReserve = true
-	return true
+	return best
 }
 
 func (s *slots) grant(h, caller *share) {
@@ -145,19 +157,16 @@ func (s *slots) repay(l *loan) {
 	l.repaid = nil
 }
 
-func (s *slots) takeBack(h *share, count int) {
+func (s *slots) takeBack(count int) {
 	s.free += count
-	if count > 1 || !h.hasReserve || s.free > 0 {
-		s.moved, s.stalled = time.Now(), false
-	}
-	h.hasReserve = false
+	s.moved = time.Now()
 }
 
 func (s *slots) noteWant(h *share) {
 	if h.held >= h.wanted {
 		s.wanting = without(s.wanting, h)
 	} else if !slices.Contains(s.wanting, h) {
-		s.wanting = append(s.wanting, h)
+		s.wanting, h.since = append(s.wanting, h), time.Now()
 	}
 }
 
@@ -166,7 +175,7 @@ func without[T comparable](list []T, item T) []T {
 }
 
 // used returns the number of slots that other tasks cannot have. The mutex of the slots must be held.
-func (h *share) used() int { return h.held - h.lent }
+func (h *share) used() int { return h.held + h.hung - h.lent }
 
 // count returns the number of slots that the task holds, and whether any other is free.
 func (h *share) count() (held int, available bool) {
@@ -181,19 +190,73 @@ func (h *share) want(count int) {
 	defer h.mu.Unlock()
 	h.wanted = count
 	if h.held > count {
-		h.takeBack(h, h.held-count)
+		h.takeBack(h.held - count)
 		h.held = count
 	}
 	h.noteWant(h)
 	h.handOut(h)
 }
 
-// release gives back the slot of a lease that has run. The task then competes for it with the others.
-func (h *share) release() {
+// release gives back slots, such as that of a lease that has run. The task then competes for them with the others.
+func (h *share) release(count int) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.held -= count
+	h.takeBack(count)
+	h.noteWant(h)
+	h.handOut(h)
+}
+
+// abandon leaves a slot to a handler that is abandoned but still running.
+func (h *share) abandon() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.held--
-	h.takeBack(h, 1)
-	h.noteWant(h)
+	h.hung++
+	h.moved = time.Now()
+}
+
+// reclaim gives back such a slot.
+func (h *share) reclaim() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.hung--
+	h.takeBack(1)
 	h.handOut(h)
+}
+
+// notePopped takes the task's rank from its latest job, and reports whether the rank has fallen.
+func (h *share) notePopped(p Priority) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	before := h.rank
+	h.rank = ranks[cmp.Or(h.keyed, p)]
+	return h.rank < before
+}
+
+// noteReady raises the rank to that of a job which the server has ready.
+func (h *share) noteReady(p Priority) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.rank = max(h.rank, ranks[cmp.Or(h.keyed, p)])
+}
+
+// isUrgent reports whether a task of a lower priority waits for a slot.
+func (h *share) isUrgent() bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.ContainsFunc(h.wanting, func(other *share) bool { return other.rank < h.rank })
+}
+
+// waitsFor returns why no slot is free, in the words of a report, or "" if one is.
+func (s *slots) waitsFor() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch {
+	case s.free > 0:
+		return ""
+	case s.allHung() > 0:
+		return "abandoned"
+	}
+	return "maxRunning"
 }

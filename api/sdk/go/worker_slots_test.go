@@ -144,10 +144,10 @@ func (f taskFixture) waitingHandlers(t *testing.T) {
 	m.requirePeak(t, 1)
 }
 
-func (f taskFixture) reserveSlots(t *testing.T) {
+func (f taskFixture) heldSlots(t *testing.T) {
 	var m meter
 	var named atomic.Bool
-	holder, other := holdingTask(t, "holder", &m, nil), numberTask(t, "other", echo)
+	holder, other := holdingTask(t, "holder", &m, nil), holdingTask(t, "other", &m, nil)
 	logger := slog.New(slog.NewTextHandler(io.Discard, &slog.HandlerOptions{ReplaceAttr: func(_ []string, a slog.Attr) slog.Attr {
 		if a.Key == "tasks" && a.Value.String() == holder.Name()+" (2)" {
 			named.Store(true)
@@ -157,9 +157,25 @@ func (f taskFixture) reserveSlots(t *testing.T) {
 	f.enqueueNumbers(t, holder, 4)
 	f.runLimited(t, 2, 200*time.Millisecond, logger, holder, other)
 	m.await(t, 2)
-	requireNumbers(t, f.enqueueNumbers(t, other, 3))
+	f.enqueueNumbers(t, other, 3)
 	require.Eventually(t, named.Load, 2*time.Minute, 10*time.Millisecond)
+	time.Sleep(700 * time.Millisecond)
 	m.requirePeak(t, 2)
+}
+
+func (f taskFixture) hungSlots(t *testing.T) {
+	var m meter
+	task := holdingTask(t, "hung", &m, nil)
+	f.enqueueNumbers(t, task, 2)
+	w := regent.NewWorker(f.c)
+	w.NoSignals, w.Logger, w.MaxRunning = true, quiet, 1
+	regent.SetStallTime(w, 200*time.Millisecond)
+	w.Add(task, regent.Consumer{Timeout: 50 * time.Millisecond, Grace: -1})
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	require.ErrorAs(t, w.Run(ctx), new(*regent.AbandonedError))
+	require.NoError(t, ctx.Err())
+	m.requirePeak(t, 1)
 }
 
 // A lease waits for its slot for too long while the worker reads the controls, which it does before it leases ahead.

@@ -7,7 +7,7 @@ package regent
 //
 //	  waiting    It has no slot yet.
 //	  running    It has a slot, and a runner calls its handlers.
-//	  aside      Its handler is abandoned. It has no slot, but is still renewed.
+//	  aside      Its handler is abandoned. It counts only toward MaxRunning, and is still renewed.
 //	  finishing  No further handler will run, but it keeps its slot until its last ack is answered.
 //	  finished   The same without a slot.
 //	  ended      The worker has forgotten it.

@@ -24,9 +24,7 @@ func (r *renewer) warnOfSlowHandlers() {
 			l.watch = watch{l.completed, time.Now(), cmp.Or(r.Timeout, r.Lease)}
 		} else if running := time.Since(l.watch.since); running >= l.watch.limit {
 			m, blocks := &l.messages[l.completed], ""
-			if l.hasTurn {
-				blocks = " and blocks all handlers of the process"
-			} else if !l.unordered {
+			if !l.unordered {
 				blocks = " and blocks its partition"
 			}
 			warnings = append(warnings, func() {

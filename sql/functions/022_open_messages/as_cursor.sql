@@ -21,6 +21,7 @@ BEGIN
     r.lease_ahead := r_message.lease_ahead;
     r.lease_shared := r_message.lease_shared;
     r.awaited_lease_id := r_message.awaited_lease_id;
+    r.stopping_lease_id := r_message.stopping_lease_id;
     r.lease_timed_out := r_message.lease_timed_out;
     r.worker_name := r_message.worker_name;
     r.token_position := r_message.token_position;

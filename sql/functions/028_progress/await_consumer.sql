@@ -45,7 +45,7 @@ DECLARE
     v_until timestamptz := clock_timestamp() + make_interval(secs => greatest(r_pop.lease_seconds, 15));
 BEGIN
     IF (r_cursor.awaited_lease_id = r_cursor.worker_id COLLATE "C") IS NOT TRUE OR r_pop.max_deliveries = 0
-       OR r_cursor.lease_shared OR r_cursor.lease_timed_out THEN
+       OR r_cursor.lease_shared OR r_cursor.lease_timed_out OR r_cursor.stopping_lease_id = r_cursor.worker_id COLLATE "C" THEN
         RETURN false;
     ELSIF NOT queen._is_open_lease(r_cursor.worker_id) AND queen._is_single(r_cursor) THEN
         r_cursor.worker_id := queen._draw_lease_id(r_cursor.partition_id, clock_timestamp());

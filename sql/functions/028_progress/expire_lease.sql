@@ -12,6 +12,8 @@
  *   the consumer to run the message alone, which it confirms with an extension.
  * - Awaited, since its consumer may be alive. A pop first lets _await_consumer replace it.
  *
+ * The expiry does not count at all if the consumer had reported that it was stopping, since a deployment has then killed it.
+ *
  * If the handler had already outlived its timeout, the attempt had failed whatever ended the process. It then counts
  * toward retryLimit, which also stops a message that crashes the process only after its handler has been abandoned.
  */
@@ -29,6 +31,7 @@ DECLARE
         ELSE 1 END;
     v_failures integer := CASE WHEN r_cursor.failed_offset <= r_cursor.committed THEN 0
         ELSE r_cursor.batch_retry_count END;
+    v_stopped boolean := r_cursor.stopping_lease_id = r_cursor.worker_id COLLATE "C" AND r_cursor.lease_timed_out IS NOT TRUE;
     v_error text; -- of the dead letter, if there is to be one
 BEGIN
     r.last_error := 'the lease expired';
@@ -36,6 +39,8 @@ BEGIN
     r.last_error_offset := v_offset;
     IF r_queue.max_deliveries = 0 THEN
         RETURN r;
+    ELSIF v_stopped THEN
+        r.last_error := 'the lease expired, because its worker was killed during a stop';
     ELSIF r_cursor.lease_ahead AND v_count > 1 THEN
         v_offset := r_cursor.expired_offset;
         v_count := r_cursor.expired_count;
@@ -62,6 +67,9 @@ BEGIN
         r.last_stack := NULL;
     ELSIF r_queue.records_completions THEN
         PERFORM queen._record_retries(ARRAY[queen._run_outcome(r_cursor, r.last_error_offset, r.last_error_offset, 'retrying')]);
+    END IF;
+    IF v_stopped THEN
+        RETURN r;
     END IF;
     r.isolated_to := greatest(r_cursor.isolated_to, r_cursor.batch_end);
     r.expired_offset := v_offset;

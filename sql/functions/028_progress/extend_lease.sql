@@ -1,7 +1,7 @@
 /*
  * Extends a lease in all its partitions. It never shortens a lease or revives an expired one. An extension also shows
- * that the consumer has started the batch; see _expire_lease, also for p_alone. p_timed_out is NULL if the consumer has
- * no timeout. A handler that is within its timeout is not stuck, however long that is. For p_unstarted, see
+ * that the consumer has started the batch; see _expire_lease, also for p_alone and p_stopping. p_timed_out is NULL if the
+ * consumer has no timeout. A handler that is within its timeout is not stuck, however long that is. For p_unstarted, see
  * _refund_waiting. A lease's id does not tell its group, so without p_group each cursor of its partitions is tried.
  * For p_alive, see await_consumer.sql.
  *
@@ -18,6 +18,7 @@ CREATE OR REPLACE FUNCTION queen._extend_lease(
     p_unstarted integer,
     p_group text,
     p_alive boolean,
+    p_stopping boolean,
     OUT renewed integer,
     OUT expires_at timestamptz,
     OUT locked boolean
@@ -58,6 +59,7 @@ BEGIN
                 UPDATE queen.log_open_messages m
                 SET lease_ahead = false,
                     due_at = greatest(m.due_at, clock_timestamp() + make_interval(secs => greatest(p_seconds, 1))),
+                    stopping_lease_id = CASE WHEN p_stopping THEN p_lease_id ELSE m.stopping_lease_id END,
                     lease_shared = m.lease_shared AND p_alone IS NOT TRUE, lease_timed_out = p_timed_out,
                     stalled_since = CASE WHEN p_timed_out IS NOT FALSE THEN coalesce(m.stalled_since, m.leased_at) END
                 WHERE m.partition_id = r.partition_id AND m.consumer_group = r.consumer_group
@@ -82,6 +84,7 @@ BEGIN
         UPDATE queen.log_consumers c
         SET lease_ahead = false, lease_expires_at = greatest(c.lease_expires_at,
                 clock_timestamp() + make_interval(secs => greatest(p_seconds, 1))),
+            stopping_lease_id = CASE WHEN p_stopping THEN p_lease_id ELSE c.stopping_lease_id END,
             lease_shared = c.lease_shared AND p_alone IS NOT TRUE, lease_timed_out = p_timed_out,
             -- Acks clear stalled_since but do not record their time, so the first extension after one starts it again.
             stalled_since = CASE WHEN p_timed_out IS NOT FALSE THEN coalesce(c.stalled_since,

@@ -10,6 +10,7 @@ DECLARE
     v_popped_at timestamptz := (SELECT max(a.popped_at) FROM queen.group_activity a WHERE a.queue_id = q.id AND a.consumer_group = v_group);
     v_now timestamptz := clock_timestamp();
     c queen.log_consumers := (SELECT x FROM queen.log_consumers x WHERE x.partition_id = j.partition_id AND x.consumer_group = v_group);
+    v_is_suspect boolean := (SELECT x.handling = 'alone' AND x.handling_to = j."offset" FROM queen._cursor_at(c, j."offset") x);
     r_ahead queen.job_row_v2;
     r queen.job_wait_row;
 BEGIN
@@ -25,12 +26,15 @@ BEGIN
         RETURN queen._job_wait('ready', 'Its consumer group reads through Kafka, and has not committed it yet.');
     ELSIF v_group = v_task_group AND NOT queen._task_has_worker(q, v_group, v_popped_at) THEN
         RETURN queen._job_wait('no_worker', 'No worker has this task.');
+    ELSIF j.run_at IS NOT NULL AND v_is_suspect THEN
+        RETURN queen._job_wait('behind', 'It was running during several crashes, and cannot run beside another job that was. '
+            'It waits for that job or for another worker, and is tried again at %s.', j.run_at);
     ELSIF j.run_at IS NOT NULL THEN
         RETURN queen._job_wait('backoff', 'It waits until %s for its next attempt.', j.run_at);
     END IF;
     r_ahead := queen._job_ahead(j, q, c);
     IF r_ahead.state IN ('running', 'canceling') OR r_ahead.run_at IS NOT NULL THEN
-        RETURN queen._wait_behind(r_ahead);
+        RETURN queen._with_hung_jobs(queen._wait_behind(r_ahead), q, v_group, j.partition_id);
     END IF;
     r := queen._wait_at_limit(j, q, c, v_group, v_now);
     IF r.cause IS NOT NULL THEN
@@ -40,6 +44,10 @@ BEGIN
             'No consumer has asked for its queue''s jobs yet.'));
     ELSIF r_ahead.state IS NOT NULL THEN
         RETURN queen._wait_behind(r_ahead);
+    END IF;
+    r := queen._wait_for_workers(q);
+    IF r.cause IS NOT NULL AND v_group = v_task_group THEN
+        RETURN r;
     END IF;
     RETURN queen._job_wait('ready', 'It is ready and waits for a free worker' || CASE
         WHEN j.partition LIKE 'Default-low-%' THEN ', which takes jobs of a higher priority first.'
@@ -113,12 +121,14 @@ BEGIN
     RETURN CASE
         WHEN v_due_at > p_now THEN queen._job_wait('delay', 'The delayedProcessing or windowBuffer of its queue holds it back until %s.', v_due_at)
         WHEN queen._limited_until(q.id, j.partition_id, p_group, NULL, NULL, c.counted_leases) > p_now
-            THEN queen._job_wait('limit', format('It waits at the limit of %s running at once for its key (partitionConcurrency).', r_each.concurrency))
+            THEN queen._with_hung_jobs(queen._job_wait('limit', format(
+                'It waits at the limit of %s running at once for its key (partitionConcurrency).', r_each.concurrency)), q, p_group, j.partition_id)
         WHEN v_token_at > p_now THEN queen._job_wait('limit', format(
             'It waits at the limit of %s in %s s for its key (partitionRate), which allows the next job at %%s.',
             r_each.rate_messages, r_each.rate_seconds), v_token_at)
         WHEN r_group.max_concurrency <= (SELECT count(*) FROM queen._slot_holders(q.id, p_group) l WHERE l.expires_at > p_now)
-            THEN queen._job_wait('limit', format('It waits at the limit of %s running at once (maxConcurrency).', r_group.max_concurrency))
+            THEN queen._with_hung_jobs(queen._job_wait('limit', format(
+                'It waits at the limit of %s running at once (maxConcurrency).', r_group.max_concurrency)), q, p_group, NULL)
         WHEN v_tokens < 1 THEN queen._job_wait('limit', format(
             'It waits at the limit of %s in %s s (rateLimit), which allows the next job at %%s.', r_group.rate_messages, r_group.rate_seconds),
             p_now + make_interval(secs => (1 - v_tokens) * r_group.rate_seconds / r_group.rate_messages)) END;

@@ -1,5 +1,6 @@
 /*
- * Records a worker's report. p_tasks has objects with queue, definition and running, and p_schedules with queue and name.
+ * Records a worker's report. p_tasks has objects with queue, definition, running and waitsFor, and
+ * p_schedules with queue and name.
  *
  * It changes no queue, because it would then hold the locks of many. Instead it returns as unsettled the positions in
  * p_tasks, from 0, for which the server must call define_job_queue_v1.
@@ -29,10 +30,11 @@ DECLARE
 BEGIN
     PERFORM queen._require_read_committed(), queen._check_name(p_name, 'name');
     SELECT array_agg(t.queue ORDER BY t.n), array_agg(queen._full_definition(t.definition) ORDER BY t.n),
-        coalesce(jsonb_agg(jsonb_build_object('queue', t.queue, 'running', t.running) ORDER BY t.n), '[]')
+        coalesce(jsonb_agg(jsonb_strip_nulls(jsonb_build_object('queue', t.queue, 'running', t.running, 'waitsFor', t.waits_for))
+            ORDER BY t.n), '[]')
     INTO v_queues, v_definitions, v_running
-    FROM ROWS FROM (jsonb_to_recordset(p_tasks) AS (queue text, definition jsonb, running integer))
-        WITH ORDINALITY t (queue, definition, running, n);
+    FROM ROWS FROM (jsonb_to_recordset(p_tasks) AS (queue text, definition jsonb, running integer, "waitsFor" text))
+        WITH ORDINALITY t (queue, definition, running, waits_for, n);
     SELECT coalesce(jsonb_object_agg(u.queue, jsonb_hash_extended(u.definition, 0)), '{}') INTO v_hashes
     FROM unnest(v_queues, v_definitions) u (queue, definition) WHERE u.queue IS NOT NULL;
     INSERT INTO queen.workers AS w (tenant_id, id, started_at, reported_at, reported_since, name, tasks, definition_hashes)
@@ -63,6 +65,7 @@ BEGIN
     PERFORM queen._lapse_removed_tasks(r_worker, v_queues) WHERE r_worker.reported_since < now() - queen._lapse_period();
 
     RETURN json_build_object(
+        'priorities', queen._ready_priorities(v_tenant, p_tasks),
         'unsettled', ARRAY(
             SELECT u.n - 1 FROM unnest(v_queues, v_definitions) WITH ORDINALITY u (queue, definition, n)
             WHERE NOT EXISTS (

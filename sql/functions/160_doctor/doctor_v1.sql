@@ -55,6 +55,8 @@ BEGIN
         UNION ALL SELECT * FROM queen._doctor_open_leases(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_group_states(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_controls(v_tenant)
+        UNION ALL SELECT * FROM queen._doctor_hung_jobs(v_tenant)
+        UNION ALL SELECT * FROM queen._doctor_interrupted_jobs(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_spread(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_abandoned_groups(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_wrong_groups(v_tenant)

@@ -39,7 +39,7 @@ LANGUAGE sql IMMUTABLE AS $$
             '_changed_ranges', '_count_open', '_count_open_backlog', '_count_range', '_count_retrying',
             '_count_written', '_estimate_retrying', '_first_open', '_fold_attempts', '_has_open_lease',
             '_kv_execute', '_lag_limit', '_leased_cursors', '_limited_until', '_matching_offsets',
-            '_message_states', '_open_cursor', '_push', '_queue_totals', '_ranked_ranges', '_refresh_range',
+            '_message_states', '_open_cursor', '_push', '_queue_totals', '_ranked_ranges', '_ready_priorities', '_refresh_range',
             '_sample_partitions', '_scan_consumed', '_scan_sizes', '_stored_groups', '_task_activity',
             '_too_large_to_count', '_too_large_to_scan', '_unfinished_partitions', 'continue_group_reset_v1',
             'count_jobs_v1', 'enqueue_v2', 'get_retention_preview_v1', 'get_stream_state_v1', 'list_limited_partitions_v1',

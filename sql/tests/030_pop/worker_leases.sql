@@ -126,6 +126,34 @@ BEGIN
     ASSERT pg_temp.claim('switched') = '0-0 alone', 'a message that leaves the order has another last attempt';
 END $$;
 
+-- A kill during a stop is no crash, however often it happens, and the doctor reports the job.
+CREATE FUNCTION pg_temp.kill(p_queue text, p_stopping boolean) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE
+    r queen.slice_row;
+BEGIN
+    PERFORM pg_temp.expire_all();
+    SELECT * INTO STRICT r FROM queen.log_claim_v1(p_queue, '__QUEUE_MODE__', p_lease_mode => 'separate', p_isolate_crashes => true);
+    PERFORM queen.log_extend_leases_v1(ARRAY[r.lease_id], p_alone => r.handling = 'alone', p_alive => p_stopping AND r.handling = 'alone',
+        p_stopping => p_stopping);
+    RETURN coalesce(r.handling, 'shared');
+END $$;
+DO $$
+DECLARE
+    q text;
+    v_job text;
+BEGIN
+    FOREACH q IN ARRAY ARRAY['{"ordered": true}', '{}'] LOOP
+        PERFORM queen.define_job_queue_v1(q, q::jsonb), queen.log_subscribe_v1(q, '__QUEUE_MODE__', 'all');
+        v_job := (SELECT e.reference FROM queen.enqueue_many_v1(q, ARRAY['1'::json], '[{"partition": "p", "transactionId": "export"}]') e);
+        ASSERT ARRAY(SELECT pg_temp.kill(q, true) FROM generate_series(1, 4)) = '{shared,shared,shared,shared}';
+        ASSERT (SELECT j.last_error FROM queen.get_job_v2(v_job) j) LIKE '%killed during a stop';
+        ASSERT (SELECT d.finding FROM queen.doctor_v1() d WHERE d.check_name = 'interrupted job') LIKE 'job "export" has been interrupted 3 times%';
+        ASSERT ARRAY(SELECT pg_temp.kill(q, s) FROM unnest('{f,f,t,f}'::boolean[]) s) = '{shared,shared,alone,alone}', 'crashes still count';
+        PERFORM pg_temp.expire_all(), queen.pop_v1(q);
+        ASSERT pg_temp.letters(q) = '0';
+    END LOOP;
+END $$;
+
 DO $$
 BEGIN
     -- A split batch stays split across leases, until the responsible message is known.

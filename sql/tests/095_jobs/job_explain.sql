@@ -50,4 +50,48 @@ BEGIN
     PERFORM pg_temp.enqueue('log', 0, '[{}]'), pg_temp.why('log', 0, 'no_worker: No consumer has asked %');
     PERFORM queen.configure_queue_v1('log', '{"delayedProcessing": 3600}'), pg_temp.why('log', 0, 'delay: %until 2%');
 END $$;
+
+-- A job is ready only if one of its workers can start it.
+CREATE FUNCTION pg_temp.report(p_worker text, p_waits_for text) RETURNS text LANGUAGE sql AS $$
+    SELECT queen.log_report_worker_v1(md5(p_worker)::uuid, p_worker, jsonb_build_array(jsonb_build_object(
+        'queue', 'full', 'definition', '{}'::jsonb, 'running', 1, 'waitsFor', p_waits_for)), '[]', true, NULL) -> 'priorities' ->> 'full'
+$$;
+DO $$
+BEGIN
+    PERFORM queen.define_job_queue_v1('full', '{}'), pg_temp.enqueue('full', 0, '[{}]');
+    PERFORM pg_temp.report('a', 'stop'), pg_temp.why('full', 0, 'no_worker: Its worker "a" is stopping.');
+    PERFORM pg_temp.report('b', 'concurrency'), pg_temp.why('full', 0, 'limit: None of its 2 workers can start it. Worker "b" % concurrency allows.');
+    PERFORM pg_temp.report('b', 'maxRunning'), pg_temp.why('full', 0, 'limit: % maxRunning allows%');
+    PERFORM pg_temp.report('b', 'abandoned'), pg_temp.why('full', 0, 'limit: % Restart it%');
+    PERFORM pg_temp.report('b', 'suspect'), pg_temp.why('full', 0, 'behind: % runs a job alone %');
+    PERFORM pg_temp.report('b', NULL), pg_temp.why('full', 0, 'ready: %');
+    UPDATE queen.workers SET reported_at = now() - interval '40 seconds';
+    PERFORM pg_temp.why('full', 0, 'no_worker: % may have crashed%');
+
+    -- A full worker learns which priority is ready.
+    ASSERT pg_temp.report('b', 'maxRunning') IS NULL;
+    PERFORM pg_temp.enqueue('full', 1, '[{"priority": "low"}, {"priority": "high"}]');
+    ASSERT pg_temp.report('b', 'maxRunning') = 'high' AND pg_temp.report('b', NULL) IS NULL;
+    ASSERT pg_temp.take('full') = '2' AND pg_temp.report('b', 'maxRunning') = 'normal';
+    ASSERT pg_temp.take('full') = '0' AND pg_temp.report('b', 'maxRunning') = 'low';
+END $$;
+
+-- The status and the doctor name the hung jobs for which others wait, also after a cancellation.
+DO $$
+DECLARE
+    q text;
+BEGIN
+    FOREACH q IN ARRAY ARRAY['{"partitionConcurrency": 1}', '{"ordered": true}', '{"maxConcurrency": 1}'] LOOP
+        PERFORM queen.define_job_queue_v1('hung' || q, q::jsonb);
+        q := 'hung' || q;
+        PERFORM pg_temp.enqueue(q, 0, '[{"partition": "p", "transactionId": "h%s"}, {"partition": "p"}]'), pg_temp.take(q, 1);
+        PERFORM queen.log_extend_leases_v1(ARRAY[h.lease_id], p_timed_out => true) FROM held h WHERE h.queue = q;
+        PERFORM queen.cancel_job_v1((pg_temp.job(q, 0)).reference);
+        PERFORM pg_temp.why(q, 1, '%. Still running after the timeout: job "h\%s"%restart its worker.');
+        ASSERT (SELECT b.transaction_id FROM queen.explain_job_v1((pg_temp.job(q, 1)).reference) w, queen.get_job_v2(w.blocked_by) b) = 'h%s';
+    END LOOP;
+    EXECUTE (SELECT d.statements FROM queen.doctor_v1() d (check_name, severity, object, finding, statements)
+        WHERE d.check_name = 'hung jobs' AND d.finding LIKE '%maxConcurrency of 1%job "h\%s"%');
+    ASSERT pg_temp.take(q) = '1';
+END $$;
 ROLLBACK;

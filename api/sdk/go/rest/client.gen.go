@@ -2013,7 +2013,7 @@ type ExtendLeasesRequest struct {
 	// Alive With alone: the consumer sends this once more if it loses the lease, to show that it has not crashed. After an expiry, the server waits for that before it dead-letters the message.
 	Alive *bool `json:"alive,omitempty"`
 
-	// Alone For a lease taken with isolateCrashes: no other handler runs in the process, so an expiry may dead-letter the message.
+	// Alone For a lease taken with isolateCrashes: its message is the only one in the process that is suspected of a crash, so an expiry may dead-letter the message.
 	Alone *bool `json:"alone,omitempty"`
 
 	// ConsumerGroup Group of the leases; queue mode is __QUEUE_MODE__. Without it, all groups are searched.
@@ -2028,6 +2028,9 @@ type ExtendLeasesRequest struct {
 	//
 	// Example: 120
 	Seconds int32 `json:"seconds"`
+
+	// Stopping The consumer is stopping. If it is killed before its handlers end, the expiry of these leases does not count toward maxDeliveries.
+	Stopping *bool `json:"stopping,omitempty"`
 
 	// TimedOut Whether the handlers are still running after their timeout, which makes their partitions stuck. Omit it if they have no timeout.
 	TimedOut *bool `json:"timedOut,omitempty"`
@@ -5533,6 +5536,9 @@ type ReportedTask struct {
 
 	// Running Jobs whose handlers are running.
 	Running int32 `json:"running"`
+
+	// WaitsFor Why the worker cannot start a job of this task: concurrency, maxRunning, abandoned (maxRunning, with slots that abandoned handlers hold), suspect (a job runs alone after crashes) or stop.
+	WaitsFor *string `json:"waitsFor,omitempty"`
 }
 
 // RequestCounts defines model for RequestCounts.
@@ -7680,6 +7686,9 @@ type WorkerReport struct {
 
 // WorkerReportResponse defines model for WorkerReportResponse.
 type WorkerReportResponse struct {
+	// Priorities For each task that waits for maxRunning and whose queue has priorities: high or normal if such a job is ready, and otherwise low.
+	Priorities *map[string]string `json:"priorities,omitempty"`
+
 	// Warnings Tasks and schedules that no worker has, and definitions that cannot be applied.
 	Warnings []string `json:"warnings"`
 }
@@ -7725,6 +7734,9 @@ type WorkerTask struct {
 
 	// Running Jobs whose handlers were running at the last report.
 	Running int32 `json:"running"`
+
+	// WaitsFor Why the worker could not start a job of this task: concurrency, maxRunning, abandoned, suspect or stop. Later releases may add others.
+	WaitsFor *string `json:"waitsFor,omitempty"`
 }
 
 // Workload defines model for Workload.
@@ -10719,7 +10731,7 @@ type ClientInterface interface {
 
 	// ReportWorkerWithBody Report that a worker is running
 	//
-	// The client libraries send this every 15 seconds. It keeps the worker's definitions active, and lets others lapse.
+	// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -10728,7 +10740,7 @@ type ClientInterface interface {
 
 	// ReportWorker Report that a worker is running
 	//
-	// The client libraries send this every 15 seconds. It keeps the worker's definitions active, and lets others lapse.
+	// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -14050,7 +14062,7 @@ func (c *Client) RemoveWorker(ctx context.Context, id string, reqEditors ...Requ
 
 // ReportWorkerWithBody Report that a worker is running
 //
-// The client libraries send this every 15 seconds. It keeps the worker's definitions active, and lets others lapse.
+// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
 //
 // Takes any type of body and a specified content type.
 //
@@ -14069,7 +14081,7 @@ func (c *Client) ReportWorkerWithBody(ctx context.Context, id string, contentTyp
 
 // ReportWorker Report that a worker is running
 //
-// The client libraries send this every 15 seconds. It keeps the worker's definitions active, and lets others lapse.
+// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -25014,7 +25026,7 @@ type ClientWithResponsesInterface interface {
 
 	// ReportWorkerWithBodyWithResponse Report that a worker is running
 	//
-	// The client libraries send this every 15 seconds. It keeps the worker's definitions active, and lets others lapse.
+	// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -25023,7 +25035,7 @@ type ClientWithResponsesInterface interface {
 
 	// ReportWorkerWithResponse Report that a worker is running
 	//
-	// The client libraries send this every 15 seconds. It keeps the worker's definitions active, and lets others lapse.
+	// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -43339,7 +43351,7 @@ func (c *ClientWithResponses) RemoveWorkerWithResponse(ctx context.Context, id s
 
 // ReportWorkerWithBodyWithResponse Report that a worker is running
 //
-// The client libraries send this every 15 seconds. It keeps the worker's definitions active, and lets others lapse.
+// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -43354,7 +43366,7 @@ func (c *ClientWithResponses) ReportWorkerWithBodyWithResponse(ctx context.Conte
 
 // ReportWorkerWithResponse Report that a worker is running
 //
-// The client libraries send this every 15 seconds. It keeps the worker's definitions active, and lets others lapse.
+// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //

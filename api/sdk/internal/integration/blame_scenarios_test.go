@@ -79,7 +79,7 @@ var blameScenarios = []scenario{
 	}},
 	{name: "a message that may have crashed a consumer waits for the running handlers, and nothing starts beside it", run: func(f *fixture) {
 		f.push("a", "wait", "ok")
-		f.start(workerConfig{Concurrency: 3})
+		f.start(workerConfig{Concurrency: 3, LeaseMs: hourMs})
 		f.await(1, "run 1")
 		f.pushSuspect("b", "stay")
 		f.awaitLeases(2)
@@ -90,18 +90,19 @@ var blameScenarios = []scenario{
 		require.Never(f, func() bool { return f.handled() != "1 3" }, dbtest.Scaled(beyondHold), 20*time.Millisecond)
 		f.awaitLeases(1) // the others are left to other workers
 	}},
-	{name: "a handler that does not end delays only the message that must run alone", run: func(f *fixture) {
-		f.push("a", "wait")
-		f.start(workerConfig{Concurrency: 3, LeaseMs: keptLease})
+	{name: "a suspect runs beside a handler that does not end, but not beside another suspect", run: func(f *fixture) {
+		f.push("a", "stay")
+		f.start(workerConfig{Concurrency: 4, LeaseMs: keptLease})
 		f.await(1, "run 1")
-		f.pushSuspect("b", "ok")
-		f.await(1, "must run alone")
-		f.push("c", "ok")
-		f.await(1, "run 3")
-		require.Zero(f, f.count("run", "2 .*"))
+		f.pushSuspect("b", "wait")
+		f.await(1, "run 2")
+		f.pushSuspect("c", "ok")
+		f.await(1, "waits for another such message")
+		f.push("d", "ok")
+		f.await(1, "run 4")
+		require.Zero(f, f.count("run", "3 .*"))
 		f.openGate()
-		f.update(`UPDATE queen.log_consumers SET retry_at = NULL`)
-		f.awaitDone(3)
+		f.await(1, "run 3")
 	}},
 	{name: "a message that hangs while it runs alone is not blamed for a later crash", run: func(f *fixture) {
 		f.pushSuspect("a", "ignore")
@@ -112,11 +113,11 @@ var blameScenarios = []scenario{
 		f.expireLeases()
 		require.Equal(f, []string{"1"}, f.query(`SELECT transaction_id FROM queen.pop_v1('q', 1, 'g', 'a')`))
 	}},
-	{name: "the process continues when an operator dead-letters a message that hangs while it runs alone", run: func(f *fixture) {
+	{name: "the next suspect runs when an operator dead-letters a message that hangs while it runs alone", run: func(f *fixture) {
 		f.pushSuspect("a", "ignore")
 		f.start(workerConfig{Concurrency: 2, LeaseMs: keptLease})
-		f.await(1, "blocks all handlers of the process")
-		f.push("b", "ok")
+		f.await(1, "run 1")
+		f.pushSuspect("b", "ok")
 		f.query(`SELECT queen.dead_letter_message_v1('q', 'g', 'a', 0)::text`)
 		f.await(1, "run 2")
 	}},

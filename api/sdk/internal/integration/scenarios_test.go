@@ -271,7 +271,7 @@ func TestScenariosLong(t *testing.T) {
 func runScenarios(t *testing.T, of tier) {
 	prepareLanguages()
 	t.Parallel()
-	for _, scenario := range slices.Concat(scenarios, leaseScenarios, deliveryScenarios, inputScenarios, handlerScenarios, transactionScenarios,
+	for _, scenario := range slices.Concat(scenarios, slotScenarios, leaseScenarios, deliveryScenarios, inputScenarios, handlerScenarios, transactionScenarios,
 		controlScenarios, blameScenarios, supervisorScenarios, bytesScenarios, unorderedScenarios, rotationScenarios, conflationScenarios,
 		cancelScenarios, leaseAgeScenarios, sharedPushScenarios) {
 		if scenario.tier != of {

@@ -58,6 +58,9 @@ type workerConfig struct {
 	Linger bool   `json:"linger,omitempty"`
 	// Release is the version of the application in deployments_test.go.
 	Release int `json:"release,omitempty"`
+	// Tasks and MaxRunning are those of the application in remote_tasks_test.go.
+	Tasks      []remoteTask `json:"tasks,omitempty"`
+	MaxRunning int          `json:"maxRunning,omitempty"`
 	// Middleware gives the client that of middlewareOptions.
 	Middleware bool `json:"middleware,omitempty"`
 }

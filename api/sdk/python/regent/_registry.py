@@ -157,8 +157,9 @@ class _Registry:
         if self._running.locked():
             raise RuntimeError("nothing can be registered while the worker is running")
 
-    def _slots(self, max_running: float | None, possible: int) -> Slots | None:
+    def _slots(self, max_running: float | None, tasks: list[Options]) -> Slots | None:
         """Return the slots of the tasks, or None if the limit is no lower than the possible number of jobs."""
+        possible, is_strict = sum(task.concurrency for task in tasks), max_running not in (None, math.inf)
         pool = _django_slots.pool_size() if possible else math.inf
         if max_running is None:
             max_running = min(max(_DEFAULT_MAX_RUNNING, sum(self._concurrencies.values())), pool)
@@ -166,7 +167,9 @@ class _Registry:
             whole("max_running", max_running, 1)
         if min(max_running, possible) > pool:
             _log.warning("regent: max_running allows more jobs than the %d connections of Django's pool", pool)
-        return Slots(int(max_running)) if max_running < possible else None
+        # Abandoned handlers run in addition to a task's concurrency, except that a process of a command then retires.
+        may_abandon = is_strict and not self._lifetime and any(task.timeout for task in tasks)
+        return Slots(int(max_running), is_strict) if max_running < possible or may_abandon else None
 
     @contextlib.contextmanager
     def _run(self, max_running: float | None) -> Iterator[list[Consumer]]:
@@ -183,7 +186,7 @@ class _Registry:
                 options.timeout = options.timeout or math.inf
             consumers.append(Consumer(name, options, Calls(options, batches=batches), blocks))
         tasks = [consumer for consumer in consumers if consumer.name in self._tasks]
-        slots = self._slots(max_running, sum(consumer.options.concurrency for consumer in tasks))
+        slots = self._slots(max_running, [consumer.options for consumer in tasks])
         for consumer in tasks:
             consumer.slots, consumer.is_task = slots, True
             consumer.awaits = inspect.iscoroutinefunction(inspect.unwrap(self._tasks[consumer.name]._original))

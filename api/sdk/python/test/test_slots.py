@@ -14,7 +14,8 @@ from unittest import mock
 import httpx
 from patience import PATIENCE, SLOWDOWN, eventually
 
-from regent import AsyncRegent, Regent, RegentError
+from regent import AsyncRegent, HandlersAbandoned, Regent, RegentError
+from regent._worker import _slots
 
 URL = os.environ["REGENT_URL"]
 
@@ -171,17 +172,49 @@ class Slots(unittest.TestCase):
             self.assertEqual(on_loop.enqueue(7).wait(PATIENCE), 7)
         self.assertEqual(self.meter.peak, 1)
 
-    def test_other_tasks_get_a_reserve_when_all_slots_stay_held(self) -> None:
+    def test_the_default_has_a_reserve_for_when_all_slots_stay_held(self) -> None:
+        self.enterContext(mock.patch("regent._registry._DEFAULT_MAX_RUNNING", 2))
         holder, other = self.task("holder", self.hold), self.task("other", lambda n: n)
         for i in range(4):
             holder.enqueue(i)
-        with mock.patch("regent._worker._slots.STALL_TIME", math.inf), self.working(max_running=2):
+        with mock.patch("regent._worker._slots.STALL_TIME", math.inf), self.working():
             eventually(lambda: self.meter.now == 2)
             with self.assertLogs("regent") as logs, mock.patch("regent._worker._slots.STALL_TIME", 0.1):
                 self.assertEqual([job.wait(PATIENCE) for job in [other.enqueue(n) for n in (1, 2, 3)]], [1, 2, 3])
             [warning] = [line for line in logs.output if "slots of" in line]
             self.assertRegex(warning, r"all 2 slots .* by '.*\.holder' \(2\); the other tasks")
             self.assertEqual(self.meter.peak, 2)
+
+    def test_a_limit_that_was_set_holds_when_all_slots_stay_held(self) -> None:
+        for i in range(4):
+            self.task(i, self.hold).enqueue(0)
+        self.enterContext(mock.patch("regent._worker._slots.STALL_TIME", 0.1))
+        with self.assertLogs("regent") as logs, self.working(max_running=1):
+            eventually(lambda: self.meter.now and any("no other job can start" in line for line in logs.output))
+            time.sleep(0.5 * SLOWDOWN)
+        self.assertEqual(self.meter.peak, 1)
+
+    def test_the_worker_ends_when_abandoned_handlers_keep_all_slots(self) -> None:
+        self.addCleanup(self.release.set)
+        self.task("hung", self.hold, timeout=0.05).enqueue_many([0, 1])
+        with mock.patch("regent._worker._slots.STALL_TIME", 0.1), self.assertRaises(HandlersAbandoned):
+            self.regent.work(no_signals=True, max_running=1, grace=0.05)
+        self.assertEqual(self.meter.peak, 1)
+
+    def test_overdue_tasks_get_every_second_slot(self) -> None:
+        slots = _slots.Slots(1, is_strict=True)
+        shares = [_slots.Share(slots, name, None) for name in "Habc"]
+        shares[0].note_popped("high")
+        for share in shares:
+            share.want(1)
+
+        def next_holder() -> str:
+            next(share for share in shares if share.held).release(1)
+            return next(share.task for share in shares if share.held)
+
+        self.assertEqual(next_holder() + next_holder(), "HH")
+        with mock.patch("regent._worker._slots.STALL_TIME", 0):
+            self.assertEqual("".join(next_holder() for _ in range(6)), "aHbHcH")
 
     def test_idle_tasks_have_no_threads(self) -> None:
         before = threading.active_count()

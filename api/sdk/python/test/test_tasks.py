@@ -243,7 +243,8 @@ class Definitions(Case):
         def task(_: int) -> None:
             stop.wait()
 
-        self.enterContext(mock.patch("regent._supervisor._supervisor.REPORT_INTERVAL", 0.05))
+        self.enterContext(mock.patch("regent._supervisor._supervisor.CHANGE_INTERVAL", 0.05))
+        self.enterContext(mock.patch("regent._supervisor._report._REPORT_INTERVAL", 0))
         for module in "_supervisor", "_report":
             self.enterContext(mock.patch(f"regent._supervisor.{module}.REMOVAL_TIME", PATIENCE))
         for run in work, work_async:

@@ -20,6 +20,7 @@ from bytes_programs import BYTES_PROGRAMS
 from input_programs import INPUT_PROGRAMS
 from middleware import client_options
 from programs import PROGRAMS
+from remote_programs import REMOTE_PROGRAMS
 from several import registrations, run_several
 
 import regent
@@ -240,7 +241,7 @@ def show(results: list[regent.Pushed]) -> None:
 
 
 async def run_program(client: Regent | AsyncRegent) -> None:
-    programs = PROGRAMS | INPUT_PROGRAMS | BYTES_PROGRAMS | {"registrations": registrations}
+    programs = PROGRAMS | INPUT_PROGRAMS | BYTES_PROGRAMS | REMOTE_PROGRAMS | {"registrations": registrations}
     await programs[CONFIG["program"]](client, CONFIG)
 
 

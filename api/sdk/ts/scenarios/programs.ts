@@ -2,7 +2,15 @@
 import { writeSync } from 'node:fs';
 import { Batcher, pushInTransaction, RegentError, Transaction, type GroupControls, type Regent } from '../src/index.js';
 
-export type Program = (regent: Regent, config: { url: string; dsn?: string; release?: number }) => Promise<void>;
+/** See remoteTask in remote_tasks_test.go. */
+export interface RemoteConfig {
+  tasks?: { name: string; priority?: 'high' | 'low'; keyed?: boolean; retryLimit?: number; timeoutMs?: number }[];
+  maxRunning?: number;
+  leaseMs?: number;
+  graceMs?: number;
+}
+
+export type Program = (regent: Regent, config: { url: string; dsn?: string; release?: number } & RemoteConfig) => Promise<void>;
 
 export function say(...words: unknown[]): void {
   writeSync(1, `say ${words.join(' ')}\n`);

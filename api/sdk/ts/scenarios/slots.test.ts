@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Regent, type Task, type TaskJob } from '../src/index.js';
-import { stall } from '../src/worker/slots.js';
+import { HandlersAbandoned, Regent, type Task, type TaskJob } from '../src/index.js';
+import { Share, Slots, stall } from '../src/worker/slots.js';
 import { latch, url } from './fixture.js';
 
 /** A client with its tasks, which counts the handlers that run at once. */
@@ -94,20 +94,45 @@ await test('a handler that waits for jobs gives up its slot', async () => {
   assert.deepEqual([app.peak, app.warnings], [1, []]);
 });
 
-await test('other tasks get a reserve when all slots stay held', async (t) => {
+await test('the limit holds when all slots stay held', async (t) => {
   const { afterMs } = stall;
   t.after(() => (stall.afterMs = afterMs));
   stall.afterMs = 200;
   const app = new Application();
   const holder = app.holdingTask();
-  const other = app.task((n) => n);
+  const other = app.holdingTask();
   await enqueue(holder, 4);
   await app.working(2, async () => {
     await until(() => app.now >= 2);
-    await assertCompleted(await enqueue(other, 3));
+    await enqueue(other, 3);
+    await until(() => app.warnings.some((text) => text.includes(`by "${holder.name}" (2); no other job`)));
+    await sleep(700);
     assert.equal(app.peak, 2);
-    assert.ok(app.warnings.at(-1)?.includes(`by "${holder.name}" (2); the other tasks`), String(app.warnings));
   });
+});
+
+await test('the worker ends when abandoned handlers keep all slots', async (t) => {
+  const { afterMs } = stall;
+  t.after(() => (stall.afterMs = afterMs));
+  stall.afterMs = 200;
+  const app = new Application();
+  await enqueue(app.regent.task(randomUUID(), { timeoutMs: 50, graceMs: 50 }, (n: number) => app.measure(n, app.released.opened)), 2);
+  await assert.rejects(app.working(1, () => app.released.opened), HandlersAbandoned);
+  assert.equal(app.peak, 1);
+});
+
+await test('overdue tasks get every second slot', (t) => {
+  const { afterMs } = stall;
+  t.after(() => (stall.afterMs = afterMs));
+  const slots = new Slots(1);
+  const shares = ['H', 'a', 'b', 'c'].map((name) => new Share(slots, name, () => {}));
+  shares[0].notePopped('high');
+  for (const share of shares) share.want(1);
+  const holder = () => shares.find(({ held }) => held > 0)!;
+  const nextHolder = () => (holder().giveBack(1), holder().task);
+  assert.equal(nextHolder() + nextHolder(), 'HH');
+  stall.afterMs = 0;
+  assert.equal(Array.from({ length: 6 }, nextHolder).join(''), 'aHbHcH');
 });
 
 await test('an invalid maxRunning is refused', async () => {

@@ -9,6 +9,7 @@ import { bytesPrograms } from './bytes-programs.js';
 import { deploymentPrograms } from './deployments.js';
 import { inputPrograms } from './input-programs.js';
 import { outcome, programs, say } from './programs.js';
+import { remotePrograms } from './remote-programs.js';
 import { registrations, runSeveral } from './several.js';
 
 type Job = { n?: number; do: string };
@@ -152,7 +153,7 @@ async function pushInTransactions(dsn: string): Promise<void> {
   await client.end();
 }
 
-const allPrograms: typeof programs = { ...programs, ...inputPrograms, ...bytesPrograms, ...deploymentPrograms, registrations };
+const allPrograms: typeof programs = { ...programs, ...inputPrograms, ...bytesPrograms, ...deploymentPrograms, ...remotePrograms, registrations };
 if (config.program) await allPrograms[config.program](regent, config);
 else if (config.dsn) await pushInTransactions(config.dsn);
 else if (config.callers) await pushConcurrently(config.callers, config.rounds);

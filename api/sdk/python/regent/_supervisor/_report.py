@@ -2,23 +2,27 @@
 
 import contextlib
 import logging
+import math
 import os
 import time
 import uuid
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
 import httpx
 
 from .._core._http import transient
-from .._core._steps import Request, Steps
+from .._core._steps import Request, Steps, members
 from .._core._types import RegentError
 from .._worker._options import default_name
 from .._worker._task_failure import HOOK_SUFFIX
+from .._worker._worker import Worker
 
-REPORT_INTERVAL = 15  # the server lists a worker for four times as long
+_REPORT_INTERVAL = 15  # the server lists a worker for four times as long
+CHANGE_INTERVAL = 2  # how soon it reports again if it has become full or free, or needs the priorities of waiting jobs
 REMOVAL_TIME = 1  # how long the end of a worker may wait for its removal from the list
+_REPORT_TIMEOUT = 15
 _ALIVE_INTERVAL = 5
 
 _log = logging.getLogger("regent")
@@ -35,13 +39,29 @@ class Reporter:
         self._logged: list[str] = []
         self._alive_file = os.environ.get("REGENT_WORKER_ALIVE_FILE")
         self._alive_due = 0.0
+        self._due = -math.inf
+        self._reasons: list[str | None] = []  # why each task could start no job at the latest report
 
-    def report(self, running: Mapping[str, int]) -> Steps[None]:
-        """Send the number of running jobs of each task, and log the warnings that are new."""
-        tasks = [{"queue": q, "definition": d, "running": running.get(q, 0)} for q, d in self.definitions.items()]
+    def report(self, loops: Sequence[Worker]) -> Steps[None]:
+        """Report the loops of the tasks if that is due, and log new warnings. Call it every CHANGE_INTERVAL."""
+        reasons = [loop.dispatcher.waits_for() for loop in loops]
+        if reasons == self._reasons and time.monotonic() + CHANGE_INTERVAL < self._due:
+            return
+        self._reasons, self._due = reasons, time.monotonic() + _REPORT_INTERVAL
+        tasks = [
+            members(
+                queue=loop.options.queue,
+                definition=self.definitions[loop.options.queue],
+                running=len(loop.dispatcher.running),
+                waitsFor=reason,
+            )
+            for loop, reason in zip(loops, reasons, strict=True)
+        ]
         body = {"name": self._name, "tasks": tasks, "schedules": self._schedules}
         try:
-            warnings = (yield Request(self._path, body, method="PUT", timeout=REPORT_INTERVAL))["warnings"]
+            response = yield Request(self._path, body, method="PUT", timeout=_REPORT_TIMEOUT)
+            warnings = response["warnings"]
+            self._rank(loops, response.get("priorities", {}))
         except RegentError as error:
             if transient(error) or error.status >= 500:
                 return
@@ -55,6 +75,12 @@ class Reporter:
             if warning not in self._logged:
                 _log.warning("regent: worker has a warning: %s", warning)
         self._logged = warnings
+
+    def _rank(self, loops: Sequence[Worker], priorities: Mapping[str, str]) -> None:
+        for loop in loops:
+            if loop.share and loop.options.queue in priorities:
+                loop.share.note_ready(priorities[loop.options.queue])
+                self._due = -math.inf
 
     def remove(self) -> Steps[None]:
         """Leave the list. The client may have been closed, if the worker did not wait for this."""

@@ -8,7 +8,6 @@ import logging
 import math
 import threading
 import time
-from collections import Counter
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
 from dataclasses import dataclass
 from typing import Any
@@ -30,7 +29,7 @@ from .._worker._options import Options
 from .._worker._slots import Share, Slots
 from .._worker._threads import BlockingWorker, ThreadedWorker
 from .._worker._worker import Worker as Loop
-from ._report import REMOVAL_TIME, REPORT_INTERVAL, Reporter
+from ._report import CHANGE_INTERVAL, REMOVAL_TIME, Reporter
 from ._request_log import hide_requests
 from ._shared_loop import SharedLoop
 from ._signals import Signals, exit_soon
@@ -88,6 +87,7 @@ class _Supervisor:
         self._signals = Signals()
         self._signal_logged = False
         self._loops: list[Loop] = []
+        self._task_loops: list[Loop] = []
         self._slots: Slots | None = None
         self._idle: IdleTasks | None = None
         self._errors: list[BaseException] = []
@@ -110,10 +110,14 @@ class _Supervisor:
         consumer.options.stop, loop.lifetime = self._stopping, self.lifetime
         loop.idle_tasks = self._idle if consumer.is_task else None
         if consumer.slots:
-            self._slots, loop.share = consumer.slots, Share(consumer.slots, consumer.options.queue)
+            jobs = self._reporter.definitions[consumer.options.queue].get("jobs", {})
+            keyed = jobs.get("priority") if jobs.get("needsPartition") else None
+            self._slots, loop.share = consumer.slots, Share(consumer.slots, consumer.options.queue, keyed)
             loop.django.idle = next((other for other in self._loops if other.share), loop).django.idle
             loop.django.limit = consumer.slots.connections
         self._loops.append(loop)
+        if consumer.is_task:
+            self._task_loops.append(loop)
 
     async def _report(self, name: str, work: Callable[[], Coroutine[Any, Any, None]]) -> None:
         with self._reporting(name):
@@ -135,13 +139,9 @@ class _Supervisor:
             self._cancel()
         if self._slots and not self._stopping.is_set():
             self._slots.check_stall()
+            if self._slots.is_hopeless():
+                self._stopping.set()
         return not second or time.monotonic() < second + _FORCED_STOP_TIME
-
-    def _next_report(self) -> Steps[None]:
-        running: Counter[str] = Counter()
-        for loop in self._loops:
-            running[loop.options.queue] += len(loop.dispatcher.running)
-        return self._reporter.report(running)
 
     def _follow(self, lifetime: Lifetime) -> None:
         """Stop if the parent says so, or when a retiring process has only abandoned handlers left.
@@ -261,8 +261,8 @@ class BlockingSupervisor(_Supervisor):
 
         def report() -> None:
             while not ended.is_set():
-                _steps.run(self._once, self._next_report())
-                ended.wait(REPORT_INTERVAL)
+                _steps.run(self._once, self._reporter.report(self._task_loops))
+                ended.wait(CHANGE_INTERVAL)
             _steps.run(self._once, self._reporter.remove())
 
         thread = self._start("the reports", report)
@@ -336,8 +336,8 @@ class AsyncSupervisor(_Supervisor):
 
         async def report() -> None:
             while True:
-                await _steps.run_async(self._once, self._next_report())
-                await asyncio.sleep(REPORT_INTERVAL)
+                await _steps.run_async(self._once, self._reporter.report(self._task_loops))
+                await asyncio.sleep(CHANGE_INTERVAL)
 
         task = asyncio.create_task(self._report("the reports", report))
         try:

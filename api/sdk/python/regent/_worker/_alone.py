@@ -1,8 +1,19 @@
-"""Lets a message that may have crashed a consumer run while no other handler does, so that it can be blamed."""
+"""Finds the message that crashes a process.
 
-import contextlib
+A suspect is a message that the server has marked "alone". One suspect at a time has the turn, until its ack is
+answered, and a crash in that time is blamed on it.
+
+To make that accurate, the gate closes when a suspect arrives: no ordinary call starts, and no worker pops. But a
+handler can run for hours, so all suspects together keep it closed for only one lease time, and wait for the running
+calls for only the first half. After that they run beside ordinary calls. The time is granted again when the process has
+had no suspect for as long.
+"""
+
+import math
 import os
+import threading
 import time
+from collections.abc import Callable
 
 from .._core._waiting import Interrupter
 from ._lease import Lease
@@ -11,24 +22,27 @@ _POLL_INTERVAL = 0.01
 
 
 class Gate:
-    """Is closed from the moment that such a message arrives until its ack is answered.
+    """Workers of any thread and event loop share the gate, so its rare waits poll.
 
-    No other call starts in that time, and no worker pops. Workers of any thread and event loop share the gate, so its
-    rare waits poll. It needs no lock: a call and a suspect each add themselves before they look for the other.
+    A call needs no lock: it and a suspect each add themselves before they look for the other.
     """
 
     def __init__(self) -> None:
         self.suspects: list[Lease] = []  # the first has the turn, and the others wait for it
         self._running: set[Lease] = set()  # with a call that is not abandoned
-        # A handler can run for hours, or wait for another one, so the wait for the running calls has a limit. No
-        # further wait begins until the calls that outlasted it have ended, and the next is twice as long.
-        self._outlasting: set[Lease] = set()
-        self._factor = 1
+        self._lock = threading.Lock()  # for changes of the suspects
+        self._closed_at = 0.0  # moved forward by the intervals without a suspect
+        self._limit = 0.0  # how long it stays closed from then
+        self._left_at = -math.inf  # when a suspect last left
+
+    def blocks(self) -> bool:
+        """Report whether ordinary calls must wait."""
+        return bool(self.suspects) and time.monotonic() < self._closed_at + self._limit
 
     def enter(self, lease: Lease) -> bool:
         """Report whether a call may start. One that has the turn always may."""
         self._running.add(lease)
-        if self.suspects and not lease.has_turn:
+        if self.blocks() and not lease.has_turn:
             self.leave(lease)
             return False
         return True
@@ -36,16 +50,18 @@ class Gate:
     def leave(self, lease: Lease) -> None:
         """Record that a call has ended or has been abandoned. It can be repeated."""
         self._running.discard(lease)
-        self._outlasting.discard(lease)
 
-    async def take_turn(self, lease: Lease, stopping: Interrupter, limit: float) -> bool:
-        """Close the gate and wait until no call is running. If that succeeds, call end_turn afterward."""
-        self.suspects.append(lease)
+    async def take_turn(self, lease: Lease, stopping: Interrupter, lease_time: float) -> bool:
+        """Wait until a suspect may start. Unless another one outlasts the closed gate, call end_turn afterward."""
+        with self._lock:
+            if not self.suspects:
+                used = self._left_at - self._closed_at if time.monotonic() - self._left_at < lease_time else 0
+                self._closed_at, self._limit = time.monotonic() - used, lease_time
+            self.suspects.append(lease)
         try:
-            while self.suspects[0] is not lease:
-                if not await stopping.sleep(_POLL_INTERVAL):
-                    return False
-            lease.has_turn = await self._await_idle(stopping, limit)
+            await self._until(lambda: self.suspects[0] is lease, self._limit, stopping)
+            await self._until(lambda: not self._running, self._limit / 2, stopping)
+            lease.has_turn = not stopping.is_set() and self.suspects[0] is lease
             return lease.has_turn
         finally:
             if not lease.has_turn:
@@ -53,21 +69,15 @@ class Gate:
 
     def end_turn(self, lease: Lease) -> None:
         lease.has_turn = False
-        with contextlib.suppress(ValueError):
-            self.suspects.remove(lease)
+        with self._lock:
+            if lease in self.suspects:
+                self.suspects.remove(lease)
+                self._left_at = time.monotonic()
 
-    async def _await_idle(self, stopping: Interrupter, limit: float) -> bool:
-        if self._outlasting & self._running:
-            return False
-        end = time.monotonic() + limit * self._factor
-        while self._running:
-            if time.monotonic() >= end:
-                self._outlasting, self._factor = self._running.copy(), 2 * self._factor
-                return False
-            if not await stopping.sleep(_POLL_INTERVAL):
-                return False
-        self._factor = 1
-        return True
+    async def _until(self, holds: Callable[[], bool], closed_for: float, stopping: Interrupter) -> None:
+        """Wait until a condition holds, the worker stops, or the gate has been closed for the given time."""
+        while not (stopping.is_set() or holds()) and time.monotonic() < self._closed_at + closed_for:
+            await stopping.sleep(_POLL_INTERVAL)
 
 
 _gates: dict[int, Gate] = {}

@@ -58,6 +58,17 @@ class Dispatcher:
     def _busy(self) -> int:
         return self.count["running"] + self.count["finishing"]
 
+    def waits_for(self) -> str | None:
+        """Return why no further lease can start, in the words of a report. Any thread can call this."""
+        worker = self._worker
+        if worker.is_stopping() or worker.is_retiring():
+            return "stop"
+        if worker.gate.blocks():
+            return "suspect"
+        if not self.room:
+            return "concurrency"
+        return worker.share.slots.waits_for() if worker.share and not self.free else None
+
     def add(self, leases: list[Lease]) -> None:
         """Accept the leases of one pop."""
         if share := self._worker.share:
@@ -174,8 +185,13 @@ class Dispatcher:
         assert _ORDER[to] > _ORDER[lease.state], f"a lease cannot go from {lease.state} to {to}"
         self.count[lease.state] -= 1
         self.count[to] += 1
-        if self._worker.share and lease.state in ("running", "finishing") and to != "finishing":
-            self._worker.share.release()
+        if share := self._worker.share:
+            if to == "aside" and share.slots.is_strict:
+                share.abandon()
+            elif lease.state == "aside" and share.slots.is_strict:
+                share.reclaim()
+            elif lease.state in ("running", "finishing") and to != "finishing":
+                share.release(1)
         lease.state = to
         if lease.has_turn and to not in ("running", "finishing"):
             self._worker.gate.end_turn(lease)

@@ -59,7 +59,7 @@ class Fetcher:
         """Start the pops that can be made now."""
         worker = self._worker
         while (count := self._plan()) > 0 and not (worker.stop_requested() or worker.is_retiring()):
-            if worker.gate.suspects:
+            if worker.gate.blocks():
                 self._gate_timer = self._gate_timer or worker.loop.call_later(_GATE_INTERVAL, self._check_gate)
                 return
             self._in_flight += 1
@@ -129,6 +129,8 @@ class Fetcher:
     async def _fetch(self, count: int, ahead: bool, brief: bool) -> list[Lease]:
         worker, started = self._worker, time.monotonic()
         wait = min(worker.options.wait, BRIEF_WAIT) if brief else _varied(worker.options.wait)
+        if brief and worker.share and worker.share.is_urgent():
+            wait = 0
         try:
             leases = await self._split(*await self._pop(count, ahead, wait), ahead)
         except Interrupted:
@@ -159,12 +161,25 @@ class Fetcher:
         self._in_flight -= 1
         self._returned.set()
         if share := self._worker.share:
-            share.polling, share.expected = False, 2 * count if len(leases or ()) >= count else 0
+            self._update_share(share, leases or [], count)
         if leases:
             self._one_per_pop = not leases[0].separate
         elif not brief:
             dispatcher.pace.reset()  # the measurements are no longer recent
         dispatcher.add(leases or [])
+
+    def _update_share(self, share: Share, leases: list[Lease], count: int) -> None:
+        """Estimate the task's further jobs from the result of a pop for count leases."""
+        share.polling, share.expected = False, 0
+        if not leases:
+            return
+        has_fallen = share.note_popped(leases[0].messages[0].get("headers", {}).get("regent-priority", "normal"))
+        if has_fallen and self._dispatcher.free:
+            share.release(self._dispatcher.free)  # they were granted for a higher priority
+        if share.is_urgent():
+            share.expected = self._worker.options.concurrency
+        elif len(leases) >= count:
+            share.expected = 2 * count
 
     async def _pop(self, count: int, ahead: bool, wait: float) -> tuple[dict[str, Any], Instant]:
         """Return a response and the time at which its request was sent."""

@@ -55,7 +55,7 @@ class Lease:
     # would reduce each lease to one call.
     first_call: float
     task: asyncio.Task[None]  # the runner's latest
-    has_turn = False  # no other handler can run in the process; see Gate
+    has_turn = False  # a crash of the process is blamed on its message; see Gate
     reads = 0  # of the controls, for the next call
     let_go: asyncio.Future[None]  # while the lease is aside, this ends the wait for its handler
     completed = 0  # the number of messages whose handler has succeeded
@@ -66,7 +66,7 @@ class Lease:
 
     # Only the renewer writes these fields, and counts and renewed.
     renewing = False
-    reported_timeout = False  # by the latest renewal
+    reported_timeout = reported_stop = False  # by the latest renewal
     offered = False  # a renewal has offered the tokens of the messages that wait behind a slow handler
     # The message whose handler the renewer has seen, since when, and the running time of the next warning.
     watch = (-1, 0.0, 0.0)

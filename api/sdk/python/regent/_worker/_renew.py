@@ -21,6 +21,7 @@ from ._lease_age import Instant
 from ._watch import overdue, warn_of_slow_handlers
 
 _LOCKED_PAUSE = 0.1  # the delay before another attempt to confirm a lease whose cursor is locked
+_STOP_NOTICE = 0.2  # the time after a stop at which the leases that are still running report it
 
 Extension = dict[str, Any] | RegentError | httpx.TransportError
 """The server's result for one lease, or the error that left the outcome unknown."""
@@ -31,10 +32,11 @@ class _State(NamedTuple):
 
     alone: bool
     timed_out: bool
+    stopping: bool
 
 
-def _state(lease: Lease) -> _State:
-    return _State(lease.has_turn, lease.timed_out and lease.governed)
+def _state(worker: WorkerBase, lease: Lease) -> _State:
+    return _State(lease.has_turn, lease.timed_out and lease.governed, worker.stopping.is_set() and lease.governed)
 
 
 class Renewer:
@@ -58,9 +60,15 @@ class Renewer:
             self._checked = lease.granted
             self._schedule()
 
-    def _schedule(self) -> None:
+    def report_stop(self) -> None:
+        """Bring the next check forward, because a kill counts as a crash until the server knows of the stop."""
+        if self._timer:
+            self._timer.cancel()
+            self._schedule(_STOP_NOTICE)
+
+    def _schedule(self, longest: float = 1) -> None:
         if not self._closed.is_set():
-            self._timer = self._worker.loop.call_later(min(self._worker.lease_seconds / 12, 1), self._check)
+            self._timer = self._worker.loop.call_later(min(self._worker.lease_seconds / 12, longest), self._check)
 
     def _check(self) -> None:
         """Renew the leases that have used a quarter of their time, or have something new to report.
@@ -76,9 +84,10 @@ class Renewer:
             self._schedule()
         due: dict[_State, list[Lease]] = {}
         for lease in self._dispatcher.running.values():
-            state = _state(lease)
+            state = _state(worker, lease)
             old = lease.renewed.age() >= worker.lease_seconds / 4
-            needed = old or state.timed_out != lease.reported_timeout or overdue(worker, lease)
+            has_news = state.timed_out != lease.reported_timeout or state.stopping != lease.reported_stop
+            needed = old or has_news or overdue(worker, lease)
             if needed and lease.hold != "dropped" and not lease.renewing:
                 lease.renewing, lease.counts = True, not lease.governed
                 due.setdefault(state, []).append(lease)
@@ -131,7 +140,7 @@ class Renewer:
 
         async def extend() -> dict[str, Any]:
             sent = Instant.now()
-            [result] = await self._extend([lease], _state(lease))
+            [result] = await self._extend([lease], _state(worker, lease))
             if isinstance(result, Exception):
                 raise result
             if result["success"]:
@@ -161,7 +170,7 @@ class Renewer:
                 if isinstance(result, Exception):
                     failure = result
                 elif result["success"]:
-                    lease.renewed, lease.reported_timeout = sent, state.timed_out
+                    lease.renewed, lease.reported_timeout, lease.reported_stop = sent, state.timed_out, state.stopping
                 elif not result.get("locked"):
                     await self.lose(lease, "it could not be renewed")
         if failure:
@@ -173,6 +182,7 @@ class Renewer:
         told = members(
             consumerGroup=self._worker.options.group or QUEUE_MODE,
             alone=state.alone or None,
+            stopping=state.stopping or None,
             # A handler that blocks for the lease time can never be acknowledged, so it must count as a crash.
             alive=(state.alone and not self._stall()) or None,
             timedOut=state.timed_out if self._worker.options.timeout else None,

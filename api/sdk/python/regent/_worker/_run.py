@@ -21,7 +21,7 @@ from ._scope import attempt_scope
 from ._task_failure import REPORTED, Refused, Undecodable, capture, refusal_delay_ms, refusal_members
 
 _MAX_BACKOFF = 86_400  # the server takes the delay as 32 bits of milliseconds
-_ALONE_RETRY_MS = 5000  # the delay of a message that cannot run alone, because another handler does not end
+_ALONE_RETRY_MS = 5000  # the delay of a suspect that cannot start, because another one is running
 
 _log = logging.getLogger("regent")
 
@@ -104,7 +104,9 @@ class Runner:
             if not await worker.gate.take_turn(lease, worker.stopping, worker.lease_seconds):
                 if worker.stopping.is_set():
                     return lease.release(0)
-                _log.warning("regent: message must run alone, but another handler does not end (%s)", context)
+                _log.warning(
+                    "regent: message may have crashed a consumer, and waits for another such message (%s)", context
+                )
                 return [lease.ack(0, "retry", unstarted=True, defaultRetryAfterMs=_ALONE_RETRY_MS)]
             self._acker.flush()  # a crash would lose the lingering acks
             _log.warning("regent: message may have crashed a consumer, and runs alone (%s)", context)
@@ -191,6 +193,9 @@ class Runner:
         if verdict in ("last", "reject"):
             # A timeout or an exit arrives here as the cause of another error.
             reported = any(vars(each).pop(REPORTED, False) for each in (error, error.__cause__) if each is not None)
+            if not reported and await self._stop_excuses(error, lease, attempt):
+                await worker.report("job has failed during a stop, and will run again", error, m, attempt)
+                return lease.ack(i, "retry", error=details["error"])
             level = logging.WARNING if reported else logging.ERROR
             if level == logging.ERROR:
                 capture(error)
@@ -202,6 +207,15 @@ class Runner:
         if isinstance(error, RetryAfter):
             return lease.ack(i, "failed", **details, **error._members())
         return lease.ack(i, "failed", **details, defaultRetryAfterMs=_backoff_ms(worker.options.backoff, attempt))
+
+    async def _stop_excuses(self, error: BaseException, lease: Lease, attempt: int) -> bool:
+        """Report whether a job that would fail for good runs again, because the worker is stopping."""
+        worker, retries = self._worker, self._worker.options.retries
+        wait = retries.wait_for_stop(error, attempt, time.monotonic() - lease.started) if retries else None
+        if wait is None or lease.call in ("abandoned", "outlived"):
+            return False
+        await worker.stopping.sleep(wait)
+        return worker.is_stopping()
 
 
 def _backoff_ms(first: float, attempt: int) -> int:

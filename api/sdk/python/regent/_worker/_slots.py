@@ -1,12 +1,19 @@
 """The limit on the jobs that all tasks of a worker run at once.
 
 Each task's loop has a Share. It says how many slots it could use, and starts only as many leases as it holds slots. A
-slot that becomes free goes to the share that holds the fewest, and among equals to the one that has waited longest, so
-slow jobs cannot crowd out quick ones. The Go and TypeScript clients have the same rules.
+slot that becomes free goes to the share whose next job has the highest priority. Among equals it goes to the one that
+holds the fewest, and then to the one that has waited longest, so slow jobs cannot crowd out quick ones.
+
+A share that has waited for STALL_TIME is overdue, and comes first. With many busy tasks some are always overdue, so
+they pass a higher priority for only every second slot.
 
 A pop that waits for long must hold no slot, or idle tasks would hold them all. A loop therefore asks for slots only
 while its pops come back full, and then waits only briefly. Otherwise it pops without a slot, for very few leases, and
-releases those that get no slot within the hold time.
+releases those that get no slot within the hold time. A share for which lower priorities wait asks for slots after any
+job instead, and its pops then do not wait at all.
+
+The Go and TypeScript clients have the same rules, but no default limit. Nobody has asked for that one, so it is not
+strict: it has a reserve, and abandoned handlers do not count.
 """
 
 import asyncio
@@ -21,12 +28,15 @@ from .._django_support import _django_slots
 from .._django_support._django_limit import ConnectionLimit
 
 STALL_TIME = 60.0
-"""For how many seconds all slots must be held before the reserve is used.
-
-Their handlers may be waiting for jobs of the same worker in a way that it cannot see, such as by polling a table.
-"""
+"""For how many seconds a task waits before it is overdue, and all slots are held before the worker logs a warning."""
 
 RESERVE = 3
+"""The further slots of the default limit after that warning.
+
+The handlers may be waiting for jobs of the same worker in a way that it cannot see, such as by polling a table.
+"""
+
+_RANKS = {"high": 1, "low": -1}  # any other priority is normal
 
 _POLL_INTERVAL = 0.01  # of a handler that waits for its slot, which works in any thread and event loop
 
@@ -36,27 +46,41 @@ _log = logging.getLogger("regent")
 class Slots:
     """Loops and handlers of any thread use it."""
 
-    def __init__(self, limit: int):
-        self.limit = limit
+    def __init__(self, limit: int, is_strict: bool):
+        self.limit, self.is_strict = limit, is_strict
         self.free = limit  # negative while the reserve is in use, or a handler has had to go on without a slot
         self.connections = ConnectionLimit(limit)
         self._lock = threading.Lock()
         self._shares: list[Share] = []
-        self._wanting: dict[Share, None] = {}  # those that hold fewer slots than they want, longest wait first
+        self._wanting: dict[Share, float] = {}  # those that want more slots, and since when, longest wait first
         self._returning: deque[Loan] = deque()
         self._moved = time.monotonic()  # when a slot that is not of the reserve last changed hands
         self._stalled = False
+        self._served_overdue = False  # with the latest slot
+
+    def waits_for(self) -> str | None:
+        """Return why no slot is free, in the words of a report."""
+        if self.free > 0:
+            return None
+        return "abandoned" if any(share.hung for share in self._shares) else "maxRunning"
+
+    def is_hopeless(self) -> bool:
+        """Report whether jobs wait and abandoned handlers keep all slots. Only the end of the process frees those."""
+        is_needed = self._stalled and bool(self._wanting or self._returning)
+        return is_needed and sum(share.hung for share in self._shares) >= self.limit
 
     def check_stall(self) -> None:
-        """Open the reserve if no slot has been free for STALL_TIME. Call it at short intervals."""
+        """Warn, and open any reserve, if no slot has been free for STALL_TIME. Call it at short intervals."""
         with self._lock:
             moved = self._moved
             if self._stalled or self.free > 0 or time.monotonic() - moved < STALL_TIME:
                 return
             holders = ", ".join(f"{share.task!r} ({share.used})" for share in self._shares if share.used > 0)
-        text = "regent: all %d slots of max_running have been held for %g s by %s; the other tasks share %d more"
-        _log.warning(text, self.limit, STALL_TIME, holders, RESERVE)
-        _django_slots.grow_pools(self.limit + RESERVE)
+        effect = "no other job can start" if self.is_strict else f"the other tasks share {RESERVE} more"
+        text = "regent: all %d slots of max_running have been held for %g s by %s; %s"
+        _log.warning(text, self.limit, STALL_TIME, holders, effect)
+        if not self.is_strict:
+            _django_slots.grow_pools(self.limit + RESERVE)
         with self._lock:
             self._stalled = moved == self._moved
             self._hand_out()
@@ -68,14 +92,22 @@ class Slots:
             if self._returning:
                 self._repay(self._returning[0])
             else:
-                self._grant(min(self._wanting, key=lambda share: share.used), caller)
-        if self._stalled:
+                self._grant(self._next(), caller)
+        if self._stalled and not self.is_strict:
             for loan in list(self._returning):
                 if self._take_reserve(loan.share):
                     self._repay(loan)
             for share in list(self._wanting):
                 if share.used <= 0 and self._take_reserve(share):
                     self._grant(share, caller)
+
+    def _next(self) -> "Share":
+        """Choose the share that gets a slot."""
+        oldest, since = next(iter(self._wanting.items()))
+        best = min(self._wanting, key=lambda share: (-share.rank, share.used))
+        is_overdue = time.monotonic() - since >= STALL_TIME
+        self._served_overdue = is_overdue and (not self._served_overdue or oldest.rank == best.rank)
+        return oldest if self._served_overdue else best
 
     def _take_reserve(self, share: "Share") -> bool:
         if share.has_reserve or self.free <= -RESERVE:
@@ -107,7 +139,7 @@ class Slots:
 
     def _note_want(self, share: "Share") -> None:
         if share.held < share.wanted and not share.is_blocked:
-            self._wanting.setdefault(share)
+            self._wanting.setdefault(share, time.monotonic())
         else:
             self._wanting.pop(share, None)
 
@@ -119,6 +151,8 @@ class Share:
     held = 0
     wanted = 0
     lent = 0  # of those that it holds, by handlers that wait for another job
+    hung = 0  # further slots, which abandoned handlers keep
+    rank = 0  # of its next job, as far as it is known
     has_reserve = False
     is_blocked = False  # a handler that waits blocks the task's event loop, which therefore can use no slot
 
@@ -126,8 +160,9 @@ class Share:
     expected = 0  # the number of leases that the next pop should be able to start
     polling = False  # a pop without a slot is in flight, and the next must wait for it
 
-    def __init__(self, slots: Slots, task: str):
+    def __init__(self, slots: Slots, task: str, keyed: str | None):
         self.slots, self.task = slots, task
+        self._keyed = keyed  # the priority of a task with a key, whose jobs have none
         self.loop: asyncio.AbstractEventLoop | None = None
         self.wake: Callable[[], None] = lambda: None  # makes the loop use a new slot; any thread can call it
         slots._shares.append(self)
@@ -135,7 +170,7 @@ class Share:
     @property
     def used(self) -> int:
         """The number of slots that other tasks cannot have."""
-        return self.held - self.lent
+        return self.held + self.hung - self.lent
 
     def want(self, count: int) -> None:
         """Set the number of slots that the task could use, including those of its running leases."""
@@ -150,14 +185,45 @@ class Share:
             slots._note_want(self)
             slots._hand_out(self)
 
-    def release(self) -> None:
-        """Give back the slot of a lease that has run. The task then competes for it with the others."""
+    def release(self, count: int) -> None:
+        """Give back slots, such as that of a lease that has run. The task then competes for them with the others."""
         slots = self.slots
         with slots._lock:
-            self.held -= 1
-            slots._take_back(self, 1)
+            self.held -= count
+            slots._take_back(self, count)
             slots._note_want(self)
             slots._hand_out(self)
+
+    def abandon(self) -> None:
+        """Leave a slot to a handler that is abandoned but still running."""
+        with self.slots._lock:
+            self.held -= 1
+            self.wanted -= 1
+            self.hung += 1
+            self.slots._moved, self.slots._stalled = time.monotonic(), False
+
+    def reclaim(self) -> None:
+        """Give back such a slot."""
+        with self.slots._lock:
+            self.hung -= 1
+            self.slots._take_back(self, 1)
+            self.slots._hand_out(self)
+
+    def note_popped(self, priority: str) -> bool:
+        """Take the task's rank from its latest job, and report whether the rank has fallen."""
+        with self.slots._lock:
+            before, self.rank = self.rank, _RANKS.get(self._keyed or priority, 0)
+            return self.rank < before
+
+    def note_ready(self, priority: str) -> None:
+        """Raise the rank to that of a job which the server has ready."""
+        with self.slots._lock:
+            self.rank = max(self.rank, _RANKS.get(self._keyed or priority, 0))
+
+    def is_urgent(self) -> bool:
+        """Report whether a task of a lower priority waits for a slot."""
+        with self.slots._lock:
+            return any(other.rank < self.rank for other in self.slots._wanting)
 
 
 class Loan:

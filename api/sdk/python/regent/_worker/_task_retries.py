@@ -17,6 +17,8 @@ Verdict = Literal["retry", "repeat", "last", "reject"]
 _DEFAULT_LIMIT = 12  # that of a new queue
 _REPEAT_DELAY_MS = 8000  # pgbouncer refuses connections for up to 15 seconds after its database is back
 _REPEATS = 2  # a job that crashes its worker is also delivered three times
+_STOP_REPEATS = 10  # the same for stops, because a job may itself be what stops its workers
+_SIGNAL_SPREAD = 0.25  # a signal that is sent to all processes of a machine has reached each of them in this time
 
 _log = logging.getLogger("regent")
 
@@ -49,6 +51,17 @@ class Retries:
         elif not last_attempt and not self._accepts(error):
             return "reject"
         return "last" if last_attempt else "retry"
+
+    def wait_for_stop(self, error: BaseException, attempt: int, seconds: float) -> float | None:
+        """Return how soon the worker must be stopping for a job that would fail for good to run again, if it may.
+
+        The same signal may have ended a subprocess of the job, even before it has reached the worker. The wait is no
+        longer than the seconds of the call, so that jobs which fail at once do not hold their slots.
+        """
+        limit = _DEFAULT_LIMIT if self.limit is None else self.limit
+        if isinstance(error, DeadLetter) or not isinstance(error, Exception) or attempt > limit + _STOP_REPEATS:
+            return None
+        return min(seconds, _SIGNAL_SPREAD)
 
     @property
     def repeat_delay_ms(self) -> int:

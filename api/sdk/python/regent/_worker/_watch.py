@@ -30,8 +30,6 @@ def warn_of_slow_handlers(worker: WorkerBase, running: Iterable[Lease]) -> None:
             lease.watch, m = (index, since, 2 * (now - since)), lease.messages[index]
             context = f"queue={options.queue!r} partition={m['partition']!r} transaction_id={m['transactionId']!r}"
             blocks = "" if lease.unordered else " and blocks its partition"
-            if lease.has_turn:
-                blocks = " and blocks all handlers of the process"
             _log.warning("regent: handler is still running%s (%s seconds=%d)", blocks, context, now - since)
 
 

@@ -46,6 +46,14 @@ def job_canceled() -> bool:
     return cancellation is not None and cancellation.found
 
 
+def is_stopping_after(seconds: float | None) -> bool:
+    """Report, in the thread of a handler, whether its worker is stopping after a result of Retries.wait_for_stop."""
+    if seconds is None or (worker := _current.get(None)) is None:
+        return False
+    time.sleep(seconds)
+    return worker.is_stopping()
+
+
 class Worker(CallingWorker):
     """One consume call.
 
@@ -122,6 +130,7 @@ class Worker(CallingWorker):
         grace = asyncio.get_running_loop().call_later(self.options.grace, self.cancel)
         try:
             self.acker.flush()
+            self.renewer.report_stop()
             await self.fetcher.close()
             await self.dispatcher.close()
             self.renewer.close()

@@ -20,6 +20,8 @@ from .._tasks._job import capture_of
 from .._worker._options import default_name
 from .._worker._scope import name_task
 from .._worker._task_failure import REPORTED, capture
+from .._worker._task_retries import Retries
+from .._worker._worker import is_stopping_after
 from ._calls import Call, Record, task_of, task_result
 from ._client import regent
 from ._database import alias, execute
@@ -79,8 +81,8 @@ def attempt(source: Any, call: Call, message: Message) -> Record:
         exit = RuntimeError(f"the task has called sys.exit({error.code!r})") if isinstance(error, SystemExit) else None
         # The signal depends on the error that the worker will see. After the timeout, it takes any error for that.
         cause = HandlerTimeout() if time.monotonic() >= _outcome.deadline.get() else exit or error
-        verdict = source._settings.retries.verdict(cause, message.attempt, message.last_attempt)
-        if verdict in ("last", "reject") or isinstance(error, JobCanceled):
+        is_final = _is_final(source._settings.retries, cause, message, time.monotonic() - began)
+        if is_final or isinstance(error, JobCanceled):
             if not isinstance(error, JobCanceled):
                 vars(error)[REPORTED] = True  # a receiver of the signal logs it
                 capture(error)
@@ -92,6 +94,13 @@ def attempt(source: Any, call: Call, message: Message) -> Record:
         _running.reset(token)
     send("task_finished", "SUCCESSFUL")
     return record
+
+
+def _is_final(retries: Retries, error: BaseException, message: Message, seconds: float) -> bool:
+    """Report whether the worker will end a job with the error of a call that has taken this long."""
+    if retries.verdict(error, message.attempt, message.last_attempt) not in ("last", "reject"):
+        return False
+    return not is_stopping_after(retries.wait_for_stop(error, message.attempt, seconds))
 
 
 def save_metadata(id: str, metadata: dict[str, Any]) -> None:

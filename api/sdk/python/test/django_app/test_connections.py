@@ -78,6 +78,14 @@ class SlotsTest(ProjectTest):
         self.sql("INSERT INTO events VALUES ('release')")
         self.assertNotIn("PoolTimeout", self.log())
 
+    def test_a_task_that_fails_during_a_stop_runs_again(self) -> None:
+        self.enqueue("")
+        self.settings |= {"TASKS": {"default": {"BACKEND": "regent.django.Backend"}}}
+        self.manage("shell", "-c", "from burst.stopped import convert; convert.enqueue()")
+        for _ in range(2):
+            self.manage("regent_worker", "default")
+        self.assertEqual(self.sql("SELECT what FROM events"), ["SUCCESSFUL"])
+
     def test_processes_are_replaced_after_max_jobs(self) -> None:
         self.enqueue("for n in range(2): child.enqueue(n)")
         worker = self.start("manage.py", "regent_worker", "child", "--max-jobs=1")

@@ -1125,7 +1125,7 @@ export type ExtendLeasesRequest = {
      */
     alive?: boolean;
     /**
-     * For a lease taken with isolateCrashes: no other handler runs in the process, so an expiry may dead-letter the message.
+     * For a lease taken with isolateCrashes: its message is the only one in the process that is suspected of a crash, so an expiry may dead-letter the message.
      */
     alone?: boolean;
     /**
@@ -1140,6 +1140,10 @@ export type ExtendLeasesRequest = {
      * New duration from now. A lease is never shortened.
      */
     seconds: number;
+    /**
+     * The consumer is stopping. If it is killed before its handlers end, the expiry of these leases does not count toward maxDeliveries.
+     */
+    stopping?: boolean;
     /**
      * Whether the handlers are still running after their timeout, which makes their partitions stuck. Omit it if they have no timeout.
      */
@@ -4510,6 +4514,10 @@ export type ReportedTask = {
      * Jobs whose handlers are running.
      */
     running: number;
+    /**
+     * Why the worker cannot start a job of this task: concurrency, maxRunning, abandoned (maxRunning, with slots that abandoned handlers hold), suspect (a job runs alone after crashes) or stop.
+     */
+    waitsFor?: string;
 };
 
 export type RequestCounts = {
@@ -6603,6 +6611,12 @@ export type WorkerReport = {
 
 export type WorkerReportResponse = {
     /**
+     * For each task that waits for maxRunning and whose queue has priorities: high or normal if such a job is ready, and otherwise low.
+     */
+    priorities?: {
+        [key: string]: string;
+    };
+    /**
      * Tasks and schedules that no worker has, and definitions that cannot be applied.
      */
     warnings: Array<string>;
@@ -6652,6 +6666,10 @@ export type WorkerTask = {
      * Jobs whose handlers were running at the last report.
      */
     running: number;
+    /**
+     * Why the worker could not start a job of this task: concurrency, maxRunning, abandoned, suspect or stop. Later releases may add others.
+     */
+    waitsFor?: string;
 };
 
 export type Workload = {

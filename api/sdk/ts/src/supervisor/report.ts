@@ -6,10 +6,13 @@ import { bounded, rejected, sleep } from '../core/retry.js';
 import { removeWorker, reportWorker } from '../gen/sdk.gen.js';
 import type { WorkerReport } from '../gen/types.gen.js';
 import { defaultName } from '../worker/consumer.js';
+import type { Share } from '../worker/slots.js';
 import { HOOK_SUFFIX } from '../worker/task-failure.js';
 
 /** How often a worker with tasks reports itself. The server lists it for four times as long. */
 const REPORT_INTERVAL_MS = 15_000;
+/** How soon it reports again if it has become full or free, or needs the priorities of waiting jobs. */
+const CHANGE_INTERVAL_MS = 2000;
 /** How long the end of a worker may wait for its removal from the server's list. */
 const REMOVAL_MS = 1000;
 const ALIVE_INTERVAL_MS = 5000;
@@ -17,12 +20,21 @@ const ALIVE_INTERVAL_MS = 5000;
 type Warn = (text: string, detail: unknown) => void;
 
 /** Keeps a worker in the server's list and its definitions active, until the signal is aborted. A failure stops nothing. */
-export async function report(caller: Caller, describe: () => Omit<WorkerReport, 'name'>, warn: Warn, ended: AbortSignal): Promise<void> {
+export async function report(caller: Caller, describe: () => Omit<WorkerReport, 'name'>, shares: Share[], warn: Warn, ended: AbortSignal): Promise<void> {
   const request = { client: caller.client, path: { id: randomUUID() } };
   const name = defaultName();
   let logged: string[] = [];
+  const reasons = () => describe().tasks.map(({ waitsFor }) => waitsFor).join();
+  let reported: string;
+  let priorities: Record<string, string>;
   do {
-    const send = async (signal: AbortSignal) => check(await reportWorker({ ...request, body: { name, ...describe() }, signal }))?.warnings;
+    [reported, priorities] = [reasons(), {}];
+    const send = async (signal: AbortSignal) => {
+      const response = check(await reportWorker({ ...request, body: { name, ...describe() }, signal }));
+      priorities = response?.priorities ?? {};
+      for (const share of shares) if (Object.hasOwn(priorities, share.task)) share.noteReady(priorities[share.task]);
+      return response?.warnings;
+    };
     const warnings = await bounded({ timeoutMs: REPORT_INTERVAL_MS, signal: ended }, send).catch((error: unknown) => {
       if (!(error instanceof RegentError && rejected(error))) return undefined;
       if (error.status !== 404) return [`it cannot report itself: ${error.message}`];
@@ -31,8 +43,16 @@ export async function report(caller: Caller, describe: () => Omit<WorkerReport, 
     });
     for (const warning of warnings ?? []) if (!logged.includes(warning)) warn('worker has a warning', warning);
     logged = warnings ?? logged;
-  } while (await sleep(REPORT_INTERVAL_MS, ended));
+  } while (await awaitReport(() => Object.keys(priorities).length > 0 || reasons() !== reported, ended));
   await bounded({ timeoutMs: REMOVAL_MS }, (signal) => removeWorker({ ...request, signal })).catch(() => undefined);
+}
+
+/** Reports whether the signal is still active when the next report is due. */
+async function awaitReport(isNeeded: () => boolean, ended: AbortSignal): Promise<boolean> {
+  for (const due = performance.now() + REPORT_INTERVAL_MS; await sleep(Math.min(CHANGE_INTERVAL_MS, due - performance.now()), ended); ) {
+    if (performance.now() >= due || isNeeded()) return true;
+  }
+  return false;
 }
 
 /**

@@ -32,8 +32,8 @@ export interface RunOptions {
    */
   holdSignals?: boolean;
   /**
-   * Limits the jobs that all tasks together run at once. The tasks take turns, and a handler gives up its slot while it
-   * is in TaskJob.wait. By default there is no limit.
+   * Limits the jobs that all tasks together run at once. A free slot goes to the highest priority, equal ones take turns,
+   * and a handler gives up its slot while it is in TaskJob.wait. By default there is no limit.
    */
   maxRunning?: number;
   /** Also the logger of each handler without one. Default console. */
@@ -102,7 +102,7 @@ export class Supervisor {
     const unlink = forwardAbort(options.signal, stopping);
     const endsServer = this.consumers.some(({ calls }) => calls.task);
     const restore = noSignals ? undefined : watchSignals({ warn, holdSignals, endsServer, stop: () => stopping.abort(), force: () => forced.abort() });
-    const unwatch = this.slots?.watch(warn);
+    const unwatch = this.slots?.watch(warn, () => stopping.abort());
     try {
       void showAlive(warn, this.ended.signal);
       const ended = this.runAll();
@@ -145,9 +145,9 @@ export class Supervisor {
     const { defined, consumers } = this;
     defined.set(registration, loop);
     if (defined.size < consumers.length || this.stopping.signal.aborted || !consumers.some(({ calls }) => calls.task)) return;
-    const tasks = () => [...defined].flatMap(([{ queue, calls }, { running }]) => (calls.task ? [{ queue, definition: calls.task, running }] : []));
+    const tasks = () => [...defined].flatMap(([{ queue, calls }, { running, waitsFor }]) => (calls.task ? [{ queue, definition: calls.task, running, waitsFor }] : []));
     const schedules = this.schedules.map(({ path }) => path);
-    this.reports = report(this.caller, () => ({ tasks: tasks(), schedules }), this.warn, this.ended.signal);
+    this.reports = report(this.caller, () => ({ tasks: tasks(), schedules }), this.slots?.shares ?? [], this.warn, this.ended.signal);
   }
 
   /** Retries as consume does, and calls onRetry before each delay. */

@@ -1,28 +1,37 @@
 import { EventEmitter, once } from 'node:events';
-import { bounded } from '../core/retry.js';
+import { after } from '../core/retry.js';
 import type { Lease } from './lease.js';
 
 /**
- * Lets a message that may have crashed a consumer run while no other handler does, so that another crash can be blamed
- * on it. It is closed from the moment that such a message arrives until its ack is answered. No other call starts in
- * that time, and no worker pops.
+ * Finds the message that crashes a process. A suspect is a message that the server has marked "alone". One suspect at a
+ * time has the turn, until its ack is answered, and a crash in that time is blamed on it.
+ *
+ * To make that accurate, the gate closes when a suspect arrives: no ordinary call starts, and no worker pops. But a
+ * handler can run for hours, so all suspects together keep it closed for only one lease time, and wait for the running
+ * calls for only the first half. After that they run beside ordinary calls. The time is granted again when the process
+ * has had no suspect for as long.
  */
 class Gate {
-  /** The leases of those messages. The first waits for the running calls to end, or runs alone. */
+  /** The first has the turn, and the others wait for it. */
   private readonly suspects: Lease[] = [];
   /** The leases that are in a call, unless it is abandoned. */
   private readonly running = new Set<Lease>();
-  /**
-   * A handler can run for hours, or wait for another one, so the wait for the running calls has a limit. No further
-   * wait begins until these calls, which outlasted it, have ended, and the next is twice as long.
-   */
-  private outlasting = new Set<Lease>();
-  private limitFactor = 1;
+  /** Moved forward by the intervals without a suspect. */
+  private closedAt = 0;
+  /** How long it stays closed from then. */
+  private limitMs = 0;
+  /** When a suspect last left. */
+  private leftAt = -Infinity;
   private readonly changes = new EventEmitter().setMaxListeners(0);
+
+  /** Whether ordinary calls must wait. */
+  get blocks(): boolean {
+    return this.suspects.length > 0 && performance.now() < this.closedAt + this.limitMs;
+  }
 
   /** Reports whether a call may start. If so, call leave afterward. */
   enter(lease: Lease): boolean {
-    if (this.suspects.length > 0 && !lease.hasTurn) return false;
+    if (this.blocks && !lease.hasTurn) return false;
     this.running.add(lease);
     return true;
   }
@@ -30,36 +39,40 @@ class Gate {
   /** Records that a call has ended or has been abandoned. It can be repeated. */
   leave(lease: Lease): void {
     this.running.delete(lease);
-    this.outlasting.delete(lease);
     if (this.suspects.length > 0) this.changes.emit('change');
   }
 
   /** Waits until the gate is open, and reports whether the signal is still active. */
   awaitOpen(signal: AbortSignal): Promise<boolean> {
-    return this.until(() => this.suspects.length === 0, signal);
+    return this.until(() => !this.blocks, this.limitMs, signal);
   }
 
-  /** Closes the gate and waits until no call is running. If that succeeds, it sets hasTurn; call endTurn afterward. */
-  async takeTurn(lease: Lease, signal: AbortSignal, limitMs: number): Promise<void> {
-    this.suspects.push(lease);
-    if ((await this.until(() => this.suspects[0] === lease, signal)) && this.outlasting.size === 0) {
-      const limits = { timeoutMs: limitMs * this.limitFactor, signal };
-      lease.hasTurn = await bounded(limits, (limited) => this.until(() => this.running.size === 0, limited));
-      if (lease.hasTurn) this.limitFactor = 1;
-      else if (!signal.aborted) [this.outlasting, this.limitFactor] = [new Set(this.running), 2 * this.limitFactor];
+  /** Waits until a suspect may start, and sets hasTurn unless another one outlasts the closed gate. Then call endTurn afterward. */
+  async takeTurn(lease: Lease, signal: AbortSignal, leaseMs: number): Promise<void> {
+    if (this.suspects.length === 0) {
+      const usedMs = performance.now() - this.leftAt < leaseMs ? this.leftAt - this.closedAt : 0;
+      [this.closedAt, this.limitMs] = [performance.now() - usedMs, leaseMs];
     }
+    this.suspects.push(lease);
+    await this.until(() => this.suspects[0] === lease, this.limitMs, signal);
+    await this.until(() => this.running.size === 0, this.limitMs / 2, signal);
+    lease.hasTurn = this.suspects[0] === lease && !signal.aborted;
     if (!lease.hasTurn) this.endTurn(lease);
   }
 
   endTurn(lease: Lease): void {
     lease.hasTurn = false;
     this.suspects.splice(this.suspects.indexOf(lease), 1);
+    this.leftAt = performance.now();
     this.changes.emit('change');
   }
 
-  /** Waits for a condition, and reports whether the signal is still active. */
-  private async until(holds: () => boolean, signal: AbortSignal): Promise<boolean> {
-    while (!signal.aborted && !holds()) await once(this.changes, 'change', { signal }).catch(() => {});
+  /** Waits until a condition holds or the gate has been closed for the given time, and reports whether the signal is still active. */
+  private async until(holds: () => boolean, closedMs: number, signal: AbortSignal): Promise<boolean> {
+    while (!signal.aborted && !holds() && performance.now() < this.closedAt + closedMs) {
+      const cancel = after(this.closedAt + closedMs - performance.now(), () => this.changes.emit('change'));
+      await once(this.changes, 'change', { signal }).then(cancel, cancel);
+    }
     return !signal.aborted;
   }
 }

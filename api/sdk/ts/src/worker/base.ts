@@ -22,9 +22,10 @@ export class WorkerBase {
   readonly options: Settings;
   /** Whether the option backoffMs takes precedence over the queue's back-off, which a test does not wait for. */
   overridesBackoff = false;
-  /** Whether the handler is that of a task, and its options rolloutMs and retryOn. */
+  /** Whether the handler is that of a task, and its options rolloutMs, retryLimit and retryOn. */
   isTask = false;
   rolloutMs = 0;
+  retryLimit?: number | null;
   retryOn?: (error: unknown) => unknown;
   /** The slots of a task whose worker has maxRunning. */
   share?: Share;

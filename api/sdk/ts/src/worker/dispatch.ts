@@ -173,7 +173,9 @@ export class Dispatcher {
     if (LEASE_STATES.indexOf(to) <= LEASE_STATES.indexOf(lease.state)) throw new Error(`a lease cannot go from ${lease.state} to ${to}`);
     this.count[lease.state]--;
     this.count[to]++;
-    if ((lease.state === 'running' || lease.state === 'finishing') && to !== 'finishing') this.worker.share?.giveBack(1);
+    if (to === 'aside') this.worker.share?.abandon();
+    else if (lease.state === 'aside') this.worker.share?.reclaim();
+    else if ((lease.state === 'running' || lease.state === 'finishing') && to !== 'finishing') this.worker.share?.giveBack(1);
     lease.state = to;
     if (lease.hasTurn && to !== 'running' && to !== 'finishing') gate.endTurn(lease);
   }

@@ -3,6 +3,7 @@ import { delayMembers, delayMs, HandlerTimeout, Postpone, RetryAfter } from '../
 import type { AckItem } from '../gen/types.gen.js';
 import type { WorkerBase } from './base.js';
 import type { Span } from './lease.js';
+import { stopExcuses } from './stop.js';
 import { mayRetry, refusalDelayMs } from './task-failure.js';
 
 /** Limits the delay, which the server takes as a 32-bit integer. */
@@ -41,6 +42,10 @@ async function decide(worker: WorkerBase, { lease, start, end, attempt }: Span, 
   // Unlike retryAfterMs, this returns its token.
   if (waitMs) return { unstarted: true, defaultRetryAfterMs: waitMs };
   const isFinal = error instanceof DeadLetter || !(await mayRetry(worker.retryOn, error, (failure) => worker.log('retryOn failed', {}, failure)));
+  if (worker.isTask && (m.lastAttempt || isFinal) && (await stopExcuses(worker, lease, attempt, error))) {
+    worker.report('job has failed during a stop, and will run again', error, m, { attempt });
+    return { error: errorText(error) };
+  }
   if (worker.isTask && (m.lastAttempt || isFinal)) worker.report('job has failed for good', error, m, { attempt }, 'error');
   else worker.report('handler failed', error, m, { attempt });
   // The stack of a timeout would show only the worker.

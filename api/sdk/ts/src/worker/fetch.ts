@@ -126,7 +126,7 @@ export class Fetcher {
     if (share) share.polling = !brief;
     let leases: Lease[] = [];
     try {
-      leases = await this.pop(count, ahead, brief ? Math.min(options.waitMs, BRIEF_WAIT_MS) : options.waitMs);
+      leases = await this.pop(count, ahead, brief ? Math.min(options.waitMs, share.isUrgent ? 0 : BRIEF_WAIT_MS) : options.waitMs);
     } catch (error) {
       if (!stopping.signal.aborted) this.worker.fail(error);
     }
@@ -139,12 +139,19 @@ export class Fetcher {
       await idleTasks?.park(this.worker);
       dispatcher.pace.reset(); // the measurements are no longer recent
     }
-    if (share) {
-      share.polling = false;
-      share.expected = leases.length >= count ? 2 * count : 0;
-    }
+    if (share) this.updateShare(share, leases, count);
     this.inFlight--;
     dispatcher.add(leases);
+  }
+
+  /** Estimates the task's further jobs from the result of a pop for count leases. */
+  private updateShare(share: Share, leases: Lease[], count: number): void {
+    [share.polling, share.expected] = [false, 0];
+    if (leases.length === 0) return;
+    // If the rank has fallen, the free slots were granted for a higher priority.
+    if (share.notePopped(leases[0].messages[0].headers?.['regent-priority'])) share.giveBack(this.dispatcher.free);
+    if (share.isUrgent) share.expected = this.worker.options.concurrency;
+    else if (leases.length >= count) share.expected = 2 * count;
   }
 
   private async pop(leases: number, ahead: boolean, waitMs: number): Promise<Lease[]> {

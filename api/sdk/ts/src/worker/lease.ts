@@ -71,7 +71,7 @@ export class Lease {
    * reduce each lease to one call.
    */
   firstCall = 0;
-  /** No other handler can run in the process; see Gate. */
+  /** A crash of the process is blamed on its message; see Gate. */
   hasTurn = false;
   /** Aborts the signal of the current call. */
   controller?: AbortController;
@@ -100,6 +100,7 @@ export class Lease {
   renewing = false;
   /** What the latest renewal has told the server. */
   reportedTimeout = false;
+  reportedStop = false;
   /** A renewal has offered the tokens of the messages that wait behind a slow handler. */
   offered = false;
   /** What the renewer has seen of the current handler, and the running time at which the next warning is due. */

@@ -12,6 +12,8 @@ import { overdue, warnOfSlowHandlers } from './watch.js';
 
 /** The delay before another attempt to confirm a lease whose cursor is locked. */
 const LOCKED_PAUSE_MS = 100;
+/** The time after a stop at which the leases that are still running report it. */
+const STOP_NOTICE_MS = 200;
 
 /** What a renewal tells the server about its leases. */
 interface State {
@@ -53,17 +55,28 @@ export class Renewer {
    */
   async run(finished: AbortSignal): Promise<void> {
     const leaseMs = this.worker.options.leaseSeconds * 1000;
-    while (await sleep(Math.min(leaseMs / 12, 1000), finished)) {
+    while (await this.awaitCheck(Math.min(leaseMs / 12, 1000), finished)) {
       this.noteCheck();
       warnOfSlowHandlers(this.worker, this.dispatcher.running.values());
       const due = [...this.dispatcher.running.values()].filter(
-        (l) => l.hold !== 'dropped' && !l.renewing && (l.renewed.ageMs >= leaseMs / 4 || stateOf(l).timedOut !== l.reportedTimeout || overdue(this.worker, l) > 0),
+        (l) => l.hold !== 'dropped' && !l.renewing && (l.renewed.ageMs >= leaseMs / 4 || this.hasNews(l) || overdue(this.worker, l) > 0),
       );
       for (const state of STATES) {
         const leases = due.filter((lease) => stateOf(lease) === state);
         while (leases.length > 0) void this.renew(leases.splice(0, MAX_LEASES_PER_POP), state, finished);
       }
     }
+  }
+
+  /** A stop brings the next check forward, because a kill counts as a crash until the server knows of the stop. */
+  private async awaitCheck(intervalMs: number, finished: AbortSignal): Promise<boolean> {
+    const { signal } = this.worker.stopping;
+    if (signal.aborted) return sleep(intervalMs, finished);
+    return (await sleep(intervalMs, signal)) || sleep(Math.min(intervalMs, STOP_NOTICE_MS), finished);
+  }
+
+  private hasNews(lease: Lease): boolean {
+    return stateOf(lease).timedOut !== lease.reportedTimeout || (lease.governed && this.worker.stopping.signal.aborted && !lease.reportedStop);
   }
 
   /**
@@ -122,12 +135,13 @@ export class Renewer {
   private async renew(leases: Lease[], state: State, finished: AbortSignal): Promise<void> {
     for (const lease of leases) [lease.renewing, lease.counts] = [true, !lease.governed];
     const sent = new Instant();
+    const stopping = this.worker.stopping.signal.aborted;
     const results = await this.extend(leases, state, finished);
     let failed: Extension | undefined;
     for (const [i, lease] of leases.entries()) {
       lease.renewing = false;
       if (lease.finished || results[i].locked) continue;
-      if (results[i].success) [lease.renewed, lease.reportedTimeout] = [sent, state.timedOut];
+      if (results[i].success) [lease.renewed, lease.reportedTimeout, lease.reportedStop] = [sent, state.timedOut, stopping];
       else if ('error' in results[i]) failed = results[i];
       else this.lose(lease, 'it could not be renewed');
     }
@@ -144,6 +158,7 @@ export class Renewer {
       // A handler that blocks for the lease time can never be acknowledged, so it must count as a crash.
       alive: (state.alone && !this.stall()) || undefined,
       unstarted: unstarted.some(Boolean) ? unstarted : undefined,
+      stopping: this.worker.stopping.signal.aborted || undefined,
     };
     try {
       const results = check(await bounded(this.limits(until), (signal) => extendLeases({ client, body, signal })))?.results;

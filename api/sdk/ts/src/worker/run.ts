@@ -15,7 +15,7 @@ import { ROTATION_MS } from './pace.js';
 import type { Renewer } from './renew.js';
 import { attemptContext } from './scope.js';
 
-/** The delay of a message that cannot run alone, because another handler does not end. */
+/** The delay of a suspect that cannot start, because another one is running. */
 const ALONE_RETRY_MS = 5000;
 
 /** Calls the handlers of the leases that have a slot. */
@@ -119,7 +119,7 @@ export class Runner {
     this.parts.acker.flush(); // a crash would lose the lingering acks
     if (lease.hasTurn) return void worker.log('message may have crashed a consumer, and runs alone', { partition, transactionId });
     if (worker.stopping.signal.aborted) return lease.release(0);
-    worker.log('message must run alone, but another handler does not end', { partition, transactionId });
+    worker.log('message may have crashed a consumer, and waits for another such message', { partition, transactionId });
     return lease.release(0).map((ack) => ({ ...ack, defaultRetryAfterMs: ALONE_RETRY_MS }));
   }
 }

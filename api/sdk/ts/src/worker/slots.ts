@@ -1,11 +1,12 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 /**
- * How long all slots must be held before the reserve is used. Their handlers may be waiting for jobs of the same worker
- * in a way that it cannot see, such as by polling a table.
+ * How long a task waits for a slot before it comes ahead of higher priorities. If no slot is free for as long, the worker
+ * logs a warning.
  */
 export const stall = { afterMs: 60_000 };
-const RESERVE = 3;
+/** Orders the priorities. Any other value is normal. */
+const RANKS = new Map<string | undefined, number>([['high', 1], ['low', -1]]);
 
 /** Has the loan of the current call, if its worker has maxRunning. */
 export const currentLoan = new AsyncLocalStorage<Loan>();
@@ -14,36 +15,56 @@ export const currentLoan = new AsyncLocalStorage<Loan>();
  * Limits the jobs that all tasks of a worker run at once. The Go and Python clients have the same rules.
  *
  * Each task's loop has a Share. It says how many slots it could use, and starts only as many leases as it holds slots. A
- * slot that becomes free goes to the share that holds the fewest, and among equals to the one that has waited longest,
- * so slow jobs cannot crowd out quick ones.
+ * slot that becomes free goes to the share whose next job has the highest priority. Among equals it goes to the one that
+ * holds the fewest, and then to the one that has waited longest, so slow jobs cannot crowd out quick ones.
+ *
+ * A share that has waited for stall.afterMs is overdue, and comes first. With many busy tasks some are always overdue, so
+ * they pass a higher priority for only every second slot.
  *
  * A pop that waits for long must hold no slot, or idle tasks would hold them all. A loop therefore asks for slots only
  * while its pops come back full, and then waits only briefly. Otherwise it pops without a slot, for very few leases, and
- * releases those that get no slot within HOLD_MS.
+ * releases those that get no slot within HOLD_MS. A share for which lower priorities wait asks for slots after any job
+ * instead, and its pops then do not wait at all.
  */
 export class Slots {
-  /** Negative while the reserve is in use, or a handler has had to go on without a slot. */
+  /** Negative while a canceled handler goes on without a slot. */
   free: number;
   readonly shares: Share[] = [];
   readonly returning = new Set<Loan>();
-  /** The shares that hold fewer slots than they want, longest wait first. */
-  private readonly wanting = new Set<Share>();
-  /** When a slot that is not of the reserve last changed hands. */
-  private moved = performance.now();
-  private stalled = false;
+  /** The shares that hold fewer slots than they want, and since when, longest wait first. */
+  readonly wanting = new Map<Share, number>();
+  /** When a slot last changed hands, or its handler was abandoned. */
+  moved = performance.now();
+  /** Whether the latest slot went to an overdue share. */
+  private servedOverdue = false;
 
   constructor(private readonly limit: number) {
     this.free = limit;
   }
 
-  /** Opens the reserve whenever no slot has been free for long, until the returned function is called. */
-  watch(warn: (text: string) => void): () => void {
+  /** Why no slot is free, in the words of a report. */
+  get waitsFor(): string | undefined {
+    if (this.free > 0) return undefined;
+    return this.hung > 0 ? 'abandoned' : 'maxRunning';
+  }
+
+  private get hung(): number {
+    return this.shares.reduce((sum, share) => sum + share.hung, 0);
+  }
+
+  /**
+   * Warns whenever no slot has been free for long, until the returned function is called. It stops the worker if jobs wait
+   * and abandoned handlers hold all slots, because only the end of the process can free those.
+   */
+  watch(warn: (text: string) => void, stop: () => void): () => void {
+    let warned: number | undefined;
     const timer = setInterval(() => {
-      if (this.stalled || this.free > 0 || performance.now() - this.moved < stall.afterMs) return;
+      if (this.free > 0 || performance.now() - this.moved < stall.afterMs) return;
+      if (this.hung >= this.limit && this.wanting.size + this.returning.size > 0) stop();
+      if (warned === this.moved) return;
+      warned = this.moved;
       const holders = this.shares.filter(({ used }) => used > 0).map(({ task, used }) => `${JSON.stringify(task)} (${used})`);
-      warn(`all ${this.limit} slots of maxRunning have been held for ${stall.afterMs / 1000} s by ${holders.join(', ')}; the other tasks share ${RESERVE} more`);
-      this.stalled = true;
-      this.handOut();
+      warn(`all ${this.limit} slots of maxRunning have been held for ${stall.afterMs / 1000} s by ${holders.join(', ')}; no other job can start`);
     }, stall.afterMs / 20);
     return () => clearInterval(timer);
   }
@@ -54,31 +75,26 @@ export class Slots {
       this.moved = performance.now();
       const [loan] = this.returning;
       if (loan) loan.repay();
-      else this.grant([...this.wanting].reduce((least, share) => (share.used < least.used ? share : least)), caller);
+      else this.grant(this.next(), caller);
     }
-    if (!this.stalled) return;
-    for (const loan of [...this.returning]) if (this.takeReserve(loan.share)) loan.repay();
-    for (const share of [...this.wanting]) if (share.used <= 0 && this.takeReserve(share)) this.grant(share, caller);
   }
 
-  takeBack(share: Share, count: number): void {
+  takeBack(count: number): void {
     this.free += count;
-    if (count > 1 || !share.hasReserve || this.free > 0) {
-      this.moved = performance.now();
-      this.stalled = false;
-    }
-    share.hasReserve = false;
+    this.moved = performance.now();
   }
 
   noteWant(share: Share): void {
-    if (share.held < share.wanted) this.wanting.add(share);
-    else this.wanting.delete(share);
+    if (share.held >= share.wanted) this.wanting.delete(share);
+    else if (!this.wanting.has(share)) this.wanting.set(share, performance.now());
   }
 
-  private takeReserve(share: Share): boolean {
-    if (share.hasReserve || this.free <= -RESERVE) return false;
-    share.hasReserve = true;
-    return true;
+  /** Chooses the share that gets a slot. */
+  private next(): Share {
+    const [[oldest, since]] = this.wanting;
+    const best = [...this.wanting.keys()].reduce((a, b) => ((b.rank - a.rank || a.used - b.used) > 0 ? b : a));
+    this.servedOverdue = performance.now() - since >= stall.afterMs && (!this.servedOverdue || oldest.rank === best.rank);
+    return this.servedOverdue ? oldest : best;
   }
 
   private grant(share: Share, caller?: Share): void {
@@ -96,7 +112,10 @@ export class Share {
   wanted = 0;
   /** Of the slots that it holds, those of handlers that wait for another job. */
   lent = 0;
-  hasReserve = false;
+  /** Further slots, which abandoned handlers keep. */
+  hung = 0;
+  /** That of its next job, as far as it is known. */
+  rank = 0;
   /** The number of leases that the next pop should be able to start. */
   expected = 0;
   /** A pop without a slot is in flight, and the next must wait for it. */
@@ -107,13 +126,46 @@ export class Share {
     readonly task: string,
     /** Makes the loop use a new slot. */
     readonly wake: () => void,
+    /** The priority of a task with a key, whose jobs have none. */
+    private readonly keyed?: string | null,
   ) {
     slots.shares.push(this);
   }
 
   /** The number of slots that other tasks cannot have. */
   get used(): number {
-    return this.held - this.lent;
+    return this.held + this.hung - this.lent;
+  }
+
+  /** Whether a task of a lower priority waits for a slot. */
+  get isUrgent(): boolean {
+    return [...this.slots.wanting.keys()].some((other) => other.rank < this.rank);
+  }
+
+  /** Takes the task's rank from its latest job, and reports whether the rank has fallen. */
+  notePopped(priority: string | undefined): boolean {
+    const before = this.rank;
+    this.rank = RANKS.get(this.keyed ?? priority) ?? 0;
+    return this.rank < before;
+  }
+
+  /** Raises the rank to that of a job which the server has ready. */
+  noteReady(priority: string): void {
+    this.rank = Math.max(this.rank, RANKS.get(this.keyed ?? priority) ?? 0);
+  }
+
+  /** Leaves a slot to a handler that is abandoned but still running. */
+  abandon(): void {
+    this.held--;
+    this.hung++;
+    this.slots.moved = performance.now();
+  }
+
+  /** Gives back such a slot. */
+  reclaim(): void {
+    this.hung--;
+    this.slots.takeBack(1);
+    this.slots.handOut(this);
   }
 
   /** Sets the number of slots that the task could use, including those of its running leases. */
@@ -125,7 +177,7 @@ export class Share {
   /** Gives back slots, such as that of a lease that has run. The task then competes for them with the others. */
   giveBack(count: number): void {
     this.held -= count;
-    if (count > 0) this.slots.takeBack(this, count);
+    if (count > 0) this.slots.takeBack(count);
     this.slots.noteWant(this);
     this.slots.handOut(this);
   }
@@ -161,7 +213,7 @@ export class Loan {
     if (this.lent || this.closed) return;
     this.lent = true;
     share.lent++;
-    share.slots.takeBack(share, 1);
+    share.slots.takeBack(1);
     share.slots.handOut();
   }
 

@@ -16,7 +16,7 @@ export function warnOfSlowHandlers(worker: WorkerBase, running: Iterable<Lease>)
     } else if (now - lease.watch.since >= lease.watch.limitMs) {
       const { partition, transactionId } = lease.messages[lease.completed];
       const seconds = Math.floor((now - lease.watch.since) / 1000);
-      const blocks = lease.hasTurn ? ' and blocks all handlers of the process' : lease.unordered ? '' : ' and blocks its partition';
+      const blocks = lease.unordered ? '' : ' and blocks its partition';
       worker.log(`handler is still running${blocks}`, { partition, transactionId, seconds });
       lease.watch.limitMs = 2 * (now - lease.watch.since);
     }

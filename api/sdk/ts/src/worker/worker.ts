@@ -3,6 +3,7 @@ import type { Caller } from '../core/caller.js';
 import { forwardAbort } from '../core/retry.js';
 import { Abandoner, HandlersAbandoned } from './abandon.js';
 import { Acker } from './ack.js';
+import { gate } from './alone.js';
 import { WorkerBase } from './base.js';
 import type { Calls } from './calls.js';
 import { watchCancellations } from './cancel.js';
@@ -32,6 +33,7 @@ export class Worker extends WorkerBase {
     super(caller, queue, options, calls.batches);
     this.isTask = calls.task !== undefined;
     this.rolloutMs = calls.failures?.rolloutMs ?? 0;
+    this.retryLimit = calls.task?.retryLimit;
     this.retryOn = calls.retryOn;
     const controls = new Controls(this);
     this.dispatcher = new Dispatcher(this, {
@@ -48,12 +50,21 @@ export class Worker extends WorkerBase {
 
   /** Makes a loop that has not started use the slots of all tasks. */
   join(slots: Slots): void {
-    this.share = new Share(slots, this.queue, () => this.dispatcher.dispatch());
+    const jobs = this.calls.task?.jobs;
+    this.share = new Share(slots, this.queue, () => this.dispatcher.dispatch(), jobs?.needsPartition ? jobs.priority : undefined);
   }
 
   /** The number of leases whose handlers are running. */
   get running(): number {
     return this.dispatcher.running.size;
+  }
+
+  /** Why no further lease can start, in the words of a report. */
+  get waitsFor(): string | undefined {
+    if (this.stopping.signal.aborted) return 'stop';
+    if (gate.blocks) return 'suspect';
+    if (this.dispatcher.room === 0) return 'concurrency';
+    return this.dispatcher.free === 0 ? this.share?.slots.waitsFor : undefined;
   }
 
   /**

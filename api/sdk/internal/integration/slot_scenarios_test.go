@@ -1,0 +1,73 @@
+package integration
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// slotScenarios are about the jobs that get the slots of a worker, and those that hold them when it stops.
+var slotScenarios = []scenario{
+	{name: "a free slot goes to the highest priority of any task", run: func(f *fixture) {
+		r := newRemote(f, workerConfig{MaxRunning: 1, Tasks: []remoteTask{
+			{Name: "low"}, {Name: "mixed"}, {Name: "normal"}, {Name: "keyed"},
+		}})
+		r.enqueue("low", "held", `{"priority":"low"}`)
+		r.awaitCall("held", 1)
+		var waiting []string
+		for i := range 2 {
+			waiting = append(waiting,
+				r.enqueue("low", fmt.Sprint("held-low-", i), `{"priority":"low"}`), r.enqueue("mixed", fmt.Sprint("held-low-", 2+i), `{"priority":"low"}`),
+				r.enqueue("normal", fmt.Sprint("held-normal-", i), `{}`), r.enqueue("keyed", fmt.Sprint("held-high-", i), `{"priority":"high"}`))
+		}
+		r.awaitReports(2)
+		r.enqueue("mixed", "held-high-2", `{"priority":"high"}`) // its task no longer pops
+		r.awaitReports(2)
+		for _, reference := range waiting {
+			r.awaitReason(reference, "maxRunning")
+		}
+		for n := range 10 {
+			r.await(n+1, "run held")
+			time.Sleep(150 * time.Millisecond) // too long for leasing ahead, after which a released job could miss a slot
+			r.end(r.lines("run")[n], 1, "")
+		}
+		require.Regexp(f, `^held( held-high-.){3}( held-normal-.){2}( held-low-.){4}$`, r.handled())
+	}},
+	{name: "an abandoned handler counts toward maxRunning", run: func(f *fixture) {
+		r := newRemote(f, workerConfig{MaxRunning: 1, GraceMs: 20, Tasks: []remoteTask{{Name: "a", TimeoutMs: 200, RetryLimit: new(0)}, {Name: "b"}}})
+		r.enqueue("a", "held", `{}`)
+		r.await(1, "handler abandoned")
+		r.awaitReason(r.enqueue("b", "next", `{}`), "handlers that ignore their timeout")
+		require.Zero(f, r.count("run", "next"))
+		r.end("held", 1, "")
+		r.awaitCall("next", 1)
+	}},
+	{name: "neither a failure nor a kill during a stop ends a job", run: func(f *fixture) {
+		r := newRemote(f, workerConfig{LeaseMs: hourMs, GraceMs: hourMs, Tasks: []remoteTask{{Name: "q", RetryLimit: new(0)}}})
+		r.configure(`{"maxDeliveries":1}`)
+		failing := r.enqueue("q", "held-failing", `{}`)
+		r.enqueue("q", "held-killed", `{}`)
+		r.await(2, "run held")
+		r.terminate()
+		r.awaitQuery(`SELECT '' FROM queen.log_open_messages WHERE stopping_lease_id = lease_id HAVING count(*) = 2`)
+		r.end("held-failing", 1, "fail")
+		r.awaitReason(failing, "is stopping")
+		r.end("held-killed", 1, "crash")
+		r.requireExit(9)
+		r.expireLeases()
+
+		r.start(r.config)
+		r.end("held-killed", 2, "")
+		r.end("held-failing", 2, "fail")
+		r.awaitDone(2)
+		require.Regexp(f, `^\[held-failing .*it has failed\]$`, fmt.Sprint(r.deadLetters()))
+		require.NotContains(f, r.output.String(), "runs alone")
+	}},
+}
+
+// awaitReports waits for further reports of the worker. When it sends one, it has applied the response to the previous one.
+func (r *remote) awaitReports(n int) {
+	r.Helper()
+	r.await(r.count("request", "/api/v1/workers/.*")+n, "request /api/v1/workers/")
+}
