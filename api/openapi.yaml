@@ -1661,6 +1661,9 @@ components:
           type: string
         success:
           type: boolean
+        warning:
+          description: Names the tasks whose stored jobs run again, because the group was theirs.
+          type: string
       required:
         - success
         - consumerGroup

@@ -184,9 +184,10 @@ func (s *sweeper) sweepPartition(ctx context.Context, row db.RetentionDueRow, su
 			idle++
 		}
 		// A step deletes the rows that the previous one hid, so catching up takes two.
-		// A purge may also have stopped at its limit on ids.
+		// A purge may also have stopped at its limit on ids, and a step that empties segments at its own limits.
 		manyIDs := row.Phase == phasePurgeHashes && step.Frames >= 10*int64(s.cfg.BatchSize)
-		if max(step.Segments, step.Reclaimed) < int32(s.cfg.BatchSize) && !manyIDs {
+		manyJobs := row.CompletedBefore != nil && (step.Frames >= 10_000 || step.Bytes >= 16<<20)
+		if max(step.Segments, step.Reclaimed) < int32(s.cfg.BatchSize) && !manyIDs && !manyJobs {
 			caughtUp++
 		}
 		if step.Done || idle > 1 || caughtUp > 1 {

@@ -109,11 +109,15 @@ func confirmGroup(r *request) string { return groupName(r.group()) }
 
 func deleteGroupDialog(r *request) (ui.Dialog, error) {
 	g, err := groupStats(r)
+	effect := "The group loses its positions, and retention no longer waits for it. If it pops again, it starts as a new group."
+	if r.isTaskGroup() {
+		effect = "All stored jobs of this task will run again, even the completed ones. To remove jobs that wait, cancel them instead."
+	}
 	return ui.Dialog{
 		Title: "Delete group " + groupName(r.group()) + " from " + ui.DisplayName(r.queue()), Submit: "Delete group", Danger: true,
 		Command: command("group delete", []string{r.group(), r.queue()}, "--yes"),
 		Body: ui.Join(
-			ui.Notice(ui.Danger, "The group loses its positions, and retention no longer waits for it. If it pops again, it starts as a new group."),
+			ui.Notice(ui.Danger, effect),
 			ui.Figures(
 				ui.Labeled("Partitions", counted(g.CountedAt, ui.Count(g.Partitions))),
 				ui.Labeled("Pending messages", counted(g.CountedAt, ui.Count(g.Pending)))),

@@ -65,9 +65,9 @@ func TestSoak(t *testing.T) {
 	}).run()
 }
 
-// TestSoakSmall is the soak in seconds. Its push gives up early, so that it has to be
+// This is the soak in seconds. Its push gives up early, so that it has to be
 // run again.
-func TestSoakSmall(t *testing.T) {
+func TestGuaranteeAJobIsNeverLost(t *testing.T) {
 	t.Parallel()
 	newSoak(t, soakPlan{
 		events: 10_000, kills: []soakKill{{at: 0.2}, {at: 0.5, postgres: true}}, limit: 2 * time.Minute,

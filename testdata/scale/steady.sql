@@ -129,6 +129,20 @@ BEGIN
     CALL pg_temp.drain('ordered', 'g');
 END $$;
 
+-- The first job of this queue never ends, and the first of each later cycle waits until the next.
+CREATE PROCEDURE pg_temp.postponed(n integer) LANGUAGE plpgsql AS $$
+DECLARE
+    v_first boolean := queen.ensure_job_queue_v1('postponed');
+BEGIN
+    CALL pg_temp.drain('postponed', NULL);
+    PERFORM queen.enqueue_v1('postponed', to_json(n), 'kept') FROM generate_series(1, 40);
+    PERFORM queen.log_ack_v2(ARRAY[p.partition_id], '{__QUEUE_MODE__}', ARRAY[p.lease_id], '{1}', ARRAY[p.transaction_id], '{retry}',
+        p_retry_after_seconds => ARRAY[30 * 86400])
+    FROM queen.pop_v2('postponed', 1) p;
+    UPDATE queen.log_open_messages m SET due_at = '2199-01-01Z' WHERE v_first AND m.due_at > clock_timestamp() + interval '29 days';
+    CALL pg_temp.drain('postponed', NULL);
+END $$;
+
 CREATE PROCEDURE pg_temp.kafka(n integer) LANGUAGE plpgsql AS $$
 DECLARE
     v_name text;
@@ -199,6 +213,8 @@ BEGIN
     CALL pg_temp.kafka(n);
     COMMIT;
     CALL pg_temp.jobs(n);
+    COMMIT;
+    CALL pg_temp.postponed(n);
     COMMIT;
     CALL pg_temp.others(n);
     COMMIT;

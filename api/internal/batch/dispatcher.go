@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -14,6 +15,9 @@ import (
 
 // maxHold is how long a push or ack waits for a running call before it gets its own.
 const maxHold = 30 * time.Millisecond
+
+// firstRetryPause is how long a batch waits for a wait slot before it is sent without one.
+const firstRetryPause = 50 * time.Millisecond
 
 // Retry says how to send a batch again.
 type Retry int
@@ -47,6 +51,7 @@ type Dispatcher[W any] struct {
 	*Batcher[W]
 	handler   Handler[W]
 	waitSlots *semaphore.Weighted
+	trying    sync.Mutex // held during a call of retryWithoutSlot
 }
 
 // NewDispatcher returns a Dispatcher with the default limits on items and bytes.
@@ -75,8 +80,10 @@ func failAll[W any](batches []*Batch[W], err error) {
 }
 
 // AcquireWaitSlot reserves a slot for a call that may wait for locks. It returns false on timeout.
-func (d *Dispatcher[W]) AcquireWaitSlot() bool {
-	ctx, cancel := context.WithTimeout(context.Background(), d.timeout)
+func (d *Dispatcher[W]) AcquireWaitSlot() bool { return d.acquireWithin(d.timeout) }
+
+func (d *Dispatcher[W]) acquireWithin(timeout time.Duration) bool {
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	return d.waitSlots.Acquire(ctx, 1) == nil
 }
@@ -129,8 +136,7 @@ func (d *Dispatcher[W]) Finish(b *Batch[W]) {
 func (d *Dispatcher[W]) retryLater(b *Batch[W], how Retry) {
 	d.tasks.Go(func() {
 		defer d.Finish(b)
-		if !d.AcquireWaitSlot() {
-			b.Fail(ErrBusy)
+		if !d.waitSlots.TryAcquire(1) && d.retryWithoutSlot(b, how) {
 			return
 		}
 		defer d.ReleaseWaitSlot()
@@ -139,6 +145,46 @@ func (d *Dispatcher[W]) retryLater(b *Batch[W], how Retry) {
 		}
 		d.sendSeparately(b)
 	})
+}
+
+// retryWithoutSlot waits for a wait slot, and returns false when it has one. Batches that wait for an open transaction can
+// keep all slots, while this one may only have met another call. It is therefore sent again at growing intervals, without
+// waiting for locks, by one call at a time. If the result is true, the batch has its results or its error.
+func (d *Dispatcher[W]) retryWithoutSlot(b *Batch[W], how Retry) bool {
+	deadline := time.Now().Add(d.timeout)
+	for pause := firstRetryPause; time.Now().Before(deadline); pause *= 2 {
+		if d.acquireWithin(min(pause, time.Until(deadline))) {
+			return false
+		}
+		if how != RetryWaiting {
+			continue
+		}
+		retry, err := d.sendBefore(deadline, b)
+		switch {
+		case err == nil && retry == 0:
+			return true
+		case err == nil:
+			how = retry
+		case isolate(err) && len(b.Entries) > 1:
+			how = RetrySeparately
+		case !errors.Is(dberr.From(err), dberr.ErrRetry):
+			d.handler.Fail([]*Batch[W]{b}, err)
+			return true
+		}
+	}
+	b.Fail(ErrBusy)
+	return true
+}
+
+// sendBefore sends one batch without waiting for locks, unless its turn comes after the deadline.
+func (d *Dispatcher[W]) sendBefore(deadline time.Time, b *Batch[W]) (Retry, error) {
+	d.trying.Lock()
+	defer d.trying.Unlock()
+	if time.Now().After(deadline) {
+		return RetryWaiting, nil
+	}
+	retry, err := d.handler.Send([]*Batch[W]{b}, false)
+	return retry[b], err
 }
 
 // sendWaiting sends one batch alone. It returns false if the entries must be sent separately.

@@ -39,3 +39,26 @@ func TestAPanicFailsOnlyItsCall(t *testing.T) {
 	require.NoError(t, first)
 	require.NoError(t, second)
 }
+
+func TestABatchThatMetALockNeedsNoWaitSlot(t *testing.T) {
+	t.Parallel()
+	var tasks sync.WaitGroup
+	defer tasks.Wait()
+	var waits []bool
+	cfg := Config{Flushers: 1, WaitSlots: 1, Timeout: 10 * time.Second, Traffic: NewTraffic(2), Tasks: &tasks, Log: slog.New(slog.DiscardHandler)}
+	d := NewDispatcher(cfg, Handler[int]{
+		Send: func(batches []*Batch[int], wait bool) (map[*Batch[int]]Retry, error) {
+			waits = append(waits, wait)
+			if len(waits) < 3 {
+				return map[*Batch[int]]Retry{batches[0]: RetryWaiting}, nil
+			}
+			return nil, nil
+		},
+	})
+	require.True(t, d.AcquireWaitSlot())
+	entry := &Entry[int]{Items: 1, Completion: NewCompletion(1)}
+	d.Submit([]*Entry[int]{entry})
+	<-entry.Completion.Done()
+	require.NoError(t, entry.Err)
+	require.Equal(t, []bool{false, false, false}, waits)
+}

@@ -42,7 +42,7 @@ func (k QueueKey) Hash() string {
 // acks of a group on a partition.
 type PartitionKey struct {
 	Tenant    uuid.UUID
-	Partition uuid.UUID // set for acks; uuid.Max for pushes that can go to any partition
+	Partition uuid.UUID // set for acks; for pushes, it tells the spread partitions of Default apart
 	Queue     string    // set for pushes
 	Name      string    // the partition of a push, or the group of an ack
 }

@@ -53,6 +53,9 @@ func (p *Producer) sendPush(batches []*pushBatch, wait bool) (map[*pushBatch]bat
 	if len(encrypted) > 0 && p.keyring.RequireKey() != nil {
 		return batch.Refuse(batches, encrypted, encryption.ErrNoKey), nil
 	}
+	if wait {
+		defer p.spread.noteWaiting(batches[0].Key)()
+	}
 	for try := 1; ; try++ {
 		args, slots, err := p.pushArguments(batches, encrypted, !wait)
 		if err != nil {

@@ -17,13 +17,13 @@ const maxSpreadQueues = 100_000
 
 // spreadQueues remembers the queues whose default partition was spread in their latest push.
 //
-// In such a queue the database stores a message without an id or key in any partition that is free. A batch that waits
-// for a locked partition holds back all later entries with its key in the batcher, so these messages get a key of their
-// own. If the queue is no longer spread, concurrent requests may be stored in another order than they arrived in, until
-// the next result says so.
+// A batch that waits for a locked partition holds back all later entries with its key in the batcher, so entries that go
+// to other spread partitions get other keys. If the queue is no longer spread, concurrent requests may be stored in
+// another order than they arrived in, until the next result says so.
 type spreadQueues struct {
-	mu     sync.Mutex
-	queues map[ident.QueueKey]struct{}
+	mu      sync.Mutex
+	queues  map[ident.QueueKey]struct{}
+	waiting map[ident.PartitionKey]int // the calls of noteWaiting
 }
 
 // learn records what the results of a call say about its queues. The rows of a spread group list their items. So do
@@ -47,26 +47,54 @@ func (s *spreadQueues) learn(batches []*pushBatch, rows []db.PushRow) {
 	}
 }
 
-// separate gives the entries that can go to any partition their own key in the batcher.
-func (s *spreadQueues) separate(entries []*pushEntry) {
-	for _, entry := range entries {
-		if entry.Key.Name == ident.DefaultPartition && !entry.Work.selectsPartition() && s.has(queueOf(entry.Key)) {
-			entry.Key.Partition = uuid.Max
+// noteWaiting records that a call for a partition may be waiting for a lock, until done is called.
+func (s *spreadQueues) noteWaiting(key ident.PartitionKey) (done func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	key.Partition = uuid.Nil
+	if s.waiting == nil {
+		s.waiting = map[ident.PartitionKey]int{}
+	}
+	s.waiting[key]++
+	return func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.waiting[key]--
+		if s.waiting[key] == 0 {
+			delete(s.waiting, key)
 		}
 	}
 }
 
-func (s *spreadQueues) has(queue ident.QueueKey) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	_, ok := s.queues[queue]
-	return ok
+// separate gives entries for the default partition their key in the batcher.
+func (s *spreadQueues) separate(entries []*pushEntry) {
+	for _, entry := range entries {
+		if entry.Key.Name == ident.DefaultPartition {
+			entry.Key.Partition = uuid.UUID{byte(s.targetsOf(entry))}
+		}
+	}
 }
 
-// selectsPartition reports whether an item of the group has an id or a key, which in a numbered queue may be a header.
-func (g *pushGroup) selectsPartition() bool {
-	return slices.ContainsFunc(g.items, func(at int32) bool {
-		item := &g.request.items[at]
-		return item.id != nil || item.key != nil || strings.Contains(codec.Deref(item.headers), "regent-kafka-key")
-	})
+// targetsOf returns the partitions that distinguish an entry's key, or none for the common key of its queue.
+func (s *spreadQueues) targetsOf(entry *pushEntry) targets {
+	s.mu.Lock()
+	_, isSpread := s.queues[queueOf(entry.Key)]
+	isWaiting := s.waiting[entry.Key] > 0
+	s.mu.Unlock()
+	var all targets
+	for _, at := range entry.Work.items {
+		switch item := &entry.Work.request.items[at]; {
+		case item.key != nil || strings.Contains(codec.Deref(item.headers), "regent-kafka-key"):
+			return 0
+		case item.id != nil && isGeneratedFor(entry.Key.Queue, *item.id):
+			all |= reservedTargets
+		case item.id == nil && isSpread:
+			all |= pooledTargets
+		case isSpread && isWaiting: // at other times, one batch is cheaper than several
+			all |= hashedTarget(*item.id)
+		default:
+			return 0
+		}
+	}
+	return all
 }

@@ -88,11 +88,11 @@ func (c *Client) enqueue(ctx context.Context, jobs []newJob) ([]jobHandle, error
 	if jobs[0].isPlain() && !jobs[0].isDelayed() {
 		send = c.pushJob
 	} else if jobs[0].alone {
-		generate = newID
+		generate = newJobID
 	}
 	for i, j := range jobs {
 		if j.ID == "" && !c.isCaptured() {
-			jobs[i].ID, jobs[i].generatedID = generate(), true
+			jobs[i].ID, jobs[i].generatedID = generate(j.queue), true
 		}
 	}
 	return c.sendJobs(ctx, jobs, func(ctx context.Context) ([]jobHandle, error) {

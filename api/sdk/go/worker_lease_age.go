@@ -24,6 +24,12 @@ func (l *lease) hasExpiredJob(i, end int) bool {
 	return false
 }
 
+// mayExpireUnstarted reports whether message i is the first delivery of a job with an expiry.
+func (l *lease) mayExpireUnstarted(i int) bool {
+	m := &l.messages[i]
+	return m.DeliveryAttempt == 1 && m.Headers != nil && (*m.Headers)[expiresHeader] != ""
+}
+
 // instant is a reading of both clocks. The monotonic one may stand still while the machine is suspended, and the wall
 // clock can be set back, so neither alone can tell that little time has passed.
 type instant struct{ monotonic, wall time.Time }
@@ -50,7 +56,8 @@ func (w *worker) mayStart(l *lease, i int) bool {
 		if dropped || recent {
 			return !dropped
 		}
-		if !w.renewer.confirm(w.stopping, l) {
+		// A renewal that fails would leave this delivery counted as the job's start. A release is accepted even if it is late.
+		if l.mayExpireUnstarted(i) && w.mayBeLost(l) || !w.renewer.confirm(w.stopping, l) {
 			return false
 		}
 	}

@@ -375,6 +375,9 @@ func changeGroup(cmd *cobra.Command, c client.Client, format term.Format, group,
 			return err
 		}
 	}
+	if verb == "delete" {
+		warnOfRepeatedJobs(cmd, c, group, own)
+	}
 	if yes && !dryRun {
 		text, err := do()
 		if err != nil {
@@ -403,6 +406,25 @@ func changeGroup(cmd *cobra.Command, c client.Client, format term.Format, group,
 		items[i] = one
 	}
 	return format.PrintList(cmd, items, items, func() term.Table { return groupTable(own) })
+}
+
+// warnOfRepeatedJobs names the tasks that run in a group, given the result of entriesOf. A server without tasks causes no warning.
+func warnOfRepeatedJobs(cmd *cobra.Command, c client.Client, group string, entries []json.RawMessage) {
+	if group != "__QUEUE_MODE__" && group != "tasks" {
+		return
+	}
+	for _, entry := range entries {
+		var g groupInfo
+		var task struct{ Definitions []wire.TaskDefinition }
+		if json.Unmarshal(entry, &g) != nil {
+			continue
+		}
+		text, err := c.Definitions(cmd.Context(), g.QueueName)
+		if err == nil && json.Unmarshal(text, &task) == nil && len(task.Definitions) > 0 && task.Definitions[0].Definition.Conflation == (group == "tasks") {
+			printWarnings(cmd, g.QueueName, []string{"without this group, all stored jobs of the task run again, even the completed ones; " +
+				`to remove jobs that wait, use "regent job cancel"`})
+		}
+	}
 }
 
 // readSeekTarget sets the destination from --to or --offset.

@@ -273,10 +273,12 @@ func (r *statesRun) applyRetention() {
 	r.exec(`SELECT queen.log_purge_hashes_step_v1(d.partition_id, d.before)
 		FROM queen.log_retention_due_v1() d, generate_series(1, 2) WHERE d.phase = 2`)
 	for partition, log := range r.logs {
-		var start int
-		require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT log_start FROM queen.partition_head WHERE name = $1`, partition).Scan(&start))
-		for _, m := range log[:start] {
-			if !m.deleted {
+		var stored []int
+		require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT ARRAY(SELECT generate_series(s.base_offset, s.end_offset)
+			FROM queen.log_partitions p JOIN queen.log_segments s ON s.partition_id = p.id
+			WHERE p.name = $1 AND s.base_offset >= p.log_start AND s.frames > 0)`, partition).Scan(&stored))
+		for offset, m := range log {
+			if !m.deleted && !slices.Contains(stored, offset) {
 				r.note("retention deletes %s", m)
 				r.checkMayBeDeleted(m)
 				m.deleted = true

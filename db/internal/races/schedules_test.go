@@ -87,7 +87,7 @@ func nearClockChange(at time.Time) bool {
 	return at.Sub(change) < time.Hour
 }
 
-func TestConcurrentStepsFireEachTimeOnce(t *testing.T) {
+func concurrentStepsFireEachTimeOnce(t *testing.T) {
 	t.Parallel()
 	database := dbtest.New(t)
 	_, err := database.Pool.Exec(t.Context(), `

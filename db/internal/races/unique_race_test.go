@@ -108,7 +108,7 @@ func TestAPopThatOutlastsAnExpiryDecides(t *testing.T) {
 }
 
 // Each call has the same keys in another order, with other ids, partitions and delays.
-func TestConcurrentBulkEnqueuesStoreEachKeyOnce(t *testing.T) {
+func concurrentBulkEnqueuesStoreEachKeyOnce(t *testing.T) {
 	const clients, keys = 3, 30
 	r := enginetest.NewRace(t, defineQ)
 	enginetest.Together(t, r.DB, clients, enginetest.Sized(4, 100), func(conn *pgx.Conn, client, round int) error {

@@ -111,9 +111,10 @@ $$;
 
 /*
  * Counts the frames after an offset in a compacted partition. If more than 10000 segments follow, returns an upper
- * bound: the smaller of the distance to the head and the partition's total.
+ * bound: the smaller of the distance to the head and the partition's total. If last_gap is known, only the segments up to
+ * it are read, and the result is exact.
  *
- * Bounds:    10001 segment rows, one array of offsets.
+ * Bounds:    10001 segment rows or those up to last_gap, and one array of offsets.
  */
 CREATE OR REPLACE FUNCTION queen._frames_after(
     p_partition_id uuid,
@@ -123,7 +124,8 @@ CREATE OR REPLACE FUNCTION queen._frames_after(
     p_done bigint
 ) RETURNS bigint
 LANGUAGE sql STABLE COST 10000 AS $$
-    SELECT CASE WHEN count(*) <= 10000 THEN p_head - p_done - coalesce(sum(x.removed), 0)
+    WITH gap AS (SELECT p.last_gap FROM queen.log_partitions p WHERE p.id = p_partition_id)
+    SELECT CASE WHEN count(*) <= 10000 OR (SELECT g.last_gap FROM gap g) IS NOT NULL THEN p_head - p_done - coalesce(sum(x.removed), 0)
                 ELSE least(p_head - p_done, p_head - p_log_start + 1 - p_removed) END::bigint
     FROM (
         SELECT CASE WHEN s.offsets IS NULL THEN 0
@@ -135,8 +137,9 @@ LANGUAGE sql STABLE COST 10000 AS $$
             SELECT x.base_offset FROM queen.log_segments x
             WHERE x.partition_id = p_partition_id AND x.base_offset <= p_done
             ORDER BY x.base_offset DESC LIMIT 1))
+          AND s.base_offset <= (SELECT coalesce(g.last_gap, p_head) FROM gap g)
         ORDER BY s.base_offset DESC
-        LIMIT 10001
+        LIMIT (SELECT 10001 FROM gap g WHERE g.last_gap IS NULL)
     ) x
 $$;
 

@@ -39,7 +39,7 @@ LANGUAGE sql STABLE AS $$
         'worker', CASE WHEN l.active THEN (r.c).worker_name END,
         'stuckOffset', CASE WHEN l.stuck_reason IS NOT NULL THEN m.at END,
         'unordered', coalesce((o.open).pending, 0) > 0 OR (
-            SELECT NOT q.ordered AND queen._is_unordered(h.id, coalesce(p_group, g.consumer_group, ''))
+            SELECT (NOT q.ordered OR q.ordered_at IS NOT NULL) AND queen._is_unordered(h.id, coalesce(p_group, g.consumer_group, ''))
             FROM queen.queues q WHERE q.id = h.queue_id))
     FROM queen.partition_head h
     LEFT JOIN LATERAL (

@@ -10,7 +10,8 @@ CREATE OR REPLACE FUNCTION queen._one_number(
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_number integer := queen._message_number(p_id, p_key, p_headers, r_queue.spread, r_queue.numbered);
+    v_number integer := queen._message_number(p_id, p_key, p_headers, r_queue.spread, r_queue.numbered,
+        CASE WHEN NOT r_queue.ordered THEN r_queue.name END);
     v_base integer;
     v_setting text;
 BEGIN

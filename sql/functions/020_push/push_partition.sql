@@ -95,12 +95,12 @@ CREATE OR REPLACE FUNCTION queen._common_number(
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_number integer := queen._spread_number(coalesce(p_keys[1], p_ids[1]), nullif(r_queue.spread, 0));
+    v_number integer := queen._message_number(p_ids[1], p_keys[1], NULL, r_queue.spread, 0, r_queue.name);
 BEGIN
     IF r_queue.ordered OR strpos(array_to_string(p_headers, ''), '"regent-priority"') > 0 THEN
         RETURN NULL;
     END IF;
     PERFORM FROM (SELECT unnest(p_ids) AS id, unnest(p_keys) AS key) u
-    WHERE queen._spread_number(coalesce(u.key, u.id), r_queue.spread) IS DISTINCT FROM v_number LIMIT 1;
+    WHERE queen._message_number(u.id, u.key, NULL, r_queue.spread, 0, r_queue.name) IS DISTINCT FROM v_number LIMIT 1;
     RETURN CASE WHEN NOT FOUND THEN coalesce(v_number, queen._lock_pooled(r_queue, p_nonce, 0)) END;
 END $$;

@@ -26,6 +26,8 @@ DECLARE
 BEGIN
     IF v_items IS NULL THEN
         RETURN '{}';
+    ELSIF p_skip_locked IS NOT TRUE AND cardinality(r_spread.partitions) > 1 THEN
+        PERFORM queen._lock_unreserved_first(r_spread.queues, r_spread.partitions, p_tenant_id);
     END IF;
     FOREACH v_part IN ARRAY r_spread.origins LOOP
         v_sealed := array_append(v_sealed, p_sealed[v_part + 1]);

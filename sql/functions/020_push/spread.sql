@@ -1,6 +1,6 @@
 -- With the queue option spreadPartitions or numberedPartitions, or with ordered set to false, messages for the
 -- partition Default go to Default-0, Default-1 and so on. An unordered queue has further partitions for the messages
--- that have neither a key nor a transaction id; see pooled_partitions.sql.
+-- that have neither a key nor a transaction id; see pooled_partitions.sql and reserved_partitions.sql.
 
 -- Returns the name of a spread partition. The number includes the base of its priority; see priorities.sql.
 CREATE OR REPLACE FUNCTION queen._spread_name(p_number integer) RETURNS text
@@ -23,18 +23,22 @@ $$;
 
 -- Returns the partition number that a message's key, or else its transaction id, selects in a queue with p_spread and
 -- p_numbered as its options. Returns NULL if the message has neither, or the queue has neither option.
+-- p_unordered_queue is the queue's name, or NULL if it is ordered.
 CREATE OR REPLACE FUNCTION queen._message_number(
     p_id text,
     p_key text,
     p_headers text,
     p_spread integer,
-    p_numbered integer
+    p_numbered integer,
+    p_unordered_queue text
 ) RETURNS integer
-LANGUAGE sql STABLE PARALLEL SAFE AS $$
+LANGUAGE sql STABLE AS $$
     SELECT CASE
         WHEN p_numbered > 0
             THEN coalesce(queen._key_number(p_key, p_headers, p_numbered), queen._spread_number(p_id, p_numbered))
-        WHEN p_spread > 0 THEN queen._spread_number(coalesce(p_key, p_id), p_spread)
+        WHEN p_spread > 0 THEN coalesce(
+            CASE WHEN p_key IS NULL AND substr(p_id, 15, 1) = '8' THEN queen._reserved_number(p_unordered_queue, p_id) END,
+            queen._spread_number(coalesce(p_key, p_id), p_spread))
     END
 $$;
 
@@ -46,12 +50,12 @@ CREATE OR REPLACE FUNCTION queen._spread_target(
     p_numbered integer,
     p_key text,
     p_headers text,
-    p_ordered boolean
+    p_unordered_queue text
 ) RETURNS text
-LANGUAGE sql STABLE PARALLEL SAFE AS $$
+LANGUAGE sql STABLE AS $$
     SELECT coalesce(CASE WHEN p_partition = 'Default' THEN queen._spread_name(
-        queen._message_number(p_id, p_key, p_headers, p_spread, p_numbered)
-            + CASE WHEN p_ordered THEN 0 ELSE queen._priority_base(p_headers) END) END, p_partition)
+        queen._message_number(p_id, p_key, p_headers, p_spread, p_numbered, p_unordered_queue)
+            + CASE WHEN p_unordered_queue IS NULL THEN 0 ELSE queen._priority_base(p_headers) END) END, p_partition)
 $$;
 
 CREATE OR REPLACE FUNCTION queen._is_default_or_spread(p_partition text) RETURNS boolean
@@ -68,7 +72,7 @@ BEGIN
         CASE WHEN q.numbered_partitions > 0 THEN 'has numberedPartitions' WHEN q.ordered THEN 'has spreadPartitions'
             ELSE 'is unordered' END,
         queen._spread_name(0), queen._spread_name(greatest(q.spread_partitions, q.numbered_partitions) - 1),
-        CASE WHEN NOT q.ordered THEN format(' or from %s on', queen._spread_name(queen._first_pooled())) END),
+        CASE WHEN NOT q.ordered THEN format(' or from %s on', queen._spread_name(queen._first_reserved())) END),
         'partition')
     FROM queen._named_queue(p_tenant_id, p_queue) q;
 END $$;

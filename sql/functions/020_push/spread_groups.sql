@@ -140,7 +140,8 @@ CREATE OR REPLACE FUNCTION queen._group_numbers(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_numbers integer[] := ARRAY(
-        SELECT queen._message_number(p_ids[u.i], p_keys[u.i], p_headers[u.i], r_queue.spread, r_queue.numbered)
+        SELECT queen._message_number(p_ids[u.i], p_keys[u.i], p_headers[u.i], r_queue.spread, r_queue.numbered,
+            CASE WHEN NOT r_queue.ordered THEN r_queue.name END)
         FROM (SELECT generate_series(p_skip + 1, p_skip + p_count) AS i) u);
     v_base integer;
     v_unplaced integer[];

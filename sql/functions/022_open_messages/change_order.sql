@@ -1,5 +1,6 @@
 /*
  * Validates the option ordered against the others. When it is turned off, also lets the messages behind a back-off go on.
+ * When it is turned on for a task, records the time.
  *
  * Locks:     the caller holds the queue row. Then the cursors that have a lease or a back-off, FOR UPDATE.
  * Isolation: READ COMMITTED.
@@ -13,6 +14,12 @@ DECLARE
     v_ids uuid[];
     v_query text;
 BEGIN
+    IF r_queue.ordered_at IS NOT NULL AND (r_queue.numbered_partitions > 0 OR r_queue.cleanup_policy <> 'delete') THEN
+        UPDATE queen.queues q SET ordered_at = NULL WHERE q.id = r_queue.id; -- these options need order in every partition
+    ELSIF r_queue.ordered AND NOT r_before.ordered AND r_queue.records_completions
+       AND r_queue.numbered_partitions = 0 AND r_queue.cleanup_policy = 'delete' THEN
+        UPDATE queen.queues q SET ordered_at = clock_timestamp() WHERE q.id = r_queue.id;
+    END IF;
     SELECT n.* INTO r_needs
     FROM (VALUES
         ('numberedPartitions', 'a Kafka group keeps one position for each partition', r_queue.numbered_partitions > 0,
@@ -54,12 +61,18 @@ BEGIN
 END $$;
 
 -- Reports whether a group receives the messages of a partition without order. Conflation and feeds need the order.
+-- After order has been added to a task, its earlier jobs stay independent. They are in the spread partitions that the
+-- ordered queue does not use.
 CREATE OR REPLACE FUNCTION queen._is_unordered(p_partition_id uuid, p_group text) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (
         SELECT CASE WHEN NOT q.ordered AND p_group <> queen._feed_group(q.feed_queue) COLLATE "C"
-            THEN NOT queen._conflates(q.id, p_group) END
-        FROM queen.queues q WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id)
+            THEN NOT queen._conflates(q.id, p_group)
+            WHEN q.ordered_at IS NOT NULL AND p_group = '__QUEUE_MODE__' AND p.name <> 'Default' AND queen._is_default_or_spread(p.name)
+            THEN queen._number_of(p.name) >= q.spread_partitions END
+        FROM queen.log_partitions p
+        CROSS JOIN LATERAL (SELECT * FROM queen.queues x WHERE x.id = p.queue_id OFFSET 0) q
+        WHERE p.id = p_partition_id
     ) IS TRUE;
 END $$;

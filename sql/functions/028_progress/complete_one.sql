@@ -2,8 +2,8 @@
  * The short path of _advance_cursors and _complete_messages for one whole lease. Returns the number of its offsets.
  * p_offset, if given, must be its end, and p_transaction_id must identify its only message. Returns NULL, having
  * written nothing, if the row is locked, the lease is conflated, partly completed or not active, or the partition is
- * not the tenant's. With p_offset it also declines a compacted partition, where the result would not be the number of
- * messages.
+ * not the tenant's. With p_offset it also declines an ordered lease in a compacted partition, where the result would not
+ * be the number of messages.
  *
  * Locks:     the cursor or the open message, FOR UPDATE SKIP LOCKED; see also _touch_group. Never waits.
  * Isolation: READ COMMITTED.
@@ -32,7 +32,7 @@ BEGIN
         FROM queen.queues q WHERE q.id = p.queue_id)
     INTO v_queue_id, v_touched, v_records
     FROM queen.log_partitions p
-    WHERE p.id = p_partition_id AND (p.removed_frames = 0 OR p_offset IS NULL);
+    WHERE p.id = p_partition_id AND (p.removed_frames = 0 OR p_offset IS NULL OR v_open);
     IF v_records IS NULL THEN
         RETURN NULL;
     END IF;

@@ -11,7 +11,7 @@ DECLARE
     r record;
     v_from bigint := lower(p_offsets);
     v_to bigint := upper(p_offsets) - 1;
-    v_deleted int8multirange := queen._offsets(v_from, r_part.log_start - 1);
+    v_deleted int8multirange := queen._offsets(v_from, r_part.log_start - 1) + queen._gaps(r_part, v_from, upper(p_offsets) - 1);
     v_older int8multirange;
     v_rules queen._state_rule[];
     r_rule queen._state_rule;

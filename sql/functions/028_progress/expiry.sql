@@ -50,6 +50,15 @@ BEGIN
         ORDER BY x."offset" LIMIT 1);
 END $$;
 
+-- Reports whether an ack says that no handler has seen a delivery in which a job has an expiry. It is accepted even after
+-- its lease has expired, until a pop replaces that. The job would otherwise count as started, and could run after its expiry.
+CREATE OR REPLACE FUNCTION queen._takes_back_start(p_partition_id uuid, p_from bigint, p_to bigint, p_status text, p_delay_ms integer)
+RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN p_status = 'unstarted' AND (p_delay_ms >= 0) IS NOT TRUE AND queen._first_expiring(p_partition_id, p_from, p_to) IS NOT NULL;
+END $$;
+
 /*
  * Announces that a pop is about to deliver a range of offsets, and returns the first that has expired, or NULL.
  *

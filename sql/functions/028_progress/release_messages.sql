@@ -22,7 +22,8 @@ BEGIN
         CROSS JOIN LATERAL (
             SELECT y.ctid, y AS message FROM queen.log_open_messages y
             WHERE y.partition_id = u.partition_id AND y.consumer_group = u.consumer_group AND y."offset" = u."offset"
-              AND y.lease_id = u.lease_id COLLATE "C" AND y.due_at > v_now
+              AND y.lease_id = u.lease_id COLLATE "C"
+              AND (y.due_at > v_now OR queen._takes_back_start(u.partition_id, u."offset", u."offset", u.status, u.retry_after_ms))
             FOR UPDATE SKIP LOCKED
         ) m
         CROSS JOIN LATERAL (

@@ -73,6 +73,9 @@ BEGIN
     END IF;
     r_lease := queen._lease_states(c, (r.part).log_start, p_from, p_to, p_now);
     v_unfinished := (queen._offsets(c.committed + 1, p_to) + r_lease.open) * queen._offsets((r.part).log_start, p_to);
+    IF (r.part).last_gap > c.committed THEN
+        v_unfinished := v_unfinished - queen._gaps(r.part, greatest(p_from, c.committed + 1), p_to);
+    END IF;
     IF v_unfinished && v_left THEN
         v_expired := queen._expired_offsets(c, v_unfinished * v_left, p_now);
     END IF;

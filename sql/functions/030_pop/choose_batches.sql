@@ -29,6 +29,7 @@ DECLARE
     v_room integer; -- the messages that this partition may add
     v_may_begin boolean := false; -- the pop holds _first_delivery_lock
     v_mark bigint;
+    v_is_ordered_task boolean := r_pop.records_completions AND NOT r_pop.unordered;
     v_has_options boolean := r_pop.conflates OR greatest(r_pop.delay_seconds, r_pop.max_deliveries) > 0;
 BEGIN
     IF p_batches IS NOT NULL THEN
@@ -52,6 +53,9 @@ BEGIN
         IF coalesce(pg_sequence_last_value('queen.cancellation_count'), 0) <> v_mark THEN
             EXIT WHEN queen._is_held(queen._message_lock(r_pop.queue_id, -1)); -- any message may be canceled
             r_batch.may_be_canceled := queen._may_be_canceled(r_pop.queue_id, r_batch.partition_id, coalesce(r_batch.committed, -1));
+        END IF;
+        IF v_is_ordered_task THEN
+            r_pop.unordered := starts_with(r_batch.partition, 'Default-') AND queen._is_unordered(r_batch.partition_id, r_pop.consumer_group);
         END IF;
         v_room := v_left;
         IF r_batch.may_be_canceled OR (r_pop.partition_controls).queue_id IS NOT NULL THEN

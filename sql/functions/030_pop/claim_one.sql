@@ -37,19 +37,19 @@ BEGIN
     INTO r.partition_id, r.partition, r.log_start, r.head_offset, r.cursor_tid, r.committed, r.first_offset,
         r.last_offset
     FROM (
-        SELECT x.name, x.log_start, x.restricted_to, CASE WHEN x.settled THEN x.last_offset ELSE coalesce((
+        SELECT x.name, x.log_start, x.restricted_to, x.last_gap, CASE WHEN x.settled THEN x.last_offset ELSE coalesce((
             SELECT s.end_offset FROM queen.log_segments s
             WHERE s.partition_id = p_id AND s.base_offset >= greatest(x.last_offset + 1, x.log_start)
             ORDER BY s.base_offset DESC LIMIT 1), x.last_offset) END AS head_offset
         FROM queen.log_partitions x
         -- IS TRUE rules out the indexes on queue_id.
-        WHERE x.id = p_id AND (x.queue_id = r_pop.queue_id) IS TRUE AND x.removed_frames = 0
+        WHERE x.id = p_id AND (x.queue_id = r_pop.queue_id) IS TRUE AND (x.removed_frames = 0 OR x.last_gap IS NOT NULL)
         OFFSET 0
     ) p
     LEFT JOIN LATERAL (
         SELECT x.ctid, x.committed FROM queen.log_consumers x
         WHERE x.partition_id = p_id AND x.consumer_group = r_pop.consumer_group AND queen._is_clean(x, v_due_before)
-          AND x.committed >= greatest(p.log_start - 1, p.restricted_to) AND x.committed < p.head_offset
+          AND x.committed >= greatest(p.log_start - 1, p.restricted_to, p.last_gap) AND x.committed < p.head_offset
           AND (x.claimed_at BETWEEN p_listed_at AND clock_timestamp()) IS NOT TRUE
         FOR UPDATE SKIP LOCKED
     ) c ON true;

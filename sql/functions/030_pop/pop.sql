@@ -46,6 +46,9 @@ BEGIN
             r_one := queen._claim_one(r_pop, p_ids[1], p_listed_at[1]);
             IF r_one.messages = 0 THEN
                 RETURN NULL;
+            ELSIF r_pop.records_completions AND NOT r_pop.unordered THEN
+                -- A spread partition may have jobs from before the order; see _is_unordered.
+                r_one.last_offset := CASE WHEN NOT starts_with(r_one.partition, 'Default-') THEN r_one.last_offset END;
             END IF;
             v_slices := CASE WHEN r_one.last_offset IS NULL OR r_pop.unordered AND r_one.last_offset > r_one.first_offset
                     OR queen._may_be_canceled(r_pop.queue_id, p_ids[1], r_one.committed) THEN NULL

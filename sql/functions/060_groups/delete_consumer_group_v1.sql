@@ -28,6 +28,7 @@ DECLARE
     v_delete_metadata boolean := coalesce(p_delete_metadata, true);
     v_mark timestamptz;
     v_count bigint;
+    v_warning text;
 BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_name(p_group, 'consumerGroup');
@@ -62,6 +63,7 @@ BEGIN
            OR (SELECT true FROM queen._partition_states(p_group) s WHERE s.queue_id = q.id AND s.committed IS NOT NULL LIMIT 1)
         ORDER BY 1);
     PERFORM queen._require_no_feed(v_queue_ids, p_group);
+    v_warning := queen._warn_of_repeated_jobs(v_queue_ids, p_group);
     PERFORM pg_advisory_xact_lock(queen._watermark_lock(u.id, p_group)),
         pg_advisory_xact_lock(queen._cursors_lock(u.id, p_group))
     FROM unnest(v_queue_ids) u (id)
@@ -102,13 +104,38 @@ BEGIN
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN json_strip_nulls(json_build_object(
         'success', true, 'consumerGroup', p_group, 'queueName', p_queue, 'deletedPartitions', v_count,
-        'metadataDeleted', v_delete_metadata, 'inProgress', nullif(v_large_ids <> '{}', false)));
+        'metadataDeleted', v_delete_metadata, 'inProgress', nullif(v_large_ids <> '{}', false), 'warning', v_warning));
 END $$;
 COMMENT ON FUNCTION queen.delete_consumer_group_v1(text, text, boolean, uuid, boolean) IS
 'Deletes a consumer group from one queue or from all queues. Its next pop starts as a new group, without a '
 'pause or limits. If p_delete_metadata is false, only the cursors are deleted and the group restarts from its stored '
 'subscription. Deleting an unknown group is not an error. With p_in_steps, a deletion from a queue of over 10,000 '
-'partitions returns inProgress; see continue_group_reset_v1.';
+'partitions returns inProgress; see continue_group_reset_v1. If the group is that of a task, its stored jobs run again, '
+'even the completed ones, which a WARNING and the result''s warning say.';
+
+-- Reports whether a group is the one in which the task of a queue runs its jobs.
+CREATE OR REPLACE FUNCTION queen._runs_task(r_queue queen.queues, p_group text) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN r_queue.records_completions AND EXISTS (
+        SELECT FROM queen.queue_definitions d
+        WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND queen._definition_group(d.definition) = p_group);
+END $$;
+
+-- Raises a warning that names those of the queues whose task runs in a group, and returns its text, or NULL if there are none.
+CREATE OR REPLACE FUNCTION queen._warn_of_repeated_jobs(p_queue_ids uuid[], p_group text) RETURNS text
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_warning text := (
+        SELECT 'all stored jobs of ' || string_agg('task ' || to_json(q.name), ', ' ORDER BY q.name)
+            || ' run again, even the completed ones, because only the deleted group recorded that they had run'
+        FROM queen.queues q WHERE q.id = ANY (p_queue_ids) AND queen._runs_task(q, p_group));
+BEGIN
+    IF v_warning IS NOT NULL THEN
+        RAISE WARNING '%', v_warning;
+    END IF;
+    RETURN v_warning;
+END $$;
 
 /*
  * Ends a group's subscriptions to future queues, or only to those named p_queue. Deleted from one queue, the group stays

@@ -39,7 +39,7 @@ BEGIN
                        CASE WHEN queen._rejects_partition(q.numbered_partitions, r.partition) THEN 'Default'
                            ELSE r.partition END,
                        t.transaction_id, q.spread_partitions, q.numbered_partitions, queen._message_key(t.headers),
-                       t.headers, q.ordered) AS name,
+                       t.headers, CASE WHEN NOT q.ordered THEN r.queue END) AS name,
                    array_agg(t.ctid) AS timers
             FROM queen.log_timers t
             LEFT JOIN queen._named_queue(r.tenant_id, r.queue) q ON true

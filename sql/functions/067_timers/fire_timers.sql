@@ -83,7 +83,8 @@ BEGIN
                 SELECT t.ctid AS id, t.message_id, d.deduplicates, dense_rank() OVER (ORDER BY t.queue, p.name) AS target,
                     d.deduplicates <> lag(d.deduplicates) OVER (PARTITION BY t.queue, p.name ORDER BY t.message_id) AS differs
                 FROM queen.log_timers t
-                CROSS JOIN LATERAL queen._timer_partition(p_tenant_id, t.queue, t.partition, t.transaction_id, t.headers) p
+                CROSS JOIN LATERAL queen._fired_partition(p_tenant_id, t.queue, t.partition, t.transaction_id, t.headers,
+                    t.message_id, t.updated_at) p
                 CROSS JOIN LATERAL (SELECT queen._deduplicates(t.headers)) d (deduplicates)
                 WHERE t.ctid = ANY (p_timers)
             ) c

@@ -1,11 +1,29 @@
--- Returns the partition to which a timer's message goes. The function is inlined.
+-- Returns the partition that a push of a message with an id would select. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._timer_partition(p_tenant_id uuid, p_queue text, p_partition text, p_id text, p_headers text)
 RETURNS TABLE (name text)
 LANGUAGE sql STABLE AS $$
     SELECT coalesce(CASE WHEN p_partition = 'Default' THEN (
         SELECT queen._spread_target(p_partition, p_id, q.spread_partitions, q.numbered_partitions,
-            queen._message_key(p_headers), p_headers, q.ordered)
+            queen._message_key(p_headers), p_headers, CASE WHEN NOT q.ordered THEN p_queue END)
         FROM queen._named_queue(p_tenant_id, p_queue) q) END, p_partition)
+$$;
+
+-- Returns the partition to which a timer's message goes. That is where a push would store it, with two exceptions for
+-- the jobs of a task. One whose id is only that of its timer or schedule takes a reserved partition, and one from before
+-- order was added goes where it would have gone then. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._fired_partition(
+    p_tenant_id uuid, p_queue text, p_partition text, p_id text, p_headers text, p_message_id uuid, p_stored_at timestamptz
+) RETURNS TABLE (name text)
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce(CASE WHEN p_partition = 'Default' THEN (
+        SELECT CASE WHEN NOT o.ordered AND q.records_completions AND queen._message_key(p_headers) IS NULL
+                AND (p_id = p_message_id::text OR strpos(p_headers, '"regent-schedule"') > 0)
+            THEN queen._spread_name(queen._first_reserved() + queen._priority_base(p_headers))
+            ELSE queen._spread_target(p_partition, p_id, queen._spread_width(q.spread_partitions, o.ordered), q.numbered_partitions,
+                queen._message_key(p_headers), p_headers, CASE WHEN NOT o.ordered THEN p_queue END) END
+        FROM queen.queues q
+        CROSS JOIN LATERAL (SELECT q.ordered AND (p_stored_at < q.ordered_at) IS NOT TRUE) o (ordered)
+        WHERE q.tenant_id = p_tenant_id AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL) END, p_partition)
 $$;
 
 /*
@@ -28,8 +46,8 @@ BEGIN
         SELECT t.ctid AS id, t.queue, t.message_id, t.transaction_id, t.payload, t.producer_sub, t.expires_at,
                queen._message_key(t.headers) AS key, queen._fired_headers(t.headers) AS headers,
                queen._deduplicates(t.headers) AS deduplicates,
-               (SELECT p.name FROM queen._timer_partition(p_tenant_id, t.queue, t.partition, t.transaction_id,
-                   t.headers) p) AS partition,
+               (SELECT p.name FROM queen._fired_partition(p_tenant_id, t.queue, t.partition, t.transaction_id,
+                   t.headers, t.message_id, t.updated_at) p) AS partition,
                CASE WHEN t.encrypted THEN queen._are_envelopes(ARRAY[t.payload]) ELSE t.from_definition IS TRUE END AS sealed
         FROM queen.log_timers t
         WHERE t.ctid = ANY (p_timers)
@@ -99,8 +117,11 @@ BEGIN
     END;
     FOR v_timers IN
         SELECT array_agg(t.ctid) FROM queen.log_timers t
+        CROSS JOIN LATERAL queen._fired_partition(p_tenant_id, t.queue, t.partition, t.transaction_id, t.headers, t.message_id,
+            t.updated_at) p
         WHERE t.ctid = ANY (p_timers)
-        GROUP BY t.queue, t.partition
+        -- A call creates all of its missing partitions or none, and an open transaction may be creating one.
+        GROUP BY t.queue, t.partition, queen._is_reserved(p.name)
         ORDER BY random()
     LOOP
         BEGIN

@@ -110,7 +110,7 @@ BEGIN
     IF p_partition IS NOT NULL OR v_queue_id <> r_from.queue_id THEN
         v_name := coalesce((
             SELECT queen._spread_target(v_name, 'dlq:' || p_id, queen._spread_width(q.spread_partitions, q.ordered),
-                q.numbered_partitions, d.key, d.headers, q.ordered)
+                q.numbered_partitions, d.key, d.headers, CASE WHEN NOT q.ordered THEN q.name END)
             FROM queen.queues q LEFT JOIN queen.log_dlq d ON d.id = p_id
             WHERE q.id = v_queue_id), v_name);
     ELSE

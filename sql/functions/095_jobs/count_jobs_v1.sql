@@ -62,7 +62,7 @@ BEGIN
             FROM exceptions e
         ),
         counts AS (
-            SELECT s.state, sum(CASE WHEN s.state = 'dead_letter' OR h.removed_frames = 0 THEN upper(u) - lower(u)
+            SELECT s.state, sum(CASE WHEN s.state = 'dead_letter' OR h.removed_frames = 0 OR NOT queen._is_compacted(h.id) THEN upper(u) - lower(u)
                 ELSE queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, lower(u) - 1)
                     - queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, upper(u) - 1) END) AS jobs
             FROM examined h, queen._listed_states(h.id, v_group, h.head_offset, v_now) s, unnest(s.offsets) u

@@ -85,7 +85,7 @@ END $$;
 -- Returns the time with which a generated id begins, as do those of the client libraries, or NULL for any other id.
 CREATE OR REPLACE FUNCTION queen._id_time(p_id text) RETURNS timestamptz
 LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN p_id COLLATE "C" ~ '^0[0-9a-f]{7}-[0-9a-f]{4}-7' THEN 'epoch'::timestamptz + queen._lease_first(p_id) * interval '1 ms' END
+    SELECT CASE WHEN p_id COLLATE "C" ~ '^0[0-9a-f]{7}-[0-9a-f]{4}-[78]' THEN 'epoch'::timestamptz + queen._lease_first(p_id) * interval '1 ms' END
 $$;
 
 -- Returns the transaction id of a stored message, or NULL.

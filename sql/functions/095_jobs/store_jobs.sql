@@ -125,7 +125,7 @@ BEGIN
         SELECT * FROM jobs j ORDER BY j.timer_key COLLATE "C"
     LOOP
         -- With an id of its own, the timer records where it has fired.
-        r.transaction_id := coalesce(r_job.id, queen._id_base(clock_timestamp(), nextval('queen.log_timers_id_seq'))::text);
+        r.transaction_id := coalesce(r_job.id, queen._new_job_id(p_queue));
         r.timer_key := coalesce(r_job.timer_key,
             concat(replace(replace(nullif(r_job.partition, 'Default'), '%', '%25'), '/', '%2F') || '/', r.transaction_id));
         r.partition := r_job.partition;

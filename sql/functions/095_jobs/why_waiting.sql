@@ -79,7 +79,7 @@ DECLARE
     v_at bigint;
     r queen.job_row_v2;
 BEGIN
-    IF NOT q.ordered OR j."offset" <= c.committed THEN
+    IF NOT q.ordered OR j."offset" <= c.committed OR queen._is_unordered(j.partition_id, j.consumer_group) THEN
         RETURN r;
     END IF;
     v_at := coalesce(queen._first_open(r_part.id, c.consumer_group, c.next_due), (

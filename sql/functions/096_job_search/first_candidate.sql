@@ -16,7 +16,13 @@ CREATE OR REPLACE FUNCTION queen._first_candidate(
     OUT examined integer
 )
 LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_finished bigint := c.committed; -- no stored message above it and up to p_high is completed
 BEGIN
+    IF h.removed_frames > 0 AND 'completed' = ANY (p_states) THEN
+        v_finished := coalesce((
+            SELECT s.base_offset - 1 FROM queen._segment_at(h.id, least(p_high, c.committed)) s WHERE s.frames = 0), c.committed);
+    END IF;
     IF p_states <@ '{pending,running,retrying}' THEN
         -- An index of the leased messages would slow every pop down, so running jobs are found among the retrying ones.
         IF c.next_due IS NOT NULL AND p_low <= c.committed THEN
@@ -36,11 +42,11 @@ BEGIN
         at := coalesce(at, greatest(p_low, c.committed + 1));
     ELSIF p_step = 1 THEN
         at := (SELECT d."offset" FROM queen.log_dlq d WHERE d.partition_id = h.id AND d."offset" >= p_low ORDER BY d."offset" LIMIT 1);
-    ELSIF 'completed' = ANY (p_states) AND p_high BETWEEN h.log_start AND c.committed THEN
+    ELSIF 'completed' = ANY (p_states) AND p_high BETWEEN h.log_start AND v_finished THEN
         at := p_high;
     ELSE
         at := greatest(
-            CASE WHEN 'completed' = ANY (p_states) AND least(p_high, c.committed) >= h.log_start AND c.committed < p_high THEN c.committed END,
+            CASE WHEN 'completed' = ANY (p_states) AND v_finished >= h.log_start AND v_finished < p_high THEN v_finished END,
             CASE WHEN 'dead_letter' = ANY (p_states) THEN (
                 SELECT d."offset" FROM queen.log_dlq d WHERE d.partition_id = h.id AND d."offset" <= p_high ORDER BY d."offset" DESC LIMIT 1) END,
             CASE WHEN 'canceled' = ANY (p_states) THEN greatest(upper(c.sought_past * queen._offsets(p_low, p_high)) - 1, (

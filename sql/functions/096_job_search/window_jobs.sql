@@ -37,7 +37,7 @@ BEGIN
             r.offsets := queen._with_error_and_end(f, h.id, c, p_group, r.state, r.offsets);
         END IF;
         -- _states knows only offsets, so it includes those whose messages compaction has removed.
-        IF NOT isempty(r.offsets) AND (queen._filters_payloads(f) OR h.removed_frames > 0) THEN
+        IF NOT isempty(r.offsets) AND (queen._filters_payloads(f) OR h.removed_frames > 0 AND queen._is_compacted(h.id)) THEN
             SELECT coalesce(range_agg(queen._just(p.at)), '{}') INTO r.offsets
             FROM queen._job_payloads(h.id, h.log_start, p_group, r.state, r.offsets) p WHERE queen._payload_matches(f, p.payload);
         END IF;

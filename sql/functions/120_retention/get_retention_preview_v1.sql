@@ -40,7 +40,7 @@ BEGIN
             -- Behind a lagging group, many partitions are due although their first segment cannot be deleted.
             WHERE l.oldest_live_at < greatest(r_rules.age_before, r_rules.evict_before)
                OR r_rules.max_bytes > 0 OR r_rules.max_messages > 0 OR cardinality(r_rules.idle_groups) > 0
-               OR (SELECT min(g.finished_to) FROM queen._read_positions(l.id, r_queue.id) g) >= (
+               OR (SELECT min(g.committed) FROM queen._read_positions(l.id, r_queue.id) g) >= (
                    SELECT s.end_offset FROM queen.log_segments s
                    WHERE s.partition_id = l.id AND s.base_offset >= l.log_start
                    ORDER BY s.base_offset LIMIT 1)
@@ -69,7 +69,7 @@ BEGIN
                     'segments', g.segments, 'messages', g.messages, 'unread', g.unread, 'bytes', g.bytes)
                         ORDER BY g.rule), '[]')
                 FROM (
-                    SELECT c.rule, count(*) AS partitions, sum(c.segments) AS segments, sum(c.frames) AS messages,
+                    SELECT c.rule, count(DISTINCT c.id) AS partitions, sum(c.segments) AS segments, sum(c.frames) AS messages,
                         sum(c.unread) AS unread, sum(c.bytes) AS bytes
                     FROM cut c GROUP BY c.rule
                 ) g),
@@ -95,7 +95,7 @@ COMMENT ON FUNCTION queen.get_retention_preview_v1(text, integer, integer, uuid)
 
 /*
  * Returns the ranges that retention would delete from one partition: first by the retention rules, then by
- * maxWaitTimeSeconds from where those stop.
+ * maxWaitTimeSeconds from where those stop, and then the finished segments behind a job that stays.
  *
  * Bounds:    p_max_rows segments.
  */
@@ -109,6 +109,8 @@ DECLARE
     r_cut queen.retention_cut_row;
     v_from bigint;
     v_clipped boolean;
+    r_part queen.log_partitions;
+    v_upto bigint;
 BEGIN
     FOR r_cut IN
         SELECT * FROM queen._retention_cut(p_partition_id, r_rules.age_before, r_rules.completed_before,
@@ -128,6 +130,19 @@ BEGIN
                 r_cut.boundary);
             r_cut.clipped := v_clipped;
             RETURN NEXT r_cut;
+            v_from := r_cut.boundary;
         END IF;
     END IF;
+    IF r_rules.completed_before IS NULL OR r_cut.clipped OR NOT queen._records_completions(r_rules.queue_id) THEN
+        RETURN;
+    END IF;
+    SELECT * INTO r_part FROM queen.log_partitions p WHERE p.id = p_partition_id;
+    r_part.log_start := coalesce(v_from, r_part.log_start);
+    r_part.oldest_live_at := (SELECT s.created_at FROM queen._segment_at(p_partition_id, r_part.log_start) s);
+    v_upto := queen._may_empty_to(r_part, r_rules.completed_before);
+    RETURN QUERY
+    SELECT 'completed_retention', min(s.base_offset), max(s.end_offset) + 1, count(*)::integer, sum(s.frames), sum(s.bytes)::bigint,
+        0::bigint, max(s.examined) >= p_max_rows
+    FROM (SELECT *, count(*) OVER () AS examined FROM queen._examine_segments(r_part, v_upto, r_rules.completed_before, p_max_rows)) s
+    WHERE s.needed_at IS NULL HAVING count(*) > 0;
 END $$;

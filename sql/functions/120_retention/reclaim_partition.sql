@@ -33,6 +33,10 @@ BEGIN
         FOR UPDATE SKIP LOCKED));
     GET DIAGNOSTICS v_rows = ROW_COUNT;
     v_left := v_left - v_rows;
+    DELETE FROM queen.log_kept_segments k WHERE k.ctid = ANY (ARRAY(
+        SELECT x.ctid FROM queen.log_kept_segments x WHERE x.partition_id = p_partition_id LIMIT v_left));
+    GET DIAGNOSTICS v_rows = ROW_COUNT;
+    v_left := v_left - v_rows;
     -- A cursor would take all its open messages with it, however many there are.
     v_left := v_left - queen._reclaim_open_messages(p_partition_id, v_left);
     -- _delete_cursors has no limit on outcomes, and would miss one whose cursor an earlier release has deleted.

@@ -1,7 +1,7 @@
 /*
  * Runs one atomic retention step. First deletes the rows hidden by earlier steps, without the partition lock. Then
  * locks the partition, advances the log start and records the hidden range in retention_history. Those rows are left
- * for the next step, so that no push waits for a DELETE.
+ * for the next step, so that no push waits for a DELETE. If the log start cannot move, it calls _empty_finished.
  *
  * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the hidden segment
  *            rows; then the partition row. After deleting rows it uses SKIP LOCKED, because a session that deletes
@@ -69,6 +69,9 @@ BEGIN
         r_out.log_start := queen._apply_cut(p_partition_id, v_boundary);
     END IF;
     r_out.done := r_out.segments = 0 AND r_out.reclaimed < v_rows;
+    IF r_out.segments = 0 AND r_part.oldest_live_at < p_completed_before AND queen._has_segments_to_empty(p_partition_id, p_completed_before) THEN
+        r_out := queen._empty_finished(r_part, p_completed_before, v_rows, r_out);
+    END IF;
     RETURN r_out;
 END $$;
 
@@ -91,5 +94,6 @@ BEGIN
     p_boundary := queen._move_log_start(p_partition_id, p_boundary);
     PERFORM queen._schedule_pruning(p_partition_id);
     DELETE FROM queen.log_times t WHERE t.partition_id = p_partition_id AND t.next_offset <= p_boundary;
+    DELETE FROM queen.log_kept_segments k WHERE k.partition_id = p_partition_id AND k.base_offset < p_boundary;
     RETURN p_boundary;
 END $$;

@@ -35,7 +35,8 @@ DECLARE
     v_return_to timestamptz;
 BEGIN
     FOR r_queue IN
-        SELECT s.*, count(*) OVER () AS queues FROM queen._consumed_scans(r_rules, p_horizon) s
+        SELECT s.*, count(*) OVER () AS queues, queen._records_completions(s.queue_id) AS of_task
+        FROM queen._consumed_scans(r_rules, p_horizon) s
         ORDER BY s.last_started_at NULLS FIRST, s.return_to IS NULL
     LOOP
         CONTINUE WHEN v_budget <= 0 AND r_queue.return_to IS NOT NULL;
@@ -66,6 +67,11 @@ BEGIN
             IF v_consumed AND queen._first_recent_end(r.id, r_queue.queue_id, r.log_start, v_end, r_queue.scan_before) IS NOT NULL THEN
                 v_consumed := false;
                 v_return_to := least(v_return_to, r.oldest_live_at);
+            END IF;
+            -- Likewise for the segments behind a first one that must stay.
+            IF NOT v_consumed AND r_queue.of_task THEN
+                v_consumed := queen._has_segments_to_empty(r.id, r_queue.scan_before);
+                v_return_to := least(v_return_to, CASE WHEN v_consumed IS NOT NULL THEN r.oldest_live_at END);
             END IF;
             -- The position is a time, so it cannot lie between partitions that share one.
             IF r.oldest_live_at IS DISTINCT FROM v_last

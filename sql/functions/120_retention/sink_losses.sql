@@ -5,7 +5,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 
 /*
- * Records the messages below p_new_start that a sink has not committed. Call it before moving the log start. The
+ * Records the messages from p_from to below p_below that a sink has not committed. Call it before they go. The
  * pointer is read without a lock; it only advances, so the record may overstate but never omits.
  *
  * Locks:     the caller holds the partition row; one row of sink_losses per sink.
@@ -13,7 +13,8 @@ $$;
  */
 CREATE OR REPLACE FUNCTION queen._record_sink_losses(
     p_partition_id uuid,
-    p_new_start bigint
+    p_below bigint,
+    p_from bigint DEFAULT 0
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -32,10 +33,12 @@ BEGIN
         SELECT r_sink.queue, r_sink.sink, p_partition_id, r_sink.name, min(s.base_offset), max(s.end_offset),
                min(s.created_at), max(s.created_at), sum(s.frames)
         FROM queen.log_segments s
-        WHERE s.partition_id = p_partition_id AND s.base_offset >= r_sink.log_start AND s.base_offset < p_new_start
+        WHERE s.partition_id = p_partition_id AND s.base_offset >= greatest(r_sink.log_start, p_from) AND s.base_offset < p_below
           AND s.created_at >= r_sink.archived_until AND s.frames > 0
         HAVING count(*) > 0
         ON CONFLICT (queue, sink, partition_id, listed) DO UPDATE
-        SET last_offset = EXCLUDED.last_offset, last_at = EXCLUDED.last_at, records = l.records + EXCLUDED.records;
+        SET first_offset = least(l.first_offset, EXCLUDED.first_offset), first_at = least(l.first_at, EXCLUDED.first_at),
+            last_offset = greatest(l.last_offset, EXCLUDED.last_offset), last_at = greatest(l.last_at, EXCLUDED.last_at),
+            records = l.records + EXCLUDED.records;
     END LOOP;
 END $$;

@@ -1,11 +1,12 @@
 /*
- * Deletes what is recorded about the messages that compaction has just removed. An old key can keep the log start in
- * place for ever, so retention would never call _forget_jobs for them. The outcome of a dead letter stays.
+ * Deletes what is recorded about the messages just removed from the middle of a log. An old key or job can keep the
+ * log start in place for ever, so retention would never call _forget_jobs for them.
+ * The outcome of a dead letter stays.
  *
  * Locks:     the rows, SKIP LOCKED.
  * Bounds:    the rows of the rewritten segments.
  */
-CREATE OR REPLACE FUNCTION queen._forget_compacted(p_partition_id uuid, p_segments queen.compacted_segment[]) RETURNS void
+CREATE OR REPLACE FUNCTION queen._forget_compacted(p_partition_id uuid, p_offsets int8multirange) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_tenant uuid := queen._partition_tenant(p_partition_id);
@@ -18,12 +19,7 @@ BEGIN
         UNION ALL SELECT FROM queen.log_redrives x WHERE x.partition_id = p_partition_id) THEN
         RETURN;
     END IF;
-    FOR r IN
-        SELECT lower(gap) AS first, upper(gap) AS below
-        FROM unnest((
-            SELECT range_agg(queen._offsets(s.base_offset, s.end_offset) - coalesce((SELECT range_agg(queen._just(k)) FROM unnest(s.offsets) k), '{}'))
-            FROM unnest(p_segments) s WHERE s.frames < s.old_frames)) gap
-    LOOP
+    FOR r IN SELECT lower(gap) AS first, upper(gap) AS below FROM unnest(p_offsets) gap LOOP
         DELETE FROM queen.log_cancellations d WHERE d.ctid = ANY (ARRAY(
             SELECT x.ctid FROM queen.log_cancellations x
             WHERE x.partition_id = p_partition_id AND x."offset" >= r.first AND x."offset" < r.below
@@ -35,7 +31,8 @@ BEGIN
                 SELECT x.ctid FROM queen.log_outcomes x
                 WHERE x.partition_id = p_partition_id AND x.consumer_group = c.consumer_group AND x."offset" >= r.first
                   AND x."offset" <= coalesce((SELECT y."offset" FROM queen._outcome_at(p_partition_id, c.consumer_group, r.below - 1) y), r.below - 1)
-                  AND (SELECT m.at > x."offset" FROM queen._message_offsets(p_partition_id, c.consumer_group, coalesce(x.first_offset, x."offset"), 1) m)
+                  AND (coalesce(x.first_offset, x."offset") >= r.first AND x."offset" < r.below OR (
+                      SELECT m.at > x."offset" FROM queen._message_offsets(p_partition_id, c.consumer_group, coalesce(x.first_offset, x."offset"), 1) m))
                   AND NOT queen._job_goes_on(p_partition_id, x."offset")
                 FOR UPDATE SKIP LOCKED) o
             WHERE c.partition_id = p_partition_id));

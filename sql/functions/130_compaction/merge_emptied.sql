@@ -47,7 +47,7 @@ $$;
  * Merges the consecutive empty segments among p_max_rows from the one before p_from, which must begin below p_before.
  * Returns the offset from which to continue.
  *
- * Locks:     the caller holds the partition row and the compaction lock.
+ * Locks:     the caller holds the partition row, and in a compacted queue the compaction lock.
  */
 CREATE OR REPLACE FUNCTION queen._merge_emptied(p_partition_id uuid, p_from bigint, p_before bigint, p_max_rows integer)
 RETURNS bigint

@@ -78,7 +78,9 @@ BEGIN
         FROM unnest(v_done) d
         WHERE s.partition_id = p_partition_id AND s.base_offset = d.base_offset AND d.frames < d.old_frames;
         PERFORM queen._account_removed(p_partition_id, v_done), queen._prune_times(p_partition_id, v_done),
-            queen._forget_compacted(p_partition_id, v_done);
+            queen._forget_compacted(p_partition_id, (
+                SELECT range_agg(queen._missing_offsets(d.base_offset, d.end_offset, d.offsets)) FROM unnest(v_done) d
+                WHERE d.frames < d.old_frames));
         DELETE FROM queen.log_keys k
         USING (SELECT u.key, u.at FROM unnest(v_done) d CROSS JOIN LATERAL unnest(d.buried, d.buried_at) u (key, at)) g
         WHERE k.partition_id = p_partition_id AND k.key = g.key AND k."offset" = g.at;
@@ -148,7 +150,7 @@ BEGIN
         RETURN;
     END IF;
     UPDATE queen.log_partitions p
-    SET removed_frames = p.removed_frames + r_sum.frames, removed_bytes = p.removed_bytes + r_sum.bytes
+    SET removed_frames = p.removed_frames + r_sum.frames, removed_bytes = p.removed_bytes + r_sum.bytes, last_gap = NULL
     WHERE p.id = p_partition_id;
     INSERT INTO queen.retention_history (tenant_id, queue_id, partition_id, retention_type, messages_deleted,
         bytes_deleted, first_offset, last_offset)

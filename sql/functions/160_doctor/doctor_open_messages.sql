@@ -52,7 +52,8 @@ LANGUAGE sql VOLATILE AS $$
         format('%s been delivered five times or more. %s The message at offset %s of partition %s was delivered %s times. '
             '%s%sFix the consumer, or run %s',
             queen._pluralize(s.messages, 'message') || CASE WHEN s.messages = 1 THEN ' has' ELSE ' have' END,
-            CASE WHEN (s.queue).ordered THEN 'The queue is ordered again, so the new messages of such a partition wait.'
+            CASE WHEN (s.queue).ordered AND NOT queen._is_unordered(s.partition_id, s.consumer_group)
+                THEN 'The queue is ordered again, so the new messages of such a partition wait.'
                 ELSE 'Other messages are not held up.' END,
             m."offset", s.partition, m.attempts, 'It last went to worker ' || to_json(m.worker_name) || '. ',
             'Its last error was ' || to_json(m.last_error) || '. ',

@@ -19,11 +19,14 @@ SET work_mem = '32MB' AS $$
     )
     SELECT
         'stuck group', 'warning', format('group %s on %s', g.consumer_group, queen._queue_label(g.queue)),
-        format('inactive since %s; it keeps %s of %s from being deleted as consumed. Restart or delete the group',
+        format('inactive since %s; it keeps %s of %s from being deleted as consumed. %s',
             queen._utc(g.active_at), g.about || queen._pluralize(g.behind, 'message'),
-            queen._pluralize(g.partitions, 'partition')),
-        format('SELECT queen.delete_consumer_group_v1(%L, %L%s);', g.consumer_group, (g.queue).name,
-            queen._tenant_argument(g.queue))
+            queen._pluralize(g.partitions, 'partition'), CASE WHEN queen._runs_task(g.queue, g.consumer_group)
+                THEN 'Start a worker for the task, or cancel its jobs' ELSE 'Restart or delete the group' END),
+        -- The deletion of a task's group would repeat its completed jobs.
+        CASE WHEN NOT queen._runs_task(g.queue, g.consumer_group) THEN
+            format('SELECT queen.delete_consumer_group_v1(%L, %L%s);', g.consumer_group, (g.queue).name,
+                queen._tenant_argument(g.queue)) END
     FROM (
         SELECT
             q.id, q AS queue, p.consumer_group, q.group_idle_seconds,

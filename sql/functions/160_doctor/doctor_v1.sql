@@ -68,6 +68,7 @@ BEGIN
         UNION ALL SELECT * FROM queen._doctor_workers(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_dead_letters(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_retention(v_tenant, v_late)
+        UNION ALL SELECT * FROM queen._doctor_old_jobs(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_sinks()
         UNION ALL SELECT * FROM queen._doctor_growth(v_tenant, p_size_bytes, p_growth_days)
         UNION ALL SELECT * FROM queen._doctor_emptied(v_tenant, p_emptied_rows)

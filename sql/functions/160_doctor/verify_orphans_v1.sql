@@ -19,7 +19,7 @@ BEGIN
         SELECT * FROM (VALUES
             ('log_segments', 'segments'), ('log_txns', 'hash rows'), ('log_consumers', 'cursors'),
             ('log_open_messages', 'open messages'), ('log_dlq', 'dead letters'),
-            ('log_keys', 'keys'), ('log_compaction', 'compaction progress'),
+            ('log_keys', 'keys'), ('log_compaction', 'compaction progress'), ('log_kept_segments', 'kept segments'),
             ('log_dirty', 'segments to compact')) t (name, what)
     LOOP
         RETURN QUERY EXECUTE format($q$

@@ -58,7 +58,7 @@ BEGIN
             ASSERT false, v_message;
         EXCEPTION WHEN SQLSTATE 'QN400' THEN
             ASSERT sqlerrm = 'partition is required: queue "ids" is unordered, so new messages are in Default-0 to '
-                'Default-3 or from Default-2000 on, not in Default', sqlerrm;
+                'Default-3 or from Default-1996 on, not in Default', sqlerrm;
         END;
     END LOOP;
 

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -109,10 +108,7 @@ func TestAPushWithoutAnIDPassesOneThatWaits(t *testing.T) {
 	defer release()
 	results := make(chan []apitest.PushResult, 1)
 	go func() { results <- ts.Push(spreadItems(50)) }()
-	require.Eventually(t, func() bool { // the short wait of the first attempt does not count
-		return ts.QueryInt(`SELECT count(*) FROM pg_locks l JOIN pg_stat_activity a USING (pid)
-			WHERE a.datname = current_database() AND l.waitstart < clock_timestamp() - interval '200 ms'`) > 0
-	}, 10*time.Second, 5*time.Millisecond)
+	awaitLongLockWait(ts)
 
 	require.Equal(t, "queued", ts.Push(spreadItems(1))[0].Status)
 	require.Len(t, ts.StoredByPartition("q"), 1)

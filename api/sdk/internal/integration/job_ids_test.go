@@ -27,7 +27,7 @@ for n in range(20):
     count.enqueue(n)`
 )
 
-// Each client computes PostgreSQL's hash, so that the ids from the same 128 ms select the same partition.
+// In each client, the ids from the same 128 ms select the same reserved partition.
 //
 //test:slow
 func TestJobsOfTheSameTimeShareAPartition(t *testing.T) {
@@ -46,6 +46,6 @@ func TestJobsOfTheSameTimeShareAPartition(t *testing.T) {
 	require.Equal(t, []string{"60"}, f.query(`
 		SELECT count(DISTINCT id)::text
 		FROM queen.log_segments s, unnest(s.transaction_ids) id, queen.push_v1('count', '0', p_transaction_id => id) p
-		WHERE p.status = 'duplicate' AND id ~ '^[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$'
-		  AND p.partition = 'Default-' || ('x' || substr(id, 10, 4))::bit(16)::integer / 128 % 4`))
+		WHERE p.status = 'duplicate' AND id ~ '^[0-9a-f]{8}-[0-9a-f]{4}-8[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$'
+		  AND p.partition = 'Default-' || 1996 + ('x' || substr(id, 10, 4))::bit(16)::integer / 128 % 4`))
 }

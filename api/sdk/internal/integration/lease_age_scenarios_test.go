@@ -44,6 +44,29 @@ var leaseAgeScenarios = []scenario{
 		f.await(1, "run 1")
 		require.NotContains(f, f.lines("run"), "1 1")
 	}},
+	{name: "expiry: a delivery that arrives after its lease does not count as the start of a job that can expire", run: func(f *fixture) {
+		f.exec(`CREATE SEQUENCE public.deliveries;
+			CREATE FUNCTION public.stall() RETURNS trigger LANGUAGE plpgsql
+			AS $$BEGIN PERFORM pg_sleep(1) WHERE nextval('public.deliveries') = 1; RETURN NULL; END$$;
+			CREATE TRIGGER stall AFTER UPDATE ON queen.log_consumers FOR EACH ROW
+			WHEN (NEW.worker_id IS NOT NULL) EXECUTE FUNCTION public.stall()`)
+		f.push("a", "ok")
+		f.exec(`SELECT queen.enqueue_v1(q.name, s.payloads[1]::json, 'a', p_expires_at => now() + '1 hour') FROM queen.queues q, queen.log_segments s;
+			SELECT queen.log_retention_step_v1(id, p_max_messages => 1) FROM queen.log_partitions`)
+		var released atomic.Bool
+		f.onRequest(func(w http.ResponseWriter, r *request) bool {
+			if r.Acknowledgments != nil && r.Acknowledgments[0].Unstarted != nil {
+				released.Store(true)
+			} else if r.LeaseIds != nil && !released.Load() {
+				http.Error(w, "a proxy's page", http.StatusBadGateway) // a renewal must not overtake the release
+				return true
+			}
+			return false
+		})
+		f.start(workerConfig{LeaseMs: shortLease, Concurrency: 1})
+		f.await(1, "run")
+		require.True(f, released.Load())
+	}},
 	{name: "expiry: a batch does not go on while its renewals fail", run: func(f *fixture) {
 		f.push("a", "wait", "ok")
 		f.start(workerConfig{Batch: 100, LeaseMs: shortLease})

@@ -37,9 +37,10 @@ const hourMs = 3_600_000
 type tier int
 
 const (
-	slow  tier = iota
-	quick      // needs no short lease, because other packages are compiled and tested beside it
-	long       // uses real time and default options
+	slow        tier = iota
+	quick            // needs no short lease, because other packages are compiled and tested beside it
+	long             // uses real time and default options
+	atLeastOnce      // is slow, and shows that guarantee of the README
 )
 
 // A scenario is something that every client must do.
@@ -267,6 +268,9 @@ func TestScenariosLong(t *testing.T) {
 	dbtest.Long(t)
 	runScenarios(t, long)
 }
+
+//test:slow
+func TestGuaranteeAJobRunsAtLeastOnce(t *testing.T) { runScenarios(t, atLeastOnce) }
 
 func runScenarios(t *testing.T, of tier) {
 	prepareLanguages()

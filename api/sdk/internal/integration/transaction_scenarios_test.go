@@ -62,7 +62,7 @@ var transactionScenarios = []scenario{
 		require.Equal(f, []string{"+outer+inner"}, f.query(`SELECT queen.get_timer_headers_v1('effects', '1')->>'via'`))
 		require.Equal(f, []string{"+outer+inner"}, f.query(`SELECT headers->>'via' FROM queen.read_v2('effects', 'Default', 0, 1)`))
 	}},
-	{name: "an effect happens once if the worker is killed before or after its commit", run: func(f *fixture) {
+	{name: "an effect happens once if the worker is killed before or after its commit", tier: atLeastOnce, run: func(f *fixture) {
 		f.push("a", "own:ok:wait:ok")
 		f.push("b", "own:ok:ok:ok")
 		kill := func() {

@@ -177,7 +177,7 @@ def send(
         )
         timer = yield from _timers.send(client, operation, repeatable=True)
         return [Enqueued(_jobs.require_reference(timer.reference))]
-    generate = grouped_id if item.partition is None else new_id
+    generate = (lambda: grouped_id(queue)) if item.partition is None else new_id
     [pushed] = yield from _shared_push.push_items(client, queue, [item], generate)
     # The server stores a spooled job when its database is back, however late that is.
     unseen_for = math.inf if pushed.status == "buffered" else 0

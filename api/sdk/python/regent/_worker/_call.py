@@ -155,7 +155,8 @@ class Call(RunningCall):
             lease.call = "refused"
             return False
         if may_expire(lease.renewed, worker.lease_seconds):
-            self._result = Outcome.EXPIRING
+            if not lease.must_take_back_start(self._start, worker.lease_seconds):
+                self._result = Outcome.EXPIRING
             return False
         if not worker.gate.enter(lease) or (worker.lifetime and not worker.lifetime.admit()):
             return False

@@ -135,6 +135,15 @@ class Lease:
                         return time.monotonic() - self._received >= _EXPIRY_MARGIN
         return False
 
+    def must_take_back_start(self, index: int, lease_seconds: int) -> bool:
+        """Report whether a message is the first delivery of a job with an expiry, under a lease that may have ended.
+
+        A renewal that fails would leave it counted as the job's start, whereas even a late release is accepted.
+        """
+        m = self.messages[index]
+        is_first = m["deliveryAttempt"] == 1 and "headers" in m and "regent-expires-at" in m["headers"]
+        return is_first and self.renewed.age() >= lease_seconds
+
     def passed_by_own_ack(self) -> bool:
         """Report whether the handler's own ack can be the reason why the server no longer accepts the lease."""
         return self.own_acks == len(self.messages) or self.own_acks > self.completed

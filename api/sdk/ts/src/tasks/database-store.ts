@@ -85,7 +85,7 @@ export class DatabaseStore implements JobStore {
       return { reference, duplicate: status === 'duplicate', unseenForMs: COMMIT_MS };
     }
     await this.ensureQueue();
-    const [{ reference, status }] = await pushMessages(caller, queue, [item], partition === undefined ? groupedId : uuidv7);
+    const [{ reference, status }] = await pushMessages(caller, queue, [item], partition === undefined ? () => groupedId(queue) : uuidv7);
     // The server stores a job from its spool when the database is back, however late that is.
     return { reference, duplicate: status === 'duplicate' && id !== undefined, unseenForMs: status === 'buffered' ? Infinity : 0 };
   }

@@ -155,6 +155,15 @@ export class Lease {
     return expiresAt !== undefined && attempt === 1 && performance.now() - this.received >= 100 && Date.parse(expiresAt) <= Date.now();
   }
 
+  /**
+   * Reports whether message i is the first delivery of a job with an expiry, under a lease that may have ended. A renewal that
+   * fails would leave it counted as the job's start, whereas a release is accepted even if it is late.
+   */
+  mustTakeBackStart(i: number, leaseSeconds: number): boolean {
+    const { deliveryAttempt, headers } = this.messages[i];
+    return deliveryAttempt === 1 && headers?.['regent-expires-at'] !== undefined && this.renewed.ageMs >= leaseSeconds * 1000;
+  }
+
   /** Returns the number of messages in each call. */
   callSize(batches: boolean): number {
     return batches && !this.redelivered && this.handling !== 'singly' ? this.messages.length : 1;

@@ -81,7 +81,7 @@ export class Runner {
         while ((permitted = controls.permit(lease, start)) !== false && active()) {
           if (permitted === undefined) await controls.refresh();
           else if (!mayExpire(lease.renewed, worker.options.leaseSeconds)) break;
-          else if (!(await renewer.confirm(lease))) return lease.release(start);
+          else if (lease.mustTakeBackStart(start, worker.options.leaseSeconds) || !(await renewer.confirm(lease))) return lease.release(start);
         }
         // Nothing may be awaited from the last check to the call, because another handler could block the event loop.
         if (permitted === false) lease.call = 'refused';

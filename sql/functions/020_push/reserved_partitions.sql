@@ -1,0 +1,66 @@
+/*
+ * A job that has no id still needs one over HTTP and as a timer, so that a repeated request stores it once. That id must
+ * always select the same partition, but not one that an application's transaction holds because of an id of its own.
+ * An unordered queue therefore reserves Default-1996 to Default-1999 for generated ids.
+ *
+ * Such an id is recognized by its text, so it takes the same way through the servers and spools of every release. It is a
+ * UUID of version 8 that begins with the time, as one of version 7 does. Its variant digit, 8 to b, selects the partition.
+ * It ends in the first three hexadecimal digits of the SHA-256 of its queue's name, so it is an ordinary id if a handler
+ * gives it to a job of another task. Stored data and the client libraries depend on this form.
+ */
+
+CREATE OR REPLACE FUNCTION queen._first_reserved() RETURNS integer
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT 1996
+$$;
+
+CREATE OR REPLACE FUNCTION queen._is_reserved(p_partition text) RETURNS boolean
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT p_partition COLLATE "C" ~ '^Default(-high|-low)?-199[6-9]$'
+$$;
+
+CREATE OR REPLACE FUNCTION queen._queue_digits(p_queue text) RETURNS text
+LANGUAGE sql STABLE PARALLEL SAFE AS $$
+    SELECT left(encode(sha256(convert_to(p_queue, 'UTF8')), 'hex'), 3)
+$$;
+
+-- Returns a generated id for a job of a queue.
+CREATE OR REPLACE FUNCTION queen._new_job_id(p_queue text) RETURNS text
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN overlay(left(queen._id_base(clock_timestamp(), nextval('queen.log_timers_id_seq'))::text, 33) PLACING '8' FROM 15)
+        || queen._queue_digits(p_queue);
+END $$;
+
+-- Returns the number of the reserved partition that an id selects in an unordered queue, or NULL if it was not generated for it.
+CREATE OR REPLACE FUNCTION queen._reserved_number(p_queue text, p_id text) RETURNS integer
+LANGUAGE plpgsql STABLE STRICT AS $$
+BEGIN
+    RETURN CASE WHEN p_id COLLATE "C" LIKE '0_______-____-8___-____-_________' || queen._queue_digits(p_queue)
+        AND (replace(p_id COLLATE "C", '-', '') < lpad(to_hex(pg_sequence_last_value('queen.reserved_ids_from')), 12, '0')) IS NOT TRUE
+        THEN queen._first_reserved() - 1 + nullif(strpos('89ab', substr(p_id COLLATE "C", 20, 1)), 0) END;
+END $$;
+
+/*
+ * If a push has both reserved partitions and others, creates and locks the others. It may have to wait for them, and must
+ * not hold a reserved one meanwhile.
+ *
+ * Locks:     as _provision and _lock_partitions.
+ */
+CREATE OR REPLACE FUNCTION queen._lock_unreserved_first(p_queues text[], p_partitions text[], p_tenant_id uuid) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_queues text[];
+    v_partitions text[];
+BEGIN
+    FOR i IN 1..cardinality(p_partitions) LOOP
+        CONTINUE WHEN queen._is_reserved(p_partitions[i]);
+        v_queues := array_append(v_queues, p_queues[i]);
+        v_partitions := array_append(v_partitions, p_partitions[i]);
+    END LOOP;
+    IF cardinality(v_partitions) < cardinality(p_partitions) THEN
+        PERFORM queen._provision(v_queues, v_partitions, p_tenant_id)
+        WHERE array_position(queen._partition_ids(v_queues, v_partitions, p_tenant_id), NULL) IS NOT NULL;
+        PERFORM queen._lock_partitions(queen._resolve_groups(v_queues, v_partitions, p_tenant_id), false);
+    END IF;
+END $$;
