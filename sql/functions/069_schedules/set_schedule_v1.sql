@@ -36,9 +36,7 @@ BEGIN
     END IF;
     SELECT * INTO r_out FROM queen.log_set_schedule_v1(p_queue, p_name, p_cron, p_payload, p_timezone, p_partition,
         queen._with_message_key(p_headers, p_message_key), p_catch_up, p_paused, p_apply_definition => p_apply_definition);
-    IF r_out.warnings <> '{}' THEN
-        RAISE WARNING '%', array_to_string(r_out.warnings, '; ');
-    END IF;
+    PERFORM queen._warn_once(w) FROM unnest(r_out.warnings) w;
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.set_schedule_v1(text, text, text, json, text, text, jsonb, text, boolean, text, boolean, text, bigint, boolean) IS

@@ -22,15 +22,16 @@ CREATE OR REPLACE FUNCTION queen._skipped_by_schedule(r queen.schedules, p_paylo
 RETURNS TABLE (member text, header text, value text)
 LANGUAGE sql STABLE AS $$
     SELECT s.member, s.header, s.value
-    FROM queen.queue_definitions d, LATERAL (SELECT d.definition -> 'jobs' AS rules, coalesce(r.partition, 'Default') = 'Default' AS no_key) j,
-        LATERAL (VALUES
-            ('partition', NULL, NULL, j.no_key AND (j.rules ? 'needsPartition' OR d.definition -> 'conflation' = 'true')),
-            ('uniqueKey', 'regent-unique-key', NULL, j.rules ? 'needsUniqueKey'),
-            ('unique', 'regent-unique-key', p_payload_key, j.rules ? 'unique'),
-            ('priority', 'regent-priority', j.rules ->> 'priority', j.rules ? 'priority' AND j.no_key AND NOT j.rules ? 'needsPartition'),
-            ('expiresMs', 'regent-expires-ms', ceil((j.rules ->> 'expiresMs')::numeric)::text, j.rules ? 'expiresMs')
-        ) s (member, header, value, applies)
-    WHERE d.tenant_id = r.tenant_id AND d.queue = r.queue AND s.applies AND (r.headers ? s.header) IS NOT TRUE
+    FROM queen.queue_definitions d, queen._skippable_rules(d.queue, d.definition) k, LATERAL (VALUES
+        (1, 'needsPartition', 'partition', NULL, NULL),
+        (2, 'needsUniqueKey', 'uniqueKey', 'regent-unique-key', NULL),
+        (3, 'unique', 'unique', 'regent-unique-key', p_payload_key),
+        (4, 'priority', 'priority', 'regent-priority', d.definition #>> '{jobs,priority}'),
+        (5, 'expiresMs', 'expiresMs', 'regent-expires-ms', ceil((d.definition #>> '{jobs,expiresMs}')::numeric)::text)
+    ) s (position, rule, member, header, value)
+    WHERE d.tenant_id = r.tenant_id AND d.queue = r.queue AND s.rule = k.rule AND (r.headers ? s.header) IS NOT TRUE
+      AND (coalesce(r.partition, 'Default') = 'Default' OR s.member NOT IN ('partition', 'priority'))
+    ORDER BY s.position
 $$;
 
 -- Returns a schedule with the rules of its queue's task that it skips. Raises QN400 for a missing key.

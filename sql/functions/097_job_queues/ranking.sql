@@ -33,14 +33,17 @@ LANGUAGE sql STABLE AS $$
         AND greatest(r_absent.last_seen_at, r_reported.reported_since) < now() - queen._lapse_period()
 $$;
 
--- Reports whether a running worker has an active definition of a task. A report from before an upgrade has no hashes.
+-- Reports whether a running worker has an active definition of a task. One that no report has named yet, so that
+-- worker_tasks is null, belongs to a worker that is starting.
 CREATE OR REPLACE FUNCTION queen._has_active_worker(p_tenant_id uuid, p_queue text) RETURNS boolean
 LANGUAGE sql STABLE AS $$
     SELECT EXISTS (
-        SELECT FROM queen.task_definitions t JOIN queen.workers w USING (tenant_id)
-        WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.state = 'active'
-          AND least(t.last_seen_at, w.reported_at) > now() - queen._worker_timeout()
-          AND (w.definition_hashes IS NULL OR (w.definition_hashes -> p_queue)::bigint = jsonb_hash_extended(t.definition, 0)))
+        SELECT FROM queen.task_definitions t
+        WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.state = 'active' AND t.last_seen_at > now() - queen._worker_timeout()
+          AND (t.worker_tasks IS NULL OR EXISTS (
+              SELECT FROM queen.workers w
+              WHERE w.tenant_id = p_tenant_id AND w.reported_at > now() - queen._worker_timeout()
+                AND (w.definition_hashes -> p_queue)::bigint = jsonb_hash_extended(t.definition, 0))))
 $$;
 
 -- Returns the definition in force. It needs order if any active one does, because their workers still rely on it.

@@ -47,13 +47,12 @@ BEGIN
     -- Many workers share these rows, so each is written only if it is not recent.
     UPDATE queen.task_definitions t
     SET last_seen_at = now(), reported_at = now(), reported_since = queen._reported_since(t.reported_at, t.reported_since),
-        worker_tasks = CASE WHEN t.definition ? 'schedules' THEN v_queues[:100] END
+        worker_tasks = CASE WHEN t.definition ? 'schedules' THEN v_queues[:100] ELSE '{}' END
     WHERE t.ctid = ANY (ARRAY(
         SELECT x.ctid FROM unnest(v_queues, v_definitions) u (queue, definition), LATERAL (
             SELECT d.ctid FROM queen.task_definitions d
             WHERE d.tenant_id = v_tenant AND d.queue = u.queue AND d.definition = u.definition
-              AND (d.reported_at < now() - interval '10 s'
-                OR d.reported_at IS NOT NULL AND d.worker_tasks IS NULL AND d.definition ? 'schedules')
+              AND (d.reported_at < now() - interval '10 s' OR d.reported_at IS NOT NULL AND d.worker_tasks IS NULL)
             FOR NO KEY UPDATE SKIP LOCKED) x));
     UPDATE queen.schedules s SET declared_at = now()
     WHERE s.ctid = ANY (ARRAY(

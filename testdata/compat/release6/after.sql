@@ -75,3 +75,10 @@ BEGIN
     ASSERT NOT EXISTS (SELECT FROM queen.list_dead_letters_v1('awaited')), 'the message is not yet blamed for a crash';
 END
 $$;
+
+DO $$
+BEGIN
+    PERFORM queen.log_retention_step_v1(partition_id, p_completed_before => now() + interval '2 days') FROM unstarted;
+    ASSERT EXISTS (SELECT FROM queen.pop_v1('unstarted')), 'retention keeps a job for the first worker of its task';
+END
+$$;

@@ -84,6 +84,11 @@ BEGIN
 END
 $$;
 
+-- Another group has read the job of the task unstarted, which has never had a worker.
+SELECT queen.ensure_job_queue_v1('unstarted');
+SELECT queen.enqueue_v1('unstarted', '1', 'p');
+CREATE TEMP TABLE unstarted AS SELECT * FROM queen.pop_v1('unstarted', 1, 'audit', p_auto_ack => true, p_subscription_mode => 'all');
+
 CREATE FUNCTION pg_temp.snapshot6() RETURNS SETOF text LANGUAGE sql AS $$
     SELECT (q, d ->> 'number', d ->> 'state', d ->> 'definition', d ->> 'firstSeenAt', d ->> 'lastSeenAt')::text
     FROM unnest('{ranked,periodic}'::text[]) q, LATERAL json_array_elements(queen.list_definitions_v1(q) -> 'definitions') d
