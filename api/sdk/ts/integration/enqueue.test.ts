@@ -15,6 +15,8 @@ const client = (options?: RegentOptions) => new Regent(process.env.REGENT_URL ??
 const HOUR_MS = 3_600_000;
 const LONG_AGO = new Date('2001-01-01Z');
 const rollback = new Error('rollback');
+const warnings: string[] = [];
+process.on('warning', ({ message }) => warnings.push(message));
 
 function* range(count: number): Generator<number> {
   for (let i = 0; i < count; i++) yield i;
@@ -69,6 +71,81 @@ await describe('enqueue', { concurrency: 4 }, () => {
     await assert.rejects(task.enqueueMany([1], { id: 'same' } as EnqueueOptions), /id is not an option of enqueueMany/);
     await assert.rejects(task.enqueueMany([1, regent.task('u', {}, () => {}).prepare()]), /jobs\[1\]: it was prepared by task "u"/);
     assert.deepEqual(await task.enqueueMany([]), []);
+  });
+
+  void test('ids and keys that have lost their value are refused or reported', async () => {
+    const regent = client();
+    const task = regent.task(randomUUID(), {}, (n: number) => n);
+    for (const lost of [NaN, Infinity] as never[]) {
+      for (const call of [
+        () => task.enqueue(1, { id: lost }), () => task.enqueue(1, { uniqueKey: lost }), () => task.enqueueMany([task.prepare(1, { id: lost })]),
+        () => task.debounce(lost, 1, { delayMs: 1 }), () => task.setSchedule(lost, '@yearly', 1),
+        () => regent.push('q', { value: 1, id: lost }), () => regent.push('q', { value: 1, key: lost }),
+        () => regent.timers('q').schedule(lost, 1, { delayMs: 1 }), () => regent.schedules('q').set(lost, '@yearly', 1),
+        () => regent.schedules('q').set('s', '@yearly', 1, { uniqueKey: lost }),
+      ]) await assert.rejects(call, /must be a string or a finite number/);
+    }
+    await regent.push(task.name, { value: 1, id: (2 ** 60) as never, partition: NaN as never });
+    assert.match(warnings.join('\n'), /partition is NaN.*id is a number of 2\^53/s);
+  });
+
+  void test('debounce runs the last job of each key, with the key of oneRunPer', async (t) => {
+    const [regent, library] = [client(), nodePostgres()];
+    t.after(library.close);
+    const task = regent.task(randomUUID(), { oneRunPer: ([user]) => user, priority: 'high' }, (draft: string) => draft);
+    await assert.rejects(task.debounce('a', 'a0', {}), /needs delayMs or at/);
+    const jobs = [await task.debounce('a', 'a1', { delayMs: HOUR_MS }), await task.debounce('b', 'b1', { delayMs: HOUR_MS })];
+    jobs.push(await task.debounce('a', 'a2', { delayMs: 0 }));
+    await library.transaction(async ({ handle: within }) => jobs.push(await task.debounce('b', 'b2', { delayMs: 0, within })));
+    assert.deepEqual(duplicates(jobs), [false, false, true, true]);
+    await working(regent, async () => {
+      assert.deepEqual(await Promise.all(jobs.map((job) => job.wait())), ['a2', 'b2', 'a2', 'b2']);
+      assert.equal(await (await task.debounce('a', 'a3', { delayMs: 0 })).wait(), 'a3');
+    });
+  });
+
+  void test("setSchedule applies the task's options, and a plain schedule or push warns", async () => {
+    const regent = client();
+    const task = regent.task(randomUUID(), { unique: true, priority: 'high', expiresMs: HOUR_MS }, (n: number) => n);
+    const schedules = regent.schedules(task.name);
+    const own = () => warnings.filter((text) => text.includes(task.name));
+    await assert.rejects(task.setSchedule('cron', '@yearly', 7), /must not be "cron"/);
+    const { headers } = await task.setSchedule('own', '@every 90d', 7, { timezone: 'CET' });
+    assert.deepEqual([headers?.['regent-priority'], headers?.['regent-expires-ms']], ['high', String(HOUR_MS)]);
+    assert.deepEqual((await schedules.set('applied', '@every 90d', 7, { applyDefinition: true })).headers, headers);
+    await schedules.fire('own');
+    await assert.rejects(schedules.fire('own'), /previous job is unfinished/);
+    assert.deepEqual([(await task.enqueue(7)).duplicate, own()], [true, []]);
+    await schedules.set('plain', '@every 90d', 7);
+    await regent.push(task.name, { value: 7 });
+
+    const keyed = regent.task(randomUUID(), { orderBy: (n) => n, priority: 'low' }, (n: number) => n);
+    assert.equal((await keyed.setSchedule('own', '@every 90d', 7)).partition, '7');
+    await assert.rejects(regent.schedules(keyed.name).set('applied', '@every 90d', 7, { applyDefinition: true }), /partition is required/);
+    assert.match(own().join('\n'), /lacks its unique, priority, expiresMs.*\n.*belongs to a task/);
+  });
+
+  void test('a duplicate of a running job that has been canceled says so', async () => {
+    const regent = client();
+    let again: TaskJob<void> | undefined;
+    const task = regent.task(randomUUID(), { unique: true }, async (n: number, m): Promise<void> => {
+      await task.job(m.reference).cancel();
+      again = await task.enqueue(n);
+    });
+    const job = await task.enqueue(1);
+    await working(regent, () => Promise.allSettled([job.wait()]));
+    assert.deepEqual([job.canceling, again?.duplicate, again?.canceling], [false, true, true]);
+  });
+
+  void test('in a transaction, enqueueMany takes the locks of all keys in one statement', async (t) => {
+    const library = nodePostgres();
+    t.after(library.close);
+    const sizes: number[] = [];
+    const regent = client({ pushMiddleware: [(messages, next) => (sizes.push(messages.length), next())] });
+    for (const options of [{}, { orderBy: (n: number) => n % 2 }]) {
+      await library.transaction(({ handle: within }) => regent.task(randomUUID(), options, (n: number) => n).enqueueMany(range(1001), { within }));
+    }
+    assert.deepEqual(sizes, [1000, 1, 1001]);
   });
 
   void test('a unique key is held through a delay and a retry, and is free after any end', async () => {
@@ -232,6 +309,7 @@ await describe('enqueue', { concurrency: 4 }, () => {
     const task = old.task(randomUUID(), {}, (_, m) => m.setProgress(1));
     await assert.rejects(task.enqueue(undefined, { uniqueKey: 'k' }), /need a newer Regent server/);
     await assert.rejects(task.enqueueMany([undefined]), /need a newer Regent server/);
+    await assert.rejects(task.debounce('k', undefined, { delayMs: 1 }), /debounce needs a newer Regent server/);
     const jobs = [await task.enqueue(), await task.enqueue(undefined, { id: 'a', delayMs: 0 })];
     assert.match((await working(old, () => Promise.all(jobs.map((job) => job.wait())))).join('\n'), /^warn .*progress needs a newer Regent server.*$/);
   });
@@ -288,10 +366,12 @@ await test('an older schema is explained, and still takes a delayed job with an 
   const library = nodePostgres();
   const task = client().task(randomUUID(), {}, (n: number) => n);
   await assert.rejects(library.transaction(async ({ handle: within, execute }) => {
+    await execute('ALTER FUNCTION queen.enqueue_v2 RENAME TO missing_v2');
+    await assert.rejects(task.debounce('k', 1, { within, delayMs: 1 }), /too old for debounce/);
     const twice = async (options: EnqueueOptions) => duplicates([await task.enqueue(1, { ...options, within }), await task.enqueue(2, { ...options, within })]);
     assert.deepEqual([await twice({ id: 'a' }), await twice({ id: 'b', delayMs: HOUR_MS })], [[false, true], [false, true]]);
     await execute('ALTER FUNCTION queen.enqueue_many_v1 RENAME TO missing');
-    assert.deepEqual(await twice({ id: 'c', delayMs: HOUR_MS }), [false, false]);
+    assert.deepEqual([await twice({ id: 'c' }), await twice({ id: 'd', delayMs: HOUR_MS })], [[false, true], [false, false]]);
     await task.enqueue(3, { within, uniqueKey: 'k' });
   }), /too old for unique jobs, expiry and enqueueMany/);
   await library.close();

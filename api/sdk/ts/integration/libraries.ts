@@ -10,6 +10,8 @@ import { CamelCasePlugin, Kysely, ParseJSONResultsPlugin, PostgresDialect, sql a
 import pg from 'pg';
 import postgres from 'postgres';
 import postgres3 from 'postgres3';
+import { Sequelize, type Transaction as SequelizeTransaction } from 'sequelize';
+import { DataSource, type EntityManager } from 'typeorm';
 import { PrismaClient } from './generated/prisma/client.js';
 import { connectionString, convertingTypes, nodePostgres, withSavepointsInSQL, type Body, type Library, type Open } from './library.js';
 
@@ -76,6 +78,28 @@ function prisma(): Library {
   };
 }
 
+function sequelize(): Library {
+  const { host, port, user, password, database } = new pg.Client(connectionString);
+  const db = new Sequelize({ dialect: 'postgres', host, port, username: user, password, database, logging: false, minifyAliases: true, query: { nest: true } });
+  const run = (parent: SequelizeTransaction | undefined, body: Body): Promise<unknown> =>
+    db.transaction({ transaction: parent }, (transaction) =>
+      body({ handle: transaction, execute: (text) => db.query(text, { transaction }), savepoint: (inner) => run(transaction, inner) }));
+  return { transaction: (body) => run(undefined, body), topLevel: [db, /sequelize\.transaction\(\)/], close: () => db.close() };
+}
+
+/** A transaction passes its EntityManager, and a savepoint its QueryRunner. */
+function typeOrm(): Library {
+  const source = new DataSource({ type: 'postgres', extra: { connectionString } });
+  const ready = source.initialize();
+  const run = (on: EntityManager, body: Body): Promise<unknown> =>
+    on.transaction((manager) => body({ handle: on.queryRunner ?? manager, execute: (text) => manager.query(text), savepoint: (inner) => run(manager, inner) }));
+  return {
+    transaction: async (body) => run((await ready).manager, body),
+    topLevel: [source.manager, /dataSource\.transaction\(\)/],
+    close: async () => (await ready).destroy(),
+  };
+}
+
 export const libraries: Record<string, () => Library> = {
   'node-postgres': nodePostgres,
   'postgres.js 4': postgresJs4,
@@ -88,4 +112,6 @@ export const libraries: Record<string, () => Library> = {
   'Drizzle on node-postgres': () => drizzle(drizzleOnPg(connectionString, { casing: 'snake_case' })),
   'Drizzle on postgres.js': () => drizzle(drizzleOnPostgresJs(postgres(connectionString, { transform }))),
   'Prisma': prisma,
+  'Sequelize': sequelize,
+  'TypeORM': typeOrm,
 };

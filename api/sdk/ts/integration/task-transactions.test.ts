@@ -30,9 +30,16 @@ await describe('tasks in transactions', () => {
       assert.deepEqual(await Promise.all(jobs.map(async (job) => (await client().jobStatus(job.reference)).state)), ['scheduled', 'pending']);
       assert.deepEqual((await pushed(client(), task.name)).map((m) => [m.value, m.headers]), [[3, { via: 'middleware', 'regent-priority': 'high' }]]);
 
-      await assert.rejects(library.transaction(async ({ handle, execute }) => {
-        await execute('ALTER FUNCTION queen.ensure_job_queue_v1 RENAME TO missing');
-        await task.enqueue(4, { within: handle });
+      await assert.rejects(library.transaction(async ({ handle: within, execute }) => {
+        const older = client().task(randomUUID(), {}, (n: number) => n);
+        for (const missing of ['enqueue_v2', 'enqueue_many_v1']) {
+          await execute(`ALTER FUNCTION queen.${missing} RENAME TO missing_${missing}`);
+          for (const [delayMs, state] of [[undefined, 'pending'], [HOUR_MS, 'scheduled']] as const) {
+            assert.equal((await regent.within(within).jobStatus((await older.enqueue(4, { within, delayMs })).reference)).state, state);
+          }
+        }
+        await execute('ALTER FUNCTION queen.reference_v1 RENAME TO missing');
+        await older.enqueue(4, { within });
       }), /too old for tasks; install or upgrade it/);
       await library.close();
     });

@@ -90,7 +90,6 @@ await describe('tasks', { concurrency: 4 }, () => {
     for (const [options, expected] of [
       [{ orderBy: key, oneRunPer: key }, /orderBy cannot be combined with oneRunPer/],
       [{ oneRunPer: key, partitionBy: key }, /oneRunPer cannot be combined with partitionBy/],
-      [{ priority: 'high', partitionBy: key }, /priority cannot be combined with partitionBy/],
       [{ orderBy: key, partitionConcurrency: 1 }, /partitionConcurrency needs partitionBy/],
       [{ partitionRate: { messages: 1, perSeconds: 1 } }, /partitionRate needs orderBy, oneRunPer or partitionBy/],
       [{ orderBy: 'id' }, /orderBy must be a function/],

@@ -172,7 +172,7 @@ for (const [name, connect] of Object.entries(libraries)) {
         ended.push(offline.within(handle), offline.within(handle));
         await ended[0].cancel(queue, 'k');
       });
-      const refusal = /transaction has ended|already complete|already committed|already closed/i;
+      const refusal = /transaction has ended|already complete|already committed|already closed|already released|commit has been called/i;
       for (const tx of ended) {
         await assert.rejects(tx.push(queue, { value: 1 }), refusal);
         await assert.rejects(tx.schedule(queue, 'k', 1, { delayMs: 3_600_000 }), refusal);
@@ -203,6 +203,21 @@ await test('a node-postgres client is checked at each call', async (t) => {
   await client.query('BEGIN');
   await Promise.all([assert.rejects(tx.push(queue, { value: 0 }), /await each call/), client.query('ROLLBACK')]);
   assert.deepEqual(await stored(queue), ['1', '2']);
+});
+
+await test('a function that runs a query is a transaction, unless it uses a pool or returns something else', async (t) => {
+  const task = offline.task(randomUUID(), { orderBy: () => 'k' }, (n: number) => n);
+  const client = await pool.connect();
+  t.after(() => client.release());
+  await assert.rejects(task.enqueue(0, { within: (text, values) => pool.query(text, values) }), /has not begun: pass a function/);
+  for (const end of ['ROLLBACK', 'COMMIT']) {
+    await client.query('BEGIN');
+    await task.enqueue(1, { within: (text, values) => client.query(text, values) });
+    await task.enqueueMany([2, 3], { within: async (text, values) => (await client.query({ text, values, rowMode: 'array' })).rows });
+    await assert.rejects(task.enqueue(0, { within: async (text, values) => [(await client.query(text, values)).rows, 1] }), /must resolve to the rows/);
+    await client.query(end);
+  }
+  assert.deepEqual(await stored(task.name), ['1', '2', '3']);
 });
 
 await test('unknown handles and invalid arguments are refused, and the transaction goes on', async () => {

@@ -1,10 +1,12 @@
 import type { Client } from '../gen/client/index.js';
 // eslint-disable-next-line no-restricted-imports -- the caller only holds this for tasks, and never calls it
 import type { JobStore } from '../tasks/job-store.js';
-import { check, RegentError, rejectIgnoredHeaders } from './errors.js';
+import { check, RegentError } from './errors.js';
 import type { MiddlewareOptions } from './middleware.js';
+import { Capabilities, rejectIgnoredHeaders } from './older-releases.js';
 import { bounded, retryDelayMs, sleep, transient } from './retry.js';
 import { dependsOnSlashes, rejectDecodingProxy } from './slashes.js';
+import { warnOnce } from './warnings.js';
 
 export interface RegentOptions extends MiddlewareOptions {
   /** A JWT or an API key, sent with every call. */
@@ -21,7 +23,7 @@ type Call<D> = (client: Client) => Promise<{ data?: D; error?: unknown; response
 /** Makes requests with a client's limits on attempts and on the time of each. */
 export class Caller {
   /** What the client has found out about its server. A test that gives it another server replaces the object. */
-  readonly checks = { headers: false, priorities: false, slashes: false };
+  readonly checks = new Capabilities();
   /** An embedded server sets this, which precedes the statements in the application's transaction. */
   ensureSchema?: (exists: () => Promise<boolean>) => Promise<void>;
   /** While a test captures the client's jobs, this returns the store of a task. */
@@ -57,6 +59,8 @@ export class Caller {
   async once<D>(call: Call<D>, waitMs = 0): Promise<D> {
     const result = await bounded({ timeoutMs: this.timeoutMs + waitMs, signal: this.signal }, (signal) => call(this.limited(signal)));
     rejectIgnoredHeaders(result.response);
+    const warning = result.response?.headers.get('Regent-Warning');
+    if (warning?.includes('belongs to a task')) warnOnce(warning);
     return check(result) as D;
   }
 

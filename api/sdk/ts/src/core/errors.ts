@@ -114,13 +114,6 @@ function describe(error: unknown): string {
   return typeof error === 'string' ? error : inspect(error);
 }
 
-/** Throws if a write has reached an older server than the one that requireSupport asked. */
-export function rejectIgnoredHeaders(response?: Response): void {
-  if (response?.ok && response.headers.get('Regent-Warning')?.includes('unknown member "headers"')) {
-    throw unsupported('the server does not support headers and has applied the request without them; upgrade all servers');
-  }
-}
-
 /** Returns the error for a feature that the server is too old for. */
 export function unsupported(text: string): RegentError {
   return new RegentError(text, 501, 'unsupported', false, 0);

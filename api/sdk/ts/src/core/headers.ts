@@ -1,14 +1,11 @@
-import { push } from '../gen/sdk.gen.js';
-import type { PushRequest } from '../gen/types.gen.js';
 import type { Caller } from './caller.js';
 import { chainPush } from './chain.js';
 import { toText } from './encoding.js';
-import { rejectIgnoredHeaders, unsupported, type RegentError } from './errors.js';
-import { hasStatus } from './retry.js';
+import { explainRefusedTime, rejectIgnoredHeaders, requireRecentHeaders, requireSupport } from './older-releases.js';
 import type { MessageHeaders, Priority } from './types.js';
 
 // Programs can import these names from dist/headers.js.
-export { rejectIgnoredHeaders, type MessageHeaders };
+export { rejectIgnoredHeaders, requireSupport, type MessageHeaders };
 
 /** Returns a copy that the caller cannot change, or undefined if there are no headers. */
 export function copyHeaders(headers?: MessageHeaders | null): MessageHeaders | undefined {
@@ -40,30 +37,6 @@ export function withMessageKey(headers: MessageHeaders | undefined, messageKey?:
   return key === undefined ? headers : { ...headers, [MESSAGE_KEY]: key };
 }
 
-/** Names what messages ask for that a server or schema from before priorities would store without acting on it. */
-export function recentFeature(messages: { headers?: MessageHeaders | null }[]): string | undefined {
-  if (messages.some((m) => m.headers?.[MESSAGE_KEY] !== undefined)) return 'the message keys of timers';
-  return messages.some((m) => m.headers?.[PRIORITY] !== undefined) ? 'priorities' : undefined;
-}
-
-/** Tells whether requirePriorities must be called before these messages are sent. */
-export function hasUncheckedPriority(caller: Caller, messages: { headers?: MessageHeaders | null }[]): boolean {
-  return !caller.checks.priorities && recentFeature(messages) !== undefined;
-}
-
-/** Throws if the server would ignore priorities. It asks as requireSupport does. */
-export async function requirePriorities(caller: Caller, feature = 'priorities'): Promise<void> {
-  const body = { items: [{ queue: 'q', payload: 0, headers: { [PRIORITY]: '' } }, {}] } as unknown as PushRequest;
-  try {
-    await caller.read((client) => push({ client, body }));
-  } catch (error) {
-    if (!hasStatus(error, 400)) throw error;
-    caller.checks.priorities = (error as RegentError).message.includes('priority');
-    if (caller.checks.priorities) return;
-  }
-  throw unsupported(`the server does not support ${feature}, so nothing was sent; upgrade it`);
-}
-
 /** A message or a timer in a request that has not been sent. */
 export interface Unsent {
   queue?: string;
@@ -77,7 +50,7 @@ export interface Unsent {
 export function sending<R>(caller: Caller, messages: Unsent[], send: () => Promise<R>): Promise<R> {
   return throughMiddleware(caller, messages, async () => {
     if (!caller.checks.headers && messages.some((m) => m.headers)) await requireSupport(caller, 'headers');
-    if (hasUncheckedPriority(caller, messages)) await requirePriorities(caller, recentFeature(messages));
+    if (!caller.checks.priorities && messages.some((m) => m.headers)) await requireRecentHeaders(caller, messages);
     return send().catch(explainRefusedTime);
   });
 }
@@ -95,28 +68,4 @@ export async function throughMiddleware<R>(caller: Pick<Caller, 'middleware'>, m
     result = await send();
   });
   return result!;
-}
-
-/**
- * Throws if the server is older than headers and onlyGroup, which were added together.
- *
- * It sends a push that every server rejects, and that only a newer one rejects for its headers. Unlike a read, this
- * works with a key that may only push, and while the database is unavailable.
- */
-export async function requireSupport(caller: Caller, feature: string): Promise<void> {
-  const body = { items: [{ headers: 0 }] } as unknown as PushRequest;
-  try {
-    await caller.read((client) => push({ client, body }));
-  } catch (error) {
-    if (!hasStatus(error, 400)) throw error;
-    caller.checks.headers = (error as RegentError).message.includes('headers');
-    if (caller.checks.headers) return;
-  }
-  throw unsupported(`the server does not support ${feature}, so nothing was sent; upgrade it`);
-}
-
-/** Replaces the error with which an older server refuses a timer's deliverAt. */
-function explainRefusedTime(error: unknown): never {
-  if (!hasStatus(error, 400) || !(error as RegentError).message.includes('.deliverAt cannot be set')) throw error;
-  throw unsupported('the server does not support timers at a given time, so nothing was stored; upgrade it');
 }

@@ -1,6 +1,6 @@
 import type { Caller } from '../core/caller.js';
 import { toText } from '../core/encoding.js';
-import { RegentError, unsupported } from '../core/errors.js';
+import { explainMissingRoute } from '../core/older-releases.js';
 import { cancelJob, getJob, retryJob } from '../gen/sdk.gen.js';
 import type { Job } from '../gen/types.gen.js';
 
@@ -46,8 +46,7 @@ export async function callJob(caller: Caller, action: 'status' | 'cancel' | 'ret
     if (action === 'retry') return await caller.read((client) => retryJob({ client, ...request }));
     return await caller.read((client) => getJob({ client, ...request }));
   } catch (error) {
-    if (!(error instanceof RegentError) || error.code !== 'no_such_route') throw error;
-    throw unsupported('the server does not support the status, cancellation and retry of jobs; upgrade it');
+    return explainMissingRoute(error, 'the status, cancellation and retry of jobs');
   }
 }
 

@@ -1,8 +1,11 @@
 import type { Caller } from '../core/caller.js';
-import { checked } from '../core/encoding.js';
+import { checked, requiredText, toText } from '../core/encoding.js';
 import { RegentError } from '../core/errors.js';
-import { hasUncheckedPriority, requirePriorities, withPriority } from '../core/headers.js';
+import { withPriority } from '../core/headers.js';
+import { checkNumbers } from '../core/numbers.js';
+import { requireRecentHeaders } from '../core/older-releases.js';
 import type { Priority } from '../core/types.js';
+import { warnOnce } from '../core/warnings.js';
 import { deleteSchedule, fireSchedule, getSchedule, listSchedules, pauseSchedule, resumeSchedule, setSchedule } from '../gen/sdk.gen.js';
 import type { PeriodicSchedule, ScheduleFiring, ScheduleRequest } from '../gen/types.gen.js';
 
@@ -11,7 +14,9 @@ export type SetScheduleOptions = Omit<ScheduleRequest, 'cron' | 'payload'> & { p
 
 /** Checks a definition and returns its request. */
 export function scheduleRequest(cron: string, value: unknown, { priority, ...options }: SetScheduleOptions): ScheduleRequest {
-  return { ...options, cron, payload: checked(value), headers: withPriority(options.headers, priority) };
+  checkNumbers({ expiresMs: options.expiresMs });
+  const keys = { partition: toText('partition', options.partition), messageKey: toText('messageKey', options.messageKey), uniqueKey: toText('uniqueKey', options.uniqueKey) };
+  return { ...options, ...keys, cron, payload: checked(value), headers: withPriority(options.headers, priority) };
 }
 
 /** The periodic schedules of one queue; see Regent.schedules. */
@@ -24,8 +29,11 @@ export class Schedules<T> {
   /** Pushes value at the times of cron. The same definition changes nothing, so every worker can call this when it starts. */
   async set(name: string, cron: string, value: T, options: SetScheduleOptions = {}): Promise<PeriodicSchedule> {
     const body = scheduleRequest(cron, value, options);
-    if (hasUncheckedPriority(this.caller, [body])) await requirePriorities(this.caller);
-    return this.caller.read((client) => setSchedule({ client, path: this.path(name), body }));
+    const path = this.path(requiredText('name', name));
+    await requireRecentHeaders(this.caller, [body]);
+    const schedule = await this.caller.read((client) => setSchedule({ client, path, body }));
+    schedule.warnings?.forEach(warnOnce);
+    return schedule;
   }
 
   /** Returns a schedule with its payload, or undefined. */

@@ -2,7 +2,7 @@ import type { Caller } from '../core/caller.js';
 import {
   configureQueue, deadLetterMessage, getGroupControls, pauseQueue, redriveDeadLetters, resumeQueue, setGroupControls, summarizeDeadLetters,
 } from '../gen/sdk.gen.js';
-import { requireSupport } from '../core/headers.js';
+import { requireSupport } from '../core/older-releases.js';
 import { checkNumbers } from '../core/numbers.js';
 import type { ConfigureOptions, ConfigureResponse, GroupControls, GroupControlsRequest, QueuePause, RedriveResponse } from '../gen/types.gen.js';
 

@@ -39,14 +39,29 @@ interface PrismaTransaction {
   $connect?: undefined;
 }
 
-/** An open transaction of one of the supported libraries. */
+/** A transaction from sequelize.transaction(). */
+interface SequelizeTransaction {
+  afterCommit: Method;
+  rollback: Method;
+}
+
+/** The argument of the callback of dataSource.transaction(), or a QueryRunner that has started a transaction. */
+type TypeOrmTransaction = { query: Method; withRepository: Method } | { query: Method; startTransaction: Method };
+
+/** Runs a query with the parameters $1, $2 and so on in an open transaction. Each row is an object or an array. */
+type QueryFunction = (text: string, values: string[]) => PromiseLike<readonly unknown[] | { rows: readonly unknown[] }>;
+
+/** An open transaction of one of the supported libraries, or a function that runs a query in one. */
 export type TransactionHandle =
   | NodePostgresClient
   | PostgresJsTransaction
   | KnexTransaction
   | KyselyTransaction
   | DrizzleTransaction
-  | PrismaTransaction;
+  | PrismaTransaction
+  | SequelizeTransaction
+  | TypeOrmTransaction
+  | QueryFunction;
 
 /** Runs queries through the application's library. */
 export interface Adapter {
@@ -63,6 +78,9 @@ type Rows = { rows: object[] };
 /** What the adapters call. A handle has only the members of its own library. */
 interface Members {
   query(config: object): Promise<Rows>;
+  query(text: string, valuesOrOptions: object): Promise<object[]>;
+  sequelize: Members;
+  queryRunner?: Members;
   unsafe(text: string, values: string[]): { raw(): PromiseLike<object[]> };
   raw(text: string, values: string[]): { options(options: object): PromiseLike<Rows | object[]> };
   withoutPlugins(): { executeQuery(query: object): Promise<Rows> };
@@ -80,7 +98,7 @@ export function adapt(handle: unknown): Adapter {
   const adapter = recognize(handle);
   if (adapter) return adapter;
   const hint = has(handle, 'then') ? '; await the promise first' : '';
-  throw new TypeError(`within needs a transaction of node-postgres, postgres.js, Knex, Kysely, Drizzle or Prisma${hint}`);
+  throw new TypeError(`within needs a transaction of node-postgres, postgres.js, Knex, Kysely, Drizzle, Prisma, Sequelize or TypeORM, or a function that runs a query${hint}`);
 }
 
 function recognize(handle: unknown): Adapter | undefined {
@@ -90,7 +108,9 @@ function recognize(handle: unknown): Adapter | undefined {
   if (has(handle, 'withoutPlugins', 'executeQuery')) return kysely(handle);
   if (has(handle, 'selectDistinctOn', 'transaction')) return drizzle(handle);
   if (has(handle, 'query', 'connect') && ('connectionParameters' in handle || 'totalCount' in handle)) return nodePostgres(handle);
-  return undefined;
+  if (has(handle, 'afterCommit', 'rollback') || has(handle, 'authenticate', 'getQueryInterface')) return sequelize(handle);
+  if (has(handle, 'query', 'getRepository') || has(handle, 'query', 'startTransaction')) return typeOrm(handle);
+  return typeof handle === 'function' ? queryFunction(handle as QueryFunction) : undefined;
 }
 
 function nodePostgres(client: Members): Adapter {
@@ -143,6 +163,33 @@ function prisma(tx: Members): Adapter {
   const expected = 'the argument of the callback of prisma.$transaction()';
   if (tx.$connect) refuse('a Prisma client', expected);
   return { expected, query: (text, values) => tx.$queryRawUnsafe(text, ...values) };
+}
+
+function sequelize(transaction: Members): Adapter {
+  const expected = 'the transaction from sequelize.transaction()';
+  if ('authenticate' in transaction) refuse('a Sequelize instance', expected);
+  return { expected, query: (text, bind) => transaction.sequelize.query(text, { bind, transaction, type: 'SELECT', raw: true, plain: false }) };
+}
+
+function typeOrm(handle: Members): Adapter {
+  const expected = 'the argument of the callback of dataSource.transaction(), or a QueryRunner after startTransaction()';
+  const runner = 'startTransaction' in handle ? handle : handle.queryRunner;
+  if (!runner) refuse('a TypeORM DataSource or its manager', expected);
+  return { expected, reusable: true, query: (text, values) => runner.query(text, values) };
+}
+
+function queryFunction(run: QueryFunction): Adapter {
+  return {
+    expected: 'a function that runs all queries in one open transaction',
+    reusable: true,
+    async query(text, values) {
+      const result: unknown = await run(text, values);
+      const rows = (result as Partial<Rows> | undefined)?.rows ?? result;
+      // Every query of within has at most one row, with one column of text. The first one changes nothing.
+      if (Array.isArray(rows) && rows.every((row: object | null) => typeof row === 'object' && typeof Object.values(row ?? {})[0] === 'string')) return rows as object[];
+      throw new TypeError('the function of within must resolve to the rows of its query, or to an object with the member rows');
+    },
+  };
 }
 
 function refuse(given: string, expected: string): never {

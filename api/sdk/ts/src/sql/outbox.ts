@@ -1,7 +1,6 @@
 import { encodeValue, toText } from '../core/encoding.js';
 import { members } from '../core/items.js';
 import type { Item, MessageHeaders } from '../core/types.js';
-import type { QueueDefinition } from '../gen/types.gen.js';
 import { reference, type WithReference } from '../operations/jobs.js';
 
 /** The part of a node-postgres client that pushInTransaction uses. */
@@ -43,27 +42,18 @@ export function toRows<T>(queue: string, items: Item<T>[]): Row[] {
   });
 }
 
-/**
- * Returns the SQL for the queue's name. With a definition, the name depends on the call that creates the queue, which
- * therefore runs first. The result cannot be remembered, because the transaction may roll back.
- */
-export function queueArgument(definition?: QueueDefinition): string {
-  return definition ? 'CASE WHEN queen.ensure_job_queue_v1(i.queue, i.definition) IS NOT NULL THEN i.queue END' : 'i.queue';
-}
-
 /** Returns the query that pushes rows and selects a Pushed for each. */
-export function pushStatement(queue: string, rows: Row[], definition?: QueueDefinition): Statement {
-  const common = `${queueArgument(definition)}, i.payloads::json[], i.partitions, i.ids, i.keys`;
+export function pushStatement(queue: string, rows: Row[]): Statement {
+  const common = 'i.queue, i.payloads::json[], i.partitions, i.ids, i.keys';
   // An older database does not have the function that takes headers.
   const call = rows.some((row) => row.headers) ? `push_many_v2(${common}, i.headers::jsonb[])` : `push_many_v1(${common})`;
   return {
     text: `SELECT ${PUSHED}
-      FROM json_to_record($1::text::json) AS i (queue text, payloads text[], partitions text[], ids text[], keys text[], headers text[], definition jsonb),
+      FROM json_to_record($1::text::json) AS i (queue text, payloads text[], partitions text[], ids text[], keys text[], headers text[]),
         queen.${call} AS p
       ORDER BY p.item`,
     argument: JSON.stringify({
       queue,
-      definition,
       payloads: rows.map((row) => row.payload),
       partitions: rows.map((row) => row.partition ?? 'Default'),
       ids: rows.map((row) => row.transactionId),
@@ -77,14 +67,10 @@ export function pushStatement(queue: string, rows: Row[], definition?: QueueDefi
  * Returns the call that pushes one row, and the values of its parameters. Most libraries prepare no statements. Without
  * arrays and JSON to unpack, PostgreSQL plans and runs this one with a third less work than pushStatement.
  */
-export function pushOneCall(row: Row, definition?: QueueDefinition): { call: string; values: string[] } {
+export function pushOneCall(row: Row): { call: string; values: string[] } {
   const values: string[] = [];
   const text = (value?: string | null): string => (value === undefined || value === null ? 'NULL' : `$${values.push(value)}::text`);
-  // As in queueArgument, the queue is created first.
-  const queue = definition
-    ? `CASE WHEN queen.ensure_job_queue_v1(${text(row.queue)}, ${text(JSON.stringify(definition))}::jsonb) IS NOT NULL THEN ${text(row.queue)} END`
-    : text(row.queue);
-  const common = `${queue}, ${text(row.payload)}::json, ${text(row.partition ?? 'Default')}, ${text(row.transactionId)}, ${text(row.key)}`;
+  const common = `${text(row.queue)}, ${text(row.payload)}::json, ${text(row.partition ?? 'Default')}, ${text(row.transactionId)}, ${text(row.key)}`;
   const call = row.headers ? `queen.push_v2(${common}, ${text(JSON.stringify(row.headers))}::jsonb)` : `queen.push_v1(${common})`;
   return { call, values };
 }

@@ -1,9 +1,9 @@
 import type { Caller } from '../core/caller.js';
-import { encodeValue, toText } from '../core/encoding.js';
-import { unsupported } from '../core/errors.js';
-import { recentFeature, throughMiddleware, withMessageKey, type Unsent } from '../core/headers.js';
+import { encodeValue, requiredText } from '../core/encoding.js';
+import { throughMiddleware, withMessageKey, type Unsent } from '../core/headers.js';
 import { members } from '../core/items.js';
 import type { MiddlewareOptions } from '../core/middleware.js';
+import { Capabilities, CURRENT_RELEASE, olderEnqueueCall, requireRecentSchema, schemaRelease } from '../core/older-releases.js';
 import type { Item, Message } from '../core/types.js';
 import type { Job, QueueDefinition } from '../gen/types.gen.js';
 import { jobStatement, reference, type JobOptions, type WithReference } from '../operations/jobs.js';
@@ -11,7 +11,7 @@ import { outputRequest, reservesOutput, type OutputOptions } from '../operations
 import { deliverAt, type TimerOptions } from '../operations/timers.js';
 import { CAPTURED_LEASE, flushProgress, noteOwnAck } from '../worker/own-ack.js';
 import { adapt, type Adapter, type TransactionHandle } from './adapters.js';
-import { pushOneCall, pushStatement, queueArgument, toRows, withReferences, type Pushed, type Statement } from './outbox.js';
+import { pushOneCall, pushStatement, toRows, withReferences, type Pushed, type Statement } from './outbox.js';
 
 /** The result of DatabaseTransaction.schedule. */
 export interface Scheduled {
@@ -27,7 +27,7 @@ export interface Scheduled {
 
 /** Is Regent.within for a process that needs no client, because it only sends messages in its own transactions. */
 export function within(handle: TransactionHandle, { pushMiddleware }: Pick<MiddlewareOptions, 'pushMiddleware'> = {}): DatabaseTransaction {
-  return new DatabaseTransaction({ middleware: { pushMiddleware } }, handle);
+  return new DatabaseTransaction({ middleware: { pushMiddleware }, checks: new Capabilities() }, handle);
 }
 
 /**
@@ -40,9 +40,9 @@ export class DatabaseTransaction {
   private xid?: string;
 
   constructor(
-    private readonly caller: Pick<Caller, 'middleware' | 'ensureSchema'>,
+    private readonly caller: Pick<Caller, 'middleware' | 'checks' | 'ensureSchema'>,
     handle: TransactionHandle,
-    /** For a task: each push or timer first creates its queue with this definition, unless it exists. */
+    /** The definition of the task for enqueueMany. */
     private readonly definition?: QueueDefinition,
   ) {
     this.adapter = adapt(handle);
@@ -50,9 +50,9 @@ export class DatabaseTransaction {
 
   /** Pushes messages, and locks their partitions against other pushes until the transaction ends. */
   async push<T>(queue: string, ...items: Item<T>[]): Promise<WithReference<Pushed>[]> {
-    const name = required('queue', queue);
+    const name = requiredText('queue', queue);
     const rows = toRows(name, items);
-    const send = () => (rows.length === 1 ? this.pushOne(pushOneCall(rows[0], this.definition)) : this.run<Pushed>(pushStatement(name, rows, this.definition)));
+    const send = () => (rows.length === 1 ? this.pushOne(pushOneCall(rows[0])) : this.run<Pushed>(pushStatement(name, rows)));
     return withReferences(name, await this.sending(rows, send));
   }
 
@@ -68,19 +68,19 @@ export class DatabaseTransaction {
     if (!at && !Number.isFinite(options?.delayMs)) throw new TypeError('delayMs must be a finite number, unless at is given');
     const { partition, id, headers } = members(options);
     const timer = {
-      queue: required('queue', queue), key: required('key', key), payload: encodeValue(value), delay: options.delayMs,
-      at, partition, txn: id, headers: withMessageKey(headers, options.messageKey), definition: this.definition,
+      queue: requiredText('queue', queue), key: requiredText('key', key), payload: encodeValue(value), delay: options.delayMs,
+      at, partition, txn: id, headers: withMessageKey(headers, options.messageKey),
     };
     const [scheduled] = await this.sending([timer], () => {
       const due = `coalesce(i.at, clock_timestamp() + i.delay * interval '1 millisecond')`;
-      const common = `${queueArgument(this.definition)}, i.payload::json, ${due}, i.key, coalesce(i.partition, 'Default'), i.txn`;
+      const common = `i.queue, i.payload::json, ${due}, i.key, coalesce(i.partition, 'Default'), i.txn`;
       // An older database does not have the function that takes headers.
       const call = timer.headers ? `schedule_v2(${common}, i.headers)` : `schedule_v1(${common})`;
       return this.run<Scheduled>({
         text: `SELECT t.status, t.timer_key AS key, t.message_id AS "messageId", t.transaction_id AS "transactionId",
             to_char(t.deliver_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') AS "deliverAt"
           FROM json_to_record($1::text::json)
-              AS i (queue text, key text, payload text, at timestamptz, delay float8, partition text, txn text, headers jsonb, definition jsonb),
+              AS i (queue text, key text, payload text, at timestamptz, delay float8, partition text, txn text, headers jsonb),
             queen.${call} AS t`,
         argument: JSON.stringify(timer),
       });
@@ -88,13 +88,10 @@ export class DatabaseTransaction {
     return { ...scheduled, reference: reference(timer.queue, partition, scheduled.transactionId, `@${Date.parse(scheduled.deliverAt)}`) };
   }
 
-  /** Calls send inside the push middleware, unless the schema would ignore a header. References came with priorities. */
+  /** Calls send inside the push middleware, unless the schema would ignore a header. */
   private sending<R>(messages: Unsent[], send: () => Promise<R>): Promise<R> {
     return throughMiddleware(this.caller, messages, async () => {
-      const feature = !this.definition && recentFeature(messages); // with a definition, the statement itself fails there
-      if (feature && !(await this.hasFunction('reference_v1'))) {
-        throw unsupported(`the schema does not support ${feature}, so nothing was stored; run regent migrate up`);
-      }
+      await requireRecentSchema(this.caller.checks, this, messages);
       return send();
     });
   }
@@ -103,18 +100,28 @@ export class DatabaseTransaction {
    * Stores jobs of a task, whose payloads are JSON text.
    * @internal
    */
-  enqueueMany(queue: string, payloads: string[], options: object[]): Promise<{ reference: string; duplicate: boolean }[]> {
-    return this.run({
-      text: `SELECT j.reference, j.duplicate
-        FROM json_to_record($1::text::json) AS i (queue text, payloads text[], options jsonb, definition jsonb),
-          queen.enqueue_many_v1(${queueArgument(this.definition)}, i.payloads::json[], i.options) AS j
-        ORDER BY j.item`,
-      argument: JSON.stringify({ queue, payloads, options, definition: this.definition }),
-    });
+  async enqueueMany(queue: string, payloads: string[], options: object[]): Promise<{ reference: string; duplicate: boolean }[]> {
+    const { caller: { checks }, definition } = this;
+    const release = await schemaRelease(checks, this);
+    try {
+      if (release === CURRENT_RELEASE && payloads.length === 1) {
+        return await this.guarded(`SELECT json_build_array(j)::text AS result
+          FROM queen.enqueue_v2($1::text, $2::text::json, nullif($3::text, '{}')::jsonb, $4::text::jsonb) AS j`,
+        [queue, payloads[0], JSON.stringify(options[0]), JSON.stringify(definition)]);
+      }
+      const call = release === CURRENT_RELEASE ? 'queen.enqueue_many_v2(i.queue, i.payloads::json[], i.options, i.definition)' : olderEnqueueCall(release, options);
+      return await this.run({
+        text: `SELECT j.* FROM json_to_record($1::text::json) AS i (queue text, payloads text[], options jsonb, definition jsonb), LATERAL ${call} AS j ORDER BY j.item`,
+        argument: JSON.stringify({ queue, payloads, options, definition }),
+      });
+    } catch (error) {
+      checks.currentSchema = false; // the database may have been restored, or be another one
+      throw error;
+    }
   }
 
   /**
-   * Reports whether the schema is recent enough to have a function. Calling a missing one would abort the transaction.
+   * Reports whether the schema has a function.
    * @internal
    */
   async hasFunction(name: string): Promise<boolean> {
@@ -141,7 +148,7 @@ export class DatabaseTransaction {
   async cancel(queue: string, key: string): Promise<boolean> {
     const [{ status }] = await this.run<{ status: string }>({
       text: 'SELECT t.status FROM json_to_record($1::text::json) AS i (queue text, key text), queen.cancel_timer_v1(i.queue, i.key) AS t',
-      argument: JSON.stringify({ queue: required('queue', queue), key: required('key', key) }),
+      argument: JSON.stringify({ queue: requiredText('queue', queue), key: requiredText('key', key) }),
     });
     return status === 'cancelled';
   }
@@ -206,10 +213,4 @@ export class DatabaseTransaction {
     const [row] = await this.adapter.query(text, values);
     return row && String(Object.values(row)[0]);
   }
-}
-
-/** Returns a name as text. SQL would replace a missing timer key with a random one. */
-function required(field: string, name: string): string {
-  if (name === undefined || name === null) throw new TypeError(`${field} must be a string`);
-  return toText(field, name);
 }

@@ -6,8 +6,9 @@ import type { EncodedJob, EnqueueOptions } from './job-store.js';
 import { requireKnown } from './options.js';
 
 /** The limits of one request or statement. A job that is larger goes alone. */
-const MAX_CHUNK_JOBS = 1000;
-const MAX_CHUNK_BYTES = 1 << 20;
+const CHUNK = { jobs: 1000, bytes: 1 << 20 };
+/** Those for jobs with a key or id in a transaction. One statement takes its locks in order, whereas several can deadlock. */
+const LARGE_CHUNK = { jobs: 100_000, bytes: 64 << 20 };
 
 /** The key is global, because a bundler can give a program several copies of this module. */
 const PREPARED: unique symbol = Symbol.for('regent-client.prepared');
@@ -60,6 +61,7 @@ export async function enqueueMany<T, R>(
   const jobs: TaskJob<R>[] = [];
   let chunk: EncodedJob[] = [];
   let bytes = 0;
+  let keyedLimit: typeof CHUNK | undefined;
 
   async function encode(item: unknown): Promise<EncodedJob> {
     if (!isPrepared(item)) return enqueuer.encode(item, common);
@@ -69,7 +71,7 @@ export async function enqueueMany<T, R>(
   }
 
   async function send(): Promise<void> {
-    const stored = await store.storeMany(chunk).catch((cause: unknown) => {
+    const stored = await store.store(chunk).catch((cause: unknown) => {
       // The database counts from the start of the chunk. A library may put its own text before the database's.
       const text = messageOf(cause).replace(/\bjobs\[(\d+)\]/, (_, position: string) => `jobs[${jobs.length + Number(position)}]`);
       throw new EnqueueFailed(text, jobs, { cause });
@@ -84,9 +86,12 @@ export async function enqueueMany<T, R>(
         throw new EnqueueFailed(`jobs[${jobs.length + chunk.length}]: ${messageOf(cause)}`, jobs, { cause });
       });
       const size = Buffer.byteLength(job.text) + JSON.stringify(job.members).length;
-      if (chunk.length > 0 && bytes + size > MAX_CHUNK_BYTES) await send();
+      const { unique, uniqueKey, transactionId, partition } = job.members;
+      if (unique || uniqueKey || transactionId || partition) keyedLimit ??= (await store.needsLargeChunks?.(job)) ? LARGE_CHUNK : CHUNK;
+      const limit = keyedLimit ?? CHUNK;
+      if (chunk.length > 0 && bytes + size > limit.bytes) await send();
       bytes += size;
-      if (chunk.push(job) === MAX_CHUNK_JOBS) await send();
+      if (chunk.push(job) === limit.jobs) await send();
     }
     if (chunk.length > 0) await send();
   } catch (cause) {

@@ -1,23 +1,28 @@
 import type { Caller } from '../core/caller.js';
+import { requiredText } from '../core/encoding.js';
 import { members } from '../core/items.js';
 import { checkNumbers, fromText } from '../core/numbers.js';
 import { parse, type StandardSchema } from '../core/schema.js';
-import type { Priority } from '../core/types.js';
+import { warnOnce } from '../core/warnings.js';
 import { queueOf } from '../operations/jobs.js';
 import { deliverAt, timeText, type TimerOptions } from '../operations/timers.js';
 import { DatabaseStore } from './database-store.js';
 import { TaskJob } from './job.js';
 import type { EncodedJob, EnqueueOptions, JobStore, StoredJob } from './job-store.js';
-import { checkPriority, expiry, jobKeys, requireKnown, type TaskSettings } from './options.js';
+import { checkKey, checkPriority, expiry, jobKeys, requireKnown, type TaskSettings } from './options.js';
 import { encodeTaskValue, NO_PAYLOAD, type OnConversion } from './values.js';
 
 export type { EnqueueOptions };
 
+/** The options of Task.debounce, which needs delayMs or at. */
+export type DebounceOptions = Omit<EnqueueOptions, 'id'>;
+
 const OPTIONS = ['delayMs', 'at', 'id', 'uniqueKey', 'expiresMs', 'expiresAt', 'priority', 'headers', 'within'];
+const NOT_ENQUEUED = 'job was not enqueued: the running job with its unique key is being canceled; enqueue it again when that has ended';
 
 /** Enqueues and finds the jobs of one task. */
 export class Enqueuer<T, R> {
-  private readonly database: DatabaseStore;
+  readonly database: DatabaseStore;
   private hasWarned = false;
 
   constructor(
@@ -25,7 +30,7 @@ export class Enqueuer<T, R> {
     readonly queue: string,
     private readonly settings: TaskSettings<T>,
     /** parameters is the length of the handler, which leaves out those with a default. hasDefault means that it has only such. */
-    private readonly task: { schema?: StandardSchema<T>; priority?: Priority; parameters: number; hasDefault: boolean },
+    private readonly task: { schema?: StandardSchema<T>; parameters: number; hasDefault: boolean },
   ) {
     this.database = new DatabaseStore(caller, queue, settings.definition, settings.worker.group);
   }
@@ -34,9 +39,17 @@ export class Enqueuer<T, R> {
     return this.caller.captured?.(this.queue) ?? this.database;
   }
 
-  async enqueue(payload: unknown, options: EnqueueOptions = {}): Promise<TaskJob<R>> {
+  async enqueue(payload: unknown, options: EnqueueOptions = {}, debounceKey?: string): Promise<TaskJob<R>> {
     const { store } = this;
-    return this.handle(store, await store.storeOne(await this.encode(payload, options)));
+    const job = await this.encode(payload, options);
+    job.members.debounceKey = debounceKey;
+    return this.handle(store, (await store.store([job], true))[0]);
+  }
+
+  async debounce(key: string, payload: unknown, options: DebounceOptions): Promise<TaskJob<R>> {
+    requireKnown('debounce', options, OPTIONS.filter((name) => name !== 'id'));
+    if ((options.delayMs ?? options.at ?? null) === null) throw new TypeError('debounce needs delayMs or at');
+    return this.enqueue(payload, options, checkKey('key', requiredText('key', key), 512));
   }
 
   /** Checks a job. It reads the payload and the options before it first waits, so later changes to them have no effect. */
@@ -47,11 +60,12 @@ export class Enqueuer<T, R> {
     checkPriority(options.priority, settings.key);
     checkNumbers({ delayMs: options.delayMs });
     const due = { delayMs: fromText(options.delayMs ?? undefined), deliverAt: deliverAt(options as TimerOptions) };
+    due.delayMs &&= Math.max(Math.ceil(due.delayMs), 0);
     // JSON has no undefined. A handler without parameters does not miss it, and for one with a default or its message a header marks it.
     const isMarked = payload === undefined && (parameters > 1 || hasDefault) && !schema && !settings.schedule;
     const isAbsent = isMarked || (payload === undefined && (parameters === 0 || settings.schedule !== undefined));
     const text = isAbsent ? 'null' : encodeTaskValue(payload, 'payload', schema ? undefined : this.onConversion);
-    const given = members({ id: options.id, headers: options.headers, priority: options.priority ?? this.task.priority });
+    const given = members({ id: options.id, headers: options.headers, priority: options.priority ?? settings.priority });
     const headers = isMarked ? { ...given.headers, [NO_PAYLOAD]: 'true' } : given.headers;
     const expires = this.expiry(options);
     // The schema checks what the worker is going to receive, in which a Date has become a string, for example.
@@ -64,9 +78,10 @@ export class Enqueuer<T, R> {
     return this.handle(this.store, { reference, duplicate: false, unseenForMs: 0 });
   }
 
-  handle(store: JobStore, { reference = '', duplicate, unseenForMs }: StoredJob): TaskJob<R> {
+  handle(store: JobStore, { reference = '', duplicate, canceling, unseenForMs }: StoredJob): TaskJob<R> {
     if (queueOf(reference) !== this.queue) throw new TypeError(`reference is not that of a job of task ${JSON.stringify(this.queue)}`);
-    return new TaskJob(store, reference, duplicate, unseenForMs);
+    if (canceling) warnOnce(`task ${JSON.stringify(this.queue)}: ${NOT_ENQUEUED}`);
+    return new TaskJob(store, reference, duplicate, unseenForMs, canceling);
   }
 
   private expiry(options: EnqueueOptions): { expiresMs?: number; expiresAt?: string } {

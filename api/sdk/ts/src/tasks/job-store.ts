@@ -36,6 +36,7 @@ export interface EncodedJob {
 export interface StoredJob {
   reference?: string;
   duplicate: boolean;
+  canceling?: boolean;
   /** How long the state unknown may mean that the job is not visible yet. */
   unseenForMs: number;
 }
@@ -44,9 +45,10 @@ export type JobAction = 'status' | 'cancel' | 'retry';
 
 /** Where the jobs of one task go: to the database, or to a test's capture. */
 export interface JobStore {
-  storeOne(job: EncodedJob): Promise<StoredJob>;
-  /** Stores all jobs or none. They all have the same option within. */
-  storeMany(jobs: EncodedJob[]): Promise<StoredJob[]>;
+  /** Stores all jobs or none. They all have the same option within. isSingle means that they are not from enqueueMany. */
+  store(jobs: EncodedJob[], isSingle?: boolean): Promise<StoredJob[]>;
+  /** Reports whether the locks of a chunk with this job outlast its call, and a call can have 100,000 jobs. */
+  needsLargeChunks?(job: EncodedJob): Promise<boolean>;
   /** TaskJob.wait passes the signal that ends it, and makes its own retries. */
   call(action: JobAction, reference: string, waiting?: AbortSignal): Promise<Partial<Job> & Pick<Job, 'state'>>;
 }

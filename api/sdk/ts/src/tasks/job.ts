@@ -75,6 +75,7 @@ export class TaskJob<R> {
   // These fields are hidden, so that a job can be logged or sent as JSON without the client's token.
   readonly #store: JobStore;
   readonly #duplicate: boolean;
+  readonly #canceling: boolean;
   /** How long wait takes the state unknown to mean that the job is not visible yet. */
   #unseenForMs: number;
 
@@ -84,15 +85,22 @@ export class TaskJob<R> {
     readonly reference: string,
     duplicate: boolean,
     unseenForMs: number,
+    canceling = false,
   ) {
     this.#store = store;
     this.#duplicate = duplicate;
+    this.#canceling = canceling;
     this.#unseenForMs = unseenForMs;
   }
 
   /** Whether enqueue has found the job's id or unique key taken. This is then the first job. */
   get duplicate(): boolean {
     return this.#duplicate;
+  }
+
+  /** Whether it is a duplicate of a running job that has been canceled. Its work is not done unless you enqueue it again when that has ended. */
+  get canceling(): boolean {
+    return this.#canceling;
   }
 
   status(): Promise<JobStatus<R>> {

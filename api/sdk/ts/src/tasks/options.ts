@@ -47,7 +47,7 @@ export interface TaskOptions<T, Input = T> extends Pick<WorkerOptions, 'timeoutM
   maxConcurrency?: number;
   /** Limits the attempts in all workers. */
   rateLimit?: NonNullable<RateLimit>;
-  /** The default of enqueue. It cannot be combined with a key function. */
+  /** The default of enqueue. With a key function, it only ranks the task among those of a worker. */
   priority?: Priority;
   /** Runs the jobs with equal keys one at a time, in order. */
   orderBy?: KeyFunction<T>;
@@ -91,6 +91,8 @@ export interface TaskSettings<T> {
   key?: { option: string; of: KeyFunction<T> };
   unique?: boolean | KeyFunction<T>;
   expiresMs?: number;
+  /** The default of its jobs. */
+  priority?: Priority;
   retryOn?: RetryOn;
 }
 
@@ -98,7 +100,10 @@ export interface TaskSettings<T> {
 export function toTaskSettings<T>(options: TaskOptions<T, unknown>, parameters: number): TaskSettings<T> {
   requireKnown('a task', options, [...KEY_OPTIONS, ...OTHER_OPTIONS]);
   const key = keyFunction(options);
-  checkPriority(options.priority, key);
+  checkPriority(options.priority);
+  const { unique = false, priority } = options;
+  if (typeof unique !== 'boolean' && typeof unique !== 'function') throw new TypeError('unique must be a boolean or a function of the payload');
+  const expiresMs = expiry(options.expiresMs);
   const definition: QueueDefinition = {
     ordered: key !== undefined && key.option !== 'partitionBy',
     conflation: key?.option === 'oneRunPer' || undefined,
@@ -109,6 +114,7 @@ export function toTaskSettings<T>(options: TaskOptions<T, unknown>, parameters: 
     rateLimit: rate('rateLimit', options.rateLimit),
     partitionConcurrency: whole('partitionConcurrency', options.partitionConcurrency, 1, 1000),
     partitionRate: rate('partitionRate', options.partitionRate),
+    jobs: { unique: unique === true || undefined, needsUniqueKey: typeof unique === 'function' || undefined, needsPartition: key && true, priority, expiresMs },
   };
   // To a queue, the first delay is a lower bound even above the maximum.
   if ((definition.retryBackoffMaxMs ?? Infinity) < (definition.retryBackoffMs ?? DEFAULT_BACKOFF_MS)) definition.retryBackoffMs = definition.retryBackoffMaxMs;
@@ -124,10 +130,8 @@ export function toTaskSettings<T>(options: TaskOptions<T, unknown>, parameters: 
   };
   toSettings(worker);
   if (options.onFailure !== undefined && typeof options.onFailure !== 'function') throw new TypeError('onFailure must be a function');
-  const { unique = false } = options;
-  if (typeof unique !== 'boolean' && typeof unique !== 'function') throw new TypeError('unique must be a boolean or a function of the payload');
   const rolloutMs = toNumber('rolloutMs', options.rolloutMs ?? 600_000, { least: 0 });
-  const settings = { definition, worker, key, unique, rolloutMs, expiresMs: expiry(options.expiresMs), retryOn: retryFilter(options.retryOn) };
+  const settings = { definition, worker, key, unique, rolloutMs, expiresMs, priority: key ? undefined : priority, retryOn: retryFilter(options.retryOn) };
   return { ...settings, schedule: schedule(options, settings, parameters) };
 }
 
@@ -135,11 +139,13 @@ export function toTaskSettings<T>(options: TaskOptions<T, unknown>, parameters: 
 export function jobKeys<T>({ key, unique }: TaskSettings<T>, payload: T, given?: string): { partition?: string; unique?: true; uniqueKey?: string } {
   const partition = key && callKey(key.option, key.of, payload);
   const uniqueKey = toText('uniqueKey', given) ?? (typeof unique === 'function' ? callKey('unique', unique, payload) : undefined);
-  if (uniqueKey === undefined) return { partition, unique: unique === true || undefined };
-  if (uniqueKey === '' || Buffer.byteLength(uniqueKey) > 1024 || CONTROL.test(uniqueKey)) {
-    throw new RangeError('uniqueKey must have from 1 to 1024 bytes, and no control character');
-  }
-  return { partition, uniqueKey };
+  return uniqueKey === undefined ? { partition, unique: unique === true || undefined } : { partition, uniqueKey: checkKey('uniqueKey', uniqueKey, 1024) };
+}
+
+/** Returns a key if the server would accept it. */
+export function checkKey(name: string, key: string, maxBytes: number): string {
+  if (key !== '' && Buffer.byteLength(key) <= maxBytes && !CONTROL.test(key)) return key;
+  throw new RangeError(`${name} must have from 1 to ${maxBytes} bytes, and no control character`);
 }
 
 /** Checks the option expiresMs of a task or a job. */
@@ -149,12 +155,12 @@ export function expiry(value: number | undefined): number | undefined {
 
 function callKey<T>(option: string, of: KeyFunction<T>, payload: T): string {
   const key = of(payload);
-  if ((typeof key === 'string' && key !== '') || typeof key === 'bigint' || Number.isFinite(key)) return toText(option, String(key));
+  if ((typeof key === 'string' && key !== '') || typeof key === 'bigint' || Number.isFinite(key)) return toText(option, key as string);
   throw new TypeError(`${option} must return a string that is not empty, or a number, not ${inspect(key)}`);
 }
 
 function schedule<T>(options: TaskOptions<T, unknown>, settings: TaskSettings<T>, parameters: number): TaskSchedule | undefined {
-  const { timezone, priority } = options;
+  const { timezone } = options;
   const cron: unknown = options.cron;
   if (cron === undefined && timezone !== undefined) throw new TypeError('timezone needs cron');
   if (cron === undefined) return undefined;
@@ -163,7 +169,7 @@ function schedule<T>(options: TaskOptions<T, unknown>, settings: TaskSettings<T>
   // A handler that wants its message has two parameters, even if it has no payload.
   if (parameters === 1 || options.schema) throw new TypeError('the jobs of cron have no payload, so the task cannot have a schema or a handler that needs one');
   try {
-    return { name: 'cron', cron, timezone, priority, expiresMs: settings.expiresMs, ...jobKeys(settings, undefined as T) };
+    return { name: 'cron', cron, timezone, priority: settings.priority, expiresMs: settings.expiresMs, ...jobKeys(settings, undefined as T) };
   } catch (cause) {
     throw new TypeError('the jobs of cron have no payload, so the task cannot have a key function that needs one', { cause });
   }

@@ -2,15 +2,17 @@ import type { Caller } from '../core/caller.js';
 import { toText } from '../core/encoding.js';
 import { parse, validator } from '../core/schema.js';
 import type { Delivered, MessageHeaders } from '../core/types.js';
+import type { PeriodicSchedule } from '../gen/types.gen.js';
 import type { Registration } from '../supervisor/supervisor.js';
 import { requireFunction } from '../worker/consumer.js';
 import { HOOK_SUFFIX, hookHandler } from '../worker/task-failure.js';
 import { taskCalls, type JobHandler } from './calls.js';
-import { Enqueuer, type EnqueueOptions } from './enqueue.js';
+import { Enqueuer, type DebounceOptions, type EnqueueOptions } from './enqueue.js';
 import { enqueueMany, isPrepared, prepare, type EnqueueManyOptions, type PreparedJob, type PrepareOptions } from './enqueue-many.js';
 import type { TaskJob } from './job.js';
 import { toTaskMessage, type TaskMessage } from './message.js';
 import { toTaskSettings, type TaskOptions } from './options.js';
+import { setTaskSchedule, type TaskScheduleOptions } from './schedule.js';
 import { message } from './unleased-message.js';
 import { NO_PAYLOAD, type Json } from './values.js';
 
@@ -23,12 +25,16 @@ export interface Task<T, R, Input = T> {
   /** Stores a job, and creates the queue if it does not exist. */
   readonly enqueue: (payload: Input, options?: EnqueueOptions) => Promise<TaskJob<R>>;
   /**
-   * Stores many jobs and returns them in order. It sends them in chunks of up to 1000, so an iterable need not fit in memory.
+   * Stores many jobs and returns them in order. It sends them in chunks, so an iterable need not fit in memory.
    * Without within, each chunk commits by itself. It throws EnqueueFailed, which has the jobs that were stored.
    */
   readonly enqueueMany: (jobs: Iterable<Input | PreparedJob> | AsyncIterable<Input | PreparedJob>, options?: EnqueueManyOptions) => Promise<TaskJob<R>[]>;
   /** Gives one job of enqueueMany its own options. It stores nothing. */
   readonly prepare: (payload: Input, options?: PrepareOptions) => PreparedJob;
+  /** Stores a delayed job, which replaces the one with this key if that is not due yet. */
+  readonly debounce: (key: string, payload: Input, options: DebounceOptions) => Promise<TaskJob<R>>;
+  /** Creates or replaces a schedule that enqueues the payload with the task's options. Regent.schedules lists, pauses and deletes it. */
+  readonly setSchedule: (name: string, cron: string, payload: Input, options?: TaskScheduleOptions) => Promise<PeriodicSchedule>;
   /** Returns the job with a reference. It makes no request. */
   readonly job: (reference: string) => TaskJob<R>;
 }
@@ -61,7 +67,7 @@ export function defineTask<T, R, Input>(
   const parameters = requireFunction(handler).length;
   const settings = toTaskSettings(options, parameters);
   const { definition, schedule, rolloutMs, retryOn } = settings;
-  const { schema, priority, onFailure, graceMs, leaseMs, onError } = options;
+  const { schema, onFailure, graceMs, leaseMs, onError } = options;
   validator(schema);
   // A job without a payload is stored with null.
   const revive = (data: T, headers?: MessageHeaders) => (data === null && (schedule || headers?.[NO_PAYLOAD]) ? (undefined as T) : data);
@@ -72,17 +78,22 @@ export function defineTask<T, R, Input>(
   const registration: TaskRegistration = { queue, options: settings.worker, calls, hook, decode, handler };
   // Only its source tells a handler whose parameter has a default from one that has no parameter.
   const hasDefault = parameters === 0 && !/^[^(]*\(\s*\)/.test(String(handler));
-  const enqueuer = new Enqueuer<T, R>(caller, queue, settings, { schema, priority, parameters, hasDefault });
+  const enqueuer = new Enqueuer<T, R>(caller, queue, settings, { schema, parameters, hasDefault });
   const call = async (payload: T, given: Delivered<T> = toTaskMessage(message(payload), queue, ignore)) => handler(payload, asTaskMessage(given, queue));
   return Object.assign(Object.defineProperties(call, { name: { value: queue }, [REGISTRATION]: { value: registration } }), {
-    async enqueue(payload: Input, options?: EnqueueOptions) {
-      if (isPrepared(payload)) throw new TypeError('the result of prepare is for enqueueMany');
-      return enqueuer.enqueue(payload, options);
-    },
+    enqueue: async (payload: Input, options?: EnqueueOptions) => enqueuer.enqueue(unprepared(payload), options),
     enqueueMany: (jobs: Iterable<unknown> | AsyncIterable<unknown>, options?: EnqueueManyOptions) => enqueueMany(enqueuer, jobs, options),
     prepare: (payload: Input, options?: PrepareOptions) => prepare(queue, payload, options),
+    debounce: async (key: string, payload: Input, options: DebounceOptions) => enqueuer.debounce(key, unprepared(payload), options),
+    setSchedule: async (name: string, cron: string, payload: Input, options?: TaskScheduleOptions) =>
+      setTaskSchedule(caller, enqueuer, name, cron, unprepared(payload), options),
     job: (reference: string) => enqueuer.job(reference),
   });
+}
+
+function unprepared(payload: unknown): unknown {
+  if (isPrepared(payload)) throw new TypeError('the result of prepare is for enqueueMany');
+  return payload;
 }
 
 /** A direct call can pass on the message of a plain handler, whose progress is ignored. */

@@ -91,11 +91,7 @@ export class MemoryStore implements JobStore {
     this.registration = registrationOf(task);
   }
 
-  async storeOne(job: EncodedJob): Promise<StoredJob> {
-    return (await this.storeMany([job]))[0];
-  }
-
-  async storeMany(jobs: EncodedJob[]): Promise<StoredJob[]> {
+  async store(jobs: EncodedJob[]): Promise<StoredJob[]> {
     const messages = jobs.map(({ members }) => ({ ...members, queue: this.task.name }));
     const payloads = await Promise.all(jobs.map((job) => this.decode(job)));
     const add = () => jobs.map((job, i) => this.add({ ...job, members: messages[i] }, payloads[i]));

@@ -1,5 +1,6 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 import type { Caller } from '../core/caller.js';
+import { Capabilities } from '../core/older-releases.js';
 import type { Config } from '../gen/client/index.js';
 import type { Regent } from '../index.js';
 
@@ -22,7 +23,7 @@ export function divert(regent: Regent, config: Config, { ensureSchema, captured 
   const caller = regent['caller'];
   const previous = { ensureSchema: caller.ensureSchema, captured: caller.captured, checks: caller.checks };
   const previousConfig = regent.client.getConfig();
-  Object.assign(caller, { ensureSchema, captured, checks: { headers: false, priorities: false, slashes: false } });
+  Object.assign(caller, { ensureSchema, captured, checks: new Capabilities() });
   connect(regent, config);
   let restored = false;
   const restore = () => {

@@ -1,0 +1,150 @@
+// How a client learns what its server and schema can do, and how it sends messages and jobs to those of earlier releases.
+import { applyTimers, push } from '../gen/sdk.gen.js';
+import type { NewJob, PushRequest, QueueDefinition, TimerOperation } from '../gen/types.gen.js';
+import type { Caller } from './caller.js';
+import { RegentError, unsupported } from './errors.js';
+import { hasStatus } from './retry.js';
+import type { MessageHeaders } from './types.js';
+
+type WithHeaders = { headers?: MessageHeaders | null };
+type JobMembers = { [K in Exclude<keyof NewJob, 'payload'>]?: NonNullable<NewJob[K]> };
+type Schema = { hasFunction(name: string): Promise<boolean> };
+
+/** What a client has found its server and schema to support. A lack is not remembered, because an upgrade ends it. */
+export class Capabilities {
+  headers = false;
+  priorities = false;
+  slashes = false;
+  currentSchema = false;
+}
+
+export const CURRENT_RELEASE = 7;
+/** A function that each release has added, newest first. */
+const ADDED_FUNCTIONS = [[CURRENT_RELEASE, 'enqueue_v2'], [6, 'enqueue_many_v1'], [5, 'reference_v1']] as const;
+const JOBS_OF_RELEASE_6 = 'unique jobs, expiry and enqueueMany';
+
+/** Returns the release of the schema, or 0 if it is missing or has no tasks. Calling a missing function would abort the transaction. */
+export async function schemaRelease(known: Capabilities, schema: Schema): Promise<number> {
+  if (known.currentSchema) return CURRENT_RELEASE;
+  for (const [release, name] of ADDED_FUNCTIONS) {
+    if (!(await schema.hasFunction(name))) continue;
+    known.currentSchema = release === CURRENT_RELEASE;
+    return release;
+  }
+  return 0;
+}
+
+/**
+ * Sends a push that every server rejects, and throws unless the error names a member that only a newer server checks. Unlike
+ * a read, this works with a key that may only push, and while the database is unavailable.
+ */
+async function probe(caller: Caller, items: object[], member: string, feature: string): Promise<void> {
+  try {
+    await caller.read((client) => push({ client, body: { items } as PushRequest }));
+  } catch (error) {
+    if (!hasStatus(error, 400)) throw error;
+    if (refuses(error, member)) return;
+  }
+  throw unsupported(`the server does not support ${feature}, so nothing was sent; upgrade it`);
+}
+
+function refuses(error: unknown, text: string): boolean {
+  return hasStatus(error, 400) && (error as RegentError).message.includes(text);
+}
+
+/** Throws if the server is older than headers and onlyGroup, which were added together. */
+export async function requireSupport(caller: Caller, feature: string): Promise<void> {
+  await probe(caller, [{ headers: 0 }], 'headers', feature);
+  caller.checks.headers = true;
+}
+
+/** Throws if a write has reached an older server than the one that requireSupport asked. */
+export function rejectIgnoredHeaders(response?: Response): void {
+  if (response?.ok && response.headers.get('Regent-Warning')?.includes('unknown member "headers"')) {
+    throw unsupported('the server does not support headers and has applied the request without them; upgrade all servers');
+  }
+}
+
+/** Names what messages ask for that a server or schema before release 5 would store without acting on it. */
+function recentFeature(messages: WithHeaders[]): string | undefined {
+  if (messages.some((m) => m.headers?.['regent-message-key'] !== undefined)) return 'the message keys of timers';
+  return messages.some((m) => m.headers?.['regent-priority'] !== undefined) ? 'priorities' : undefined;
+}
+
+/** Throws if the server would ignore such a header. */
+export async function requireRecentHeaders(caller: Caller, messages: WithHeaders[]): Promise<void> {
+  const feature = recentFeature(messages);
+  if (!feature || caller.checks.priorities) return;
+  await probe(caller, [{ queue: 'q', payload: 0, headers: { 'regent-priority': '' } }, {}], 'priority', feature);
+  caller.checks.priorities = true;
+}
+
+/** Throws if the schema would ignore such a header. */
+export async function requireRecentSchema(known: Capabilities, schema: Schema, messages: WithHeaders[]): Promise<void> {
+  const feature = recentFeature(messages);
+  if (feature && (await schemaRelease(known, schema)) < 5) {
+    throw unsupported(`the schema does not support ${feature}, so nothing was stored; run regent migrate up`);
+  }
+}
+
+/** Replaces the error with which an older server refuses a timer's deliverAt. */
+export function explainRefusedTime(error: unknown): never {
+  if (!refuses(error, '.deliverAt cannot be set')) throw error;
+  throw unsupported('the server does not support timers at a given time, so nothing was stored; upgrade it');
+}
+
+/** Replaces the error of a server that lacks the route for a feature. */
+export function explainMissingRoute(error: unknown, feature: string): never {
+  throw error instanceof RegentError && error.code === 'no_such_route' ? unsupported(`the server does not support ${feature}; upgrade it`) : error;
+}
+
+/** Calls send with a definition, and again without its rules for jobs if the schema does not know them. */
+export async function sendDefinition<R>(definition: QueueDefinition, send: (body: QueueDefinition) => Promise<R>): Promise<R> {
+  try {
+    return await send(definition);
+  } catch (error) {
+    return refuses(error, '"jobs" is unknown') ? send({ ...definition, jobs: undefined }) : explainMissingRoute(error, 'tasks');
+  }
+}
+
+/** Returns the only job if a push or timer of release 5 can store it. */
+function plainJob([job, other]: JobMembers[]): JobMembers | undefined {
+  return other || job.unique || job.uniqueKey || job.expiresMs || job.expiresAt ? undefined : job;
+}
+
+/** Handles an error of the route for jobs. Release 5 lacks it, but takes one delayed job as a timer, which reports no duplicate. */
+export async function enqueueOnOlderServer(error: unknown, caller: Caller, queue: string, payloads: string[], jobs: JobMembers[]) {
+  const lacksRoute = hasStatus(error, 404, 405);
+  const lacksDebounce = refuses(error, 'debounceKey') && (refuses(error, 'unknown') || refuses(error, 'unexpected'));
+  if (jobs[0].debounceKey && (lacksRoute || lacksDebounce)) throw unsupported('debounce needs a newer Regent server; upgrade it');
+  if (!lacksRoute) throw error;
+  const { partition, transactionId, headers, delayMs, deliverAt } = plainJob(jobs) ?? {};
+  if ((delayMs ?? deliverAt) === undefined) throw unsupported(`${JOBS_OF_RELEASE_6} need a newer Regent server; upgrade it`);
+  const timer: TimerOperation = {
+    op: 'schedule', queue, partition, txn: transactionId, delayMs, deliverAt, payload: Buffer.from(payloads[0]).toString('base64'),
+    timerKey: (partition ? `${partition.replaceAll('%', '%25').replaceAll('/', '%2F')}/` : '') + transactionId,
+    // This makes it safe to repeat the request, even if the timer has fired.
+    headers: { ...headers, 'regent-deduplicate': 'true' },
+  };
+  const { results } = await caller.read((client) => applyTimers({ client, body: { operations: [timer] } }));
+  return { jobs: [{ reference: results[0].reference, duplicate: false, transactionId }] };
+}
+
+/** Returns what replaces the call of enqueue_many_v2 in an earlier release. Its arguments are the columns of the row i. */
+export function olderEnqueueCall(release: number, jobs: JobMembers[]): string {
+  const lacking = release < 5 ? 'tasks' : jobs[0].debounceKey ? 'debounce' : release < 6 && !plainJob(jobs) ? JOBS_OF_RELEASE_6 : undefined;
+  if (lacking) throw unsupported(`Regent's schema in this database is missing or too old for ${lacking}; install or upgrade it with regent migrate up`);
+  // The name depends on the call that creates the queue, which therefore runs first.
+  const queue = `CASE WHEN queen.ensure_job_queue_v1(i.queue, i.definition - 'jobs') IS NOT NULL THEN i.queue END`;
+  if (release === 6) return `queen.enqueue_many_v1(${queue}, i.payloads::json[], i.options)`;
+  const options = 'jsonb_to_recordset(i.options) AS o (partition text, "transactionId" text, headers jsonb, "delayMs" float8, "deliverAt" timestamptz)';
+  if ((jobs[0].delayMs ?? jobs[0].deliverAt) === undefined) {
+    return `(SELECT 0 AS item, queen.reference_v1(i.queue, p.partition, p.transaction_id, p."offset") AS reference, p.status = 'duplicate' AS duplicate
+      FROM ${options}, queen.push_v2(${queue}, i.payloads[1]::json, coalesce(o.partition, 'Default'), o."transactionId", NULL, o.headers) AS p)`;
+  }
+  return `(SELECT 0 AS item, queen.reference_v1(i.queue, o.partition, t.transaction_id, NULL, t.deliver_at) AS reference, false AS duplicate
+    FROM ${options}, coalesce(o."transactionId", gen_random_uuid()::text) AS id,
+      queen.schedule_v2(${queue}, i.payloads[1]::json, coalesce(o."deliverAt", clock_timestamp() + o."delayMs" * interval '1 millisecond'),
+        concat(replace(replace(o.partition, '%', '%25'), '/', '%2F') || '/', id), coalesce(o.partition, 'Default'), id,
+        coalesce(o.headers, '{}') || '{"regent-deduplicate": "true"}') AS t)`;
+}
