@@ -87,6 +87,7 @@ func TestEveryDeadLetterOfATaskReachesItsHook(t *testing.T) {
 		headers := *messages[0].Headers
 		require.Equal(t, map[string]any{"n": 1.0}, messages[0].Data)
 		require.Equal(t, "acme", headers["tenant"])
+		require.Equal(t, "1", headers["regent-failure-arguments"])
 		require.NotContains(t, headers, "regent-arguments")
 		require.Contains(t, headers["regent-failure-error"], "maxDeliveries")
 		require.Equal(t, *job.DeadLetterID, headers["regent-failure-dead-letter"])

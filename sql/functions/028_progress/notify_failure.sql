@@ -31,6 +31,7 @@ BEGIN
     ) || jsonb_strip_nulls(jsonb_build_object(
         'regent-failure-error', left(r_letter.error, 2000),
         'regent-failure-dead-letter', r_letter.id,
+        'regent-failure-arguments', r_letter.headers::json ->> 'regent-arguments', -- tells Python how to read the payload
         -- Only an id of many kilobytes makes it too long for a header.
         'regent-failure-reference', (
             SELECT x.reference FROM queen.reference_v1(r_queue.name, queen._partition_name(r_letter.partition_id),

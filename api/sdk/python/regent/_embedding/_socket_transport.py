@@ -17,7 +17,7 @@ class SocketTransport(httpx.BaseTransport):
     """Gives each request a transport with only one connection, and prefers the one that was used last.
 
     Before and after each request, a transport of httpx holds a lock and makes a system call for each of its idle
-    connections. If many handlers store outputs, that costs more than the requests do.
+    connections. If many threads make requests, that costs more than the requests do.
     """
 
     def __init__(self, socket: str):

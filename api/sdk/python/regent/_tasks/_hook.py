@@ -6,7 +6,7 @@ from typing import Any
 
 from .._core._types import Message
 from .._worker._task_failure import Failure, application_headers
-from ._arguments import AMBIGUOUS
+from ._arguments import AMBIGUOUS, ARGUMENTS_HEADER
 from ._function import TaskFunction
 
 
@@ -16,9 +16,11 @@ def hook_function(function: TaskFunction, on_failure: Callable[[Failure[Any]], o
     def failure(message: Message) -> Failure[Any]:
         names = ("error", "reference", "dead-letter")
         error, reference, letter = (message.headers.get(f"regent-failure-{name}", "") for name in names)
+        arguments = message.headers.get("regent-failure-arguments")
+        headers = {} if arguments is None else {ARGUMENTS_HEADER: arguments}
         try:
-            # This job lacks Regent's headers of the failed one. If that had needed them, its error would say so.
-            payload = function.read(message.value, {}, prefer_names=AMBIGUOUS not in error)
+            # An older schema does not pass the header on. If the failed job had lacked it, its error would say so.
+            payload = function.read(message.value, headers, prefer_names=AMBIGUOUS not in error)
         except Exception:  # that may be why the job has failed
             payload = None
         return Failure(payload, message.value, error, reference, letter, application_headers(message.headers))

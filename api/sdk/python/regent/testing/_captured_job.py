@@ -9,6 +9,7 @@ from .._core._encoding import encode_json
 from .._core._items import Encoded, new_id
 from .._core._reference import build_reference
 from .._core._types import Message
+from .._tasks._arguments import ARGUMENTS_HEADER
 from .._tasks._enqueue import NewJob
 from .._tasks._payload_key import payload_key
 from .._tasks._task import BaseTask
@@ -111,6 +112,8 @@ class CapturedJob:
     def _notice(self, error: str) -> Encoded:
         """Return the message for the task's on_failure."""
         texts = {"error": error[:2000], "reference": self.reference, "dead-letter": str(uuid.uuid4())}
+        if ARGUMENTS_HEADER in self._headers:
+            texts["arguments"] = self._headers[ARGUMENTS_HEADER]
         failure = {f"regent-failure-{name}": text for name, text in texts.items()}
         return {"headers": application_headers(self._headers) | failure}
 
