@@ -24,7 +24,7 @@ BEGIN
 END $$;
 
 -- Reports whether the attempt that has reserved an output is the one that has completed the job.
-CREATE OR REPLACE FUNCTION queen._is_reserved(p_output jsonb, p_state text, p_started_at timestamptz) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._is_reserved_output(p_output jsonb, p_state text, p_started_at timestamptz) RETURNS boolean
 LANGUAGE sql STABLE AS $$
     SELECT p_state = 'completed' AND (p_output ->> 'reserved_at')::timestamptz >= p_started_at
 $$;
@@ -39,5 +39,5 @@ DECLARE
 BEGIN
     RETURN (
         SELECT v_output - ARRAY['output', 'error', 'pending_until'] FROM queen._outcome_at(p_partition_id, p_group, p_offset) o
-        WHERE v_output ->> 'reserved_by' = p_lease_id COLLATE "C" AND queen._is_reserved(v_output, o.state, o.started_at));
+        WHERE v_output ->> 'reserved_by' = p_lease_id COLLATE "C" AND queen._is_reserved_output(v_output, o.state, o.started_at));
 END $$;

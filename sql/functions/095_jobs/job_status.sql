@@ -140,7 +140,7 @@ BEGIN
             WHEN NOT EXISTS (SELECT FROM queen._outcome_at(p_partition_id, v_group, p_offset) o WHERE o."offset" < r.replaced_by)
             THEN r.replaced_by END;
         v_output := CASE WHEN v_source IS NOT NULL THEN queen._stored_output(r_queue.tenant_id, p_partition_id, v_source, v_group) END;
-        IF v_output ? 'pending_until' AND queen._is_reserved(v_output, r.state, r.started_at) THEN
+        IF v_output ? 'pending_until' AND queen._is_reserved_output(v_output, r.state, r.started_at) THEN
             r.output_pending := (v_output ->> 'pending_until')::timestamptz > p_now;
             r.output_error := CASE WHEN NOT r.output_pending THEN 'the function has completed the job in its own transaction, '
                 'and no result has followed; call set_output in that transaction, before the ack' END;
