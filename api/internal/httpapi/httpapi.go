@@ -166,7 +166,7 @@ func newAPI(cfg Config, mux humago.Mux) huma.API {
 	config.DefaultFormat = "application/json"
 	api := humago.New(mux, config)
 	documentErrors(api.OpenAPI())
-	api.UseMiddleware(rejectKeyQuery, requireValidQuery, discardGetBody)
+	api.UseMiddleware(rejectKeyQuery)
 	return api
 }
 

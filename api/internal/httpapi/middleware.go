@@ -1,34 +1,18 @@
 package httpapi
 
 import (
-	"io"
 	"log/slog"
 	"net/http"
 	"net/url"
 	"path"
 	"runtime/debug"
 	"strings"
-	"time"
 
-	"github.com/danielgtaylor/huma/v2"
-	"github.com/danielgtaylor/huma/v2/adapters/humago"
 	"github.com/klauspost/compress/gzhttp"
 
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/wire"
 )
-
-// discardGetBody reads the body of a GET. Until it is read, net/http does not notice a disconnect,
-// and a pop would claim messages for nobody.
-func discardGetBody(ctx huma.Context, next func(huma.Context)) {
-	if request, _ := humago.Unwrap(ctx); request.Method == http.MethodGet && request.ContentLength != 0 {
-		op := ctx.Operation()
-		_ = ctx.SetReadDeadline(time.Now().Add(op.BodyReadTimeout))
-		_, _ = io.CopyN(io.Discard, request.Body, op.MaxBodyBytes)
-		_ = ctx.SetReadDeadline(time.Time{})
-	}
-	next(ctx)
-}
 
 // plainQuery is the length below which a query string cannot have too many parts.
 const plainQuery = 1 << 10

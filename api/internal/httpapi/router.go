@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -30,7 +31,7 @@ func newRouter(cfg Config) *router {
 }
 
 // route registers an operation that the callers admitted by rule may use. Unless the rule is public, it adds the
-// server's body limits and the common error statuses. Huma validates a Body unless it is a lenientBody.
+// server's body limits and the common error statuses. Unused input follows inputRules. Huma validates a Body unless it is a lenientBody.
 func route[I, O any](api *router, rule auth.Rule, op huma.Operation, handler func(context.Context, *I) (*O, error)) {
 	api.rules[op.Method+" "+op.Path], op.Metadata = rule, map[string]any{accessKey: rule}
 	if rule != auth.Public {
@@ -56,8 +57,22 @@ func route[I, O any](api *router, rule auth.Rule, op huma.Operation, handler fun
 		op.Responses = map[string]*huma.Response{} // Huma fills it
 	}
 	defer describeErrorsAsJSON(op.Responses)
+	rules := &inputRules{schemas: api.OpenAPI().Components.Schemas}
+	_, rules.scansBody = reflect.TypeFor[I]().FieldByName("memberWarnings")
+	raw, _ := reflect.TypeFor[I]().FieldByName("RawBody")
+	var described sync.Once // Huma completes its own copy of the operation
+	op.Middlewares = append(op.Middlewares, func(ctx huma.Context, next func(huma.Context)) {
+		described.Do(func() { rules.describe(ctx.Operation(), rule) })
+		rules.check(ctx, next)
+	})
 	huma.Register(api.API, op, func(ctx context.Context, in *I) (*O, error) {
-		restoreNames(reflect.ValueOf(in).Elem())
+		fields := reflect.ValueOf(in).Elem()
+		if rules.scansBody {
+			if invalid := rules.checkScanned(&op, fields.FieldByIndex(raw.Index).Bytes()); invalid != nil {
+				return nil, inRouteFormat(&op, invalid)
+			}
+		}
+		restoreNames(fields)
 		return handler(ctx, in)
 	})
 }

@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"fmt"
 	"net/http"
+	"strings"
 
+	jsonv2 "github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
 	"regent.local/regent/api/wire"
@@ -40,8 +42,41 @@ func readTypedBody(body []byte, into any) error {
 		lenient.decode(body)
 		return nil
 	}
-	if hasTooManyTokens(body) {
+	outline := withoutPayloads(body)
+	if hasTooManyTokens(outline) {
 		return errTooManyTokens
 	}
-	return readJSON(body, into)
+	err := readJSON(outline, into)
+	if _, generic := into.(*any); generic || err != nil || len(outline) == len(body) {
+		return err
+	}
+	return jsonv2.Unmarshal(body, into, jsonv2.MatchCaseInsensitiveNames(true), jsontext.AllowDuplicateNames(true))
+}
+
+// withoutPayloads returns a body with 0 in place of each longer payload in its member jobs. As in a push, a payload is never
+// decoded, so it can have any number of tokens, repeated names and numbers of any size.
+func withoutPayloads(body []byte) []byte {
+	decoder := newLenientDecoder(body)
+	var outline []byte
+	copied, inJobs := 0, false
+	for {
+		token, err := decoder.ReadToken()
+		depth := decoder.StackDepth()
+		if outline == nil && (err != nil || depth == 0) {
+			return body
+		} else if err != nil || depth == 0 {
+			return append(outline, body[copied:]...)
+		}
+		if kind, length := decoder.StackIndex(depth); kind != '{' || length%2 == 0 {
+			continue // not a name
+		}
+		if depth == 1 {
+			inJobs = strings.EqualFold(token.String(), "jobs")
+		} else if inJobs && depth == 3 && strings.EqualFold(token.String(), "payload") {
+			if payload, _ := decoder.ReadValue(); len(payload) > 1 {
+				end := int(decoder.InputOffset())
+				outline, copied = append(append(outline, body[copied:end-len(payload)]...), '0'), end
+			}
+		}
+	}
 }
