@@ -2905,11 +2905,20 @@ components:
         next:
           description: Pass it as after for the next page, even if this one is empty.
           type: string
+        notes:
+          description: Sentences that tell why the filter may have missed jobs.
+          items:
+            type: string
+          type: array
       required:
         - jobs
       type: object
     JobStateCount:
       properties:
+        events:
+          description: How many of them are events of consumer groups, on a queue that is not a task's.
+          format: int64
+          type: integer
         jobs:
           examples:
             - 1000
@@ -2962,6 +2971,11 @@ components:
         next:
           description: Pass it as after to continue, even if this step has found nothing. Absent when the action is complete.
           type: string
+        notes:
+          description: Sentences that tell why the filter may have missed jobs.
+          items:
+            type: string
+          type: array
         queues:
           description: The jobs that it has found, by queue and state.
           items:

@@ -31,8 +31,9 @@ type FoundJob struct {
 
 // JobSearchPage is a page of the jobs that match a filter.
 type JobSearchPage struct {
-	Jobs []FoundJob `json:"jobs"`
-	Next string     `json:"next,omitempty" doc:"Pass it as after for the next page, even if this one is empty."`
+	Jobs  []FoundJob `json:"jobs"`
+	Next  string     `json:"next,omitempty" doc:"Pass it as after for the next page, even if this one is empty."`
+	Notes []string   `json:"notes,omitempty" doc:"Sentences that tell why the filter may have missed jobs."`
 }
 
 // JobStepRequest asks for one step of a bulk action.
@@ -55,13 +56,15 @@ type JobStep struct {
 	Queues    []JobStateCount `json:"queues" doc:"The jobs that it has found, by queue and state."`
 	Before    string          `json:"before" doc:"The time from which on later jobs are left alone." example:"2026-07-30T09:12:44.011204Z"`
 	Next      string          `json:"next,omitempty" doc:"Pass it as after to continue, even if this step has found nothing. Absent when the action is complete."`
+	Notes     []string        `json:"notes,omitempty" doc:"Sentences that tell why the filter may have missed jobs."`
 }
 
 // JobStateCount counts the matching jobs of a queue that have one state.
 type JobStateCount struct {
-	Queue string `json:"queue" example:"emails"`
-	State string `json:"state" example:"retrying"`
-	Jobs  int64  `json:"jobs" example:"1000"`
+	Queue  string `json:"queue" example:"emails"`
+	State  string `json:"state" example:"retrying"`
+	Jobs   int64  `json:"jobs" example:"1000"`
+	Events int64  `json:"events,omitempty" doc:"How many of them are events of consumer groups, on a queue that is not a task's."`
 }
 
 // JobWait tells why a job does not run.

@@ -150,7 +150,13 @@ func open(t testing.TB, database *dbtest.Database, log *slog.Logger, change []fu
 // openWithDial starts a server on a new database, to which its pool connects with dial.
 func openWithDial(t testing.TB, dial pgconn.DialFunc, poolSize int, change []func(*api.Config)) *Server {
 	t.Helper()
-	database := dbtest.New(t)
+	sized := func(c *api.Config) { *c = configure(c.DSN, poolSize, change) }
+	return NewServerWithDial(t, dbtest.New(t), dial, Log(), sized)
+}
+
+// NewServerWithDial starts a server whose pool connects to an existing database with dial.
+func NewServerWithDial(t testing.TB, database *dbtest.Database, dial pgconn.DialFunc, log *slog.Logger, change ...func(*api.Config)) *Server {
+	t.Helper()
 	cfg := configure(database.DSN, poolSize, change)
 	poolConfig, err := api.PoolConfig(cfg)
 	require.NoError(t, err)
@@ -158,7 +164,7 @@ func openWithDial(t testing.TB, dial pgconn.DialFunc, poolSize int, change []fun
 	pool, err := pgxpool.NewWithConfig(context.Background(), poolConfig)
 	require.NoError(t, err)
 	t.Cleanup(pool.Close)
-	return start(t, cfg, pool, Log(), database)
+	return start(t, cfg, pool, log, database)
 }
 
 func start(t testing.TB, cfg api.Config, pool *pgxpool.Pool, log *slog.Logger, database *dbtest.Database) *Server {

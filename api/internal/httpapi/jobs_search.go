@@ -49,7 +49,8 @@ type foundJobs struct {
 		wire.FoundJob
 		Envelope string
 	}
-	Next string
+	Next  string
+	Notes []string
 }
 
 func (h *jobSearchHandler) register(api *router) {
@@ -125,7 +126,7 @@ func (h *jobSearchHandler) search(ctx context.Context, in *searchJobsInput) (*ty
 	if err != nil {
 		return nil, blameMatch(err)
 	}
-	page := wire.JobSearchPage{Jobs: make([]wire.FoundJob, len(found.Jobs)), Next: found.Next}
+	page := wire.JobSearchPage{Jobs: make([]wire.FoundJob, len(found.Jobs)), Next: found.Next, Notes: found.Notes}
 	for i, job := range found.Jobs {
 		page.Jobs[i] = job.FoundJob
 		if payload := h.keyring.For(tenant).Decrypt(job.Envelope); payload != job.Envelope {

@@ -98,6 +98,7 @@ type workerDocument struct {
 	AvgFree      float64 `json:"avg_free_slots"`
 	MinFree      int64   `json:"min_free_slots"`
 	Connections  int64   `json:"db_connections"`
+	HashesKeys   bool    `json:"hashes_keys"`
 }
 
 // takeWorker returns the increments of the process totals. The caller holds the lock.
@@ -108,6 +109,7 @@ func (c *Collector) takeWorker() workerDocument {
 		d[t], c.stored[t] = now-c.stored[t], now
 	}
 	return workerDocument{
+		HashesKeys:   true,
 		PushRequests: d[PushRequests], PopRequests: d[PopRequests], AckRequests: d[AckRequests],
 		PushMessages: d[PushMessages], PopMessages: d[PopMessages], AckMessages: d[AckMessages],
 		AckSuccess: d[AckSuccess], AckFailed: d[AckFailed], Transactions: d[Transactions], Conflated: d[Conflated],

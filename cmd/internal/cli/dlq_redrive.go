@@ -130,6 +130,9 @@ func runRedrive(cmd *cobra.Command, f *redriveFlags, args []string) error {
 		if err := client.MissingQueue(cmd.Context(), c, f.filter.Queue); err != nil {
 			return err
 		}
+		if f.filter.Error != "" {
+			printNotes(cmd, []string{"--error is case-sensitive."})
+		}
 		return term.NothingToDo("no dead letter matches the filter")
 	case !f.dryRun && !f.yes:
 		return errors.New("nothing was moved; use --yes to confirm")

@@ -41,7 +41,7 @@ func (b *jobBulk) addFlags(cmd *cobra.Command) {
 
 // isRequested reports whether a flag is set that only a bulk action has.
 func (b *jobBulk) isRequested() bool {
-	return b.all || b.dryRun || b.yes || cmp.Or(b.Task, b.State, b.Error, b.Match, b.Text, b.field, b.since, b.until) != ""
+	return b.all || b.dryRun || b.yes || len(b.fields) > 0 || cmp.Or(b.Task, b.State, b.Error, b.Match, b.Text, b.since, b.until) != ""
 }
 
 func newJobRedriveCmd() *cobra.Command {
@@ -71,6 +71,7 @@ func (b *jobBulk) run(cmd *cobra.Command, c client.Client, format term.Format) e
 	}
 	request := wire.JobStepRequest{JobFilter: filter, All: b.all, DryRun: true}
 	preview, err := b.steps(cmd.Context(), c, request, func(int64) {})
+	printNotes(cmd, preview.Notes)
 	switch {
 	case err != nil:
 		return fmt.Errorf("count jobs: %w", err)
@@ -82,7 +83,7 @@ func (b *jobBulk) run(cmd *cobra.Command, c client.Client, format term.Format) e
 	if err := jobCountTable(preview).Write(cmd.ErrOrStderr()); err != nil {
 		return err
 	}
-	if !b.yes && !term.Confirm(cmd, fmt.Sprintf("Really %s %s?", b.action, term.Count(preview.Matched, "job"))) {
+	if !b.yes && !term.Confirm(cmd, fmt.Sprintf("Really %s %s?", b.action, describeMatches(preview))) {
 		return errors.New("nothing was changed; use --yes to confirm")
 	}
 	request.DryRun, request.Before = false, preview.Before
@@ -121,6 +122,9 @@ func (b *jobBulk) steps(ctx context.Context, c client.Client, request wire.JobSt
 		if err != nil {
 			return total, err
 		}
+		if total.Matched == 0 {
+			total.Notes = step.Notes
+		}
 		total.Matched += step.Matched
 		total.Changed += step.Changed
 		total.Canceling += step.Canceling
@@ -132,6 +136,7 @@ func (b *jobBulk) steps(ctx context.Context, c client.Client, request wire.JobSt
 			})
 			if found {
 				total.Queues[i].Jobs += count.Jobs
+				total.Queues[i].Events += count.Events
 			} else {
 				total.Queues = slices.Insert(total.Queues, i, count)
 			}
@@ -162,10 +167,28 @@ func (b *jobBulk) summary(done wire.JobStep) string {
 	return text
 }
 
+func countEvents(step wire.JobStep) (events int64) {
+	for _, count := range step.Queues {
+		events += count.Events
+	}
+	return events
+}
+
+func describeMatches(step wire.JobStep) string {
+	if events := countEvents(step); events > 0 {
+		return term.Count(step.Matched-events, "job") + " and " + term.Count(events, "event") + " of consumer groups"
+	}
+	return term.Count(step.Matched, "job")
+}
+
 func jobCountTable(step wire.JobStep) term.Table {
 	table := term.Table{Header: []string{"QUEUE", "STATE", "JOBS"}}
+	if countEvents(step) > 0 {
+		table.Header = append(table.Header, "EVENTS")
+	}
 	for _, count := range step.Queues {
-		table.Rows = append(table.Rows, []string{count.Queue, count.State, humanize.Comma(count.Jobs)})
+		row := []string{count.Queue, count.State, humanize.Comma(count.Jobs - count.Events), humanize.Comma(count.Events)}
+		table.Rows = append(table.Rows, row[:len(table.Header)])
 	}
 	return table
 }

@@ -4,8 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,7 +16,7 @@ import (
 // jobFilterFlags are the filters that job list and the bulk actions share.
 type jobFilterFlags struct {
 	wire.JobFilter
-	field        string
+	fields       []string
 	since, until string
 }
 
@@ -28,7 +26,7 @@ func (f *jobFilterFlags) add(cmd *cobra.Command) {
 	fl.StringVar(&f.Task, "task", "", "only this task; for a Django task, its dotted path")
 	fl.StringVar(&f.State, "state", "", "only these states, separated by commas")
 	fl.StringVar(&f.Error, "error", "", "only jobs whose last error contains this text")
-	fl.StringVar(&f.field, "field", "", "only payloads with this member, such as user.id=7; the value is JSON, or else a string")
+	fl.StringArrayVar(&f.fields, "field", nil, "only payloads with this member, such as user.id=7; the value is JSON, or else a string; may be repeated")
 	fl.StringVar(&f.Match, "match", "", "only payloads that contain this JSON")
 	fl.StringVar(&f.Text, "text", "", "only payloads whose JSON text contains this")
 	fl.StringVar(&f.since, "since", "", `earliest time at which a job finished, or else was enqueued, such as "15m ago"`)
@@ -56,24 +54,17 @@ func (f *jobFilterFlags) filter(now time.Time) (wire.JobFilter, error) {
 	if until != nil {
 		filter.To = until.UTC().Format(time.RFC3339Nano)
 	}
-	path, value, hasValue := strings.Cut(f.field, "=")
 	switch {
 	case f.Match != "" && !json.Valid([]byte(f.Match)):
 		return filter, errors.New(`--match must be JSON, such as '{"user": 7}'`)
-	case f.field == "":
+	case len(f.fields) == 0:
 		return filter, nil
 	case f.Match != "":
 		return filter, errors.New("give either --field or --match")
-	case path == "" || !hasValue:
-		return filter, errors.New("--field must be a member and its value, such as user.id=7")
-	case !json.Valid([]byte(value)):
-		value = string(client.JSONText(value))
 	}
-	for _, name := range slices.Backward(strings.Split(path, ".")) {
-		value = fmt.Sprintf("{%s:%s}", client.JSONText(name), value)
-	}
-	filter.Match = value
-	return filter, nil
+	var err error
+	filter.Match, err = matchOfFields(f.fields)
+	return filter, err
 }
 
 func newJobListCmd() *cobra.Command {
@@ -113,8 +104,12 @@ Encrypted payloads match no filter, and with --dsn they are not shown.`,
 			if err != nil {
 				return fmt.Errorf("list jobs: %w", err)
 			}
+			if len(all.Jobs) == 0 {
+				all.Notes = page.Notes
+			}
 			all.Jobs, all.Next = append(all.Jobs, page.Jobs...), page.Next
 		}
+		printNotes(cmd, all.Notes)
 		items := make([]any, len(all.Jobs))
 		for i, job := range all.Jobs {
 			items[i] = job

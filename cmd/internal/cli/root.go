@@ -27,8 +27,14 @@ func Run(ctx context.Context, args []string, in io.Reader, out, errOut io.Writer
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
 	context.AfterFunc(ctx, stop)
+	return execute(ctx, newRootCmd(), args, in, out, errOut)
+}
 
-	root := newRootCmd()
+func execute(ctx context.Context, root *cobra.Command, args []string, in io.Reader, out, errOut io.Writer) int {
+	// Subcommands must not set this hook: Cobra runs only the innermost one.
+	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
+		return cmp.Or(target.RejectEmptyAddress(cmd), checkEmptyFlags(cmd), checkRepeatedFlags(cmd, args))
+	}
 	root.SetArgs(args)
 	root.SetIn(in)
 	root.SetOut(out)
@@ -57,11 +63,7 @@ authorized, 4 nothing to do, 5 check failed.`,
 		SilenceUsage:  true,
 		Args:          unknownCommand,
 		RunE:          func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-		// Subcommands must not set this hook: Cobra runs only the innermost one.
-		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
-			return cmp.Or(target.RejectEmptyAddress(cmd), checkEmptyFlags(cmd))
-		},
-		Version: strings.TrimPrefix(build().String(), "regent "),
+		Version:       strings.TrimPrefix(build().String(), "regent "),
 	}
 	root.SetFlagErrorFunc(flagError)
 	root.AddCommand(

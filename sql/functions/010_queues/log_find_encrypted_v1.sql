@@ -2,7 +2,7 @@
  * Returns those of the given queues and partitions that are encrypted. A server asks before it sends plaintext.
  *
  * Bounds:    one index lookup for each queue, and two for each partition.
- * Raises:    QN403 as _tenant.
+ * Raises:    QN400 unless the arrays are lists; QN403 as _tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_find_encrypted_v1(p_queues text[], p_partition_ids uuid[], p_tenant_id uuid)
 RETURNS SETOF queen.encrypted_target_row
@@ -11,6 +11,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN
+    PERFORM queen._check_lengths('p_queues', queen._list_length(p_queues)), queen._check_lengths('p_partition_ids', queen._list_length(p_partition_ids));
     RETURN QUERY
     SELECT u.name, NULL::uuid FROM unnest(p_queues) u (name)
     WHERE (SELECT q.encryption_enabled FROM queen._named_queue(v_tenant, u.name) q)

@@ -37,7 +37,7 @@ BEGIN
     f.to_at := queen._filter_time(p_filter, 'to');
     f.as_of := clock_timestamp();
     -- A timer belongs to all groups, so a filter for one group includes it only on request.
-    f.states := coalesce(string_to_array(replace(p_filter ->> 'state', ' ', ''), ','),
+    f.states := coalesce(queen._filter_states(p_filter ->> 'state'),
         CASE WHEN f.consumer_group IS NULL THEN p_states ELSE array_remove(p_states, 'scheduled') END);
     f.states := ARRAY(SELECT DISTINCT unnest(f.states));
     IF f.states = '{}' OR NOT f.states <@ p_states THEN

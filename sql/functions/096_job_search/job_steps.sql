@@ -49,9 +49,13 @@ BEGIN
     RETURN (
         SELECT json_build_object('matched', coalesce(sum(g.jobs), 0), 'changed', coalesce(r.changed, 0),
             'canceling', coalesce(r.canceling, 0), 'kept', coalesce(r.kept, 0), 'reason', r.reason,
-            'queues', coalesce(json_agg(g ORDER BY g.queue COLLATE "C", g.state COLLATE "C"), '[]'), 'before', queen._utc(f.arrived_before),
+            'queues', coalesce(json_strip_nulls(json_agg(g ORDER BY g.queue COLLATE "C", g.state COLLATE "C")), '[]'),
+            'notes', queen._filter_notes(f, count(*) > 0), 'before', queen._utc(f.arrived_before),
             'next', queen._job_cursor(v_list, v_runs[r.runs + 1], f.arrived_before))
-        FROM (SELECT u.queue, u.state, sum(u.jobs) AS jobs FROM unnest(v_runs[:r.runs]) u GROUP BY 1, 2) g);
+        FROM (
+            SELECT u.queue, u.state, sum(u.jobs) AS jobs, CASE WHEN (SELECT NOT queen._records_completions(q.id) FROM queen._named_queue(f.tenant_id, u.queue) q)
+                THEN sum(u.jobs) FILTER (WHERE u.consumer_group NOT IN ('__QUEUE_MODE__', '__timer__')) END AS events
+            FROM unnest(v_runs[:r.runs]) u GROUP BY 1, 2) g);
 END $$;
 
 CREATE OR REPLACE FUNCTION queen._change_runs(p_action text, f queen._job_filter, p_runs queen._job_run[]) RETURNS queen._job_changes

@@ -37,6 +37,7 @@ BEGIN
                 OFFSET 0
             ) j
             ORDER BY u.phase, u.queue COLLATE "C", u.consumer_group COLLATE "C", u.name COLLATE "C", CASE WHEN u.phase = 3 THEN -j.at ELSE j.at END),
+        'notes', queen._filter_notes(f, v_runs[1].state IS NOT NULL),
         'next', CASE WHEN v_runs[cardinality(v_runs)].state IS NULL THEN queen._job_cursor('jobs', v_runs[cardinality(v_runs)], NULL) END);
 END $$;
 COMMENT ON FUNCTION queen.search_jobs_v1(jsonb, integer, text, uuid) IS

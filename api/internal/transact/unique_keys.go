@@ -1,0 +1,109 @@
+package transact
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+// maxComparedValues limits the members and elements of a payload that is its own unique key, as in queen._payload_key.
+const maxComparedValues = 1_000_000
+
+// checkComparable applies the limits of queen._payload_key to a valid payload whose key the server computes.
+func checkComparable(field string, payload []byte) error {
+	decoder := jsontext.NewDecoder(bytes.NewBuffer(payload), jsontext.AllowDuplicateNames(true))
+	var commas, numbers, digits int64
+	for at := int64(0); commas < maxComparedValues; at = decoder.InputOffset() {
+		if bytes.HasPrefix(bytes.TrimLeft(payload[at:], " \t\r\n"), []byte(",")) {
+			commas++
+		}
+		token, err := decoder.ReadToken()
+		if err != nil {
+			break
+		}
+		if number := payload[at:decoder.InputOffset()]; token.Kind() == '0' && bytes.ContainsAny(number, "eE") {
+			exponent, _ := strconv.ParseInt(string(number[bytes.IndexAny(number, "eE")+1:]), 10, 18) // numeric has no larger ones
+			numbers, digits = numbers+1, digits+max(exponent, -exponent)
+		}
+	}
+	const numberOverhead = 8 // in jsonb
+	if commas < maxComparedValues && digits <= max(16<<20, 32*(int64(len(payload))+numberOverhead*numbers)) {
+		return nil
+	}
+	refusal := wire.NewError(http.StatusRequestEntityTooLarge, "", field+" has too many values or digits to be compared with others; give a uniqueKey")
+	refusal.Invalid = field
+	return refusal
+}
+
+// checkUniqueKey applies the rule of queen._is_bad_key, which cannot see a key that has been hashed.
+func checkUniqueKey(field, key string) error {
+	if key == "" || len(key) > 1024 || strings.ContainsFunc(key, func(r rune) bool { return r < ' ' || r == 0x7f }) {
+		return wire.BadField(field, "must have 1 to 1024 bytes and no control character")
+	}
+	return nil
+}
+
+// withHashedKeys returns a copy of the jobs for an encrypted queue, with their unique keys as they are stored there.
+func (c *Committer) withHashedKeys(ctx context.Context, queue ident.QueueKey, jobs []wire.NewJob) ([]wire.NewJob, error) {
+	jobs = slices.Clone(jobs)
+	var keys []*string
+	for i, job := range jobs {
+		switch {
+		case job.UniqueKey != nil:
+			if err := checkUniqueKey(fmt.Sprintf("jobs[%d].uniqueKey", i), *job.UniqueKey); err != nil {
+				return nil, err
+			}
+			jobs[i].UniqueKey = new(*job.UniqueKey)
+		case job.Unique:
+			if err := checkComparable(fmt.Sprintf("jobs[%d].payload", i), job.Payload); err != nil {
+				return nil, err
+			}
+			jobs[i].UniqueKey = new(payloadKey(string(job.Payload)))
+		default:
+			continue
+		}
+		keys = append(keys, jobs[i].UniqueKey)
+	}
+	if keys == nil {
+		return jobs, nil
+	}
+	hasher, err := c.keyring.KeyHasher(ctx, queue)
+	if err != nil {
+		return nil, err
+	}
+	return jobs, hasher.ForJobs(ctx, keys)
+}
+
+// hashScheduleKeys is withHashedKeys for a schedule.
+func (c *Committer) hashScheduleKeys(ctx context.Context, args *db.StoreScheduleParams) error {
+	var headers wire.Headers
+	_ = json.Unmarshal(args.Headers, &headers) // they are valid, or there are none
+	key, isUnique := headers[wire.UniqueKeyHeader]
+	if !isUnique && args.PayloadKey == nil {
+		return nil
+	}
+	hasher, err := c.keyring.KeyHasher(ctx, ident.QueueKey{Tenant: args.TenantID, Queue: args.Queue})
+	if err != nil {
+		return err
+	}
+	if args.PayloadKey != nil {
+		args.PayloadKey = new(hasher.ForSchedule(*args.PayloadKey))
+	}
+	if isUnique {
+		headers[wire.UniqueKeyHeader] = hasher.ForSchedule(key)
+		args.Headers, _ = json.Marshal(headers)
+		return checkUniqueKey("uniqueKey", key)
+	}
+	return nil
+}
