@@ -21,8 +21,10 @@ func (f *AckFields) Scan(s *Scanner, name string) error {
 		return f.Lease.Scan(s, name, CheckID)
 	case "error":
 		return f.reason.Scan(s, name, AnyText)
+	case "type": // of an operation in a transaction
+		return s.Skip()
 	}
-	return s.Skip()
+	return s.Ignore(name)
 }
 
 // Status returns the status as the stored functions name it. An unknown status means failed.

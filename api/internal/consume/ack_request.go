@@ -126,7 +126,7 @@ func parseAcks(body []byte, maxItems int, withOutputs bool) (*AckRequest, error)
 				return err
 			})
 		}
-		return s.Skip()
+		return s.Ignore(name)
 	})
 	if err == nil && !seen {
 		err = wire.BadField("acknowledgments", "is required")

@@ -105,7 +105,7 @@ func (in *extendInput) seconds() int32 {
 	s, seconds := codec.NewScanner(in.RawBody), int32(defaultExtension)
 	err := s.Document(func(name string) error {
 		if name != "seconds" {
-			return s.Skip()
+			return s.Ignore(name)
 		}
 		text, err := s.Raw()
 		if err != nil || text == "null" {

@@ -106,7 +106,7 @@ func Operations(item *huma.PathItem) []*huma.Operation {
 
 // omittedErrors lists, by operation id, the common error statuses that the released document does not have.
 var omittedErrors = map[string][]string{
-	"configure-queue": {"408"}, "get-buffers": {"400"}, "get-server-status": {"400"}, "refresh-stats": {"400", "408", "413"},
+	"configure-queue": {"408"}, "get-buffers": {"400"}, "get-server-status": {"400"}, "refresh-stats": {"408", "413"},
 }
 
 func finishOperation(op *huma.Operation) {

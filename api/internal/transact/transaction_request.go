@@ -90,7 +90,7 @@ func ParseTransaction(body []byte, maxItems int) (*Transaction, error) {
 		case "timers":
 			return scanRawArray(s, name, &timers, &t.rawTimers)
 		}
-		return s.Skip()
+		return s.Ignore(name)
 	})
 	t.Unknown = s.Unknown()
 	switch {
