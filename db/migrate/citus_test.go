@@ -70,3 +70,13 @@ func ownServer(t *testing.T) testDB {
 	t.Cleanup(func() { require.NoError(t, s.Stop(context.Background())) })
 	return testDB{dsn: s.DSN(), conn: openConn(t, s.DSN())}
 }
+
+func TestDoctorPointsToTheGuideForCitus(t *testing.T) {
+	t.Parallel()
+	b := setup(t)
+	require.NoError(t, Up(t.Context(), b.dsn, nil))
+	const points = `SELECT EXISTS (SELECT FROM queen.doctor_v1() WHERE finding LIKE '%docs/operate/citus.md')`
+	require.False(t, scalar[bool](t, b.conn, points))
+	execSQL(t, b.conn, `UPDATE pg_extension SET extname = 'citus' WHERE extname = 'plpgsql'`)
+	require.True(t, scalar[bool](t, b.conn, points))
+}

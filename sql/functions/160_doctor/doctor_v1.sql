@@ -32,6 +32,7 @@ BEGIN
     FROM (
         SELECT * FROM queen._doctor_grants()
         UNION ALL SELECT * FROM queen._doctor_schema()
+        UNION ALL SELECT * FROM queen._doctor_citus()
         UNION ALL SELECT * FROM queen._doctor_tenants() WHERE v_tenant IS NULL
         UNION ALL SELECT * FROM queen._doctor_streams(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_autovacuum()
