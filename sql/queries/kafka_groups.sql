@@ -83,7 +83,8 @@ SELECT * FROM queen.log_kafka_commit_offsets_v1(
     p_transactional_id => sqlc.narg('transactional_id')::text,
     p_producer_id => @producer_id::bigint,
     p_epoch => @epoch::integer,
-    p_tenant_id => @tenant_id::uuid);
+    p_tenant_id => @tenant_id::uuid,
+    p_leader_epochs => @leader_epochs::integer[]);
 
 -- name: KafkaIsCommitted :one
 -- KafkaIsCommitted reports whether KafkaCommitOffsets would succeed and change nothing.
@@ -96,7 +97,8 @@ SELECT queen.log_kafka_is_committed_v1(
     p_partitions => @partitions::integer[],
     p_offsets => @offsets::bigint[],
     p_metadata => @metadata::bytea[],
-    p_tenant_id => @tenant_id::uuid);
+    p_tenant_id => @tenant_id::uuid,
+    p_leader_epochs => @leader_epochs::integer[]);
 
 -- name: KafkaFetchOffsets :many
 -- KafkaFetchOffsets answers OffsetFetch, with a row for each partition in order. Nil Topics select all offsets.

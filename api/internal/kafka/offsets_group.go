@@ -14,7 +14,7 @@ import (
 
 // commitOffsets answers OffsetCommit, versions 2 to 9.
 //
-// Differences from Kafka: offsets never expire, and leader epochs are not kept. A member of an unknown group gets
+// Differences from Kafka: offsets never expire. A member of an unknown group gets
 // ILLEGAL_GENERATION also in version 9, and joins again.
 func (r *request) commitOffsets(in *kmsg.OffsetCommitRequest, out *kmsg.OffsetCommitResponse) error {
 	args := db.KafkaCommitOffsetsParams{
@@ -25,6 +25,7 @@ func (r *request) commitOffsets(in *kmsg.OffsetCommitRequest, out *kmsg.OffsetCo
 		for _, p := range topic.Partitions {
 			args.Topics, args.Partitions = append(args.Topics, lookupName(topic.Topic)), append(args.Partitions, p.Partition)
 			args.Offsets, args.Metadata = append(args.Offsets, p.Offset), append(args.Metadata, []byte(codec.Deref(p.Metadata)))
+			args.LeaderEpochs = append(args.LeaderEpochs, max(p.LeaderEpoch, -1))
 		}
 	}
 	nextCode := func() int16 { return 0 }
@@ -58,6 +59,7 @@ func (r *request) isCommitted(args db.KafkaCommitOffsetsParams) (committed bool)
 		committed, err = q.KafkaIsCommitted(ctx, db.KafkaIsCommittedParams{
 			ConsumerGroup: args.ConsumerGroup, MemberID: args.MemberID, InstanceID: args.InstanceID, Generation: args.Generation,
 			Topics: args.Topics, Partitions: args.Partitions, Offsets: args.Offsets, Metadata: args.Metadata, TenantID: args.TenantID,
+			LeaderEpochs: args.LeaderEpochs,
 		})
 		return err
 	})
@@ -82,7 +84,7 @@ func (r *request) commit(args db.KafkaCommitOffsetsParams) (nextCode func() int1
 
 // fetchOffsets answers OffsetFetch, versions 1 to 9.
 //
-// Differences from Kafka: leader epochs are -1, and the cursors of workers are reported as committed offsets. A member's
+// Differences from Kafka: the cursors of workers are reported as committed offsets. A member's
 // id and epoch are not checked, because they decide only about its commits.
 func (r *request) fetchOffsets(in *kmsg.OffsetFetchRequest, out *kmsg.OffsetFetchResponse) error {
 	groups := in.Groups
@@ -158,7 +160,7 @@ func (r *request) groupOffsets(group kmsg.OffsetFetchRequestGroup, rows []db.Kaf
 		}
 		topic := &topics[len(topics)-1]
 		topic.Partitions = append(topic.Partitions, kmsg.OffsetFetchResponseGroupTopicPartition{
-			Partition: row.Partition, Offset: row.NextOffset, LeaderEpoch: -1, Metadata: new(string(row.Metadata)),
+			Partition: row.Partition, Offset: row.NextOffset, LeaderEpoch: *cmp.Or(row.LeaderEpoch, new(int32(-1))), Metadata: new(string(row.Metadata)),
 			ErrorCode: cmp.Or(code, r.groupCode(group.Group, nil, row.Error, "")),
 		})
 	}

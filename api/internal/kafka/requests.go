@@ -17,6 +17,7 @@ import (
 
 	"regent.local/regent/api/internal/admission"
 	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/db"
 )
 
@@ -320,7 +321,15 @@ func (r *request) call(fn func(context.Context, db.Querier) error) error {
 	if err := r.authorize(); err != nil {
 		return err
 	}
-	return r.Pool.Write(context.Background(), fn)
+	return r.Pool.Write(r.locking(context.Background()), fn)
+}
+
+// locking marks the calls about a group, whose members all lock its row during a rebalance.
+func (r *request) locking(ctx context.Context) context.Context {
+	if r.api.errors == groupErrors {
+		return pool.Contended(ctx)
+	}
+	return ctx
 }
 
 // callIfAwaited is call for a request that would do harm if it ran late. A client repeats a request after its
@@ -330,7 +339,7 @@ func (r *request) callIfAwaited(fn func(context.Context, db.Querier) error) erro
 	if err := r.authorize(); err != nil {
 		return err
 	}
-	return r.explainDropped(r.Pool.Transact(r.ctx, fn))
+	return r.explainDropped(r.Pool.Transact(r.locking(r.ctx), fn))
 }
 
 // explainDropped replaces the error of a transaction that was rolled back because its client had gone.

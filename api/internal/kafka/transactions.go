@@ -165,6 +165,7 @@ func (r *request) stageOffsets(in *kmsg.TxnOffsetCommitRequest, out *kmsg.TxnOff
 		for _, p := range topic.Partitions {
 			args.Topics, args.Partitions = append(args.Topics, lookupName(topic.Topic)), append(args.Partitions, p.Partition)
 			args.Offsets, args.Metadata = append(args.Offsets, p.Offset), append(args.Metadata, []byte(codec.Deref(p.Metadata)))
+			args.LeaderEpochs = append(args.LeaderEpochs, max(p.LeaderEpoch, -1))
 		}
 	}
 	nextCode := r.commit(args)

@@ -28,7 +28,7 @@ func (p *Pool) WaitSlots() int {
 // apply the short timeout that it gets. If that expires, the call waits for a slot without a connection, so blocked
 // calls cannot fill the pool, and do not delay calls that need no lock.
 func (p *Pool) CallLocking(ctx context.Context, fn func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) error) error {
-	if !p.waitSlots.TryAcquire(1) {
+	if !p.takeSlot(ctx) {
 		var locked error
 		err := p.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error {
 			err := fn(ctx, conn, int32(shortLockTimeout.Milliseconds()))
@@ -49,6 +49,36 @@ func (p *Pool) CallLocking(ctx context.Context, fn func(ctx context.Context, con
 	}
 	defer p.waitSlots.Release(1)
 	return p.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error { return fn(ctx, conn, 0) })
+}
+
+type contendedKey struct{}
+
+// Contended marks calls that often wait briefly for each other, such as those of the members of a Kafka group. They wait for
+// a slot first, because PostgreSQL logs each short timeout that expires as an error.
+func Contended(ctx context.Context) context.Context {
+	return context.WithValue(ctx, contendedKey{}, true)
+}
+
+// contendedWait ends that wait. If no such call has got a slot for this long, something else blocks the slots.
+const contendedWait = time.Second
+
+// takeSlot reports whether it has acquired one of the WaitSlots.
+func (p *Pool) takeSlot(ctx context.Context) bool {
+	taken := p.waitSlots.TryAcquire(1)
+	if ctx.Value(contendedKey{}) == nil {
+		return taken
+	}
+	for began := time.Now(); !taken; {
+		last := p.contendedAt.Load()
+		if last == nil || time.Since(*last) >= contendedWait || time.Since(began) > p.cfg.AcquireTimeout || ctx.Err() != nil {
+			return false
+		}
+		waiting, cancel := context.WithDeadline(ctx, last.Add(contendedWait))
+		taken = p.waitSlots.Acquire(waiting, 1) == nil
+		cancel()
+	}
+	p.contendedAt.Store(new(time.Now()))
+	return true
 }
 
 // queries returns the generated queries with a lock timeout of CallLocking.

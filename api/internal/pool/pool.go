@@ -24,12 +24,13 @@ import (
 
 // Pool runs database calls. It is safe for concurrent use.
 type Pool struct {
-	pgx       *pgxpool.Pool
-	cfg       Config
-	observe   func(error)
-	waitSlots *semaphore.Weighted       // see CallLocking
-	lastReset atomic.Int64              // Unix nanoseconds
-	diskFull  atomic.Pointer[time.Time] // when a call last failed for that reason
+	pgx         *pgxpool.Pool
+	cfg         Config
+	observe     func(error)
+	waitSlots   *semaphore.Weighted       // see CallLocking
+	contendedAt atomic.Pointer[time.Time] // when a Contended call last got a slot
+	lastReset   atomic.Int64              // Unix nanoseconds
+	diskFull    atomic.Pointer[time.Time] // when a call last failed for that reason
 }
 
 // New wraps an open pool. observe receives the final result of every Call, CallConn and Read.

@@ -42,7 +42,8 @@ SELECT
     ''::text AS topic,
     0::integer AS partition,
     0::bigint AS next_offset,
-    ''::bytea AS metadata
+    ''::bytea AS metadata,
+    NULL::integer AS leader_epoch
 WHERE false;
 COMMENT ON VIEW queen.kafka_offset_row IS 'A committed offset, which is that of the next message, or -1 for none.';
 

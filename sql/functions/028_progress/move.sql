@@ -39,7 +39,8 @@ CREATE OR REPLACE FUNCTION queen._move_cursors(
     p_ids uuid[],
     p_positions bigint[],
     p_kafka_metadata bytea[] DEFAULT NULL,
-    p_kafka_offsets bigint[] DEFAULT NULL
+    p_kafka_offsets bigint[] DEFAULT NULL,
+    p_kafka_epochs integer[] DEFAULT NULL
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -50,7 +51,7 @@ BEGIN
         SELECT true FROM queen.log_open_messages m WHERE m.partition_id = u.id AND m.consumer_group = p_group LIMIT 1);
     WITH moved AS (
         UPDATE queen.log_consumers c
-        SET committed = u.position, kafka_metadata = u.metadata, kafka_offset = u.outside,
+        SET committed = u.position, kafka_metadata = u.metadata, kafka_offset = u.outside, kafka_leader_epoch = u.epoch,
             kafka_offset_at = CASE WHEN u.outside IS NOT NULL THEN u.position END,
             first_received = least(coalesce(c.first_received, queen._first_received(p.part, c)), u.position + 1),
             total_consumed = c.total_consumed + CASE WHEN u.metadata IS NULL THEN 0 ELSE greatest(u.position - o.first_passed + 1, 0) END,
@@ -60,7 +61,7 @@ BEGIN
             isolated_to = NULL, expired_offset = NULL, skipped = NULL, last_error = NULL, last_stack = NULL, handling = NULL,
             next_due = NULL
         FROM (SELECT unnest(p_ids) AS id, unnest(p_positions) AS position, unnest(p_kafka_metadata) AS metadata,
-            unnest(p_kafka_offsets) AS outside) u
+            unnest(p_kafka_offsets) AS outside, unnest(p_kafka_epochs) AS epoch) u
         CROSS JOIN LATERAL (SELECT x AS part, x.log_start FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) p
         CROSS JOIN LATERAL (
             SELECT x.ctid, x AS earlier, greatest(x.committed + 1, p.log_start) AS first_passed FROM queen.log_consumers x

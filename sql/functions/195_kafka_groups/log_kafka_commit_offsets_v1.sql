@@ -20,7 +20,8 @@ CREATE OR REPLACE FUNCTION queen.log_kafka_commit_offsets_v1(
     p_transactional_id text DEFAULT NULL,
     p_producer_id bigint DEFAULT NULL,
     p_epoch integer DEFAULT NULL,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_leader_epochs integer[] DEFAULT NULL
 ) RETURNS SETOF queen.kafka_outcome_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
@@ -38,7 +39,7 @@ DECLARE
     r_valid record;
 BEGIN
     PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics), queen._list_length(p_partitions),
-        queen._list_length(p_offsets), queen._list_length(p_metadata));
+        queen._list_length(p_offsets), queen._list_length(p_metadata), queen._list_length(p_leader_epochs));
     IF r_refusal.error IS NULL AND p_transactional_id IS NOT NULL THEN
         r_txn := queen._kafka_lock_producer(v_tenant, p_transactional_id, p_producer_id, p_epoch);
         r_refusal := coalesce(queen._kafka_check_producer(r_txn, p_producer_id, p_epoch), CASE
@@ -94,10 +95,11 @@ BEGIN
         ) c ON true
         ORDER BY r.item);
     -- If a partition is repeated, its last offset applies.
-    SELECT array_agg(a.partition_id) AS ids, array_agg(a.next_offset) AS offsets, array_agg(a.metadata) AS metadata
+    SELECT array_agg(a.partition_id) AS ids, array_agg(a.next_offset) AS offsets, array_agg(a.metadata) AS metadata,
+        array_agg(a.epoch) AS epochs
     INTO r_valid
     FROM (
-        SELECT DISTINCT ON (r.partition_id) r.partition_id, u.next_offset, u.metadata
+        SELECT DISTINCT ON (r.partition_id) r.partition_id, u.next_offset, u.metadata, nullif(p_leader_epochs[u.ord], -1) AS epoch
         FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
         JOIN unnest(p_offsets, p_metadata) WITH ORDINALITY u (next_offset, metadata, ord) ON u.ord = r.item + 1
         JOIN unnest(v_outcomes) WITH ORDINALITY o (item, error, reason, ord) ON o.ord = u.ord AND o.error = ''
@@ -105,9 +107,9 @@ BEGIN
     ) a;
     IF r_txn.id IS NOT NULL THEN
         PERFORM queen._kafka_stage_offsets(r_txn.id, p_group, p_member_id, r_valid.ids, r_valid.offsets,
-            r_valid.metadata);
+            r_valid.metadata, r_valid.epochs);
     ELSIF r_valid.ids IS NOT NULL THEN
-        PERFORM queen._kafka_store_cursors(p_group, r_valid.ids, r_valid.offsets, r_valid.metadata);
+        PERFORM queen._kafka_store_cursors(p_group, r_valid.ids, r_valid.offsets, r_valid.metadata, NULL, r_valid.epochs);
     END IF;
     PERFORM queen._kafka_record_commit(p.queue_id, p_group) FROM queen.log_partitions p
     WHERE p_generation < 0 AND p.id = ANY (r_valid.ids) GROUP BY p.queue_id;
@@ -116,7 +118,7 @@ BEGIN
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.log_kafka_commit_offsets_v1(text, text, text, integer, text[], integer[], bigint[], bytea[],
-    text, bigint, integer, uuid) IS
+    text, bigint, integer, uuid, integer[]) IS
 'Moves the cursors of a consumer group to the offsets that a Kafka client has committed.';
 
 -- Returns the error for a commit to a locked group, whose fields are NULL if it has no row, or an empty string.

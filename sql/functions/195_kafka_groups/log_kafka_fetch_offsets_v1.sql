@@ -28,7 +28,7 @@ DECLARE
 BEGIN
     PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics), queen._list_length(p_partitions));
     IF cardinality(p_topics) > queen._kafka_limit('partitions') THEN
-        RETURN QUERY SELECT 'INVALID_REQUEST', '', 0, -1::bigint, ''::bytea;
+        RETURN QUERY SELECT 'INVALID_REQUEST', '', 0, -1::bigint, ''::bytea, NULL::integer;
         RETURN;
     ELSIF v_all THEN
         SELECT array_agg(t.topic ORDER BY t.topic, p.number), array_agg(p.number ORDER BY t.topic, p.number)
@@ -42,13 +42,14 @@ BEGIN
             WHERE c.partition_id = r.partition_id AND c.consumer_group = p_group))
         FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
     ) THEN
-        RETURN QUERY SELECT 'MESSAGE_TOO_LARGE', '', 0, -1::bigint, ''::bytea;
+        RETURN QUERY SELECT 'MESSAGE_TOO_LARGE', '', 0, -1::bigint, ''::bytea, NULL::integer;
         RETURN;
     END IF;
     PERFORM queen._kafka_expire_staged_offsets(v_tenant, p_group) WHERE p_require_stable;
     RETURN QUERY
     SELECT coalesce(s.error, ''), r.topic, r.number, coalesce(CASE WHEN s.error IS NULL THEN o.next_offset END, -1),
-           coalesce(CASE WHEN s.error IS NULL THEN o.metadata END, '')
+           coalesce(CASE WHEN s.error IS NULL THEN o.metadata END, ''), CASE WHEN s.error IS NULL AND o.metadata IS NOT NULL THEN (
+               SELECT c.kafka_leader_epoch FROM queen.log_consumers c WHERE c.partition_id = r.partition_id AND c.consumer_group = p_group) END
     FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r
     LEFT JOIN LATERAL (
         SELECT 'UNSTABLE_OFFSET_COMMIT' AS error FROM queen.kafka_staged_offsets x

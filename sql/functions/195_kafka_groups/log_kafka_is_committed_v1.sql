@@ -17,7 +17,8 @@ CREATE OR REPLACE FUNCTION queen.log_kafka_is_committed_v1(
     p_partitions integer[],
     p_offsets bigint[],
     p_metadata bytea[] DEFAULT NULL,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_leader_epochs integer[] DEFAULT NULL
 ) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
@@ -29,7 +30,7 @@ DECLARE
 BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_lengths('p_topics', queen._list_length(p_topics), queen._list_length(p_partitions),
-        queen._list_length(p_offsets), queen._list_length(p_metadata));
+        queen._list_length(p_offsets), queen._list_length(p_metadata), queen._list_length(p_leader_epochs));
     IF p_generation < 0 AND coalesce(r_group.state, 'Empty') = 'Empty' THEN
         v_queue_ids := ARRAY(
             SELECT t.id FROM queen._kafka_named_topics(v_tenant, p_topics) t
@@ -48,11 +49,12 @@ BEGIN
         WHERE (r.queue_id = ANY (v_queue_ids) AND (
             SELECT c.committed + 1 = u.next_offset AND c.kafka_metadata = coalesce(u.metadata, '')
                AND c.worker_id IS NULL AND c.kafka_offset IS NULL
+               AND c.kafka_leader_epoch IS NOT DISTINCT FROM nullif(p_leader_epochs[u.ord], -1)
             FROM queen.log_consumers c WHERE c.partition_id = r.partition_id AND c.consumer_group = p_group
         ) AND NOT EXISTS (
             SELECT FROM queen.kafka_staged_offsets o
             WHERE o.consumer_group = p_group COLLATE "C" AND o.partition_id = r.partition_id)) IS NOT TRUE);
 END $$;
 COMMENT ON FUNCTION queen.log_kafka_is_committed_v1(text, text, text, integer, text[], integer[], bigint[], bytea[],
-    uuid) IS
+    uuid, integer[]) IS
 'Reports whether a commit of a Kafka client would succeed and change nothing.';

@@ -113,7 +113,8 @@ CREATE OR REPLACE FUNCTION queen._kafka_store_cursors(
     p_partition_ids uuid[],
     p_offsets bigint[],
     p_metadata bytea[],
-    p_staged_at timestamptz[] DEFAULT NULL
+    p_staged_at timestamptz[] DEFAULT NULL,
+    p_leader_epochs integer[] DEFAULT NULL
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -121,10 +122,10 @@ DECLARE
 BEGIN
     SELECT array_agg(u.id) AS ids, array_agg(n.committed) AS positions, array_agg(n.committed + 1) AS next_offsets,
         array_agg(nullif(u.next_offset, n.committed + 1)) AS outside, array_agg(coalesce(u.metadata, '')) AS metadata,
-        array_agg(coalesce(g.committed, -1)) AS earlier, bool_or(g.metadata IS NULL) AS may_be_new,
+        array_agg(coalesce(g.committed, -1)) AS earlier, bool_or(g.metadata IS NULL) AS may_be_new, array_agg(u.epoch) AS epochs,
         array_agg(u.id) FILTER (WHERE n.committed < g.committed) AS moved_back
     INTO r
-    FROM unnest(p_partition_ids, p_offsets, p_metadata) u (id, next_offset, metadata)
+    FROM unnest(p_partition_ids, p_offsets, p_metadata, p_leader_epochs) u (id, next_offset, metadata, epoch)
     LEFT JOIN LATERAL queen._kafka_cursor(u.id, p_group) g ON true
     CROSS JOIN LATERAL (
         SELECT CASE WHEN u.next_offset < 0 THEN coalesce(g.committed, -1)
@@ -133,11 +134,12 @@ BEGIN
     ) n
     -- Some clients commit all their partitions every few seconds, whether they have moved or not.
     WHERE (coalesce(g.outside, g.committed + 1), g.metadata) IS DISTINCT FROM (u.next_offset, coalesce(u.metadata, ''))
+       OR u.epoch IS DISTINCT FROM (SELECT c.kafka_leader_epoch FROM queen.log_consumers c WHERE c.partition_id = u.id AND c.consumer_group = p_group)
        OR g.outside = n.committed + 1; -- the log has reached it
     IF r.ids IS NOT NULL THEN
         PERFORM queen._kafka_keep_redrives(p_group, r.ids, r.next_offsets);
         PERFORM queen._create_cursors(p_group, r.ids, r.earlier) WHERE r.may_be_new;
-        PERFORM queen._move_cursors(p_group, r.ids, r.positions, r.metadata, r.outside);
+        PERFORM queen._move_cursors(p_group, r.ids, r.positions, r.metadata, r.outside, r.epochs);
     END IF;
     PERFORM queen._kafka_subscribe(p_group,
         ARRAY(SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = ANY (p_partition_ids)));

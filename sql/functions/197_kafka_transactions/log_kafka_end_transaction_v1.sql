@@ -52,7 +52,7 @@ BEGIN
         IF r_refusal.reason IS NULL THEN
             RETURN QUERY SELECT * FROM queen._kafka_commit_batches(r_txn);
             PERFORM queen._kafka_store_cursors(o.consumer_group, array_agg(o.partition_id), array_agg(o.next_offset),
-                array_agg(o.metadata), array_agg(o.staged_at))
+                array_agg(o.metadata), array_agg(o.staged_at), array_agg(o.leader_epoch))
             FROM queen.kafka_staged_offsets o WHERE o.transaction_id = r_txn.id GROUP BY o.consumer_group;
             r_txn := queen._kafka_close_transaction(r_txn.id, 'committed');
         ELSE

@@ -64,16 +64,17 @@ CREATE OR REPLACE FUNCTION queen._kafka_stage_offsets(
     p_member_id text,
     p_partition_ids uuid[],
     p_offsets bigint[],
-    p_metadata bytea[]
+    p_metadata bytea[],
+    p_leader_epochs integer[] DEFAULT NULL
 ) RETURNS void
 LANGUAGE sql VOLATILE AS $$
     INSERT INTO queen.kafka_staged_offsets
-        (transaction_id, consumer_group, member_id, partition_id, next_offset, metadata)
+        (transaction_id, consumer_group, member_id, partition_id, next_offset, metadata, leader_epoch)
     SELECT p_transaction_id, p_group, coalesce(p_member_id, ''), u.*
-    FROM unnest(p_partition_ids, p_offsets, p_metadata) u
+    FROM unnest(p_partition_ids, p_offsets, p_metadata, p_leader_epochs) u
     ON CONFLICT (transaction_id, consumer_group, partition_id) DO UPDATE
     SET next_offset = excluded.next_offset, metadata = excluded.metadata, staged_at = excluded.staged_at,
-        member_id = excluded.member_id
+        member_id = excluded.member_id, leader_epoch = excluded.leader_epoch
 $$;
 
 -- Drops the offsets that were staged for a group before p_staged_at, or all. The caller has locked the cursors.

@@ -32,7 +32,7 @@ var accepted = []difference{
 	{"other protocols", "AlterUserSCRAMCredentials", code("RESOURCE_NOT_FOUND", "UNSUPPORTED_SASL_MECHANISM")},
 	{"commits", "OffsetCommit of a stranger in an unknown group", code("GROUP_ID_NOT_FOUND", "ILLEGAL_GENERATION")},
 	{"durability", "CreateTopics with (three replicas|invalid numbers)", code("INVALID_REPLICATION_FACTOR", "NONE") + `|^\.Topics\[r(3|0|-2)\](` + created[1:] + `)`},
-	{"failover", "Metadata|ListOffsets|OffsetFetch with a leader epoch", `LeaderEpoch: Kafka 0, Regent -1$`},
+	{"failover", "Metadata|ListOffsets", `LeaderEpoch: Kafka 0, Regent -1$`},
 	{"limits", "CreateTopics with 1,025 partitions", code("NONE", "INVALID_PARTITIONS") + created},
 	{"first sequence", "Produce beginning late", code("NONE", "OUT_OF_ORDER_SEQUENCE_NUMBER") + refused},
 	{"time", "Produce from the future", code("INVALID_TIMESTAMP", "NONE") + stored},
