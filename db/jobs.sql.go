@@ -13,6 +13,22 @@ import (
 	"github.com/google/uuid"
 )
 
+const addKeySecret = `-- name: AddKeySecret :exec
+SELECT queen.log_add_key_secret_v1(p_envelope => $1::text, p_known => $2::integer, p_tenant_id => $3::uuid)
+`
+
+type AddKeySecretParams struct {
+	Envelope string
+	Known    int32
+	TenantID uuid.UUID
+}
+
+// AddKeySecret stores the encrypted secret for hashing unique keys, unless the tenant has more than Known.
+func (q *Queries) AddKeySecret(ctx context.Context, arg AddKeySecretParams) error {
+	_, err := q.db.Exec(ctx, addKeySecret, arg.Envelope, arg.Known, arg.TenantID)
+	return err
+}
+
 const cancelJob = `-- name: CancelJob :one
 SELECT state, queue, partition, transaction_id, partition_id, "offset", consumer_group, attempts, last_error, worker, run_at, limited, dead_letter_id, output FROM queen.cancel_job_v1(
     p_reference => $1::text,
@@ -332,6 +348,24 @@ func (q *Queries) GetJobV2(ctx context.Context, arg GetJobV2Params) (JobRowV2, e
 		&i.OutputPending,
 	)
 	return i, err
+}
+
+const getKeyHashing = `-- name: GetKeyHashing :one
+SELECT queen.log_get_key_hashing_v1(p_queue => $1::text, p_keys => $2::text[], p_tenant_id => $3::uuid)
+`
+
+type GetKeyHashingParams struct {
+	Queue    string
+	Keys     []string
+	TenantID uuid.UUID
+}
+
+// GetKeyHashing tells a server in which form to store the unique keys of an encrypted queue.
+func (q *Queries) GetKeyHashing(ctx context.Context, arg GetKeyHashingParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, getKeyHashing, arg.Queue, arg.Keys, arg.TenantID)
+	var log_get_key_hashing_v1 []byte
+	err := row.Scan(&log_get_key_hashing_v1)
+	return log_get_key_hashing_v1, err
 }
 
 const jobReference = `-- name: JobReference :one

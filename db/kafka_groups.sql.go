@@ -67,7 +67,8 @@ SELECT item, error, reason FROM queen.log_kafka_commit_offsets_v1(
     p_transactional_id => $9::text,
     p_producer_id => $10::bigint,
     p_epoch => $11::integer,
-    p_tenant_id => $12::uuid)
+    p_tenant_id => $12::uuid,
+    p_leader_epochs => $13::integer[])
 `
 
 type KafkaCommitOffsetsParams struct {
@@ -83,6 +84,7 @@ type KafkaCommitOffsetsParams struct {
 	ProducerID      int64
 	Epoch           int32
 	TenantID        uuid.UUID
+	LeaderEpochs    []int32
 }
 
 // KafkaCommitOffsets answers OffsetCommit and TxnOffsetCommit, with a row for each partition in order.
@@ -100,6 +102,7 @@ func (q *Queries) KafkaCommitOffsets(ctx context.Context, arg KafkaCommitOffsets
 		arg.ProducerID,
 		arg.Epoch,
 		arg.TenantID,
+		arg.LeaderEpochs,
 	)
 	if err != nil {
 		return nil, err
@@ -224,7 +227,7 @@ func (q *Queries) KafkaDescribeGroupUpTo(ctx context.Context, arg KafkaDescribeG
 }
 
 const kafkaFetchOffsets = `-- name: KafkaFetchOffsets :many
-SELECT error, topic, partition, next_offset, metadata FROM queen.log_kafka_fetch_offsets_v1(
+SELECT error, topic, partition, next_offset, metadata, leader_epoch FROM queen.log_kafka_fetch_offsets_v1(
     p_group => $1::text,
     p_topics => $2::text[],
     p_partitions => $3::integer[],
@@ -265,6 +268,7 @@ func (q *Queries) KafkaFetchOffsets(ctx context.Context, arg KafkaFetchOffsetsPa
 			&i.Partition,
 			&i.NextOffset,
 			&i.Metadata,
+			&i.LeaderEpoch,
 		); err != nil {
 			return nil, err
 		}
@@ -323,7 +327,8 @@ SELECT queen.log_kafka_is_committed_v1(
     p_partitions => $6::integer[],
     p_offsets => $7::bigint[],
     p_metadata => $8::bytea[],
-    p_tenant_id => $9::uuid)
+    p_tenant_id => $9::uuid,
+    p_leader_epochs => $10::integer[])
 `
 
 type KafkaIsCommittedParams struct {
@@ -336,6 +341,7 @@ type KafkaIsCommittedParams struct {
 	Offsets       []int64
 	Metadata      [][]byte
 	TenantID      uuid.UUID
+	LeaderEpochs  []int32
 }
 
 // KafkaIsCommitted reports whether KafkaCommitOffsets would succeed and change nothing.
@@ -350,6 +356,7 @@ func (q *Queries) KafkaIsCommitted(ctx context.Context, arg KafkaIsCommittedPara
 		arg.Offsets,
 		arg.Metadata,
 		arg.TenantID,
+		arg.LeaderEpochs,
 	)
 	var log_kafka_is_committed_v1 bool
 	err := row.Scan(&log_kafka_is_committed_v1)

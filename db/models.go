@@ -442,11 +442,12 @@ type KafkaJoinRow struct {
 
 // A committed offset, which is that of the next message, or -1 for none.
 type KafkaOffsetRow struct {
-	Error      string
-	Topic      string
-	Partition  int32
-	NextOffset int64
-	Metadata   []byte
+	Error       string
+	Topic       string
+	Partition   int32
+	NextOffset  int64
+	Metadata    []byte
+	LeaderEpoch *int32
 }
 
 // The outcome of a Kafka request, or of its element with the index item.

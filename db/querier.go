@@ -22,6 +22,8 @@ type Querier interface {
 	AckMessages(ctx context.Context, arg AckMessagesParams) ([]AckRow, error)
 	// AckUpto completes all leased messages up to the given offsets.
 	AckUpto(ctx context.Context, arg AckUptoParams) ([]AckRow, error)
+	// AddKeySecret stores the encrypted secret for hashing unique keys, unless the tenant has more than Known.
+	AddKeySecret(ctx context.Context, arg AddKeySecretParams) error
 	// AdvanceCompactionStep records which partitions need no compaction, so that CompactDue does not read them again.
 	AdvanceCompactionStep(ctx context.Context) (StepRow, error)
 	// ApplyKV executes an array of key-value operations and returns the array of their results.
@@ -193,6 +195,8 @@ type Querier interface {
 	GetKVPage(ctx context.Context, arg GetKVPageParams) (json.RawMessage, error)
 	// GetKVSwitches reports whether the key-value routes, timer scheduling and timer firing are enabled.
 	GetKVSwitches(ctx context.Context) (KVSwitchesRow, error)
+	// GetKeyHashing tells a server in which form to store the unique keys of an encrypted queue.
+	GetKeyHashing(ctx context.Context, arg GetKeyHashingParams) ([]byte, error)
 	// GetLatest returns the newest message of a key in a compacted queue, or no row if the key is missing or
 	// deleted.
 	GetLatest(ctx context.Context, arg GetLatestParams) ([]LatestRow, error)

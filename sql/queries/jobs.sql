@@ -151,3 +151,11 @@ SELECT * FROM queen.log_enqueue_v2(
     p_lock_timeout_ms => nullif(@lock_timeout_ms::integer, 0),
     p_tenant_id => @tenant_id::uuid,
     p_apply_definition => @apply_definition::boolean);
+
+-- name: GetKeyHashing :one
+-- GetKeyHashing tells a server in which form to store the unique keys of an encrypted queue.
+SELECT queen.log_get_key_hashing_v1(p_queue => @queue::text, p_keys => @keys::text[], p_tenant_id => @tenant_id::uuid);
+
+-- name: AddKeySecret :exec
+-- AddKeySecret stores the encrypted secret for hashing unique keys, unless the tenant has more than Known.
+SELECT queen.log_add_key_secret_v1(p_envelope => @envelope::text, p_known => @known::integer, p_tenant_id => @tenant_id::uuid);

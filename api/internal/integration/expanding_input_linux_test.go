@@ -183,6 +183,8 @@ func TestJobsTakeThePayloadsThatPushesTake(t *testing.T) {
 			require.NoError(t, err)
 			require.True(t, strings.Contains(string(got.Body), payload), "%.20s arrives as it was sent", payload)
 		}
+		many := jsonArray(`{"unique":true,"payload":`+jsonArray("1e16000", 30)+`}`, 1000)
+		require.Equal(t, 413, ts.Post("/api/v1/jobs", `{"queue":"q","jobs":`+many+`}`).Status, "the jobs of a call share the limit")
 		refused := ts.Post("/api/v1/jobs", `{"queue":"q","jobs":[{"unique":true,"payload":`+long+`}]}`)
 		require.Equal(t, 413, refused.Status)
 		require.Contains(t, string(refused.Body), "uniqueKey")

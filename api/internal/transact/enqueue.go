@@ -31,8 +31,14 @@ func (c *Committer) Enqueue(ctx context.Context, queue ident.QueueKey, jobs []wi
 		return nil, err
 	}
 	var rows []db.EnqueuedJobV2
-	err = c.withEncryption(ctx, queue.Tenant, []string{queue.Queue}, func(encrypted encryption.Encrypted[string]) error {
-		args := c.jobArguments(queue, jobs, subject, encrypted[queue.Queue])
+	err = c.withEncryption(ctx, queue.Tenant, []string{queue.Queue}, func(encrypted encryption.Encrypted[string]) (err error) {
+		sent := jobs
+		if encrypted[queue.Queue] {
+			if sent, err = c.withHashedKeys(ctx, queue, jobs); err != nil {
+				return err
+			}
+		}
+		args := c.jobArguments(queue, sent, subject, encrypted[queue.Queue])
 		return c.pool.CallLocking(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
 			args.LockTimeoutMs, args.ApplyDefinition = lockTimeoutMs, applyDefinition
 			rows, err = db.New(connect.UTF8(conn)).StoreJobsV2(ctx, args)

@@ -29,7 +29,13 @@ func (c *Committer) SetSchedule(ctx context.Context, args db.StoreScheduleParams
 	}
 	payload := string(args.Payload)
 	err = c.withEncryption(ctx, args.TenantID, []string{args.Queue}, func(encrypted encryption.Encrypted[string]) error {
+		args := args // another attempt starts with the keys as they were given
 		args.Sealed = encrypted[args.Queue]
+		if args.Sealed {
+			if err := c.hashScheduleKeys(ctx, &args); err != nil {
+				return err
+			}
+		}
 		cipher := c.keyring.For(args.TenantID)
 		// Every envelope is different. Sending the stored one again lets the database see that nothing has changed.
 		if len(existing) > 0 && existing[0].Encrypted == args.Sealed && cipher.IsCurrentEnvelope(string(existing[0].Payload), payload) {

@@ -20,8 +20,9 @@ import (
 // maxComparedValues limits the members and elements of a payload that is its own unique key, as in queen._payload_key.
 const maxComparedValues = 1_000_000
 
-// checkComparable applies the limits of queen._payload_key to a valid payload whose key the server computes.
-func checkComparable(field string, payload []byte) error {
+// checkComparable applies the limits of queen._payload_key to a valid payload whose key the server computes. The payloads
+// of a call share excessDigits.
+func checkComparable(field string, payload []byte, excessDigits *int64) error {
 	decoder := jsontext.NewDecoder(bytes.NewBuffer(payload), jsontext.AllowDuplicateNames(true))
 	var commas, numbers, digits int64
 	for at := int64(0); commas < maxComparedValues; at = decoder.InputOffset() {
@@ -38,7 +39,8 @@ func checkComparable(field string, payload []byte) error {
 		}
 	}
 	const numberOverhead = 8 // in jsonb
-	if commas < maxComparedValues && digits <= max(16<<20, 32*(int64(len(payload))+numberOverhead*numbers)) {
+	*excessDigits += max(digits-32*(int64(len(payload))+numberOverhead*numbers), 0)
+	if commas < maxComparedValues && *excessDigits <= 16<<20 {
 		return nil
 	}
 	refusal := wire.NewError(http.StatusRequestEntityTooLarge, "", field+" has too many values or digits to be compared with others; give a uniqueKey")
@@ -58,6 +60,7 @@ func checkUniqueKey(field, key string) error {
 func (c *Committer) withHashedKeys(ctx context.Context, queue ident.QueueKey, jobs []wire.NewJob) ([]wire.NewJob, error) {
 	jobs = slices.Clone(jobs)
 	var keys []*string
+	var excessDigits int64
 	for i, job := range jobs {
 		switch {
 		case job.UniqueKey != nil:
@@ -66,7 +69,7 @@ func (c *Committer) withHashedKeys(ctx context.Context, queue ident.QueueKey, jo
 			}
 			jobs[i].UniqueKey = new(*job.UniqueKey)
 		case job.Unique:
-			if err := checkComparable(fmt.Sprintf("jobs[%d].payload", i), job.Payload); err != nil {
+			if err := checkComparable(fmt.Sprintf("jobs[%d].payload", i), job.Payload, &excessDigits); err != nil {
 				return nil, err
 			}
 			jobs[i].UniqueKey = new(payloadKey(string(job.Payload)))

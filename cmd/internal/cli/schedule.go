@@ -52,7 +52,8 @@ flags give. The same holds for a task's own schedule if PAYLOAD is null.`,
 	paused := fl.Bool("paused", false, "whether the schedule is paused (default: as it is, or active if it is new)")
 	unique := fl.Bool("unique", false, "skip a time while a unique job with this payload is unfinished")
 	uniqueKey := fl.String("unique-key", "", "like --unique, with this key in place of the payload")
-	expires := fl.Duration("expires", 0, "cancel a job unless it starts within this time (default: never)")
+	var expires time.Duration
+	fl.Var((*term.DurationFlag)(&expires), "expires", "cancel a job unless it starts within this time (default: never)")
 	apply := fl.Bool("apply-definition", false, "take the uniqueness, priority and expiry that are not given from the queue's task")
 	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) (err error) {
 		d, err := scheduleToChange(cmd.Context(), c, args)

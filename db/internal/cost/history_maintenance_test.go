@@ -47,6 +47,8 @@ var maintenanceHistory = []historyTopic{{
 		{name: "settle heads", sql: `SELECT queen.log_settle_heads_step_v1(10)`},
 		{name: "list feeds", sql: `SELECT queen.log_list_feeds_v1()`},
 		{name: "find encrypted queues", sql: `SELECT queen.log_find_encrypted_v1('{jobs}', ARRAY[gen_random_uuid()], NULL)`},
+		{name: "key hashing", sql: `SELECT queen.log_get_key_hashing_v1('jobs', '{k}', NULL)`},
+		{name: "add a key secret", sql: `SELECT queen.log_add_key_secret_v1('{"encrypted":"AA==","iv":"AAAAAAAAAAAAAAAAAAAAAA==","authTag":"AAAAAAAAAAAAAAAAAAAAAA==","kid":"k"}', 0, NULL)`},
 		{name: "list encrypted queues", sql: `SELECT queen.log_encrypted_queues_v1()`, perItem: 1},
 		{name: "fold partition events", sql: `SELECT queen.log_fold_partition_events_step_v1(1)`},
 		{name: "index times", sql: `SELECT queen.log_index_times_step_v1()`},

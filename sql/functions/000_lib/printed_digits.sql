@@ -18,15 +18,3 @@ BEGIN
             ELSE 4 * (get_byte(numeric_send(x.n), 2) * 256 + get_byte(numeric_send(x.n), 3)) END)
         FROM (SELECT jsonb_array_elements(v_numbers)::numeric AS n) x);
 END $$;
-
--- Raises QN413 if a value would print as more than both 16 MiB and 32 times its size. Call it before anything prints a
--- caller's value or a part of it, which ->> also does. 4 KiB of jsonb print as at most 45 MB.
-CREATE OR REPLACE FUNCTION queen._check_printable(p_value jsonb, p_field text) RETURNS void
-LANGUAGE plpgsql VOLATILE STRICT AS $$
-DECLARE
-    v_size bigint := pg_column_size(p_value #> '{}'); -- without compression
-BEGIN
-    IF v_size > 4096 AND queen._printed_digits(p_value) > greatest(16777216, 32 * v_size) THEN
-        PERFORM queen._raise('QN413', format('the numbers in %s have too many digits', p_field), p_field, 'jsonb prints numbers without exponents.');
-    END IF;
-END $$;

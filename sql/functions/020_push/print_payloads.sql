@@ -26,7 +26,7 @@ BEGIN
     END LOOP;
     IF cardinality(v_texts) < cardinality(p_payloads) THEN
         PERFORM queen._raise('QN413', 'the numbers in the payload have too many digits', 'payload',
-            'jsonb prints numbers without exponents. Push the text as json instead.');
+            'jsonb prints numbers without exponents. Push the text as json instead, and give a unique job a uniqueKey.');
     END IF;
     RETURN v_texts;
 END $$;

@@ -56,7 +56,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r queen._new_job;
     v_priority text;
-    v_debounce_key text := p_options ->> 'debounceKey';
+    v_debounce_key text;
     v_headers jsonb;
     v_problem text;
 BEGIN
@@ -71,13 +71,14 @@ BEGIN
         RETURN r;
     END IF;
     PERFORM queen._check_job_options(p_options);
+    v_debounce_key := p_options ->> 'debounceKey';
     r.id := p_options ->> 'transactionId';
     r.partition := coalesce(p_options ->> 'partition', 'Default');
     r.deliver_at := queen._job_time(p_options, 'delayMs', 'deliverAt', p_now);
     r.expires_at := date_trunc('milliseconds', queen._job_time(p_options, 'expiresMs', 'expiresAt', greatest(r.deliver_at, p_now)));
     r.unique_key := coalesce(p_options ->> 'uniqueKey', CASE WHEN p_options -> 'unique' = 'true' THEN queen._payload_key(p_payload) END);
     v_headers := coalesce(nullif(p_options -> 'headers', 'null'), '{}') - '{regent-expires-at,regent-unique-key}'::text[];
-    v_priority := coalesce(p_options ->> 'priority', v_headers ->> 'regent-priority');
+    v_priority := coalesce(p_options ->> 'priority', CASE WHEN jsonb_typeof(v_headers -> 'regent-priority') = 'string' THEN v_headers ->> 'regent-priority' END);
     -- As with pushes, an id counts only within its partition. The client libraries build the same key.
     r.timer_key := CASE WHEN r.deliver_at IS NOT NULL
         THEN coalesce(replace(replace(p_options ->> 'partition', '%', '%25'), '/', '%2F') || '/', '')
@@ -111,6 +112,7 @@ DECLARE
     v_now timestamptz := clock_timestamp();
     v_each boolean := jsonb_typeof(p_options) = 'array';
     v_item integer := 0;
+    v_excess bigint := 0;
     v_payload text;
     v_options jsonb;
     v_field text;
@@ -131,10 +133,16 @@ BEGIN
     BEGIN
         FOREACH v_payload IN ARRAY p_payloads LOOP
             v_options := CASE WHEN v_each THEN p_options -> v_item ELSE p_options END;
-            IF v_options ->> 'debounceKey' IS NOT NULL AND cardinality(p_payloads) > 1 THEN
+            IF v_options -> 'debounceKey' <> 'null' AND cardinality(p_payloads) > 1 THEN
                 PERFORM queen._raise('QN400', 'debounceKey needs a call with only one job', 'debounceKey');
             END IF;
             r := queen._parse_job(v_payload, CASE WHEN p_rules <> '{}' THEN queen._apply_job_rules(v_options, p_rules) ELSE v_options END, v_now);
+            IF r.unique_key IS NOT NULL AND v_options ->> 'uniqueKey' IS NULL AND cardinality(p_payloads) > 1 THEN
+                v_excess := v_excess + queen._excess_digits(v_payload);
+                IF v_excess > 16777216 THEN
+                    PERFORM queen._raise('QN413', 'the numbers in the payloads have too many digits; give each job a uniqueKey', 'jobs');
+                END IF;
+            END IF;
             v_item := v_item + 1;
             r.item := v_item;
             v_jobs := array_append(v_jobs, r);

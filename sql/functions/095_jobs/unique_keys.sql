@@ -2,22 +2,6 @@
 -- it is unfinished. No ending of a job therefore has to know about keys. The message carries its key in the header
 -- regent-unique-key, where a redrive finds it.
 
--- Returns the default key of a payload. Servers compute the same for the payloads that they encrypt, and unfinished jobs
--- depend on it never changing.
-CREATE OR REPLACE FUNCTION queen._payload_key(p_payload text) RETURNS text
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    -- jsonb sorts the members and has one form for each string, but cannot hold U+0000 and keeps the zeros that end a fraction.
-    IF strpos(p_payload, E'\\u000') > 0 THEN
-        p_payload := replace(replace(replace(p_payload, E'\\\\', E'\\u005c'), E'\\u0001', E'\\u0001\\u0002'), E'\\u0000', E'\\u0001\\u0001');
-    END IF;
-    p_payload := p_payload::jsonb::text;
-    IF p_payload COLLATE "C" ~ E'\\.[0-9]*0\\M' THEN
-        p_payload := regexp_replace(p_payload COLLATE "C", E'("(?:[^"\\\\]|\\\\.)*")|(\\.[0-9]*[1-9])0+\\M|\\.0+\\M', E'\\1\\2', 'g');
-    END IF;
-    RETURN encode(sha256(convert_to(p_payload, 'UTF8')), 'hex');
-END $$;
-
 CREATE OR REPLACE FUNCTION queen._is_bad_key(p_key text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT octet_length(p_key) NOT BETWEEN 1 AND 1024 OR p_key COLLATE "C" ~ E'[\\x01-\\x1f\\x7f]'
