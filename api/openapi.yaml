@@ -25850,6 +25850,15 @@ paths:
               schema:
                 $ref: "#/components/schemas/StatsSummary"
           description: What was counted.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
         "401":
           content:
             application/json:

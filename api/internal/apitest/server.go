@@ -150,8 +150,9 @@ func open(t testing.TB, database *dbtest.Database, log *slog.Logger, change []fu
 // openWithDial starts a server on a new database, to which its pool connects with dial.
 func openWithDial(t testing.TB, dial pgconn.DialFunc, poolSize int, change []func(*api.Config)) *Server {
 	t.Helper()
-	sized := func(c *api.Config) { *c = configure(c.DSN, poolSize, change) }
-	return NewServerWithDial(t, dbtest.New(t), dial, Log(), sized)
+	database := dbtest.New(t)
+	sized := func(c *api.Config) { *c = configure(database.DSN, poolSize, change) }
+	return NewServerWithDial(t, database, dial, Log(), sized)
 }
 
 // NewServerWithDial starts a server whose pool connects to an existing database with dial.

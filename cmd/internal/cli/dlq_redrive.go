@@ -130,7 +130,7 @@ func runRedrive(cmd *cobra.Command, f *redriveFlags, args []string) error {
 		if err := client.MissingQueue(cmd.Context(), c, f.filter.Queue); err != nil {
 			return err
 		}
-		if f.filter.Error != "" {
+		if cmd.Flags().Changed("error") {
 			printNotes(cmd, []string{"--error is case-sensitive."})
 		}
 		return term.NothingToDo("no dead letter matches the filter")
