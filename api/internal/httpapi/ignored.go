@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"bytes"
+	"fmt"
 	"io"
 	"net/http"
 	"slices"
@@ -34,7 +35,7 @@ const (
 
 // harmlessVerbs begin the ids of the operations that only change. An operation with any other verb counts as one that removes.
 var harmlessVerbs = []string{"ack", "apply", "commit", "configure", "define", "enqueue", "ensure", "extend", "fire", "get", "list", "pause",
-	"pop", "push", "put", "record", "refresh", "refuse", "register", "report", "resume", "set", "transaction", "wait"}
+	"pop", "push", "put", "record", "refresh", "refuse", "register", "report", "reserve", "resume", "set", "transaction", "wait"}
 
 // filterNames narrow some operation, so a caller may expect them to narrow any.
 var filterNames = []string{"queue", "task", "namespace", "partition", "partitionId", "group", "consumerGroup", "onlyGroup", "state", "status",
@@ -159,10 +160,10 @@ func (b failedBody) Read([]byte) (int, error) { return 0, b.err }
 // more than the request asks for. known are the names that belong where it stands.
 func (c *inputCheck) ignore(kind, name, value string, known []string) *wire.Error {
 	text := unknownName(kind, name, known)
-	if member, ok := input.Match(name, c.members...); ok && kind == "parameter" {
-		text = member + " belongs in the body, not in the query string"
-	} else if param, ok := input.Match(name, c.params...); ok && kind == "member" {
-		text = param + " belongs in the query string, not in the body"
+	if _, ok := input.Match(name, c.members...); ok && kind == "parameter" {
+		text = fmt.Sprintf("%+.64q belongs in the body, not in the query string", name)
+	} else if _, ok := input.Match(name, c.params...); ok && kind == "member" {
+		text = fmt.Sprintf("%+.64q belongs in the query string, not in the body", name)
 	}
 	if c.isHarmful(kind, name, value) && !c.isApplied(name, value) {
 		refusal := wire.BadRequest(text)

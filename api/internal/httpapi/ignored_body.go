@@ -50,6 +50,25 @@ func newLenientDecoder(body []byte) *jsontext.Decoder {
 	return jsontext.NewDecoder(bytes.NewBuffer(body), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 }
 
+// otherMembers returns the first names at the top of a body that are not among the known ones.
+func otherMembers(body []byte, known ...string) (others []string) {
+	decoder := newLenientDecoder(body)
+	if first, _ := decoder.ReadToken(); first.Kind() != '{' {
+		return nil
+	}
+	for len(others) < maxWarnings {
+		name, _ := decoder.ReadToken()
+		if name.Kind() != '"' {
+			break
+		}
+		if _, ok := input.Match(name.String(), known...); !ok {
+			others = append(others, name.String())
+		}
+		_ = decoder.SkipValue() // an error also ends the next ReadToken
+	}
+	return others
+}
+
 func memberNames(schema *huma.Schema) []string { return slices.Sorted(maps.Keys(schema.Properties)) }
 
 // firstTokens has the kinds of token with which a value of each type can begin.
@@ -103,7 +122,7 @@ func (w *bodyWalk) array(schema *huma.Schema) error {
 
 func (w *bodyWalk) object(schema *huma.Schema) error {
 	var missing []string
-	if w.checksShape {
+	if w.checksShape && w.decoder.StackDepth() > 0 {
 		missing = slices.Clone(schema.Required)
 	}
 	_, err := w.decoder.ReadToken()

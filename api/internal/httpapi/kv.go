@@ -111,7 +111,7 @@ func (h *kvHandler) apply(ctx context.Context, in *kvBodyInput) (*rawReply, erro
 	if err != nil {
 		return nil, err
 	}
-	in.warnOf(batch.Unknown, kv.Members)
+	in.warnOf(append(batch.Unknown, otherMembers(in.RawBody, "operations")...), kv.Members)
 	return h.execute(ctx, batch, func(results []byte) []byte { return slices.Concat([]byte(`{"results":`), results, []byte("}")) })
 }
 

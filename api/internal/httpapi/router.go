@@ -57,9 +57,9 @@ func route[I, O any](api *router, rule auth.Rule, op huma.Operation, handler fun
 		op.Responses = map[string]*huma.Response{} // Huma fills it
 	}
 	defer describeErrorsAsJSON(op.Responses)
-	rules := &inputRules{schemas: api.OpenAPI().Components.Schemas}
-	_, rules.scansBody = reflect.TypeFor[I]().FieldByName("memberWarnings")
-	raw, _ := reflect.TypeFor[I]().FieldByName("RawBody")
+	_, warns := reflect.TypeFor[I]().FieldByName("memberWarnings")
+	raw, isRaw := reflect.TypeFor[I]().FieldByName("RawBody")
+	rules := &inputRules{schemas: api.OpenAPI().Components.Schemas, scansBody: warns && isRaw && !typed}
 	var described sync.Once // Huma completes its own copy of the operation
 	op.Middlewares = append(op.Middlewares, func(ctx huma.Context, next func(huma.Context)) {
 		described.Do(func() { rules.describe(ctx.Operation(), rule) })

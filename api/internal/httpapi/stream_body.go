@@ -3,6 +3,7 @@ package httpapi
 import (
 	"bytes"
 	"errors"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,7 +16,10 @@ import (
 	"regent.local/regent/db/input"
 )
 
-var cycleMembers = codec.MemberNames(wire.StreamCycleRequest{})
+var (
+	cycleMembers    = codec.MemberNames(wire.StreamCycleRequest{})
+	cycleTopMembers = slices.Collect(maps.Keys(fieldDocs[wire.StreamCycleRequest]()))
+)
 
 type streamCycleInput struct {
 	RawBody []byte
@@ -83,7 +87,7 @@ func (c *memberCheck) members(parent string) error {
 			return err
 		}
 		switch name, known := input.Match(token.String(), cycleMembers...); {
-		case !known:
+		case !known, parent == "" && !slices.Contains(cycleTopMembers, name):
 			if len(c.unknown) < maxWarnings && !slices.Contains(c.unknown, token.String()) {
 				c.unknown = append(c.unknown, token.String())
 			}

@@ -105,7 +105,7 @@ func (h *timerHandler) apply(ctx context.Context, in *applyTimersInput) (*timerR
 	reply := &timerReply[wire.TimersResponse]{}
 	t, err := h.committer.ParseTimers(in.RawBody)
 	if err == nil {
-		in.warnOf(t.Unknown, transact.TimerMembers)
+		in.warnOf(append(t.Unknown, otherMembers(in.RawBody, "operations")...), transact.TimerMembers)
 		reply.Body.Results, err = h.committer.ApplyTimers(ctx, t, auth.Tenant(ctx), auth.Subject(ctx))
 	}
 	if err == nil {

@@ -16,6 +16,7 @@ import (
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/httpapi"
+	"regent.local/regent/db/input"
 )
 
 // A documentedRequest is a valid request for an operation of the OpenAPI document.
@@ -84,7 +85,7 @@ func (r documentedRequest) wrongInputs() (all []wrongInput) {
 		} else {
 			all = append(all, wrongInput{name, name + "=0&" + name + "=1", "", narrows})
 		}
-		if !slices.Contains(r.members, name) {
+		if _, known := input.Match(name, r.members...); !known {
 			all = append(all, wrongInput{name, "", `"` + name + `":"yes"`, narrows})
 		} else if given := regexp.MustCompile(`^\{("` + name + `":("[^"]*"|\w+))`).FindStringSubmatch(r.body); given != nil {
 			all = append(all, wrongInput{name, "", given[1], narrows})

@@ -64,6 +64,7 @@ var markedRequests = map[string][]string{
 	"POST /streams/v1/cycle":               {`{"query_id":"QUERY","partition_id":"PARTITION","push_items":[{"queue":"QUEUE","payload":MARK}]}`},
 	"POST /api/v1/outputs":                 {`{HELD,"output":MARK}`},
 	"POST /api/v1/progress":                {`{HELD,"progress":MARK}`},
+	"POST /api/v1/ack/outputs":             {`{"acknowledgments":[{HELD,"output":MARK}]}`},
 }
 
 // takesPayload reports whether a part of the OpenAPI document has such a member outside a definition, which is code.
@@ -91,6 +92,8 @@ func TestNoPlaintextOfAnEncryptedTaskReachesPostgreSQL(t *testing.T) {
 	}
 	ts, record := recordedServer(t, dbtest.New(t), apitest.KeyA)
 	keyless, keylessRecord := recordedServer(t, ts.DB, "")
+	source := ts.PushAndPop("source", 1)
+	query := apitest.DecodeOK[wire.StreamRegistration](t, ts.Post("/streams/v1/queries", `{"name":"s","source_queue":"source","config_hash":"1"}`))
 	n := 0
 	for route, bodies := range markedRequests {
 		for _, body := range bodies {
@@ -100,10 +103,9 @@ func TestNoPlaintextOfAnEncryptedTaskReachesPostgreSQL(t *testing.T) {
 			ts.Do("PUT", "/api/v1/resources/queues/"+queue+".on_failure/definition", `{}`)
 			ts.PushOne(queue, "Default", `"visible"`)
 			held := ts.Take(queue, "").Messages[0]
-			query := apitest.DecodeOK[wire.StreamRegistration](t, ts.Post("/streams/v1/queries", `{"name":"`+queue+`","source_queue":"`+queue+`","config_hash":"1"}`))
 			ts.Exec(`SELECT queen.configure_queue_v1($1, '{"encryptionEnabled":true}', 'merge')`, queue)
 			fill := strings.NewReplacer("QUEUE", queue, "{queue}", queue, "{name}", "n", "MARK", mark, "HASH", plainHash(mark),
-				"BASE64", base64.StdEncoding.EncodeToString([]byte(mark)), "QUERY", query.QueryID, "PARTITION", held.PartitionID,
+				"BASE64", base64.StdEncoding.EncodeToString([]byte(mark)), "QUERY", query.QueryID, "PARTITION", source.PartitionID,
 				"HELD", fmt.Sprintf(`"partitionId":%q,"leaseId":%q,"offset":0`, held.PartitionID, held.LeaseID))
 			method, path, _ := strings.Cut(fill.Replace(route), " ")
 			require.NoError(t, keyless.Pause.Read(t.Context()))
