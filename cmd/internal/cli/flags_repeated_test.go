@@ -26,7 +26,7 @@ func leafCommands(cmd *cobra.Command) (leaves []*cobra.Command) {
 func parseLine(t *testing.T, line string) (accepted *cobra.Command, stderr string) {
 	root, printed := newRootCmd(), &strings.Builder{}
 	for _, cmd := range leafCommands(root) {
-		cmd.Args, cmd.Run = cobra.ArbitraryArgs, nil
+		cmd.Args, cmd.PreRunE = cobra.ArbitraryArgs, nil
 		cmd.RunE = func(cmd *cobra.Command, _ []string) error { accepted = cmd; return nil }
 		cmd.Flags().VisitAll(func(f *pflag.Flag) { f.Annotations = nil }) // no flag is required
 	}
@@ -34,7 +34,6 @@ func parseLine(t *testing.T, line string) (accepted *cobra.Command, stderr strin
 	return accepted, printed.String()
 }
 
-//test:quick
 func TestNoCommandDropsAFlagSilently(t *testing.T) {
 	t.Parallel()
 	removes := regexp.MustCompile(`cancel|delete|redrive|replay|retry|seek|dead-letter|revoke|restore`)
