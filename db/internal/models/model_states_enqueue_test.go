@@ -76,6 +76,7 @@ func (r *statesRun) enqueueMany() {
 func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJob) {
 	require.Len(r.t, rows, len(jobs))
 	var stored []*enqueued
+	replaced := r.releaseReplaced(jobs)
 	holders := map[string]*enqueued{}
 	for key, holder := range r.holders {
 		if r.holdsKey(holder) {
@@ -84,10 +85,7 @@ func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJo
 	}
 	for i, j := range jobs {
 		j.reference = rows[i].Reference
-		sameID := slices.IndexFunc(jobs[:i], func(e *enqueued) bool {
-			return j.id != "" && e.id == j.id && e.partition == j.partition && (e.due == 0) == (j.due == 0)
-		})
-		known := slices.IndexFunc(r.messages(), func(m *storedMessage) bool { return r.repeatsID(j, m) && j.due <= r.now })
+		sameID, known := r.findID(j, jobs[:i])
 		switch {
 		case sameID >= 0:
 			j.replacedBy = jobs[sameID]
@@ -105,6 +103,11 @@ func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJo
 		}
 		require.True(r.t, rows[i].Duplicate, "%s repeats %v or %v", j, j.replacedBy, j.message)
 	}
+	for _, j := range replaced {
+		if j.replacedBy == nil {
+			j.timer = "canceled" // its replacement is the duplicate of another job
+		}
+	}
 	r.readLogs()
 	for _, j := range stored {
 		if j.due == 0 {
@@ -113,10 +116,40 @@ func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJo
 	}
 }
 
+// findID returns the positions of the earlier job of a call and of the message that a job repeats by its id, or -1.
+func (r *statesRun) findID(j *enqueued, earlier []*enqueued) (inCall, stored int) {
+	inCall = slices.IndexFunc(earlier, func(e *enqueued) bool {
+		return j.id != "" && e.id == j.id && e.partition == j.partition && (e.due == 0) == (j.due == 0)
+	})
+	return inCall, slices.IndexFunc(r.messages(), func(m *storedMessage) bool { return r.repeatsID(j, m) && j.due <= r.now })
+}
+
+// releaseReplaced returns the scheduled jobs that the jobs of a call replace, and frees their unique keys.
+func (r *statesRun) releaseReplaced(jobs []*enqueued) (replaced []*enqueued) {
+	for i, j := range jobs {
+		inCall, stored := r.findID(j, jobs[:i])
+		if k := slices.IndexFunc(r.jobs, j.replaces); k >= 0 && inCall < 0 && stored < 0 {
+			earlier := r.jobs[k]
+			replaced = append(replaced, earlier)
+			if holder := r.holders[earlier.key]; holder != nil && holder.latest() == earlier {
+				delete(r.holders, earlier.key)
+			}
+		}
+	}
+	return replaced
+}
+
+func (j *enqueued) isScheduled() bool { return j.timer == "scheduled" && j.replacedBy == nil }
+
+func (j *enqueued) replaces(earlier *enqueued) bool {
+	return j.due != 0 && earlier.isScheduled() && earlier.partition == j.partition &&
+		(j.id != "" && earlier.id == j.id || j.debounceKey != "" && earlier.debounceKey == j.debounceKey)
+}
+
 // replaceTimer records that a job is scheduled, and reports whether an earlier one with its id was.
 func (r *statesRun) replaceTimer(j *enqueued) (replaced bool) {
 	for _, earlier := range r.jobs {
-		if earlier.timer == "scheduled" && earlier.replacedBy == nil && j.id != "" && earlier.id == j.id && earlier.partition == j.partition {
+		if j.replaces(earlier) {
 			earlier.replacedBy, replaced = j, true
 		}
 	}

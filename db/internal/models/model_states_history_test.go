@@ -32,7 +32,7 @@ type enqueued struct {
 	number                   int
 	partition, id, reference string
 	timer                    string // scheduled, canceled or fired; empty without a delay
-	key                      string
+	key, debounceKey         string
 	due, expires             time.Duration // 0 means none
 	deduplicates             bool
 	replacedBy               *enqueued // a later timer with its id, or the job of which it is a duplicate
@@ -203,7 +203,7 @@ func (h *jobHistory) hasUnfinished() bool {
 			return true
 		}
 	}
-	return slices.ContainsFunc(h.jobs, func(j *enqueued) bool { return j.timer == "scheduled" && j.replacedBy == nil })
+	return slices.ContainsFunc(h.jobs, (*enqueued).isScheduled)
 }
 
 func (j *enqueued) latest() *enqueued {

@@ -55,6 +55,14 @@ BEGIN
     ELSIF r_decision.stop_status IN ('split', 'unstarted') AND r.committed < r.attempt_offset THEN
         r.attempt_count := r.attempt_count - 1;
     END IF;
+    IF r_decision.stop_status = 'unstarted' AND r.retry_at IS NOT NULL THEN
+        IF NOT r_decision.stop_offset <@ queen._started(r.attempt_offset, r.attempt_end, r.attempt_count) THEN
+            r.retry_at := queen._postponed_until(r.partition_id, r_decision.stop_offset, r.retry_at, clock_timestamp());
+        END IF;
+        IF r.lease_conflated AND r.last_error IS NULL THEN
+            r.last_error_offset := r_decision.stop_offset; -- see _last_tried
+        END IF;
+    END IF;
 
     v_error := queen._reported_error(r_decision.stop_status, coalesce(v_error, r_ack.errors[v_item]));
     IF r_decision.finished OR v_error IS NOT NULL THEN

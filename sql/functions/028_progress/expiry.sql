@@ -40,6 +40,14 @@ BEGIN
         WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.consumer_group = queen._expiry_group());
 END $$;
 
+-- Returns when a message that was postponed before its first start is due. That is at its expiry at the latest, so that a pop
+-- then passes it, and neither the next job of its key nor retention waits for a job that has ended. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._postponed_until(p_partition_id uuid, p_offset bigint, p_until timestamptz, p_now timestamptz)
+RETURNS timestamptz
+LANGUAGE sql STABLE AS $$
+    SELECT CASE WHEN p_until > p_now THEN greatest(least(p_until, queen._expiry_of(p_partition_id, p_offset)), p_now) ELSE p_until END
+$$;
+
 -- Returns the first offset in a range that has an expiry, or NULL.
 CREATE OR REPLACE FUNCTION queen._first_expiring(p_partition_id uuid, p_from bigint, p_to bigint) RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$

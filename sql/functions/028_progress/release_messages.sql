@@ -15,9 +15,8 @@ BEGIN
         SELECT u.*, m.ctid, m.message, u.status = 'failed' AND NOT x.canceled AS fails, (x.queue).records_completions AS of_task,
             NOT x.canceled AND (u.status = 'dlq' OR u.status = 'failed' AND NOT queen._has_retries(x.queue, (m.message).failures)) AS ends,
             u.status = 'dlq' OR queen._keeps_dead_letters(x.queue) AS keeps,
-            v_now + coalesce(CASE WHEN NOT x.canceled THEN queen._retry_delay(u.retry_after_seconds, u.retry_after_ms,
-                CASE WHEN u.status = 'failed' THEN queen._backoff_ms(x.queue, (m.message).failures) END, u.default_retry_after_ms) END,
-                '0') AS due_at
+            CASE WHEN u.status = 'unstarted' AND (m.message).attempts = 1
+                THEN queen._postponed_until(u.partition_id, u."offset", w.due_at, v_now) ELSE w.due_at END AS due_at
         FROM unnest(p_releases) u
         CROSS JOIN LATERAL (
             SELECT y.ctid, y AS message FROM queen.log_open_messages y
@@ -35,6 +34,11 @@ BEGIN
                 END AS queue
             OFFSET 0
         ) x
+        CROSS JOIN LATERAL (
+            SELECT v_now + coalesce(CASE WHEN NOT x.canceled THEN queen._retry_delay(u.retry_after_seconds, u.retry_after_ms,
+                CASE WHEN u.status = 'failed' THEN queen._backoff_ms(x.queue, (m.message).failures) END, u.default_retry_after_ms) END,
+                '0') AS due_at
+        ) w
     ), released AS (
         UPDATE queen.log_open_messages m
         SET lease_id = NULL, due_at = d.due_at, lease_ahead = false, lease_shared = NULL, lease_timed_out = NULL, stalled_since = NULL,

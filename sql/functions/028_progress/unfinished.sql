@@ -12,11 +12,13 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN m.attempts > 0 AND m.lease_id IS NOT NULL AND m.due_at <= p_now THEN 'the lease expired' ELSE m.last_error END
 $$;
 
--- Returns the last offset that shares the attempts of a cursor's next message. A conflated delivery covers several.
+-- Returns the last offset that shares the attempts of a cursor's next message. A conflated delivery covers several, and
+-- last_error_offset has the last of them after a failure or a postponement.
 CREATE OR REPLACE FUNCTION queen._last_tried(c queen.log_consumers, p_next bigint) RETURNS bigint
 LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN c.lease_conflated
-        THEN greatest(p_next, c.attempt_end, CASE WHEN c.last_error IS NOT NULL THEN c.last_error_offset END) ELSE p_next END
+        THEN greatest(p_next, c.attempt_end, CASE WHEN c.last_error IS NOT NULL OR c.retry_at IS NOT NULL THEN c.last_error_offset END)
+        ELSE p_next END
 $$;
 
 -- Reports whether the next message of a cursor without a live lease is retrying. NULL means that it is not.

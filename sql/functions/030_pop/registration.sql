@@ -120,10 +120,7 @@ BEGIN
     r_pop.queue_id := coalesce(r_pop.queue_id, queen._ensure_queue(p_queue, r_pop.tenant_id));
     IF r_pop.consumer_group IN ('tasks', '__QUEUE_MODE__') AND queen._has_one_run_per(r_pop.tenant_id, p_queue) THEN
         p_conflation := r_pop.consumer_group = 'tasks'; -- the definition decides, whoever pops first
-        IF NOT p_conflation THEN
-            RAISE WARNING 'queue % belongs to a task with one_run_per, so a pop without a group does not finish its jobs', to_json(p_queue)
-                USING HINT = 'Pop and acknowledge with the consumer group tasks.';
-        END IF;
+        PERFORM queen._admit_queue_mode(r_pop.queue_id, p_queue) WHERE NOT p_conflation;
     END IF;
     PERFORM queen._register_group(r_pop, p_conflation);
     v_timeout := set_config('lock_timeout', v_timeout, true);

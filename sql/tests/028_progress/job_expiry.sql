@@ -69,6 +69,15 @@ BEGIN
     PERFORM queen.dead_letter_message_v1('given up', 'tasks', 'p', 2);
     PERFORM pg_temp.is(pg_temp.job_states('given up'), 'dead_letter expired dead_letter', 'given up');
 
+    -- A job that is postponed past its expiry holds up nothing from then on.
+    FOREACH q IN ARRAY ARRAY['{"retryLimit": 7}', '{"retryLimit": 7, "ordered": true}', '{"retryLimit": 7, "ordered": true, "conflation": true}'] LOOP
+        PERFORM queen.define_job_queue_v1(q, q::jsonb), pg_temp.enqueue(q, 0, jsonb_build_array(e)), pg_temp.take(q);
+        PERFORM pg_temp.postpone(q);
+        PERFORM pg_temp.enqueue(q, 1, jsonb_build_array(j)), pg_temp.pass('2 minutes'), pg_temp.is(pg_temp.run_all(q), '1', q);
+        PERFORM pg_temp.is(pg_temp.job_states(q), 'expired completed', q);
+        ASSERT NOT EXISTS (SELECT FROM held h JOIN queen.log_open_messages m USING (partition_id) WHERE h.queue = q), q;
+    END LOOP;
+
     -- The short paths of a pop of one message, and a pop with autoAck.
     PERFORM pg_temp.enqueue('plain', 0, jsonb_build_array(j, e, j, e, j)), pg_temp.pass('2 minutes');
     PERFORM pg_temp.is(pg_temp.take('plain', 1), '0', 'plain'), pg_temp.end_job('plain', 0), pg_temp.is(pg_temp.take('plain', 1), '2', 'plain');

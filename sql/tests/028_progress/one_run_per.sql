@@ -4,7 +4,7 @@ BEGIN;
 \ir ../lib/unordered.sql
 \ir ../lib/refusal.sql
 \ir ../lib/enqueue.sql
-SELECT FROM unnest('{keyless,redriven,unique,delayed,foreign}'::text[]) q, queen.define_job_queue_v1(q, '{"ordered": true, "conflation": true}');
+SELECT FROM unnest('{keyless,redriven,unique,delayed,postponed,foreign}'::text[]) q, queen.define_job_queue_v1(q, '{"ordered": true, "conflation": true}');
 CREATE FUNCTION pg_temp.redrive(p_n integer) RETURNS text LANGUAGE sql AS $$
     SELECT result FROM queen.replay_dead_letter_v1((pg_temp.job('redriven', p_n)).dead_letter_id)
 $$;
@@ -57,13 +57,28 @@ BEGIN
     PERFORM pg_temp.pass('2 minutes'), pg_temp.is(pg_temp.run_all('delayed'), '3', 'delayed jobs');
 END $$;
 
+DO $$
+DECLARE
+    q text := 'postponed';
+BEGIN
+    PERFORM pg_temp.enqueue(q, 1, '[{"partition": "p"}, {"partition": "p"}]'), pg_temp.take(q);
+    PERFORM pg_temp.postpone(q);
+    PERFORM pg_temp.is(pg_temp.job_states(q), 'retrying retrying', q);
+    PERFORM queen.retry_job_v1((pg_temp.job(q, 2)).reference);
+    PERFORM pg_temp.is(pg_temp.run_all(q), '2', q);
+END $$;
+
 -- A worker in another language needs only the name of the group, and doctor reports one that names none.
 DO $$
 BEGIN
     PERFORM pg_temp.enqueue('foreign', 1, '[{"partition": "p"}, {"partition": "p"}]');
     PERFORM queen.pop_v1('foreign', 10, p_auto_ack => true);
+    PERFORM pg_temp.is(pg_temp.job_states('foreign'), 'completed completed', 'the only worker names no group');
+    PERFORM pg_temp.enqueue('unique', 7, '[{"partition": "p"}]');
+    PERFORM queen.pop_v1('unique', 10, p_auto_ack => true, p_max_partitions => 0);
+    PERFORM pg_temp.is((pg_temp.job('unique', 7)).state, 'pending', 'the task has workers of its own');
     PERFORM pg_temp.is((SELECT payload::text FROM queen.pop_v1('foreign', 10, 'tasks')), '2', 'the definition decides about conflation');
-    EXECUTE (SELECT d.statement FROM queen.doctor_v1() d WHERE d.check_name = 'wrong group');
+    EXECUTE (SELECT string_agg(d.statement, '') FROM queen.doctor_v1() d WHERE d.check_name = 'wrong group');
     ASSERT NOT EXISTS (SELECT FROM queen._doctor_wrong_groups(NULL));
 END $$;
 ROLLBACK;

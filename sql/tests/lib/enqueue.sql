@@ -66,3 +66,9 @@ CREATE FUNCTION pg_temp.pass(p_time interval) RETURNS void LANGUAGE sql AS $$
     UPDATE queen.log_consumers SET next_due = next_due - p_time, retry_at = retry_at - p_time;
     SELECT count(*) FROM queen.log_fire_timers_step_v1()
 $$;
+-- Postpones the jobs that have been taken from a queue by a day.
+CREATE FUNCTION pg_temp.postpone(p_queue text) RETURNS void LANGUAGE sql AS $$
+    SELECT count(*) FROM held h, queen.log_ack_v2(ARRAY[h.partition_id], ARRAY[coalesce(pg_temp.group_of(p_queue), '__QUEUE_MODE__')],
+        ARRAY[h.lease_id], '{1}', ARRAY[h.id], '{unstarted}', p_retry_after_ms => '{86400000}')
+    WHERE h.queue = p_queue
+$$;

@@ -1,0 +1,221 @@
+package models
+
+import (
+	"slices"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	generated "regent.local/regent/db"
+	"regent.local/regent/db/internal/enginetest"
+)
+
+// startWorker subscribes the task's group as its first pop does. Until an event needs a worker, there is none.
+func (r *pairsRun) startWorker() {
+	if !r.hasWorker {
+		r.exec(`SELECT queen.log_subscribe_v1('q', $1, 'all', p_conflation => $2)`, r.main, r.conflates)
+		r.hasWorker = true
+	}
+}
+
+// runningJob returns a job that a worker has. If there is none, it removes one obstacle after another.
+func (r *pairsRun) runningJob() *progress {
+	r.resume()
+	r.startWorker()
+	for try := 0; len(r.liveLeases(r.main)) == 0 && !r.claim(r.main, "separate"); try++ {
+		require.Less(r.t, try, 8, "no job starts")
+		isScheduled := slices.ContainsFunc(r.jobs, (*enqueued).isScheduled)
+		if !isScheduled && !slices.ContainsFunc(r.messages(), func(m *storedMessage) bool { return r.isUnfinished(m.in(r.main)) }) {
+			r.request("on")
+			continue
+		}
+		r.exec(`SELECT queen.retry_jobs_step_v1('{"queue": "q"}')`)
+		if isScheduled || try > 1 {
+			r.wait(1)
+		}
+	}
+	return r.held(r.liveLeases(r.main)[0])[0]
+}
+
+func (r *pairsRun) endAttempt(status string, delayMs *int32) {
+	p := r.runningJob()
+	arg := generated.AckParams{TenantID: enginetest.Tenant, ConsumerGroups: []string{r.main}, LeaseIds: []*string{&p.lease.id}, Counts: []int32{1},
+		TransactionIds: []string{p.id}, Offsets: []int64{int64(p.offset)}, Statuses: []string{status}, Errors: []*string{nil}}
+	arg.PartitionIds = append(arg.PartitionIds, p.partitionID)
+	if delayMs != nil {
+		arg.RetryAfterMs = []int32{*delayMs}
+	} else if status != "completed" {
+		arg.Errors[0] = new("it has failed")
+	}
+	r.setOutput(p)
+	rows, err := r.q.Ack(r.ctx, arg)
+	require.NoError(r.t, err)
+	r.note("ack %s as %s: %+v", p, status, rows)
+	require.True(r.t, rows[0].Success)
+	require.Equal(r.t, (status == "dlq" || status == "failed" && r.code.hasNoRetries) && !r.isCanceled(p), rows[0].Dlq, "whether %s has failed for good", p)
+	r.applyAck(p, status, arg.Errors[0], rows[0].Dlq)
+	r.readLetters()
+	r.expireJobs()
+}
+
+func (r *pairsRun) postpone() {
+	r.endAttempt("unstarted", new(int32(pairsPostponement.Milliseconds())))
+}
+
+func (r *pairsRun) deadLetter() {
+	for len(r.letters) == 0 {
+		r.endAttempt("dlq", nil)
+	}
+}
+
+// redriveAll redrives the dead letters one by one. One may stay only if its job is canceled, or another does its work.
+func (r *pairsRun) redriveAll() {
+	for _, l := range slices.Clone(r.letters) {
+		var result, partition string
+		require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT s.result, s.partition FROM queen.log_dlq d,
+			queen.redrive_dead_letters_step_v1('q', p_from => d.failed_at, p_max_rows => 1) s WHERE d.id = $1`, l.id).Scan(&result, &partition))
+		r.note("redrive %s: %s", l.progress, result)
+		isCanceled := len(l.canceled) > 0 && !l.deleted && r.isCanceled(l.in(r.main))
+		if result != "moved" {
+			isOlder := r.hasOneRunPer(l.partition) && slices.ContainsFunc(r.logs[l.partition], func(m *storedMessage) bool { return m.requested > l.requested })
+			require.True(r.t, isCanceled || isOlder || r.holdsKey(r.holders[l.key]), "%s is not redriven", l.progress)
+			continue
+		}
+		require.False(r.t, isCanceled, "%s is canceled and was redriven", l.progress)
+		r.readLog(partition)
+		moved := r.logs[partition][len(r.logs[partition])-1]
+		r.checkRedrivenKey(l.key, result, moved)
+		if l.key != "" {
+			r.holders[l.key].reference = l.job.reference
+		}
+		r.recordRedrive(slices.Index(r.letters, l), moved, false)
+	}
+}
+
+func (r *pairsRun) cancelAll() {
+	var next *string
+	for more := true; more; more = next != nil {
+		require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT queen.cancel_jobs_step_v1($1, $2) ->> 'next'`,
+			map[string]any{"queue": "q", "consumerGroup": r.main, "state": "scheduled,pending,running,retrying"}, next).Scan(&next))
+	}
+	for _, j := range r.jobs {
+		if e := r.expect(j, r.main); e.states[0] == "scheduled" || e.progress != nil && r.isUnfinished(e.progress) {
+			r.cancelJob(j, r.main)
+		}
+	}
+}
+
+// repeat sends the last request again, with its id.
+func (r *pairsRun) repeat() {
+	j := r.newJob(r.values[r.subject])
+	j.id = r.subject.id
+	r.submit(j)
+}
+
+// move enqueues a delayed job, and then again with its id and another time.
+func (r *pairsRun) move() {
+	for _, delay := range []time.Duration{110 * time.Minute, 50 * time.Minute} {
+		j := r.newJob("later")
+		j.id, j.due = "moved", r.now+delay
+		r.submit(j)
+	}
+}
+
+// pause lasts until an event needs a running job.
+func (r *pairsRun) pause() {
+	r.startWorker()
+	r.exec(`SELECT queen.pause_queue_v1('q')`)
+	r.isPaused = true
+	r.claim(r.main, "separate")
+}
+
+func (r *pairsRun) resume() {
+	if r.isPaused {
+		r.claim(r.main, "separate")
+		r.exec(`SELECT queen.resume_queue_v1('q')`)
+		r.isPaused = false
+	}
+}
+
+func (r *pairsRun) seekAll(toEnd bool) {
+	if len(r.logs) == 0 {
+		r.runningJob() // a seek needs a partition
+	}
+	r.startWorker()
+	r.exec(`SELECT queen.seek_consumer_group_v1('q', $1, $2, CASE WHEN NOT $2 THEN '2000-01-01T00:00:00Z' END)`, r.main, toEnd)
+	r.hasSoughtBack = r.hasSoughtBack || !toEnd
+	for _, log := range r.logs {
+		to := slices.IndexFunc(log, func(m *storedMessage) bool { return !m.deleted })
+		if toEnd || to < 0 {
+			to = len(log)
+		}
+		r.moveGroup(r.main, log, to)
+	}
+}
+
+// addSecondGroup lets another service read the queue, for longer than completed jobs are kept.
+func (r *pairsRun) addSecondGroup() {
+	if !r.groups[laterGroup] {
+		r.subscribe(laterGroup, "all")
+		r.expireJobs()
+	}
+	r.work(laterGroup)
+	r.wait(3)
+	r.applyRetention()
+}
+
+// holdTransaction enqueues a job with an id in a transaction that stays open while other jobs are enqueued and fired.
+func (r *pairsRun) holdTransaction() {
+	tx, err := r.other.Begin(r.ctx)
+	require.NoError(r.t, err)
+	defer func() { _ = tx.Rollback(r.ctx) }()
+	held := &enqueued{partition: "Default", key: "held", id: "held"}
+	if r.code.keyOption != "" {
+		held.partition = "c"
+	}
+	_, err = tx.Exec(r.ctx, `SELECT queen.enqueue_many_v1('q', ARRAY[to_json(i)], $1::jsonb || jsonb_build_object('transactionId', 'held-' || i))
+		FROM generate_series(1, 8) i`, r.allOptions(held))
+	require.NoError(r.t, err)
+	r.enqueueBystander()
+	delayed := &enqueued{number: len(r.jobs), partition: r.jobs[len(r.jobs)-1].partition, due: r.now - time.Minute}
+	r.jobs = append(r.jobs, delayed)
+	r.enqueueSingly([]*enqueued{delayed})
+	r.wait(0)
+}
+
+// deploy starts a worker whose task has order_by unless it has one_run_per, while a producer still has the first code.
+func (r *pairsRun) deploy() {
+	r.wait(1) // the earlier workers have stopped
+	way := r.way
+	r.code, r.way = r.firstCode, pairWay{store: (*pairsRun).enqueueAsClient}
+	r.request("old")
+	if r.code.keyOption != "order_by" {
+		r.orderedFrom = len(r.jobs)
+	}
+	deployed := r.firstCode
+	if !r.conflates {
+		deployed.keyOption = "order_by"
+	}
+	r.code, r.isDeployed = deployed, true
+	r.define()
+	var ordered bool
+	require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT ordered FROM queen.queues WHERE name = 'q'`).Scan(&ordered))
+	require.True(r.t, ordered, "the deployed definition is not in force")
+	r.code = r.firstCode
+	if r.code.keyOption == "" {
+		r.request("old") // a limit of the README: ids are not compared across a change of order
+	} else {
+		r.repeat()
+	}
+	r.code, r.way = deployed, way
+	r.request("on")
+}
+
+func (r *pairsRun) rollBack() {
+	if !r.isDeployed {
+		r.deploy()
+	}
+	r.code, r.isDeployed = r.firstCode, false
+	r.define()
+	r.exec(`SELECT queen.retire_definition_v1('q', 2)`)
+}
