@@ -11,7 +11,7 @@ import re
 from collections.abc import Callable, Iterator
 from inspect import Parameter
 from itertools import pairwise
-from typing import Unpack, get_args, get_origin
+from typing import Annotated, Unpack, get_args, get_origin
 
 import regent
 
@@ -21,8 +21,8 @@ def describe_function(name: str, function: Callable[..., object]) -> Iterator[st
     parameters = inspect.signature(function).parameters.values()
     required = 0
     for position, p in enumerate(parameters):
-        if get_origin(p.annotation) is Unpack:
-            yield from (f"{name} keyword {key}" for key in get_args(p.annotation)[0].__annotations__)
+        if get_origin(p.annotation) in (Unpack, Annotated) and p.kind is Parameter.VAR_KEYWORD:
+            yield from (f"{name} keyword {key}" for key in get_args(p.annotation)[-1].__annotations__)
             continue
         if p.kind in (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD):
             yield f"{name} takes {p.kind.description} arguments"

@@ -214,8 +214,8 @@ class Regent:
     def task(self, name: str, *, arguments: bool = False, **options: Unpack[TaskOptions]) -> Any:
         """Return a decorator that makes a plain or async function a task, whose jobs go to the queue name.
 
-        A function that can be called with one payload, or with that and the Message, becomes a Task. Any other becomes
-        an ArgumentTask, whose jobs store an object by parameter name. Values are decoded as their annotations. What the
+        A function that can be called with one value becomes a Task, and any other an ArgumentTask. The enqueue of both
+        takes every call that fits the function. Values are decoded as their annotations. What the
         function returns is the job's output; if that cannot be stored, the job completes with a warning. All times are
         in seconds.
 
@@ -224,7 +224,7 @@ class Regent:
 
         Args:
             name: The name of the task and of its queue.
-            arguments: Gives a function arguments although it could take one payload.
+            arguments: Stores even a single argument by name, and makes every keyword of enqueue an argument.
             retry_limit: The number of retries before a job becomes a dead letter; 12 for a new queue.
             backoff: The delay before the first retry; 5 for a new queue. It doubles up to max_backoff.
             max_backoff: The longest delay between attempts; an hour for a new queue.

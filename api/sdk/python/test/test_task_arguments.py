@@ -60,11 +60,6 @@ class Arguments(Case):
                 task = self.regent.task(str(i))(function)
                 task.enqueue(7, delay=5)
                 self.assertEqual((jobs[i].payload, jobs[i].options), (7, {"delay": 5}))
-                for method in (task.enqueue, task.prepare):
-                    self.assertRaisesRegex(TypeError, "arguments=True", method, 7, "de")
-                    self.assertRaisesRegex(TypeError, "arguments=True", method, user=7)
-                    self.assertRaisesRegex(TypeError, "arguments=True", method)
-        self.assertRaisesRegex(TypeError, "current_job", self.regent.task("t", arguments=True), with_message)
 
     def test_a_task_that_gains_a_parameter_reads_its_queued_jobs(self) -> None:
         ambiguous = "either the arguments by name or a bare value"

@@ -651,5 +651,5 @@ class Typing(Case):
         with self.assertRaises(TypeError):
             send.enqueue("a")  # type: ignore[arg-type]
         with self.assertRaises(TypeError):
-            send.enqueue(Email("a"), countdown=1)  # type: ignore[call-arg]
+            send.enqueue(Email("a"), countdown=1)
         self.assertEqual((send(Email("a")), send(email=Email("b"))), ("a", "b"))

@@ -1,6 +1,7 @@
 """Encodes an application's values and names in the same way for every kind of request."""
 
 import base64
+import contextlib
 import dataclasses
 import datetime
 import decimal
@@ -9,6 +10,8 @@ import json
 import pathlib
 import sys
 import uuid
+from collections import deque
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 
@@ -40,7 +43,58 @@ def _plain_typed(value: Any) -> object:
     if isinstance(value, datetime.timedelta):
         seconds, fraction = divmod(abs(value) // datetime.timedelta(microseconds=1), 1_000_000)
         return f"{'-' * (value.days < 0)}PT{f'{seconds}.{fraction:06}'.rstrip('0').rstrip('.')}S"
-    return _plain(value)
+    data = _plain(value)
+    if hasattr(value, "model_dump") or hasattr(value, "__struct_fields__"):
+        _order_sets(value, data)
+    return data
+
+
+def _order_sets(value: Any, data: Any) -> None:
+    """Reorder the lists that pydantic or msgspec has made of the sets in value, so that all processes agree."""
+    if not isinstance(data, dict | list | tuple):
+        return
+    for part, stored in _parts(value, data):
+        _order_sets(part, stored)
+    if not (isinstance(value, set | frozenset) and isinstance(data, list)):
+        return
+    if {type(element) for element in value} not in ({int}, {float}, {uuid.UUID}, {decimal.Decimal}):
+        data.sort(key=lambda element: element.encode() if isinstance(element, str) else encode_typed(element))
+    elif encode_typed(data) == encode_typed(list(value)):
+        # These hashes are the same in every process, and stored unique keys have the order that follows from them.
+        data[:] = json.loads(encode_typed(list(set(sorted(value)))))
+
+
+def _parts(value: Any, data: Any) -> Iterable[tuple[Any, Any]]:
+    """Pair the fields or elements of a value with their JSON forms."""
+    if getattr(value, "__pydantic_root_model__", False):
+        return [(value.root, data)]
+    if isinstance(value, Mapping):
+        return zip(value.values(), data.values(), strict=False) if isinstance(data, dict) else ()
+    if isinstance(value, list | tuple | set | frozenset | deque):
+        return zip(value, data, strict=False)
+    if hasattr(value, "__struct_fields__"):
+        names = dict(zip(value.__struct_encode_fields__, value.__struct_fields__, strict=True))
+        if not isinstance(data, dict):  # an array, which may begin with a tag
+            data = dict(zip(names, data[value.__struct_config__.tag is not None :], strict=False))
+    else:
+        fields = getattr(type(value), "model_fields", {})
+        names = {field.serialization_alias or name: name for name, field in fields.items()}
+    members = data.items() if isinstance(data, dict) else ()
+    return ((getattr(value, names.get(n, n), None), m) for n, m in members if isinstance(m, dict | list | tuple))
+
+
+def _with_text_keys(value: Any) -> Any:
+    """Convert the keys that json does not know, such as UUIDs, dates and members of enums."""
+    if isinstance(value, dict):
+        pairs = [(_with_text_keys(key), _with_text_keys(member)) for key, member in value.items()]
+        if any(isinstance(key, dict | list) for key, _ in pairs):
+            raise TypeError("the keys of a dict must be single values, such as strings, numbers, UUIDs or dates")
+        if len(converted := dict(pairs)) < len(pairs):
+            raise TypeError("two keys of a dict have the same text")
+        return converted
+    if isinstance(value, list | tuple):
+        return [_with_text_keys(element) for element in value]
+    return value if isinstance(value, str | int | float | None) else _with_text_keys(_plain_typed(value))
 
 
 def in_stored_order(values: set[Any] | frozenset[Any]) -> list[Any]:
@@ -61,7 +115,9 @@ def encode_json(value: object) -> bytes:
 
 def encode_typed(value: object) -> bytes:
     """Do the same as encode_json for the values of a task, which can also be paths, sets, durations and bytes."""
-    return _typed_encoder.encode(value).encode()
+    with contextlib.suppress(TypeError):  # few values need the slower conversion
+        return _typed_encoder.encode(value).encode()
+    return _typed_encoder.encode(_with_text_keys(value)).encode()
 
 
 def to_text(field: str, value: object) -> str | None:

@@ -1,156 +1,205 @@
-"""Functions with ordinary parameters, whose jobs store an object by parameter name."""
+"""Jobs that store the arguments of a call as an object by parameter name.
+
+A decorator can supply any parameter, and nothing tells which. Its wrapper therefore receives the call exactly as it was
+written, and the names only select the types with which the values are decoded.
+"""
 
 import contextlib
 import functools
-import inspect
 import json
-import typing
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from inspect import Parameter
-from typing import Any, ClassVar
+from typing import Any
 
-from .._core._decoders import Decoder, keeps_members
+from .._core._decoders import MISMATCH, Decoder, keeps_members
 from .._core._encoding import encode_typed
 from .._core._types import Message
 from ._arrival import check_arrival
-from ._function import MISMATCH, TaskFunction
+from ._celery_names import no_option
+from ._function import POSITIONAL, Bound, TaskFunction, fits
+from ._parameters import Call, Named, Parameters
 from ._payload_key import payload_key
 
 ARGUMENTS_HEADER = "regent-arguments"
 """Says that a payload is an object of arguments by name. A payload without it can be that too."""
 
+POSITIONAL_HEADER = "regent-positional"
+"""An index of Parameters.orders and the names that a call has passed by position, such as 0,user."""
+
 AMBIGUOUS = "it can be either the arguments by name or a bare value for"
 
-Named = dict[str, Any]
-"""The arguments that a call has given. *args is a tuple under its name, and those of **kwargs have their own."""
 
-
-class Parameters:
-    """Converts between the arguments of a call and arguments by name."""
-
-    def __init__(self, signature: inspect.Signature):
-        self._signature = signature
-        self.named = {n: p for n, p in signature.parameters.items() if p.kind is not p.VAR_KEYWORD}
-        self.others = next((p for p in signature.parameters.values() if p.kind is p.VAR_KEYWORD), None)
-        self.required = [n for n, p in self.named.items() if p.default is p.empty and p.kind is not p.VAR_POSITIONAL]
-
-    def by_name(self, args: typing.Sequence[Any], kwargs: Mapping[str, Any]) -> Named:
-        """Raise TypeError as the call would."""
-        values = self._signature.bind(*args, **kwargs).arguments
-        others = values.pop(self.others.name, {}) if self.others else {}
-        if taken := others.keys() & self.named.keys():
-            raise TypeError(f"the keyword {min(taken)!r} is also the name of a positional parameter")
-        return dict(values | others)
-
-    def call(self, function: Callable[..., Any], values: Named) -> Any:
-        given: Any = {name: values[name] for name in values.keys() & self.named.keys()}
-        if self.others:
-            given[self.others.name] = {name: value for name, value in values.items() if name not in self.named}
-        bound = inspect.BoundArguments(self._signature, given)
-        bound.apply_defaults()
-        return function(*bound.args, **bound.kwargs)
-
-    def without_defaults(self, values: Named) -> Named:
-        """Leave out the arguments that are stored as their defaults would be."""
-        defaults = self._default_keys
-        return {name: v for name, v in values.items() if name not in defaults or payload_key(v) != defaults[name]}
-
-    @functools.cached_property
-    def _default_keys(self) -> dict[str, str]:
-        keys = {}
-        for name, parameter in self.named.items():
-            if parameter.default is not parameter.empty:
-                with contextlib.suppress(TypeError, ValueError):  # no job can have such an argument
-                    keys[name] = payload_key(parameter.default)
-        return keys
-
-    def key_function(self, option: str, function: Callable[..., object]) -> Callable[[Named], object]:
-        """Adapt a function that takes the same parameters, or names only some of them."""
-        try:
-            signature = inspect.signature(function)
-        except ValueError:  # a built-in, such as str
-            return functools.partial(self.call, function)
-        own = [p for p in signature.parameters.values() if p.kind not in (p.VAR_POSITIONAL, p.VAR_KEYWORD)]
-        if len(own) == len(signature.parameters) and all(self._can_pass(p) for p in own):
-            defaults = {p.name: self.named[p.name].default for p in own}
-            return lambda values: function(**{name: values.get(name, default) for name, default in defaults.items()})
-        try:
-            self.call(signature.bind, dict.fromkeys(self.required))
-        except TypeError as error:
-            names = ", ".join(self._signature.parameters) or "none"
-            raise TypeError(f"{option} must take the task's parameters ({names}), or name some of them") from error
-        return functools.partial(self.call, function)
-
-    def _can_pass(self, parameter: Parameter) -> bool:
-        source = self.named.get(parameter.name)
-        return bool(
-            source and source.kind is not source.VAR_POSITIONAL and parameter.kind is not source.POSITIONAL_ONLY
-        )
+class _ByName(dict[str, Any]):
+    """The value of a job with arguments, as opposed to a payload that is a dict."""
 
 
 class ArgumentFunction(TaskFunction):
     """The value of its jobs is Named."""
 
-    headers: ClassVar[Mapping[str, str]] = {ARGUMENTS_HEADER: "true"}
-
     def __init__(self, task: str, function: Callable[..., Any]):
         super().__init__(task, function)
-        self._parameters = Parameters(self._signature)
-        for parameter in self._signature.parameters.values():
-            self._refuse_message(parameter.annotation)
+        self._positional = [p for p in self._signature.parameters.values() if p.kind in POSITIONAL]
+        self._types: dict[str, tuple[Any, Decoder]] = {}
+        self._key_functions: list[Callable[[Named], object]] = []
 
-    def bind(self, args: typing.Sequence[Any], kwargs: Mapping[str, Any]) -> Named:
+    @functools.cached_property
+    def _message(self) -> Parameter | None:
+        """The parameter that receives the Message."""
+        return self._find_message()
+
+    def _find_message(self) -> Parameter | None:
+        single = (p for p in self._signature.parameters.values() if p.kind in (*POSITIONAL, p.KEYWORD_ONLY))
+        return next(filter(self._is_message, single), None)
+
+    @functools.cached_property
+    def _parameters(self) -> Parameters:
+        """Those that a caller can give."""
+        return self._without(self._message)
+
+    def _without(self, message: Parameter | None) -> Parameters:
+        kept = [p for p in self._signature.parameters.values() if p is not message or p.annotation is p.empty]
+        parameters = Parameters(self._signature.replace(parameters=kept), self._wrappers)
+        parameters.required = [name for name in parameters.required if not message or name != message.name]
+        return parameters
+
+    def bind(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Bound:
+        calls, errors = [], []
+        for order in range(len(self._parameters.orders) if args else 1):
+            try:
+                calls.append(call := self._bind(args, kwargs, order))
+            except TypeError as error:
+                errors.append(error)
+                continue
+            if order == 0 and not self._missing(call.value):
+                return call
+        if not calls:
+            raise errors[0]
+        return self._choose(calls)
+
+    def _bind(self, args: Sequence[Any], kwargs: Mapping[str, Any], order: int) -> Bound:
+        parameters, headers = self._parameters, {ARGUMENTS_HEADER: "true"}
         try:
-            return self._parameters.by_name(args, kwargs)
+            values = _ByName(parameters.by_name(args, kwargs, order))
+            if self._message and self._message.name in kwargs.keys() - parameters.named.keys():
+                raise TypeError(f"the worker passes {self._message.name!r}")
+            if self._wrappers:
+                if order or set(parameters.as_call(values)[1]) != set(kwargs):
+                    headers[POSITIONAL_HEADER] = ",".join([str(order), *parameters.orders[order][: len(args)]])
+                passed = self._call_of(values, headers, None)
+                self._wrappers[0].bind(*passed[0], **passed[1])
+            elif missing := self._missing(values):
+                raise TypeError(f"missing a required argument: {missing[0]!r}")
         except TypeError as error:
-            hint = "; options such as delay go in using()" if kwargs.keys() - self._parameters.named.keys() else ""
+            unknown = set() if parameters.others else kwargs.keys() - parameters.named.keys()
+            hint = f"; {no_option('enqueue', unknown)}, and options such as delay go in using()" if unknown else ""
             raise TypeError(f"the arguments do not fit task {self._task!r}: {error}{hint}") from None
+        text = encode_typed(values)
+        try:
+            for name, decoded in self._read_names(json.loads(text), are_names=True).items():
+                check_arrival(values[name], decoded, self._type(name)[0], name)
+        except MISMATCH as error:
+            raise TypeError(f"an argument does not match the type that task {self._task!r} takes: {error}") from error
+        return Bound(values, json.loads(text), len(text), headers)
+
+    def _choose(self, calls: list[Bound]) -> Bound:
+        """Of several namings of a call, prefer those that convert no value, and then those with the fewest gaps."""
+
+        def doubts(call: Bound) -> tuple[int, int]:
+            got = self._read_names(call.data)
+            changed = sum(type(got[n]) is not type(v) or (got[n] == v) is False for n, v in call.value.items())
+            return changed, len(self._missing(call.value))
+
+        least = min(ranks := [doubts(call) for call in calls])
+        calls = [call for call, rank in zip(calls, ranks, strict=True) if rank == least]
+        by_keys: dict[str, Bound] = {}
+        for call in sorted(calls, key=lambda call: sum(self._type(name)[0] is Any for name in call.value)):
+            with contextlib.suppress(Exception):  # if no naming suits a key function, the task reports its error
+                by_keys.setdefault(repr([key_of(call.value) for key_of in self._key_functions]), call)
+        if len(by_keys) > 1:
+            problem = f"the key of task {self._task!r} depends on which parameters its decorator supplies"
+            raise TypeError(f"{problem}: pass the arguments by keyword")
+        return next(iter(by_keys.values()), calls[0])
+
+    def _missing(self, values: Named) -> list[str]:
+        return [name for name in self._parameters.required if name not in values and not self._is_supplied(name)]
+
+    def _is_supplied(self, name: str) -> bool:
+        """Report whether only a decorator can pass a parameter, because no job can store its type."""
+        try:
+            self._type(name)
+        except TypeError:
+            return bool(self._wrappers)
+        return False
 
     def call(self, message: Message) -> Any:
-        return self._parameters.call(self._function, message.value)
+        args, kwargs = self._call_of(self.arguments(message.value), message.headers, message)
+        return self._function(*args, **kwargs)
+
+    def _call_of(self, values: Named, headers: Mapping[str, str], message: Message | None) -> Call:
+        parameters = self._parameters
+        if not self._wrappers:
+            return self._with_message(parameters.as_call(values), values, message)
+        written = self._as_written(values, headers)
+        # A wrapper may lack the names or the defaults of its function.
+        forms = written, parameters.as_call(values), parameters.as_call(parameters.with_defaults(values))
+        calls = (self._with_message(form, values, message) for form in forms)
+        return next((call for call in calls if fits(self._wrappers[0], *call)), written)
+
+    def _as_written(self, values: Named, headers: Mapping[str, str]) -> Call:
+        """The header is ignored if a deployment has moved the parameters."""
+        order, *names = headers.get(POSITIONAL_HEADER, "").split(",")
+        is_valid = any(str(i) == order and o[: len(names)] == names for i, o in enumerate(self._parameters.orders))
+        return self._parameters.as_call(values, names if is_valid else None)
+
+    def _with_message(self, call: Call, values: Named, message: Message | None) -> Call:
+        (args, kwargs), parameter = call, self._message
+        if parameter is None or parameter.name in values:
+            return call
+        if parameter in self._positional and (index := self._positional.index(parameter)) <= len(args):
+            return [*args[:index], message, *args[index:]], kwargs
+        return args, kwargs | {parameter.name: message}
 
     def key_function(self, option: str, function: Callable[..., object]) -> Callable[[Any], object]:
-        return self._parameters.key_function(option, function)
+        key_of = Parameters(self._signature, self._wrappers).key_function(option, function)
+        self._key_functions.append(key_of)
+        return lambda value: key_of(self.arguments(value))
 
     def arguments(self, value: Any) -> dict[str, Any]:
         return dict(value)
 
-    def default_key(self, data: Any) -> str | None:
+    def default_key(self, call: Bound) -> str | None:
         # The payload keeps such arguments, because a default may change before the job runs.
-        others = self._parameters.without_defaults(data)
-        return payload_key(others) if len(others) < len(data) else None
+        others = self._parameters.without_defaults(call.data)
+        return payload_key(others) if len(others) < len(call.data) else None
 
-    def periodic_value(self) -> Any:
-        if self._parameters.required:
-            raise self._needs_arguments(self._parameters.required[0])
-        return {}
+    def periodic(self) -> Bound:
+        if (required := self._without(self._find_message()).required) and not self._wrappers:
+            problem = f"task {self._task!r} cannot have cron, whose jobs have no arguments"
+            raise TypeError(f"{problem}: give {required[0]} a default")
+        return Bound(_ByName(), {}, 0, {ARGUMENTS_HEADER: "true"})
 
     def check_types(self) -> None:
-        self._types  # noqa: B018
-
-    def encode(self, value: Any) -> tuple[Any, int]:
-        text, types = encode_typed(value), self._types
-        data = json.loads(text)
-        try:
-            for name, decoded in self._read_names(json.loads(text)).items():
-                check_arrival(value[name], decoded, types.get(name, types.get(None))[0], name)  # type: ignore[index]
-        except MISMATCH as error:
-            raise TypeError(f"an argument does not match the type that task {self._task!r} takes: {error}") from error
-        return data, len(text)
+        for name in self._missing({}):
+            self._type(name)
 
     def read(self, data: Any, headers: Mapping[str, str], *, prefer_names: bool = False) -> Any:
         """Without the header, a job may be from SQL, or from before the function had a second parameter."""
-        first = self._first
-        if ARGUMENTS_HEADER in headers or first is None or self._parameters.required not in ([], [first.name]):
-            if not isinstance(data, dict | None) and self._parameters.required[1:]:
-                raise ValueError(f"it is a bare value, and {self._parameters.required[1]} has no default")
+        if ARGUMENTS_HEADER in headers and isinstance(data, dict):
+            return self._read_names(data, are_names=True)
+        named_first = next((name for name in self._parameters.orders[0] if not self._is_supplied(name)), "")
+        first, required = self._parameters.named.get(named_first), self._missing({})
+        if ARGUMENTS_HEADER in headers or first is None or required not in ([], [first.name]):
+            if not isinstance(data, dict | None) and required[1:]:
+                raise ValueError(f"it is a bare value, and {required[1]} has no default")
             return self._read_names(data)
+        if required and (data is None or (isinstance(data, dict) and first.name not in data)):
+            return self._read_bare(first.name, data, ValueError(f"{first.name} is missing"))
         try:
             named = self._read_names(data)
         except MISMATCH as error:
             return self._read_bare(first.name, data, error)
         with contextlib.suppress(*MISMATCH):
-            bare = self._types[first.name][1](data)
+            bare = self._type(first.name)[1](data)
             # A reading that ignores members of the payload is no alternative, nor is one that makes the same call.
             is_same = not named and bare == first.default
             if not prefer_names and not is_same and keeps_members(bare, data):
@@ -164,7 +213,7 @@ class ArgumentFunction(TaskFunction):
 
     def _read_bare(self, name: str, data: Any, by_name: Exception) -> Named:
         try:
-            value = self._types[name][1](data)
+            value = self._type(name)[1](data)
         except MISMATCH as error:
             if isinstance(data, dict):
                 raise ValueError(f"{by_name}, or as a bare value for {name}: {error}") from error
@@ -173,61 +222,29 @@ class ArgumentFunction(TaskFunction):
             raise by_name  # it has an unknown argument, and the type would ignore the known one
         return {name: value}
 
-    def _read_names(self, data: Any) -> Any:
+    def _read_names(self, data: Any, are_names: bool = False) -> Any:
         if not isinstance(data := {} if data is None else data, dict):
             raise TypeError(f"expected an object of arguments by name, not {type(data).__name__}")
-        values, types = {}, self._types
+        values, parameters = {}, self._parameters
+        are_names = are_names or not parameters.named.keys().isdisjoint(data)  # the keys of a dict may be secrets
         for name, member in data.items():
-            if not (found := types.get(name, types.get(None))):
-                raise ValueError(f"the function has no parameter {name!r}")
+            if name not in parameters.named and not parameters.others:
+                raise ValueError(f"the function has no parameter {repr(name) if are_names else 'for its members'}")
             try:
-                values[name] = found[1](member)
+                values[name] = self._type(name)[1](member)
             except MISMATCH as error:
-                raise ValueError(f"{name}: {error}") from error
-        if missing := [name for name in self._parameters.required if name not in values]:
+                raise ValueError(f"{name if are_names else 'a keyword'}: {error}") from error
+        if not self._wrappers and (missing := self._missing(values)):
             raise ValueError(f"{missing[0]} is missing")
         return values
 
-    @functools.cached_property
-    def _types(self) -> dict[str | None, tuple[Any, Decoder]]:
-        """The type and the decoder of each parameter. Those of **kwargs have the key None."""
-        found: dict[str | None, tuple[Any, Decoder]] = {}
-        for name, parameter in self._signature.parameters.items():
-            self._refuse_message(self._evaluate(parameter.annotation))
+    def _type(self, name: str) -> tuple[Any, Decoder]:
+        """Return the type and the decoder of an argument, or raise TypeError."""
+        parameter = self._parameters.named.get(name) or self._parameters.others
+        assert parameter
+        if parameter.name not in self._types:
             kind = self._type_of(parameter)
             if parameter.kind is parameter.VAR_POSITIONAL:
                 kind = tuple[kind, ...]  # type: ignore[valid-type]
-            key = None if parameter.kind is parameter.VAR_KEYWORD else name
-            found[key] = kind, self._decoder(f"parameter {name}", kind)
-        return found
-
-    def _refuse_message(self, annotation: Any) -> None:
-        if (typing.get_origin(annotation) or annotation) is Message:
-            raise TypeError(f"task {self._task!r} has arguments, so it takes no Message: use current_job().message")
-
-
-class _ByName(dict[str, Any]):
-    """The value of a job with arguments, as opposed to a payload that is a dict."""
-
-
-class PayloadFunction(TaskFunction):
-    """Takes one payload, but also runs the jobs of a deployment in which it has arguments.
-
-    Giving the second parameter of a function a default is enough to change it from one kind to the other.
-    """
-
-    def read(self, data: Any, headers: Mapping[str, str], *, prefer_names: bool = False) -> Any:
-        if ARGUMENTS_HEADER not in headers:
-            return super().read(data, headers)
-        if self._first and isinstance(data, dict) and data.keys() == {self._first.name}:
-            return super().read(data[self._first.name], headers)
-        if self._takes_message:
-            raise ValueError("the job has arguments by name that the function does not take")
-        return _ByName(self._with_arguments.read(data, headers))
-
-    def call(self, message: Message) -> Any:
-        return self._with_arguments.call(message) if type(message.value) is _ByName else super().call(message)
-
-    @functools.cached_property
-    def _with_arguments(self) -> ArgumentFunction:
-        return ArgumentFunction(self._task, self._function)
+            self._types[parameter.name] = kind, self._decoder(f"parameter {parameter.name}", kind)
+        return self._types[parameter.name]

@@ -3,13 +3,14 @@
 import dataclasses
 import datetime
 import enum
-import functools
 import pathlib
 import types
 import typing
-from collections.abc import Iterator, Mapping, Sequence, Set
+from collections.abc import Mapping
 from typing import Any
 
+from .._core._annotations import alternatives, field_types, is_named_tuple, is_typed_dict
+from .._core._decoders import DICTS, LISTS, SETS
 from .._core._encoding import _plain, in_stored_order
 
 _JSON_SCALARS = (str, int, float, types.NoneType)
@@ -24,7 +25,7 @@ def check_arrival(sent: Any, got: Any, annotation: Any, path: str) -> None:
     """
     if type(sent) is type(got) and _is_unchanged(sent, got, annotation):
         return
-    declared = list(_alternatives(annotation))
+    declared = list(alternatives(annotation))
     if isinstance(sent, bytes | bytearray) != isinstance(got, bytes | bytearray):  # base64 is no conversion
         raise ValueError(f"{path}: {type(sent).__name__} would be decoded as {type(got).__name__}")
     if _class(sent) is not _class(got):
@@ -32,7 +33,7 @@ def check_arrival(sent: Any, got: Any, annotation: Any, path: str) -> None:
         expected = (isinstance(sent, int | float) and sent == got) or {type(sent), type(got)} == {list, tuple}
         allowed = any(_class(sent) is _origin(alternative) for alternative in declared)
         if isinstance(sent, dict) and _is_record(got):
-            allowed = any(_origin(option) in (dict, Mapping) or typing.is_typeddict(option) for option in declared)
+            allowed = any(_origin(option) in DICTS or is_typed_dict(option) for option in declared)
         # An instance of a subclass may arrive as the declared class, unless it loses a field.
         if (allowed and not expected) or (_is_record(sent) and _is_record(got) and not isinstance(sent, _class(got))):
             hint = "; in a union, give each a Literal field" if _is_record(sent) and len(declared) > 1 else ""
@@ -44,7 +45,7 @@ def check_arrival(sent: Any, got: Any, annotation: Any, path: str) -> None:
             raise ValueError(f"{path} would arrive with another value")
     elif _is_record(got):
         if _is_record(sent):  # anything else is the record's JSON form
-            kind: Any = type(got)
+            kind = next((option for option in declared if typing.get_origin(option) is type(got)), type(got))
             hints, others = _hints(kind), _fields(got)
             for name, value in _fields(sent).items():
                 _check_member(value, others, name, hints.get(name, Any), f"{path}.{name}")
@@ -62,7 +63,7 @@ def _is_unchanged(sent: Any, got: Any, annotation: Any) -> bool:
     if isinstance(sent, _JSON_SCALARS):
         return bool(sent == got)
     if type(sent) in (dict, list):  # large payloads are mostly plain JSON, which == compares much faster
-        is_plain = not sent or annotation in _PLAIN or all(option in _PLAIN for option in _alternatives(annotation))
+        is_plain = not sent or annotation in _PLAIN or all(option in _PLAIN for option in alternatives(annotation))
         return is_plain and bool(sent == got)
     return type(sent) is datetime.datetime and _is_equal(sent, got)
 
@@ -76,15 +77,16 @@ def _check_member(value: Any, others: Mapping[Any, Any], name: Any, annotation: 
 def _check_mapping(sent: Any, got: Mapping[Any, Any], declared: list[Any], path: str) -> None:
     if not isinstance(sent, Mapping):  # a record with a JSON form of its own
         return
-    pairs = [args for option in declared if _origin(option) in (dict, Mapping) if (args := typing.get_args(option))]
-    names = list(got) if len(sent) == len(got) and not any(map(typing.is_typeddict, declared)) else []
+    pairs = [args for option in declared if _origin(option) in DICTS if (args := typing.get_args(option))]
+    names = list(got) if len(sent) == len(got) and not any(map(is_typed_dict, declared)) else []
     for i, (key, value) in enumerate(sent.items()):
         # JSON has only text for keys, and keeps their order.
         name = names[i] if key not in got and names else key
-        if type(name) is not type(key) and type(key) in _alternatives([pair[0] for pair in pairs]):
-            raise ValueError(f"{path}: the key {key!r} would be decoded as {type(name).__name__}")
-        hints = [_hints(option).get(key, Any) for option in declared if typing.is_typeddict(option)]
-        _check_member(value, got, name, hints + [pair[-1] for pair in pairs], f"{path}[{key!r}]")
+        if type(name) is not type(key) and type(key) in alternatives([pair[0] for pair in pairs]):
+            raise ValueError(f"{path}: a key of type {type(key).__name__} would be decoded as {type(name).__name__}")
+        hints = [_hints(option).get(key, Any) for option in declared if is_typed_dict(option)]
+        where = f"{path}[{key!r}]" if hints and not pairs else f"{path}[...]"  # the key of a dict may be a secret
+        _check_member(value, got, name, hints + [pair[-1] for pair in pairs], where)
 
 
 def _is_equal(sent: Any, got: Any) -> bool:
@@ -98,27 +100,13 @@ def _is_equal(sent: Any, got: Any) -> bool:
     return not isinstance(sent, list | tuple) or not isinstance(got, list | tuple)
 
 
-def _alternatives(annotation: Any) -> Iterator[Any]:
-    """Yield the members of a union, or of a list of annotations."""
-    origin, arguments = typing.get_origin(annotation), typing.get_args(annotation)
-    if isinstance(annotation, list) or origin in (typing.Union, types.UnionType):
-        for member in annotation if isinstance(annotation, list) else arguments:
-            yield from _alternatives(member)
-    elif origin in (typing.Annotated, typing.Required, typing.NotRequired):
-        yield from _alternatives(arguments[0])
-    elif isinstance(annotation, typing.NewType):
-        yield from _alternatives(annotation.__supertype__)
-    elif type(annotation).__name__ == "TypeAliasType":
-        yield from _alternatives(annotation.__value__)
-    else:
-        yield annotation
-
-
 def _element(annotation: Any, index: int) -> Any:
     origin, arguments = _origin(annotation), typing.get_args(annotation)
+    if is_named_tuple(origin) and index < len(origin._fields):
+        return _hints(annotation).get(origin._fields[index], Any)
     if origin is tuple and ... not in arguments:
         return arguments[index] if index < len(arguments) else Any
-    return arguments[0] if arguments and origin in (list, tuple, Sequence, set, frozenset, Set) else Any
+    return arguments[0] if arguments and origin in (tuple, *LISTS, *SETS) else Any
 
 
 def _origin(annotation: Any) -> Any:
@@ -147,11 +135,8 @@ def _fields(record: Any) -> dict[str, Any]:
     return declared | (getattr(record, "model_extra", None) or {})
 
 
-@functools.lru_cache(maxsize=1000)
 def _hints(kind: Any) -> dict[str, Any]:
-    if hasattr(kind, "model_fields"):
-        return {name: field.annotation for name, field in kind.model_fields.items()}
     try:
-        return typing.get_type_hints(kind)
+        return field_types(kind)
     except NameError:
         return {}

@@ -1,88 +1,76 @@
-"""What the signature of a task's function says about its payload and its output."""
+"""What the signature of a task's function says about its parameters and its output."""
 
+import abc
+import contextlib
 import functools
 import inspect
 import json
+import re
 import sys
 import types
 import typing
-from collections.abc import Callable, Mapping
-from typing import Any, ClassVar
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
 
+from .._core._annotations import alternatives
+from .._core._decoders import MISMATCH as MISMATCH
 from .._core._decoders import Decoder, decoder
 from .._core._encoding import encode_typed
 from .._core._types import Message
 from ._arrival import check_arrival
 
-MISMATCH = (ValueError, TypeError, ArithmeticError)
-"""What a decoder raises."""
-
 POSITIONAL = (inspect.Parameter.POSITIONAL_ONLY, inspect.Parameter.POSITIONAL_OR_KEYWORD)
 
 
-class TaskFunction:
-    """A function that takes one payload, and perhaps the Message.
+class Bound(typing.NamedTuple):
+    """A call in the form in which a job stores it."""
 
-    The annotations are evaluated at the first use, because they can name classes that are defined later.
-    """
+    value: Any
+    data: Any
+    """The value as plain JSON."""
+    size: int
+    headers: dict[str, str]
 
-    headers: ClassVar[Mapping[str, str]] = {}
-    """Those of each job."""
+
+class TaskFunction(abc.ABC):
+    """The annotations are evaluated at the first use, because they can name classes that are defined later."""
 
     def __init__(self, task: str, function: Callable[..., Any]):
         self._task, self._function, self._signature = task, function, signature_of(task, function)
-        self._first = next((p for p in self._signature.parameters.values() if p.kind in POSITIONAL), None)
-        self._takes_message = _takes_message(self._signature)
+        self._wrappers = wrappers_of(function)
         self.is_async = inspect.iscoroutinefunction(function) or inspect.iscoroutinefunction(type(function).__call__)
 
-    def call(self, message: Message) -> Any:
-        return self._function(message.value, message) if self._takes_message else self._function(message.value)
+    @abc.abstractmethod
+    def bind(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Bound:
+        """Raise TypeError if the worker would dead-letter the job or receive other values."""
 
-    def key_function(self, option: str, function: Callable[..., object]) -> Callable[[Any], object]:
-        """Return a function of a job's value, from one that the application has given for an option."""
-        return function
+    @abc.abstractmethod
+    def periodic(self) -> Bound:
+        """Return the call of cron, or raise TypeError if the function needs arguments. Its types are not checked."""
 
-    def arguments(self, value: Any) -> dict[str, Any]:
-        """Return the arguments of a job by name."""
-        return {self._first.name if self._first else "payload": value}
-
-    def default_key(self, data: Any) -> str | None:
-        """Return the key of a job for unique=True, unless it is the one that the server computes from the payload."""
-        return None
-
-    def periodic_value(self) -> Any:
-        """Return the value of the jobs of cron, or raise TypeError if the function needs one."""
-        if self._first and self._first.default is not self._first.empty:
-            return self._first.default
-        try:
-            if self._first is None or self._payload_type is not Any:
-                return self._decode_payload(None)
-        except MISMATCH:
-            pass
-        raise self._needs_arguments(self._first.name if self._first else "payload")
-
-    def _needs_arguments(self, name: str) -> TypeError:
-        return TypeError(f"task {self._task!r} cannot have cron, whose jobs have no arguments: give {name} a default")
-
-    def check_types(self) -> None:
-        """Raise TypeError if no payload can be decoded."""
-        self._decode_payload  # noqa: B018
-
+    @abc.abstractmethod
     def read(self, data: Any, headers: Mapping[str, str], *, prefer_names: bool = False) -> Any:
         """Return the value of a job from its JSON, or raise one of MISMATCH."""
-        return self._decode_payload(data)
 
-    def encode(self, value: Any) -> tuple[Any, int]:
-        """Return a job's value as plain JSON, and its size.
+    @abc.abstractmethod
+    def call(self, message: Message) -> Any:
+        """Call the function for a message whose value comes from read."""
 
-        Raise TypeError if the worker would dead-letter the job or receive another value.
-        """
-        text, decode = encode_typed(value), self._decode_payload
-        try:
-            check_arrival(value, decode(data := json.loads(text)), self._payload_type, "payload")
-        except MISMATCH as error:
-            raise TypeError(f"the payload does not match the type that task {self._task!r} takes: {error}") from error
-        return data, len(text)
+    @abc.abstractmethod
+    def arguments(self, value: Any) -> dict[str, Any]:
+        """Return the arguments of a job by name."""
+
+    @abc.abstractmethod
+    def key_function(self, option: str, function: Callable[..., object]) -> Callable[[Any], object]:
+        """Return a function of a job's value, from one that the application has given for an option."""
+
+    @abc.abstractmethod
+    def default_key(self, call: Bound) -> str | None:
+        """Return the key of a job for unique=True, unless it is the one that the server computes from the payload."""
+
+    @abc.abstractmethod
+    def check_types(self) -> None:
+        """Raise TypeError if no job can be decoded."""
 
     def encode_output(self, output: object) -> Any:
         """Return an output as plain JSON. Raise an error if there is none, or if wait would return another value."""
@@ -102,13 +90,17 @@ class TaskFunction:
     def _output_type(self) -> Any:
         return self._evaluate(self._signature.return_annotation)
 
-    @functools.cached_property
-    def _payload_type(self) -> Any:
-        return self._type_of(self._first) if self._first else Any
-
-    @functools.cached_property
-    def _decode_payload(self) -> Decoder:
-        return self._decoder("payload", self._payload_type)
+    def _is_message(self, parameter: inspect.Parameter) -> bool:
+        """Report whether a parameter is declared as Regent's Message, or as a protocol that describes it."""
+        try:
+            kinds = [typing.get_origin(kind) or kind for kind in alternatives(self._evaluate(parameter.annotation))]
+        except TypeError:  # it may have been imported only for the type checker
+            name = re.match(r"['\"]?(?:[\w.]*Optional\[|None \| )?(?:\w+\.)*(\w*)Message\b", str(parameter.annotation))
+            return bool(name and (name[1] in ("", "Regent") or parameter.default is parameter.empty))
+        if getattr(kinds[0], "_is_protocol", False) and "Message" in kinds[0].__name__:
+            members = {*vars(kinds[0]), *inspect.get_annotations(kinds[0])}
+            return all(name.startswith("_") for name in members - {*dir(Message), *Message.__dataclass_fields__})
+        return any(isinstance(kind, type) and issubclass(kind, Message) for kind in kinds)
 
     def _type_of(self, parameter: inspect.Parameter) -> Any:
         """The default None makes a type optional."""
@@ -125,7 +117,7 @@ class TaskFunction:
         names = getattr(function, "__globals__", None) or getattr(inspect.getmodule(function), "__dict__", {})
         try:
             return typing.get_type_hints(holder, names)["value"]
-        except NameError as error:
+        except (NameError, AttributeError, SyntaxError) as error:
             raise TypeError(f"the annotations of task {self._task!r} cannot be evaluated: {error}") from error
 
     def _decoder(self, what: str, target: Any) -> Decoder:
@@ -138,29 +130,34 @@ class TaskFunction:
 def signature_of(task: str, function: Callable[..., Any]) -> inspect.Signature:
     if not callable(function) or inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
         raise TypeError(f"task {task!r} must be a plain or async function")
+    return _signature(function, follow_wrapped=True)
+
+
+def wrappers_of(function: Any) -> list[inspect.Signature]:
+    """Return the signatures that functools.wraps has hidden, from the outermost decorator inward."""
+    found = []
+    while hasattr(function, "__wrapped__") and not hasattr(function, "__signature__"):
+        with contextlib.suppress(ValueError):  # a wrapper in C, such as that of functools.cache
+            found.append(_signature(function, follow_wrapped=False))
+        inner = function.__wrapped__
+        function = types.MethodType(inner, function.__self__) if inspect.ismethod(function) else inner
+    return found
+
+
+def _signature(function: Callable[..., Any], follow_wrapped: bool) -> inspect.Signature:
     try:
-        return inspect.signature(function)
+        return inspect.signature(function, follow_wrapped=follow_wrapped)
     except NameError:
         if sys.version_info >= (3, 14):  # annotations are evaluated when they are first read
             from annotationlib import Format
 
-            return inspect.signature(function, annotation_format=Format.STRING)
+            return inspect.signature(function, follow_wrapped=follow_wrapped, annotation_format=Format.STRING)
         raise
 
 
-def takes_payload(signature: inspect.Signature) -> bool:
-    """Report whether a function can be called with one payload, and perhaps the Message."""
+def fits(signature: inspect.Signature, args: Sequence[Any], kwargs: Mapping[str, Any]) -> bool:
     try:
-        signature.bind(*range(1 + _takes_message(signature)))
+        signature.bind(*args, **kwargs)
     except TypeError:
         return False
     return True
-
-
-def _takes_message(signature: inspect.Signature) -> bool:
-    parameters = [p for p in signature.parameters.values() if p.kind in POSITIONAL]
-    if len(parameters) < 2:
-        return False
-    if (second := parameters[1]).annotation is second.empty:
-        return second.default is second.empty
-    return "Message" in str(second.annotation)

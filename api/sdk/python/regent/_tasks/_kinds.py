@@ -1,24 +1,65 @@
 """The tasks of the two clients, each with one payload or with arguments."""
 
 import asyncio
-from collections.abc import AsyncIterable, Iterable
-from typing import Any, Generic, Never, ParamSpec, TypeVar, Unpack, overload
+import logging
+from collections.abc import AsyncIterable, Callable, Iterable
+from typing import Annotated, Any, Generic, ParamSpec, TypeVar, overload
 
-from .._core._steps import drive, drive_async, run, run_async
+from .._core._steps import drive, drive_async, members, run, run_async
 from .._sql import _first_use
 from . import _enqueue
 from ._arguments import ArgumentFunction
 from ._bulk import Bulk
 from ._enqueue import EnqueueOptions, NewJob
 from ._job import AsyncJobHandle, JobHandle, capture_of
-from ._task import NO_PAYLOAD, BaseTask, PreparedJob
+from ._options import TaskOptions
+from ._payload import PayloadFunction
+from ._task import BaseTask, PreparedJob
 
 P = ParamSpec("P")
 V = TypeVar("V")
 R = TypeVar("R")
 
+Keyword = Annotated[Any, EnqueueOptions]
+"""An argument of the function, or one of these options."""
+
+NO_PAYLOAD: Any = object()
+
+_OPTIONS = EnqueueOptions.__optional_keys__ | {"within"}
+_AMBIGUOUS = (
+    "regent: %(call)s takes the keyword %(name)s as an option of the job, not as the parameter of task %(task)r; "
+    "for the option write using(%(name)s=...).enqueue(...), and for the parameter pass it by position or define the "
+    "task with arguments=True"
+)
+
+_log = logging.getLogger("regent")
+
 
 class _Payload(BaseTask[V, R]):
+    _function: PayloadFunction
+
+    def __init__(self, client: Any, name: str, function: Callable[..., Any], options: TaskOptions):
+        super().__init__(client, name, function, options)
+        self._warned: set[str] = set()
+        for keyword, is_needed in (self._function.open_keywords(0) | self._function.open_keywords(1)).items():
+            if keyword in _OPTIONS and not is_needed:
+                _log.warning(_AMBIGUOUS, {"call": "enqueue", "name": keyword, "task": name})
+
+    def _split(
+        self, payload: object, more: tuple[Any, ...], keywords: dict[str, Any], within: object = None
+    ) -> PreparedJob:
+        """Prepare a call whose keywords may be options. Such a name is a parameter only if the call needs it."""
+        args, options = () if payload is NO_PAYLOAD else (payload, *more), {}
+        keywords |= members(within=within)
+        for name in _OPTIONS.intersection(keywords):
+            if is_needed := self._function.open_keywords(len(args)).get(name):
+                continue
+            options[name] = keywords.pop(name)
+            if (is_needed is not None or self._function._parameters.others) and name not in self._warned:
+                self._warned.add(name)
+                _log.warning(_AMBIGUOUS, {"call": "this call", "name": name, "task": self.name}, stack_info=True)
+        return (BaseTask.using(self, **options) if options else self)._prepare_call(args, keywords)
+
     @overload
     def __call__(self, payload: V, /, *args: Any, **kwargs: Any) -> Any: ...
     @overload
@@ -27,9 +68,9 @@ class _Payload(BaseTask[V, R]):
         """Call the function directly, as in a unit test."""
         return self._original(*args, **kwargs)
 
-    def prepare(self, payload: V, /, *more: Never, **options: Unpack[EnqueueOptions]) -> PreparedJob:
+    def prepare(self, payload: V = NO_PAYLOAD, /, *more: Any, **options: Keyword) -> PreparedJob:
         """Check a job as enqueue does, and return it for enqueue_many."""
-        return self._prepare_payload(payload, more, options)
+        return self._split(payload, more, options)
 
 
 class _Arguments(BaseTask[Any, R], Generic[P, R]):
@@ -73,17 +114,19 @@ class BlockingTask(BaseTask[V, R]):
 
 
 class Task(_Payload[V, R], BlockingTask[V, R]):
-    """A task of a Regent that takes one payload; see Regent.task."""
+    """A task of a Regent whose function can be called with one value; see Regent.task."""
 
     def enqueue(
-        self, payload: V, /, *more: Never, within: object = None, **options: Unpack[EnqueueOptions]
+        self, payload: V = NO_PAYLOAD, /, *more: Any, within: object = None, **options: Keyword
     ) -> JobHandle[R]:
         """Store a job, and create the task's queue unless it exists.
 
+        It takes every call that fits the function. Give the options to using; they are also accepted as keywords.
+
         Args:
-            payload: The argument of the function. TypeError is raised if it does not match its annotation, or if
+            payload: The first argument. TypeError is raised if an argument does not match its annotation, or if
                 the function would receive another value.
-            more: Nothing; several arguments need a task with arguments=True.
+            more: Further arguments.
             within: A handle that Regent.within accepts. The job then commits or rolls back with that transaction, and
                 no server is needed.
             delay: Runs the job after this many seconds.
@@ -97,15 +140,15 @@ class Task(_Payload[V, R], BlockingTask[V, R]):
             unique_key: The job is a duplicate if an unfinished job of the task has this key. It replaces the key
                 from the task's option unique.
         """
-        job = self._new_job(self._prepare_payload(payload, more, options))
-        return self._store([job], self._within if within is None else within)[0]
+        job = self._split(payload, more, options, within)
+        return self._store([job._task._new_job(job)], job._task._within)[0]
 
     async def aenqueue(
-        self, payload: V, /, *more: Never, within: object = None, **options: Unpack[EnqueueOptions]
+        self, payload: V = NO_PAYLOAD, /, *more: Any, within: object = None, **options: Keyword
     ) -> JobHandle[R]:
         """Do the same as enqueue in a thread, so that the event loop is not blocked."""
-        job = self._new_job(self._prepare_payload(payload, more, options))
-        return await self._store_apart(job, self._within if within is None else within)
+        job = self._split(payload, more, options, within)
+        return await self._store_apart(job._task._new_job(job), job._task._within)
 
     def enqueue_many(self, jobs: Iterable[V | PreparedJob], /) -> list[JobHandle[R]]:
         """Store payloads or jobs from prepare, and return a handle for each. The options come from using.
@@ -166,14 +209,14 @@ class _Awaitable(BaseTask[V, R]):
 
 
 class AsyncTask(_Payload[V, R], _Awaitable[V, R]):
-    """A task of an AsyncRegent that takes one payload; see AsyncRegent.task."""
+    """A task of an AsyncRegent whose function can be called with one value; see AsyncRegent.task."""
 
     async def enqueue(
-        self, payload: V, /, *more: Never, within: object = None, **options: Unpack[EnqueueOptions]
+        self, payload: V = NO_PAYLOAD, /, *more: Any, within: object = None, **options: Keyword
     ) -> AsyncJobHandle[R]:
         """Do the same as Task.enqueue. within is a handle that AsyncRegent.within accepts."""
-        job = self._new_job(self._prepare_payload(payload, more, options))
-        return (await self._store([job], self._within if within is None else within))[0]
+        job = self._split(payload, more, options, within)
+        return (await self._store([job._task._new_job(job)], job._task._within))[0]
 
     async def enqueue_many(
         self, jobs: Iterable[V | PreparedJob] | AsyncIterable[V | PreparedJob], /
@@ -194,8 +237,3 @@ class AsyncArgumentTask(_Arguments[P, R], _Awaitable[Any, R], Generic[P, R]):
     ) -> list[AsyncJobHandle[R]]:
         """Do the same as ArgumentTask.enqueue_many."""
         return await self._store_many(jobs)
-
-
-# A type checker still requires the payload. A call without one gets an error that names the remedy, not Python's own.
-for _method in (_Payload.prepare, Task.enqueue, Task.aenqueue, AsyncTask.enqueue):
-    _method.__defaults__ = (NO_PAYLOAD,)

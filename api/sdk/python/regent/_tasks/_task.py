@@ -2,26 +2,22 @@
 
 import copy
 import functools
-import json
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, Self, TypeVar, Unpack, cast
 
-from .._core._encoding import encode_typed
 from .._core._steps import Caller, members
 from .._operations import _jobs
 from .._worker._task_failure import HOOK_SUFFIX
-from ._arguments import ArgumentFunction, PayloadFunction
 from ._celery_names import METHODS, no_option
 from ._enqueue import EnqueueOptions, NewJob, check_options, merge_options
-from ._function import TaskFunction, signature_of, takes_payload
+from ._function import Bound, TaskFunction
 from ._hook import hook_function
 from ._options import KEY_OPTIONS, TaskOptions, TaskSettings, in_seconds
+from ._payload import PayloadFunction
 
 V = TypeVar("V")
 R = TypeVar("R")
-
-NO_PAYLOAD = object()
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -31,6 +27,7 @@ class PreparedJob:
     _task: "BaseTask[Any, Any]"
     _data: Any
     _size: int
+    _headers: dict[str, str]
     _partition: str | None
     _unique: bool | str
     _options: dict[str, Any]
@@ -95,48 +92,37 @@ class BaseTask(Generic[V, R]):
         """Return what a test sees as the task and the arguments of a job."""
         return self._plain, self._function.arguments(value)
 
-    def _prepare(self, value: Any, options: dict[str, Any], encoded: tuple[Any, int] | None = None) -> PreparedJob:
-        data, size = encoded or self._function.encode(value)
+    def _prepare(self, call: Bound, options: dict[str, Any]) -> PreparedJob:
         options, settings = merge_options(self._options, options), self._settings
-        unique = options.get("unique_key") or settings.unique_of(value)
+        unique = options.get("unique_key") or settings.unique_of(call.value)
         if unique is True:
-            unique = self._function.default_key(data) or True
-        return PreparedJob(self, data, size, settings.partition_of(value), unique, options)
+            unique = self._function.default_key(call) or True
+        return PreparedJob(self, call.data, call.size, call.headers, settings.partition_of(call.value), unique, options)
 
     def _new_job(self, job: PreparedJob) -> NewJob:
         options = job._options if job._task is self else merge_options(self._options, job._options)
         unique, priority = options.get("unique_key", job._unique), self._settings.priority_of(options.get("priority"))
         expires = None if "expires_at" in options else options.get("expires", self._settings.expires)
-        headers = {**options.get("headers", {}), **self._function.headers}
+        headers = options.get("headers", {}) | job._headers
         return NewJob(job._data, job._size, job._partition, priority, unique, expires, headers, options)
 
     def _periodic(self) -> NewJob:
-        """Return the job of cron. Its types are not checked, because they may be defined later."""
-        value = self._function.periodic_value()
-        return self._new_job(self._prepare(value, {}, (json.loads(encode_typed(value)), 0)))
+        """Return the job of cron."""
+        return self._new_job(self._prepare(self._function.periodic(), {}))
 
     def _new_item(self, item: object) -> NewJob:
         """Return the job for an item of enqueue_many."""
         if not isinstance(item, PreparedJob):
-            if isinstance(self._function, ArgumentFunction):
+            if not isinstance(self._function, PayloadFunction):
                 raise TypeError(f"task {self.name!r} has arguments, so each job must come from its prepare")
-            return self._new_job(self._prepare(item, {}))
+            return self._new_job(self._prepare_call((item,), {}))
         if item._task._plain is not self._plain:
             raise ValueError(f"the job was prepared by task {item._task.name!r}, not by {self.name!r}")
         if item._task._within is not None and item._task._within is not self._within:
             raise ValueError("within applies to all jobs: write task.using(within=...).enqueue_many(...)")
         return self._new_job(item)
 
-    def _prepare_payload(self, payload: Any, more: tuple[object, ...], options: EnqueueOptions) -> PreparedJob:
-        unknown = options.keys() - EnqueueOptions.__optional_keys__
-        if more or unknown or payload is NO_PAYLOAD:
-            start = no_option("enqueue", unknown) + ", and " if unknown else ""
-            remedy = "for none, several or keywords, define it with arguments=True"
-            raise TypeError(f"{start}task {self.name!r} takes one payload; {remedy}")
-        return self._prepare(payload, check_options(options))
-
     def _prepare_call(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> PreparedJob:
-        assert isinstance(self._function, ArgumentFunction)
         return self._prepare(self._function.bind(args, kwargs), {})
 
     def _own(self, reference: str) -> str:
@@ -175,7 +161,7 @@ def define(
         raise TypeError(f"arguments must be True or False, not {arguments!r}")
 
     def decorate(function: Callable[..., Any]) -> BaseTask[Any, Any]:
-        task = kinds[arguments or not takes_payload(signature_of(name, function))](client, name, function, options)
+        task = kinds[arguments or not PayloadFunction(name, function).takes_payload()](client, name, function, options)
         if tasks.setdefault(name, task) is not task:
             raise ValueError(f"there is already a task {name!r}")
         return task

@@ -11,10 +11,11 @@ from django.utils.module_loading import import_string
 
 from .._core._encoding import encode_typed
 from .._core._types import Message
-from .._tasks._arguments import Parameters, PayloadFunction
 from .._tasks._enqueue import NewJob, check_key
-from .._tasks._function import signature_of
+from .._tasks._function import signature_of, wrappers_of
 from .._tasks._options import KEY_OPTIONS
+from .._tasks._parameters import Parameters
+from .._tasks._payload import PayloadFunction
 from .._tasks._payload_key import payload_key
 from .._tasks._task import check_task
 from .._worker._task_retries import retry_test
@@ -82,7 +83,10 @@ class QueueTask(DjangoTask[Call, Record]):
     def _periodic(self) -> NewJob:
         args, kwargs = self._cron_arguments
         try:
-            _parameters(self._owner).by_name(args, kwargs)
+            parameters = _parameters(self._owner)
+            missing = parameters.required - parameters.by_name(args, kwargs).keys()
+            if missing and not wrappers_of(self._owner.func):  # a decorator may supply it
+                raise TypeError(f"missing a required argument: {min(missing)!r}")
         except TypeError as error:
             remedy = "give its parameters defaults, or set args and kwargs in TASK_OPTIONS"
             raise TypeError(f"the jobs of cron do not fit task {self.name!r} ({error}): {remedy}") from None

@@ -131,7 +131,7 @@ class Memory:
         if verdict in ("last", "reject"):
             job._end("dead_letter")
             if hook := job._source._hook:
-                notice = hook._new_job(hook._prepare(json.loads(job._text), {}))
+                notice = hook._new_job(hook._prepare_call((json.loads(job._text),), {}))
                 with self._lock:
                     self._add(hook, notice, job._notice(error_text(error)))
 

@@ -1,0 +1,78 @@
+"""Takes type annotations apart."""
+
+import functools
+import types
+import typing
+from collections.abc import Iterator
+from typing import Any
+
+
+def qualifiers(annotation: Any) -> tuple[Any, set[str]]:
+    """Return the type inside forms such as NotRequired, and their names. They may come from typing_extensions."""
+    origin = typing.get_origin(annotation)
+    name = "Annotated" if origin is typing.Annotated else getattr(origin, "_name", "")
+    if name not in ("Annotated", "Required", "NotRequired", "ReadOnly", "Final"):
+        return annotation, set()
+    inner, names = qualifiers(typing.get_args(annotation)[0])
+    return inner, names | {name}
+
+
+def alternatives(annotation: Any) -> Iterator[Any]:
+    """Yield the members of a union, or of a list of annotations."""
+    annotation = qualifiers(annotation)[0]
+    if isinstance(annotation, list) or typing.get_origin(annotation) in (typing.Union, types.UnionType):
+        for member in annotation if isinstance(annotation, list) else typing.get_args(annotation):
+            yield from alternatives(member)
+    elif (meaning := stands_for(annotation)) is not None:
+        yield from alternatives(meaning)
+    else:
+        yield annotation
+
+
+def stands_for(annotation: Any) -> Any:
+    """Return the type behind a NewType, a type variable or an alias of the statement type, and otherwise None."""
+    if isinstance(annotation, typing.NewType):
+        return annotation.__supertype__
+    if isinstance(annotation, typing.TypeVar):
+        return annotation.__bound__ or Any
+    alias = typing.get_origin(annotation) or annotation
+    return _substitute(alias.__value__, _variables(annotation)) if type(alias).__name__ == "TypeAliasType" else None
+
+
+def is_typed_dict(annotation: Any) -> bool:
+    """Unlike typing.is_typeddict, also recognize a generic one, and that of typing_extensions."""
+    return hasattr(typing.get_origin(annotation) or annotation, "__required_keys__")
+
+
+def is_named_tuple(kind: Any) -> bool:
+    return isinstance(kind, type) and issubclass(kind, tuple) and hasattr(kind, "_fields")
+
+
+@functools.lru_cache(maxsize=1000)
+def _declared_types(kind: Any) -> dict[str, Any]:
+    if hasattr(kind, "model_fields"):
+        return {name: field.annotation for name, field in kind.model_fields.items()}
+    hints = typing.get_type_hints(kind, include_extras=True)
+    for base in vars(kind).get("__orig_bases__", kind.__bases__):  # it may give values to its own variables
+        if isinstance(origin := typing.get_origin(base) or base, type):
+            inherited = typing.get_type_hints(origin, include_extras=True)
+            hints |= {name: hint for name, hint in field_types(base).items() if hints.get(name) == inherited.get(name)}
+    return hints
+
+
+def field_types(annotation: Any) -> dict[str, Any]:
+    """Return the annotations of a class such as Page[int], with int in place of its variable, or raise NameError."""
+    hints, variables = _declared_types(typing.get_origin(annotation) or annotation), _variables(annotation)
+    return {name: _substitute(hint, variables) for name, hint in hints.items()} if variables else hints
+
+
+def _variables(annotation: Any) -> dict[Any, Any]:
+    parameters = getattr(typing.get_origin(annotation), "__parameters__", ())
+    return dict(zip(parameters, typing.get_args(annotation), strict=False))
+
+
+def _substitute(annotation: Any, variables: dict[Any, Any]) -> Any:
+    if isinstance(annotation, typing.TypeVar):
+        return variables.get(annotation, annotation)
+    parameters = getattr(annotation, "__parameters__", ()) if variables and typing.get_origin(annotation) else ()
+    return annotation[tuple(variables.get(p, p) for p in parameters)] if parameters else annotation

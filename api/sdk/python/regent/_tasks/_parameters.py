@@ -1,0 +1,120 @@
+"""Converts between the arguments of a call and arguments by name."""
+
+import contextlib
+import functools
+import inspect
+from collections.abc import Callable, Mapping, Sequence
+from inspect import Parameter
+from typing import Any
+
+from ._function import POSITIONAL, fits
+from ._payload_key import payload_key
+
+Named = dict[str, Any]
+"""The arguments that a call has given. *args is a tuple under its name, and those of **kwargs have their own."""
+
+Call = tuple[list[Any], dict[str, Any]]
+
+_VARIABLE = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)
+
+
+class Parameters:
+    def __init__(self, signature: inspect.Signature, wrappers: Sequence[inspect.Signature] = ()):
+        """wrappers has the signatures of the function's decorators, which can supply parameters and have their own."""
+        self._signature = signature
+        self.named = {n: p for n, p in signature.parameters.items() if p.kind is not p.VAR_KEYWORD}
+        self.others = next((p for p in signature.parameters.values() if p.kind is p.VAR_KEYWORD), None)
+        self.required = [n for n, p in self.named.items() if p.default is p.empty and p.kind is not p.VAR_POSITIONAL]
+        self._rest = next((n for n, p in self.named.items() if p.kind is p.VAR_POSITIONAL), None)
+        declared = [n for n, p in self.named.items() if p.kind in POSITIONAL]
+        self.orders = [declared]
+        """Each list of parameters that the positional arguments of a call may reach."""
+        for wrapper in wrappers:
+            own = {n: p for n, p in wrapper.parameters.items() if p.kind not in _VARIABLE}
+            self.named |= {n: p for n, p in own.items() if n not in self.named}
+            if leading := [n for n, p in own.items() if p.kind in POSITIONAL]:
+                self.orders.append(leading + [n for n in declared if n not in own])
+        if wrappers:
+            self.orders += [declared[supplied:] for supplied in range(1, len(declared) + 1)]
+
+    def by_name(self, args: Sequence[Any], kwargs: Mapping[str, Any], order: int = 0) -> Named:
+        """Raise TypeError as the call would, except for a missing argument."""
+        values = dict(zip(self.orders[order], args, strict=False))
+        if rest := tuple(args[len(values) :]):
+            if not self._rest:
+                raise TypeError("too many positional arguments")
+            values[self._rest] = rest
+        for name in kwargs:
+            if name not in self.named and not self.others:
+                raise TypeError(f"got an unexpected keyword argument {name!r}")
+            if name == self._rest or (name in self.named and self.named[name].kind is Parameter.POSITIONAL_ONLY):
+                raise TypeError(f"the keyword {name!r} is also the name of a positional parameter")
+            if name in values:
+                raise TypeError(f"multiple values for argument {name!r}")
+        return values | {name: kwargs[name] for name in (*self.named, *kwargs) if name in kwargs}
+
+    def as_call(self, values: Named, positional: Sequence[str] | None = None) -> Call:
+        """Pass these names by position, or else those before the first one that was not given."""
+        kwargs, args = dict(values), []
+        rest = kwargs.pop(self._rest, ()) if self._rest else ()
+        for name in self.orders[0] if positional is None else positional:
+            if name not in kwargs:
+                is_needed = rest or any(
+                    self.named[n].kind is Parameter.POSITIONAL_ONLY for n in self.named & kwargs.keys()
+                )
+                if not is_needed:
+                    break
+            if (value := kwargs.pop(name, self.named[name].default)) is not Parameter.empty:
+                args.append(value)
+        return [*args, *rest], kwargs
+
+    def with_defaults(self, values: Named) -> Named:
+        return {n: p.default for n, p in self._signature.parameters.items() if p.default is not p.empty} | values
+
+    def without_defaults(self, values: Named) -> Named:
+        """Leave out the arguments that are stored as their defaults would be."""
+        defaults = self.default_keys
+        return {name: v for name, v in values.items() if name not in defaults or payload_key(v) != defaults[name]}
+
+    @functools.cached_property
+    def default_keys(self) -> dict[str, str]:
+        keys = {}
+        for name, parameter in self.named.items():
+            if parameter.default is not parameter.empty:
+                with contextlib.suppress(TypeError, ValueError):  # no job can have such an argument
+                    keys[name] = payload_key(parameter.default)
+        return keys
+
+    def key_function(self, option: str, function: Callable[..., object]) -> Callable[[Named], object]:
+        """Adapt a function that takes the same parameters, or names only some of them."""
+        names = self.named_by(function)
+
+        def key_of(values: Named) -> object:
+            values = self.with_defaults(values)
+            if names is None:
+                args, kwargs = self.as_call(values)
+                return function(*args, **kwargs)
+            if missing := [name for name in names if name not in values]:
+                raise TypeError(f"{option} needs the argument {missing[0]!r}: pass it by keyword")
+            return function(**{name: values[name] for name in names})
+
+        if names is None and not self.all_fit(function):
+            declared = ", ".join(self._signature.parameters) or "none"
+            raise TypeError(f"{option} must take the task's parameters ({declared}), or name some of them")
+        return key_of
+
+    def all_fit(self, function: Callable[..., object]) -> bool:
+        """Report whether a function takes all of these parameters."""
+        try:
+            return fits(inspect.signature(function), *self.as_call(self.with_defaults(dict.fromkeys(self.required))))
+        except ValueError:  # a built-in, such as str
+            return True
+
+    def named_by(self, function: Callable[..., object]) -> list[str] | None:
+        """Return the parameters of a function if each names one of these."""
+        with contextlib.suppress(ValueError):
+            own = inspect.signature(function).parameters
+            by_keyword = all(p.kind in (p.POSITIONAL_OR_KEYWORD, p.KEYWORD_ONLY) for p in own.values())
+            if by_keyword and own.keys() <= self.named.keys() - {self._rest}:
+                return list(own)
+        return None

@@ -1,0 +1,155 @@
+"""Functions that can be called with one value. Such a call stores the bare value, and any other its arguments."""
+
+import contextlib
+import functools
+import inspect
+import json
+import traceback
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from inspect import Parameter
+from typing import Any
+
+from .._core._decoders import MISMATCH, Decoder
+from .._core._encoding import encode_typed
+from .._core._types import Message
+from ._arguments import ARGUMENTS_HEADER, ArgumentFunction, _ByName
+from ._arrival import check_arrival
+from ._function import Bound, fits
+from ._parameters import Parameters
+from ._payload_key import payload_key
+
+
+class PayloadFunction(ArgumentFunction):
+    """The value of its jobs is the first argument, or _ByName."""
+
+    def __init__(self, task: str, function: Callable[..., Any]):
+        super().__init__(task, function)
+        self._first = self._positional[0] if self._positional else None
+        self._is_second_supplied = False  # by a decorator, as a call has shown
+
+    def takes_payload(self) -> bool:
+        """Report whether the function can be called with one payload, and perhaps the Message."""
+        return fits(self._signature, range(1 + (self._find_message() in self._positional[1:2])), {})
+
+    def _find_message(self) -> Parameter | None:
+        """A required second parameter without an annotation receives it unless the call has given a value."""
+        for second in self._positional[1:2]:
+            if second.annotation is second.empty and second.default is second.empty:
+                return second
+        found = super()._find_message()
+        return None if found is self._first else found
+
+    def open_keywords(self, given: int) -> dict[str, bool]:
+        """Return the keywords that a call can have after some positional arguments, and whether it needs each."""
+        parameters = (p for p in self._signature.parameters.values() if p not in self._positional[:given])
+        by_keyword = (p for p in parameters if p.kind in (p.POSITIONAL_OR_KEYWORD, p.KEYWORD_ONLY))
+        return {p.name: p.default is p.empty and (p is self._first or not given) for p in by_keyword}
+
+    def bind(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Bound:
+        if len(args) == 1 and not kwargs and not self._parameters.required[1:]:
+            try:
+                return Bound(args[0], *self.encode(args[0]), {})
+            except TypeError:
+                if not self._wrappers:  # otherwise the value may be for a later parameter
+                    raise
+        call = super().bind(args, kwargs)
+        if not self._first or call.value.keys() != {name := self._first.name}:
+            return call
+        del call.headers[ARGUMENTS_HEADER]
+        return call._replace(value=call.value[name], data=call.data[name])
+
+    def encode(self, value: Any) -> tuple[Any, int]:
+        """Return a payload as plain JSON, and its size."""
+        text, (kind, decode) = encode_typed(value), self._payload_type
+        try:
+            check_arrival(value, decode(data := json.loads(text)), kind, "payload")
+        except MISMATCH as error:
+            raise TypeError(f"the payload does not match the type that task {self._task!r} takes: {error}") from error
+        return data, len(text)
+
+    @functools.cached_property
+    def _payload_type(self) -> tuple[Any, Decoder]:
+        kind = self._type_of(self._first) if self._first else Any
+        return kind, self._decoder("payload", kind)
+
+    def periodic(self) -> Bound:
+        if self._first and (default := self._first.default) is not Parameter.empty:
+            if self._wrappers and default is None:  # the usual default of a parameter that a decorator supplies
+                return super().periodic()
+            return Bound(default, json.loads(encode_typed(default)), 0, {})
+        with contextlib.suppress(*MISMATCH):
+            if self._first is None or self._payload_type[0] is not Any:
+                return Bound(self._payload_type[1](None), None, 0, {})
+        return super().periodic()
+
+    def read(self, data: Any, headers: Mapping[str, str], *, prefer_names: bool = False) -> Any:
+        if ARGUMENTS_HEADER not in headers and not (self._first and self._is_supplied(self._first.name)):
+            return self._payload_type[1](data)
+        values = super().read(data, headers, prefer_names=prefer_names)
+        return values[self._first.name] if self._first and values.keys() == {self._first.name} else _ByName(values)
+
+    def arguments(self, value: Any) -> dict[str, Any]:
+        return dict(value) if type(value) is _ByName else {self._first.name if self._first else "payload": value}
+
+    def call(self, message: Message) -> Any:
+        if type(message.value) is not _ByName and not (self._first and (self._wrappers or self._message)):
+            return self._function(message.value)
+        if not (self._wrappers and self._message and self._message.annotation is Parameter.empty):
+            return super().call(message)
+        # Only a call shows whether the second parameter is for the Message, or whether the decorator supplies one.
+        if self._is_second_supplied:
+            return self._call_as_written(message)
+        try:
+            result = super().call(message)
+        except TypeError as error:
+            return self._call_again(message, error)
+        return self._await(message, result) if inspect.isawaitable(result) else result
+
+    async def _await(self, message: Message, result: Awaitable[object]) -> object:
+        try:
+            return await result
+        except TypeError as error:
+            return await self._call_again(message, error)
+
+    def _call_again(self, message: Message, error: TypeError) -> Any:
+        """Leave out the Message if Python has refused it as one argument too many, so that the function has not run."""
+        inner = inspect.unwrap(self._function)
+        name, code = getattr(inner, "__qualname__", ""), getattr(inner, "__code__", None)
+        has_run = any(frame.f_code is code for frame, _ in traceback.walk_tb(error.__traceback__))
+        if has_run or not any(f"{name}() {text}" in str(error) for text in ("got multiple values", "takes")):
+            raise error
+        self._is_second_supplied = True
+        return self._call_as_written(message)
+
+    def _call_as_written(self, message: Message) -> Any:
+        args, kwargs = self._as_written(self.arguments(message.value), message.headers)
+        return self._function(*args, **kwargs)
+
+    def key_function(self, option: str, function: Callable[..., object]) -> Callable[[Any], object]:
+        """A function of one value receives the first argument, unless it names another."""
+        parameters, message = Parameters(self._signature, self._wrappers), self._find_message()
+        names = parameters.named_by(function)
+        takes_one = not inspect.isfunction(function) or fits(inspect.signature(function), [None], {})
+        if not takes_one or (names and not (message and message.name in names)):
+            return super().key_function(option, function)
+        takes_all = names or (inspect.isfunction(function) and parameters.all_fit(function))
+        of_all = parameters.key_function(option, function) if takes_all else None
+
+        def key_of(value: Any) -> object:
+            if type(value) is not _ByName:
+                return function(value)
+            if of_all and (not message or message.name in value):
+                return of_all(value)
+            args, kwargs = parameters.as_call(parameters.with_defaults(value))
+            return function(*[*args, *kwargs.values()][:1])
+
+        return key_of
+
+    def default_key(self, call: Bound) -> str | None:
+        """A call whose further arguments equal their defaults has the key of its first argument alone."""
+        if type(call.value) is not _ByName:
+            return None
+        others = self._parameters.without_defaults(call.data)
+        if self._first and others.keys() <= {name := self._first.name}:
+            return payload_key(others[name]) if others else self._parameters.default_keys.get(name, payload_key({}))
+        return super().default_key(call)

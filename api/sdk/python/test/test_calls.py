@@ -1,0 +1,178 @@
+"""A job's function receives what a direct call would. The annotations of this module are text."""
+
+from __future__ import annotations
+
+import functools
+import inspect
+import os
+import random
+import threading
+import unittest
+from collections.abc import Callable
+from datetime import date
+from enum import Enum
+from typing import Any
+from uuid import UUID
+
+from regent import Message, Regent
+from regent.testing import capture
+
+Function = Callable[..., Any]
+
+
+class MessageKind(Enum):
+    MAIL = "mail"
+    TEXT = "text"
+
+
+VALUES: dict[str, list[Any]] = {
+    "": [1, "a", [None]],
+    "int": [0, 7],
+    "str": ["x", "2030-01-02"],
+    "date": [date(2030, 1, 2), date(1999, 1, 1)],
+    "MessageKind": list(MessageKind),
+    "dict[UUID, set[int]]": [{UUID(int=1): {2, 3}}, {UUID(int=2): set()}],
+    "bytes | None": [b"\xff", None],
+}
+
+# How each kind of decorator calls its function, and where that declares the parameter db.
+DECORATORS: dict[str, Function] = {
+    "plain": lambda f, args, kwargs: f(*args, **kwargs),
+    "first": lambda f, args, kwargs: f("db", *args, **kwargs),
+    "last": lambda f, args, kwargs: f(*args, db="db", **kwargs),
+    "keyword": lambda f, args, kwargs: f(*args, **{"db": "db"} | kwargs),
+}
+
+
+def decorate(kind: str, function: Function, seen: list[Any]) -> Function:
+    @functools.wraps(function)
+    def wrapper(*args: Any, **kwargs: Any) -> None:
+        DECORATORS[kind](function, args, kwargs)
+        seen.append((args, sorted(kwargs.items())))
+
+    @functools.wraps(function)
+    async def async_wrapper(*args: Any, **kwargs: Any) -> None:
+        await DECORATORS[kind](function, args, kwargs)
+        seen.append((args, sorted(kwargs.items())))
+
+    return async_wrapper if inspect.iscoroutinefunction(function) else wrapper
+
+
+def draw_parameters(draw: random.Random, decorator: str | None) -> str:
+    def parameter(name: str, has_default: bool = False) -> str:
+        kind = draw.choice(list(VALUES))
+        return name + (f": {kind}" if kind else "") + (f" = VALUES[{kind!r}][0]" if has_default else "")
+
+    count, required = draw.randint(0, 3), draw.randint(0, 3)
+    parts = [parameter(name, i >= required) for i, name in enumerate(["user", "payload", "self"][:count])]
+    if parts and draw.random() < 0.2:
+        parts.insert(draw.randint(1, count), "/")
+    has_rest = decorator != "last" and draw.random() < 0.2
+    db = "db" + draw.choice([": threading.Thread", ": OnlyForTheTypeChecker", ": str", ""])
+    if decorator == "first":
+        # A call that is complete without the decorator is read as if there were none, as the manual says.
+        parts.insert(0, "db: threading.Thread" if required < count or has_rest else db)
+    if decorator == "last":
+        parts.append(db + " = None" * (required < count or draw.random() < 0.5))
+    keywords = [parameter(name, draw.random() < 0.7) for name in ["more", "options"][: draw.randint(0, 2)]]
+    keywords += [db + draw.choice(["", " = None"])] * (decorator == "keyword")
+    parts += [parameter("*rest")] if has_rest else ["*"] * bool(keywords)
+    return ", ".join(parts + keywords + [parameter("**others")] * (draw.random() < 0.2))
+
+
+def draw_call(draw: random.Random, function: Function) -> tuple[list[Any], dict[str, Any]]:
+    args, kwargs, by_position = list[Any](), dict[str, Any](), True
+    for p in inspect.signature(function).parameters.values():
+        if p.name == "db":
+            continue
+        value = draw.choice(VALUES["" if p.annotation is p.empty else p.annotation])
+        if (p.default is not p.empty or p.name in ("rest", "others")) and draw.random() < 0.5:
+            by_position = False
+        elif p.kind in (p.POSITIONAL_ONLY, p.VAR_POSITIONAL):
+            args += [value] * by_position * (1 + (p.name == "rest"))
+        elif p.kind is p.POSITIONAL_OR_KEYWORD and by_position and draw.random() < 0.6:
+            args.append(value)
+        else:
+            kwargs[p.name], by_position = value, False
+    return args, kwargs
+
+
+class Calls(unittest.TestCase):
+    def setUp(self) -> None:
+        self.regent: Any = self.enterContext(Regent(os.environ["REGENT_URL"]))
+        self.jobs = self.enterContext(capture(self.regent))
+
+    def test_random_signatures_decorators_and_calls(self) -> None:
+        for seed in range(5000 if os.environ.get("REGENT_TEST_LONG") else 200):
+            draw, seen = random.Random(seed), list[Any]()
+            decorator = draw.choice([None, None, *DECORATORS])
+            source = f"{'async ' * (draw.random() < 0.1)}def run({draw_parameters(draw, decorator)})"
+            names: dict[str, Any] = globals() | {"seen": seen, "threading": threading}
+            exec(f"{source}: seen.append(locals())", names)
+            function = decorate(decorator, names["run"], seen) if decorator else names["run"]
+            task = self.regent.task(str(seed), arguments=draw.random() < 0.2, retry_limit=0)(function)
+            task._function.check_types()  # as a worker does when it starts
+            for args, kwargs in (draw_call(draw, function) for _ in range(3)):
+                with self.subTest(source, seed=seed, decorator=decorator, args=args, kwargs=kwargs):
+                    seen.clear()
+                    if coroutine := function(*args, **kwargs):
+                        self.assertRaises(StopIteration, coroutine.send, None)
+                    expected = repr(seen)
+                    seen.clear()
+                    task.enqueue(*args, **kwargs)
+                    self.jobs.run()
+                    self.assertEqual(repr(seen), expected)
+
+    def test_equal_calls_are_one_job_with_one_key(self) -> None:
+        def run(user: int = 1, language: str = "en") -> None: ...
+
+        keys: list[Any] = [True, lambda language: language, lambda u, lang: f"{u}{lang}", lambda u: u, str]
+        for i, key in enumerate(keys):
+            task = self.regent.task(str(i), unique=key)(run)
+            jobs = [task.enqueue(user=1), task.enqueue(1), task.enqueue(), task.enqueue(1, "en"), task.enqueue(1, "de")]
+            self.assertEqual([job.duplicate for job in jobs], [False, True, True, True, i >= 3])
+            self.assertEqual(self.jobs.of(task)[0].payload, 1)
+
+    def test_a_keyword_that_could_be_an_option_stays_one(self) -> None:
+        remedies = r"using\(id=.*arguments=True"
+        with self.assertLogs("regent") as logs:
+            purge = self.regent.task("purge")(lambda table, id="all": id)
+            self.assertEqual(purge.enqueue("x", id="7").wait(), "all")
+        self.assertRegex("\n".join(logs.output), f"(?s){remedies}.*this call.*{remedies}")
+        with self.assertNoLogs("regent"):
+            self.assertEqual(purge.using(id="8").enqueue("x", "7").wait(), "7")
+            load = self.regent.task("load")(lambda id: id)
+            self.assertEqual([load.enqueue(id=7).wait(), load.enqueue(8, id="a").wait()], [7, 8])
+        self.assertEqual([job.options.get("id") for job in self.jobs], ["7", "8", None, "a"])
+
+    def test_only_the_type_message_receives_the_message(self) -> None:
+        def declared(user: int, message: Message[int] | None = None, language: str = "en") -> Any:
+            return message and [message.attempt, language]
+
+        def implied(user, message, language="en"):  # type: ignore[no-untyped-def]
+            return [message.attempt, language]
+
+        for i, function in enumerate(list[Function]([declared, implied])):
+            wrapped = functools.wraps(function)(functools.partial(function))
+            for task in self.regent.task(f"{i}")(function), self.regent.task(f"{i} wrapped")(wrapped):
+                jobs = task.enqueue(1), task.enqueue(user=1), task.enqueue(1, language="de")
+                self.assertEqual([job.wait() for job in jobs], [[1, "en"], [1, "en"], [1, "de"]])
+
+    def test_a_wrapper_with_parameters_of_its_own(self) -> None:
+        def run(thread: threading.Thread, day: date) -> str:
+            return f"{thread.name} {day.year}"
+
+        @functools.wraps(run)
+        def wrapper(name: str, day: date, *, suffix: str = "") -> str:
+            return run(threading.Thread(name=name + suffix), day)
+
+        task = self.regent.task("t")(wrapper)
+        self.assertEqual(task.enqueue("a", date(2030, 1, 2), suffix="b").wait(), "ab 2030")
+        self.assertRaises(TypeError, task.enqueue, "a")
+
+    def test_a_key_is_not_guessed(self) -> None:
+        def run(db: str, user: str, language: str) -> None: ...
+
+        task = self.regent.task("t", unique=lambda user: user)(decorate("first", run, []))
+        self.assertRaisesRegex(TypeError, "by keyword", task.enqueue, "ada", "en")
+        self.assertEqual([task.enqueue(user="ada", language=text).duplicate for text in "ab"], [False, True])
