@@ -55,7 +55,7 @@ async def sign_up(user: User) -> str:
     """Return the token with which the new user logs in."""
     token = secrets.token_urlsafe()
     async with AsyncSession(engine) as session, session.begin():
-        job = await welcome.enqueue(user, within=session)
+        job = await welcome.using(within=session).enqueue(user)
         row = {"email": user.email, "token": token.encode(), "job": job.reference}
         await session.execute(text("INSERT INTO users VALUES (:email, sha256(:token), :job)"), row)
     return token

@@ -16,7 +16,8 @@ import (
 	"regent.local/regent/workers"
 )
 
-var pythonTaskTests = []string{"test_tasks", "test_task_failures", "test_task_outputs", "test_task_arguments", "test_task_options", "test_capture", "test_jobs"}
+var pythonTaskTests = []string{"test_tasks", "test_task_failures", "test_task_outputs", "test_task_arguments", "test_task_options", "test_capture", "test_jobs",
+	"test_calls", "test_decoders"}
 
 func TestPythonTasks(t *testing.T) { runPythonTests(t, pythonTaskTests) }
 

@@ -27,6 +27,10 @@ _MODULES = {
     "regent._waiting": _waiting,
 }
 
+# Only the pickles of earlier releases have these.
+for _name, _base in ("GeneratedId", str), ("_Unsupported", _types.RegentError):
+    setattr(_enqueue, _name, type(_name, (_base,), {"__module__": _enqueue.__name__}))
+
 for _name, _module in _MODULES.items():
     sys.modules[_name] = _module
     for _value in vars(_module).values():

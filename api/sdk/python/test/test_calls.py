@@ -170,6 +170,17 @@ class Calls(unittest.TestCase):
         self.assertEqual(task.enqueue("a", date(2030, 1, 2), suffix="b").wait(), "ab 2030")
         self.assertRaises(TypeError, task.enqueue, "a")
 
+    def test_the_hook_receives_either_form(self) -> None:
+        def run(day: date, language: str = "en") -> None:
+            raise OSError
+
+        failures = list[Any]()
+        task = self.regent.task("t", retry_limit=0, on_failure=failures.append)(run)
+        for _ in task.enqueue(date.min), task.enqueue(date.min, "de"):
+            self.assertRaises(OSError, self.jobs.run)
+        self.jobs.run()
+        self.assertEqual([failure.payload for failure in failures], [date.min, {"day": date.min, "language": "de"}])
+
     def test_a_key_is_not_guessed(self) -> None:
         def run(db: str, user: str, language: str) -> None: ...
 

@@ -91,6 +91,23 @@ class Periodic(Case):
         with self.working():
             eventually(lambda: not schedules.list())
 
+    def test_a_schedule_that_is_set_at_run_time_has_the_rules_of_its_task(self) -> None:
+        @self.regent.task(self.name, unique=True, expires=3600, one_run_per=lambda account: account)
+        def report(account: int, language: str = "en") -> str:
+            return f"{account} {language}"
+
+        for account in 7, 8:
+            report.set_schedule(str(account), "0 6 29 2 *", args=[account], kwargs={"language": "de"})
+            for _ in range(3):
+                self.regent.schedules(self.name).fire(str(account))
+        job = report.enqueue(7, "de")
+        self.assertEqual([m.partition for m in pushed(self.regent, self.name)], ["7", "8"])
+        self.assertIsNotNone(job.status().expires_at)
+        self.assertEqual((job.duplicate, drain(self.regent, report), job.wait(0)), (True, 2, "7 de"))
+        self.assertRaisesRegex(TypeError, "expected int", report.set_schedule, "a", "@daily", args=["7"])
+        self.assertRaisesRegex(TypeError, "delay", report.using(delay=1).set_schedule, "a", "@daily", args=[7])
+        self.assertRaisesRegex(ValueError, "belongs", report.set_schedule, "cron", "@daily", args=[7])
+
     def test_mistakes(self) -> None:
         def payload(user: int) -> None: ...
         def arguments(user: int, language: str) -> None: ...
@@ -169,6 +186,30 @@ class Jobs(Case):
         self.assertEqual(task.enqueue(1, id="a", delay=3600).status().state, "scheduled")
         self.assertEqual(pushed(self.regent, self.name), [])
 
+    def test_older_schemas(self) -> None:
+        task = self.regent.task(self.name, priority="high")(ignore).using(within=self.database)
+        tx = self.regent.within(self.database)
+        for missing in "enqueue_v2", "enqueue_many_v1":
+            with self.subTest(missing), self.database.transaction(force_rollback=True):
+                self.database.execute(f"ALTER FUNCTION queen.{missing} RENAME TO missing")
+                self.assertRaisesRegex(RegentError, "migrate up", task.using(delay=60).debounce, "k", 1)
+                jobs = [task.enqueue(1, id="a"), task.enqueue(2, id="a"), task.enqueue(3, delay=3600)]
+                found = [(job.duplicate, tx.job_status(job.reference).state) for job in jobs]
+                self.assertEqual(found, [(False, "pending"), (True, "pending"), (False, "scheduled")])
+        with self.database.transaction():
+            self.assertEqual([task.using(delay=60).debounce("k", n).duplicate for n in (1, 2)], [False, True])
+
+    def test_sql_applies_the_rules_that_the_task_has_stored(self) -> None:
+        self.regent.task(self.name, unique=True)(ignore).enqueue(1)
+        with self.database.transaction():
+            self.regent.task(f"{self.name} keyed", order_by=str)(ignore).using(within=self.database).enqueue(1)
+        sql = "SELECT duplicate FROM queen.enqueue_v2(%s, '1')"
+        self.assertEqual(self.database.execute(sql, [self.name]).fetchone(), (True,))
+        self.assertRaisesRegex(psycopg.Error, "partition", self.database.execute, sql, [f"{self.name} keyed"])
+        with self.assertLogs("regent") as logs:
+            self.regent.timers(self.name).schedule("k", 1, delay=3600)
+        self.assertIn("belongs to a task", logs.output[0])
+
     def test_expiry(self) -> None:
         task = self.regent.task(self.name, expires=0.001)(lambda n: n)
         late, past = task.enqueue(1), task.using(expires=3600).enqueue(2, expires_at=datetime(2020, 1, 1, tzinfo=UTC))
@@ -228,7 +269,7 @@ class Many(Case):
             self.assertEqual([job.status().state for job in vars(caught.exception)["jobs"]], ["pending"] * 3)
         with self.assertRaises(psycopg.Error) as failed, self.database.transaction():
             task.using(within=self.database).enqueue_many([*"abcd", refused])
-        self.assertIn("jobs[4]", failed.exception.__notes__[0])
+        self.assertIn("jobs[4]", str(failed.exception))
         self.assertEqual(len(pushed(self.regent, self.name)), 7 + 3 * len(cases))
         self.assertRaisesRegex(TypeError, "not str", task.enqueue_many, "abc")
 

@@ -554,7 +554,7 @@ class Transactions(Case):
                 self.assertEqual(found, [(False, "pending"), (True, "pending"), (False, "scheduled")])
 
                 with self.assertRaisesRegex(RegentError, "regent migrate up"), enter(c.transaction()):
-                    wait(c.execute("ALTER FUNCTION queen.ensure_job_queue_v1 RENAME TO missing"))
+                    wait(c.execute("ALTER FUNCTION queen.enqueue_v2 RENAME TO missing"))
                     wait(task.enqueue(1, within=c.handle))
 
     def test_wait_expects_the_commit(self) -> None:

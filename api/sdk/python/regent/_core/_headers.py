@@ -1,32 +1,18 @@
-"""Message headers, and the check that a server stores them."""
+"""Lets push middleware change the headers of messages."""
 
 import contextlib
 from collections.abc import Generator
 from typing import Any
 
-from ._items import PRIORITY_HEADER, Encoded, copy_headers, recent_feature
+from ._items import Encoded, copy_headers
 from ._middleware import Middleware, Outgoing
-from ._steps import Caller, R, Request, Steps, T
-from ._types import RegentError
+from ._older_servers import send_messages
+from ._steps import Caller, R, Steps, T
 
 
 def sending(caller: Caller, messages: list[Encoded], send: Steps[T]) -> Steps[T]:
     """Run send inside the push middleware, unless the server would lose the headers of the messages."""
-
-    def check_and_send() -> Steps[T]:
-        if not caller._checks.headers and any("headers" in message for message in messages):
-            yield from require_support(caller, "headers")
-        if feature := recent_feature(messages):
-            yield from require_priorities(caller, feature)
-        try:
-            return (yield from send)
-        except RegentError as error:
-            if error.status != 400 or ".deliverAt cannot be set" not in error.text:
-                raise
-            text = "the server does not support timers at a given time, so nothing was stored; upgrade it"
-            raise RegentError(text, 501, "unsupported") from None
-
-    return with_middleware(caller._middleware, messages, check_and_send())
+    return with_middleware(caller._middleware, messages, send_messages(caller, messages, send))
 
 
 def with_middleware(
@@ -50,35 +36,3 @@ def _enter_middleware(stack: contextlib.ExitStack, middleware: Middleware, messa
     for message, outgoing in zip(messages, visible, strict=True):
         if headers := copy_headers(outgoing.headers):
             message["headers"] = headers
-
-
-def require_support(caller: Caller, feature: str) -> Steps[None]:
-    """Raise RegentError if the server is older than headers and onlyGroup, which were added together.
-
-    It sends a push that every server rejects, and that only a newer one rejects for its headers. Unlike a read, this
-    works with a key that may only push, and while the database is unavailable.
-    """
-    try:
-        yield Request("/api/v1/push", {"items": [{"headers": 0}]}, repeatable=True)
-    except RegentError as error:
-        if error.status != 400:
-            raise
-        caller._checks.headers = "headers" in error.text
-        if caller._checks.headers:
-            return
-    raise RegentError(f"the server does not support {feature}, so nothing was sent; upgrade it", 501, "unsupported")
-
-
-def require_priorities(caller: Caller, feature: str = "priorities") -> Steps[None]:
-    """Raise RegentError if the server would ignore priorities. It asks as require_support does, until that succeeds."""
-    if caller._checks.priorities:
-        return
-    items = [{"queue": "q", "payload": 0, "headers": {PRIORITY_HEADER: ""}}, {}]
-    try:
-        yield Request("/api/v1/push", {"items": items}, repeatable=True)
-    except RegentError as error:
-        if error.status != 400:
-            raise
-        caller._checks.priorities = "priority" in error.text
-    if not caller._checks.priorities:
-        raise RegentError(f"the server does not support {feature}, so nothing was sent; upgrade it", 501, "unsupported")

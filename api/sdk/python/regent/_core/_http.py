@@ -3,6 +3,7 @@
 import contextlib
 import functools
 import json
+import logging
 import math
 import random
 from collections.abc import Mapping
@@ -126,8 +127,20 @@ def retry_delay(attempt: int, error: Exception) -> float:
     return max(random.uniform(limit / 2, limit), error.after if isinstance(error, RegentError) else 0)
 
 
+def log_task_warnings(response: httpx.Response) -> None:
+    """Report that a push or a timer has skipped a rule of its queue's task."""
+    for text in response.headers.get_list("Regent-Warning"):
+        if "belongs to a task" in text:
+            warn_once(text)
+
+
+@functools.lru_cache(maxsize=1000)
+def warn_once(text: str) -> None:
+    logging.getLogger("regent").warning("regent: %s", text)
+
+
 def reject_ignored_headers(response: httpx.Response) -> None:
-    """Raise RegentError if a write has reached an older server than the one that require_support asked."""
+    """Raise RegentError if a write has reached an older server than the one that require_headers asked."""
     if 'unknown member "headers"' in response.headers.get("Regent-Warning", ""):
         text = "the server does not support headers and has applied the request without them; upgrade all servers"
         raise RegentError(text, 501, "unsupported")

@@ -54,16 +54,6 @@ def timer_headers(headers: Mapping[str, str] | None, message_key: str | None) ->
     return (copy_headers(headers) or {}) | {MESSAGE_KEY_HEADER: key}
 
 
-def recent_feature(messages: Iterable[Encoded]) -> str | None:
-    """Name what messages ask for that a server or schema from before priorities would store without acting on it."""
-    for message in messages:
-        if MESSAGE_KEY_HEADER in message.get("headers", ()):
-            return "the message keys of timers"
-        if PRIORITY_HEADER in message.get("headers", ()):
-            return "priorities"
-    return None
-
-
 def new_id() -> str:
     """Return a time-ordered id, which the server deduplicates cheaply."""
     raw = bytearray(int(time.time() * 1000).to_bytes(6, "big") + os.urandom(10))

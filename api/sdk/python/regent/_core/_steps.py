@@ -63,6 +63,7 @@ class Checks:
 
     headers: bool = False  # it stores headers
     priorities: bool = False  # it applies priorities
+    schema: bool = False  # the database of its transactions has the current functions
     slashes: bool = False  # no proxy decodes the slashes in paths
     definitions: dict[str, float] = field(default_factory=dict)  # when it was last sent that of each task
 
@@ -200,6 +201,7 @@ def _decode(request: Request, response: httpx.Response) -> Any:
     if not response.is_success:
         raise _http.response_error(response.status_code, response.headers, response.content)
     _http.reject_ignored_headers(response)
+    _http.log_task_warnings(response)
     body = request.decode(response.content) if response.content else None
     if request.verify:
         request.verify(body)

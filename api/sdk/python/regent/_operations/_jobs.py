@@ -4,9 +4,9 @@ import base64
 from typing import Any
 
 from .._core._encoding import to_text
+from .._core._older_servers import route_of
 from .._core._reference import build_reference
 from .._core._steps import Caller, Request, Steps, members, segment
-from .._core._types import RegentError
 from ..rest.models.job import Job
 from ..rest.types import Unset
 
@@ -67,11 +67,6 @@ def retry(self: Caller, reference: str | Unset, *, group: str | None = None) -> 
 
 def _call(method: str, reference: str | Unset, action: str, group: str | None) -> Steps[Job]:
     path = f"/api/v1/jobs/{segment(require_reference(reference))}{action}"
-    try:
+    with route_of("the status, cancellation and retry of jobs"):
         response: Any = yield Request(path, params=members(consumerGroup=group), repeatable=True, method=method)
-    except RegentError as error:
-        if error.code != "no_such_route":
-            raise
-        text = "the server does not support the status, cancellation and retry of jobs; upgrade it"
-        raise RegentError(text, 501, "unsupported") from None
     return Job.from_dict(response)

@@ -4,8 +4,9 @@ from collections.abc import Mapping
 from typing import Any, Literal
 
 from .._core._encoding import to_text
-from .._core._headers import require_priorities
+from .._core._http import warn_once
 from .._core._items import copy_headers
+from .._core._older_servers import require_priorities
 from .._core._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment
 from .._core._types import Priority
 from ..rest.models.periodic_schedule import PeriodicSchedule
@@ -71,7 +72,21 @@ def _set(
     )
     if priority is not None:
         yield from require_priorities(self)
-    return PeriodicSchedule.from_dict((yield request))
+    return (yield from _send(request))
+
+
+def set_for_task(queue: str, name: str, body: dict[str, Any]) -> Steps[PeriodicSchedule]:
+    """The task's code takes precedence over its stored definition, so only warnings about the times apply."""
+    return _send(Request(_path(queue, name), body, repeatable=True, method="PUT"), "cron ")
+
+
+def _send(request: Request, warnings: str = "") -> Steps[PeriodicSchedule]:
+    """Set a schedule, and log the warnings that begin with a text."""
+    response = yield request
+    for text in response.get("warnings", ()):
+        if text.startswith(warnings):
+            warn_once(f"a schedule of queue {response['queue']!r} has a warning: {text}")
+    return PeriodicSchedule.from_dict(response)
 
 
 def _get(self: _QueueSchedules, name: str) -> Steps[PeriodicSchedule | None]:

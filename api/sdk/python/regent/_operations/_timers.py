@@ -54,13 +54,6 @@ def schedule_operation(
     return operation | message | {"payload": base64.b64encode(encode_json(value)).decode()}
 
 
-def send(caller: Caller, operation: dict[str, Any], *, repeatable: bool = False) -> Steps[TimerResult]:
-    """Schedule one timer. With an id, repeating that is safe even if the timer has fired meanwhile."""
-    request = Request(_PATH, {"operations": [operation]}, repeatable=repeatable)
-    response = yield from sending(caller, [operation], single(request))
-    return TimerResult.from_dict(response["results"][0])
-
-
 class _QueueTimers(Resource):
     def __init__(self, client: Caller, queue: str):
         super().__init__(client)
@@ -87,7 +80,8 @@ def _schedule(
     """
     headers = timer_headers(headers, message_key)
     operation = schedule_operation(self.queue, key, value, delay, at, partition, id, headers, priority)
-    return (yield from send(self, operation))
+    response = yield from sending(self, [operation], single(Request(_PATH, {"operations": [operation]})))
+    return TimerResult.from_dict(response["results"][0])
 
 
 def _cancel(self: _QueueTimers, key: str) -> Steps[bool]:

@@ -6,8 +6,9 @@ Libraries are looked up in sys.modules. One that the application has not importe
 import functools
 import sys
 from collections.abc import Awaitable, Callable, Mapping
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
+from .._core._older_servers import RELEASE_OF_SCHEMA
 from ._statements import Statement
 
 F = TypeVar("F")
@@ -84,12 +85,21 @@ async def _asyncpg(connection: Any, statement: Statement) -> Any:
     return (await connection.fetchrow(statement.sql, *statement.arguments, record_class=record))[0]
 
 
-def _django(connection: Any, statement: Statement) -> Any:
+class Autocommit(NamedTuple):
+    """A connection of Django on which a statement may commit by itself."""
+
+    connection: Any
+
+
+def _django(connection: Any, statement: Statement, may_commit: bool = False) -> Any:
     _require_postgresql(connection.vendor)
-    if not connection.in_atomic_block and connection.get_autocommit():
+    if not may_commit and not connection.in_atomic_block and connection.get_autocommit():
         raise _outside(f"use it inside transaction.atomic(using={connection.alias!r})")
-    with connection.cursor() as cursor:
-        cursor.execute(statement.sql_with("%s"), statement.arguments)
+    connection.validate_no_broken_transaction()
+    with connection.cursor() as cursor, connection.wrap_database_errors:
+        # Only the first enqueue asks, so counting it would make assertNumQueries depend on the order of tests.
+        target = cursor.cursor if statement is RELEASE_OF_SCHEMA else cursor
+        target.execute(statement.sql_with("%s"), statement.arguments)
         return cursor.fetchone()[0]
 
 
@@ -128,6 +138,7 @@ def _session_connection(session: Any) -> Any:
 
 
 _SYNCHRONOUS: dict[str, Callable[[Any, Statement], Any]] = {
+    f"{__name__}.Autocommit": lambda handle, s: _django(handle.connection, s, may_commit=True),
     "psycopg.Connection": _psycopg,
     "psycopg.Cursor": _psycopg,
     "psycopg2.extensions.connection": _psycopg2,

@@ -8,51 +8,52 @@ import functools
 import itertools
 import json
 import re
-from collections.abc import Generator, Iterable
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
-from typing import Any, NamedTuple, TypeVar
+from typing import Any
 
+from .._core import _older_servers
 from .._core._encoding import encode_json, to_text
-from .._core._items import Encoded, copy_headers, recent_feature
+from .._core._items import Encoded, copy_headers
 from .._core._reference import build_reference
-from .._core._types import Item, Message, RegentError
+from .._core._statement import Operation as Operation
+from .._core._statement import Statement as Statement
+from .._core._statement import query
+from .._core._types import Item, Message
 from ..rest.models.job import Job
-
-T = TypeVar("T")
 
 _PUSH = """
 SELECT coalesce(json_agg(json_build_array(p.status, p.message_id, p.transaction_id, p.partition, p."offset")
                          ORDER BY p.item), '[]')::text AS pushed
 FROM json_to_record(CAST($1 AS text)::json)
-         AS i (queue text, payloads text[], partitions text[], ids text[], keys text[], headers text[],
-               definition jsonb),
-     queen.push_many_{version}({queue}, i.payloads::json[], i.partitions, i.ids, i.keys{headers}) AS p"""
+         AS i (queue text, payloads text[], partitions text[], ids text[], keys text[], headers text[]),
+     queen.push_many_{version}(i.queue, i.payloads::json[], i.partitions, i.ids, i.keys{headers}) AS p"""
 
 # Django and many other libraries prepare no statements. Without arrays and JSON to unpack, PostgreSQL plans and runs
 # the push of one message with a third less work.
 _PUSH_ONE = """
 SELECT json_build_array(p.status, p.message_id, p.transaction_id, p.partition, p."offset")::text AS pushed
-FROM queen.push_{version}({queue}, ?::json, ?, ?, ?{headers}) AS p"""
+FROM queen.push_{version}(?, ?::json, ?, ?, ?{headers}) AS p"""
 
 _SCHEDULE = """
 SELECT json_build_array(s.status, s.timer_key, s.message_id, s.transaction_id, s.deliver_at)::text
 FROM json_to_record(CAST($1 AS text)::json)
          AS i (queue text, key text, payload text, at timestamptz, delay float8, partition text, id text,
-               headers jsonb, definition jsonb),
-     queen.schedule_{version}({queue}, i.payload::json,
+               headers jsonb),
+     queen.schedule_{version}(i.queue, i.payload::json,
                               coalesce(i.at, clock_timestamp() + make_interval(secs => i.delay)), i.key,
                               i.partition, i.id{headers}) AS s"""
 
+_ENQUEUE_ONE = """
+SELECT to_json(e)::text
+FROM queen.enqueue_v2(CAST($1 AS text), CAST($2 AS text)::json, CAST($3 AS text)::jsonb,
+                      CAST($4 AS text)::jsonb) AS e"""
+
 _ENQUEUE = """
-SELECT json_agg(json_build_array(e.reference, e.duplicate) ORDER BY e.item)::text
+SELECT json_agg(e ORDER BY e.item)::text
 FROM json_to_record(CAST($1 AS text)::json) AS i (queue text, payloads text[], options jsonb, definition jsonb),
-     queen.enqueue_many_v1({queue}, i.payloads::json[], i.options) AS e"""
-
-# As an argument of the push, it is evaluated first.
-_DEFINED_QUEUE = "CASE WHEN queen.ensure_job_queue_v1(i.queue, i.definition) IS NOT NULL THEN i.queue END"
-
-_HAS_FUNCTION = "SELECT to_json(to_regproc(CAST($1 AS text)::json ->> 'name') IS NOT NULL)::text"
+     queen.enqueue_many_v2(i.queue, i.payloads::json[], i.options, i.definition) AS e"""
 
 _CANCEL = """
 SELECT to_json(c.status = 'cancelled')::text
@@ -85,26 +86,6 @@ FROM json_to_record(CAST($1 AS text)::json)
          AS i ("partitionId" uuid, "offset" bigint, "leaseId" text, output text, "consumerGroup" text,
                "ttlSeconds" integer),
      queen.set_output_v1(i."partitionId", i."offset", i."leaseId", i.output::json, i."consumerGroup", i."ttlSeconds")"""
-
-
-class Statement(NamedTuple):
-    """SQL and the values of its parameters. It has each of $1, $2 and so on once, in this order."""
-
-    sql: str
-    arguments: tuple[str | None, ...]
-
-    def sql_with(self, placeholder: str) -> str:
-        """Return the SQL in a driver's notation for parameters, in which \\1 stands for the number."""
-        return _with_placeholder(self.sql, placeholder)
-
-
-@functools.cache
-def _with_placeholder(sql: str, placeholder: str) -> str:
-    return re.sub(r"\$(\d)", placeholder, sql)
-
-
-Operation = Generator[Statement, str, T]
-"""Yields a statement and receives its only value, or its error."""
 
 
 @dataclass(frozen=True)
@@ -146,42 +127,37 @@ def encode_messages(queue: str, items: Iterable[Item]) -> list[Encoded]:
     ]
 
 
-def push(queue: str, messages: list[Encoded], definition: dict[str, Any] | None = None) -> Operation[list[Pushed]]:
-    """Push messages. With the definition of a task, first create the queue unless it exists."""
+def push(queue: str, messages: list[Encoded]) -> Operation[list[Pushed]]:
     queue = to_text("queue", queue) or ""  # psycopg would send the name of an enum's member, not its value
-    yield from _require_features(messages, definition)
+    yield from _older_servers.require_schema_for(messages)
     if len(messages) == 1:
-        rows = [(yield from _push_one(queue, messages[0], definition))]
+        rows = [(yield from _push_one(queue, messages[0]))]
     else:
-        rows = yield from _push_many(queue, messages, definition)
+        rows = yield from _push_many(queue, messages)
     return [
         Pushed(status, message_id, id, partition, offset, build_reference(queue, partition, id, str(offset)))
         for status, message_id, id, partition, offset in rows
     ]
 
 
-def _push_one(queue: str, message: Encoded, definition: dict[str, Any] | None) -> Operation[Any]:
+def _push_one(queue: str, message: Encoded) -> Operation[Any]:
     arguments = [queue, message["payload"], _partition(message), message["transactionId"], message["key"]]
-    if definition:
-        arguments[:0] = queue, encode_json(definition).decode()
     if headers := message.get("headers"):
         arguments.append(encode_json(headers).decode())
-    return _run(Statement(_push_one_sql(bool(definition), bool(headers)), tuple(arguments)), bool(definition))
+    return json.loads((yield Statement(_push_one_sql(bool(headers)), tuple(arguments))))
 
 
 @functools.cache
-def _push_one_sql(has_definition: bool, has_headers: bool) -> str:
-    queue = "CASE WHEN queen.ensure_job_queue_v1(?, ?::jsonb) IS NOT NULL THEN ? END" if has_definition else "?"
-    sql = _PUSH_ONE.format(version="v2" if has_headers else "v1", queue=queue, headers=", ?::jsonb" * has_headers)
+def _push_one_sql(has_headers: bool) -> str:
+    sql = _versioned(_PUSH_ONE, ", ?::jsonb" * has_headers)
     numbers = itertools.count(1)
     return re.sub(r"\?", lambda _: f"CAST(${next(numbers)} AS text)", sql)
 
 
-def _push_many(queue: str, messages: list[Encoded], definition: dict[str, Any] | None) -> Operation[Any]:
+def _push_many(queue: str, messages: list[Encoded]) -> Operation[Any]:
     headers = [encode_json(m["headers"]).decode() if m.get("headers") else None for m in messages]
-    return _query(
-        _versioned(_PUSH, ", i.headers::jsonb[]" if any(headers) else "", definition),
-        definition=definition,
+    return query(
+        _versioned(_PUSH, ", i.headers::jsonb[]" if any(headers) else ""),
         queue=queue,
         payloads=[m["payload"] for m in messages],
         partitions=[_partition(m) for m in messages],
@@ -191,13 +167,10 @@ def _push_many(queue: str, messages: list[Encoded], definition: dict[str, Any] |
     )
 
 
-def schedule(
-    key: str, message: Encoded, delay: float | None, at: str | None, definition: dict[str, Any] | None = None
-) -> Operation[Scheduled]:
-    yield from _require_features([message], definition)
-    status, key, message_id, transaction_id, deliver_at = yield from _query(
-        _versioned(_SCHEDULE, ", i.headers" if message.get("headers") else "", definition),
-        definition=definition,
+def schedule(key: str, message: Encoded, delay: float | None, at: str | None) -> Operation[Scheduled]:
+    yield from _older_servers.require_schema_for([message])
+    status, key, message_id, transaction_id, deliver_at = yield from query(
+        _versioned(_SCHEDULE, ", i.headers" if message.get("headers") else ""),
         queue=message["queue"],
         key=to_text("key", key) or "",  # for NULL, the function would invent a key instead of rejecting it
         payload=message["payload"],
@@ -213,27 +186,21 @@ def schedule(
     return Scheduled(status, key, message_id, transaction_id, due, reference)
 
 
-def enqueue(
-    queue: str, definition: dict[str, Any], payloads: list[str], options: list[Encoded]
-) -> Operation[list[tuple[str, bool]]]:
-    """Return the reference of each job, and whether it is a duplicate."""
-    sql = _ENQUEUE.format(queue=_DEFINED_QUEUE)
-    return list((yield from _query(sql, queue=queue, definition=definition, payloads=payloads, options=options)))
-
-
-def has(function: str) -> Operation[bool]:
-    """Report whether the schema has a function."""
-    return bool((yield from _query(_HAS_FUNCTION, name=f"queen.{function}")))
+def enqueue(queue: str, definition: Encoded, payloads: list[str], options: list[Encoded]) -> Operation[Any]:
+    """Return a row of enqueued_job for each payload."""
+    if payloads[1:]:
+        return (yield from query(_ENQUEUE, queue=queue, definition=definition, payloads=payloads, options=options))
+    texts = (encode_json(value).decode() if value else None for value in (options[0], definition))
+    return [json.loads((yield Statement(_ENQUEUE_ONE, (queue, payloads[0], *texts))))]
 
 
 def job_status(reference: str, group: str | None) -> Operation[Job]:
-    """Return as much as the schema can tell. A missing function would abort the application's transaction."""
-    return (yield from job("get_job_v2" if (yield from has("get_job_v2")) else "get_job_v1", reference, group))
+    return (yield from job((yield from _older_servers.status_function()), reference, group))
 
 
 def job(function: str, reference: str, group: str | None) -> Operation[Job]:
     more = _MORE_OF_JOB if function == "get_job_v2" else ""
-    row = yield from _query(_JOB.format(function=function, more=more), reference=reference, consumers=group or None)
+    row = yield from query(_JOB.format(function=function, more=more), reference=reference, consumers=group or None)
     for name in ("outputError", "outputPending", "expired", "expiresAt", "startedAt", "finishedAt"):
         if not row.get(name):
             row.pop(name, None)
@@ -244,7 +211,7 @@ def job(function: str, reference: str, group: str | None) -> Operation[Job]:
 
 
 def cancel(queue: str, key: str) -> Operation[bool]:
-    return bool((yield from _query(_CANCEL, queue=queue, key=to_text("key", key))))
+    return bool((yield from query(_CANCEL, queue=queue, key=to_text("key", key))))
 
 
 def ack(message: Message, reserves_output: bool) -> Operation[None]:
@@ -252,48 +219,16 @@ def ack(message: Message, reserves_output: bool) -> Operation[None]:
     if not isinstance(info.offset, int):
         raise ValueError("the message has no offset, because its server is too old to acknowledge it in a transaction")
     place = {"partition": info.partition_id, "position": info.offset, "consumers": info.consumer_group}
-    yield from _query(_ACK, **place, lease=info.lease_id, reserves=reserves_output)
+    yield from query(_ACK, **place, lease=info.lease_id, reserves=reserves_output)
 
 
 def set_output(members: dict[str, Any], value: Any) -> Operation[None]:
-    yield from _query(_SET_OUTPUT, **members, output=encode_json(value).decode())
+    yield from query(_SET_OUTPUT, **members, output=encode_json(value).decode())
 
 
-def _require_features(messages: list[Encoded], definition: dict[str, Any] | None) -> Operation[None]:
-    """Raise RegentError if the schema would ignore a header. With a definition, the statement itself fails there."""
-    feature = None if definition else recent_feature(messages)
-    if feature and not (yield from has("reference_v1")):  # references were added together with priorities
-        text = f"the schema does not support {feature}, so nothing was stored; run regent migrate up"
-        raise RegentError(text, 501, "unsupported")
-
-
-def _query(sql: str, **members: object) -> Operation[Any]:
-    return (yield from _run(Statement(sql, (encode_json(members).decode(),)), bool(members.get("definition"))))
-
-
-def _run(statement: Statement, is_for_task: bool) -> Operation[Any]:
-    try:
-        return json.loads((yield statement))
-    except Exception as error:
-        if is_for_task and _sqlstate(error) in ("3F000", "42883"):  # no such schema or function
-            remedy = 'install or upgrade it with "regent migrate up", or start a worker that has migrate=True'
-            raise RegentError(
-                f"the database has no schema for tasks, or an older one; {remedy}", 501, "unsupported"
-            ) from error
-        raise
-
-
-def _sqlstate(error: BaseException | None) -> str | None:
-    """Return the code of a driver's error, also if Django or SQLAlchemy has wrapped it."""
-    if error is None:
-        return None
-    return getattr(error, "sqlstate", None) or getattr(error, "pgcode", None) or _sqlstate(error.__cause__)
-
-
-def _versioned(template: str, headers: str, definition: dict[str, Any] | None) -> str:
+def _versioned(template: str, headers: str) -> str:
     """Use the function that takes headers only if there are any, because an older database does not have it."""
-    queue = _DEFINED_QUEUE if definition else "i.queue"
-    return template.format(version="v2" if headers else "v1", headers=headers, queue=queue)
+    return template.format(version="v2" if headers else "v1", headers=headers)
 
 
 def _partition(message: Encoded) -> str:

@@ -11,17 +11,19 @@ from ._enqueue import NewJob
 H = TypeVar("H")
 
 _MAX_JOBS, _MAX_BYTES = 1000, 1 << 20
+# One statement takes its locks in order, whereas several in one transaction can deadlock with those of another.
+_LOCKING_LIMITS = 100_000, 64 << 20
 _JOB_IN_ERROR = re.compile(r"\bjobs\[(\d+)]")
 
 
 class Bulk(Generic[H]):
     """Use it in "with", and pass the handles of each chunk that it returns to stored."""
 
-    def __init__(self, items: object, new_job: Callable[[Any], NewJob]):
+    def __init__(self, items: object, new_job: Callable[[Any], NewJob], in_transaction: bool):
         if isinstance(items, str | bytes | Mapping):
             raise TypeError(f"enqueue_many takes an iterable of jobs, not {type(items).__name__}")
         self.handles: list[H] = []
-        self._new_job = new_job
+        self._new_job, self._in_transaction, self._limits = new_job, in_transaction, (_MAX_JOBS, _MAX_BYTES)
         self._chunk: list[NewJob] = []
         self._size = 0
         self._is_storing = False
@@ -30,7 +32,9 @@ class Bulk(Generic[H]):
         """Take an item, and return the chunk before it if it does not fit in there."""
         job = self._new_job(item)
         size = job.size + sum(len(name) + len(value) for name, value in job.headers.items())
-        full = self.take() if len(self._chunk) == _MAX_JOBS or self._size + size > _MAX_BYTES else []
+        if self._in_transaction and (job.unique or job.partition or "id" in job.options):
+            self._limits = _LOCKING_LIMITS
+        full = self.take() if len(self._chunk) == self._limits[0] or self._size + size > self._limits[1] else []
         self._chunk.append(job)
         self._size += size
         return full

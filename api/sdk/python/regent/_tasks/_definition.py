@@ -7,6 +7,7 @@ from typing import Any
 
 import httpx
 
+from .._core._older_servers import send_definition
 from .._core._steps import Caller, Request, Steps, segment
 from .._core._types import RegentError
 
@@ -35,10 +36,5 @@ def apply(queue: str, definition: dict[str, Any]) -> Steps[None]:
 
 def _send(method: str, queue: str, definition: dict[str, Any], repeatable: bool) -> Steps[Any]:
     path = f"/api/v1/resources/queues/{segment(queue)}/definition"
-    try:
-        params = {"reports": "true"} if method == "PUT" else None
-        return (yield Request(path, definition, params, repeatable=repeatable, method=method))
-    except RegentError as error:
-        if error.code != "no_such_route":
-            raise
-        raise RegentError("the server does not support tasks; upgrade it", 501, "unsupported") from None
+    params = {"reports": "true"} if method == "PUT" else None
+    return send_definition(lambda body: Request(path, body, params, repeatable=repeatable, method=method), definition)

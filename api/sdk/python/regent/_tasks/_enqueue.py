@@ -1,19 +1,18 @@
 """The options of a job, and the requests and statements that store jobs."""
 
-import contextlib
 import math
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple, TypedDict
 
+from .._core import _older_servers
 from .._core._encoding import encode_json, to_text
 from .._core._headers import with_middleware
 from .._core._items import Encoded, copy_headers, new_id
-from .._core._middleware import Middleware
 from .._core._numbers import check_numbers
 from .._core._steps import Caller, Request, Steps, members
-from .._core._types import Item, Priority, RegentError
+from .._core._types import Item, Priority
 from .._operations import _jobs, _shared_push, _timers
 from .._sql import _statements
 from .._sql._statements import Operation
@@ -48,10 +47,7 @@ class Enqueued(NamedTuple):
     unseen_for: float = 0
     """How long the job may take to become visible."""
     duplicate: bool = False
-
-
-class GeneratedId(str):
-    """An id that no other job can have."""
+    canceling: bool = False
 
 
 def check_options(options: EnqueueOptions) -> dict[str, Any]:
@@ -114,16 +110,6 @@ class NewJob:
     def is_timer(self) -> bool:
         return "delay" in self.options or "at" in self.options
 
-    @property
-    def is_plain(self) -> bool:
-        """Whether a push or a timer can store it. Those are cheaper, work with older servers, and a push is spooled."""
-        return not self.unique and self.expires is None and "expires_at" not in self.options
-
-    @property
-    def may_replace_timer(self) -> bool:
-        """Whether it may be a duplicate, which the result of a timer does not tell."""
-        return self.is_timer and not isinstance(self.options.get("id", GeneratedId()), GeneratedId)
-
     def members(self) -> dict[str, Any]:
         """Return it as a job of a request, or as part of a schedule."""
         delay, at, expires_at = map(self.options.get, ("delay", "at", "expires_at"))
@@ -136,104 +122,52 @@ class NewJob:
             deliverAt=at and at.astimezone(UTC).isoformat(),
             unique=self.unique is True or None,
             uniqueKey=self.unique if isinstance(self.unique, str) else None,
+            debounceKey=self.options.get("debounce_key"),
             expiresMs=self.expires and max(milliseconds(self.expires), 1),
             expiresAt=expires_at and expires_at.astimezone(UTC).isoformat(),
         )
-
-    def item(self) -> tuple[Item, str | None]:
-        """Return the item of a plain job, and the key of its timer."""
-        item = Item(self.data, self.partition, self.options.get("id"), headers=self.headers, priority=self.priority)
-        if not self.is_timer:  # an id would select a partition, which others must then wait for in a transaction
-            return item, None
-        # By default a timer's message is stored even if its id is known.
-        item.id, item.headers = item.id or new_id(), self.headers | {"regent-deduplicate": "true"}
-        return item, timer_key(item.partition, item.id)
 
 
 def milliseconds(seconds: float) -> int:
     return math.ceil(round(seconds * 1000, 3))
 
 
-def timer_key(partition: str | None, id: str) -> str:
-    """Jobs with the same id share a timer, but as with pushes only within a partition."""
-    return id if partition is None else f"{partition.replace('%', '%25').replace('/', '%2F')}/{id}"
-
-
-def send(
-    client: Caller, queue: str, definition: dict[str, Any], jobs: list[NewJob], many: bool
-) -> Steps[list[Enqueued]]:
-    """Store jobs through the server. Unless many is set, there is one."""
+def send(client: Caller, queue: str, definition: Encoded, jobs: list[NewJob], many: bool) -> Steps[list[Enqueued]]:
+    """Store jobs through the server."""
     yield from _definition.ensure(client, queue, definition)
-    if many or not jobs[0].is_plain:
-        return (yield from _send_jobs(client, queue, jobs))
-    if jobs[0].may_replace_timer:
-        with contextlib.suppress(_Unsupported):
-            return (yield from _send_jobs(client, queue, jobs))
-    (item, key), options = jobs[0].item(), jobs[0].options
-    if key:
-        delay, at = options.get("delay"), options.get("at")
-        operation = _timers.schedule_operation(
-            queue, key, item.value, delay, at, item.partition, item.id, item.headers, item.priority
-        )
-        timer = yield from _timers.send(client, operation, repeatable=True)
-        return [Enqueued(_jobs.require_reference(timer.reference))]
-    generate = (lambda: grouped_id(queue)) if item.partition is None else new_id
-    [pushed] = yield from _shared_push.push_items(client, queue, [item], generate)
-    # The server stores a spooled job when its database is back, however late that is.
-    unseen_for = math.inf if pushed.status == "buffered" else 0
-    duplicate = pushed.status == "duplicate" and "id" in options  # a generated id is found only after a lost response
-    return [Enqueued(_jobs.require_reference(pushed.reference), unseen_for, duplicate)]
-
-
-class _Unsupported(RegentError):
-    pass
-
-
-def _send_jobs(client: Caller, queue: str, jobs: list[NewJob]) -> Steps[list[Enqueued]]:
+    job = jobs[0]
+    generate = (lambda: grouped_id(queue)) if job.partition is None else new_id
+    if not (many or job.is_timer or job.unique or job.expires or "expires_at" in job.options):
+        # The short path is a push, which shares its commit with others, and is spooled however long an outage lasts.
+        item = Item(job.data, job.partition, job.options.get("id"), headers=job.headers, priority=job.priority)
+        [pushed] = yield from _shared_push.push_items(client, queue, [item], generate)
+        unseen_for, duplicate = math.inf if pushed.status == "buffered" else 0, pushed.status == "duplicate"
+        return [Enqueued(_jobs.require_reference(pushed.reference), unseen_for, duplicate and bool(item.id))]
     messages = as_messages(queue, jobs)
-    generated = [None if "transactionId" in m else m.setdefault("transactionId", new_id()) for m in messages]
+    generated = [None if "transactionId" in m else m.setdefault("transactionId", generate()) for m in messages]
 
     def request() -> Steps[Any]:
-        try:
-            body = encode_json({"queue": queue, "jobs": _without(messages, "queue")})
-            return (yield Request("/api/v1/jobs", body, repeatable=True))["jobs"]
-        except RegentError as error:
-            if error.status not in (404, 405) or error.code.startswith("QN"):
-                raise
-            text = "unique, expires and enqueue_many need a newer Regent server; upgrade it"
-            raise _Unsupported(text, 501, "unsupported") from None
+        body = encode_json({"queue": queue, "jobs": _without(messages, "queue")})
+        return (yield from _older_servers.send_jobs(Request("/api/v1/jobs", body, repeatable=True), queue, messages))
 
     results = yield from with_middleware(client._middleware, messages, request())
     # After a lost response, the server reports a job as a duplicate of itself.
     return [
-        Enqueued(r["reference"], 0, r["transactionId"] != id if id else r["duplicate"])
+        Enqueued(r["reference"], 0, r["duplicate"] and r["transactionId"] != id, r.get("canceling", False))
         for r, id in zip(results, generated, strict=True)
     ]
 
 
-def insert(
-    middleware: Middleware, queue: str, definition: dict[str, Any], jobs: list[NewJob], many: bool
-) -> Operation[list[Enqueued]]:
-    """Do the same as send in a transaction."""
-    job = jobs[0]
-    if many or not job.is_plain or (job.may_replace_timer and (yield from _statements.has("enqueue_many_v1"))):
-        messages = as_messages(queue, jobs)
+def insert(client: Caller, queue: str, definition: Encoded, jobs: list[NewJob]) -> Operation[list[Enqueued]]:
+    """Store jobs in a transaction."""
+    messages = as_messages(queue, jobs)
 
-        def statement() -> Operation[list[tuple[str, bool]]]:
-            payloads = [encode_json(m["payload"]).decode() for m in messages]
-            options = _without(messages, "queue", "payload")
-            return (yield from _statements.enqueue(queue, definition, payloads, options))
+    def statement() -> Operation[Any]:
+        given = queue, definition, [encode_json(j.data).decode() for j in jobs], _without(messages, "queue", "payload")
+        return (yield from _older_servers.insert_jobs(client._checks, _statements.enqueue(*given), *given))
 
-        rows = yield from with_middleware(middleware, messages, statement())
-        return [Enqueued(reference, _COMMIT_TIME, duplicate) for reference, duplicate in rows]
-    item, key = job.item()
-    messages = _statements.encode_messages(queue, [item])
-    if key:
-        delay, at = job.options.get("delay"), job.options.get("at")
-        schedule = _statements.schedule(key, messages[0], delay, _timers.deliver_at(delay, at), definition)
-        return [Enqueued((yield from with_middleware(middleware, messages, schedule)).reference, _COMMIT_TIME)]
-    [pushed] = yield from with_middleware(middleware, messages, _statements.push(queue, messages, definition))
-    return [Enqueued(pushed.reference, _COMMIT_TIME, pushed.status == "duplicate")]
+    rows = yield from with_middleware(client._middleware, messages, statement())
+    return [Enqueued(r["reference"], _COMMIT_TIME, r["duplicate"], r.get("canceling", False)) for r in rows]
 
 
 def as_messages(queue: str, jobs: list[NewJob]) -> list[Encoded]:

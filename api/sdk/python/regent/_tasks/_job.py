@@ -1,6 +1,7 @@
 """The job that a task's enqueue returns."""
 
 import asyncio
+import logging
 import math
 import time
 from collections.abc import Callable, Generator
@@ -33,6 +34,10 @@ State = Literal[
 ]
 
 _FIRST_POLL, _MAX_POLL = 0.02, 1
+_CANCELING = (
+    "regent: job was not enqueued: the running job with its unique key is being canceled; enqueue it again when that "
+    "has ended (task=%r)"
+)
 
 
 @dataclass(frozen=True)
@@ -106,12 +111,19 @@ class _Handle(Generic[R]):
     """Identifies the job. Store it to get the job back from the task's method job."""
     duplicate: bool
     """Whether the id or the unique key was taken when it was enqueued. The handle then refers to the first job."""
+    canceling: bool
+    """Whether it is a duplicate of a running job that has been canceled, so that the work may not be done."""
 
     _mismatch: TypeError | None = None  # of the output in the latest status
 
-    def __init__(self, task: _Task, reference: str, unseen_for: float = 0, duplicate: bool = False):
+    def __init__(
+        self, task: _Task, reference: str, unseen_for: float = 0, duplicate: bool = False, canceling: bool = False
+    ):
         """unseen_for is how long wait takes the state unknown to mean that the job is not visible yet."""
         self._task, self.reference, self._unseen_for, self.duplicate = task, reference, unseen_for, duplicate
+        self.canceling = canceling
+        if canceling:
+            logging.getLogger("regent").warning(_CANCELING, task.name)
 
     def __repr__(self) -> str:
         return f"<job {self.reference} of task {self._task.name!r}>"

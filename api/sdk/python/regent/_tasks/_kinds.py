@@ -3,17 +3,19 @@
 import asyncio
 import logging
 from collections.abc import AsyncIterable, Callable, Iterable
-from typing import Annotated, Any, Generic, ParamSpec, TypeVar, overload
+from typing import Annotated, Any, Generic, ParamSpec, TypeVar, Unpack, overload
 
 from .._core._steps import drive, drive_async, members, run, run_async
 from .._sql import _first_use
-from . import _enqueue
+from ..rest.models.periodic_schedule import PeriodicSchedule
+from . import _enqueue, _schedule
 from ._arguments import ArgumentFunction
 from ._bulk import Bulk
 from ._enqueue import EnqueueOptions, NewJob
 from ._job import AsyncJobHandle, JobHandle, capture_of
 from ._options import TaskOptions
 from ._payload import PayloadFunction
+from ._schedule import ScheduleOptions
 from ._task import BaseTask, PreparedJob
 
 P = ParamSpec("P")
@@ -90,18 +92,34 @@ class BlockingTask(BaseTask[V, R]):
         """Return the job with a reference. It makes no request, and raises ValueError for that of another task."""
         return JobHandle(self._plain, self._own(reference))
 
+    def debounce(self, key: str | int, /, *args: Any, **kwargs: Any) -> JobHandle[R]:
+        """Store a job with these arguments, or replace the one with this key that is not due yet.
+
+        It needs the option delay or at from using. After a replacement the handle's duplicate is true, and earlier
+        handles refer to the new job. Once a job is due or canceled, its key starts another.
+        """
+        return self._store(self._debounced(key, args, kwargs), self._within)[0]
+
+    def set_schedule(self, name: str, cron: str, **options: Unpack[ScheduleOptions]) -> PeriodicSchedule:
+        """Enqueue a job with args and kwargs at the times of cron. It replaces the task's schedule with this name.
+
+        The task's key, priority, expiry and uniqueness apply, as do such options from using. timezone, catch_up and
+        paused are those of Schedules.set. To list, pause or delete schedules, use Regent.schedules(task.name).
+        """
+        return run(self.client, _schedule.set_schedule(self, name, cron, options))
+
     def _store(self, jobs: list[NewJob], within: object, many: bool = False) -> list[JobHandle[R]]:
-        client, arguments = self.client, (self.name, self._settings.definition, jobs, many)
+        client, arguments = self.client, (self.name, self._settings.definition, jobs)
         if capture := capture_of(client):
             stored = capture.add(self._plain, jobs)
         elif within is None:
-            stored = run(client, _enqueue.send(client, *arguments))
+            stored = run(client, _enqueue.send(client, *arguments, many))
         else:
-            stored = drive(_enqueue.insert(client._middleware, *arguments), _first_use.synchronous(client, within))
+            stored = drive(_enqueue.insert(client, *arguments), _first_use.synchronous(client, within))
         return [JobHandle(self._plain, *job) for job in stored]
 
     def _store_many(self, items: Iterable[object]) -> list[JobHandle[R]]:
-        with Bulk[JobHandle[R]](items, self._new_item) as bulk:
+        with Bulk[JobHandle[R]](items, self._new_item, self._in_transaction()) as bulk:
             for item in items:
                 if chunk := bulk.add(item):
                     bulk.stored(self._store(chunk, self._within, many=True))
@@ -153,7 +171,7 @@ class Task(_Payload[V, R], BlockingTask[V, R]):
     def enqueue_many(self, jobs: Iterable[V | PreparedJob], /) -> list[JobHandle[R]]:
         """Store payloads or jobs from prepare, and return a handle for each. The options come from using.
 
-        The iterable is read and sent in chunks of at most 1,000 jobs, so only the handles stay in memory. Outside a
+        The iterable is read and sent in chunks, usually of 1,000 jobs, so only the handles stay in memory. Outside a
         transaction each chunk commits. An error names the position of a bad job, and its attribute jobs has the
         handles of those that are stored. If the response for a chunk is lost, that chunk may be stored too.
         """
@@ -181,15 +199,23 @@ class _Awaitable(BaseTask[V, R]):
         """Do the same as Task.job."""
         return AsyncJobHandle(self._plain, self._own(reference))
 
+    async def debounce(self, key: str | int, /, *args: Any, **kwargs: Any) -> AsyncJobHandle[R]:
+        """Do the same as Task.debounce."""
+        return (await self._store(self._debounced(key, args, kwargs), self._within))[0]
+
+    async def set_schedule(self, name: str, cron: str, **options: Unpack[ScheduleOptions]) -> PeriodicSchedule:
+        """Do the same as Task.set_schedule."""
+        return await run_async(self.client, _schedule.set_schedule(self, name, cron, options))
+
     async def _store(self, jobs: list[NewJob], within: object, many: bool = False) -> list[AsyncJobHandle[R]]:
-        client, arguments = self.client, (self.name, self._settings.definition, jobs, many)
+        client, arguments = self.client, (self.name, self._settings.definition, jobs)
         if capture := capture_of(client):
             stored = capture.add(self._plain, jobs)
         elif within is None:
-            stored = await run_async(client, _enqueue.send(client, *arguments))
+            stored = await run_async(client, _enqueue.send(client, *arguments, many))
         else:
             execute = _first_use.asynchronous(client, within)
-            stored = await drive_async(_enqueue.insert(client._middleware, *arguments), execute)
+            stored = await drive_async(_enqueue.insert(client, *arguments), execute)
         return [AsyncJobHandle(self._plain, *job) for job in stored]
 
     async def _store_many(self, items: Iterable[object] | AsyncIterable[object]) -> list[AsyncJobHandle[R]]:
@@ -197,7 +223,7 @@ class _Awaitable(BaseTask[V, R]):
             if chunk:
                 bulk.stored(await self._store(chunk, self._within, many=True))
 
-        with Bulk[AsyncJobHandle[R]](items, self._new_item) as bulk:
+        with Bulk[AsyncJobHandle[R]](items, self._new_item, self._in_transaction()) as bulk:
             if isinstance(items, AsyncIterable):
                 async for item in items:
                     await store(bulk.add(item))

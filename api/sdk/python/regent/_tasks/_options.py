@@ -113,6 +113,13 @@ class TaskSettings:
             rateLimit=_rate("rate_limit", self.rate_limit),
             partitionConcurrency=_whole("partition_concurrency", self.partition_concurrency, 1, 1000),
             partitionRate=_rate("partition_rate", self.partition_rate),
+            jobs=members(
+                unique=self.unique is True or None,
+                needsUniqueKey=callable(self.unique) or None,
+                needsPartition=bool(keys) or None,
+                priority=self.priority,
+                expiresMs=self.expires and max(milliseconds(self.expires), 1),
+            ),
         )
 
     def _check_job_options(self) -> None:

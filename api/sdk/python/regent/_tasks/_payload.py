@@ -84,9 +84,19 @@ class PayloadFunction(ArgumentFunction):
 
     def read(self, data: Any, headers: Mapping[str, str], *, prefer_names: bool = False) -> Any:
         if ARGUMENTS_HEADER not in headers and not (self._first and self._is_supplied(self._first.name)):
-            return self._payload_type[1](data)
+            return self._read_unmarked(data) if prefer_names and isinstance(data, dict) else self._payload_type[1](data)
         values = super().read(data, headers, prefer_names=prefer_names)
         return values[self._first.name] if self._first and values.keys() == {self._first.name} else _ByName(values)
+
+    def _read_unmarked(self, data: dict[str, Any]) -> Any:
+        """Read an object for on_failure, which does not learn whether the job had the header."""
+        if self._first and self._first.name in data and len(data) > 1:
+            with contextlib.suppress(*MISMATCH):
+                return self._read_names(data)
+        try:
+            return self._payload_type[1](data)
+        except MISMATCH:
+            return self.read(data, {ARGUMENTS_HEADER: "true"})
 
     def arguments(self, value: Any) -> dict[str, Any]:
         return dict(value) if type(value) is _ByName else {self._first.name if self._first else "payload": value}

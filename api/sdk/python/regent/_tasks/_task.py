@@ -10,7 +10,7 @@ from .._core._steps import Caller, members
 from .._operations import _jobs
 from .._worker._task_failure import HOOK_SUFFIX
 from ._celery_names import METHODS, no_option
-from ._enqueue import EnqueueOptions, NewJob, check_options, merge_options
+from ._enqueue import EnqueueOptions, NewJob, check_key, check_options, merge_options
 from ._function import Bound, TaskFunction
 from ._hook import hook_function
 from ._options import KEY_OPTIONS, TaskOptions, TaskSettings, in_seconds
@@ -88,6 +88,9 @@ class BaseTask(Generic[V, R]):
         task._within = self._within if within is None else within
         return task
 
+    def _in_transaction(self) -> bool:
+        return self._within is not None
+
     def _describe(self, value: Any) -> tuple[object, dict[str, Any]]:
         """Return what a test sees as the task and the arguments of a job."""
         return self._plain, self._function.arguments(value)
@@ -124,6 +127,14 @@ class BaseTask(Generic[V, R]):
 
     def _prepare_call(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> PreparedJob:
         return self._prepare(self._function.bind(args, kwargs), {})
+
+    def _debounced(self, key: str | int, args: tuple[Any, ...], kwargs: dict[str, Any]) -> list[NewJob]:
+        if "id" in self._options:
+            raise TypeError("debounce cannot be combined with id")
+        if not self._options.keys() & {"delay", "at"}:
+            raise TypeError("debounce needs delay or at: write using(delay=30).debounce(key, ...)")
+        options = {"debounce_key": check_key("the key of debounce", key)}
+        return [self._new_job(self._prepare(self._function.bind(args, kwargs), options))]
 
     def _own(self, reference: str) -> str:
         """Check a reference, which an application may have taken from a request."""

@@ -125,6 +125,7 @@ class Backend(BaseTaskBackend):
             if source.name in (result.task.module_path, result.task.queue_name):
                 job = source.job(reference)
                 job.duplicate = isinstance(result.id, _result_ids.DuplicateId)
+                job.canceling = job.duplicate and result.id.canceling
                 recall_transaction(job, result.id)
                 return job
         raise self._framework.does_not_exist(result.id)
@@ -224,6 +225,8 @@ class Backend(BaseTaskBackend):
         """Return the result of an enqueue, and send Django's signal unless it has stored nothing."""
         id = _result_ids.result_id(source.name, *fields_of(job.reference)[1:3])
         result = task_result(task, _result_ids.DuplicateId(id) if job.duplicate else id, "READY", call, Record())
+        if job.canceling:
+            result.id.canceling = True
         if not job.duplicate:
             remember_transaction(job, id)
             framework_of(task).signals.task_enqueued.send(type(self), task_result=result)

@@ -11,6 +11,7 @@ from django.db.transaction import TransactionManagementError
 from django.utils import timezone
 
 from .. import Regent
+from .._core._statement import sqlstate
 from .._core._steps import Steps, run
 from .._core._types import Message, Priority, RegentError
 from .._django_support._django_database import Alias
@@ -18,15 +19,18 @@ from .._embedding._embed import URL, ChildTransport
 from .._operations import _jobs
 from .._operations._output import output_members
 from .._sql import _statements
+from .._sql._drivers import Autocommit
 from .._tasks._decorators import E, WithPayload
 from .._tasks._enqueue import JobOptions, NewJob
 from .._tasks._job import JobHandle, JobStatus, capture_of
 from .._tasks._kinds import ArgumentTask, BlockingTask, Task
 from .._tasks._options import TaskOptions
+from .._tasks._schedule import ScheduleOptions
 from .._tasks._task import define
 from ..rest.models.job import Job
+from ..rest.models.periodic_schedule import PeriodicSchedule
 from ..rest.types import Unset
-from ._database import alias, direct_alias, execute, in_test_case, in_transaction
+from ._database import alias, direct_alias, execute, has_transaction, in_test_case, in_transaction
 
 P = ParamSpec("P")
 V = TypeVar("V")
@@ -102,17 +106,28 @@ class _InDjango(BlockingTask[V, R]):
     def job(self, reference: str) -> JobHandle[R]:
         return _Job(self._plain, self._own(reference))
 
+    def set_schedule(self, name: str, cron: str, **options: Unpack[ScheduleOptions]) -> PeriodicSchedule:
+        """The default of timezone is TIME_ZONE."""
+        options["timezone"] = options.get("timezone") or settings.TIME_ZONE
+        return super().set_schedule(name, cron, **options)
+
+    def _in_transaction(self) -> bool:
+        return super()._in_transaction() or (not capture_of(self.client) and has_transaction())
+
     def _store(self, jobs: list[NewJob], within: object, many: bool = False) -> list[JobHandle[R]]:
         hooks = None
         if within is not None or capture_of(self.client):
             stored = super()._store(jobs, within, many)
+        elif not (has_transaction() or self.client._middleware.push):  # middleware could fail after the statement
+            stored = super()._store(jobs, Autocommit(connections[alias()]), many)
         else:
             with in_transaction() as connection:
                 stored = super()._store(jobs, connection, many)
                 if connection.in_atomic_block and connection.commit_on_exit:  # a manual commit keeps the list
                     hooks = connection.run_on_commit
         handles: list[_Job[R]] = [_Job(self._plain, job.reference, duplicate=job.duplicate) for job in stored]
-        for handle in handles:
+        for handle, job in zip(handles, stored, strict=True):
+            handle.canceling = job.canceling
             handle._commit_hooks = None if handle.duplicate else hooks  # the first job may have committed
         return list(handles)
 
@@ -201,7 +216,7 @@ def _as_request(operation: _statements.Operation[R]) -> R:
         with transaction.atomic(alias()):
             return execute(operation)
     except DatabaseError as error:
-        if not (code := _statements._sqlstate(error) or "").startswith("QN"):
+        if not (code := sqlstate(error) or "").startswith("QN"):
             raise
         raise RegentError(str(error).partition("\n")[0], int(code[2:]), code) from error
 

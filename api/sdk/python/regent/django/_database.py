@@ -40,12 +40,16 @@ def in_test_case() -> bool:
     return any(block._from_testcase for block in connections[alias()].atomic_blocks)
 
 
+def has_transaction() -> bool:
+    connection = connections[alias()]
+    return bool(connection.in_atomic_block or not connection.get_autocommit())
+
+
 @contextlib.contextmanager
 def in_transaction() -> Iterator[Any]:
     """Yield the connection in its current transaction, or else in a new one."""
     connection = connections[alias()]
-    is_open = connection.in_atomic_block or not connection.get_autocommit()
-    with contextlib.nullcontext() if is_open else transaction.atomic(connection.alias):
+    with contextlib.nullcontext() if has_transaction() else transaction.atomic(connection.alias):
         yield connection
 
 

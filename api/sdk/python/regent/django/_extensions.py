@@ -5,6 +5,8 @@ from typing import Any, TypeVar, Unpack
 
 from .._tasks._job import JobHandle
 from .._tasks._options import TaskOptions
+from .._tasks._schedule import ScheduleOptions, arguments_of
+from ..rest.models.periodic_schedule import PeriodicSchedule
 from ._backend import OPTIONS_ATTRIBUTE, Backend
 from ._queue_task import check_options
 
@@ -44,6 +46,19 @@ def _split(call: object) -> tuple[Sequence[Any], Mapping[str, Any]]:
     if not isinstance(call, tuple | list | Mapping):
         raise TypeError(f"a job must be a tuple of arguments or a dict of keywords, not {type(call).__name__}")
     return ((), dict(call)) if isinstance(call, Mapping) else (call, {})
+
+
+def set_schedule(task: Any, name: str, cron: str, **options: Unpack[ScheduleOptions]) -> PeriodicSchedule:
+    """Do the same as Task.set_schedule for a task of django.tasks. The default of timezone is TIME_ZONE.
+
+    Tasks without options share their queue, and so the names of its schedules.
+    """
+    if not isinstance(backend := task.get_backend(), Backend):
+        raise TypeError(f"the task uses {type(backend).__name__}, not regent.django.Backend")
+    call, job_options = backend._call(task, *arguments_of(options))
+    call.enqueued_at = None  # so that setting the same schedule again changes nothing
+    options["args"], options["kwargs"] = [call], None
+    return backend._source(task).using(**job_options).set_schedule(name, cron, **options)
 
 
 def job_of(result: Any) -> JobHandle[Any]:

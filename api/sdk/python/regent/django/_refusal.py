@@ -7,8 +7,8 @@ from typing import Any
 
 from django.db import Error
 
+from .._core._statement import query
 from .._core._types import Message
-from .._sql import _statements
 from .._worker._task_failure import REFUSAL_RETRY_MS, Refused, current_rollout, refusal_members
 from ._database import execute
 
@@ -27,7 +27,7 @@ def refuse(message: Message, error: BaseException) -> None:
     if not (rollout := current_rollout.get()):
         return
     try:
-        delay_ms = execute(_statements._query(_REFUSE, **refusal_members(message.info, error, rollout)))
+        delay_ms = execute(query(_REFUSE, **refusal_members(message.info, error, rollout)))
     except Error as failure:
         _log.warning("regent: the refusal of a job cannot be stored: %s", failure)
         delay_ms = REFUSAL_RETRY_MS

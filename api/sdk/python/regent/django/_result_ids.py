@@ -13,8 +13,6 @@ import uuid
 import zlib
 from datetime import datetime
 
-from .._tasks._enqueue import GeneratedId
-
 _PARTITION = re.compile(r"(?!Default$)[\w~]{1,16}", re.ASCII)
 _ID = re.compile(r"(?=.{6,63}$)([!-~]+)-[0-9a-f]{4}(?:\.([\w~]{1,16}))?", re.ASCII)
 
@@ -22,12 +20,14 @@ _ID = re.compile(r"(?=.{6,63}$)([!-~]+)-[0-9a-f]{4}(?:\.([\w~]{1,16}))?", re.ASC
 class DuplicateId(str):
     """The id of the first job, in the result of an enqueue that has stored nothing."""
 
+    canceling = False
 
-def timer_id(due: datetime) -> GeneratedId:
+
+def timer_id(due: datetime) -> str:
     """Return a transaction id that begins with the time of a timer, from which the database searches for its job."""
     start = int(due.timestamp() * 1000).to_bytes(6)
     version_4 = str(uuid.UUID(bytes=start + os.urandom(10), version=4))  # before 3.14, Python refuses to set version 7
-    return GeneratedId(f"{version_4[:14]}7{version_4[15:]}")
+    return f"{version_4[:14]}7{version_4[15:]}"
 
 
 def short_partition(key: str) -> str:

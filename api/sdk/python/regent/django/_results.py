@@ -3,10 +3,11 @@
 from typing import Any
 
 from .._core._decoders import decoder
+from .._core._reference import timer_key
+from .._core._statement import query
 from .._operations._jobs import fields_of
 from .._sql import _statements
 from .._sql._statements import Operation
-from .._tasks._enqueue import timer_key
 from .._tasks._job import capture_of
 from ..rest.models.job import Job
 from ._calls import Call, Error, Record, task_of, task_result
@@ -73,11 +74,11 @@ def _find(reference: str, group: str) -> Operation[tuple[Job, Any]]:
     if job.state.value == "scheduled":
         _, partition, id, _ = fields_of(reference)
         key = timer_key(None if partition == "Default" else partition, id)
-        if (payload := (yield from _statements._query(_TIMER, queue=job.queue, id=key))) is not None:
+        if (payload := (yield from query(_TIMER, queue=job.queue, id=key))) is not None:
             return job, payload
         job = yield from _statements.job("get_job_v1", reference, group)  # the timer has just fired
     if job.state.value != "unknown" and job.offset is not None:
-        payload = yield from _statements._query(_MESSAGE, queue=job.queue, partition=job.partition, at=job.offset)
+        payload = yield from query(_MESSAGE, queue=job.queue, partition=job.partition, at=job.offset)
     if payload is None and job.dead_letter_id:  # it outlives its message
-        payload = yield from _statements._query(_DEAD_LETTER, id=str(job.dead_letter_id))
+        payload = yield from query(_DEAD_LETTER, id=str(job.dead_letter_id))
     return job, payload

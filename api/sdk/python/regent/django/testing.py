@@ -13,9 +13,10 @@ from django.db import connections
 
 from .._core._middleware import Delivery
 from .._core._outcome import Postpone
+from .._core._statement import query
 from .._core._types import DeadLetter, Message
 from .._operations._output import collecting_result, leased_members
-from .._sql._statements import _query, job, set_output
+from .._sql._statements import job, set_output
 from .._tasks._function import MISMATCH
 from .._tasks._handler import encode_result
 from .._tasks._task import BaseTask
@@ -81,9 +82,9 @@ def run_tasks(*queues: str, scheduled: bool = False) -> int:
     tasks, succeeded = discover(queues), 0
     tasks = [task._hook for task in tasks if task._hook] + tasks  # the queue of a hook must exist before a failure
     if scheduled:
-        execute(_query(_MAKE_TIMERS_DUE, queues=[task.name for task in tasks]))
+        execute(query(_MAKE_TIMERS_DUE, queues=[task.name for task in tasks]))
     while True:
-        while execute(_query(_FIRE_TIMERS, rows=1000)):
+        while execute(query(_FIRE_TIMERS, rows=1000)):
             pass
         results = [_run(task, message) for task in tasks for message in _pop(task)]
         if not results:
@@ -94,7 +95,7 @@ def run_tasks(*queues: str, scheduled: bool = False) -> int:
 def _pop(task: BaseTask[Any, Any]) -> Iterator[Message]:
     settings = task._settings
     options = {"definition": settings.definition, "consumers": settings.group, "conflation": bool(settings.one_run_per)}
-    for row, retry_limit in execute(_query(_POP, queue=task.name, **options)):
+    for row, retry_limit in execute(query(_POP, queue=task.name, **options)):
         yield new_message(
             row["payload"],
             queue=task.name,
@@ -143,7 +144,7 @@ def _call(task: BaseTask[Any, Any], message: Message) -> None:
         if "output" in members:
             execute(set_output(leased_members(message.info), members["output"]))
         else:
-            execute(_query(_NO_OUTPUT, **leased_members(message.info), error=members.get("outputError", "")))
+            execute(query(_NO_OUTPUT, **leased_members(message.info), error=members.get("outputError", "")))
 
 
 def _is_leased(message: Message) -> bool:
@@ -161,13 +162,13 @@ def _keeping_progress(message: Message) -> Iterator[None]:
             yield
     finally:
         if reported and _is_leased(message):
-            execute(_query(_PROGRESS, **leased_members(message.info), progress=reported[0].decode()))
+            execute(query(_PROGRESS, **leased_members(message.info), progress=reported[0].decode()))
 
 
 def _end(message: Message, status: str | None, **members: object) -> None:
     info = message.info
     ids = {"partition": str(info.partition_id), "id": info.transaction_id, "lease": info.lease_id}
-    execute(_query(_END, **ids, consumers=info.consumer_group, status=status, **members))
+    execute(query(_END, **ids, consumers=info.consumer_group, status=status, **members))
 
 
 @contextlib.contextmanager
