@@ -98,8 +98,8 @@ class Periodic(Case):
 
         for account in 7, 8:
             report.set_schedule(str(account), "0 6 29 2 *", args=[account], kwargs={"language": "de"})
-            for _ in range(3):
-                self.regent.schedules(self.name).fire(str(account))
+            self.regent.schedules(self.name).fire(str(account))
+        self.assertRaisesRegex(RegentError, "unique", self.regent.schedules(self.name).fire, "7")
         job = report.enqueue(7, "de")
         self.assertEqual([m.partition for m in pushed(self.regent, self.name)], ["7", "8"])
         self.assertIsNotNone(job.status().expires_at)

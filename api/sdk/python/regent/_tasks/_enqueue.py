@@ -9,7 +9,7 @@ from typing import Any, NamedTuple, TypedDict
 from .._core import _older_servers
 from .._core._encoding import encode_json, to_text
 from .._core._headers import with_middleware
-from .._core._items import Encoded, copy_headers, new_id
+from .._core._items import Encoded, copy_headers
 from .._core._numbers import check_numbers
 from .._core._steps import Caller, Request, Steps, members
 from .._core._types import Item, Priority
@@ -18,7 +18,7 @@ from .._sql import _statements
 from .._sql._statements import Operation
 from . import _definition
 from ._celery_names import no_option
-from ._job_id import grouped_id
+from ._job_id import grouped_id, job_id
 
 _COMMIT_TIME = 10  # how long wait expects the commit of an enqueue; no other session can tell that from a rollback
 _ALTERNATIVES = ("delay", "at"), ("expires", "expires_at")
@@ -136,15 +136,15 @@ def send(client: Caller, queue: str, definition: Encoded, jobs: list[NewJob], ma
     """Store jobs through the server."""
     yield from _definition.ensure(client, queue, definition)
     job = jobs[0]
-    generate = (lambda: grouped_id(queue)) if job.partition is None else new_id
     if not (many or job.is_timer or job.unique or job.expires or "expires_at" in job.options):
         # The short path is a push, which shares its commit with others, and is spooled however long an outage lasts.
         item = Item(job.data, job.partition, job.options.get("id"), headers=job.headers, priority=job.priority)
-        [pushed] = yield from _shared_push.push_items(client, queue, [item], generate)
+        [pushed] = yield from _shared_push.push_items(client, queue, [item], lambda: grouped_id(queue))
         unseen_for, duplicate = math.inf if pushed.status == "buffered" else 0, pushed.status == "duplicate"
         return [Enqueued(_jobs.require_reference(pushed.reference), unseen_for, duplicate and bool(item.id))]
     messages = as_messages(queue, jobs)
-    generated = [None if "transactionId" in m else m.setdefault("transactionId", generate()) for m in messages]
+    generate = grouped_id if many else job_id
+    generated = [None if "transactionId" in m else m.setdefault("transactionId", generate(queue)) for m in messages]
 
     def request() -> Steps[Any]:
         body = encode_json({"queue": queue, "jobs": _without(messages, "queue")})

@@ -218,7 +218,7 @@ class Backend(BaseTaskBackend):
         args, kwargs = framework.normalize_json(args), framework.normalize_json(kwargs)
         options: EnqueueOptions = {"priority": priority_of(task.priority)} if task.priority else {}
         if at is not None and at > now:
-            options |= {"at": at, "id": _result_ids.timer_id(at)}
+            options |= {"at": at, "id": _result_ids.timer_id(self._source(task).name, at)}
         return Call(task.module_path, args, kwargs, int(task.priority), at, now), options
 
     def _announce(self, task: Any, source: QueueTask, call: Call, job: JobHandle[Record]) -> Any:

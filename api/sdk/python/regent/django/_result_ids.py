@@ -7,11 +7,11 @@ follows after a dot.
 
 import base64
 import hashlib
-import os
 import re
-import uuid
 import zlib
 from datetime import datetime
+
+from .._tasks._job_id import job_id
 
 _PARTITION = re.compile(r"(?!Default$)[\w~]{1,16}", re.ASCII)
 _ID = re.compile(r"(?=.{6,63}$)([!-~]+)-[0-9a-f]{4}(?:\.([\w~]{1,16}))?", re.ASCII)
@@ -23,11 +23,10 @@ class DuplicateId(str):
     canceling = False
 
 
-def timer_id(due: datetime) -> str:
+def timer_id(queue: str, due: datetime) -> str:
     """Return a transaction id that begins with the time of a timer, from which the database searches for its job."""
-    start = int(due.timestamp() * 1000).to_bytes(6)
-    version_4 = str(uuid.UUID(bytes=start + os.urandom(10), version=4))  # before 3.14, Python refuses to set version 7
-    return f"{version_4[:14]}7{version_4[15:]}"
+    start = f"{int(due.timestamp() * 1000):012x}"
+    return f"{start[:8]}-{start[8:]}{job_id(queue)[13:]}"
 
 
 def short_partition(key: str) -> str:

@@ -1,5 +1,6 @@
 """One job in memory."""
 
+import itertools
 import json
 import uuid
 from datetime import UTC, datetime, timedelta
@@ -20,6 +21,8 @@ from ._message import message as new_message
 _Source = BaseTask[Any, Any]
 
 DEFAULT_RETRY_LIMIT = 12
+
+_sequence = itertools.count()
 
 
 class CapturedJob:
@@ -50,10 +53,13 @@ class CapturedJob:
         now = datetime.now(UTC)
         self._due: datetime = job.options.get("at") or now + timedelta(seconds=job.options.get("delay", 0))
         self.state = "scheduled" if self._due > now else "pending"
+        self._place = max(self._due, now), next(_sequence)  # in the order of its key
+        self._was_timer = False  # when it ended
         expires = None if job.expires is None else max(self._due, now) + timedelta(seconds=job.expires)
         self._expires_at: datetime | None = job.options.get("expires_at", expires)
         self._attempts = self._failures = 0
         self._members: dict[str, Any] = {"lastError": None}  # of its status
+        self._skipped: list[CapturedJob] = []  # by one_run_per, in its latest attempt
         self._replaced_by: CapturedJob | None = None
 
     def __repr__(self) -> str:
@@ -74,9 +80,19 @@ class CapturedJob:
     def _is_unfinished(self) -> bool:
         return self._is_waiting() or self.state in ("running", "canceling")
 
+    def _is_scheduled(self) -> bool:
+        return self._is_waiting() and self.state == "scheduled" and self._due > datetime.now(UTC)
+
+    def _holds_key(self) -> bool:
+        will_expire = self._is_scheduled() and self._expires_at and self._expires_at <= self._due
+        return self._is_unfinished() and not will_expire
+
     def _end(self, state: str, **members: object) -> None:
-        self.state = state
+        self.state, self._was_timer = state, self.state == "scheduled" and self._due > datetime.now(UTC)
         self._members |= members | {"finishedAt": datetime.now(UTC).isoformat()}
+        for other in self._skipped:
+            if state != "canceled" and other._is_waiting():
+                other.state, other._replaced_by = "completed", self
 
     def _start(self) -> Message:
         self.state, self._attempts = "running", self._attempts + 1

@@ -21,8 +21,9 @@ from .._tasks._handler import encode_result
 from .._tasks._task import BaseTask
 from .._worker._lease import Cancellation, error_text
 from ..rest.models.job import Job
-from ._captured_job import CapturedJob, unique_key, unknown_status
+from ._captured_job import CapturedJob, unknown_status
 
+_ID_WINDOW = timedelta(hours=1)
 _JOB_ROUTE = re.compile(r"/api/v1/jobs/([^/]+)(/cancel|/retry)?")
 
 
@@ -30,7 +31,8 @@ class Memory:
     def __init__(self) -> None:
         self.jobs: list[CapturedJob] = []  # each at its offset
         self.cancellations: dict[CapturedJob, Cancellation] = {}  # of the running ones
-        self._ids: dict[tuple[str, str, str], CapturedJob] = {}
+        self._ids: dict[tuple[str, str, str], list[CapturedJob]] = collections.defaultdict(list)
+        self._debounced: dict[tuple[str, str, str], list[CapturedJob]] = collections.defaultdict(list)
         self._keys: dict[tuple[str, str | None], CapturedJob] = {}
         self._partitions: dict[tuple[str, str], list[CapturedJob]] = collections.defaultdict(list)
         self._by_priority = {name: collections.deque[CapturedJob]() for name in ("high", "normal", "low")}
@@ -47,25 +49,48 @@ class Memory:
         return drive(with_middleware(task.client._middleware, messages, store()), lambda _: None)
 
     def _add(self, task: BaseTask[Any, Any], new: NewJob, sent: dict[str, Any]) -> Enqueued:
-        holder = self._keys.get((task.name, unique_key(new))) if new.unique else None
-        if holder and holder._is_unfinished():
-            return Enqueued(holder.reference, duplicate=True)
-        job = CapturedJob(task, new, sent, len(self.jobs))
-        if first := self._ids.get((task.name, job._partition, job._id)):
-            if first.state == "scheduled" and new.is_timer:
-                vars(first).update(vars(CapturedJob(task, new, sent, first._offset)))
-                self._keys[task.name, first._key] = first
-            return Enqueued(first.reference, duplicate=True)
-        for jobs in self.jobs, self._partitions[task.name, job._partition], self._by_priority[job._priority]:
-            jobs.append(job)
-        self._ids[task.name, job._partition, job._id] = self._keys[task.name, job._key] = job
-        return Enqueued(job.reference)
+        """Follow queen._enqueue: a job is a duplicate first by its id, and then by its unique key."""
+        job, debounce = CapturedJob(task, new, sent, len(self.jobs)), sent.get("debounceKey")
+        namesakes = (self._debounced if debounce else self._ids)[task.name, job._partition, debounce or job._id]
+        repeated = [
+            j
+            for j in namesakes
+            if not debounce and j._priority == job._priority and abs(j._place[0] - job._place[0]) < _ID_WINDOW
+        ]
+        if first := next((j for j in repeated if not j._is_scheduled() and not j._was_timer), None):
+            return Enqueued(first.reference, duplicate=True, canceling=first.state == "canceling")
+        # A job without a delay replaces nothing, but the server drops the other as its duplicate when that is due.
+        replaced = next((j for j in (namesakes if new.is_timer else repeated) if j._is_scheduled()), None)
+        if replaced and new.is_timer:
+            replaced._end("canceled")
+        if holder := self._holder(job):
+            return Enqueued(holder.reference, duplicate=True, canceling=holder.state == "canceling")
+        if replaced:
+            self._by_priority[replaced._priority].remove(replaced)
+            vars(replaced).update(vars(job), _id=replaced._id, _offset=replaced._offset, reference=replaced.reference)
+            job = replaced
+        else:
+            for jobs in self.jobs, self._partitions[task.name, job._partition], namesakes:
+                jobs.append(job)
+        self._by_priority[job._priority].append(job)
+        self._keys[task.name, job._key] = job
+        return Enqueued(job.reference, duplicate=bool(replaced) and new.is_timer)
+
+    def _holder(self, job: CapturedJob) -> CapturedJob | None:
+        """Return the job that has the unique key. With one_run_per, it gives that up if another would run after it."""
+        holder = self._keys.get((job._source.name, job._key)) if job._key else None
+        if not holder or holder._key != job._key or not holder._holds_key():
+            return None
+        others = self.same_key(job) if job._source._settings.one_run_per and holder._partition == job._partition else []
+        return None if any(holder._place < j._place < job._place and not j._was_timer for j in others) else holder
 
     def find(self, reference: str) -> CapturedJob | None:
         if _jobs.queue_of(reference) is None:
             return None
-        queue, partition, id = _jobs.fields_of(reference)[:3]
-        return self._ids.get((queue, partition, id))
+        queue, partition, id, offset = _jobs.fields_of(reference)[:4]
+        if offset.isdecimal() and int(offset) < len(self.jobs) and self.jobs[int(offset)].reference == reference:
+            return self.jobs[int(offset)]
+        return next(reversed(self._ids.get((queue, partition, id), [])), None)
 
     def stored(self, reference: str) -> tuple[Job, Any]:
         """Return the status of a job and its payload, which is None if there is no such job."""
@@ -88,13 +113,14 @@ class Memory:
                 line = [
                     j for j in self.same_key(job) if j._is_unfinished() and (j.state != "scheduled" or j._due <= now)
                 ]
+                line.sort(key=lambda j: j._place)
                 if line[0] is not job:
                     continue
                 if not job._source._settings.one_run_per:
                     return job
-                for other in line[:-1]:
-                    other.state, other._replaced_by = "completed", line[-1]
-                return line[-1]
+                if all(other._is_waiting() and other._due <= now for other in line):
+                    line[-1]._skipped = line[:-1]
+                    return line[-1]
         return None
 
     def same_key(self, job: CapturedJob) -> list[CapturedJob]:

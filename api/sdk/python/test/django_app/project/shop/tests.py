@@ -1,5 +1,7 @@
 """The tests that a project would write. Each also shows that the earlier ones have left nothing."""
 
+import contextlib
+import dataclasses
 import html
 import importlib
 import json
@@ -9,6 +11,7 @@ import subprocess
 import sys
 import threading
 import time
+from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from typing import Any
 from unittest import mock
@@ -23,7 +26,7 @@ from django.utils import timezone
 
 from regent import DeadLetter, NoOutput, RegentError
 from regent._django_support._django_database import connection_string
-from regent.django import Backend, enqueue_many, job_of, options, regent
+from regent.django import Backend, enqueue_many, job_of, options, regent, set_schedule
 from regent.django.testing import run_tasks
 from regent.testing import capture
 
@@ -418,6 +421,27 @@ class Commits(TransactionTestCase):
         self.assertEqual(run_tasks(), 1)
         note.enqueue("left")
         note.using(run_after=datetime.now(UTC) + timedelta(days=1)).enqueue("left for later")
+
+    def test_an_enqueue_outside_atomic_is_one_statement(self) -> None:
+        with self.assertNumQueries(1):
+            note.enqueue("a")
+
+        @contextlib.contextmanager
+        def fail_afterward(_: object) -> Iterator[None]:
+            yield
+            raise OSError
+
+        with mock.patch.object(regent, "_middleware", dataclasses.replace(regent._middleware, push=[fail_afterward])):
+            self.assertRaises(OSError, note.enqueue, "b")
+        self.assertEqual((run_tasks(), notes()), (1, ["a"]))
+
+    def test_a_schedule_and_debouncing(self) -> None:
+        with self.settings(TIME_ZONE="Asia/Tokyo"):
+            self.assertEqual(set_schedule(note, "n", "0 6 29 2 *", kwargs={"text": "a"}).timezone, "Asia/Tokyo")
+        regent.schedules("default").fire("n")
+        for amount in 1, 2:
+            bill.using(delay=3600).debounce("k", Invoice("ben", amount))
+        self.assertEqual((run_tasks(scheduled=True), sorted(notes())), (2, ["a", "ben 2"]))
 
     def test_a_rollback(self) -> None:
         with transaction.atomic():
