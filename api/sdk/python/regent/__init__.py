@@ -234,7 +234,7 @@ class Regent:
             concurrency: The number of jobs that each worker runs at once, by default 10.
             max_concurrency: The number of jobs that all workers together run at once.
             rate_limit: A number of jobs, and the number of seconds in which they may start.
-            priority: The default of enqueue. It cannot be combined with the three key functions.
+            priority: The default of enqueue. With a key function, it only ranks the task among those of a worker.
             order_by: Returns the key of a payload. Jobs with equal keys run one at a time, in order. With
                 arguments, each key function takes the task's parameters, or names some of them.
             one_run_per: Does the same, but of the waiting jobs of a key only the newest runs.

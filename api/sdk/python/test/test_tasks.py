@@ -96,7 +96,6 @@ class Definitions(Case):
         cases: list[tuple[dict[str, Any], str]] = [
             ({"order_by": str, "one_run_per": str}, "order_by .* one_run_per"),
             ({"one_run_per": str, "partition_by": str}, "one_run_per .* partition_by"),
-            ({"priority": "high", "partition_by": str}, "priority .* partition_by"),
             ({"partition_concurrency": 1, "order_by": str}, "partition_concurrency needs partition_by"),
             ({"partition_rate": (1, 1)}, "partition_rate needs"),
             ({"partition_by": str, "partition_concurrency": 1001}, "partition_concurrency must"),
@@ -419,7 +418,7 @@ class Jobs(Case):
     def test_order_survives_a_failure(self) -> None:
         seen: list[int] = []
 
-        @self.regent.task(self.name, order_by=lambda email: email.to)
+        @self.regent.task(self.name, order_by=lambda email: email.to, priority="high")
         def send(email: Email, message: Message) -> None:
             seen.append(email.number)
             if (email.number, message.attempt) == (1, 1):

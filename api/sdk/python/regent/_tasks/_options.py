@@ -146,9 +146,9 @@ class TaskSettings:
         priority = self.priority if given is None else given
         if priority is not None and priority not in get_args(Priority):
             raise ValueError(f"priority must be high, normal or low, not {priority!r}")
-        if priority and self._key_option:
-            raise ValueError(f"priority cannot be combined with {self._key_option}")
-        return priority
+        if self._key_option and priority != self.priority:
+            raise ValueError(f"the priority of a job cannot be combined with {self._key_option}")
+        return None if self._key_option else priority  # with a key, it only ranks the task in a worker
 
     def partition_of(self, payload: object) -> str | None:
         """Return the partition of a job, or None if the task has no key function."""

@@ -89,7 +89,7 @@ class Backend(BaseTaskBackend):
 
     def enqueue(self, task: Any, args: Any, kwargs: Any) -> Any:
         source = self._source(task)
-        call, options = self._call(task, args, kwargs)
+        call, options = self._call(source, task, args, kwargs)
         return self._announce(task, source, call, source.enqueue(call, **options))
 
     def _enqueue_many(self, task: Any, arguments: Iterable[tuple[Any, Any]]) -> list[Any]:
@@ -98,7 +98,7 @@ class Backend(BaseTaskBackend):
 
         def prepare() -> Iterator[PreparedJob]:
             for args, kwargs in arguments:
-                call, options = self._call(task, args, kwargs)
+                call, options = self._call(source, task, args, kwargs)
                 calls.append(call)
                 yield source.prepare(call, **options)
 
@@ -213,12 +213,13 @@ class Backend(BaseTaskBackend):
             if parts := _result_ids.parse(source.name, id):
                 yield source, job_reference(source.name, *parts)
 
-    def _call(self, task: Any, args: Any, kwargs: Any) -> tuple[Call, EnqueueOptions]:
+    def _call(self, source: QueueTask, task: Any, args: Any, kwargs: Any) -> tuple[Call, EnqueueOptions]:
         now, at, framework = datetime.now(UTC), task.run_after and aware(task.run_after), framework_of(task)
         args, kwargs = framework.normalize_json(args), framework.normalize_json(kwargs)
-        options: EnqueueOptions = {"priority": priority_of(task.priority)} if task.priority else {}
+        overrides = task.priority or (source._settings.priority and not source._settings._key_option)
+        options: EnqueueOptions = {"priority": priority_of(task.priority)} if overrides else {}
         if at is not None and at > now:
-            options |= {"at": at, "id": _result_ids.timer_id(self._source(task).name, at)}
+            options |= {"at": at, "id": _result_ids.timer_id(source.name, at)}
         return Call(task.module_path, args, kwargs, int(task.priority), at, now), options
 
     def _announce(self, task: Any, source: QueueTask, call: Call, job: JobHandle[Record]) -> Any:

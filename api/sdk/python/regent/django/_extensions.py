@@ -55,10 +55,11 @@ def set_schedule(task: Any, name: str, cron: str, **options: Unpack[ScheduleOpti
     """
     if not isinstance(backend := task.get_backend(), Backend):
         raise TypeError(f"the task uses {type(backend).__name__}, not regent.django.Backend")
-    call, job_options = backend._call(task, *arguments_of(options))
+    source = backend._source(task)
+    call, job_options = backend._call(source, task, *arguments_of(options))
     call.enqueued_at = None  # so that setting the same schedule again changes nothing
     options["args"], options["kwargs"] = [call], None
-    return backend._source(task).using(**job_options).set_schedule(name, cron, **options)
+    return source.using(**job_options).set_schedule(name, cron, **options)
 
 
 def job_of(result: Any) -> JobHandle[Any]:

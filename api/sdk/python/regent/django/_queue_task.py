@@ -53,6 +53,7 @@ class QueueTask(DjangoTask[Call, Record]):
         self._cron_arguments = options.pop("args", []), options.pop("kwargs", {})
         if owner:
             self._adapt_keys(options)
+            options["priority"] = priority_of(owner.priority) if owner.priority else None
         if options.get("retry_on") is None:  # as with Django's own backends
             options.setdefault("retry_limit", 0)
 
@@ -91,7 +92,7 @@ class QueueTask(DjangoTask[Call, Record]):
             remedy = "give its parameters defaults, or set args and kwargs in TASK_OPTIONS"
             raise TypeError(f"the jobs of cron do not fit task {self.name!r} ({error}): {remedy}") from None
         call = Call(self.name, list(args), dict(kwargs), int(self._owner.priority))
-        return self._new_job(self.prepare(call, priority=priority_of(call.priority) if call.priority else None))
+        return self._new_job(self.prepare(call))
 
     def _describe(self, value: Any) -> tuple[object, dict[str, Any]]:
         task = find_task(value.task)
