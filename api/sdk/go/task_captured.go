@@ -22,7 +22,7 @@ func (c *Client) storeCaptured(jobs []newJob) []jobHandle {
 		options := j.EnqueueOptions
 		options.Headers = orZero(j.headers)
 		handles[i].client = c
-		handles[i].reference, handles[i].duplicate = c.store.Enqueue(capture.Job{
+		handles[i].reference, handles[i].duplicate, handles[i].canceling = c.store.Enqueue(capture.Job{
 			Task: j.queue, Partition: j.partition, Payload: j.payload, UniquePayload: j.uniquePayload, Options: options,
 			DebounceKey: j.debounceKey, OneRunPer: orZero(j.definition.Conflation),
 		})

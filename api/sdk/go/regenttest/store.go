@@ -25,11 +25,17 @@ import (
 type store struct {
 	prepare func(task any, logger *slog.Logger) ([]capture.Task, error)
 
-	mu    sync.Mutex // guards all jobs; never held during a handler
-	jobs  []*job     // by offset, which counts across all tasks
-	byID  map[[4]string]*job
-	byKey map[[2]string]*job // the latest job with each task and unique key
+	mu     sync.Mutex // guards all jobs; never held during a handler
+	jobs   []*job     // by offset, which counts across all tasks
+	byName map[name][]*job
+	byKey  map[[2]string]*job // the latest job with each task and unique key
 }
+
+// A name is the ID or the debounce key by which an enqueue refers to earlier jobs.
+type name struct{ task, partition, id, debounceKey string }
+
+// idWindow is the deduplication window of a task's new queue.
+const idWindow = time.Hour
 
 type job struct {
 	capture.Job
@@ -38,46 +44,87 @@ type job struct {
 	offset  int64
 	due     time.Time
 	status  rest.Job
+	// place orders the jobs of a key: it is the time of the enqueue, or the end of the delay.
+	place time.Time
+	// wasTimer means that it has ended before it was due, which leaves its ID free.
+	wasTimer bool
+	skipped  []*job // by OneRunPer, in its latest attempt
 	// attempts leaves out the calls that were postponed.
 	attempts int32
 	cancel   context.CancelCauseFunc // of its latest call
 }
 
-func newStore() *store { return &store{byID: map[[4]string]*job{}, byKey: map[[2]string]*job{}} }
+func newStore() *store { return &store{byName: map[name][]*job{}, byKey: map[[2]string]*job{}} }
 
 // Connect implements capture.Store.
 func (s *store) Connect(prepare func(any, *slog.Logger) ([]capture.Task, error)) { s.prepare = prepare }
 
-// Enqueue implements capture.Store.
-func (s *store) Enqueue(c capture.Job) (reference string, duplicate bool) {
+// Enqueue implements capture.Store. As in queen._enqueue, a job is a duplicate first by its ID and then by its unique key.
+func (s *store) Enqueue(c capture.Job) (reference string, duplicate, canceling bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	o := c.Options.(regent.EnqueueOptions)
-	id, key := [4]string{c.Task, c.Partition, string(cmp.Or(o.Priority, regent.PriorityNormal)), o.ID}, [2]string{c.Task, o.UniqueKey}
+	wanted, isTimer := &job{key: [2]string{c.Task, o.UniqueKey}}, o.Delay != 0 || !o.At.IsZero()
 	if c.UniquePayload {
-		key[1] = fmt.Sprintf("\x00%#v", exactNumbers(parse(c.Payload))) // maps are printed in order
+		wanted.key[1] = fmt.Sprintf("\x00%#v", exactNumbers(parse(c.Payload))) // maps are printed in order
 	}
-	if holder := s.byKey[key]; holder != nil && !holder.hasEnded() {
-		return holder.status.Reference, true
+	wanted.schedule(c, o)
+	n := name{c.Task, c.Partition, o.ID, c.DebounceKey}
+	first, replaced := s.earlier(n, wanted, isTimer)
+	if replaced != nil && isTimer {
+		replaced.end(rest.JobCanceled)
 	}
-	j, duplicate := s.byID[id]
-	if duplicate && (j.state() != rest.JobScheduled || o.Delay == 0 && o.At.IsZero()) {
-		return j.status.Reference, true
+	if first = cmp.Or(first, s.holder(wanted)); first != nil {
+		return first.status.Reference, true, first.status.State == rest.JobCanceling
 	}
-	if !duplicate {
+	j := replaced
+	if j == nil {
 		j = s.add(c.Task, c.Partition, o.ID)
+		if o.ID != "" || c.DebounceKey != "" {
+			s.byName[n] = append(s.byName[n], j)
+		}
 	}
-	delete(s.byKey, j.key) // that of the job which it replaces
-	j.key = key
+	j.key, s.byKey[wanted.key] = wanted.key, j
 	j.schedule(c, o)
-	if o.ID != "" {
-		s.byID[id] = j
-	}
-	if key[1] != "" {
-		s.byKey[key] = j
-	}
-	return j.status.Reference, duplicate
+	return j.status.Reference, replaced != nil && isTimer, false
 }
+
+// earlier returns the job that a new one repeats by its ID, or else the scheduled one that it replaces. A job without a
+// delay does that too, because the server drops the other as its duplicate when that is due.
+func (s *store) earlier(n name, wanted *job, isTimer bool) (first, replaced *job) {
+	for _, j := range s.byName[n] {
+		repeats := n.id != "" && priorityOrder[j.options.Priority] == priorityOrder[wanted.options.Priority] &&
+			j.place.Sub(wanted.place).Abs() < idWindow
+		if j.state() == rest.JobScheduled && (isTimer || repeats) {
+			replaced = j
+		} else if repeats && !j.wasTimer {
+			return j, nil
+		}
+	}
+	return nil, replaced
+}
+
+// holder returns the job that has a new one's unique key. With OneRunPer, it gives that up if another would run after it.
+func (s *store) holder(wanted *job) *job {
+	h := s.byKey[wanted.key]
+	if wanted.key[1] == "" || h == nil || h.key != wanted.key || h.hasEnded() {
+		return nil
+	}
+	willExpire := h.status.State == rest.JobScheduled && h.status.ExpiresAt != nil && !h.status.ExpiresAt.After(h.due)
+	isBetween := func(j *job) bool {
+		return j.sharesKey(h) && !j.wasTimer && byPlace(h, j) < 0 && !j.place.After(wanted.place)
+	}
+	if willExpire || wanted.OneRunPer && wanted.sharesKey(h) && slices.ContainsFunc(s.jobs, isBetween) {
+		return nil
+	}
+	return h
+}
+
+func (j *job) sharesKey(other *job) bool {
+	return j != other && j.Task == other.Task && j.Partition == other.Partition
+}
+
+func byPlace(a, b *job) int { return cmp.Or(a.place.Compare(b.place), cmp.Compare(a.offset, b.offset)) }
 
 // exactNumbers replaces the numbers in parsed JSON, so that 1 and 1.0 are equal.
 func exactNumbers(value any) any {
@@ -148,8 +195,12 @@ func (s *store) of(task string) (jobs []job) {
 func (j *job) schedule(c capture.Job, o regent.EnqueueOptions) {
 	j.Job, j.options, j.due = c, o, cmp.Or(o.At, time.Now().Add(o.Delay))
 	j.status.State, j.status.RunAt, j.status.ExpiresAt = rest.JobScheduled, new(j.due), nil
+	j.place, j.wasTimer, j.status.FinishedAt = time.Now(), false, nil
+	if j.due.After(j.place) {
+		j.place = j.due
+	}
 	if o.Expires != 0 || !o.ExpiresAt.IsZero() {
-		j.status.ExpiresAt = new(cmp.Or(o.ExpiresAt, j.due.Add(o.Expires)))
+		j.status.ExpiresAt = new(cmp.Or(o.ExpiresAt, j.place.Add(o.Expires)))
 	}
 }
 
@@ -183,5 +234,13 @@ func (j *job) hasEnded() bool {
 }
 
 func (j *job) end(state rest.JobState) {
+	j.wasTimer = j.status.State == rest.JobScheduled
 	j.status.State, j.status.RunAt, j.status.FinishedAt = state, nil, new(time.Now())
+	for _, other := range j.skipped {
+		if state != rest.JobCanceled && other.isWaiting() {
+			own := other.status
+			other.status = j.status
+			other.status.Reference, other.status.TransactionID = own.Reference, own.TransactionID
+		}
+	}
 }

@@ -90,7 +90,9 @@ func (r *run) nextRound() (due []*job) {
 		slices.SortStableFunc(later, func(a, b *job) int { return a.due.Compare(b.due) })
 		return later
 	}
-	slices.SortStableFunc(due, func(a, b *job) int { return priorityOrder[a.options.Priority] - priorityOrder[b.options.Priority] })
+	slices.SortStableFunc(due, func(a, b *job) int {
+		return cmp.Or(priorityOrder[a.options.Priority]-priorityOrder[b.options.Priority], byPlace(a, b))
+	})
 	return due
 }
 
@@ -104,7 +106,22 @@ func (r *run) mayStart(j *job) bool {
 		now = j.due
 	}
 	j.advance(now)
-	return j.isWaiting() && !j.due.After(now)
+	return j.isWaiting() && !j.due.After(now) && !r.isHeldBack(j)
+}
+
+// isHeldBack reports whether another job of its key must end first, or will run instead. The mutex must be held.
+func (r *run) isHeldBack(j *job) bool {
+	isOrdered := r.tasks[j.Task].Definition.Ordered
+	return isOrdered != nil && *isOrdered && slices.ContainsFunc(r.jobs, func(other *job) bool {
+		if j.OneRunPer {
+			return other.waitsWith(j) && byPlace(j, other) < 0
+		}
+		return other.waitsWith(j) && other.status.State == rest.JobRetrying && byPlace(other, j) < 0
+	})
+}
+
+func (j *job) waitsWith(other *job) bool {
+	return j.sharesKey(other) && j.state() != rest.JobScheduled && j.isWaiting()
 }
 
 // finish makes attempts at a job until it has ended or must wait, and returns the reason to end the test, if there is one.
@@ -148,12 +165,8 @@ func (r *run) start(j *job, cancel context.CancelCauseFunc) (task capture.Task, 
 		return task, m, false
 	}
 	task = r.tasks[j.Task]
-	replaces := func(newer *job) bool {
-		return newer.Task == j.Task && newer.Partition == j.Partition && newer.state() == rest.JobPending
-	}
-	if task.Definition.Conflation != nil && slices.ContainsFunc(r.jobs[j.offset+1:], replaces) {
-		j.end(rest.JobCompleted)
-		return task, m, false
+	if j.OneRunPer {
+		j.skipped = slices.DeleteFunc(slices.Clone(r.jobs), func(other *job) bool { return !other.waitsWith(j) })
 	}
 	j.attempts++
 	j.cancel, j.status.State, j.status.RunAt, j.status.StartedAt, j.status.Attempts = cancel, rest.JobRunning, nil, new(time.Now()), new(j.attempts)
@@ -215,6 +228,11 @@ func (s *store) Await(ctx context.Context, reference string) error {
 	r, _ := ctx.Value(runKey{}).(*run)
 	s.mu.Lock()
 	j := s.find(reference)
+	for _, newer := range s.jobs {
+		if j != nil && j.OneRunPer && j.isWaiting() && newer.waitsWith(j) && byPlace(j, newer) < 0 {
+			j = newer
+		}
+	}
 	s.mu.Unlock()
 	if r == nil || r.store != s || j == nil {
 		return nil

@@ -59,7 +59,8 @@ class Page(Generic[T]):
 
 @dataclass
 class Days(Page[date], Generic[T]):
-    mark: Final[T | None] = None
+    mark: T | None = None
+    size: Final[int] = 1
 
 
 @dataclass

@@ -1,8 +1,9 @@
 // capture, which needs no server. The build checks the types.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { JobCanceled, Postpone, Regent, WaitTimeout, type Delivered, type Failure, type TaskHandler, type TaskMessage, type TransactionHandle } from 'regent-client';
+import { JobCanceled, Postpone, Regent, WaitTimeout, type Delivered, type Failure, type TaskHandler, type TaskJob, type TaskMessage, type TransactionHandle } from 'regent-client';
 import { capture, message } from 'regent-client/testing';
 import { z } from 'zod';
 
@@ -135,3 +136,59 @@ await test('a handler can acknowledge its captured job', async () => {
   await invoice.enqueue(1);
   assert.equal(await jobs.run(), 1);
 });
+
+/** A step of the cases that all clients share. Their file describes it. */
+interface Step {
+  enqueue?: string;
+  id?: string;
+  debounce?: string;
+  priority?: 'high' | 'low';
+  delay?: number;
+  expiresIn?: number;
+  duplicate?: true;
+  canceling?: true;
+  cancel?: number;
+  run?: string[];
+  during?: Step[];
+  states?: string[];
+  outputs?: string[];
+}
+
+const shared = readFileSync(new URL('../../../internal/integration/testdata/capture.json', import.meta.url), 'utf8');
+for (const { name, task: options, steps } of (JSON.parse(shared) as { cases: { name: string; task: string[]; steps: Step[] }[] }).cases) {
+  await test(name, async () => {
+    const regent = embedded();
+    using captured = capture(regent);
+    const jobs: TaskJob<string>[] = [];
+    const calls: string[] = [];
+    const during: Step[] = [];
+    const failure = new Error('it fails');
+    const keyOf = (option: string) => (options.includes(option) ? (text: string) => text[0] : undefined);
+    const after = (seconds?: number) => (seconds ? new Date(Date.now() + 1000 * seconds) : undefined);
+    const settings = { retryLimit: 0, unique: options.includes('unique'), orderBy: keyOf('orderBy'), oneRunPer: keyOf('oneRunPer') };
+    const task = regent.task('task', settings, async (text: string): Promise<string> => {
+      for (const step of during.splice(0)) await apply(step);
+      calls.push(text);
+      if (text.includes('fail')) throw failure;
+      if (text.includes('postpone')) throw new Postpone(3_600_000);
+      return text;
+    });
+    async function apply(step: Step): Promise<void> {
+      if (step.enqueue) {
+        const given = { priority: step.priority, at: after(step.delay), expiresAt: after(step.expiresIn) };
+        const job = await (step.debounce ? task.debounce(step.debounce, step.enqueue, { at: given.at! }) : task.enqueue(step.enqueue, { ...given, id: step.id }));
+        assert.deepEqual([job.duplicate, job.canceling], [step.duplicate ?? false, step.canceling ?? false], JSON.stringify(step));
+        jobs.push(job);
+      }
+      if (step.cancel !== undefined) await jobs[step.cancel].cancel();
+      if (step.run) {
+        during.push(...(step.during ?? []));
+        await captured.run().catch((error: unknown) => assert.equal(error, failure));
+        assert.deepEqual(calls.splice(0), step.run);
+      }
+      for (const [i, state] of (step.states ?? []).entries()) if (state !== 'any') assert.equal((await jobs[i].status()).state, state, `job ${i}`);
+      for (const [i, output] of (step.outputs ?? []).entries()) assert.equal((await jobs[i].status()).output, output, `job ${i}`);
+    }
+    for (const step of steps) await apply(step);
+  });
+}

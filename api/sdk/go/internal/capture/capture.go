@@ -19,7 +19,7 @@ type Store interface {
 	// Connect receives the function that turns a regent.AnyTask into that task and its failure hook, if it has one.
 	Connect(prepare func(task any, logger *slog.Logger) ([]Task, error))
 	// Enqueue stores a job that has been checked.
-	Enqueue(Job) (reference string, duplicate bool)
+	Enqueue(Job) (reference string, duplicate, canceling bool)
 	// Await is called before a wait for a job. It returns an error if the wait could never end.
 	Await(ctx context.Context, reference string) error
 }

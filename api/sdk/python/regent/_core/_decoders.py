@@ -108,7 +108,7 @@ def _key(name: str, decode: Decoder) -> Any:
     try:
         return decode(name)
     except MISMATCH as error:
-        for parse in int, json.loads:
+        for parse in list[Decoder]([int, json.loads]):
             with contextlib.suppress(*MISMATCH):
                 return decode(parse(name))
         raise ValueError(f"a key: {error}") from None

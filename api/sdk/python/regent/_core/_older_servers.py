@@ -196,7 +196,7 @@ def insert_jobs(
         raise _unsupported(_NO_SCHEMA) from error
     task = {"queue": queue, "definition": _released(definition)}
     if release == JOB_OPTIONS and "debounceKey" not in jobs[0]:
-        rows = []
+        rows: list[Any] = []
         for part in (slice(start, start + 1000) for start in range(0, len(jobs), 1000)):
             rows += yield from query(_ENQUEUE, **task, payloads=payloads[part], options=jobs[part])
         return rows

@@ -51,7 +51,8 @@ class _Payload(BaseTask[V, R]):
         self, payload: object, more: tuple[Any, ...], keywords: dict[str, Any], within: object = None
     ) -> PreparedJob:
         """Prepare a call whose keywords may be options. Such a name is a parameter only if the call needs it."""
-        args, options = () if payload is NO_PAYLOAD else (payload, *more), {}
+        args: tuple[Any, ...] = () if payload is NO_PAYLOAD else (payload, *more)
+        options: dict[str, Any] = {}
         keywords |= members(within=within)
         for name in _OPTIONS.intersection(keywords):
             if is_needed := self._function.open_keywords(len(args)).get(name):

@@ -3,7 +3,7 @@
 import copy
 import functools
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, Self, TypeVar, Unpack, cast
 
 from .._core._steps import Caller, members
@@ -27,10 +27,10 @@ class PreparedJob:
     _task: "BaseTask[Any, Any]"
     _data: Any
     _size: int
-    _headers: dict[str, str]
     _partition: str | None
     _unique: bool | str
     _options: dict[str, Any]
+    _headers: dict[str, str] = field(default_factory=dict)
 
 
 class BaseTask(Generic[V, R]):
@@ -100,7 +100,7 @@ class BaseTask(Generic[V, R]):
         unique = options.get("unique_key") or settings.unique_of(call.value)
         if unique is True:
             unique = self._function.default_key(call) or True
-        return PreparedJob(self, call.data, call.size, call.headers, settings.partition_of(call.value), unique, options)
+        return PreparedJob(self, call.data, call.size, settings.partition_of(call.value), unique, options, call.headers)
 
     def _new_job(self, job: PreparedJob) -> NewJob:
         options = job._options if job._task is self else merge_options(self._options, job._options)

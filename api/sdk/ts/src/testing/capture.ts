@@ -3,7 +3,7 @@ import type { Regent } from '../index.js';
 import type { EnqueueOptions } from '../tasks/job-store.js';
 import { requireKnown } from '../tasks/options.js';
 import { registrationOf, type AnyTask } from '../tasks/task.js';
-import { MemoryStore, type MemoryJob } from './memory-store.js';
+import { byPlace, MemoryStore, type MemoryJob } from './memory-store.js';
 import { divert, type Redirection } from './redirect.js';
 
 /** How long a chain of jobs, each enqueued by the one before, may become in one call of run. */
@@ -69,10 +69,11 @@ export class Capture implements Iterable<CapturedJob>, Disposable {
     let completed = 0;
     for (let round = 0; ; round++) {
       const due = this.#jobs.filter((job) => !tried.has(job) && job.isWaiting && (options.scheduled || job.isDue));
-      if (due.length === 0) return completed;
+      if (due.every((job) => job.store.isHeldBack(job))) return completed;
       if (round === MAX_ROUNDS) throw new Error(`task ${JSON.stringify(due[0].store.task.name)} still has new jobs after ${MAX_ROUNDS} rounds`);
       const now = Date.now();
-      for (const job of due.sort((a, b) => Math.max(a.dueAt, now) - Math.max(b.dueAt, now) || a.rank - b.rank)) {
+      for (const job of due.sort((a, b) => Math.max(a.dueAt, now) - Math.max(b.dueAt, now) || a.rank - b.rank || byPlace(a, b))) {
+        if (job.store.isHeldBack(job)) continue;
         tried.add(job);
         if (await job.store.run(job)) completed++;
       }

@@ -18,6 +18,16 @@ import { withTimeout } from '../worker/timeout.js';
 
 const RANKS: Record<string, number> = { high: -1, low: 1 };
 
+/** The deduplication window of a task's new queue. */
+const ID_WINDOW_MS = 3_600_000;
+
+let sequence = 0;
+
+/** Compares jobs in the order of their key. */
+export function byPlace(a: MemoryJob, b: MemoryJob): number {
+  return a.placedAt - b.placedAt || a.sequence - b.sequence;
+}
+
 type Status = Partial<Job> & Pick<Job, 'state'>;
 
 /** A captured job. Times are those of Date.now, which a test can mock. */
@@ -26,7 +36,12 @@ export class MemoryJob {
   readonly reference: string;
   readonly rank: number;
   readonly expiresAt: number;
+  /** The time of its enqueue, or the end of its delay. */
+  readonly placedAt: number;
+  readonly sequence = sequence++;
   dueAt: number;
+  /** It has ended before it was due, which leaves its id free. */
+  wasTimer = false;
   status: Status = { state: 'scheduled', attempts: 0 };
   /** Aborts the signal of the current attempt. */
   controller?: AbortController;
@@ -36,13 +51,15 @@ export class MemoryJob {
     readonly encoded: EncodedJob,
     readonly payload: unknown,
     readonly offset: number,
+    id?: string,
   ) {
     const { transactionId, partition, headers, delayMs = 0, deliverAt, expiresMs = Infinity, expiresAt } = encoded.members;
-    this.id = transactionId ?? randomUUID();
+    this.id = id ?? transactionId ?? randomUUID();
     this.reference = reference(store.task.name, partition, this.id, offset);
     this.rank = rankOf(headers);
     this.dueAt = deliverAt ? Date.parse(deliverAt) : Date.now() + delayMs;
-    this.expiresAt = expiresAt ? Date.parse(expiresAt) : this.dueAt + expiresMs;
+    this.placedAt = Math.max(this.dueAt, Date.now());
+    this.expiresAt = expiresAt ? Date.parse(expiresAt) : this.placedAt + expiresMs;
     if (this.expiresAt < Infinity) this.status.expiresAt = new Date(this.expiresAt).toISOString();
   }
 
@@ -54,8 +71,12 @@ export class MemoryJob {
     return ['scheduled', 'pending', 'retrying'].includes(this.stateAt(Date.now()));
   }
 
-  get hasEnded(): boolean {
-    return !this.isWaiting && !this.controller;
+  get isScheduled(): boolean {
+    return this.stateAt(Date.now()) === 'scheduled';
+  }
+
+  get holdsKey(): boolean {
+    return this.isScheduled ? this.expiresAt > this.dueAt : this.isWaiting || this.controller !== undefined;
   }
 
   /** Applies the passing of time. */
@@ -70,6 +91,7 @@ export class MemoryJob {
   }
 
   end(status: Status): void {
+    this.wasTimer = this.status.state === 'scheduled' && !this.isDue;
     Object.assign(this.status, status, { finishedAt: new Date().toISOString() });
   }
 }
@@ -78,7 +100,8 @@ export class MemoryJob {
 export class MemoryStore implements JobStore {
   private readonly registration: TaskRegistration;
   private readonly byReference = new Map<string, MemoryJob>();
-  private readonly byId = new Map<string, MemoryJob>();
+  /** By partition, and id or debounce key. */
+  private readonly byName = new Map<string, MemoryJob[]>();
   private readonly byUniqueKey = new Map<string, MemoryJob>();
 
   constructor(
@@ -122,7 +145,7 @@ export class MemoryStore implements JobStore {
     if (!job.isWaiting || job.stateAt(Math.max(job.dueAt, Date.now())) !== 'pending') return false;
     const { status } = job;
     const replaced = this.registration.options.conflation ? this.waitingWith(job) : [];
-    if (replaced.some((other) => other.offset > job.offset)) return false;
+    if (replaced.some((other) => byPlace(other, job) > 0)) return false;
     const controller = (job.controller = new AbortController());
     Object.assign(status, { state: 'running', attempts: (status.attempts ?? 0) + 1, startedAt: new Date().toISOString() });
     try {
@@ -139,37 +162,62 @@ export class MemoryStore implements JobStore {
     }
   }
 
+  /** Reports whether another job of its key must end first, or will run instead. */
+  isHeldBack(job: MemoryJob): boolean {
+    const { calls, options } = this.registration;
+    if (!calls.task?.ordered) return false;
+    return this.waitingWith(job).some((other) => (options.conflation ? byPlace(other, job) > 0 : other.status.startedAt && byPlace(other, job) < 0));
+  }
+
+  /** As in queen._enqueue, a job is a duplicate first by its id and then by its unique key. */
   private add(encoded: EncodedJob, payload: unknown): StoredJob {
-    const { transactionId, partition, headers, unique, uniqueKey, delayMs, deliverAt } = encoded.members;
+    const { transactionId, debounceKey, partition, unique, uniqueKey, delayMs, deliverAt } = encoded.members;
     const key = uniqueKey ? `key ${uniqueKey}` : unique ? canonical(encoded.text) : undefined;
-    const id = transactionId && JSON.stringify([transactionId, partition, rankOf(headers)]);
-    const first = id ? this.byId.get(id) : undefined;
-    const replaces = first?.stateAt(Date.now()) === 'scheduled' && (delayMs ?? deliverAt) !== undefined;
-    if (first && !replaces) return { reference: first.reference, duplicate: true, unseenForMs: 0 };
-    const holder = key ? this.byUniqueKey.get(key) : undefined;
-    if (holder && !holder.hasEnded) return { reference: holder.reference, duplicate: true, unseenForMs: 0 };
-    first?.end({ state: 'canceled' }); // this frees its unique key
-    const job = new MemoryJob(this, encoded, payload, first?.offset ?? this.all.length);
+    const isTimer = (delayMs ?? deliverAt) !== undefined;
+    const wanted = new MemoryJob(this, encoded, payload, this.all.length);
+    const name = JSON.stringify([partition, transactionId, debounceKey]);
+    const namesakes = this.byName.get(name) ?? [];
+    const repeated = namesakes.filter((other) => transactionId && other.rank === wanted.rank && Math.abs(other.placedAt - wanted.placedAt) < ID_WINDOW_MS);
+    let first = repeated.find((other) => !other.isScheduled && !other.wasTimer);
+    // A job without a delay replaces nothing, but the server drops the other as its duplicate when that is due.
+    const replaced = (isTimer ? namesakes : repeated).find((other) => other.isScheduled);
+    if (!first && isTimer) replaced?.end({ state: 'canceled' });
+    first ??= this.holder(key, wanted);
+    if (first) return { reference: first.reference, duplicate: true, canceling: first.status.state === 'canceling', unseenForMs: 0 };
+    replaced?.end({ state: 'canceled' }); // this frees its unique key
+    const job = replaced ? new MemoryJob(this, encoded, payload, replaced.offset, replaced.id) : wanted;
     this.all[job.offset] = job;
     this.byReference.set(job.reference, job);
-    if (id) this.byId.set(id, job);
+    if (transactionId ?? debounceKey) this.byName.set(name, [...namesakes.filter((other) => other !== replaced), job]);
     if (key) this.byUniqueKey.set(key, job);
-    return { reference: job.reference, duplicate: replaces, unseenForMs: 0 };
+    return { reference: job.reference, duplicate: isTimer && replaced !== undefined, unseenForMs: 0 };
+  }
+
+  /** Returns the job that has a unique key. With oneRunPer, it gives that up if another would run after it. */
+  private holder(key: string | undefined, wanted: MemoryJob): MemoryJob | undefined {
+    const holder = key ? this.byUniqueKey.get(key) : undefined;
+    if (!holder?.holdsKey) return undefined;
+    const others = this.registration.options.conflation ? this.sameKey(wanted) : [];
+    const isBetween = (other: MemoryJob) => !other.wasTimer && byPlace(holder, other) < 0 && byPlace(other, wanted) < 0;
+    return others.includes(holder) && others.some(isBetween) ? undefined : holder;
   }
 
   private decode({ text, members }: EncodedJob): Promise<unknown> {
     return this.registration.decode(JSON.parse(text), members.headers);
   }
 
-  /** Returns the other jobs with the key of oneRunPer, of which only the newest runs. */
+  private sameKey(job: MemoryJob): MemoryJob[] {
+    return [...this.byReference.values()].filter((other) => other !== job && other.encoded.members.partition === job.encoded.members.partition);
+  }
+
+  /** Returns the other jobs that have taken their place in the order of its key. */
   private waitingWith(job: MemoryJob): MemoryJob[] {
-    const { partition } = job.encoded.members;
-    return [...this.byReference.values()].filter((other) => other !== job && other.encoded.members.partition === partition && other.isWaiting && other.isDue);
+    return this.sameKey(job).filter((other) => other.isWaiting && !other.isScheduled);
   }
 
   /** Runs a job for TaskJob.wait until it ends or is postponed. The status then tells about any error. */
   private async finish(job: MemoryJob, waiting: AbortSignal): Promise<void> {
-    const newest = (this.registration.options.conflation && job.isWaiting && this.waitingWith(job).filter((other) => other.offset > job.offset).at(-1)) || job;
+    const newest = (this.registration.options.conflation && job.isWaiting && this.waitingWith(job).filter((other) => byPlace(other, job) > 0).sort(byPlace).at(-1)) || job;
     for (let failed = true; failed && !waiting.aborted; ) failed = await this.run(newest).then(() => false, () => true);
   }
 
