@@ -47,11 +47,14 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Returns the definition in force. It needs order if any active one does, because their workers still rely on it.
+-- A server of release 6 drops the member jobs from a worker's reports, so that comes from an otherwise equal definition.
 CREATE OR REPLACE FUNCTION queen._definition_in_force(p_tenant_id uuid, p_queue text)
 RETURNS TABLE (number integer, may_change_limits boolean, definition jsonb)
 LANGUAGE sql STABLE AS $$
     SELECT t.number, t.may_change_limits,
         t.definition || jsonb_build_object('ordered', bool_or(t.definition -> 'ordered' = 'true') OVER ())
+            || jsonb_strip_nulls(jsonb_build_object('jobs', first_value(t.definition -> 'jobs') OVER (
+                PARTITION BY t.definition - 'jobs' ORDER BY t.definition ? 'jobs' DESC, t.reported_at IS NULL, t.number DESC)))
     FROM queen.task_definitions t
     WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.state = 'active'
     ORDER BY t.reported_at IS NULL, t.number DESC LIMIT 1
