@@ -22,6 +22,7 @@ DECLARE
     v_ordered boolean;
     v_number integer; -- of a spread partition
     v_is_task boolean;
+    r_pooled queen._appended;
     r_locked record;
     r_partition queen.log_partitions;
     v_tail bigint; -- the base offset of the last segment, if the partition's row is behind it
@@ -43,6 +44,15 @@ BEGIN
     IF NOT FOUND OR current_setting('transaction_isolation') <> 'read committed' THEN
         RETURN NULL;
     ELSIF v_ever_spread THEN
+        IF NOT v_ordered AND coalesce(p_id, p_key, p_producer_sub) IS NULL AND p_trace_id IS NULL THEN
+            IF p_partition = 'Default' AND (strpos(p_headers, '"regent-priority"') > 0) IS NOT TRUE THEN
+                r_pooled := queen._append_pooled(v_queue_id, p_payload, p_headers, coalesce(p_nonce, queen._draw_nonce()));
+                IF r_pooled.at IS NOT NULL THEN
+                    r_pooled.is_task := v_is_task;
+                    RETURN r_pooled;
+                END IF;
+            END IF;
+        END IF;
         IF p_partition = 'Default' AND (NOT v_ordered OR v_spread + v_numbered > 0) THEN
             p_nonce := coalesce(p_nonce, queen._draw_nonce()) & 4398046511103;
             v_number := queen._one_number(ROW(v_queue_id, p_tenant_id, p_queue, queen._spread_width(v_spread, v_ordered),

@@ -14,17 +14,33 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
+    v_tenant uuid := queen._current_tenant();
+    v_payload text := p_payload;
     v_rules jsonb;
+    v_queue_id uuid;
+    v_ordered boolean;
     r queen._appended;
 BEGIN
-    IF p_definition IS NOT NULL THEN
-        r := queen._append_job(queen._current_tenant(), p_queue, p_payload::text, p_options);
-    ELSE
-        v_rules := queen._job_rules(queen._current_tenant(), p_queue);
-        IF v_rules IS NOT NULL THEN
-            r := queen._append_job(queen._current_tenant(), p_queue, p_payload::text, queen._apply_job_rules(p_options, v_rules));
+    <<short_path>>
+    BEGIN
+        IF p_definition IS NULL THEN
+            v_rules := queen._job_rules(v_tenant, p_queue);
+            EXIT short_path WHEN v_rules IS NULL;
+            p_options := queen._apply_job_rules(p_options, v_rules);
         END IF;
-    END IF;
+        SELECT q.id, q.ordered INTO v_queue_id, v_ordered FROM queen.queues q
+        WHERE q.tenant_id = v_tenant AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled
+          AND (q.records_completions OR q.set_options IS NULL);
+        EXIT short_path WHEN NOT FOUND OR v_payload IS NULL OR current_setting('transaction_isolation') <> 'read committed';
+        IF strpos(v_payload, E'\\u') > 0 THEN
+            PERFORM queen._check_surrogates(ARRAY[p_payload]);
+        END IF;
+        IF p_options IS NULL AND NOT v_ordered THEN
+            r := queen._append_pooled(v_queue_id, v_payload, NULL, queen._draw_nonce());
+            EXIT short_path WHEN r.at IS NOT NULL;
+        END IF;
+        r := queen._append_job(v_tenant, p_queue, v_queue_id, v_ordered, v_payload, p_options);
+    END;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     IF r.at IS NULL THEN
         RETURN QUERY SELECT * FROM queen.enqueue_many_v2(p_queue, ARRAY[p_payload], jsonb_build_array(p_options), p_definition);

@@ -96,7 +96,7 @@ LANGUAGE sql IMMUTABLE AS $$
         -- _count_whole_queues, the estimated cost of rarely executed lookups would make the planner sort all
         -- partitions.
         ('index_order', '{enable_sort=off}', ARRAY[
-            '_append_job', '_changed_logs', '_changed_ranges', '_count_range', '_count_whole_queues', '_count_written',
+            '_append_job', '_append_pooled', '_changed_logs', '_changed_ranges', '_count_range', '_count_whole_queues', '_count_written',
             '_dead_letter_queue', '_find_hashed', '_find_stored', '_first_open', '_is_wide', '_kv_scan',
             '_matching_partitions', '_measure_kv_usage', '_needs_steps', '_newest_partitions', '_push',
             '_queues_with_new_dead_letters', '_scan_consumed', '_searched_partitions', '_seek_partitions',
