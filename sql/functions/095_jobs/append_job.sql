@@ -8,9 +8,9 @@ CREATE OR REPLACE FUNCTION queen._append_job(p_tenant_id uuid, p_queue text, p_q
 RETURNS queen._appended
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_key text := p_options ->> 'partition';
-    v_id text COLLATE "C" := p_options ->> 'transactionId';
-    v_priority text := p_options ->> 'priority';
+    v_key text := CASE WHEN jsonb_typeof(p_options -> 'partition') = 'string' THEN p_options ->> 'partition' END;
+    v_id text COLLATE "C" := CASE WHEN jsonb_typeof(p_options -> 'transactionId') = 'string' THEN p_options ->> 'transactionId' END;
+    v_priority text := CASE WHEN jsonb_typeof(p_options -> 'priority') = 'string' THEN p_options ->> 'priority' END;
     v_given jsonb := p_options -> 'headers';
     v_headers text;
     r queen._appended;

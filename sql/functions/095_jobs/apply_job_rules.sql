@@ -9,14 +9,16 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     IF coalesce(p_rules, '{}') = '{}' OR jsonb_typeof(p_options) NOT IN ('object', 'null') THEN
         RETURN p_options;
-    ELSIF p_rules ? 'needsPartition' AND p_options ->> 'partition' IS NULL THEN
+    ELSIF p_rules ? 'needsPartition' AND nullif(p_options -> 'partition', 'null') IS NULL THEN
         PERFORM queen._raise('QN400', 'partition is required: give the key that the task''s code computes for this job', 'partition');
-    ELSIF p_rules ? 'needsUniqueKey' AND p_options ->> 'uniqueKey' IS NULL THEN
+    ELSIF p_rules ? 'needsUniqueKey' AND nullif(p_options -> 'uniqueKey', 'null') IS NULL THEN
         PERFORM queen._raise('QN400', 'uniqueKey is required: give the unique key that the task''s code computes for this job', 'uniqueKey');
     END IF;
     RETURN coalesce(nullif(p_options, 'null'), '{}') || jsonb_strip_nulls(jsonb_build_object(
         'unique', CASE WHEN coalesce(p_options -> 'unique', 'null') IN ('null', 'false') THEN p_rules -> 'unique' END,
-        'priority', CASE WHEN coalesce(p_options ->> 'priority', p_options #>> '{headers,regent-priority}',
-            nullif(p_options ->> 'partition', 'Default')) IS NULL AND NOT p_rules ? 'needsPartition' THEN p_rules -> 'priority' END,
-        'expiresMs', CASE WHEN coalesce(p_options ->> 'expiresMs', p_options ->> 'expiresAt') IS NULL THEN p_rules -> 'expiresMs' END));
+        'priority', CASE WHEN coalesce(nullif(p_options -> 'priority', 'null'), nullif(p_options #> '{headers,regent-priority}', 'null'),
+            nullif(nullif(p_options -> 'partition', 'null'), '"Default"')) IS NULL AND NOT p_rules ? 'needsPartition'
+            THEN p_rules -> 'priority' END,
+        'expiresMs', CASE WHEN coalesce(nullif(p_options -> 'expiresMs', 'null'), nullif(p_options -> 'expiresAt', 'null')) IS NULL
+            THEN p_rules -> 'expiresMs' END));
 END $$;
