@@ -59,7 +59,14 @@ BEGIN
 
     r_batch.kind := 'new';
     IF v_size = 1 AND r_batch.messages > 0 THEN
-        r_batch.last_offset := least(r_batch.last_offset, r_batch.first_offset + 4094);
+        IF r_batch.last_offset > r_batch.first_offset + 4094 THEN -- more offsets than the id of a lease can cover
+            SELECT max(m.at), count(*) INTO r_batch.last_offset, r_batch.messages
+            FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group, r_batch.first_offset, r_batch.messages) m
+            WHERE m.at <= r_batch.first_offset + 4094;
+            IF r_batch.messages = 0 THEN
+                RETURN v_runs; -- retention has deleted them meanwhile
+            END IF;
+        END IF;
         r_batch.leases := CASE WHEN r_pop.separate_leases THEN r_batch.messages WHEN v_runs = '{}' THEN 1 ELSE 0 END;
         RETURN array_append(v_runs, r_batch);
     END IF;

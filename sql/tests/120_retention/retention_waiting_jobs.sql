@@ -105,6 +105,25 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.claim('shared', 1), '3', 'a claim from within a gap');
 END $$;
 
+-- A new group receives each remaining job once, across a gap that is wider than a lease.
+DO $$
+BEGIN
+    PERFORM pg_temp.prepare('wide', 1, '{1}');
+    PERFORM queen.push_many_v1('wide', array_fill('0'::json, '{5000}'), array_fill('p'::text, '{5000}'));
+    PERFORM queen.push_v1('wide', '2', 'p');
+    PERFORM FROM generate_series(1, 6) i, queen.pop_v1('wide', 1000 * sign(i)::integer, p_auto_ack => true);
+    PERFORM pg_temp.sweep('wide');
+    PERFORM pg_temp.is(pg_temp.stored('wide'), '{1}{}{2}', 'stored');
+    FOR v_size IN 1..2 LOOP
+        PERFORM queen.delete_consumer_group_v1('g', 'wide');
+        PERFORM queen.log_subscribe_v1('wide', 'g', 'all');
+        PERFORM pg_temp.is(concat_ws(',', pg_temp.claim('wide', 5, v_size), pg_temp.claim('wide', 5, v_size), pg_temp.claim('wide', 5, v_size)),
+            '0,5001,', 'claims of ' || v_size);
+        PERFORM pg_temp.is(c.total_consumed, 2, 'received') FROM queen.log_consumers c
+        WHERE c.partition_id = pg_temp.partition_id('wide') AND c.consumer_group = 'g';
+    END LOOP;
+END $$;
+
 -- The preview agrees, doctor names the job, and the deletion of the group says what it does.
 DO $$
 BEGIN
