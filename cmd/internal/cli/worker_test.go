@@ -43,6 +43,7 @@ func TestWorkerCommands(t *testing.T) {
 		require.NoError(t, err)
 		run(0, "", "task", "limit", queue+"-latest", "--rate", "5/s")
 		require.Contains(t, run(0, "", "group", "limit", "tasks", queue+"-latest", "-o", "table").Out, "rate 5/1s")
+		require.Contains(t, run(term.ExitUser, "", "group", "delete", "tasks", queue+"-latest").Err, "run again, even the completed ones")
 		require.Contains(t, run(term.ExitUser, "", "task", "limit", "absent").Err, `no task "absent"`)
 
 		require.Regexp(t, `2 +in_force .*"ordered":true.*\n1 +active`, run(0, "", "worker", "definitions", queue, "-o", "table").Out)
