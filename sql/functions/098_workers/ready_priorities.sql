@@ -9,7 +9,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_pop queen._pop_request;
     v_queue text;
-    v_priorities jsonb := '{}';
+    v_priorities jsonb := '{}'::jsonb;
 BEGIN
     -- A loop, because _ready_with_prefix takes the request of a pop.
     FOR v_queue, r_pop.queue_id, r_pop.consumer_group IN

@@ -11,7 +11,7 @@ import (
 var slotScenarios = []scenario{
 	{name: "a free slot goes to the highest priority of any task", run: func(f *fixture) {
 		r := newRemote(f, workerConfig{MaxRunning: 1, Tasks: []remoteTask{
-			{Name: "low"}, {Name: "mixed"}, {Name: "normal"}, {Name: "keyed"},
+			{Name: "low"}, {Name: "mixed"}, {Name: "normal"}, {Name: "keyed", Keyed: true, Priority: "high"},
 		}})
 		r.enqueue("low", "held", `{"priority":"low"}`)
 		r.awaitCall("held", 1)
@@ -19,7 +19,7 @@ var slotScenarios = []scenario{
 		for i := range 2 {
 			waiting = append(waiting,
 				r.enqueue("low", fmt.Sprint("held-low-", i), `{"priority":"low"}`), r.enqueue("mixed", fmt.Sprint("held-low-", 2+i), `{"priority":"low"}`),
-				r.enqueue("normal", fmt.Sprint("held-normal-", i), `{}`), r.enqueue("keyed", fmt.Sprint("held-high-", i), `{"priority":"high"}`))
+				r.enqueue("normal", fmt.Sprint("held-normal-", i), `{}`), r.enqueue("keyed", fmt.Sprint("held-high-", i), fmt.Sprintf(`{"partition":"%d"}`, i)))
 		}
 		r.awaitReports(2)
 		r.enqueue("mixed", "held-high-2", `{"priority":"high"}`) // its task no longer pops

@@ -81,9 +81,8 @@ class SlotsTest(ProjectTest):
     def test_a_task_that_fails_during_a_stop_runs_again(self) -> None:
         self.enqueue("")
         self.settings |= {"TASKS": {"default": {"BACKEND": "regent.django.Backend"}}}
-        self.manage("shell", "-c", "from burst.stopped import convert; convert.enqueue()")
-        for _ in range(2):
-            self.manage("regent_worker", "default")
+        program = "from burst.stopped import convert; import django.core.management as m; convert.enqueue()"
+        self.manage("shell", "-c", program + "; m.call_command('regent_worker', 'default')" * 2)
         self.assertEqual(self.sql("SELECT what FROM events"), ["SUCCESSFUL"])
 
     def test_processes_are_replaced_after_max_jobs(self) -> None:
