@@ -49,7 +49,7 @@ groups:
           summary: Push maintenance has been on for half an hour.
           action: Turn it off with POST /api/v1/system/maintenance when the work is done.
       - alert: RegentConsumerLag
-        expr: max by (queue) (queen_queue_lag_seconds) > 900 unless on (queue) max by (queue) (queen_queue_unpaused_lag_seconds) <= 900
+        expr: max by (queue) (queen_queue_lag_seconds) > 900 unless on (queue) max by (queue) (queen_queue_unpaused_lag_seconds) <= 900 unless on (queue) max by (queue) (queen_jobs_other_groups_lag_seconds) <= 900
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -57,7 +57,7 @@ groups:
           action: GET /api/v1/consumer-groups/lagging names the groups and partitions. Check that their consumers are running and succeeding, and that no limit is too low.
           manual: docs/operate/troubleshooting.md#jobs-start-late
       - alert: RegentNobodyConsumes
-        expr: (max by (queue, group) (queen_group_lag_messages) > 0 unless on (queue, group) (queen_group_paused or queen_group_limited)) and on (queue) max by (queue) (queen_queue_pop_messages_per_minute) == 0 and on (queue) max by (queue) (queen_queue_push_messages_per_minute) > 0 and on (queue) max by (queue) (queen_queue_lag_seconds) > 300
+        expr: (max by (queue, group) (queen_group_lag_messages) > 0 unless on (queue, group) (queen_group_paused or queen_group_limited or queen_jobs_delay_seconds)) and on (queue) max by (queue) (queen_queue_pop_messages_per_minute) == 0 and on (queue) max by (queue) (queen_queue_push_messages_per_minute) > 0 and on (queue) max by (queue) (queen_queue_lag_seconds) > 300
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -65,13 +65,37 @@ groups:
           action: Start its consumer, or delete the group if it is not needed any more; a group that never reads can hold retention back.
           manual: docs/operate/troubleshooting.md#my-job-does-not-run
       - alert: RegentJobsWithoutWorker
-        expr: max by (queue) (queen_jobs_without_worker) > 0
+        expr: max by (queue) (queen_jobs_affected{health="no_worker"}) > 0
         for: 3m
         labels: {severity: critical}
         annotations:
           summary: Jobs of {{ $labels.queue }} are pending, and no worker has this task.
           action: Start a worker that has the task; regent worker list shows those that run. Pause the queue if the jobs should wait.
           manual: docs/operate/troubleshooting.md#my-job-does-not-run
+      - alert: RegentJobsFailing
+        expr: max by (queue) (queen_jobs_affected{health="failing"}) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Task {{ $labels.queue }} is failing, which affects {{ $value }} jobs.
+          action: regent task errors and regent dlq summary show the causes. After the repair, run regent job retry and regent job redrive.
+          manual: docs/operate/console.md#after-an-outage
+      - alert: RegentJobsStuck
+        expr: max by (queue) (queen_jobs_affected{health="stuck"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A job of {{ $labels.queue }} hangs or is repeated without success, which holds up {{ $value }} jobs.
+          action: regent doctor and regent job list --state running,retrying show the job. Cancel it, or restart its worker.
+          manual: docs/operate/troubleshooting.md#my-job-does-not-run
+      - alert: RegentJobsLate
+        expr: max by (queue) (queen_jobs_affected{health="late"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Jobs of {{ $labels.queue }} start more than five minutes after they are due.
+          action: Add workers, or raise their concurrency.
+          manual: docs/operate/troubleshooting.md#jobs-start-late
       - alert: RegentLongPause
         expr: max by (queue, group) (queen_group_paused) == 1
         for: 12h

@@ -1419,6 +1419,11 @@ components:
         firstFailedAt:
           format: date-time
           type: string
+        functions:
+          description: The first five Django tasks by name among the newest 100.
+          items:
+            type: string
+          type: array
         lastFailedAt:
           format: date-time
           type: string
@@ -2189,6 +2194,9 @@ components:
           type:
             - string
             - "null"
+        details:
+          $ref: "#/components/schemas/JobDetails"
+          description: Only with explain, and if the job was found.
         durationMs:
           description: How long it has been running, or how long its last attempt took if it is finished.
           format: int64
@@ -2246,6 +2254,9 @@ components:
             - "null"
         payloadTruncated:
           description: Whether the payload is longer than its preview.
+          type: boolean
+        postponed:
+          description: Whether it is retrying because its handler has asked for a later time, and not because it has failed.
           type: boolean
         progress:
           description: The JSON value that its handler has last reported as its progress.
@@ -2713,6 +2724,9 @@ components:
           type:
             - string
             - "null"
+        details:
+          $ref: "#/components/schemas/JobDetails"
+          description: Only with explain, and if the job was found.
         expired:
           description: Whether it is canceled because it had not started by expiresAt.
           type: boolean
@@ -2855,6 +2869,34 @@ components:
         - dead_letter
         - canceled
         - completed
+      type: object
+    JobDetails:
+      properties:
+        createdAt:
+          description: When its message or timer was stored.
+          format: date-time
+          type: string
+        failedAt:
+          description: The time of the last error of an unfinished job.
+          format: date-time
+          type: string
+        maxAttempts:
+          description: The attempts that it will have had if all remaining ones fail.
+          format: int64
+          type: integer
+        postponed:
+          description: Whether it is retrying because its handler has asked for a later time, and not because it has failed.
+          type: boolean
+        stack:
+          description: The stack trace of the last failure of an unfinished job or a dead letter.
+          type: string
+        task:
+          description: The dotted path of a Django task whose payload is not encrypted, or else the name of the queue.
+          examples:
+            - emails
+          type: string
+      required:
+        - task
       type: object
     JobPage:
       properties:
@@ -3014,6 +3056,9 @@ components:
           type: string
         from:
           description: Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
+          type: string
+        kind:
+          description: With the value task, only the jobs of tasks, and not the messages of other queues and groups.
           type: string
         limit:
           description: Jobs in this step. The default is 1000.
@@ -3786,6 +3831,9 @@ components:
           type:
             - string
             - "null"
+        details:
+          $ref: "#/components/schemas/JobDetails"
+          description: Only with explain, and if the job was found.
         expired:
           description: Whether it is canceled because it had not started by expiresAt.
           type: boolean
@@ -3916,6 +3964,19 @@ components:
         - startedAt
         - lastSeenAt
         - tasks
+      type: object
+    LocatedJobs:
+      properties:
+        partial:
+          description: Whether some partitions were not examined, so that further jobs may have the id.
+          type: boolean
+        references:
+          description: At most 20.
+          items:
+            type: string
+          type: array
+      required:
+        - references
       type: object
     LoggedOut:
       properties:
@@ -9838,6 +9899,91 @@ components:
       required:
         - definitions
       type: object
+    TaskErrorCause:
+      properties:
+        count:
+          format: int64
+          type: integer
+        lastError:
+          type: string
+        lastFailedAt:
+          format: date-time
+          type: string
+        reference:
+          description: The job that failed last.
+          type: string
+        signature:
+          description: The error with ids, dates and numbers replaced.
+          type: string
+        task:
+          description: The dotted path of a Django task, or else the name of the queue.
+          type: string
+      required:
+        - signature
+        - task
+        - count
+        - lastError
+        - lastFailedAt
+        - reference
+      type: object
+    TaskErrors:
+      properties:
+        causes:
+          description: The 50 most frequent.
+          items:
+            $ref: "#/components/schemas/TaskErrorCause"
+          type: array
+        sampled:
+          description: The jobs that were examined, at most 1000.
+          format: int64
+          type: integer
+      required:
+        - sampled
+        - causes
+      type: object
+    TaskFunction:
+      properties:
+        failingJobs:
+          description: The affected jobs if it is failing, and otherwise 0.
+          format: int64
+          type: integer
+        name:
+          examples:
+            - shop.tasks.send_receipt
+          type: string
+        recent:
+          $ref: "#/components/schemas/TaskActivity"
+        unfinished:
+          $ref: "#/components/schemas/UnfinishedJobs"
+      required:
+        - name
+        - failingJobs
+        - unfinished
+        - recent
+      type: object
+    TaskHealth:
+      properties:
+        affectedJobs:
+          description: The jobs that the problem affects, or 0 if there is no problem.
+          format: int64
+          type: integer
+        delaySeconds:
+          description: The longest time for which a job has been due without starting.
+          format: int64
+          type: integer
+        reason:
+          description: The problem in words.
+          type: string
+        state:
+          description: One of idle, active, limited and paused, or of the problems no_worker, failing, stuck and late. Later releases may add others.
+          examples:
+            - failing
+          type: string
+      required:
+        - state
+        - affectedJobs
+        - delaySeconds
+      type: object
     TaskHistory:
       properties:
         points:
@@ -9854,6 +10000,57 @@ components:
         - stepSeconds
         - total
         - points
+      type: object
+    TaskJobCounts:
+      properties:
+        approximate:
+          description: Whether there were too many to examine all. The counts of a Django task are then lower bounds.
+          type: boolean
+        canceled:
+          format: int64
+          type: integer
+        completed:
+          format: int64
+          type: integer
+        countedAt:
+          description: The time of the oldest stored count that is included. Null if all are current.
+          format: date-time
+          type:
+            - string
+            - "null"
+        deadLetters:
+          format: int64
+          type: integer
+        moreScheduled:
+          description: Whether scheduled has reached its limit.
+          type: boolean
+        pending:
+          format: int64
+          type: integer
+        postponed:
+          format: int64
+          type: integer
+        retrying:
+          description: Excludes those that are postponed.
+          format: int64
+          type: integer
+        running:
+          format: int64
+          type: integer
+        scheduled:
+          description: At most 10000.
+          format: int64
+          type: integer
+      required:
+        - scheduled
+        - deadLetters
+        - canceled
+        - completed
+        - countedAt
+        - pending
+        - running
+        - retrying
+        - postponed
       type: object
     TaskList:
       properties:
@@ -10000,6 +10197,13 @@ components:
         deadLetters:
           format: int64
           type: integer
+        functions:
+          description: Up to 200 Django tasks that share the queue. The other numbers include theirs.
+          items:
+            $ref: "#/components/schemas/TaskFunction"
+          type: array
+        health:
+          $ref: "#/components/schemas/TaskHealth"
         lagSeconds:
           description: The age of the oldest of them.
           format: int64
@@ -10019,6 +10223,8 @@ components:
           description: Jobs whose handlers were running at their last reports.
           format: int64
           type: integer
+        unfinished:
+          $ref: "#/components/schemas/UnfinishedJobs"
         withoutWorker:
           description: Whether jobs are pending and not paused, no listed worker has the task, and its group holds no lease and has been inactive for two minutes.
           type: boolean
@@ -11037,6 +11243,30 @@ components:
         - type
         - success
         - transactionId
+      type: object
+    UnfinishedJobs:
+      properties:
+        approximate:
+          description: Whether there were too many to examine all. The counts of a Django task are then lower bounds.
+          type: boolean
+        pending:
+          format: int64
+          type: integer
+        postponed:
+          format: int64
+          type: integer
+        retrying:
+          description: Excludes those that are postponed.
+          format: int64
+          type: integer
+        running:
+          format: int64
+          type: integer
+      required:
+        - pending
+        - running
+        - retrying
+        - postponed
       type: object
     WaitRequest:
       properties:
@@ -17401,12 +17631,12 @@ paths:
             examples:
               - billing
             type: string
-        - description: Also tell why the job does not run.
+        - description: Also return its details, and why it does not run.
           explode: false
           in: query
           name: explain
           schema:
-            description: Also tell why the job does not run.
+            description: Also return its details, and why it does not run.
             type: boolean
       responses:
         "200":
@@ -17755,6 +17985,108 @@ paths:
       tags:
         - jobs
       x-access-level: read-write
+  /api/v1/jobs/locate:
+    get:
+      description: Examines up to 10000 partitions of each queue, for at most five seconds. A program that knows the queue and the partition should use GET /api/v1/jobs instead.
+      operationId: locate-jobs
+      parameters:
+        - description: The id of the job, or that of the result of a Django task.
+          explode: false
+          in: query
+          name: transactionId
+          required: true
+          schema:
+            description: The id of the job, or that of the result of a Django task.
+            examples:
+              - welcome-7
+            type: string
+        - description: Only this queue.
+          explode: false
+          in: query
+          name: queue
+          schema:
+            description: Only this queue.
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                references:
+                  - ZW1haWxzH0RlZmF1bHQtMB93ZWxjb21lLTcfMTA5MA
+              schema:
+                $ref: "#/components/schemas/LocatedJobs"
+          description: Their references.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Find jobs by their id alone
+      tags:
+        - jobs
+      x-access-level: read-only
   /api/v1/jobs/redrive:
     post:
       description: Applies to dead letters. Only the group that failed receives the new message. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
@@ -18031,7 +18363,7 @@ paths:
       x-access-level: read-write
   /api/v1/jobs/search:
     get:
-      description: Scheduled jobs come first, then unfinished and then finished ones, each in order of queue and partition. Within a partition the oldest come first, or if they are finished the newest. A request examines at most 5000 partitions or 50000 jobs, so a page can be short or empty. Continue until next is absent.
+      description: With sort=newest, the jobs are in descending order of createdAt. Otherwise scheduled jobs come first, then unfinished and then finished ones, each in order of queue and partition. Within a partition the oldest come first, or if they are finished the newest. A request examines at most 5000 partitions or 50000 jobs, so a page can be short or empty. Continue until next is absent.
       operationId: search-jobs
       parameters:
         - description: Only this queue.
@@ -18110,6 +18442,13 @@ paths:
           schema:
             description: Only partitions with this name.
             type: string
+        - description: With the value task, only the jobs of tasks, and not the messages of other queues and groups.
+          explode: false
+          in: query
+          name: kind
+          schema:
+            description: With the value task, only the jobs of tasks, and not the messages of other queues and groups.
+            type: string
         - description: Page size.
           explode: false
           in: query
@@ -18129,6 +18468,13 @@ paths:
             description: The value of next from the previous page.
             maxLength: 4096
             pattern: ^[A-Za-z0-9_-]*$
+            type: string
+        - description: queue, which is the default, or newest.
+          explode: false
+          in: query
+          name: sort
+          schema:
+            description: queue, which is the default, or newest.
             type: string
       responses:
         "200":
@@ -18261,12 +18607,12 @@ paths:
             examples:
               - billing
             type: string
-        - description: Also tell why the job does not run.
+        - description: Also return its details, and why it does not run.
           explode: false
           in: query
           name: explain
           schema:
-            description: Also tell why the job does not run.
+            description: Also return its details, and why it does not run.
             type: boolean
       responses:
         "200":
@@ -25683,6 +26029,105 @@ paths:
       tags:
         - numbers
       x-access-level: read-only
+  /api/v1/stats/job-counts:
+    get:
+      description: Small tasks are counted now. The others have the counts of the last statistics refresh.
+      operationId: count-task-jobs
+      parameters:
+        - description: Only the task with this queue.
+          explode: false
+          in: query
+          name: queue
+          schema:
+            description: Only the task with this queue.
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                pending: 11
+                running: 3
+                retrying: 0
+                postponed: 0
+                scheduled: 0
+                deadLetters: 0
+                canceled: 0
+                completed: 120
+                countedAt: "2026-07-30T09:00:00Z"
+              schema:
+                $ref: "#/components/schemas/TaskJobCounts"
+          description: The counts.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Count the jobs of all tasks by state
+      tags:
+        - jobs
+      x-access-level: read-only
   /api/v1/stats/queues:
     get:
       description: The counts are refreshed every STATS_INTERVAL_MS. A new queue is listed at once.
@@ -25920,6 +26365,116 @@ paths:
       tags:
         - numbers
       x-access-level: admin
+  /api/v1/stats/task-errors:
+    get:
+      description: Examines up to 1000 jobs. /api/v1/dlq/summary does the same for those that have failed for good.
+      operationId: list-task-errors
+      parameters:
+        - description: The queue of the task.
+          explode: false
+          in: query
+          name: queue
+          required: true
+          schema:
+            description: The queue of the task.
+            examples:
+              - emails
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                sampled: 3
+                causes:
+                  - signature: no answer after <n> s
+                    task: emails
+                    count: 3
+                    lastError: no answer after 30 s
+                    lastFailedAt: "2026-07-30T09:00:00Z"
+                    reference: ZW1haWxzH0RlZmF1bHQtMB93ZWxjb21lLTcfMTA5MA
+              schema:
+                $ref: "#/components/schemas/TaskErrors"
+          description: The causes.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Group the retrying jobs of a task by cause
+      tags:
+        - jobs
+      x-access-level: read-only
   /api/v1/stats/task-history:
     get:
       description: Includes workers that use SQL. Steps are 10 seconds for up to 20 minutes, one minute for up to two hours, and otherwise 15 minutes. An attempt counts in the step in which it ended.
@@ -26081,13 +26636,13 @@ paths:
           schema:
             description: Only names that contain this text, in any case.
             type: string
-        - description: name; pending, with the tasks without a worker first; or failures.
+        - description: name; pending, with the tasks without a worker first; failures; or health, with the most affected jobs first.
           explode: false
           in: query
           name: sort
           schema:
             default: name
-            description: name; pending, with the tasks without a worker first; or failures.
+            description: name; pending, with the tasks without a worker first; failures; or health, with the most affected jobs first.
             type: string
         - description: The period of recent.
           explode: false
@@ -26151,6 +26706,15 @@ paths:
                         p50: 0.18
                         p95: 0.6
                         p99: 1.4
+                    health:
+                      state: active
+                      affectedJobs: 0
+                      delaySeconds: 1
+                    unfinished:
+                      pending: 11
+                      running: 3
+                      retrying: 0
+                      postponed: 0
                 total: 1
               schema:
                 $ref: "#/components/schemas/TaskStatsPage"
@@ -26221,7 +26785,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: List tasks with their workers, backlog, rates and durations
+      summary: List tasks with their health, workers, backlog, rates and durations
       tags:
         - jobs
       x-access-level: read-only

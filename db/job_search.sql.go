@@ -84,6 +84,55 @@ func (q *Queries) ListJobs(ctx context.Context, arg ListJobsParams) ([]byte, err
 	return result, err
 }
 
+const listNewestJobs = `-- name: ListNewestJobs :one
+SELECT queen.list_newest_jobs_v1(
+    p_filter => $1::jsonb,
+    p_limit => $2::integer,
+    p_after => $3::text,
+    p_tenant_id => $4::uuid)::json AS result
+`
+
+type ListNewestJobsParams struct {
+	Filter   json.RawMessage
+	MaxRows  int32
+	After    *string
+	TenantID *uuid.UUID
+}
+
+// ListNewestJobs is SearchJobs with the newest jobs first.
+func (q *Queries) ListNewestJobs(ctx context.Context, arg ListNewestJobsParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, listNewestJobs,
+		arg.Filter,
+		arg.MaxRows,
+		arg.After,
+		arg.TenantID,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
+const locateJobs = `-- name: LocateJobs :one
+SELECT queen.locate_jobs_v1(
+    p_transaction_id => $1::text,
+    p_queue => $2::text,
+    p_tenant_id => $3::uuid)::json AS result
+`
+
+type LocateJobsParams struct {
+	TransactionID string
+	Queue         *string
+	TenantID      *uuid.UUID
+}
+
+// LocateJobs returns the references of the jobs that have an id.
+func (q *Queries) LocateJobs(ctx context.Context, arg LocateJobsParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, locateJobs, arg.TransactionID, arg.Queue, arg.TenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const redriveJobsStep = `-- name: RedriveJobsStep :one
 SELECT queen.redrive_jobs_step_v1(
     p_filter => $1::jsonb,

@@ -93,6 +93,27 @@ func (q *Queries) CountJobs(ctx context.Context, arg CountJobsParams) ([]byte, e
 	return result, err
 }
 
+const describeJob = `-- name: DescribeJob :one
+SELECT queen.describe_job_v1(
+    p_reference => $1::text,
+    p_group => $2::text,
+    p_tenant_id => $3::uuid)::json AS result
+`
+
+type DescribeJobParams struct {
+	Reference     string
+	ConsumerGroup *string
+	TenantID      *uuid.UUID
+}
+
+// DescribeJob returns the task, the stack trace and the other details of a job.
+func (q *Queries) DescribeJob(ctx context.Context, arg DescribeJobParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, describeJob, arg.Reference, arg.ConsumerGroup, arg.TenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const enqueueJob = `-- name: EnqueueJob :one
 SELECT queen.enqueue_v1(
     p_queue => $1::text,

@@ -72,6 +72,8 @@ type Querier interface {
 	CountJobs(ctx context.Context, arg CountJobsParams) ([]byte, error)
 	// CountPushed pushes messages like PushMany and returns only the number stored.
 	CountPushed(ctx context.Context, arg CountPushedParams) (int64, error)
+	// CountTaskJobs counts the jobs of a task, or of all tasks, by state.
+	CountTaskJobs(ctx context.Context, queue *string, tenantID *uuid.UUID) ([]byte, error)
 	// CountTimers counts the timers of a queue whose key has a prefix.
 	CountTimers(ctx context.Context, arg CountTimersParams) (int64, error)
 	// CreateAPIKey creates an API key from the SHA-256 hash of the key as clients send it.
@@ -112,6 +114,8 @@ type Querier interface {
 	DeleteStreamQuery(ctx context.Context, name string, tenantID uuid.UUID) (bool, error)
 	// DeleteTopic deletes a queue if it is a topic.
 	DeleteTopic(ctx context.Context, topic string, tenantID uuid.UUID) (TopicRow, error)
+	// DescribeJob returns the task, the stack trace and the other details of a job.
+	DescribeJob(ctx context.Context, arg DescribeJobParams) ([]byte, error)
 	// DescribeTopic returns a topic with its settings.
 	DescribeTopic(ctx context.Context, topic string, tenantID uuid.UUID) (TopicRow, error)
 	// Doctor checks the installation and returns one row per finding, most severe first, with statements that fix
@@ -372,6 +376,8 @@ type Querier interface {
 	ListMessages(ctx context.Context, arg ListMessagesParams) ([]MessageRow, error)
 	// ListNamespaces returns each namespace with its queue, partition and message counts.
 	ListNamespaces(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
+	// ListNewestJobs is SearchJobs with the newest jobs first.
+	ListNewestJobs(ctx context.Context, arg ListNewestJobsParams) ([]byte, error)
 	// ListPartitions returns a page of a queue's partitions with the position of one group.
 	ListPartitions(ctx context.Context, arg ListPartitionsParams) ([]byte, error)
 	// ListPending returns the partitions in which a group has pending messages.
@@ -405,6 +411,10 @@ type Querier interface {
 	ListStreamQueries(ctx context.Context, tenantID uuid.UUID) ([]StreamQueryRow, error)
 	// ListStreamState returns a page of the state of a query in one partition, from the key Start on.
 	ListStreamState(ctx context.Context, arg ListStreamStateParams) ([]byte, error)
+	// ListTaskErrors groups the retrying jobs of a task by cause.
+	ListTaskErrors(ctx context.Context, queue string, tenantID *uuid.UUID) ([]byte, error)
+	// ListTaskHealth returns the health of up to the given number of tasks, the worst first.
+	ListTaskHealth(ctx context.Context, maxRows int32) ([]byte, error)
 	// ListTaskMetrics returns the totals and histograms of up to the given number of tasks.
 	ListTaskMetrics(ctx context.Context, bounds []float64, maxRows int32) ([]TaskMetricsRow, error)
 	// ListTaskStats returns a page of tasks with their workers, stored counts and recent activity.
@@ -432,6 +442,8 @@ type Querier interface {
 	ListVerifyRanges(ctx context.Context, after *uuid.UUID, maxRows int32) ([]VerifyRangeRow, error)
 	// ListWorkers returns the running workers.
 	ListWorkers(ctx context.Context, tenantID *uuid.UUID) ([]byte, error)
+	// LocateJobs returns the references of the jobs that have an id.
+	LocateJobs(ctx context.Context, arg LocateJobsParams) ([]byte, error)
 	// MarkClock records the current time, so that message timestamps and the safe time remain correct if the clock
 	// steps back.
 	MarkClock(ctx context.Context) (StepRow, error)

@@ -11,6 +11,18 @@ import (
 	"github.com/google/uuid"
 )
 
+const countTaskJobs = `-- name: CountTaskJobs :one
+SELECT queen.count_task_jobs_v1(p_queue => $1::text, p_tenant_id => $2::uuid)::json AS result
+`
+
+// CountTaskJobs counts the jobs of a task, or of all tasks, by state.
+func (q *Queries) CountTaskJobs(ctx context.Context, queue *string, tenantID *uuid.UUID) ([]byte, error) {
+	row := q.db.QueryRow(ctx, countTaskJobs, queue, tenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const getTaskHistory = `-- name: GetTaskHistory :one
 SELECT queen.get_task_history_v1(
     p_queue => $1::text,
@@ -27,6 +39,30 @@ type GetTaskHistoryParams struct {
 // GetTaskHistory returns the recent activity of a task, or of all tasks, in steps.
 func (q *Queries) GetTaskHistory(ctx context.Context, arg GetTaskHistoryParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getTaskHistory, arg.Queue, arg.Seconds, arg.TenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
+const listTaskErrors = `-- name: ListTaskErrors :one
+SELECT queen.list_task_errors_v1(p_queue => $1::text, p_tenant_id => $2::uuid)::json AS result
+`
+
+// ListTaskErrors groups the retrying jobs of a task by cause.
+func (q *Queries) ListTaskErrors(ctx context.Context, queue string, tenantID *uuid.UUID) ([]byte, error) {
+	row := q.db.QueryRow(ctx, listTaskErrors, queue, tenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
+const listTaskHealth = `-- name: ListTaskHealth :one
+SELECT queen.list_task_health_v1(p_max_rows => $1::integer)::json AS result
+`
+
+// ListTaskHealth returns the health of up to the given number of tasks, the worst first.
+func (q *Queries) ListTaskHealth(ctx context.Context, maxRows int32) ([]byte, error) {
+	row := q.db.QueryRow(ctx, listTaskHealth, maxRows)
 	var result []byte
 	err := row.Scan(&result)
 	return result, err

@@ -70,8 +70,10 @@ func (r *request) restricted(needs permission, p panel) panel {
 // frame returns the navigation and the description of the visitor.
 func (r *request) frame(section string) ui.Frame {
 	frame := ui.Frame{Sections: sections(), User: "No login required", Role: strings.Join(r.user.Roles, ", "), Version: r.console.Version}
-	for i := range frame.Sections {
-		frame.Sections[i].Current = frame.Sections[i].Label == section
+	for _, group := range frame.Sections {
+		for i := range group.Links {
+			group.Links[i].Current = group.Links[i].Label == section
+		}
 	}
 	if r.user.AuthRequired {
 		frame.User = cmp.Or(orZero(r.user.Subject), "Logged in")

@@ -60,11 +60,11 @@ func loadCauses(r *request) (ui.Node, error) {
 	if summary.Sampled < summary.Total {
 		count, note = "In sample", note+" The causes are from a sample of the newest "+ui.FormatNumber(float64(summary.Sampled))+"."
 	}
-	table := ui.NewTable("Causes", ui.Col("Cause"), ui.Num(count), ui.Col("Queues"), ui.Col("Last failure"), ui.Actions())
+	table := ui.NewTable("Causes", ui.Col("Cause"), ui.Num(count), ui.Col("Queues"), ui.Col("Tasks"), ui.Col("Last failure"), ui.Actions())
 	for _, cause := range summary.Causes {
 		scope := with(query, "signature", cause.Signature)
 		table.Add(cause.Signature, ui.Link(r.here("signature", cause.Signature), ui.Prose(cause.Signature)), ui.Count(cause.Count),
-			ui.Name(strings.Join(cause.Queues, ", ")), ui.Time(cause.LastFailedAt),
+			ui.Name(strings.Join(cause.Queues, ", ")), functionNames(cause), ui.Time(cause.LastFailedAt),
 			ui.Inline(r.button(ui.Danger, "Purge", "purge", scope), r.button(ui.Neutral, "Redrive", "redrive", scope)))
 	}
 	asOf, live := liveIfSmall(summary.Total)
@@ -95,8 +95,10 @@ func deadLetterColumns() []ui.Column {
 
 // deadLetterCells leaves out for a task the partition and the group that its user has not chosen.
 func deadLetterCells(letter wire.DeadLetter, ofTask bool) []ui.Node {
+	function := parseCall(letter.Data).Task
 	return []ui.Node{
-		ui.Link(link("dead-letter", "id", letter.ID), idExcerpt(letter.TransactionID)), errorExcerpt(letter.ErrorMessage), ui.Name(letter.Queue),
+		ui.Link(link("dead-letter", "id", letter.ID), idExcerpt(letter.TransactionID)), errorExcerpt(letter.ErrorMessage),
+		ui.Join(ui.Name(letter.Queue), ui.If(function != "" && !letter.IsEncrypted, ui.Note(wire.Clip(function, excerptBytes)))),
 		ui.Unless(ofTask && isInternalPartition(letter.Partition), ui.Name(letter.Partition)),
 		ui.Unless(ofTask && isInternalGroup(letter.ConsumerGroup), ui.Name(groupName(letter.ConsumerGroup))), ui.Time(letter.FailedAt),
 	}

@@ -50,13 +50,15 @@ func replayDialog(r *request) (ui.Dialog, error) {
 }
 
 func replaySelected(r *request) (outcome, error) {
-	return applyToSelection(r, "Moved", func(id string) error {
-		result, err := post[wire.ReplayResponse](r, apiPath("dlq/%s/replay", id), wire.ReplayRequest{OnlyGroup: onlyGroup(r)})
-		if result.Result == "duplicate" {
-			return wire.NewError(http.StatusConflict, "", result.Reason)
-		}
-		return err
-	})
+	return applyToSelection(r, "Moved", func(id string) error { return replayLetter(r, id) })
+}
+
+func replayLetter(r *request, id string) error {
+	result, err := post[wire.ReplayResponse](r, apiPath("dlq/%s/replay", id), wire.ReplayRequest{OnlyGroup: onlyGroup(r)})
+	if result.Result == "duplicate" {
+		return wire.NewError(http.StatusConflict, "", result.Reason)
+	}
+	return err
 }
 
 func confirmDelete(*request) string { return "delete" }

@@ -41,7 +41,7 @@ func TestLargestQueuesAreRankedAfterTheFirstCount(t *testing.T) {
 	require.Regexp(t, ` b .* 29 KiB .* c .* 2.0 KiB .* a .* \d+ B `, s.text("./?panel=largest"))
 }
 
-func TestStatusIsRankedBySeverity(t *testing.T) {
+func TestStatusIsRankedByWhatIsAffected(t *testing.T) {
 	s := newSite(t)
 	s.populate("orders")
 	for i := range 7 {
@@ -49,7 +49,7 @@ func TestStatusIsRankedBySeverity(t *testing.T) {
 	}
 	s.call("stats/refresh", object{})
 	s.sql(`UPDATE queen.group_stats SET oldest_pending_at = 'epoch', stuck_partitions = (consumer_group = 'g3')::integer`)
-	require.Regexp(t, `^Stuck g3 .*Lagging .*Dead letters .*More Other groups that need attention$`, s.text("./?panel=problems"))
+	require.Regexp(t, `^Lagging 7 groups .* and 2 more 13 messages Stuck g3 .*Dead letters `, s.text("./?panel=problems"))
 }
 
 func TestSearchStatesItsOrderAndShowsTheMatch(t *testing.T) {

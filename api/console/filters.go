@@ -28,6 +28,8 @@ func (fields filterFields) describe(query url.Values) (facts []ui.Fact, flags []
 			switch f.name {
 			case "from", "to":
 				shown = timeText(value)
+			case "kind":
+				shown = ui.Text("Only the jobs of tasks, and no events of consumer groups")
 			case "state":
 				shown = ui.Text(jobStateLabel(value))
 			}

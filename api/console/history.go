@@ -16,11 +16,15 @@ func (r *request) timeRange() string { return cmp.Or(r.query.Get("range"), "15m"
 
 // historyPanel charts the group or queue in the URL, or all queues.
 func historyPanel(r *request) panel {
+	return panel{id: "activity", title: "Activity", controls: rangeSwitcher(r, "Time range"), load: loadHistory, live: true}
+}
+
+func rangeSwitcher(r *request, label string) ui.Node {
 	var ranges []ui.NavLink
 	for _, name := range timeRanges {
 		ranges = append(ranges, ui.NavLink{Label: name, URL: r.here("range", name), Current: name == r.timeRange()})
 	}
-	return panel{id: "activity", title: "Activity", controls: ui.Switcher("Time range", ranges), load: loadHistory, live: true}
+	return ui.Switcher(label, ranges)
 }
 
 func statsHistory(r *request, seconds int64) (wire.StatsHistory, error) {

@@ -2,8 +2,10 @@ package console
 
 import (
 	"cmp"
+	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"time"
 
 	"regent.local/regent/api/console/internal/ui"
@@ -30,8 +32,13 @@ func findJob(r *request) (wire.Job, error) {
 }
 
 func jobPage(r *request) (ui.Heading, []panel) {
-	show := shared(r, findJob)
-	return ui.Heading{Title: "Job", Parents: []ui.NavLink{{Label: "Jobs", URL: "jobs"}}}, []panel{
+	j, err := findJob(r)
+	if j.State == "unknown" {
+		err = notFound("The job was not found. Retention may have deleted it.")
+	}
+	show := shared(r, func(*request) (wire.Job, error) { return j, err })
+	return ui.Heading{Title: ui.DisplayName(cmp.Or(orZero(j.Details).Task, "Job")), Parents: []ui.NavLink{{Label: "Jobs", URL: "jobs"}}}, []panel{
+		{id: "error", load: show(jobError), live: true},
 		{id: "details", load: show(jobDetails), live: true},
 		{id: "payload", title: "Payload", load: show(jobPayload)},
 		{id: "progress", title: "Progress", load: show(jobProgress), live: true},
@@ -39,18 +46,76 @@ func jobPage(r *request) (ui.Heading, []panel) {
 	}
 }
 
-func jobBadge(j wire.Job) ui.Node {
-	tone := map[string]ui.Tone{"pending": ui.Accent, "running": ui.Accent, "retrying": ui.Warning, "canceling": ui.Warning, "dead_letter": ui.Danger}[j.State]
-	if tone == "" {
-		tone = ui.Neutral
+var jobTones = map[string]ui.Tone{"pending": ui.Accent, "running": ui.Accent, "retrying": ui.Warning, "canceling": ui.Warning, "dead_letter": ui.Danger}
+
+func jobBadge(j wire.Job, postponed bool) ui.Node {
+	switch {
+	case postponed:
+		return ui.Badge(ui.Neutral, "Postponed")
+	case j.Expired:
+		return ui.Badge(ui.Neutral, "Expired")
 	}
-	return ui.Inline(ui.Badge(tone, jobStateLabel(j.State)), ui.If(j.Limited, ui.Badge(ui.Neutral, "Limited")),
-		ui.If(j.Expired, ui.Badge(ui.Neutral, "Expired")))
+	return ui.Badge(cmp.Or(jobTones[j.State], ui.Neutral), jobStateLabel(j.State))
+}
+
+func isRunning(j wire.Job) bool { return j.State == "running" || j.State == "canceling" }
+
+// hasFailed reports whether the last error of a job is the reason for its state.
+func hasFailed(j wire.Job, postponed bool) bool {
+	return j.LastError != nil && !postponed && (j.Waits() || j.State == "dead_letter")
+}
+
+func nextRunLabel(j wire.Job, postponed bool) string {
+	if j.State == "scheduled" || postponed {
+		return "Due"
+	}
+	return "Next attempt"
+}
+
+func jobError(_ *request, j wire.Job) (ui.Node, error) {
+	switch details := orZero(j.Details); {
+	case j.LastError == nil:
+		return ui.Absent(), nil
+	case hasFailed(j, details.Postponed):
+		return ui.Failure(ui.Danger, wire.Clip(*j.LastError, 64<<10), details.Stack), nil
+	case j.Expired:
+		return ui.Failure(ui.Neutral, capitalize(*j.LastError), ""), nil
+	default:
+		return ui.Failure(ui.Neutral, "An earlier attempt failed: "+*j.LastError, details.Stack), nil
+	}
+}
+
+func attemptText(j wire.Job) string {
+	if attempts := orZero(j.Attempts); attempts > 0 {
+		return fmt.Sprint("Attempt ", attempts, " of ", orZero(j.Details).MaxAttempts)
+	}
+	return ""
+}
+
+// jobTimeline shows the times that are recorded. Those of earlier attempts are not.
+func jobTimeline(j wire.Job) ui.Node {
+	var events []ui.Event
+	add := func(label string, at *time.Time, tone ui.Tone) {
+		if at != nil {
+			events = append(events, ui.Event{Label: label, At: *at, Tone: tone})
+		}
+	}
+	details := orZero(j.Details)
+	add("Enqueued", details.CreatedAt, ui.Accent)
+	add(fmt.Sprint("Attempt ", orZero(j.Attempts), " started"), j.StartedAt, ui.Accent)
+	add("Failed", details.FailedAt, ui.Danger)
+	add(nextRunLabel(j, details.Postponed), j.RunAt, ui.Accent)
+	if j.StartedAt == nil {
+		add("Must start by", j.ExpiresAt, ui.Accent)
+	}
+	add(jobStateLabel(j.State), j.FinishedAt, jobTones[j.State])
+	slices.SortStableFunc(events, func(a, b ui.Event) int { return a.At.Compare(b.At) })
+	return ui.Timeline(events)
 }
 
 // jobWorker links to the worker only while it has the job, because it may have stopped since.
 func jobWorker(j wire.Job) ui.Node {
-	if j.State == "running" || j.State == "canceling" {
+	if isRunning(j) {
 		return ui.Optional(j.Worker, workerLink)
 	}
 	return ui.Optional(j.Worker, ui.Name)
@@ -64,28 +129,20 @@ func jobButtons(r *request, j wire.Job, address url.Values) ui.Node {
 }
 
 func jobDetails(r *request, j wire.Job) (ui.Node, error) {
-	if j.State == "unknown" {
-		return nil, notFound("The job was not found. Retention may have deleted it.")
-	}
 	task, err := findTask(r, j.Queue)
 	ofTask, group := task != nil, orZero(j.ConsumerGroup)
-	nextLabel := "Next retry"
-	if j.State == "scheduled" {
-		nextLabel = "Due"
-	}
 	// Only a dead letter can outlive its message.
 	content := ui.If(j.Offset != nil && !ofTask, ui.LinkButton(messageURL(orZero(j.PartitionID), orZero(j.Offset)), "Show message"))
 	if j.DeadLetterID != nil {
 		content = ui.LinkButton(link("dead-letter", "id", *j.DeadLetterID), "Show dead letter")
 	}
-	return ui.Join(whyWaiting(j, ofTask), ui.Facts(
-		ui.Labeled("State", jobBadge(j)), ownerFact(j.Queue, ofTask), ui.Labeled("Id", ui.Code(j.TransactionID)),
+	state := ui.Inline(jobBadge(j, orZero(j.Details).Postponed), ui.Text(attemptText(j)))
+	return ui.Join(ui.Toolbar(state, content, jobButtons(r, j, r.scope(jobParameters...))), whyWaiting(j, ofTask), jobTimeline(j), ui.Facts(
+		ownerFact(j.Queue, ofTask), ui.Labeled("Id", ui.Code(j.TransactionID)),
 		ui.Labeled("Partition", ui.Unless(ofTask && isInternalPartition(j.Partition), ui.Name(j.Partition))),
 		ui.Labeled("Group", ui.Unless(group == "" || ofTask && isInternalGroup(group), ui.Link(link("jobs", "queue", j.Queue, "group", group), ui.Name(groupName(group))))),
-		ui.Labeled("Attempts", ui.Optional(j.Attempts, ui.Count)), ui.Labeled("Worker", ui.Unless(j.Worker == nil, jobWorker(j))),
-		timeFact(nextLabel, j.RunAt), timeFact("Started", j.StartedAt), timeFact("Finished", j.FinishedAt), ui.Labeled("Duration", jobDuration(j)),
-		timeFact("Must start by", j.ExpiresAt), ui.Labeled("Last error", ui.Unless(j.LastError == nil, ui.Prose(orZero(j.LastError)))),
-	), ui.Footer("", content, jobButtons(r, j, r.scope(jobParameters...)))), err
+		ui.Labeled("Worker", ui.Unless(j.Worker == nil, jobWorker(j))), ui.Labeled("Duration", jobDuration(j)),
+	)), err
 }
 
 // ownerFact links to a task, or to a queue that is not that of a task.
@@ -96,17 +153,12 @@ func ownerFact(queue string, isTask bool) ui.Fact {
 	return ui.Labeled("Queue", queueLink(queue))
 }
 
-// timeFact is left out if there is no such time.
-func timeFact(label string, at *time.Time) ui.Fact {
-	return ui.Labeled(label, ui.Unless(at == nil, ui.Time(orZero(at))))
-}
-
 func jobDuration(j wire.Job) ui.Node {
 	switch {
 	case j.StartedAt == nil:
 	case j.FinishedAt != nil:
 		return ui.Seconds(j.FinishedAt.Sub(*j.StartedAt).Seconds())
-	case j.State == "running" || j.State == "canceling":
+	case isRunning(j):
 		return ui.Text(ui.FormatSeconds(time.Since(*j.StartedAt).Seconds()) + " so far")
 	}
 	return nil
@@ -134,14 +186,17 @@ func whyWaiting(j wire.Job, ofTask bool) ui.Node {
 
 func jobProgress(_ *request, j wire.Job) (ui.Node, error) {
 	if j.Progress == nil {
-		return ui.Paragraph("The job has reported no progress."), nil
+		return ui.Absent(), nil
 	}
 	return ui.Payload(ui.AsJSON(j.Progress)), nil
 }
 
 func jobOutput(_ *request, j wire.Job) (ui.Node, error) {
+	if j.OutputError != nil {
+		return ui.Notice(ui.Warning, "The output could not be stored: "+*j.OutputError), nil
+	}
 	if j.Output == nil {
-		return ui.Paragraph("The job has no output, or it has expired."), nil
+		return ui.Absent(), nil
 	}
 	return ui.Payload(ui.AsJSON(j.Output)), nil
 }
@@ -161,7 +216,7 @@ func cancelJobDialog(r *request) (ui.Dialog, error) {
 	}
 	return ui.Dialog{Title: "Cancel job " + ui.DisplayName(wire.Clip(j.TransactionID, excerptBytes)), Submit: "Cancel the job", Danger: true,
 		Command: jobCommand(r, "cancel", j),
-		Body:    ui.Join(ui.Facts(ui.Labeled("State", jobBadge(j))), ui.Notice(ui.Danger, effect+" A running handler is told to stop."))}, err
+		Body:    ui.Join(ui.Facts(ui.Labeled("State", jobBadge(j, orZero(j.Details).Postponed))), ui.Notice(ui.Danger, effect+" A running handler is told to stop."))}, err
 }
 
 func retryJobDialog(r *request) (ui.Dialog, error) {

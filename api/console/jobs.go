@@ -20,6 +20,7 @@ var jobStates = []string{"scheduled", "pending", "running", "retrying", "dead_le
 var jobFilters = filterFields{
 	{"queue", "Queue", "", "--queue"},
 	{"task", "Task", "All", "--task"},
+	{"kind", "Kind", "", "--kind"},
 	{"state", "State", "", "--state"},
 	{"consumerGroup", "Group", "", "--group"},
 	{"partition", "Partition", "", "--partition"},
@@ -39,11 +40,15 @@ const maxJobGroups = "12"
 // jobSearchTime is how long a page or a preview continues the API's bounded steps before it shows what it has.
 const jobSearchTime = 2 * time.Second
 
-// jobQuery returns the filter in the URL. The list and the bulk actions both use it.
+// jobQuery returns the filter in the URL. The list and the bulk actions both use it. Unless it names a task or
+// a queue, it leaves out the events that consumer groups have not read yet.
 func jobQuery(r *request) (url.Values, error) {
 	query := r.filters(jobFilters.names()...)
 	if r.group() != "" { // as every other page of a group names it
 		query.Set("consumerGroup", r.group())
+	}
+	if !query.Has("queue") && !query.Has("task") {
+		query.Set("kind", "task")
 	}
 	resolveMatch(query)
 	return query, resolveTimes(query, "from", "to")
@@ -60,30 +65,43 @@ func jobsPage(r *request) (ui.Heading, []panel) {
 			fields = append(fields, r.field(f.name, f.label, f.placeholder))
 		}
 	}
-	title := "All jobs"
-	if r.jobState() != "" {
-		title = jobStateLabel(r.jobState())
+	title := "Newest first"
+	if r.query.Get("sort") == "queue" {
+		title = "In order of queue"
 	}
 	return listHeading(r, "Jobs"), []panel{
-		{id: "counts", controls: ui.Filter("Filter", r.filters("queue", "state", "group"), fields...), load: loadJobStates, deferred: r.queue() != ""},
+		{id: "counts", controls: ui.Filter("Filter", r.filters("queue", "state", "group"), fields...), load: loadJobStates, deferred: true},
 		{id: "list", title: title, controls: bulkJobButtons(r), load: loadJobs, deferred: true},
 	}
 }
 
 // stateLinks switches the list between the states. count returns what follows the name of each.
-func stateLinks(r *request, count func(state string) string) ui.Node {
+func stateLinks(r *request, count func(state string) (text string, n int64)) ui.Node {
 	links := []ui.NavLink{{Label: "All", URL: r.here("state", ""), Current: r.jobState() == ""}}
 	for _, state := range jobStates {
-		links = append(links, ui.NavLink{Label: jobStateLabel(state) + count(state), URL: r.here("state", state), Current: state == r.jobState()})
+		text, n := count(state)
+		tab := ui.NavLink{Label: jobStateLabel(state), Count: text, URL: r.here("state", state), Current: slices.Contains(strings.Split(r.jobState(), ","), state)}
+		if n > 0 {
+			tab.Tone = jobTones[state]
+		}
+		links = append(links, tab)
 	}
 	return ui.Switcher("State", links)
 }
 
-// loadJobStates shows the states, and counts them if the list has all jobs of one group. No other list has stored counts.
+// loadJobStates shows the states, and counts them if the list has all jobs of the tasks, or of one group.
 func loadJobStates(r *request) (ui.Node, error) {
-	uncounted := stateLinks(r, func(string) string { return "" })
+	uncounted := stateLinks(r, func(string) (string, int64) { return "", 0 })
+	filters := r.filters(append([]string{"partition"}, typedJobFilters...)...)
 	if r.queue() == "" {
-		return uncounted, nil
+		task, err := findTask(r, filters.Get("task"))
+		if task != nil {
+			filters.Del("task")
+		}
+		if err != nil || len(filters) > 0 || r.group() != "" {
+			return uncounted, err
+		}
+		return taskJobStates(r, orZero(task).Queue, nil)
 	}
 	q, err := queueStats(r, r.queue())
 	if statusOf(err) == http.StatusNotFound { // a timer creates its queue only when it fires
@@ -92,20 +110,48 @@ func loadJobStates(r *request) (ui.Node, error) {
 		return nil, err
 	}
 	group, groups, err := jobGroups(r)
-	if err != nil || group == "" || len(r.filters(append([]string{"partition"}, typedJobFilters...)...)) > 0 {
+	if err != nil || group == "" || len(filters) > 0 {
 		return ui.Join(uncounted, ui.Footer("", groups)), err
+	}
+	if task := r.task(); task != nil && task.ConsumerGroup == group {
+		return taskJobStates(r, task.Queue, groups)
 	}
 	c, err := get[wire.JobCounts](r, apiPath("consumer-groups/%s/queues/%s/job-counts", group, q.Name), params("maxPartitions", r.maxPartitions()))
 	counts := map[string]int64{"scheduled": c.Scheduled, "pending": c.Pending, "running": c.Running, "retrying": c.Retrying,
 		"dead_letter": c.DeadLetter, "canceled": c.Canceled, "completed": c.Completed}
-	states := stateLinks(r, func(state string) string {
+	states := stateLinks(r, func(state string) (string, int64) {
 		if c.Partial && state != "scheduled" {
-			return " " + humanize.Comma(counts[state]) + "+"
+			return humanize.Comma(counts[state]) + "+", counts[state]
 		}
-		return " " + humanize.Comma(counts[state])
+		return humanize.Comma(counts[state]), counts[state]
 	})
 	asOf, live := liveIfSmall(q.Partitions)
 	return ui.Join(states, ui.If(c.Partial, r.partialNotice("the counts with + may be much higher")), ui.Footer(strings.TrimSpace(asOf), groups), live), err
+}
+
+// taskJobStates shows the states with the counts of a task, or of all tasks.
+func taskJobStates(r *request, queue string, groups ui.Node) (ui.Node, error) {
+	c, err := get[wire.TaskJobCounts](r, "stats/job-counts", params("queue", queue))
+	counts := map[string]int64{"scheduled": c.Scheduled, "pending": c.Pending, "running": c.Running, "retrying": c.Retrying,
+		"dead_letter": c.DeadLetters, "canceled": c.Canceled, "completed": c.Completed}
+	states := stateLinks(r, func(state string) (string, int64) {
+		text := humanize.Comma(counts[state])
+		switch {
+		case state == "scheduled" && c.MoreScheduled:
+			text += "+"
+		case state != "scheduled" && c.Approximate:
+			text = "~" + text
+		}
+		if state == "retrying" && c.Postponed > 0 {
+			text += ", postponed " + humanize.Comma(c.Postponed)
+		}
+		return text, counts[state]
+	})
+	var note string
+	if c.CountedAt != nil && time.Since(*c.CountedAt) > 30*time.Second {
+		note = countedAt(c.CountedAt)
+	}
+	return ui.Join(states, ui.Footer(note, groups), ui.KeepLive()), err
 }
 
 // jobGroups returns the group whose jobs the page of a queue lists, or "" for several, and links to the other groups.
@@ -139,7 +185,7 @@ type foundJobs struct {
 func searchJobs(r *request, query url.Values, keep func(wire.FoundJob) bool) (found foundJobs, err error) {
 	found.Next = r.query.Get("after")
 	for deadline := time.Now().Add(jobSearchTime); ; found.slow = true {
-		step := with(query, "limit", fmt.Sprint(pageRows-len(found.Jobs)))
+		step := with(query, "sort", r.sorting("newest").key, "limit", fmt.Sprint(pageRows-len(found.Jobs)))
 		if keep != nil {
 			step.Set("limit", "500")
 		}
@@ -148,6 +194,9 @@ func searchJobs(r *request, query url.Values, keep func(wire.FoundJob) bool) (fo
 		}
 		page, err := get[wire.JobSearchPage](r, "jobs/search", step)
 		page.Jobs = slices.DeleteFunc(page.Jobs, func(j wire.FoundJob) bool { return keep != nil && !keep(j) })
+		if len(found.Jobs) == 0 { // a later step without jobs would explain why nothing was found
+			found.Notes = page.Notes
+		}
 		found.Jobs, found.Next = append(found.Jobs, page.Jobs...), page.Next
 		if err != nil || found.Next == "" || len(found.Jobs) >= pageRows || time.Now().After(deadline) {
 			return found, err
@@ -157,21 +206,20 @@ func searchJobs(r *request, query url.Values, keep func(wire.FoundJob) bool) (fo
 
 // view shows the jobs, or empty if the search has ended without any.
 func (f foundJobs) view(r *request, empty ui.Node) ui.Node {
+	// With thousands of keys, a search by time must change the partition for nearly every job.
+	byQueue := ui.If(f.Next != "" && len(f.Jobs) < pageRows && !r.query.Has("sort"), ui.LinkButton(r.here("sort", "queue"), "Search faster, in order of queue"))
 	if f.Next != "" && len(f.Jobs) == 0 {
 		return ui.Empty("No match so far", "The search has not covered all jobs yet. A task or a state makes it faster.",
-			ui.LinkButton(r.here("after", f.Next), "Continue searching"))
+			ui.LinkButton(r.here("after", f.Next), "Continue searching"), byQueue)
 	}
-	var notes []string
-	if r.name == "jobs" && r.jobState() == "" && len(f.Jobs) > 0 {
-		notes = append(notes, "Scheduled jobs come first, then unfinished and then finished ones.")
-	}
+	notes := f.Notes
 	if f.Next != "" && len(f.Jobs) < pageRows {
 		notes = append(notes, "The search has not covered all jobs yet, and continues on the next page.")
 	}
 	if f.slow {
 		notes = append(notes, "As of "+ui.UTC(time.Now())+"; reload to update.")
 	}
-	return ui.Join(jobTable(r, f.Jobs).Or(empty), r.pager(strings.Join(notes, " "), f.Next), ui.If(!f.slow, ui.KeepLive()))
+	return ui.Join(jobTable(f.Jobs).Or(empty), r.pager(strings.Join(notes, " "), f.Next, byQueue), ui.If(!f.slow, ui.KeepLive()))
 }
 
 func loadJobs(r *request) (ui.Node, error) {
@@ -181,61 +229,11 @@ func loadJobs(r *request) (ui.Node, error) {
 	}
 	found, err := searchJobs(r, query, nil)
 	empty := ui.Empty("No jobs", "A job appears here when it is enqueued, and stays until retention deletes it.")
+	if query.Has("kind") {
+		empty = ui.Empty("No jobs", "The jobs of tasks appear here. The messages of other queues are under each queue.", ui.LinkButton("queues", "Show queues"))
+	}
 	if r.jobState() != "" {
 		empty = ui.Empty("No jobs in this state", "")
 	}
 	return found.view(r, r.emptyList(empty, append([]string{"partition"}, typedJobFilters...)...)), err
-}
-
-func jobTable(r *request, jobs []wire.FoundJob) *ui.Table {
-	table := ui.NewTable("Jobs", ui.Col("Task"), ui.Col("Job"), ui.Col("State"), ui.Col("Started"), ui.Num("Duration"), ui.Num("Attempts"),
-		ui.Col("Worker"), ui.Actions())
-	for _, j := range jobs {
-		address := jobAddress(j.Reference, j.ConsumerGroup)
-		table.Add(address.Encode(), taskCell(j), ui.Join(ui.Link(withQuery("job", address), idExcerpt(j.TransactionID)), jobPreview(j)),
-			jobSummary(j.ListedJob), ui.Optional(j.StartedAt, ui.Ago),
-			ui.Optional(j.DurationMs, func(ms int64) ui.Node { return ui.Seconds(float64(ms) / 1000) }),
-			ui.Optional(j.Attempts, ui.Count), jobWorker(j.Job), jobButtons(r, j.Job, address))
-	}
-	return table
-}
-
-// taskCell links to the jobs of the same task, and names the queue, group and key where the user has chosen them.
-func taskCell(j wire.FoundJob) ui.Node {
-	scope, details := params("queue", j.Queue), []ui.Node{}
-	if j.Task != j.Queue {
-		scope.Set("task", j.Task)
-		details = append(details, ui.Note("Queue "+ui.DisplayName(j.Queue)))
-	}
-	if group := orZero(j.ConsumerGroup); !isInternalGroup(group) {
-		details = append(details, ui.Note("Group "+groupName(group)))
-	}
-	if !isInternalPartition(j.Partition) {
-		details = append(details, ui.Note("Partition "+ui.DisplayName(j.Partition)))
-	}
-	return ui.Join(ui.Link(withQuery("jobs", scope), ui.Name(j.Task)), ui.Join(details...))
-}
-
-// previewBytes is shorter than other excerpts, because the list has many columns.
-const previewBytes = 100
-
-func jobPreview(j wire.FoundJob) ui.Node {
-	if j.IsEncrypted {
-		return ui.Badge(ui.Neutral, "Encrypted")
-	}
-	return ui.If(j.PayloadPreview != nil, ui.Excerpt(wire.Clip(orZero(j.PayloadPreview), previewBytes)))
-}
-
-// jobSummary adds to the state what matters most about it.
-func jobSummary(j wire.ListedJob) ui.Node {
-	var when string
-	switch {
-	case j.State == "scheduled" && j.RunAt != nil:
-		when = "Due " + ui.Relative(*j.RunAt)
-	case j.RunAt != nil:
-		when = "Next attempt " + ui.Relative(*j.RunAt)
-	case j.State == "pending" && j.CreatedAt != nil:
-		when = "Enqueued " + ui.Relative(*j.CreatedAt)
-	}
-	return ui.Join(jobBadge(j.Job), ui.If(when != "", ui.Note(when)), ui.If(j.LastError != nil, ui.Prose(wire.Clip(orZero(j.LastError), previewBytes))))
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"regent.local/regent/api/console/internal/ui"
@@ -52,27 +53,36 @@ const (
 	maxPreviewRows = 8
 )
 
-// bulkJobButtons offers the actions that apply to the state in the URL.
+// bulkJobButtons offers the actions that apply to the state in the URL, for the selection and for all matches.
 func bulkJobButtons(r *request) ui.Node {
-	var buttons []ui.Node
+	var selected, buttons []ui.Node
 	for _, v := range []jobVerb{cancelJobs, redriveJobs, retryJobs} {
-		if r.jobState() == "" || slices.Contains(v.states, r.jobState()) {
+		if r.jobState() == "" || !slices.ContainsFunc(strings.Split(r.jobState(), ","), func(state string) bool { return !slices.Contains(v.states, state) }) {
+			selected = append(selected, v.selectionButton(r))
 			buttons = append(buttons, r.button(v.tone, v.button, v.name+"-jobs", r.filters(append(jobFilters.names(), "group")...)))
 		}
 	}
-	return ui.Inline(buttons...)
+	return ui.Inline(ui.Inline(selected...), ui.Inline(buttons...))
 }
 
 // jobSubject names the jobs of the filter in the URL.
 func jobSubject(r *request) string {
-	return ui.DisplayName(cmp.Or(r.query.Get("task"), r.queue(), "all queues"))
+	return ui.DisplayName(cmp.Or(r.query.Get("task"), r.queue(), "all tasks"))
+}
+
+// confirmJobs asks for no name if the user has selected each job.
+func confirmJobs(r *request) string {
+	if r.query.Has("selected") {
+		return ""
+	}
+	return jobSubject(r)
 }
 
 func jobStepRequest(query url.Values) wire.JobStepRequest {
 	return wire.JobStepRequest{All: !query.Has("queue") && !query.Has("task"), JobFilter: wire.JobFilter{
 		Queue: query.Get("queue"), Task: query.Get("task"), State: query.Get("state"), Error: query.Get("error"),
 		Match: query.Get("match"), Text: query.Get("text"), From: query.Get("from"), To: query.Get("to"),
-		ConsumerGroup: query.Get("consumerGroup"), Partition: query.Get("partition"),
+		ConsumerGroup: query.Get("consumerGroup"), Partition: query.Get("partition"), Kind: query.Get("kind"),
 	}}
 }
 
@@ -93,17 +103,25 @@ func (v jobVerb) preview(r *request, query url.Values) (sum wire.JobStep, err er
 			break
 		}
 	}
+	sum.Queues = largestFirst(jobs)
+	return sum, nil
+}
+
+func largestFirst(jobs map[wire.JobStateCount]int64) (counts []wire.JobStateCount) {
 	for q, n := range jobs {
-		sum.Queues = append(sum.Queues, wire.JobStateCount{Queue: q.Queue, State: q.State, Jobs: n})
+		counts = append(counts, wire.JobStateCount{Queue: q.Queue, State: q.State, Jobs: n})
 	}
-	slices.SortFunc(sum.Queues, func(a, b wire.JobStateCount) int {
+	slices.SortFunc(counts, func(a, b wire.JobStateCount) int {
 		return cmp.Or(cmp.Compare(b.Jobs, a.Jobs), cmp.Compare(a.Queue, b.Queue), cmp.Compare(a.State, b.State))
 	})
-	return sum, nil
+	return counts
 }
 
 // dialog counts the matches and fixes the time, so that later jobs are left alone.
 func (v jobVerb) dialog(r *request) (ui.Dialog, error) {
+	if r.query.Has("selected") {
+		return v.selectionDialog(r)
+	}
 	query, err := jobQuery(r)
 	if err != nil {
 		return ui.Dialog{}, err
@@ -115,7 +133,7 @@ func (v jobVerb) dialog(r *request) (ui.Dialog, error) {
 	}
 	facts, flags := jobFilters.describe(query)
 	if jobStepRequest(query).All {
-		facts, flags = append([]ui.Fact{ui.Labeled("Queue", ui.Text("All queues"))}, facts...), append(flags, "--all")
+		facts, flags = append([]ui.Fact{ui.Labeled("Task", ui.Text("All tasks"))}, facts...), append(flags, "--all")
 	}
 	return ui.Dialog{
 		Title:  capitalize(v.name) + " " + atLeast(partial) + ui.Plural(preview.Matched, "job"),
@@ -134,7 +152,7 @@ func previewTable(counts []wire.JobStateCount) ui.Node {
 	var others int64
 	for i, c := range counts {
 		if i < maxPreviewRows {
-			table.Add(c.State+" "+c.Queue, ui.Name(c.Queue), jobBadge(wire.Job{State: c.State}), ui.Count(c.Jobs))
+			table.Add(c.State+" "+c.Queue, ui.Name(c.Queue), jobBadge(wire.Job{State: c.State}, false), ui.Count(c.Jobs))
 		} else {
 			others += c.Jobs
 		}
@@ -146,6 +164,9 @@ func previewTable(counts []wire.JobStateCount) ui.Node {
 }
 
 func (v jobVerb) step(r *request) (outcome, error) {
+	if r.query.Has("selected") {
+		return v.applyToSelection(r)
+	}
 	query, err := jobQuery(r)
 	if err = cmp.Or(err, r.require("before")); err != nil {
 		return outcome{}, err

@@ -23,22 +23,22 @@ func TestJobsAreListedCanceledAndRetried(t *testing.T) {
 
 	require.Contains(t, s.text(jobs+"&panel=counts"), "Scheduled 1 Pending 1 Running 1 Retrying 1 Dead letter 0 Canceled 0 Completed 1")
 	require.Contains(t, s.text("limited?queue=mail&group=sender&panel=limited"), "anna Concurrency 2")
-	require.Contains(t, s.text(jobs+"&panel=list"), "mail Group sender Partition anna waiting 1 Pending Limited")
-	require.Regexp(t, "does not run: It waits at the limit of 1 ", s.follow(s.get(jobs+"&panel=list"), "waiting").text())
-	require.Contains(t, s.follow(s.get("jobs?panel=list"), "later").text(), "1 1 byte Download")
-	require.Contains(t, s.follow(s.get(jobs+"&panel=list&state=running"), "busy").text(), `"sent": 3`)
+	require.Contains(t, s.text(jobs+"&panel=list"), "mail waiting Group sender Key anna 1 Pending At a limit")
+	require.Regexp(t, "does not run: It waits at the limit of 1 ", s.follow(s.get(jobs+"&panel=list"), "mail waiting").text())
+	require.Contains(t, s.follow(s.get("jobs?queue=mail&panel=list"), "mail later").text(), "1 1 byte Download")
+	require.Contains(t, s.follow(s.get(jobs+"&panel=list&state=running"), "mail busy").text(), `"sent": 3`)
 
-	failing := s.follow(s.get(jobs+"&panel=list&state=retrying"), "failing")
-	require.Regexp(t, `Attempts 1 Next retry in .* Last error `, failing.text())
+	failing := s.follow(s.get(jobs+"&panel=list&state=retrying"), "mail failing")
+	require.Regexp(t, `Retrying Attempt 1 of \d+ .* Enqueued .* Attempt 1 started .* Failed .* Next attempt in `, failing.text())
 	require.Contains(t, failing.text(), markup)
 	s.ok(s.submit(s.follow(failing, "Retry now")))
 	require.NotContains(t, s.text(jobs+"&panel=list&state=retrying"), "Next attempt")
 
-	for _, state := range []string{"scheduled", "pending", "running"} {
-		s.ok(s.submit(s.follow(s.get(jobs+"&panel=list&state="+state), "Cancel job")))
+	for state, id := range map[string]string{"scheduled": "later", "pending": "waiting", "running": "busy"} {
+		s.ok(s.submit(s.follow(s.follow(s.get(jobs+"&panel=list&state="+state), "mail "+id), "Cancel job")))
 	}
 	require.Contains(t, s.text(jobs+"&panel=counts"), "Scheduled 0 Pending 0 Running 1 Retrying 1 Dead letter 0 Canceled 1 Completed 1")
-	require.Contains(t, s.text(jobs+"&panel=list&state=running"), "busy 1 Canceling")
+	require.Contains(t, s.text(jobs+"&panel=list&state=running"), "anna 1 Canceling")
 	require.Equal(t, http.StatusConflict, s.submit(s.get("cancel-job?queue=mail&partition=anna&transactionId=done")).Code)
 	require.Equal(t, http.StatusNotFound, s.get("job?queue=mail&transactionId=missing").Code)
 }
@@ -62,7 +62,7 @@ func TestJobsShowProgressExpiryAndAHeldKey(t *testing.T) {
 	s.sql(`SELECT queen.enqueue_v1('mail', '1', p_transaction_id => 'first', p_unique_key => 'k')`)
 	s.sql(`SELECT FROM queen.pop_v1('mail') p, queen.set_progress_v1(p.partition_id, p."offset", p.lease_id, '{"sent": 3}') s,
 		queen.ack_v1(p.partition_id, ARRAY['first' || s], p.lease_id, NULL, 'dlq')`)
-	require.Regexp(t, `Canceled Expired .* Must start by .* expired before it started`, s.text("job?queue=mail&transactionId=late"))
+	require.Regexp(t, `expired before it started .* Expired .*Must start by `, s.text("job?queue=mail&transactionId=late"))
 	failed := s.get("job?queue=mail&transactionId=first")
 	require.Regexp(t, `Progress .*"sent": 3`, failed.text())
 

@@ -53,6 +53,9 @@ func (s sorting) by(key string, column ui.Column) ui.Column {
 	return column
 }
 
+// unsorted takes the place of by in a table that cannot be sorted.
+func unsorted(_ string, column ui.Column) ui.Column { return column }
+
 // field returns an input for a query parameter.
 func (r *request) field(name, label, placeholder string) ui.Field {
 	return ui.Field{Name: name, Label: label, Placeholder: placeholder, Value: r.query.Get(name)}

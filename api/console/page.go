@@ -14,7 +14,7 @@ import (
 type page struct {
 	section  string   // label of its entry in the navigation
 	required []string // query parameters
-	// layout describes the page. It calls the API only to tell a task from another queue; the panels do the rest.
+	// layout describes the page. It calls the API only for its heading; the panels do the rest.
 	layout func(*request) (ui.Heading, []panel)
 }
 

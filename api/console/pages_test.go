@@ -32,6 +32,9 @@ func (s site) crawl(search string) map[string][]string {
 		query, _ := url.ParseQuery(rawQuery)
 		path = cmp.Or(path, "./")
 		shape := fmt.Sprint(path, slices.Sorted(maps.Keys(query)), query["panel"], query["sort"], query["state"])
+		if path == "job" && !query.Has("panel") || path == "jobs" && !query.Has("state") { // the buttons depend on the job's state
+			shape += query.Get("reference") + query.Get("queue")
+		}
 		if seen[shape] {
 			continue
 		}
@@ -181,9 +184,10 @@ func TestPayloadsStayExact(t *testing.T) {
 	s.ok(s.submit(s.get("push?queue=secrets"), "payload", payload, "transactionId", "original"))
 	s.ok(s.submit(s.follow(s.follow(s.get("messages"), "original"), "Push a copy"), "transactionId", "copy"))
 
+	const jobs = "jobs?queue=secrets&panel=list"
 	list := s.get("messages")
 	hidden := s.follow(list, "copy")
-	require.NotContains(t, list.text()+hidden.text()+s.text("jobs?panel=list")+s.follow(s.get("jobs?panel=list"), "copy").text()+s.text("messages?order=oldest"), "price")
+	require.NotContains(t, list.text()+hidden.text()+s.text(jobs)+s.follow(s.get(jobs), "secrets copy").text()+s.text("messages?order=oldest"), "price")
 	shown := s.follow(hidden, "Show payload")
 	require.Contains(t, shown.text(), `"n": 9007199254740993, "price": 1.50, "text": "<\u00e9x`)
 	require.Contains(t, shown.text(), "Only the first 64 KiB")

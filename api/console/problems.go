@@ -2,9 +2,6 @@ package console
 
 import (
 	"cmp"
-	"fmt"
-	"slices"
-	"strconv"
 	"time"
 
 	"regent.local/regent/api/console/internal/ui"
@@ -12,20 +9,22 @@ import (
 )
 
 const (
-	// problemsPerKind limits the overview to the worst groups, queues and sinks.
+	// problemsPerKind is the number of tasks, groups, queues or sinks that the overview names for one kind of problem.
 	problemsPerKind = 5
 	// staleAfter is the age at which stored counts are a problem. Those of a very large queue are minutes old.
 	staleAfter = 15 * time.Minute
 )
 
-var bySeverity = []ui.Tone{ui.Danger, ui.Warning, ui.Neutral}
+// maxProblems is the number of tasks, of groups and of queues that the overview examines, the worst first.
+const maxProblems = "100"
 
+// loadProblems lists what stops the whole server, then the tasks and groups, and then what can wait.
 func loadProblems(r *request) (ui.Node, error) {
-	queues, err := get[wire.QueueStatsPage](r, "stats/queues", params("sort", "deadLetters", "limit", strconv.Itoa(problemsPerKind+1)))
+	queues, err := get[wire.QueueStatsPage](r, "stats/queues", params("sort", "deadLetters", "limit", maxProblems))
 	if err != nil {
 		return nil, err
 	}
-	var problems []ui.Problem
+	problems := statisticsProblems(queues.Queues)
 	for _, check := range []func(*request) ([]ui.Problem, error){pauseProblems, spoolProblems, consumerProblems, sinkProblems} {
 		found, err := check(r)
 		if err != nil {
@@ -33,15 +32,14 @@ func loadProblems(r *request) (ui.Node, error) {
 		}
 		problems = append(problems, found...)
 	}
-	problems = slices.Concat(problems, deadLetterProblems(queues.Queues), statisticsProblems(queues.Queues))
+	problems = append(problems, deadLetterProblems(queues.Queues)...)
 	switch {
 	case len(problems) > 0:
-		slices.SortStableFunc(problems, func(a, b ui.Problem) int { return slices.Index(bySeverity, a.Tone) - slices.Index(bySeverity, b.Tone) })
 		return ui.Problems(problems), nil
 	case queues.Total == 0:
 		return gettingStarted(r), nil
 	}
-	return ui.Problems([]ui.Problem{{Tone: ui.Neutral, Kind: "Queues", Title: "No lagging groups and no dead letters", URL: "queues"}}), nil
+	return ui.Problems([]ui.Problem{{Tone: ui.Neutral, Kind: "Healthy", Title: "No task or group needs attention, and there are no dead letters", URL: "queues"}}), nil
 }
 
 // worst shortens a list of problems, and links to the rest.
@@ -50,69 +48,6 @@ func worst(problems []ui.Problem, more, url string) []ui.Problem {
 		return problems
 	}
 	return append(problems[:problemsPerKind], ui.Problem{Tone: ui.Neutral, Kind: "More", Title: more, URL: url})
-}
-
-// maxProblemTasks is the number of tasks that the overview examines: those without a worker, then those with the most jobs.
-const maxProblemTasks = "100"
-
-// consumerProblems returns those of tasks and of other groups.
-func consumerProblems(r *request) ([]ui.Problem, error) {
-	tasks, err := get[wire.TaskStatsPage](r, "stats/tasks", params("sort", "pending", "seconds", recentSeconds, "limit", maxProblemTasks))
-	if err != nil {
-		return nil, err
-	}
-	groups, err := groupProblems(r, tasks.Tasks)
-	return append(taskProblems(tasks.Tasks), groups...), err
-}
-
-func taskProblems(tasks []wire.TaskStats) (problems []ui.Problem) {
-	for _, t := range tasks {
-		tone, state := taskState(t)
-		problem := ui.Problem{Tone: tone, Kind: state, URL: taskURL(t.Queue), Title: "Task " + ui.DisplayName(t.Queue), Detail: backlogText(t)}
-		if tone == ui.Danger && !t.WithoutWorker {
-			problem.Detail = failureText(t)
-		}
-		if tone == ui.Danger {
-			problems = append(problems, problem)
-		}
-	}
-	return worst(problems, "Other tasks that need attention", "tasks")
-}
-
-func backlogText(t wire.TaskStats) string {
-	return ui.Plural(t.Pending, "unfinished job") + ", the oldest for " + ui.FormatSeconds(float64(t.LagSeconds))
-}
-
-// groupProblems shows the workers' group of a task as that task, unless taskProblems has a more exact cause.
-func groupProblems(r *request, tasks []wire.TaskStats) (problems []ui.Problem, err error) {
-	list, err := get[wire.GroupStatsPage](r, "stats/groups", params("sort", "state", "limit", strconv.Itoa(2*problemsPerKind+1)))
-	for _, g := range list.Groups {
-		tone, state := groupState(g)
-		i := slices.IndexFunc(tasks, func(t wire.TaskStats) bool { return t.Queue == g.Queue && t.ConsumerGroup == g.ConsumerGroup })
-		switch {
-		case tone != ui.Warning && tone != ui.Danger:
-		case i < 0:
-			problems = append(problems, ui.Problem{
-				Tone: tone, Kind: state, URL: link("group", "queue", g.Queue, "group", g.ConsumerGroup),
-				Title: groupName(g.ConsumerGroup) + " on " + ui.DisplayName(g.Queue),
-				Detail: fmt.Sprintf("%s pending in %s, with a lag of %s", ui.Plural(g.Pending, "message"),
-					ui.Plural(g.LaggingPartitions, "partition"), ui.FormatSeconds(float64(g.LagSeconds))),
-			})
-		case tasks[i].Paused || !tasks[i].WithoutWorker && !isFailing(tasks[i]):
-			problems = append(problems, ui.Problem{Tone: tone, Kind: state, URL: taskURL(g.Queue), Title: "Task " + ui.DisplayName(g.Queue), Detail: backlogText(tasks[i])})
-		}
-	}
-	return worst(problems, "Other groups that need attention", link("groups", "sort", "state")), err
-}
-
-func deadLetterProblems(queues []wire.QueueStats) (problems []ui.Problem) {
-	for _, q := range queues {
-		if q.DeadLetters > 0 {
-			problems = append(problems, ui.Problem{Tone: ui.Warning, Kind: "Dead letters", URL: link("dead-letters", "queue", q.Name),
-				Title: ui.Plural(q.DeadLetters, "dead letter") + " in " + ui.DisplayName(q.Name)})
-		}
-	}
-	return worst(problems, "Other queues with dead letters", link("queues", "sort", "deadLetters"))
 }
 
 func statisticsProblems(queues []wire.QueueStats) []ui.Problem {
@@ -162,7 +97,8 @@ func loadDoctorSummary(r *request) (ui.Node, error) {
 	if len(report.Findings) > 0 && severityTone(report.Findings[0].Severity) != ui.Neutral {
 		first := report.Findings[0]
 		summary.Tone, summary.Kind, summary.Title = severityTone(first.Severity), capitalize(first.Severity), ui.Plural(report.Total, "finding")
-		summary.Detail = "Most severe: " + first.Check + " (" + first.Object + ")"
+		summary.Detail = "Including: " + first.Check + " (" + first.Object + ")"
 	}
+	summary.Title = "Doctor: " + summary.Title
 	return ui.Problems([]ui.Problem{summary}), err
 }

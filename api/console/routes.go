@@ -3,21 +3,27 @@ package console
 import "regent.local/regent/api/console/internal/ui"
 
 // sections returns the main navigation.
-func sections() []ui.NavLink {
-	return []ui.NavLink{
-		{Label: "Overview", URL: "./"},
-		{Label: "Jobs", URL: "jobs"},
-		{Label: "Tasks", URL: "tasks"},
-		{Label: "Workers", URL: "workers"},
-		{Label: "Dead letters", URL: "dead-letters"},
-		{Label: "Schedules", URL: "schedules"},
-		{Label: "Queues", URL: "queues"},
-		{Label: "Groups", URL: "groups"},
-		{Label: "Messages", URL: "messages"},
-		{Label: "Timers", URL: "timers"},
-		{Label: "Key-value", URL: "kv"},
-		{Label: "Streams", URL: "streams"},
-		{Label: "System", URL: "system"},
+func sections() []ui.NavGroup {
+	return []ui.NavGroup{
+		{Links: []ui.NavLink{{Label: "Overview", URL: "./"}}},
+		{Label: "Jobs", Links: []ui.NavLink{
+			{Label: "Jobs", URL: "jobs"},
+			{Label: "Tasks", URL: "tasks"},
+			{Label: "Workers", URL: "workers"},
+			{Label: "Schedules", URL: "schedules"},
+			{Label: "Dead letters", URL: "dead-letters"},
+		}},
+		{Label: "Events", Links: []ui.NavLink{
+			{Label: "Queues", URL: "queues"},
+			{Label: "Groups", URL: "groups"},
+			{Label: "Messages", URL: "messages"},
+			{Label: "Timers", URL: "timers"},
+			{Label: "Streams", URL: "streams"},
+		}},
+		{Label: "System", Links: []ui.NavLink{
+			{Label: "Key-value", URL: "kv"},
+			{Label: "System", URL: "system"},
+		}},
 	}
 }
 
@@ -88,7 +94,7 @@ func actions() map[string]action {
 		"cancel-job":          {needs: readWrite, dialog: cancelJobDialog, apply: cancelJob},
 		"retry-job":           {needs: readWrite, dialog: retryJobDialog, apply: retryJob},
 		"retry-jobs":          {needs: readWrite, dialog: retryJobs.dialog, apply: retryJobs.step},
-		"cancel-jobs":         {needs: readWrite, confirm: jobSubject, dialog: cancelJobs.dialog, apply: cancelJobs.step},
+		"cancel-jobs":         {needs: readWrite, confirm: confirmJobs, dialog: cancelJobs.dialog, apply: cancelJobs.step},
 		"redrive-jobs":        {needs: readWrite, dialog: redriveJobs.dialog, apply: redriveJobs.step},
 		"replay":              {needs: readWrite, dialog: replayDialog, apply: replaySelected},
 		"delete-dead-letters": {needs: readWrite, confirm: confirmDelete, dialog: deleteSelectedDialog, apply: deleteSelected},

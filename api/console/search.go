@@ -10,12 +10,12 @@ import (
 
 func searchPage(r *request) (ui.Heading, []panel) {
 	term := r.searchTerm()
-	var panels []panel
+	panels := []panel{{id: "jobs", title: "Jobs with this id", load: searchJobsByID, deferred: true}}
 	if id := wire.DjangoTransactionID("", term); id != "" {
-		panels = []panel{
-			{id: "task-messages", title: "Messages of this Django task", load: searchMessages(id), deferred: true},
-			{id: "task-dead-letters", title: "Dead letters of this Django task", load: searchDeadLetters(id), deferred: true},
-		}
+		panels = append(panels,
+			panel{id: "task-messages", title: "Messages of this Django task", load: searchMessages(id), deferred: true},
+			panel{id: "task-dead-letters", title: "Dead letters of this Django task", load: searchDeadLetters(id), deferred: true},
+		)
 	}
 	return ui.Heading{Title: "Results for “" + term + "”"}, append(panels,
 		panel{id: "messages", title: "Messages with this transaction id", load: searchMessages(term), deferred: true},
@@ -27,6 +27,24 @@ func searchPage(r *request) (ui.Heading, []panel) {
 // searchTerm ignores the spaces around pasted text.
 func (r *request) searchTerm() string {
 	return cmp.Or(strings.TrimSpace(r.query.Get("q")), r.query.Get("q"))
+}
+
+func searchJobsByID(r *request) (ui.Node, error) {
+	if r.searchTerm() == "" {
+		return ui.Absent(), nil
+	}
+	found, err := get[wire.LocatedJobs](r, "jobs/locate", params("transactionId", r.searchTerm()))
+	table := ui.NewTable("Jobs with this id", ui.Col("Task"), ui.Col("State"), ui.Col("Enqueued"))
+	for _, reference := range found.References {
+		j, err := get[wire.Job](r, apiPath("jobs/%s", reference), params("explain", "true"))
+		if err != nil {
+			return nil, err
+		}
+		if d := j.Details; d != nil && isInternalGroup(orZero(j.ConsumerGroup)) {
+			table.Add(reference, ui.Link(link("job", "reference", reference), ui.Name(d.Task)), jobBadge(j, d.Postponed), ui.Optional(d.CreatedAt, ui.Time))
+		}
+	}
+	return table.Or(ui.Absent()), err
 }
 
 func searchMessages(id string) func(*request) (ui.Node, error) {

@@ -56,9 +56,9 @@ func (a bulkAction) step(r *request) (outcome, error) {
 	}
 	result, err := a.run(new(int32(size)), r.PostForm.Get("after"))
 	progress, summary := a.progress(r.PostForm, result)
-	progress.Title = a.title + " finished"
+	progress.Title = a.title
 	if result.next != "" {
-		progress.Title, progress.NextURL, progress.Delay = a.title+" in progress", r.here(), max(time.Until(nextStep), 0)
+		progress.NextURL, progress.Delay = r.here(), max(time.Until(nextStep), 0)
 	}
 	return outcome{summary: summary, progress: progress}, err
 }
@@ -79,7 +79,7 @@ func (a bulkAction) progress(form url.Values, step stepResult) (progress ui.Prog
 	}
 	note := "Processed " + ui.FormatNumber(float64(progress.Done)) + " of " + atLeast(form.Has("partial")) + ui.Plural(progress.Total, a.noun) + "."
 	if step.next != "" {
-		note += " It continues on every page of the console, until you close this tab."
+		note += " It stays on every page of the console, until you close this tab."
 	} else if progress.Done < progress.Total && !form.Has("interrupted") {
 		note += " The others no longer matched."
 		progress.Total = progress.Done

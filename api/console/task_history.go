@@ -16,33 +16,44 @@ func taskHistoryPanel(r *request) panel {
 	return p
 }
 
-func loadTaskHistory(r *request) (ui.Node, error) {
-	seconds, err := inSeconds.parse("range", r.timeRange())
-	if err != nil {
-		return nil, err
+// chartedHistory is the history of tasks with the period that its charts show.
+type chartedHistory struct {
+	wire.TaskHistory
+	seconds  int64
+	from, to time.Time
+}
+
+func taskHistory(r *request) (h chartedHistory, err error) {
+	if h.seconds, err = inSeconds.parse("range", r.timeRange()); err != nil {
+		return h, err
 	}
-	history, err := get[wire.TaskHistory](r, "stats/task-history", with(r.filters("queue"), "seconds", fmt.Sprint(seconds)))
-	if err != nil {
-		return nil, err
-	}
-	now := time.Now()
-	from := now.Add(-time.Duration(seconds) * time.Second)
-	first := slices.IndexFunc(history.Points, func(p wire.TaskPoint) bool { return p.Completed+failures(p.TaskActivity) > 0 })
+	h.TaskHistory, err = get[wire.TaskHistory](r, "stats/task-history", with(r.filters("queue"), "seconds", fmt.Sprint(h.seconds)))
+	h.to = time.Now()
+	h.from = h.to.Add(-time.Duration(h.seconds) * time.Second)
+	first := slices.IndexFunc(h.Points, func(p wire.TaskPoint) bool { return p.Completed+failures(p.TaskActivity) > 0 })
 	if first >= 0 && !r.query.Has("range") { // a short history fills the chart
-		from = now.Add(-max(now.Sub(history.Points[first].At)+30*time.Second, time.Minute))
+		h.from = h.to.Add(-max(h.to.Sub(h.Points[first].At)+30*time.Second, time.Minute))
 	}
-	charts := activityCharts(history.Points, from, now)
+	return h, err
+}
+
+func loadTaskHistory(r *request) (ui.Node, error) {
+	history, err := taskHistory(r)
+	if err != nil {
+		return nil, err
+	}
+	charts := history.charts()
 	if r.queue() != "" {
-		queue, err := statsHistory(r, seconds)
+		queue, err := statsHistory(r, history.seconds)
 		if err != nil {
 			return nil, err
 		}
-		charts = slices.Insert(charts, 2, backlogCharts(queue.Points, from, now)...)
+		charts = slices.Insert(charts, 2, backlogCharts(queue.Points, history.from, history.to)...)
 	}
 	total := history.Total
 	return ui.Join(ui.Figures(
-		ui.Labeled("Completed", ui.Count(total.Completed)), ui.Labeled("Failed attempts, retried", ui.Count(total.Retried)),
-		ui.Labeled("Failed for good", ui.Count(total.Failed)),
+		ui.Labeled("Completed", ui.Count(total.Completed)), ui.Labeled("Failed attempts, retried", problemCount(ui.Warning, total.Retried)),
+		ui.Labeled("Failed for good", problemCount(ui.Danger, total.Failed)),
 		ui.Labeled("Waiting time", percentiles(total.WaitSeconds)), ui.Labeled("Running time", percentiles(total.RunSeconds)),
 	), ui.Charts(charts...), ui.Footer("The figures cover the last "+r.timeRange()+". A job waits from when it is due until its first attempt. "+
 		"Percentiles are estimates: p95 is the time that 95% of the jobs do not exceed.")), nil
@@ -54,13 +65,15 @@ func percentiles(p *wire.Percentiles) ui.Node {
 	})
 }
 
-func activityCharts(points []wire.TaskPoint, from, to time.Time) []ui.Node {
+// charts returns those of completions, failures, waiting time and running time.
+func (h chartedHistory) charts() []ui.Node {
+	from, to := h.from, h.to
 	completed := ui.Chart{Title: "Completed jobs per second", From: from, To: to, Series: []string{"Completed"}}
-	failed := ui.Chart{Title: "Failures per second", From: from, To: to, Series: []string{"Retried", "For good"}}
+	failed := ui.Chart{Title: "Failures per second", From: from, To: to, Series: []string{"Retried", "For good"}, Failures: true}
 	wait := ui.Chart{Title: "Waiting time", From: from, To: to, Series: []string{"p50", "p95", "p99"}, Duration: true}
 	run := wait
 	run.Title = "Running time"
-	for _, p := range points {
+	for _, p := range h.Points {
 		if p.At.Before(from) {
 			continue
 		}

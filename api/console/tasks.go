@@ -1,18 +1,18 @@
 package console
 
 import (
-	"fmt"
+	"cmp"
+	"net/url"
 	"regexp"
+
+	"github.com/dustin/go-humanize"
 
 	"regent.local/regent/api/console/internal/ui"
 	"regent.local/regent/api/wire"
 )
 
-// recentSeconds is the period over which a task's state and the list of tasks judge its activity.
+// recentSeconds is the period for which the list of tasks shows their activity.
 const recentSeconds = "300"
-
-// minFailures is the number of recent failures from which a task that mostly fails is a problem.
-const minFailures = 10
 
 // conflatingGroup is the group of the workers of a task that has one run for each key.
 const conflatingGroup = "tasks"
@@ -62,26 +62,31 @@ func taskLink(queue string) ui.Node { return ui.Link(taskURL(queue), ui.Name(que
 
 func failures(a wire.TaskActivity) int64 { return a.Retried + a.Failed }
 
-func isFailing(t wire.TaskStats) bool {
-	return t.Pending > 0 && failures(t.Recent) >= minFailures && failures(t.Recent) > t.Recent.Completed
+// healthLabel returns the tone and the label of a task's health. SQL defines the states.
+func healthLabel(state string) (ui.Tone, string) {
+	tones := map[string]ui.Tone{"no_worker": ui.Danger, "failing": ui.Danger, "stuck": ui.Danger, "late": ui.Warning, "active": ui.Accent, "limited": ui.Accent}
+	return cmp.Or(tones[state], ui.Neutral), jobStateLabel(state)
 }
 
-func taskState(t wire.TaskStats) (ui.Tone, string) {
-	switch {
-	case t.Paused:
-		return ui.Warning, "Paused"
-	case t.WithoutWorker:
-		return ui.Danger, "No worker"
-	case isFailing(t):
-		return ui.Danger, "Failing"
-	case t.Pending > 0 || t.Running > 0:
-		return ui.Accent, "Active"
+// problemCount shows a number in the color of a problem, unless it is 0.
+func problemCount(tone ui.Tone, n int64) ui.Node {
+	if n == 0 {
+		return ui.Count(n)
 	}
-	return ui.Neutral, "Idle"
+	return ui.Colored(tone, humanize.Comma(n))
 }
 
-func failureText(t wire.TaskStats) string {
-	return fmt.Sprintf("%s failed and %s completed in the last five minutes", ui.Plural(failures(t.Recent), "attempt"), ui.Plural(t.Recent.Completed, "job"))
+// jobCount links a number to the jobs that it counts.
+func jobCount(n int64, state string, scope url.Values) ui.Node {
+	if n == 0 {
+		return ui.Count(n)
+	}
+	return ui.Link(withQuery("jobs", with(scope, "state", state)), problemCount(jobTones[state], n))
+}
+
+func unfinishedFigures(u wire.UnfinishedJobs, scope url.Values) []ui.Fact {
+	return []ui.Fact{ui.Labeled("Pending", jobCount(u.Pending, "pending", scope)), ui.Labeled("Running", jobCount(u.Running, "running", scope)),
+		ui.Labeled("Retrying", jobCount(u.Retrying, "retrying", scope)), ui.Labeled("Postponed", ui.Unless(u.Postponed == 0, ui.Count(u.Postponed)))}
 }
 
 func tasksPage(r *request) (ui.Heading, []panel) {
@@ -92,27 +97,67 @@ func tasksPage(r *request) (ui.Heading, []panel) {
 }
 
 func loadTasks(r *request) (ui.Node, error) {
-	sort := r.sorting("pending")
+	sort := r.sorting("health")
 	list, err := get[wire.TaskStatsPage](r, "stats/tasks", with(r.listQuery("search"), "sort", sort.key, "seconds", recentSeconds))
 	if err != nil || len(list.Tasks) == 0 {
 		return r.emptyList(ui.Empty("No tasks", "A task appears here when its first job is enqueued, or its first worker starts."), "search"), err
 	}
-	table := ui.NewTable("Tasks", sort.by("name", ui.Col("Task")), ui.Col("State"), ui.Num("Workers"), sort.by("pending", ui.Num("Unfinished")),
-		ui.Num("Oldest"), ui.Num("Dead letters"), ui.Num("Completed"), sort.by("failures", ui.Num("Failures")), ui.Num("Wait p95"), ui.Num("Run p95"))
-	at := list.Tasks[0].CountedAt
-	p95 := func(p wire.Percentiles) ui.Node { return ui.Seconds(p.P95) }
+	table, at := newTaskTable(sort.by), list.Tasks[0].CountedAt
 	for _, t := range list.Tasks {
 		at = earlier(at, t.CountedAt)
-		table.Add(t.Queue, taskLink(t.Queue), ui.Badge(taskState(t)), ui.Count(t.Workers), unfinishedCount(t), counted(t.CountedAt, ui.Seconds(t.LagSeconds)),
-			counted(t.CountedAt, deadLetterCount(t.DeadLetters, params("queue", t.Queue))), ui.Count(t.Recent.Completed), ui.Count(failures(t.Recent)),
-			ui.Optional(t.Recent.WaitSeconds, p95), ui.Optional(t.Recent.RunSeconds, p95))
+		scope, u := params("queue", t.Queue), t.Unfinished
+		count := func(n int64, state string) ui.Node {
+			return counted(t.CountedAt, approximately(u, jobCount(n, state, scope)))
+		}
+		table.Add(t.Queue, taskLink(t.Queue), ui.Badge(healthLabel(t.Health.State)), ui.Count(t.Workers),
+			count(u.Pending, "pending"), count(u.Running, "running"), ui.Join(count(u.Retrying, "retrying"), postponedNote(u)),
+			counted(t.CountedAt, jobCount(t.DeadLetters, "dead_letter", scope)), counted(t.CountedAt, ui.Seconds(t.Health.DelaySeconds)),
+			ui.Count(t.Recent.Completed), problemCount(ui.Danger, failures(t.Recent)), runP95(t.Recent))
+		addFunctions(table, t)
 	}
-	note := ui.Plural(list.Total, "task") + ". The last four columns cover five minutes, and percentiles are estimates. " + countedAt(at)
-	return ui.Join(table, r.pager(note, list.Next)), nil
+	return ui.Join(table, r.pager(ui.Plural(list.Total, "task")+". "+recentNote+countedAt(at), list.Next)), nil
 }
 
-func unfinishedCount(t wire.TaskStats) ui.Node {
-	return counted(t.CountedAt, ui.Link(link("jobs", "queue", t.Queue), ui.Count(t.Pending)))
+const recentNote = "The last three columns cover five minutes. "
+
+func newTaskTable(by func(key string, column ui.Column) ui.Column) *ui.Table {
+	return ui.NewTable("Tasks", by("name", ui.Col("Task")), by("health", ui.Col("Health")), ui.Num("Workers"), ui.Num("Pending"), ui.Num("Running"),
+		ui.Num("Retrying"), ui.Num("Dead letters"), ui.Num("Delay"), ui.Num("Completed, 5m"), by("failures", ui.Num("Failures, 5m")), ui.Num("Run p95"))
+}
+
+// addFunctions adds a row for each Django task that shares the queue of a task.
+func addFunctions(table *ui.Table, t wire.TaskStats) {
+	for _, f := range t.Functions {
+		scope, u := params("queue", t.Queue, "task", f.Name), f.Unfinished
+		count := func(n int64, state string) ui.Node {
+			return ui.Join(jobCount(n, state, scope), ui.If(u.Approximate, ui.Text("+")))
+		}
+		table.Add(scope.Encode(), ui.Join(ui.Link(withQuery("jobs", scope), ui.Name(f.Name)), ui.Note("in "+ui.DisplayName(t.Queue))),
+			ui.Unless(f.FailingJobs == 0, ui.Badge(healthLabel("failing"))), nil,
+			count(u.Pending, "pending"), count(u.Running, "running"), ui.Join(count(u.Retrying, "retrying"), postponedNote(u)), nil, nil,
+			ui.Count(f.Recent.Completed), problemCount(ui.Danger, failures(f.Recent)), runP95(f.Recent))
+	}
+}
+
+func taskFunctions(_ *request, t wire.TaskStats) (ui.Node, error) {
+	if len(t.Functions) == 0 {
+		return ui.Absent(), nil
+	}
+	table := newTaskTable(unsorted)
+	addFunctions(table, t)
+	return ui.Join(table, ui.Footer(recentNote)), nil
+}
+
+func approximately(u wire.UnfinishedJobs, count ui.Node) ui.Node {
+	return ui.Join(ui.If(u.Approximate, ui.Text("~")), count)
+}
+
+func postponedNote(u wire.UnfinishedJobs) ui.Node {
+	return ui.If(u.Postponed > 0, ui.Note(humanize.Comma(u.Postponed)+" postponed"))
+}
+
+func runP95(a wire.TaskActivity) ui.Node {
+	return ui.Optional(a.RunSeconds, func(p wire.Percentiles) ui.Node { return ui.Seconds(p.P95) })
 }
 
 func taskPage(r *request) (ui.Heading, []panel) {
@@ -125,6 +170,8 @@ func taskPage(r *request) (ui.Heading, []panel) {
 	})
 	return queueHeading(r), []panel{
 		{id: "counts", load: show(taskCounts), live: true},
+		{id: "errors", title: "Current errors", load: show(taskErrors), deferred: true},
+		{id: "functions", title: "Django tasks", load: show(taskFunctions), live: true},
 		taskHistoryPanel(r),
 		{id: "workers", title: "Workers", load: loadWorkers, live: true},
 		{id: "controls", title: "Limits", load: show(taskLimits), live: true},
@@ -144,17 +191,36 @@ func taskCounts(r *request, t wire.TaskStats) (ui.Node, error) {
 		if !c.QueuePaused {
 			pause = r.button(ui.Accent, "Resume task", "pause-group", params("queue", t.Queue, "group", t.ConsumerGroup, "paused", "false"))
 		}
-	case t.WithoutWorker:
-		notice = ui.Notice(ui.Danger, "Jobs are waiting, but no worker has this task. Start one, or check whether a deployment has removed or renamed the task.")
-	case isFailing(t):
-		notice = ui.Advice(ui.Danger, failureText(t)+".", ui.LinkButton(link("jobs", "queue", t.Queue, "state", "retrying"), "Show retrying jobs"))
+	case t.Health.AffectedJobs > 0:
+		notice = healthAdvice(t)
 	}
 	drain, err := loadTimeToDrain(r)
-	return ui.Join(notice, ui.Figures(
-		ui.Labeled("State", ui.Badge(taskState(t))), ui.Labeled("Workers", ui.Count(t.Workers)), ui.Labeled("Unfinished", unfinishedCount(t)),
-		ui.Labeled("Oldest", counted(t.CountedAt, ui.Seconds(t.LagSeconds))), ui.Labeled("Time to drain", drain),
-		ui.Labeled("Dead letters", counted(t.CountedAt, deadLetterCount(t.DeadLetters, r.scope("queue")))),
-	), ui.Footer(countedAt(t.CountedAt)+" Unfinished includes running and retrying jobs, but not scheduled ones.", pause)), err
+	figures := []ui.Fact{ui.Labeled("Health", ui.Badge(healthLabel(t.Health.State))), ui.Labeled("Workers", ui.Count(t.Workers))}
+	if t.CountedAt != nil {
+		figures = append(figures, unfinishedFigures(t.Unfinished, r.scope("queue"))...)
+		figures = append(figures, ui.Labeled("Dead letters", jobCount(t.DeadLetters, "dead_letter", r.scope("queue"))),
+			ui.Labeled("Delay", ui.Seconds(t.Health.DelaySeconds)), ui.Labeled("Time to drain", drain))
+	}
+	note := countedAt(t.CountedAt) + " The delay is the longest time for which a job has been due without starting."
+	if t.Unfinished.Approximate {
+		note += " The counts are estimates."
+	}
+	return ui.Join(notice, ui.Figures(figures...), ui.Footer(note, pause)), err
+}
+
+// healthAdvice states the problem of a task, and links to the next step.
+func healthAdvice(t wire.TaskStats) ui.Node {
+	next := ui.LinkButton("workers", "Show workers")
+	switch {
+	case t.Health.State == "stuck":
+		next = ui.LinkButton(link("jobs", "queue", t.Queue, "state", "running,retrying"), "Show started jobs")
+	case t.Health.State == "failing" && t.Unfinished.Retrying > 0:
+		next = ui.LinkButton(link("jobs", "queue", t.Queue, "state", "retrying"), "Show retrying jobs")
+	case t.Health.State == "failing":
+		next = ui.LinkButton(link("jobs", "queue", t.Queue, "state", "dead_letter"), "Show dead letters")
+	}
+	tone, _ := healthLabel(t.Health.State)
+	return ui.Advice(tone, t.Health.Reason+".", next)
 }
 
 func taskLimits(r *request, t wire.TaskStats) (ui.Node, error) {

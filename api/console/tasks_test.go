@@ -2,6 +2,7 @@ package console_test
 
 import (
 	"net/http"
+	"net/url"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -12,9 +13,9 @@ func TestTaskPagesSpeakOfJobs(t *testing.T) {
 	s.defineTask("emails")
 	s.enqueue("emails", object{"transactionId": "first", "payload": object{"user": 7}}, object{"payload": 2}, object{"payload": 3})
 	s.call("stats/refresh", object{})
-	require.Regexp(t, "No worker Task emails 3 unfinished jobs", s.text("./?panel=problems"))
+	require.Regexp(t, "No worker Task emails 3 jobs are waiting", s.text("./?panel=problems"))
 	require.Regexp(t, "emails No worker 0 3 ", s.text("tasks"))
-	job := s.follow(s.get("jobs?queue=emails&panel=list"), "first")
+	job := s.follow(s.get("jobs?queue=emails&panel=list"), "emails first")
 	require.Regexp(t, `Why it does not run: No worker has this task.* "user": 7`, job.text())
 
 	s.reportWorker("mailer-1", "emails")
@@ -24,7 +25,7 @@ func TestTaskPagesSpeakOfJobs(t *testing.T) {
 	s.call("stats/refresh", object{})
 	require.NotContains(t, s.text("./?panel=problems"), "No worker")
 	require.Contains(t, s.text("workers"), "mailer-1 1 emails 1 running")
-	require.Regexp(t, "emails .* Running .* 1 mailer-1", s.text("worker?name=mailer-1&panel=list"))
+	require.Regexp(t, "emails .* Running On mailer-1 1", s.text("worker?name=mailer-1&panel=list"))
 	require.Contains(t, s.text("worker?name=mailer-2&panel=list"), "no job")
 	task := s.get("task?queue=emails")
 	require.Regexp(t, `Completed 1 Failed attempts, retried 0 Failed for good 1 Waiting time \S+ p95 Running time \S+ p95`, task.text())
@@ -41,7 +42,7 @@ func TestTaskPagesSpeakOfJobs(t *testing.T) {
 	s.enqueue("emails", object{"partition": "anna", "payload": 4})
 	s.ok(s.get("/api/v1/pop/queue/emails?consumerGroup=audit&subscriptionMode=all"))
 	require.Contains(t, s.text("jobs?queue=emails&panel=counts"), "Workers audit")
-	require.Contains(t, s.text("jobs?queue=emails&panel=list"), "Partition anna")
+	require.Contains(t, s.text("jobs?queue=emails&panel=list"), "Key anna")
 
 	s.push(object{"queue": "orders", "payload": 1})
 	require.Equal(t, http.StatusNotFound, s.get("task?queue=orders").Code)
@@ -54,7 +55,7 @@ func TestBulkActionsOnJobsCoverTheFilterUpToThePreview(t *testing.T) {
 	}
 	s.defineTask("default")
 	s.enqueue("default", call("shop.mail", 1), call("shop.mail", 1), call("shop.mail", 1), call("shop.mail", 2), call("shop.bill", 1))
-	require.Regexp(t, `^(Task Job .*)shop.bill Queue default .*"user":1`, s.text("jobs?task=shop.bill&panel=list"))
+	require.Regexp(t, `Enqueued shop.bill \(user=1\) Pending`, s.text("jobs?task=shop.bill&panel=list"))
 
 	page := s.get(`jobs?task=shop.mail&match="kwargs":{"user":1}`)
 	require.Contains(t, s.follow(page, "Retry all now").text(), "No job that matches")
@@ -70,4 +71,53 @@ func TestBulkActionsOnJobsCoverTheFilterUpToThePreview(t *testing.T) {
 	}
 	require.Regexp(t, "finished .* Canceled 3 .* Processed 3 of 3 jobs", dialog.text())
 	require.Contains(t, s.text("jobs?queue=default&panel=counts"), "Pending 3 Running 0 Retrying 0 Dead letter 0 Canceled 3")
+}
+
+func TestOutageComesBeforeSmallerProblems(t *testing.T) {
+	s := newSite(t)
+	s.sql(`SELECT queen.define_job_queue_v1('idle' || i), queen.enqueue_v1('idle' || i, '1') FROM generate_series(1, 6) i`)
+	s.sql(`SELECT queen.define_job_queue_v1('emails', '{"retryBackoffMs": 3600000}')`)
+	s.sql(`SELECT queen.enqueue_many_v1('emails', array_fill('1'::json, '{30}'), '{"partition": "p"}')`)
+	s.sql(`SELECT queen.nack_v1(partition_id, array_agg(transaction_id), lease_id, p_error => 'refused on port 587', p_stack => 'in send_mail')
+		FROM queen.pop_v2('emails', 30) GROUP BY partition_id, lease_id`)
+	s.sql(`DELETE FROM queen.ended_attempts`) // as if the failures were long ago
+	s.call("stats/refresh", object{})
+	require.Regexp(t, `^Failing Task emails refused on port 587 30 jobs No worker 6 tasks idle1 1 .* and 1 more 6 jobs$`, s.text("./?panel=problems"))
+	require.Contains(t, s.text("jobs?panel=counts"), "Pending 6 Running 0 Retrying 30")
+	require.Contains(t, s.text("task?queue=emails&panel=errors"), "refused on port 587 Retrying 30")
+	list := s.get("jobs?panel=list")
+	require.Regexp(t, `Enqueued emails .* idle6 .* idle1 `, list.text())
+	require.Regexp(t, `^emails · .* refused on port 587 in send_mail .* Attempt 1 of 13`, s.follow(list, "emails").text())
+}
+
+func TestActionsApplyToTheSelectionAndLeaveEventsAlone(t *testing.T) {
+	s := newSite(t)
+	s.populate("orders")
+	s.defineTask("emails")
+	for _, id := range []string{"dead", "kept", "unwanted"} {
+		s.enqueue("emails", object{"transactionId": id, "partition": "p", "payload": 1})
+	}
+	s.consume("emails", "__QUEUE_MODE__", "dlq", "mailbox full")
+	selection := url.Values{"selected": {"true"}}
+	require.Equal(t, http.StatusBadRequest, s.get("cancel-jobs?"+selection.Encode()).Code)
+	for _, box := range s.get("jobs?panel=list").elements("name") {
+		if attribute(box, "aria-label") != "Select kept" {
+			selection.Add("id", attribute(box, "value"))
+		}
+	}
+	for _, action := range []string{"cancel", "redrive"} {
+		dialog := s.get(action + "-jobs?" + selection.Encode())
+		require.Regexp(t, `^\w+ 1 job .* leaves out 1 selected job`, dialog.text())
+		s.ok(s.submit(dialog))
+	}
+	require.Contains(t, s.text("jobs?panel=counts"), "Pending 2 Running 0 Retrying 0 Dead letter 0 Canceled 1")
+	require.Contains(t, s.text("search?q=unwanted&panel=jobs"), "emails Canceled")
+
+	dialog := s.follow(s.get("jobs"), "Cancel all")
+	require.Regexp(t, `^Cancel 2 jobs .* --kind task --all`, dialog.text())
+	for len(dialog.elements("hx-post")) > 0 {
+		dialog = s.ok(s.submit(dialog, "confirm", "all tasks"))
+	}
+	require.Contains(t, s.text("jobs?panel=counts"), "Canceled 3")
+	require.Contains(t, s.text("jobs?queue=orders&panel=counts"), "Scheduled 1 Pending 1")
 }

@@ -76,7 +76,7 @@ func workerTasks(tasks []wire.WorkerTask, limit int) ui.Node {
 func workerPage(r *request) (ui.Heading, []panel) {
 	return ui.Heading{Title: ui.DisplayName(r.query.Get("name")), Parents: []ui.NavLink{{Label: "Workers", URL: "workers"}}}, []panel{
 		{id: "details", load: loadWorker, live: true},
-		{id: "list", title: "Running jobs", load: loadWorkerJobs, deferred: true},
+		{id: "list", title: "Running jobs", controls: cancelJobs.selectionButton(r), load: loadWorkerJobs, deferred: true},
 	}
 }
 

@@ -35,6 +35,7 @@ type DeadLetterCause struct {
 	Queues        []string  `json:"queues" doc:"The first five affected queues by name."`
 	FirstFailedAt time.Time `json:"firstFailedAt"`
 	LastFailedAt  time.Time `json:"lastFailedAt"`
+	Functions     []string  `json:"functions,omitempty" doc:"The first five Django tasks by name among the newest 100."`
 }
 
 // DeadLetterBatchRequest asks for one step of a redrive or purge.

@@ -17,6 +17,7 @@ type JobFilter struct {
 	To            string `json:"to,omitempty" query:"to" doc:"Only jobs that finished before this time, or if they have not finished, that were enqueued then."`
 	ConsumerGroup string `json:"consumerGroup,omitempty" query:"consumerGroup" doc:"Only this group. The default is the workers of a task, and on other queues each group that reads them."`
 	Partition     string `json:"partition,omitempty" query:"partition" doc:"Only partitions with this name."`
+	Kind          string `json:"kind,omitempty" query:"kind" doc:"With the value task, only the jobs of tasks, and not the messages of other queues and groups."`
 }
 
 // FoundJob is a job in the result of a search.
@@ -27,6 +28,13 @@ type FoundJob struct {
 	PayloadTruncated bool    `json:"payloadTruncated" doc:"Whether the payload is longer than its preview."`
 	IsEncrypted      bool    `json:"isEncrypted" doc:"Whether the payload is stored encrypted."`
 	DurationMs       *int64  `json:"durationMs" nullable:"true" doc:"How long it has been running, or how long its last attempt took if it is finished."`
+	Postponed        bool    `json:"postponed,omitempty" doc:"Whether it is retrying because its handler has asked for a later time, and not because it has failed."`
+}
+
+// LocatedJobs lists the jobs that have an id.
+type LocatedJobs struct {
+	References []string `json:"references" doc:"At most 20."`
+	Partial    bool     `json:"partial,omitempty" doc:"Whether some partitions were not examined, so that further jobs may have the id."`
 }
 
 // JobSearchPage is a page of the jobs that match a filter.

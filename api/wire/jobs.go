@@ -31,6 +31,17 @@ type Job struct {
 	Expired       bool            `json:"expired,omitempty" doc:"Whether it is canceled because it had not started by expiresAt."`
 	Why           *JobWait        `json:"why,omitempty" doc:"Only with explain, and while it is scheduled, pending or retrying."`
 	OutputPending bool            `json:"outputPending,omitempty" doc:"Its handler has completed it in a transaction, and the worker has yet to store the result."`
+	Details       *JobDetails     `json:"details,omitempty" doc:"Only with explain, and if the job was found."`
+}
+
+// JobDetails is what a person wants to know about a job beyond its status.
+type JobDetails struct {
+	Task        string     `json:"task" doc:"The dotted path of a Django task whose payload is not encrypted, or else the name of the queue." example:"emails"`
+	CreatedAt   *time.Time `json:"createdAt,omitempty" doc:"When its message or timer was stored."`
+	MaxAttempts int64      `json:"maxAttempts,omitempty" doc:"The attempts that it will have had if all remaining ones fail."`
+	Postponed   bool       `json:"postponed,omitempty" doc:"Whether it is retrying because its handler has asked for a later time, and not because it has failed."`
+	FailedAt    *time.Time `json:"failedAt,omitempty" doc:"The time of the last error of an unfinished job."`
+	Stack       string     `json:"stack,omitempty" doc:"The stack trace of the last failure of an unfinished job or a dead letter."`
 }
 
 // Waits reports whether a job is still to run, but does not run now.

@@ -11,17 +11,72 @@ type TaskStatsPage struct {
 
 // TaskStats is a task with its workers, the counts of the last statistics refresh, and its recent activity.
 type TaskStats struct {
-	Queue         string       `json:"queue"`
-	ConsumerGroup string       `json:"consumerGroup" doc:"The group of its workers."`
-	Paused        bool         `json:"paused" doc:"Whether the queue or that group is paused."`
-	Workers       int64        `json:"workers" doc:"The listed workers that have the task."`
-	Running       int64        `json:"running" doc:"Jobs whose handlers were running at their last reports."`
-	WithoutWorker bool         `json:"withoutWorker" doc:"Whether jobs are pending and not paused, no listed worker has the task, and its group holds no lease and has been inactive for two minutes."`
-	Pending       int64        `json:"pending" doc:"Stored jobs that have not ended, including those that are running or retrying."`
-	LagSeconds    int64        `json:"lagSeconds" doc:"The age of the oldest of them."`
-	DeadLetters   int64        `json:"deadLetters"`
-	CountedAt     *time.Time   `json:"countedAt" nullable:"true" doc:"Time of these three counts. If null, the queue has not been counted yet and they are 0."`
-	Recent        TaskActivity `json:"recent"`
+	Queue         string         `json:"queue"`
+	ConsumerGroup string         `json:"consumerGroup" doc:"The group of its workers."`
+	Paused        bool           `json:"paused" doc:"Whether the queue or that group is paused."`
+	Workers       int64          `json:"workers" doc:"The listed workers that have the task."`
+	Running       int64          `json:"running" doc:"Jobs whose handlers were running at their last reports."`
+	WithoutWorker bool           `json:"withoutWorker" doc:"Whether jobs are pending and not paused, no listed worker has the task, and its group holds no lease and has been inactive for two minutes."`
+	Pending       int64          `json:"pending" doc:"Stored jobs that have not ended, including those that are running or retrying."`
+	LagSeconds    int64          `json:"lagSeconds" doc:"The age of the oldest of them."`
+	DeadLetters   int64          `json:"deadLetters"`
+	CountedAt     *time.Time     `json:"countedAt" nullable:"true" doc:"Time of these three counts. If null, the queue has not been counted yet and they are 0."`
+	Recent        TaskActivity   `json:"recent"`
+	Health        TaskHealth     `json:"health,omitzero"`
+	Unfinished    UnfinishedJobs `json:"unfinished,omitzero"`
+	Functions     []TaskFunction `json:"functions,omitempty" doc:"Up to 200 Django tasks that share the queue. The other numbers include theirs."`
+}
+
+// TaskHealth tells whether a task needs attention, as of the last statistics refresh.
+type TaskHealth struct {
+	State        string `json:"state" doc:"One of idle, active, limited and paused, or of the problems no_worker, failing, stuck and late. Later releases may add others." example:"failing"`
+	AffectedJobs int64  `json:"affectedJobs" doc:"The jobs that the problem affects, or 0 if there is no problem."`
+	Reason       string `json:"reason,omitempty" doc:"The problem in words."`
+	DelaySeconds int64  `json:"delaySeconds" doc:"The longest time for which a job has been due without starting."`
+}
+
+// UnfinishedJobs counts stored jobs by state.
+type UnfinishedJobs struct {
+	Pending     int64 `json:"pending"`
+	Running     int64 `json:"running"`
+	Retrying    int64 `json:"retrying" doc:"Excludes those that are postponed."`
+	Postponed   int64 `json:"postponed"`
+	Approximate bool  `json:"approximate,omitempty" doc:"Whether there were too many to examine all. The counts of a Django task are then lower bounds."`
+}
+
+// TaskFunction is a Django task that shares a queue.
+type TaskFunction struct {
+	Name        string         `json:"name" example:"shop.tasks.send_receipt"`
+	FailingJobs int64          `json:"failingJobs" doc:"The affected jobs if it is failing, and otherwise 0."`
+	Unfinished  UnfinishedJobs `json:"unfinished"`
+	Recent      TaskActivity   `json:"recent"`
+}
+
+// TaskJobCounts counts the jobs of a task, or of all tasks, by state.
+type TaskJobCounts struct {
+	UnfinishedJobs
+	Scheduled     int64      `json:"scheduled" doc:"At most 10000."`
+	MoreScheduled bool       `json:"moreScheduled,omitempty" doc:"Whether scheduled has reached its limit."`
+	DeadLetters   int64      `json:"deadLetters"`
+	Canceled      int64      `json:"canceled"`
+	Completed     int64      `json:"completed"`
+	CountedAt     *time.Time `json:"countedAt" nullable:"true" doc:"The time of the oldest stored count that is included. Null if all are current."`
+}
+
+// TaskErrors groups the retrying jobs of a task by cause.
+type TaskErrors struct {
+	Sampled int64            `json:"sampled" doc:"The jobs that were examined, at most 1000."`
+	Causes  []TaskErrorCause `json:"causes" doc:"The 50 most frequent."`
+}
+
+// TaskErrorCause describes the retrying jobs of one task whose errors have the same signature.
+type TaskErrorCause struct {
+	Signature    string    `json:"signature" doc:"The error with ids, dates and numbers replaced."`
+	Task         string    `json:"task" doc:"The dotted path of a Django task, or else the name of the queue."`
+	Count        int64     `json:"count"`
+	LastError    string    `json:"lastError"`
+	LastFailedAt time.Time `json:"lastFailedAt"`
+	Reference    string    `json:"reference" doc:"The job that failed last."`
 }
 
 // TaskActivity describes the attempts that ended in a period.

@@ -99,7 +99,9 @@ func (s *session) applyMigrations(ctx context.Context, log *slog.Logger, src sou
 	if err != nil {
 		return fmt.Errorf("read migrations: %w", err)
 	}
+	level := slog.LevelDebug // the steps of a new installation take no time, and tell an operator nothing
 	if have.inUse() {
+		level = slog.LevelInfo
 		log.InfoContext(ctx, "upgrading; a new index waits for the transactions that are open in the database", "from", have.version)
 	}
 	for {
@@ -109,7 +111,7 @@ func (s *session) applyMigrations(ctx context.Context, log *slog.Logger, src sou
 		} else if err != nil {
 			return fmt.Errorf("apply migrations: %w", err)
 		}
-		log.InfoContext(ctx, "migration applied", "version", r.Source.Version, "duration", r.Duration)
+		log.Log(ctx, level, "migration applied", "version", r.Source.Version, "duration", r.Duration)
 	}
 }
 

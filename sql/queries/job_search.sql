@@ -46,3 +46,18 @@ SELECT queen.redrive_jobs_step_v1(
     p_before => sqlc.narg('before')::timestamptz,
     p_limit => @max_rows::integer,
     p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;
+
+-- name: ListNewestJobs :one
+-- ListNewestJobs is SearchJobs with the newest jobs first.
+SELECT queen.list_newest_jobs_v1(
+    p_filter => @filter::jsonb,
+    p_limit => @max_rows::integer,
+    p_after => sqlc.narg('after')::text,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;
+
+-- name: LocateJobs :one
+-- LocateJobs returns the references of the jobs that have an id.
+SELECT queen.locate_jobs_v1(
+    p_transaction_id => @transaction_id::text,
+    p_queue => sqlc.narg('queue')::text,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;

@@ -95,6 +95,13 @@ SELECT queen.count_jobs_v1(
     p_tenant_id => sqlc.narg('tenant_id')::uuid,
     p_max_partitions => nullif(@max_partitions::integer, 0))::json AS result;
 
+-- name: DescribeJob :one
+-- DescribeJob returns the task, the stack trace and the other details of a job.
+SELECT queen.describe_job_v1(
+    p_reference => @reference::text,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;
+
 -- name: ExplainJob :many
 -- ExplainJob tells why a job does not run, or returns no row if it is not waiting.
 SELECT * FROM queen.explain_job_v1(

@@ -38,7 +38,7 @@ const pages: { name: string; url: string; follow?: (string | RegExp)[]; dialogs?
   { name: 'queues', url: 'queues', dialogs: ['Create queue'] },
   { name: 'queue', url: 'queue?queue=orders', dialogs: ['Push message', 'Delete queue'] },
   { name: 'jobs', url: 'jobs', dialogs: ['Cancel all'] },
-  { name: 'job', url: 'jobs?queue=emails&state=pending', follow: [/^mail-/], dialogs: ['Cancel job'] },
+  { name: 'job', url: 'jobs?queue=emails&state=pending', follow: [/mail-/], dialogs: ['Cancel job'] },
   { name: 'tasks', url: 'tasks' },
   { name: 'task', url: 'task?queue=emails' },
   { name: 'workers', url: 'workers' },

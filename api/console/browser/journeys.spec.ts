@@ -75,7 +75,7 @@ test('group 5,000 dead letters by cause and redrive one cause', async ({ page, s
   await failedPayments(server, 5000);
   await server.refreshCounts();
   await page.goto('/');
-  await link(page, '5,000 dead letters in payments').click();
+  await link(page, 'Queue payments').click();
   const causes = page.locator('#causes');
   await expect(causes.locator('tbody tr')).toHaveText([/gateway timeout.*3,000/, /declined.*1,500/, /address.*500/]);
 

@@ -33,7 +33,7 @@ type jobInput struct {
 type getJobInput struct {
 	Reference     string `path:"reference" doc:"The reference from the result of a push or timer." example:"b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA"`
 	ConsumerGroup string `query:"consumerGroup" doc:"Selects one group. __QUEUE_MODE__ means consumers without a group." example:"billing"`
-	Explain       bool   `query:"explain" doc:"Also tell why the job does not run."`
+	Explain       bool   `query:"explain" doc:"Also return its details, and why it does not run."`
 }
 
 type findJobInput struct {
@@ -41,7 +41,7 @@ type findJobInput struct {
 	TransactionID string `query:"transactionId" required:"true" doc:"The id of the push, or the txn of the timer." example:"order-4711"`
 	Partition     string `query:"partition" doc:"The partition that the push named. Defaults to Default, which includes all spread partitions." example:"customer-17"`
 	ConsumerGroup string `query:"consumerGroup" doc:"Selects one group. __QUEUE_MODE__ means consumers without a group." example:"billing"`
-	Explain       bool   `query:"explain" doc:"Also tell why the job does not run."`
+	Explain       bool   `query:"explain" doc:"Also return its details, and why it does not run."`
 }
 
 func (h *jobHandler) register(api *router) {
@@ -82,12 +82,18 @@ func (h *jobHandler) register(api *router) {
 
 func (h *jobHandler) get(ctx context.Context, in *getJobInput) (*typedReply[wire.Job], error) {
 	reply, err := h.call(ctx, "get a job", &jobInput{in.Reference, in.ConsumerGroup}, h.pool.Read, nil)
-	if err != nil || !in.Explain || !reply.Body.Waits() {
+	if err != nil || !in.Explain || reply.Body.State == "unknown" {
+		return reply, err
+	}
+	args := db.ExplainJobParams{Reference: reply.Body.Reference, ConsumerGroup: codec.NilIfEmpty(in.ConsumerGroup), TenantID: new(auth.Tenant(ctx))}
+	reply.Body.Details, err = readDocument[*wire.JobDetails](ctx, h.base, "describe a job", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.DescribeJob(ctx, db.DescribeJobParams(args))
+	})
+	if err != nil || !reply.Body.Waits() {
 		return reply, err
 	}
 	rows, err := readValue(ctx, h.base, "explain a job", func(ctx context.Context, q db.Querier) ([]db.JobWaitRow, error) {
-		return q.ExplainJob(ctx, db.ExplainJobParams{Reference: reply.Body.Reference, ConsumerGroup: codec.NilIfEmpty(in.ConsumerGroup),
-			TenantID: new(auth.Tenant(ctx))})
+		return q.ExplainJob(ctx, args)
 	})
 	if err != nil {
 		return nil, err

@@ -36,6 +36,12 @@ type jobSearchHandler struct {
 type searchJobsInput struct {
 	wire.JobFilter
 	Paging
+	Sort string `query:"sort" doc:"queue, which is the default, or newest."`
+}
+
+type locateJobsInput struct {
+	TransactionID string `query:"transactionId" required:"true" doc:"The id of the job, or that of the result of a Django task." example:"welcome-7"`
+	Queue         string `query:"queue" doc:"Only this queue."`
 }
 
 type jobStepInput struct {
@@ -58,7 +64,8 @@ func (h *jobSearchHandler) register(api *router) {
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "search-jobs", Method: http.MethodGet, Path: "/api/v1/jobs/search", Tags: tags, Errors: []int{http.StatusNotFound},
 		Summary: "List the jobs of all queues",
-		Description: "Scheduled jobs come first, then unfinished and then finished ones, each in order of queue and partition. Within " +
+		Description: "With sort=newest, the jobs are in descending order of createdAt. " +
+			"Otherwise scheduled jobs come first, then unfinished and then finished ones, each in order of queue and partition. Within " +
 			"a partition the oldest come first, or if they are finished the newest. A request examines at most 5000 partitions or " +
 			"50000 jobs, so a page can be short or empty. Continue until next is absent.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.JobSearchPage](api, "A page of jobs.", wire.JobSearchPage{Jobs: []wire.FoundJob{{
@@ -66,6 +73,13 @@ func (h *jobSearchHandler) register(api *router) {
 				State: "pending", Queue: "emails", Partition: "Default-0", TransactionID: "welcome-7", PartitionID: new(examplePartitionID),
 				Offset: new(int64(1090))}}, Task: "emails", PayloadPreview: new(`{"user":7}`)}}})},
 	}, h.search)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "locate-jobs", Method: http.MethodGet, Path: "/api/v1/jobs/locate", Tags: tags, Summary: "Find jobs by their id alone",
+		Description: "Examines up to 10000 partitions of each queue, for at most five seconds. A program that knows the queue and " +
+			"the partition should use GET /api/v1/jobs instead.",
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.LocatedJobs](api, "Their references.",
+			wire.LocatedJobs{References: []string{wire.Reference("emails", "Default-0", "welcome-7", wire.AtOffset(1090))}})},
+	}, h.locate)
 	for _, action := range []struct{ name, summary, description string }{
 		{"retry", "End the back-offs of matching jobs", "Applies to retrying jobs."},
 		{"cancel", "Cancel matching jobs", "Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to " +
@@ -90,7 +104,7 @@ func readJobFilter(f wire.JobFilter, all bool) ([]byte, error) {
 	since, until, invalid := readRange(timeParam(f.From), timeParam(f.To))
 	invalid = cmp.Or(invalid,
 		checkNames(named{"queue", f.Queue}, named{"task", f.Task}, named{"consumerGroup", f.ConsumerGroup}, named{"partition", f.Partition}),
-		checkTexts(named{"state", f.State}, named{"error", f.Error}, named{"text", f.Text}))
+		checkTexts(named{"state", f.State}, named{"kind", f.Kind}, named{"error", f.Error}, named{"text", f.Text}))
 	if invalid != nil {
 		return nil, invalid
 	}
@@ -119,9 +133,16 @@ func (h *jobSearchHandler) search(ctx context.Context, in *searchJobsInput) (*ty
 	if err != nil {
 		return nil, err
 	}
+	if in.Sort != "" && in.Sort != "queue" && in.Sort != "newest" {
+		return nil, wire.BadField("sort", "must be queue or newest")
+	}
 	tenant := auth.Tenant(ctx)
 	found, err := readDocument[foundJobs](ctx, h.base, "search jobs", func(ctx context.Context, q db.Querier) ([]byte, error) {
-		return q.SearchJobs(ctx, db.SearchJobsParams{Filter: filter, MaxRows: in.Limit, After: codec.NilIfEmpty(in.After), TenantID: &tenant})
+		args := db.SearchJobsParams{Filter: filter, MaxRows: in.Limit, After: codec.NilIfEmpty(in.After), TenantID: &tenant}
+		if in.Sort == "newest" {
+			return q.ListNewestJobs(ctx, db.ListNewestJobsParams(args))
+		}
+		return q.SearchJobs(ctx, args)
 	})
 	if err != nil {
 		return nil, blameMatch(err)
@@ -134,6 +155,18 @@ func (h *jobSearchHandler) search(ctx context.Context, in *searchJobsInput) (*ty
 		}
 	}
 	return &typedReply[wire.JobSearchPage]{page}, nil
+}
+
+func (h *jobSearchHandler) locate(ctx context.Context, in *locateJobsInput) (*typedReply[wire.LocatedJobs], error) {
+	if invalid := cmp.Or(checkName("queue", in.Queue), checkTexts(named{"transactionId", in.TransactionID})); invalid != nil {
+		return nil, invalid
+	}
+	args := db.LocateJobsParams{TransactionID: cmp.Or(wire.DjangoTransactionID(in.Queue, in.TransactionID), in.TransactionID),
+		Queue: codec.NilIfEmpty(in.Queue), TenantID: new(auth.Tenant(ctx))}
+	found, err := readDocument[wire.LocatedJobs](ctx, h.base, "locate jobs", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.LocateJobs(ctx, args)
+	})
+	return &typedReply[wire.LocatedJobs]{found}, err
 }
 
 // summarize does for a decrypted payload what _payload_summary does for the others.

@@ -18,7 +18,7 @@ type taskStatsHandler struct{ *base }
 type taskStatsInput struct {
 	Queue   string `query:"queue" doc:"Only the task with this queue."`
 	Search  string `query:"search" doc:"Only names that contain this text, in any case."`
-	Sort    string `query:"sort" default:"name" doc:"name; pending, with the tasks without a worker first; or failures."`
+	Sort    string `query:"sort" default:"name" doc:"name; pending, with the tasks without a worker first; failures; or health, with the most affected jobs first."`
 	Seconds int32  `query:"seconds" default:"900" minimum:"1" maximum:"86400" doc:"The period of recent."`
 	Paging
 }
@@ -28,6 +28,14 @@ type taskHistoryInput struct {
 	Seconds int32  `query:"seconds" default:"900" minimum:"1" maximum:"86400" doc:"How far to go back."`
 }
 
+type taskJobCountsInput struct {
+	Queue string `query:"queue" doc:"Only the task with this queue."`
+}
+
+type taskErrorsInput struct {
+	Queue string `query:"queue" required:"true" doc:"The queue of the task." example:"emails"`
+}
+
 func (h *taskStatsHandler) register(api *router) {
 	activity := wire.TaskActivity{
 		Completed: 120, Retried: 3, CompletedPerSecond: 12, RetriedPerSecond: 0.3,
@@ -35,11 +43,12 @@ func (h *taskStatsHandler) register(api *router) {
 	}
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "list-task-stats", Method: http.MethodGet, Path: "/api/v1/stats/tasks", Tags: []string{"jobs"},
-		Summary:     "List tasks with their workers, backlog, rates and durations",
+		Summary:     "List tasks with their health, workers, backlog, rates and durations",
 		Description: "Lists the queues that a task has defined. All numbers but those of workers are refreshed every STATS_INTERVAL_MS.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.TaskStatsPage](api, "A page of tasks.", wire.TaskStatsPage{
 			Total: 1, Tasks: []wire.TaskStats{{
 				Queue: "emails", ConsumerGroup: "__QUEUE_MODE__", Workers: 2, Running: 3, Pending: 14, LagSeconds: 1, CountedAt: exampleTime(), Recent: activity,
+				Health: wire.TaskHealth{State: "active", DelaySeconds: 1}, Unfinished: wire.UnfinishedJobs{Pending: 11, Running: 3},
 			}},
 		})},
 	}, h.list)
@@ -52,6 +61,21 @@ func (h *taskStatsHandler) register(api *router) {
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.TaskHistory](api, "The series.",
 			wire.TaskHistory{StepSeconds: 10, Total: activity, Points: []wire.TaskPoint{{At: *exampleTime(), TaskActivity: activity}}})},
 	}, h.history)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "count-task-jobs", Method: http.MethodGet, Path: "/api/v1/stats/job-counts", Tags: []string{"jobs"},
+		Summary:     "Count the jobs of all tasks by state",
+		Description: "Small tasks are counted now. The others have the counts of the last statistics refresh.",
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.TaskJobCounts](api, "The counts.",
+			wire.TaskJobCounts{UnfinishedJobs: wire.UnfinishedJobs{Pending: 11, Running: 3}, Completed: 120, CountedAt: exampleTime()})},
+	}, h.countJobs)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-task-errors", Method: http.MethodGet, Path: "/api/v1/stats/task-errors", Tags: []string{"jobs"},
+		Summary: "Group the retrying jobs of a task by cause", Errors: []int{http.StatusNotFound},
+		Description: "Examines up to 1000 jobs. /api/v1/dlq/summary does the same for those that have failed for good.",
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.TaskErrors](api, "The causes.", wire.TaskErrors{Sampled: 3, Causes: []wire.TaskErrorCause{{
+			Signature: "no answer after <n> s", Task: "emails", Count: 3, LastError: "no answer after 30 s", LastFailedAt: *exampleTime(),
+			Reference: wire.Reference("emails", "Default-0", "welcome-7", wire.AtOffset(1090))}}})},
+	}, h.listErrors)
 }
 
 func (h *taskStatsHandler) list(ctx context.Context, in *taskStatsInput) (*typedReply[wire.TaskStatsPage], error) {
@@ -75,4 +99,24 @@ func (h *taskStatsHandler) history(ctx context.Context, in *taskHistoryInput) (*
 		return q.GetTaskHistory(ctx, args)
 	})
 	return &typedReply[wire.TaskHistory]{history}, err
+}
+
+func (h *taskStatsHandler) countJobs(ctx context.Context, in *taskJobCountsInput) (*typedReply[wire.TaskJobCounts], error) {
+	if invalid := checkName("queue", in.Queue); invalid != nil {
+		return nil, invalid
+	}
+	counts, err := readDocument[wire.TaskJobCounts](ctx, h.base, "count jobs", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.CountTaskJobs(ctx, codec.NilIfEmpty(in.Queue), new(auth.Tenant(ctx)))
+	})
+	return &typedReply[wire.TaskJobCounts]{counts}, err
+}
+
+func (h *taskStatsHandler) listErrors(ctx context.Context, in *taskErrorsInput) (*typedReply[wire.TaskErrors], error) {
+	if invalid := checkName("queue", in.Queue); invalid != nil {
+		return nil, invalid
+	}
+	causes, err := readDocument[wire.TaskErrors](ctx, h.base, "list errors", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.ListTaskErrors(ctx, in.Queue, new(auth.Tenant(ctx)))
+	})
+	return &typedReply[wire.TaskErrors]{causes}, err
 }

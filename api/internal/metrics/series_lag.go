@@ -13,6 +13,7 @@ type lagSnapshot struct {
 	bytes        []db.RetainedBytesRow
 	restrictions []db.RestrictionRow
 	tasks        []db.TaskMetricsRow
+	health       []taskHealth
 }
 
 func (x *Exporter) readLag(ctx context.Context) (lag lagSnapshot, err error) {
@@ -25,6 +26,9 @@ func (x *Exporter) readLag(ctx context.Context) (lag lagSnapshot, err error) {
 			return err
 		}
 		if lag.tasks, err = q.ListTaskMetrics(ctx, durationBounds, limit); err != nil {
+			return err
+		}
+		if lag.health, err = readTaskHealth(ctx, q, limit); err != nil {
 			return err
 		}
 		lag.lags, err = q.ListLag(ctx, limit)
@@ -59,6 +63,7 @@ func writeLag(e *exposition, lag lagSnapshot) {
 		})
 	omitted := writeRestrictions(e, lag.restrictions)
 	omittedTasks := writeJobs(e, lag.tasks)
+	writeTaskHealth(e, lag.health)
 	var total int64
 	if len(lag.bytes) > 0 {
 		total = lag.bytes[0].Series

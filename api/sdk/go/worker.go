@@ -28,6 +28,8 @@ type worker struct {
 	batches bool
 	// rotates means that the application has set no Batch, so leases are kept within rotationTime.
 	rotates bool
+	// definition is that of the handler's task, or nil.
+	definition *rest.QueueDefinition
 	// isTask means that the handler is that of a task, and the next three are its options.
 	isTask     bool
 	rollout    time.Duration
@@ -130,7 +132,7 @@ func (w *worker) report(what string, err error, m *rest.PoppedMessage, more ...a
 func (w *worker) reportAt(level slog.Level, what string, err error, m *rest.PoppedMessage, more ...any) {
 	attrs := []any{"error", err}
 	if m != nil {
-		attrs = append(attrs, "partition", m.Partition, "transactionId", m.TransactionID)
+		attrs = append(attrs, w.messageAttrs(m)...)
 	}
 	attrs = append(attrs, more...)
 	if stack := stackText(err); stack != "" {

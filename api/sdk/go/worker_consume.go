@@ -162,12 +162,13 @@ func consume(ctx context.Context, c *Client, queue string, o Consumer, batches b
 // newLoop returns the loop for a handler whose options have been checked.
 func newLoop(ctx context.Context, c *Client, r registration) *worker {
 	o := r.withDefaults()
-	o.Logger = o.Logger.With("queue", r.queue, "group", o.Group)
+	o.Logger = r.logger(o)
 	w := newWorker(ctx, c, r.queue, o)
 	w.handle, w.batches = r.newHandler(w), r.batches
 	if !r.batches {
 		w.handle = w.withProgress(w.handle)
 	}
+	w.definition = r.definition
 	w.rotates = r.Batch <= 0
 	w.isTask, w.rollout, w.retryOn = r.definition != nil, r.rollout, r.retryOn
 	if w.isTask {

@@ -200,7 +200,7 @@ func (w *worker) failureAck(err error, d delivery) *rest.AckItem {
 		}
 		w.reportAt(slog.LevelError, "job has failed for good", err, m, "attempt", d.attempt)
 	} else {
-		w.report("handler failed", err, m, "attempt", d.attempt)
+		w.report("handler failed", err, m, w.retryAttrs(d.attempt, request)...)
 	}
 	ack.Status, ack.Error, ack.Stack = new("failed"), new(errorText(err)), optional(stackText(err))
 	switch {

@@ -59,5 +59,6 @@ func causeTable(causes []wire.DeadLetterCause) term.Table {
 		t.Rows = append(t.Rows, []string{humanize.Comma(c.Count), c.LastFailedAt.Format(client.TimestampLayout),
 			strings.Join(c.Queues, ", "), term.OneLine(c.Signature, 120)})
 	}
+	addColumn(&t, "TASKS", func(i int) string { return term.OneLine(strings.Join(causes[i].Functions, ", "), wholeLine) })
 	return t
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,8 +19,11 @@ func newJobCmd() *cobra.Command {
 		newJobEnqueueCmd(), newJobListCmd(), newJobRedriveCmd(),
 		jobCmd(client.JobStatus, &cobra.Command{
 			Short: "Show what has become of a job",
-			Long: `Status finds a job by the reference that its push or timer returned, or by --queue
-and --id. Without --group, it reports the group that is furthest behind. Of a job
+			Long: `Status finds a job by its id, as a worker's log or regent job list shows it, or by
+the reference that its push or timer returned. If several have the id, give --queue,
+--partition and --id.
+
+Without --group, it reports the group that is furthest behind. Of a job
 that waits, it says why. It exits with 4 if the state is unknown.`,
 			Example: `  regent job status --queue orders --partition customer-17 --id order-4711`,
 		}),
@@ -41,7 +45,7 @@ has it. It exits with 4 if the job is unknown or had already finished.
 }
 
 func jobCmd(action client.JobAction, cmd *cobra.Command) *cobra.Command {
-	cmd.Use, cmd.Args = string(action)+" [REFERENCE]", cobra.MaximumNArgs(1)
+	cmd.Use, cmd.Args = string(action)+" [ID | REFERENCE]", cobra.MaximumNArgs(1)
 	fl := cmd.Flags()
 	queue := fl.String("queue", "", "queue of the job, instead of REFERENCE")
 	partition := fl.String("partition", "Default", "partition that its push named")
@@ -66,8 +70,13 @@ func jobCmd(action client.JobAction, cmd *cobra.Command) *cobra.Command {
 		switch named := fl.Changed("queue") || fl.Changed("partition") || fl.Changed("id"); {
 		case reference == "" && fl.Changed("queue") && *id != "":
 			reference = wire.Reference(*queue, *partition, *id, 0)
+		case referenceFields(reference) == nil && (reference == "") != (*id == "") && !fl.Changed("partition"):
+			var err error
+			if reference, err = locateJob(cmd.Context(), c, action, cmp.Or(reference, *id), *queue); err != nil {
+				return err
+			}
 		case reference == "" || named:
-			return errors.New("give either REFERENCE, or --queue and --id")
+			return errors.New("give either REFERENCE or ID, or --queue and --id")
 		}
 		job, err := c.Job(cmd.Context(), action, reference, *group)
 		if inner := wire.DjangoTransactionID(*queue, *id); err == nil && job.State == "unknown" && inner != "" {
@@ -105,12 +114,16 @@ func jobTable(job wire.Job) term.Table {
 			table.Rows = append(table.Rows, []string{name + ":", term.OneLine(value, wholeLine)})
 		}
 	}
-	row("state", job.State)
+	details := cmp.Or(job.Details, &wire.JobDetails{})
+	row("state", stateWord(job.State, details.Postponed))
 	if job.Why != nil {
 		row("why", job.Why.Text)
 		row("behind", client.Deref(job.Why.BlockedBy))
 	} else if job.Limited {
 		row("limited", "its partition is at a limit")
+	}
+	if details.Task != job.Queue {
+		row("task", details.Task)
 	}
 	row("queue", job.Queue)
 	row("partition", job.Partition)
@@ -136,5 +149,10 @@ func jobTable(job wire.Job) term.Table {
 	row("dead letter", client.Deref(job.DeadLetterID))
 	row("progress", string(job.Progress))
 	row("output", string(job.Output))
+	label := "stack:"
+	for line := range strings.Lines(details.Stack) {
+		table.Rows = append(table.Rows, []string{label, term.OneLine(strings.TrimSuffix(line, "\n"), wholeLine)})
+		label = ""
+	}
 	return table
 }

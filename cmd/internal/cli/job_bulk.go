@@ -41,7 +41,7 @@ func (b *jobBulk) addFlags(cmd *cobra.Command) {
 
 // isRequested reports whether a flag is set that only a bulk action has.
 func (b *jobBulk) isRequested() bool {
-	return b.all || b.dryRun || b.yes || len(b.fields) > 0 || cmp.Or(b.Task, b.State, b.Error, b.Match, b.Text, b.since, b.until) != ""
+	return b.all || b.dryRun || b.yes || len(b.fields) > 0 || cmp.Or(b.Task, b.Kind, b.State, b.Error, b.Match, b.Text, b.since, b.until) != ""
 }
 
 func newJobRedriveCmd() *cobra.Command {

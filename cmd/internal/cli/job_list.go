@@ -24,6 +24,7 @@ type jobFilterFlags struct {
 func (f *jobFilterFlags) add(cmd *cobra.Command) {
 	fl := cmd.Flags()
 	fl.StringVar(&f.Task, "task", "", "only this task; for a Django task, its dotted path")
+	fl.StringVar(&f.Kind, "kind", "", "with the value task, only the jobs of tasks, and no messages of other queues")
 	fl.StringVar(&f.State, "state", "", "only these states, separated by commas")
 	fl.StringVar(&f.Error, "error", "", "only jobs whose last error contains this text")
 	fl.StringArrayVar(&f.fields, "field", nil, "only payloads with this member, such as user.id=7; the value is JSON, or else a string; may be repeated")
@@ -71,8 +72,9 @@ func newJobListCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "list",
 		Short: "List the jobs of all queues",
-		Long: `List shows scheduled jobs first, then unfinished and then finished ones, each by
-queue and partition. The states are scheduled, pending, running, retrying,
+		Long: `List shows the newest jobs first in a table. The other formats default to --sort
+queue: scheduled jobs, then unfinished and then finished ones, each by queue and
+partition. The states are scheduled, pending, running, retrying,
 dead_letter, canceled and completed. It searches in short steps until it has
 --limit jobs, and then prints the --after that continues the list.
 
@@ -86,6 +88,7 @@ Encrypted payloads match no filter, and with --dsn they are not shown.`,
 	flags.add(cmd)
 	flags.addPlace(cmd)
 	limit := cmd.Flags().Int("limit", 100, "maximum number of jobs")
+	sort := cmd.Flags().String("sort", "", "newest, or queue, which searches many keys faster (default: newest for a table)")
 	after := cmd.Flags().String("after", "", "continue an earlier list")
 	return clientCmd(cmd, func(c client.Client, format term.Format, _ []string) error {
 		filter, err := flags.filter(time.Now())
@@ -95,12 +98,16 @@ Encrypted payloads match no filter, and with --dsn they are not shown.`,
 		if *limit < 1 {
 			return errors.New("--limit must be at least 1")
 		}
+		newest, err := sortsByTime(*sort, *after, format.Resolve(cmd.OutOrStdout(), "json"))
+		if err != nil {
+			return err
+		}
 		all := wire.JobSearchPage{Jobs: []wire.FoundJob{}, Next: *after}
 		for step, more := 1, true; more; step, more = step+1, all.Next != "" && len(all.Jobs) < *limit {
 			if step == 20 && len(all.Jobs) < client.MaxPage {
-				fmt.Fprintln(cmd.ErrOrStderr(), "few jobs match, so the search reads every partition; this can take a minute for each million")
+				fmt.Fprintln(cmd.ErrOrStderr(), "few jobs match, so the search reads every partition; with --sort queue, this can take a minute for each million")
 			}
-			page, err := c.SearchJobs(cmd.Context(), filter, int32(min(*limit-len(all.Jobs), client.MaxPage)), all.Next)
+			page, err := c.SearchJobs(cmd.Context(), filter, newest, int32(min(*limit-len(all.Jobs), client.MaxPage)), all.Next)
 			if err != nil {
 				return fmt.Errorf("list jobs: %w", err)
 			}
@@ -122,44 +129,6 @@ Encrypted payloads match no filter, and with --dsn they are not shown.`,
 		}
 		return nil
 	})
-}
-
-func jobListTable(jobs []wire.FoundJob) term.Table {
-	table := term.Table{Header: []string{"TASK", "STATE", "STARTED", "DURATION", "ATTEMPTS", "WORKER", "PAYLOAD"}}
-	hasGroups, hasErrors := false, false
-	for _, job := range jobs {
-		started, duration, attempts, payload := "-", "-", "-", client.Deref(job.PayloadPreview)
-		if job.StartedAt != nil {
-			started = job.StartedAt.UTC().Format(time.RFC3339)
-		}
-		if job.DurationMs != nil {
-			duration = (time.Duration(*job.DurationMs) * time.Millisecond).String()
-		}
-		if job.Attempts != nil {
-			attempts = fmt.Sprint(*job.Attempts)
-		}
-		if job.IsEncrypted && job.PayloadPreview == nil {
-			payload = "(encrypted)"
-		}
-		table.Rows = append(table.Rows, []string{term.OneLine(job.Task, wholeLine), job.State, started, duration, attempts,
-			textCell(client.Deref(job.Worker), 30), textCell(payload, 50)})
-		hasGroups = hasGroups || namedGroup(job) != ""
-		hasErrors = hasErrors || job.LastError != nil
-	}
-	column := func(title string, cell func(wire.FoundJob) string) {
-		table.Header = append(table.Header, title)
-		for i, job := range jobs {
-			table.Rows[i] = append(table.Rows[i], cell(job))
-		}
-	}
-	if hasErrors {
-		column("ERROR", func(job wire.FoundJob) string { return textCell(client.Deref(job.LastError), 40) })
-	}
-	if hasGroups {
-		column("GROUP", func(job wire.FoundJob) string { return textCell(namedGroup(job), wholeLine) })
-	}
-	column("REFERENCE", func(job wire.FoundJob) string { return job.Reference })
-	return table
 }
 
 // namedGroup returns the group of a job, or "" if it is one that Regent uses for tasks.

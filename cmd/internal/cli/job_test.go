@@ -30,7 +30,7 @@ func TestJobCommands(t *testing.T) {
 		require.Regexp(t, `state: +canceled`, s.run(0, "job cancel -o table", timer))
 
 		require.Contains(t, s.run(4, "job status --queue Q --id b"), "not found")
-		require.Contains(t, s.run(1, "job status abcd"), "reference")
+		require.Contains(t, s.run(4, "job status abcd"), "reference")
 		require.Contains(t, s.run(1, "job status --queue Q"), "either REFERENCE")
 		require.Contains(t, s.run(1, "job cancel --id a", pushed), "either REFERENCE")
 	})
@@ -40,7 +40,7 @@ func TestJobListAndBulkActions(t *testing.T) {
 	eachBackend(t, func(s session) {
 		t := s.t
 		s.pipe(0, `{"user":{"id":7}}`+"\n"+`{"user":{"id":"x"}}`+"\n"+`"\u001b[2J"`+"\n", "push Q")
-		require.Regexp(t, `(?m)^TASK +STATE .*REFERENCE\n\S+ +pending .*\{"user":\{"id":7\}\} +\S+\n\z`, s.run(0, "job list --queue Q --field user.id=7 -o table"))
+		require.Regexp(t, `(?m)^TASK +STATE .*PAYLOAD\n\S+ +pending .*\{"user":\{"id":7\}\}\n\z`, s.run(0, "job list --queue Q --field user.id=7 -o table"))
 		first := s.run(0, "job list --queue Q --limit 2 -o json")
 		after := regexp.MustCompile(`"next": "(\S+)"`).FindStringSubmatch(first)[1]
 		require.Contains(t, s.run(0, "job list --queue Q -o table --after", after), `"\u001b[2J"`)
@@ -55,6 +55,26 @@ func TestJobListAndBulkActions(t *testing.T) {
 		require.Contains(t, s.run(0, "job cancel --queue Q --field user.id=x --yes -o table"), "1 job canceled")
 		require.Regexp(t, `pending +2`, s.run(0, "job cancel --queue Q --dry-run -o table"))
 		require.Contains(t, s.run(4, "job redrive --queue Q --yes"), "no job matches")
+	})
+}
+
+func TestJobListIsNewestFirstAndItsIDsAreFound(t *testing.T) {
+	eachBackend(t, func(s session) {
+		t := s.t
+		for _, partition := range []string{"b", "c", "a"} {
+			s.pipe(0, `"`+strings.Repeat(partition, 300)+`"`, "push Q --partition", partition)
+		}
+		list := s.run(0, "job list --queue Q -o table")
+		require.Regexp(t, `"aaa.*\n.*"ccc.*\n.*"bbb`, list)
+		require.NotRegexp(t, `.{121}`, list)
+		require.Regexp(t, `(?s)"aaa.*"bbb.*"ccc`, s.run(0, "job list --queue Q -o json"), "programs keep their order")
+		id := regexp.MustCompile(`(\S+) +"ccc`).FindStringSubmatch(list)[1]
+		require.Regexp(t, `partition: +c\n`, s.run(0, "job status -o table", id))
+
+		for _, partition := range []string{"a", "b"} {
+			s.pipe(0, `{"id":"twice"}`, "push Q --id-key id --partition", partition)
+		}
+		require.Contains(t, s.run(1, "job cancel twice --queue Q"), "several jobs have this id")
 	})
 }
 

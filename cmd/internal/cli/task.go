@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,7 +17,8 @@ import (
 )
 
 func newTaskCmd() *cobra.Command {
-	return parentCmd("task", "Show the rates, failures and durations of tasks, and limit them", newTaskListCmd(), newTaskHistoryCmd(), newTaskLimitCmd())
+	return parentCmd("task", "Show the health, failures and durations of tasks, and limit them",
+		newTaskListCmd(), newTaskErrorsCmd(), newTaskHistoryCmd(), newTaskLimitCmd())
 }
 
 // periodCmd is clientCmd with the flag --last, whose value it passes in seconds.
@@ -33,10 +35,11 @@ func periodCmd(cmd *cobra.Command, run func(c client.Client, format term.Format,
 
 func newTaskListCmd() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "list", Short: "List tasks with their workers, pending jobs and recent activity", Args: cobra.NoArgs,
-		Long: `List shows the numbers of the last statistics refresh. RETRIED counts the failed
-attempts that are repeated, and FAILED the jobs that have failed for good. WAIT is
-the time until a job's first attempt, and RUN that of the attempt that completed it.`,
+		Use: "list", Short: "List tasks with their health, workers, jobs and recent activity", Args: cobra.NoArgs,
+		Long: `List shows the numbers of the last statistics refresh. The table begins with the
+problems that affect the most jobs. DELAY is the longest time for which a job has
+been due without starting. COMPLETED and FAILURES count the attempts within --last,
+whose durations regent task history shows.`,
 	}
 	return periodCmd(cmd, func(c client.Client, format term.Format, _ []string, seconds int32) error {
 		tasks, err := listTasks(cmd.Context(), c, seconds)
@@ -44,20 +47,67 @@ the time until a job's first attempt, and RUN that of the attempt that completed
 			return err
 		}
 		items := []any{}
-		table := term.Table{Header: slices.Concat([]string{"TASK", "WORKERS", "RUNNING", "PENDING", "LAG", "DEAD LETTERS"}, activityHeader)}
 		for _, t := range tasks {
-			name := t.Queue
-			switch {
-			case t.Paused:
-				name += " (paused)"
-			case t.WithoutWorker:
-				name += " (no worker)"
-			}
 			items = append(items, t)
-			table.Rows = append(table.Rows, append([]string{name, humanize.Comma(t.Workers), humanize.Comma(t.Running), humanize.Comma(t.Pending),
-				durationCell(&t.LagSeconds), humanize.Comma(t.DeadLetters)}, activityCells(t.Recent)...))
 		}
-		return format.PrintList(cmd, tasks, items, func() term.Table { return table })
+		return format.PrintList(cmd, tasks, items, func() term.Table { return taskTable(tasks) })
+	})
+}
+
+// taskTable has the Django tasks that share a queue below it.
+func taskTable(tasks []wire.TaskStats) term.Table {
+	slices.SortStableFunc(tasks, func(a, b wire.TaskStats) int { return cmp.Compare(b.Health.AffectedJobs, a.Health.AffectedJobs) })
+	table := term.Table{Header: []string{"TASK", "HEALTH", "WORKERS", "PENDING", "RUNNING", "RETRYING", "POSTPONED", "DEAD LETTERS", "DELAY", "COMPLETED", "FAILURES"}}
+	for _, t := range tasks {
+		if t.Health.State == "" { // an older server does not tell the states apart
+			t.Unfinished, t.Health.DelaySeconds = wire.UnfinishedJobs{Pending: t.Pending, Running: t.Running, Approximate: true}, t.LagSeconds
+		}
+		table.Rows = append(table.Rows, slices.Concat([]string{t.Queue, groupStateCell(t.Health.State), humanize.Comma(t.Workers)}, unfinishedCells(t.Unfinished),
+			[]string{humanize.Comma(t.DeadLetters), durationCell(&t.Health.DelaySeconds)}, outcomeCells(t.Recent)))
+		for _, f := range t.Functions {
+			health := unknown
+			if f.FailingJobs > 0 {
+				health = "Failing"
+			}
+			table.Rows = append(table.Rows, slices.Concat([]string{"  " + term.OneLine(f.Name, wholeLine), health, unknown}, unfinishedCells(f.Unfinished),
+				[]string{unknown, unknown}, outcomeCells(f.Recent)))
+		}
+	}
+	return table
+}
+
+func unfinishedCells(u wire.UnfinishedJobs) (cells []string) {
+	for _, n := range []int64{u.Pending, u.Running, u.Retrying, u.Postponed} {
+		cells = append(cells, approximateCell(humanize.Comma(n), u.Approximate))
+	}
+	return cells
+}
+
+func outcomeCells(a wire.TaskActivity) []string {
+	return []string{humanize.Comma(a.Completed), humanize.Comma(a.Retried + a.Failed)}
+}
+
+func newTaskErrorsCmd() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "errors NAME", Short: "Count the retrying jobs of a task by cause", Args: cobra.ExactArgs(1),
+		Long: `Errors groups up to 1,000 retrying jobs by their error, ignoring ids, dates and
+numbers. regent dlq summary does the same for the jobs that have failed for good.`,
+	}
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+		var found wire.TaskErrors
+		text, err := c.TaskErrors(cmd.Context(), args[0])
+		if err == nil {
+			err = client.Decode(text, &found)
+		}
+		if err != nil {
+			return fmt.Errorf("list errors: %w", err)
+		}
+		table := term.Table{Header: []string{"COUNT", "LAST FAILED", "TASK", "LAST ERROR"}}
+		for _, cause := range found.Causes {
+			table.Rows = append(table.Rows, []string{humanize.Comma(cause.Count), cause.LastFailedAt.Format(time.RFC3339),
+				term.OneLine(cause.Task, wholeLine), term.OneLine(cause.LastError, 70)})
+		}
+		return format.Print(cmd, found, func() term.Table { return table })
 	})
 }
 
@@ -102,7 +152,9 @@ func newTaskHistoryCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "history [QUEUE]", Short: "Show the activity of a task, or of all tasks, over time", Args: cobra.MaximumNArgs(1),
 		Long: `History shows the attempts that ended in each step of 10 seconds, one minute or 15
-minutes. The table leaves out the steps without any.`,
+minutes. The table leaves out the steps without any. RETRIED counts the failed
+attempts that are repeated, and FAILED the jobs that have failed for good. WAIT is
+the time until a job's first attempt, and RUN that of the attempt that completed it.`,
 		Example: `  regent task history emails --last 2h`,
 	}
 	return periodCmd(cmd, func(c client.Client, format term.Format, args []string, seconds int32) error {

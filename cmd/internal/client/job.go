@@ -2,11 +2,13 @@ package client
 
 import (
 	"context"
+	"encoding/json"
 	"net/http"
 
 	"regent.local/regent/api/sdk/go/rest"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
+	"regent.local/regent/db/dberr"
 )
 
 // JobClient is the part of Client that works with jobs.
@@ -15,8 +17,11 @@ type JobClient interface {
 	Enqueue(ctx context.Context, task string, job wire.NewJob) (wire.EnqueuedJob, error)
 	// Job applies an action to a job and returns its status. An empty group means all groups.
 	Job(ctx context.Context, action JobAction, reference, group string) (wire.Job, error)
-	// SearchJobs returns a page of the matching jobs, which can be empty although more follow.
-	SearchJobs(ctx context.Context, f wire.JobFilter, limit int32, after string) (wire.JobSearchPage, error)
+	// SearchJobs returns a page of the matching jobs, which can be empty although more follow. An older server or
+	// schema ignores newest.
+	SearchJobs(ctx context.Context, f wire.JobFilter, newest bool, limit int32, after string) (wire.JobSearchPage, error)
+	// LocateJobs returns the wire.LocatedJobs that have an id in a queue, or in any if that is empty.
+	LocateJobs(ctx context.Context, id, queue string) (json.RawMessage, error)
 	// JobStep performs one step of an action on all matching jobs.
 	JobStep(ctx context.Context, action JobAction, r wire.JobStepRequest) (wire.JobStep, error)
 }
@@ -75,7 +80,11 @@ func (c *SQL) Job(ctx context.Context, action JobAction, reference, group string
 		return wire.Job{}, err
 	}
 	job, err := fromRow[wire.Job](row)
-	if err != nil || action != JobStatus || !job.Waits() {
+	if err != nil || action != JobStatus || job.State == "unknown" {
+		return job, err
+	}
+	job.Details, err = c.describeJob(ctx, db.DescribeJobParams{Reference: job.Reference, ConsumerGroup: args.ConsumerGroup})
+	if err != nil || !job.Waits() {
 		return job, err
 	}
 	err = c.Run(ctx, RetryIdempotent, func() error {
@@ -86,4 +95,19 @@ func (c *SQL) Job(ctx context.Context, action JobAction, reference, group string
 		return err
 	})
 	return job, err
+}
+
+// describeJob returns nil if the schema is older or the role may only write, because the status is useful without details.
+func (c *SQL) describeJob(ctx context.Context, args db.DescribeJobParams) (details *wire.JobDetails, err error) {
+	err = c.Run(ctx, RetryIdempotent, func() error {
+		text, err := c.Queries.DescribeJob(ctx, args)
+		switch {
+		case err == nil:
+			return Decode(text, &details)
+		case IsNotInstalled(err) || dberr.From(err).Code == "42501": // insufficient_privilege
+			return nil
+		}
+		return err
+	})
+	return details, err
 }

@@ -16,10 +16,13 @@ import (
 )
 
 // SearchJobs implements Client.
-func (c *HTTP) SearchJobs(ctx context.Context, f wire.JobFilter, limit int32, after string) (page wire.JobSearchPage, err error) {
+func (c *HTTP) SearchJobs(ctx context.Context, f wire.JobFilter, newest bool, limit int32, after string) (page wire.JobSearchPage, err error) {
 	params := &rest.SearchJobsParams{Queue: Optional(f.Queue), Task: Optional(f.Task), State: Optional(f.State), Error: Optional(f.Error),
 		Match: Optional(f.Match), Text: Optional(f.Text), From: Optional(f.From), To: Optional(f.To),
-		ConsumerGroup: Optional(f.ConsumerGroup), Partition: Optional(f.Partition), Limit: &limit, After: Optional(after)}
+		ConsumerGroup: Optional(f.ConsumerGroup), Partition: Optional(f.Partition), Kind: Optional(f.Kind), Limit: &limit, After: Optional(after)}
+	if newest {
+		params.Sort = new("newest")
+	}
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.ClientWithResponses.SearchJobs(ctx, params)
 	})
@@ -34,7 +37,7 @@ func (c *HTTP) SearchJobs(ctx context.Context, f wire.JobFilter, limit int32, af
 func (c *HTTP) JobStep(ctx context.Context, action JobAction, r wire.JobStepRequest) (step wire.JobStep, err error) {
 	request := rest.JobStepRequest{Queue: Optional(r.Queue), Task: Optional(r.Task), State: Optional(r.State), Error: Optional(r.Error),
 		Match: Optional(r.Match), Text: Optional(r.Text), From: Optional(r.From), To: Optional(r.To),
-		ConsumerGroup: Optional(r.ConsumerGroup), Partition: Optional(r.Partition), All: &r.All, DryRun: &r.DryRun,
+		ConsumerGroup: Optional(r.ConsumerGroup), Partition: Optional(r.Partition), Kind: Optional(r.Kind), All: &r.All, DryRun: &r.DryRun,
 		Before: Optional(r.Before), Limit: r.Limit, After: Optional(r.After)}
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		ctx = withGrace(ctx, responseGrace)
@@ -63,12 +66,19 @@ func explainOldJobRoutes(err error) error {
 }
 
 // SearchJobs implements Client.
-func (c *SQL) SearchJobs(ctx context.Context, f wire.JobFilter, limit int32, after string) (page wire.JobSearchPage, err error) {
+func (c *SQL) SearchJobs(ctx context.Context, f wire.JobFilter, newest bool, limit int32, after string) (page wire.JobSearchPage, err error) {
 	args := db.SearchJobsParams{MaxRows: limit, After: Optional(after)}
 	if args.Filter, err = f.Document(false); err != nil {
 		return page, err
 	}
-	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.SearchJobs(ctx, args) })
+	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) {
+		if newest {
+			if text, err := c.Queries.ListNewestJobs(ctx, db.ListNewestJobsParams(args)); !IsNotInstalled(err) {
+				return text, err
+			}
+		}
+		return c.Queries.SearchJobs(ctx, args)
+	})
 	if err == nil {
 		err = Decode(text, &page)
 	}
@@ -100,4 +110,18 @@ func (c *SQL) JobStep(ctx context.Context, action JobAction, r wire.JobStepReque
 		err = Decode(text, &step)
 	}
 	return step, err
+}
+
+// LocateJobs implements Client.
+func (c *HTTP) LocateJobs(ctx context.Context, id, queue string) (json.RawMessage, error) {
+	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+		return c.ClientWithResponses.LocateJobs(ctx, &rest.LocateJobsParams{TransactionID: id, Queue: Optional(queue)})
+	})
+	return body, explainOldJobRoutes(err)
+}
+
+// LocateJobs implements Client.
+func (c *SQL) LocateJobs(ctx context.Context, id, queue string) (json.RawMessage, error) {
+	args := db.LocateJobsParams{TransactionID: cmp.Or(wire.DjangoTransactionID(queue, id), id), Queue: Optional(queue)}
+	return document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.LocateJobs(ctx, args) })
 }

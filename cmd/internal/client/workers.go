@@ -17,6 +17,8 @@ type WorkerClient interface {
 	Tasks(ctx context.Context, seconds int32, after string) (json.RawMessage, error)
 	// TaskHistory returns the wire.TaskHistory of a task, or of all if queue is empty.
 	TaskHistory(ctx context.Context, queue string, seconds int32) (json.RawMessage, error)
+	// TaskErrors returns the wire.TaskErrors of a task.
+	TaskErrors(ctx context.Context, queue string) (json.RawMessage, error)
 	// Definitions returns the wire.TaskDefinitions of a task.
 	Definitions(ctx context.Context, queue string) (json.RawMessage, error)
 	// Retire stops using a definition, and returns the same as Definitions.
@@ -39,6 +41,13 @@ func (c *HTTP) Tasks(ctx context.Context, seconds int32, after string) (json.Raw
 func (c *HTTP) TaskHistory(ctx context.Context, queue string, seconds int32) (json.RawMessage, error) {
 	return c.control(ctx, RetryIdempotent, nil, func(ctx context.Context) (*http.Response, error) {
 		return c.GetTaskHistory(ctx, &rest.GetTaskHistoryParams{Queue: Optional(queue), Seconds: &seconds})
+	})
+}
+
+// TaskErrors implements Client.
+func (c *HTTP) TaskErrors(ctx context.Context, queue string) (json.RawMessage, error) {
+	return c.control(ctx, RetryIdempotent, nil, func(ctx context.Context) (*http.Response, error) {
+		return c.ListTaskErrors(ctx, &rest.ListTaskErrorsParams{Queue: queue})
 	})
 }
 
@@ -73,6 +82,11 @@ func (c *SQL) TaskHistory(ctx context.Context, queue string, seconds int32) (jso
 	return document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) {
 		return c.Queries.GetTaskHistory(ctx, db.GetTaskHistoryParams{Queue: Optional(queue), Seconds: seconds, TenantID: OwnTenant()})
 	})
+}
+
+// TaskErrors implements Client.
+func (c *SQL) TaskErrors(ctx context.Context, queue string) (json.RawMessage, error) {
+	return document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListTaskErrors(ctx, queue, nil) })
 }
 
 // Definitions implements Client.

@@ -29,7 +29,8 @@ SELECT
     NULL::integer AS max_jobs,
     NULL::integer AS budget, -- examining one job costs about 1
     NULL::timestamptz AS as_of,
-    NULL::boolean AS follows_timers -- a job whose timer has fired since arrived_before still counts as scheduled
+    NULL::boolean AS follows_timers, -- a job whose timer has fired since arrived_before still counts as scheduled
+    NULL::boolean AS only_tasks
 WHERE false;
 
 -- Jobs of one partition that have the same state, or one timer. The columns up to at are a position, from which
@@ -57,4 +58,26 @@ SELECT
     NULL::bigint AS canceling,
     NULL::bigint AS kept,
     NULL::text AS reason
+WHERE false;
+
+-- A job, or the rest of a sequence of jobs; see newest_marks.sql. Marks compare by their first five columns, the position.
+CREATE OR REPLACE VIEW queen._job_mark AS
+SELECT
+    NULL::boolean AS is_stored, -- false for a dead letter whose message is deleted
+    NULL::timestamptz AS stamp,
+    NULL::uuid AS id, -- of the partition, the timer's message or the dead letter
+    NULL::bigint AS at,
+    NULL::text AS consumer_group,
+    NULL::text AS kind,
+    NULL::text AS queue,
+    NULL::uuid AS queue_id,
+    NULL::uuid AS partition_id,
+    NULL::text AS timer_key,
+    NULL::text AS state,
+    NULL::integer AS batch
+WHERE false;
+
+-- What takes the place of a mark, and the part of the budget that finding it has used.
+CREATE OR REPLACE VIEW queen._expansion AS
+SELECT NULL::queen._job_mark[] AS marks, NULL::integer AS cost
 WHERE false;

@@ -31,3 +31,8 @@ SELECT
     NULL::bigint AS stuck_offset, -- the oldest message whose handler is stuck, or else the oldest that keeps failing
     NULL::bigint AS error_offset  -- the oldest pending message that has an error
 WHERE false;
+
+-- The health of a task; see _task_health.
+CREATE OR REPLACE VIEW queen._health AS
+SELECT NULL::text AS state, NULL::bigint AS affected, NULL::text AS reason, NULL::bigint AS delay_seconds
+WHERE false;

@@ -11,7 +11,9 @@ LANGUAGE sql STABLE AS $$
     SELECT s.state, s.rank, s.needs_attention
     FROM (
         SELECT CASE WHEN queen._has_controls(r_group.queue_id, r_group.consumer_group)
-            THEN queen._restriction(r_group.queue_id, r_group.consumer_group) END AS restriction
+            THEN queen._restriction(r_group.queue_id, r_group.consumer_group) END AS restriction,
+            CASE WHEN r_group.stuck_partitions > 0 OR queen._lag_seconds(r_group.oldest_pending_at, p_at) > 300
+                THEN queen._is_healthy_task(r_group.queue_id, r_group.consumer_group) END AS is_healthy_task
         OFFSET 0
     ) r
     CROSS JOIN LATERAL (VALUES
@@ -22,7 +24,7 @@ LANGUAGE sql STABLE AS $$
         (5, 5, 'behind', false, r_group.lag > 0),
         (6, 6, 'up_to_date', false, true)
     ) s (precedence, rank, state, needs_attention, applies)
-    WHERE s.applies
+    WHERE s.applies AND NOT (s.needs_attention AND r.is_healthy_task)
     ORDER BY s.precedence
     LIMIT 1
 $$;

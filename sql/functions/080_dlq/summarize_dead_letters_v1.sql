@@ -1,7 +1,7 @@
 /*
  * Builds the response of GET /api/v1/dlq/summary.
  *
- * Bounds:    the matching dead letters, without payloads.
+ * Bounds:    the matching dead letters, and 100 small payloads of each cause.
  */
 CREATE OR REPLACE FUNCTION queen.summarize_dead_letters_v1(
     p_queue text DEFAULT NULL,
@@ -22,14 +22,15 @@ DECLARE
 BEGIN
     RETURN (
         WITH matching AS NOT MATERIALIZED (
-            SELECT d.queue, d.error, d.failed_at
+            SELECT d.id, d.queue, d.error, d.failed_at
             FROM queen._matching_dead_letters(
                 v_tenant, p_queue, v_queue_id, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to) d
             WHERE p_signature IS NULL OR queen._dead_letter_cause(d.error) = p_signature
         ),
         cause AS (
             SELECT queen._dead_letter_cause(s.error) COLLATE "C" AS signature, count(*) AS n,
-                array_agg(DISTINCT s.queue COLLATE "C") AS queues, min(s.failed_at) AS first, max(s.failed_at) AS last
+                array_agg(DISTINCT s.queue COLLATE "C") AS queues, min(s.failed_at) AS first, max(s.failed_at) AS last,
+                (array_agg(s.id ORDER BY s.failed_at DESC))[1:100] AS newest
             FROM (SELECT * FROM matching m ORDER BY m.failed_at DESC LIMIT 10000) s
             GROUP BY 1
         )
@@ -46,12 +47,18 @@ BEGIN
                 ELSE (SELECT count(*) FROM matching) END,
             'sampled', t.n,
             'causes', (
-                SELECT coalesce(json_agg(json_build_object(
+                SELECT coalesce(json_agg(json_strip_nulls(json_build_object(
                     'signature', c.signature,
                     'count', c.n,
                     'queues', c.queues[1:5],
                     'firstFailedAt', queen._utc_ms(c.first),
-                    'lastFailedAt', queen._utc_ms(c.last)) ORDER BY c.n DESC, c.signature), '[]')
+                    'lastFailedAt', queen._utc_ms(c.last),
+                    'functions', (
+                        SELECT (array_agg(DISTINCT n.name))[1:5]
+                        FROM unnest(c.newest) u (id) CROSS JOIN LATERAL (
+                            SELECT queen._django_task(d.payload) COLLATE "C" FROM queen.log_dlq d
+                            WHERE d.id = u.id AND octet_length(d.payload) <= 16384 AND queen._records_completions(d.queue_id) OFFSET 0) n (name)
+                        WHERE n.name IS NOT NULL))) ORDER BY c.n DESC, c.signature), '[]')
                 FROM (SELECT * FROM cause x ORDER BY x.n DESC, x.signature LIMIT 50) c))
         FROM (SELECT coalesce(sum(c.n), 0) AS n FROM cause c) t);
 END $$;

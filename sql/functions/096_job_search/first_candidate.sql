@@ -23,7 +23,26 @@ BEGIN
         v_finished := coalesce((
             SELECT s.base_offset - 1 FROM queen._segment_at(h.id, least(p_high, c.committed)) s WHERE s.frames = 0), c.committed);
     END IF;
-    IF p_states <@ '{pending,running,retrying}' THEN
+    IF p_step = -1 AND p_states && '{pending,running,retrying}' THEN
+        IF p_high > coalesce(c.committed, -1) AND ('pending' = ANY (p_states) OR num_nonnulls(c.attempt_offset, c.retry_at, c.last_error) > 0) THEN
+            at := p_high;
+        ELSIF NOT p_states <@ '{pending,running,retrying}' THEN
+            at := (queen._first_candidate(ARRAY(SELECT unnest(p_states) INTERSECT SELECT unnest('{dead_letter,canceled,completed}'::text[])),
+                h, c, p_low, p_high, p_step, p_now)).at;
+        END IF;
+        IF c.next_due IS NOT NULL AND (at = p_high) IS NOT TRUE THEN
+            SELECT greatest(at, max(m."offset")), max(m.n) INTO at, examined
+            FROM (
+                SELECT * FROM (
+                    SELECT y."offset", queen._open_state(y, p_now) = ANY (p_states) AS wanted, row_number() OVER w AS n, lead(false, 1, true) OVER w AS is_last
+                    FROM queen.log_open_messages y
+                    WHERE y.partition_id = h.id AND y.consumer_group = c.consumer_group AND y."offset" BETWEEN greatest(p_low, at) AND p_high
+                    WINDOW w AS (ORDER BY y."offset" DESC ROWS CURRENT ROW)
+                ) x
+                WHERE x.wanted OR x.is_last OR x.n = 20000 LIMIT 1
+            ) m;
+        END IF;
+    ELSIF p_step = 1 AND p_states <@ '{pending,running,retrying}' THEN
         -- An index of the leased messages would slow every pop down, so running jobs are found among the retrying ones.
         IF c.next_due IS NOT NULL AND p_low <= c.committed THEN
             SELECT m."offset", m.n INTO at, examined

@@ -7,7 +7,7 @@
 CREATE OR REPLACE FUNCTION queen._parse_job_filter(p_tenant_id uuid, p_filter jsonb, p_states text[]) RETURNS queen._job_filter
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    c_members CONSTANT text[] := '{queue,task,state,error,match,text,from,to,consumerGroup,partition,all}';
+    c_members CONSTANT text[] := '{queue,task,state,error,match,text,from,to,consumerGroup,partition,kind,all}';
     f queen._job_filter;
     r record;
 BEGIN
@@ -22,11 +22,14 @@ BEGIN
             PERFORM queen._raise('QN400', 'all must be true or false', 'all');
         ELSIF r.key NOT IN ('all', 'match') AND r.type <> 'string' OR r.value IN ('null', '""') THEN
             PERFORM queen._raise('QN400', r.key || CASE WHEN r.value IN ('null', '""') THEN ' must not be empty' ELSE ' must be a string' END, r.key);
+        ELSIF r.key = 'kind' AND r.value <> '"task"' THEN
+            PERFORM queen._raise('QN400', 'kind must be task', 'kind');
         ELSIF r.key IN ('queue', 'task', 'consumerGroup', 'partition') THEN
             PERFORM queen._check_name(p_filter ->> r.key, r.key);
         END IF;
     END LOOP;
     f.tenant_id := p_tenant_id;
+    f.only_tasks := p_filter ? 'kind';
     f.queue := p_filter ->> 'queue';
     f.consumer_group := p_filter ->> 'consumerGroup';
     f.partition := p_filter ->> 'partition';

@@ -23,19 +23,7 @@ BEGIN
     v_runs := queen._listed_runs(f, (queen._parse_job_cursor('jobs', p_after)).start, p_limit);
     RETURN json_build_object(
         'jobs', ARRAY(
-            SELECT j.job::jsonb || queen._payload_summary(u.queue, j.payload, (
-                SELECT queen._records_completions(q.id) FROM queen._named_queue(f.tenant_id, u.queue) q))
-            FROM unnest(v_runs) WITH ORDINALITY u
-            CROSS JOIN LATERAL (
-                SELECT NULL::bigint AS at, queen._listed_timer(t) AS job, t.payload FROM queen.log_timers t
-                WHERE u.state = 'scheduled' AND t.tenant_id = f.tenant_id AND t.queue = u.queue AND t.timer_key = u.name
-                UNION ALL
-                SELECT m.at, l.job, m.payload
-                FROM queen.log_partitions p, queen._job_payloads(p.id, p.log_start, u.consumer_group, u.state, u.offsets) m,
-                    queen._listed_job(u.queue, p, m.at, u.consumer_group, f.as_of) l (job)
-                WHERE p.id = u.partition_id AND u.state IS NOT NULL
-                OFFSET 0
-            ) j
+            SELECT j.job FROM unnest(v_runs) u, queen._found_jobs(f, u.queue, u.consumer_group, u.partition_id, u.name, u.state, u.offsets) j
             ORDER BY u.phase, u.queue COLLATE "C", u.consumer_group COLLATE "C", u.name COLLATE "C", CASE WHEN u.phase = 3 THEN -j.at ELSE j.at END),
         'notes', queen._filter_notes(f, v_runs[1].state IS NOT NULL),
         'next', CASE WHEN v_runs[cardinality(v_runs)].state IS NULL THEN queen._job_cursor('jobs', v_runs[cardinality(v_runs)], NULL) END);
@@ -43,8 +31,31 @@ END $$;
 COMMENT ON FUNCTION queen.search_jobs_v1(jsonb, integer, text, uuid) IS
 'Lists the jobs of all queues with their tasks and the beginning of their payloads. p_filter can have queue, task, state '
 '(several with commas), error (a part of it), match (JSON that the payload contains), text (a part of the payload), from, '
-'to, consumerGroup and partition. Scheduled jobs come first, then unfinished and then finished ones, each in order of '
+'to, consumerGroup, partition and kind (task, for only the jobs of tasks). '
+'Scheduled jobs come first, then unfinished and then finished ones, each in order of '
 'queue and partition. Pass the result''s next as p_after until it is null, even after a result without jobs.';
+
+-- Returns the elements of a list for a timer, or for jobs of a partition that have the same state. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._found_jobs(f queen._job_filter, p_queue text, p_group text, p_partition_id uuid, p_timer_key text,
+    p_state text, p_offsets int8multirange)
+RETURNS TABLE (at bigint, job jsonb)
+LANGUAGE sql STABLE AS $$
+    SELECT j.at, j.job::jsonb
+        || queen._payload_summary(p_queue, j.payload, (SELECT queen._records_completions(q.id) FROM queen._named_queue(f.tenant_id, p_queue) q))
+        || coalesce((
+            SELECT '{"postponed": true}'::jsonb FROM queen._job_delivery(p_partition_id, p_group, j.at) c
+            WHERE p_state = 'retrying' AND queen._is_postponed(c.retry_at, c.lease_acquired_at, c.last_error_at, f.as_of)), '{}')
+    FROM (
+        SELECT NULL::bigint AS at, queen._listed_timer(t) AS job, t.payload FROM queen.log_timers t
+        WHERE p_state = 'scheduled' AND t.tenant_id = f.tenant_id AND t.queue = p_queue AND t.timer_key = p_timer_key
+        UNION ALL
+        SELECT m.at, l.job, m.payload
+        FROM queen.log_partitions p, queen._job_payloads(p.id, p.log_start, p_group, p_state, p_offsets) m,
+            queen._listed_job(p_queue, p, m.at, p_group, f.as_of) l (job)
+        WHERE p.id = p_partition_id AND p_state IS NOT NULL
+        OFFSET 0
+    ) j
+$$;
 
 -- Calls _select_jobs for a page of a list.
 CREATE OR REPLACE FUNCTION queen._listed_runs(f queen._job_filter, r_from queen._job_run, p_limit integer) RETURNS queen._job_run[]

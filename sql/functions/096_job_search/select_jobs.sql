@@ -104,15 +104,17 @@ DECLARE
     v_task_group text;
     r record;
 BEGIN
-    IF f.django_task IS NOT NULL AND NOT r_queue.records_completions THEN
+    IF (f.django_task IS NOT NULL OR f.only_tasks) AND NOT r_queue.records_completions THEN
         RETURN '{}';
-    ELSIF f.queue IS NOT NULL AND f.consumer_group IS NOT NULL THEN
+    ELSIF f.queue IS NOT NULL AND f.consumer_group IS NOT NULL AND NOT f.only_tasks THEN
         RETURN ARRAY[f.consumer_group];
     END IF;
     SELECT queen._definition_group(d.definition) INTO v_task_group FROM queen.queue_definitions d
     WHERE d.tenant_id = f.tenant_id AND d.queue = r_queue.name AND d.expires_at IS NULL;
     IF v_task_group = coalesce(f.consumer_group, v_task_group) THEN
         RETURN ARRAY[v_task_group];
+    ELSIF f.only_tasks THEN
+        RETURN '{}';
     END IF;
     SELECT count(*) AS readers, array_agg(g.name ORDER BY g.name) FILTER (WHERE NOT g.kafka_only
         AND queen._matches_group(g.name, f.consumer_group) AND (queen._kafka_hold_seconds(r_queue.id, g.name) > 0) IS NOT TRUE) AS names
@@ -130,13 +132,23 @@ BEGIN
         ELSE coalesce(r.names, '{}') END;
 END $$;
 
+-- Reports whether a filter includes the timers of a queue. They have no group, so the groups of the queue decide.
+CREATE OR REPLACE FUNCTION queen._includes_timers(f queen._job_filter, p_queue text) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF NOT f.only_tasks AND (f.queue IS NOT NULL OR f.consumer_group IS NULL) THEN
+        RETURN true;
+    END IF;
+    RETURN (SELECT queen._job_groups(f, q) <> '{}' FROM queen.queues q WHERE q.id = (SELECT n.id FROM queen._named_queue(f.tenant_id, p_queue) n)) IS TRUE;
+END $$;
+
 -- The part of _select_jobs for scheduled jobs, which are in order of queue and timer key.
 CREATE OR REPLACE FUNCTION queen._select_timers(f queen._job_filter, r_from queen._job_run) RETURNS SETOF queen._job_run
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     t queen.log_timers;
     r queen._job_run;
-    v_is_read boolean := true; -- by the group of a filter that names no queue
+    v_is_included boolean;
     v_matches boolean;
 BEGIN
     IF f.queue > r_from.queue COLLATE "C" THEN
@@ -149,12 +161,11 @@ BEGIN
         ORDER BY x.tenant_id, x.queue, x.timer_key
     LOOP
         EXIT WHEN t.queue <> f.queue;
-        IF f.queue IS NULL AND f.consumer_group IS NOT NULL AND t.queue IS DISTINCT FROM r.queue THEN
-            v_is_read := EXISTS (
-                SELECT FROM queen._named_queue(f.tenant_id, t.queue) n JOIN queen.queues q ON q.id = n.id WHERE queen._job_groups(f, q) <> '{}');
+        IF t.queue IS DISTINCT FROM r.queue THEN
+            v_is_included := queen._includes_timers(f, t.queue);
             f.budget := f.budget - 25;
         END IF;
-        v_matches := v_is_read AND queen._timer_matches(f, t) AND NOT queen._has_timer_expired(t);
+        v_matches := v_is_included AND queen._timer_matches(f, t) AND NOT queen._has_timer_expired(t);
         r.queue := t.queue;
         r.name := t.timer_key;
         r.state := CASE WHEN f.budget > 0 AND f.max_jobs > 0 THEN 'scheduled' END;

@@ -87,8 +87,10 @@ BEGIN
                 WHERE t.tenant_id = v_tenant AND t.queue = u.queue AND t.definition = u.definition AND t.state = 'retired'
                   AND ((r_worker.started_at > t.retired_at) IS NOT TRUE OR queen._has_active_worker(t.tenant_id, t.queue))
                 OFFSET 0)),
-        'warnings', ARRAY(SELECT format('queue %s: %s', to_json(u.queue), u.finding) FROM queen._unattended(v_tenant) u ORDER BY 1 LIMIT 100));
+        'warnings', ARRAY(
+            SELECT format('queue %s: %s', to_json(u.queue), u.finding) FROM queen._unattended(v_tenant) u
+            WHERE u.queue = ANY (v_queues) ORDER BY 1 LIMIT 100));
 END $$;
 COMMENT ON FUNCTION queen.log_report_worker_v1(uuid, text, jsonb, jsonb, boolean, uuid) IS
 'Records that a worker is running with its tasks and schedules. Returns the tasks that must be defined again, and warnings '
-'about tasks and schedules that no worker has.';
+'about schedules of its tasks that no worker declares.';

@@ -6,7 +6,8 @@
  *            queue lock, so it does not conflict with deleting or configuring a queue.
  * Isolation: READ COMMITTED only: rows must be read after their locks.
  * Bounds:    partitions x groups of the counted queues, without scanning segments, and with p_due_only without
- *            their finished ranges; writes one row per queue and label. Also as _fold_attempts.
+ *            their finished ranges; writes one row per queue and label. Also as _fold_attempts and
+ *            _store_task_counts.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level; 55P03 if a
  *            lock is held for 5 s.
  */
@@ -37,6 +38,7 @@ BEGIN
         PERFORM queen._fold_attempts(v_at);
         SELECT s.updated, s.changed INTO v_updated, v_changed
         FROM queen._store_queue_stats(p_due_only IS NOT TRUE, v_at) s;
+        PERFORM queen._store_task_counts(v_at);
         PERFORM queen._roll_up_stats(v_updated > 0 OR p_due_only IS NOT TRUE, v_at);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);

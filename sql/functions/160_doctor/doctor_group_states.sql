@@ -1,6 +1,6 @@
 /*
  * Reports the groups whose state needed attention at the last statistics refresh: the 100 with the oldest pending
- * messages. Other checks report stuck groups, with the message concerned.
+ * messages. Other checks report tasks, and stuck groups with the message concerned.
  *
  * Isolation: any; one statement.
  * Bounds:    one row per group and queue.
@@ -19,6 +19,7 @@ LANGUAGE sql VOLATILE AS $$
     CROSS JOIN LATERAL queen._group_state(g, c.last_computed_at) s
     WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
       AND s.needs_attention AND s.state <> 'stuck'
+      AND NOT EXISTS (SELECT FROM queen.task_counts t WHERE t.queue_id = g.queue_id AND t.consumer_group = g.consumer_group)
     ORDER BY g.oldest_pending_at, g.queue_id, g.consumer_group
     LIMIT 100
 $$;

@@ -82,6 +82,7 @@ LANGUAGE sql VOLATILE AS $$
     ) m
     CROSS JOIN LATERAL (SELECT (s.queue).max_deliveries = 0 AND m.lease_id IS NOT NULL AND m.failures = 0) c (may_crash)
     WHERE s.place = 1 AND queen._restriction((s.queue).id, s.consumer_group) IS DISTINCT FROM 'paused'
+      AND NOT queen._is_healthy_task((s.queue).id, s.consumer_group)
     ORDER BY s.messages DESC, s.partition_id, s.consumer_group
     LIMIT 100
 $$;

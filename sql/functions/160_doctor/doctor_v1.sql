@@ -58,6 +58,7 @@ BEGIN
         UNION ALL SELECT * FROM queen._doctor_controls(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_hung_jobs(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_interrupted_jobs(v_tenant)
+        UNION ALL SELECT * FROM queen._doctor_task_health(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_spread(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_abandoned_groups(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_wrong_groups(v_tenant)

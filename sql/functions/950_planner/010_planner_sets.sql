@@ -15,10 +15,11 @@ LANGUAGE sql IMMUTABLE AS $$
         ('frequent_calls',
             '{plan_cache_mode=force_generic_plan, enable_seqscan=off, enable_bitmapscan=off, jit=off}', ARRAY[
             '_forget_endings', '_holder_state', '_job_step', '_select_jobs', '_states', 'ack_lease_v1',
-            'ack_offset_v1', 'ack_v1', 'cancel_job_v1', 'cancel_timer_v1', 'dead_letter_message_v1',
-            'delete_consumer_group_v1', 'delete_schedule_v1', 'enqueue_many_v1', 'enqueue_many_v2', 'explain_job_v1',
+            'ack_offset_v1', 'ack_v1', 'cancel_job_v1', 'cancel_timer_v1', 'count_task_jobs_v1', 'dead_letter_message_v1',
+            'delete_consumer_group_v1', 'delete_schedule_v1', 'describe_job_v1', 'enqueue_many_v1', 'enqueue_many_v2', 'explain_job_v1',
             'fire_schedule_v1', 'get_job_v2', 'get_latest_v1', 'get_schedule_v1', 'get_timer_backlog_v1',
-            'get_timer_v1', 'list_jobs_v1', 'log_ack_upto_v1', 'log_ack_v2', 'log_apply_timers_v1',
+            'get_timer_v1', 'list_jobs_v1', 'list_newest_jobs_v1', 'list_task_errors_v1', 'locate_jobs_v1',
+            'log_ack_upto_v1', 'log_ack_v2', 'log_apply_timers_v1',
             'log_check_controls_v1', 'log_check_controls_v2', 'log_check_partitions_v1', 'log_claim_v1',
             'log_compact_step_v1', 'log_complete_v1', 'log_complete_with_outputs_v1', 'log_enqueue_v2', 'log_evict_max_wait_step_v1',
             'log_expire_stream_state_step_v1', 'log_extend_lease_v1', 'log_extend_leases_v1', 'log_feed_step_v1',
@@ -37,11 +38,11 @@ LANGUAGE sql IMMUTABLE AS $$
         -- partition.
         ('generic_plans', '{plan_cache_mode=force_generic_plan}', ARRAY[
             '_changed_ranges', '_count_open', '_count_open_backlog', '_count_range', '_count_retrying',
-            '_count_written', '_estimate_retrying', '_first_open', '_fold_attempts', '_has_open_lease',
-            '_kv_execute', '_lag_limit', '_leased_cursors', '_limited_until', '_matching_offsets',
+            '_count_task', '_count_written', '_estimate_retrying', '_first_open', '_fold_attempts', '_has_open_lease',
+            '_is_healthy_task', '_kv_execute', '_lag_limit', '_leased_cursors', '_limited_until', '_matching_offsets',
             '_message_states', '_open_cursor', '_push', '_queue_totals', '_ranked_ranges', '_ready_priorities', '_refresh_range',
-            '_sample_partitions', '_scan_consumed', '_scan_sizes', '_stored_groups', '_task_activity',
-            '_too_large_to_count', '_too_large_to_scan', '_unfinished_partitions', 'continue_group_reset_v1',
+            '_sample_partitions', '_scan_consumed', '_scan_sizes', '_stalled_since', '_stored_groups', '_task_activity',
+            '_task_health', '_too_large_to_count', '_too_large_to_scan', '_unfinished_partitions', 'continue_group_reset_v1',
             'count_jobs_v1', 'enqueue_v2', 'get_retention_preview_v1', 'get_stream_state_v1', 'list_limited_partitions_v1',
             'list_stream_partitions_v1', 'log_advance_compaction_step_v1', 'log_cleanup_partitions_step_v1',
             'log_fetch_v1', 'log_find_encrypted_v1', 'log_find_pushes_v2', 'log_get_key_hashing_v1', 'log_list_canceled_v1', 'log_push_v1', 'log_reclaim_step_v1',
@@ -71,11 +72,11 @@ LANGUAGE sql IMMUTABLE AS $$
             '_lag_limit', '_limited_until', '_matching_offsets', '_matching_partitions', '_measure_kv_usage',
             '_message_states', '_newest_partitions', '_open_cursor', '_partition_counts', '_push', '_queue_totals',
             '_queues_with_new_dead_letters', '_ranges', '_ranked_ranges', '_refresh_range', '_sample_partitions',
-            '_searched_partitions', '_store_partition_controls', '_unfinished_partitions', '_watermark_since',
+            '_searched_partitions', '_stalled_since', '_store_partition_controls', '_unfinished_partitions', '_watermark_since',
             'continue_group_reset_v1', 'count_jobs_v1', 'enqueue_v2', 'get_message_v1', 'get_partition_liveness_v1',
             'get_retention_preview_v1', 'get_stream_state_v1', 'kv_delete_v1', 'kv_get_v1', 'kv_incr_v1',
             'kv_put_if_v1', 'list_limited_partitions_v1', 'list_retention_status_v1', 'list_stream_partitions_v1',
-            'list_stream_queries_v1', 'list_stream_state_v1', 'list_task_metrics_v1', 'list_task_stats_v1',
+            'list_stream_queries_v1', 'list_stream_state_v1', 'list_task_health_v1', 'list_task_metrics_v1', 'list_task_stats_v1',
             'list_timer_queues_v1', 'log_advance_compaction_step_v1', 'log_cleanup_partitions_step_v1',
             'log_compact_due_v1', 'log_expire_kv_step_v1', 'log_find_encrypted_v1', 'log_find_pushes_v2', 'log_get_key_hashing_v1', 'log_kafka_consumer_heartbeat_v1',
             'log_kafka_describe_consumers_v1', 'log_list_canceled_v1', 'log_list_feeds_v1',
@@ -88,8 +89,8 @@ LANGUAGE sql IMMUTABLE AS $$
 
         -- A bitmap scan would read a whole range or queue before a limit applies.
         ('no_bitmaps', '{enable_bitmapscan=off}', ARRAY[
-            '_count_written', '_fold_attempts', '_is_wide', '_matching_partitions', '_newest_partitions',
-            '_reset_step', '_sample_partitions', '_scan_consumed', '_searched_partitions', '_watermark_since',
+            '_count_task', '_count_written', '_fold_attempts', '_is_healthy_task', '_is_wide', '_matching_partitions', '_newest_partitions',
+            '_reset_step', '_sample_partitions', '_scan_consumed', '_searched_partitions', '_task_health', '_watermark_since',
             'list_timer_queues_v1', 'log_request_announcements_v1', 'log_seconds_until_timer_v1', 'read_v2']),
 
         -- Reads rows in the order of an index, because a sort reads all of them before it returns the first. In
@@ -97,8 +98,8 @@ LANGUAGE sql IMMUTABLE AS $$
         -- partitions.
         ('index_order', '{enable_sort=off}', ARRAY[
             '_append_job', '_append_pooled', '_changed_logs', '_changed_ranges', '_count_range', '_count_whole_queues', '_count_written',
-            '_dead_letter_queue', '_find_hashed', '_find_stored', '_first_open', '_is_wide', '_kv_scan',
-            '_matching_partitions', '_measure_kv_usage', '_needs_steps', '_newest_partitions', '_push',
+            '_dead_letter_queue', '_expand_letters', '_expand_messages', '_expand_timers', '_find_hashed', '_find_stored', '_first_open', '_has_functions', '_is_wide', '_kv_scan',
+            '_matching_partitions', '_measure_kv_usage', '_needs_steps', '_newest_partitions', '_partitions_before', '_push',
             '_queues_with_new_dead_letters', '_scan_consumed', '_searched_partitions', '_seek_partitions',
             '_select_jobs', '_store_batches', '_watermark_since', 'ack_lease_v1', 'ack_offset_v1', 'ack_v1',
             'get_kv_backlog_v1', 'get_timer_backlog_v1', 'list_schedules_v1', 'list_stream_partitions_v1',
@@ -117,7 +118,7 @@ LANGUAGE sql IMMUTABLE AS $$
         -- example, statistics from a time with one queue would make the planner scan all partitions for each queue.
         ('many_queues', '{enable_nestloop=off}', ARRAY[
             '_add_reported_pushes', '_count_range', '_count_whole_queues', '_doctor_dead_letters',
-            '_doctor_group_states', '_doctor_groups', '_task_states', 'get_status_v1', 'get_workload_v1',
+            '_doctor_group_states', '_doctor_groups', '_other_groups_lags', '_task_states', 'get_status_v1', 'get_workload_v1',
             'list_consumer_groups_v1', 'list_group_stats_v1', 'list_group_status_v1', 'list_lag_v1',
             'list_namespaces_v1', 'list_partition_pins_v1', 'list_queue_metrics_v1', 'list_queue_stats_v1',
             'list_queue_status_v1', 'list_queues_v1', 'list_retained_bytes_v1', 'list_retention_status_v1',
@@ -127,8 +128,8 @@ LANGUAGE sql IMMUTABLE AS $$
         -- For helpers that look up the rows of each queue or partition by index, even if their caller has
         -- many_queues. Statistics from a time with one queue would make the planner scan all rows for each queue.
         ('nested_lookups', '{enable_nestloop=on, enable_seqscan=off}', ARRAY[
-            '_changed_ranges', '_fold_attempts', '_group_holds', '_leased_cursors', '_measure_ranges',
-            '_status_leases', '_stored_groups', '_task_activity', '_too_large_to_count', '_too_large_to_scan']),
+            '_changed_ranges', '_count_task', '_fold_attempts', '_group_holds', '_is_healthy_task', '_leased_cursors', '_measure_ranges',
+            '_status_leases', '_stored_groups', '_task_activity', '_task_health', '_too_large_to_count', '_too_large_to_scan']),
 
         -- Compiling a statement can take far longer than running it. A public function that disables a type of plan
         -- must also disable JIT, because using that type anyway makes the plan look costly enough to compile.
@@ -149,7 +150,7 @@ LANGUAGE sql IMMUTABLE AS $$
             'list_partition_status_v1', 'list_partitions_v1', 'list_queue_metrics_v1', 'list_queue_stats_v1',
             'list_queue_status_v1', 'list_queues_v1', 'list_restrictions_v1', 'list_retained_bytes_v1',
             'list_retention_status_v1', 'list_schedules_v1', 'list_sink_status_v1', 'list_stored_queues_v1',
-            'list_stream_partitions_v1', 'list_stream_queries_v1', 'list_stream_state_v1', 'list_task_metrics_v1',
+            'list_stream_partitions_v1', 'list_stream_queries_v1', 'list_stream_state_v1', 'list_task_health_v1', 'list_task_metrics_v1',
             'list_task_stats_v1', 'list_tasks_v1', 'list_timer_queues_v1', 'list_timers_v1', 'list_trace_names_v1',
             'list_traces_by_name_v1', 'list_verify_ranges_v1', 'log_advance_compaction_step_v1',
             'log_cleanup_partitions_step_v1', 'log_compact_due_v1', 'log_configure_topic_v1',

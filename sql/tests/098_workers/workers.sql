@@ -189,7 +189,9 @@ BEGIN
     PERFORM pg_temp.run('2 min', '{}');
     ASSERT ARRAY(SELECT object || ' ' || left(finding, 38) FROM queen.doctor_v1() WHERE check_name = 'workers')
         = ARRAY['queue q no worker declares schedule "removed" ', 'queue removed jobs are waiting, but no worker has th'];
-    ASSERT json_array_length(queen.log_report_worker_v1(gen_random_uuid(), 'w', '[]', '[]', true, NULL) -> 'warnings') = 2;
+    ASSERT json_array_length(queen.log_report_worker_v1(gen_random_uuid(), 'w', '[]', '[]', true, NULL) -> 'warnings') = 0, 'other programs';
+    ASSERT queen.log_report_worker_v1(gen_random_uuid(), 'w', '[{"queue": "q", "definition": {}, "running": 0}]', '[]', true, NULL)
+        ->> 'warnings' LIKE '%no worker declares schedule%', 'a worker hears of its own tasks';
     PERFORM queen.log_forget_groups_step_v1();
     ASSERT NOT queen.log_remove_worker_v1(v_id, NULL), 'maintenance deletes the row of a worker that has crashed';
 

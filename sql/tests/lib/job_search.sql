@@ -1,15 +1,31 @@
 -- Helpers of the tests of search_jobs_v1 and the bulk actions.
--- Returns the jobs of all pages in order.
-CREATE FUNCTION pg_temp.found(p_filter jsonb, p_limit integer DEFAULT 3) RETURNS SETOF jsonb LANGUAGE plpgsql AS $$
+-- Returns the jobs of all pages, newest first.
+CREATE FUNCTION pg_temp.newest(p_filter jsonb, p_limit integer DEFAULT 3) RETURNS SETOF jsonb LANGUAGE plpgsql AS $$
 DECLARE
     v_page jsonb;
 BEGIN
     LOOP
-        v_page := queen.search_jobs_v1(p_filter, p_limit, v_page ->> 'next');
+        v_page := queen.list_newest_jobs_v1(p_filter, p_limit, v_page ->> 'next');
         ASSERT jsonb_array_length(v_page -> 'jobs') <= p_limit;
         RETURN QUERY SELECT * FROM jsonb_array_elements(v_page -> 'jobs');
         EXIT WHEN v_page ->> 'next' IS NULL;
     END LOOP;
+END $$;
+-- Returns the jobs of all pages in order of queue, and checks that the list by time has the same.
+CREATE FUNCTION pg_temp.found(p_filter jsonb, p_limit integer DEFAULT 3) RETURNS SETOF jsonb LANGUAGE plpgsql AS $$
+DECLARE
+    v_page jsonb;
+    v_jobs jsonb := '[]';
+BEGIN
+    LOOP
+        v_page := queen.search_jobs_v1(p_filter, p_limit, v_page ->> 'next');
+        ASSERT jsonb_array_length(v_page -> 'jobs') <= p_limit;
+        v_jobs := v_jobs || (v_page -> 'jobs');
+        EXIT WHEN v_page ->> 'next' IS NULL;
+    END LOOP;
+    ASSERT ARRAY(SELECT j - 'durationMs' FROM jsonb_array_elements(v_jobs) j ORDER BY 1)
+        = ARRAY(SELECT j - 'durationMs' FROM pg_temp.newest(p_filter, p_limit) j ORDER BY 1), format('the two orders differ for %s', p_filter);
+    RETURN QUERY SELECT * FROM jsonb_array_elements(v_jobs);
 END $$;
 -- Returns one member of each job that is found.
 CREATE FUNCTION pg_temp.listed(p_filter jsonb, p_member text DEFAULT 'payloadPreview') RETURNS text LANGUAGE sql AS $$

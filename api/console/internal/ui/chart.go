@@ -16,6 +16,7 @@ type Chart struct {
 	From, To time.Time
 	Series   []string
 	Duration bool // the values are seconds
+	Failures bool // drawn in the colors of problems
 
 	points []point
 }

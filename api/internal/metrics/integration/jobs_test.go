@@ -18,7 +18,7 @@ func TestAlertForJobsWithoutWorker(t *testing.T) {
 	t.Parallel()
 	rules, err := os.ReadFile("../../../alerts.yaml")
 	require.NoError(t, err)
-	rule := regexp.MustCompile(`RegentJobsWithoutWorker\s+expr: max by \(queue\) \((\w+)\) > 0\n`).FindStringSubmatch(string(rules))
+	rule := regexp.MustCompile(`RegentJobsWithoutWorker\s+expr: max by \(queue\) \((\w+)\{health="(\w+)"\}\) > 0\n`).FindStringSubmatch(string(rules))
 	require.NotNil(t, rule)
 
 	const (
@@ -54,7 +54,9 @@ func TestAlertForJobsWithoutWorker(t *testing.T) {
 	tasks := apitest.DecodeOK[wire.TaskStatsPage](t, ts.Get("/api/v1/stats/tasks?sort=pending")).Tasks
 	require.Len(t, tasks, len(cases))
 	for i, task := range tasks {
-		require.EqualValues(t, cases[task.Queue].jobs, apitest.Sample(t, families, rule[1], "queue="+task.Queue), task.Queue)
+		require.EqualValues(t, cases[task.Queue].jobs, apitest.Sample(t, families, rule[1], "queue="+task.Queue, "health="+task.Health.State), task.Queue)
+		require.EqualValues(t, cases[task.Queue].jobs, apitest.Sample(t, families, "queen_jobs_without_worker", "queue="+task.Queue), task.Queue)
+		require.Equal(t, cases[task.Queue].jobs > 0, task.Health.State == rule[2], task.Queue)
 		require.Equal(t, cases[task.Queue].jobs > 0, task.WithoutWorker, task.Queue)
 		require.Equal(t, i < 4, task.WithoutWorker, "those without a worker come first")
 	}

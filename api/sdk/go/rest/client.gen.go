@@ -1713,7 +1713,10 @@ type DeadLetterCause struct {
 	// Count Example: 3200
 	Count         int64     `json:"count"`
 	FirstFailedAt time.Time `json:"firstFailedAt"`
-	LastFailedAt  time.Time `json:"lastFailedAt"`
+
+	// Functions The first five Django tasks by name among the newest 100.
+	Functions    *[]string `json:"functions,omitempty"`
+	LastFailedAt time.Time `json:"lastFailedAt"`
 
 	// Queues The first five affected queues by name.
 	Queues []string `json:"queues"`
@@ -2177,8 +2180,9 @@ type FoundJob struct {
 	ConsumerGroup *string `json:"consumerGroup"`
 
 	// CreatedAt When the message was stored; null if only its dead letter remains.
-	CreatedAt    *time.Time `json:"createdAt"`
-	DeadLetterID *string    `json:"deadLetterId"`
+	CreatedAt    *time.Time  `json:"createdAt"`
+	DeadLetterID *string     `json:"deadLetterId"`
+	Details      *JobDetails `json:"details,omitempty"`
 
 	// DurationMs How long it has been running, or how long its last attempt took if it is finished.
 	DurationMs *int64 `json:"durationMs"`
@@ -2222,6 +2226,9 @@ type FoundJob struct {
 
 	// PayloadTruncated Whether the payload is longer than its preview.
 	PayloadTruncated bool `json:"payloadTruncated"`
+
+	// Postponed Whether it is retrying because its handler has asked for a later time, and not because it has failed.
+	Postponed *bool `json:"postponed,omitempty"`
 
 	// Progress The JSON value that its handler has last reported as its progress.
 	Progress interface{} `json:"progress,omitempty"`
@@ -2498,8 +2505,9 @@ type Job struct {
 	// ConsumerGroup The group whose state this is. __QUEUE_MODE__ means consumers without a group.
 	//
 	// Example: billing
-	ConsumerGroup *string `json:"consumerGroup"`
-	DeadLetterID  *string `json:"deadLetterId"`
+	ConsumerGroup *string     `json:"consumerGroup"`
+	DeadLetterID  *string     `json:"deadLetterId"`
+	Details       *JobDetails `json:"details,omitempty"`
 
 	// Expired Whether it is canceled because it had not started by expiresAt.
 	Expired *bool `json:"expired,omitempty"`
@@ -2582,6 +2590,29 @@ type JobCounts struct {
 
 	// Scheduled Timers of the queue.
 	Scheduled int64 `json:"scheduled"`
+}
+
+// JobDetails defines model for JobDetails.
+type JobDetails struct {
+	// CreatedAt When its message or timer was stored.
+	CreatedAt *time.Time `json:"createdAt,omitempty"`
+
+	// FailedAt The time of the last error of an unfinished job.
+	FailedAt *time.Time `json:"failedAt,omitempty"`
+
+	// MaxAttempts The attempts that it will have had if all remaining ones fail.
+	MaxAttempts *int64 `json:"maxAttempts,omitempty"`
+
+	// Postponed Whether it is retrying because its handler has asked for a later time, and not because it has failed.
+	Postponed *bool `json:"postponed,omitempty"`
+
+	// Stack The stack trace of the last failure of an unfinished job or a dead letter.
+	Stack *string `json:"stack,omitempty"`
+
+	// Task The dotted path of a Django task whose payload is not encrypted, or else the name of the queue.
+	//
+	// Example: emails
+	Task string `json:"task"`
 }
 
 // JobPage defines model for JobPage.
@@ -2693,6 +2724,9 @@ type JobStepRequest struct {
 
 	// From Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
 	From *string `json:"from,omitempty"`
+
+	// Kind With the value task, only the jobs of tasks, and not the messages of other queues and groups.
+	Kind *string `json:"kind,omitempty"`
 
 	// Limit Jobs in this step. The default is 1000.
 	//
@@ -3197,8 +3231,9 @@ type ListedJob struct {
 	ConsumerGroup *string `json:"consumerGroup"`
 
 	// CreatedAt When the message was stored; null if only its dead letter remains.
-	CreatedAt    *time.Time `json:"createdAt"`
-	DeadLetterID *string    `json:"deadLetterId"`
+	CreatedAt    *time.Time  `json:"createdAt"`
+	DeadLetterID *string     `json:"deadLetterId"`
+	Details      *JobDetails `json:"details,omitempty"`
 
 	// Expired Whether it is canceled because it had not started by expiresAt.
 	Expired *bool `json:"expired,omitempty"`
@@ -3271,6 +3306,15 @@ type ListedWorker struct {
 	// StartedAt The time of its first report.
 	StartedAt time.Time    `json:"startedAt"`
 	Tasks     []WorkerTask `json:"tasks"`
+}
+
+// LocatedJobs defines model for LocatedJobs.
+type LocatedJobs struct {
+	// Partial Whether some partitions were not examined, so that further jobs may have the id.
+	Partial *bool `json:"partial,omitempty"`
+
+	// References At most 20.
+	References []string `json:"references"`
 }
 
 // LoggedOut defines model for LoggedOut.
@@ -6820,12 +6864,89 @@ type TaskDefinitions struct {
 	Definitions []TaskDefinition `json:"definitions"`
 }
 
+// TaskErrorCause defines model for TaskErrorCause.
+type TaskErrorCause struct {
+	Count        int64     `json:"count"`
+	LastError    string    `json:"lastError"`
+	LastFailedAt time.Time `json:"lastFailedAt"`
+
+	// Reference The job that failed last.
+	Reference string `json:"reference"`
+
+	// Signature The error with ids, dates and numbers replaced.
+	Signature string `json:"signature"`
+
+	// Task The dotted path of a Django task, or else the name of the queue.
+	Task string `json:"task"`
+}
+
+// TaskErrors defines model for TaskErrors.
+type TaskErrors struct {
+	// Causes The 50 most frequent.
+	Causes []TaskErrorCause `json:"causes"`
+
+	// Sampled The jobs that were examined, at most 1000.
+	Sampled int64 `json:"sampled"`
+}
+
+// TaskFunction defines model for TaskFunction.
+type TaskFunction struct {
+	// FailingJobs The affected jobs if it is failing, and otherwise 0.
+	FailingJobs int64 `json:"failingJobs"`
+
+	// Name Example: shop.tasks.send_receipt
+	Name       string         `json:"name"`
+	Recent     TaskActivity   `json:"recent"`
+	Unfinished UnfinishedJobs `json:"unfinished"`
+}
+
+// TaskHealth defines model for TaskHealth.
+type TaskHealth struct {
+	// AffectedJobs The jobs that the problem affects, or 0 if there is no problem.
+	AffectedJobs int64 `json:"affectedJobs"`
+
+	// DelaySeconds The longest time for which a job has been due without starting.
+	DelaySeconds int64 `json:"delaySeconds"`
+
+	// Reason The problem in words.
+	Reason *string `json:"reason,omitempty"`
+
+	// State One of idle, active, limited and paused, or of the problems no_worker, failing, stuck and late. Later releases may add others.
+	//
+	// Example: failing
+	State string `json:"state"`
+}
+
 // TaskHistory defines model for TaskHistory.
 type TaskHistory struct {
 	// Points Every step, oldest first. The last one ends at the last statistics refresh.
 	Points      []TaskPoint  `json:"points"`
 	StepSeconds int32        `json:"stepSeconds"`
 	Total       TaskActivity `json:"total"`
+}
+
+// TaskJobCounts defines model for TaskJobCounts.
+type TaskJobCounts struct {
+	// Approximate Whether there were too many to examine all. The counts of a Django task are then lower bounds.
+	Approximate *bool `json:"approximate,omitempty"`
+	Canceled    int64 `json:"canceled"`
+	Completed   int64 `json:"completed"`
+
+	// CountedAt The time of the oldest stored count that is included. Null if all are current.
+	CountedAt   *time.Time `json:"countedAt"`
+	DeadLetters int64      `json:"deadLetters"`
+
+	// MoreScheduled Whether scheduled has reached its limit.
+	MoreScheduled *bool `json:"moreScheduled,omitempty"`
+	Pending       int64 `json:"pending"`
+	Postponed     int64 `json:"postponed"`
+
+	// Retrying Excludes those that are postponed.
+	Retrying int64 `json:"retrying"`
+	Running  int64 `json:"running"`
+
+	// Scheduled At most 10000.
+	Scheduled int64 `json:"scheduled"`
 }
 
 // TaskList defines model for TaskList.
@@ -6913,6 +7034,10 @@ type TaskStats struct {
 	CountedAt   *time.Time `json:"countedAt"`
 	DeadLetters int64      `json:"deadLetters"`
 
+	// Functions Up to 200 Django tasks that share the queue. The other numbers include theirs.
+	Functions *[]TaskFunction `json:"functions,omitempty"`
+	Health    *TaskHealth     `json:"health,omitempty"`
+
 	// LagSeconds The age of the oldest of them.
 	LagSeconds int64 `json:"lagSeconds"`
 
@@ -6925,7 +7050,8 @@ type TaskStats struct {
 	Recent  TaskActivity `json:"recent"`
 
 	// Running Jobs whose handlers were running at their last reports.
-	Running int64 `json:"running"`
+	Running    int64           `json:"running"`
+	Unfinished *UnfinishedJobs `json:"unfinished,omitempty"`
 
 	// WithoutWorker Whether jobs are pending and not paused, no listed worker has the task, and its group holds no lease and has been inactive for two minutes.
 	WithoutWorker bool `json:"withoutWorker"`
@@ -7583,6 +7709,18 @@ type TransactionResult struct {
 // TransactionResultType defines model for TransactionResult.Type.
 type TransactionResultType string
 
+// UnfinishedJobs defines model for UnfinishedJobs.
+type UnfinishedJobs struct {
+	// Approximate Whether there were too many to examine all. The counts of a Django task are then lower bounds.
+	Approximate *bool `json:"approximate,omitempty"`
+	Pending     int64 `json:"pending"`
+	Postponed   int64 `json:"postponed"`
+
+	// Retrying Excludes those that are postponed.
+	Retrying int64 `json:"retrying"`
+	Running  int64 `json:"running"`
+}
+
 // WaitRequest defines model for WaitRequest.
 type WaitRequest struct {
 	Groups []WaitingGroup `json:"groups"`
@@ -8215,8 +8353,17 @@ type FindJobParams struct {
 	// ConsumerGroup Selects one group. __QUEUE_MODE__ means consumers without a group.
 	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
 
-	// Explain Also tell why the job does not run.
+	// Explain Also return its details, and why it does not run.
 	Explain *bool `form:"explain,omitempty" json:"explain,omitempty"`
+}
+
+// LocateJobsParams defines parameters for LocateJobs.
+type LocateJobsParams struct {
+	// TransactionID The id of the job, or that of the result of a Django task.
+	TransactionID string `form:"transactionId" json:"transactionId"`
+
+	// Queue Only this queue.
+	Queue *string `form:"queue,omitempty" json:"queue,omitempty"`
 }
 
 // SearchJobsParams defines parameters for SearchJobs.
@@ -8251,11 +8398,17 @@ type SearchJobsParams struct {
 	// Partition Only partitions with this name.
 	Partition *string `form:"partition,omitempty" json:"partition,omitempty"`
 
+	// Kind With the value task, only the jobs of tasks, and not the messages of other queues and groups.
+	Kind *string `form:"kind,omitempty" json:"kind,omitempty"`
+
 	// Limit Page size.
 	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
 
 	// After The value of next from the previous page.
 	After *string `form:"after,omitempty" json:"after,omitempty"`
+
+	// Sort queue, which is the default, or newest.
+	Sort *string `form:"sort,omitempty" json:"sort,omitempty"`
 }
 
 // GetJobParams defines parameters for GetJob.
@@ -8263,7 +8416,7 @@ type GetJobParams struct {
 	// ConsumerGroup Selects one group. __QUEUE_MODE__ means consumers without a group.
 	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
 
-	// Explain Also tell why the job does not run.
+	// Explain Also return its details, and why it does not run.
 	Explain *bool `form:"explain,omitempty" json:"explain,omitempty"`
 }
 
@@ -8636,6 +8789,12 @@ type GetStatsHistoryParams struct {
 	Seconds *int32 `form:"seconds,omitempty" json:"seconds,omitempty"`
 }
 
+// CountTaskJobsParams defines parameters for CountTaskJobs.
+type CountTaskJobsParams struct {
+	// Queue Only the task with this queue.
+	Queue *string `form:"queue,omitempty" json:"queue,omitempty"`
+}
+
 // ListQueueStatsParams defines parameters for ListQueueStats.
 type ListQueueStatsParams struct {
 	// Queue Only this queue.
@@ -8652,6 +8811,12 @@ type ListQueueStatsParams struct {
 
 	// After The value of next from the previous page.
 	After *string `form:"after,omitempty" json:"after,omitempty"`
+}
+
+// ListTaskErrorsParams defines parameters for ListTaskErrors.
+type ListTaskErrorsParams struct {
+	// Queue The queue of the task.
+	Queue string `form:"queue" json:"queue"`
 }
 
 // GetTaskHistoryParams defines parameters for GetTaskHistory.
@@ -8671,7 +8836,7 @@ type ListTaskStatsParams struct {
 	// Search Only names that contain this text, in any case.
 	Search *string `form:"search,omitempty" json:"search,omitempty"`
 
-	// Sort name; pending, with the tasks without a worker first; or failures.
+	// Sort name; pending, with the tasks without a worker first; failures; or health, with the most affected jobs first.
 	Sort *string `form:"sort,omitempty" json:"sort,omitempty"`
 
 	// Seconds The period of recent.
@@ -9831,6 +9996,13 @@ type ClientInterface interface {
 	// Corresponds with POST /api/v1/jobs/cancel (the `CancelJobs` operationId).
 	CancelJobs(ctx context.Context, body CancelJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// LocateJobs Find jobs by their id alone
+	//
+	// Examines up to 10000 partitions of each queue, for at most five seconds. A program that knows the queue and the partition should use GET /api/v1/jobs instead.
+	//
+	// Corresponds with GET /api/v1/jobs/locate (the `LocateJobs` operationId).
+	LocateJobs(ctx context.Context, params *LocateJobsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// RedriveJobsWithBody Redrive matching jobs
 	//
 	// Applies to dead letters. Only the group that failed receives the new message. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
@@ -9869,7 +10041,7 @@ type ClientInterface interface {
 
 	// SearchJobs List the jobs of all queues
 	//
-	// Scheduled jobs come first, then unfinished and then finished ones, each in order of queue and partition. Within a partition the oldest come first, or if they are finished the newest. A request examines at most 5000 partitions or 50000 jobs, so a page can be short or empty. Continue until next is absent.
+	// With sort=newest, the jobs are in descending order of createdAt. Otherwise scheduled jobs come first, then unfinished and then finished ones, each in order of queue and partition. Within a partition the oldest come first, or if they are finished the newest. A request examines at most 5000 partitions or 50000 jobs, so a page can be short or empty. Continue until next is absent.
 	//
 	// Corresponds with GET /api/v1/jobs/search (the `SearchJobs` operationId).
 	SearchJobs(ctx context.Context, params *SearchJobsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -10442,6 +10614,13 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/stats/history (the `GetStatsHistory` operationId).
 	GetStatsHistory(ctx context.Context, params *GetStatsHistoryParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// CountTaskJobs Count the jobs of all tasks by state
+	//
+	// Small tasks are counted now. The others have the counts of the last statistics refresh.
+	//
+	// Corresponds with GET /api/v1/stats/job-counts (the `CountTaskJobs` operationId).
+	CountTaskJobs(ctx context.Context, params *CountTaskJobsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// ListQueueStats Search and sort queues by their stored counts
 	//
 	// The counts are refreshed every STATS_INTERVAL_MS. A new queue is listed at once.
@@ -10456,6 +10635,13 @@ type ClientInterface interface {
 	// Corresponds with POST /api/v1/stats/refresh (the `RefreshStats` operationId).
 	RefreshStats(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// ListTaskErrors Group the retrying jobs of a task by cause
+	//
+	// Examines up to 1000 jobs. /api/v1/dlq/summary does the same for those that have failed for good.
+	//
+	// Corresponds with GET /api/v1/stats/task-errors (the `ListTaskErrors` operationId).
+	ListTaskErrors(ctx context.Context, params *ListTaskErrorsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// GetTaskHistory Get the rates, failures and durations of tasks over time
 	//
 	// Includes workers that use SQL. Steps are 10 seconds for up to 20 minutes, one minute for up to two hours, and otherwise 15 minutes. An attempt counts in the step in which it ended.
@@ -10463,7 +10649,7 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/stats/task-history (the `GetTaskHistory` operationId).
 	GetTaskHistory(ctx context.Context, params *GetTaskHistoryParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListTaskStats List tasks with their workers, backlog, rates and durations
+	// ListTaskStats List tasks with their health, workers, backlog, rates and durations
 	//
 	// Lists the queues that a task has defined. All numbers but those of workers are refreshed every STATS_INTERVAL_MS.
 	//
@@ -12022,6 +12208,23 @@ func (c *Client) CancelJobs(ctx context.Context, body CancelJobsJSONRequestBody,
 	return c.Client.Do(req)
 }
 
+// LocateJobs Find jobs by their id alone
+//
+// Examines up to 10000 partitions of each queue, for at most five seconds. A program that knows the queue and the partition should use GET /api/v1/jobs instead.
+//
+// Corresponds with GET /api/v1/jobs/locate (the `LocateJobs` operationId).
+func (c *Client) LocateJobs(ctx context.Context, params *LocateJobsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewLocateJobsRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // RedriveJobsWithBody Redrive matching jobs
 //
 // Applies to dead letters. Only the group that failed receives the new message. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
@@ -12100,7 +12303,7 @@ func (c *Client) RetryJobs(ctx context.Context, body RetryJobsJSONRequestBody, r
 
 // SearchJobs List the jobs of all queues
 //
-// Scheduled jobs come first, then unfinished and then finished ones, each in order of queue and partition. Within a partition the oldest come first, or if they are finished the newest. A request examines at most 5000 partitions or 50000 jobs, so a page can be short or empty. Continue until next is absent.
+// With sort=newest, the jobs are in descending order of createdAt. Otherwise scheduled jobs come first, then unfinished and then finished ones, each in order of queue and partition. Within a partition the oldest come first, or if they are finished the newest. A request examines at most 5000 partitions or 50000 jobs, so a page can be short or empty. Continue until next is absent.
 //
 // Corresponds with GET /api/v1/jobs/search (the `SearchJobs` operationId).
 func (c *Client) SearchJobs(ctx context.Context, params *SearchJobsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -13403,6 +13606,23 @@ func (c *Client) GetStatsHistory(ctx context.Context, params *GetStatsHistoryPar
 	return c.Client.Do(req)
 }
 
+// CountTaskJobs Count the jobs of all tasks by state
+//
+// Small tasks are counted now. The others have the counts of the last statistics refresh.
+//
+// Corresponds with GET /api/v1/stats/job-counts (the `CountTaskJobs` operationId).
+func (c *Client) CountTaskJobs(ctx context.Context, params *CountTaskJobsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewCountTaskJobsRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // ListQueueStats Search and sort queues by their stored counts
 //
 // The counts are refreshed every STATS_INTERVAL_MS. A new queue is listed at once.
@@ -13437,6 +13657,23 @@ func (c *Client) RefreshStats(ctx context.Context, reqEditors ...RequestEditorFn
 	return c.Client.Do(req)
 }
 
+// ListTaskErrors Group the retrying jobs of a task by cause
+//
+// Examines up to 1000 jobs. /api/v1/dlq/summary does the same for those that have failed for good.
+//
+// Corresponds with GET /api/v1/stats/task-errors (the `ListTaskErrors` operationId).
+func (c *Client) ListTaskErrors(ctx context.Context, params *ListTaskErrorsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListTaskErrorsRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // GetTaskHistory Get the rates, failures and durations of tasks over time
 //
 // Includes workers that use SQL. Steps are 10 seconds for up to 20 minutes, one minute for up to two hours, and otherwise 15 minutes. An attempt counts in the step in which it ended.
@@ -13454,7 +13691,7 @@ func (c *Client) GetTaskHistory(ctx context.Context, params *GetTaskHistoryParam
 	return c.Client.Do(req)
 }
 
-// ListTaskStats List tasks with their workers, backlog, rates and durations
+// ListTaskStats List tasks with their health, workers, backlog, rates and durations
 //
 // Lists the queues that a task has defined. All numbers but those of workers are refreshed every STATS_INTERVAL_MS.
 //
@@ -17334,6 +17571,68 @@ func NewCancelJobsRequestWithBody(server string, contentType string, body io.Rea
 	return req, nil
 }
 
+// NewLocateJobsRequest constructs an http.Request for the LocateJobs method
+func NewLocateJobsRequest(server string, params *LocateJobsParams) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/jobs/locate")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if queryFrag, err := runtime.StyleParamWithOptions("form", false, "transactionId", params.TransactionID, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+			return nil, err
+		} else {
+			for _, qp := range strings.Split(queryFrag, "&") {
+				rawQueryFragments = append(rawQueryFragments, qp)
+			}
+		}
+
+		if params.Queue != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "queue", *params.Queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewRedriveJobsRequest calls the generic RedriveJobs builder with application/json body
 func NewRedriveJobsRequest(server string, body RedriveJobsJSONRequestBody) (*http.Request, error) {
 	var bodyReader io.Reader
@@ -17562,6 +17861,18 @@ func NewSearchJobsRequest(server string, params *SearchJobsParams) (*http.Reques
 
 		}
 
+		if params.Kind != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "kind", *params.Kind, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
 		if params.Limit != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
@@ -17577,6 +17888,18 @@ func NewSearchJobsRequest(server string, params *SearchJobsParams) (*http.Reques
 		if params.After != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Sort != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "sort", *params.Sort, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {
@@ -21132,6 +21455,60 @@ func NewGetStatsHistoryRequest(server string, params *GetStatsHistoryParams) (*h
 	return req, nil
 }
 
+// NewCountTaskJobsRequest constructs an http.Request for the CountTaskJobs method
+func NewCountTaskJobsRequest(server string, params *CountTaskJobsParams) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/stats/job-counts")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Queue != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "queue", *params.Queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewListQueueStatsRequest constructs an http.Request for the ListQueueStats method
 func NewListQueueStatsRequest(server string, params *ListQueueStatsParams) (*http.Request, error) {
 	var err error
@@ -21254,6 +21631,56 @@ func NewRefreshStatsRequest(server string) (*http.Request, error) {
 	}
 
 	req, err := http.NewRequest(http.MethodPost, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewListTaskErrorsRequest constructs an http.Request for the ListTaskErrors method
+func NewListTaskErrorsRequest(server string, params *ListTaskErrorsParams) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/stats/task-errors")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if queryFrag, err := runtime.StyleParamWithOptions("form", false, "queue", params.Queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+			return nil, err
+		} else {
+			for _, qp := range strings.Split(queryFrag, "&") {
+				rawQueryFragments = append(rawQueryFragments, qp)
+			}
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
 	if err != nil {
 		return nil, err
 	}
@@ -23998,6 +24425,15 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /api/v1/jobs/cancel (the `CancelJobs` operationId).
 	CancelJobsWithResponse(ctx context.Context, body CancelJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*CancelJobsReply, error)
 
+	// LocateJobsWithResponse Find jobs by their id alone
+	//
+	// Examines up to 10000 partitions of each queue, for at most five seconds. A program that knows the queue and the partition should use GET /api/v1/jobs instead.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/jobs/locate (the `LocateJobs` operationId).
+	LocateJobsWithResponse(ctx context.Context, params *LocateJobsParams, reqEditors ...RequestEditorFn) (*LocateJobsReply, error)
+
 	// RedriveJobsWithBodyWithResponse Redrive matching jobs
 	//
 	// Applies to dead letters. Only the group that failed receives the new message. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
@@ -24036,7 +24472,7 @@ type ClientWithResponsesInterface interface {
 
 	// SearchJobsWithResponse List the jobs of all queues
 	//
-	// Scheduled jobs come first, then unfinished and then finished ones, each in order of queue and partition. Within a partition the oldest come first, or if they are finished the newest. A request examines at most 5000 partitions or 50000 jobs, so a page can be short or empty. Continue until next is absent.
+	// With sort=newest, the jobs are in descending order of createdAt. Otherwise scheduled jobs come first, then unfinished and then finished ones, each in order of queue and partition. Within a partition the oldest come first, or if they are finished the newest. A request examines at most 5000 partitions or 50000 jobs, so a page can be short or empty. Continue until next is absent.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -24691,6 +25127,15 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/stats/history (the `GetStatsHistory` operationId).
 	GetStatsHistoryWithResponse(ctx context.Context, params *GetStatsHistoryParams, reqEditors ...RequestEditorFn) (*GetStatsHistoryReply, error)
 
+	// CountTaskJobsWithResponse Count the jobs of all tasks by state
+	//
+	// Small tasks are counted now. The others have the counts of the last statistics refresh.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/stats/job-counts (the `CountTaskJobs` operationId).
+	CountTaskJobsWithResponse(ctx context.Context, params *CountTaskJobsParams, reqEditors ...RequestEditorFn) (*CountTaskJobsReply, error)
+
 	// ListQueueStatsWithResponse Search and sort queues by their stored counts
 	//
 	// The counts are refreshed every STATS_INTERVAL_MS. A new queue is listed at once.
@@ -24709,6 +25154,15 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /api/v1/stats/refresh (the `RefreshStats` operationId).
 	RefreshStatsWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*RefreshStatsReply, error)
 
+	// ListTaskErrorsWithResponse Group the retrying jobs of a task by cause
+	//
+	// Examines up to 1000 jobs. /api/v1/dlq/summary does the same for those that have failed for good.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/stats/task-errors (the `ListTaskErrors` operationId).
+	ListTaskErrorsWithResponse(ctx context.Context, params *ListTaskErrorsParams, reqEditors ...RequestEditorFn) (*ListTaskErrorsReply, error)
+
 	// GetTaskHistoryWithResponse Get the rates, failures and durations of tasks over time
 	//
 	// Includes workers that use SQL. Steps are 10 seconds for up to 20 minutes, one minute for up to two hours, and otherwise 15 minutes. An attempt counts in the step in which it ended.
@@ -24718,7 +25172,7 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/stats/task-history (the `GetTaskHistory` operationId).
 	GetTaskHistoryWithResponse(ctx context.Context, params *GetTaskHistoryParams, reqEditors ...RequestEditorFn) (*GetTaskHistoryReply, error)
 
-	// ListTaskStatsWithResponse List tasks with their workers, backlog, rates and durations
+	// ListTaskStatsWithResponse List tasks with their health, workers, backlog, rates and durations
 	//
 	// Lists the queues that a task has defined. All numbers but those of workers are refreshed every STATS_INTERVAL_MS.
 	//
@@ -29953,6 +30407,103 @@ func (r CancelJobsReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r CancelJobsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// LocateJobsReply429Headers the declared response headers of an HTTP 429 response for LocateJobs
+type LocateJobsReply429Headers struct {
+	RetryAfter *int
+}
+
+// LocateJobsReply503Headers the declared response headers of an HTTP 503 response for LocateJobs
+type LocateJobsReply503Headers struct {
+	RetryAfter *int
+}
+
+type LocateJobsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *LocatedJobs
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *LocateJobsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *LocateJobsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r LocateJobsReply) GetJSON200() *LocatedJobs {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r LocateJobsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r LocateJobsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r LocateJobsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r LocateJobsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r LocateJobsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r LocateJobsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r LocateJobsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r LocateJobsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r LocateJobsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r LocateJobsReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -36298,6 +36849,103 @@ func (r GetStatsHistoryReply) ContentType() string {
 	return ""
 }
 
+// CountTaskJobsReply429Headers the declared response headers of an HTTP 429 response for CountTaskJobs
+type CountTaskJobsReply429Headers struct {
+	RetryAfter *int
+}
+
+// CountTaskJobsReply503Headers the declared response headers of an HTTP 503 response for CountTaskJobs
+type CountTaskJobsReply503Headers struct {
+	RetryAfter *int
+}
+
+type CountTaskJobsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *TaskJobCounts
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *CountTaskJobsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *CountTaskJobsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r CountTaskJobsReply) GetJSON200() *TaskJobCounts {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r CountTaskJobsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r CountTaskJobsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r CountTaskJobsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r CountTaskJobsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r CountTaskJobsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r CountTaskJobsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r CountTaskJobsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r CountTaskJobsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r CountTaskJobsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r CountTaskJobsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // ListQueueStatsReply429Headers the declared response headers of an HTTP 429 response for ListQueueStats
 type ListQueueStatsReply429Headers struct {
 	RetryAfter *int
@@ -36479,6 +37127,110 @@ func (r RefreshStatsReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r RefreshStatsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ListTaskErrorsReply429Headers the declared response headers of an HTTP 429 response for ListTaskErrors
+type ListTaskErrorsReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListTaskErrorsReply503Headers the declared response headers of an HTTP 503 response for ListTaskErrors
+type ListTaskErrorsReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListTaskErrorsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *TaskErrors
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListTaskErrorsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListTaskErrorsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListTaskErrorsReply) GetJSON200() *TaskErrors {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListTaskErrorsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListTaskErrorsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListTaskErrorsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r ListTaskErrorsReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListTaskErrorsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListTaskErrorsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListTaskErrorsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListTaskErrorsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListTaskErrorsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListTaskErrorsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListTaskErrorsReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -41639,6 +42391,21 @@ func (c *ClientWithResponses) CancelJobsWithResponse(ctx context.Context, body C
 	return ParseCancelJobsReply(rsp)
 }
 
+// LocateJobsWithResponse Find jobs by their id alone
+//
+// Examines up to 10000 partitions of each queue, for at most five seconds. A program that knows the queue and the partition should use GET /api/v1/jobs instead.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/jobs/locate (the `LocateJobs` operationId).
+func (c *ClientWithResponses) LocateJobsWithResponse(ctx context.Context, params *LocateJobsParams, reqEditors ...RequestEditorFn) (*LocateJobsReply, error) {
+	rsp, err := c.LocateJobs(ctx, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseLocateJobsReply(rsp)
+}
+
 // RedriveJobsWithBodyWithResponse Redrive matching jobs
 //
 // Applies to dead letters. Only the group that failed receives the new message. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
@@ -41701,7 +42468,7 @@ func (c *ClientWithResponses) RetryJobsWithResponse(ctx context.Context, body Re
 
 // SearchJobsWithResponse List the jobs of all queues
 //
-// Scheduled jobs come first, then unfinished and then finished ones, each in order of queue and partition. Within a partition the oldest come first, or if they are finished the newest. A request examines at most 5000 partitions or 50000 jobs, so a page can be short or empty. Continue until next is absent.
+// With sort=newest, the jobs are in descending order of createdAt. Otherwise scheduled jobs come first, then unfinished and then finished ones, each in order of queue and partition. Within a partition the oldest come first, or if they are finished the newest. A request examines at most 5000 partitions or 50000 jobs, so a page can be short or empty. Continue until next is absent.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -42794,6 +43561,21 @@ func (c *ClientWithResponses) GetStatsHistoryWithResponse(ctx context.Context, p
 	return ParseGetStatsHistoryReply(rsp)
 }
 
+// CountTaskJobsWithResponse Count the jobs of all tasks by state
+//
+// Small tasks are counted now. The others have the counts of the last statistics refresh.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/stats/job-counts (the `CountTaskJobs` operationId).
+func (c *ClientWithResponses) CountTaskJobsWithResponse(ctx context.Context, params *CountTaskJobsParams, reqEditors ...RequestEditorFn) (*CountTaskJobsReply, error) {
+	rsp, err := c.CountTaskJobs(ctx, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseCountTaskJobsReply(rsp)
+}
+
 // ListQueueStatsWithResponse Search and sort queues by their stored counts
 //
 // The counts are refreshed every STATS_INTERVAL_MS. A new queue is listed at once.
@@ -42824,6 +43606,21 @@ func (c *ClientWithResponses) RefreshStatsWithResponse(ctx context.Context, reqE
 	return ParseRefreshStatsReply(rsp)
 }
 
+// ListTaskErrorsWithResponse Group the retrying jobs of a task by cause
+//
+// Examines up to 1000 jobs. /api/v1/dlq/summary does the same for those that have failed for good.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/stats/task-errors (the `ListTaskErrors` operationId).
+func (c *ClientWithResponses) ListTaskErrorsWithResponse(ctx context.Context, params *ListTaskErrorsParams, reqEditors ...RequestEditorFn) (*ListTaskErrorsReply, error) {
+	rsp, err := c.ListTaskErrors(ctx, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListTaskErrorsReply(rsp)
+}
+
 // GetTaskHistoryWithResponse Get the rates, failures and durations of tasks over time
 //
 // Includes workers that use SQL. Steps are 10 seconds for up to 20 minutes, one minute for up to two hours, and otherwise 15 minutes. An attempt counts in the step in which it ended.
@@ -42839,7 +43636,7 @@ func (c *ClientWithResponses) GetTaskHistoryWithResponse(ctx context.Context, pa
 	return ParseGetTaskHistoryReply(rsp)
 }
 
-// ListTaskStatsWithResponse List tasks with their workers, backlog, rates and durations
+// ListTaskStatsWithResponse List tasks with their health, workers, backlog, rates and durations
 //
 // Lists the queues that a task has defined. All numbers but those of workers are refreshed every STATS_INTERVAL_MS.
 //
@@ -48132,6 +48929,97 @@ func ParseCancelJobsReply(rsp *http.Response) (*CancelJobsReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers CancelJobsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseLocateJobsReply parses an HTTP response from a LocateJobsWithResponse call
+func ParseLocateJobsReply(rsp *http.Response) (*LocateJobsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &LocateJobsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest LocatedJobs
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers LocateJobsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers LocateJobsReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
@@ -54151,6 +55039,97 @@ func ParseGetStatsHistoryReply(rsp *http.Response) (*GetStatsHistoryReply, error
 	return response, nil
 }
 
+// ParseCountTaskJobsReply parses an HTTP response from a CountTaskJobsWithResponse call
+func ParseCountTaskJobsReply(rsp *http.Response) (*CountTaskJobsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &CountTaskJobsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest TaskJobCounts
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers CountTaskJobsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers CountTaskJobsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
 // ParseListQueueStatsReply parses an HTTP response from a ListQueueStatsWithResponse call
 func ParseListQueueStatsReply(rsp *http.Response) (*ListQueueStatsReply, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -54313,6 +55292,104 @@ func ParseRefreshStatsReply(rsp *http.Response) (*RefreshStatsReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers RefreshStatsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseListTaskErrorsReply parses an HTTP response from a ListTaskErrorsWithResponse call
+func ParseListTaskErrorsReply(rsp *http.Response) (*ListTaskErrorsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListTaskErrorsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest TaskErrors
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListTaskErrorsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListTaskErrorsReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

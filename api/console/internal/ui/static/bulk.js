@@ -48,6 +48,7 @@ function updateAction(panel, change, minDelay = 0) {
 /** @param {Element} panel @param {boolean} stopped */
 function showStopped(panel, stopped) {
   panel.toggleAttribute('data-stopped', stopped);
+  setText('[data-state]', stopped ? 'stopped' : 'in progress', panel);
   setText('[data-stop]', stopped ? 'Continue' : 'Stop', panel);
   panel.querySelector('[data-dismiss]')?.toggleAttribute('hidden', !stopped);
 }

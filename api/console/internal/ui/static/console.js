@@ -133,6 +133,7 @@ const buttons = {
     refresh();
   },
   '#theme': switchTheme,
+  '.toggle': (button) => button.setAttribute('aria-expanded', String(button.getAttribute('aria-expanded') !== 'true')),
   '[aria-disabled]': (button) => announce(button.title),
   '[data-close]': () => dialog()?.close(),
   '[data-copy]': copy,
@@ -149,6 +150,7 @@ document.addEventListener('keydown', (event) => {
   if (event.key !== '/' || event.ctrlKey || event.metaKey || event.altKey) return;
   if (event.target instanceof Element && event.target.closest('input, textarea, select, dialog')) return;
   event.preventDefault();
+  document.getElementById('menu')?.setAttribute('aria-expanded', 'true'); // on a narrow screen, the search is a part of the menu
   document.getElementById('search')?.focus();
 });
 

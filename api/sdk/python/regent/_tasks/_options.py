@@ -98,7 +98,7 @@ class TaskSettings:
             raise TypeError("on_failure must be a function that takes a Failure")
         self._check_job_options()
         test = None if self.retry_on is None else retry_test(self.retry_on)
-        self.retries = Retries(test, self.retry_limit, self.backoff)
+        self.retries = Retries(test, self.retry_limit, self.backoff, self.max_backoff)
         backoff = self.backoff
         if self.max_backoff is not None and self.max_backoff < (_DEFAULT_BACKOFF if backoff is None else backoff):
             backoff = self.max_backoff  # the server never shortens the first delay

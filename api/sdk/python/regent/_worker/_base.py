@@ -163,6 +163,8 @@ class WorkerBase:
 
     def describe(self, m: PoppedMessage | None) -> str:
         """Return the names that a log line needs."""
+        if self.options.retries:  # only a task has them
+            return f"task={self.options.queue!r}" + (f" job={m.transaction_id!r}" if m else "")
         text = f"queue={self.options.queue!r} group={self.options.group!r}"
         return f"{text} partition={m.partition!r} transaction_id={m.transaction_id!r}" if m else text
 

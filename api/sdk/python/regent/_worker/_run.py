@@ -201,7 +201,8 @@ class Runner:
                 capture(error)
             await worker.report("job has failed for good", error, m, attempt, level=level)
         else:
-            await worker.report("handler failed", error, m, attempt)
+            retry = f"; next attempt in about {retries.estimate_delay(error, attempt):g} s" if retries else ""
+            await worker.report(f"handler failed{retry}", error, m, attempt)
         if verdict == "reject" or isinstance(error, DeadLetter):
             return lease.ack(i, "dlq", **details)
         if isinstance(error, RetryAfter):

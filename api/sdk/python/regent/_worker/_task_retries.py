@@ -15,6 +15,7 @@ Verdict = Literal["retry", "repeat", "last", "reject"]
 """repeat delivers the job again without counting a failure. After last and reject, it is a dead letter."""
 
 _DEFAULT_LIMIT = 12  # that of a new queue
+_DEFAULT_BACKOFF, _DEFAULT_MAX_BACKOFF = 5.0, 3600.0  # likewise, in seconds
 _REPEAT_DELAY_MS = 8000  # pgbouncer refuses connections for up to 15 seconds after its database is back
 _REPEATS = 2  # a job that crashes its worker is also delivered three times
 _STOP_REPEATS = 10  # the same for stops, because a job may itself be what stops its workers
@@ -40,6 +41,7 @@ class Retries:
     test: Callable[[BaseException], object] | None
     limit: int | None
     backoff: float | None
+    max_backoff: float | None
 
     def verdict(self, error: BaseException, attempt: int, last_attempt: bool) -> Verdict:
         if isinstance(error, DeadLetter):
@@ -66,6 +68,13 @@ class Retries:
     @property
     def repeat_delay_ms(self) -> int:
         return 0 if self.backoff == 0 else _REPEAT_DELAY_MS
+
+    def estimate_delay(self, error: BaseException, attempt: int) -> float:
+        """Return the seconds until the next attempt, for the log. The server decides them, and adds jitter."""
+        if isinstance(error, Delayed):
+            return error.delay
+        first = _DEFAULT_BACKOFF if self.backoff is None else self.backoff
+        return min(first * 2.0 ** min(attempt - 1, 31), self.max_backoff or max(first, _DEFAULT_MAX_BACKOFF))
 
     def _accepts(self, error: BaseException) -> bool:
         if self.test is None or isinstance(error, Delayed) or not isinstance(error, Exception):

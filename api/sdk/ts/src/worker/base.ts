@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import type { Caller } from '../core/caller.js';
 import { rejected, retryDelayMs, sleep } from '../core/retry.js';
 import type { Client } from '../gen/client/index.js';
-import type { PoppedMessage } from '../gen/types.gen.js';
+import type { PoppedMessage, QueueDefinition } from '../gen/types.gen.js';
 import { toSettings, type Settings, type WorkerOptions } from './consumer.js';
 import type { IdleTasks } from './idle.js';
 import { log } from './log.js';
@@ -22,6 +22,7 @@ export class WorkerBase {
   readonly options: Settings;
   /** Whether the option backoffMs takes precedence over the queue's back-off, which a test does not wait for. */
   overridesBackoff = false;
+  definition?: QueueDefinition;
   /** Whether the handler is that of a task, and its options rolloutMs, retryLimit and retryOn. */
   isTask = false;
   rolloutMs = 0;
@@ -70,7 +71,8 @@ export class WorkerBase {
 
   /** Logs an error, with any further fields, and passes it to onError. */
   report(what: string, error: unknown, m?: PoppedMessage, fields?: object, level: 'warn' | 'error' = 'warn'): void {
-    this.write(level, what, { partition: m?.partition, transactionId: m?.transactionId, ...fields }, error);
+    const names = this.isTask ? { job: m?.transactionId } : { partition: m?.partition, transactionId: m?.transactionId };
+    this.write(level, what, { ...names, ...fields }, error);
     new Promise((resolve) => resolve(this.options.onError?.(error, m))).catch((hookError: unknown) => {
       this.log('error hook failed', {}, hookError);
     });
@@ -83,8 +85,9 @@ export class WorkerBase {
 
   private write(level: 'warn' | 'error', what: string, fields: object, ...error: [unknown?]): void {
     const { logger = console, group } = this.options;
+    const names = this.isTask ? { task: this.queue } : { queue: this.queue, group };
     // Loggers treat % in their first argument as a format.
-    const context = JSON.stringify({ queue: this.queue, group, ...fields }).replaceAll('%', '\\u0025');
+    const context = JSON.stringify({ ...names, ...fields }).replaceAll('%', '\\u0025');
     try {
       log(logger, level, `regent: ${what} ${context}`, ...error);
     } catch (loggerError) {

@@ -47,12 +47,20 @@ async function decide(worker: WorkerBase, { lease, start, end, attempt }: Span, 
     return { error: errorText(error) };
   }
   if (worker.isTask && (m.lastAttempt || isFinal)) worker.report('job has failed for good', error, m, { attempt }, 'error');
-  else worker.report('handler failed', error, m, { attempt });
+  else worker.report('handler failed', error, m, { attempt, retryInAboutMs: estimateDelayMs(worker, error, attempt) });
   // The stack of a timeout would show only the worker.
   const failed = { status: 'failed', error: errorText(error), stack: error instanceof HandlerTimeout ? undefined : stackText(error) };
   if (isFinal) return { ...failed, status: 'dlq' };
   if (error instanceof RetryAfter) return { ...failed, ...delayMembers(error) };
   return { ...failed, [worker.overridesBackoff ? 'retryAfterMs' : 'defaultRetryAfterMs']: backoffMs(worker.options.backoffMs, attempt) };
+}
+
+/** Returns the time until a job's next attempt, for the log. The server decides it, with these defaults and some jitter. */
+function estimateDelayMs({ definition }: WorkerBase, error: unknown, attempt: number): number | undefined {
+  if (!definition) return undefined;
+  if (error instanceof RetryAfter) return error.delayMs;
+  const first = definition.retryBackoffMs ?? 5000;
+  return Math.min(first * 2 ** Math.min(attempt - 1, 31), Math.max(definition.retryBackoffMaxMs ?? 3_600_000, first));
 }
 
 /** Returns 1, 4, 16 or 64 times first, plus up to 25% of jitter. */

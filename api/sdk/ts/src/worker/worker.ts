@@ -32,6 +32,7 @@ export class Worker extends WorkerBase {
   constructor(caller: Caller, queue: string, options: WorkerOptions, private readonly calls: Calls) {
     super(caller, queue, options, calls.batches);
     this.isTask = calls.task !== undefined;
+    this.definition = calls.task;
     this.rolloutMs = calls.failures?.rolloutMs ?? 0;
     this.retryLimit = calls.task?.retryLimit;
     this.retryOn = calls.retryOn;

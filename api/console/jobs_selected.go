@@ -1,0 +1,95 @@
+package console
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
+)
+
+// selectionValue identifies a job in a selection. It leaves out the usual group, so that a page of them fits a URL.
+func selectionValue(j wire.Job) string {
+	if group := orZero(j.ConsumerGroup); group != queueMode {
+		return j.Reference + "." + group
+	}
+	return j.Reference
+}
+
+func (v jobVerb) selectionButton(r *request) ui.Node {
+	button := r.button(v.tone, capitalize(v.name)+" selected", v.name+"-jobs", params("selected", "true"))
+	button.Selection = true
+	return button
+}
+
+// selectedJobs returns the selected jobs to which a verb applies now, oldest first.
+func (v jobVerb) selectedJobs(r *request) (jobs []wire.Job, err error) {
+	if n := len(r.query["id"]); n == 0 || n > maxSelected {
+		return nil, wire.BadRequest(fmt.Sprintf("Select between 1 and %d jobs first.", maxSelected))
+	}
+	for _, value := range slices.Backward(r.query["id"]) {
+		reference, group, hasGroup := strings.Cut(value, ".")
+		if !hasGroup {
+			group = queueMode
+		}
+		j, err := get[wire.Job](r, apiPath("jobs/%s", reference), params("consumerGroup", group))
+		if err != nil {
+			return nil, err
+		}
+		j.ConsumerGroup = &group
+		if slices.Contains(v.states, j.State) {
+			jobs = append(jobs, j)
+		}
+	}
+	return jobs, nil
+}
+
+func (v jobVerb) selectionDialog(r *request) (ui.Dialog, error) {
+	jobs, err := v.selectedJobs(r)
+	if len(jobs) == 0 {
+		return ui.Dialog{Title: capitalize(v.name) + " jobs", Body: ui.Paragraph("No selected job is in a state to which this applies.")}, err
+	}
+	counts, others := map[wire.JobStateCount]int64{}, len(r.query["id"])-len(jobs)
+	query := params("selected", "true")
+	for _, j := range slices.Backward(jobs) {
+		counts[wire.JobStateCount{Queue: j.Queue, State: j.State}]++
+		query.Add("id", selectionValue(j))
+	}
+	return ui.Dialog{Title: capitalize(v.name) + " " + ui.Plural(len(jobs), "job"), Submit: v.submit, Danger: v.tone == ui.Danger, URL: withQuery(r.name, query),
+		Body: ui.Join(previewTable(largestFirst(counts)), ui.Notice(v.tone, v.effect),
+			ui.If(others > 0, ui.Paragraph("This leaves out "+ui.Plural(others, "selected job")+" in another state.")))}, nil
+}
+
+// applyToSelection stops at the first failure. It skips the jobs that are no longer in a suitable state, so it can be repeated.
+func (v jobVerb) applyToSelection(r *request) (outcome, error) {
+	jobs, err := v.selectedJobs(r)
+	changed := 0
+	for _, j := range jobs {
+		ok, err := v.applyTo(r, j)
+		if err != nil {
+			return outcome{}, fmt.Errorf("%s stopped after %d of %d jobs: %w", v.noun, changed, len(jobs), err)
+		}
+		if ok {
+			changed++
+		}
+	}
+	summary := v.noun + " of " + ui.Plural(changed, "job") + " finished."
+	if others := len(r.query["id"]) - changed; others > 0 {
+		summary += " It no longer applied to " + ui.Plural(others, "job") + "."
+	}
+	return outcome{summary: summary}, err
+}
+
+// applyTo reports false if the job has ended meanwhile, or its dead letter is gone.
+func (v jobVerb) applyTo(r *request, j wire.Job) (bool, error) {
+	switch {
+	case j.DeadLetterID != nil:
+		return true, replayLetter(r, *j.DeadLetterID)
+	case j.State == "dead_letter":
+		return false, nil
+	}
+	j, err := call[wire.Job](r, http.MethodPost, withQuery(apiPath("jobs/%s/"+v.name, j.Reference), params("consumerGroup", *j.ConsumerGroup)), nil)
+	return j.State != "completed" && j.State != "dead_letter", err
+}

@@ -1,0 +1,48 @@
+package cost
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/internal/enginetest"
+)
+
+// The first page of the jobs of all tasks and its counts cost the same however many jobs there are. The flag -v shows the buffers.
+func TestFirstPageOfJobsDoesNotGrow(t *testing.T) {
+	t.Parallel()
+	conn := dbtest.New(t).Conn(t)
+	// Of each thousand jobs, ten have a key of their own and ten are scheduled.
+	enqueue := func(thousands int) {
+		for _, statement := range []string{
+			`SELECT queen.define_job_queue_v1('t' || i, jsonb_build_object('ordered', i = 4)) FROM generate_series(0, 4) i`,
+			fmt.Sprintf(`DO $$ BEGIN FOR i IN 1..%d LOOP
+				PERFORM queen.push_many_v2('t' || i %% 4, array_fill('1'::json, '{980}'));
+				PERFORM queen.push_many_v2('t4', array_agg('1'::json), array_agg(gen_random_uuid()::text)) FROM generate_series(1, 10);
+				PERFORM queen.enqueue_many_v1('t0', array_fill('1'::json, '{10}'), '{"delayMs": 86400000}');
+				COMMIT;
+			END LOOP; END $$`, thousands),
+			`SELECT queen.log_refresh_all_stats_v1(true), queen.log_refresh_all_stats_v1(true)`,
+			`VACUUM ANALYZE queen.log_timers, queen.log_partitions, queen.log_segments`,
+		} {
+			_, err := conn.Exec(t.Context(), statement)
+			require.NoError(t, err, statement)
+		}
+	}
+	enqueue(10)
+	few := map[string]int{}
+	for _, call := range []string{`list_newest_jobs_v1('{"kind": "task"}', 50)`, `list_newest_jobs_v1('{"task": "t4"}', 50)`,
+		`list_newest_jobs_v1('{"state": "scheduled"}', 50)`, `list_newest_jobs_v1('{"state": "retrying"}', 50)`, `count_task_jobs_v1()`} {
+		few[call] = enginetest.Buffers(t, conn, "SELECT queen."+call)
+	}
+	enqueue(enginetest.Sized(240, 990))
+	for call, before := range few {
+		after := enginetest.Buffers(t, conn, "SELECT queen."+call)
+		t.Logf("%-55s %6d %6d", call, before, after)
+		// An index that is one level deeper makes a lookup read three buffers instead of two.
+		assert.LessOrEqual(t, after, 2*before+200, call)
+	}
+}

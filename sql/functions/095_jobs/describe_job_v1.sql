@@ -1,0 +1,41 @@
+/*
+ * Returns what a person wants to know about a job beyond its status. It is apart from get_job_v2, which clients poll.
+ *
+ * Isolation: any; all reads use one snapshot.
+ * Bounds:    as get_job_v2, and one segment.
+ * Raises:    as get_job_v2.
+ */
+CREATE OR REPLACE FUNCTION queen.describe_job_v1(p_reference text, p_group text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL) RETURNS json
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp AS $$
+DECLARE
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    j queen.job_row_v2 := queen._job_status(v_tenant, p_reference, p_group);
+    q queen.queues := (SELECT x FROM queen.queues x WHERE x.id = (SELECT n.id FROM queen._named_queue(v_tenant, j.queue) n));
+    t queen.log_timers := CASE WHEN j.state = 'scheduled' THEN (queen._find_job(v_tenant, queen._parse_reference(p_reference))).timer END;
+    d queen.log_dlq := (SELECT x FROM queen.log_dlq x WHERE x.id = j.dead_letter_id);
+    v_runs boolean := j.state IN ('running', 'canceling');
+    c queen.log_consumers := CASE WHEN v_runs OR j.state = 'retrying' THEN queen._job_delivery(j.partition_id, j.consumer_group, j."offset") END;
+    r_message record;
+BEGIN
+    SELECT s.created_at, s.payloads[queen._frame_position(s, j."offset")] AS payload INTO r_message
+    FROM queen._segment_at(j.partition_id, j."offset") s WHERE s.frames > 0 AND s.end_offset >= j."offset";
+    RETURN json_strip_nulls(json_build_object(
+        'task', coalesce(CASE WHEN q.records_completions THEN queen._django_task(coalesce(r_message.payload, t.payload, d.payload)) END, j.queue),
+        'createdAt', queen._utc_ms(coalesce(r_message.created_at, t.updated_at)),
+        'postponed', j.state = 'retrying' AND queen._is_postponed(j.run_at, c.lease_acquired_at, c.last_error_at, statement_timestamp()),
+        'failedAt', queen._utc_ms(CASE WHEN j.last_error = c.last_error THEN c.last_error_at END),
+        'stack', coalesce(d.stack, CASE WHEN j.last_error <> 'the lease expired' THEN c.last_stack END),
+        -- An attempt that a crash or a stop has ended does not count toward the limit.
+        'maxAttempts', greatest(j.attempts, q.retry_limit::bigint + 1 + greatest(j.attempts - c.batch_retry_count - v_runs::integer, 0))));
+END $$;
+COMMENT ON FUNCTION queen.describe_job_v1(text, text, uuid) IS
+'Returns the task of a job, when it was enqueued, how many attempts it can have, whether it is postponed, and the time and '
+'stack trace of its last failure.';
+
+-- Returns what has the lease, attempts and last error of an unfinished job; see _cursor_at.
+CREATE OR REPLACE FUNCTION queen._job_delivery(p_partition_id uuid, p_group text, p_offset bigint) RETURNS queen.log_consumers
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT queen._cursor_at(c, p_offset) FROM queen.log_consumers c WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group);
+END $$;

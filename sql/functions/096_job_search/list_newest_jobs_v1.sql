@@ -1,0 +1,89 @@
+/*
+ * Returns a page of the jobs that match a filter, newest first. It keeps marks in descending order, and replaces the first
+ * one by what it stands for until that is a job; see newest_marks.sql.
+ *
+ * Isolation: any; all reads use one snapshot.
+ * Bounds:    as _first_marks, then p_limit jobs and the budget of search_jobs_v1. A later page also passes the partitions
+ *            that were written after its first job.
+ * Raises:    as search_jobs_v1.
+ */
+CREATE OR REPLACE FUNCTION queen.list_newest_jobs_v1(
+    p_filter jsonb DEFAULT '{}',
+    p_limit integer DEFAULT 100,
+    p_after text DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS json
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp AS $$
+DECLARE
+    f queen._job_filter := queen._parse_job_filter(queen._tenant(p_tenant_id), p_filter,
+        '{scheduled,pending,running,retrying,dead_letter,canceled,completed}');
+    r_start queen._job_mark := queen._parse_mark(p_limit, p_after);
+    v_marks queen._job_mark[] := queen._first_marks(f, r_start);
+    v_jobs queen._job_mark[] := '{}';
+    m queen._job_mark;
+    r_next record;
+BEGIN
+    f.purpose := 'list';
+    f.reads_payloads := true;
+    f.budget := 50000;
+    LOOP
+        m := v_marks[1];
+        EXIT WHEN m.kind IS NULL;
+        IF m.kind = 'job' THEN
+            EXIT WHEN cardinality(v_jobs) = p_limit;
+            v_jobs := v_jobs || m;
+            v_marks := v_marks[2:];
+            CONTINUE;
+        END IF;
+        -- The next page must begin further on than this one, or the list would never end.
+        EXIT WHEN f.budget <= 0 AND (m.is_stored, m.stamp, m.id, m.at) < (r_start.is_stored, r_start.stamp, r_start.id, r_start.at);
+        f.max_jobs := p_limit + 1 - cardinality(v_jobs);
+        r_next := queen._expand_mark(f, m, r_start);
+        f.budget := f.budget - r_next.cost - cardinality(v_marks) / 50;
+        v_marks := ARRAY(
+            SELECT x.mark
+            FROM (
+                SELECT u AS mark, count(*) FILTER (WHERE u.kind = 'job') OVER (ORDER BY u DESC ROWS UNBOUNDED PRECEDING) AS jobs
+                FROM unnest(v_marks[2:] || r_next.marks) u WHERE u.kind <> 'job' OR u <= r_start) x
+            WHERE x.jobs <= f.max_jobs ORDER BY x.mark DESC);
+    END LOOP;
+    RETURN json_build_object('jobs', queen._marked_jobs(f, v_jobs), 'notes', queen._filter_notes(f, v_jobs <> '{}'),
+        'next', CASE WHEN m.kind IS NOT NULL
+            THEN queen._page_cursor('newest', m.at, m.id::text, json_build_array(m.is_stored, m.stamp, m.consumer_group)::text) END);
+END $$;
+COMMENT ON FUNCTION queen.list_newest_jobs_v1(jsonb, integer, text, uuid) IS
+'Lists the jobs that search_jobs_v1 finds, in descending order of createdAt. Dead letters whose messages retention has '
+'deleted come last, the latest failure first. Pass the result''s next as p_after until it is null.';
+
+-- Returns the position of a cursor, or without one a position before all jobs. Raises QN400 as _parse_page.
+CREATE OR REPLACE FUNCTION queen._parse_mark(p_limit integer, p_after text) RETURNS queen._job_mark
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r_page record := queen._parse_page('newest', '{newest}', p_limit, p_after);
+    m queen._job_mark;
+BEGIN
+    m.is_stored := coalesce((r_page.subname::json ->> 0)::boolean, true);
+    m.stamp := coalesce((r_page.subname::json ->> 1)::timestamptz, 'infinity');
+    m.id := coalesce(r_page.name::uuid, queen._highest_id());
+    m.at := coalesce(r_page.rank, 0);
+    m.consumer_group := r_page.subname::json ->> 2;
+    RETURN m;
+EXCEPTION WHEN data_exception OR statement_too_complex THEN
+    PERFORM queen._raise('QN400', 'after is not a cursor of this list and sort order', 'after');
+    RETURN NULL;
+END $$;
+
+-- Returns the elements of a list for marks of jobs. It groups them into runs, so that a segment is read once.
+CREATE OR REPLACE FUNCTION queen._marked_jobs(f queen._job_filter, p_jobs queen._job_mark[]) RETURNS jsonb[]
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN ARRAY(
+        SELECT j.job
+        FROM (
+            SELECT u.queue, u.consumer_group, u.partition_id, u.timer_key, u.state, range_agg(queen._just(u.at)) AS offsets,
+                array_agg(u.at) AS listed, array_agg(u.ordinality) AS places
+            FROM unnest(p_jobs) WITH ORDINALITY u GROUP BY 1, 2, 3, 4, 5
+        ) r, queen._found_jobs(f, r.queue, r.consumer_group, r.partition_id, r.timer_key, r.state, r.offsets) j
+        ORDER BY r.places[coalesce(array_position(r.listed, j.at), 1)]);
+END $$;

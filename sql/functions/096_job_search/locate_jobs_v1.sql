@@ -1,0 +1,66 @@
+/*
+ * Finds jobs by their id alone. No index spans the partitions, so it asks each one, with the cheapest way first. An id
+ * that begins with a time was generated and is unique, so its search ends at the first job.
+ *
+ * Isolation: any; all reads use one snapshot.
+ * Bounds:    10,000 partitions of each queue, with the ids of 5,000 segments in each; stops after five seconds or at 20 jobs.
+ * Raises:    QN400 for an empty id; QN403 as _tenant.
+ */
+CREATE OR REPLACE FUNCTION queen.locate_jobs_v1(p_transaction_id text, p_queue text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL) RETURNS json
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp AS $$
+DECLARE
+    c_partitions CONSTANT integer := 5000;
+    c_max_jobs CONSTANT integer := 20;
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    v_time timestamptz := queen._id_time(p_transaction_id);
+    v_stop_at timestamptz := clock_timestamp() + interval '5 seconds';
+    v_is_partial boolean := false;
+    v_found text[];
+    v_done uuid[] := '{}';
+    v_at bigint;
+    r record;
+BEGIN
+    IF coalesce(p_transaction_id, '') = '' THEN
+        PERFORM queen._raise('QN400', 'transactionId must not be empty', 'transactionId');
+    END IF;
+    v_found := ARRAY(
+        SELECT queen._listed_timer(t) ->> 'reference'
+        FROM (SELECT x FROM queen.log_timers x WHERE hashtextextended(x.transaction_id, 0) = hashtextextended(p_transaction_id COLLATE "C", 0) OFFSET 0) u (t)
+        WHERE (t).tenant_id = v_tenant AND (t).transaction_id = p_transaction_id AND (p_queue IS NULL OR (t).queue = p_queue) LIMIT c_max_jobs);
+    <<ways>>
+    FOR v_way IN 1..3 LOOP
+        FOR r IN
+            SELECT q.name AS queue, p.part, p.n
+            FROM (
+                SELECT x.id, x.name FROM queen.queues x WHERE x.tenant_id = v_tenant AND x.deleted_at IS NULL AND (p_queue IS NULL OR x.name = p_queue)
+                ORDER BY x.records_completions DESC, x.name OFFSET 0) q
+            CROSS JOIN LATERAL (
+                (SELECT x AS part, row_number() OVER (ORDER BY x.last_write_at DESC) AS n FROM queen.log_partitions x WHERE x.queue_id = q.id
+                 ORDER BY x.last_write_at DESC LIMIT c_partitions)
+                UNION ALL
+                (SELECT x, 0 FROM queen.log_partitions x
+                 WHERE queen._is_wide(q.id, c_partitions) AND x.queue_id = q.id AND x.last_write_at >= v_time - interval '1 second'
+                 ORDER BY x.last_write_at LIMIT c_partitions)) p
+        LOOP
+            EXIT ways WHEN v_time IS NOT NULL AND v_found <> '{}';
+            IF cardinality(v_found) >= c_max_jobs OR clock_timestamp() > v_stop_at THEN
+                v_is_partial := true;
+                EXIT ways;
+            END IF;
+            v_is_partial := v_is_partial OR r.n = c_partitions;
+            CONTINUE WHEN (r.part).id = ANY (v_done) OR v_way > 1 AND (r.part).txns_start <= (r.part).log_start;
+            v_at := CASE
+                WHEN v_way = 1 THEN coalesce(queen._find_hashed((r.part).id, (r.part).log_start, p_transaction_id), queen._find_failed((r.part).id, p_transaction_id, NULL, '(,)'))
+                WHEN v_way = 3 THEN queen._scan_for_id(r.part, p_transaction_id, NULL, '(,)', (r.part).txns_start, 5000)
+                WHEN v_time IS NOT NULL THEN queen._scan_for_id(r.part, p_transaction_id, v_time, '(,)', (r.part).txns_start, 100) END;
+            CONTINUE WHEN v_at IS NULL;
+            v_done := v_done || (r.part).id;
+            v_found := v_found || queen._encode_reference(r.queue, (r.part).name, p_transaction_id, nullif(v_at, -1), NULL);
+        END LOOP;
+    END LOOP;
+    RETURN json_build_object('references', v_found, 'partial', v_is_partial AND (v_time IS NULL OR v_found = '{}'));
+END $$;
+COMMENT ON FUNCTION queen.locate_jobs_v1(text, text, uuid) IS
+'Returns the references of up to 20 jobs that have an id, in all queues or in one. partial means that it could not examine '
+'every partition.';

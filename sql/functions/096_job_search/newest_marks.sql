@@ -1,0 +1,162 @@
+-- No table has a row for each job, and an index on the time of segments would slow every push down. A list by time therefore
+-- merges sequences that are already in that order. A mark is either a job, or the rest of such a sequence, with a position
+-- that none of its jobs exceeds. A page only reads the sequences whose marks reach the top.
+--
+--   Kind        Stands for                                                              Position
+--   job         one job                                                                 its own
+--   partitions  the settled partitions of a queue, from an entry of their index on      the head of the first
+--   messages    the stored messages of a partition, from an offset downward             that of this message
+--   timers      the timers of a queue                                                   that of the first
+--   letters     the dead letters of a queue whose messages are deleted                  after all stored jobs
+
+CREATE OR REPLACE FUNCTION queen._highest_id() RETURNS uuid
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT 'ffffffff-ffff-ffff-ffff-ffffffffffff'::uuid
+$$;
+
+-- Returns a mark with another kind and position.
+CREATE OR REPLACE FUNCTION queen._mark(m queen._job_mark, p_kind text, p_stamp timestamptz, p_id uuid, p_at bigint, p_state text DEFAULT NULL)
+RETURNS queen._job_mark
+LANGUAGE plpgsql IMMUTABLE AS $$
+BEGIN
+    m.kind := p_kind;
+    m.stamp := p_stamp;
+    m.id := p_id;
+    m.at := p_at;
+    m.state := p_state;
+    RETURN m;
+END $$;
+
+/*
+ * Returns, in descending order, marks that stand for all jobs of a filter from a position on.
+ *
+ * Bounds:    a few lookups for each queue and group, and for each unsettled partition; as _likely_partitions.
+ */
+CREATE OR REPLACE FUNCTION queen._first_marks(f queen._job_filter, r_start queen._job_mark) RETURNS queen._job_mark[]
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    -- The index has an outdated time for these. They have been written within the last seconds, so they are few.
+    v_unsettled jsonb := (
+        SELECT jsonb_object_agg(u.queue_id, u.ids::text)
+        FROM (SELECT p.queue_id, array_agg(p.id) AS ids FROM (SELECT * FROM queen.log_partitions x WHERE NOT x.settled OFFSET 0) p GROUP BY 1) u);
+    v_marks queen._job_mark[] := CASE WHEN r_start.is_stored AND 'scheduled' = ANY (f.states) THEN queen._first_timer_marks(f, r_start) END;
+    v_ids uuid[];
+    v_group text;
+    q queen.queues;
+    m queen._job_mark;
+BEGIN
+    FOR q IN
+        SELECT * FROM queen.queues x
+        WHERE x.tenant_id = f.tenant_id AND x.deleted_at IS NULL AND x.name >= coalesce(f.queue, '') AND f.states <> '{scheduled}' ORDER BY x.name
+    LOOP
+        EXIT WHEN q.name <> f.queue;
+        FOREACH v_group IN ARRAY queen._job_groups(f, q) LOOP
+            m.queue := q.name;
+            m.queue_id := q.id;
+            m.consumer_group := v_group;
+            m.is_stored := false;
+            m.batch := 0;
+            IF 'dead_letter' = ANY (f.states) THEN
+                v_marks := v_marks || (queen._expand_letters(f,
+                    queen._mark(m, 'letters', CASE WHEN r_start.is_stored THEN 'infinity' ELSE r_start.stamp END, r_start.id, 0))).marks;
+            END IF;
+            CONTINUE WHEN NOT r_start.is_stored;
+            m.is_stored := true;
+            v_ids := queen._likely_partitions(f, q.id, v_group);
+            IF v_ids IS NULL THEN
+                v_ids := (v_unsettled ->> q.id::text)::uuid[];
+                v_marks := v_marks || (queen._expand_partitions(f, m, r_start)).marks;
+            END IF;
+            v_marks := v_marks || queen._message_marks(f, m, v_ids, r_start);
+        END LOOP;
+    END LOOP;
+    RETURN ARRAY(SELECT u FROM unnest(v_marks) u ORDER BY u DESC);
+END $$;
+
+-- The part of _first_marks for timers, whose queues need not exist yet.
+CREATE OR REPLACE FUNCTION queen._first_timer_marks(f queen._job_filter, r_start queen._job_mark) RETURNS queen._job_mark[]
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_marks queen._job_mark[];
+    m queen._job_mark := r_start;
+BEGIN
+    m.consumer_group := NULL;
+    m.batch := 0;
+    m.queue := coalesce(f.queue, '');
+    WHILE m.queue IS NOT NULL LOOP
+        IF queen._includes_timers(f, m.queue) THEN
+            v_marks := v_marks || (queen._expand_timers(f, m)).marks;
+        END IF;
+        m.queue := (SELECT t.queue FROM queen.log_timers t WHERE f.queue IS NULL AND t.tenant_id = f.tenant_id AND t.queue > m.queue ORDER BY t.queue LIMIT 1);
+    END LOOP;
+    RETURN v_marks;
+END $$;
+
+/*
+ * Returns the only partitions of a queue that can have a match, or NULL if they are many or unknown. It finds a few failed or
+ * unfinished jobs among a million finished keys.
+ *
+ * Bounds:    1,000 dead letters, or the cursors or partitions in _scanned_ranges until it has 1,000.
+ */
+CREATE OR REPLACE FUNCTION queen._likely_partitions(f queen._job_filter, p_queue_id uuid, p_group text) RETURNS uuid[]
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    c_many CONSTANT integer := 1000;
+    v_ids uuid[];
+BEGIN
+    IF f.partition IS NOT NULL THEN
+        RETURN ARRAY(SELECT p.id FROM queen._named_partition(p_queue_id, f.partition) p);
+    ELSIF f.states && '{completed,canceled}' OR NOT queen._has_ranges(p_queue_id) THEN
+        RETURN NULL;
+    ELSIF f.states = '{dead_letter}' THEN
+        v_ids := ARRAY(SELECT d.partition_id FROM queen._letters_before(p_queue_id, 'infinity', queen._highest_id(), c_many) d);
+    ELSIF 'dead_letter' = ANY (f.states) OR (queen._stored_subscription(p_queue_id, p_group)).id IS NULL
+        OR EXISTS (SELECT FROM queen._too_large_to_scan(p_queue_id)) THEN
+        RETURN NULL;
+    ELSIF f.states = '{running}' THEN
+        v_ids := ARRAY(SELECT c.partition_id FROM queen._leased_cursors(p_queue_id, p_group, f.as_of) c LIMIT c_many);
+    ELSE
+        v_ids := ARRAY(
+            SELECT p.id FROM queen._scanned_ranges(p_queue_id, p_group) r CROSS JOIN LATERAL (
+                SELECT c.partition_id FROM queen.log_consumers c
+                WHERE c.partition_id >= r.first_id AND c.partition_id < r.next_id AND c.consumer_group = p_group AND queen._has_tried(c)
+                UNION ALL
+                SELECT h.id FROM queen._range_partitions(p_queue_id, r.first_id, r.next_id) h
+                WHERE 'pending' = ANY (f.states) AND h.head_offset >= greatest(h.log_start, (
+                    SELECT c.committed + 1 FROM queen.log_consumers c WHERE c.partition_id = h.id AND c.consumer_group = p_group))
+                OFFSET 0) p (id)
+            LIMIT c_many);
+    END IF;
+    RETURN CASE WHEN cardinality(v_ids) < c_many THEN ARRAY(SELECT DISTINCT unnest(v_ids)) END;
+END $$;
+
+-- Reports whether a cursor may have a running or retrying job. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._has_tried(c queen.log_consumers) RETURNS boolean
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT num_nonnulls(c.next_due, c.attempt_offset, c.retry_at, c.last_error) > 0
+$$;
+
+-- Returns a mark for the messages of each partition, from r_start on, unless none of them can have a wanted state.
+CREATE OR REPLACE FUNCTION queen._message_marks(f queen._job_filter, m queen._job_mark, p_ids uuid[], r_start queen._job_mark)
+RETURNS queen._job_mark[]
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN ARRAY(
+        SELECT queen._mark(m, 'messages', CASE WHEN o.at = h.head_offset AND h.head_stamp < r_start.stamp THEN h.head_stamp
+            ELSE (SELECT s.created_at FROM queen._segment_at(h.id, o.at) s) END, h.id, o.at)
+        FROM unnest(p_ids) u (id)
+        CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = u.id OFFSET 0) h
+        LEFT JOIN LATERAL (
+            SELECT x FROM queen.log_consumers x WHERE x.partition_id = h.id AND x.consumer_group = m.consumer_group OFFSET 0) k (c) ON true
+        CROSS JOIN LATERAL (
+            SELECT least(CASE WHEN h.id = r_start.id THEN r_start.at END, queen._offset_at_time(h.id, h.log_start, h.head_offset,
+                h.oldest_live_at, h.head_stamp, r_start.stamp + (h.id <= r_start.id)::integer * interval '1 microsecond') - 1)
+            WHERE h.queue_id = m.queue_id AND (
+                'completed' = ANY (f.states) AND (k.c).committed >= h.log_start
+                OR 'pending' = ANY (f.states) AND h.head_offset > coalesce((k.c).committed, -1)
+                OR f.states && '{pending,running,retrying}' AND queen._has_tried(k.c)
+                OR f.states && '{dead_letter,canceled}'
+                    AND (queen._first_candidate(f.states, h, k.c, h.log_start, h.head_offset, -1, f.as_of)).at IS NOT NULL)
+            OFFSET 0) o (at)
+        WHERE o.at >= h.log_start);
+END $$;

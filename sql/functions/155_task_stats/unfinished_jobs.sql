@@ -1,0 +1,80 @@
+-- Reports whether a waiting job is postponed: it is not due, and its last delivery ended without an error. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._is_postponed(p_due_at timestamptz, p_leased_at timestamptz, p_failed_at timestamptz, p_now timestamptz)
+RETURNS boolean
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT (p_due_at > p_now) IS TRUE AND (p_failed_at >= p_leased_at) IS NOT TRUE
+$$;
+
+/*
+ * Returns the unfinished jobs of a partition: a row for each open message, and one for the next job above the cursor, which
+ * can be NULL. That row stands for several jobs if a conflated delivery covers them, and behind counts the later ones.
+ * state is pending, running, retrying or postponed, and only a retrying job has an error. The function is inlined.
+ *
+ * Bounds:    the open messages of the cursor.
+ */
+CREATE OR REPLACE FUNCTION queen._unfinished_jobs(h queen.partition_head, c queen.log_consumers, p_now timestamptz)
+RETURNS TABLE (at bigint, jobs bigint, behind bigint, state text, error text, failed_at timestamptz, failures integer,
+    attempts integer, timed_out boolean, due_at timestamptz)
+LANGUAGE sql STABLE AS $$
+    SELECT j.at, j.jobs, j.behind, s.state, CASE WHEN s.state = 'retrying' THEN j.error END, coalesce(j.failed_at, j.due_at), j.failures,
+        j.attempts, j.timed_out AND j.state = 'running', j.due_at
+    FROM (
+        SELECT m."offset" AS at, 1::bigint AS jobs, 0::bigint AS behind, queen._open_state(m, p_now) AS state,
+            queen._open_error(m, p_now) AS error, m.last_error_at AS failed_at, m.failures, m.attempts,
+            m.lease_timed_out AS timed_out, m.due_at, m.leased_at
+        FROM queen.log_open_messages m
+        WHERE c.next_due IS NOT NULL AND m.partition_id = h.id AND m.consumer_group = c.consumer_group AND m."offset" >= h.log_start
+        UNION ALL
+        SELECT n.at, t.last - n.at + 1, h.head_offset - t.last, x.state, queen._cursor_error(c, n.at, x.state, p_now), c.last_error_at,
+            c.batch_retry_count, queen._deliveries(c, n.at), c.lease_timed_out,
+            greatest(c.retry_at, c.lease_expires_at, CASE WHEN x.state = 'retrying' THEN c.last_error_at END), c.lease_acquired_at
+        FROM (SELECT greatest(c.committed + 1, h.log_start)) n (at),
+            LATERAL (SELECT least(queen._last_tried(c, n.at), h.head_offset)) t (last),
+            LATERAL (SELECT CASE WHEN c.lease_expires_at > p_now THEN 'running' WHEN queen._is_retrying(c, n.at, p_now) THEN 'retrying'
+                ELSE 'pending' END OFFSET 0) x (state)
+        WHERE n.at <= h.head_offset
+        OFFSET 0
+    ) j, LATERAL (
+        SELECT CASE WHEN j.state = 'retrying' AND queen._is_postponed(j.due_at, j.leased_at, j.failed_at, p_now) THEN 'postponed' ELSE j.state END
+    ) s (state)
+$$;
+
+/*
+ * Returns the partitions in which a group may have unfinished jobs, with its cursors.
+ *
+ * Bounds:    as _sample_partitions.
+ */
+CREATE OR REPLACE FUNCTION queen._task_partitions(p_queue_id uuid, p_group text, p_max bigint)
+RETURNS TABLE (head queen.partition_head, cursor queen.log_consumers)
+LANGUAGE sql STABLE AS $$
+    SELECT h, (SELECT c FROM queen.log_consumers c WHERE c.partition_id = h.id AND c.consumer_group = p_group)
+    FROM queen._sample_partitions(p_queue_id, p_group,
+        CASE WHEN queen._has_ranges(p_queue_id) THEN queen._current_ranges(p_queue_id) ELSE '{}' END, p_max) h
+    OFFSET 0
+$$;
+
+/*
+ * Returns up to p_limit unfinished jobs of a group: those that wait after a failure, or else the others.
+ *
+ * Bounds:    _sample_size partitions, and their open messages until it has enough; as _function_names.
+ */
+CREATE OR REPLACE FUNCTION queen._sample_jobs(p_queue_id uuid, p_group text, p_failed boolean, p_limit integer, p_now timestamptz)
+RETURNS TABLE (partition_id uuid, at bigint, state text, error text, failed_at timestamptz, failures integer, function_name text)
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_has_functions boolean := queen._has_functions(p_queue_id);
+BEGIN
+    RETURN QUERY
+    WITH job AS MATERIALIZED (
+        SELECT (p.head).id, o.at, CASE WHEN o.at < j.at + j.jobs THEN j.state ELSE 'pending' END AS state, j.error, j.failed_at, j.failures
+        FROM queen._task_partitions(p_queue_id, p_group, queen._sample_size()) p
+        CROSS JOIN LATERAL queen._unfinished_jobs(p.head, p.cursor, p_now) j
+        CROSS JOIN LATERAL (SELECT generate_series(j.at, j.at + j.jobs - 1 + CASE WHEN p_failed THEN 0 ELSE j.behind END)) o (at)
+        WHERE p_failed = (j.error IS NOT NULL AND o.at < j.at + j.jobs) AND NOT queen._is_canceled((p.head).id, p_group, o.at)
+        LIMIT p_limit
+    ), named AS MATERIALIZED (
+        SELECT jsonb_object_agg(g.id, queen._function_names(g.id, g.offsets)) AS names
+        FROM (SELECT j.id, range_agg(queen._just(j.at)) AS offsets FROM job j WHERE v_has_functions GROUP BY j.id) g
+    )
+    SELECT j.id, j.at, j.state, j.error, j.failed_at, j.failures, (SELECT n.names FROM named n) #>> ARRAY[j.id::text, j.at::text] FROM job j;
+END $$;
