@@ -104,7 +104,7 @@ func TestTasks(t *testing.T) {
 	f := taskFixture{database, server.Client()}
 	for name, test := range map[string]func(*testing.T){
 		"outputs": f.outputs, "failures": f.failures, "unstorable outputs": f.unstorableOutputs, "cancel and retry": f.cancelAndRetry,
-		"own acks": f.ownAcks,
+		"own acks":   f.ownAcks,
 		"priorities": f.priorities, "keys": f.keys, "ids": f.ids, "transaction": f.transaction, "definition": f.definition,
 		"drain": f.drain, "invalid jobs": f.invalidJobs, "rollout": f.rollout, "last failure": f.lastFailure, "long delays": f.longDelays,
 		"payloads": f.payloadsArriveOrAreRefused, "varying encoding": f.varyingEncoding,
