@@ -126,12 +126,44 @@ class Calls(unittest.TestCase):
     def test_equal_calls_are_one_job_with_one_key(self) -> None:
         def run(user: int = 1, language: str = "en") -> None: ...
 
-        keys: list[Any] = [True, lambda language: language, lambda u, lang: f"{u}{lang}", lambda u: u, str]
+        keys: list[Any] = [True, lambda user, language: language, lambda u, lang: f"{u}{lang}", lambda u: u, str]
         for i, key in enumerate(keys):
             task = self.regent.task(str(i), unique=key)(run)
             jobs = [task.enqueue(user=1), task.enqueue(1), task.enqueue(), task.enqueue(1, "en"), task.enqueue(1, "de")]
             self.assertEqual([job.duplicate for job in jobs], [False, True, True, True, i >= 3])
             self.assertEqual(self.jobs.of(task)[0].payload, 1)
+
+    def test_a_key_function_of_one_value_receives_only_the_first_argument(self) -> None:
+        def run(user: int, language: str = "en") -> None: ...
+
+        decorated = functools.wraps(lambda value, *, db: value)(lambda value: value)
+        keys: list[Any] = [lambda user, language="": f"{user}{language}", decorated]
+        for i, key in enumerate(keys):
+            task = self.regent.task(str(i), unique=key)(run)
+            self.assertEqual([task.enqueue(1).duplicate, task.enqueue(2, unique_key="1").duplicate], [False, True])
+        with self.assertLogs("regent") as logs:
+            task = self.regent.task("misnamed", unique=lambda language: language)(run)
+            jobs = task.enqueue(1), task.enqueue(2), task.enqueue(1, "en")
+        self.assertEqual([job.duplicate for job in jobs], [False, False, True])
+        self.assertIn("arguments=True", logs.output[0])
+        task = self.regent.task("named", arguments=True, unique=lambda language: language)(run)
+        self.assertEqual([task.enqueue(user).duplicate for user in (1, 2)], [False, True])
+
+    def test_message_may_be_known_only_to_the_type_checker(self) -> None:
+        texts = "AnyMessage", "Union[None, Message[Unknown]]", "Annotated[Message[Unknown], 1]"
+        for annotation in *map(repr, texts), "Optional['Message']":
+            names: dict[str, Any] = {"AnyMessage": Any}
+            source = f"from typing import *\ndef run(user: int, m: {annotation} = None): return m.attempt"
+            exec(compile(source, "task", "exec", dont_inherit=True), names)
+            self.assertEqual(self.regent.task(annotation, retry_limit=0)(names["run"]).enqueue(1).wait(), 1)
+
+    def test_a_decorator_that_is_entered_twice_is_reported(self) -> None:
+        seen = list[Any]()
+        task = self.regent.task("twice")(decorate("last", lambda user, db: seen.append(db), []))
+        with self.assertLogs("regent") as logs:
+            task.enqueue(1).wait()
+        self.assertEqual(seen, ["db"])
+        self.assertIn("give that parameter an annotation", logs.output[0])
 
     def test_a_keyword_that_could_be_an_option_stays_one(self) -> None:
         remedies = r"using\(id=.*arguments=True"

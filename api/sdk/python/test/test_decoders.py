@@ -147,6 +147,19 @@ class Decoders(unittest.TestCase):
         first, second = (Model.model_validate({"numbers": numbers}) for numbers in ([1, 8, 16], [16, 8, 1]))
         self.assertEqual({encode_typed(first), encode_typed(second)}, {first.model_dump_json(by_alias=True).encode()})
 
+    def test_an_order_that_is_the_same_in_all_processes_stays(self) -> None:
+        class Ordered(pydantic.BaseModel):
+            pairs: set[tuple[int, int]]
+            names: set[str]
+            tags: Annotated[set[str], pydantic.PlainSerializer(lambda tags: sorted(tags, reverse=True))]
+
+            @pydantic.field_serializer("names")
+            def by_letter(self, names: set[str]) -> list[str]:
+                return sorted(names, key=str.lower)
+
+        value = Ordered.model_validate({"pairs": [(0, 9), (1, 2), (3, 4)], "names": ["a", "B"], "tags": ["a", "b"]})
+        self.assertEqual(encode_typed(value), value.model_dump_json().encode())
+
     def test_a_named_zone_becomes_its_offset(self) -> None:
         sent = datetime(2030, 7, 1, 9, tzinfo=ZoneInfo("Europe/Berlin"))
         got = self.arrival(datetime, sent)

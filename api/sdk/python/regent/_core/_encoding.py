@@ -57,11 +57,29 @@ def _order_sets(value: Any, data: Any) -> None:
         _order_sets(part, stored)
     if not (isinstance(value, set | frozenset) and isinstance(data, list)):
         return
-    if {type(element) for element in value} not in ({int}, {float}, {uuid.UUID}, {decimal.Decimal}):
+    if not all(map(_has_stable_hash, value)):
         data.sort(key=lambda element: element.encode() if isinstance(element, str) else encode_typed(element))
     elif encode_typed(data) == encode_typed(list(value)):
-        # These hashes are the same in every process, and stored unique keys have the order that follows from them.
-        data[:] = json.loads(encode_typed(list(set(sorted(value)))))
+        # Stored unique keys have the order that follows from these hashes.
+        with contextlib.suppress(TypeError):  # the elements may not be comparable
+            data[:] = json.loads(encode_typed(list(set(sorted(value)))))
+
+
+def _has_stable_hash(value: object) -> bool:
+    """Report whether a value has the same hash in every process."""
+    if isinstance(value, tuple):
+        return all(map(_has_stable_hash, value))
+    if isinstance(value, enum.Enum):
+        return isinstance(value, int) and hash(value) == hash(int(value))
+    return isinstance(value, int | float | uuid.UUID | decimal.Decimal | datetime.timedelta)
+
+
+def _own_forms(model: Any) -> set[str]:
+    """Return the fields of a pydantic model that the application serializes, and so orders, itself."""
+    serializers = getattr(getattr(model, "__pydantic_decorators__", None), "field_serializers", {}).values()
+    names = {name for each in serializers if each.info.mode == "plain" for name in each.info.fields}
+    fields = getattr(model, "model_fields", {}).items()
+    return names | {name for name, f in fields if any(type(m).__name__ == "PlainSerializer" for m in f.metadata)}
 
 
 def _parts(value: Any, data: Any) -> Iterable[tuple[Any, Any]]:
@@ -80,7 +98,9 @@ def _parts(value: Any, data: Any) -> Iterable[tuple[Any, Any]]:
         fields = getattr(type(value), "model_fields", {})
         names = {field.serialization_alias or name: name for name, field in fields.items()}
     members = data.items() if isinstance(data, dict) else ()
-    return ((getattr(value, names.get(n, n), None), m) for n, m in members if isinstance(m, dict | list | tuple))
+    nested = {names.get(name, name): member for name, member in members if isinstance(member, dict | list | tuple)}
+    own = _own_forms(type(value)) if nested else set()
+    return ((getattr(value, name, None), member) for name, member in nested.items() if name not in own)
 
 
 def _with_text_keys(value: Any) -> Any:

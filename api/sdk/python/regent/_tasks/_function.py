@@ -21,6 +21,11 @@ from ._arrival import check_arrival
 
 POSITIONAL = (inspect.Parameter.POSITIONAL_ONLY, inspect.Parameter.POSITIONAL_OR_KEYWORD)
 
+# The text of an annotation whose first type other than None has a name that ends in Message.
+_MESSAGE_NAME = re.compile(
+    r"(?:['\"]|[\w.]*(?:Optional|Union|Annotated)\[|ForwardRef\(|None(?: \||,) )*(?:\w+\.)*(\w*)Message\b"
+)
+
 
 class Bound(typing.NamedTuple):
     """A call in the form in which a job stores it."""
@@ -95,7 +100,7 @@ class TaskFunction(abc.ABC):
         try:
             kinds = [typing.get_origin(kind) or kind for kind in alternatives(self._evaluate(parameter.annotation))]
         except TypeError:  # it may have been imported only for the type checker
-            name = re.match(r"['\"]?(?:[\w.]*Optional\[|None \| )?(?:\w+\.)*(\w*)Message\b", str(parameter.annotation))
+            name = _MESSAGE_NAME.match(str(parameter.annotation))
             return bool(name and (name[1] in ("", "Regent") or parameter.default is parameter.empty))
         if getattr(kinds[0], "_is_protocol", False) and "Message" in kinds[0].__name__:
             members = {*vars(kinds[0]), *inspect.get_annotations(kinds[0])}

@@ -9,14 +9,25 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from inspect import Parameter
 from typing import Any
 
+from .._core._annotations import alternatives
 from .._core._decoders import MISMATCH, Decoder
 from .._core._encoding import encode_typed
+from .._core._http import warn_once
 from .._core._types import Message
 from ._arguments import ARGUMENTS_HEADER, ArgumentFunction, _ByName
 from ._arrival import check_arrival
-from ._function import Bound, fits
+from ._function import Bound, fits, wrappers_of
 from ._parameters import Parameters
 from ._payload_key import payload_key
+
+_NAMES_OPTIONAL = (
+    "the function of {option} receives the first argument of task {task!r}, although it names another parameter; "
+    "for the first argument rename its parameter, and for the other define the task with arguments=True"
+)
+_ENTERED_TWICE = (
+    "the decorator of task {task!r} is entered again for this job, because it did not accept the message for the "
+    "function's second parameter; give that parameter an annotation to avoid this"
+)
 
 
 class PayloadFunction(ArgumentFunction):
@@ -36,6 +47,9 @@ class PayloadFunction(ArgumentFunction):
         for second in self._positional[1:2]:
             if second.annotation is second.empty and second.default is second.empty:
                 return second
+            with contextlib.suppress(TypeError):  # such a name may stand for Message only in the type checker
+                if "Message" in str(second.annotation) and Any in alternatives(self._evaluate(second.annotation)):
+                    return second
         found = super()._find_message()
         return None if found is self._first else found
 
@@ -129,6 +143,7 @@ class PayloadFunction(ArgumentFunction):
         if has_run or not any(f"{name}() {text}" in str(error) for text in ("got multiple values", "takes")):
             raise error
         self._is_second_supplied = True
+        warn_once(_ENTERED_TWICE.format(task=self._task))
         return self._call_as_written(message)
 
     def _call_as_written(self, message: Message) -> Any:
@@ -136,20 +151,27 @@ class PayloadFunction(ArgumentFunction):
         return self._function(*args, **kwargs)
 
     def key_function(self, option: str, function: Callable[..., object]) -> Callable[[Any], object]:
-        """A function of one value receives the first argument, unless it names another."""
+        """A function of one value receives the first argument, whatever it names: stored keys depend on that."""
         parameters, message = Parameters(self._signature, self._wrappers), self._find_message()
         names = parameters.named_by(function)
-        takes_one = not inspect.isfunction(function) or fits(inspect.signature(function), [None], {})
-        if not takes_one or (names and not (message and message.name in names)):
-            return super().key_function(option, function)
         takes_all = names or (inspect.isfunction(function) and parameters.all_fit(function))
-        of_all = parameters.key_function(option, function) if takes_all else None
+        if not _takes_one(function) and (takes_all or not wrappers_of(function)):
+            return super().key_function(option, function)
+        needed = {message.name} if message and (not names or message.name in names) else set()
+        adapt = super().key_function if names and not needed else parameters.key_function
+        of_all = adapt(option, function) if takes_all else None
+        first = self._first.name if self._first else ""
+        names_optional = bool(names and names[0] != first and names[0] not in parameters.required)
 
         def key_of(value: Any) -> object:
-            if type(value) is not _ByName:
-                return function(value)
-            if of_all and (not message or message.name in value):
+            is_bare = type(value) is not _ByName
+            has_first = is_bare or (first in parameters.with_defaults(value) and not self._is_supplied(first))
+            if names_optional and has_first:
+                warn_once(_NAMES_OPTIONAL.format(option=option, task=self._task))
+            elif of_all and not is_bare and needed <= value.keys():
                 return of_all(value)
+            if is_bare:
+                return function(value)
             args, kwargs = parameters.as_call(parameters.with_defaults(value))
             return function(*[*args, *kwargs.values()][:1])
 
@@ -163,3 +185,10 @@ class PayloadFunction(ArgumentFunction):
         if self._first and others.keys() <= {name := self._first.name}:
             return payload_key(others[name]) if others else self._parameters.default_keys.get(name, payload_key({}))
         return super().default_key(call)
+
+
+def _takes_one(function: Callable[..., object]) -> bool:
+    try:
+        return fits(inspect.signature(function), [None], {})
+    except ValueError:  # a built-in, such as str
+        return True

@@ -65,21 +65,27 @@ class QueueTask(DjangoTask[Call, Record]):
 
     def _adapt_keys(self, options: dict[str, Any]) -> None:
         """Make the key functions take a Call."""
-        parameters = _parameters(self._owner)
+        parameters, is_decorated = _parameters(self._owner), bool(wrappers_of(self._owner.func))
+
+        def by_name(call: Call, needs_names: bool) -> dict[str, Any]:
+            values = parameters.by_name(call.args, call.kwargs)
+            missing = [name for name in parameters.required if name not in values]
+            if missing and not is_decorated:
+                raise TypeError(f"missing a required argument: {missing[0]!r}")
+            if missing and needs_names and call.args and missing[0] in parameters.orders[0]:
+                problem = f"the key of task {call.task!r} depends on which parameters its decorator supplies"
+                raise TypeError(f"{problem}: pass the arguments by keyword")
+            return values
 
         def adapt(name: str, finish: Callable[[str], str]) -> Callable[[Call], str]:
             key_of = parameters.key_function(name, options[name])
-            return lambda call: finish(
-                check_key(f"the key from {name}", key_of(parameters.by_name(call.args, call.kwargs)))
-            )
+            return lambda call: finish(check_key(f"the key from {name}", key_of(by_name(call, needs_names=True))))
 
         options |= {name: adapt(name, short_partition) for name in KEY_OPTIONS if callable(options.get(name))}
         if callable(options.get("unique")):
             options["unique"] = adapt("unique", str)
         elif options.get("unique") is True:  # the payload also has the time, so the server cannot compute the key
-            options["unique"] = lambda call: payload_key(
-                parameters.without_defaults(parameters.by_name(call.args, call.kwargs))
-            )
+            options["unique"] = lambda call: payload_key(parameters.without_defaults(by_name(call, needs_names=False)))
 
     def _periodic(self) -> NewJob:
         args, kwargs = self._cron_arguments

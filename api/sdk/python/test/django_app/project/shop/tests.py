@@ -27,6 +27,7 @@ from django.utils import timezone
 from regent import DeadLetter, NoOutput, RegentError
 from regent._django_support._django_database import connection_string
 from regent.django import Backend, enqueue_many, job_of, options, regent, set_schedule
+from regent.django._calls import declared
 from regent.django.testing import run_tasks
 from regent.testing import capture
 
@@ -368,7 +369,27 @@ class Options(TestCase):
             self.assertRegex(error.msg, text)
 
 
+@contextlib.contextmanager
+def any_decorator() -> Iterator[None]:
+    yield
+
+
+@any_decorator()
+def decorated_book(session: object, customer: str, amount: int) -> None: ...
+
+
 class Captured(SimpleTestCase):
+    def test_a_key_needs_arguments_with_known_names(self) -> None:
+        with capture(regent):
+            self.assertRaisesRegex(TypeError, "missing a required argument: 'amount'", tasks.book.enqueue, "ada")
+            # A decorator could supply the first parameter, and the amount would then be taken for the customer.
+            owner = tasks.task(decorated_book)
+            self.addCleanup(declared.pop, owner.module_path)
+            backend = Backend("default", {"TASK_OPTIONS": {owner.module_path: {"unique": lambda customer: customer}}})
+            self.assertRaisesRegex(TypeError, "by keyword", backend.enqueue, owner, ("ada", 1), {})
+            ids = {backend.enqueue(owner, (), {"customer": name, "amount": 1}).id for name in ("ada", "ben", "ada")}
+            self.assertEqual(len(ids), 2)
+
     def test_both_kinds_of_task_need_no_database(self) -> None:
         with capture(regent) as jobs:
             result, job = flaky.enqueue(1), tasks.remind.enqueue(7, timedelta(days=2))
