@@ -1858,6 +1858,9 @@ type DeleteGroupResponse struct {
 	// Example: orders
 	QueueName *string `json:"queueName,omitempty"`
 	Success   bool    `json:"success"`
+
+	// Warning Names the tasks whose stored jobs run again, because the group was theirs.
+	Warning *string `json:"warning,omitempty"`
 }
 
 // DeleteMessageResponse defines model for DeleteMessageResponse.
@@ -2651,10 +2654,16 @@ type JobSearchPage struct {
 
 	// Next Pass it as after for the next page, even if this one is empty.
 	Next *string `json:"next,omitempty"`
+
+	// Notes Sentences that tell why the filter may have missed jobs.
+	Notes *[]string `json:"notes,omitempty"`
 }
 
 // JobStateCount defines model for JobStateCount.
 type JobStateCount struct {
+	// Events How many of them are events of consumer groups, on a queue that is not a task's.
+	Events *int64 `json:"events,omitempty"`
+
 	// Jobs Example: 1000
 	Jobs int64 `json:"jobs"`
 
@@ -2694,6 +2703,9 @@ type JobStep struct {
 
 	// Next Pass it as after to continue, even if this step has found nothing. Absent when the action is complete.
 	Next *string `json:"next,omitempty"`
+
+	// Notes Sentences that tell why the filter may have missed jobs.
+	Notes *[]string `json:"notes,omitempty"`
 
 	// Queues The jobs that it has found, by queue and state.
 	Queues []JobStateCount `json:"queues"`
@@ -4115,7 +4127,7 @@ type PeriodicSchedule struct {
 	Timezone  string                  `json:"timezone"`
 	UpdatedAt time.Time               `json:"updatedAt"`
 
-	// Warnings The parts of the expression that another scheduler reads differently.
+	// Warnings The parts of the expression that another scheduler reads differently, and after a change the rules of a task that the schedule skips.
 	Warnings *[]string `json:"warnings,omitempty"`
 }
 
@@ -5986,6 +5998,9 @@ type SchedulePage struct {
 
 // ScheduleRequest defines model for ScheduleRequest.
 type ScheduleRequest struct {
+	// ApplyDefinition Takes the uniqueness, priority and expiry that are not given from the task of the queue, and refuses a missing key.
+	ApplyDefinition *bool `json:"applyDefinition,omitempty"`
+
 	// CatchUp Which missed times fire after an outage: the latest (the default), all of the last 1000, or none.
 	CatchUp *ScheduleRequestCatchUp `json:"catchUp,omitempty"`
 
@@ -10447,7 +10462,7 @@ type ClientInterface interface {
 
 	// RetireDefinitionWithBody Stop using a definition of a task
 	//
-	// The next definition is applied at once. This one stays retired until it has had no worker for five minutes. Returns 409 if there is no other.
+	// The next definition is applied at once. This one stays retired until it has had no worker for five minutes, or a worker that has started since has it while no other definition has a worker. Returns 409 if there is no other.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -10456,7 +10471,7 @@ type ClientInterface interface {
 
 	// RetireDefinition Stop using a definition of a task
 	//
-	// The next definition is applied at once. This one stays retired until it has had no worker for five minutes. Returns 409 if there is no other.
+	// The next definition is applied at once. This one stays retired until it has had no worker for five minutes, or a worker that has started since has it while no other definition has a worker. Returns 409 if there is no other.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -10556,7 +10571,7 @@ type ClientInterface interface {
 
 	// SetScheduleWithBody Create or replace a schedule
 	//
-	// A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply.
+	// A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply. A schedule that a task declares keeps whatever the request omits, and its payload if that of the request is null.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -10565,7 +10580,7 @@ type ClientInterface interface {
 
 	// SetSchedule Create or replace a schedule
 	//
-	// A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply.
+	// A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply. A schedule that a task declares keeps whatever the request omits, and its payload if that of the request is null.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -13209,7 +13224,7 @@ func (c *Client) ListDefinitions(ctx context.Context, queue string, reqEditors .
 
 // RetireDefinitionWithBody Stop using a definition of a task
 //
-// The next definition is applied at once. This one stays retired until it has had no worker for five minutes. Returns 409 if there is no other.
+// The next definition is applied at once. This one stays retired until it has had no worker for five minutes, or a worker that has started since has it while no other definition has a worker. Returns 409 if there is no other.
 //
 // Takes any type of body and a specified content type.
 //
@@ -13228,7 +13243,7 @@ func (c *Client) RetireDefinitionWithBody(ctx context.Context, queue string, con
 
 // RetireDefinition Stop using a definition of a task
 //
-// The next definition is applied at once. This one stays retired until it has had no worker for five minutes. Returns 409 if there is no other.
+// The next definition is applied at once. This one stays retired until it has had no worker for five minutes, or a worker that has started since has it while no other definition has a worker. Returns 409 if there is no other.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -13468,7 +13483,7 @@ func (c *Client) GetSchedule(ctx context.Context, queue string, name string, req
 
 // SetScheduleWithBody Create or replace a schedule
 //
-// A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply.
+// A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply. A schedule that a task declares keeps whatever the request omits, and its payload if that of the request is null.
 //
 // Takes any type of body and a specified content type.
 //
@@ -13487,7 +13502,7 @@ func (c *Client) SetScheduleWithBody(ctx context.Context, queue string, name str
 
 // SetSchedule Create or replace a schedule
 //
-// A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply.
+// A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply. A schedule that a task declares keeps whatever the request omits, and its payload if that of the request is null.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -24922,7 +24937,7 @@ type ClientWithResponsesInterface interface {
 
 	// RetireDefinitionWithBodyWithResponse Stop using a definition of a task
 	//
-	// The next definition is applied at once. This one stays retired until it has had no worker for five minutes. Returns 409 if there is no other.
+	// The next definition is applied at once. This one stays retired until it has had no worker for five minutes, or a worker that has started since has it while no other definition has a worker. Returns 409 if there is no other.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -24931,7 +24946,7 @@ type ClientWithResponsesInterface interface {
 
 	// RetireDefinitionWithResponse Stop using a definition of a task
 	//
-	// The next definition is applied at once. This one stays retired until it has had no worker for five minutes. Returns 409 if there is no other.
+	// The next definition is applied at once. This one stays retired until it has had no worker for five minutes, or a worker that has started since has it while no other definition has a worker. Returns 409 if there is no other.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -25057,7 +25072,7 @@ type ClientWithResponsesInterface interface {
 
 	// SetScheduleWithBodyWithResponse Create or replace a schedule
 	//
-	// A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply.
+	// A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply. A schedule that a task declares keeps whatever the request omits, and its payload if that of the request is null.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -25066,7 +25081,7 @@ type ClientWithResponsesInterface interface {
 
 	// SetScheduleWithResponse Create or replace a schedule
 	//
-	// A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply.
+	// A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply. A schedule that a task declares keeps whatever the request omits, and its payload if that of the request is null.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -37058,6 +37073,8 @@ type RefreshStatsReply struct {
 	HTTPResponse *http.Response
 	// JSON200 the response for an HTTP 200 `application/json` response
 	JSON200 *StatsSummary
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
 	// JSON401 the response for an HTTP 401 `application/json` response
 	JSON401 *Error
 	// JSON403 the response for an HTTP 403 `application/json` response
@@ -37077,6 +37094,11 @@ type RefreshStatsReply struct {
 // GetJSON200 returns the response for an HTTP 200 `application/json` response
 func (r RefreshStatsReply) GetJSON200() *StatsSummary {
 	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r RefreshStatsReply) GetJSON400() *Error {
+	return r.JSON400
 }
 
 // GetJSON401 returns the response for an HTTP 401 `application/json` response
@@ -43218,7 +43240,7 @@ func (c *ClientWithResponses) ListDefinitionsWithResponse(ctx context.Context, q
 
 // RetireDefinitionWithBodyWithResponse Stop using a definition of a task
 //
-// The next definition is applied at once. This one stays retired until it has had no worker for five minutes. Returns 409 if there is no other.
+// The next definition is applied at once. This one stays retired until it has had no worker for five minutes, or a worker that has started since has it while no other definition has a worker. Returns 409 if there is no other.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -43233,7 +43255,7 @@ func (c *ClientWithResponses) RetireDefinitionWithBodyWithResponse(ctx context.C
 
 // RetireDefinitionWithResponse Stop using a definition of a task
 //
-// The next definition is applied at once. This one stays retired until it has had no worker for five minutes. Returns 409 if there is no other.
+// The next definition is applied at once. This one stays retired until it has had no worker for five minutes, or a worker that has started since has it while no other definition has a worker. Returns 409 if there is no other.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -43443,7 +43465,7 @@ func (c *ClientWithResponses) GetScheduleWithResponse(ctx context.Context, queue
 
 // SetScheduleWithBodyWithResponse Create or replace a schedule
 //
-// A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply.
+// A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply. A schedule that a task declares keeps whatever the request omits, and its payload if that of the request is null.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -43458,7 +43480,7 @@ func (c *ClientWithResponses) SetScheduleWithBodyWithResponse(ctx context.Contex
 
 // SetScheduleWithResponse Create or replace a schedule
 //
-// A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply.
+// A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply. A schedule that a task declares keeps whatever the request omits, and its payload if that of the request is null.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -55241,6 +55263,13 @@ func ParseRefreshStatsReply(rsp *http.Response) (*RefreshStatsReply, error) {
 			return nil, err
 		}
 		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
 
 	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
 		var dest Error

@@ -858,6 +858,10 @@ export type DeadLetterBatchRequest = {
 export type DeadLetterCause = {
     count: number;
     firstFailedAt: string;
+    /**
+     * The first five Django tasks by name among the newest 100.
+     */
+    functions?: Array<string>;
     lastFailedAt: string;
     /**
      * The first five affected queues by name.
@@ -982,6 +986,10 @@ export type DeleteGroupResponse = {
      */
     queueName?: string;
     success: boolean;
+    /**
+     * Names the tasks whose stored jobs run again, because the group was theirs.
+     */
+    warning?: string;
 };
 
 export type DeleteMessageResponse = {
@@ -1298,6 +1306,10 @@ export type FoundJob = {
     createdAt: string | null;
     deadLetterId: string | null;
     /**
+     * Only with explain, and if the job was found.
+     */
+    details?: JobDetails;
+    /**
      * How long it has been running, or how long its last attempt took if it is finished.
      */
     durationMs: number | null;
@@ -1351,6 +1363,10 @@ export type FoundJob = {
      * Whether the payload is longer than its preview.
      */
     payloadTruncated: boolean;
+    /**
+     * Whether it is retrying because its handler has asked for a later time, and not because it has failed.
+     */
+    postponed?: boolean;
     /**
      * The JSON value that its handler has last reported as its progress.
      */
@@ -1627,6 +1643,10 @@ export type Job = {
     consumerGroup: string | null;
     deadLetterId: string | null;
     /**
+     * Only with explain, and if the job was found.
+     */
+    details?: JobDetails;
+    /**
      * Whether it is canceled because it had not started by expiresAt.
      */
     expired?: boolean;
@@ -1723,6 +1743,33 @@ export type JobCounts = {
     scheduled: number;
 };
 
+export type JobDetails = {
+    /**
+     * When its message or timer was stored.
+     */
+    createdAt?: string;
+    /**
+     * The time of the last error of an unfinished job.
+     */
+    failedAt?: string;
+    /**
+     * The attempts that it will have had if all remaining ones fail.
+     */
+    maxAttempts?: number;
+    /**
+     * Whether it is retrying because its handler has asked for a later time, and not because it has failed.
+     */
+    postponed?: boolean;
+    /**
+     * The stack trace of the last failure of an unfinished job or a dead letter.
+     */
+    stack?: string;
+    /**
+     * The dotted path of a Django task whose payload is not encrypted, or else the name of the queue.
+     */
+    task: string;
+};
+
 export type JobPage = {
     jobs: Array<ListedJob>;
     /**
@@ -1760,9 +1807,17 @@ export type JobSearchPage = {
      * Pass it as after for the next page, even if this one is empty.
      */
     next?: string;
+    /**
+     * Sentences that tell why the filter may have missed jobs.
+     */
+    notes?: Array<string>;
 };
 
 export type JobStateCount = {
+    /**
+     * How many of them are events of consumer groups, on a queue that is not a task's.
+     */
+    events?: number;
     jobs: number;
     queue: string;
     state: string;
@@ -1793,6 +1848,10 @@ export type JobStep = {
      * Pass it as after to continue, even if this step has found nothing. Absent when the action is complete.
      */
     next?: string;
+    /**
+     * Sentences that tell why the filter may have missed jobs.
+     */
+    notes?: Array<string>;
     /**
      * The jobs that it has found, by queue and state.
      */
@@ -1832,6 +1891,10 @@ export type JobStepRequest = {
      * Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
      */
     from?: string;
+    /**
+     * With the value task, only the jobs of tasks, and not the messages of other queues and groups.
+     */
+    kind?: string;
     /**
      * Jobs in this step. The default is 1000.
      */
@@ -2353,6 +2416,10 @@ export type ListedJob = {
     createdAt: string | null;
     deadLetterId: string | null;
     /**
+     * Only with explain, and if the job was found.
+     */
+    details?: JobDetails;
+    /**
      * Whether it is canceled because it had not started by expiresAt.
      */
     expired?: boolean;
@@ -2438,6 +2505,17 @@ export type ListedWorker = {
      */
     startedAt: string;
     tasks: Array<WorkerTask>;
+};
+
+export type LocatedJobs = {
+    /**
+     * Whether some partitions were not examined, so that further jobs may have the id.
+     */
+    partial?: boolean;
+    /**
+     * At most 20.
+     */
+    references: Array<string>;
 };
 
 export type LoggedOut = {
@@ -5705,6 +5783,64 @@ export type TaskDefinitions = {
     definitions: Array<TaskDefinition>;
 };
 
+export type TaskErrorCause = {
+    count: number;
+    lastError: string;
+    lastFailedAt: string;
+    /**
+     * The job that failed last.
+     */
+    reference: string;
+    /**
+     * The error with ids, dates and numbers replaced.
+     */
+    signature: string;
+    /**
+     * The dotted path of a Django task, or else the name of the queue.
+     */
+    task: string;
+};
+
+export type TaskErrors = {
+    /**
+     * The 50 most frequent.
+     */
+    causes: Array<TaskErrorCause>;
+    /**
+     * The jobs that were examined, at most 1000.
+     */
+    sampled: number;
+};
+
+export type TaskFunction = {
+    /**
+     * The affected jobs if it is failing, and otherwise 0.
+     */
+    failingJobs: number;
+    name: string;
+    recent: TaskActivity;
+    unfinished: UnfinishedJobs;
+};
+
+export type TaskHealth = {
+    /**
+     * The jobs that the problem affects, or 0 if there is no problem.
+     */
+    affectedJobs: number;
+    /**
+     * The longest time for which a job has been due without starting.
+     */
+    delaySeconds: number;
+    /**
+     * The problem in words.
+     */
+    reason?: string;
+    /**
+     * One of idle, active, limited and paused, or of the problems no_worker, failing, stuck and late. Later releases may add others.
+     */
+    state: string;
+};
+
 export type TaskHistory = {
     /**
      * Every step, oldest first. The last one ends at the last statistics refresh.
@@ -5712,6 +5848,35 @@ export type TaskHistory = {
     points: Array<TaskPoint>;
     stepSeconds: number;
     total: TaskActivity;
+};
+
+export type TaskJobCounts = {
+    /**
+     * Whether there were too many to examine all. The counts of a Django task are then lower bounds.
+     */
+    approximate?: boolean;
+    canceled: number;
+    completed: number;
+    /**
+     * The time of the oldest stored count that is included. Null if all are current.
+     */
+    countedAt: string | null;
+    deadLetters: number;
+    /**
+     * Whether scheduled has reached its limit.
+     */
+    moreScheduled?: boolean;
+    pending: number;
+    postponed: number;
+    /**
+     * Excludes those that are postponed.
+     */
+    retrying: number;
+    running: number;
+    /**
+     * At most 10000.
+     */
+    scheduled: number;
 };
 
 export type TaskList = {
@@ -5809,6 +5974,11 @@ export type TaskStats = {
     countedAt: string | null;
     deadLetters: number;
     /**
+     * Up to 200 Django tasks that share the queue. The other numbers include theirs.
+     */
+    functions?: Array<TaskFunction>;
+    health?: TaskHealth;
+    /**
      * The age of the oldest of them.
      */
     lagSeconds: number;
@@ -5826,6 +5996,7 @@ export type TaskStats = {
      * Jobs whose handlers were running at their last reports.
      */
     running: number;
+    unfinished?: UnfinishedJobs;
     /**
      * Whether jobs are pending and not paused, no listed worker has the task, and its group holds no lease and has been inactive for two minutes.
      */
@@ -6495,6 +6666,20 @@ export type TransactionResult = {
      * kv: the version.
      */
     version?: number;
+};
+
+export type UnfinishedJobs = {
+    /**
+     * Whether there were too many to examine all. The counts of a Django task are then lower bounds.
+     */
+    approximate?: boolean;
+    pending: number;
+    postponed: number;
+    /**
+     * Excludes those that are postponed.
+     */
+    retrying: number;
+    running: number;
 };
 
 export type WaitRequest = {
@@ -9385,7 +9570,7 @@ export type FindJobData = {
          */
         consumerGroup?: string;
         /**
-         * Also tell why the job does not run.
+         * Also return its details, and why it does not run.
          */
         explain?: boolean;
     };
@@ -9549,6 +9734,60 @@ export type CancelJobsResponses = {
 };
 
 export type CancelJobsResponse = CancelJobsResponses[keyof CancelJobsResponses];
+
+export type LocateJobsData = {
+    body?: never;
+    path?: never;
+    query: {
+        /**
+         * The id of the job, or that of the result of a Django task.
+         */
+        transactionId: string;
+        /**
+         * Only this queue.
+         */
+        queue?: string;
+    };
+    url: '/api/v1/jobs/locate';
+};
+
+export type LocateJobsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type LocateJobsError = LocateJobsErrors[keyof LocateJobsErrors];
+
+export type LocateJobsResponses = {
+    /**
+     * Their references.
+     */
+    200: LocatedJobs;
+};
+
+export type LocateJobsResponse = LocateJobsResponses[keyof LocateJobsResponses];
 
 export type RedriveJobsData = {
     /**
@@ -9723,6 +9962,10 @@ export type SearchJobsData = {
          */
         partition?: string;
         /**
+         * With the value task, only the jobs of tasks, and not the messages of other queues and groups.
+         */
+        kind?: string;
+        /**
          * Page size.
          */
         limit?: number;
@@ -9730,6 +9973,10 @@ export type SearchJobsData = {
          * The value of next from the previous page.
          */
         after?: string;
+        /**
+         * queue, which is the default, or newest.
+         */
+        sort?: string;
     };
     url: '/api/v1/jobs/search';
 };
@@ -9790,7 +10037,7 @@ export type GetJobData = {
          */
         consumerGroup?: string;
         /**
-         * Also tell why the job does not run.
+         * Also return its details, and why it does not run.
          */
         explain?: boolean;
     };
@@ -13340,6 +13587,56 @@ export type GetStatsHistoryResponses = {
 
 export type GetStatsHistoryResponse = GetStatsHistoryResponses[keyof GetStatsHistoryResponses];
 
+export type CountTaskJobsData = {
+    body?: never;
+    path?: never;
+    query?: {
+        /**
+         * Only the task with this queue.
+         */
+        queue?: string;
+    };
+    url: '/api/v1/stats/job-counts';
+};
+
+export type CountTaskJobsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type CountTaskJobsError = CountTaskJobsErrors[keyof CountTaskJobsErrors];
+
+export type CountTaskJobsResponses = {
+    /**
+     * The counts.
+     */
+    200: TaskJobCounts;
+};
+
+export type CountTaskJobsResponse = CountTaskJobsResponses[keyof CountTaskJobsResponses];
+
 export type ListQueueStatsData = {
     body?: never;
     path?: never;
@@ -13415,6 +13712,10 @@ export type RefreshStatsData = {
 
 export type RefreshStatsErrors = {
     /**
+     * Bad Request
+     */
+    400: Error;
+    /**
      * No token, or none that is accepted.
      */
     401: Error;
@@ -13446,6 +13747,60 @@ export type RefreshStatsResponses = {
 };
 
 export type RefreshStatsResponse = RefreshStatsResponses[keyof RefreshStatsResponses];
+
+export type ListTaskErrorsData = {
+    body?: never;
+    path?: never;
+    query: {
+        /**
+         * The queue of the task.
+         */
+        queue: string;
+    };
+    url: '/api/v1/stats/task-errors';
+};
+
+export type ListTaskErrorsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListTaskErrorsError = ListTaskErrorsErrors[keyof ListTaskErrorsErrors];
+
+export type ListTaskErrorsResponses = {
+    /**
+     * The causes.
+     */
+    200: TaskErrors;
+};
+
+export type ListTaskErrorsResponse = ListTaskErrorsResponses[keyof ListTaskErrorsResponses];
 
 export type GetTaskHistoryData = {
     body?: never;
@@ -13518,7 +13873,7 @@ export type ListTaskStatsData = {
          */
         search?: string;
         /**
-         * name; pending, with the tasks without a worker first; or failures.
+         * name; pending, with the tasks without a worker first; failures; or health, with the most affected jobs first.
          */
         sort?: string;
         /**

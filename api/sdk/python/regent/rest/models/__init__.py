@@ -95,6 +95,7 @@ _MODULES = {
     "Identity": "identity",
     "Job": "job",
     "JobCounts": "job_counts",
+    "JobDetails": "job_details",
     "JobPage": "job_page",
     "JobRules": "job_rules",
     "JobSearchPage": "job_search_page",
@@ -135,6 +136,7 @@ _MODULES = {
     "ListedJob": "listed_job",
     "ListedJobState": "listed_job_state",
     "ListedWorker": "listed_worker",
+    "LocatedJobs": "located_jobs",
     "LoggedOut": "logged_out",
     "MaintenanceStatus": "maintenance_status",
     "MaintenanceTask": "maintenance_task",
@@ -337,7 +339,12 @@ _MODULES = {
     "TaskDefinition": "task_definition",
     "TaskDefinitionState": "task_definition_state",
     "TaskDefinitions": "task_definitions",
+    "TaskErrorCause": "task_error_cause",
+    "TaskErrors": "task_errors",
+    "TaskFunction": "task_function",
+    "TaskHealth": "task_health",
     "TaskHistory": "task_history",
+    "TaskJobCounts": "task_job_counts",
     "TaskList": "task_list",
     "TaskNumbers": "task_numbers",
     "TaskPoint": "task_point",
@@ -373,6 +380,7 @@ _MODULES = {
     "TransactionResponseReason": "transaction_response_reason",
     "TransactionResult": "transaction_result",
     "TransactionResultType": "transaction_result_type",
+    "UnfinishedJobs": "unfinished_jobs",
     "WaitRequest": "wait_request",
     "WaitResponse": "wait_response",
     "WaitingGroup": "waiting_group",
@@ -382,6 +390,7 @@ _MODULES = {
     "WorkerRemoval": "worker_removal",
     "WorkerReport": "worker_report",
     "WorkerReportResponse": "worker_report_response",
+    "WorkerReportResponsePriorities": "worker_report_response_priorities",
     "WorkerStatus": "worker_status",
     "WorkerSummary": "worker_summary",
     "WorkerTask": "worker_task",
@@ -481,6 +490,7 @@ __all__ = (
     "Identity",
     "Job",
     "JobCounts",
+    "JobDetails",
     "JobPage",
     "JobRules",
     "JobSearchPage",
@@ -521,6 +531,7 @@ __all__ = (
     "ListedJobState",
     "ListedWorker",
     "ListJobsState",
+    "LocatedJobs",
     "LoggedOut",
     "MaintenanceStatus",
     "MaintenanceTask",
@@ -723,7 +734,12 @@ __all__ = (
     "TaskDefinition",
     "TaskDefinitions",
     "TaskDefinitionState",
+    "TaskErrorCause",
+    "TaskErrors",
+    "TaskFunction",
+    "TaskHealth",
     "TaskHistory",
+    "TaskJobCounts",
     "TaskList",
     "TaskNumbers",
     "TaskPoint",
@@ -759,6 +775,7 @@ __all__ = (
     "TransactionResponseReason",
     "TransactionResult",
     "TransactionResultType",
+    "UnfinishedJobs",
     "WaitingGroup",
     "WaitRequest",
     "WaitResponse",
@@ -768,6 +785,7 @@ __all__ = (
     "WorkerRemoval",
     "WorkerReport",
     "WorkerReportResponse",
+    "WorkerReportResponsePriorities",
     "WorkerStatus",
     "WorkerSummary",
     "WorkerTask",
@@ -867,6 +885,7 @@ if TYPE_CHECKING:
     from .identity import Identity
     from .job import Job
     from .job_counts import JobCounts
+    from .job_details import JobDetails
     from .job_page import JobPage
     from .job_rules import JobRules
     from .job_search_page import JobSearchPage
@@ -907,6 +926,7 @@ if TYPE_CHECKING:
     from .listed_job import ListedJob
     from .listed_job_state import ListedJobState
     from .listed_worker import ListedWorker
+    from .located_jobs import LocatedJobs
     from .logged_out import LoggedOut
     from .maintenance_status import MaintenanceStatus
     from .maintenance_task import MaintenanceTask
@@ -1109,7 +1129,12 @@ if TYPE_CHECKING:
     from .task_definition import TaskDefinition
     from .task_definition_state import TaskDefinitionState
     from .task_definitions import TaskDefinitions
+    from .task_error_cause import TaskErrorCause
+    from .task_errors import TaskErrors
+    from .task_function import TaskFunction
+    from .task_health import TaskHealth
     from .task_history import TaskHistory
+    from .task_job_counts import TaskJobCounts
     from .task_list import TaskList
     from .task_numbers import TaskNumbers
     from .task_point import TaskPoint
@@ -1145,6 +1170,7 @@ if TYPE_CHECKING:
     from .transaction_response_reason import TransactionResponseReason
     from .transaction_result import TransactionResult
     from .transaction_result_type import TransactionResultType
+    from .unfinished_jobs import UnfinishedJobs
     from .wait_request import WaitRequest
     from .wait_response import WaitResponse
     from .waiting_group import WaitingGroup
@@ -1154,6 +1180,7 @@ if TYPE_CHECKING:
     from .worker_removal import WorkerRemoval
     from .worker_report import WorkerReport
     from .worker_report_response import WorkerReportResponse
+    from .worker_report_response_priorities import WorkerReportResponsePriorities
     from .worker_status import WorkerStatus
     from .worker_summary import WorkerSummary
     from .worker_task import WorkerTask

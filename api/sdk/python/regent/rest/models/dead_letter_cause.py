@@ -7,6 +7,8 @@ from typing import Any, TypeVar, cast
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 T = TypeVar("T", bound="DeadLetterCause")
 
 
@@ -19,6 +21,7 @@ class DeadLetterCause:
         last_failed_at (datetime.datetime):
         queues (list[str]): The first five affected queues by name.
         signature (str): The error with ids, dates and numbers replaced, or <none>.
+        functions (list[str] | Unset): The first five Django tasks by name among the newest 100.
     """
 
     count: int
@@ -26,6 +29,7 @@ class DeadLetterCause:
     last_failed_at: datetime.datetime
     queues: list[str]
     signature: str
+    functions: list[str] | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -39,6 +43,10 @@ class DeadLetterCause:
 
         signature = self.signature
 
+        functions: list[str] | Unset = UNSET
+        if not isinstance(self.functions, Unset):
+            functions = self.functions
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -50,6 +58,8 @@ class DeadLetterCause:
                 "signature": signature,
             }
         )
+        if functions is not UNSET:
+            field_dict["functions"] = functions
 
         return field_dict
 
@@ -66,12 +76,15 @@ class DeadLetterCause:
 
         signature = d.pop("signature")
 
+        functions = cast(list[str], d.pop("functions", UNSET))
+
         dead_letter_cause = cls(
             count=count,
             first_failed_at=first_failed_at,
             last_failed_at=last_failed_at,
             queues=queues,
             signature=signature,
+            functions=functions,
         )
 
         dead_letter_cause.additional_properties = d

@@ -17,8 +17,8 @@ class ExtendLeasesRequest:
     Attributes:
         lease_ids (list[str]): The values from the popped messages.
         seconds (int): New duration from now. A lease is never shortened.
-        alone (bool | Unset): For a lease taken with isolateCrashes: no other handler runs in the process, so an expiry
-            may dead-letter the message.
+        alone (bool | Unset): For a lease taken with isolateCrashes: its message is the only one in the process that is
+            suspected of a crash, so an expiry may dead-letter the message.
         timed_out (bool | Unset): Whether the handlers are still running after their timeout, which makes their
             partitions stuck. Omit it if they have no timeout.
         unstarted (list[int] | Unset): For each lease, the number of messages at its end that wait behind a slow handler
@@ -27,6 +27,8 @@ class ExtendLeasesRequest:
             searched.
         alive (bool | Unset): With alone: the consumer sends this once more if it loses the lease, to show that it has
             not crashed. After an expiry, the server waits for that before it dead-letters the message.
+        stopping (bool | Unset): The consumer is stopping. If it is killed before its handlers end, the expiry of these
+            leases does not count toward maxDeliveries.
     """
 
     lease_ids: list[str]
@@ -36,6 +38,7 @@ class ExtendLeasesRequest:
     unstarted: list[int] | Unset = UNSET
     consumer_group: str | Unset = UNSET
     alive: bool | Unset = UNSET
+    stopping: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -55,6 +58,8 @@ class ExtendLeasesRequest:
 
         alive = self.alive
 
+        stopping = self.stopping
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -73,6 +78,8 @@ class ExtendLeasesRequest:
             field_dict["consumerGroup"] = consumer_group
         if alive is not UNSET:
             field_dict["alive"] = alive
+        if stopping is not UNSET:
+            field_dict["stopping"] = stopping
 
         return field_dict
 
@@ -93,6 +100,8 @@ class ExtendLeasesRequest:
 
         alive = d.pop("alive", UNSET)
 
+        stopping = d.pop("stopping", UNSET)
+
         extend_leases_request = cls(
             lease_ids=lease_ids,
             seconds=seconds,
@@ -101,6 +110,7 @@ class ExtendLeasesRequest:
             unstarted=unstarted,
             consumer_group=consumer_group,
             alive=alive,
+            stopping=stopping,
         )
 
         extend_leases_request.additional_properties = d

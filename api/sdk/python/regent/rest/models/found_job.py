@@ -11,6 +11,7 @@ from ..models.found_job_state import FoundJobState
 from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
+    from ..models.job_details import JobDetails
     from ..models.job_wait import JobWait
 
 
@@ -56,6 +57,9 @@ class FoundJob:
         why (JobWait | Unset):
         output_pending (bool | Unset): Its handler has completed it in a transaction, and the worker has yet to store
             the result.
+        details (JobDetails | Unset):
+        postponed (bool | Unset): Whether it is retrying because its handler has asked for a later time, and not because
+            it has failed.
     """
 
     attempts: int | None
@@ -88,6 +92,8 @@ class FoundJob:
     started_at: datetime.datetime | Unset = UNSET
     why: JobWait | Unset = UNSET
     output_pending: bool | Unset = UNSET
+    details: JobDetails | Unset = UNSET
+    postponed: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -176,6 +182,12 @@ class FoundJob:
 
         output_pending = self.output_pending
 
+        details: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.details, Unset):
+            details = self.details.to_dict()
+
+        postponed = self.postponed
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -222,11 +234,16 @@ class FoundJob:
             field_dict["why"] = why
         if output_pending is not UNSET:
             field_dict["outputPending"] = output_pending
+        if details is not UNSET:
+            field_dict["details"] = details
+        if postponed is not UNSET:
+            field_dict["postponed"] = postponed
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.job_details import JobDetails  # noqa: PLC0415
         from ..models.job_wait import JobWait  # noqa: PLC0415
 
         d = dict(src_dict)
@@ -382,6 +399,15 @@ class FoundJob:
 
         output_pending = d.pop("outputPending", UNSET)
 
+        _details = d.pop("details", UNSET)
+        details: JobDetails | Unset
+        if isinstance(_details, Unset):
+            details = UNSET
+        else:
+            details = JobDetails.from_dict(_details)
+
+        postponed = d.pop("postponed", UNSET)
+
         found_job = cls(
             attempts=attempts,
             consumer_group=consumer_group,
@@ -413,6 +439,8 @@ class FoundJob:
             started_at=started_at,
             why=why,
             output_pending=output_pending,
+            details=details,
+            postponed=postponed,
         )
 
         found_job.additional_properties = d

@@ -11,6 +11,7 @@ from ..models.job_state import JobState
 from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
+    from ..models.job_details import JobDetails
     from ..models.job_wait import JobWait
 
 
@@ -49,6 +50,7 @@ class Job:
         why (JobWait | Unset):
         output_pending (bool | Unset): Its handler has completed it in a transaction, and the worker has yet to store
             the result.
+        details (JobDetails | Unset):
     """
 
     attempts: int | None
@@ -75,6 +77,7 @@ class Job:
     progress: Any | Unset = UNSET
     why: JobWait | Unset = UNSET
     output_pending: bool | Unset = UNSET
+    details: JobDetails | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -145,6 +148,10 @@ class Job:
 
         output_pending = self.output_pending
 
+        details: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.details, Unset):
+            details = self.details.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -185,11 +192,14 @@ class Job:
             field_dict["why"] = why
         if output_pending is not UNSET:
             field_dict["outputPending"] = output_pending
+        if details is not UNSET:
+            field_dict["details"] = details
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.job_details import JobDetails  # noqa: PLC0415
         from ..models.job_wait import JobWait  # noqa: PLC0415
 
         d = dict(src_dict)
@@ -310,6 +320,13 @@ class Job:
 
         output_pending = d.pop("outputPending", UNSET)
 
+        _details = d.pop("details", UNSET)
+        details: JobDetails | Unset
+        if isinstance(_details, Unset):
+            details = UNSET
+        else:
+            details = JobDetails.from_dict(_details)
+
         job = cls(
             attempts=attempts,
             consumer_group=consumer_group,
@@ -335,6 +352,7 @@ class Job:
             progress=progress,
             why=why,
             output_pending=output_pending,
+            details=details,
         )
 
         job.additional_properties = d

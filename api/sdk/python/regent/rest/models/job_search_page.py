@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -21,10 +21,12 @@ class JobSearchPage:
     Attributes:
         jobs (list[FoundJob]):
         next_ (str | Unset): Pass it as after for the next page, even if this one is empty.
+        notes (list[str] | Unset): Sentences that tell why the filter may have missed jobs.
     """
 
     jobs: list[FoundJob]
     next_: str | Unset = UNSET
+    notes: list[str] | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -35,6 +37,10 @@ class JobSearchPage:
 
         next_ = self.next_
 
+        notes: list[str] | Unset = UNSET
+        if not isinstance(self.notes, Unset):
+            notes = self.notes
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -44,6 +50,8 @@ class JobSearchPage:
         )
         if next_ is not UNSET:
             field_dict["next"] = next_
+        if notes is not UNSET:
+            field_dict["notes"] = notes
 
         return field_dict
 
@@ -61,9 +69,12 @@ class JobSearchPage:
 
         next_ = d.pop("next", UNSET)
 
+        notes = cast(list[str], d.pop("notes", UNSET))
+
         job_search_page = cls(
             jobs=jobs,
             next_=next_,
+            notes=notes,
         )
 
         job_search_page.additional_properties = d

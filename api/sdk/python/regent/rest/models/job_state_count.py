@@ -6,6 +6,8 @@ from typing import Any, TypeVar
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 T = TypeVar("T", bound="JobStateCount")
 
 
@@ -16,11 +18,13 @@ class JobStateCount:
         jobs (int):
         queue (str):
         state (str):
+        events (int | Unset): How many of them are events of consumer groups, on a queue that is not a task's.
     """
 
     jobs: int
     queue: str
     state: str
+    events: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -29,6 +33,8 @@ class JobStateCount:
         queue = self.queue
 
         state = self.state
+
+        events = self.events
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -39,6 +45,8 @@ class JobStateCount:
                 "state": state,
             }
         )
+        if events is not UNSET:
+            field_dict["events"] = events
 
         return field_dict
 
@@ -51,10 +59,13 @@ class JobStateCount:
 
         state = d.pop("state")
 
+        events = d.pop("events", UNSET)
+
         job_state_count = cls(
             jobs=jobs,
             queue=queue,
             state=state,
+            events=events,
         )
 
         job_state_count.additional_properties = d

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -29,6 +29,7 @@ class JobStep:
         next_ (str | Unset): Pass it as after to continue, even if this step has found nothing. Absent when the action
             is complete.
         reason (str | Unset): Why the first of those is kept.
+        notes (list[str] | Unset): Sentences that tell why the filter may have missed jobs.
     """
 
     before: str
@@ -39,6 +40,7 @@ class JobStep:
     queues: list[JobStateCount]
     next_: str | Unset = UNSET
     reason: str | Unset = UNSET
+    notes: list[str] | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -61,6 +63,10 @@ class JobStep:
 
         reason = self.reason
 
+        notes: list[str] | Unset = UNSET
+        if not isinstance(self.notes, Unset):
+            notes = self.notes
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -77,6 +83,8 @@ class JobStep:
             field_dict["next"] = next_
         if reason is not UNSET:
             field_dict["reason"] = reason
+        if notes is not UNSET:
+            field_dict["notes"] = notes
 
         return field_dict
 
@@ -106,6 +114,8 @@ class JobStep:
 
         reason = d.pop("reason", UNSET)
 
+        notes = cast(list[str], d.pop("notes", UNSET))
+
         job_step = cls(
             before=before,
             canceling=canceling,
@@ -115,6 +125,7 @@ class JobStep:
             queues=queues,
             next_=next_,
             reason=reason,
+            notes=notes,
         )
 
         job_step.additional_properties = d

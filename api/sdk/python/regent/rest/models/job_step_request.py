@@ -37,6 +37,8 @@ class JobStepRequest:
             match.
         to (str | Unset): Only jobs that finished before this time, or if they have not finished, that were enqueued
             then.
+        kind (str | Unset): With the value task, only the jobs of tasks, and not the messages of other queues and
+            groups.
     """
 
     after: str | Unset = UNSET
@@ -54,6 +56,7 @@ class JobStepRequest:
     task: str | Unset = UNSET
     text: str | Unset = UNSET
     to: str | Unset = UNSET
+    kind: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -86,6 +89,8 @@ class JobStepRequest:
         text = self.text
 
         to = self.to
+
+        kind = self.kind
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -120,6 +125,8 @@ class JobStepRequest:
             field_dict["text"] = text
         if to is not UNSET:
             field_dict["to"] = to
+        if kind is not UNSET:
+            field_dict["kind"] = kind
 
         return field_dict
 
@@ -156,6 +163,8 @@ class JobStepRequest:
 
         to = d.pop("to", UNSET)
 
+        kind = d.pop("kind", UNSET)
+
         job_step_request = cls(
             after=after,
             all_=all_,
@@ -172,6 +181,7 @@ class JobStepRequest:
             task=task,
             text=text,
             to=to,
+            kind=kind,
         )
 
         job_step_request.additional_properties = d

@@ -11,6 +11,7 @@ from ..models.listed_job_state import ListedJobState
 from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
+    from ..models.job_details import JobDetails
     from ..models.job_wait import JobWait
 
 
@@ -50,6 +51,7 @@ class ListedJob:
         why (JobWait | Unset):
         output_pending (bool | Unset): Its handler has completed it in a transaction, and the worker has yet to store
             the result.
+        details (JobDetails | Unset):
     """
 
     attempts: int | None
@@ -77,6 +79,7 @@ class ListedJob:
     progress: Any | Unset = UNSET
     why: JobWait | Unset = UNSET
     output_pending: bool | Unset = UNSET
+    details: JobDetails | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -153,6 +156,10 @@ class ListedJob:
 
         output_pending = self.output_pending
 
+        details: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.details, Unset):
+            details = self.details.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -194,11 +201,14 @@ class ListedJob:
             field_dict["why"] = why
         if output_pending is not UNSET:
             field_dict["outputPending"] = output_pending
+        if details is not UNSET:
+            field_dict["details"] = details
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.job_details import JobDetails  # noqa: PLC0415
         from ..models.job_wait import JobWait  # noqa: PLC0415
 
         d = dict(src_dict)
@@ -334,6 +344,13 @@ class ListedJob:
 
         output_pending = d.pop("outputPending", UNSET)
 
+        _details = d.pop("details", UNSET)
+        details: JobDetails | Unset
+        if isinstance(_details, Unset):
+            details = UNSET
+        else:
+            details = JobDetails.from_dict(_details)
+
         listed_job = cls(
             attempts=attempts,
             consumer_group=consumer_group,
@@ -360,6 +377,7 @@ class ListedJob:
             progress=progress,
             why=why,
             output_pending=output_pending,
+            details=details,
         )
 
         listed_job.additional_properties = d

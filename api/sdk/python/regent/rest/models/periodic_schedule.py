@@ -37,7 +37,8 @@ class PeriodicSchedule:
         headers (Any | Unset):
         payload (Any | Unset): The payload, byte for byte as it was set. Lists omit it.
         status (PeriodicScheduleStatus | Unset): Only in the response to a change.
-        warnings (list[str] | Unset): The parts of the expression that another scheduler reads differently.
+        warnings (list[str] | Unset): The parts of the expression that another scheduler reads differently, and after a
+            change the rules of a task that the schedule skips.
     """
 
     catch_up: PeriodicScheduleCatchUp

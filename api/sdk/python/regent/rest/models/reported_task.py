@@ -6,6 +6,8 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 if TYPE_CHECKING:
     from ..models.queue_definition import QueueDefinition
 
@@ -20,11 +22,14 @@ class ReportedTask:
         definition (QueueDefinition):
         queue (str):
         running (int): Jobs whose handlers are running.
+        waits_for (str | Unset): Why the worker cannot start a job of this task: concurrency, maxRunning, abandoned
+            (maxRunning, with slots that abandoned handlers hold), suspect (a job runs alone after crashes) or stop.
     """
 
     definition: QueueDefinition
     queue: str
     running: int
+    waits_for: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -33,6 +38,8 @@ class ReportedTask:
         queue = self.queue
 
         running = self.running
+
+        waits_for = self.waits_for
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -43,6 +50,8 @@ class ReportedTask:
                 "running": running,
             }
         )
+        if waits_for is not UNSET:
+            field_dict["waitsFor"] = waits_for
 
         return field_dict
 
@@ -57,10 +66,13 @@ class ReportedTask:
 
         running = d.pop("running")
 
+        waits_for = d.pop("waitsFor", UNSET)
+
         reported_task = cls(
             definition=definition,
             queue=queue,
             running=running,
+            waits_for=waits_for,
         )
 
         reported_task.additional_properties = d

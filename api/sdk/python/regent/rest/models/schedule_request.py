@@ -32,6 +32,8 @@ class ScheduleRequest:
         unique (bool | Unset): Skips a time while a unique job with an equal payload is unfinished, such as the previous
             one. The key is shown as the header regent-unique-key.
         unique_key (str | Unset): Like unique, with this key in place of the payload.
+        apply_definition (bool | Unset): Takes the uniqueness, priority and expiry that are not given from the task of
+            the queue, and refuses a missing key.
     """
 
     cron: str
@@ -45,6 +47,7 @@ class ScheduleRequest:
     expires_ms: int | Unset = UNSET
     unique: bool | Unset = UNSET
     unique_key: str | Unset = UNSET
+    apply_definition: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -72,6 +75,8 @@ class ScheduleRequest:
 
         unique_key = self.unique_key
 
+        apply_definition = self.apply_definition
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -98,6 +103,8 @@ class ScheduleRequest:
             field_dict["unique"] = unique
         if unique_key is not UNSET:
             field_dict["uniqueKey"] = unique_key
+        if apply_definition is not UNSET:
+            field_dict["applyDefinition"] = apply_definition
 
         return field_dict
 
@@ -131,6 +138,8 @@ class ScheduleRequest:
 
         unique_key = d.pop("uniqueKey", UNSET)
 
+        apply_definition = d.pop("applyDefinition", UNSET)
+
         schedule_request = cls(
             cron=cron,
             payload=payload,
@@ -143,6 +152,7 @@ class ScheduleRequest:
             expires_ms=expires_ms,
             unique=unique,
             unique_key=unique_key,
+            apply_definition=apply_definition,
         )
 
         schedule_request.additional_properties = d

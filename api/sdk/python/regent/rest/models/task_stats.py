@@ -7,8 +7,13 @@ from typing import TYPE_CHECKING, Any, TypeVar, cast
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 if TYPE_CHECKING:
     from ..models.task_activity import TaskActivity
+    from ..models.task_function import TaskFunction
+    from ..models.task_health import TaskHealth
+    from ..models.unfinished_jobs import UnfinishedJobs
 
 
 T = TypeVar("T", bound="TaskStats")
@@ -31,6 +36,10 @@ class TaskStats:
         without_worker (bool): Whether jobs are pending and not paused, no listed worker has the task, and its group
             holds no lease and has been inactive for two minutes.
         workers (int): The listed workers that have the task.
+        functions (list[TaskFunction] | Unset): Up to 200 Django tasks that share the queue. The other numbers include
+            theirs.
+        health (TaskHealth | Unset):
+        unfinished (UnfinishedJobs | Unset):
     """
 
     consumer_group: str
@@ -44,6 +53,9 @@ class TaskStats:
     running: int
     without_worker: bool
     workers: int
+    functions: list[TaskFunction] | Unset = UNSET
+    health: TaskHealth | Unset = UNSET
+    unfinished: UnfinishedJobs | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -73,6 +85,21 @@ class TaskStats:
 
         workers = self.workers
 
+        functions: list[dict[str, Any]] | Unset = UNSET
+        if not isinstance(self.functions, Unset):
+            functions = []
+            for functions_item_data in self.functions:
+                functions_item = functions_item_data.to_dict()
+                functions.append(functions_item)
+
+        health: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.health, Unset):
+            health = self.health.to_dict()
+
+        unfinished: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.unfinished, Unset):
+            unfinished = self.unfinished.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -90,12 +117,21 @@ class TaskStats:
                 "workers": workers,
             }
         )
+        if functions is not UNSET:
+            field_dict["functions"] = functions
+        if health is not UNSET:
+            field_dict["health"] = health
+        if unfinished is not UNSET:
+            field_dict["unfinished"] = unfinished
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
         from ..models.task_activity import TaskActivity  # noqa: PLC0415
+        from ..models.task_function import TaskFunction  # noqa: PLC0415
+        from ..models.task_health import TaskHealth  # noqa: PLC0415
+        from ..models.unfinished_jobs import UnfinishedJobs  # noqa: PLC0415
 
         d = dict(src_dict)
         consumer_group = d.pop("consumerGroup")
@@ -133,6 +169,29 @@ class TaskStats:
 
         workers = d.pop("workers")
 
+        _functions = d.pop("functions", UNSET)
+        functions: list[TaskFunction] | Unset = UNSET
+        if _functions is not UNSET:
+            functions = []
+            for functions_item_data in _functions:
+                functions_item = TaskFunction.from_dict(functions_item_data)
+
+                functions.append(functions_item)
+
+        _health = d.pop("health", UNSET)
+        health: TaskHealth | Unset
+        if isinstance(_health, Unset):
+            health = UNSET
+        else:
+            health = TaskHealth.from_dict(_health)
+
+        _unfinished = d.pop("unfinished", UNSET)
+        unfinished: UnfinishedJobs | Unset
+        if isinstance(_unfinished, Unset):
+            unfinished = UNSET
+        else:
+            unfinished = UnfinishedJobs.from_dict(_unfinished)
+
         task_stats = cls(
             consumer_group=consumer_group,
             counted_at=counted_at,
@@ -145,6 +204,9 @@ class TaskStats:
             running=running,
             without_worker=without_worker,
             workers=workers,
+            functions=functions,
+            health=health,
+            unfinished=unfinished,
         )
 
         task_stats.additional_properties = d

@@ -1,10 +1,18 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
+
+from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.worker_report_response_priorities import (
+        WorkerReportResponsePriorities,
+    )
+
 
 T = TypeVar("T", bound="WorkerReportResponse")
 
@@ -14,13 +22,20 @@ class WorkerReportResponse:
     """
     Attributes:
         warnings (list[str]): Tasks and schedules that no worker has, and definitions that cannot be applied.
+        priorities (WorkerReportResponsePriorities | Unset): For each task that waits for maxRunning and whose queue has
+            priorities: high or normal if such a job is ready, and otherwise low.
     """
 
     warnings: list[str]
+    priorities: WorkerReportResponsePriorities | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
         warnings = self.warnings
+
+        priorities: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.priorities, Unset):
+            priorities = self.priorities.to_dict()
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -29,16 +44,30 @@ class WorkerReportResponse:
                 "warnings": warnings,
             }
         )
+        if priorities is not UNSET:
+            field_dict["priorities"] = priorities
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.worker_report_response_priorities import (
+            WorkerReportResponsePriorities,  # noqa: PLC0415
+        )
+
         d = dict(src_dict)
         warnings = cast(list[str], d.pop("warnings"))
 
+        _priorities = d.pop("priorities", UNSET)
+        priorities: WorkerReportResponsePriorities | Unset
+        if isinstance(_priorities, Unset):
+            priorities = UNSET
+        else:
+            priorities = WorkerReportResponsePriorities.from_dict(_priorities)
+
         worker_report_response = cls(
             warnings=warnings,
+            priorities=priorities,
         )
 
         worker_report_response.additional_properties = d

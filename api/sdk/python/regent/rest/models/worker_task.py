@@ -6,6 +6,8 @@ from typing import Any, TypeVar
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 T = TypeVar("T", bound="WorkerTask")
 
 
@@ -15,16 +17,21 @@ class WorkerTask:
     Attributes:
         queue (str):
         running (int): Jobs whose handlers were running at the last report.
+        waits_for (str | Unset): Why the worker could not start a job of this task: concurrency, maxRunning, abandoned,
+            suspect or stop. Later releases may add others.
     """
 
     queue: str
     running: int
+    waits_for: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
         queue = self.queue
 
         running = self.running
+
+        waits_for = self.waits_for
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -34,6 +41,8 @@ class WorkerTask:
                 "running": running,
             }
         )
+        if waits_for is not UNSET:
+            field_dict["waitsFor"] = waits_for
 
         return field_dict
 
@@ -44,9 +53,12 @@ class WorkerTask:
 
         running = d.pop("running")
 
+        waits_for = d.pop("waitsFor", UNSET)
+
         worker_task = cls(
             queue=queue,
             running=running,
+            waits_for=waits_for,
         )
 
         worker_task.additional_properties = d

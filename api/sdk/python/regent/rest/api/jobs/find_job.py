@@ -117,7 +117,7 @@ def sync_detailed(
             includes all spread partitions.
         consumer_group (str | Unset): Selects one group. __QUEUE_MODE__ means consumers without a
             group.
-        explain (bool | Unset): Also tell why the job does not run.
+        explain (bool | Unset): Also return its details, and why it does not run.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -163,7 +163,7 @@ def sync(
             includes all spread partitions.
         consumer_group (str | Unset): Selects one group. __QUEUE_MODE__ means consumers without a
             group.
-        explain (bool | Unset): Also tell why the job does not run.
+        explain (bool | Unset): Also return its details, and why it does not run.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -204,7 +204,7 @@ async def asyncio_detailed(
             includes all spread partitions.
         consumer_group (str | Unset): Selects one group. __QUEUE_MODE__ means consumers without a
             group.
-        explain (bool | Unset): Also tell why the job does not run.
+        explain (bool | Unset): Also return its details, and why it does not run.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -248,7 +248,7 @@ async def asyncio(
             includes all spread partitions.
         consumer_group (str | Unset): Selects one group. __QUEUE_MODE__ means consumers without a
             group.
-        explain (bool | Unset): Also tell why the job does not run.
+        explain (bool | Unset): Also return its details, and why it does not run.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

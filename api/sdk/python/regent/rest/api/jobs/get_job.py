@@ -107,7 +107,7 @@ def sync_detailed(
         reference (str): The reference from the result of a push or timer.
         consumer_group (str | Unset): Selects one group. __QUEUE_MODE__ means consumers without a
             group.
-        explain (bool | Unset): Also tell why the job does not run.
+        explain (bool | Unset): Also return its details, and why it does not run.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -146,7 +146,7 @@ def sync(
         reference (str): The reference from the result of a push or timer.
         consumer_group (str | Unset): Selects one group. __QUEUE_MODE__ means consumers without a
             group.
-        explain (bool | Unset): Also tell why the job does not run.
+        explain (bool | Unset): Also return its details, and why it does not run.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -180,7 +180,7 @@ async def asyncio_detailed(
         reference (str): The reference from the result of a push or timer.
         consumer_group (str | Unset): Selects one group. __QUEUE_MODE__ means consumers without a
             group.
-        explain (bool | Unset): Also tell why the job does not run.
+        explain (bool | Unset): Also return its details, and why it does not run.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -217,7 +217,7 @@ async def asyncio(
         reference (str): The reference from the result of a push or timer.
         consumer_group (str | Unset): Selects one group. __QUEUE_MODE__ means consumers without a
             group.
-        explain (bool | Unset): Also tell why the job does not run.
+        explain (bool | Unset): Also return its details, and why it does not run.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

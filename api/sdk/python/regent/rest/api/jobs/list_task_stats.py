@@ -109,7 +109,7 @@ def sync_detailed(
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> Response[Error | TaskStatsPage]:
-    """List tasks with their workers, backlog, rates and durations
+    """List tasks with their health, workers, backlog, rates and durations
 
      Lists the queues that a task has defined. All numbers but those of workers are refreshed every
     STATS_INTERVAL_MS.
@@ -117,8 +117,8 @@ def sync_detailed(
     Args:
         queue (str | Unset): Only the task with this queue.
         search (str | Unset): Only names that contain this text, in any case.
-        sort (str | Unset): name; pending, with the tasks without a worker first; or failures.
-            Default: 'name'.
+        sort (str | Unset): name; pending, with the tasks without a worker first; failures; or
+            health, with the most affected jobs first. Default: 'name'.
         seconds (int | Unset): The period of recent. Default: 900.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
@@ -157,7 +157,7 @@ def sync(
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> Error | TaskStatsPage | None:
-    """List tasks with their workers, backlog, rates and durations
+    """List tasks with their health, workers, backlog, rates and durations
 
      Lists the queues that a task has defined. All numbers but those of workers are refreshed every
     STATS_INTERVAL_MS.
@@ -165,8 +165,8 @@ def sync(
     Args:
         queue (str | Unset): Only the task with this queue.
         search (str | Unset): Only names that contain this text, in any case.
-        sort (str | Unset): name; pending, with the tasks without a worker first; or failures.
-            Default: 'name'.
+        sort (str | Unset): name; pending, with the tasks without a worker first; failures; or
+            health, with the most affected jobs first. Default: 'name'.
         seconds (int | Unset): The period of recent. Default: 900.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
@@ -200,7 +200,7 @@ async def asyncio_detailed(
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> Response[Error | TaskStatsPage]:
-    """List tasks with their workers, backlog, rates and durations
+    """List tasks with their health, workers, backlog, rates and durations
 
      Lists the queues that a task has defined. All numbers but those of workers are refreshed every
     STATS_INTERVAL_MS.
@@ -208,8 +208,8 @@ async def asyncio_detailed(
     Args:
         queue (str | Unset): Only the task with this queue.
         search (str | Unset): Only names that contain this text, in any case.
-        sort (str | Unset): name; pending, with the tasks without a worker first; or failures.
-            Default: 'name'.
+        sort (str | Unset): name; pending, with the tasks without a worker first; failures; or
+            health, with the most affected jobs first. Default: 'name'.
         seconds (int | Unset): The period of recent. Default: 900.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
@@ -246,7 +246,7 @@ async def asyncio(
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> Error | TaskStatsPage | None:
-    """List tasks with their workers, backlog, rates and durations
+    """List tasks with their health, workers, backlog, rates and durations
 
      Lists the queues that a task has defined. All numbers but those of workers are refreshed every
     STATS_INTERVAL_MS.
@@ -254,8 +254,8 @@ async def asyncio(
     Args:
         queue (str | Unset): Only the task with this queue.
         search (str | Unset): Only names that contain this text, in any case.
-        sort (str | Unset): name; pending, with the tasks without a worker first; or failures.
-            Default: 'name'.
+        sort (str | Unset): name; pending, with the tasks without a worker first; failures; or
+            health, with the most affected jobs first. Default: 'name'.
         seconds (int | Unset): The period of recent. Default: 900.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.

@@ -107,8 +107,8 @@ def sync_detailed(
 ) -> Response[Error | WorkerReportResponse]:
     """Report that a worker is running
 
-     The client libraries send this every 15 seconds. It keeps the worker's definitions active, and lets
-    others lapse.
+     The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the
+    worker's definitions active, and lets others lapse.
 
     Args:
         id (str): A UUID that the worker has chosen at its start.
@@ -142,8 +142,8 @@ def sync(
 ) -> Error | WorkerReportResponse | None:
     """Report that a worker is running
 
-     The client libraries send this every 15 seconds. It keeps the worker's definitions active, and lets
-    others lapse.
+     The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the
+    worker's definitions active, and lets others lapse.
 
     Args:
         id (str): A UUID that the worker has chosen at its start.
@@ -172,8 +172,8 @@ async def asyncio_detailed(
 ) -> Response[Error | WorkerReportResponse]:
     """Report that a worker is running
 
-     The client libraries send this every 15 seconds. It keeps the worker's definitions active, and lets
-    others lapse.
+     The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the
+    worker's definitions active, and lets others lapse.
 
     Args:
         id (str): A UUID that the worker has chosen at its start.
@@ -205,8 +205,8 @@ async def asyncio(
 ) -> Error | WorkerReportResponse | None:
     """Report that a worker is running
 
-     The client libraries send this every 15 seconds. It keeps the worker's definitions active, and lets
-    others lapse.
+     The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the
+    worker's definitions active, and lets others lapse.
 
     Args:
         id (str): A UUID that the worker has chosen at its start.

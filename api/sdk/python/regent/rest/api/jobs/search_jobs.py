@@ -22,8 +22,10 @@ def _get_kwargs(
     to: str | Unset = UNSET,
     consumer_group: str | Unset = UNSET,
     partition: str | Unset = UNSET,
+    kind: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
+    sort: str | Unset = UNSET,
 ) -> dict[str, Any]:
     params: dict[str, Any] = {}
 
@@ -47,9 +49,13 @@ def _get_kwargs(
 
     params["partition"] = partition
 
+    params["kind"] = kind
+
     params["limit"] = limit
 
     params["after"] = after
+
+    params["sort"] = sort
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -135,15 +141,17 @@ def sync_detailed(
     to: str | Unset = UNSET,
     consumer_group: str | Unset = UNSET,
     partition: str | Unset = UNSET,
+    kind: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
+    sort: str | Unset = UNSET,
 ) -> Response[Error | JobSearchPage]:
     """List the jobs of all queues
 
-     Scheduled jobs come first, then unfinished and then finished ones, each in order of queue and
-    partition. Within a partition the oldest come first, or if they are finished the newest. A request
-    examines at most 5000 partitions or 50000 jobs, so a page can be short or empty. Continue until next
-    is absent.
+     With sort=newest, the jobs are in descending order of createdAt. Otherwise scheduled jobs come
+    first, then unfinished and then finished ones, each in order of queue and partition. Within a
+    partition the oldest come first, or if they are finished the newest. A request examines at most 5000
+    partitions or 50000 jobs, so a page can be short or empty. Continue until next is absent.
 
     Args:
         queue (str | Unset): Only this queue.
@@ -163,8 +171,11 @@ def sync_detailed(
         consumer_group (str | Unset): Only this group. The default is the workers of a task, and
             on other queues each group that reads them.
         partition (str | Unset): Only partitions with this name.
+        kind (str | Unset): With the value task, only the jobs of tasks, and not the messages of
+            other queues and groups.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
+        sort (str | Unset): queue, which is the default, or newest.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -185,8 +196,10 @@ def sync_detailed(
         to=to,
         consumer_group=consumer_group,
         partition=partition,
+        kind=kind,
         limit=limit,
         after=after,
+        sort=sort,
     )
 
     response = client.get_httpx_client().request(
@@ -209,15 +222,17 @@ def sync(
     to: str | Unset = UNSET,
     consumer_group: str | Unset = UNSET,
     partition: str | Unset = UNSET,
+    kind: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
+    sort: str | Unset = UNSET,
 ) -> Error | JobSearchPage | None:
     """List the jobs of all queues
 
-     Scheduled jobs come first, then unfinished and then finished ones, each in order of queue and
-    partition. Within a partition the oldest come first, or if they are finished the newest. A request
-    examines at most 5000 partitions or 50000 jobs, so a page can be short or empty. Continue until next
-    is absent.
+     With sort=newest, the jobs are in descending order of createdAt. Otherwise scheduled jobs come
+    first, then unfinished and then finished ones, each in order of queue and partition. Within a
+    partition the oldest come first, or if they are finished the newest. A request examines at most 5000
+    partitions or 50000 jobs, so a page can be short or empty. Continue until next is absent.
 
     Args:
         queue (str | Unset): Only this queue.
@@ -237,8 +252,11 @@ def sync(
         consumer_group (str | Unset): Only this group. The default is the workers of a task, and
             on other queues each group that reads them.
         partition (str | Unset): Only partitions with this name.
+        kind (str | Unset): With the value task, only the jobs of tasks, and not the messages of
+            other queues and groups.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
+        sort (str | Unset): queue, which is the default, or newest.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -260,8 +278,10 @@ def sync(
         to=to,
         consumer_group=consumer_group,
         partition=partition,
+        kind=kind,
         limit=limit,
         after=after,
+        sort=sort,
     ).parsed
 
 
@@ -278,15 +298,17 @@ async def asyncio_detailed(
     to: str | Unset = UNSET,
     consumer_group: str | Unset = UNSET,
     partition: str | Unset = UNSET,
+    kind: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
+    sort: str | Unset = UNSET,
 ) -> Response[Error | JobSearchPage]:
     """List the jobs of all queues
 
-     Scheduled jobs come first, then unfinished and then finished ones, each in order of queue and
-    partition. Within a partition the oldest come first, or if they are finished the newest. A request
-    examines at most 5000 partitions or 50000 jobs, so a page can be short or empty. Continue until next
-    is absent.
+     With sort=newest, the jobs are in descending order of createdAt. Otherwise scheduled jobs come
+    first, then unfinished and then finished ones, each in order of queue and partition. Within a
+    partition the oldest come first, or if they are finished the newest. A request examines at most 5000
+    partitions or 50000 jobs, so a page can be short or empty. Continue until next is absent.
 
     Args:
         queue (str | Unset): Only this queue.
@@ -306,8 +328,11 @@ async def asyncio_detailed(
         consumer_group (str | Unset): Only this group. The default is the workers of a task, and
             on other queues each group that reads them.
         partition (str | Unset): Only partitions with this name.
+        kind (str | Unset): With the value task, only the jobs of tasks, and not the messages of
+            other queues and groups.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
+        sort (str | Unset): queue, which is the default, or newest.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -328,8 +353,10 @@ async def asyncio_detailed(
         to=to,
         consumer_group=consumer_group,
         partition=partition,
+        kind=kind,
         limit=limit,
         after=after,
+        sort=sort,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -350,15 +377,17 @@ async def asyncio(
     to: str | Unset = UNSET,
     consumer_group: str | Unset = UNSET,
     partition: str | Unset = UNSET,
+    kind: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
+    sort: str | Unset = UNSET,
 ) -> Error | JobSearchPage | None:
     """List the jobs of all queues
 
-     Scheduled jobs come first, then unfinished and then finished ones, each in order of queue and
-    partition. Within a partition the oldest come first, or if they are finished the newest. A request
-    examines at most 5000 partitions or 50000 jobs, so a page can be short or empty. Continue until next
-    is absent.
+     With sort=newest, the jobs are in descending order of createdAt. Otherwise scheduled jobs come
+    first, then unfinished and then finished ones, each in order of queue and partition. Within a
+    partition the oldest come first, or if they are finished the newest. A request examines at most 5000
+    partitions or 50000 jobs, so a page can be short or empty. Continue until next is absent.
 
     Args:
         queue (str | Unset): Only this queue.
@@ -378,8 +407,11 @@ async def asyncio(
         consumer_group (str | Unset): Only this group. The default is the workers of a task, and
             on other queues each group that reads them.
         partition (str | Unset): Only partitions with this name.
+        kind (str | Unset): With the value task, only the jobs of tasks, and not the messages of
+            other queues and groups.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
+        sort (str | Unset): queue, which is the default, or newest.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -402,7 +434,9 @@ async def asyncio(
             to=to,
             consumer_group=consumer_group,
             partition=partition,
+            kind=kind,
             limit=limit,
             after=after,
+            sort=sort,
         )
     ).parsed

@@ -118,7 +118,8 @@ def sync_detailed(
     """Stop using a definition of a task
 
      The next definition is applied at once. This one stays retired until it has had no worker for five
-    minutes. Returns 409 if there is no other.
+    minutes, or a worker that has started since has it while no other definition has a worker. Returns
+    409 if there is no other.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -153,7 +154,8 @@ def sync(
     """Stop using a definition of a task
 
      The next definition is applied at once. This one stays retired until it has had no worker for five
-    minutes. Returns 409 if there is no other.
+    minutes, or a worker that has started since has it while no other definition has a worker. Returns
+    409 if there is no other.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -183,7 +185,8 @@ async def asyncio_detailed(
     """Stop using a definition of a task
 
      The next definition is applied at once. This one stays retired until it has had no worker for five
-    minutes. Returns 409 if there is no other.
+    minutes, or a worker that has started since has it while no other definition has a worker. Returns
+    409 if there is no other.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -216,7 +219,8 @@ async def asyncio(
     """Stop using a definition of a task
 
      The next definition is applied at once. This one stays retired until it has had no worker for five
-    minutes. Returns 409 if there is no other.
+    minutes, or a worker that has started since has it while no other definition has a worker. Returns
+    409 if there is no other.
 
     Args:
         queue (str): Name of the queue, percent-encoded.

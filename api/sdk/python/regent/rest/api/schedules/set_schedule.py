@@ -112,7 +112,8 @@ def sync_detailed(
 
      A schedule pushes its payload once at each time of a cron expression. Setting the same definition
     again changes nothing, so every worker can declare its schedules when it starts. The quotas and
-    switches of timers apply.
+    switches of timers apply. A schedule that a task declares keeps whatever the request omits, and its
+    payload if that of the request is null.
 
     Args:
         queue (str): Name of the queue, which need not exist.
@@ -151,7 +152,8 @@ def sync(
 
      A schedule pushes its payload once at each time of a cron expression. Setting the same definition
     again changes nothing, so every worker can declare its schedules when it starts. The quotas and
-    switches of timers apply.
+    switches of timers apply. A schedule that a task declares keeps whatever the request omits, and its
+    payload if that of the request is null.
 
     Args:
         queue (str): Name of the queue, which need not exist.
@@ -185,7 +187,8 @@ async def asyncio_detailed(
 
      A schedule pushes its payload once at each time of a cron expression. Setting the same definition
     again changes nothing, so every worker can declare its schedules when it starts. The quotas and
-    switches of timers apply.
+    switches of timers apply. A schedule that a task declares keeps whatever the request omits, and its
+    payload if that of the request is null.
 
     Args:
         queue (str): Name of the queue, which need not exist.
@@ -222,7 +225,8 @@ async def asyncio(
 
      A schedule pushes its payload once at each time of a cron expression. Setting the same definition
     again changes nothing, so every worker can declare its schedules when it starts. The quotas and
-    switches of timers apply.
+    switches of timers apply. A schedule that a task declares keeps whatever the request omits, and its
+    payload if that of the request is null.
 
     Args:
         queue (str): Name of the queue, which need not exist.
