@@ -1,6 +1,6 @@
 /*
  * Finds jobs by their id alone. No index spans the partitions, so it asks each one, with the cheapest way first. An id
- * that begins with a time was generated and is unique, so its search ends at the first job.
+ * that begins with a time was usually generated, so its search ends with the first way that finds a job.
  *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    10,000 partitions of each queue, with the ids of 5,000 segments in each; stops after five seconds or at 20 jobs.
@@ -43,7 +43,6 @@ BEGIN
                  WHERE queen._is_wide(q.id, c_partitions) AND x.queue_id = q.id AND x.last_write_at >= v_time - interval '1 second'
                  ORDER BY x.last_write_at LIMIT c_partitions)) p
         LOOP
-            EXIT ways WHEN v_time IS NOT NULL AND v_found <> '{}';
             IF cardinality(v_found) >= c_max_jobs OR clock_timestamp() > v_stop_at THEN
                 v_is_partial := true;
                 EXIT ways;
@@ -58,6 +57,7 @@ BEGIN
             v_done := v_done || (r.part).id;
             v_found := v_found || queen._encode_reference(r.queue, (r.part).name, p_transaction_id, nullif(v_at, -1), NULL);
         END LOOP;
+        EXIT WHEN v_time IS NOT NULL AND v_found <> '{}';
     END LOOP;
     RETURN json_build_object('references', v_found, 'partial', v_is_partial AND (v_time IS NULL OR v_found = '{}'));
 END $$;

@@ -46,6 +46,9 @@ BEGIN
     PERFORM pg_temp.enqueue('a', 41, pg_temp.times(3, '{"partition": "p0"}'));
     ASSERT queen.list_newest_jobs_v1('{"kind": "task"}', 1, v_page ->> 'next') #>> '{jobs,0,payloadPreview}' = '38', 'new jobs do not move a page';
 
+    PERFORM queen.enqueue_v1(q, '0', 'own', p_transaction_id => '0199c2f4-6d1e-7b3a-9c55-2f1f4e6a8b70') FROM unnest('{a,b}'::text[]) q;
+    ASSERT json_array_length(queen.locate_jobs_v1('0199c2f4-6d1e-7b3a-9c55-2f1f4e6a8b70') -> 'references') = 2, 'an application''s id in two tasks';
+
     PERFORM pg_temp.bulk('cancel', '{"all": true, "kind": "task"}', 100);
     PERFORM pg_temp.is(pg_temp.listed('{"state": "scheduled,pending"}', 'queue'), 'events events', 'events are not jobs of tasks');
 END $$;
