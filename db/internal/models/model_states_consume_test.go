@@ -90,6 +90,7 @@ func (r *statesRun) receive(p *progress, l *heldLease, attempt int) {
 	for _, m := range r.logs[p.partition][:p.offset] {
 		if earlier := m.in(p.group); l.conflated && earlier.ending == nil {
 			earlier.delivered, earlier.failed, earlier.lease, p.lastError = true, false, nil, ""
+			earlier.starts++
 		}
 	}
 	for _, m := range r.logs[p.partition][p.offset+1:] {
@@ -232,7 +233,11 @@ func (r *statesRun) applyAck(p *progress, status string, reason *string, deadLet
 		r.returnTokens(p)
 	}
 	if p.failed = status == "failed"; status == "unstarted" {
-		p.starts--
+		for _, m := range r.logs[p.partition][:p.offset+1] {
+			if covered := m.in(p.group); covered == p || l.conflated && covered.ending == nil {
+				covered.starts--
+			}
+		}
 	}
 	r.endLease(l, p)
 }
