@@ -46,7 +46,9 @@ def read(source: Any, id: str, reference: str) -> Any:
     capture = capture_of(regent)
     job, payload = capture.stored(reference) if capture else execute(_find(reference, source._settings.group))
     # A result whose output has expired must not look like one that has returned None.
-    if payload is None or (not job.output and job.state.value == "completed" and not job.output_pending):
+    if payload is None or (
+        job.state.value == "completed" and not (job.output or job.output_pending or job.output_error)
+    ):
         return None
     call, status = _decode_call(payload), "RUNNING" if job.output_pending else _STATUSES[job.state.value]
     return task_result(task_of(call, source.backend, source.django_queue), id, status, call, decode_record(job))
@@ -69,7 +71,7 @@ def _find(reference: str, group: str) -> Operation[tuple[Job, Any]]:
     """Return a job and its payload, which is None if it is gone."""
     job = yield from _statements.job("get_job_v1", reference, group)
     if job.state.value == "completed" and not job.output:
-        job = yield from _statements.job_status(reference, group)  # this tells whether the output is pending
+        job = yield from _statements.job_status(reference, group)  # this tells whether the output is pending or lost
     payload = None
     if job.state.value == "scheduled":
         _, partition, id, _ = fields_of(reference)

@@ -145,6 +145,17 @@ class Results(TestCase):
         result.refresh()
         self.assertEqual(result.return_value, "ONCE")
 
+    def test_a_task_whose_worker_dies_after_its_own_ack_has_succeeded(self) -> None:
+        result = tasks.note_once.enqueue("once")
+        with mock.patch("regent.django.testing.encode_result", side_effect=KeyboardInterrupt):
+            self.assertRaises(KeyboardInterrupt, run_tasks)
+        result.refresh()
+        self.assertEqual(result.status, "RUNNING")
+        sql("UPDATE queen.kv SET value = value || jsonb_build_object('pending_until', now()) RETURNING 1")
+        result.refresh()
+        self.assertEqual((result.status, result.return_value), ("SUCCESSFUL", None))
+        self.assertRaisesRegex(NoOutput, "no result has followed", job_of(result).wait, 0)
+
     def test_a_task_succeeds_without_a_result_that_cannot_be_stored(self) -> None:
         for how, text in (("object", "Unsupported type"), ("large", "64 KiB")):
             result = special.enqueue(how)
