@@ -58,11 +58,6 @@ func hookTask(task string, handle func(context.Context, Message[json.RawMessage]
 	return NewTask(task+hookSuffix, TaskOptions[json.RawMessage]{}, handle)
 }
 
-// undecodableError marks the error of a payload that does not match the handler's type.
-type undecodableError struct{ error }
-
-func (e undecodableError) Unwrap() error { return e.error }
-
 // mayRetry reports whether the task's RetryOn allows another attempt after err. It does if it panics, because a dead
 // letter needs an operator.
 func (w *worker) mayRetry(err error) (retry bool) {

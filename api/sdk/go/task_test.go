@@ -172,6 +172,24 @@ func (f taskFixture) failures(t *testing.T) {
 	requireFailure(t, must(other.Enqueue(t.Context(), f.c, "text")), rest.JobDeadLetter, "the payload cannot be decoded")
 }
 
+func (f taskFixture) undecodableSecrets(t *testing.T) {
+	type login struct {
+		Code  int8
+		At    time.Time
+		Tries map[string]int
+	}
+	task := regent.NewTask(t.Name(), regent.TaskOptions[login]{Rollout: -1}, func(context.Context, regent.Message[login]) error { return nil })
+	other := regent.NewTask[map[string]any](t.Name(), regent.TaskOptions[map[string]any]{}, nil)
+	startWorker(t, f.c, quiet, task)
+	for named, payload := range map[string]map[string]any{
+		"Code": {"Code": 493817}, "time.ParseError": {"At": "493817"}, "Tries": {"Tries": map[string]string{"493817": ""}},
+	} {
+		job := must(other.Enqueue(t.Context(), f.c, payload))
+		requireFailure(t, job, rest.JobDeadLetter, named)
+		require.NotContains(t, must(job.Status(t.Context())).LastError, "493817")
+	}
+}
+
 func (f taskFixture) cancelAndRetry(t *testing.T) {
 	ctx := t.Context()
 	task := regent.NewTaskWithOutput(t.Name(), orderOptions{Backoff: time.Hour}, func(_ context.Context, m regent.Message[order]) (int, error) {

@@ -57,7 +57,7 @@ func decode[T any](queue string, m *rest.PoppedMessage, attempt int) (Message[T]
 		message.Headers = *m.Headers
 	}
 	if err := json.Unmarshal(m.Data, &message.Value); err != nil {
-		return message, fmt.Errorf("%w: %w", ErrDead, undecodableError{fmt.Errorf("the payload cannot be decoded: %w", err)})
+		return message, fmt.Errorf("%w: %w", ErrDead, undecodableError{err})
 	}
 	return message, nil
 }

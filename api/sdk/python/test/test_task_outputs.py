@@ -6,7 +6,7 @@ import httpx
 from patience import PATIENCE, SLOWDOWN
 from test_tasks import Case
 
-from regent import Message, NoOutput, Transaction, within
+from regent import Message, NoOutput, Transaction, current_job, within
 from regent.testing import drain
 
 
@@ -36,6 +36,18 @@ class Outputs(Case):
             self.assertEqual(drain(self.regent, task), 2)
         self.assertRaises(NoOutput, large.wait, 0)
         self.assertEqual(small.wait(0), "x")
+
+    def test_the_log_does_not_quote_a_value_that_cannot_be_stored(self) -> None:
+        @self.regent.task(self.name)
+        def spoil(text: str) -> str:
+            current_job().set_progress(text + "\ud800")
+            return text + "\ud800"
+
+        spoil.enqueue("secret")
+        with self.assertLogs("regent", "WARNING") as logs:
+            drain(self.regent, spoil)
+        self.assertEqual(sum("cannot be stored" in line for line in logs.output), 2)
+        self.assertNotIn("secret", str(logs.output))
 
     def test_a_result_follows_the_functions_own_ack(self) -> None:
         @self.regent.task(self.name, order_by=lambda _: "key")  # so each ack would also complete the job before it

@@ -56,6 +56,32 @@ for (const [library, schema] of Object.entries(schemas)) {
   }
 }
 
+await test('the error of a mismatch names fields, but no value and no key of a record', async () => {
+  const strict: StandardSchema<unknown>[] = [
+    z.strictObject({ pin: z.number(), tries: z.record(z.string(), z.object({ count: z.number() })) }),
+    v.strictObject({ pin: v.number(), tries: v.record(v.string(), v.object({ count: v.number() })) }),
+  ];
+  for (const schema of strict) {
+    const queue = randomUUID();
+    await regent.push(queue, { value: { pin: 'secret', tries: { secret: { count: 'secret' } }, secret: 1 } });
+    await drain(regent, queue, () => {}, { schema, logger, onError() {} });
+    const [error] = await deadLetters(queue);
+    assert.match(error, /pin: expected number.*; tries\.\*\.count: expected number/);
+    assert.doesNotMatch(error, /secret/);
+  }
+});
+
+await test('the error of an output names none of its keys', async () => {
+  const cycle: Record<string, unknown> = {};
+  cycle.secret = cycle;
+  const outputs: unknown[] = ['\\ud800 \u{1f600}', cycle, { secret: new Error() }, { secret: '\\\ud800' }];
+  const task = regent.task(randomUUID(), {}, (i: number) => outputs[i]);
+  const [valid, ...jobs] = await Promise.all(outputs.map((_, i) => task.enqueue(i)));
+  await drain(regent, task, { logger });
+  for (const job of jobs) await assert.rejects(job.wait(), /output holds (a circular structure|an Error|text that)/);
+  assert.equal(await valid.wait(), outputs[0]);
+});
+
 await test('a schema that throws causes a retry, and a repeated call validates the payload again', async () => {
   const twice = new Regent(url, { handlerMiddleware: [(_, next) => next().then(next)] });
   const queue = randomUUID();

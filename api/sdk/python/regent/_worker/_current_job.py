@@ -16,6 +16,7 @@ from .._core._types import Message, RegentError
 from .._core._waiting import Interrupter
 from .._operations._output import leased_members
 from ._base import WorkerBase
+from ._lease import error_text
 
 _INTERVAL = 0.25  # between the requests of one job
 _TIMEOUT = 3
@@ -68,7 +69,7 @@ class CurrentJob:
             if not self._has_warned:
                 self._has_warned = True
                 id = self.message.info.transaction_id
-                _log.warning("regent: progress cannot be stored (transaction_id=%r): %r", id, error)
+                _log.warning("regent: progress cannot be stored (transaction_id=%r): %s", id, error_text(error))
 
     async def aset_progress(self, progress: object) -> None:
         """Do the same as set_progress, and let the event loop run, so that the value can be sent."""

@@ -74,6 +74,7 @@ def _is_refusal(error: RegentError) -> bool:
 
 def warn_of_loss(transaction_id: str, problem: BaseException) -> str:
     """Log why a job's output cannot be stored, and return that as text for its status."""
-    text = "regent: job has completed, but its output cannot be stored (transaction_id=%r): %r"
-    _log.warning(text, transaction_id, problem)
-    return error_text(problem)
+    text = "regent: job has completed, but its output cannot be stored (transaction_id=%r): %s"
+    reason = error_text(problem)  # the repr of a UnicodeEncodeError has the whole value
+    _log.warning(text, transaction_id, reason)
+    return reason

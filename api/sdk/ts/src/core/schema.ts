@@ -1,4 +1,5 @@
 import { DeadLetter } from './errors.js';
+import { describeIssues, describeWithoutData, type Issue } from './schema-issues.js';
 
 /** The part of the Standard Schema interface (standardschema.dev) that the client uses. zod, Valibot and ArkType have it. */
 export interface StandardSchema<T> {
@@ -8,11 +9,6 @@ export interface StandardSchema<T> {
 }
 
 type Result<T> = { readonly value: T; readonly issues?: undefined } | { readonly issues: readonly Issue[] };
-
-interface Issue {
-  readonly message: string;
-  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
-}
 
 /** The option that gives a handler's payloads their type. */
 export interface SchemaOptions<T> {
@@ -41,7 +37,7 @@ export function validator(schema: StandardSchema<unknown> | undefined) {
   if (schema === undefined) return undefined;
   if (typeof schema?.['~standard']?.validate !== 'function') throw new TypeError('schema must be a Standard Schema, such as one of zod');
   return async <M extends { value: unknown }>(message: M): Promise<M> => {
-    const value = await parse(schema, message.value, undecodable);
+    const value = await parse(schema, message.value, undecodable, (issues) => describeWithoutData(issues, schema));
     // A spread would leave out the signal.
     const copy = Object.defineProperties({}, Object.getOwnPropertyDescriptors(message)) as M;
     return Object.assign(copy, { value });
@@ -49,13 +45,8 @@ export function validator(schema: StandardSchema<unknown> | undefined) {
 }
 
 /** Returns the schema's output for a value, or throws the error that mismatch makes of the issues. */
-export async function parse<T>(schema: StandardSchema<T>, value: unknown, mismatch: (issues: string) => Error): Promise<T> {
+export async function parse<T>(schema: StandardSchema<T>, value: unknown, mismatch: (issues: string) => Error, describe = describeIssues): Promise<T> {
   const result = await schema['~standard'].validate(value);
-  if (result.issues) throw mismatch(Array.from(result.issues, describe).join('; '));
+  if (result.issues) throw mismatch(describe(result.issues));
   return result.value;
-}
-
-function describe({ message, path = [] }: Issue): string {
-  const keys = Array.from(path, (step) => String(typeof step === 'object' ? step.key : step));
-  return keys.length > 0 ? `${keys.join('.')}: ${message}` : message;
 }

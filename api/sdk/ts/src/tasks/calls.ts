@@ -8,7 +8,7 @@ import type { JobOutput } from '../worker/lease.js';
 import { deliverOutput, lostOutput } from '../worker/output.js';
 import { toTaskMessage, type TaskMessage } from './message.js';
 import { Progress } from './progress.js';
-import { encodeTaskValue } from './values.js';
+import { encodeHandlerValue } from './values.js';
 
 /** Handles one job. What it returns, unless undefined, is stored as the job's output. */
 export type JobHandler<T, R> = (payload: T, message: TaskMessage<T>) => R | Promise<R>;
@@ -52,7 +52,7 @@ export function taskCalls<T, R>(handler: JobHandler<T, R>, options: SchemaOption
 function encodeResult(worker: WorkerBase, transactionId: string, result: unknown): JobOutput | undefined {
   if (result === undefined) return undefined;
   try {
-    const text = encodeTaskValue(result, 'output');
+    const text = encodeHandlerValue(result, 'output');
     if (Buffer.byteLength(text) > MAX_OUTPUT_BYTES) throw new RangeError('the output is larger than 64 KiB');
     return { output: JSON.parse(text) as unknown };
   } catch (error) {

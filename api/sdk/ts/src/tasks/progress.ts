@@ -4,7 +4,7 @@ import { settlesWithin } from '../core/waiting.js';
 import { setProgress } from '../gen/sdk.gen.js';
 import type { PoppedMessage } from '../gen/types.gen.js';
 import type { WorkerBase } from '../worker/base.js';
-import { encodeTaskValue } from './values.js';
+import { encodeHandlerValue } from './values.js';
 
 /** The time between the requests of one job. */
 const INTERVAL_MS = 250;
@@ -36,7 +36,7 @@ export class Progress {
   async set(value: unknown): Promise<void> {
     if (unsupported.has(this.worker)) return;
     try {
-      this.unsent = encodeTaskValue(value, 'progress');
+      this.unsent = encodeHandlerValue(value, 'progress');
     } catch (error) {
       return this.warn(error);
     }

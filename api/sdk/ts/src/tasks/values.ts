@@ -51,7 +51,22 @@ export function encodeTaskValue(value: unknown, field: string, onConversion?: On
   return text;
 }
 
+/** Encodes an output or progress. Its errors quote no part of it, because they are logged and stored as plain text. */
+export function encodeHandlerValue(value: unknown, field: 'output' | 'progress'): string {
+  let problem = 'text that is not valid Unicode';
+  try {
+    const text = encodeTaskValue(value, field);
+    // JSON.stringify escapes only the surrogates that are unpaired.
+    if (!text.replaceAll('\\\\', '').includes('\\ud')) return text;
+  } catch (error) {
+    if (!String(error).includes('Converting circular structure')) throw error;
+    problem = 'a circular structure';
+  }
+  throw new TypeError(`${field} holds ${problem}`);
+}
+
 function place(field: string, key: string): string {
+  if (key && field !== 'payload') return `${field} holds`; // see encodeHandlerValue
   return key ? `${field} holds in ${JSON.stringify(key)}` : `${field} is`;
 }
 
