@@ -7,7 +7,7 @@
  *
  * Locks:     the worker's row; task_definitions and schedules, SKIP LOCKED; as _lapse_removed_tasks.
  * Isolation: READ COMMITTED only.
- * Bounds:    the definitions of the worker's tasks, and as _unattended.
+ * Bounds:    the definitions of the worker's tasks, the tenant's workers, and as _unattended.
  * Raises:    QN400 for an invalid name.
  */
 CREATE OR REPLACE FUNCTION queen.log_report_worker_v1(
@@ -26,6 +26,7 @@ DECLARE
     v_definitions jsonb[];
     v_running jsonb;
     v_hashes jsonb;
+    v_ended text[];
     r_worker queen.workers;
 BEGIN
     PERFORM queen._require_read_committed(), queen._check_name(p_name, 'name');
@@ -44,10 +45,19 @@ BEGIN
         definition_hashes = v_hashes
     RETURNING w.* INTO r_worker;
 
-    -- Many workers share these rows, so each is written only if it is not recent.
+    -- Many workers share these rows, so each is written only if it is not recent. A task does not identify this program if
+    -- another one has it too; see _lapse_removed_tasks. That remains so while the other one replaces its workers.
+    WITH programs AS MATERIALIZED (
+        SELECT w.definition_hashes || '{}' AS tasks, min(w.started_at) AS started_at FROM queen.workers w -- || decompresses it once
+        WHERE w.tenant_id = v_tenant AND w.reported_at > now() - queen._worker_timeout() AND NOT w.definition_hashes ?& v_queues
+        GROUP BY 1
+    )
     UPDATE queen.task_definitions t
     SET last_seen_at = now(), reported_at = now(), reported_since = queen._reported_since(t.reported_at, t.reported_since),
-        worker_tasks = CASE WHEN t.definition ? 'schedules' THEN v_queues[:100] ELSE '{}' END
+        worker_tasks = CASE WHEN t.definition ? 'schedules' THEN ARRAY(
+            SELECT q FROM unnest(v_queues[:100]) q WHERE NOT EXISTS (
+                SELECT FROM programs p WHERE p.tasks ? q AND NOT p.tasks ? t.queue
+                  AND (p.started_at < queen._successors_from(t) OR q <> ALL (t.worker_tasks)))) ELSE '{}' END
     WHERE t.ctid = ANY (ARRAY(
         SELECT x.ctid FROM unnest(v_queues, v_definitions) u (queue, definition), LATERAL (
             SELECT d.ctid FROM queen.task_definitions d
@@ -61,7 +71,9 @@ BEGIN
             WHERE d.tenant_id = v_tenant AND d.queue = u.queue AND d.name = u.name
               AND (d.declared_at > now() - interval '1 minute') IS NOT TRUE
             FOR NO KEY UPDATE SKIP LOCKED) x));
-    PERFORM queen._lapse_removed_tasks(r_worker, v_queues) WHERE r_worker.reported_since < now() - queen._lapse_period();
+    IF r_worker.reported_since < now() - queen._lapse_period() THEN
+        v_ended := queen._lapse_removed_tasks(r_worker, v_queues);
+    END IF;
 
     RETURN json_build_object(
         'priorities', queen._ready_priorities(v_tenant, p_tasks),
@@ -87,10 +99,10 @@ BEGIN
                 WHERE t.tenant_id = v_tenant AND t.queue = u.queue AND t.definition = u.definition AND t.state = 'retired'
                   AND ((r_worker.started_at > t.retired_at) IS NOT TRUE OR queen._has_active_worker(t.tenant_id, t.queue))
                 OFFSET 0)),
-        'warnings', ARRAY(
+        'warnings', v_ended || ARRAY(
             SELECT format('queue %s: %s', to_json(u.queue), u.finding) FROM queen._unattended(v_tenant) u
             WHERE u.queue = ANY (v_queues) ORDER BY 1 LIMIT 100));
 END $$;
 COMMENT ON FUNCTION queen.log_report_worker_v1(uuid, text, jsonb, jsonb, boolean, uuid) IS
 'Records that a worker is running with its tasks and schedules. Returns the tasks that must be defined again, and warnings '
-'about schedules of its tasks that no worker declares.';
+'about schedules of its tasks that no worker declares, and those that this report has ended.';

@@ -146,13 +146,14 @@ DECLARE
     v_queues text;
 BEGIN
     PERFORM pg_temp.start('{}'), queen.define_job_queue_v1(q, cron, p_reports => true) FROM unnest('{removed,paused,late,other}'::text[]) q;
-    PERFORM queen.pause_schedule_v1('paused', 'cron'), queen.set_schedule_v1('removed', 'own', '@yearly', '1'), pg_temp.report('{}');
-    UPDATE queen.workers SET started_at = started_at - interval '1 min';
+    PERFORM queen.pause_schedule_v1('paused', 'cron'), queen.set_schedule_v1('removed', 'own', '@yearly', '1');
     FOREACH v_queues IN ARRAY '{q removed paused late, other}'::text[] LOOP
         PERFORM queen.log_report_worker_v1(gen_random_uuid(), 'earlier', jsonb_agg(jsonb_build_object(
             'queue', q, 'definition', CASE q WHEN 'q' THEN '{}' ELSE cron END)), '[]', true, NULL)
         FROM string_to_table(v_queues, ' ') q;
     END LOOP;
+    PERFORM pg_temp.report('{}');
+    UPDATE queen.workers SET started_at = started_at - interval '1 min';
     PERFORM pg_temp.run('6 min', '{}');
     ASSERT (SELECT count(*) FROM queen.schedules) = 5, 'an older worker ends no schedule';
     PERFORM queen.log_remove_worker_v1(md5('{}')::uuid, NULL), pg_temp.run('5 min', '{}');
@@ -167,6 +168,31 @@ BEGIN
     ASSERT (queen.get_schedule_v1('paused', 'cron')).paused;
     ASSERT (queen.get_schedule_v1('removed', 'cron')).next[1] = '2020-01-01Z', 'a rollback makes up for a missed time';
     ASSERT (queen.get_schedule_v1('late', 'cron')).next[1] > now(), 'a much later return does not';
+END $$;
+ROLLBACK TO empty;
+
+DO $$ -- a program with a periodic task and q is scaled to zero, and another one, which has only q, is restarted
+DECLARE
+    cron CONSTANT jsonb := '{"schedules": [{"name": "cron", "cron": "@yearly"}]}';
+    tasks CONSTANT jsonb := '[{"queue": "q", "definition": {}}]' || jsonb_build_object('queue', 'nightly', 'definition', cron);
+    first CONSTANT uuid := gen_random_uuid();
+    other CONSTANT uuid := md5('{}');
+    v_way text;
+BEGIN
+    FOREACH v_way IN ARRAY '{afterwards, also just before, never beside it}'::text[] LOOP
+        PERFORM pg_temp.start('{}'), pg_temp.run('1 min', '{}');
+        PERFORM queen.define_job_queue_v1('nightly', cron, p_reports => true), pg_temp.run('30 s', '{}');
+        PERFORM queen.log_report_worker_v1(first, 'first', tasks, '[]', true, NULL);
+        PERFORM queen.log_remove_worker_v1(other, NULL) WHERE v_way <> 'afterwards';
+        PERFORM pg_temp.run('30 s');
+        PERFORM pg_temp.report('{}') WHERE v_way <> 'never beside it';
+        PERFORM queen.log_report_worker_v1(first, 'first', tasks, '[]', true, NULL);
+        PERFORM queen.log_remove_worker_v1(first, NULL), queen.log_remove_worker_v1(other, NULL);
+        PERFORM pg_temp.run('330 s', '{}'), pg_temp.run('30 s');
+        ASSERT (queen.log_report_worker_v1(other, 'w', tasks - 1, '[]', true, NULL) ->> 'warnings' LIKE '%nightly%has ended%')
+            = (v_way = 'never beside it'), v_way;
+        ASSERT EXISTS (SELECT FROM queen.schedules) = (v_way <> 'never beside it'), v_way;
+    END LOOP;
 END $$;
 ROLLBACK TO empty;
 
