@@ -27,9 +27,12 @@ $$;
 -- Returns a generated id for a job of a queue.
 CREATE OR REPLACE FUNCTION queen._new_job_id(p_queue text) RETURNS text
 LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    -- With volatile arguments, the functions would not be inlined, but planned in every transaction.
+    v_now timestamptz := clock_timestamp();
+    v_sequence bigint := nextval('queen.log_timers_id_seq');
 BEGIN
-    RETURN overlay(left(queen._id_base(clock_timestamp(), nextval('queen.log_timers_id_seq'))::text, 33) PLACING '8' FROM 15)
-        || queen._queue_digits(p_queue);
+    RETURN overlay(left(queen._id_base(v_now, v_sequence)::text, 33) PLACING '8' FROM 15) || queen._queue_digits(p_queue);
 END $$;
 
 -- Returns the number of the reserved partition that an id selects in an unordered queue, or NULL if it was not generated for it.

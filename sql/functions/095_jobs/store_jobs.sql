@@ -20,6 +20,11 @@ DECLARE
     v_results queen.enqueued_job[] := array_fill(NULL::queen.enqueued_job, ARRAY[v_count]);
     v_keys text[];
     v_replaced text[]; -- timer keys
+    v_has_ids boolean := false;
+    v_has_keys boolean := false;
+    v_may_replace boolean := false;
+    v_delayed integer := 0;
+    r_job queen._new_job;
     r_out queen.enqueued_job;
     r record;
 BEGIN
@@ -29,22 +34,35 @@ BEGIN
         PERFORM queen._raise('QN409', 'the encryption of the payload does not match the queue', 'p_sealed[0]');
     END IF;
     p_sealed := p_sealed IS TRUE;
-    FOR r IN
-        SELECT j.item, min(j.item) OVER (PARTITION BY j.id COLLATE "C", j.partition COLLATE "C",
-            CASE WHEN j.deliver_at IS NULL THEN queen._priority_base(j.headers) END) AS first
-        FROM unnest(p_jobs) j WHERE j.id IS NOT NULL
-    LOOP
-        v_same[r.item] := nullif(r.first, r.item);
+    -- For one job, starting a statement costs more than its work, so those that would find nothing are skipped.
+    FOREACH r_job IN ARRAY p_jobs LOOP
+        v_has_ids := v_has_ids OR r_job.id IS NOT NULL;
+        v_has_keys := v_has_keys OR r_job.unique_key IS NOT NULL;
+        v_may_replace := v_may_replace OR r_job.timer_key IS NOT NULL;
+        v_delayed := v_delayed + num_nonnulls(r_job.deliver_at);
     END LOOP;
-    FOR r_out IN SELECT * FROM queen._stored_jobs(p_tenant_id, p_queue, p_jobs) LOOP
-        v_results[r_out.item] := r_out;
-    END LOOP;
-    p_jobs := ARRAY(SELECT j FROM unnest(p_jobs) j WHERE v_same[j.item] IS NULL AND (v_results[j.item]).item IS NULL);
+    IF v_has_ids AND v_count > 1 THEN
+        FOR r IN
+            SELECT j.item, min(j.item) OVER (PARTITION BY j.id COLLATE "C", j.partition COLLATE "C",
+                CASE WHEN j.deliver_at IS NULL THEN queen._priority_base(j.headers) END) AS first
+            FROM unnest(p_jobs) j WHERE j.id IS NOT NULL
+        LOOP
+            v_same[r.item] := nullif(r.first, r.item);
+        END LOOP;
+    END IF;
+    IF v_has_ids THEN
+        FOR r_out IN SELECT * FROM queen._stored_jobs(p_tenant_id, p_queue, p_jobs) LOOP
+            v_results[r_out.item] := r_out;
+        END LOOP;
+        p_jobs := ARRAY(SELECT j FROM unnest(p_jobs) j WHERE v_same[j.item] IS NULL AND (v_results[j.item]).item IS NULL);
+    END IF;
 
-    IF EXISTS (SELECT FROM unnest(p_jobs) j WHERE j.timer_key IS NOT NULL) THEN
+    IF v_may_replace THEN
         v_replaced := queen._release_replaced_jobs(p_tenant_id, p_queue, p_jobs);
     END IF;
-    v_keys := ARRAY(SELECT j.unique_key FROM unnest(p_jobs) j WHERE j.unique_key IS NOT NULL);
+    IF v_has_keys THEN
+        v_keys := ARRAY(SELECT j.unique_key FROM unnest(p_jobs) j WHERE j.unique_key IS NOT NULL);
+    END IF;
     IF v_keys <> '{}' THEN
         p_jobs := queen._keys_of_last_requests(p_tenant_id, p_queue, p_jobs);
         FOR r IN
@@ -68,15 +86,21 @@ BEGIN
         PERFORM queen._delete_timer(p_tenant_id, p_queue, t.key)
         FROM (SELECT unnest(v_replaced) EXCEPT SELECT j.timer_key FROM unnest(p_jobs) j) t (key);
     END IF;
-    FOR r_out IN SELECT * FROM queen._schedule_jobs(p_tenant_id, p_queue, p_jobs, p_sealed, p_producer_sub) LOOP
-        v_results[r_out.item] := r_out;
-    END LOOP;
-    FOR r_out IN SELECT * FROM queen._push_jobs(p_tenant_id, p_queue, p_jobs, p_sealed, p_producer_sub) LOOP
-        v_results[r_out.item] := r_out;
-    END LOOP;
-    -- A timer that has replaced another is a duplicate, but has been stored.
-    PERFORM queen._assign_keys(p_tenant_id, p_queue, array_agg(j.unique_key), array_agg((v_results[j.item]).reference))
-    FROM unnest(p_jobs) j WHERE j.unique_key IS NOT NULL AND (j.deliver_at IS NOT NULL OR NOT (v_results[j.item]).duplicate);
+    IF v_delayed > 0 THEN
+        FOR r_out IN SELECT * FROM queen._schedule_jobs(p_tenant_id, p_queue, p_jobs, p_sealed, p_producer_sub) LOOP
+            v_results[r_out.item] := r_out;
+        END LOOP;
+    END IF;
+    IF v_delayed < v_count THEN
+        FOR r_out IN SELECT * FROM queen._push_jobs(p_tenant_id, p_queue, p_jobs, p_sealed, p_producer_sub) LOOP
+            v_results[r_out.item] := r_out;
+        END LOOP;
+    END IF;
+    IF v_has_keys THEN
+        -- A timer that has replaced another is a duplicate, but has been stored.
+        PERFORM queen._assign_keys(p_tenant_id, p_queue, array_agg(j.unique_key), array_agg((v_results[j.item]).reference))
+        FROM unnest(p_jobs) j WHERE j.unique_key IS NOT NULL AND (j.deliver_at IS NOT NULL OR NOT (v_results[j.item]).duplicate);
+    END IF;
 
     FOR i IN 1..v_count LOOP
         r_out := v_results[coalesce(v_same[i], i)];
@@ -134,7 +158,7 @@ BEGIN
         r.deliver_at := r_job.deliver_at;
         r.expires_at := r_job.expires_at;
         r_stored := queen._store_timer(r, r_job.sequence);
-        RETURN NEXT ROW(r_job.item, queen.reference_v1(p_queue, r.partition, r_stored.transaction_id, p_deliver_at => r_stored.deliver_at),
+        RETURN NEXT ROW(r_job.item, queen._encode_reference(p_queue, r.partition, r_stored.transaction_id, NULL, r_stored.deliver_at),
             r_stored.status = 'rescheduled', r_stored.transaction_id)::queen.enqueued_job;
     END LOOP;
 END $$;
