@@ -61,6 +61,9 @@ flags give. The same holds for a task's own schedule if PAYLOAD is null.`,
 			return err
 		}
 		d.Unique, d.ApplyDefinition = *unique, *apply
+		if fl.Changed("unique") {
+			delete(d.Headers, wire.UniqueKeyHeader) // that of the stored schedule
+		}
 		maps.Copy(d.Headers, headers)
 		if fl.Changed("timezone") {
 			d.Timezone = timezone

@@ -128,5 +128,9 @@ func TestOperatorsAndManifestsKeepWhatATaskDeclares(t *testing.T) {
 		run(term.ExitNothing, exported+"  schedules: {}", "queue", "apply", "-f", "-", "--yes")
 		define("")
 		run(term.ExitNothing, outdated, "queue", "apply", "-f", "-")
+
+		run(0, "", "schedule", "set", queue, "own", "0 0 29 2 *", "7", "--unique")
+		require.Contains(t, run(0, "", "schedule", "set", queue, "own", "0 1 29 2 *", "-o", "ndjson").Out, "regent-unique-key")
+		require.NotContains(t, run(0, "", "schedule", "set", queue, "own", "0 1 29 2 *", "--unique=false", "-o", "ndjson").Out, "regent-unique-key")
 	}
 }
