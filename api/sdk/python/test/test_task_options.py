@@ -183,6 +183,7 @@ class Jobs(Case):
         task = self.regent.task(self.name)(ignore)
         for use in lambda: task.enqueue(1, expires=1), lambda: task.enqueue_many([1]):
             self.assertRaisesRegex(RegentError, "need a newer Regent server", use)
+        self.assertRaisesRegex(RegentError, "debounce needs a newer", task.using(delay=1).debounce, "key", 1)
         self.assertEqual(task.enqueue(1, id="a", delay=3600).status().state, "scheduled")
         self.assertEqual(pushed(self.regent, self.name), [])
 

@@ -146,8 +146,10 @@ def send_jobs(request: Request, queue: str, jobs: list[Encoded]) -> Steps[Any]:
         lacks_member = "debounceKey" in error.text and ("unknown" in error.text or "unexpected" in error.text)
         if not lacks_route and not lacks_member:
             raise
+    if "debounceKey" in jobs[0]:
+        raise _unsupported("debounce needs a newer Regent server; upgrade it")
     if "timerKey" not in (timer := _as_message(jobs)):
-        raise _unsupported("unique, expires, debounce and enqueue_many need a newer Regent server; upgrade it")
+        raise _unsupported("unique, expires and enqueue_many need a newer Regent server; upgrade it")
     timer |= {"op": "schedule", "queue": queue, "payload": base64.b64encode(encode_json(jobs[0]["payload"])).decode()}
     [result] = (yield Request("/api/v1/timers", {"operations": [timer]}, repeatable=True))["results"]
     return [{"reference": result["reference"], "transactionId": timer["txn"], "duplicate": False}]
