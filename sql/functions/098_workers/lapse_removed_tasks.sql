@@ -33,6 +33,11 @@ BEGIN
             FOR NO KEY UPDATE SKIP LOCKED) q
         WHERE t.tenant_id = r_worker.tenant_id AND t.state = 'active' AND t.last_seen_at < v_since AND t.worker_tasks && p_queues
           AND t.queue <> ALL (p_queues) AND r_worker.started_at >= queen._successors_from(t)
+          -- The task may have moved to another program, which has not run for long enough to let this definition lapse.
+          AND NOT EXISTS (
+              SELECT FROM queen.task_definitions o
+              WHERE o.tenant_id = t.tenant_id AND o.queue = t.queue AND o.state = 'active' AND o.worker_tasks <> '{}'
+                AND NOT o.worker_tasks && p_queues OFFSET 0)
         LIMIT 20
     LOOP
         CONTINUE WHEN EXISTS (

@@ -196,6 +196,22 @@ BEGIN
 END $$;
 ROLLBACK TO empty;
 
+DO $$ -- two periodic tasks move to other programs with another time; one runs briefly, and the other is starting
+DECLARE
+    old CONSTANT jsonb := '{"schedules": [{"name": "cron", "cron": "@yearly"}]}';
+    new CONSTANT jsonb := '{"schedules": [{"name": "cron", "cron": "@monthly"}]}';
+BEGIN
+    PERFORM pg_temp.start('{}'), queen.define_job_queue_v1(q, old, p_reports => true) FROM unnest('{brief,starting,removed}'::text[]) q;
+    PERFORM queen.log_report_worker_v1(gen_random_uuid(), 'earlier', jsonb_agg(jsonb_build_object(
+        'queue', q, 'definition', CASE q WHEN 'q' THEN '{}' ELSE old END)), '[]', true, NULL)
+    FROM unnest('{q,brief,starting,removed}'::text[]) q;
+    PERFORM queen.define_job_queue_v1('brief', new, p_reports => true);
+    PERFORM queen.log_report_worker_v1(gen_random_uuid(), 'brief', '[]' || jsonb_build_object('queue', 'brief', 'definition', new), '[]', true, NULL);
+    PERFORM pg_temp.run('5 min', '{}'), queen.define_job_queue_v1('starting', new, p_reports => true), pg_temp.run('1 min', '{}');
+    ASSERT ARRAY(SELECT queue || ' ' || cron FROM queen.schedules ORDER BY 1) = '{brief @monthly, starting @monthly}';
+END $$;
+ROLLBACK TO empty;
+
 DO $$ -- the list of workers, and a task and a schedule that have been removed from the code
 DECLARE
     v_id uuid := gen_random_uuid();
