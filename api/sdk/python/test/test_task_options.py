@@ -101,6 +101,7 @@ class Periodic(Case):
             self.regent.schedules(self.name).fire(str(account))
         self.assertRaisesRegex(RegentError, "unique", self.regent.schedules(self.name).fire, "7")
         job = report.enqueue(7, "de")
+        eventually(lambda: len(pushed(self.regent, self.name)) >= 2)  # fire only sets a timer
         self.assertEqual([m.partition for m in pushed(self.regent, self.name)], ["7", "8"])
         self.assertIsNotNone(job.status().expires_at)
         self.assertEqual((job.duplicate, drain(self.regent, report), job.wait(0)), (True, 2, "7 de"))
