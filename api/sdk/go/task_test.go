@@ -107,7 +107,7 @@ func TestTasks(t *testing.T) {
 		"own acks":   f.ownAcks,
 		"priorities": f.priorities, "keys": f.keys, "ids": f.ids, "transaction": f.transaction, "definition": f.definition,
 		"drain": f.drain, "invalid jobs": f.invalidJobs, "rollout": f.rollout, "last failure": f.lastFailure, "long delays": f.longDelays,
-		"payloads": f.payloadsArriveOrAreRefused, "varying encoding": f.varyingEncoding,
+		"payloads": f.payloadsArriveOrAreRefused, "undecodable secrets": f.undecodableSecrets, "varying encoding": f.varyingEncoding,
 		"max running": f.maxRunning, "waiting handlers": f.waitingHandlers, "held slots": f.heldSlots, "hung slots": f.hungSlots,
 		"retry on": f.retryOn, "max backoff": f.maxBackoff, "unique": f.unique, "duplicate ids": f.duplicateIDs, "expiry": f.expiry,
 		"cron": f.cron, "progress": f.progress, "many with options": f.manyWithOptions, "many in chunks": f.manyInChunks,
