@@ -365,3 +365,23 @@ func TestActivityOfAGroupInAnOpenTransaction(t *testing.T) {
 		require.Zero(t, enginetest.Scalar[int64](t, r.DB, "SELECT count(*) FROM queen.group_activity"))
 	})
 }
+
+// A seek or a deletion removes the rows by which retention knows that the jobs below a cursor are unfinished.
+func TestRetentionKeepsWaitingJobsWhoseGroupStartsAgain(t *testing.T) {
+	for name, restart := range map[string]string{
+		"seek":     `SELECT queen.seek_consumer_group_v1('q', '__QUEUE_MODE__', p_timestamp => '2000-01-01Z')`,
+		"deletion": `SELECT queen.delete_consumer_group_v1('__QUEUE_MODE__', 'q')`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := enginetest.NewRace(t, defineQ, `SELECT queen.enqueue_v1('q', '1', 'p') FROM generate_series(1, 4)`, `SELECT queen.pop_v1('q', 4)`)
+			r.A.Exec(t, enginetest.Begin)
+			r.A.Exec(t, restart)
+			r.A.Exec(t, `LOCK queen.log_kept_segments`) // stops the step just before it examines the segments
+			r.Blocked(r.B, `SELECT (queen._empty_finished(p, now() + '1 day', 100, ROW(0, 0, 0, 0, 0, NULL, true))).frames
+				FROM queen.log_partitions p WHERE p.name = 'p'`)
+			r.A.Exec(t, enginetest.Commit)
+			r.Done(r.B)
+			r.Wants(r.A, completeJobs, int64(4))
+		})
+	}
+}

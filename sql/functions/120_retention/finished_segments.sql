@@ -30,7 +30,9 @@ BEGIN
         RETURN NULL; -- cursors may yet move back
     END IF;
     SELECT min(g.committed), min(g.finished_to) INTO v_received, v_finished FROM queen._read_positions(r_part.id, r_part.queue_id) g;
-    IF r_part.oldest_live_at < p_before - make_interval(secs => v_seconds / 24.0)
+    IF v_received IS NULL THEN
+        RETURN NULL; -- without a group, no job is finished
+    ELSIF r_part.oldest_live_at < p_before - make_interval(secs => v_seconds / 24.0)
        OR v_finished < v_received AND (SELECT s.created_at < p_before FROM queen._segment_at(r_part.id, v_finished + 1) s) THEN
         v_received := least(v_received, queen._newest_base(r_part.id, r_part.log_start) - 1);
         RETURN CASE WHEN v_received > r_part.log_start THEN v_received END;
@@ -90,9 +92,9 @@ END $$;
 /*
  * The part of a retention step that empties and merges segments. Returns r_out with what it has removed.
  *
- * Locks:     the caller holds the partition row. It is locked FOR UPDATE SKIP LOCKED, which excludes seeks and new cursors.
+ * Locks:     the caller holds the partition row. It is locked FOR UPDATE SKIP LOCKED, which excludes new cursors.
  *            Then as _remove_messages.
- * Isolation: READ COMMITTED.
+ * Isolation: READ COMMITTED. One statement reads the cursors and their open messages, because a seek can reset both at any time.
  * Bounds:    as _examine_segments. Pushes wait for the step, so it stops at 10,000 messages or 16 MiB.
  */
 CREATE OR REPLACE FUNCTION queen._empty_finished(
@@ -101,7 +103,6 @@ CREATE OR REPLACE FUNCTION queen._empty_finished(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r record;
-    v_upto bigint;
     v_examined_to bigint := greatest(r_part.examined_to, r_part.log_start);
     v_merged_to bigint := greatest(r_part.gaps_merged_to, r_part.log_start);
     v_finished bigint[];
@@ -110,9 +111,11 @@ BEGIN
     IF NOT FOUND THEN
         RETURN r_out;
     END IF;
-    v_upto := queen._may_empty_to(r_part, p_before);
     -- A loop, so that it can stop at either limit.
-    FOR r IN SELECT * FROM queen._examine_segments(r_part, v_upto, p_before, p_max_rows) LOOP
+    FOR r IN
+        SELECT s.* FROM queen._may_empty_to(r_part, p_before) u (upto)
+        CROSS JOIN LATERAL (SELECT * FROM queen._examine_segments(r_part, u.upto, p_before, p_max_rows) OFFSET 0) s
+    LOOP
         r_out.done := r_out.done AND r.end_offset < v_examined_to AND r.needed_at IS NOT NULL;
         v_examined_to := greatest(v_examined_to, r.end_offset + 1);
         IF r.needed_at IS NOT NULL THEN

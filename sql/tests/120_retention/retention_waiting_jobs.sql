@@ -124,6 +124,27 @@ BEGIN
     END LOOP;
 END $$;
 
+-- Without a group, no job is finished.
+DO $$
+BEGIN
+    PERFORM pg_temp.prepare('unread', 4, '{1,2,3,4}'), queen.delete_consumer_group_v1('__QUEUE_MODE__', 'unread');
+    PERFORM queen.log_retention_step_v1(pg_temp.partition_id('unread'), NULL, clock_timestamp() + '1 day');
+    PERFORM pg_temp.is(pg_temp.run_all('unread'), '1 2 3 4', 'after the deletion of the only group');
+END $$;
+
+-- A job that failed beside a waiting one is not reported as failed again when its successful redrive is deleted.
+DO $$
+DECLARE
+    q text := 'redriven';
+BEGIN
+    PERFORM queen.define_job_queue_v1(q, '{}'), pg_temp.enqueue(q, 1, '[{"partition": "p"}, {"partition": "p"}]'), pg_temp.take(q);
+    PERFORM pg_temp.end_job(q, 2, 'dlq'), pg_temp.postpone(q);
+    PERFORM queen.redrive_dead_letters_step_v1(q);
+    PERFORM pg_temp.enqueue(q, 3, '[{"partition": "p"}]'), pg_temp.run_all(q);
+    PERFORM pg_temp.sweep(q);
+    PERFORM pg_temp.is(pg_temp.stored(q), '{1,2}{}{3}', q), pg_temp.is(pg_temp.job_states(q), 'retrying unknown completed', q);
+END $$;
+
 -- The preview agrees, doctor names the job, and the deletion of the group says what it does.
 DO $$
 BEGIN
