@@ -182,10 +182,18 @@ func (r *statesRun) takesKey(j, holder *enqueued, call []*enqueued, isDuplicate 
 	})
 }
 
+// comesBetween reports whether, with one_run_per, another job may run between the holder of a key and a redriven message.
+func (r *statesRun) comesBetween(holder *enqueued, moved *storedMessage) bool {
+	m := holder.message
+	return r.hasOneRunPer(moved.partition) && (m != nil && m.partition == moved.partition && m.offset+1 < moved.offset ||
+		slices.ContainsFunc(r.jobs, func(j *enqueued) bool { return j != holder && j.partition == moved.partition && j.timer == "scheduled" }))
+}
+
 // checkRedrivenKey checks that a dead letter is kept exactly if its key is held. moved is its new message, or nil.
 func (r *statesRun) checkRedrivenKey(key, result string, moved *storedMessage) {
 	if key != "" && result != "failed" {
-		require.Equal(r.t, r.holdsKey(r.holders[key]), result == "duplicate", "whether key %s is held", key)
+		isHeld := r.holdsKey(r.holders[key]) && (moved == nil || !r.comesBetween(r.holders[key].latest(), moved))
+		require.Equal(r.t, isHeld, result == "duplicate", "whether key %s is held", key)
 	}
 	if key != "" && moved != nil {
 		r.holders[key] = &enqueued{number: -1, partition: moved.partition, message: moved}

@@ -1,6 +1,7 @@
 /*
  * Reserves the unique keys of the replays that have no result yet, and returns all replays. One whose key is held, or goes
  * to an earlier one, becomes a duplicate. If another transaction has one of the keys, all that have a key become busy.
+ * With one_run_per, a replay takes a key as a new job would; see 095_jobs/outdated_keys.sql.
  *
  * Locks:     as _try_reserve_keys.
  */
@@ -9,12 +10,24 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_keys text[] := ARRAY(SELECT u.unique_key FROM unnest(p_replays) u WHERE u.result IS NULL AND u.unique_key IS NOT NULL);
     v_held text[];
+    v_jobs queen._new_job[];
+    r_job queen._new_job;
+    v_outdated text[];
     r queen._replay;
 BEGIN
     IF v_keys = '{}' THEN
         RETURN p_replays;
     END IF;
-    v_held := queen._try_reserve_keys(r_queue.tenant_id, r_queue.name, v_keys, queen._ended_references(r_queue, p_replays));
+    IF queen._has_one_run_per(r_queue.tenant_id, r_queue.name) THEN
+        v_jobs := queen._keys_of_last_requests(r_queue.tenant_id, r_queue.name, queen._replays_as_jobs(p_replays));
+        v_outdated := queen._outdated_holders(r_queue.tenant_id, r_queue.name, v_jobs);
+    END IF;
+    v_held := queen._try_reserve_keys(r_queue.tenant_id, r_queue.name, v_keys, queen._ended_references(r_queue, p_replays) || v_outdated);
+    FOREACH r_job IN ARRAY coalesce(v_jobs, '{}') LOOP
+        IF r_job.unique_key IS NULL AND p_replays[r_job.item].unique_key <> ALL (v_held) THEN
+            p_replays[r_job.item].unique_key := NULL;
+        END IF;
+    END LOOP;
     FOR r IN
         SELECT (k.replay).* FROM (
             SELECT u AS replay, row_number() OVER (PARTITION BY u.unique_key COLLATE "C" ORDER BY u.item) AS turn
@@ -28,6 +41,24 @@ BEGIN
         p_replays[r.item] := r;
     END LOOP;
     RETURN p_replays;
+END $$;
+
+-- Returns the position, partition and unique key of the replays that a task with one_run_per is about to receive.
+CREATE OR REPLACE FUNCTION queen._replays_as_jobs(p_replays queen._replay[]) RETURNS queen._new_job[]
+LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+    r queen._replay;
+    r_job queen._new_job;
+    v_jobs queen._new_job[] := '{}';
+BEGIN
+    FOREACH r IN ARRAY p_replays LOOP
+        CONTINUE WHEN r.result IS NOT NULL OR r.only_group <> 'tasks';
+        r_job.item := r.item;
+        r_job.partition := r.partition;
+        r_job.unique_key := r.unique_key;
+        v_jobs := array_append(v_jobs, r_job);
+    END LOOP;
+    RETURN v_jobs;
 END $$;
 
 -- Returns the references of those replays with a key that are evidently finished jobs of the queue's task. Nearly always

@@ -68,6 +68,24 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.run_all(q), '2', q);
 END $$;
 
+-- "on", "off" and "on" have all failed. The last one runs last, however many a step redrives.
+DO $$
+DECLARE
+    q text;
+BEGIN
+    FOR v_step IN 1..3 LOOP
+        q := 'steps-of-' || v_step;
+        PERFORM queen.define_job_queue_v1(q, '{"ordered": true, "conflation": true}');
+        PERFORM pg_temp.enqueue(q, n, jsonb_build_array(jsonb_build_object('partition', 'p', 'uniqueKey', ('{on,off,on}'::text[])[n]))),
+            pg_temp.take(q), pg_temp.end_job(q, n, 'dlq')
+        FROM generate_series(1, 3) n;
+        PERFORM queen.redrive_dead_letters_step_v1(q, p_max_rows => v_step) FROM generate_series(1, 3, v_step);
+        PERFORM pg_temp.is(pg_temp.take(q), '3', q);
+        PERFORM pg_temp.is(pg_temp.enqueue(q, 4, '[{"partition": "p", "uniqueKey": "on"}]'), '4=?', q);
+        PERFORM pg_temp.is((pg_temp.job(q, 4))."offset", (pg_temp.job(q, 3))."offset", 'the holder of the key');
+    END LOOP;
+END $$;
+
 -- A worker in another language needs only the name of the group, and doctor reports one that names none.
 DO $$
 BEGIN
