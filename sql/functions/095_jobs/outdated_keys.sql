@@ -35,7 +35,7 @@ BEGIN
     RETURN (
         SELECT array_agg(k.reference)
         FROM (
-            SELECT DISTINCT ON (x.unique_key) x.unique_key, x.partition, x.deliver_at,
+            SELECT DISTINCT ON (x.unique_key) x.unique_key, x.partition, x.deliver_at, x.timer_key,
                 x.item > min(x.item) OVER (PARTITION BY x.partition) AS follows_another
             FROM unnest(p_jobs) x ORDER BY x.unique_key, x.item
         ) j
@@ -43,15 +43,15 @@ BEGIN
             SELECT x.reference, queen._parse_reference(x.reference) AS parts FROM queen.unique_keys x
             WHERE x.tenant_id = p_tenant_id AND x.queue = p_queue AND x.key = j.unique_key AND x.reference IS NOT NULL OFFSET 0) k
         WHERE (k.parts).partition = j.partition AND NOT queen._is_default_or_spread(j.partition)
-          AND (j.follows_another OR queen._has_successor(p_tenant_id, k.parts, greatest(j.deliver_at, clock_timestamp()))));
+          AND (j.follows_another OR queen._has_successor(p_tenant_id, k.parts, greatest(j.deliver_at, clock_timestamp()), j.timer_key)));
 END $$;
 
 /*
- * Reports whether another job will have followed a job in its partition by p_until.
+ * Reports whether another job will have followed a job in its partition by p_until. The timer p_replaced will not fire.
  *
  * Bounds:    as _find_job, and the delayed jobs of the partition, whose timer keys begin with its name.
  */
-CREATE OR REPLACE FUNCTION queen._has_successor(p_tenant_id uuid, r_ref queen._reference, p_until timestamptz) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._has_successor(p_tenant_id uuid, r_ref queen._reference, p_until timestamptz, p_replaced text) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r queen._job_place := queen._find_job(p_tenant_id, r_ref);
@@ -60,5 +60,6 @@ BEGIN
     RETURN EXISTS (SELECT FROM queen.partition_head h WHERE h.id = r.partition_id AND h.head_offset > r."offset") OR EXISTS (
         SELECT FROM queen.log_timers t
         WHERE t.tenant_id = p_tenant_id AND t.queue = r_ref.queue AND t.timer_key >= v_prefix || '/' AND t.timer_key < v_prefix || '0'
+          AND t.timer_key IS DISTINCT FROM p_replaced
           AND (t.deliver_at <= p_until) IS TRUE AND (t.message_id <= (r.timer).message_id) IS NOT TRUE); -- ids sort in firing order
 END $$;

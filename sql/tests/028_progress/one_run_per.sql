@@ -55,6 +55,10 @@ BEGIN
     END LOOP;
     PERFORM pg_temp.is(array_to_string(v_results, ' '), '0 1=0 2 3 4=3', 'delayed jobs');
     PERFORM pg_temp.pass('2 minutes'), pg_temp.is(pg_temp.run_all('delayed'), '3', 'delayed jobs');
+    v_options := '{"delayMs": 60000, "transactionId": "draft"}';
+    PERFORM pg_temp.enqueue('delayed', 5, jsonb_build_array(v_on, v_off || v_options));
+    PERFORM pg_temp.is(pg_temp.enqueue('delayed', 7, jsonb_build_array(v_on || v_options)), '7=5', 'the job between them is replaced');
+    PERFORM pg_temp.pass('2 minutes'), pg_temp.is(pg_temp.run_all('delayed'), '5', 'the job between them is replaced');
 END $$;
 
 DO $$
