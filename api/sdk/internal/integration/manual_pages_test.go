@@ -46,7 +46,7 @@ var (
 	// cmd/internal/e2e/doctest saves such a block for the page's shell commands.
 	namedFile = regexp.MustCompile(`^# \w+\.py\n`)
 	nonWord   = regexp.MustCompile(`\W`)
-	guide     = regexp.MustCompile(`/docs/(start|jobs|events)/`)
+	guide     = regexp.MustCompile(`/docs/(start|jobs|recipes|events)/`)
 )
 
 // manualExamples returns the examples of the pages whose path matches a regular expression.
