@@ -48,7 +48,7 @@ class Sparse(typing_extensions.TypedDict, Generic[T], total=False):
 
 class Point(NamedTuple):
     day: date
-    count: int = 0
+    size: int = 0
 
 
 @dataclass

@@ -98,7 +98,7 @@ def _parts(value: Any, data: Any) -> Iterable[tuple[Any, Any]]:
         fields = getattr(type(value), "model_fields", {})
         names = {field.serialization_alias or name: name for name, field in fields.items()}
     members = data.items() if isinstance(data, dict) else ()
-    nested = {names.get(name, name): member for name, member in members if isinstance(member, dict | list | tuple)}
+    nested = {names.get(name) or name: member for name, member in members if isinstance(member, dict | list | tuple)}
     own = _own_forms(type(value)) if nested else set()
     return ((getattr(value, name, None), member) for name, member in nested.items() if name not in own)
 

@@ -144,7 +144,8 @@ class _Handle(Generic[R]):
                 )
         ending = (job.started_at or None, job.finished_at or None, job.output_error or None)
         later = (progress, bool(job.expired), job.expires_at or None, bool(job.output_pending))
-        return JobStatus(job.state.value, job.attempts, job.last_error, output, job.run_at, job.worker, *ending, *later)
+        rest = ending + later
+        return JobStatus(job.state.value, job.attempts, job.last_error, output, job.run_at, job.worker, *rest)
 
     def _result(self, output: R | None) -> R:
         """Return the output of a completed job. One of another type stays only if the function has returned None."""

@@ -1,7 +1,7 @@
 // How a client learns what its server and schema can do, and how it sends messages and jobs to those of earlier releases.
+import type { Client } from '../gen/client/index.js';
 import { applyTimers, push } from '../gen/sdk.gen.js';
 import type { NewJob, PushRequest, QueueDefinition, TimerOperation } from '../gen/types.gen.js';
-import type { Caller } from './caller.js';
 import { RegentError, unsupported } from './errors.js';
 import { hasStatus } from './retry.js';
 import type { MessageHeaders } from './types.js';
@@ -9,6 +9,10 @@ import type { MessageHeaders } from './types.js';
 type WithHeaders = { headers?: MessageHeaders | null };
 type JobMembers = { [K in Exclude<keyof NewJob, 'payload'>]?: NonNullable<NewJob[K]> };
 type Schema = { hasFunction(name: string): Promise<boolean> };
+type Caller = {
+  checks: Capabilities;
+  read<D>(call: (client: Client) => Promise<{ data?: D; error?: unknown; response?: Response }>): Promise<D>;
+};
 
 /** What a client has found its server and schema to support. A lack is not remembered, because an upgrade ends it. */
 export class Capabilities {
