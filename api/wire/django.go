@@ -8,7 +8,7 @@ import (
 
 // djangoResult matches the id of a result of django.tasks: a generated transaction id, a checksum of its queue and, if the
 // task has a key function, its partition.
-var djangoResult = regexp.MustCompile(`^([0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12})-([0-9a-f]{4})(?:\.[\w~]{1,16})?$`)
+var djangoResult = regexp.MustCompile(`^([0-9a-f]{8}-[0-9a-f]{4}-[78][0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12})-([0-9a-f]{4})(?:\.[\w~]{1,16})?$`)
 
 // DjangoTransactionID returns the transaction id in the id that Django logs for a task, or "" if id is not one. Without a
 // queue, it checks only the form.
