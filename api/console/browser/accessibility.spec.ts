@@ -39,6 +39,7 @@ const pages: { name: string; url: string; follow?: (string | RegExp)[]; dialogs?
   { name: 'queue', url: 'queue?queue=orders', dialogs: ['Push message', 'Delete queue'] },
   { name: 'jobs', url: 'jobs', dialogs: ['Cancel all'] },
   { name: 'job', url: 'jobs?queue=emails&state=pending', follow: [/mail-/], dialogs: ['Cancel job'] },
+  { name: 'failed-job', url: 'jobs?queue=emails&state=retrying', follow: [/mail-/] },
   { name: 'tasks', url: 'tasks' },
   { name: 'task', url: 'task?queue=emails' },
   { name: 'workers', url: 'workers' },

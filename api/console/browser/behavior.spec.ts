@@ -1,6 +1,6 @@
 // What the page's script does. The tests control its timers with Playwright's clock.
 import { expect } from '@playwright/test';
-import { failedPayments, items, keyAndTimer, stuckGroup } from './data.js';
+import { failedPayments, items, jobsInEveryState, keyAndTimer, stuckGroup } from './data.js';
 import { button, figure, link, loaded, row, test } from './fixtures.js';
 
 test('refresh keeps focus and scroll, and stops when paused or hidden', async ({ page, server }) => {
@@ -147,6 +147,17 @@ test('a phone shows the next message, its actions and whole previews without scr
     await expect(page.getByText(payload)).toBeInViewport({ ratio: 1 });
     expect(await page.getByText(payload).evaluate((preview) => preview.scrollWidth - preview.clientWidth)).toBe(0);
   }
+});
+
+test('a small window shows the errors of jobs and the whole menu', async ({ page, server }) => {
+  await jobsInEveryState(server);
+  await page.setViewportSize({ width: 820, height: 620 });
+  await page.goto('jobs');
+  const details = await row(page, 'Retrying').locator('td:has(.colored)').boundingBox();
+  expect(details?.width).toBeGreaterThan(150);
+  await expect(page.locator('footer')).not.toBeInViewport({ ratio: 1 });
+  await link(page, 'System').click();
+  await expect(page.locator('h1')).toHaveText('System');
 });
 
 test('the commands in dialogs do what the dialogs describe', async ({ page, server }) => {
