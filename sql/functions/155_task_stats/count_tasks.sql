@@ -72,13 +72,15 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     c_many_attempts CONSTANT integer := 5;
     v_delay interval := (SELECT make_interval(secs => greatest(q.delayed_processing, q.window_buffer, 0)) FROM queen.queues q WHERE q.id = p_queue_id);
+    v_hung_before timestamptz := p_at - interval '1 hour'; -- for a job without a timeout
+    v_hung bigint;
     r queen.task_counts;
 BEGIN
     SELECT coalesce(sum(greatest(u.pending - x.canceled, 0)), 0), coalesce(sum(least(x.canceled, u.pending)), 0), coalesce(sum(u.running), 0),
         coalesce(sum(u.retrying), 0), coalesce(sum(u.postponed), 0), coalesce(sum(u.failing), 0), coalesce(sum(u.failures), 0),
         coalesce(sum(u.stuck), 0), coalesce(sum(greatest(u.due - x.canceled, 0)), 0),
-        min(u.due_at) FILTER (WHERE u.pending + u.retrying + u.postponed > x.canceled), count(*) > p_max_partitions
-    INTO r.pending, r.canceled, r.running, r.retrying, r.postponed, r.failing, r.failures, r.stuck, r.due, r.due_at, r.approximate
+        min(u.due_at) FILTER (WHERE u.pending + u.retrying + u.postponed > x.canceled), count(*) > p_max_partitions, sum(u.hung)
+    INTO r.pending, r.canceled, r.running, r.retrying, r.postponed, r.failing, r.failures, r.stuck, r.due, r.due_at, r.approximate, v_hung
     FROM queen._task_partitions(p_queue_id, p_group, p_max_partitions) p
     CROSS JOIN LATERAL (
         SELECT coalesce(sum(j.behind + j.jobs * (j.state = 'pending')::integer), 0) AS pending,
@@ -89,7 +91,8 @@ BEGIN
             sum(greatest(j.failures, 1)) FILTER (WHERE j.error IS NOT NULL) AS failures,
             sum(j.jobs + j.behind) FILTER (WHERE j.timed_out OR j.state <> 'postponed' AND j.attempts - j.failures >= c_many_attempts
                 OR j.behind > 0 AND (j.state IN ('running', 'retrying') AND j.failures >= c_many_attempts
-                    OR j.state = 'running' AND (p.cursor).stalled_since < p_at - interval '1 hour')) AS stuck,
+                    OR j.stalled_since < v_hung_before)) AS stuck,
+            count(*) FILTER (WHERE j.timed_out OR j.stalled_since < v_hung_before) AS hung,
             sum(j.behind + j.jobs * (j.state <> 'running')::integer) FILTER (WHERE j.ready_at <= p_at) AS due, min(j.ready_at) AS due_at
         FROM (
             SELECT y.*, CASE
@@ -108,6 +111,9 @@ BEGIN
             WHERE u.pending > 0 AND y.partition_id = (p.head).id AND y."offset" > (p.head).head_offset - u.pending::bigint LIMIT 10000) k
     ) x
     WHERE p_max_partitions > 0;
+    IF v_hung > 0 AND r.due > 0 AND v_hung >= (SELECT c.max_concurrency FROM queen._controls(p_queue_id, p_group) c) THEN
+        r.stuck := greatest(r.stuck, v_hung + r.due);
+    END IF;
     r.queue_id := p_queue_id;
     r.consumer_group := p_group;
     RETURN r;
@@ -116,7 +122,7 @@ END $$;
 /*
  * Counts the stored jobs that a group has finished without completing them, and those of them that are canceled.
  *
- * Bounds:    p_limit outcomes, and a lookup for each partition of a queue without ranges.
+ * Bounds:    p_limit outcomes, each as _gaps, and a lookup for each partition of a queue without ranges.
  */
 CREATE OR REPLACE FUNCTION queen._count_uncompleted(p_queue_id uuid, p_group text, p_limit bigint, OUT jobs bigint, OUT canceled bigint,
     OUT is_partial boolean)
@@ -136,7 +142,9 @@ BEGIN
         LIMIT p_limit + 1
     ) o
     LEFT JOIN LATERAL (
-        SELECT CASE WHEN p.queue_id = p_queue_id THEN greatest(o."offset" - greatest(coalesce(o.first_offset, o."offset"), p.log_start) + 1, 0) END
+        SELECT CASE WHEN p.queue_id = p_queue_id THEN greatest(o."offset" - greatest(coalesce(o.first_offset, o."offset"), p.log_start) + 1, 0)
+            - CASE WHEN p.last_gap IS NULL THEN 0
+                ELSE queen._count_offsets(queen._gaps(p, coalesce(o.first_offset, o."offset"), o."offset")) END END
         FROM queen.log_partitions p WHERE p.id = o.partition_id OFFSET 0) n (jobs) ON true
     WHERE p_limit > 0;
 END $$;

@@ -12,6 +12,7 @@ RETURNS queen._health
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     c_late_seconds CONSTANT integer := 300;
+    c_number CONSTANT text := 'FM9,999,999,999,990';
     v_unfinished bigint := c.pending + c.running + c.retrying + c.postponed;
     v_failing bigint := queen._failing_jobs(c.queue_id, c.queue_id, c);
     v_is_limited boolean;
@@ -25,7 +26,7 @@ BEGIN
     IF c.due_at <= p_at AND queen._has_controls(c.queue_id, c.consumer_group) THEN
         v_is_limited := queen._restriction(c.queue_id, c.consumer_group) = 'limited';
     END IF;
-    SELECT s.state, s.affected, format(s.reason, to_char(s.affected, 'FM9,999,999,999,990') || CASE s.affected WHEN 1 THEN ' job is' ELSE ' jobs are' END)
+    SELECT s.state, s.affected, format(s.reason, to_char(s.affected, c_number) || CASE s.affected WHEN 1 THEN ' job is' ELSE ' jobs are' END)
     INTO r.state, r.affected, r.reason
     FROM (VALUES
         (1, 'paused', p_paused, 0, NULL),
@@ -40,6 +41,11 @@ BEGIN
     WHERE s.applies
     ORDER BY s.precedence
     LIMIT 1;
+    -- Attempts that fail slowly or hang reach only a few jobs, but keep the workers from all others.
+    IF r.state IN ('failing', 'stuck') AND r.delay_seconds > c_late_seconds AND v_is_limited IS NOT TRUE AND c.due > r.affected THEN
+        r.affected := c.due;
+        r.reason := format('%s jobs are due, with a delay of %s minutes, and %s', to_char(c.due, c_number), r.delay_seconds / 60, r.reason);
+    END IF;
     RETURN r;
 END $$;
 

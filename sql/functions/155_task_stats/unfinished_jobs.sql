@@ -10,26 +10,28 @@ $$;
  * can be NULL. That row stands for several jobs if a conflated delivery covers them, and behind counts the later ones.
  * state is pending, running, retrying or postponed, and only a retrying job has an error. The function is inlined.
  *
- * Bounds:    the open messages of the cursor.
+ * Bounds:    the open messages of the cursor, and as _owed.
  */
 CREATE OR REPLACE FUNCTION queen._unfinished_jobs(h queen.partition_head, c queen.log_consumers, p_now timestamptz)
 RETURNS TABLE (at bigint, jobs bigint, behind bigint, state text, error text, failed_at timestamptz, failures integer,
-    attempts integer, timed_out boolean, due_at timestamptz)
+    attempts integer, timed_out boolean, stalled_since timestamptz, due_at timestamptz)
 LANGUAGE sql STABLE AS $$
     SELECT j.at, j.jobs, j.behind, s.state, CASE WHEN s.state = 'retrying' THEN j.error END, coalesce(j.failed_at, j.due_at), j.failures,
-        j.attempts, j.timed_out AND j.state = 'running', j.due_at
+        j.attempts, j.timed_out AND j.state = 'running', CASE WHEN j.state = 'running' THEN j.stalled_since END, j.due_at
     FROM (
         SELECT m."offset" AS at, 1::bigint AS jobs, 0::bigint AS behind, queen._open_state(m, p_now) AS state,
             queen._open_error(m, p_now) AS error, m.last_error_at AS failed_at, m.failures, m.attempts,
-            m.lease_timed_out AS timed_out, m.due_at, m.leased_at
+            m.lease_timed_out AS timed_out, m.stalled_since, m.due_at, m.leased_at
         FROM queen.log_open_messages m
         WHERE c.next_due IS NOT NULL AND m.partition_id = h.id AND m.consumer_group = c.consumer_group AND m."offset" >= h.log_start
         UNION ALL
-        SELECT n.at, t.last - n.at + 1, h.head_offset - t.last, x.state, queen._cursor_error(c, n.at, x.state, p_now), c.last_error_at,
-            c.batch_retry_count, queen._deliveries(c, n.at), c.lease_timed_out,
+        SELECT n.at, queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, n.at - 1) - b.jobs, b.jobs,
+            x.state, queen._cursor_error(c, n.at, x.state, p_now), c.last_error_at,
+            c.batch_retry_count, queen._deliveries(c, n.at), c.lease_timed_out, c.stalled_since,
             greatest(c.retry_at, c.lease_expires_at, CASE WHEN x.state = 'retrying' THEN c.last_error_at END), c.lease_acquired_at
         FROM (SELECT greatest(c.committed + 1, h.log_start)) n (at),
             LATERAL (SELECT least(queen._last_tried(c, n.at), h.head_offset)) t (last),
+            LATERAL (SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, t.last)) b (jobs),
             LATERAL (SELECT CASE WHEN c.lease_expires_at > p_now THEN 'running' WHEN queen._is_retrying(c, n.at, p_now) THEN 'retrying'
                 ELSE 'pending' END OFFSET 0) x (state)
         WHERE n.at <= h.head_offset

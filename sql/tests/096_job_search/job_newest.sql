@@ -37,6 +37,7 @@ BEGIN
     FOR i IN 1..2 LOOP
         FOR j IN SELECT * FROM pg_temp.newest('{}', 100) LOOP
             PERFORM pg_temp.is(queen.locate_jobs_v1(j ->> 'transactionId')::jsonb -> 'references', jsonb_build_array(j -> 'reference'), j::text);
+            ASSERT queen.locate_jobs_v1(j ->> 'transactionId', p_tenant_id => gen_random_uuid()) ->> 'references' = '[]', 'another tenant';
         END LOOP;
         DELETE FROM queen.log_txns;
         UPDATE queen.log_partitions SET txns_start = last_offset + 1;

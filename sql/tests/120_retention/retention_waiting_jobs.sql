@@ -4,6 +4,7 @@ BEGIN;
 \ir ../lib/ack.sql
 \ir ../lib/unordered.sql
 \ir ../lib/enqueue.sql
+\ir ../lib/job_search.sql
 
 -- Enqueues jobs 1 to p_count, each with its own segment, an id and an output. All but those in p_waiting and p_failed complete.
 CREATE FUNCTION pg_temp.prepare(p_queue text, p_count integer, p_waiting integer[], p_failed integer[] DEFAULT '{}') RETURNS void
@@ -83,6 +84,19 @@ BEGIN
     PERFORM pg_temp.sweep('q', clock_timestamp() + '2 minutes');
     PERFORM pg_temp.is(pg_temp.stored('q'), NULL, 'when all have finished');
     PERFORM pg_temp.is((SELECT count(*) FROM queen.log_kept_segments) + (SELECT count(*) FROM queen.log_outcomes), 0, 'records');
+END $$;
+
+-- The list by time and the stored counts of a task leave out what is deleted.
+DO $$
+BEGIN
+    PERFORM pg_temp.prepare('listed', 9, '{1,6}', '{3,4}');
+    PERFORM pg_temp.sweep('listed');
+    PERFORM pg_temp.is(ARRAY(SELECT j ->> 'payloadPreview' FROM pg_temp.newest('{"task": "listed"}', 1) j), '{9,6,4,3,1}', 'the list by time');
+    PERFORM queen.log_refresh_all_stats_v1(true);
+    PERFORM pg_temp.is((SELECT sum(c.completed) FROM queen.task_counts c), 1, 'completed jobs');
+    PERFORM queen.seek_consumer_group_v1('listed', '__QUEUE_MODE__', p_timestamp => '2000-01-01Z');
+    PERFORM queen.log_refresh_all_stats_v1(true);
+    PERFORM pg_temp.is((SELECT sum(c.pending) FROM queen.task_counts c), 3, 'pending jobs after a seek');
 END $$;
 
 -- Other groups, sinks and the deduplication window keep what they need.

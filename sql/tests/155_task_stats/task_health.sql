@@ -22,7 +22,8 @@ BEGIN
         IF p_end IN ('run', 'hang') THEN
             PERFORM queen.log_extend_leases_v1(ARRAY[r.lease_id], p_timed_out => nullif(p_end = 'hang', false));
         ELSIF p_end = 'postpone' THEN
-            PERFORM queen.nack_v1(r.partition_id, r.ids, r.lease_id, NULL, 'retry', p_retry_after_ms => 86400000);
+            PERFORM queen.log_ack_v2(ARRAY[r.partition_id], '{__QUEUE_MODE__}', ARRAY[r.lease_id], '{1}', ARRAY[id], '{unstarted}', p_retry_after_ms => '{14400000}')
+            FROM unnest(r.ids) id;
         ELSIF p_end = 'completed' THEN
             PERFORM queen.ack_v1(r.partition_id, r.ids, r.lease_id);
         ELSE
@@ -47,6 +48,9 @@ END $$;
 CREATE FUNCTION pg_temp.fail_often() RETURNS void LANGUAGE sql AS $$
     SELECT count(pg_temp.wait('61 min')::text || pg_temp.work(1, 'failed')::text) FROM generate_series(1, 5)
 $$;
+CREATE FUNCTION pg_temp.poll() RETURNS void LANGUAGE sql AS $$
+    SELECT count(pg_temp.work(1, 'postpone')::text || pg_temp.wait('4 h')::text) FROM generate_series(1, 5)
+$$;
 CREATE FUNCTION pg_temp.stop() RETURNS void LANGUAGE sql AS $$
     DELETE FROM queen.workers WHERE name = pg_temp.q();
     UPDATE queen.group_activity SET last_active_at = now() - interval '3 min' WHERE queue_id = (SELECT id FROM queen.queues WHERE name = pg_temp.q())
@@ -63,10 +67,14 @@ INSERT INTO situation VALUES
     ('one bad job among good ones', 'active', 0, '{}', $$add(1); fail_often(); add(20); work(20, 'completed')$$),
     ('postponed jobs', 'active', 0, '{}', $$add(20); work(20, 'postpone'); wait('3 h')$$),
     ('postponed after a failure', 'active', 0, '{}', $$add(9); work(9, 'failed'); wait('61 min'); work(9, 'postpone')$$),
+    ('a job that polls', 'active', 0, '{"ordered": true}', $$add(3); poll()$$),
+    ('a job that polls again', 'active', 0, '{}', $$add(1); poll(); work(1, 'run')$$),
     ('a nightly task by day', 'idle', 0, '{}', $$add(1); work(1, 'completed'); wait('12 h'); stop()$$),
     ('an outage that is over', 'idle', 0, '{}', $$add(20); work(20, 'failed'); wait('61 min'); work(20, 'completed')$$),
     ('a pause', 'paused', 0, '{}', $$add(20); work(1, 'completed'); pause(); wait('1 h'); stop()$$),
     ('a backlog under a rate limit', 'limited', 0, '{"rateLimit": {"messages": 2, "perSeconds": 3600}}', $$add(50); work(2, 'completed'); wait('1 h')$$),
+    ('a long job at the limit', 'limited', 0, '{"maxConcurrency": 1}', $$add(5); work(1, 'run'); wait('30 min')$$),
+    ('slow failures before a backlog', 'failing', 44, '{}', $$add(50); work(6, 'failed'); wait('20 min')$$),
     ('all jobs wait for a retry', 'failing', 300, '{}', $$add(300); work(200, 'failed'); work(100, 'failed'); wait('30 min')$$),
     ('all jobs fail for good', 'failing', 8, '{"retryLimit": 0}', $$add(8); work(8, 'failed')$$),
     ('a nightly job keeps failing', 'failing', 1, '{}', $$add(1); fail_often(); wait('30 min')$$),
@@ -75,6 +83,8 @@ INSERT INTO situation VALUES
     ('a handler outlives its timeout', 'stuck', 1, '{}', $$add(1); work(1, 'hang')$$),
     ('a bad job blocks its key', 'stuck', 4, '{"ordered": true}', $$add(4); fail_often(); add(20, 'other'); work(20, 'completed')$$),
     ('an endless job blocks its key', 'stuck', 3, '{"ordered": true}', $$add(3); work(1, 'run'); wait('2 h')$$),
+    ('an endless job at the limit', 'stuck', 5, '{"maxConcurrency": 1}', $$add(5); work(1, 'run'); wait('2 h')$$),
+    ('a hung handler before a backlog', 'stuck', 49, '{}', $$add(50); work(1, 'hang'); wait('20 min')$$),
     ('too few workers', 'late', 39, '{}', $$add(40); work(1, 'run'); wait('6 min')$$),
     ('a key that falls behind', 'late', 9, '{"ordered": true}', $$add(10); wait('6 min'); work(1, 'run')$$),
     ('no worker', 'no_worker', 3, '{}', $$add(3); wait('6 min'); stop()$$);
@@ -116,7 +126,7 @@ BEGIN
     END LOOP;
     ASSERT ARRAY(SELECT (t #> '{health,affectedJobs}')::integer FROM task ORDER BY place) = ARRAY(SELECT affected FROM situation ORDER BY 1 DESC);
     v := queen.count_task_jobs_v1();
-    ASSERT v @> '{"postponed": 29, "retrying": 324, "running": 6, "deadLetters": 8, "approximate": false}', v;
+    ASSERT v @> '{"postponed": 29, "retrying": 330, "running": 10, "deadLetters": 8, "approximate": false}', v;
 
     -- A retrying job has its cause and its stack trace, and a postponed one says so.
     v := queen.list_task_errors_v1('all jobs wait for a retry');
