@@ -129,6 +129,8 @@ DECLARE
     v_warning text := (
         SELECT 'all stored jobs of ' || string_agg('task ' || to_json(q.name), ', ' ORDER BY q.name)
             || ' run again, even the completed ones, because only the deleted group recorded that they had run'
+            || CASE WHEN bool_or(EXISTS (SELECT FROM queen.consumer_groups_metadata m WHERE m.queue_id = q.id AND m.consumer_group <> p_group))
+                THEN '. Start a worker now: until then, retention can delete unfinished jobs that the other groups have read' ELSE '' END
         FROM queen.queues q WHERE q.id = ANY (p_queue_ids) AND queen._runs_task(q, p_group));
 BEGIN
     IF v_warning IS NOT NULL THEN
