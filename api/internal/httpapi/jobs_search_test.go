@@ -24,7 +24,7 @@ func TestBulkActionsReachWaitingConsumers(t *testing.T) {
 	require.Equal(t, "backoff", jobOf(ts, reference+"?explain=true").Why.Cause)
 
 	preview := step("retry", `{"all":true,"error":"timeout","dryRun":true}`)
-	require.Equal(t, []wire.JobStateCount{{Queue: "q", State: "retrying", Jobs: 1}}, preview.Queues)
+	require.Equal(t, []wire.JobStateCount{{Queue: "q", State: "retrying", Jobs: 1, Events: 1}}, preview.Queues)
 	require.Zero(t, preview.Changed)
 	for _, c := range []struct{ action, body, then string }{
 		{"retry", fmt.Sprintf(`{"all":true,"error":"timeout","before":%q}`, preview.Before), "dlq"},

@@ -60,6 +60,11 @@ func route[I, O any](api *router, rule auth.Rule, op huma.Operation, handler fun
 	_, warns := reflect.TypeFor[I]().FieldByName("memberWarnings")
 	raw, isRaw := reflect.TypeFor[I]().FieldByName("RawBody")
 	rules := &inputRules{schemas: api.OpenAPI().Components.Schemas, scansBody: warns && isRaw && !typed}
+	for _, f := range reflect.VisibleFields(reflect.TypeFor[I]()) {
+		if name := f.Tag.Get("query"); name != "" && f.Tag.Get("hidden") == "true" { // the document lacks it
+			rules.params = append(rules.params, name)
+		}
+	}
 	var described sync.Once // Huma completes its own copy of the operation
 	op.Middlewares = append(op.Middlewares, func(ctx huma.Context, next func(huma.Context)) {
 		described.Do(func() { rules.describe(ctx.Operation(), rule) })

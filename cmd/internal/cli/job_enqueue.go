@@ -29,7 +29,13 @@ give that key with --partition or --unique-key.`,
 	var delay, expires time.Duration
 	fl := cmd.Flags()
 	text := func(into **string, name, usage string) {
-		fl.Func(name, usage, func(value string) error { *into = &value; return nil })
+		fl.Func(name, usage, func(value string) error {
+			if value == "" {
+				return errors.New("is empty; give a value or omit it")
+			}
+			*into = &value
+			return nil
+		})
 	}
 	text(&job.TransactionID, "id", "`id` under which the job is stored only once")
 	text(&job.Partition, "partition", "`key` of a task with order_by, one_run_per or partition_by")

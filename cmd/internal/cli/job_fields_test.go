@@ -9,7 +9,9 @@ import (
 func TestEveryFieldNarrowsACancellation(t *testing.T) {
 	eachBackend(t, func(s session) {
 		t := s.t
-		s.pipe(0, `{"to":{"user":7,"vip":true},"campaign":"spring"} {"to":{"user":8},"campaign":"spring"} {"to":{"user":7},"campaign":"fall"}`, "push Q")
+		s.pipe(0, `{"to":{"user":7,"vip":true},"campaign":"spring"}
+{"to":{"user":8},"campaign":"spring"}
+{"to":{"user":7},"campaign":"fall"}`, "push Q")
 		require.Contains(t, s.run(1, "job cancel --queue Q --yes --field to.user=7 --field to.user=8"), "more than one value")
 		require.Contains(t, s.run(1, "job cancel --queue Q --yes --text vip --text spring"), "more than once")
 		for filter, note := range map[string]string{
