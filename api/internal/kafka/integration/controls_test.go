@@ -71,6 +71,7 @@ func TestAHeldTopicDeliversNothingUntilItIsReleased(t *testing.T) {
 
 			// A response that comes at once would make clients ask again in a busy loop.
 			request, wait, sent := fetchRequest("t", 1), dbtest.Scaled(200*time.Millisecond).Truncate(time.Millisecond), time.Now()
+			wait = min(wait, 5*time.Second) // the server waits for at most ten
 			request.MaxWaitMillis = int32(wait.Milliseconds())
 			partition, next := fetched(ask[kmsg.Response](b.dial(), request), 0, 1)
 			require.GreaterOrEqual(t, time.Since(sent), wait)
