@@ -12,6 +12,9 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();
 BEGIN
+    IF jsonb_typeof(p_outputs) <> 'array' THEN
+        PERFORM queen._raise('QN400', 'p_outputs must be an array', 'p_outputs');
+    END IF;
     RETURN ARRAY(
         SELECT ROW(u.item, queen._output_key(u.partition_id, u."offset", u.consumer_group),
             d.delivery || CASE
