@@ -109,7 +109,9 @@ func TestNoPlaintextOfAnEncryptedTaskReachesPostgreSQL(t *testing.T) {
 				"HELD", fmt.Sprintf(`"partitionId":%q,"leaseId":%q,"offset":0`, held.PartitionID, held.LeaseID))
 			method, path, _ := strings.Cut(fill.Replace(route), " ")
 			require.NoError(t, keyless.Pause.Read(t.Context()))
-			keyless.Send(method, path, fill.Replace(body))
+			if path != "/api/v1/ack/outputs" { // that would complete the job without its output
+				require.Equal(t, 503, keyless.Send(method, path, fill.Replace(body)).Status, route)
+			}
 			ts.Do(method, path, fill.Replace(body))
 			if method == "PUT" {
 				ts.Do("POST", path+"/fire", "")
