@@ -41,7 +41,9 @@ function describe(path: string, type: ts.Type, input: boolean): void {
   } else if (isDerived || (type.flags & ts.TypeFlags.Object && !isClass && isHandWritten(type.getSymbol()))) {
     describeMembers(path, type, input);
   } else {
-    const text = checker.typeToString(type, undefined, ts.TypeFormatFlags.NoTruncation);
+    // The compiler lists the literals of a union in the order in which it has met them anywhere in the program.
+    const printed = checker.typeToString(type, undefined, ts.TypeFormatFlags.NoTruncation);
+    const text = printed.replace(/"[\w-]*"( \| "[\w-]*")+/g, (union) => union.split(' | ').sort().join(' | '));
     console.log(`${path}: ${input ? text : text.replace(/WithReference<(\w+)>/g, '$1')}`); // a result may have more members
   }
 }
