@@ -121,7 +121,13 @@ func (u *inputRules) checkScanned(op *huma.Operation, body []byte) *wire.Error {
 	if u.effect < removes && !bytes.Contains(body, []byte(`"dry`)) && !bytes.Contains(body, []byte("Dry")) && !bytes.Contains(body, []byte("DRY")) {
 		return nil
 	}
-	return (&inputCheck{inputRules: u, op: op}).checkBody(body)
+	invalid := (&inputCheck{inputRules: u, op: op}).checkBody(body)
+	if invalid != nil && op.Path == kvKeyPath {
+		if _, inPath := input.Match(invalid.Invalid, "op", "ns", "namespace", "key"); inPath {
+			return nil // the handler refuses these with a reason of their own
+		}
+	}
+	return invalid
 }
 
 // maxUnusedBody is how much is examined of a body for which the operation has no use.
