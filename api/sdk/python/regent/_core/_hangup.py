@@ -19,6 +19,7 @@ class Hangup:
     def __init__(self) -> None:
         self._lock = threading.Lock()
         self._socket: socket.socket | None = None  # only while no other request can use it
+        self._half_closed: socket.socket | None = None
 
     def trace(self, event: str, _: object) -> None:
         # The events of HTTP/2, whose connections are shared, have other names.
@@ -28,14 +29,23 @@ class Hangup:
                 self.possible |= self._socket is not None
             if self.requested:
                 self.request()
+        elif event == "http11.response_closed.started" and self._half_closed:
+            # The pool would reuse the connection until the server has closed it too. It drops one that is at its end.
+            _shut_down(self._half_closed, socket.SHUT_RD)
 
     def request(self) -> None:
         """Hang up now, or as soon as the request has been sent."""
-        with self._lock, contextlib.suppress(OSError):
+        with self._lock:
             self.requested = True
-            if self._socket:  # the method shutdown of a TLS socket would also end its decryption
-                with socket.fromfd(self._socket.fileno(), self._socket.family, self._socket.type) as plain:
-                    plain.shutdown(socket.SHUT_WR)
+            if self._socket:
+                self._half_closed = self._socket
+                _shut_down(self._socket, socket.SHUT_WR)
+
+
+def _shut_down(connection: socket.socket, how: int) -> None:
+    """Use a copy of the socket, because the method shutdown of a TLS socket would also end its decryption."""
+    with contextlib.suppress(OSError), socket.fromfd(connection.fileno(), connection.family, connection.type) as plain:
+        plain.shutdown(how)
 
 
 def _socket_of_caller() -> socket.socket | None:
