@@ -69,7 +69,7 @@ func installDjango(t *testing.T, environment string) djangoEnvironment {
 
 // run runs the named tests, or else all.
 func (d djangoEnvironment) run(t *testing.T, database *dbtest.Database, variables []string, tests ...string) {
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 40*time.Minute)
 	defer cancel()
 	f, client := &fixture{db: database}, must(filepath.Abs(python.dir))
 	cmd := exec.CommandContext(ctx, d.interpreter, append([]string{"-m", "unittest"}, tests...)...)

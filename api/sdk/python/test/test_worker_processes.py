@@ -145,7 +145,7 @@ class Processes(unittest.TestCase):
         parent.terminate()
         self.assertEqual(parent.wait(PATIENCE), 0)
         marker.touch()
-        self.start("regent", f"--start-timeout={int(8 * SLOWDOWN)}")
+        self.start("regent", f"--start-timeout={int(min(8 * SLOWDOWN, PATIENCE / 4))}")
         self.begin(self.plain, "return", "job")
         self.assertIn("has not started its worker", self.log())
 

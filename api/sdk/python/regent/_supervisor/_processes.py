@@ -15,7 +15,7 @@ import time
 from collections.abc import Iterator
 
 from .._worker._abandon import HandlersAbandoned
-from .._worker._lifetime import ALIVE, CHANNEL, DONE, FORCE, RETIRING, STARTING, STOP, Channel, Lifetime
+from .._worker._lifetime import ALIVE, CHANNEL, DONE, FORCE, RETIRING, STARTING, STOP, WORKING, Channel, Lifetime
 from .._worker._subprocesses import kill_group
 from ._signals import Signals, exit_soon
 from ._supervisor import StopForced
@@ -91,6 +91,7 @@ class _Process:
         for line in self.channel.receive():
             self.is_retiring |= line == RETIRING
             self.is_done |= line == DONE
+            self.is_ready |= line == WORKING
             self.load_time = self.load_time or time.monotonic() - self.began
             if line == STARTING:
                 self._polls_left = max(self.start_timeout, _MIN_START_TIMEOUT) / _POLL_INTERVAL

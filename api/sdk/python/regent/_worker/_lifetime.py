@@ -17,6 +17,8 @@ CHANNEL = "REGENT_WORKER_CHANNEL"
 # The lines that the two sides send. ALIVE is followed by the number of seconds within which the next one must come.
 # STARTING takes its place while the worker waits for the server.
 STARTING, ALIVE, RETIRING, DONE, STOP, FORCE = b"starting", b"alive ", b"retiring", b"done", b"stop", b"force"
+# Precedes the first job, so that its crash is not taken for a worker that cannot start.
+WORKING = b"working"
 
 _INTERVAL = 0.5
 
@@ -53,6 +55,8 @@ class Lifetime:
     is_retiring = False
     must_stop = False
     must_cancel = False
+    _has_started = False
+    _has_worked = False
 
     def __init__(self, channel: Channel, max_jobs: int | None):
         self._channel, self._jobs_left = channel, max_jobs or math.inf
@@ -73,6 +77,9 @@ class Lifetime:
         with self._lock:
             if self.is_retiring:
                 return False
+            if not self._has_worked:
+                self._has_worked = True
+                self._channel.send(WORKING)
             self._jobs_left -= 1
             if not self._jobs_left:
                 self._retire(logging.INFO, "it has run max_jobs")
@@ -92,8 +99,8 @@ class Lifetime:
         lines = self._channel.receive()
         self.must_stop |= STOP in lines or self._channel.is_closed
         self.must_cancel |= FORCE in lines
-        if time.monotonic() - self._reported >= _INTERVAL:
-            self._reported = time.monotonic()
+        if time.monotonic() - self._reported >= _INTERVAL or (longest_lease and not self._has_started):
+            self._reported, self._has_started = time.monotonic(), bool(longest_lease)
             # A process that cannot run for this long has lost all its leases, so killing it harms no job.
             self._channel.send(ALIVE + b"%d" % (2 * longest_lease + 2) if longest_lease else STARTING)
 
