@@ -8,11 +8,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/httpapi"
@@ -124,6 +126,15 @@ func TestNoRouteIgnoresInputSilently(t *testing.T) {
 		}
 	}
 	require.Greater(t, tried, 700)
+}
+
+//test:slow
+func TestARequestCanWaitForLongerThanItsBodyMayTake(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, func(c *api.Config) { c.BodyTimeout = 2 * time.Second })
+	began := time.Now()
+	ts.Do("POST", "/api/v1/wait", `{"groups":[{"queue":"q"}],"timeoutMs":4000}`)
+	require.Greater(t, time.Since(began), 3500*time.Millisecond)
 }
 
 func TestSuperfluousInputThatCannotHarmIsAccepted(t *testing.T) {
