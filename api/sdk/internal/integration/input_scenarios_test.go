@@ -44,7 +44,10 @@ var inputScenarios = []scenario{
 	}},
 	{name: "a timer has a message key, or says that the server or schema is too old", run: func(f *fixture) {
 		f.query(`SELECT queen.configure_queue_v1('jobs', '{"ordered": false}')::text`)
-		f.query(`ALTER FUNCTION queen.reference_v1 RENAME TO absent`)
+		later := []string{"reference_v1", "enqueue_many_v1", "enqueue_v2"} // by which the clients tell the schema's release
+		for _, name := range later {
+			f.query(`ALTER FUNCTION queen.` + name + ` RENAME TO absent_` + name)
+		}
 		f.onRequest(func(w http.ResponseWriter, r *request) bool {
 			if !strings.Contains(r.body, "regent-priority") && !strings.Contains(r.body, "messageKey") {
 				return false
@@ -57,7 +60,9 @@ var inputScenarios = []scenario{
 		require.Equal(f, []string{"501 501", "400", "501 501"}, f.runProgram("messageKeys"))
 		require.Empty(f, f.query(`SELECT timer_key FROM queen.log_timers`))
 		f.intercept.Store(nil)
-		f.query(`ALTER FUNCTION queen.absent RENAME TO reference_v1`)
+		for _, name := range later {
+			f.query(`ALTER FUNCTION queen.absent_` + name + ` RENAME TO ` + name)
+		}
 		require.Equal(f, []string{"ok ok", "ok", "ok ok"}, f.runProgram("messageKeys"))
 		f.query(`SELECT status FROM queen.fire_schedule_v1('later', 's')`)
 		f.update(`UPDATE queen.log_timers SET fire_at = now()`)
