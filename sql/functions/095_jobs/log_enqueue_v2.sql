@@ -21,7 +21,7 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_rules jsonb := CASE WHEN p_apply_definition THEN queen._job_rules(v_tenant, p_queue) END;
 BEGIN
-    PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true) WHERE p_lock_timeout_ms IS NOT NULL;
+    PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true) WHERE p_lock_timeout_ms >= 0;
     RETURN QUERY SELECT j.*, CASE WHEN j.duplicate THEN queen._is_canceling(v_tenant, j.reference) ELSE false END
     FROM queen._enqueue(v_tenant, p_queue, queen._parse_jobs(p_payloads, p_options, v_rules, 10000),
         p_sealed IS TRUE, p_producer_sub) j;
