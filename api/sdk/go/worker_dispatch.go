@@ -18,6 +18,9 @@ type dispatcher struct {
 	// running has the leases that are running or aside, and latest each lane's newest lease
 	// that has not ended.
 	running, latest map[lane]*lease
+	// late has the leases that are being released to take back a job's start. No pop is sent meanwhile, because the
+	// server refuses the release once it has delivered the job again.
+	late map[*lease]bool
 
 	starts chan *lease    // to the runners; it has room for every slot
 	held   sync.WaitGroup // leases that have not ended
@@ -27,7 +30,7 @@ type dispatcher struct {
 func newDispatcher(w *worker) *dispatcher {
 	return &dispatcher{
 		worker: w, pace: pace{slots: w.Concurrency}, starts: make(chan *lease, w.Concurrency),
-		running: map[lane]*lease{}, latest: map[lane]*lease{},
+		running: map[lane]*lease{}, latest: map[lane]*lease{}, late: map[*lease]bool{},
 	}
 }
 
@@ -115,6 +118,9 @@ func (d *dispatcher) add(leases []*lease) {
 			d.letGo(running)
 		}
 		switch {
+		case l.mayExpireUnstarted(0) && l.renewed.age() >= d.Lease:
+			d.late[l] = true
+			d.release(l)
 		case d.free() > 0 && running == nil:
 			d.start(l) // even if the response is older than holdTime, since the controls may still permit it
 		case d.free() == 0 && l.counts:
@@ -240,6 +246,7 @@ func (d *dispatcher) end(l *lease) {
 	if d.latest[l.lane] == l {
 		delete(d.latest, l.lane)
 	}
+	delete(d.late, l)
 	d.held.Done()
 }
 

@@ -109,7 +109,7 @@ func (f *fetcher) plan() popSize {
 	free, ahead := d.free(), min(d.pace.ahead, f.controls.share())
 	missing := ahead - len(d.waiting) - f.requested
 	switch {
-	case d.count[leaseFinishing]+d.count[leaseFinished] >= maxUnacknowledged:
+	case d.count[leaseFinishing]+d.count[leaseFinished] >= maxUnacknowledged || len(d.late) > 0:
 		return popSize{}
 	case f.share != nil && f.inFlight == 0:
 		return f.planShared(free, ahead)

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
 )
 
 // shortLease is the shortest lease, and mostOfLease so much of it that no call may start afterward.
@@ -45,27 +47,27 @@ var leaseAgeScenarios = []scenario{
 		require.NotContains(f, f.lines("run"), "1 1")
 	}},
 	{name: "expiry: a delivery that arrives after its lease does not count as the start of a job that can expire", run: func(f *fixture) {
-		f.exec(`CREATE SEQUENCE public.deliveries;
-			CREATE FUNCTION public.stall() RETURNS trigger LANGUAGE plpgsql
-			AS $$BEGIN PERFORM pg_sleep(1) WHERE nextval('public.deliveries') = 1; RETURN NULL; END$$;
-			CREATE TRIGGER stall AFTER UPDATE ON queen.log_consumers FOR EACH ROW
-			WHEN (NEW.worker_id IS NOT NULL) EXECUTE FUNCTION public.stall()`)
-		f.push("a", "ok")
-		f.exec(`SELECT queen.enqueue_v1(q.name, s.payloads[1]::json, 'a', p_expires_at => now() + '1 hour') FROM queen.queues q, queen.log_segments s;
-			SELECT queen.log_retention_step_v1(id, p_max_messages => 1) FROM queen.log_partitions`)
-		var released atomic.Bool
+		f.pushed++
+		f.exec(`SELECT queen.enqueue_v1('q', '{"n":1,"do":"ok"}', 'a', p_expires_at => now() + '1 hour')`)
+		delayed, resume := context.WithCancel(f.Context())
 		f.onRequest(func(w http.ResponseWriter, r *request) bool {
-			if r.Acknowledgments != nil && r.Acknowledgments[0].Unstarted != nil {
-				released.Store(true)
-			} else if r.LeaseIds != nil && !released.Load() {
-				http.Error(w, "a proxy's page", http.StatusBadGateway) // a renewal must not overtake the release
-				return true
+			if strings.Contains(r.acks(), "unstarted") {
+				time.Sleep(dbtest.Scaled(200 * time.Millisecond)) // a pop must not overtake the release
 			}
-			return false
+			response := record(r)
+			if strings.Contains(response.Body.String(), "regent-expires-at") {
+				<-delayed.Done()
+			}
+			respond(w, response, "")
+			return true
 		})
-		f.start(workerConfig{LeaseMs: shortLease, Concurrency: 1})
-		f.await(1, "run")
-		require.True(f, released.Load())
+		f.start(workerConfig{LeaseMs: shortLease, Concurrency: 2})
+		f.awaitExpiry()
+		f.update(`UPDATE queen.log_cancellations SET expires_at = now()`)
+		f.push("a", "ok")
+		resume()
+		f.await(1, "run 2")
+		require.Zero(f, f.count("run", "1 .*"))
 	}},
 	{name: "expiry: a batch does not go on while its renewals fail", run: func(f *fixture) {
 		f.push("a", "wait", "ok")
@@ -190,9 +192,13 @@ func awaitStop(pid int) {
 	}
 }
 
+func (f *fixture) awaitExpiry() {
+	f.awaitQuery(`SELECT '' FROM queen.log_consumers WHERE worker_id IS NOT NULL AND lease_expires_at < now()`)
+}
+
 // cancelAfterExpiry waits until the lease of partition a has expired, and cancels one of its jobs.
 func (f *fixture) cancelAfterExpiry(n int) {
-	f.awaitQuery(`SELECT '' FROM queen.log_consumers WHERE worker_id IS NOT NULL AND lease_expires_at < now()`)
+	f.awaitExpiry()
 	require.Equal(f, "canceled", f.jobs("cancel", "a", n))
 }
 

@@ -36,6 +36,9 @@ class Dispatcher:
         self.waiting: deque[Lease] = deque()
         self.running: dict[Lane, Lease] = {}  # the leases that are running or aside, by lane
         self.held: set[Lease] = set()  # leases that have not ended
+        # Leases that are being released to take back a job's start. No pop is sent meanwhile, because the server
+        # refuses the release once it has delivered the job again.
+        self.late: set[Lease] = set()
         self._worker = worker
         # These call the runner, the acker and the fetcher, which all depend on the dispatcher.
         self._run, self._submit, self._reconsider = start, submit, reconsider
@@ -84,7 +87,10 @@ class Dispatcher:
                 # The cursor has passed the abandoned message, as when an operator dead-letters it.
                 running.hold = "dropped"
                 _let_go(running)
-            if self.free and not running:
+            if lease.must_take_back_start(0, self._worker.lease_seconds):
+                self.late.add(lease)
+                self._release(lease)
+            elif self.free and not running:
                 self._start(lease)  # even if the response is older than the hold time, as the controls may permit it
             elif lease.counts and not self.free:
                 # An older server has ignored leaseAhead. If this lease waited, another message's crash could
@@ -149,6 +155,7 @@ class Dispatcher:
         if self._latest.get(lease.lane) is lease:
             del self._latest[lease.lane]
         self.held.remove(lease)
+        self.late.discard(lease)
         self._ended.set()
 
     async def close(self) -> None:

@@ -106,7 +106,7 @@ class Fetcher:
             return 0
         dispatcher, share = self._dispatcher, self._controls.share
         free, waiting, ahead = dispatcher.free, len(dispatcher.waiting), min(dispatcher.pace.ahead, share)
-        if dispatcher.count["finishing"] + dispatcher.count["finished"] >= _MAX_UNACKNOWLEDGED:
+        if dispatcher.count["finishing"] + dispatcher.count["finished"] >= _MAX_UNACKNOWLEDGED or dispatcher.late:
             return 0
         if self._worker.share:
             return 0 if self._in_flight else self._plan_shared(self._worker.share, ahead)

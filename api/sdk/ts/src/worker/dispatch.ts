@@ -23,6 +23,11 @@ export class Dispatcher {
   readonly waiting: Lease[] = [];
   /** The leases that are running or aside, by lane. */
   readonly running = new Map<string, Lease>();
+  /**
+   * The leases that are being released to take back a job's start. No pop is sent meanwhile, because the server refuses
+   * the release once it has delivered the job again.
+   */
+  readonly late = new Set<Lease>();
   /** Each lane's newest lease that has not ended. */
   private readonly latest = new Map<string, Lease>();
   /** The number of leases that have not ended. */
@@ -65,6 +70,11 @@ export class Dispatcher {
       if (running?.state === 'aside' && lease.follows(running, running.completed)) {
         running.hold = 'dropped'; // the cursor has passed the abandoned message, as when an operator dead-letters it
         running.letGo?.();
+      }
+      if (lease.mustTakeBackStart(0, this.worker.options.leaseSeconds)) {
+        this.late.add(lease);
+        this.release(lease);
+        continue;
       }
       // Even if the response is older than HOLD_MS, the controls may still permit the lease.
       if (this.free > 0 && !running) this.start(lease);
@@ -130,6 +140,7 @@ export class Dispatcher {
   end(lease: Lease): void {
     this.move(lease, 'ended');
     if (this.latest.get(lease.lane) === lease) this.latest.delete(lease.lane);
+    this.late.delete(lease);
     if (--this.held === 0) this.onEmpty?.();
   }
 

@@ -90,8 +90,8 @@ export class Fetcher {
 
   /** Returns the number of leases for the next pop, which is 0 if there should be none yet. */
   private plan(): number {
-    const { free, waiting, count, pace } = this.dispatcher;
-    if (count.finishing + count.finished >= MAX_UNACKNOWLEDGED) return 0;
+    const { free, waiting, count, pace, late } = this.dispatcher;
+    if (count.finishing + count.finished >= MAX_UNACKNOWLEDGED || late.size > 0) return 0;
     if (this.onePerPop) return this.inFlight < free ? 1 : 0;
     if (this.inFlight > 0) return 0;
     const ahead = Math.min(pace.ahead, this.controls.share);
