@@ -115,7 +115,14 @@ END $$;
 -- job is a duplicate only if the message will still be within the deduplication window when the job is due.
 CREATE OR REPLACE FUNCTION queen._stored_jobs(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[]) RETURNS SETOF queen.enqueued_job
 LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_request text := queen._debounce_request_key(p_queue, p_jobs[1].timer_key, p_jobs[1].id); -- such a job is alone
+    v_reference text := CASE WHEN v_request IS NOT NULL THEN queen._job_value(p_tenant_id, v_request) #>> '{}' END;
 BEGIN
+    IF v_reference IS NOT NULL THEN
+        RETURN NEXT ROW(1, v_reference, true, (queen._parse_reference(v_reference)).transaction_id)::queen.enqueued_job;
+        RETURN;
+    END IF;
     RETURN QUERY
     SELECT j.item, queen.reference_v1(p_queue, t.name, j.id, f.at), true, j.id
     FROM queen._named_queue(p_tenant_id, p_queue) q
@@ -138,6 +145,8 @@ DECLARE
     r_job record;
     r queen.log_timers;
     r_stored queen.timer_result_row;
+    v_reference text;
+    v_request text;
 BEGIN
     r.tenant_id := p_tenant_id;
     r.queue := p_queue;
@@ -158,8 +167,14 @@ BEGIN
         r.deliver_at := r_job.deliver_at;
         r.expires_at := r_job.expires_at;
         r_stored := queen._store_timer(r, r_job.sequence);
-        RETURN NEXT ROW(r_job.item, queen._encode_reference(p_queue, r.partition, r_stored.transaction_id, NULL, r_stored.deliver_at),
-            r_stored.status = 'rescheduled', r_stored.transaction_id)::queen.enqueued_job;
+        v_reference := queen._encode_reference(p_queue, r.partition, r_stored.transaction_id, NULL, r_stored.deliver_at);
+        v_request := queen._debounce_request_key(p_queue, r.timer_key, r_job.id);
+        IF v_request IS NOT NULL THEN
+            -- Only the holder of the timer writes this row, so it can be locked out of order.
+            PERFORM queen._kv_put(p_tenant_id, 'regent.jobs', v_request, to_jsonb(v_reference),
+                clock_timestamp() + interval '10 minutes', NULL, clock_timestamp());
+        END IF;
+        RETURN NEXT ROW(r_job.item, v_reference, r_stored.status = 'rescheduled', r_stored.transaction_id)::queen.enqueued_job;
     END LOOP;
 END $$;
 

@@ -73,6 +73,21 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.job_states('d'), 'completed completed completed canceled canceled', 'references follow the replacement');
 END $$;
 
+-- A client repeats a request to debounce, because the response was lost.
+DO $$
+DECLARE
+    v_requests jsonb[] := ARRAY(
+        SELECT jsonb_build_object('debounceKey', 'k', 'delayMs', 60000, 'transactionId', queen._new_job_id('lost')) FROM generate_series(1, 3));
+BEGIN
+    PERFORM queen.define_job_queue_v1('lost', '{"jobs": {}}');
+    PERFORM pg_temp.one('lost', n, v_requests[n]) FROM unnest('{1,2,3,2,1}'::integer[]) n;
+    PERFORM pg_temp.pass('2 minutes');
+    ASSERT pg_temp.one('lost', 3, v_requests[3]), 'a repetition after the job has become due';
+    PERFORM pg_temp.pass('2 minutes');
+    PERFORM pg_temp.is(pg_temp.run_all('lost'), '3', 'the last job runs once');
+    PERFORM pg_temp.is(pg_temp.job_states('lost'), 'completed completed completed', 'references of the repetitions');
+END $$;
+
 -- A unique job is replaced by its id or its debounce key.
 DO $$
 DECLARE
