@@ -220,6 +220,12 @@ func (a *application) Finish(ctx context.Context, conn *pgx.Conn) (benchkit.Meas
 	if err := r.check(a.options.Op, final.messages); err != nil {
 		return m, err
 	}
+	if a.returns && a.system.isRegent() {
+		var outputs int64
+		if err := conn.QueryRow(ctx, storedOutputs).Scan(&outputs); err != nil || outputs != r.Handled {
+			return m, cmp.Or(err, fmt.Errorf("%d jobs were handled, but %d outputs are stored", r.Handled, outputs))
+		}
+	}
 	if m.Messages == 0 {
 		return m, errors.New("no message was processed in the measured part: raise --seconds or --preload")
 	}

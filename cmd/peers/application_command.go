@@ -49,12 +49,16 @@ func peer(table, completed string, clients ...string) system {
 // withoutOpenMessages corrects the count of the cursors, which in an unordered queue pass a message when it is leased.
 const withoutOpenMessages = `SELECT (%s) - (SELECT count(*) FROM queen.log_open_messages)`
 
+// storedOutputs counts the values that Regent's tasks have returned.
+const storedOutputs = `SELECT count(*) FROM queen.kv WHERE namespace = 'regent.jobs'`
+
 func (s system) isRegent() bool { return s.clients == nil }
 
 type applicationFlags struct {
 	tree, systemName, client, via         string
 	partitions, spread, handlers, cpuRate int
 	task, unordered, batches              bool
+	returns, reconnect                    bool
 }
 
 func newApplicationCmd() *cobra.Command {
@@ -79,6 +83,8 @@ waits for a job's first start.`
 	f.StringVar(&a.systemName, "system", "regent", "regent, river, pg-boss, procrastinate or django-tasks-db; add -defaults for a peer without tuning")
 	f.StringVar(&a.client, "client", "go", "go, typescript, python, asyncio or django")
 	f.BoolVar(&a.task, "task", false, "enqueue and run a task with default options, instead of pushing and consuming messages")
+	f.BoolVar(&a.returns, "returns", false, "let the task return a small value, which Procrastinate and pg-boss do not store")
+	f.BoolVar(&a.reconnect, "reconnect", false, "open a connection for each enqueue, as Django does for each request by default")
 	f.IntVar(&a.cpuRate, "cpu-rate", 0, "after measuring the delay at --rate, measure the CPU time at this rate")
 	f.StringVar(&a.via, "via", "client", "how to push: client or transaction")
 	f.IntVar(&a.partitions, "partitions", 10_000, "partitions of the queue; 0: pushes name none, with --unordered or --spread")
@@ -123,6 +129,10 @@ func (a *application) complete(o *benchkit.Options) error {
 		return errors.New("--batches needs --client typescript")
 	case a.task && (a.spread > 0 || a.batches):
 		return errors.New("--task cannot be combined with --spread or --batches")
+	case a.returns && (!a.task || o.Op != "drain" && o.Op != "e2e"):
+		return errors.New("--returns needs --task, and --op drain or e2e")
+	case a.reconnect && a.client != "django":
+		return errors.New("--reconnect needs --client django")
 	case a.client == "django" && (!a.task || o.Op == "mixed"):
 		return errors.New("--client django needs --task, and has no --op mixed")
 	case a.client != "go" && !a.task && (o.Op == "push" || o.Op == "e2e" || a.via != "client"):
@@ -181,7 +191,7 @@ func (f applicationFlags) processConfig(dsn string, o benchkit.Options) processC
 		System: f.systemName, Client: f.client, DSN: dsn, Task: f.task, Backlog: o.Preload, Connections: poolSize,
 		SDK: filepath.Join(f.tree, "bin/bench/sdk/index.js"), Program: regentBinary(f.tree),
 		Consume: o.Op != "push", Handlers: f.handlers, ReportEvery: o.Preload / progressSteps,
-		Rate: o.Rate, Partitions: f.partitions, Via: f.via, Batches: f.batches,
+		Rate: o.Rate, Partitions: f.partitions, Via: f.via, Batches: f.batches, Returns: f.returns, Reconnect: f.reconnect,
 	}
 	if o.Op == "mixed" {
 		cfg.Mixed, cfg.Payloads = true, mixedPayloads(o)

@@ -53,6 +53,8 @@ type processConfig struct {
 	Install     bool              `json:"install"` // only create the schema and store Backlog jobs
 	Backlog     int               `json:"backlog"`
 	Task        bool              `json:"task"`
+	Returns     bool              `json:"returns"`   // the task returns a small value
+	Reconnect   bool              `json:"reconnect"` // Django keeps no connection open
 	Mixed       bool              `json:"mixed"`
 	Consume     bool              `json:"consume"`
 	Handlers    int               `json:"handlers"`

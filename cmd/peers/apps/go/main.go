@@ -21,6 +21,7 @@ type config struct {
 	System, DSN, URL string
 	Payloads         []order
 	Task, Mixed      bool
+	Returns          bool
 	Consume          bool
 	Handlers         int // 0: the client's default
 	ReportEvery      int
@@ -38,6 +39,11 @@ type order struct {
 	Customer string `json:"customer"`
 	Note     string `json:"note"`
 	Job      *job   `json:"job,omitempty"` // only in the mixed workload
+}
+
+// receipt is what a task returns, if it returns anything.
+type receipt struct {
+	Customer string `json:"customer"`
 }
 
 // client is one queue system.

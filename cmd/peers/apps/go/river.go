@@ -36,14 +36,15 @@ func (order) Kind() string { return "bench" }
 
 type riverClient struct {
 	river.WorkerDefaults[order]
-	via    string
-	pool   *pgxpool.Pool
-	client *river.Client[pgx.Tx]
-	handle func(string, order) error
+	via     string
+	returns bool
+	pool    *pgxpool.Pool
+	client  *river.Client[pgx.Tx]
+	handle  func(string, order) error
 }
 
 func newRiver(cfg config) (client, error) {
-	c := &riverClient{via: cfg.Via}
+	c := &riverClient{via: cfg.Via, returns: cfg.Returns}
 	options := &river.Config{
 		Logger:  slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError})),
 		Queues:  map[string]river.QueueConfig{river.QueueDefault: {MaxWorkers: max(cfg.Handlers, 1)}},
@@ -83,6 +84,11 @@ func (c *riverClient) consume(ctx context.Context, handle func(string, order) er
 }
 
 // Work implements river.Worker.
-func (c *riverClient) Work(_ context.Context, job *river.Job[order]) error {
+func (c *riverClient) Work(ctx context.Context, job *river.Job[order]) error {
+	if c.returns {
+		if err := river.RecordOutput(ctx, receipt{job.Args.Customer}); err != nil {
+			return err
+		}
+	}
 	return c.handle(strconv.FormatInt(job.ID, 10), job.Args)
 }

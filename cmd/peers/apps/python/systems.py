@@ -36,6 +36,11 @@ class System(Protocol):
         """Handle jobs until SIGTERM, and return when all of them are acknowledged."""
 
 
+def output(config: Config, payload: Payload) -> Payload | None:
+    """Return what the task returns."""
+    return {"customer": payload["customer"]} if config["returns"] else None
+
+
 def open_system(config: Config, call: Call) -> System:
     if config["client"] == "django":
         from django_project import DjangoSystem
@@ -99,15 +104,17 @@ class RegentSystem:
             asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, stop.set)
             await regent.consume(QUEUE, handle, group=GROUP, concurrency=handlers, stop=stop)
 
-    def _handle(self, payload: Payload, message: Message) -> None:
+    def _handle(self, payload: Payload, message: Message) -> Payload | None:
         with self._call(message.info.transaction_id, payload) as seconds:
             if seconds:
                 time.sleep(seconds)
+        return output(self._config, payload)
 
-    async def _handle_async(self, payload: Payload, message: Message) -> None:
+    async def _handle_async(self, payload: Payload, message: Message) -> Payload | None:
         with self._call(message.info.transaction_id, payload) as seconds:
             if seconds:
                 await asyncio.sleep(seconds)
+        return output(self._config, payload)
 
 
 def tune_procrastinate(config: Config) -> dict[str, Any]:

@@ -20,6 +20,7 @@ export interface Job {
 export interface Payload {
   /** The start of the push, in microseconds since 1970. */
   sent: number;
+  customer: string;
   job?: Job;
 }
 
@@ -34,6 +35,7 @@ export interface Config {
   install: boolean;
   backlog: number;
   task: boolean;
+  returns: boolean;
   mixed: boolean;
   consume: boolean;
   handlers: number;
@@ -75,7 +77,10 @@ function pushVia(config: Config, enqueue: (payload: Payload, client?: pg.PoolCli
 
 function openTask(config: Config, regent: SDK.Regent): Queue {
   let handleJob: Handle;
-  const task = regent.task(QUEUE, { concurrency: config.handlers }, (payload: Payload, m) => handleJob(m.transactionId, payload));
+  const task = regent.task(QUEUE, { concurrency: config.handlers }, async (payload: Payload, m) => {
+    await handleJob(m.transactionId, payload);
+    return config.returns ? { customer: payload.customer } : undefined;
+  });
   return {
     push: pushVia(config, (payload, within) => task.enqueue(payload, within && { within })),
     consume: (handle, signal) => {

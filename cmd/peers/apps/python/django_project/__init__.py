@@ -9,7 +9,7 @@ from typing import Any
 import django
 from django.conf import settings
 from django.core.management import call_command
-from django.db import transaction
+from django.db import close_old_connections, transaction
 from psycopg.conninfo import conninfo_to_dict
 from systems import Call, Config, Payload, Push, tune_procrastinate
 
@@ -22,13 +22,13 @@ def project_settings(config: Config) -> dict[str, Any]:
     options = conninfo_to_dict(config["dsn"])
     names = {"NAME": "dbname", "USER": "user", "PASSWORD": "password", "HOST": "host", "PORT": "port"}
     database = {setting: options.pop(name, "") for setting, name in names.items()}
-    persistent = {"ENGINE": "django.db.backends.postgresql", "CONN_MAX_AGE": None, "OPTIONS": options, **database}
+    database |= {"ENGINE": "django.db.backends.postgresql", "CONN_MAX_AGE": 0 if config["reconnect"] else None}
     app, backend = {
         "regent": ("regent.django", "regent.django.Backend"),
         "django-tasks-db": ("django_tasks_db", "django_tasks_db.DatabaseBackend"),
     }.get(config["system"].removesuffix("-defaults"), ("procrastinate.contrib.django", None))
     return {
-        "DATABASES": {"default": persistent},
+        "DATABASES": {"default": {"OPTIONS": options, **database}},
         "INSTALLED_APPS": [app],
         "TASKS": {"default": {"BACKEND": backend}} if backend else {},
         "REGENT_OPTIONS": {"program": os.path.abspath(config["program"])},
@@ -42,7 +42,7 @@ class DjangoSystem:
         from . import jobs  # a task can be declared only now
 
         self._config, self._name = config, config["system"].removesuffix("-defaults")
-        self._enqueue = jobs.declare(self._name, call)
+        self._enqueue = jobs.declare(self._name, config, call)
         self.processes = DB_WORKERS if self._name == "django-tasks-db" else 1
 
     def install(self) -> None:
@@ -53,7 +53,12 @@ class DjangoSystem:
 
     @contextlib.contextmanager
     def pusher(self) -> Iterator[Push]:
-        yield self._push if self._config["via"] == "transaction" else self._enqueue
+        def request(payload: Payload) -> None:
+            push(payload)
+            close_old_connections()  # as Django does after each request
+
+        push = self._push if self._config["via"] == "transaction" else self._enqueue
+        yield request if self._config["reconnect"] else push
 
     def work(self) -> None:
         if self._name == "regent":

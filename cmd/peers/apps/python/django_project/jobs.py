@@ -3,14 +3,15 @@
 import importlib
 from typing import Any
 
-from systems import Call, Payload, Push
+from systems import Call, Config, Payload, Push, output
 
 _call: Call
+_config: Config
 
 
-def handle(context: Any, payload: Payload) -> None:
+def handle(context: Any, payload: Payload) -> Payload | None:
     with _call(context.task_result.id, payload):
-        pass
+        return output(_config, payload)
 
 
 def handle_in_procrastinate(context: Any, /, **payload: object) -> None:
@@ -18,10 +19,10 @@ def handle_in_procrastinate(context: Any, /, **payload: object) -> None:
         pass
 
 
-def declare(system: str, call: Call) -> Push:
+def declare(system: str, config: Config, call: Call) -> Push:
     """Declare the task of a system, and return its enqueue."""
-    global _call
-    _call = call
+    global _call, _config
+    _call, _config = call, config
     if system == "procrastinate":
         from procrastinate.contrib.django import app
 
