@@ -259,3 +259,17 @@ func (q querier) pushOrSchedule(ctx context.Context, j newJob) ([]rest.EnqueuedJ
 	}
 	return []rest.EnqueuedJob{{Reference: results[0].Reference, Duplicate: results[0].Status == "duplicate"}}, nil
 }
+
+// serverFeatures is what a worker has learned from the responses to its requests.
+type serverFeatures struct {
+	// awaitsOutputs means that an output can follow another ack that completes its job. An older schema would lose it, so
+	// the next job of an ordered lease, whose handler may send such an ack, must wait until it is stored.
+	awaitsOutputs atomic.Bool
+	lacksProgress atomic.Bool
+}
+
+func (w *worker) warnOfMissingProgress() {
+	if !w.server.lacksProgress.Swap(true) {
+		w.Logger.Warn("regent: the server does not support progress; upgrade it")
+	}
+}

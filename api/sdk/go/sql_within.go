@@ -23,9 +23,8 @@ FROM json_to_record($2::text::json) AS t (payload text, at timestamptz, seconds 
 	scheduleHeadersStatement = scheduleFrom + `schedule_v2(` + scheduleArguments + `, t.headers) AS scheduled`
 
 	cancelStatement = `SELECT status = 'cancelled' FROM queen.cancel_timer_v1($1, $2)`
-	ackStatement    = `SELECT queen.ack_offset_v1($1::text::uuid, $2, $3, $4)`
-	// reservingAckStatement also announces that the job's output follows.
-	reservingAckStatement = `SELECT queen.ack_offset_v1($1::text::uuid, $2, set_config('regent.output_follows', $3, true), $4)`
+	// ackStatement also announces whether the job's output follows.
+	ackStatement = `SELECT queen.ack_offset_v1($1::text::uuid, $2, $3, $4) FROM set_config('regent.output_follows', $5, true)`
 )
 
 // DatabaseTransaction pushes, schedules and acknowledges inside the application's own transaction on Regent's database.
@@ -133,11 +132,11 @@ func (t *DatabaseTransaction) Ack(ctx context.Context, m rest.PoppedMessage) err
 		return nil
 	}
 	flushProgress(ctx)
-	statement := ackStatement
+	follows := "none"
 	if reserveOutput(&m) {
-		statement = reservingAckStatement
+		follows = m.LeaseID
 	}
-	if err := t.query(ctx, statement, m.PartitionID.String(), *m.Offset, m.LeaseID, m.ConsumerGroup).Scan(new(bool)); err != nil {
+	if err := t.query(ctx, ackStatement, m.PartitionID.String(), *m.Offset, m.LeaseID, m.ConsumerGroup, follows).Scan(new(bool)); err != nil {
 		return err
 	}
 	noteOwnAck(ctx, &m)

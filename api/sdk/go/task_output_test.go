@@ -25,30 +25,32 @@ func (f taskFixture) ownAcks(t *testing.T) {
 			var transaction regent.Transaction
 			transaction.Ack(m.PoppedMessage)
 			_, err = f.c.Commit(ctx, &transaction)
+		case "by hand", "nothing by hand":
+			_, err = f.Pool.Exec(ctx, `SELECT queen.ack_offset_v1($1, $2, $3)`, m.PartitionID, m.Offset, m.LeaseID)
 		case "SQL", "nothing":
 			err = pgx.BeginFunc(ctx, f.Pool, func(tx pgx.Tx) error { return regent.WithinPgx(nil, tx).Ack(ctx, m.PoppedMessage) })
 		}
 		if must(f.c.JobStatus(ctx, m.Reference(), "")).OutputPending != nil {
 			pending.Add(1)
 		}
-		if m.Value == "nothing" {
+		if strings.HasPrefix(m.Value, "nothing") {
 			return nil, err
 		}
 		return &m.Value, err
 	})
 	jobs := map[string]*regent.Job[*string]{}
-	for _, how := range []string{"first", "SQL", "third", "HTTP", "nothing"} {
+	for _, how := range []string{"first", "second", "SQL", "fourth", "HTTP", "nothing", "nothing by hand", "eighth", "by hand"} {
 		jobs[how] = must(task.Enqueue(t.Context(), f.c, how))
 	}
 	startWorker(t, f.c, quiet, task)
 	for how, job := range jobs {
-		if output := must(wait(t, job)); how == "nothing" {
+		if output := must(wait(t, job)); strings.HasPrefix(how, "nothing") {
 			require.Nil(t, output)
 		} else {
 			require.Equal(t, &how, output)
 		}
 	}
-	require.EqualValues(t, 3, pending.Load())
+	require.EqualValues(t, 5, pending.Load())
 }
 
 func TestAnOutputOutlastsTheTimeoutAndAnOlderServer(t *testing.T) {

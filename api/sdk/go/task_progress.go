@@ -118,9 +118,7 @@ func (j *runningJob) sendProgress() {
 	switch {
 	case err == nil, hasStatus(err, http.StatusConflict): // the ack reports a lost lease
 	case lacksRoute(err):
-		if !j.worker.lacksProgress.Swap(true) {
-			j.worker.Logger.Warn("regent: the server does not support progress; upgrade it")
-		}
+		j.worker.warnOfMissingProgress()
 	case transient(err):
 		j.warn(err)
 		j.keepProgress(value)

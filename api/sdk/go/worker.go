@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"net/http"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -46,7 +45,7 @@ type worker struct {
 
 	runners sync.WaitGroup // except the goroutine that has called Consume
 
-	lacksProgress atomic.Bool // it has logged that the server does not store progress
+	server serverFeatures
 
 	// mu guards the remaining fields and all leases. It is never held during a request or a call of the
 	// application's code. Methods that need it held say so.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -16,7 +17,7 @@ const (
 	ackInterval = 100 * time.Millisecond
 	// ackLinger is how long a completion may wait for others; see mayLinger.
 	ackLinger = 50 * time.Millisecond
-	// maxLingering is the number of leases at which their request is worth sending at once.
+	// maxLingering is the number of leases or outputs at which their request is worth sending at once.
 	maxLingering = 256
 	// slowAck is how long a request holds back the next one. A cursor that a transaction has locked
 	// can delay the response by seconds.
@@ -124,9 +125,8 @@ func (a *acker) progress(l *lease) bool {
 	defer a.mu.Unlock()
 	l.completed, l.call = l.completed+1, callIdle
 	switch {
-	case l.distinct && l.redelivered(), l.output.exists():
-		// The next message may have crashed the previous consumer. Its handler may also acknowledge it in a transaction,
-		// which would complete this one without its output.
+	case l.distinct && l.redelivered(), len(l.outputs) >= maxLingering, len(l.outputs) > 0 && !a.server.awaitsOutputs.Load():
+		// The next message may have crashed the previous consumer, or the outputs cannot wait.
 		answered := make(chan struct{})
 		l.answered = answered
 		a.submit(l)
@@ -156,8 +156,8 @@ func (a *acker) collect() []leaseAcks {
 	defer a.mu.Unlock()
 	parts := make([]leaseAcks, 0, len(a.next))
 	for _, l := range a.next {
-		if items := unsentAcks(l); len(items) > 0 {
-			l.acks, l.sent = acksSending, max(l.sent, l.completed)
+		if items, state := a.unsentAcks(l); len(items) > 0 {
+			l.acks, l.sent = state, max(l.sent, l.completed)
 			parts = append(parts, leaseAcks{l, items})
 		} else {
 			a.settle(l)
@@ -172,27 +172,28 @@ func (a *acker) collect() []leaseAcks {
 	return parts
 }
 
-// unsentAcks returns the items for a lease's new results. The mutex must be held.
-func unsentAcks(l *lease) (items []outgoingAck) {
-	if l.hold == holdDropped {
-		return nil
+// unsentAcks returns the items for a lease's new results, and its state while they are sent. The mutex must be held.
+func (a *acker) unsentAcks(l *lease) (items []outgoingAck, _ acksState) {
+	// If a handler's own ack has ended the lease of a task, the server still awaits the results.
+	if l.hold == holdDropped && !a.isTask {
+		return nil, acksSettled
 	}
-	first := l.sent
-	if l.separate && l.distinct && l.ending == nil {
-		// The last offset is enough. An older server ignores it and finds the same message by its id.
-		first = max(first, l.completed-1)
-	}
-	for i := first; i < l.completed; i++ {
-		item := outgoingAck{AckItem: *l.newAck(i, "completed")}
-		if i == l.outputAt {
-			item.jobOutput, l.output = l.output, jobOutput{}
+	lastIsEnough := l.separate && l.distinct && l.ending == nil
+	for i := l.sent; i < l.completed; i++ {
+		if output := l.outputs[i]; output.exists() || !lastIsEnough || i == l.completed-1 {
+			items = append(items, outgoingAck{*l.newAck(i, "completed"), output})
+			delete(l.outputs, i)
 		}
-		items = append(items, item)
+	}
+	if l.ending == nil || l.hold == holdDropped {
+		return items, acksSending
+	} else if slices.ContainsFunc(items, outgoingAck.exists) {
+		return items, acksDueAgain // only completions can accompany outputs
 	}
 	for _, ack := range l.ending {
 		items = append(items, outgoingAck{AckItem: ack})
 	}
-	return items
+	return items, acksSending
 }
 
 // send makes one request. If it has several leases, those whose failure may have been caused by the
@@ -270,7 +271,7 @@ func (a *acker) finishRequest(parts []leaseAcks, failed bool) {
 	defer a.mu.Unlock()
 	for _, l := range parts {
 		if failed {
-			l.hold = holdDropped
+			l.hold, l.sent = holdDropped, len(l.messages)
 		}
 		if l.acks == acksDueAgain {
 			l.acks = acksSettled

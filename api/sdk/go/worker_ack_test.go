@@ -67,3 +67,28 @@ func TestCompletionsThatLingerAfterARequestAreSentToo(t *testing.T) {
 		}
 	})
 }
+
+func TestTheOutputsOfAnOrderedLeaseShareARequest(t *testing.T) {
+	for _, hold := range []holdState{holdValid, holdDropped} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorker(context.Background(), nil, "q", Consumer{Lease: time.Minute})
+			defer w.stop()
+			defer w.cancel()
+			w.isTask = true
+			w.server.awaitsOutputs.Store(true)
+			messages := []rest.PoppedMessage{{TransactionID: "a"}, {TransactionID: "b"}, {TransactionID: "c"}}
+			l := newLease(messages, &rest.PopResponse{SeparateLeases: new(true)}, false, time.Now())
+			for i := range 2 {
+				w.deliverOutput(delivery{l, i, i + 1, 1}, jobOutput{Value: []byte("1")}, false)
+				require.True(t, w.acker.progress(l)) // no ack is answered, so it must not wait for one
+			}
+			l.hold, l.ending = hold, l.release(2)
+			w.acker.submit(l)
+			parts := w.acker.collect()
+			require.Len(t, parts[0].items, 2)
+			require.True(t, parts[0].items[0].exists() && parts[0].items[1].exists())
+			w.acker.finishRequest(parts, false)
+			require.Equal(t, hold == holdValid, len(w.acker.collect()) == 1, "the release follows")
+		})
+	}
+}

@@ -54,8 +54,8 @@ type lease struct {
 	letGo     chan struct{}  // while the lease is aside, closing this ends the wait for its handler
 	completed int            // the number of messages whose handler has succeeded
 	ending    []rest.AckItem // for the messages that are not completed, if the lease ends early
-	output    jobOutput      // of message outputAt, until its completion is put in a request
-	outputAt  int
+	// outputs has the results by message, until their completions are put in a request.
+	outputs map[int]jobOutput
 	// ownAcks is the number of messages up to the last one that the handler has tried to acknowledge in a transaction.
 	ownAcks int
 	// sent is the number of messages whose completion has been put in a request, or committed by a stream cycle.

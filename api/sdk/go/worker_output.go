@@ -54,7 +54,10 @@ func (w *worker) deliverOutput(d delivery, output jobOutput, isReserved bool) {
 	if output.exists() {
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		d.lease.output, d.lease.outputAt = output, d.from
+		if d.lease.outputs == nil {
+			d.lease.outputs = map[int]jobOutput{}
+		}
+		d.lease.outputs[d.from] = output
 	}
 }
 
@@ -63,6 +66,9 @@ func (w *worker) postAcks(ctx context.Context, acks []outgoingAck, canSplit bool
 	if slices.ContainsFunc(acks, outgoingAck.exists) {
 		body := map[string]any{"consumerGroup": optional(w.Group), "acknowledgments": acks}
 		results, err := post[[]ackResult](ctx, w.client.once(), transient, w.client.AckWithOutputsWithBody, body)
+		if err == nil {
+			w.server.awaitsOutputs.Store(true)
+		}
 		if !isRefusal(err) || canSplit && hasStatus(err, http.StatusRequestEntityTooLarge) {
 			return results, err
 		}

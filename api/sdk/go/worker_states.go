@@ -32,6 +32,7 @@ package regent
 //
 //	  settled             → due        there may be something to send
 //	  due                 → sending    a request has it
+//	  due                 → dueAgain   a request has the outputs, and the lease's early end must follow
 //	  due                 → settled    there was nothing
 //	  sending             → dueAgain   there may be more, which must wait so that the acks arrive in order
 //	  sending             → settled    the request is answered or given up
@@ -41,7 +42,7 @@ package regent
 //
 //	  valid               → superseded a later lease shows that its messages are done, so its loss is not reported
 //	  valid, superseded   → dropped    it is lost, an ack has failed, or a stream cycle has ended it; nothing more is
-//	                                   started, renewed or sent
+//	                                   started, renewed or sent, except a task's completions after a loss
 type (
 	leaseState uint8
 	callState  uint8

@@ -3,7 +3,7 @@
  * p_offset, if given, must be its end, and p_transaction_id must identify its only message. Returns NULL, having
  * written nothing, if the row is locked, the lease is conflated, partly completed or not active, or the partition is
  * not the tenant's. With p_offset it also declines an ordered lease in a compacted partition, where the result would not
- * be the number of messages.
+ * be the number of messages. Without it, it declines a job whose output may have to be awaited.
  *
  * Locks:     the cursor or the open message, FOR UPDATE SKIP LOCKED; see also _touch_group. Never waits.
  * Isolation: READ COMMITTED.
@@ -18,9 +18,10 @@ DECLARE
     v_records boolean;
     r_message queen.log_open_messages;
     v_tid tid;
-    v_end bigint;
+    v_end bigint := p_offset;
     v_offsets bigint;
     v_hash bigint;
+    v_worker text;
     v_was_long boolean;
     v_open boolean := queen._is_open_lease(p_lease_id);
 BEGIN
@@ -37,21 +38,21 @@ BEGIN
         RETURN NULL;
     END IF;
     IF v_open THEN
-        IF p_offset IS NULL THEN
-            p_offset := queen._lease_first(p_lease_id);
+        IF v_end IS NULL THEN
+            v_end := queen._lease_first(p_lease_id);
         END IF;
-        SELECT m.ctid, m."offset", 1 INTO v_tid, v_end, v_offsets FROM queen.log_open_messages m
-        WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" = p_offset
+        SELECT m.ctid, 1, m.worker_name INTO v_tid, v_offsets, v_worker FROM queen.log_open_messages m
+        WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" = v_end
           AND m.lease_id = p_lease_id COLLATE "C" AND m.due_at > clock_timestamp() AND queen._is_single_lease(m.lease_id)
         FOR UPDATE SKIP LOCKED;
     ELSE
-        SELECT c.ctid, c.batch_end, c.batch_end - c.committed INTO v_tid, v_end, v_offsets FROM queen.log_consumers c
+        SELECT c.ctid, c.batch_end, c.batch_end - c.committed, c.worker_name INTO v_tid, v_end, v_offsets, v_worker FROM queen.log_consumers c
         WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group AND c.worker_id = p_lease_id COLLATE "C"
           AND c.lease_expires_at > clock_timestamp() AND c.attempt_offset = c.committed + 1 AND NOT c.lease_conflated
           AND c.batch_end = coalesce(p_offset, CASE WHEN p_transaction_id IS NULL THEN c.batch_end END, c.attempt_offset)
         FOR UPDATE SKIP LOCKED;
     END IF;
-    IF NOT FOUND THEN
+    IF NOT FOUND OR p_offset IS NULL AND v_records AND queen._may_be_worker(v_worker) THEN
         RETURN NULL;
     ELSIF p_transaction_id IS NOT NULL THEN
         SELECT t.hashes[v_end - t.base_offset + 1] INTO v_hash FROM queen.log_txns t

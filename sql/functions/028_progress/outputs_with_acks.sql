@@ -2,8 +2,9 @@
 -- completion which is skipped or refused stores nothing.
 
 /*
- * Returns the rows to store for those of p_outputs whose lease is live. p_outputs is an array of objects with the members
- * below, where output is JSON as text. An output that is not allowed becomes an error of its job, and raises nothing.
+ * Returns the rows to store for those of p_outputs whose lease is live, and without an item for those that it has reserved.
+ * p_outputs is an array of objects with the members below, where output is JSON as text.
+ * An output that is not allowed becomes an error of its job, and raises nothing.
  *
  * Bounds:    a few index lookups for each.
  */
@@ -16,7 +17,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_outputs must be an array', 'p_outputs');
     END IF;
     RETURN ARRAY(
-        SELECT ROW(u.item, queen._output_key(u.partition_id, u."offset", u.consumer_group),
+        SELECT ROW(d.item, queen._output_key(u.partition_id, u."offset", u.consumer_group),
             d.delivery || CASE
                 WHEN queen._is_too_large_value(u.output, q.encryption_enabled) THEN '{"error": "the output is larger than 64 KiB"}'
                 WHEN q.encryption_enabled AND u.output IS NOT NULL AND NOT queen._are_envelopes(ARRAY[u.output])
@@ -28,12 +29,16 @@ BEGIN
         CROSS JOIN LATERAL (
             SELECT x.tenant_id, x.encryption_enabled, x.records_completions FROM queen.queues x
             WHERE x.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = u.partition_id) OFFSET 0) q
-        CROSS JOIN LATERAL queen._live_delivery(u.partition_id, u.consumer_group, u."offset", u.lease_id, v_now) d
-        WHERE q.tenant_id = p_tenant_id);
+        CROSS JOIN LATERAL (
+            SELECT coalesce(u.item, -1) AS item, x.delivery FROM queen._live_delivery(u.partition_id, u.consumer_group, u."offset", u.lease_id, v_now) x
+            UNION ALL
+            SELECT NULL, queen._reserved_delivery(p_tenant_id, u.partition_id, u.consumer_group, u."offset", u.lease_id)
+            LIMIT 1) d
+        WHERE q.tenant_id = p_tenant_id AND d.delivery IS NOT NULL);
 END $$;
 
 /*
- * Stores those of p_outputs whose item is in p_items. Of several for one message, the last counts.
+ * Stores those of p_outputs whose item is NULL or in p_items. Of several for one message, the last counts.
  *
  * Locks:     the key-value rows. They come first in the lock order, so it waits for less time than a deadlock needs to be
  *            detected. Only an open transaction of the same job's handler can hold one for long.
@@ -48,7 +53,7 @@ BEGIN
     INSERT INTO queen.kv (tenant_id, namespace, key, value, expires_at, created_at, updated_at)
     SELECT DISTINCT ON (o.key COLLATE "C") p_tenant_id, 'regent.jobs', o.key, o.value, o.expires_at, v_now, v_now
     FROM unnest(p_outputs) WITH ORDINALITY o
-    WHERE (o.item IN (SELECT unnest(p_items))) IS TRUE -- IS TRUE makes it a hashed subplan instead of a nested loop
+    WHERE o.item IS NULL OR o.item IN (SELECT unnest(p_items))
     ORDER BY o.key COLLATE "C", o.ordinality DESC
     ON CONFLICT (tenant_id, namespace, key) DO UPDATE
     SET value = excluded.value, version = excluded.version, expires_at = excluded.expires_at, updated_at = v_now;

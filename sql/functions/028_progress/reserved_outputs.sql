@@ -2,6 +2,11 @@
 -- worker therefore reserves the output with that ack. The output's row then names the lease that may still store it
 -- (reserved_by), and tells for how long readers should wait for that (pending_until).
 
+CREATE OR REPLACE FUNCTION queen._reservation(p_lease_id text, p_expires_at timestamptz, p_now timestamptz) RETURNS jsonb
+LANGUAGE sql STABLE AS $$
+    SELECT jsonb_build_object('reserved_by', p_lease_id, 'reserved_at', p_now, 'pending_until', greatest(p_expires_at, p_now + interval '10 seconds'))
+$$;
+
 /*
  * Reserves the output of a leased job. It does nothing without the live lease, which the ack reports.
  *
@@ -16,9 +21,7 @@ DECLARE
 BEGIN
     -- An earlier attempt's output stays, because this attempt may still fail.
     PERFORM queen._kv_put(p_tenant_id, 'regent.jobs', v_key,
-        coalesce(queen._job_value(p_tenant_id, v_key), '{}') || d.delivery || jsonb_build_object(
-            'reserved_by', p_lease_id, 'reserved_at', v_now, 'pending_until', greatest(d.expires_at, v_now + interval '10 seconds')),
-        NULL, NULL, v_now)
+        coalesce(queen._job_value(p_tenant_id, v_key), '{}') || d.delivery || queen._reservation(p_lease_id, d.expires_at, v_now), NULL, NULL, v_now)
     FROM queen._owner(p_partition_id) o, queen._live_delivery(p_partition_id, p_group, p_offset, p_lease_id, v_now) d
     WHERE o.tenant_id = p_tenant_id AND queen._records_completions(o.queue_id);
 END $$;
@@ -35,8 +38,11 @@ CREATE OR REPLACE FUNCTION queen._reserved_delivery(p_tenant_id uuid, p_partitio
 RETURNS jsonb
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_output jsonb := queen._job_value(p_tenant_id, queen._output_key(p_partition_id, p_offset, p_group));
+    v_output jsonb := queen._job_value(p_tenant_id, queen._awaited_key(p_partition_id, p_offset, p_group));
 BEGIN
+    IF (v_output ->> 'reserved_by' = p_lease_id COLLATE "C") IS NOT TRUE THEN
+        v_output := queen._job_value(p_tenant_id, queen._output_key(p_partition_id, p_offset, p_group));
+    END IF;
     RETURN (
         SELECT v_output - ARRAY['output', 'error', 'pending_until'] FROM queen._outcome_at(p_partition_id, p_group, p_offset) o
         WHERE v_output ->> 'reserved_by' = p_lease_id COLLATE "C" AND queen._is_reserved_output(v_output, o.state, o.started_at));

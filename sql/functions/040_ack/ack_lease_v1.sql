@@ -23,9 +23,11 @@ BEGIN
         v_timeout := set_config('lock_timeout', v_timeout, true);
         RETURN NEXT queen._ack_result(0, p_lease_released => true);
         RETURN;
+    ELSIF cardinality(v_ids) = 1 THEN
+        PERFORM queen._await_outputs(v_tenant, v_ids[1], v_group, p_lease_id, NULL);
     END IF;
     FOREACH r_row IN ARRAY queen._complete_leases(v_tenant, v_ids, array_fill(v_group, ARRAY[cardinality(v_ids)]),
-        array_fill(p_lease_id, ARRAY[cardinality(v_ids)]), p_offsets => NULL, p_skip_locked => false)
+        array_fill(p_lease_id, ARRAY[cardinality(v_ids)]), p_offsets => NULL, p_skip_locked => false, p_from_worker => false)
     LOOP
         IF r_row.error IS NOT NULL THEN
             -- _lease_partitions may return the partitions of other tenants, which must not show in the result.

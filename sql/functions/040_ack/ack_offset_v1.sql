@@ -2,8 +2,8 @@
  * Completes the leased messages of one partition up to an offset, or fails. Because a failure aborts the caller's
  * transaction, the other changes in that transaction are committed at most once per message.
  *
- * If the setting regent.output_follows names the lease, it first reserves the output. Unlike a parameter, a setting does
- * not abort the application's transaction on an older schema.
+ * If the setting regent.output_follows names the lease, it first reserves the output, and if it is none, no output follows.
+ * Unlike a parameter, a setting does not abort the application's transaction on an older schema.
  *
  * Locks:     as _reserve_output; the cursor, FOR UPDATE; waits as ack_v1.
  * Isolation: READ COMMITTED only.
@@ -22,19 +22,22 @@ AS $$
 DECLARE
     r_result queen.completion_row;
     v_timeout text := queen._limit_lock_wait();
+    v_follows text COLLATE "C" := nullif(current_setting('regent.output_follows', true), '');
+    v_group text := coalesce(left(p_group, 256), '__QUEUE_MODE__'); -- a longer name matches no group either
     v_missing text := CASE WHEN p_partition_id IS NULL THEN 'p_partition_id' WHEN p_offset IS NULL THEN 'p_offset'
         WHEN p_lease_id IS NULL THEN 'p_lease_id' END;
 BEGIN
     PERFORM queen._require_read_committed();
     IF v_missing IS NOT NULL THEN
         PERFORM queen._raise('QN400', v_missing || ' must not be null', v_missing);
-    ELSIF current_setting('regent.output_follows', true) = p_lease_id COLLATE "C" THEN
-        PERFORM set_config('regent.output_follows', '', true),
-            queen._reserve_output(queen._current_tenant(), p_partition_id, coalesce(p_group, '__QUEUE_MODE__'), p_offset, p_lease_id);
+    ELSIF v_follows IS NOT NULL THEN
+        PERFORM set_config('regent.output_follows', '', true);
+        PERFORM queen._reserve_output(queen._current_tenant(), p_partition_id, v_group, p_offset, p_lease_id) WHERE v_follows = p_lease_id;
     END IF;
-    r_result := (queen._complete_leases(queen._current_tenant(), ARRAY[p_partition_id],
-        ARRAY[coalesce(left(p_group, 256), '__QUEUE_MODE__')], -- a longer name matches no group either
-        ARRAY[p_lease_id], ARRAY[p_offset], p_skip_locked => false))[1];
+    PERFORM queen._await_outputs(queen._current_tenant(), p_partition_id, v_group, p_lease_id,
+        CASE WHEN v_follows IS NULL THEN p_offset ELSE greatest(p_offset, 0) - 1 END);
+    r_result := (queen._complete_leases(queen._current_tenant(), ARRAY[p_partition_id], ARRAY[v_group], ARRAY[p_lease_id],
+        ARRAY[p_offset], p_skip_locked => false, p_from_worker => false))[1];
     IF r_result.noop THEN
         PERFORM queen._raise('QN409', format('the message at offset %s is already acknowledged', p_offset));
     ELSIF r_result.error = 'position beyond leased batch' THEN

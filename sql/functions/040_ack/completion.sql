@@ -2,7 +2,7 @@
  * Completes leases up to an offset with one update, and returns a row for each element that it applied. A NULL offset
  * means the whole lease, and an offset below the end keeps the lease for the rest. An element is not applied if its
  * lease is not active, if its offset is outside the lease, or if its cursor is locked or appears earlier in the arrays.
- * A NULL p_tenant_id matches any tenant.
+ * A NULL p_tenant_id matches any tenant. p_from_worker means that no output of these messages can follow.
  *
  * Locks:     the cursors, FOR UPDATE SKIP LOCKED; see also _touch_group. Never waits.
  */
@@ -11,7 +11,8 @@ CREATE OR REPLACE FUNCTION queen._advance_cursors(
     p_partition_ids uuid[],
     p_groups text[],
     p_lease_ids text[],
-    p_offsets bigint[]
+    p_offsets bigint[],
+    p_from_worker boolean
 ) RETURNS queen.completion_row[]
 LANGUAGE plpgsql VOLATILE
 SET enable_memoize = off -- each cursor is read once, so a cache would only cost time
@@ -86,6 +87,9 @@ BEGIN
         END IF;
         IF r_done.has_outcome THEN
             v_outcomes := array_append(v_outcomes, queen._completion_outcome(r_done.earlier, r_done.upto));
+            IF p_from_worker AND (r_done.earlier).committed >= (r_done.earlier).attempt_offset THEN -- an ack has preceded this one
+                PERFORM queen._end_awaiting(p_tenant_id, r_done.partition_id, (r_done.earlier).worker_id, r_done.upto);
+            END IF;
         END IF;
     END LOOP;
     IF v_outcomes IS NOT NULL THEN
@@ -110,7 +114,8 @@ CREATE OR REPLACE FUNCTION queen._complete_leases(
     p_groups text[],
     p_lease_ids text[],
     p_offsets bigint[],
-    p_skip_locked boolean
+    p_skip_locked boolean,
+    p_from_worker boolean
 ) RETURNS queen.completion_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -130,7 +135,7 @@ BEGIN
         FOREACH v_open IN ARRAY ARRAY[v_open, NOT v_open] LOOP
             v_rows := v_rows || CASE WHEN v_open
                 THEN queen._complete_messages(p_tenant_id, p_partition_ids, p_groups, p_lease_ids, p_offsets)
-                ELSE queen._advance_cursors(p_tenant_id, p_partition_ids, p_groups, p_lease_ids, p_offsets) END;
+                ELSE queen._advance_cursors(p_tenant_id, p_partition_ids, p_groups, p_lease_ids, p_offsets, p_from_worker) END;
             IF cardinality(v_rows) >= cardinality(p_partition_ids) THEN
                 RETURN v_rows;
             END IF;
@@ -153,6 +158,7 @@ BEGIN
             END IF;
             IF r_row.item IS NOT NULL THEN
                 v_rows := array_append(v_rows, r_row);
+                PERFORM queen._end_awaiting(p_tenant_id, p_partition_ids[i], p_lease_ids[i], p_offsets[i]) WHERE p_from_worker;
             END IF;
         END LOOP;
         EXIT WHEN p_skip_locked OR cardinality(v_rows) >= cardinality(p_partition_ids);

@@ -22,7 +22,7 @@ BEGIN
     PERFORM queen._check_positions(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
     IF p_ok THEN
         v_rows := queen._complete_leases(NULL, coalesce(p_partition_ids, '{}'), p_consumer_groups, p_lease_ids,
-            p_offsets, p_skip_locked => false);
+            p_offsets, p_skip_locked => false, p_from_worker => true);
     ELSE
         v_rows := queen._release_leases(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
     END IF;

@@ -71,7 +71,7 @@ BEGIN
                 FROM unnest(p_partition_ids, v_leases) WITH ORDINALITY u (id, lease, ord)
                 ORDER BY u.ord);
         END IF;
-        FOREACH r_done IN ARRAY queen._advance_cursors(v_tenant, p_partition_ids, p_consumer_groups, v_leases, NULL)
+        FOREACH r_done IN ARRAY queen._advance_cursors(v_tenant, p_partition_ids, p_consumer_groups, v_leases, NULL, p_from_worker => false)
         LOOP
             v_done := array_append(v_done, r_done.item + 1);
             FOR i IN v_ends[r_done.item + 1] - p_counts[r_done.item + 1]..v_ends[r_done.item + 1] - 1 LOOP

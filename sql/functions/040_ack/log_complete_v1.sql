@@ -30,7 +30,7 @@ BEGIN
         RETURN;
     END IF;
     FOREACH r_row IN ARRAY queen._complete_leases(queen._tenant(p_tenant_id), coalesce(p_partition_ids, '{}'),
-        p_consumer_groups, p_lease_ids, p_offsets, p_skip_locked IS TRUE)
+        p_consumer_groups, p_lease_ids, p_offsets, p_skip_locked IS TRUE, p_from_worker => true)
     LOOP
         RETURN NEXT r_row;
     END LOOP;

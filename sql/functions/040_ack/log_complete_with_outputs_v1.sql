@@ -20,7 +20,7 @@ AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_outputs queen._accepted_output[];
-    v_applied integer[];
+    v_applied integer[] := '{}'::integer[];
     r queen.completion_row;
 BEGIN
     PERFORM queen._check_positions(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
@@ -29,7 +29,8 @@ BEGIN
         SELECT * FROM queen.log_complete_v1(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets, p_skip_locked,
             p_tenant_id)
     LOOP
-        IF r.error IS NULL AND NOT r.noop THEN
+        -- An accepted output has a noop if its handler's own ack has committed meanwhile.
+        IF r.error IS NULL THEN
             v_applied := array_append(v_applied, r.item);
         END IF;
         RETURN NEXT r;

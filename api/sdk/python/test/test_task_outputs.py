@@ -28,6 +28,15 @@ class Outputs(Case):
             self.assertEqual([task.enqueue(number).wait(PATIENCE) for number in (0, 1)], [0, 1])
         self.assertEqual(paths, ["ack/outputs", "outputs", "ack/batch", "ack/outputs"])
 
+    def test_outputs_precede_the_failure_that_ends_their_lease(self) -> None:
+        paths: list[str] = []
+        self.intercept(lambda request: paths.append(request.url.path))
+        task = self.regent.task(self.name, order_by=lambda _: "key", retry_limit=0)(lambda number: 6 // number)
+        jobs = task.enqueue_many([1, 2, 3, 0, 6])
+        with self.assertLogs("regent", "ERROR"), self.working():
+            self.assertEqual([job.wait(PATIENCE) for job in (*jobs[:3], jobs[4])], [6, 3, 2, 1])
+        self.assertNotIn("/api/v1/outputs", paths)
+
     def test_a_proxy_refuses_the_output(self) -> None:
         self.intercept(lambda request: httpx.Response(413) if len(request.content) > 9000 else None)
         task = self.regent.task(self.name)(lambda size: "x" * size)
@@ -54,18 +63,21 @@ class Outputs(Case):
         def book(how: str, message: Message) -> str | None:
             if how == "HTTP":
                 self.regent.commit(Transaction().ack(message))
+            elif "by hand" in how:
+                place = message.info.partition_id, message.info.offset, message.info.lease_id
+                self.database.execute("SELECT queen.ack_offset_v1(%s, %s, %s)", place)
             elif how != "plain":
                 with self.database.transaction(force_rollback=how == "rollback"):
                     within(self.database).ack(message)
                     self.assertTrue(within(self.database).job_status(message.reference).output_pending)
             self.assertRaises(TimeoutError, book.job(message.reference).wait, 0)
-            return None if how == "nothing" else how
+            return None if "nothing" in how else how
 
-        ways = ["plain", "SQL", "plain", "HTTP", "rollback"]
-        jobs = [book.enqueue(how) for how in (*ways, "nothing")]
+        ways = ["plain", "plain", "SQL", "plain", "HTTP", "rollback", "by hand"]
+        jobs = [book.enqueue(how) for how in (*ways, "nothing", "nothing by hand")]
         with self.assertNoLogs("regent", "WARNING"):
             drain(self.regent, book)
-        self.assertEqual([job.wait(0) for job in jobs], [*ways, None])
+        self.assertEqual([job.wait(0) for job in jobs], [*ways, None, None])
 
     def test_the_worker_says_how_to_keep_a_result_that_an_older_server_cannot_reserve(self) -> None:
         self.intercept(lambda request: httpx.Response(404) if request.url.path.endswith("/reserve") else None)

@@ -211,18 +211,30 @@ await describe('tasks', { concurrency: 4 }, () => {
     assert.deepEqual(paths, ['ack/outputs', 'outputs', 'ack/batch', 'ack/outputs']);
   });
 
+  void test('outputs precede the failure that ends their lease', async () => {
+    const urls: string[] = [];
+    const regent = client(intercepting(({ url }) => void urls.push(url)));
+    const task = regent.task(randomUUID(), { orderBy: () => 'key', retryLimit: 0 }, (n: number) => n || assert.fail());
+    const jobs = await task.enqueueMany([1, 2, 3, 0, 4]);
+    jobs.splice(3, 1);
+    await working(regent, async () => assert.deepEqual(await Promise.all(jobs.map((job) => job.wait())), [1, 2, 3, 4]));
+    assert.ok(!urls.some((url) => url.endsWith('/v1/outputs')));
+  });
+
   void test("wait gives what a handler returns after its own ack, and the earlier jobs' results", async () => {
     const regent = client();
     const library = nodePostgres();
     const task = regent.task(randomUUID(), { orderBy: () => 'key' }, async (how: string, m) => {
       if (how === 'HTTP') await regent.commit(new Transaction().ack(m));
+      else if (how.endsWith('by hand')) await pool.query('SELECT queen.ack_offset_v1($1, $2, $3)', [m.partitionId, m.offset, m.leaseId]);
       else if (how !== 'plain') await library.transaction(({ handle }) => within(handle).ack(m));
       await assert.rejects(jobs[m.offset!].wait({ timeoutMs: 50 }), WaitTimeout);
-      return how === 'nothing' ? undefined : how;
+      return how.startsWith('nothing') ? undefined : how;
     });
-    const jobs: TaskJob<unknown>[] = await task.enqueueMany(['plain', 'SQL', 'plain', 'HTTP', 'nothing']);
+    const ways = ['plain', 'plain', 'SQL', 'plain', 'HTTP', 'by hand'];
+    const jobs: TaskJob<unknown>[] = await task.enqueueMany([...ways, 'nothing', 'nothing by hand']);
     const warnings = await working(regent, async () => {
-      assert.deepEqual(await Promise.all(jobs.map((job) => job.wait())), ['plain', 'SQL', 'plain', 'HTTP', undefined]);
+      assert.deepEqual(await Promise.all(jobs.map((job) => job.wait())), [...ways, undefined, undefined]);
     });
     assert.equal(warnings, '');
     await library.close();

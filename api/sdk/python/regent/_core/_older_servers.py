@@ -207,3 +207,10 @@ def insert_jobs(
     sql = _SCHEDULE if "timerKey" in message else _PUSH
     partition, id, position, duplicate = yield from query(sql, **task, **message, payload=payloads[0])
     return [{"reference": build_reference(queue, partition, id, position), "duplicate": duplicate}]
+
+
+class ServerFeatures:
+    """What a worker has learned from the responses to its requests."""
+
+    awaits_outputs = False
+    """An output can follow another ack that completes its job. An older schema would lose it."""

@@ -77,8 +77,8 @@ _ACK = """
 SELECT count(*)::text
 FROM json_to_record(CAST($1 AS text)::json)
          AS i (partition uuid, position bigint, lease text, consumers text, reserves boolean),
-     queen.ack_offset_v1(i.partition, i.position,
-         CASE WHEN i.reserves THEN set_config('regent.output_follows', i.lease, true) ELSE i.lease END, i.consumers)"""
+     set_config('regent.output_follows', CASE WHEN i.reserves THEN i.lease ELSE 'none' END, true) AS follows,
+     queen.ack_offset_v1(i.partition, i.position, CASE WHEN follows IS NOT NULL THEN i.lease END, i.consumers)"""
 
 _SET_OUTPUT = """
 SELECT count(*)::text

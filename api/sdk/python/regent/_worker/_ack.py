@@ -15,13 +15,13 @@ from .._core._waiting import Interrupted
 from ._base import WorkerBase
 from ._controls import SHARE_INTERVAL, Controls
 from ._dispatch import Dispatcher
-from ._lease import Ack, Lease
+from ._lease import Ack, AcksState, Lease
 from ._output import FINAL_ACK_TIMEOUT, post_acks
 from ._renew import Renewer
 
 _ACK_INTERVAL = 0.1  # how often completed messages are acknowledged while a batch is in progress
 _ACK_LINGER = 0.05  # how long a completion may wait for others; see _may_linger
-_MAX_LINGERING = 256  # the number of leases at which their request is worth sending at once
+_MAX_LINGERING = 256  # the number of leases or outputs at which their request is worth sending at once
 # How long a request holds back the next one. A cursor that a transaction has locked can delay the response by seconds.
 _SLOW_ACK = 0.05
 # The least time between requests while leases are waiting for a slot. A request takes as much processor time as dozens
@@ -105,9 +105,9 @@ class Acker:
         """Record that a message other than the last has been completed."""
         lease.completed += 1
         lease.call = "idle"
-        # The next message may have crashed the previous consumer. Its handler may also acknowledge it in a transaction,
-        # which would complete this one without its output.
-        if (lease.distinct and lease.redelivered) or lease.outputs:
+        # The next message may have crashed the previous consumer, or the outputs cannot wait.
+        most = _MAX_LINGERING if self._worker.server.awaits_outputs else 1
+        if (lease.distinct and lease.redelivered) or len(lease.outputs) >= most:
             lease.answered = asyncio.Event()
             self.submit(lease)
             await lease.answered.wait()
@@ -133,8 +133,9 @@ class Acker:
             self._lingering.cancel()
         parts, self._is_urgent, self._lingering = {}, False, None
         for lease in self._next:
-            if items := _unsent_acks(lease):
-                lease.acks, lease.sent = "sending", max(lease.sent, lease.completed)
+            items, state = _unsent_acks(lease, is_task=bool(self._worker.options.retries))
+            if items:
+                lease.acks, lease.sent = state, max(lease.sent, lease.completed)
                 parts[lease] = items
             else:
                 self._settle(lease)
@@ -198,7 +199,7 @@ class Acker:
 
     def _finish_request(self, lease: Lease, failed: bool) -> None:
         if failed:
-            lease.hold = "dropped"
+            lease.hold, lease.sent = "dropped", len(lease.messages)
         if lease.acks == "due_again":
             lease.acks = "settled"
             self.submit(lease)
@@ -215,12 +216,17 @@ class Acker:
             self._dispatcher.end(lease)
 
 
-def _unsent_acks(lease: Lease) -> list[Ack]:
-    """Return the items for a lease's new results."""
-    if lease.hold == "dropped":
-        return []
-    completed = range(lease.sent, lease.completed)
-    if completed and lease.separate and lease.distinct and not lease.ending:
-        # An older server ignores the offset and finds the same message by its id.
-        completed = completed[-1:]
-    return [lease.ack(i, "completed", **lease.outputs.pop(i, {})) for i in completed] + lease.ending
+def _unsent_acks(lease: Lease, is_task: bool) -> tuple[list[Ack], AcksState]:
+    """Return the items for a lease's new results, and its state while they are sent."""
+    # If a handler's own ack has ended the lease of a task, the server still awaits the results.
+    if lease.hold == "dropped" and not is_task:
+        return [], "settled"
+    last_is_enough = lease.separate and lease.distinct and not lease.ending
+    first = max(lease.sent, lease.completed - 1) if last_is_enough else lease.sent
+    with_outputs = [i for i in lease.outputs if lease.sent <= i < lease.completed]
+    completed = sorted({*with_outputs, *range(first, lease.completed)})
+    items = [lease.ack(i, "completed", **lease.outputs.pop(i, {})) for i in completed]
+    if not lease.ending or lease.hold == "dropped":
+        return items, "sending"
+    # Only completions can accompany outputs.
+    return (items, "due_again") if with_outputs else (items + lease.ending, "sending")

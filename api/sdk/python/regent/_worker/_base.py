@@ -22,6 +22,7 @@ from ._idle import IdleTasks
 from ._lease import RunningCall
 from ._lifetime import Lifetime
 from ._options import Options
+from .._core._older_servers import ServerFeatures
 from ._slots import Share
 
 T = TypeVar("T")
@@ -64,6 +65,7 @@ class WorkerBase:
         self.lease_seconds = int(options.lease)
         self.stopping = Interrupter()  # no further handler may start
         self.canceled = Interrupter()  # the grace period is over
+        self.server = ServerFeatures()
         self.gate = process_gate()
         self.running_calls: set[RunningCall] = set()
         self.django = AsyncRequests(self.canceled)

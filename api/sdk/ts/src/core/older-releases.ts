@@ -152,3 +152,9 @@ export function olderEnqueueCall(release: number, jobs: JobMembers[]): string {
         concat(replace(replace(o.partition, '%', '%25'), '/', '%2F') || '/', id), coalesce(o.partition, 'Default'), id,
         coalesce(o.headers, '{}') || '{"regent-deduplicate": "true"}') AS t)`;
 }
+
+/** What a worker has learned from the responses to its requests. */
+export class ServerFeatures {
+  /** An output can follow another ack that completes its job. An older schema would lose it. */
+  awaitsOutputs = false;
+}

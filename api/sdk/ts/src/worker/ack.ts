@@ -12,7 +12,7 @@ import type { Renewer } from './renew.js';
 const ACK_INTERVAL_MS = 100;
 /** How long a completion may wait for others; see mayLinger. */
 const ACK_LINGER_MS = 50;
-/** The number of leases at which their request is worth sending at once. */
+/** The number of leases or outputs at which their request is worth sending at once. */
 const MAX_LINGERING = 256;
 /** How long a request holds back the next one. A cursor that a transaction has locked can delay the response by seconds. */
 const SLOW_ACK_MS = 50;
@@ -103,9 +103,8 @@ export class Acker {
   progress(lease: Lease): Promise<void> | undefined {
     lease.completed++;
     lease.call = 'idle';
-    if ((lease.distinct && lease.redelivered) || lease.output?.index === lease.completed - 1) {
-      // The next message may have crashed the previous consumer. Its handler may also acknowledge it in a transaction,
-      // which would complete this one without its output.
+    if ((lease.distinct && lease.redelivered) || (lease.outputs?.size ?? 0) >= (this.worker.server.awaitsOutputs ? MAX_LINGERING : 1)) {
+      // The next message may have crashed the previous consumer, or the outputs cannot wait.
       this.submit(lease);
       return new Promise((resolve) => (lease.answered = resolve));
     }
@@ -124,8 +123,8 @@ export class Acker {
   private collect(): LeaseAcks[] {
     const parts: LeaseAcks[] = [];
     for (const lease of this.next) {
-      const items = unsentAcks(lease);
-      lease.acks = 'sending';
+      const [items, state] = unsentAcks(lease, this.worker.isTask);
+      lease.acks = state;
       lease.sent = Math.max(lease.sent, lease.completed);
       if (items.length > 0) parts.push({ lease, items });
       else this.settle(lease);
@@ -180,6 +179,7 @@ export class Acker {
     if (!worker.canceled.signal.aborted) worker.fail(error);
     for (const { lease } of parts) {
       lease.hold = 'dropped';
+      lease.sent = lease.messages.length;
       this.finishRequest(lease);
     }
     this.dispatcher.dispatch();
@@ -200,13 +200,20 @@ export class Acker {
   }
 }
 
-/** Returns the items for a lease's new results. */
-function unsentAcks(lease: Lease): AckOutputItem[] {
-  const { sent, completed, ending, output } = lease;
-  if (lease.hold === 'dropped') return [];
-  // The last completion implies the others. An older server ignores its offset and finds the same message by its id.
-  const first = lease.separate && lease.distinct && !ending ? Math.max(sent, completed - 1) : sent;
+/** Returns the items for a lease's new results, and its state while they are sent. */
+function unsentAcks(lease: Lease, isTask: boolean): [AckOutputItem[], Lease['acks']] {
+  const { sent, completed, ending, outputs } = lease;
+  // If a handler's own ack has ended the lease of a task, the server still awaits the results.
+  if (lease.hold === 'dropped' && !isTask) return [[], 'settled'];
+  const lastIsEnough = lease.separate && lease.distinct && !ending;
   const items: AckOutputItem[] = [];
-  for (let i = first; i < completed; i++) items.push(Object.assign(lease.ack(i, 'completed'), output?.index === i ? output.members : undefined));
-  return ending ? [...items, ...ending] : items;
+  let hasOutputs = false;
+  for (let i = sent; i < completed; i++) {
+    const output = outputs?.get(i);
+    if (output || !lastIsEnough || i === completed - 1) items.push(Object.assign(lease.ack(i, 'completed'), output));
+    if (outputs?.delete(i)) hasOutputs = true;
+  }
+  if (!ending || lease.hold === 'dropped') return [items, 'sending'];
+  // Only completions can accompany outputs.
+  return hasOutputs ? [items, 'dueAgain'] : [[...items, ...ending], 'sending'];
 }

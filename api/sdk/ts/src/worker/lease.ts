@@ -81,8 +81,8 @@ export class Lease {
   letGo?: () => void;
   /** The number of messages whose handler has succeeded. */
   completed = 0;
-  /** The latest result of a task, for the completion of its message. */
-  output?: { index: number; members: JobOutput };
+  /** The results of a task by message, until their completions are put in a request. */
+  outputs?: Map<number, JobOutput>;
   /** The acks for the messages that are not completed, if the lease ends early. */
   ending?: AckItem[];
   /** The number of messages up to the last one that the handler has acknowledged in a transaction, which may roll back. */

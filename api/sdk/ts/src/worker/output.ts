@@ -22,7 +22,7 @@ export async function deliverOutput(worker: WorkerBase, { lease, start }: Span, 
       worker.report('output failed', error);
     }
   }
-  lease.output = output && { index: start, members: output };
+  if (output) (lease.outputs ??= new Map()).set(start, output);
 }
 
 /** Makes one attempt at sending acks and their outputs. With canSplit, the caller handles too large a request. */
@@ -32,7 +32,9 @@ export async function postAcks(worker: WorkerBase, items: AckOutputItem[], canSp
   const outputs = items.filter((item) => item.output !== undefined || item.outputError);
   if (outputs.length > 0) {
     try {
-      return check(await request(worker, (signal) => ackWithOutputs({ client, body, signal })));
+      const results = check(await request(worker, (signal) => ackWithOutputs({ client, body, signal })));
+      worker.server.awaitsOutputs = true;
+      return results;
     } catch (error) {
       if (!isRefusal(error) || (canSplit && hasStatus(error, 413))) throw error;
     }
