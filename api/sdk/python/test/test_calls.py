@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import functools
 import inspect
+import linecache
 import os
 import random
 import threading
@@ -35,27 +36,27 @@ VALUES: dict[str, list[Any]] = {
     "bytes | None": [b"\xff", None],
 }
 
-# How each kind of decorator calls its function, and where that declares the parameter db.
-DECORATORS: dict[str, Function] = {
-    "plain": lambda f, args, kwargs: f(*args, **kwargs),
-    "first": lambda f, args, kwargs: f("db", *args, **kwargs),
-    "last": lambda f, args, kwargs: f(*args, db="db", **kwargs),
-    "keyword": lambda f, args, kwargs: f(*args, **{"db": "db"} | kwargs),
+# How each kind of decorator calls its function. Its name says where that declares the parameter db.
+DECORATORS = {
+    "plain": "{call}(*args, **kwargs)",
+    "first": "{call}('db', *args, **kwargs)",
+    "last": "{call}(*args, db='db', **kwargs)",
+    "keyword": "kwargs.setdefault('db', 'db'); {call}(*args, **kwargs)",
 }
 
 
-def decorate(kind: str, function: Function, seen: list[Any]) -> Function:
-    @functools.wraps(function)
-    def wrapper(*args: Any, **kwargs: Any) -> None:
-        DECORATORS[kind](function, args, kwargs)
+def decorate(statement: str, function: Function, seen: list[Any]) -> Function:
+    is_async = inspect.iscoroutinefunction(function)
+    source = f"""def wrap(function):
+    {"async " * is_async}def wrapper(*args, **kwargs):
         seen.append((args, sorted(kwargs.items())))
-
-    @functools.wraps(function)
-    async def async_wrapper(*args: Any, **kwargs: Any) -> None:
-        await DECORATORS[kind](function, args, kwargs)
-        seen.append((args, sorted(kwargs.items())))
-
-    return async_wrapper if inspect.iscoroutinefunction(function) else wrapper
+        {statement.format(call="await " * is_async + "function")}
+    return wrapper"""
+    names: dict[str, Any] = {"seen": seen}
+    file = f"<{hash(source)}>"
+    linecache.cache[file] = len(source), None, source.splitlines(keepends=True), file
+    exec(compile(source, file, "exec"), names)
+    return functools.wraps(function)(names["wrap"](function))
 
 
 def draw_parameters(draw: random.Random, decorator: str | None) -> str:
@@ -109,7 +110,7 @@ class Calls(unittest.TestCase):
             source = f"{'async ' * (draw.random() < 0.1)}def run({draw_parameters(draw, decorator)})"
             names: dict[str, Any] = globals() | {"seen": seen, "threading": threading}
             exec(f"{source}: seen.append(locals())", names)
-            function = decorate(decorator, names["run"], seen) if decorator else names["run"]
+            function = decorate(DECORATORS[decorator], names["run"], seen) if decorator else names["run"]
             task = self.regent.task(str(seed), arguments=draw.random() < 0.2, retry_limit=0)(function)
             task._function.check_types()  # as a worker does when it starts
             for args, kwargs in (draw_call(draw, function) for _ in range(3)):
@@ -157,13 +158,30 @@ class Calls(unittest.TestCase):
             exec(compile(source, "task", "exec", dont_inherit=True), names)
             self.assertEqual(self.regent.task(annotation, retry_limit=0)(names["run"]).enqueue(1).wait(), 1)
 
-    def test_a_decorator_that_is_entered_twice_is_reported(self) -> None:
+    def test_a_decorator_is_entered_once(self) -> None:
+        class Connected:
+            def __init__(self, function: Function):
+                functools.update_wrapper(self, function)
+                self.function = function
+
+            def __call__(self, *args: Any) -> None:
+                seen.append((args, []))
+                self.function(*args, "db")
+
         seen = list[Any]()
-        task = self.regent.task("twice")(decorate("last", lambda user, db: seen.append(db), []))
-        with self.assertLogs("regent") as logs:
-            task.enqueue(1).wait()
-        self.assertEqual(seen, ["db"])
-        self.assertIn("give that parameter an annotation", logs.output[0])
+        run: Function = lambda user, db: seen.append({user, db})  # noqa: E731
+        statements = *list(DECORATORS.values())[1:], "kwargs['db'] = 'db'; {call}(*args, **kwargs)"
+        for i, function in enumerate([Connected(run), *(decorate(statement, run, seen) for statement in statements)]):
+            seen.clear()
+            self.regent.task(str(i), retry_limit=0)(function).enqueue(1).wait()
+            self.assertEqual(seen, [((1,), []), {1, "db"}])
+
+        seen.clear()
+        task = self.regent.task("indirect", retry_limit=0)(decorate("{call}(*args, **dict(db='db'))", run, seen))
+        task.enqueue(1)
+        self.assertRaisesRegex(TypeError, "annotate that parameter", self.jobs.run)
+        task.enqueue(2).wait()
+        self.assertEqual(seen[1:], [((2,), []), {2, "db"}])
 
     def test_a_keyword_that_could_be_an_option_stays_one(self) -> None:
         remedies = r"using\(id=.*arguments=True"
@@ -216,6 +234,6 @@ class Calls(unittest.TestCase):
     def test_a_key_is_not_guessed(self) -> None:
         def run(db: str, user: str, language: str) -> None: ...
 
-        task = self.regent.task("t", unique=lambda user: user)(decorate("first", run, []))
+        task = self.regent.task("t", unique=lambda user: user)(decorate(DECORATORS["first"], run, []))
         self.assertRaisesRegex(TypeError, "by keyword", task.enqueue, "ada", "en")
         self.assertEqual([task.enqueue(user="ada", language=text).duplicate for text in "ab"], [False, True])

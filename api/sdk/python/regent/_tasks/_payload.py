@@ -5,7 +5,7 @@ import functools
 import inspect
 import json
 import traceback
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from inspect import Parameter
 from typing import Any
 
@@ -19,14 +19,15 @@ from ._arrival import check_arrival
 from ._function import Bound, fits, wrappers_of
 from ._parameters import Parameters
 from ._payload_key import payload_key
+from ._supplied import supplied_arguments
 
 _NAMES_OPTIONAL = (
     "the function of {option} receives the first argument of task {task!r}, although it names another parameter; "
     "for the first argument rename its parameter, and for the other define the task with arguments=True"
 )
-_ENTERED_TWICE = (
-    "the decorator of task {task!r} is entered again for this job, because it did not accept the message for the "
-    "function's second parameter; give that parameter an annotation to avoid this"
+_MESSAGE_REFUSED = (
+    "the second parameter of task {task!r} has received the message, because it has no annotation, but a decorator "
+    "supplies an argument too; annotate that parameter"
 )
 
 
@@ -36,7 +37,6 @@ class PayloadFunction(ArgumentFunction):
     def __init__(self, task: str, function: Callable[..., Any]):
         super().__init__(task, function)
         self._first = self._positional[0] if self._positional else None
-        self._is_second_supplied = False  # by a decorator, as a call has shown
 
     def takes_payload(self) -> bool:
         """Report whether the function can be called with one payload, and perhaps the Message."""
@@ -120,35 +120,41 @@ class PayloadFunction(ArgumentFunction):
             return self._function(message.value)
         if not (self._wrappers and self._message and self._message.annotation is Parameter.empty):
             return super().call(message)
-        # Only a call shows whether the second parameter is for the Message, or whether the decorator supplies one.
         if self._is_second_supplied:
-            return self._call_as_written(message)
-        try:
+            args, kwargs = self._as_written(self.arguments(message.value), message.headers)
+            return self._function(*args, **kwargs)
+        with self._noting_refusal():
             result = super().call(message)
-        except TypeError as error:
-            return self._call_again(message, error)
-        return self._await(message, result) if inspect.isawaitable(result) else result
+        return self._await(result) if inspect.isawaitable(result) else result
 
-    async def _await(self, message: Message, result: Awaitable[object]) -> object:
-        try:
+    async def _await(self, result: Awaitable[object]) -> object:
+        with self._noting_refusal():
             return await result
+
+    @contextlib.contextmanager
+    def _noting_refusal(self) -> Iterator[None]:
+        """If Python refuses the Message as one argument too many, the attempt fails, and later ones leave it out."""
+        try:
+            yield
         except TypeError as error:
-            return await self._call_again(message, error)
+            inner = inspect.unwrap(self._function)
+            name, code = getattr(inner, "__qualname__", ""), getattr(inner, "__code__", None)
+            has_run = any(frame.f_code is code for frame, _ in traceback.walk_tb(error.__traceback__))
+            if has_run or not any(f"{name}() {text}" in str(error) for text in ("got multiple values", "takes")):
+                raise
+            self._is_second_supplied = True
+            raise TypeError(_MESSAGE_REFUSED.format(task=self._task)) from error
 
-    def _call_again(self, message: Message, error: TypeError) -> Any:
-        """Leave out the Message if Python has refused it as one argument too many, so that the function has not run."""
-        inner = inspect.unwrap(self._function)
-        name, code = getattr(inner, "__qualname__", ""), getattr(inner, "__code__", None)
-        has_run = any(frame.f_code is code for frame, _ in traceback.walk_tb(error.__traceback__))
-        if has_run or not any(f"{name}() {text}" in str(error) for text in ("got multiple values", "takes")):
-            raise error
-        self._is_second_supplied = True
-        warn_once(_ENTERED_TWICE.format(task=self._task))
-        return self._call_as_written(message)
-
-    def _call_as_written(self, message: Message) -> Any:
-        args, kwargs = self._as_written(self.arguments(message.value), message.headers)
-        return self._function(*args, **kwargs)
+    @functools.cached_property
+    def _is_second_supplied(self) -> bool:
+        """Whether the arguments of the decorators leave no room for the Message after the payload."""
+        count, keywords = supplied_arguments(self._function)
+        later = {p.name: None for p in self._positional[1:] if p.name in keywords}
+        try:
+            self._signature.bind_partial(*range(2 + count), **later)
+        except TypeError:
+            return True
+        return False
 
     def key_function(self, option: str, function: Callable[..., object]) -> Callable[[Any], object]:
         """A function of one value receives the first argument, whatever it names: stored keys depend on that."""

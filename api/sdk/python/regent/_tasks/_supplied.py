@@ -1,0 +1,48 @@
+"""Reads from the source of a function's decorators which arguments they add to a call, without running them."""
+
+import ast
+import contextlib
+import inspect
+from collections.abc import Iterator
+from typing import Any
+
+
+def supplied_arguments(function: Any) -> tuple[int, set[str]]:
+    """Return the number of positional arguments and the keywords. It misses those that a wrapper adds indirectly."""
+    count, keywords = 0, set[str]()
+    while hasattr(function, "__wrapped__"):
+        with contextlib.suppress(AttributeError, OSError, SyntaxError, TypeError, ValueError):  # it has no source
+            if calls := list(_additions(function)):
+                count += min(added for added, _ in calls)
+                keywords = keywords.union(*(names for _, names in calls))
+        function = function.__wrapped__
+    return count, keywords
+
+
+def _additions(wrapper: Any) -> Iterator[tuple[int, set[str]]]:
+    """Yield what each call of the wrapped function adds to the wrapper's own *args."""
+    if inspect.isfunction(wrapper):
+        code, scope = wrapper.__code__, inspect.getclosurevars(wrapper).nonlocals
+    else:
+        code, scope = wrapper.__call__.__code__, {f"self.{name}": value for name, value in vars(wrapper).items()}
+    own, source = inspect.getargs(code), inspect.getsource(code)
+    nodes = list(ast.walk(ast.parse(f"if True:\n{source}" if source[0].isspace() else source)))
+    if any(isinstance(node, ast.Name) and node.id == own.varargs and isinstance(node.ctx, ast.Store) for node in nodes):
+        return
+    declared = code.co_argcount - (not inspect.isfunction(wrapper))
+    stored = {key for node in nodes if (key := _stored_key(node, own.varkw))}
+    for call in nodes:
+        if not isinstance(call, ast.Call) or scope.get(ast.unparse(call.func)) is not wrapper.__wrapped__:
+            continue
+        if f"*{own.varargs}" in map(ast.unparse, call.args):
+            added = sum(not isinstance(argument, ast.Starred) for argument in call.args) - declared
+            yield added, (stored | {keyword.arg for keyword in call.keywords if keyword.arg}) - set(own.args)
+
+
+def _stored_key(node: ast.AST, kwargs: str | None) -> str | None:
+    match node:
+        case ast.Subscript(ast.Name(name), ast.Constant(str(key)), ast.Store()) if name == kwargs:
+            return key
+        case ast.Call(ast.Attribute(ast.Name(name), "setdefault"), [ast.Constant(str(key)), _]) if name == kwargs:
+            return key
+    return None
