@@ -7,19 +7,30 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"net/http"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
+	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
 )
 
-// This file finds out what a server or schema can do, and has what producers do instead with those of earlier releases.
+// This file finds out what a server or schema can do, and has what the client does instead with those of earlier releases.
 // Servers of several releases can share an address, so a request is simply tried if an older server would refuse it. A
 // schema is always asked first, because an error would abort the application's transaction.
+//
+// In all three clients, these requests need no fallback, because a worker treats every rejection alike:
+//
+//   - Without controls it assumes no limits, and without the list of cancellations it asks again after a minute.
+//   - Without refusals, an undecodable job fails at once.
+//   - Without acks that carry outputs, it stores them first. Without reservations, it warns of the lost output.
+//
+// An older schema also lacks reference_v1, so the clients build references themselves.
 
 // CodeUnsupported is the Code of an *Error for a feature, such as headers or priorities, that the server is too old for.
 const CodeUnsupported = "unsupported"
@@ -112,6 +123,23 @@ func lacksRoute(err error) bool {
 	return ok && (response.Status == http.StatusMethodNotAllowed || response.Status == http.StatusNotFound && cmp.Or(response.Code, "no_such_route") == "no_such_route")
 }
 
+// explainMissingRoute replaces the error of a server that lacks the route for a feature.
+func explainMissingRoute(err error, feature string) error {
+	if response, ok := errors.AsType[*Error](err); ok && response.Code == "no_such_route" {
+		return unsupported("the server does not support " + feature + "; upgrade it")
+	}
+	return err
+}
+
+func explainMissingOutputs(err error) error {
+	if hasStatus(err, http.StatusNotFound) {
+		return unsupported("the server does not support outputs; upgrade it")
+	}
+	return err
+}
+
+var errNoReference = errors.New("the reference is empty; an older server returns none")
+
 type definitionRoute func(context.Context, string, rest.QueueDefinition, ...rest.RequestEditorFn) (*http.Response, error)
 
 // sendDefinition leaves out the rules for jobs if the server's schema cannot store them.
@@ -183,6 +211,15 @@ func (q querier) requireFeature(ctx context.Context, feature string) error {
 	}
 	return unsupported("the schema does not support " + feature + ", so nothing was stored; run regent migrate up")
 }
+
+// These statements are for messages without headers, because an older schema lacks the functions that take them.
+const (
+	pushStatement = `
+SELECT coalesce(json_agg(pushed ORDER BY pushed.item), '[]')::text
+FROM json_to_record($2::text::json) AS i (payloads text[], partitions text[], ids text[], keys text[]),
+     queen.push_many_v1($1, i.payloads::json[], i.partitions, i.ids, i.keys) AS pushed`
+	scheduleStatement = scheduleFrom + `schedule_v1(` + scheduleArguments + `) AS scheduled`
+)
 
 // schemaCheck remembers that a schema is current. It belongs to a client, or to a task for transactions without one.
 type schemaCheck struct {
@@ -271,5 +308,72 @@ type serverFeatures struct {
 func (w *worker) warnOfMissingProgress() {
 	if !w.server.lacksProgress.Swap(true) {
 		w.Logger.Warn("regent: the server does not support progress; upgrade it")
+	}
+}
+
+// warningsWithoutReports returns a worker's warnings if err shows that its server keeps no list of workers.
+func warningsWithoutReports(err error, tasks []rest.ReportedTask) (warnings []string, ok bool) {
+	if slices.ContainsFunc(tasks, isHook) {
+		warnings = []string{"its server is too old to run OnFailure"}
+	}
+	return warnings, hasStatus(err, http.StatusNotFound)
+}
+
+// leaseTerms is what the response to a pop shows about the server of a lease.
+type leaseTerms struct {
+	// governed means that the server returns tokens and isolates crashes. With an older one, a lease that has started
+	// runs to its end, because releasing it early would waste its tokens.
+	governed bool
+	// separate means that the server marked the response with separateLeases, and so accepts acks by offset. An older
+	// server at the same address ignores the offset, and finds the same message by its id.
+	separate bool
+	// ahead means that the server has applied leaseAhead, so the lease may wait for a slot.
+	ahead bool
+	// counts means that an older server may dead-letter the message if the lease expires: it was not taken ahead, or it
+	// has been extended, which that server takes for its start. The worker's mutex guards it.
+	counts bool
+	// granted is the earliest time at which the server can have sent the lease.
+	granted time.Time
+}
+
+// termsOf reads the response to a pop that was sent at the given time. It also returns when the lease began at the earliest.
+func termsOf(popped *rest.PopResponse, ahead bool, sent time.Time) (t leaseTerms, began time.Time) {
+	t.separate, t.governed = orZero(popped.SeparateLeases), popped.WaitedMs != nil
+	t.ahead = ahead && t.separate
+	t.counts, t.granted = !t.governed && !t.ahead, time.Now()
+	if t.governed { // the response may have been under way for long, for example while the process was stopped
+		t.granted = sent.Add(time.Duration(*popped.WaitedMs) * time.Millisecond)
+	}
+	// An older server does not tell when in a long poll the lease began, so it may have begun at once.
+	return t, sent.Add(time.Duration(orZero(popped.LeasedAfterMs)) * time.Millisecond)
+}
+
+func (t *leaseTerms) noteExtension() { t.counts = !t.governed }
+
+// isBlamedOnlyIfExtended reports whether the server counts a crash against the lease only after an extension.
+func (t *leaseTerms) isBlamedOnlyIfExtended() bool { return !t.governed && t.ahead }
+
+func lacksSharedExtensions(err error) bool {
+	return hasStatus(err, http.StatusNotFound) || hasStatus(err, http.StatusMethodNotAllowed)
+}
+
+// extendEach is extend for an older server, which has only a route for one lease.
+func (r *renewer) extendEach(ctx context.Context, body rest.ExtendLeasesRequest) ([]rest.LeaseExtension, error) {
+	results, errs := make([]rest.LeaseExtension, len(body.LeaseIds)), make([]error, len(body.LeaseIds))
+	var requests sync.WaitGroup
+	for i, id := range body.LeaseIds {
+		requests.Go(func() {
+			results[i], errs[i] = receive[rest.LeaseExtension](r.client.ExtendLease(ctx, id, rest.ExtendRequest{Seconds: &body.Seconds}))
+		})
+	}
+	requests.Wait()
+	return results, cmp.Or(errs...)
+}
+
+// apply gives an ack the delay. An older server knows only the milliseconds, which end at 24 days.
+func (e *delayError) apply(ack *rest.AckItem) {
+	ack.RetryAfterMs = new(int32(min(max(e.delay.Milliseconds(), 0), math.MaxInt32)))
+	if e.delay.Milliseconds() > math.MaxInt32 {
+		ack.RetryAfterSeconds = new(int32(min(wholeSeconds(e.delay), math.MaxInt32)))
 	}
 }

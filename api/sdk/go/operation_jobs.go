@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"net/http"
 	"strings"
 
@@ -17,7 +16,7 @@ import (
 // has no such limit.
 func JobReference(queue, partition, id string) string { return reference(queue, partition, id, "") }
 
-// reference builds the same text as queen.reference_v1, which an older database does not have.
+// reference builds the same text as queen.reference_v1.
 func reference(queue, partition, id, position string) string {
 	return base64.RawURLEncoding.EncodeToString([]byte(strings.Join([]string{queue, cmp.Or(partition, "Default"), id, position}, "\x1f")))
 }
@@ -47,13 +46,10 @@ func (c *Client) RetryJob(ctx context.Context, reference, group string) (rest.Jo
 
 func (c *Client) job(ctx context.Context, reference string, send func(context.Context) (*http.Response, error)) (rest.Job, error) {
 	if reference == "" {
-		return rest.Job{}, errors.New("the reference is empty; an older server returns none")
+		return rest.Job{}, errNoReference
 	}
 	job, err := call[rest.Job](ctx, c, transient, send)
-	if response, ok := errors.AsType[*Error](err); ok && response.Code == "no_such_route" {
-		err = unsupported("the server does not support the status, cancellation and retry of jobs; upgrade it")
-	}
-	return job, err
+	return job, explainMissingRoute(err, "the status, cancellation and retry of jobs")
 }
 
 // jobStatement calls the function whose name replaces FUNCTION.

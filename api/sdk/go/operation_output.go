@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"net/http"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -23,10 +22,7 @@ func SetOutput(ctx context.Context, c *Client, m rest.PoppedMessage, value any, 
 	}
 	noteOutput(&m, request.Output)
 	_, err = post[any](ctx, c, transient, c.SetOutputWithBody, request)
-	if hasStatus(err, http.StatusNotFound) {
-		return unsupported("the server does not support outputs; upgrade it")
-	}
-	return err
+	return explainMissingOutputs(err)
 }
 
 // SetOutput is like the function SetOutput, but commits with the transaction. Call it before Ack, which ends the lease.

@@ -11,12 +11,6 @@ import (
 )
 
 // pushStatement takes and returns JSON text, because database/sql has no array types.
-const pushStatement = `
-SELECT coalesce(json_agg(pushed ORDER BY pushed.item), '[]')::text
-FROM json_to_record($2::text::json) AS i (payloads text[], partitions text[], ids text[], keys text[]),
-     queen.push_many_v1($1, i.payloads::json[], i.partitions, i.ids, i.keys) AS pushed`
-
-// pushHeadersStatement is used only for items with headers, because an older database does not have its function.
 const pushHeadersStatement = `
 SELECT coalesce(json_agg(pushed ORDER BY pushed.item), '[]')::text
 FROM json_to_record($2::text::json) AS i (payloads text[], partitions text[], ids text[], keys text[], headers text[]),

@@ -18,8 +18,6 @@ FROM json_to_record($2::text::json) AS t (payload text, at timestamptz, seconds 
 	// The delay counts from the call, because now() would be the start of the transaction.
 	scheduleArguments = `$1, t.payload::json, coalesce(t.at, clock_timestamp() + make_interval(secs => t.seconds)),
 		t.key, coalesce(t.partition, 'Default'), t.id`
-	scheduleStatement = scheduleFrom + `schedule_v1(` + scheduleArguments + `) AS scheduled`
-	// scheduleHeadersStatement is used only for a timer with headers, because an older database does not have its function.
 	scheduleHeadersStatement = scheduleFrom + `schedule_v2(` + scheduleArguments + `, t.headers) AS scheduled`
 
 	cancelStatement = `SELECT status = 'cancelled' FROM queen.cancel_timer_v1($1, $2)`

@@ -45,12 +45,11 @@ func (s *supervisor) report(ctx context.Context) {
 		cancel()
 		priorities = orZero(response.Priorities)
 		s.rankTasks(priorities)
-		switch hasHook := slices.ContainsFunc(body.Tasks, isHook); {
-		case hasStatus(err, http.StatusNotFound) && hasHook:
-			response.Warnings = []string{"its server is too old to run OnFailure"}
-		case rejected(err) && !hasStatus(err, http.StatusNotFound): // an older server has no list
+		if warnings, ok := warningsWithoutReports(err, body.Tasks); ok {
+			response.Warnings = warnings
+		} else if rejected(err) {
 			response.Warnings = []string{"it cannot report itself: " + err.Error()}
-		case err != nil:
+		} else if err != nil {
 			continue
 		}
 		for _, warning := range response.Warnings {

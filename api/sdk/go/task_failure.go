@@ -85,7 +85,7 @@ func (w *worker) refusalDelay(m *rest.PoppedMessage, err error) int32 {
 		PartitionID: m.PartitionID.String(), Offset: orZero(m.Offset), LeaseID: m.LeaseID, ConsumerGroup: optional(m.ConsumerGroup),
 		Error: errorText(reason), RolloutSeconds: int32(min(wholeSeconds(w.rollout), math.MaxInt32)),
 	})
-	// An older server rejects the request. After a conflict, the ack reports the lost lease.
+	// After a conflict, the ack reports the lost lease.
 	if err != nil && (!rejected(err) || hasStatus(err, http.StatusConflict)) {
 		return refusalRetryMs
 	}

@@ -109,7 +109,7 @@ func (c *Client) requestReservation(ctx context.Context, m *rest.PoppedMessage) 
 	_, err := post[any](ctx, c, transient, c.ReserveOutputWithBody, rest.ReservationRequest{
 		PartitionID: m.PartitionID.String(), Offset: orZero(m.Offset), LeaseID: m.LeaseID, ConsumerGroup: optional(m.ConsumerGroup),
 	})
-	if rejected(err) { // with an older server, the worker warns of the lost output
+	if rejected(err) { // without a reservation, the worker warns of the lost output
 		return nil
 	}
 	return err

@@ -16,7 +16,7 @@ const (
 	cancelAge = 1500 * time.Millisecond
 	// cancelTimeout limits a request, so that a lost one does not delay the next for long.
 	cancelTimeout = 3 * time.Second
-	// cancelPause is how long it does not ask after a server has rejected the request, as an older one does.
+	// cancelPause is how long it does not ask after a server has rejected the request.
 	cancelPause = time.Minute
 	// maxRanges is the server's limit for one request.
 	maxRanges = 10000

@@ -82,7 +82,7 @@ func (c *controls) refresh(maxAge time.Duration) bool {
 	}
 	ctx, cancel := context.WithTimeout(c.stopping, controlsTimeout)
 	defer cancel()
-	// An older server has no controls and rejects the request. The next pop or ack reports any other problem.
+	// A rejection means no limits. The next pop or ack reports any other problem.
 	read, err := receive[rest.GroupControls](c.client.GetGroupControls(ctx, cmp.Or(c.Group, queueMode), c.queue))
 	found := limits{
 		read.Paused || read.QueuePaused, orZero(read.MaxConcurrency), orZero(read.RateLimit),

@@ -124,8 +124,7 @@ func (d *dispatcher) add(leases []*lease) {
 		case d.free() > 0 && running == nil:
 			d.start(l) // even if the response is older than holdTime, since the controls may still permit it
 		case d.free() == 0 && l.counts:
-			// An older server has ignored leaseAhead. If this lease waited, another message's
-			// crash could dead-letter it.
+			// If this lease waited, another message's crash could dead-letter it.
 			d.release(l)
 		case d.room() == 0 && l.unordered && !d.pace.measured():
 			// The pop was sent before this worker released the leases that it could not start, and may have brought them

@@ -11,21 +11,12 @@ import (
 
 // lease is one popped batch, which belongs to a single partition. An unordered lease has the messages of one call.
 type lease struct {
+	leaseTerms
 	id       string
 	lane     lane
 	messages []rest.PoppedMessage
-	// granted is the earliest time at which the server can have sent the lease.
-	granted time.Time
 	// received is when the worker got it.
 	received time.Time
-	// governed means that the server returns tokens and isolates crashes. With an older one, a lease that has started
-	// runs to its end, because releasing it early would waste its tokens.
-	governed bool
-	// separate means that the server marked the response with separateLeases, and so accepts acks
-	// by offset.
-	separate bool
-	// ahead means that the pop had leaseAhead, so the lease may wait for a slot.
-	ahead bool
 	// distinct is false if a transaction id occurs twice. The batch cannot then be acknowledged in
 	// parts, because a retried ack of the first occurrence would complete the second.
 	distinct bool
@@ -64,9 +55,6 @@ type lease struct {
 
 	// Only the renewer writes these fields.
 
-	// counts means that an older server may dead-letter the message if the lease expires: it was not taken ahead, or
-	// it has been extended.
-	counts   bool
 	renewed  instant // the earliest time at which the server can have granted or last extended it
 	renewing bool
 	reported extension // by the latest renewal
@@ -84,18 +72,10 @@ type lane struct {
 // newLease returns the lease of some messages of a response, whose pop was sent at the given time. ahead means that the
 // pop had leaseAhead.
 func newLease(messages []rest.PoppedMessage, popped *rest.PopResponse, ahead bool, sent time.Time) *lease {
-	separate, governed := orZero(popped.SeparateLeases), popped.WaitedMs != nil
-	ahead = ahead && separate
-	// The response may have been under way for long, for example while the process was stopped.
-	granted := sent.Add(time.Duration(orZero(popped.WaitedMs)) * time.Millisecond)
-	if !governed {
-		granted = time.Now()
-	}
-	// An older server does not tell when in a long poll the lease began, so it may have begun at once.
-	began := instantOf(sent.Add(time.Duration(orZero(popped.LeasedAfterMs)) * time.Millisecond))
+	terms, began := termsOf(popped, ahead, sent)
 	l := &lease{
-		id: messages[0].LeaseID, lane: lane{messages[0].PartitionID, -1}, messages: messages, granted: granted, received: time.Now(), renewed: began,
-		governed: governed, separate: separate, ahead: ahead, counts: !governed && !ahead, distinct: distinctIDs(messages),
+		id: messages[0].LeaseID, lane: lane{messages[0].PartitionID, -1}, messages: messages, received: time.Now(), renewed: instantOf(began),
+		leaseTerms: terms, distinct: distinctIDs(messages),
 		unordered: orZero(messages[0].Unordered), conflated: orZero(popped.Conflation),
 	}
 	if l.unordered {

@@ -13,7 +13,7 @@ import (
 // The result of a task is sent with the ack that completes its job, and both commit together. In two cases it is stored
 // by a request of its own:
 //
-//   - The server refuses the route for such acks, as an older one does. The outputs then precede a plain ack. This is
+//   - The server or a proxy refuses the request for such acks. The outputs then precede a plain ack. This is
 //     decided for each request, because servers of several releases can share an address.
 //   - The handler has acknowledged the job in its own transaction. That ack has reserved the output, which follows it.
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net/http"
 	"slices"
 	"sync"
 	"time"
@@ -19,8 +18,7 @@ const (
 	stopNotice = 200 * time.Millisecond
 )
 
-// renewer extends the running leases together. It never extends one that is waiting, because an older server takes an
-// extension to mean that the lease has started.
+// renewer extends the running leases together. It never extends one that is waiting; see leaseTerms.counts.
 type renewer struct{ *worker }
 
 // extension is what a renewal tells the server about its leases.
@@ -65,7 +63,8 @@ func (r *renewer) collect() map[extension][]*lease {
 		state := r.extension(l)
 		hasNews := state.timedOut != l.reported.timedOut || state.stopping != l.reported.stopping
 		if l.hold != holdDropped && !l.renewing && (l.renewed.age() >= r.Lease/4 || hasNews || r.overdue(l) > 0) {
-			l.renewing, l.counts = true, !l.governed
+			l.renewing = true
+			l.noteExtension()
 			due[state] = append(due[state], l)
 		}
 	}
@@ -100,7 +99,7 @@ func (r *renewer) renew(ctx context.Context, leases []*lease, state extension) {
 // process crashes. It reports whether the lease was still held.
 func (r *renewer) confirm(ctx context.Context, l *lease) bool {
 	r.mu.Lock()
-	l.counts = !l.governed
+	l.noteExtension()
 	state := r.extension(l)
 	r.mu.Unlock()
 	for {
@@ -156,7 +155,7 @@ func (r *renewer) extend(ctx context.Context, leases []*lease, state extension) 
 	}
 	response, err := receive[rest.ExtendLeasesResponse](r.client.ExtendLeases(ctx, body))
 	switch {
-	case hasStatus(err, http.StatusNotFound), hasStatus(err, http.StatusMethodNotAllowed):
+	case lacksSharedExtensions(err):
 		return r.extendEach(ctx, body)
 	case err == nil && len(response.Results) == len(leases):
 		r.mu.Lock()
@@ -169,17 +168,4 @@ func (r *renewer) extend(ctx context.Context, leases []*lease, state extension) 
 		err = fmt.Errorf("the response has %d results for %d leases", len(response.Results), len(leases))
 	}
 	return make([]rest.LeaseExtension, len(leases)), err
-}
-
-// extendEach is extend for an older server, which has only a route for one lease.
-func (r *renewer) extendEach(ctx context.Context, body rest.ExtendLeasesRequest) ([]rest.LeaseExtension, error) {
-	results, errs := make([]rest.LeaseExtension, len(body.LeaseIds)), make([]error, len(body.LeaseIds))
-	var requests sync.WaitGroup
-	for i, id := range body.LeaseIds {
-		requests.Go(func() {
-			results[i], errs[i] = receive[rest.LeaseExtension](r.client.ExtendLease(ctx, id, rest.ExtendRequest{Seconds: &body.Seconds}))
-		})
-	}
-	requests.Wait()
-	return results, cmp.Or(errs...)
 }

@@ -87,8 +87,7 @@ func (w *worker) prepare(l *lease) []rest.AckItem {
 		w.acker.wake.send() // a crash would lose the lingering acks
 		w.Logger.Warn("regent: message may have crashed a consumer, and runs alone", "partition", m.Partition, "transactionId", m.TransactionID)
 	}
-	// An older server blames only the leases that were not taken ahead, or have been extended.
-	if (l.has("alone") || !l.governed && l.ahead && l.redelivered()) && !w.renewer.confirm(w.stopping, l) {
+	if (l.has("alone") || l.isBlamedOnlyIfExtended() && l.redelivered()) && !w.renewer.confirm(w.stopping, l) {
 		return l.release(0)
 	}
 	return nil

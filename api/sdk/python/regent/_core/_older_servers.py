@@ -1,15 +1,24 @@
-"""Finds out what a producer's server and schema can do, and has all that it does differently for earlier releases.
+"""Finds out what a client's server and schema can do, and has all that it does differently for earlier releases.
 
-Checks remembers only what is supported, so that an upgrade takes effect at once.
+Checks remembers only what is supported, so that an upgrade takes effect at once. The Go client's older_releases.go
+lists the requests that need no fallback.
 """
 
+import asyncio
 import base64
 import contextlib
-from collections.abc import Callable, Iterable, Iterator
+import math
+import time
+from collections.abc import Awaitable, Callable, Iterable, Iterator
 from typing import Any
 
+import httpx
+
+from ..rest.models.popped_message import PoppedMessage
+from ..rest.types import Unset
 from ._encoding import encode_json
 from ._items import MESSAGE_KEY_HEADER, PRIORITY_HEADER, Encoded, copy_headers, new_id
+from ._outcome import MAX_DELAY_MS, Delayed
 from ._reference import build_reference, timer_key
 from ._statement import Operation, Statement, query, sqlstate
 from ._steps import Caller, Checks, Request, Steps, members
@@ -70,6 +79,28 @@ def route_of(feature: str) -> Iterator[None]:
         if error.code != "no_such_route":
             raise
         raise _unsupported(f"the server does not support {feature}; upgrade it") from None
+
+
+def send_output(request: Request) -> Steps[None]:
+    try:
+        yield request
+    except RegentError as error:
+        if error.status != 404:
+            raise
+        raise _unsupported("the server does not support outputs; upgrade it") from None
+
+
+def require_offset(info: PoppedMessage, purpose: str) -> int:
+    if not isinstance(info.offset, int):
+        raise ValueError(f"the message has no offset, because its server is too old to {purpose}")
+    return info.offset
+
+
+def require_reference(reference: str | Unset) -> str:
+    """Return a reference, which an application may have taken from the result of an older server."""
+    if not isinstance(reference, str) or not reference:
+        raise TypeError("reference must be the text that a push has returned; an older server returns none")
+    return reference
 
 
 def require_headers(caller: Caller, feature: str = "headers") -> Steps[None]:
@@ -142,9 +173,9 @@ def send_jobs(request: Request, queue: str, jobs: list[Encoded]) -> Steps[Any]:
     try:
         return (yield request)["jobs"]
     except RegentError as error:
-        lacks_route = error.status in (404, 405) and not error.code.startswith("QN")
+        is_missing = lacks_route(error) and not error.code.startswith("QN")
         lacks_member = "debounceKey" in error.text and ("unknown" in error.text or "unexpected" in error.text)
-        if not lacks_route and not lacks_member:
+        if not is_missing and not lacks_member:
             raise
     if "debounceKey" in jobs[0]:
         raise _unsupported("debounce needs a newer Regent server; upgrade it")
@@ -176,6 +207,11 @@ def require_schema_for(messages: list[Encoded]) -> Operation[None]:
     """Raise RegentError if the schema would ignore a header."""
     if (feature := _ignored_feature(messages)) and (yield from release_of_schema()) < TASKS:
         raise _unsupported(f"the schema does not support {feature}, so nothing was stored; run regent migrate up")
+
+
+def versioned(template: str, headers: str) -> str:
+    """Use the function that takes headers only if there are any, because an older database does not have it."""
+    return template.format(version="v2" if headers else "v1", headers=headers)
 
 
 def status_function() -> Operation[str]:
@@ -214,3 +250,60 @@ class ServerFeatures:
 
     awaits_outputs = False
     """An output can follow another ack that completes its job. An older schema would lose it."""
+
+
+class LeaseTerms:
+    """What the response to a pop shows about the server of a lease. sent is the monotonic time of that pop."""
+
+    def __init__(self, response: dict[str, Any], ahead: bool, sent: float):
+        # The server returns tokens and isolates crashes. With an older one, a lease that has started runs to its end,
+        # because releasing it early would waste its tokens.
+        self.governed = "waitedMs" in response
+        # The earliest time at which the server can have sent the lease.
+        self.granted: float = sent + response["waitedMs"] / 1000 if self.governed else time.monotonic()
+        # An older server does not tell when in a long poll the lease began, so it may have begun at once.
+        self.leased_after: float = response.get("leasedAfterMs", 0) / 1000
+        self.separate: bool = response.get("separateLeases", False)  # the server accepts acks by offset
+        self.ahead = ahead and self.separate  # it has applied leaseAhead, so the lease may wait for a slot
+        # An older server may dead-letter the message if the lease expires: it was not taken ahead or has been extended.
+        self.counts = not self.governed and not self.ahead
+
+    def note_extension(self) -> None:
+        self.counts = not self.governed
+
+    @property
+    def is_blamed_only_if_extended(self) -> bool:
+        return not self.governed and self.ahead
+
+
+def lacks_route(error: Exception) -> bool:
+    return isinstance(error, RegentError) and error.status in (404, 405)
+
+
+def describe_refusal(error: Exception) -> str:
+    return "the server does not support it; upgrade it" if lacks_route(error) else repr(error)
+
+
+async def extend_each(post: Callable[[str], Awaitable[httpx.Response]], leases: list[str]) -> list[Any]:
+    """Return the result or the error of each extension, by the only route that an older server has."""
+
+    async def extend(lease: str) -> object:
+        try:
+            return (await post(f"/api/v1/lease/{lease}/extend")).json()
+        except (RegentError, httpx.TransportError) as error:
+            return error
+
+    return await asyncio.gather(*map(extend, leases))
+
+
+def warnings_of_refused_report(error: RegentError, has_hook: bool) -> list[str]:
+    if error.status == 404:  # an older server has no list of workers
+        return ["its server is too old to run on_failure"] if has_hook else []
+    return [f"it cannot report itself: {error}"]
+
+
+def delay_members(request: Delayed) -> dict[str, int]:
+    """Return the members of an ack for a delay. An older server knows only the milliseconds."""
+    if request.delay * 1000 > MAX_DELAY_MS:
+        return {"retryAfterMs": MAX_DELAY_MS, "retryAfterSeconds": math.ceil(min(request.delay, 2**31 - 1))}
+    return {"retryAfterMs": request.delay_ms}

@@ -4,7 +4,7 @@ import base64
 from typing import Any
 
 from .._core._encoding import to_text
-from .._core._older_servers import route_of
+from .._core._older_servers import require_reference, route_of
 from .._core._reference import build_reference
 from .._core._steps import Caller, Request, Steps, members, segment
 from ..rest.models.job import Job
@@ -20,13 +20,6 @@ def job_reference(queue: str, partition: str | None, id: str) -> str:
     if not (text := to_text("id", id)):
         raise ValueError("id must not be empty")
     return build_reference(queue, to_text("partition", partition), text, "")
-
-
-def require_reference(reference: str | Unset) -> str:
-    """Return a reference, which an application may have taken from the result of an older server."""
-    if not isinstance(reference, str) or not reference:
-        raise TypeError("reference must be the text that a push has returned; an older server returns none")
-    return reference
 
 
 def fields_of(reference: str) -> list[str]:

@@ -7,6 +7,7 @@ from typing import Any
 
 from .._core import _http
 from .._core._numbers import check_numbers
+from .._core._older_servers import require_offset, send_output
 from .._core._steps import Caller, Request, Steps
 from .._core._types import Message, RegentError
 from ..rest.models.popped_message import PoppedMessage
@@ -54,17 +55,15 @@ def request_reservation(info: PoppedMessage) -> Steps[None]:
         if reserve_output(info):
             yield Request("/api/v1/outputs/reserve", leased_members(info), repeatable=True)
     except RegentError as error:
-        if not _http.rejected(error):  # with an older server, the worker warns of the lost output
+        if not _http.rejected(error):  # without a reservation, the worker warns of the lost output
             raise
 
 
 def leased_members(info: PoppedMessage) -> dict[str, Any]:
     """Return the members of a request that name a leased message."""
-    if not isinstance(info.offset, int):
-        raise ValueError("the message has no offset, because its server is too old to store an output")
     return {
         "partitionId": str(info.partition_id),
-        "offset": info.offset,
+        "offset": require_offset(info, "store an output"),
         "leaseId": info.lease_id,
         "consumerGroup": info.consumer_group,
     }
@@ -83,9 +82,5 @@ def set_output(self: Caller, message: Message, value: Any, *, ttl: float | None 
     The job's status has it for ttl seconds, by default a day. It is durable when this returns. If the lease is lost or
     the message is already acknowledged, RegentError has the status 409.
     """
-    try:
-        yield Request("/api/v1/outputs", output_members(message, ttl) | {"output": value}, repeatable=True)
-    except RegentError as error:
-        if error.status == 404:
-            raise RegentError("the server does not support outputs; upgrade it", 501, "unsupported") from None
-        raise
+    body = output_members(message, ttl) | {"output": value}
+    yield from send_output(Request("/api/v1/outputs", body, repeatable=True))

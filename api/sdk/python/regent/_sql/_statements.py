@@ -149,7 +149,7 @@ def _push_one(queue: str, message: Encoded) -> Operation[Any]:
 
 @functools.cache
 def _push_one_sql(has_headers: bool) -> str:
-    sql = _versioned(_PUSH_ONE, ", ?::jsonb" * has_headers)
+    sql = _older_servers.versioned(_PUSH_ONE, ", ?::jsonb" * has_headers)
     numbers = itertools.count(1)
     return re.sub(r"\?", lambda _: f"CAST(${next(numbers)} AS text)", sql)
 
@@ -157,7 +157,7 @@ def _push_one_sql(has_headers: bool) -> str:
 def _push_many(queue: str, messages: list[Encoded]) -> Operation[Any]:
     headers = [encode_json(m["headers"]).decode() if m.get("headers") else None for m in messages]
     return query(
-        _versioned(_PUSH, ", i.headers::jsonb[]" if any(headers) else ""),
+        _older_servers.versioned(_PUSH, ", i.headers::jsonb[]" if any(headers) else ""),
         queue=queue,
         payloads=[m["payload"] for m in messages],
         partitions=[_partition(m) for m in messages],
@@ -170,7 +170,7 @@ def _push_many(queue: str, messages: list[Encoded]) -> Operation[Any]:
 def schedule(key: str, message: Encoded, delay: float | None, at: str | None) -> Operation[Scheduled]:
     yield from _older_servers.require_schema_for([message])
     status, key, message_id, transaction_id, deliver_at = yield from query(
-        _versioned(_SCHEDULE, ", i.headers" if message.get("headers") else ""),
+        _older_servers.versioned(_SCHEDULE, ", i.headers" if message.get("headers") else ""),
         queue=message["queue"],
         key=to_text("key", key) or "",  # for NULL, the function would invent a key instead of rejecting it
         payload=message["payload"],
@@ -216,19 +216,13 @@ def cancel(queue: str, key: str) -> Operation[bool]:
 
 def ack(message: Message, reserves_output: bool) -> Operation[None]:
     info = message.info
-    if not isinstance(info.offset, int):
-        raise ValueError("the message has no offset, because its server is too old to acknowledge it in a transaction")
-    place = {"partition": info.partition_id, "position": info.offset, "consumers": info.consumer_group}
+    offset = _older_servers.require_offset(info, "acknowledge it in a transaction")
+    place = {"partition": info.partition_id, "position": offset, "consumers": info.consumer_group}
     yield from query(_ACK, **place, lease=info.lease_id, reserves=reserves_output)
 
 
 def set_output(members: dict[str, Any], value: Any) -> Operation[None]:
     yield from query(_SET_OUTPUT, **members, output=encode_json(value).decode())
-
-
-def _versioned(template: str, headers: str) -> str:
-    """Use the function that takes headers only if there are any, because an older database does not have it."""
-    return template.format(version="v2" if headers else "v1", headers=headers)
 
 
 def _partition(message: Encoded) -> str:

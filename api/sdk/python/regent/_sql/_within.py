@@ -9,9 +9,9 @@ from typing import Any, Concatenate
 from .._core._headers import with_middleware
 from .._core._items import timer_headers
 from .._core._middleware import Middleware, PushMiddleware
+from .._core._older_servers import require_reference
 from .._core._steps import Caller, P, T, drive, drive_async
 from .._core._types import Item, Message, Priority
-from .._operations._jobs import require_reference
 from .._operations._output import output_members, reserve_output
 from .._operations._timers import deliver_at
 from .._worker._own_ack import CAPTURED_LEASE, note_own_ack

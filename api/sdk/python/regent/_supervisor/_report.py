@@ -13,6 +13,7 @@ from typing import Any
 import httpx
 
 from .._core._http import transient
+from .._core._older_servers import warnings_of_refused_report
 from .._core._steps import Request, Steps, members
 from .._core._types import RegentError
 from .._worker._options import default_name
@@ -65,10 +66,7 @@ class Reporter:
         except RegentError as error:
             if transient(error) or error.status >= 500:
                 return
-            warnings = [f"it cannot report itself: {error}"]
-            if error.status == 404:  # an older server has no list
-                has_hook = any(queue.endswith(HOOK_SUFFIX) for queue in self.definitions)
-                warnings = ["its server is too old to run on_failure"] if has_hook else []
+            warnings = warnings_of_refused_report(error, any(queue.endswith(HOOK_SUFFIX) for queue in self.definitions))
         except (httpx.HTTPError, ValueError):
             return
         for warning in warnings:

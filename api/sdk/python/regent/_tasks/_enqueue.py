@@ -11,9 +11,10 @@ from .._core._encoding import encode_json, to_text
 from .._core._headers import with_middleware
 from .._core._items import Encoded, copy_headers
 from .._core._numbers import check_numbers
+from .._core._older_servers import require_reference
 from .._core._steps import Caller, Request, Steps, members
 from .._core._types import Item, Priority
-from .._operations import _jobs, _shared_push, _timers
+from .._operations import _shared_push, _timers
 from .._sql import _statements
 from .._sql._statements import Operation
 from . import _definition
@@ -141,7 +142,7 @@ def send(client: Caller, queue: str, definition: Encoded, jobs: list[NewJob], ma
         item = Item(job.data, job.partition, job.options.get("id"), headers=job.headers, priority=job.priority)
         [pushed] = yield from _shared_push.push_items(client, queue, [item], lambda: grouped_id(queue))
         unseen_for, duplicate = math.inf if pushed.status == "buffered" else 0, pushed.status == "duplicate"
-        return [Enqueued(_jobs.require_reference(pushed.reference), unseen_for, duplicate and bool(item.id))]
+        return [Enqueued(require_reference(pushed.reference), unseen_for, duplicate and bool(item.id))]
     messages = as_messages(queue, jobs)
     generate = grouped_id if many else job_id
     generated = [None if "transactionId" in m else m.setdefault("transactionId", generate(queue)) for m in messages]

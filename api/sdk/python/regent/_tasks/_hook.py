@@ -19,7 +19,7 @@ def hook_function(function: TaskFunction, on_failure: Callable[[Failure[Any]], o
         arguments = message.headers.get("regent-failure-arguments")
         headers = {} if arguments is None else {ARGUMENTS_HEADER: arguments}
         try:
-            # An older schema does not pass the header on. If the failed job had lacked it, its error would say so.
+            # The header may not have been passed on. If the failed job had lacked it, its error would say so.
             payload = function.read(message.value, headers, prefer_names=AMBIGUOUS not in error)
         except Exception:  # that may be why the job has failed
             payload = None

@@ -10,6 +10,7 @@ from typing import Any, TypeVar
 import httpx
 
 from .._core._http import response_error, retry_delay, transient
+from .._core._older_servers import ServerFeatures
 from .._core._pool import Inbox, Pool
 from .._core._steps import Caller, Steps, run_async
 from .._core._types import RegentError
@@ -22,7 +23,6 @@ from ._idle import IdleTasks
 from ._lease import RunningCall
 from ._lifetime import Lifetime
 from ._options import Options
-from .._core._older_servers import ServerFeatures
 from ._slots import Share
 
 T = TypeVar("T")

@@ -15,7 +15,7 @@ from ._lease import Lease
 _INTERVAL = 2  # how often a worker asks
 _AGE = 1.5  # from which it asks about a lease, so that quick handlers cause no requests
 _TIMEOUT = 3  # limits a request, so that a lost one does not delay the next for long
-_PAUSE = 60  # how long it does not ask after a server has rejected the request, as an older one does
+_PAUSE = 60  # how long it does not ask after a server has rejected the request
 _MAX_RANGES = 10_000  # the server's limit for one request
 
 

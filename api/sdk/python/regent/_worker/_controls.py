@@ -99,7 +99,7 @@ class Controls:
         try:
             read = (await worker.stopping.limit(worker.request("GET", path, timeout=_READ_TIMEOUT))).json()
         except (RegentError, httpx.TransportError, Interrupted) as error:
-            # An older server has no controls and rejects the request. The next pop or ack reports any other problem.
+            # A rejection means no limits. The next pop or ack reports any other problem.
             return _Limits() if rejected(error) else None
         names = ("maxConcurrency", "rateLimit", "partitionConcurrency", "partitionRate")
         return _Limits(read["paused"] or read["queuePaused"], *map(read.get, names))

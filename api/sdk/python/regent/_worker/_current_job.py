@@ -12,6 +12,7 @@ import httpx
 
 from .._core import _http
 from .._core._encoding import encode_json, encode_typed
+from .._core._older_servers import describe_refusal
 from .._core._types import Message, RegentError
 from .._core._waiting import Interrupter
 from .._operations._output import leased_members
@@ -159,8 +160,7 @@ class ProgressSender:
     def _warn(self, error: Exception) -> None:
         status = error.status if isinstance(error, RegentError) else None
         if status != 409:  # the lease has ended, which the ack reports
-            reason = "the server does not support it; upgrade it" if status in (404, 405) else repr(error)
-            _warn_once(self._worker.options.queue, reason)
+            _warn_once(self._worker.options.queue, describe_refusal(error))
 
 
 @functools.lru_cache(maxsize=1000)

@@ -93,8 +93,7 @@ class Dispatcher:
             elif self.free and not running:
                 self._start(lease)  # even if the response is older than the hold time, as the controls may permit it
             elif lease.counts and not self.free:
-                # An older server has ignored leaseAhead. If this lease waited, another message's crash could
-                # dead-letter it.
+                # If this lease waited, another message's crash could dead-letter it.
                 self._release(lease)
             elif lease.unordered and not self.pace.measured and not self.room:
                 # The pop was sent before this worker released the leases that it could not start, and may have brought

@@ -219,9 +219,7 @@ class Fetcher:
     async def _split(self, popped: dict[str, Any], sent: Instant, ahead: bool) -> list[Lease]:
         """Divide a response into its leases, and report the messages that they skip."""
         runs = itertools.groupby(popped.get("messages", ()), operator.itemgetter("partitionId", "leaseId"))
-        # An older server does not tell when in a long poll the leases began, so they may have begun at once.
-        leased = sent.plus(popped.get("leasedAfterMs", 0) / 1000)
-        leases = [Lease(list(messages), popped, ahead, sent, leased) for _, messages in runs]
+        leases = [Lease(list(messages), popped, ahead, sent) for _, messages in runs]
         options = self._worker.options
         if options.conflation and not popped.get("conflation") and (leases or popped.get("conflationConflict")):
             # The dispatcher releases the leases of a worker that is stopping.

@@ -9,6 +9,7 @@ from collections.abc import Coroutine, Sequence
 from datetime import datetime
 from typing import Any, Literal
 
+from .._core._older_servers import LeaseTerms
 from .._core._types import DeadLetter
 from ..rest.models.popped_message import PoppedMessage
 from ._lease_age import Instant
@@ -39,7 +40,7 @@ AcksState = Literal["settled", "due", "sending", "due_again"]
 HoldState = Literal["valid", "superseded", "dropped"]
 
 
-class Lease:
+class Lease(LeaseTerms):
     """One popped batch, which belongs to a single partition.
 
     An unordered lease has the messages of one call. Times are those of time.monotonic.
@@ -71,7 +72,8 @@ class Lease:
     # The message whose handler the renewer has seen, since when, and the running time of the next warning.
     watch = (-1, 0.0, 0.0)
 
-    def __init__(self, messages: list[Popped], response: dict[str, Any], ahead: bool, sent: Instant, leased: Instant):
+    def __init__(self, messages: list[Popped], response: dict[str, Any], ahead: bool, sent: Instant):
+        super().__init__(response, ahead, sent.monotonic)
         self.id: str = messages[0]["leaseId"]
         self.partition: str = messages[0]["partitionId"]
         # An ack affects only its own message, except for a completion by offset.
@@ -80,22 +82,14 @@ class Lease:
         self.conflated: bool = response.get("conflation", False)
         self.lane: Lane = (self.partition, messages[0]["offset"] if self.unordered else -1)
         self.messages, self._received = messages, time.monotonic()
-        # The server returns tokens and isolates crashes. With an older one, a lease that has started runs to its end,
-        # because releasing it early would waste its tokens.
-        self.governed = "waitedMs" in response
-        # The earliest time at which the server can have sent the lease. sent is the time of its pop.
-        self.granted: float = sent.monotonic + response["waitedMs"] / 1000 if self.governed else time.monotonic()
-        self.renewed = leased  # the earliest time at which the server can have granted or last extended it
-        self.separate: bool = response.get("separateLeases", False)  # the server accepts acks by offset
-        self.ahead = ahead and self.separate  # the pop had leaseAhead, so the lease may wait for a slot
+        # The earliest time at which the server can have granted or last extended it.
+        self.renewed = sent.plus(self.leased_after)
         self.handling: str | None = messages[0].get("handling")  # "singly" or "alone", if the server asks for it
         # If a transaction id occurs twice, the batch cannot be acknowledged in parts, because a retried ack of the
         # first occurrence would complete the second.
         self.distinct = len(messages) == 1 or len({m["transactionId"] for m in messages}) == len(messages)
         # A first message that has been delivered before may have crashed a consumer.
         self.redelivered: bool = messages[0]["deliveryAttempt"] > 1
-        # An older server may dead-letter the message if the lease expires: it was not taken ahead or has been extended.
-        self.counts = not self.governed and not self.ahead
         self.ending: list[Ack] = []  # for the messages that are not completed, if the lease ends early
         self.outputs: dict[int, dict[str, Any]] = {}  # the members for each completion, until that is sent
 

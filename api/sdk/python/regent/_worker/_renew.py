@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 import httpx
 
 from .._core._http import results
+from .._core._older_servers import extend_each, lacks_route
 from .._core._steps import members
 from .._core._types import LeaseLost, RegentError
 from .._core._waiting import Interrupted, Interrupter
@@ -42,7 +43,7 @@ def _state(worker: WorkerBase, lease: Lease) -> _State:
 class Renewer:
     """Extends the running leases together.
 
-    It never extends one that is waiting, because an older server takes an extension to mean that it has started.
+    It never extends one that is waiting; see LeaseTerms.counts.
     """
 
     def __init__(self, worker: WorkerBase, dispatcher: Dispatcher):
@@ -89,7 +90,8 @@ class Renewer:
             has_news = state.timed_out != lease.reported_timeout or state.stopping != lease.reported_stop
             needed = old or has_news or overdue(worker, lease)
             if needed and lease.hold != "dropped" and not lease.renewing:
-                lease.renewing, lease.counts = True, not lease.governed
+                lease.renewing = True
+                lease.note_extension()
                 due.setdefault(state, []).append(lease)
         for state, leases in due.items():
             for i in range(0, len(leases), MAX_LEASES_PER_POP):
@@ -135,7 +137,8 @@ class Renewer:
         That is needed if it may have expired, and so that the server knows whether to blame it if the process crashes.
         By default it gives up when the worker is stopping.
         """
-        worker, lease.counts = self._worker, not lease.governed
+        worker = self._worker
+        lease.note_extension()
         until = until or worker.stopping
 
         async def extend() -> dict[str, Any]:
@@ -192,19 +195,12 @@ class Renewer:
             response = await self._post("/api/v1/leases/extend", leaseIds=[lease.id for lease in leases], **told)
             extensions = results(response, len(leases), "leases", "results")
         except (RegentError, httpx.TransportError) as error:
-            if isinstance(error, RegentError) and error.status in (404, 405):
-                return await asyncio.gather(*map(self._extend_one, leases))
+            if lacks_route(error):
+                return await extend_each(self._post, [lease.id for lease in leases])
             return [error] * len(leases)
         for lease, count, result in zip(leases, unstarted, extensions, strict=True):
             lease.offered |= count > 0 and result["success"]
         return list(extensions)
-
-    async def _extend_one(self, lease: Lease) -> Extension:
-        """Use the only route that an older server has."""
-        try:
-            return dict((await self._post(f"/api/v1/lease/{lease.id}/extend")).json())
-        except (RegentError, httpx.TransportError) as error:
-            return error
 
     async def _post(self, path: str, **more: object) -> httpx.Response:
         seconds = self._worker.lease_seconds

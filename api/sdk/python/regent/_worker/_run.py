@@ -5,6 +5,7 @@ import logging
 import random
 import time
 
+from .._core._older_servers import delay_members
 from .._core._outcome import MAX_DELAY_MS, Delayed, Postpone, RetryAfter
 from .._core._types import DeadLetter
 from ..rest.models.popped_message import PoppedMessage
@@ -110,8 +111,7 @@ class Runner:
                 return [lease.ack(0, "retry", unstarted=True, defaultRetryAfterMs=_ALONE_RETRY_MS)]
             self._acker.flush()  # a crash would lose the lingering acks
             _log.warning("regent: message may have crashed a consumer, and runs alone (%s)", context)
-        # An older server blames only the leases that were not taken ahead, or have been extended.
-        unconfirmed = lease.has_turn or (not lease.governed and lease.ahead and lease.redelivered)
+        unconfirmed = lease.has_turn or (lease.is_blamed_only_if_extended and lease.redelivered)
         return lease.release(0) if unconfirmed and not await self._renewer.confirm(lease) else []
 
     async def _call(self, lease: Lease, start: int, end: int) -> list[Ack]:
@@ -162,7 +162,7 @@ class Runner:
     async def _failure_ack(self, error: BaseException, lease: Lease, i: int, end: int, attempt: int) -> Ack:
         """Report the error of a call, and return the ack for its first message."""
         if isinstance(error, Postpone) and not isinstance(error, Refused):
-            return lease.ack(i, "retry", unstarted=True, **error._members())
+            return lease.ack(i, "retry", unstarted=True, **delay_members(error))
         worker, m = self._worker, PoppedMessage.from_dict(lease.messages[i])
         delay_ms, rollout = error.delay_ms if isinstance(error, Refused) else 0, worker.options.rollout
         if rollout and isinstance(error, Undecodable):
@@ -206,7 +206,7 @@ class Runner:
         if verdict == "reject" or isinstance(error, DeadLetter):
             return lease.ack(i, "dlq", **details)
         if isinstance(error, RetryAfter):
-            return lease.ack(i, "failed", **details, **error._members())
+            return lease.ack(i, "failed", **details, **delay_members(error))
         return lease.ack(i, "failed", **details, defaultRetryAfterMs=_backoff_ms(worker.options.backoff, attempt))
 
     async def _stop_excuses(self, error: BaseException, lease: Lease, attempt: int) -> bool:

@@ -86,7 +86,7 @@ async def refusal_delay_ms(request: Callable[..., Awaitable[httpx.Response]], me
         async with asyncio.timeout(_REFUSAL_TIMEOUT):
             return int((await request("POST", "/api/v1/refusals", json=members)).json()["postponeMs"])
     except RegentError as error:
-        # An older server rejects the request. After a conflict, the ack reports the lost lease.
+        # After a conflict, the ack reports the lost lease.
         return 0 if _http.rejected(error) and error.status != 409 else REFUSAL_RETRY_MS
     except (httpx.TransportError, TimeoutError):
         return REFUSAL_RETRY_MS

@@ -11,6 +11,7 @@ from django.db.transaction import TransactionManagementError
 from django.utils import timezone
 
 from .. import Regent
+from .._core._older_servers import require_reference
 from .._core._statement import sqlstate
 from .._core._steps import Steps, run
 from .._core._types import Message, Priority, RegentError
@@ -207,7 +208,7 @@ class _Client(Regent):
     def _job(self, operation: Callable[..., Steps[Job]], reference: str | Unset, group: str | None) -> Job:
         if capture_of(self) or not in_test_case():
             return run(self, operation(self, reference, group=group))
-        return _as_request(_statements.job(_FUNCTIONS[operation], _jobs.require_reference(reference), group))
+        return _as_request(_statements.job(_FUNCTIONS[operation], require_reference(reference), group))
 
 
 def _as_request(operation: _statements.Operation[R]) -> R:

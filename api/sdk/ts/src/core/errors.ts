@@ -113,8 +113,3 @@ function describe(error: unknown): string {
   if (error instanceof Error) return `${errorType(error)}: ${error.message}`;
   return typeof error === 'string' ? error : inspect(error);
 }
-
-/** Returns the error for a feature that the server is too old for. */
-export function unsupported(text: string): RegentError {
-  return new RegentError(text, 501, 'unsupported', false, 0);
-}

@@ -1,9 +1,11 @@
-// How a client learns what its server and schema can do, and how it sends messages and jobs to those of earlier releases.
+// How a client learns what its server and schema can do, and all that it does differently for those of earlier releases.
+// The Go client's older_releases.go lists the requests that need no fallback.
 import type { Client } from '../gen/client/index.js';
-import { applyTimers, push } from '../gen/sdk.gen.js';
-import type { NewJob, PushRequest, QueueDefinition, TimerOperation } from '../gen/types.gen.js';
-import { RegentError, unsupported } from './errors.js';
-import { hasStatus } from './retry.js';
+import { applyTimers, extendLease, push } from '../gen/sdk.gen.js';
+import type { NewJob, PopResponse, PushRequest, QueueDefinition, TimerOperation } from '../gen/types.gen.js';
+import { check, RegentError } from './errors.js';
+import { delayMs } from './outcome.js';
+import { bounded, hasStatus } from './retry.js';
 import type { MessageHeaders } from './types.js';
 
 type WithHeaders = { headers?: MessageHeaders | null };
@@ -50,6 +52,15 @@ async function probe(caller: Caller, items: object[], member: string, feature: s
     if (refuses(error, member)) return;
   }
   throw unsupported(`the server does not support ${feature}, so nothing was sent; upgrade it`);
+}
+
+/** Returns the error for a feature that the server is too old for. */
+function unsupported(text: string): RegentError {
+  return new RegentError(text, 501, 'unsupported', false, 0);
+}
+
+export function lacksRoute(error: unknown): boolean {
+  return hasStatus(error, 404, 405);
 }
 
 function refuses(error: unknown, text: string): boolean {
@@ -102,6 +113,21 @@ export function explainMissingRoute(error: unknown, feature: string): never {
   throw error instanceof RegentError && error.code === 'no_such_route' ? unsupported(`the server does not support ${feature}; upgrade it`) : error;
 }
 
+export function explainMissingOutputs(error: unknown): never {
+  throw hasStatus(error, 404) ? unsupported('the server does not support outputs; upgrade it') : error;
+}
+
+/** Returns a reference, which an application may have taken from the result of an older server. */
+export function requireReference(text: string | undefined): string {
+  if (typeof text !== 'string' || text === '') throw new TypeError('reference must be the text that a push has returned; an older server returns none');
+  return text;
+}
+
+/** Returns a call of the function that takes headers only if there are any, because an older schema does not have it. */
+export function versionedCall(name: string, common: string, headers: string | undefined): string {
+  return headers ? `${name}_v2(${common}, ${headers})` : `${name}_v1(${common})`;
+}
+
 /** Calls send with a definition, and again without its rules for jobs if the schema does not know them. */
 export async function sendDefinition<R>(definition: QueueDefinition, send: (body: QueueDefinition) => Promise<R>): Promise<R> {
   try {
@@ -118,10 +144,9 @@ function plainJob([job, other]: JobMembers[]): JobMembers | undefined {
 
 /** Handles an error of the route for jobs. Release 5 lacks it, but takes one delayed job as a timer, which reports no duplicate. */
 export async function enqueueOnOlderServer(error: unknown, caller: Caller, queue: string, payloads: string[], jobs: JobMembers[]) {
-  const lacksRoute = hasStatus(error, 404, 405);
   const lacksDebounce = refuses(error, 'debounceKey') && (refuses(error, 'unknown') || refuses(error, 'unexpected'));
-  if (jobs[0].debounceKey && (lacksRoute || lacksDebounce)) throw unsupported('debounce needs a newer Regent server; upgrade it');
-  if (!lacksRoute) throw error;
+  if (jobs[0].debounceKey && (lacksRoute(error) || lacksDebounce)) throw unsupported('debounce needs a newer Regent server; upgrade it');
+  if (!lacksRoute(error)) throw error;
   const { partition, transactionId, headers, delayMs, deliverAt } = plainJob(jobs) ?? {};
   if ((delayMs ?? deliverAt) === undefined) throw unsupported(`${JOBS_OF_RELEASE_6} need a newer Regent server; upgrade it`);
   const timer: TimerOperation = {
@@ -157,4 +182,70 @@ export function olderEnqueueCall(release: number, jobs: JobMembers[]): string {
 export class ServerFeatures {
   /** An output can follow another ack that completes its job. An older schema would lose it. */
   awaitsOutputs = false;
+  lacksProgress = false;
+
+  /** Records whether the server refuses all progress, and returns what to log. */
+  explainRefusedProgress(error: unknown): unknown {
+    this.lacksProgress ||= lacksRoute(error);
+    return this.lacksProgress ? 'progress needs a newer Regent server; upgrade it' : error;
+  }
+}
+
+/** What the response to a pop shows about the server of a lease. */
+export class LeaseTerms {
+  /** The server marked the response with separateLeases, and so accepts acks by offset. */
+  readonly separate: boolean;
+  /**
+   * The server returns tokens and isolates crashes. With an older one, a lease that has started runs to its end, because
+   * releasing it early would waste its tokens.
+   */
+  readonly governed: boolean;
+  /** The pop had leaseAhead, so the lease may wait for a slot. */
+  readonly ahead: boolean;
+  /** The earliest time at which the server can have sent the lease. */
+  readonly granted: number;
+  /** An older server may dead-letter the message if the lease expires: it was not taken ahead, or it has been extended. */
+  counts: boolean;
+  /** An older server does not tell when in a long poll the lease began, so it may have begun at once. */
+  protected readonly leasedAfterMs: number;
+
+  constructor(popped: Partial<PopResponse>, ahead: boolean, sent: number) {
+    this.separate = popped.separateLeases ?? false;
+    this.governed = popped.waitedMs !== undefined;
+    this.ahead = ahead && this.separate;
+    this.counts = !this.governed && !this.ahead;
+    // The response may have been under way for long, for example while a handler blocked the event loop.
+    this.granted = popped.waitedMs === undefined ? performance.now() : sent + popped.waitedMs;
+    this.leasedAfterMs = popped.leasedAfterMs ?? 0;
+  }
+
+  noteExtension(): void {
+    this.counts = !this.governed;
+  }
+
+  get isBlamedOnlyIfExtended(): boolean {
+    return !this.governed && this.ahead;
+  }
+}
+
+/** Extends leases by the only route that an older server has. */
+export function extendEach(client: Client, leaseIds: string[], seconds: number, limits: { timeoutMs: number; signal: AbortSignal }) {
+  return Promise.all(leaseIds.map(async (leaseId) => {
+    try {
+      return { success: check(await bounded(limits, (signal) => extendLease({ client, path: { leaseId }, body: { seconds }, signal })))?.success };
+    } catch (error) {
+      return { error };
+    }
+  }));
+}
+
+export function warningsOfRefusedReport(error: RegentError, hasHook: boolean): string[] {
+  if (error.status !== 404) return [`it cannot report itself: ${error.message}`];
+  return hasHook ? ['its server is too old to run onFailure'] : []; // it has no list of workers
+}
+
+/** Returns the members of an ack for a delay. An older server knows only the milliseconds. */
+export function delayMembers(request: { delayMs: number }): { retryAfterMs: number; retryAfterSeconds?: number } {
+  const retryAfterSeconds = request.delayMs > 2 ** 31 - 1 ? Math.min(Math.ceil(request.delayMs / 1000), 2 ** 31 - 1) : undefined;
+  return { retryAfterMs: delayMs(request), retryAfterSeconds };
 }

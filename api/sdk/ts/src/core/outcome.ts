@@ -37,12 +37,6 @@ export class JobCanceled extends Error {
   }
 }
 
-/** Returns the members of an ack for a delay. An older server knows only the milliseconds. */
-export function delayMembers(request: { delayMs: number }): { retryAfterMs: number; retryAfterSeconds?: number } {
-  const retryAfterSeconds = request.delayMs > 2 ** 31 - 1 ? Math.min(Math.ceil(request.delayMs / 1000), 2 ** 31 - 1) : undefined;
-  return { retryAfterMs: delayMs(request), retryAfterSeconds };
-}
-
 /** Returns a delay within the range of retryAfterMs, which ends at 24 days. */
 export function delayMs(request: { delayMs: number }): number {
   return Math.ceil(Math.min(Math.max(request.delayMs || 0, 0), 2 ** 31 - 1));

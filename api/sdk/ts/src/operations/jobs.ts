@@ -1,6 +1,6 @@
 import type { Caller } from '../core/caller.js';
 import { toText } from '../core/encoding.js';
-import { explainMissingRoute } from '../core/older-releases.js';
+import { explainMissingRoute, requireReference } from '../core/older-releases.js';
 import { cancelJob, getJob, retryJob } from '../gen/sdk.gen.js';
 import type { Job } from '../gen/types.gen.js';
 
@@ -22,15 +22,9 @@ export function jobReference(queue: string, partition: string | undefined, id: s
   return reference(toText('queue', queue), toText('partition', partition), toText('id', id), '');
 }
 
-/** Builds the same text as queen.reference_v1, which an older database does not have. */
+/** Builds the same text as queen.reference_v1. */
 export function reference(queue: string, partition: string | undefined, id: string, position: string | number): string {
   return Buffer.from([queue, partition ?? 'Default', id, position].join('\x1f')).toString('base64url');
-}
-
-/** Returns a reference, which an application may have taken from the result of an older server. */
-export function requireReference(text: string | undefined): string {
-  if (typeof text !== 'string' || text === '') throw new TypeError('reference must be the text that a push has returned; an older server returns none');
-  return text;
 }
 
 /** Returns the queue that a reference names. */

@@ -1,8 +1,8 @@
 import type { Caller } from '../core/caller.js';
 import { checked } from '../core/encoding.js';
-import { unsupported } from '../core/errors.js';
 import { checkNumbers } from '../core/numbers.js';
-import { hasStatus, rejected } from '../core/retry.js';
+import { explainMissingOutputs } from '../core/older-releases.js';
+import { rejected } from '../core/retry.js';
 import type { Message } from '../core/types.js';
 import { reserveOutput, setOutput } from '../gen/sdk.gen.js';
 import type { OutputRequest, PoppedMessage } from '../gen/types.gen.js';
@@ -38,7 +38,7 @@ export async function requestReservation(caller: Caller, message: { leaseId?: st
   try {
     await caller.read((client) => reserveOutput({ client, body: { partitionId, offset, leaseId, consumerGroup } }));
   } catch (error) {
-    if (!rejected(error)) throw error; // with an older server, the worker warns of the lost output
+    if (!rejected(error)) throw error; // without a reservation, the worker warns of the lost output
   }
 }
 
@@ -54,9 +54,5 @@ export function outputRequest(message: Message<unknown>, value: unknown, { ttlMs
 }
 
 export async function sendOutput(caller: Caller, body: OutputRequest): Promise<void> {
-  try {
-    await caller.read((client) => setOutput({ client, body }));
-  } catch (error) {
-    throw hasStatus(error, 404) ? unsupported('the server does not support outputs; upgrade it') : error;
-  }
+  await caller.read((client) => setOutput({ client, body })).catch(explainMissingOutputs);
 }

@@ -1,5 +1,6 @@
 import { encodeValue, toText } from '../core/encoding.js';
 import { members } from '../core/items.js';
+import { versionedCall } from '../core/older-releases.js';
 import type { Item, MessageHeaders } from '../core/types.js';
 import { reference, type WithReference } from '../operations/jobs.js';
 
@@ -45,8 +46,7 @@ export function toRows<T>(queue: string, items: Item<T>[]): Row[] {
 /** Returns the query that pushes rows and selects a Pushed for each. */
 export function pushStatement(queue: string, rows: Row[]): Statement {
   const common = 'i.queue, i.payloads::json[], i.partitions, i.ids, i.keys';
-  // An older database does not have the function that takes headers.
-  const call = rows.some((row) => row.headers) ? `push_many_v2(${common}, i.headers::jsonb[])` : `push_many_v1(${common})`;
+  const call = versionedCall('push_many', common, rows.some((row) => row.headers) ? 'i.headers::jsonb[]' : undefined);
   return {
     text: `SELECT ${PUSHED}
       FROM json_to_record($1::text::json) AS i (queue text, payloads text[], partitions text[], ids text[], keys text[], headers text[]),

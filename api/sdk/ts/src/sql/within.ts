@@ -3,7 +3,7 @@ import { encodeValue, requiredText } from '../core/encoding.js';
 import { throughMiddleware, withMessageKey, type Unsent } from '../core/headers.js';
 import { members } from '../core/items.js';
 import type { MiddlewareOptions } from '../core/middleware.js';
-import { Capabilities, CURRENT_RELEASE, olderEnqueueCall, requireRecentSchema, schemaRelease } from '../core/older-releases.js';
+import { Capabilities, CURRENT_RELEASE, olderEnqueueCall, requireRecentSchema, schemaRelease, versionedCall } from '../core/older-releases.js';
 import type { Item, Message } from '../core/types.js';
 import type { Job, QueueDefinition } from '../gen/types.gen.js';
 import { jobStatement, reference, type JobOptions, type WithReference } from '../operations/jobs.js';
@@ -74,8 +74,7 @@ export class DatabaseTransaction {
     const [scheduled] = await this.sending([timer], () => {
       const due = `coalesce(i.at, clock_timestamp() + i.delay * interval '1 millisecond')`;
       const common = `i.queue, i.payload::json, ${due}, i.key, coalesce(i.partition, 'Default'), i.txn`;
-      // An older database does not have the function that takes headers.
-      const call = timer.headers ? `schedule_v2(${common}, i.headers)` : `schedule_v1(${common})`;
+      const call = versionedCall('schedule', common, timer.headers && 'i.headers');
       return this.run<Scheduled>({
         text: `SELECT t.status, t.timer_key AS key, t.message_id AS "messageId", t.transaction_id AS "transactionId",
             to_char(t.deliver_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') AS "deliverAt"

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { closeSync, openSync, utimesSync } from 'node:fs';
 import type { Caller } from '../core/caller.js';
 import { check, RegentError } from '../core/errors.js';
+import { warningsOfRefusedReport } from '../core/older-releases.js';
 import { bounded, rejected, sleep } from '../core/retry.js';
 import { removeWorker, reportWorker } from '../gen/sdk.gen.js';
 import type { WorkerReport } from '../gen/types.gen.js';
@@ -37,9 +38,7 @@ export async function report(caller: Caller, describe: () => Omit<WorkerReport, 
     };
     const warnings = await bounded({ timeoutMs: REPORT_INTERVAL_MS, signal: ended }, send).catch((error: unknown) => {
       if (!(error instanceof RegentError && rejected(error))) return undefined;
-      if (error.status !== 404) return [`it cannot report itself: ${error.message}`];
-      // An older server has no list.
-      return describe().tasks.some(({ queue }) => queue.endsWith(HOOK_SUFFIX)) ? ['its server is too old to run onFailure'] : [];
+      return warningsOfRefusedReport(error, describe().tasks.some(({ queue }) => queue.endsWith(HOOK_SUFFIX)));
     });
     for (const warning of warnings ?? []) if (!logged.includes(warning)) warn('worker has a warning', warning);
     logged = warnings ?? logged;

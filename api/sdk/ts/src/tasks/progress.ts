@@ -15,9 +15,6 @@ const RETRY_MS = 1000;
 /** The attempts at the last value, which delay the job's end. */
 const FINAL_TRIES = 3;
 
-/** The workers that have found that their server has no progress, and have said so. */
-const unsupported = new WeakSet<WorkerBase>();
-
 /** Sends the progress of one call of a handler. Nothing here throws, because progress must not fail a job. */
 export class Progress {
   /** The JSON of the latest value, until it is sent. */
@@ -34,7 +31,7 @@ export class Progress {
   ) {}
 
   async set(value: unknown): Promise<void> {
-    if (unsupported.has(this.worker)) return;
+    if (this.worker.server.lacksProgress) return;
     try {
       this.unsent = encodeHandlerValue(value, 'progress');
     } catch (error) {
@@ -76,10 +73,7 @@ export class Progress {
         this.timer ??= setTimeout(() => void this.flush(), RETRY_MS);
       }
       // After a conflict, the handler has committed its own ack, or else the worker's ack is going to report the lost lease.
-      if (hasStatus(error, 409) || unsupported.has(worker)) return;
-      if (!hasStatus(error, 404, 405)) return this.warn(error);
-      unsupported.add(worker);
-      this.warn('progress needs a newer Regent server; upgrade it');
+      if (!hasStatus(error, 409) && !worker.server.lacksProgress) this.warn(worker.server.explainRefusedProgress(error));
     }
   }
 

@@ -12,7 +12,7 @@ const INTERVAL_MS = 2000;
 const AGE_MS = 1500;
 /** Limits a request, so that a lost one does not delay the next for long. */
 const TIMEOUT_MS = 3000;
-/** How long it does not ask after a server has rejected the request, as an older one does. */
+/** How long it does not ask after a server has rejected the request. */
 const PAUSE_MS = 60_000;
 /** The server's limit for one request. */
 const MAX_RANGES = 10_000;

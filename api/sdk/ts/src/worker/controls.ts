@@ -83,7 +83,7 @@ export class Controls {
       found = toLimits(check(await bounded(limits, (signal) => getGroupControls({ client, path, signal }))));
       this.failed = false;
     } catch (error) {
-      // An older server has no controls and rejects the request. The next pop or ack reports any other problem.
+      // A rejection means no limits. The next pop or ack reports any other problem.
       this.failed = !rejected(error);
     }
     this.reading = undefined;

@@ -78,7 +78,7 @@ export class Dispatcher {
       }
       // Even if the response is older than HOLD_MS, the controls may still permit the lease.
       if (this.free > 0 && !running) this.start(lease);
-      // An older server ignores leaseAhead. If its lease waited, another message's crash could dead-letter it.
+      // If this lease waited, another message's crash could dead-letter it.
       else if (lease.counts && this.free === 0) this.release(lease);
       // The pop was sent before this worker released the leases that it could not start, and may have brought them back.
       // Another worker may have a free slot.

@@ -1,5 +1,6 @@
 import { DeadLetter, errorText, stackText } from '../core/errors.js';
-import { delayMembers, delayMs, HandlerTimeout, Postpone, RetryAfter } from '../core/outcome.js';
+import { delayMembers } from '../core/older-releases.js';
+import { delayMs, HandlerTimeout, Postpone, RetryAfter } from '../core/outcome.js';
 import type { AckItem } from '../gen/types.gen.js';
 import type { WorkerBase } from './base.js';
 import type { Span } from './lease.js';

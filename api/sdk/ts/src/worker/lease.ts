@@ -1,3 +1,4 @@
+import { LeaseTerms } from '../core/older-releases.js';
 import type { AckItem, AckOutputItem, PoppedMessage, PopResponse } from '../gen/types.gen.js';
 import type { Instant } from './lease-age.js';
 
@@ -25,7 +26,7 @@ export interface Span {
  * One popped batch, which belongs to a single partition. An unordered lease has the messages of one call.
  * Times are those of performance.now.
  */
-export class Lease {
+export class Lease extends LeaseTerms {
   readonly id: string;
   readonly partition: string;
   /** An ack affects only its own message, except for a completion by offset. */
@@ -46,17 +47,6 @@ export class Lease {
   readonly redelivered: boolean;
   /** What the server asks for: singly or alone. */
   readonly handling?: string;
-  /** The server marked the response with separateLeases, and so accepts acks by offset. */
-  readonly separate: boolean;
-  /**
-   * The server returns tokens and isolates crashes. With an older one, a lease that has started runs to its end, because
-   * releasing it early would waste its tokens.
-   */
-  readonly governed: boolean;
-  /** The pop had leaseAhead, so the lease may wait for a slot. */
-  readonly ahead: boolean;
-  /** The earliest time at which the server can have sent the lease. */
-  readonly granted: number;
   readonly received = performance.now();
   /** Set once a handler has reported progress. */
   flushProgress?: () => Promise<void>;
@@ -93,8 +83,6 @@ export class Lease {
   answered?: () => void;
 
   // Only the renewer writes the remaining fields.
-  /** An older server may dead-letter the message if the lease expires: it was not taken ahead, or it has been extended. */
-  counts: boolean;
   /** The earliest time at which the server can have granted or last extended it. */
   renewed: Instant;
   renewing = false;
@@ -113,6 +101,7 @@ export class Lease {
     /** When its pop was sent. */
     sent: Instant,
   ) {
+    super(popped, ahead, sent.monotonic);
     this.id = messages[0].leaseId;
     this.partition = messages[0].partitionId;
     this.unordered = messages[0].unordered ?? false;
@@ -121,14 +110,7 @@ export class Lease {
     this.distinct = messages.length === 1 || new Set(messages.map((m) => m.transactionId)).size === messages.length;
     this.redelivered = messages[0].deliveryAttempt > 1;
     this.handling = messages[0].handling;
-    this.separate = popped.separateLeases ?? false;
-    this.governed = popped.waitedMs !== undefined;
-    this.ahead = ahead && this.separate;
-    this.counts = !this.governed && !this.ahead;
-    // The response may have been under way for long, for example while a handler blocked the event loop.
-    this.granted = popped.waitedMs === undefined ? performance.now() : sent.monotonic + popped.waitedMs;
-    // An older server does not tell when in a long poll the lease began, so it may have begun at once.
-    this.renewed = sent.plus(popped.leasedAfterMs ?? 0);
+    this.renewed = sent.plus(this.leasedAfterMs);
   }
 
   /** Whether no further handler will run. */

@@ -1,6 +1,7 @@
 import { check, LeaseLost } from '../core/errors.js';
-import { bounded, hasStatus, sleep } from '../core/retry.js';
-import { extendLease, extendLeases } from '../gen/sdk.gen.js';
+import { extendEach, lacksRoute } from '../core/older-releases.js';
+import { bounded, sleep } from '../core/retry.js';
+import { extendLeases } from '../gen/sdk.gen.js';
 import { QUEUE_MODE } from '../operations/queue.js';
 import { gate } from './alone.js';
 import type { WorkerBase } from './base.js';
@@ -34,10 +35,7 @@ interface Extension {
   error?: unknown;
 }
 
-/**
- * Extends the running leases together. It never extends one that is waiting, because an older server takes an extension
- * to mean that the lease has started.
- */
+/** Extends the running leases together. It never extends one that is waiting; see LeaseTerms.counts. */
 export class Renewer {
   private checked = performance.now();
   /** The latest gap between two checks that was long enough for a lease to expire, and when it ended. */
@@ -85,7 +83,7 @@ export class Renewer {
    */
   async confirm(lease: Lease, signal = this.worker.stopping.signal): Promise<boolean> {
     const { worker } = this;
-    lease.counts = !lease.governed;
+    lease.noteExtension();
     try {
       do {
         const { success, locked } = await worker.retry(signal, async () => {
@@ -133,7 +131,10 @@ export class Renewer {
   }
 
   private async renew(leases: Lease[], state: State, finished: AbortSignal): Promise<void> {
-    for (const lease of leases) [lease.renewing, lease.counts] = [true, !lease.governed];
+    for (const lease of leases) {
+      lease.renewing = true;
+      lease.noteExtension();
+    }
     const sent = new Instant();
     const stopping = this.worker.stopping.signal.aborted;
     const results = await this.extend(leases, state, finished);
@@ -166,19 +167,8 @@ export class Renewer {
       for (const [i, lease] of leases.entries()) lease.offered ||= unstarted[i] > 0 && results[i].success;
       return results;
     } catch (error) {
-      if (hasStatus(error, 404, 405)) return Promise.all(leases.map((lease) => this.extendOne(lease, until)));
+      if (lacksRoute(error)) return extendEach(client, body.leaseIds, body.seconds, this.limits(until));
       return leases.map(() => ({ error }));
-    }
-  }
-
-  /** Is extend for an older server, which has only a route for one lease. */
-  private async extendOne({ id: leaseId }: Lease, until: AbortSignal): Promise<Extension> {
-    const { client, options: { leaseSeconds: seconds } } = this.worker;
-    try {
-      const result = check(await bounded(this.limits(until), (signal) => extendLease({ client, path: { leaseId }, body: { seconds }, signal })));
-      return { success: result?.success };
-    } catch (error) {
-      return { error };
     }
   }
 

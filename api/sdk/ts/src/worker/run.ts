@@ -61,8 +61,7 @@ export class Runner {
     const { messages } = lease;
     const refusal = lease.handling === 'alone' && (await this.takeTurn(lease));
     if (refusal) return refusal;
-    // An older server blames only the leases that were not taken ahead, or have been extended.
-    const mustConfirm = lease.hasTurn || (!lease.governed && lease.ahead && lease.redelivered);
+    const mustConfirm = lease.hasTurn || (lease.isBlamedOnlyIfExtended && lease.redelivered);
     if (mustConfirm && !(await renewer.confirm(lease))) return lease.release(0);
 
     const size = lease.callSize(calls.batches);

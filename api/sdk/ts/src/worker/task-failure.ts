@@ -78,7 +78,7 @@ export async function refusalDelayMs(worker: WorkerBase, m: PoppedMessage, error
     const limits = { timeoutMs: REFUSAL_TIMEOUT_MS, signal: canceled.signal };
     return check(await bounded(limits, (signal) => refuseJob({ client, body, signal })))?.postponeMs ?? REFUSAL_RETRY_MS;
   } catch (failure) {
-    // An older server rejects the request. After a conflict, the ack reports the lost lease.
+    // After a conflict, the ack reports the lost lease.
     return rejected(failure) && !hasStatus(failure, 409) ? 0 : REFUSAL_RETRY_MS;
   }
 }
