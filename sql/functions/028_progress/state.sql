@@ -71,7 +71,7 @@ BEGIN
         WHERE x.partition_id = p_partition_id AND x."offset" BETWEEN greatest(p_from, (r.part).log_start) AND p_to
           AND x.consumer_group <> p_group AND (SELECT s.only_group <> p_group FROM queen._segment_at(p_partition_id, x."offset") s);
     END IF;
-    r_lease := queen._lease_states(c, (r.part).log_start, p_from, p_to, p_now);
+    r_lease := queen._delivered_offsets(c, (r.part).log_start, p_from, p_to, p_now);
     v_unfinished := (queen._offsets(c.committed + 1, p_to) + r_lease.open) * queen._offsets((r.part).log_start, p_to);
     IF (r.part).last_gap > c.committed THEN
         v_unfinished := v_unfinished - queen._gaps(r.part, greatest(p_from, c.committed + 1), p_to);

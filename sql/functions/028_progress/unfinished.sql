@@ -1,10 +1,17 @@
 -- What a cursor or an open row says about a message that is neither finished nor canceled. All functions but the last are
 -- inlined.
 
+-- Defines the state for both kinds of queue. p_until is the end of the lease if p_leased, and otherwise that of the back-off.
+CREATE OR REPLACE FUNCTION queen._delivery_state(p_leased boolean, p_until timestamptz, p_attempts integer, p_has_error boolean, p_now timestamptz)
+RETURNS text
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT CASE WHEN p_until > p_now THEN CASE WHEN p_leased THEN 'running' ELSE 'retrying' END
+        WHEN p_attempts > 0 OR p_has_error THEN 'retrying' ELSE 'pending' END
+$$;
+
 CREATE OR REPLACE FUNCTION queen._open_state(m queen.log_open_messages, p_now timestamptz) RETURNS text
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT CASE WHEN m.lease_id IS NOT NULL AND m.due_at > p_now THEN 'running'
-        WHEN m.attempts > 0 OR m.due_at > p_now OR m.last_error IS NOT NULL THEN 'retrying' ELSE 'pending' END
+    SELECT queen._delivery_state(m.lease_id IS NOT NULL, m.due_at, m.attempts, m.last_error IS NOT NULL, p_now)
 $$;
 
 CREATE OR REPLACE FUNCTION queen._open_error(m queen.log_open_messages, p_now timestamptz) RETURNS text
@@ -21,11 +28,11 @@ LANGUAGE sql IMMUTABLE AS $$
         ELSE p_next END
 $$;
 
--- Reports whether the next message of a cursor without a live lease is retrying. NULL means that it is not.
-CREATE OR REPLACE FUNCTION queen._is_retrying(c queen.log_consumers, p_next bigint, p_now timestamptz) RETURNS boolean
+-- Returns the state of a cursor's next message, and of those up to _last_tried.
+CREATE OR REPLACE FUNCTION queen._next_state(c queen.log_consumers, p_next bigint, p_now timestamptz) RETURNS text
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT queen._deliveries(c, p_next) > 0 OR c.retry_at > p_now
-        OR c.last_error IS NOT NULL AND c.last_error_offset BETWEEN p_next AND queen._last_tried(c, p_next)
+    SELECT queen._delivery_state(c.lease_expires_at IS NOT NULL, coalesce(c.lease_expires_at, c.retry_at), queen._deliveries(c, p_next),
+        c.last_error IS NOT NULL AND c.last_error_offset BETWEEN p_next AND queen._last_tried(c, p_next), p_now)
 $$;
 
 -- Returns the last error of a message above a cursor.
@@ -37,7 +44,7 @@ $$;
 
 -- Applies these rules to a range. Returns the offsets that a cursor has open, that have a live lease of their own, and
 -- that are running or retrying unless they are canceled.
-CREATE OR REPLACE FUNCTION queen._lease_states(
+CREATE OR REPLACE FUNCTION queen._delivered_offsets(
     c queen.log_consumers,
     p_log_start bigint,
     p_from bigint,
@@ -51,6 +58,7 @@ CREATE OR REPLACE FUNCTION queen._lease_states(
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_next bigint;
+    v_state text;
     v_tried int8multirange; -- the next message, or those that a conflated delivery has covered
 BEGIN
     open := '{}';
@@ -73,10 +81,11 @@ BEGIN
     END IF;
     v_next := (SELECT m.at FROM queen._message_offsets(c.partition_id, c.consumer_group, greatest(c.committed + 1, p_log_start), 1) m);
     v_tried := queen._offsets(v_next, queen._last_tried(c, v_next));
-    IF c.lease_expires_at > p_now THEN
+    v_state := queen._next_state(c, v_next, p_now);
+    IF v_state = 'running' THEN
         leased := leased + queen._offsets(CASE WHEN c.lease_conflated THEN c.batch_end ELSE c.committed + 1 END, c.batch_end);
         running := running + v_tried * queen._offsets(c.committed + 1, c.batch_end);
-    ELSIF queen._is_retrying(c, v_next, p_now) THEN
+    ELSIF v_state = 'retrying' THEN
         retrying := retrying + v_tried;
     END IF;
 END $$;

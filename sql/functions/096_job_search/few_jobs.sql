@@ -66,7 +66,7 @@ LANGUAGE sql STABLE AS $$
         s.bytes
     FROM (SELECT greatest(coalesce(c.committed, queen._unstarted_position(r_subscription, h.id)) + 1, h.log_start) OFFSET 0) n (first)
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN queen._is_retrying(c, n.first, f.as_of) THEN queen._last_tried(c, n.first) ELSE -1 END OFFSET 0) t (last_retrying)
+        SELECT CASE WHEN queen._next_state(c, n.first, f.as_of) = 'retrying' THEN queen._last_tried(c, n.first) ELSE -1 END OFFSET 0) t (last_retrying)
     CROSS JOIN LATERAL (SELECT CASE WHEN 'pending' = ANY (p_states) THEN h.head_offset ELSE least(t.last_retrying, h.head_offset) END) l (last)
     CROSS JOIN LATERAL (
         SELECT NULL::bigint AS at, NULL::text AS state, NULL::text AS error

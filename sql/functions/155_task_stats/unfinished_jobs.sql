@@ -32,8 +32,7 @@ LANGUAGE sql STABLE AS $$
         FROM (SELECT greatest(c.committed + 1, h.log_start)) n (at),
             LATERAL (SELECT least(queen._last_tried(c, n.at), h.head_offset)) t (last),
             LATERAL (SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, t.last)) b (jobs),
-            LATERAL (SELECT CASE WHEN c.lease_expires_at > p_now THEN 'running' WHEN queen._is_retrying(c, n.at, p_now) THEN 'retrying'
-                ELSE 'pending' END OFFSET 0) x (state)
+            LATERAL (SELECT queen._next_state(c, n.at, p_now) OFFSET 0) x (state)
         WHERE n.at <= h.head_offset
         OFFSET 0
     ) j, LATERAL (
