@@ -58,7 +58,8 @@ BEGIN
         GROUP BY 1
     ), cursors AS (
         UPDATE queen.log_consumers c
-        SET next_due = least(c.next_due, CASE WHEN e.open > 0 THEN v_now END), retry_at = CASE WHEN e.next = 0 THEN c.retry_at END
+        SET next_due = least(c.next_due, CASE WHEN e.open > 0 THEN v_now END),
+            retry_at = CASE WHEN e.next = 0 THEN c.retry_at ELSE statement_timestamp() END
         FROM ended e
         WHERE c.ctid = (SELECT x.ctid FROM queen.log_consumers x WHERE x.partition_id = e.partition_id AND x.consumer_group = v_group)
     )

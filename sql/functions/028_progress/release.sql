@@ -129,6 +129,7 @@ BEGIN
     WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" = p_offset
       AND m.lease_id IS NULL AND m.due_at = p_until;
     r.next_due := least(r.next_due, CASE WHEN FOUND THEN v_now END);
-    r.retry_at := nullif(r.retry_at, p_until);
+    -- The delay of a task counts from retry_at, so it stays set.
+    r.retry_at := least(r.retry_at, CASE WHEN r.retry_at = p_until THEN statement_timestamp() END);
     PERFORM queen._store_cursor(r), queen._record_lease_changes(ARRAY[p_partition_id], ARRAY[p_group]);
 END $$;

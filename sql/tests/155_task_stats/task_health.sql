@@ -55,6 +55,10 @@ CREATE FUNCTION pg_temp.stop() RETURNS void LANGUAGE sql AS $$
     DELETE FROM queen.workers WHERE name = pg_temp.q();
     UPDATE queen.group_activity SET last_active_at = now() - interval '3 min' WHERE queue_id = (SELECT id FROM queen.queues WHERE name = pg_temp.q())
 $$;
+CREATE FUNCTION pg_temp.retry() RETURNS void LANGUAGE sql AS $$
+    SELECT FROM queen.retry_job_v1(queen.list_newest_jobs_v1(jsonb_build_object('task', pg_temp.q()), 1) #>> '{jobs,0,reference}')
+$$;
+CREATE FUNCTION pg_temp.retry_all() RETURNS void LANGUAGE sql AS $$ SELECT FROM queen.retry_jobs_step_v1(jsonb_build_object('queue', pg_temp.q())) $$;
 CREATE FUNCTION pg_temp.pause() RETURNS void LANGUAGE sql AS $$ SELECT FROM queen.pause_queue_v1(pg_temp.q()) $$;
 
 CREATE TEMP TABLE situation (name text, state text, affected integer, definition jsonb, steps text);
@@ -64,6 +68,8 @@ INSERT INTO situation VALUES
     ('one retry', 'active', 0, '{}', $$add(1); work(1, 'failed'); wait('30 min')$$),
     ('one retry ahead of its key', 'active', 0, '{"ordered": true}', $$add(9); work(1, 'failed'); wait('30 min')$$),
     ('a retry that has just become due', 'active', 0, '{}', $$add(1); work(1, 'failed'); wait('61 min')$$),
+    ('a key that is retried now', 'active', 0, '{"ordered": true}', $$add(1); work(1, 'failed'); wait('30 min'); retry()$$),
+    ('keys that are retried now', 'active', 0, '{"ordered": true}', $$add(1); work(1, 'failed'); wait('30 min'); retry_all()$$),
     ('one bad job among good ones', 'active', 0, '{}', $$add(1); fail_often(); add(20); work(20, 'completed')$$),
     ('postponed jobs', 'active', 0, '{}', $$add(20); work(20, 'postpone'); wait('3 h')$$),
     ('postponed after a failure', 'active', 0, '{}', $$add(9); work(9, 'failed'); wait('61 min'); work(9, 'postpone')$$),
@@ -126,7 +132,7 @@ BEGIN
     END LOOP;
     ASSERT ARRAY(SELECT (t #> '{health,affectedJobs}')::integer FROM task ORDER BY place) = ARRAY(SELECT affected FROM situation ORDER BY 1 DESC);
     v := queen.count_task_jobs_v1();
-    ASSERT v @> '{"postponed": 29, "retrying": 330, "running": 10, "deadLetters": 8, "approximate": false}', v;
+    ASSERT v @> '{"postponed": 29, "retrying": 332, "running": 10, "deadLetters": 8, "approximate": false}', v;
 
     -- A retrying job has its cause and its stack trace, and a postponed one says so.
     v := queen.list_task_errors_v1('all jobs wait for a retry');
