@@ -90,7 +90,8 @@ BEGIN
         END IF;
         IF r.requested < v_newest THEN
             p_replays[r.item].result := 'duplicate';
-            p_replays[r.item].error := 'its task has one_run_per, and a newer job of its key has replaced it; the dead letter is kept';
+            p_replays[r.item].error := 'its task has one_run_per, and a newer job of its key has replaced it; the dead letter is kept. '
+                'To run it anyway, redrive it by its id when that job has ended';
         END IF;
         v_newest := greatest(v_newest, r.requested);
     END LOOP;

@@ -1,9 +1,11 @@
 /*
  * Reserves the unique keys of the replays that have no result yet, and returns all replays. One whose key is held, or goes
  * to an earlier one, becomes a duplicate. If another transaction has one of the keys, all that have a key become busy.
- * With one_run_per, a replay takes a key as a new job would; see 095_jobs/outdated_keys.sql.
+ * With one_run_per, a replay takes a key as a new job would; see 095_jobs/outdated_keys.sql. If its partition has dead letters
+ * with other keys, it also takes that of an earlier redrive, because a job between the two may follow in a later step.
  *
  * Locks:     as _try_reserve_keys.
+ * Bounds:    with one_run_per, 1,000 dead letters of each partition; more count as having other keys.
  */
 CREATE OR REPLACE FUNCTION queen._reserve_replay_keys(r_queue queen.queues, p_replays queen._replay[]) RETURNS queen._replay[]
 LANGUAGE plpgsql VOLATILE AS $$
@@ -11,7 +13,8 @@ DECLARE
     v_keys text[] := ARRAY(SELECT u.unique_key FROM unnest(p_replays) u WHERE u.result IS NULL AND u.unique_key IS NOT NULL);
     v_held text[];
     v_jobs queen._new_job[];
-    r_job queen._new_job;
+    v_mixed text[]; -- those partitions
+    v_item integer;
     v_outdated text[];
     r queen._replay;
 BEGIN
@@ -19,14 +22,23 @@ BEGIN
         RETURN p_replays;
     END IF;
     IF queen._has_one_run_per(r_queue.tenant_id, r_queue.name) THEN
-        v_jobs := queen._keys_of_last_requests(r_queue.tenant_id, r_queue.name, queen._replays_as_jobs(p_replays));
-        v_outdated := queen._outdated_holders(r_queue.tenant_id, r_queue.name, v_jobs);
+        v_jobs := queen._replays_as_jobs(p_replays);
+        v_mixed := ARRAY(
+            SELECT u.partition FROM unnest(p_replays) u GROUP BY u.partition, u.partition_id HAVING (
+                SELECT count(*) > 1000 OR count(DISTINCT coalesce(queen._unique_key(d.headers), '')) > 1
+                FROM (SELECT x.headers FROM queen.log_dlq x WHERE x.partition_id = u.partition_id LIMIT 1001) d));
+        v_outdated := queen._outdated_holders(r_queue.tenant_id, r_queue.name, v_jobs) || ARRAY(
+            SELECT k.reference FROM unnest(v_jobs) j CROSS JOIN LATERAL (
+                SELECT x.reference, queen._parse_reference(x.reference) AS parts FROM queen.unique_keys x
+                WHERE x.tenant_id = r_queue.tenant_id AND x.queue = r_queue.name AND x.key = j.unique_key AND x.reference IS NOT NULL OFFSET 0) k
+            WHERE j.partition = ANY (v_mixed) AND (k.parts).partition = j.partition AND starts_with((k.parts).transaction_id, 'dlq:'));
     END IF;
     v_held := queen._try_reserve_keys(r_queue.tenant_id, r_queue.name, v_keys, queen._ended_references(r_queue, p_replays) || v_outdated);
-    FOREACH r_job IN ARRAY coalesce(v_jobs, '{}') LOOP
-        IF r_job.unique_key IS NULL AND p_replays[r_job.item].unique_key <> ALL (v_held) THEN
-            p_replays[r_job.item].unique_key := NULL;
-        END IF;
+    FOR v_item IN
+        SELECT unnest(trim_array(array_agg(j.item ORDER BY j.item), 1)) FROM unnest(v_jobs) j
+        WHERE j.partition = ANY (v_mixed) AND j.unique_key <> ALL (v_held) GROUP BY j.partition, j.unique_key
+    LOOP
+        p_replays[v_item].unique_key := NULL;
     END LOOP;
     FOR r IN
         SELECT (k.replay).* FROM (
@@ -43,7 +55,7 @@ BEGIN
     RETURN p_replays;
 END $$;
 
--- Returns the position, partition and unique key of the replays that a task with one_run_per is about to receive.
+-- Returns the position, partition and unique key of the replays that a task with one_run_per is about to receive for a key.
 CREATE OR REPLACE FUNCTION queen._replays_as_jobs(p_replays queen._replay[]) RETURNS queen._new_job[]
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
@@ -52,7 +64,7 @@ DECLARE
     v_jobs queen._new_job[] := '{}';
 BEGIN
     FOREACH r IN ARRAY p_replays LOOP
-        CONTINUE WHEN r.result IS NOT NULL OR r.only_group <> 'tasks';
+        CONTINUE WHEN r.result IS NOT NULL OR r.only_group <> 'tasks' OR queen._is_default_or_spread(r.partition);
         r_job.item := r.item;
         r_job.partition := r.partition;
         r_job.unique_key := r.unique_key;

@@ -1,0 +1,78 @@
+/*
+ * Returns a replay for each dead letter, with a result if it cannot be moved. p_needs_envelope refuses plaintext.
+ *
+ * Locks:     the dead letters, last in the lock order, FOR UPDATE SKIP LOCKED; a locked one is busy.
+ */
+CREATE OR REPLACE FUNCTION queen._lock_replays(p_ids uuid[], p_partition_ids uuid[], p_only_group boolean[], p_needs_envelope boolean)
+RETURNS queen._replay[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r queen._replay;
+    r_checked queen._replay; -- the last whose group was checked, with the error
+    v_replays queen._replay[] := '{}';
+BEGIN
+    FOR r IN
+        SELECT u.item, u.id, u.partition_id, (SELECT p.name FROM queen.log_partitions p WHERE p.id = u.partition_id),
+            d.consumer_group, d.transaction_id, d.failed_at, d.only_group, d.unique_key, d.error, NULL, NULL, NULL, NULL
+        FROM unnest(p_ids, p_partition_ids, p_only_group) WITH ORDINALITY u (id, partition_id, only_group, item)
+        LEFT JOIN LATERAL (
+            SELECT x.consumer_group, x.transaction_id, x.failed_at, queen._only_group(x, u.only_group) AS only_group,
+                queen._unique_key(x.headers) AS unique_key, queen._letter_error(x, p_needs_envelope) AS error
+            FROM queen.log_dlq x WHERE x.id = u.id FOR UPDATE SKIP LOCKED) d ON true
+    LOOP
+        IF r.failed_at IS NULL THEN
+            SELECT coalesce(d.consumer_group, ''), coalesce(d.transaction_id, ''), coalesce(d.failed_at, 'epoch'),
+                CASE WHEN d.id IS NULL THEN 'gone' ELSE 'busy' END,
+                CASE WHEN d.id IS NOT NULL THEN 'another session holds the dead letter; try again' END
+            INTO r.consumer_group, r.transaction_id, r.failed_at, r.result, r.error
+            FROM (SELECT) one LEFT JOIN queen.log_dlq d ON d.id = r.dlq_id;
+        ELSIF r.only_group IS NOT NULL OR r.error IS NOT NULL THEN
+            IF r.partition_id IS DISTINCT FROM r_checked.partition_id OR r.only_group IS DISTINCT FROM r_checked.only_group THEN
+                r_checked := r;
+                r_checked.error := queen._only_group_error(r.partition_id, r.only_group);
+            END IF;
+            r.code := CASE WHEN r_checked.error IS NOT NULL THEN 'QN400' WHEN r.error IS NOT NULL THEN 'QN409' END;
+            r.error := coalesce(r_checked.error, r.error);
+            r.result := CASE WHEN r.error IS NOT NULL THEN 'failed' END;
+        END IF;
+        v_replays := array_append(v_replays, r);
+    END LOOP;
+    RETURN v_replays;
+END $$;
+
+-- Returns the reason why a dead letter cannot be redriven, or NULL. A seek back lets its job be canceled after its failure.
+CREATE OR REPLACE FUNCTION queen._letter_error(r queen.log_dlq, p_encrypted boolean) RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    PERFORM FROM queen.log_cancellations x
+    WHERE x.partition_id = r.partition_id AND x."offset" = r."offset" AND x.consumer_group IN ('', r.consumer_group) AND x.canceled_at > r.failed_at;
+    IF FOUND THEN
+        IF (SELECT s.state IN ('canceled', 'canceling') FROM queen._states(r.partition_id, r.consumer_group, r."offset", r."offset", now()) s) THEN
+            RETURN 'its job has been canceled since it failed';
+        END IF;
+    END IF;
+    RETURN queen._replay_error(r.payload, p_encrypted);
+END $$;
+
+/*
+ * Returns the reason why a dead letter's payload cannot be pushed to a queue, or NULL if it can.
+ *
+ * Bounds:    one payload.
+ */
+CREATE OR REPLACE FUNCTION queen._replay_error(
+    p_payload text,
+    p_encrypted boolean
+) RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF p_payload IS NULL THEN
+        RETURN 'the message was already deleted when it failed, its payload is lost';
+    ELSIF p_encrypted AND NOT queen._are_envelopes(ARRAY[p_payload]) THEN
+        RETURN 'the queue is encrypted and the dead letter is not: replay it over HTTP, through a '
+            'server that has a key';
+    END IF;
+    PERFORM p_payload::json;
+    RETURN NULL;
+EXCEPTION WHEN data_exception THEN
+    RETURN 'the stored payload is damaged, it is no JSON';
+END $$;
