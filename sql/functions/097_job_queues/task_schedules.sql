@@ -95,6 +95,7 @@ BEGIN
         IF r.fire_at < now() AND r.updated_at < now() - interval '24 hours' AND r.last_error IS NULL THEN
             r.next_at := queen._next_time(r.rule, now());
             r.fire_at := r.next_at;
+            r.last_missed_at := now();
         END IF;
         INSERT INTO queen.schedules VALUES (r.*) ON CONFLICT DO NOTHING;
     END LOOP;

@@ -28,11 +28,20 @@ BEGIN
       AND EXISTS (SELECT FROM queen.stats x WHERE x.queue_id = d.queue_id AND x.stat_type = 'queue' AND x.oldest_pending_at < v_since);
 END $$;
 
--- Reports _unattended for a tenant, or for all tenants for NULL.
+-- Reports _unattended for a tenant, or for all tenants for NULL. It adds the schedules that _lapse_removed_tasks has ended,
+-- because their program may only be down.
 CREATE OR REPLACE FUNCTION queen._doctor_workers(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql STABLE AS $$
-    SELECT 'workers', 'warning', concat('queue ', u.queue, ' of tenant ' || nullif(t.tenant_id, queen._current_tenant())::text),
-        u.finding, NULL::text
-    FROM (SELECT DISTINCT w.tenant_id FROM queen.workers w WHERE w.tenant_id = coalesce(p_tenant_id, w.tenant_id)) t,
-        queen._unattended(t.tenant_id) u
+    SELECT 'workers', 'warning', concat('queue ', f.queue, ' of tenant ' || nullif(f.tenant_id, queen._current_tenant())::text),
+        f.finding, NULL::text
+    FROM (
+        SELECT t.tenant_id, u.queue, u.finding
+        FROM (SELECT DISTINCT w.tenant_id FROM queen.workers w WHERE w.tenant_id = coalesce(p_tenant_id, w.tenant_id)) t,
+            queen._unattended(t.tenant_id) u
+        UNION ALL
+        SELECT d.tenant_id, d.queue, format('schedule %s has ended, because its task seems to have been removed; start a worker with '
+            'that task to restore it, or delete the queue', s -> 'name')
+        FROM queen.queue_definitions d, jsonb_array_elements(d.ended_schedules) s
+        WHERE d.tenant_id = coalesce(p_tenant_id, d.tenant_id) AND s -> 'fire_at' <> 'null'
+    ) f
 $$;

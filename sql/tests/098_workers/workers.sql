@@ -162,12 +162,17 @@ BEGIN
     PERFORM pg_temp.run('1 min', '{}');
     ASSERT ARRAY(SELECT queue || ' ' || name FROM queen.schedules ORDER BY 1) = '{other cron, removed own}', 'another program keeps its own';
     ASSERT queen.list_definitions_v1('removed') #>> '{definitions,0,state}' = 'lapsed';
+    ASSERT ARRAY(SELECT object FROM queen.doctor_v1() WHERE finding LIKE 'schedule "cron" has ended%' ORDER BY 1) = '{queue late, queue removed}';
+    ASSERT queen.log_report_worker_v1(gen_random_uuid(), 'reconnected', '[]' || jsonb_build_object('queue', 'removed', 'definition', cron),
+        '[]', true, NULL) ->> 'unsettled' = '[0]', 'a worker that was only cut off defines its task again';
 
     UPDATE queen.queue_definitions SET ended_schedules = jsonb_set(ended_schedules, '{0,updated_at}', '"2020-01-01Z"') WHERE queue = 'late';
     PERFORM queen.define_job_queue_v1(q, cron, p_reports => true) FROM unnest('{removed,paused,late}'::text[]) q;
     ASSERT (queen.get_schedule_v1('paused', 'cron')).paused;
     ASSERT (queen.get_schedule_v1('removed', 'cron')).next[1] = '2020-01-01Z', 'a rollback makes up for a missed time';
     ASSERT (queen.get_schedule_v1('late', 'cron')).next[1] > now(), 'a much later return does not';
+    ASSERT (queen.get_schedule_v1('late', 'cron')).last_missed_at IS NOT NULL;
+    ASSERT NOT EXISTS (SELECT FROM queen._doctor_workers(NULL));
 END $$;
 ROLLBACK TO empty;
 
