@@ -25,6 +25,7 @@ DECLARE
     v_queue_ids uuid[];
     v_large_ids uuid[];
     v_subscription_ids uuid[];
+    v_kept_ids uuid[]; -- the queues of tasks whose jobs must wait for their workers
     v_delete_metadata boolean := coalesce(p_delete_metadata, true);
     v_mark timestamptz;
     v_count bigint;
@@ -63,7 +64,10 @@ BEGIN
            OR (SELECT true FROM queen._partition_states(p_group) s WHERE s.queue_id = q.id AND s.committed IS NOT NULL LIMIT 1)
         ORDER BY 1);
     PERFORM queen._require_no_feed(v_queue_ids, p_group);
-    v_warning := queen._warn_of_repeated_jobs(v_queue_ids, p_group);
+    v_kept_ids := ARRAY(
+        SELECT q.id FROM queen.queues q WHERE q.id = ANY (v_queue_ids) AND queen._runs_task(q, p_group) AND (NOT v_delete_metadata OR (
+            SELECT true FROM queen.group_activity a WHERE a.queue_id = q.id AND a.consumer_group = p_group AND a.popped_at IS NOT NULL LIMIT 1)));
+    v_warning := queen._warn_of_repeated_jobs(v_queue_ids, p_group, v_kept_ids);
     PERFORM pg_advisory_xact_lock(queen._watermark_lock(u.id, p_group)),
         pg_advisory_xact_lock(queen._cursors_lock(u.id, p_group))
     FROM unnest(v_queue_ids) u (id)
@@ -77,7 +81,7 @@ BEGIN
             SELECT x.id FROM queen.consumer_groups_metadata x WHERE x.queue_id = u.id AND x.consumer_group = p_group OFFSET 0
         ) m);
     IF v_delete_metadata THEN
-        DELETE FROM queen.consumer_groups_metadata m WHERE m.id = ANY (v_subscription_ids);
+        DELETE FROM queen.consumer_groups_metadata m WHERE m.id = ANY (v_subscription_ids) AND m.queue_id <> ALL (v_kept_ids);
         DELETE FROM queen.consumer_groups_metadata m
         WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group AND m.queue_id IS NULL AND p_queue IS NULL;
         PERFORM queen._delete_controls(ARRAY(
@@ -85,14 +89,13 @@ BEGIN
             WHERE c.consumer_group = p_group AND (
                 SELECT q.tenant_id = v_tenant AND (p_queue IS NULL OR q.name = p_queue) FROM queen.queues q
                 WHERE q.id = c.queue_id)), p_group);
-    ELSE
-        -- Mode new relies on the cursors created at registration. Without them, only the registration time separates
-        -- old messages from new ones.
-        UPDATE queen.consumer_groups_metadata m
-        SET subscription_mode = CASE m.subscription_mode WHEN 'new' THEN 'timestamp' ELSE m.subscription_mode END,
-            cursors_deleted_at = clock_timestamp(), passed_before = NULL, replay_from = NULL
-        WHERE m.id = ANY (v_subscription_ids);
     END IF;
+    -- Mode new relies on the cursors created at registration. Without them, only the registration time separates
+    -- old messages from new ones.
+    UPDATE queen.consumer_groups_metadata m
+    SET subscription_mode = CASE m.subscription_mode WHEN 'new' THEN 'timestamp' ELSE m.subscription_mode END,
+        cursors_deleted_at = clock_timestamp(), passed_before = NULL, replay_from = NULL
+    WHERE m.id = ANY (v_subscription_ids);
     v_queue_ids := ARRAY(SELECT u.id FROM unnest(v_queue_ids) u (id) WHERE u.id <> ALL (v_large_ids));
     v_count := queen._delete_cursors(ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = ANY (v_queue_ids)), p_group);
     -- The time is read after the cursors are gone or the group is paused, so it is later than every message that the group
@@ -111,7 +114,7 @@ COMMENT ON FUNCTION queen.delete_consumer_group_v1(text, text, boolean, uuid, bo
 'pause or limits. If p_delete_metadata is false, only the cursors are deleted and the group restarts from its stored '
 'subscription. Deleting an unknown group is not an error. With p_in_steps, a deletion from a queue of over 10,000 '
 'partitions returns inProgress; see continue_group_reset_v1. If the group is that of a task, its stored jobs run again, '
-'even the completed ones, which a WARNING and the result''s warning say.';
+'even the completed ones, with a warning. If it has had a worker, it stays subscribed.';
 
 -- Reports whether a group is the one in which the task of a queue runs its jobs.
 CREATE OR REPLACE FUNCTION queen._runs_task(r_queue queen.queues, p_group text) RETURNS boolean
@@ -123,14 +126,16 @@ BEGIN
 END $$;
 
 -- Raises a warning that names those of the queues whose task runs in a group, and returns its text, or NULL if there are none.
-CREATE OR REPLACE FUNCTION queen._warn_of_repeated_jobs(p_queue_ids uuid[], p_group text) RETURNS text
+CREATE OR REPLACE FUNCTION queen._warn_of_repeated_jobs(p_queue_ids uuid[], p_group text, p_kept_ids uuid[]) RETURNS text
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_warning text := (
         SELECT 'all stored jobs of ' || string_agg('task ' || to_json(q.name), ', ' ORDER BY q.name)
             || ' run again, even the completed ones, because only the deleted group recorded that they had run'
-            || CASE WHEN bool_or(EXISTS (SELECT FROM queen.consumer_groups_metadata m WHERE m.queue_id = q.id AND m.consumer_group <> p_group))
-                THEN '. Start a worker now: until then, retention can delete unfinished jobs that the other groups have read' ELSE '' END
+            || CASE WHEN bool_or(q.id <> ALL (p_kept_ids) AND EXISTS (
+                    SELECT FROM queen.consumer_groups_metadata m WHERE m.queue_id = q.id AND m.consumer_group <> p_group))
+                THEN '. Start a worker now: until then, retention can delete unfinished jobs that the other groups have read'
+                WHEN p_kept_ids <> '{}' THEN '. The group stays subscribed, so that no job is deleted before it has run' ELSE '' END
         FROM queen.queues q WHERE q.id = ANY (p_queue_ids) AND queen._runs_task(q, p_group));
 BEGIN
     IF v_warning IS NOT NULL THEN

@@ -41,15 +41,16 @@ BEGIN
     SELECT d.definition INTO v_applied
     FROM queen.queue_definitions d
     WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND d.queue_id = r_queue.id;
-    IF NOT FOUND THEN
+    IF NOT FOUND OR NOT r_queue.records_completions AND r_queue.set_options IS NOT NULL THEN -- see _share_queue
         -- A queue of release 5 or earlier gets no defaults, and then every member as a change.
         PERFORM queen._first_definition(r_queue, CASE WHEN r_queue.set_options IS NULL
             THEN jsonb_build_object('conflation', v_wanted -> 'conflation')
             ELSE v_wanted - queen._withheld_members(false, v_admin) END, false);
     ELSIF v_applied -> 'conflation' <> v_wanted -> 'conflation' THEN
-        -- The other group has its own cursors, so it would run the completed jobs again.
-        PERFORM queen._raise('QN409', format('one run for each key cannot be turned on or off for the existing queue %s; '
-            'give the task another name', to_json(r_queue.name)), 'conflation');
+        -- Each worker chooses its group, so old and new workers would both run every job, also the completed ones.
+        PERFORM queen._raise('QN409', format('one_run_per cannot be added to or removed from the existing task %s, because its jobs '
+            'would run twice; give the changed task a new name, and keep the old one until its jobs have ended '
+            '(docs/jobs/deployments.md#renaming-or-removing-a-task)', to_json(r_queue.name)), 'conflation');
     END IF;
     r_own := queen._rank_definition(r_queue, v_wanted, v_admin, coalesce(p_reports, false));
     v_result := queen._enforce_definition(r_queue);

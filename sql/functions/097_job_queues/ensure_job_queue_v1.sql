@@ -1,9 +1,9 @@
 /*
  * Creates the queue of a task, or defines one that no other program uses. That must precede the first job, which may
- * have a priority, and whose partition would look like another program's.
+ * have a priority, and whose partition would look like another program's. Any other queue only gets the task's group.
  *
  * Locks:     none if a task has defined the queue; otherwise as _create_queue, or the queue row FOR NO KEY UPDATE.
- * Isolation: any. Above READ COMMITTED, a lost race for the name raises 40001, and an existing queue is left to the worker.
+ * Isolation: any. Above READ COMMITTED, a lost race for the name raises 40001, and an unused queue is left to the worker.
  * Bounds:    one index lookup if a task has defined the queue; otherwise as _is_unclaimed.
  * Raises:    QN400 for an invalid name, and for an invalid definition if it is needed.
  */
@@ -23,7 +23,7 @@ DECLARE
 BEGIN
     PERFORM FROM queen.queues q
     WHERE q.tenant_id = v_tenant AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
-      AND (q.records_completions OR q.set_options IS NULL);
+      AND q.records_completions;
     IF FOUND THEN
         RETURN false;
     END IF;
@@ -38,6 +38,8 @@ BEGIN
     IF r_queue.id IS NOT NULL THEN
         PERFORM queen._first_definition(r_queue, queen._parse_definition(p_definition) - 'schedules'
             - CASE WHEN NOT p_change_limits THEN queen._definition_limits() ELSE '{}' END, true);
+    ELSE
+        PERFORM queen._share_queue(v_tenant, p_queue, p_definition -> 'conflation' = 'true');
     END IF;
     RETURN v_created;
 END $$;

@@ -75,6 +75,32 @@ BEGIN
 END $$;
 
 /*
+ * Records a task's group on a queue that another program uses, and subscribes it, once. A producer may change nothing
+ * else there, so records_completions stays off until the first worker calls _first_definition.
+ *
+ * Locks:     the first time, the queue row FOR NO KEY UPDATE; then the definition, and as _subscribe_definition.
+ */
+CREATE OR REPLACE FUNCTION queen._share_queue(p_tenant_id uuid, p_queue text, p_conflation boolean) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_definition jsonb := jsonb_build_object('conflation', p_conflation IS TRUE);
+    r_queue queen.queues;
+BEGIN
+    SELECT q.* INTO r_queue FROM queen.queues q
+    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL AND NOT queen._is_unclaimed(q)
+      AND q.id IS DISTINCT FROM (SELECT d.queue_id FROM queen.queue_definitions d WHERE d.tenant_id = q.tenant_id AND d.queue = q.name)
+    FOR NO KEY UPDATE;
+    IF NOT FOUND THEN
+        RETURN;
+    END IF;
+    INSERT INTO queen.queue_definitions AS d (tenant_id, queue, queue_id, definition, created_queue)
+    VALUES (r_queue.tenant_id, r_queue.name, r_queue.id, v_definition, false)
+    ON CONFLICT (tenant_id, queue) DO UPDATE SET queue_id = r_queue.id, definition = v_definition, created_queue = false, expires_at = NULL
+    WHERE d.queue_id <> r_queue.id;
+    PERFORM queen._subscribe_definition(r_queue, queen._definition_group(v_definition)) WHERE FOUND;
+END $$;
+
+/*
  * Gives a queue its first definition, except for the options and limits that somebody has set. With p_owns, the task
  * also decides about order and retention.
  *

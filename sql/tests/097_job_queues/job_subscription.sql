@@ -7,14 +7,15 @@ DO $$
 DECLARE
     v_queue text;
 BEGIN
-    PERFORM queen.configure_queue_v1(q, '{}') FROM unnest('{configured,shared}'::text[]) q;
-    PERFORM queen.pop_v1('shared', 1, 'audit');
-    PERFORM queen.ensure_job_queue_v1(q) FROM unnest('{new,configured,deleted}'::text[]) q;
+    PERFORM queen.configure_queue_v1(q, '{}') FROM unnest('{configured,shared,read,old}'::text[]) q;
+    PERFORM queen.pop_v1(q, 1, 'audit') FROM unnest('{shared,read}'::text[]) q;
+    UPDATE queen.queues SET set_options = NULL WHERE name = 'old'; -- as release 5 has created it
+    PERFORM queen.ensure_job_queue_v1(q) FROM unnest('{new,configured,deleted,read,old}'::text[]) q;
     PERFORM queen.ensure_job_queue_v1('conflating', '{"ordered": true, "conflation": true}'), queen.define_job_queue_v1('shared');
     PERFORM queen.delete_queue_v1('deleted');
-    FOREACH v_queue IN ARRAY '{new,configured,deleted,conflating,shared}'::text[] LOOP
+    FOREACH v_queue IN ARRAY '{new,configured,deleted,conflating,shared,read,old}'::text[] LOOP
         PERFORM pg_temp.enqueue(v_queue, 1, '[{"partition": "k"}]');
-        ASSERT NOT EXISTS (SELECT FROM queen._doctor_unstarted_tasks(NULL)) OR v_queue = 'shared', 'a worker has time to start';
+        ASSERT NOT EXISTS (SELECT FROM queen._doctor_unstarted_tasks(NULL)) OR v_queue IN ('shared', 'read'), 'a worker has time to start';
         PERFORM queen.configure_queue_v1(v_queue, '{"retentionEnabled": true, "completedRetentionSeconds": 60, "groupIdleSeconds": 300}');
         PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v1(v_queue, 1, 'audit', p_auto_ack => true, p_subscription_mode => 'all')), 1, v_queue);
         PERFORM queen.log_retention_step_v1(p.id, p_completed_before => now() + interval '2 days') FROM queen.log_partitions p;
