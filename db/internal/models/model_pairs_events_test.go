@@ -2,6 +2,7 @@ package models
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -68,20 +69,38 @@ func (r *pairsRun) deadLetter() {
 	}
 }
 
-// redriveAll redrives the dead letters one by one. One may stay only if its job is canceled, or another does its work.
+// redriveAll redrives the dead letters one by one. One may stay only if its job is canceled or another does its work, and
+// the caller must be told which.
 func (r *pairsRun) redriveAll() {
 	for _, l := range slices.Clone(r.letters) {
-		var result, partition string
-		require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT s.result, s.partition FROM queen.log_dlq d,
-			queen.redrive_dead_letters_step_v1('q', p_from => d.failed_at, p_max_rows => 1) s WHERE d.id = $1`, l.id).Scan(&result, &partition))
-		r.note("redrive %s: %s", l.progress, result)
+		var result, partition, reason string
+		redrive := func(call string) {
+			require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT s.result, s.partition, coalesce(s.error, '')
+				FROM queen.log_dlq d, queen.`+call+` s WHERE d.id = $1`, l.id).Scan(&result, &partition, &reason))
+			r.note("redrive %s: %s %s", l.progress, result, reason)
+		}
+		redrive(`redrive_dead_letters_step_v1('q', p_from => d.failed_at, p_max_rows => 1)`)
 		isCanceled := len(l.canceled) > 0 && !l.deleted && r.isCanceled(l.in(r.main))
-		if result != "moved" {
-			isOlder := r.hasOneRunPer(l.partition) && slices.ContainsFunc(r.logs[l.partition], func(m *storedMessage) bool { return m.requested > l.requested })
-			require.True(r.t, isCanceled || isOlder || r.holdsKey(r.holders[l.key]), "%s is not redriven", l.progress)
+		isReplaced := r.hasNewerRequest(l.storedMessage) || r.hasCompletedNewer(l.storedMessage)
+		if !isReplaced && strings.Contains(reason, "redrive it by its id") {
+			// Regent cannot know how a deleted job has ended, so the remedy that it names must work.
+			require.True(r.t, slices.ContainsFunc(r.logs[l.partition][l.requested+1:], func(m *storedMessage) bool {
+				return m.deleted || r.isLeased(m.in(r.main)) // a canceled job that still runs can complete
+			}), "no job has replaced %s", l.progress)
+			redrive(`replay_dead_letter_v1(d.id)`)
+		}
+		switch {
+		case isCanceled:
+			require.Contains(r.t, reason, "has been canceled")
+			continue
+		case isReplaced:
+			require.Contains(r.t, reason, "a newer job of its key has replaced it")
+			continue
+		case result != "moved":
+			require.True(r.t, r.holdsKey(r.holders[l.key]), "%s is not redriven", l.progress)
+			require.Contains(r.t, reason, "an unfinished job has its unique key")
 			continue
 		}
-		require.False(r.t, isCanceled, "%s is canceled and was redriven", l.progress)
 		r.readLog(partition)
 		moved := r.logs[partition][len(r.logs[partition])-1]
 		r.checkRedrivenKey(l.key, result, moved)
@@ -90,6 +109,14 @@ func (r *pairsRun) redriveAll() {
 		}
 		r.recordRedrive(slices.Index(r.letters, l), moved, false)
 	}
+}
+
+// hasCompletedNewer reports whether a later job with the one_run_per key of a message has completed.
+func (r *pairsRun) hasCompletedNewer(m *storedMessage) bool {
+	return r.hasOneRunPer(m.partition) && slices.ContainsFunc(r.logs[m.partition], func(other *storedMessage) bool {
+		e := other.in(r.main).ending
+		return other.requested > m.requested && e != nil && e.state == "completed"
+	})
 }
 
 func (r *pairsRun) cancelAll() {

@@ -217,9 +217,10 @@ func (r *pairsRun) fireSchedules(jobs []*enqueued, applyDefinition bool) {
 			FROM (SELECT $2::jsonb) x (o)`, r.payload(j), optionsOf(j), applyDefinition)
 		err := r.conn.QueryRow(r.ctx, `SELECT queen.reference_v1('q', $1, t.transaction_id, p_deliver_at => t.deliver_at)
 			FROM queen.fire_schedule_v1('q', 's') t`, j.partition).Scan(&j.reference)
-		if holder := r.holders[j.key]; r.holdsKey(holder) {
+		if holder := r.holders[j.key]; r.holdsKey(holder) && !r.takesKey(j, holder, nil, err != nil) {
 			require.Equal(r.t, "QN409", enginetest.SQLState(err), "%s repeats %s", j, holder)
-			j.replacedBy, j.reference, j.due = holder, holder.reference, -time.Hour // the caller knows that this was not the last request
+			require.ErrorContains(r.t, err, "the schedule is unique")
+			j.replacedBy, j.reference = holder, holder.reference
 			continue
 		}
 		require.NoError(r.t, err)

@@ -183,9 +183,10 @@ func (r *statesRun) takesKey(j, holder *enqueued, call []*enqueued, isDuplicate 
 }
 
 // comesBetween reports whether, with one_run_per, another job may run between the holder of a key and a redriven message.
+// If the holder is redriven too, that job can still be a dead letter.
 func (r *statesRun) comesBetween(holder *enqueued, moved *storedMessage) bool {
 	m := holder.message
-	return r.hasOneRunPer(moved.partition) && (m != nil && m.partition == moved.partition && m.offset+1 < moved.offset ||
+	return r.hasOneRunPer(moved.partition) && (m != nil && m.partition == moved.partition && (m.offset+1 < moved.offset || strings.HasPrefix(m.id, "dlq:")) ||
 		slices.ContainsFunc(r.jobs, func(j *enqueued) bool { return j != holder && j.partition == moved.partition && j.timer == "scheduled" }))
 }
 

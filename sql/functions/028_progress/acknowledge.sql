@@ -45,6 +45,9 @@ BEGIN
     -- Consumers return unprocessed messages with retry, so those do not count as attempted. A conflated lease has only one.
     IF r_decision.stop_status IN ('split', 'unstarted') OR r_decision.stop_status = 'retry' AND r.lease_conflated IS NOT TRUE THEN
         -- The messages that an earlier conflated delivery has covered have started, and must not expire.
+        IF r.lease_conflated AND r.last_error IS NOT NULL AND r.failed_offset > r.committed THEN
+            r.attempt_count := greatest(r.attempt_count, 2); -- _restart_attempts has left that delivery out
+        END IF;
         r.attempt_end := CASE WHEN r.lease_conflated AND r.attempt_count > 1 AND r.last_error IS NOT NULL THEN r.last_error_offset END;
     END IF;
     IF r_decision.finished THEN

@@ -21,6 +21,27 @@ BEGIN
 END $$;
 
 /*
+ * Returns the batch of a conflating pop. If it has a job that replaces a failing one, the attempts begin again.
+ *
+ * Locks:     the caller holds the cursor.
+ */
+CREATE OR REPLACE FUNCTION queen._restart_attempts(r_pop queen._pop_request, r_batch queen._batch) RETURNS queen._batch
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_tid tid;
+BEGIN
+    UPDATE queen.log_consumers c SET batch_retry_count = 0
+    WHERE c.ctid = r_batch.cursor_tid AND r_pop.consumer_group = 'tasks' AND c.batch_retry_count > 0 AND c.failed_offset < r_batch.last_offset
+      AND (SELECT queen._has_one_run_per(q.tenant_id, q.name) FROM queen.queues q WHERE q.id = r_pop.queue_id)
+    RETURNING c.ctid INTO v_tid;
+    IF FOUND THEN
+        r_batch.cursor_tid := v_tid;
+        r_batch.attempt_count := 0;
+    END IF;
+    RETURN r_batch;
+END $$;
+
+/*
  * Prepares for the first pop without a group, which is how workers in other languages take the jobs of any other task. If
  * the task's own group has never had a worker, it is unsubscribed until it has one. Queue mode then decides when a job has
  * ended, frees its unique key and lets retention delete it.

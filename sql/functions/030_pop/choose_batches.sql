@@ -90,6 +90,9 @@ BEGIN
             END IF;
             CONTINUE WHEN (v_runs[1].messages > 0) IS NOT TRUE;
             r_batch := v_runs[1];
+            IF r_pop.conflates AND r_batch.attempt_count > 0 THEN
+                r_batch := queen._restart_attempts(r_pop, r_batch);
+            END IF;
         END IF;
         -- A shared lease cannot have both kinds of messages, or an isolated one with others. If it already has other
         -- messages, the next pop begins with these.

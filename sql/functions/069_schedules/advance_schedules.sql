@@ -28,21 +28,6 @@ BEGIN
 END $$;
 
 /*
- * Gives the key of a unique schedule to the job of one of its timers. Returns false if an unfinished job holds it, and NULL
- * if an open transaction has it.
- */
-CREATE OR REPLACE FUNCTION queen._take_schedule_key(r queen.log_timers, p_key text) RETURNS boolean
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_free boolean := queen._try_reserve_keys(r.tenant_id, r.queue, ARRAY[p_key]) = '{}';
-BEGIN
-    PERFORM queen._assign_keys(r.tenant_id, r.queue, ARRAY[p_key],
-        ARRAY[queen.reference_v1(r.queue, r.partition, r.transaction_id, p_deliver_at => r.deliver_at)])
-    WHERE v_free;
-    RETURN v_free;
-END $$;
-
-/*
  * Decides which times of a due schedule fire, and returns them with the first time that is not yet due. Normally all
  * due times fire. They count as missed, and p_catch_up decides, if the oldest is over a minute late, or over five
  * seconds late with another one due.

@@ -25,7 +25,7 @@ BEGIN
     v_key := queen._unique_key(r.headers::text);
     IF v_key IS NOT NULL THEN
         PERFORM queen._raise('QN409', 'the schedule is unique, and its previous job is unfinished')
-        FROM queen._reserve_keys(v_tenant, r.queue, ARRAY[v_key]);
+        FROM queen._reserve_keys(v_tenant, r.queue, ARRAY[v_key], queen._outdated_by_schedule(queen._schedule_timer(r, now(), v_sequence), v_key));
     END IF;
     r_out := queen._store_timer(queen._schedule_timer(r, clock_timestamp(), v_sequence), v_sequence);
     PERFORM queen._assign_keys(v_tenant, r.queue, ARRAY[v_key],

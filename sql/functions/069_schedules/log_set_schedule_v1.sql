@@ -59,8 +59,10 @@ BEGIN
             to_json(r.queue), string_agg(s.member, ', '))
         FROM queen._skipped_by_schedule(r, NULL) s WHERE r_declared.name IS NULL HAVING count(*) > 0
         UNION ALL
-        -- UTC is the default in SQL and in the command line of earlier releases, so the caller may not have chosen it.
-        SELECT format('timezone has changed from %s to UTC', r_declared.timezone) WHERE r.timezone = 'UTC' AND r_declared.timezone <> 'UTC');
+        -- These are the released defaults of set_schedule_v1 and of the command line, so the caller may not have chosen them.
+        SELECT format('%1$s has changed from %2$s to %3$s; in SQL, pass p_%1$s => NULL to keep it', v.name, v.before, v.after)
+        FROM (VALUES ('timezone', r_declared.timezone, r.timezone), ('catch_up', r_declared.catch_up, r.catch_up)) v (name, before, after)
+        WHERE v.after IN ('UTC', 'latest') AND v.before <> v.after);
     RETURN NEXT r_out;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;

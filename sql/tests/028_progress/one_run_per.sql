@@ -72,21 +72,47 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.run_all(q), '2', q);
 END $$;
 
--- "on", "off" and "on" have all failed. The last one runs last, however many a step redrives.
+-- A job that replaces a failing one has all of its own attempts. One that is canceled gives the failing job no more.
 DO $$
 DECLARE
     q text;
+    k jsonb := '[{"partition": "p"}]';
+    v_attempts text;
 BEGIN
-    FOR v_step IN 1..3 LOOP
-        q := 'steps-of-' || v_step;
-        PERFORM queen.define_job_queue_v1(q, '{"ordered": true, "conflation": true}');
-        PERFORM pg_temp.enqueue(q, n, jsonb_build_array(jsonb_build_object('partition', 'p', 'uniqueKey', ('{on,off,on}'::text[])[n]))),
-            pg_temp.take(q), pg_temp.end_job(q, n, 'dlq')
-        FROM generate_series(1, 3) n;
-        PERFORM queen.redrive_dead_letters_step_v1(q, p_max_rows => v_step) FROM generate_series(1, 3, v_step);
-        PERFORM pg_temp.is(pg_temp.take(q), '3', q);
-        PERFORM pg_temp.is(pg_temp.enqueue(q, 4, '[{"partition": "p", "uniqueKey": "on"}]'), '4=?', q);
-        PERFORM pg_temp.is((pg_temp.job(q, 4))."offset", (pg_temp.job(q, 3))."offset", 'the holder of the key');
+    FOREACH q IN ARRAY '{replaced,canceled}'::text[] LOOP
+        PERFORM queen.define_job_queue_v1(q, '{"ordered": true, "conflation": true, "retryLimit": 2}'), pg_temp.enqueue(q, 1, k);
+        PERFORM pg_temp.take(q), pg_temp.end_job(q, 1, 'failed'), pg_temp.pass('1 hour') FROM generate_series(1, 2);
+        PERFORM pg_temp.enqueue(q, 2, k);
+        PERFORM queen.cancel_job_v1((pg_temp.job(q, 2)).reference) WHERE q = 'canceled';
+        v_attempts := NULL;
+        FOR i IN 1..4 LOOP
+            SELECT concat_ws(' ', v_attempts, max(n || ':' || (pg_temp.job(q, n::integer)).attempts || pg_temp.end_job(q, n::integer, 'failed')))
+            INTO v_attempts FROM string_to_table(pg_temp.take(q), ' ') n;
+            PERFORM pg_temp.pass('1 hour');
+        END LOOP;
+        PERFORM pg_temp.is(v_attempts, CASE q WHEN 'replaced' THEN '2:1 2:2 2:3' ELSE '1:3' END, q);
+    END LOOP;
+    q := 'started';
+    PERFORM queen.define_job_queue_v1(q, '{"ordered": true, "conflation": true}'), pg_temp.enqueue(q, 1, '[{"partition": "p", "expiresMs": 7200000}]');
+    PERFORM pg_temp.take(q), pg_temp.end_job(q, 1, 'failed'), pg_temp.pass('1 hour'), pg_temp.enqueue(q, 2, k), pg_temp.take(q);
+    PERFORM pg_temp.postpone(q), pg_temp.pass('2 hours');
+    PERFORM pg_temp.is((pg_temp.job(q, 1)).state, 'retrying', 'the replaced job has started, and does not expire');
+END $$;
+
+-- A deployment cannot add or remove one_run_per. Its producers lose no job, and the remedy in the error runs each once.
+DO $$
+DECLARE
+    c_definitions CONSTANT jsonb := '[{"jobs": {"unique": true}}, {"ordered": true, "conflation": true}]';
+    q text;
+BEGIN
+    FOR i IN 0..1 LOOP
+        q := 'changed-' || i;
+        PERFORM queen.define_job_queue_v1(q, c_definitions -> i);
+        ASSERT pg_temp.refusal(format('SELECT queen.define_job_queue_v1(%L, %L)', q, c_definitions -> (1 - i))) LIKE 'QN409 %one_run_per%new name%';
+        PERFORM queen.define_job_queue_v1(q || '-new', c_definitions -> (1 - i)), queen.define_job_queue_v1(q, c_definitions -> i);
+        PERFORM queen.enqueue_v2(u.name, to_json(u.n), '[{"partition": "p"}, {"unique": true}]'::jsonb -> i, c_definitions -> (1 - i))
+        FROM unnest(ARRAY[q, q || '-new']) WITH ORDINALITY u (name, n);
+        PERFORM pg_temp.is(pg_temp.run_all(q), '1', q), pg_temp.is(pg_temp.run_all(q || '-new'), '2', q);
     END LOOP;
 END $$;
 

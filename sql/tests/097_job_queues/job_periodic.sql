@@ -87,11 +87,13 @@ BEGIN
     ASSERT queen.define_job_queue_v1('o', '{"schedules": [{"name": "cron", "cron": "@every 1M", "timezone": "CET", "payload": {"task": "t"},
         "unique": true, "expiresMs": 9000, "partition": "k"}]}') #>> '{warnings,0}' LIKE 'cron reads M after @every as minutes%';
     r_before := queen.get_schedule_v1('o', 'cron');
-    r := queen.set_schedule_v1('o', 'cron', '@every 1H30M', 'null', NULL);
-    ASSERT (r.cron, r.timezone, r.payload::text, r.partition, r.headers, r.warnings)
-        = ('@every 1H30M', 'CET', '{"task": "t"}', 'k', r_before.headers, '{}'), r;
+    PERFORM queen.set_schedule_v1('o', 'cron', '@daily', 'null', NULL, p_catch_up => 'none');
+    r := queen.set_schedule_v1('o', 'cron', '@every 1H30M', 'null', NULL, p_catch_up => NULL);
+    ASSERT (r.cron, r.timezone, r.catch_up, r.payload::text, r.partition, r.headers, r.warnings)
+        = ('@every 1H30M', 'CET', 'none', '{"task": "t"}', 'k', r_before.headers, '{}'), r;
     r := queen.set_schedule_v1('o', 'cron', '@daily', '2', p_expires_ms => 5);
-    ASSERT (r.payload::text, r.headers, r.warnings) = ('2', r_before.headers || '{"regent-expires-ms": "5"}', '{timezone has changed from CET to UTC}'), r;
+    ASSERT (r.payload::text, r.headers) = ('2', r_before.headers || '{"regent-expires-ms": "5"}'), r;
+    ASSERT r.warnings::text LIKE '%from CET to UTC%p_timezone => NULL%from none to latest%', r;
     ASSERT (queen.set_schedule_v1('o', 'cron', '@daily', 'null', 'EST')).warnings[1] LIKE 'cron ignores daylight saving time%';
     ASSERT pg_temp.refusal(format('SELECT queen.define_job_queue_v1(%L, %L)', 'o',
         '{"schedules": [{"name": "a", "cron": "@daily", "payload": [' || repeat('1e-16000,', 5000) || '0]}]}')) LIKE 'QN413 %';
@@ -110,5 +112,15 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.run_all('r'), '7', 'one job for three times');
     PERFORM queen.ensure_job_queue_v1('k', '{"jobs": {"needsUniqueKey": true}}');
     ASSERT pg_temp.refusal($q$SELECT queen.set_schedule_v1('k', 'own', '@yearly', '7', p_apply_definition => true)$q$) LIKE 'QN400 uniqueKey %';
+END $$;
+
+DO $$ -- with one_run_per, a unique schedule skips no time that would leave another job to run last
+BEGIN
+    DELETE FROM queen.schedules;
+    PERFORM queen.define_job_queue_v1('latest', '{"ordered": true, "conflation": true}');
+    PERFORM queen.set_schedule_v1('latest', 's', '@yearly', '1', p_partition => 'p', p_unique => true), pg_temp.tick();
+    PERFORM pg_temp.enqueue('latest', 2, '[{"partition": "p"}]'), pg_temp.tick();
+    PERFORM pg_temp.is(pg_temp.take('latest'), '1', 'the last request'), pg_temp.tick(), pg_temp.end_job('latest', 1);
+    PERFORM pg_temp.is(pg_temp.run_all('latest'), '', 'a time while its job runs');
 END $$;
 ROLLBACK;
