@@ -54,7 +54,7 @@ DO $$
 DECLARE
     v_function regproc;
 BEGIN
-    FOREACH v_function IN ARRAY '{_append_job,_append_one,_append_pooled,_common_number,_is_plain,_only_message,_complete_one}'::regproc[] LOOP
+    FOREACH v_function IN ARRAY '{_append_job,_append_one,_append_pooled,_schedule_new_job,_common_number,_is_plain,_only_message,_complete_one}'::regproc[] LOOP
         EXECUTE format('CREATE OR REPLACE FUNCTION queen.%s(%s) RETURNS %s RETURN %s', v_function,
             pg_get_function_arguments(v_function), pg_get_function_result(v_function),
             CASE v_function WHEN '_is_plain'::regproc THEN 'false' ELSE 'NULL::' || pg_get_function_result(v_function) END);
@@ -93,6 +93,10 @@ var shortPathChoices = map[string][]string{
 		`'{"dedupWindowSeconds": $small}'`, `'{"retryBackoffMs": 500, "retryLimit": 1}'`, `'{"spreadPartitions": 2}'`,
 		`'{"cleanupPolicy": "compact"}'`, `'{"encryptionEnabled": true}'`, `'{"leaseTime": 1}'`,
 		`'{"ordered": false}'`, `'{"ordered": false}'`, `'{"ordered": false, "leaseTime": 1, "maxDeliveries": 2}'`,
+	},
+	"job": {
+		`'{}'`, `'{}'`, `'{"partition": "a/b"}'`, `'{"priority": "high"}'`, `'{"headers": {"n": "$n"}}'`, `'{"expiresMs": $small}'`,
+		`'{"unique": true}'`, `'{"uniqueKey": "k$n"}'`, `'{"transactionId": "again$small"}'`, `'{"delayMs": null}'`,
 	},
 	"controls": {
 		`'{}'`, `'{}'`, `'{}'`, `'{}'`, `'{"paused": true}'`, `'{"maxConcurrency": 1}'`,
@@ -155,10 +159,13 @@ var shortPathOperations = []shortPathOperation{
 		ARRAY[NULL, $headers, NULL]::jsonb[])`},
 	{3, nil, `SELECT enqueue_many_v1($queue, '{1,$n}', jsonb_build_array(jsonb_build_object('partition', $partition, 'uniqueKey', $key),
 		jsonb_build_object('partition', $partition, 'transactionId', $id, 'expiresMs', 1 + 50 * $small)))`},
-	{6, []string{"_enqueue", "_lock_pooled"}, `SELECT enqueue_v2('task', '$n', NULL, '{"jobs": {}}'),
+	{6, []string{"_store_jobs", "_lock_pooled"}, `SELECT enqueue_v2('task', '$n', NULL, '{"jobs": {}}'),
 		enqueue_v2('task', '$n', jsonb_strip_nulls(jsonb_build_object('headers', $priority::jsonb))), current_setting('regent.pooled_partitions', true)`},
-	{4, []string{"_enqueue"}, `SELECT enqueue_v2('task', '$n', jsonb_strip_nulls(jsonb_build_object('transactionId', $id, 'headers', $headers::jsonb,
+	{4, []string{"_store_jobs"}, `SELECT enqueue_v2('task', '$n', jsonb_strip_nulls(jsonb_build_object('transactionId', $id, 'headers', $headers::jsonb,
 		CASE WHEN $bool THEN 'partition' ELSE 'priority' END, CASE WHEN $bool THEN 'high' END)), '{"jobs": {}}')`},
+	{3, []string{"_store_jobs"}, `SELECT enqueue_v2('task', '$n', '{"delayMs": $small}'::jsonb || $job::jsonb || $job::jsonb, '{"jobs": {}}')`},
+	{4, []string{"_append"}, `SELECT enqueue_v2('task', '$small', $job::jsonb || $job::jsonb, '{"jobs": {}}'),
+		log_enqueue_v2('task', '{$n}', '{"expiresMs": 50}'::jsonb || $job::jsonb, false, $key, NULL, NULL)`},
 	{3, nil, `SELECT enqueue_v2(name, '$n', NULL, '{}') FROM queues WHERE name = $queue AND records_completions AND tenant_id = _current_tenant()`},
 	{1, nil, `INSERT INTO clock_marks VALUES (now() + '300 us', '1'); SELECT enqueue_v2('task', '$n', NULL, '{"jobs": {}}')`},
 	// A push while the clock is behind an earlier reading.
@@ -339,7 +346,7 @@ func (w *twin) run(now time.Time, sql string) (o twinOutcome) {
 	} else {
 		require.NoError(w.t, err, sql)
 		o.rows = w.set(w.tables, false)
-		o.called = w.set(`SELECT f FROM unnest('{_append,_lock_pooled,_enqueue,_push_spread,_scan_queue,_scan_list,_deliver,_as_json_array,_advance_cursors,_open_messages}'::text[]) f
+		o.called = w.set(`SELECT f FROM unnest('{_append,_lock_pooled,_store_jobs,_push_spread,_scan_queue,_scan_list,_deliver,_as_json_array,_advance_cursors,_open_messages}'::text[]) f
 			WHERE pg_stat_get_xact_function_calls(f::regproc) > 0`)
 	}
 	w.exec("COMMIT")

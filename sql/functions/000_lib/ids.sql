@@ -20,8 +20,8 @@ $$;
 -- microseconds until the year 2255 and costs half as much as numeric.
 CREATE OR REPLACE FUNCTION queen._uuid_head(p_stamp timestamptz) RETURNS text
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
-    SELECT lpad(to_hex(((date_part('epoch', p_stamp) * 1000000)::bigint / 1000 << 16) | 28672
-        | (date_part('epoch', p_stamp) * 1000000)::bigint % 1000), 16, '0')
+    SELECT lpad(to_hex(((date_part('epoch', p_stamp) * 1000000::float8)::bigint / 1000 << 16) | 28672::bigint
+        | (date_part('epoch', p_stamp) * 1000000::float8)::bigint % 1000::bigint), 16, '0')
 $$;
 
 -- Builds a segment's id_base, a UUIDv7: milliseconds, the microsecond fraction in rand_a, 42 bits of the nonce and 20
@@ -36,7 +36,7 @@ $$;
 -- session calls setseed, the microsecond timestamp still distinguishes the ids of two pushes.
 CREATE OR REPLACE FUNCTION queen._draw_nonce() RETURNS bigint
 LANGUAGE sql VOLATILE AS $$
-    SELECT (random() * 4398046511103)::bigint
+    SELECT (random() * 4398046511103::float8)::bigint
 $$;
 
 CREATE OR REPLACE FUNCTION queen._draw_id_base(p_stamp timestamptz) RETURNS uuid

@@ -5,9 +5,11 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_before text := current_setting('lock_timeout');
 BEGIN
-    IF v_before = '0' OR v_before <> p_limit AND v_before::interval > p_limit::interval THEN
-        -- An expression is cheaper than PERFORM, which starts the executor.
-        RETURN CASE WHEN set_config('lock_timeout', p_limit, true) IS NOT NULL THEN v_before END;
+    IF v_before <> '0' THEN
+        IF v_before = p_limit OR v_before::interval <= p_limit::interval THEN
+            RETURN v_before;
+        END IF;
     END IF;
-    RETURN v_before;
+    -- An expression is cheaper than PERFORM, which starts the executor.
+    RETURN CASE WHEN set_config('lock_timeout', p_limit, true) IS NOT NULL THEN v_before END;
 END $$;

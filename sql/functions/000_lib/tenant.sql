@@ -11,7 +11,7 @@ DECLARE
     v_tenant uuid;
 BEGIN
     SELECT t.tenant_id INTO v_tenant FROM queen.tenant_roles t
-    WHERE t.role = pg_catalog.to_regrole(pg_catalog.quote_ident(session_user));
+    WHERE t.role::oid = pg_catalog.to_regrole(pg_catalog.quote_ident(session_user))::oid;
     IF FOUND THEN
         RETURN v_tenant;
     END IF;

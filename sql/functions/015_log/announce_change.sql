@@ -9,7 +9,7 @@
 -- Reports whether a request for announcements is in force. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._is_announcing() RETURNS boolean
 LANGUAGE sql VOLATILE AS $$
-    SELECT (pg_sequence_last_value('queen.announce_until') > date_part('epoch', clock_timestamp())) IS TRUE
+    SELECT (pg_sequence_last_value('queen.announce_until')::float8 > date_part('epoch', clock_timestamp())) IS TRUE
 $$;
 
 /*
@@ -22,7 +22,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._can_announce() RETURNS boolean
 LANGUAGE sql VOLATILE AS $$
     SELECT current_setting('max_prepared_transactions') = '0' AND current_setting('synchronous_standby_names') = ''
-        AND pg_notification_queue_usage() < 0.5
+        AND pg_notification_queue_usage() < 0.5::float8
 $$;
 
 /*

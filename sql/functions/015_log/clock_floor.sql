@@ -1,7 +1,7 @@
 -- Returns the time below which no new message is stamped, or NULL. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._clock_floor() RETURNS timestamptz
 LANGUAGE sql VOLATILE AS $$
-    SELECT 'epoch'::timestamptz + pg_sequence_last_value('queen.clock_floor') * interval '1 microsecond'
+    SELECT 'epoch'::timestamptz + pg_sequence_last_value('queen.clock_floor')::float8 * interval '1 microsecond'
 $$;
 
 /*

@@ -10,7 +10,7 @@
 CREATE OR REPLACE FUNCTION queen._may_notify() RETURNS boolean
 LANGUAGE sql VOLATILE AS $$
     SELECT pg_sequence_last_value('queen.announce_until') > 0
-        OR pg_sequence_last_value('queen.hint_until') > date_part('epoch', clock_timestamp())
+        OR pg_sequence_last_value('queen.hint_until')::float8 > date_part('epoch', clock_timestamp())
 $$;
 
 /*
@@ -27,7 +27,7 @@ BEGIN
         PERFORM queen._announce_change();
     ELSIF current_setting('regent.hinted', true) = 'on' THEN
         PERFORM pg_notify('queen_wake', 'written');
-    ELSIF pg_sequence_last_value('queen.hint_until') > date_part('epoch', clock_timestamp()) AND queen._can_announce()
+    ELSIF pg_sequence_last_value('queen.hint_until')::float8 > date_part('epoch', clock_timestamp()) AND queen._can_announce()
         AND (pg_try_advisory_xact_lock(queen._lock_id('first_hint'))
             OR pg_try_advisory_xact_lock(queen._lock_id('second_hint'))) THEN
         -- A rollback to a savepoint undoes the setting together with the lock and the notification.

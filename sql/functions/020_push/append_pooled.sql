@@ -3,7 +3,8 @@
  * partition. Returns NULL, having stored nothing, unless one is free and its last segment has one message. The caller has
  * checked the queue, the message and the isolation level.
  *
- * Most jobs take this path, and a new connection must plan each of its statements and expressions, so it has few.
+ * Most jobs take this path, and a new connection must plan each of its statements and expressions, so it has few. Operands
+ * have exactly the types of their operators, also in the inlined functions, because a search for casts reads many catalog rows.
  *
  * Locks:     as _lock_pooled.
  */
@@ -11,11 +12,12 @@ CREATE OR REPLACE FUNCTION queen._append_pooled(p_queue_id uuid, p_payload text,
 RETURNS queen._appended
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_bytes bigint := octet_length(p_payload) + coalesce(octet_length(p_headers), 0);
+    v_bytes bigint := octet_length(p_payload);
     v_held text; -- as in _lock_pooled
     v_held_name text COLLATE "C";
     v_partition_id uuid;
     v_name text;
+    v_number text;
     v_log_start bigint;
     v_offset bigint;
     v_stamp timestamptz;
@@ -24,9 +26,12 @@ DECLARE
     v_id_base uuid;
     v_id text COLLATE "C";
 BEGIN
+    IF p_headers IS NOT NULL THEN
+        v_bytes := v_bytes + octet_length(p_headers);
+    END IF;
     v_held := current_setting('regent.pooled_partitions', true);
     IF v_held <> '' THEN
-        v_held_name := 'Default-' || nullif(left(split_part(v_held, p_queue_id || '0', 2), 4), '');
+        v_held_name := 'Default-' || nullif(left(split_part(v_held, p_queue_id::text || '0', 2), 4), '');
     END IF;
     -- The conditions are those of _is_pooled. INTO stops at the first row, so only that is locked.
     SELECT p.id, p.name, p.log_start, p.last_offset, p.last_stamp, CASE WHEN p.settled THEN p.last_cum END,
@@ -38,23 +43,21 @@ BEGIN
     IF NOT FOUND THEN
         RETURN NULL;
     END IF;
+    v_number := right(v_name, 4);
     IF v_held_name IS NULL THEN
-        v_held := set_config('regent.pooled_partitions', concat(v_held, p_queue_id, '0', right(v_name, 4), ' '), true);
+        v_held := set_config('regent.pooled_partitions', concat(v_held, p_queue_id, '0', v_number, ' '), true);
     END IF;
     SELECT greatest(v_offset, s.end_offset) + 1, coalesce(v_cum, s.cum_bytes) + v_bytes,
         greatest(clock_timestamp(), now(), queen._clock_floor(), greatest(v_stamp, s.created_at) + interval '1 microsecond')
     INTO v_offset, v_cum, v_stamp FROM queen.log_segments s
-    WHERE s.partition_id = v_partition_id AND s.base_offset >= v_log_start ORDER BY s.base_offset DESC LIMIT 1;
-    IF NOT FOUND THEN
-        RETURN NULL;
-    END IF;
+    WHERE s.partition_id = v_partition_id AND s.base_offset >= v_log_start ORDER BY s.base_offset DESC;
     PERFORM FROM queen.clock_marks m WHERE m.marked_at > v_stamp;
     IF FOUND THEN
         RETURN NULL;
     END IF;
-    v_id_base := queen._id_base(v_stamp, p_nonce + right(v_name, 4)::integer);
+    v_id_base := queen._id_base(v_stamp, p_nonce + v_number::bigint);
     v_id := v_id_base;
-    -- This inserts nothing unless the id is above all others of the partition.
+    -- This inserts nothing unless there is a last segment, and the id is above all others of the partition.
     INSERT INTO queen.log_txns (partition_id, base_offset, end_offset, created_at, hashes, lo, hi, high, out_of_order)
     SELECT v_partition_id, v_offset, v_offset, v_stamp, ARRAY[hashtextextended(v_id, queen._id_seed(v_partition_id))],
         v_id, v_id, v_id, false

@@ -6,11 +6,17 @@
 CREATE OR REPLACE FUNCTION queen._headers_text(p_headers jsonb) RETURNS text
 LANGUAGE plpgsql STABLE STRICT AS $$
 DECLARE
+    v_text text := p_headers;
     v_problem text := 'must be an object of strings';
 BEGIN
     IF p_headers IN ('null', '{}') THEN
         RETURN NULL;
     ELSIF jsonb_typeof(p_headers) = 'object' THEN
+        -- Most headers need no query. This length rules out 129 members, and other control characters would be escaped.
+        IF octet_length(v_text) < 1000 AND NOT (v_text LIKE ANY (ARRAY[E'%\\\\%', E'%\x7f%']) OR p_headers ? ''
+            OR p_headers @? 'strict $.* ? (@.type() != "string")') THEN
+            RETURN v_text;
+        END IF;
         SELECT CASE
             WHEN count(*) > 128 THEN 'has more than 128 members'
             WHEN bool_or(jsonb_typeof(h.value) <> 'string') THEN 'must be an object of strings'
@@ -25,7 +31,7 @@ BEGIN
     IF v_problem IS NOT NULL THEN
         PERFORM queen._raise('QN400', 'headers ' || v_problem, 'headers');
     END IF;
-    RETURN p_headers::text;
+    RETURN v_text;
 END $$;
 
 -- Applies _headers_text to the headers of p_items messages.

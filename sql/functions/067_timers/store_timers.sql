@@ -16,8 +16,15 @@ END $$;
 -- Raises QN400 for a timer whose message a push would reject, or whose time is out of range.
 CREATE OR REPLACE FUNCTION queen._check_timer(r queen.log_timers) RETURNS void
 LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_names text COLLATE "C" := concat(r.queue, r.timer_key, r.partition, r.transaction_id);
 BEGIN
-    PERFORM queen._check_timer_key(r.queue, r.timer_key), queen._check_name(r.partition, 'partition');
+    -- Skip the full checks when they cannot fail.
+    IF (r.queue <> '' AND r.timer_key <> '' AND r.partition IS NOT NULL AND octet_length(v_names) <= 255
+        AND v_names !~ E'[\\x01-\\x1f\\x7f]') IS NOT TRUE THEN
+        PERFORM queen._check_timer_key(r.queue, r.timer_key), queen._check_name(r.partition, 'partition'),
+            queen._check_items(ARRAY[r.transaction_id], NULL);
+    END IF;
     IF r.partition = '' THEN
         PERFORM queen._raise('QN400', 'partition must not be empty', 'partition');
     ELSIF r.transaction_id = '' THEN
@@ -26,14 +33,12 @@ BEGIN
         PERFORM queen._raise('QN400', 'payload must not be null; write the JSON null', 'payload');
     ELSIF (r.deliver_at >= 'epoch' AND r.deliver_at < '2200-01-01Z') IS NOT TRUE THEN
         PERFORM queen._raise('QN400', 'deliver_at must be a time in the years 1970 to 2199', 'deliver_at');
-    ELSIF r.transaction_id IS NOT NULL THEN
-        PERFORM queen._check_items(ARRAY[r.transaction_id], NULL);
     END IF;
     IF r.partition <> 'Default' THEN
         PERFORM queen._check_numbered(r.queue, q.numbered_partitions, r.partition)
         FROM queen._named_queue(r.tenant_id, r.queue) q WHERE q.numbered_partitions > 0;
     END IF;
-    IF r.headers IS NOT NULL THEN
+    IF r.headers LIKE ANY (ARRAY['%"regent-priority"%', '%"regent-message-key"%']) THEN
         PERFORM queen._check_priorities(r.tenant_id, ARRAY[r.queue], ARRAY[r.partition], '{1}', ARRAY[r.headers]);
         IF queen._message_key(r.headers) COLLATE "C" !~ E'^[^\\x01-\\x1f\\x7f]+$'
            OR octet_length(queen._message_key(r.headers)) > 1024 THEN

@@ -1,7 +1,7 @@
 /*
  * Stores immediate and delayed jobs of a task in the caller's transaction.
  *
- * Locks:     as ensure_job_queue_v1 and _enqueue; waits at most 5 s for each.
+ * Locks:     as ensure_job_queue_v1 and _store_jobs; waits at most 5 s for each.
  * Isolation: any; above READ COMMITTED, a concurrent change of a key, timer or partition causes 40001.
  * Bounds:    100,000 jobs.
  * Raises:    QN400, whose message begins with jobs[N] if it concerns one job; QN409 for an encrypted queue; QN413; 55P03.
@@ -13,7 +13,8 @@ CREATE OR REPLACE FUNCTION queen.enqueue_many_v2(
     p_definition jsonb DEFAULT NULL
 ) RETURNS SETOF queen.enqueued_job_v2
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp AS $$
+SET search_path = queen, pg_catalog, pg_temp
+SET enable_sort = on AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._current_tenant();
@@ -27,8 +28,9 @@ BEGIN
             PERFORM queen._warn_once(r.warning) FROM queen.log_list_job_rules_v1(v_tenant, coalesce(p_queue, '')) r;
         END IF;
     END IF;
-    RETURN QUERY SELECT j.*, CASE WHEN j.duplicate THEN queen._is_canceling(v_tenant, j.reference) ELSE false END
-    FROM queen._enqueue(v_tenant, p_queue, queen._parse_jobs(p_payloads::text[], p_options, v_rules, 100000), NULL, NULL) j;
+    RETURN QUERY SELECT j.item, j.reference, j.duplicate, j.transaction_id,
+        CASE WHEN j.duplicate THEN coalesce(j.canceling, queen._is_canceling(v_tenant, j.reference)) ELSE false END
+    FROM queen._store_jobs(v_tenant, p_queue, queen._parse_jobs(p_payloads::text[], p_options, v_rules, 100000), NULL, NULL) j;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.enqueue_many_v2(text, json[], jsonb, jsonb) IS

@@ -20,6 +20,7 @@ DECLARE
     v_queue_id uuid;
     v_ordered boolean;
     r queen._appended;
+    r_timer queen.enqueued_job;
 BEGIN
     <<short_path>>
     BEGIN
@@ -29,9 +30,15 @@ BEGIN
             p_options := queen._apply_job_rules(p_options, v_rules);
         END IF;
         SELECT q.id, q.ordered INTO v_queue_id, v_ordered FROM queen.queues q
-        WHERE q.tenant_id = v_tenant AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled
-          AND (q.records_completions OR q.set_options IS NULL);
-        EXIT short_path WHEN NOT FOUND OR v_payload IS NULL OR current_setting('transaction_isolation') <> 'read committed';
+        WHERE q.tenant_id = v_tenant AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled AND q.records_completions;
+        EXIT short_path WHEN NOT FOUND OR v_payload IS NULL;
+        IF p_options IS NOT NULL THEN
+            IF p_options ?| '{delayMs,deliverAt}' THEN
+                r_timer := queen._schedule_new_job(v_tenant, p_queue, v_payload, p_options);
+                EXIT short_path;
+            END IF;
+        END IF;
+        EXIT short_path WHEN current_setting('transaction_isolation') <> 'read committed';
         IF strpos(v_payload, E'\\u') > 0 THEN
             PERFORM queen._check_surrogates(ARRAY[p_payload]);
         END IF;
@@ -41,13 +48,15 @@ BEGIN
         END IF;
         r := queen._append_job(v_tenant, p_queue, v_queue_id, v_ordered, v_payload, p_options);
     END;
-    v_timeout := set_config('lock_timeout', v_timeout, true);
-    IF r.at IS NULL THEN
-        RETURN QUERY SELECT * FROM queen.enqueue_many_v2(p_queue, ARRAY[p_payload], jsonb_build_array(p_options), p_definition);
-    ELSE
+    IF r.at IS NOT NULL THEN
         RETURN NEXT ROW(0, queen._encode_reference(p_queue, r.partition, r.transaction_id, r.at, NULL), false,
             r.transaction_id, false)::queen.enqueued_job_v2;
+    ELSIF r_timer.reference IS NOT NULL THEN
+        RETURN NEXT ROW(0, r_timer.reference, false, r_timer.transaction_id, false)::queen.enqueued_job_v2;
+    ELSE
+        RETURN QUERY SELECT * FROM queen.enqueue_many_v2(p_queue, ARRAY[p_payload], jsonb_build_array(p_options), p_definition);
     END IF;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.enqueue_v2(text, json, jsonb, jsonb) IS
 'Stores a job of a task, and returns its reference. p_options has any of transactionId, partition, priority, headers, delayMs '

@@ -57,7 +57,7 @@ DECLARE
     r queen._new_job;
     v_priority text;
     v_debounce_key text;
-    v_headers jsonb;
+    v_headers jsonb := '{}';
     v_problem text;
 BEGIN
     r.payload := p_payload;
@@ -71,36 +71,51 @@ BEGIN
         RETURN r;
     END IF;
     PERFORM queen._check_job_options(p_options);
-    v_debounce_key := p_options ->> 'debounceKey';
-    r.id := p_options ->> 'transactionId';
-    r.partition := coalesce(p_options ->> 'partition', 'Default');
+    -- PostgreSQL sets up each expression that it reaches anew in every transaction, so those of absent options are skipped.
     r.deliver_at := queen._job_time(p_options, 'delayMs', 'deliverAt', p_now);
-    r.expires_at := date_trunc('milliseconds', queen._job_time(p_options, 'expiresMs', 'expiresAt', greatest(r.deliver_at, p_now)));
-    r.unique_key := coalesce(p_options ->> 'uniqueKey', CASE WHEN p_options -> 'unique' = 'true' THEN queen._payload_key(p_payload) END);
-    v_headers := coalesce(nullif(p_options -> 'headers', 'null'), '{}') - '{regent-expires-at,regent-unique-key}'::text[];
-    v_priority := coalesce(p_options ->> 'priority', CASE WHEN jsonb_typeof(v_headers -> 'regent-priority') = 'string' THEN v_headers ->> 'regent-priority' END);
-    -- As with pushes, an id counts only within its partition. The client libraries build the same key.
-    r.timer_key := CASE WHEN r.deliver_at IS NOT NULL
-        THEN coalesce(replace(replace(p_options ->> 'partition', '%', '%25'), '/', '%2F') || '/', '')
-            || coalesce(queen._debounce_prefix() || v_debounce_key, r.id) END;
-    v_problem := CASE
-        WHEN octet_length(r.id) NOT BETWEEN 1 AND 65535 OR r.id COLLATE "C" ~ E'[\\x01-\\x1f\\x7f]'
-            THEN 'transactionId must have 1 to 65535 bytes and no control character'
-        WHEN r.partition = '' OR queen._is_bad_name(r.partition) THEN 'partition must have 1 to 255 characters and no control character'
-        WHEN v_debounce_key IS NOT NULL AND r.deliver_at IS NULL THEN 'debounceKey needs delayMs or deliverAt'
-        WHEN queen._is_bad_key(v_debounce_key) OR octet_length(v_debounce_key) > 512 THEN 'debounceKey must have 1 to 512 bytes and no control character'
-        WHEN v_debounce_key IS NOT NULL AND octet_length(r.timer_key) > 1024 THEN 'debounceKey is too long together with its partition'
-        WHEN octet_length(r.timer_key) > 1024 THEN 'transactionId of a delayed job must have at most 1024 bytes together with its partition'
-        WHEN queen._is_bad_key(r.unique_key) THEN 'uniqueKey must have 1 to 1024 bytes and no control character'
-        WHEN (p_options ->> 'expiresMs')::numeric < 1 THEN 'expiresMs must be at least 1'
-        WHEN v_priority NOT IN ('high', 'normal', 'low') THEN 'priority must be high, normal or low'
-        WHEN v_priority <> 'normal' AND r.partition <> 'Default' THEN 'priority cannot be combined with a partition' END;
+    IF p_options ?| '{transactionId,partition,debounceKey}' THEN
+        v_debounce_key := p_options ->> 'debounceKey';
+        r.id := p_options ->> 'transactionId';
+        r.partition := coalesce(p_options ->> 'partition', 'Default');
+        v_problem := CASE
+            WHEN octet_length(r.id) NOT BETWEEN 1 AND 65535 OR r.id COLLATE "C" ~ E'[\\x01-\\x1f\\x7f]'
+                THEN 'transactionId must have 1 to 65535 bytes and no control character'
+            WHEN r.partition = '' OR queen._is_bad_name(r.partition) THEN 'partition must have 1 to 255 characters and no control character'
+            WHEN v_debounce_key IS NOT NULL AND r.deliver_at IS NULL THEN 'debounceKey needs delayMs or deliverAt' END;
+        IF r.deliver_at IS NOT NULL AND coalesce(v_debounce_key, r.id) IS NOT NULL THEN
+            -- As with pushes, an id counts only within its partition. The client libraries build the same key.
+            r.timer_key := coalesce(replace(replace(p_options ->> 'partition', '%', '%25'), '/', '%2F') || '/', '')
+                || coalesce(queen._debounce_prefix() || v_debounce_key, r.id);
+            v_problem := coalesce(v_problem, CASE
+                WHEN queen._is_bad_key(v_debounce_key) OR octet_length(v_debounce_key) > 512
+                    THEN 'debounceKey must have 1 to 512 bytes and no control character'
+                WHEN v_debounce_key IS NOT NULL AND octet_length(r.timer_key) > 1024 THEN 'debounceKey is too long together with its partition'
+                WHEN octet_length(r.timer_key) > 1024 THEN 'transactionId of a delayed job must have at most 1024 bytes together with its partition' END);
+        END IF;
+    END IF;
+    IF p_options ?| '{headers,priority}' THEN
+        v_headers := coalesce(nullif(p_options -> 'headers', 'null'), '{}') - '{regent-expires-at,regent-unique-key}'::text[];
+        v_priority := coalesce(p_options ->> 'priority', CASE WHEN jsonb_typeof(v_headers -> 'regent-priority') = 'string' THEN v_headers ->> 'regent-priority' END);
+        IF v_priority IS NOT NULL THEN
+            v_headers := v_headers || jsonb_build_object('regent-priority', v_priority);
+            v_problem := coalesce(v_problem, CASE
+                WHEN v_priority NOT IN ('high', 'normal', 'low') THEN 'priority must be high, normal or low'
+                WHEN v_priority <> 'normal' AND r.partition <> 'Default' THEN 'priority cannot be combined with a partition' END);
+        END IF;
+    END IF;
+    IF p_options ?| '{unique,uniqueKey,expiresMs,expiresAt}' THEN
+        r.expires_at := date_trunc('milliseconds', queen._job_time(p_options, 'expiresMs', 'expiresAt', greatest(r.deliver_at, p_now)));
+        r.unique_key := coalesce(p_options ->> 'uniqueKey', CASE WHEN p_options -> 'unique' = 'true' THEN queen._payload_key(p_payload) END);
+        v_headers := v_headers || jsonb_strip_nulls(jsonb_build_object('regent-unique-key', r.unique_key,
+            'regent-expires-at', CASE WHEN r.expires_at IS NOT NULL THEN queen._utc_ms(r.expires_at) END));
+        v_problem := coalesce(v_problem, CASE
+            WHEN queen._is_bad_key(r.unique_key) THEN 'uniqueKey must have 1 to 1024 bytes and no control character'
+            WHEN (p_options ->> 'expiresMs')::numeric < 1 THEN 'expiresMs must be at least 1' END);
+    END IF;
     IF v_problem IS NOT NULL THEN
         PERFORM queen._raise('QN400', v_problem, split_part(v_problem, ' ', 1));
     END IF;
-    r.headers := queen._headers_text(v_headers || jsonb_strip_nulls(jsonb_build_object('regent-priority', v_priority,
-        'regent-unique-key', r.unique_key, 'regent-expires-at', CASE WHEN r.expires_at IS NOT NULL THEN queen._utc_ms(r.expires_at) END,
-        'regent-deduplicate', CASE WHEN r.deliver_at IS NOT NULL THEN 'true' END)));
+    r.headers := queen._headers_text(CASE WHEN r.deliver_at IS NULL THEN v_headers ELSE v_headers || '{"regent-deduplicate": "true"}' END);
     RETURN r;
 END $$;
 

@@ -31,9 +31,10 @@ COMMENT ON FUNCTION queen.reference_v1(text, text, text, bigint, timestamptz) IS
 CREATE OR REPLACE FUNCTION queen._encode_reference(p_queue text, p_partition text, p_transaction_id text, p_offset bigint, p_deliver_at timestamptz)
 RETURNS text
 LANGUAGE sql STABLE AS $$
-    SELECT translate(encode(convert_to(concat_ws(E'\x1f', p_queue, coalesce(p_partition, 'Default'), p_transaction_id,
-        coalesce(p_offset::text, '@' || floor(extract(epoch FROM p_deliver_at) * 1000)::text, '')), 'UTF8'), 'base64'),
-        E'+/=\n', '-_')
+    -- translate would cost twice as much as these calls.
+    SELECT replace(replace(replace(replace(encode(convert_to(concat_ws(E'\x1f', p_queue, coalesce(p_partition, 'Default'), p_transaction_id,
+        coalesce(p_offset::text, '@' || floor(extract(epoch FROM p_deliver_at) * 1000.0)::text, '')), 'UTF8'), 'base64'),
+        E'\n', ''), '+', '-'), '/', '_'), '=', '')
 $$;
 
 -- The inverse of reference_v1. Raises QN400 for any other text.
@@ -43,8 +44,8 @@ DECLARE
     v_parts text[];
 BEGIN
     BEGIN
-        v_parts := string_to_array(convert_from(decode(rpad(translate(p_reference, '-_', '+/'),
-            (length(p_reference) + 3) / 4 * 4, '='), 'base64'), 'UTF8'), E'\x1f');
+        v_parts := string_to_array(convert_from(decode(replace(replace(p_reference COLLATE "C", '-', '+'), '_', '/')
+            || repeat('=', 3 - (octet_length(p_reference) + 3) % 4), 'base64'), 'UTF8'), E'\x1f');
     EXCEPTION WHEN data_exception THEN
         v_parts := NULL;
     END;

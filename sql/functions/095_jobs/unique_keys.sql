@@ -41,10 +41,15 @@ BEGIN
         WHEN r.state = 'scheduled' AND r.expires_at <= r.run_at THEN 'canceled' ELSE r.state END;
 END $$;
 
--- Reports whether the job that has taken a key still holds it. The function is inlined.
+-- Reports whether a job with this _holder_state holds its key. This function and the next are inlined.
+CREATE OR REPLACE FUNCTION queen._is_holding(p_state text) RETURNS boolean
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT (p_state IN ('scheduled', 'pending', 'running', 'retrying', 'canceling')) IS TRUE
+$$;
+
 CREATE OR REPLACE FUNCTION queen._holds_key(p_tenant_id uuid, p_reference text) RETURNS boolean
 LANGUAGE sql STABLE AS $$
-    SELECT (queen._holder_state(p_tenant_id, p_reference) IN ('scheduled', 'pending', 'running', 'retrying', 'canceling')) IS TRUE
+    SELECT queen._is_holding(queen._holder_state(p_tenant_id, p_reference))
 $$;
 
 -- Reports whether a job keeps its key only until its handler has stopped, so that it will not do the work of a duplicate.
@@ -64,36 +69,55 @@ $$;
  *            has taken since causes 40001.
  * Bounds:    as get_job_v2 without a group, for each key that has a row.
  */
+CREATE OR REPLACE FUNCTION queen._reserve_free_keys(p_tenant_id uuid, p_queue text, p_keys text[], p_ended text[] DEFAULT NULL)
+RETURNS TABLE (key text, reference text, state text)
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_free text[];
+    v_ended text[];
+BEGIN
+    -- One statement reads the keys and the states of their jobs, so that both are from the same snapshot.
+    FOR key, reference, state IN
+        SELECT u.key, k.reference, k.state
+        FROM (SELECT DISTINCT unnest(p_keys) COLLATE "C") u (key) LEFT JOIN LATERAL (
+            SELECT x.reference, CASE WHEN p_ended IS NOT NULL AND x.reference IN (SELECT unnest(p_ended)) THEN NULL
+                ELSE queen._holder_state(p_tenant_id, x.reference) END AS state
+            FROM queen.unique_keys x
+            WHERE x.tenant_id = p_tenant_id AND x.queue = p_queue AND x.key = u.key OFFSET 0) k ON true
+    LOOP
+        IF queen._is_holding(state) THEN
+            RETURN NEXT;
+        ELSE
+            v_free := array_append(v_free, key);
+            v_ended := array_append(v_ended, coalesce(reference, ''));
+        END IF;
+    END LOOP;
+    IF v_free IS NULL THEN
+        RETURN;
+    END IF;
+    -- This finds the jobs that have taken a key since the first statement. Only a later one can see their state.
+    FOR key, reference IN
+        WITH locked AS (
+            INSERT INTO queen.unique_keys AS k (tenant_id, queue, key, check_at)
+            SELECT p_tenant_id, p_queue, f.key, clock_timestamp() + interval '5 minutes'
+            FROM unnest(v_free) f (key) ORDER BY f.key COLLATE "C"
+            ON CONFLICT ON CONSTRAINT unique_keys_pkey DO UPDATE SET check_at = excluded.check_at, checks = 0
+            RETURNING k.key, k.reference
+        )
+        SELECT l.key, l.reference FROM locked l WHERE l.reference IS NOT NULL AND l.reference NOT IN (SELECT unnest(v_ended))
+    LOOP
+        state := queen._holder_state(p_tenant_id, reference);
+        CONTINUE WHEN NOT queen._is_holding(state);
+        RETURN NEXT;
+    END LOOP;
+END $$;
+
+-- Is _reserve_free_keys without the states.
 CREATE OR REPLACE FUNCTION queen._reserve_keys(p_tenant_id uuid, p_queue text, p_keys text[], p_ended text[] DEFAULT NULL)
 RETURNS TABLE (key text, reference text)
 LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    r_seen record;
-    r_new record;
 BEGIN
-    SELECT array_agg(k.key) FILTER (WHERE k.held) AS keys, array_agg(k.reference) FILTER (WHERE k.held) AS holders,
-        array_agg(k.reference) FILTER (WHERE NOT k.held AND k.reference IS NOT NULL) AS ended
-    INTO r_seen
-    FROM (SELECT DISTINCT unnest(p_keys) COLLATE "C") u (key) CROSS JOIN LATERAL (
-        SELECT x.key, x.reference, CASE WHEN p_ended IS NOT NULL AND x.reference IN (SELECT unnest(p_ended)) THEN false
-            ELSE queen._holds_key(p_tenant_id, x.reference) END AS held
-        FROM queen.unique_keys x
-        WHERE x.tenant_id = p_tenant_id AND x.queue = p_queue AND x.key = u.key OFFSET 0) k;
-    WITH locked AS (
-        INSERT INTO queen.unique_keys AS k (tenant_id, queue, key, check_at)
-        SELECT p_tenant_id, p_queue, f.key, clock_timestamp() + interval '5 minutes'
-        FROM (SELECT unnest(p_keys) COLLATE "C" EXCEPT SELECT unnest(r_seen.keys) COLLATE "C") f (key)
-        ORDER BY f.key
-        ON CONFLICT ON CONSTRAINT unique_keys_pkey DO UPDATE SET check_at = excluded.check_at, checks = 0
-        RETURNING k.key, k.reference
-    )
-    SELECT array_agg(l.key) AS keys, array_agg(l.reference) AS holders INTO r_new
-    FROM locked l WHERE l.reference IS NOT NULL AND l.reference NOT IN (SELECT unnest(r_seen.ended));
-    -- These jobs have taken their key since the first statement, and only a later one can see them.
-    RETURN QUERY
-    SELECT * FROM unnest(r_seen.keys, r_seen.holders)
-    UNION ALL
-    SELECT * FROM unnest(r_new.keys, r_new.holders) n (key, holder) WHERE queen._holds_key(p_tenant_id, n.holder);
+    RETURN QUERY SELECT h.key, h.reference FROM queen._reserve_free_keys(p_tenant_id, p_queue, p_keys, p_ended) h;
 END $$;
 
 -- Calls _reserve_keys for a caller that already holds later locks, and so must not wait. Returns the keys that are held,

@@ -97,12 +97,12 @@ LANGUAGE sql IMMUTABLE AS $$
         -- _count_whole_queues, the estimated cost of rarely executed lookups would make the planner sort all
         -- partitions.
         ('index_order', '{enable_sort=off}', ARRAY[
-            '_append_job', '_append_pooled', '_changed_logs', '_changed_ranges', '_count_range', '_count_whole_queues', '_count_written',
+            '_changed_logs', '_changed_ranges', '_count_range', '_count_whole_queues', '_count_written',
             '_dead_letter_queue', '_expand_letters', '_expand_messages', '_expand_timers', '_find_hashed', '_find_stored', '_first_open', '_has_functions', '_is_wide', '_kv_scan',
-            '_matching_partitions', '_measure_kv_usage', '_needs_steps', '_newest_partitions', '_partitions_before', '_push',
+            '_matching_partitions', '_measure_kv_usage', '_needs_steps', '_newest_partitions', '_partitions_before', '_push', '_push_job',
             '_queues_with_new_dead_letters', '_scan_consumed', '_searched_partitions', '_seek_partitions',
             '_select_jobs', '_store_batches', '_watermark_since', 'ack_lease_v1', 'ack_offset_v1', 'ack_v1',
-            'get_kv_backlog_v1', 'get_timer_backlog_v1', 'list_schedules_v1', 'list_stream_partitions_v1',
+            'enqueue_v2', 'get_kv_backlog_v1', 'get_timer_backlog_v1', 'list_schedules_v1', 'list_stream_partitions_v1',
             'list_stream_state_v1', 'list_timer_queues_v1', 'list_timers_v1', 'log_ack_upto_v1',
             'log_check_partitions_v1', 'log_claim_v1', 'log_complete_v1', 'log_expire_kv_step_v1',
             'log_expire_stream_state_step_v1', 'log_extend_leases_v1', 'log_feed_step_v1',

@@ -1,0 +1,61 @@
+-- Stores those of the jobs that are not delayed, with one push.
+CREATE OR REPLACE FUNCTION queen._push_jobs(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[], p_sealed boolean, p_producer_sub text)
+RETURNS SETOF queen.enqueued_job
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r record;
+    v_queues text[];
+    v_ids text[];
+    v_rows queen.push_row[];
+    r_out queen.enqueued_job;
+BEGIN
+    IF cardinality(p_jobs) = 1 AND p_jobs[1].deliver_at IS NULL AND NOT p_sealed THEN
+        r_out := queen._push_job(p_tenant_id, p_queue, p_jobs[1], p_producer_sub);
+        IF r_out.item IS NOT NULL THEN
+            RETURN NEXT r_out;
+            RETURN;
+        END IF;
+    END IF;
+    SELECT array_agg(j.item) AS items, array_agg(j.payload) AS payloads, array_agg(j.id) AS ids, array_agg(j.headers) AS headers,
+        array_agg(j.expires_at) AS expiries, array_agg(p_producer_sub) AS subs,
+        array_agg(j.partition) FILTER (WHERE j.is_first) AS partitions, array_agg(j.size) FILTER (WHERE j.is_first) AS counts
+    INTO r
+    FROM (
+        SELECT x.*, x.item = min(x.item) OVER w AS is_first, (count(*) OVER w)::integer AS size
+        FROM unnest(p_jobs) x WHERE x.deliver_at IS NULL
+        WINDOW w AS (PARTITION BY x.partition COLLATE "C")
+        ORDER BY x.partition COLLATE "C", x.item
+    ) j;
+    IF r.items IS NULL THEN
+        RETURN;
+    END IF;
+    v_queues := array_fill(p_queue, ARRAY[cardinality(r.counts)]);
+    v_ids := r.ids;
+    PERFORM queen._check_priorities(p_tenant_id, v_queues, r.partitions, r.counts, r.headers);
+    v_rows := queen._push(v_queues, r.partitions, r.counts, r.payloads, queen._unless_all_null(r.ids), NULL, NULL, false, p_tenant_id,
+        NULL, queen._unless_all_null(r.subs), array_fill(p_sealed, ARRAY[cardinality(r.counts)]), queen._unless_all_null(r.headers));
+    PERFORM queen._raise(u.code, u.error, 'p_sealed[0]') FROM unnest(v_rows) u WHERE u.code IS NOT NULL;
+    PERFORM queen._record_expiries(v_rows, r.counts, r.expiries) WHERE array_remove(r.expiries, NULL) <> '{}';
+    RETURN QUERY
+    SELECT r.items[m.item], queen._encode_reference(p_queue, queen._partition_name(m.partition_id), m.id, m.at, NULL), m.status = 'duplicate', m.id
+    FROM (SELECT x.*, coalesce(v_ids[x.item], x.generated_id) AS id FROM queen._pushed_items(v_rows, r.counts) x OFFSET 0) m;
+END $$;
+
+-- Stores the only job of a call with _append_one, and returns NULL where that does.
+CREATE OR REPLACE FUNCTION queen._push_job(p_tenant_id uuid, p_queue text, r_job queen._new_job, p_producer_sub text)
+RETURNS queen.enqueued_job
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r queen._appended;
+    r_row queen.push_row;
+BEGIN
+    PERFORM queen._check_priorities(p_tenant_id, ARRAY[p_queue], ARRAY[r_job.partition], '{1}', ARRAY[r_job.headers]);
+    r := queen._append_one(p_tenant_id, p_queue, r_job.partition, r_job.payload, r_job.id, NULL, r_job.headers, NULL, false, NULL, p_producer_sub);
+    IF r.at IS NULL THEN
+        RETURN NULL;
+    ELSIF r_job.expires_at IS NOT NULL THEN
+        SELECT 'queued', r.partition_id, r.at, 0, 1 INTO r_row.status, r_row.partition_id, r_row.base_offset, r_row.first_item, r_row.frames;
+        PERFORM queen._record_expiries(ARRAY[r_row], '{1}', ARRAY[r_job.expires_at]);
+    END IF;
+    RETURN ROW(r_job.item, queen._encode_reference(p_queue, r.partition, r.transaction_id, r.at, NULL), false, r.transaction_id)::queen.enqueued_job;
+END $$;

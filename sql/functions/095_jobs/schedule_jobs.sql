@@ -1,0 +1,73 @@
+-- Stores the delayed ones of the jobs as timers.
+CREATE OR REPLACE FUNCTION queen._schedule_jobs(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[], p_sealed boolean, p_producer_sub text)
+RETURNS SETOF queen.enqueued_job
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r record;
+BEGIN
+    -- A loop guarantees the lock order. Sequence numbers are drawn before sorting, in input order.
+    FOR r IN
+        WITH jobs AS MATERIALIZED (
+            SELECT j AS job, nextval('queen.log_timers_id_seq') AS sequence FROM unnest(p_jobs) j WHERE j.deliver_at IS NOT NULL)
+        SELECT * FROM jobs j ORDER BY (j.job).timer_key COLLATE "C"
+    LOOP
+        RETURN NEXT queen._schedule_job(p_tenant_id, p_queue, r.job, p_sealed, p_producer_sub, r.sequence);
+    END LOOP;
+END $$;
+
+-- Stores one delayed job. Locks and errors are those of _store_timer.
+CREATE OR REPLACE FUNCTION queen._schedule_job(
+    p_tenant_id uuid, p_queue text, r_job queen._new_job, p_sealed boolean, p_producer_sub text, p_sequence bigint
+) RETURNS queen.enqueued_job
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r queen.log_timers;
+    r_stored queen.timer_result_row;
+    v_reference text;
+    v_request text;
+BEGIN
+    r.tenant_id := p_tenant_id;
+    r.queue := p_queue;
+    r.encrypted := p_sealed;
+    r.producer_sub := p_producer_sub;
+    -- With an id of its own, the timer records where it has fired.
+    r.transaction_id := coalesce(r_job.id, queen._new_job_id(p_queue));
+    r.timer_key := coalesce(r_job.timer_key,
+        concat(replace(replace(nullif(r_job.partition, 'Default'), '%', '%25'), '/', '%2F') || '/', r.transaction_id));
+    r.partition := r_job.partition;
+    r.payload := r_job.payload;
+    r.headers := r_job.headers;
+    r.deliver_at := r_job.deliver_at;
+    r.expires_at := r_job.expires_at;
+    r_stored := queen._store_timer(r, p_sequence);
+    v_reference := queen._encode_reference(p_queue, r.partition, r_stored.transaction_id, NULL, r_stored.deliver_at);
+    IF r_job.id IS NOT NULL THEN
+        v_request := queen._debounce_request_key(p_queue, r.timer_key, r_job.id);
+        IF v_request IS NOT NULL THEN
+            -- Only the holder of the timer writes this row, so it can be locked out of order.
+            PERFORM queen._kv_put(p_tenant_id, 'regent.jobs', v_request, to_jsonb(v_reference),
+                clock_timestamp() + interval '10 minutes', NULL, clock_timestamp());
+        END IF;
+    END IF;
+    RETURN ROW(r_job.item, v_reference, r_stored.status = 'rescheduled', r_stored.transaction_id)::queen.enqueued_job;
+END $$;
+
+-- The short path of enqueue_v2 for a delayed job, whose queue it has checked. Returns NULL, having stored nothing, if the
+-- job is invalid, or may repeat or replace another.
+CREATE OR REPLACE FUNCTION queen._schedule_new_job(p_tenant_id uuid, p_queue text, p_payload text, p_options jsonb)
+RETURNS queen.enqueued_job
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_job queen._new_job;
+BEGIN
+    IF p_options ?| '{transactionId,debounceKey,unique,uniqueKey}' THEN
+        RETURN NULL;
+    END IF;
+    BEGIN -- The block writes nothing, so it takes no transaction id.
+        r_job := queen._parse_job(p_payload, p_options, clock_timestamp());
+    EXCEPTION WHEN SQLSTATE 'QN400' THEN
+        RETURN NULL;
+    END;
+    RETURN CASE WHEN r_job.deliver_at IS NOT NULL
+        THEN queen._schedule_job(p_tenant_id, p_queue, r_job, false, NULL, nextval('queen.log_timers_id_seq')) END;
+END $$;
