@@ -6,15 +6,16 @@
 CREATE OR REPLACE FUNCTION queen._headers_text(p_headers jsonb) RETURNS text
 LANGUAGE plpgsql STABLE STRICT AS $$
 DECLARE
-    v_text text := p_headers;
+    v_text text;
     v_problem text := 'must be an object of strings';
 BEGIN
     IF p_headers IN ('null', '{}') THEN
         RETURN NULL;
     ELSIF jsonb_typeof(p_headers) = 'object' THEN
+        -- Numbers are not printed, because they can have very many digits.
+        v_text := CASE WHEN NOT p_headers @? 'strict $.* ? (@.type() != "string")' THEN p_headers::text END;
         -- Most headers need no query. This length rules out 129 members, and other control characters would be escaped.
-        IF octet_length(v_text) < 1000 AND NOT (v_text LIKE ANY (ARRAY[E'%\\\\%', E'%\x7f%']) OR p_headers ? ''
-            OR p_headers @? 'strict $.* ? (@.type() != "string")') THEN
+        IF octet_length(v_text) < 1000 AND NOT (v_text LIKE ANY (ARRAY[E'%\\\\%', E'%\x7f%']) OR p_headers ? '') THEN
             RETURN v_text;
         END IF;
         SELECT CASE
@@ -31,7 +32,7 @@ BEGIN
     IF v_problem IS NOT NULL THEN
         PERFORM queen._raise('QN400', 'headers ' || v_problem, 'headers');
     END IF;
-    RETURN v_text;
+    RETURN p_headers::text;
 END $$;
 
 -- Applies _headers_text to the headers of p_items messages.

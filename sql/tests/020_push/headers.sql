@@ -56,7 +56,7 @@ BEGIN
     ASSERT NOT EXISTS (SELECT FROM queen.verify_v1()), (SELECT string_agg(v::text, ' ') FROM queen.verify_v1() v);
 
     FOREACH v_bad IN ARRAY ARRAY['[]', '"a"', '{"a": 1}', '{"a": null}', '{"a": {}}', '{"": "a"}', '{"a\nb": "c"}',
-        '{"a": 1e100000}', jsonb_build_object('a', repeat('é', 8192)),
+        '{"a": ["b"]}', '{"a\u007f": "b"}', '{"a": 1e100000}', jsonb_build_object('a', repeat('é', 8192)),
         (SELECT jsonb_object_agg(i::text, '') FROM generate_series(1, 129) i)]::jsonb[]
     LOOP
         BEGIN
