@@ -8,7 +8,7 @@ DECLARE
     v_tenant uuid := queen._current_tenant();
     v_jobs queen._new_job[] := queen._parse_jobs(p_payloads::text[], p_options, NULL, 10000);
 BEGIN
-    RETURN QUERY SELECT j.item, j.reference, j.duplicate, j.transaction_id FROM queen._store_jobs(v_tenant, p_queue, v_jobs, NULL, NULL) j;
+    RETURN QUERY SELECT j.item, j.reference, j.duplicate, j.transaction_id FROM queen._store_jobs(v_tenant, p_queue, v_jobs, NULL, NULL, false) j;
     PERFORM queen._warn_of_skipped_rules(v_tenant, p_queue, array_agg(j.partition), coalesce(array_agg(j.headers), '{}')) FROM unnest(v_jobs) j;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;

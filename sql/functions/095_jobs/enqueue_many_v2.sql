@@ -28,9 +28,7 @@ BEGIN
             PERFORM queen._warn_once(r.warning) FROM queen.log_list_job_rules_v1(v_tenant, coalesce(p_queue, '')) r;
         END IF;
     END IF;
-    RETURN QUERY SELECT j.item, j.reference, j.duplicate, j.transaction_id,
-        CASE WHEN j.duplicate THEN coalesce(j.canceling, queen._is_canceling(v_tenant, j.reference)) ELSE false END
-    FROM queen._store_jobs(v_tenant, p_queue, queen._parse_jobs(p_payloads::text[], p_options, v_rules, 100000), NULL, NULL) j;
+    RETURN QUERY SELECT * FROM queen._store_jobs(v_tenant, p_queue, queen._parse_jobs(p_payloads::text[], p_options, v_rules, 100000), NULL, NULL);
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.enqueue_many_v2(text, json[], jsonb, jsonb) IS

@@ -53,6 +53,9 @@ BEGIN
             r.transaction_id, false)::queen.enqueued_job_v2;
     ELSIF r_timer.reference IS NOT NULL THEN
         RETURN NEXT ROW(0, r_timer.reference, false, r_timer.transaction_id, false)::queen.enqueued_job_v2;
+    ELSIF v_queue_id IS NOT NULL THEN
+        RETURN QUERY SELECT * FROM queen._store_jobs(v_tenant, p_queue,
+            queen._parse_jobs(ARRAY[v_payload], jsonb_build_array(p_options), NULL, 1), NULL, NULL);
     ELSE
         RETURN QUERY SELECT * FROM queen.enqueue_many_v2(p_queue, ARRAY[p_payload], jsonb_build_array(p_options), p_definition);
     END IF;

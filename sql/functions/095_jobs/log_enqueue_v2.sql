@@ -22,10 +22,8 @@ DECLARE
     v_rules jsonb := CASE WHEN p_apply_definition THEN queen._job_rules(v_tenant, p_queue) END;
 BEGIN
     PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true) WHERE p_lock_timeout_ms >= 0;
-    RETURN QUERY SELECT j.item, j.reference, j.duplicate, j.transaction_id,
-        CASE WHEN j.duplicate THEN coalesce(j.canceling, queen._is_canceling(v_tenant, j.reference)) ELSE false END
-    FROM queen._store_jobs(v_tenant, p_queue, queen._parse_jobs(p_payloads, p_options, v_rules, 10000),
-        p_sealed IS TRUE, p_producer_sub) j;
+    RETURN QUERY SELECT * FROM queen._store_jobs(v_tenant, p_queue, queen._parse_jobs(p_payloads, p_options, v_rules, 10000),
+        p_sealed IS TRUE, p_producer_sub);
 END $$;
 COMMENT ON FUNCTION queen.log_enqueue_v2(text, text[], jsonb, boolean, text, integer, uuid, boolean) IS
 'Stores jobs for a server, which may have encrypted their payloads.';

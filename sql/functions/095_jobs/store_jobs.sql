@@ -1,7 +1,8 @@
 /*
  * Stores jobs for all functions that enqueue them. A job is a duplicate first by its id and then by its key, so that one
  * which is repeated after its end neither runs again nor takes the key from a later job of the call. p_sealed tells
- * whether a server has encrypted the payloads, and is NULL for other callers. canceling is set only for a duplicate by its key.
+ * whether a server has encrypted the payloads, and is NULL for other callers. Without p_finds_canceling, the column
+ * canceling may be wrongly false, which saves a status for each duplicate id.
  *
  * Locks:     as _release_replaced_jobs and _reserve_keys, then the timers in key order, then as push_many_v2.
  * Raises:    QN409 if the encryption does not match the queue's.
@@ -11,9 +12,11 @@ CREATE OR REPLACE FUNCTION queen._store_jobs(
     p_queue text,
     p_jobs queen._new_job[],
     p_sealed boolean,
-    p_producer_sub text
+    p_producer_sub text,
+    p_finds_canceling boolean DEFAULT true
 ) RETURNS SETOF queen.enqueued_job_v2
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE
+SET enable_sort = on AS $$
 DECLARE
     v_count integer := cardinality(p_jobs);
     v_same integer[] := array_fill(NULL::integer, ARRAY[v_count]); -- the earlier job of the call that each repeats
@@ -108,6 +111,7 @@ BEGIN
         r_out := v_results[coalesce(v_same[i], i)];
         r_out.duplicate := r_out.duplicate OR v_same[i] IS NOT NULL;
         v_results[i] := r_out;
-        RETURN NEXT ROW(i - 1, r_out.reference, r_out.duplicate, r_out.transaction_id, v_canceling[coalesce(v_same[i], i)])::queen.enqueued_job_v2;
+        RETURN NEXT ROW(i - 1, r_out.reference, r_out.duplicate, r_out.transaction_id, coalesce(v_canceling[coalesce(v_same[i], i)],
+            CASE WHEN r_out.duplicate AND p_finds_canceling THEN queen._is_canceling(p_tenant_id, r_out.reference) END, false))::queen.enqueued_job_v2;
     END LOOP;
 END $$;

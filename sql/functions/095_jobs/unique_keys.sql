@@ -26,15 +26,17 @@ DECLARE
     r queen.job_row_v2;
 BEGIN
     -- For the stored message of a task, its state in one group decides, unless the job goes on as another message.
-    SELECT s.state INTO r.state
-    FROM queen.queue_definitions d
-    CROSS JOIN LATERAL (SELECT * FROM queen._named_partition(d.queue_id, r_ref.partition) OFFSET 0) p
-    CROSS JOIN LATERAL queen._states(p.id, queen._definition_group(d.definition), r_ref."offset", r_ref."offset", clock_timestamp()) s
-    WHERE d.tenant_id = p_tenant_id AND d.queue = r_ref.queue AND d.expires_at IS NULL AND r_ref."offset" IS NOT NULL
-      AND (queen._stored_subscription(d.queue_id, queen._definition_group(d.definition))).id IS NOT NULL
-      AND queen._id_at(p.id, 0, r_ref."offset") = r_ref.transaction_id COLLATE "C";
-    IF r.state NOT IN ('discarded', 'redriven', 'unknown') THEN
-        RETURN queen._job_word(r.state);
+    IF r_ref."offset" IS NOT NULL THEN
+        SELECT s.state INTO r.state
+        FROM queen.queue_definitions d
+        CROSS JOIN LATERAL (SELECT * FROM queen._named_partition(d.queue_id, r_ref.partition) OFFSET 0) p
+        CROSS JOIN LATERAL queen._states(p.id, queen._definition_group(d.definition), r_ref."offset", r_ref."offset", clock_timestamp()) s
+        WHERE d.tenant_id = p_tenant_id AND d.queue = r_ref.queue AND d.expires_at IS NULL
+          AND (queen._stored_subscription(d.queue_id, queen._definition_group(d.definition))).id IS NOT NULL
+          AND queen._id_at(p.id, 0, r_ref."offset") = r_ref.transaction_id COLLATE "C";
+        IF r.state NOT IN ('discarded', 'redriven', 'unknown') THEN
+            RETURN queen._job_word(r.state);
+        END IF;
     END IF;
     r := queen._job_status(p_tenant_id, p_reference, NULL);
     RETURN CASE WHEN r.queue <> r_ref.queue COLLATE "C" THEN 'unknown'
