@@ -15,6 +15,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/spf13/cobra"
+
+	regent "regent.local/regent/api/sdk/go"
 )
 
 const (
@@ -109,7 +111,27 @@ func countGuardedCalls(ctx context.Context) (result guardCounts, err error) {
 	if err := runGuardedCalls(ctx, conn.Conn, warmUpRounds, uncounted); err != nil {
 		return result, err
 	}
-	return result, runGuardedCalls(ctx, conn.Conn, countedRounds, func(name string, call func() error) error {
+	if err := runGuardedCalls(ctx, conn.Conn, countedRounds, result.lowestOn(ctx, conn)); err != nil {
+		return result, err
+	}
+	fresh, err := server.connect(ctx)
+	if err != nil {
+		return result, err
+	}
+	defer fresh.Close(ctx)
+	// The earlier job lets the task check the schema, and updates the partition's row if that is due.
+	task := newGuardedTask()
+	if err := enqueueInTransaction(ctx, conn.Conn, task, regent.EnqueueOptions{}); err != nil {
+		return result, err
+	}
+	return result, result.lowestOn(ctx, fresh)("task: first job of a connection", func() error {
+		return enqueueInTransaction(ctx, fresh.Conn, task, regent.EnqueueOptions{})
+	})
+}
+
+// lowestOn returns a counter that keeps the lowest count of each call on a connection.
+func (measured guardCounts) lowestOn(ctx context.Context, conn *countedConn) counter {
+	return func(name string, call func() error) error {
 		if _, _, err := conn.count(ctx); err != nil {
 			return err
 		}
@@ -117,11 +139,11 @@ func countGuardedCalls(ctx context.Context) (result guardCounts, err error) {
 			return err
 		}
 		instructions, _, err := conn.count(ctx)
-		if lowest, ok := result.Counts[name]; !ok || instructions/1000 < lowest {
-			result.Counts[name] = math.Round(instructions / 1000)
+		if lowest, ok := measured.Counts[name]; !ok || instructions/1000 < lowest {
+			measured.Counts[name] = math.Round(instructions / 1000)
 		}
 		return err
-	})
+	}
 }
 
 // fillGuardedQueues leaves the queues as they are in steady use: their partitions are busy and have cursors.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -46,18 +47,26 @@ type guardedQueue struct {
 	enqueue         func(pgx.Tx, json.RawMessage) error
 }
 
+func newGuardedTask() *regent.Task[json.RawMessage, regent.NoOutput] {
+	return regent.NewTask("task", regent.TaskOptions[json.RawMessage]{},
+		func(context.Context, regent.Message[json.RawMessage]) error { return nil })
+}
+
+func enqueueInTransaction(ctx context.Context, conn *pgx.Conn, task *regent.Task[json.RawMessage, regent.NoOutput], o regent.EnqueueOptions) error {
+	payload := json.RawMessage(payloads(benchkit.DefaultOptions(), 1)[0])
+	return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
+		_, err := task.EnqueueWith(ctx, regent.WithinPgx(nil, tx), payload, o)
+		return err
+	})
+}
+
 // runGuardedCalls pushes a message in each way to each queue in every round, and consumes it at once.
 func runGuardedCalls(ctx context.Context, conn *pgx.Conn, rounds int, count counter) error {
-	client, err := regent.New("http://127.0.0.1") // a push in a transaction does not connect to it
-	if err != nil {
-		return err
-	}
-	task := regent.NewTask("task", regent.TaskOptions[json.RawMessage]{},
-		func(context.Context, regent.Message[json.RawMessage]) error { return nil })
+	task := newGuardedTask()
 	payload := payloads(benchkit.DefaultOptions(), 1)[0]
 	queues := []guardedQueue{
 		{conn, count, "task", defaultPartition, payload, func(tx pgx.Tx, value json.RawMessage) error {
-			_, err := task.Enqueue(ctx, regent.WithinPgx(client, tx), value)
+			_, err := task.Enqueue(ctx, regent.WithinPgx(nil, tx), value)
 			return err
 		}},
 		{conn, count, "ordered", "p", payload, func(tx pgx.Tx, value json.RawMessage) error {
@@ -69,6 +78,11 @@ func runGuardedCalls(ctx context.Context, conn *pgx.Conn, rounds int, count coun
 		if err := count(referenceCall, func() error {
 			_, err := conn.Exec(ctx, `SELECT public.reference($1)`, 1)
 			return err
+		}); err != nil {
+			return err
+		}
+		if err := count("task: delayed job in a transaction", func() error {
+			return enqueueInTransaction(ctx, conn, task, regent.EnqueueOptions{Delay: time.Hour})
 		}); err != nil {
 			return err
 		}
