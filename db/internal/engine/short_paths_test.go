@@ -27,6 +27,9 @@ FROM pg_attrdef d JOIN pg_attribute a ON a.attrelid = d.adrelid AND a.attnum = d
 WHERE pg_get_expr(d.adbin, d.adrelid) ~ 'now|timestamp\(|random';
 CREATE SEQUENCE queen.test_uuids;
 ALTER TABLE queen.ended_attempts DROP CONSTRAINT ended_attempts_pkey; -- its columns are a time and a random number
+-- One statement gives its partitions the same time. A pop must not order them by the positions of their rows.
+DROP INDEX queen.log_partitions_scan_idx;
+CREATE INDEX log_partitions_scan_idx ON queen.log_partitions (queue_id, last_write_at, last_stamp, id);
 CREATE FUNCTION queen.clock_timestamp() RETURNS timestamptz STABLE RETURN current_setting('test.now')::timestamptz;
 CREATE FUNCTION queen.statement_timestamp() RETURNS timestamptz STABLE RETURN queen.clock_timestamp();
 CREATE FUNCTION queen.now() RETURNS timestamptz STABLE RETURN queen.clock_timestamp();
