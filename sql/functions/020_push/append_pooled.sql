@@ -51,14 +51,17 @@ BEGIN
         greatest(clock_timestamp(), now(), queen._clock_floor(), greatest(v_stamp, s.created_at) + interval '1 microsecond')
     INTO v_offset, v_cum, v_stamp FROM queen.log_segments s
     WHERE s.partition_id = v_partition_id AND s.base_offset >= v_log_start ORDER BY s.base_offset DESC;
+    PERFORM FROM queen.clock_marks m WHERE m.marked_at > v_stamp;
+    IF FOUND THEN
+        RETURN NULL;
+    END IF;
     v_id_base := queen._id_base(v_stamp, p_nonce + v_number::bigint);
     v_id := v_id_base;
-    -- This inserts nothing unless there is a last segment, no clock mark is ahead, and the id is above all others of the partition.
+    -- This inserts nothing unless there is a last segment, and the id is above all others of the partition.
     INSERT INTO queen.log_txns (partition_id, base_offset, end_offset, created_at, hashes, lo, hi, high, out_of_order)
     SELECT v_partition_id, v_offset, v_offset, v_stamp, ARRAY[hashtextextended(v_id, queen._id_seed(v_partition_id))],
         v_id, v_id, v_id, false
-    FROM queen.log_txns t WHERE t.partition_id = v_partition_id AND t.base_offset = v_offset - 1 AND t.high < v_id
-      AND NOT EXISTS (SELECT FROM queen.clock_marks m WHERE m.marked_at > v_stamp);
+    FROM queen.log_txns t WHERE t.partition_id = v_partition_id AND t.base_offset = v_offset - 1 AND t.high < v_id;
     IF NOT FOUND THEN
         RETURN NULL;
     END IF;
