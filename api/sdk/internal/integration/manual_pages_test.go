@@ -23,7 +23,8 @@ type example struct {
 	stubs          []stub
 	setUp          string // SQL
 	prints         []string
-	endless        bool // it runs until it has printed those lines
+	forbidden      []string // lines that it must not print
+	endless        bool     // it runs until it has printed those lines
 }
 
 // A stub is a function of the application that only prints its calls.
@@ -127,9 +128,10 @@ func examplesOf(t *testing.T, path string) (examples []*example) {
 		case "prints", "until":
 			for _, language := range exampleLanguages {
 				if blocks[language] != nil {
+					prints, forbidden := linesFor(language, body)
 					examples = append(examples, &example{
 						page: page, language: language, name: fmt.Sprint(nonWord.ReplaceAllString(page, "_"), "_", line), blocks: blocks[language],
-						setUp: setUp[language], prints: linesFor(language, body), endless: kind == "until",
+						setUp: setUp[language], prints: prints, forbidden: forbidden, endless: kind == "until",
 					})
 					delete(setUp, language)
 				}
@@ -148,15 +150,18 @@ func examplesOf(t *testing.T, path string) (examples []*example) {
 	return examples
 }
 
-// linesFor returns the expected lines that have no language's prefix, or that of the given one.
-func linesFor(language, text string) (lines []string) {
+// linesFor returns the expected lines that have no language's prefix, or that of the given one. Those that
+// begin with "not: " are forbidden instead.
+func linesFor(language, text string) (lines, forbidden []string) {
 	for line := range strings.Lines(text) {
 		line = strings.TrimPrefix(strings.TrimSpace(line), language+": ")
-		if !regexp.MustCompile(`^(python|ts|go): `).MatchString(line) {
+		if rest, negated := strings.CutPrefix(line, "not: "); negated {
+			forbidden = append(forbidden, rest)
+		} else if !regexp.MustCompile(`^(python|ts|go): `).MatchString(line) {
 			lines = append(lines, line)
 		}
 	}
-	return lines
+	return lines, forbidden
 }
 
 // code returns all of an example's code, or only what readers see.

@@ -81,6 +81,9 @@ func (f *fixture) runExample(e *example, command []string) {
 		select {
 		case err := <-exited:
 			require.Empty(f, e.missingLines(output.String()), "%s has printed:\n%s", e.name, &output)
+			for _, line := range e.forbidden {
+				require.Negative(f, indexOfLine(strings.Split(output.String(), "\n"), line), "%s must not print %q:\n%s", e.name, line, &output)
+			}
 			// A program that handles no signal is ended by it.
 			if status := cmd.ProcessState.Sys().(syscall.WaitStatus); !stopped || status.Signal() != syscall.SIGTERM {
 				require.NoError(f, err, "%s has printed:\n%s", e.name, &output)
@@ -101,8 +104,7 @@ func (f *fixture) runExample(e *example, command []string) {
 func (e *example) missingLines(output string) (missing []string) {
 	lines := strings.Split(output, "\n")
 	for _, want := range e.prints {
-		pattern := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(want), `\.\.\.`, ".*") + "$")
-		if i := slices.IndexFunc(lines, func(line string) bool { return pattern.MatchString(strings.TrimSpace(line)) }); i < 0 {
+		if i := indexOfLine(lines, want); i < 0 {
 			missing = append(missing, want)
 		} else if e.endless {
 			lines = slices.Delete(lines, i, i+1)
@@ -111,4 +113,10 @@ func (e *example) missingLines(output string) (missing []string) {
 		}
 	}
 	return missing
+}
+
+// indexOfLine returns the position of the first line that matches want, in which "..." is any text, or -1.
+func indexOfLine(lines []string, want string) int {
+	pattern := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(want), `\.\.\.`, ".*") + "$")
+	return slices.IndexFunc(lines, func(line string) bool { return pattern.MatchString(strings.TrimSpace(line)) })
 }
