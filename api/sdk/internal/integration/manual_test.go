@@ -93,7 +93,10 @@ func (f *fixture) runExample(e *example, command []string) {
 		}
 		if e.endless && !stopped && e.missingLines(output.String()) == nil {
 			stopped = cmd.Process.Signal(syscall.SIGTERM) == nil
-		} else if e.endless && !stopped && (!addsWorker || strings.Contains(output.String(), workerStarts)) {
+		} else if e.endless && !stopped {
+			if addsWorker && !strings.Contains(output.String(), workerStarts) {
+				continue // no timer fires while the example may still replace it
+			}
 			f.update(skipTime)
 		}
 		must(db.New(f.db.Pool).FireTimersStep(f.Context(), db.FireTimersStepParams{MaxRows: 1000, MaxAttempts: 5, BackoffMinMs: 1, BackoffMaxMs: 1}))
