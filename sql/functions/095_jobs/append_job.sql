@@ -1,11 +1,11 @@
 /*
  * The short path of enqueue_v2 for a job with options, whose queue and payload it has checked. Returns NULL, having stored
- * nothing, if the job is delayed, unique or expiring or its options are invalid, and wherever _append_one does.
+ * nothing, if the job is delayed, unique or expiring or its options are invalid, or if the push is refused.
  *
- * Locks:     as _append_one.
+ * Locks:     as push_v2.
  */
 CREATE OR REPLACE FUNCTION queen._append_job(p_tenant_id uuid, p_queue text, p_queue_id uuid, p_ordered boolean, p_payload text, p_options jsonb)
-RETURNS queen._appended
+RETURNS queen.enqueued_job
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_key text := CASE WHEN jsonb_typeof(p_options -> 'partition') = 'string' THEN p_options ->> 'partition' END;
@@ -14,8 +14,10 @@ DECLARE
     v_given jsonb := p_options -> 'headers';
     v_headers text;
     r queen._appended;
+    r_row queen.push_row;
+    v_duplicate boolean;
 BEGIN
-    -- The comparison finds other options, and values of other types. A key is valid if its partition exists.
+    -- The comparison finds other options, and values of other types.
     IF p_options <> jsonb_strip_nulls(jsonb_build_object('partition', v_key, 'transactionId', v_id, 'priority', v_priority,
         'headers', v_given)) OR v_key = '' OR v_given ?| '{regent-expires-at,regent-priority,regent-unique-key}' THEN
         RETURN NULL;
@@ -32,11 +34,26 @@ BEGIN
     END IF;
     v_headers := queen._headers_text(v_given);
     IF NOT p_ordered AND coalesce(v_key, v_id, v_priority) IS NULL THEN
-        r := queen._append_pooled(p_queue_id, p_payload, v_headers, queen._draw_nonce());
-        IF r.at IS NOT NULL THEN
-            RETURN r;
-        END IF;
+        r := CASE WHEN current_setting('transaction_isolation') = 'read committed'
+            THEN queen._append_pooled(p_queue_id, p_payload, v_headers, queen._draw_nonce()) END;
     END IF;
-    RETURN queen._append_one(p_tenant_id, p_queue, coalesce(v_key, 'Default'), p_payload, p_options ->> 'transactionId', NULL,
-        v_headers, NULL, false, NULL, NULL);
+    IF r.at IS NULL THEN
+        v_key := coalesce(v_key, 'Default');
+        r := queen._append_one(p_tenant_id, p_queue, v_key, p_payload, p_options ->> 'transactionId', NULL, v_headers, NULL, false, NULL, NULL);
+    END IF;
+    IF r.at IS NULL THEN
+        IF queen._is_bad_name(v_key) THEN -- The name of an existing partition needs no check.
+            RETURN NULL;
+        END IF;
+        r_row := (queen._push_partition(p_tenant_id, p_queue, v_key, ARRAY[p_payload], queen._array_of(p_options ->> 'transactionId'),
+            NULL, p_headers => queen._array_of(v_headers)))[1];
+        IF r_row.code IS NOT NULL THEN
+            RETURN NULL;
+        END IF;
+        r.partition := queen._partition_name(r_row.partition_id);
+        r.transaction_id := coalesce(v_id, r_row.id_base::text);
+        r.at := coalesce(r_row.item_offsets[1], r_row.base_offset);
+        v_duplicate := r_row.status = 'duplicate';
+    END IF;
+    RETURN ROW(0, queen._encode_reference(p_queue, r.partition, r.transaction_id, r.at, NULL), v_duplicate IS TRUE, r.transaction_id)::queen.enqueued_job;
 END $$;

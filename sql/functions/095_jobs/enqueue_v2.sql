@@ -20,7 +20,7 @@ DECLARE
     v_queue_id uuid;
     v_ordered boolean;
     r queen._appended;
-    r_timer queen.enqueued_job;
+    r_job queen.enqueued_job;
 BEGIN
     <<short_path>>
     BEGIN
@@ -34,25 +34,25 @@ BEGIN
         EXIT short_path WHEN NOT FOUND OR v_payload IS NULL;
         IF p_options IS NOT NULL THEN
             IF p_options ?| '{delayMs,deliverAt}' THEN
-                r_timer := queen._schedule_new_job(v_tenant, p_queue, v_payload, p_options);
+                r_job := queen._schedule_new_job(v_tenant, p_queue, v_payload, p_options);
                 EXIT short_path;
             END IF;
         END IF;
-        EXIT short_path WHEN current_setting('transaction_isolation') <> 'read committed';
         IF strpos(v_payload, E'\\u') > 0 THEN
             PERFORM queen._check_surrogates(ARRAY[p_payload]);
         END IF;
-        IF p_options IS NULL AND NOT v_ordered THEN
+        IF p_options IS NULL AND NOT v_ordered AND current_setting('transaction_isolation') = 'read committed' THEN
             r := queen._append_pooled(v_queue_id, v_payload, NULL, queen._draw_nonce());
             EXIT short_path WHEN r.at IS NOT NULL;
         END IF;
-        r := queen._append_job(v_tenant, p_queue, v_queue_id, v_ordered, v_payload, p_options);
+        r_job := queen._append_job(v_tenant, p_queue, v_queue_id, v_ordered, v_payload, p_options);
     END;
     IF r.at IS NOT NULL THEN
         RETURN NEXT ROW(0, queen._encode_reference(p_queue, r.partition, r.transaction_id, r.at, NULL), false,
             r.transaction_id, false)::queen.enqueued_job_v2;
-    ELSIF r_timer.reference IS NOT NULL THEN
-        RETURN NEXT ROW(0, r_timer.reference, false, r_timer.transaction_id, false)::queen.enqueued_job_v2;
+    ELSIF r_job.reference IS NOT NULL THEN
+        RETURN NEXT ROW(0, r_job.reference, r_job.duplicate, r_job.transaction_id,
+            CASE WHEN r_job.duplicate THEN queen._is_canceling(v_tenant, r_job.reference) ELSE false END)::queen.enqueued_job_v2;
     ELSIF v_queue_id IS NOT NULL THEN
         RETURN QUERY SELECT * FROM queen._store_jobs(v_tenant, p_queue,
             queen._parse_jobs(ARRAY[v_payload], jsonb_build_array(p_options), NULL, 1), NULL, NULL);
