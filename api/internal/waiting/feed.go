@@ -51,6 +51,10 @@ type feed struct {
 	own    recent[ownPartition, int64]
 	hinted recent[hint, bool]
 
+	// If the read at foundAt has found only one such push, onlyFound is that, and foundBefore the earlier value. See reported.
+	onlyFound   hint
+	foundBefore time.Time
+
 	foreign   hint // see noteForeign; zero if there is none
 	foreignAt time.Time
 }
@@ -235,6 +239,10 @@ func (t *Tracker) apply(c *db.ChangesRowV2) (found foundPushes) {
 			default:
 				t.noteForeign(hint{id, end})
 				t.written(named[:], id, end)
+				t.feed.onlyFound, t.feed.foundBefore = hint{}, t.feed.foundAt
+				if found != newPushes {
+					t.feed.onlyFound = hint{id, end}
+				}
 				found = newPushes
 			}
 			t.written(labelled[:], id, end)

@@ -32,6 +32,7 @@ func (t *Tracker) Hinted(id uuid.UUID, endOffset int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	f := &t.feed
+	f.reported(hint{id, endOffset})
 	switch {
 	case !known || o.queue.Queue == ident.DiscoveryQueue:
 		if time.Since(f.inVainAt) >= slowInterval {
@@ -43,6 +44,14 @@ func (t *Tracker) Hinted(id uuid.UUID, endOffset int64) {
 		if t.writtenEarly(o.queue, o.partition, id, endOffset) {
 			f.hinted.add(hint{id, endOffset}, true)
 		}
+	}
+}
+
+// reported notes the hint of a push. A read of the feed can overtake it, and must then not count as having found a push
+// without a hint: the more frequent reads that follow would overtake further hints.
+func (f *feed) reported(push hint) {
+	if push == f.onlyFound && push != (hint{}) {
+		f.foundAt, f.onlyFound = f.foundBefore, hint{}
 	}
 }
 

@@ -322,3 +322,23 @@ func TestAnOwnPushThatAFailoverHasLostHidesNoPush(t *testing.T) {
 		})
 	}
 }
+
+func TestAHintThatTheFeedHasOvertakenDoesNotSpeedUpTheFeed(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 0)
+		defer s.stop()
+		p := s.db.addPartition("a")
+		pushWithHints := func() {
+			for range 200 {
+				s.pushFromSQL(t, p, true)
+			}
+		}
+		pushWithHints()
+		usual, _ := s.cost(pushWithHints)
+		s.pushFromSQL(t, p, false)
+		s.Hinted(p.id, p.head)
+		calls, _ := s.cost(pushWithHints)
+		require.InDelta(t, usual["feed"], calls["feed"], 3)
+	})
+}
