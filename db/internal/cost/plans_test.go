@@ -171,3 +171,20 @@ func TestCostIsLinear(t *testing.T) {
 		})
 	}
 }
+
+// The refresh of a few small queues keeps its plans. They must not read the history that accumulates afterwards.
+func TestRefreshPlannedOnSmallTablesReadsNoHistory(t *testing.T) {
+	t.Parallel()
+	const refresh = `SELECT queen.log_refresh_all_stats_v1(p_due_only => true)`
+	const push = `SELECT queen.push_v1(q, '1', 'p') FROM unnest('{task,plain}'::text[]) q`
+	const pop = `SELECT queen.pop_v1(q, 1, p_auto_ack => true) FROM unnest('{task,plain}'::text[]) q`
+	conn := dbtest.New(t).Conn(t)
+	enginetest.ExecAll(t, conn, `SELECT queen.define_job_queue_v1('task', '{}')`, push, push, pop, refresh, `VACUUM ANALYZE`, push, refresh, push)
+	early := enginetest.RowsRead(t, conn, refresh)
+	enginetest.ExecAll(t, conn, push+`, generate_series(1, 1000)`,
+		`INSERT INTO queen.retention_history (tenant_id, queue_id, partition_id, retention_type, messages_deleted, executed_at)
+			SELECT tenant_id, id, id, 'retention', 1, now() - interval '1 day' FROM queen.queues, generate_series(1, 1000)`,
+		`INSERT INTO queen.stats_history
+			SELECT 'group', i, 10, now(), now(), now() + '1 day', 10, 0, 0, 0, 0, NULL FROM generate_series(1, 2000) i`)
+	assert.Less(t, enginetest.RowsRead(t, conn, refresh), early+1000)
+}

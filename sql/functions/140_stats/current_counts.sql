@@ -1,6 +1,6 @@
 /*
- * Counts queues without using ranges. It reads the tables in sequence if the queues hold over a quarter of all rows. A
- * queue that has never been counted may be large.
+ * Counts queues without using ranges. It reads the tables in sequence if the queues are large and hold over a quarter of
+ * all rows. A queue that has never been counted may be large.
  *
  * Isolation: any; one statement.
  * Bounds:    as _count_queues; unless the queues are small, also one row per queue and group.
@@ -11,25 +11,30 @@ LANGUAGE plpgsql STABLE ROWS 1
 -- With many partitions the planner prefers a merge join, which reads a page for each of those with random ids.
 SET enable_mergejoin = off
 SET enable_seqscan = off
+SET plan_cache_mode = force_generic_plan
 SET work_mem = '64MB' AS $$
 DECLARE
     v_rows numeric;
-    v_scan boolean := false;
+    v_scan boolean;
 BEGIN
     IF cardinality(p_queue_ids) = 0 THEN
         RETURN;
+    ELSIF cardinality(p_queue_ids) > 100 THEN
+        PERFORM set_config('plan_cache_mode', 'force_custom_plan', true);
     END IF;
     SELECT coalesce(sum(s.child_count), 0) + 1000 * (cardinality(p_queue_ids) - count(*))
         + (SELECT coalesce(sum(g.partitions), 0) FROM queen.group_stats g WHERE g.queue_id = ANY (p_queue_ids))
     INTO v_rows
     FROM queen.stats s WHERE s.queue_id = ANY (p_queue_ids);
-    IF v_rows > 20 THEN -- fewer lookups cost less than finding out
-        PERFORM set_config('enable_seqscan', 'on', true);
-        v_scan := 4 * v_rows > (SELECT coalesce(sum(g.partitions), 0) FROM queen.group_stats g) + coalesce((
-            SELECT s.child_count FROM queen.stats s WHERE s.stat_type = 'system' AND s.stat_key = 'global'), 0);
-        -- The planner's statistics cannot tell a small queue from a large one beside it.
-        PERFORM set_config('enable_seqscan', v_scan::text, true);
+    IF v_rows < 1000 THEN -- so few lookups cost less than planning
+        RETURN QUERY SELECT c.queues, c.groups FROM queen._count_queues(p_queue_ids, false, p_at) c;
+        RETURN;
     END IF;
+    PERFORM set_config('plan_cache_mode', 'force_custom_plan', true), set_config('enable_seqscan', 'on', true);
+    v_scan := 4 * v_rows > (SELECT coalesce(sum(g.partitions), 0) FROM queen.group_stats g) + coalesce((
+        SELECT s.child_count FROM queen.stats s WHERE s.stat_type = 'system' AND s.stat_key = 'global'), 0);
+    -- The planner's statistics cannot tell a small queue from a large one beside it.
+    PERFORM set_config('enable_seqscan', v_scan::text, true);
     RETURN QUERY SELECT c.queues, c.groups FROM queen._count_queues(p_queue_ids, v_scan, p_at) c;
 END $$;
 

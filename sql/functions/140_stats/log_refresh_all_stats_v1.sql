@@ -17,6 +17,7 @@ CREATE OR REPLACE FUNCTION queen.log_refresh_all_stats_v1(
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_custom_plan
 SET work_mem = '64MB'
 SET enable_seqscan = on AS $$
 DECLARE
@@ -32,6 +33,11 @@ BEGIN
         PERFORM pg_advisory_xact_lock(queen._lock_id('stats'));
     ELSE
         v_busy := NOT pg_try_advisory_xact_lock(queen._lock_id('stats'));
+    END IF;
+    -- With few queues, planning would be most of the work. With many, only a custom plan hashes the arrays of their ids.
+    -- A plan that is kept must use indexes, because the other tables can grow.
+    IF NOT EXISTS (SELECT FROM queen.queues OFFSET 100) AND NOT EXISTS (SELECT FROM queen.stats OFFSET 400) THEN
+        PERFORM set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_seqscan', 'off', true);
     END IF;
     v_at := clock_timestamp();
     IF NOT v_busy AND (p_due_only IS NOT TRUE OR NOT queen._refresh_is_early(v_at)) THEN

@@ -54,11 +54,11 @@ LANGUAGE sql IMMUTABLE AS $$
         -- Plans each call for its arguments, so that absent filters are removed and a prefix or position becomes an
         -- index range.
         ('custom_plans', '{plan_cache_mode=force_custom_plan}', ARRAY[
-            '_busy_cursors', '_count_groups', '_count_whole_queues', '_failing_cursors', '_repair_message_times',
+            '_busy_cursors', '_count_groups', '_failing_cursors', '_repair_message_times',
             '_state_with_prefix', '_task_states', 'count_timers_v1', 'delete_dead_letters_step_v1',
             'delete_dead_letters_v1', 'get_message_series_v1', 'list_dead_letters_v1', 'list_group_stats_v1',
             'list_messages_v1', 'list_partitions_v1', 'list_queue_stats_v1', 'list_schedules_v1', 'list_timers_v1',
-            'log_purge_dead_letters_step_v1', 'log_refresh_all_stats_v1', 'log_refresh_retained_bytes_v1',
+            'log_purge_dead_letters_step_v1', 'log_refresh_retained_bytes_v1',
             'log_retention_due_v1', 'log_sink_due_v1', 'log_walk_watermarks_step_v1', 'search_dead_letters_v1',
             'summarize_dead_letters_v1']),
 
