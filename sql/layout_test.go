@@ -144,8 +144,7 @@ func TestWritesOfProgressAreRecognized(t *testing.T) {
 }
 
 // The state of a job follows from its group's cursor and open messages, so whoever changes them must also record what has
-// become of the messages. Folder 028_progress does that. Only the statements that lease and complete ordered batches are
-// elsewhere, because their cost counts for every message.
+// become of the messages. Folder 028_progress does that.
 func TestOnlyProgressWritesPositionsAndLeases(t *testing.T) {
 	var writers []string
 	for _, f := range readFunctionFiles(t) {
@@ -155,5 +154,5 @@ func TestOnlyProgressWritesPositionsAndLeases(t *testing.T) {
 			writers = append(writers, strings.TrimPrefix(f.path, "functions/"))
 		}
 	}
-	require.Equal(t, []string{"030_pop/deliver.sql", "040_ack/completion.sql"}, writers)
+	require.Empty(t, writers)
 }

@@ -186,6 +186,17 @@ var shortPathOperations = []shortPathOperation{
 	{6, []string{"_open_messages"}, `SELECT pop_v1($queue, 100, $group, p_auto_ack => true, p_max_partitions => 0) WHERE NOT $rarely;
 		SELECT push_v1($queue, '$n', $partition);
 		SELECT log_claim_v1($queue, $group, ARRAY[$row], NULL, $batch, $batch, $mode, $seconds, p_unordered_batch => $small)`},
+	// A few jobs in several segments, for one worker or several. The second claim can begin inside a segment.
+	{8, []string{"_open_messages"}, `SELECT configure_queue_v1('unordered', '{"retryLimit": $small}');
+		SELECT pop_v1('unordered', 100, $group, p_auto_ack => true, p_max_partitions => 0) WHERE NOT $rarely;
+		SELECT push_v2('unordered', '$n', $partition, $id, $key, $headers) WHERE $bool;
+		SELECT log_push_v1('{unordered}', ARRAY[$partition], '{3}', '{1,2,$n}', ARRAY[NULL, $id, 'u$n'], ARRAY[$key, 'k1', NULL],
+			p_trace_ids => ARRAY[NULL, md5($key), NULL], p_producer_subs => ARRAY[$key, $key, NULL], p_headers => ARRAY[NULL, $headers, NULL]);
+		SELECT push_v1('unordered', '$n', $partition) WHERE $bool;
+		SELECT log_claim_v1('unordered', $group, _partition_list(q.id, $partition), NULL, $batch, leases,
+			replace($mode, 'shared', 'separate'), $seconds, -- two shared leases would draw the same id
+			p_workers => CASE WHEN $bool THEN '{a,"",c}'::text[] END, p_isolate_crashes => $bool, p_unordered_batch => 1)
+		FROM queues q, unnest(ARRAY[1 + $small, $batch]) leases WHERE q.name = 'unordered' AND q.tenant_id = _current_tenant()`},
 	{2, nil, `SELECT log_pop_v2($queue, NULL, $group, $batch, p_worker => $key)`},
 	{1, nil, `SELECT pop_discovery_v2('jobs', NULL, $batch, $group, p_max_partitions => 1 + $small)`},
 	// A pop advances the watermark only in a queue with many partitions.

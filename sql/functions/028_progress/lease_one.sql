@@ -1,6 +1,6 @@
 /*
- * The short path of _deliver for the one message after the cursor, in a plain request. Returns NULL, having written
- * nothing, unless the cursor is clean and the message lies in an intact segment for all groups.
+ * The short path of _deliver for the next message of an ordered partition, in a plain request. Returns NULL, having
+ * written nothing, unless the cursor is clean and the message lies in an intact segment for all groups.
  *
  * Locks:     the caller must have locked the cursor in an earlier statement.
  * Isolation: READ COMMITTED.
@@ -12,15 +12,8 @@ DECLARE
     v_now timestamptz := clock_timestamp();
     v_offset bigint := r_batch.committed + 1;
     v_frame integer;
-    v_lease text;
+    v_lease text := coalesce(r_pop.lease_id, queen._draw_lease_id(r_batch.partition_id, v_now));
 BEGIN
-    IF NOT r_pop.unordered THEN
-        v_lease := coalesce(r_pop.lease_id, queen._draw_lease_id(r_batch.partition_id, v_now));
-    ELSIF r_pop.lease_id IS NULL THEN
-        v_lease := queen._draw_open_lease_id(r_batch.partition_id, v_offset, 1);
-    ELSE
-        RETURN NULL;
-    END IF;
     SELECT r_batch.partition_id, r_batch.partition, r_batch.head_offset, NULL::bigint AS skipped,
            v_lease,
            v_now + make_interval(secs => r_pop.lease_seconds), 1 AS delivery_attempt, s.created_at, s.id_base,
@@ -42,22 +35,6 @@ BEGIN
         r.trace_ids := r.trace_ids[v_frame : v_frame];
         r.producer_subs := r.producer_subs[v_frame : v_frame];
         r.headers := r.headers[v_frame : v_frame];
-    END IF;
-    IF r_pop.unordered THEN
-        WITH moved AS (
-            UPDATE queen.log_consumers c
-            SET committed = v_offset, total_consumed = c.total_consumed + 1, claimed_at = v_now,
-                lease_acquired_at = v_now, next_due = least(c.next_due, r.lease_expires_at)
-            WHERE c.ctid = r_batch.cursor_tid AND c.committed = r_batch.committed AND queen._is_clean(c, v_now)
-            RETURNING c.next_due
-        )
-        INSERT INTO queen.log_open_messages (partition_id, consumer_group, "offset", lease_id, due_at, leased_at,
-            lease_ahead, lease_shared, worker_name)
-        SELECT r.partition_id, r_pop.consumer_group, v_offset, v_lease, r.lease_expires_at, v_now,
-               r_pop.lease_ahead IS TRUE, r_pop.lease_shared, nullif(r_pop.workers[1], '')
-        FROM moved
-        RETURNING (SELECT date_part('epoch', m.next_due - v_now) FROM moved m) INTO r.due_in_seconds;
-        RETURN CASE WHEN FOUND THEN ARRAY[r] END;
     END IF;
     UPDATE queen.log_consumers c
     SET worker_id = r.lease_id, lease_expires_at = r.lease_expires_at, batch_end = v_offset, lease_acquired_at = v_now,

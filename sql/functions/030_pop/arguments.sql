@@ -29,8 +29,10 @@ BEGIN
     r_pop.auto_ack := p_auto_ack;
     r_pop.subscription_mode := p_subscription_mode;
     r_pop.subscription_from := p_subscription_from;
-    r_pop.workers := coalesce(p_workers,
-        ARRAY[ltrim(current_setting('application_name') || ' backend ' || pg_backend_pid()::text)]);
+    IF p_workers IS NULL THEN
+        p_workers := ARRAY[ltrim(current_setting('application_name') || ' backend ' || pg_backend_pid()::text)];
+    END IF;
+    r_pop.workers := p_workers;
     RETURN r_pop;
 END $$;
 

@@ -1,5 +1,5 @@
 /*
- * Reads the messages of all batches with one query, and leases them with one update, or with _open_messages. Returns
+ * Reads the messages of all batches with one query, and leases them with _lease_batches or _open_messages. Returns
  * the slices in the order of the batches, or NULL if there are none.
  *
  * Locks:     the caller must have locked the cursors in an earlier statement.
@@ -57,33 +57,8 @@ BEGIN
     IF v_open > 0 THEN
         PERFORM queen._open_messages(r_pop, p_batches, v_slices, v_last_slices, v_now);
     END IF;
-    IF v_open = cardinality(v_slices) THEN
-        NULL; -- no ordered partition was delivered
-    ELSIF r_pop.auto_ack THEN
-        UPDATE queen.log_consumers c
-        SET committed = greatest(c.committed, v_slices[u.slice].last_offset),
-            total_consumed = c.total_consumed + CASE WHEN r_pop.conflates THEN (u.batch).last_offset - c.committed
-                ELSE least((u.batch).messages, v_slices[u.slice].last_offset - (u.batch).first_offset + 1) END,
-            batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, lease_acquired_at = NULL,
-            lease_conflated = false, claimed_at = v_now, retry_at = NULL, skipped = NULL
-        FROM (SELECT unnest(p_batches) AS batch, unnest(v_last_slices) AS slice) u
-        WHERE c.ctid = (u.batch).cursor_tid AND u.slice IS NOT NULL AND (u.batch).kind IS NULL;
-    ELSE
-        UPDATE queen.log_consumers c
-        SET worker_id = v_slices[u.slice].lease_id, lease_expires_at = v_slices[u.slice].lease_expires_at,
-            batch_end = v_slices[u.slice].last_offset, lease_acquired_at = v_now,
-            lease_conflated = r_pop.conflates IS TRUE, lease_ahead = r_pop.lease_ahead IS TRUE,
-            attempt_offset = CASE WHEN r_pop.conflates THEN c.committed + 1 ELSE (u.batch).first_offset END,
-            attempt_end = v_slices[u.slice].last_offset, attempt_count = v_slices[u.slice].delivery_attempt,
-            claimed_at = v_now, retry_at = NULL, skipped = NULL,
-            worker_name = nullif(coalesce(u.worker, r_pop.workers[1]), ''), lease_shared = r_pop.lease_shared,
-            lease_timed_out = NULL, stalled_since = NULL, token_position = r_pop.token_position,
-            -- A free cursor that still has a lease id was never acknowledged.
-            last_error = CASE WHEN c.worker_id IS NULL THEN c.last_error ELSE 'the lease expired' END,
-            last_error_offset = CASE WHEN c.worker_id IS NULL THEN c.last_error_offset ELSE (u.batch).first_offset END,
-            last_error_at = CASE WHEN c.worker_id IS NULL THEN c.last_error_at ELSE least(c.lease_expires_at, v_now) END
-        FROM (SELECT unnest(p_batches) AS batch, unnest(v_last_slices) AS slice, unnest(r_pop.workers) AS worker) u
-        WHERE c.ctid = (u.batch).cursor_tid AND u.slice IS NOT NULL AND (u.batch).kind IS NULL;
+    IF v_open < cardinality(v_slices) THEN
+        PERFORM queen._lease_batches(r_pop, p_batches, v_slices, v_last_slices, v_now);
     END IF;
 
     -- A batch without a slice is unreadable, unless the size limit ended the read before it.

@@ -56,7 +56,7 @@ BEGIN
         RETURN;
     END IF;
     FOR i IN 1..coalesce(cardinality(p_ready_seconds), 0) LOOP
-        v_listed_at[i] := v_now - make_interval(secs => p_ready_seconds[i]);
+        v_listed_at[i] := v_now - p_ready_seconds[i] * interval '1 second';
     END LOOP;
     r_pop.separate_leases := p_lease_mode IN ('separate', 'ahead');
     r_pop.lease_ahead := p_lease_mode = 'ahead' AND p_isolate_crashes IS NOT TRUE;

@@ -42,21 +42,25 @@ BEGIN
     ELSIF p_ids IS NULL THEN
         v_slices := (queen._search(r_pop)).slices;
     ELSE
-        IF cardinality(p_ids) = 1 AND queen._is_plain(r_pop) THEN
+        IF cardinality(p_ids) <> 1 OR NOT queen._is_plain(r_pop) THEN
+            NULL; -- no short path applies
+        ELSIF r_pop.unordered THEN
+            v_slices := queen._claim_unordered(r_pop, p_ids[1], p_listed_at[1]);
+        ELSE
             r_one := queen._claim_one(r_pop, p_ids[1], p_listed_at[1]);
-            IF r_one.messages = 0 THEN
-                RETURN NULL;
-            ELSIF r_pop.records_completions AND NOT r_pop.unordered THEN
-                -- A spread partition may have jobs from before the order; see _is_unordered.
-                r_one.last_offset := CASE WHEN NOT starts_with(r_one.partition, 'Default-') THEN r_one.last_offset END;
+            IF r_one.last_offset IS NULL THEN
+                IF queen._has_nothing_due(p_ids[1], r_pop.consumer_group, r_one.head_offset, 'infinity') THEN
+                    RETURN NULL;
+                END IF;
+            -- A task's spread partition may have jobs from before the order; see _is_unordered.
+            ELSIF (r_pop.records_completions AND starts_with(r_one.partition, 'Default-')) IS NOT TRUE
+                AND NOT queen._may_be_canceled(r_pop.queue_id, p_ids[1], r_one.committed) THEN
+                v_slices := CASE WHEN r_one.last_offset = r_one.first_offset THEN queen._lease_one(r_pop, r_one)
+                    ELSE queen._deliver(r_pop, ARRAY[r_one]) END;
             END IF;
-            v_slices := CASE WHEN r_one.last_offset IS NULL OR r_pop.unordered AND r_one.last_offset > r_one.first_offset
-                    OR queen._may_be_canceled(r_pop.queue_id, p_ids[1], r_one.committed) THEN NULL
-                WHEN r_one.last_offset = r_one.first_offset THEN queen._lease_one(r_pop, r_one)
-                ELSE queen._deliver(r_pop, ARRAY[r_one]) END;
-            IF v_slices IS NOT NULL THEN
-                RETURN v_slices;
-            END IF;
+        END IF;
+        IF v_slices IS NOT NULL THEN
+            RETURN CASE WHEN cardinality(v_slices) > 0 THEN v_slices END;
         END IF;
         -- If no batch was readable, _deliver has moved the cursors past them.
         LOOP

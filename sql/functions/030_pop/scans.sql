@@ -4,7 +4,7 @@
 --
 -- Each scan looks at the group's cursor twice. The first look takes no lock, and passes over the partitions that are
 -- not ready. The second locks the cursor and checks it again, because another pop may have leased it in between.
--- _first_ready and _claim_one repeat the conditions of the scans, and must change with them.
+-- _first_ready, _claim_one and _claim_unordered repeat the conditions of the scans, and must change with them.
 
 -- Scans the given distinct partitions in order. If p_listed_at is given, one is left out if it has been served since
 -- its element of that array. One without a cursor is included even if it is empty, so that the group starts there now.
