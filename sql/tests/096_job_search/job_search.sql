@@ -11,8 +11,8 @@ DECLARE
     v_case text[];
     j jsonb;
 BEGIN
-    PERFORM queen.define_job_queue_v1('a', '{}'), pg_temp.enqueue('a', 0, pg_temp.times(8)), pg_temp.take('a', 6);
-    PERFORM queen.define_job_queue_v1('b', '{"ordered": true}'), pg_temp.enqueue('b', 10, pg_temp.times(4)), pg_temp.take('b', 1);
+    PERFORM queen.define_job_queue_v1('a', '{"retryBackoffMs": 3600000}'), pg_temp.enqueue('a', 0, pg_temp.times(8)), pg_temp.take('a', 6);
+    PERFORM queen.define_job_queue_v1('b', '{"ordered": true, "retryBackoffMs": 3600000}'), pg_temp.enqueue('b', 10, pg_temp.times(4)), pg_temp.take('b', 1);
     PERFORM pg_temp.end_job('a', 0), pg_temp.fail('a', 1, 'card declined', 'dlq'), pg_temp.fail('a', 2, 'timeout'), pg_temp.end_job('b', 10);
     PERFORM pg_temp.take('b', 1), pg_temp.fail('b', 11, 'timeout again');
     v_middle := clock_timestamp();
