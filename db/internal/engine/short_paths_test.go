@@ -177,7 +177,11 @@ var shortPathOperations = []shortPathOperation{
 	{1, nil, `SELECT schedule_v1($queue, '$n', now(), NULL, $partition, 't$n'); SELECT log_fire_timers_step_v1()`},
 
 	{8, []string{"_scan_queue", "_deliver", "_as_json_array"}, `SELECT pop_v1($queue, $batch, $group, NULL, $seconds, $rarely)`},
-	{6, []string{"_scan_queue", "_deliver", "_as_json_array"}, `
+	// These queues have no other operations, so the search always finds a clean cursor after its first delivery.
+	{2, []string{"_deliver", "_as_json_array"}, `SELECT configure_queue_v1('calm-unordered', '{"ordered": false}');
+		SELECT push_v2(q, '$n', 'a', NULL, $key, $headers) FROM unnest('{calm,calm-unordered}'::text[]) q;
+		SELECT m, ack_lease_v1(m.lease_id) FROM unnest('{calm,calm-unordered}'::text[]) q, pop_v2(q) m`},
+	{6, []string{"_scan_queue"}, `
 		SELECT seek_consumer_group_v1($queue, $group, true), push_v1($queue, '$n', $partition) WHERE $bool AND $row IS NOT NULL;
 		SELECT pop_v2($queue, $batch, $group, p_max_partitions => $batch)`},
 	{8, []string{"_scan_list", "_deliver"}, `SELECT pop_v2($queue, $batch, $group, $partition, $seconds)`},
