@@ -10,11 +10,13 @@ import time
 import unittest
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 from patience import PATIENCE, SLOWDOWN, eventually
 from process_tasks import await_subprocess, define
 
 from regent import JobFailed, Regent
+from regent._supervisor._processes import Parent
 
 
 def is_alive(pid: int) -> bool:
@@ -23,6 +25,26 @@ def is_alive(pid: int) -> bool:
         return sys.platform != "linux" or ") Z " not in Path(f"/proc/{pid}/stat").read_text()
     except OSError:
         return False
+
+
+class EarlyCrash(unittest.TestCase):
+    def test_a_process_is_replaced_only_if_its_worker_has_started(self) -> None:
+        start = (
+            "import os, time; from regent._worker._lifetime import Lifetime; "
+            "time.monotonic = lambda: 0; lifetime = Lifetime.inherit(None); lifetime.poll(0)"
+        )
+        for step, expected in (
+            ("pass", "before any worker had started"),
+            ("lifetime.admit()", "starting another"),  # its first job precedes its next report
+            ("lifetime.poll(60)", "starting another"),
+        ):
+            with self.subTest(step), mock.patch("sys.orig_argv", ["python", "-c", f"{start}; {step}; os._exit(3)"]):
+                parent = Parent(1)
+                parent._start_missing()
+                parent._processes[0].process.wait(PATIENCE)
+                with self.assertLogs("regent", "ERROR") as logs:
+                    parent._poll()
+                self.assertRegex(str(logs.output), f"status 3.*{expected}")
 
 
 class Processes(unittest.TestCase):
