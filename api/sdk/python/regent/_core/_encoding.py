@@ -17,14 +17,14 @@ from typing import Any
 
 def _plain(value: Any) -> object:
     """Return the JSON form of a value that json does not know."""
+    if isinstance(value, datetime.date | datetime.time):
+        return value.isoformat()
     if hasattr(value, "model_dump"):  # pydantic
         return value.model_dump(mode="json", by_alias=True)
     if hasattr(type(value), "__struct_fields__"):
         return sys.modules["msgspec"].to_builtins(value)
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
         return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
-    if isinstance(value, datetime.date | datetime.time):
-        return value.isoformat()
     if isinstance(value, decimal.Decimal | uuid.UUID):
         return str(value)  # most readers would round a decimal that is a JSON number
     if isinstance(value, enum.Enum):

@@ -26,7 +26,12 @@ _MAX_NAME_LENGTH = 255
 
 def default_name() -> str:
     """Return the name of this process in the list of workers, and as the holder of leases."""
-    return os.environ.get("REGENT_WORKER_NAME") or f"{socket.gethostname()}:{os.getpid()}"
+    return os.environ.get("REGENT_WORKER_NAME") or _name_of(os.getpid())
+
+
+@functools.cache  # Django's results need it for each job, and gethostname makes a thread give up the interpreter lock
+def _name_of(pid: int) -> str:
+    return f"{socket.gethostname()}:{pid}"
 
 
 class WorkOptions(TypedDict, total=False):

@@ -114,8 +114,8 @@ def save_metadata(id: str, metadata: dict[str, Any]) -> None:
 
 def _store(message: Message, record: Record) -> None:
     if capture_of(regent):
-        return regent.set_output(message, record)
-    execute(_statements.set_output(leased_members(message.info), record))
+        return regent.set_output(message, record.members())
+    execute(_statements.set_output(leased_members(message.info), record.members()))
 
 
 def _earlier_record(message: Message) -> Record:
@@ -132,7 +132,7 @@ def _keep(framework: Framework, message: Message, record: Record, value: object)
         raise HandlerTimeout("the task has returned after its timeout")
     try:
         record.return_value, record.finished_at = framework.normalize_json(value), datetime.now(UTC)
-        if len(encode_json(record)) > _MAX_OUTPUT:
+        if value is not None and len(encode_json(record.members())) > _MAX_OUTPUT:
             raise ValueError("the result is larger than 64 KiB")
     except (TypeError, ValueError, RecursionError) as error:  # another attempt would repeat the task's effects
         record.return_value, record.finished_at = None, datetime.now(UTC)

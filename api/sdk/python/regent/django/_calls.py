@@ -63,7 +63,10 @@ class Error:
 
 @dataclass
 class Record:
-    """The output, which each attempt stores when it ends."""
+    """The output, which each attempt stores when it ends.
+
+    It is needed even for a task that returns None: every release takes a completed job without one for expired.
+    """
 
     worker_ids: list[str] = field(default_factory=list)
     errors: list[Error] = field(default_factory=list)
@@ -72,6 +75,20 @@ class Record:
     finished_at: datetime | None = None
     return_value: Any = None
     metadata: dict[str, Any] = field(default_factory=dict)  # only django-tasks 0.11 has it
+
+    def members(self) -> dict[str, Any]:
+        """Return the JSON object, without the fields that have their defaults."""
+        members: dict[str, Any] = {"worker_ids": self.worker_ids}
+        for name in "started_at", "last_attempted_at", "finished_at":
+            if time := getattr(self, name):
+                members[name] = time.isoformat()
+        if self.errors:
+            members["errors"] = [vars(error) for error in self.errors]
+        if self.return_value is not None:
+            members["return_value"] = self.return_value
+        if self.metadata:
+            members["metadata"] = self.metadata
+        return members
 
     def count_attempts(self, attempts: int, worker: str | None) -> None:
         """Add the attempts that have stored nothing. The worker of one that has crashed is unknown."""
@@ -102,6 +119,9 @@ def task_result(task: Any, id: str, status: str, call: Call, record: Record) -> 
         metadata={},
     )
     later = {"_return_value": record.return_value, "metadata": record.metadata}  # as Django's own backends set them
+    if status != "RUNNING":  # the constructor would copy the arguments, and refuse what the task may have put in them
+        later["args"], later["kwargs"] = call.args, call.kwargs
+        values["args"], values["kwargs"] = [], {}
     if "errors" in framework.result_fields:
         values["errors"] = [framework.base.TaskError(**dataclasses.asdict(error)) for error in record.errors]
     elif status == "FAILED" and record.errors:  # django-tasks 0.7

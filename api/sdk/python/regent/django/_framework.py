@@ -77,7 +77,13 @@ def loaded() -> list[Framework]:
 
 def framework_of(task: object) -> Framework:
     """Return the package that has declared a task."""
-    return next((found for found in loaded() if isinstance(task, found.base.Task)), default)
+    kind: type = task.__class__
+    return _framework_of_class(kind)
+
+
+@functools.cache
+def _framework_of_class(kind: type) -> Framework:
+    return next((found for found in loaded() if issubclass(kind, found.base.Task)), default)
 
 
 def calling() -> Framework:

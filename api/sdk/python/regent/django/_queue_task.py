@@ -31,14 +31,16 @@ class _CallFunction(PayloadFunction):
     """Decodes and checks a whole Call or Record only if JSON changes a part that comes from the application."""
 
     def encode(self, value: Call) -> tuple[Any, int]:
-        data = json.loads(text := encode_typed(value))
+        data = json.loads(text := encode_typed(vars(value)))
         is_same = data["args"] == value.args and data["kwargs"] == value.kwargs
         return (data, len(text)) if is_same else super().encode(value)
 
     def encode_output(self, output: Any) -> Any:
-        data = json.loads(encode_typed(output))
-        is_same = data["return_value"] == output.return_value and data["metadata"] == output.metadata
-        return data if is_same else super().encode_output(output)
+        members = output.members()
+        if output.return_value is None and not output.metadata:
+            return members
+        data = json.loads(encode_typed(members))
+        return data if data == members else super().encode_output(output)
 
 
 class QueueTask(DjangoTask[Call, Record]):

@@ -35,6 +35,11 @@ def echo(*args: object, **kwargs: object) -> object:
 
 
 @task
+def change(argument: dict[str, object]) -> None:
+    argument["loaded"] = object()
+
+
+@task
 def note_once(text: str) -> str:
     with transaction.atomic():
         Note.objects.create(text=text)

@@ -97,6 +97,13 @@ class Results(TestCase):
         self.assertTrue(result.enqueued_at <= result.started_at == result.last_attempted_at <= result.finished_at)
         self.assertEqual(seen, [("enqueued", "READY", 0), ("started", "RUNNING", 1), ("finished", "SUCCESSFUL", 1)])
 
+    def test_a_task_that_changes_its_argument_and_returns_nothing(self) -> None:
+        result = tasks.change.enqueue({"id": 1})
+        run_tasks()
+        result.refresh()
+        self.assertEqual((result.status, result.args, result.return_value), ("SUCCESSFUL", [{"id": 1}], None))
+        self.assertTrue(result.started_at <= result.finished_at)
+
     def test_arguments(self) -> None:
         result = echo.enqueue((1, 2), b"\0\xc3\xa9", "100%s $1", task=None, id=2**70)
         run_tasks()
