@@ -25,6 +25,7 @@ from ._tasks._task import BaseTask, define
 from ._worker._calls import Calls
 from ._worker._current_job import current_job
 from ._worker._options import ConsumeOptions, Options, WorkOptions
+from ._worker._requests import Requests
 from ._worker._worker import Worker, canceled, job_canceled
 from .rest.models.push_result import PushResult
 
@@ -167,7 +168,7 @@ class AsyncRegent:
             timeout=timeout, value_type=value_type, middleware=self._middleware.handler, name=name,
             release_abandoned=release_abandoned, max_abandoned=max_abandoned, conflation=conflation,
         )  # fmt: skip
-        await Worker(options, self.rest.get_async_httpx_client().request, Calls(options)).run()
+        await Worker(options, Requests(self.rest.get_async_httpx_client()), Calls(options)).run()
 
     async def consume_batch(
         self, queue: str, handle: Callable[[list[Message]], object], **options: Unpack[ConsumeOptions]
@@ -181,7 +182,7 @@ class AsyncRegent:
         middleware = self._middleware.handler
         settings = Options(queue=queue, handle=handle, tries=self._tries, middleware=middleware, **options)
         calls = Calls(settings, batches=True)
-        await Worker(settings, self.rest.get_async_httpx_client().request, calls).run()
+        await Worker(settings, Requests(self.rest.get_async_httpx_client()), calls).run()
 
     @overload
     def task(

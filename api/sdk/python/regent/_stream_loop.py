@@ -14,6 +14,7 @@ from ._worker._call import CallingWorker, Outcome, Result
 from ._worker._calls import Calls
 from ._worker._lease import Lease
 from ._worker._options import LoopOptions, Options
+from ._worker._requests import Requests
 from ._worker._threads import BlockingWorker
 from ._worker._worker import Worker
 
@@ -101,4 +102,4 @@ class AsyncStream(Query):
         """Do the same as Stream.run."""
         settings = _options(self, handle, options)
         await run_async(self, _streams.query_id(self))
-        await Worker(settings, self.rest.get_async_httpx_client().request, _CycleCalls(settings, self)).run()
+        await Worker(settings, Requests(self.rest.get_async_httpx_client()), _CycleCalls(settings, self)).run()

@@ -228,9 +228,11 @@ class Slots(unittest.TestCase):
         worker.add(self.task("idle", self.hold))
         timer.start()
         self.addCleanup(timer.cancel)
-        # Only the pops that wait for long are sent asynchronously.
         rejection = mock.AsyncMock(return_value=httpx.Response(401, json={"error": "the key has been revoked"}))
-        with mock.patch("httpx.AsyncClient.send", rejection), self.assertRaisesRegex(RegentError, "revoked"):
+        with (
+            mock.patch("regent._worker._requests.Requests.send", rejection),
+            self.assertRaisesRegex(RegentError, "revoked"),
+        ):
             worker.run(stop=self.release, no_signals=True, max_running=1)
 
     def test_a_task_with_a_concurrency_of_one_keeps_its_thread(self) -> None:

@@ -15,7 +15,8 @@ from ._cookies import skip_absent_cookies
 
 # Every waiting pop holds a connection, so a limit could keep acks and renewals from being sent. httpx examines all
 # idle connections for each request, so keeping more of them would cost more than it saves.
-LIMITS = httpx.Limits(max_connections=None, max_keepalive_connections=100, keepalive_expiry=30)
+MAX_IDLE, IDLE_SECONDS = 100, 30
+LIMITS = httpx.Limits(max_connections=None, max_keepalive_connections=MAX_IDLE, keepalive_expiry=IDLE_SECONDS)
 
 
 T = TypeVar("T")

@@ -1,4 +1,4 @@
-"""Ends the wait of a blocking request from another thread, for which httpx has no function."""
+"""Ends the wait of a request from any thread, for which httpx has no function."""
 
 import contextlib
 import inspect
@@ -7,7 +7,7 @@ import threading
 
 
 class Hangup:
-    """Belongs to one request, whose extension "trace" must be the method trace.
+    """Belongs to one request. In httpx, its extension "trace" must be the method trace.
 
     Only the sending half of the connection is closed. The server then ends the pop, and a response that is already
     under way still arrives, so that its leases can be released.
@@ -24,14 +24,18 @@ class Hangup:
     def trace(self, event: str, _: object) -> None:
         # The events of HTTP/2, whose connections are shared, have other names.
         if event.startswith("http11.receive_response_headers."):
-            with self._lock:
-                self._socket = _socket_of_caller() if event.endswith(".started") else None
-                self.possible |= self._socket is not None
-            if self.requested:
-                self.request()
+            self.watch(_socket_of_caller() if event.endswith(".started") else None)
         elif event == "http11.response_closed.started" and self._half_closed:
             # The pool would reuse the connection until the server has closed it too. It drops one that is at its end.
-            _shut_down(self._half_closed, socket.SHUT_RD)
+            shut_down(self._half_closed, socket.SHUT_RD)
+
+    def watch(self, connection: socket.socket | None) -> None:
+        """Take the socket on which the request has been sent, or None when it no longer waits."""
+        with self._lock:
+            self._socket = connection
+            self.possible |= connection is not None
+        if self.requested:
+            self.request()
 
     def request(self) -> None:
         """Hang up now, or as soon as the request has been sent."""
@@ -39,10 +43,10 @@ class Hangup:
             self.requested = True
             if self._socket:
                 self._half_closed = self._socket
-                _shut_down(self._socket, socket.SHUT_WR)
+                shut_down(self._socket, socket.SHUT_WR)
 
 
-def _shut_down(connection: socket.socket, how: int) -> None:
+def shut_down(connection: socket.socket, how: int) -> None:
     """Use a copy of the socket, because the method shutdown of a TLS socket would also end its decryption."""
     with contextlib.suppress(OSError), socket.fromfd(connection.fileno(), connection.family, connection.type) as plain:
         plain.shutdown(how)

@@ -24,7 +24,6 @@ from .._django_support._django_tests import Follower, command_is_loading
 from ..rest.client import AuthenticatedClient
 from ._child import Child, this_process
 from ._program import find_program
-from ._socket_transport import SocketTransport
 
 URL = "http://localhost"  # only for the Host header
 
@@ -49,7 +48,7 @@ class _Connections:
     """The connections of one process to one socket."""
 
     socket: str
-    blocking: SocketTransport
+    blocking: httpx.HTTPTransport
     awaitable: PerLoop[httpx.AsyncHTTPTransport]
 
 
@@ -185,6 +184,11 @@ class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
 
         return Child(self._program, settings, self.environment)
 
+    def running_socket(self) -> str | None:
+        """Return the server's socket, unless a request must wait for that or may belong to a test database."""
+        child = self._children.get(this_process())
+        return child.socket if child and not (self._test_database or self._django.in_tests()) else None
+
     def handle_request(self, request: httpx.Request) -> httpx.Response:
         wait = _Wait(self._child(self._django.route(request)), request)
         if int(request.headers.get("Content-Length", 0)) > _PIECE_SIZE:
@@ -216,7 +220,7 @@ class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
             return previous, None
         options: dict[str, Any] = {"uds": socket, "limits": LIMITS, "verify": False}  # no TLS, so load no certificates
         awaitable = PerLoop(lambda: httpx.AsyncHTTPTransport(**options))
-        current = _Connections(socket, SocketTransport(socket), awaitable)
+        current = _Connections(socket, httpx.HTTPTransport(**options), awaitable)
         self._connections[this_process()] = current
         return current, previous
 
@@ -246,20 +250,6 @@ def is_unchanged(client: httpx.Client | httpx.AsyncClient) -> bool:
     if isinstance(client, _fork.Client | _fork.AsyncClient) and client._transport is client.own_transport:
         return True
     return isinstance(client._transport, ChildTransport)
-
-
-class Borrowed(httpx.AsyncBaseTransport):
-    """Lets a further client use the server. Closing it closes only the connections of the current event loop."""
-
-    def __init__(self, owner: ChildTransport):
-        self._owner = owner
-
-    async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
-        return await self._owner.handle_async_request(request)
-
-    async def aclose(self) -> None:
-        if connections := self._owner._connections.get(this_process()):
-            await connections.awaitable.get().aclose()
 
 
 class _Pieces(httpx.ByteStream):

@@ -26,6 +26,7 @@ from .._worker._exits import ends_consume
 from .._worker._idle import IdleTasks
 from .._worker._lifetime import Lifetime
 from .._worker._options import Options
+from .._worker._requests import Requests
 from .._worker._slots import Share, Slots
 from .._worker._threads import BlockingWorker, ThreadedWorker
 from .._worker._worker import Worker as Loop
@@ -307,8 +308,9 @@ class AsyncSupervisor(_Supervisor):
                 while not (self._may_consume or self._stopping.is_set()):
                     await asyncio.wait([setting], timeout=_POLL_INTERVAL)
                     self._poll()
+                requests = Requests(self._client.rest.get_async_httpx_client())
                 for consumer in [] if self._stopping.is_set() else consumers:
-                    loop = Loop(consumer.options, self._client.rest.get_async_httpx_client().request, consumer.calls)
+                    loop = Loop(consumer.options, requests, consumer.calls)
                     loop.threads = threads if consumer.blocks else None
                     self._add(consumer, loop)
                     tasks.append(asyncio.create_task(self._report(consumer.name, loop.run)))

@@ -23,6 +23,7 @@ from ._idle import IdleTasks
 from ._lease import RunningCall
 from ._lifetime import Lifetime
 from ._options import Options
+from ._requests import Requests
 from ._slots import Share
 
 T = TypeVar("T")
@@ -59,7 +60,7 @@ class WorkerBase:
     _task: asyncio.Task[Any]  # of consume
     _earlier_cancellations: int  # that this task had received when consume began
 
-    def __init__(self, options: Options, send: Callable[..., Awaitable[httpx.Response]], batches: bool):
+    def __init__(self, options: Options, requests: Requests, batches: bool):
         self.options = options
         self.batches = batches  # a call may have a whole lease
         self.lease_seconds = int(options.lease)
@@ -69,7 +70,7 @@ class WorkerBase:
         self.gate = process_gate()
         self.running_calls: set[RunningCall] = set()
         self.django = AsyncRequests(self.canceled)
-        self._send = send
+        self._requests = requests
         self._failure: BaseException | None = None
         self._tasks: set[asyncio.Task[Any]] = set()
         self.context = contextvars.copy_context()  # every task and every call starts from a copy
@@ -135,7 +136,7 @@ class WorkerBase:
 
     async def request(self, method: str, path: str, **arguments: Any) -> httpx.Response:
         """Make one request and raise RegentError for an error response."""
-        response = await self._send(method, path, **arguments)
+        response = await self._requests.send(method, path, **arguments)
         if not response.is_success:
             raise response_error(response.status_code, response.headers, response.content)
         return response

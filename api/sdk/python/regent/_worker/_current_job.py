@@ -144,10 +144,10 @@ class ProgressSender:
             sending.set_result(None)
 
     async def _send(self) -> None:
-        text, headers = self.latest or b"null", {"Content-Type": "application/json"}
+        text = self.latest or b"null"
         try:
             body = encode_json(leased_members(self._info))[:-1] + b',"progress":' + text + b"}"
-            await self._worker.request("POST", "/api/v1/progress", content=body, headers=headers, timeout=_TIMEOUT)
+            await self._worker.request("POST", "/api/v1/progress", json=body, timeout=_TIMEOUT)
             self._sent = text
         except Exception as error:
             may_pass = isinstance(error, RegentError | httpx.TransportError) and not _http.rejected(error)

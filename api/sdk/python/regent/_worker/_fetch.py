@@ -30,7 +30,7 @@ MAX_LEASES_PER_POP = 1000  # the server's limit
 _MAX_UNACKNOWLEDGED = 1000
 _DEFAULT_BATCH = 100
 _LONG_WAIT = 10
-BRIEF_WAIT = 0.1  # of a pop that keeps slots from other tasks
+_BRIEF_WAIT = 0.1  # of a pop that keeps slots from other tasks
 _IDLE_LEASES = 2  # what a pop without a slot asks for; with only one, every job would look like a backlog
 _GATE_INTERVAL = 0.05  # how often a closed gate is checked, since another thread may open it
 
@@ -128,7 +128,7 @@ class Fetcher:
 
     async def _fetch(self, count: int, ahead: bool, brief: bool) -> list[Lease]:
         worker, started = self._worker, time.monotonic()
-        wait = min(worker.options.wait, BRIEF_WAIT) if brief else _varied(worker.options.wait)
+        wait = min(worker.options.wait, _BRIEF_WAIT) if brief else _varied(worker.options.wait)
         if brief and worker.share and worker.share.is_urgent():
             wait = 0
         try:

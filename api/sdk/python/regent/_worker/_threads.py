@@ -8,7 +8,6 @@ timeout they run only in other threads, so that consume can end while one hangs.
 import asyncio
 import contextlib
 import contextvars
-import functools
 import inspect
 import threading
 from typing import Any, TypeVar
@@ -24,6 +23,7 @@ from .._core._waiting import Interrupted
 from .._django_support import _django
 from ._calls import Calls
 from ._options import Options
+from ._requests import Requests
 from ._worker import Worker
 
 T = TypeVar("T")
@@ -32,35 +32,31 @@ T = TypeVar("T")
 _SHORT_WAIT_MS = 1000
 
 
-def _request(client: httpx.Client, method: str, path: str, **arguments: Any) -> httpx.Response:
-    return client.request(method, _http.absolute_url(client.base_url, path), **arguments)
-
-
 class ThreadedWorker(Worker):
-    """A Worker whose requests block."""
+    """A Worker of the synchronous client."""
 
     pop_linger = 5
 
     def __init__(
         self,
         options: Options,
-        client: httpx.Client,
+        requests: Requests,
         calls: Calls,
         event_loop: asyncio.AbstractEventLoop,
-        requests: GrowingPool,
+        request_threads: GrowingPool,
     ):
-        self._client, self._event_loop, self._requests = client, event_loop, requests
+        self._event_loop, self._request_threads = event_loop, request_threads
         self._hangups: set[Hangup] = set()  # of the pops in flight
         self._can_hang_up = False
-        super().__init__(options, functools.partial(requests.run, _request, client), calls)
+        super().__init__(options, requests, calls)
 
     async def pop(self, path: str, params: dict[str, Any]) -> httpx.Response:
-        if not self._can_hang_up:
+        if not (self._can_hang_up or self._requests.direct_address()):
             params = params | {"timeout": min(params["timeout"], _SHORT_WAIT_MS)}
-        timeout, hangup = _http.after_wait(self._client.timeout, params["timeout"] / 1000), Hangup()
+        timeout, hangup = _http.after_wait(self._requests.client.timeout, params["timeout"] / 1000), Hangup()
         self._hangups.add(hangup)
         try:
-            return await self.request("GET", path, params=params, timeout=timeout, extensions={"trace": hangup.trace})
+            return await self.request("GET", path, params=params, timeout=timeout, hangup=hangup)
         except (RegentError, httpx.TransportError) as error:
             if hangup.requested:
                 raise Interrupted("the consumer is stopping") from error
@@ -79,7 +75,7 @@ class ThreadedWorker(Worker):
 
     async def run_steps(self, caller: Caller, steps: Steps[T]) -> T:
         """Run an operation of the client in a request thread."""
-        return await self._requests.run(run, caller, steps)
+        return await self._request_threads.run(run, caller, steps)
 
     def interrupt(self) -> None:
         """Do the same as cancel from any thread."""
@@ -95,7 +91,8 @@ class BlockingWorker(ThreadedWorker):
         self._caller = GrowingPool(self._exit, _django.end_thread, idle=1)  # the pool that the calling thread serves
         if not inspect.iscoroutinefunction(options.handle):
             self.threads = GrowingPool(self._exit, _django.end_thread) if options.timeout else self._caller
-        super().__init__(options, client, calls, asyncio.new_event_loop(), GrowingPool(self._exit))
+        request_threads = GrowingPool(self._exit)
+        super().__init__(options, Requests(client, request_threads), calls, asyncio.new_event_loop(), request_threads)
 
     def run_blocking(self) -> None:
         """Run handlers in this thread until the loop ends, then raise its error, if any."""
@@ -116,7 +113,7 @@ class BlockingWorker(ThreadedWorker):
         try:
             runner.close()
         finally:
-            for pool in (self._requests, self.threads or self._caller, self._caller):
+            for pool in (self._request_threads, self.threads or self._caller, self._caller):
                 pool.close()
 
     def _exit(self, error: BaseException) -> None:

@@ -4,10 +4,7 @@ import asyncio
 import contextlib
 import contextvars
 import time
-from collections.abc import Awaitable, Callable
 from typing import Any, cast
-
-import httpx
 
 from .._core._outcome import deadline
 from .._core._pool import Inbox
@@ -24,6 +21,7 @@ from ._lease import Lease
 from ._options import Options
 from ._own_ack import dispatchers
 from ._renew import Renewer
+from ._requests import Requests
 from ._run import Runner
 from ._stops import watching
 
@@ -63,8 +61,8 @@ class Worker(CallingWorker):
     asyncio.run cancels every task when it ends, and the leases must still be released then.
     """
 
-    def __init__(self, options: Options, send: Callable[..., Awaitable[httpx.Response]], calls: Calls):
-        super().__init__(options, send, calls.batches)
+    def __init__(self, options: Options, requests: Requests, calls: Calls):
+        super().__init__(options, requests, calls.batches)
         self.controls = Controls(self)
         self.dispatcher = Dispatcher(
             self,
@@ -107,6 +105,7 @@ class Worker(CallingWorker):
             self.renewer.close()
             self.cancellations.close()
             self.django.close()
+            self._requests.close_idle()
             for lease in self.dispatcher.held:  # only if the task was canceled twice
                 self.gate.leave(lease)
                 self.gate.end_turn(lease)

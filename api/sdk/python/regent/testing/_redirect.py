@@ -9,7 +9,7 @@ import httpx
 from .. import AsyncRegent, Regent
 from .._core import _fork
 from .._core._steps import Checks
-from .._embedding._embed import Borrowed, ChildTransport
+from .._embedding._embed import ChildTransport
 from .._tasks._job import Capturing
 
 
@@ -30,7 +30,7 @@ def redirect(client: Regent | AsyncRegent, target: Regent | AsyncRegent) -> Iter
     unkept = settings | {"headers": {**source.headers, "connection": "close"}}
     if isinstance(server := source._transport, ChildTransport):
         blocking = httpx.Client(**settings, transport=_Shared(server))
-        awaitable = httpx.AsyncClient(**unkept, transport=Borrowed(server))
+        awaitable = httpx.AsyncClient(**unkept, transport=_Shared(server))
     else:
         blocking, awaitable = _fork.Client(**settings), _fork.AsyncClient(**unkept)
     with contextlib.closing(blocking), replacing(client, blocking, awaitable, None):
@@ -55,7 +55,7 @@ def replacing(
         checks.update(earlier[3])
 
 
-class _Shared(httpx.BaseTransport):
+class _Shared(httpx.BaseTransport, httpx.AsyncBaseTransport):
     """Uses the server of another client, which closing does not stop."""
 
     def __init__(self, server: ChildTransport):
@@ -63,3 +63,6 @@ class _Shared(httpx.BaseTransport):
 
     def handle_request(self, request: httpx.Request) -> httpx.Response:
         return self._server.handle_request(request)
+
+    async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
+        return await self._server.handle_async_request(request)
