@@ -114,7 +114,7 @@ COMMENT ON FUNCTION queen.delete_consumer_group_v1(text, text, boolean, uuid, bo
 'pause or limits. If p_delete_metadata is false, only the cursors are deleted and the group restarts from its stored '
 'subscription. Deleting an unknown group is not an error. With p_in_steps, a deletion from a queue of over 10,000 '
 'partitions returns inProgress; see continue_group_reset_v1. If the group is that of a task, its stored jobs run again, '
-'even the completed ones, with a warning. If it has had a worker, it stays subscribed.';
+'even the completed ones, with a warning. The task''s limits stay, and so does its subscription if it has had a worker.';
 
 -- Reports whether a group is the one in which the task of a queue runs its jobs.
 CREATE OR REPLACE FUNCTION queen._runs_task(r_queue queen.queues, p_group text) RETURNS boolean

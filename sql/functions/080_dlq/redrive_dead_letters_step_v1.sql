@@ -71,7 +71,7 @@ COMMENT ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, timesta
 'Moves a batch of matching dead letters back to their partitions, oldest first, and returns one result for each. To '
 'continue, pass the last row''s failed_at and dlq_id as p_after_failed_at and p_after_id until no rows are returned. '
 'Set p_to to the start time of the run, so that messages that fail again are not moved again. p_dry_run only reports '
-'what would move. With p_only_group, each message goes only to the group that failed.';
+'what would move, and cannot predict duplicates. With p_only_group, each message goes only to the group that failed.';
 
 /*
  * Replays dead letters to the partitions that they come from, or predicts the results in a dry run.

@@ -3,7 +3,7 @@
  * have a priority, and whose partition would look like another program's. Any other queue only gets the task's group.
  *
  * Locks:     none if a task has defined the queue; otherwise as _create_queue, or the queue row FOR NO KEY UPDATE.
- * Isolation: any. Above READ COMMITTED, a lost race for the name raises 40001, and an unused queue is left to the worker.
+ * Isolation: any. Above READ COMMITTED, a lost race for the name raises 40001, and an unused queue only gets the group too.
  * Bounds:    one index lookup if a task has defined the queue; otherwise as _is_unclaimed.
  * Raises:    QN400 for an invalid name, and for an invalid definition if it is needed.
  */

@@ -24,7 +24,8 @@ $$;
 
 /*
  * Reports whether a queue that no task has defined yet shows no sign of another program: no consumer, no limit on age or
- * size, and no message with a key or partition. The messages of its own schedules do not count.
+ * size, and no message with a key or partition. The messages of its own schedules do not count, nor does the subscription
+ * of _share_queue.
  *
  * Bounds:    10,000 segments; a queue with more counts as used.
  */
@@ -33,7 +34,9 @@ LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF r_queue.set_options IS NULL OR r_queue.numbered_partitions > 0 OR r_queue.cleanup_policy <> 'delete'
         OR r_queue.feed_queue <> '' OR greatest(r_queue.retention_seconds, r_queue.retention_bytes, r_queue.retention_messages) > 0
-        OR EXISTS (SELECT FROM queen.consumer_groups_metadata m WHERE m.queue_id = r_queue.id)
+        OR EXISTS (SELECT FROM queen.consumer_groups_metadata m WHERE m.queue_id = r_queue.id AND m.consumer_group IS DISTINCT FROM (
+            SELECT queen._definition_group(d.definition) FROM queen.queue_definitions d
+            WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND d.queue_id = r_queue.id))
         OR EXISTS (SELECT FROM queen.group_activity a WHERE a.queue_id = r_queue.id)
         OR EXISTS (SELECT FROM queen.sink_queues s WHERE s.queue = r_queue.name) THEN
         RETURN false;
@@ -75,7 +78,7 @@ BEGIN
 END $$;
 
 /*
- * Records a task's group on a queue that another program uses, and subscribes it, once. A producer may change nothing
+ * Records a task's group on a queue that another program may use, and subscribes it, once. A producer may change nothing
  * else there, so records_completions stays off until the first worker calls _first_definition.
  *
  * Locks:     the first time, the queue row FOR NO KEY UPDATE; then the definition, and as _subscribe_definition.
@@ -87,7 +90,7 @@ DECLARE
     r_queue queen.queues;
 BEGIN
     SELECT q.* INTO r_queue FROM queen.queues q
-    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL AND NOT queen._is_unclaimed(q)
+    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
       AND q.id IS DISTINCT FROM (SELECT d.queue_id FROM queen.queue_definitions d WHERE d.tenant_id = q.tenant_id AND d.queue = q.name)
     FOR NO KEY UPDATE;
     IF NOT FOUND THEN

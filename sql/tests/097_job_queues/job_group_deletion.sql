@@ -19,4 +19,13 @@ BEGIN
         PERFORM pg_temp.is(pg_temp.run_all(q), CASE q WHEN 'unstarted' THEN '' ELSE '1' END, q);
     END LOOP;
 END $$;
+
+DO $$ -- the limits that a task declares still hold, but a pause ends
+BEGIN
+    PERFORM queen.define_job_queue_v1('limited', '{"ordered": true, "maxConcurrency": 1}');
+    PERFORM pg_temp.enqueue('limited', 1, '[{"partition": "a"}, {"partition": "b"}]'), pg_temp.take('limited');
+    PERFORM queen.set_group_controls_v1('limited', NULL, '{"paused": true}');
+    PERFORM queen.delete_consumer_group_v1('__QUEUE_MODE__', 'limited');
+    ASSERT pg_temp.run_all('limited') IN ('1|2', '2|1');
+END $$;
 ROLLBACK;

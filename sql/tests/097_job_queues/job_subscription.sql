@@ -27,3 +27,21 @@ BEGIN
     END LOOP;
 END $$;
 ROLLBACK;
+
+-- Above READ COMMITTED, a producer only subscribes the task's group. The worker still gets an unused queue to itself.
+BEGIN;
+SELECT FROM unnest('{unused,audited}'::text[]) q, queen.configure_queue_v1(q, '{"retentionEnabled": true, "completedRetentionSeconds": 60}');
+COMMIT;
+BEGIN ISOLATION LEVEL SERIALIZABLE;
+SELECT FROM unnest('{unused,audited}'::text[]) q, queen.enqueue_v2(q, '1', p_definition => '{}');
+COMMIT;
+BEGIN;
+DO $$
+BEGIN
+    PERFORM queen.pop_v1('audited', 1, 'audit', p_auto_ack => true, p_subscription_mode => 'all');
+    PERFORM queen.log_retention_step_v1(p.id, p_completed_before => now() + interval '2 days') FROM queen.log_partitions p;
+    PERFORM queen.define_job_queue_v1('unused'), queen.define_job_queue_v1('audited');
+    ASSERT ARRAY(SELECT name FROM queen.queues WHERE ordered) = '{audited}';
+    ASSERT (SELECT count(*) FROM unnest('{unused,audited}'::text[]) q, queen.pop_v1(q)) = 2, 'both jobs have waited';
+END $$;
+ROLLBACK;
