@@ -183,6 +183,13 @@ class Calls(unittest.TestCase):
         task.enqueue(2).wait()
         self.assertEqual(seen[1:], [((2,), []), {2, "db"}])
 
+    def test_a_deployment_has_replaced_the_source_of_a_decorator(self) -> None:
+        seen = list[Any]()
+        function = decorate(DECORATORS["plain"], lambda user, message: seen.append(message.value), [])
+        linecache.getlines(function.__code__.co_filename)[1:] = ['def other(): """\n']
+        self.regent.task("replaced", retry_limit=0)(function).enqueue(1).wait()
+        self.assertEqual(seen, [1])
+
     def test_a_keyword_that_could_be_an_option_stays_one(self) -> None:
         remedies = r"using\(id=.*arguments=True"
         with self.assertLogs("regent") as logs:

@@ -11,7 +11,7 @@ def supplied_arguments(function: Any) -> tuple[int, set[str]]:
     """Return the number of positional arguments and the keywords. It misses those that a wrapper adds indirectly."""
     count, keywords = 0, set[str]()
     while hasattr(function, "__wrapped__"):
-        with contextlib.suppress(AttributeError, OSError, SyntaxError, TypeError, ValueError):  # it has no source
+        with contextlib.suppress(Exception):  # its source can be missing, or have changed since the import
             if calls := list(_additions(function)):
                 count += min(added for added, _ in calls)
                 keywords = keywords.union(*(names for _, names in calls))
