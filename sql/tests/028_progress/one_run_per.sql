@@ -99,6 +99,20 @@ BEGIN
     PERFORM pg_temp.is((pg_temp.job(q, 1)).state, 'retrying', 'the replaced job has started, and does not expire');
 END $$;
 
+-- In other conflating groups, a newer message inherits the attempts.
+DO $$
+DECLARE
+    r record;
+BEGIN
+    PERFORM queen.define_job_queue_v1('watched', '{"ordered": true, "conflation": true, "retryLimit": 1}');
+    PERFORM queen.configure_queue_v1('events', '{"retryLimit": 1}');
+    FOR r IN SELECT * FROM (VALUES ('watched', 'other'), ('events', 'tasks')) v (queue, consumers), generate_series(1, 2) n ORDER BY n LOOP
+        PERFORM queen.push_v1(r.queue, to_json(r.n), 'p'), pg_temp.pass('1 hour');
+        ASSERT (SELECT a.dlq FROM queen.pop_v2(r.queue, 1, r.consumers, p_conflation => true, p_subscription_mode => 'all') p,
+            queen.ack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id, r.consumers, 'failed') a) = (r.n = 2), r;
+    END LOOP;
+END $$;
+
 -- A deployment cannot add or remove one_run_per. Its producers lose no job, and the remedy in the error runs each once.
 DO $$
 DECLARE
