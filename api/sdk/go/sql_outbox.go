@@ -10,7 +10,7 @@ import (
 	"regent.local/regent/api/sdk/go/rest"
 )
 
-// pushStatement takes and returns JSON text, because database/sql has no array types.
+// pushHeadersStatement takes and returns JSON text, because database/sql has no array types.
 const pushHeadersStatement = `
 SELECT coalesce(json_agg(pushed ORDER BY pushed.item), '[]')::text
 FROM json_to_record($2::text::json) AS i (payloads text[], partitions text[], ids text[], keys text[], headers text[]),
