@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db/dbtest"
@@ -41,6 +41,7 @@ CREATE FUNCTION queen.pg_snapshot_xmin(pg_snapshot) RETURNS xid8 RETURN '4000000
 SET search_path = queen, pg_catalog;
 SET plan_cache_mode = force_generic_plan;
 SET track_functions = 'pl';
+SET plpgsql.extra_errors = 'all';
 SET application_name = 'test';
 DO $$
 DECLARE
@@ -169,6 +170,8 @@ var shortPathOperations = []shortPathOperation{
 	{3, []string{"_store_jobs"}, `SELECT enqueue_v2('task', '$n', '{"delayMs": $small}'::jsonb || $job::jsonb || $job::jsonb, '{"jobs": {}}')`},
 	{4, []string{"_append"}, `SELECT enqueue_v2('task', '$small', $job::jsonb || $job::jsonb, '{"jobs": {}}'),
 		log_enqueue_v2('task', '{$n}', '{"expiresMs": 50}'::jsonb || $job::jsonb, false, $key, NULL, NULL)`},
+	{2, []string{"_store_jobs"}, `SET TRANSACTION ISOLATION LEVEL REPEATABLE READ;
+		SELECT enqueue_v2('task', '$n', nullif($job::jsonb, '{}'), '{"jobs": {}}'), enqueue_v2('task', '$n', '{"partition": "$n"}', '{"jobs": {}}')`},
 	{3, nil, `SELECT enqueue_v2(name, '$n', NULL, '{}') FROM queues WHERE name = $queue AND records_completions AND tenant_id = _current_tenant()`},
 	{1, nil, `INSERT INTO clock_marks VALUES (now() + '300 us', '1'); SELECT enqueue_v2('task', '$n', NULL, '{"jobs": {}}')`},
 	// A push while the clock is behind an earlier reading.
@@ -241,21 +244,29 @@ func TestShortPathsAgreeWithTheGeneralCode(t *testing.T) {
 	enginetest.ForSeeds(t, enginetest.Sized(1, 12), func(t *testing.T, seed uint64) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		short, general := newTwin(t), newTwin(t, withoutShortPaths)
-		var weighted []int
-		for i, op := range shortPathOperations {
-			for range op.weight {
-				weighted = append(weighted, i)
-			}
-		}
 		type path struct {
 			operation int
 			replaces  string
 		}
-		taken := map[path]int{}
+		var weighted []int
+		var untaken []path
+		for i, op := range shortPathOperations {
+			for range op.weight {
+				weighted = append(weighted, i)
+			}
+			for _, function := range op.general {
+				untaken = append(untaken, path{i, function})
+			}
+		}
 		var subject *strings.Replacer
 		now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
-		for n := range 1200 {
+		// A sequence that has missed a short path goes on, and then favors the operations that can take it.
+		const minStatements, maxStatements = 1200, 6000
+		for n := 0; n < minStatements || len(untaken) > 0 && n < maxStatements; n++ {
 			i := weighted[rng.IntN(len(weighted))]
+			if n >= minStatements && rng.IntN(3) == 0 {
+				i = untaken[rng.IntN(len(untaken))].operation
+			}
 			op := shortPathOperations[i]
 			if n%20 == 0 {
 				op = startOfRun
@@ -269,16 +280,14 @@ func TestShortPathsAgreeWithTheGeneralCode(t *testing.T) {
 			require.Equal(t, rowsOnlyIn(want.rows, got.rows), rowsOnlyIn(got.rows, want.rows), "statement %d: %s", n, sql)
 			for _, function := range op.general {
 				if want.called[function] && !got.called[function] {
-					taken[path{i, function}]++
+					untaken = slices.DeleteFunc(untaken, func(p path) bool { return p == path{i, function} })
 				}
 			}
 		}
 		want, got := general.set(general.tables, true), short.set(short.tables, true)
 		require.Equal(t, rowsOnlyIn(want, got), rowsOnlyIn(got, want))
-		for i, op := range shortPathOperations {
-			for _, function := range op.general {
-				assert.Positive(t, taken[path{i, function}], "no short path has replaced %s in %s", function, op.sql)
-			}
+		for _, p := range untaken {
+			t.Errorf("no short path has replaced %s in %s", p.replaces, shortPathOperations[p.operation].sql)
 		}
 	})
 }

@@ -4,8 +4,7 @@
  * message may be a duplicate, and above READ COMMITTED.
  *
  * PostgreSQL sets up each expression anew in every transaction, which costs more than evaluating it. Conditions are
- * therefore nested, so that a push reaches few operators. Queries need no LIMIT, because INTO stops at the first row and
- * the callers disable sorts.
+ * therefore nested, so that a push reaches few operators.
  *
  * Locks:     one partition, as log_push_v1.
  */
@@ -78,12 +77,12 @@ BEGIN
     IF NOT r_partition.settled THEN
         SELECT s.base_offset, s.end_offset, s.created_at, s.cum_bytes INTO v_tail, v_offset, v_stamp, v_cum
         FROM queen.log_segments s WHERE s.partition_id = r_partition.id AND s.base_offset >= r_partition.log_start
-        ORDER BY s.base_offset DESC;
+        ORDER BY s.base_offset DESC LIMIT 1;
     END IF;
     SELECT t.high INTO v_high FROM queen.log_txns t
     WHERE t.partition_id = r_partition.id AND t.base_offset >= greatest(r_partition.txns_start, v_tail)
-    ORDER BY t.base_offset DESC;
-    SELECT m.marked_at INTO v_mark FROM queen.clock_marks m WHERE m.marked_at > now() ORDER BY 1 DESC;
+    ORDER BY t.base_offset DESC LIMIT 1;
+    SELECT m.marked_at INTO v_mark FROM queen.clock_marks m WHERE m.marked_at > now() ORDER BY 1 DESC LIMIT 1;
     v_stamp := greatest(clock_timestamp(), now(), queen._clock_floor(), v_mark,
         greatest(r_partition.last_stamp, v_stamp) + interval '1 microsecond');
     v_id_base := queen._id_base(v_stamp, coalesce(p_nonce, queen._draw_nonce()) + coalesce(v_number, 0));

@@ -33,13 +33,13 @@ BEGIN
     IF v_held <> '' THEN
         v_held_name := 'Default-' || nullif(left(split_part(v_held, p_queue_id::text || '0', 2), 4), '');
     END IF;
-    -- The conditions are those of _is_pooled. INTO stops at the first row, so only that is locked.
+    -- The conditions are those of _is_pooled.
     SELECT p.id, p.name, p.log_start, p.last_offset, p.last_stamp, CASE WHEN p.settled THEN p.last_cum END,
         CASE WHEN NOT p.settled AND p.oldest_live_at IS NOT NULL AND p.oldest_txn_at IS NOT NULL THEN p.last_write_at END
     INTO v_partition_id, v_name, v_log_start, v_offset, v_stamp, v_cum, v_written_at FROM queen.log_partitions p
     WHERE p.queue_id = p_queue_id AND p.name BETWEEN coalesce(v_held_name, 'Default-2000') AND 'Default-2255'
       AND p.name LIKE 'Default-____' AND rtrim(p.name, '0123456789') = 'Default-'
-    ORDER BY p.name FOR NO KEY UPDATE SKIP LOCKED;
+    ORDER BY p.name LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED;
     IF NOT FOUND THEN
         RETURN NULL;
     END IF;
@@ -50,7 +50,7 @@ BEGIN
     SELECT greatest(v_offset, s.end_offset) + 1, coalesce(v_cum, s.cum_bytes) + v_bytes,
         greatest(clock_timestamp(), now(), queen._clock_floor(), greatest(v_stamp, s.created_at) + interval '1 microsecond')
     INTO v_offset, v_cum, v_stamp FROM queen.log_segments s
-    WHERE s.partition_id = v_partition_id AND s.base_offset >= v_log_start ORDER BY s.base_offset DESC;
+    WHERE s.partition_id = v_partition_id AND s.base_offset >= v_log_start ORDER BY s.base_offset DESC LIMIT 1;
     PERFORM FROM queen.clock_marks m WHERE m.marked_at > v_stamp;
     IF FOUND THEN
         RETURN NULL;

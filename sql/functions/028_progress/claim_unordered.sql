@@ -40,9 +40,9 @@ BEGIN
     FROM queen.log_partitions p
     -- IS TRUE rules out the indexes on queue_id.
     WHERE p.id = p_id AND (p.queue_id = r_pop.queue_id) IS TRUE AND (p.removed_frames = 0 OR p.last_gap IS NOT NULL);
-    -- The newest segment has the head, and usually the message too. INTO stops at the first row.
+    -- The newest segment has the head, and usually the message too.
     SELECT * INTO r_segment FROM queen.log_segments s
-    WHERE s.partition_id = p_id AND s.base_offset >= greatest(v_head, v_log_start) ORDER BY s.base_offset DESC;
+    WHERE s.partition_id = p_id AND s.base_offset >= greatest(v_head, v_log_start) ORDER BY s.base_offset DESC LIMIT 1;
     v_head := coalesce(r_segment.end_offset, v_head);
     SELECT c.ctid, c.committed, least(c.next_due, v_until) INTO v_tid, v_committed, v_next_due
     FROM queen.log_consumers c
@@ -73,7 +73,7 @@ BEGIN
     LOOP -- backward, because the newest segment has been read
         IF (r_segment.base_offset <= v_end) IS NOT TRUE THEN
             SELECT * INTO r_segment FROM queen.log_segments s
-            WHERE s.partition_id = p_id AND s.base_offset BETWEEN v_log_start AND v_end ORDER BY s.base_offset DESC;
+            WHERE s.partition_id = p_id AND s.base_offset BETWEEN v_log_start AND v_end ORDER BY s.base_offset DESC LIMIT 1;
         END IF;
         v_offset := greatest(v_first, r_segment.base_offset);
         v_lo := v_offset - r_segment.base_offset + 1;

@@ -59,7 +59,7 @@ func newStore() *store { return &store{byName: map[name][]*job{}, byKey: map[[2]
 // Connect implements capture.Store.
 func (s *store) Connect(prepare func(any, *slog.Logger) ([]capture.Task, error)) { s.prepare = prepare }
 
-// Enqueue implements capture.Store. As in queen._enqueue, a job is a duplicate first by its ID and then by its unique key.
+// Enqueue implements capture.Store. As in queen._store_jobs, a job is a duplicate first by its ID and then by its unique key.
 func (s *store) Enqueue(c capture.Job) (reference string, duplicate, canceling bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
