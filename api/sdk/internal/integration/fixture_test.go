@@ -1,7 +1,6 @@
 package integration
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -56,35 +55,10 @@ type fixture struct {
 	intercept atomic.Pointer[func(http.ResponseWriter, *request) bool]
 	// connections has the client address of each request as a key.
 	connections sync.Map
-}
-
-type transcript struct {
-	mu      sync.Mutex
-	text    strings.Builder
-	partial []byte // the line that a worker is still writing
-}
-
-func (t *transcript) Write(p []byte) (int, error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.partial = append(t.partial, p...)
-	end := bytes.LastIndexByte(t.partial, '\n') + 1
-	t.text.Write(t.partial[:end])
-	t.partial = t.partial[end:]
-	return len(p), nil
-}
-
-// addLine adds a line without splitting one that a worker is writing.
-func (t *transcript) addLine(values ...any) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	fmt.Fprintln(&t.text, values...)
-}
-
-func (t *transcript) String() string {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.text.String()
+	// inFlight has each request that is being served as a key.
+	inFlight sync.Map
+	// processes holds all that start has started.
+	processes []*exec.Cmd
 }
 
 func newFixture(t *testing.T, l language) *fixture {
@@ -160,23 +134,42 @@ func (f *fixture) start(cfg workerConfig) {
 		worker.Dir = f.tools.dir
 	}
 	worker.Env = clientEnv(workerEnv+"="+string(config), "PYTHONPATH=.")
-	worker.Stdin, worker.Stdout, worker.Stderr = f.input, &f.output, &f.output
+	output := f.output.file(f)
+	worker.Stdin, worker.Stdout, worker.Stderr = f.input, output, output
 	f.Cleanup(func() {
 		cancel()
 		_ = worker.Wait() // the worker was killed or had already exited
 	})
 	require.NoError(f, worker.Start())
-	f.worker = worker
+	f.worker, f.processes = worker, append(f.processes, worker)
 }
 
 func (f *fixture) terminate() { require.NoError(f, f.worker.Process.Signal(syscall.SIGTERM)) }
 
+// requireExit waits for the worker to end. After the last worker, it also waits for the requests that the server is still
+// serving, because they can take, renew or release leases.
 func (f *fixture) requireExit(code int) {
 	f.Helper()
 	worker := f.worker.Process
 	defer time.AfterFunc(2*waitLimit, func() { _ = worker.Kill() }).Stop()
 	err := f.worker.Wait()
 	require.Equal(f, code, f.worker.ProcessState.ExitCode(), "%v", err)
+	if !slices.ContainsFunc(f.processes, func(p *exec.Cmd) bool { return p.ProcessState == nil }) {
+		f.awaitResponses(func(*request) bool { return true })
+	}
+}
+
+// awaitResponses waits until no request that matches is being served.
+func (f *fixture) awaitResponses(matches func(*request) bool) {
+	f.Helper()
+	require.Eventually(f, func() bool {
+		for r := range f.inFlight.Range {
+			if matches(r.(*request)) {
+				return false
+			}
+		}
+		return true
+	}, waitLimit, 5*time.Millisecond, "requests are still being served")
 }
 
 func (f *fixture) openGate() { require.NoError(f, os.WriteFile(f.gate, nil, 0o600)) }

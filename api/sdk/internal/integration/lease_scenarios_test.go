@@ -255,7 +255,7 @@ var leaseScenarios = []scenario{
 	{name: "a released server gets a pop for each slot and every ack by id", run: func(f *fixture) {
 		f.released.Store(true)
 		f.push("a", "ok", "ok", "wait")
-		f.start(workerConfig{Concurrency: 4, LeaseMs: keptLease})
+		f.start(workerConfig{Concurrency: 4, LeaseMs: 4 * keptLease}) // a renewal that takes a quarter of this reaches the hook
 		f.await(4, "request /api/v1/pop")
 		f.await(2, "request /api/v1/lease/")
 		f.openGate()

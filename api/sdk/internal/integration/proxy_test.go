@@ -39,6 +39,8 @@ func (f *fixture) proxy(server http.Handler, w http.ResponseWriter, r *http.Requ
 	_ = json.Unmarshal(body, &acks) // some requests have no body
 	parsed.Acknowledgments = acks.Acknowledgments
 	_ = json.Unmarshal(body, &parsed.ExtendLeasesRequest)
+	f.inFlight.Store(parsed, true)
+	defer f.inFlight.Delete(parsed)
 	f.record(parsed)
 	if intercept := f.intercept.Load(); intercept != nil && (*intercept)(w, parsed) {
 		return

@@ -21,7 +21,10 @@ var slotScenarios = []scenario{
 				r.enqueue("low", fmt.Sprint("held-low-", i), `{"priority":"low"}`), r.enqueue("mixed", fmt.Sprint("held-low-", 2+i), `{"priority":"low"}`),
 				r.enqueue("normal", fmt.Sprint("held-normal-", i), `{}`), r.enqueue("keyed", fmt.Sprint("held-high-", i), fmt.Sprintf(`{"partition":"%d"}`, i)))
 		}
-		r.awaitReports(2)
+		for _, job := range []string{"low-[23]", "normal-.", "high-."} { // each other task has seen a job, and waits for a slot
+			r.awaitOutput("held-" + job + "=unstarted")
+		}
+		r.awaitLeases(1)
 		r.enqueue("mixed", "held-high-2", `{"priority":"high"}`) // its task no longer pops
 		r.awaitReports(2)
 		for _, reference := range waiting {
@@ -51,6 +54,7 @@ var slotScenarios = []scenario{
 		r.await(2, "run held")
 		r.terminate()
 		r.awaitQuery(`SELECT '' FROM queen.log_open_messages WHERE stopping_lease_id = lease_id HAVING count(*) = 2`)
+		r.awaitResponses((*request).isPop) // the last pop could lease the failed job again just before the kill
 		r.end("held-failing", 1, "fail")
 		r.awaitReason(failing, "is stopping")
 		r.end("held-killed", 1, "crash")
