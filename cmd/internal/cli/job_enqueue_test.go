@@ -29,9 +29,16 @@ func TestJobEnqueueAppliesTheRulesThatOtherCommandsWarnOf(t *testing.T) {
 		require.Contains(t, s.run(0, "job enqueue Q 2 --partition p --in 1d --debounce k -o table"), "enqueued")
 		require.Contains(t, s.run(0, "job enqueue Q 3 --partition p --in 1d --debounce k -o table"), "an earlier job")
 
-		// A server needs some seconds to notice a definition from SQL.
-		require.Eventually(t, func() bool { return strings.Contains(s.pipe(0, "1\n", "push Q"), "have a key") }, time.Minute, 500*time.Millisecond)
-		for _, output := range []string{s.pipe(0, "1\n2\n", "push Q --partition p"), s.run(0, "timer schedule Q 1 --in 1h --partition p")} {
+		// A server needs some seconds to notice a definition from SQL, and gives no warning while it reads those of other tests.
+		warned := func(input, command string) (output string) {
+			require.Eventually(t, func() bool {
+				output = s.pipe(0, input, command)
+				return strings.Contains(output, "are unique")
+			}, time.Minute, 500*time.Millisecond, command)
+			return output
+		}
+		require.Contains(t, warned("1\n", "push Q"), "have a key")
+		for _, output := range []string{warned("1\n2\n", "push Q --partition p"), warned("", "timer schedule Q 1 --in 1h --partition p")} {
 			require.Equal(t, 1, strings.Count(output, "are unique"), output)
 			require.NotContains(t, output, "have a key")
 		}

@@ -208,8 +208,8 @@ class Jobs(Case):
         sql = "SELECT duplicate FROM queen.enqueue_v2(%s, '1')"
         self.assertEqual(self.database.execute(sql, [self.name]).fetchone(), (True,))
         self.assertRaisesRegex(psycopg.Error, "partition", self.database.execute, sql, [f"{self.name} keyed"])
-        with self.assertLogs("regent") as logs:
-            self.regent.timers(self.name).schedule("k", 1, delay=3600)
+        with self.assertLogs("regent") as logs:  # the server gives no warning until it has read the rules
+            eventually(lambda: (self.regent.timers(self.name).schedule("k", 1, delay=3600), logs.output)[1])
         self.assertIn("belongs to a task", logs.output[0])
 
     def test_expiry(self) -> None:

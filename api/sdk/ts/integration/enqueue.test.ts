@@ -117,7 +117,8 @@ await describe('enqueue', { concurrency: 4 }, () => {
     await assert.rejects(schedules.fire('own'), /previous job is unfinished/);
     assert.deepEqual([(await task.enqueue(7)).duplicate, own()], [true, []]);
     await schedules.set('plain', '@every 90d', 7);
-    await regent.push(task.name, { value: 7 });
+    // The server gives no warning while it reads the definitions of other tests.
+    for (; !own().some((text) => text.includes('belongs to a task')); await sleep(50)) await regent.push(task.name, { value: 7 });
 
     const keyed = regent.task(randomUUID(), { orderBy: (n) => n, priority: 'low' }, (n: number) => n);
     assert.equal((await keyed.setSchedule('own', '@every 90d', 7)).partition, '7');
