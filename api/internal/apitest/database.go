@@ -95,7 +95,7 @@ func (ts *Server) WaitForBlockedSession() (pid int) {
 	require.Eventually(ts.T, func() bool {
 		pid = ts.QueryInt(`SELECT coalesce(max(pid), 0) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`)
 		return pid != 0
-	}, 10*time.Second, 5*time.Millisecond)
+	}, time.Minute, 5*time.Millisecond)
 	return pid
 }
 

@@ -83,8 +83,9 @@ func TwoServers(t testing.TB, change ...func(*api.Config)) (one, two *Server) {
 // it makes NewServer call dbtest.New.
 func WithNewDatabase(c *api.Config) { c.PoolSize = poolSize + 1 }
 
-// WithLongLockWait is for tests that hold a lock while a request waits for it: the request does not time out first.
-func WithLongLockWait(c *api.Config) { c.LockTimeout = time.Minute }
+// WithLongLockWait is for tests that hold a lock while a request waits for it: the request does not time out first,
+// and neither do those that wait behind it.
+func WithLongLockWait(c *api.Config) { c.LockTimeout, c.AcquireTimeout = time.Minute, time.Minute }
 
 // StartServer starts a server on an open pool, which it closes when the test ends. The field DB stays nil.
 func StartServer(t testing.TB, cfg api.Config, pool *pgxpool.Pool) *Server {

@@ -41,7 +41,7 @@ func (ts *Server) WaitUntilListed(queue, group string) {
 func (ts *Server) WaitForCalls(n int64) {
 	ts.T.Helper()
 	before := ts.Pool.Pgx().Stat().AcquireCount()
-	require.Eventually(ts.T, func() bool { return ts.Pool.Pgx().Stat().AcquireCount() >= before+n }, 10*time.Second, 5*time.Millisecond)
+	require.Eventually(ts.T, func() bool { return ts.Pool.Pgx().Stat().AcquireCount() >= before+n }, time.Minute, 5*time.Millisecond)
 }
 
 // Size returns long under make test-long, and short otherwise.

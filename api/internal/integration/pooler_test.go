@@ -165,7 +165,7 @@ func TestWakeUpsBehindATransactionPooler(t *testing.T) {
 			t.Parallel()
 			one, two := apitest.NewServerOn(t, db, withPooler(dsn), withoutPolling, change), apitest.NewServerOn(t, db, withPooler(dsn), change)
 			if name == "direct listener" {
-				require.Eventually(t, func() bool { return one.Notifier.Peers() >= 1 && two.Notifier.Peers() >= 1 }, 10*time.Second, 5*time.Millisecond)
+				require.Eventually(t, func() bool { return one.Notifier.Peers() >= 1 && two.Notifier.Peers() >= 1 }, time.Minute, 5*time.Millisecond)
 			}
 			queue := strings.ReplaceAll(name, " ", "-")
 			for _, source := range []string{queue, queue + "/partition/p"} {

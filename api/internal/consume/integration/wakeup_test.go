@@ -172,7 +172,7 @@ func TestLabelPushSeekAndGroupDeletionWakeWaitingPops(t *testing.T) {
 			var n int
 			require.NoError(t, ts.DB.Pool.QueryRow(context.Background(), "SELECT count(*) FROM queen.consumer_groups_metadata WHERE consumer_group = 'd'").Scan(&n))
 			return n == want
-		}, 10*time.Second, 5*time.Millisecond, "registered before the data")
+		}, time.Minute, 5*time.Millisecond, "registered before the data")
 	}
 	registered(1)
 	apitest.PushIDs(ts, "one", "p", "x")

@@ -31,6 +31,7 @@ func TestCommitKeepsItsLeaderEpoch(t *testing.T) {
 }
 
 // A lock timeout would be an error in PostgreSQL's log, so only the calls that may wait for long reach the group's row.
+// The others try it only when none has made progress for a second.
 func TestRequestsOfOneGroupWaitWithoutLockTimeouts(t *testing.T) {
 	t.Parallel()
 	b := newBroker(t, apitest.WithLongLockWait)
@@ -45,12 +46,12 @@ func TestRequestsOfOneGroupWaitWithoutLockTimeouts(t *testing.T) {
 	for i := range sockets {
 		sockets[i] = b.dial()
 	}
-	before := b.Pool.Pgx().Stat().AcquireCount()
+	before, sent := b.Pool.Pgx().Stat().AcquireCount(), time.Now()
 	for _, s := range sockets {
 		s.send(commitRequest("g"))
 	}
-	time.Sleep(200 * time.Millisecond)
-	require.Less(t, int(b.Pool.Pgx().Stat().AcquireCount()-before), b.Pool.WaitSlots()+5, "calls in the database")
+	b.Await("all requests reach the database", func() bool { return int(b.Pool.Pgx().Stat().AcquireCount()-before) >= len(sockets) })
+	require.GreaterOrEqual(t, time.Since(sent), time.Second)
 	require.NoError(t, holder.Rollback(t.Context()))
 	for _, s := range sockets {
 		require.Zero(t, s.receive(commitRequest("g")).(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode)

@@ -51,7 +51,7 @@ func TestAProducerWaitsInOrderForAnApplicationTransaction(t *testing.T) {
 // send batches again that are already stored.
 func TestNoBatchOvertakesOneWhoseDatabaseConnectionWasReset(t *testing.T) {
 	t.Parallel()
-	b := newBroker(t, apitest.WithLongLockWait, func(c *api.Config) { c.AcquireTimeout = time.Minute })
+	b := newBroker(t, apitest.WithLongLockWait)
 	id := b.dial().newProducerID()
 	for topic, at := range map[string]func(int32) producer{
 		"plain":      func(int32) producer { return notIdempotent },

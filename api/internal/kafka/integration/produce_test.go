@@ -13,7 +13,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
 )
 
@@ -192,7 +191,7 @@ func TestSequencesStoreEachBatchOnceAndInOrder(t *testing.T) {
 // The requests wait behind a lock, so that they share a call. Each must get its own result and its own messages.
 func TestPipelinedBatchesShareACommit(t *testing.T) {
 	t.Parallel()
-	b := newBroker(t, apitest.WithLongLockWait, func(c *api.Config) { c.AcquireTimeout = time.Minute })
+	b := newBroker(t, apitest.WithLongLockWait)
 	b.createTopic("t", 2)
 	b.Exec(`UPDATE queen.queues SET kafka_settings = '{"max.message.bytes": "200"}'`)
 	s := b.dial()

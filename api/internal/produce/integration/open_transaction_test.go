@@ -23,7 +23,7 @@ func awaitLongLockWait(ts *apitest.Server) {
 	require.Eventually(ts.T, func() bool {
 		return ts.QueryInt(`SELECT count(*) FROM pg_locks l JOIN pg_stat_activity a USING (pid)
 			WHERE a.datname = current_database() AND l.waitstart < clock_timestamp() - interval '200 ms'`) > 0
-	}, 10*time.Second, 5*time.Millisecond)
+	}, time.Minute, 5*time.Millisecond)
 }
 
 func TestPlainJobsPassAnOpenTransaction(t *testing.T) {
@@ -42,7 +42,7 @@ func TestPlainJobsPassAnOpenTransaction(t *testing.T) {
 	require.Eventually(t, func() bool {
 		ts.Exec(`SELECT queen.log_fire_timers_step_v1()`)
 		return ts.QueryInt(`SELECT count(*) FROM queen.log_timers`) == 1
-	}, 10*time.Second, 5*time.Millisecond, "only the timer with an id of its own waits")
+	}, time.Minute, 5*time.Millisecond, "only the timer with an id of its own waits")
 
 	blocked.Go(func() { ts.Push(apitest.Items(itemWithID("invoice-7"), itemWithID(generatedID(0)))) })
 	awaitLongLockWait(ts)

@@ -18,7 +18,7 @@ func withPriority(queue, priority string, payload int, more string) string {
 
 func TestMixedPrioritiesWithLostResponseKeepTheirResults(t *testing.T) {
 	t.Parallel()
-	ts, faults := apitest.NewFaultyServer(t)
+	ts, faults := apitest.NewFaultyServer(t, apitest.WithLongLockWait)
 	ts.Exec(unorderedQueue)
 	items := make([]string, 24)
 	for i := range items {

@@ -36,7 +36,7 @@ func requireSpread(ts *apitest.Server, results []apitest.PushResult) {
 
 func TestSpreadPushWithLostResponseIsStoredOnce(t *testing.T) {
 	t.Parallel()
-	ts, faults := apitest.NewFaultyServer(t)
+	ts, faults := apitest.NewFaultyServer(t, apitest.WithLongLockWait)
 	ts.Exec(`SELECT queen.configure_queue_v1('q', '{"spreadPartitions": 4}')`)
 	committed := 0
 	faults.DropNext(apitest.CallResponse, func() { committed = len(ts.StoredByPartition("q")) })
@@ -69,7 +69,7 @@ func TestUnorderedPushWithLostResponseIsStoredOnce(t *testing.T) {
 	for _, items := range []int{1, 2, 50} {
 		t.Run(fmt.Sprint(items), func(t *testing.T) {
 			t.Parallel()
-			ts, faults := apitest.NewFaultyServer(t)
+			ts, faults := apitest.NewFaultyServer(t, apitest.WithLongLockWait)
 			ts.Exec(unorderedQueue)
 			committed := 0
 			faults.DropNext(apitest.CallResponse, func() { committed = len(ts.StoredByPartition("q")) })

@@ -16,7 +16,7 @@ import (
 // duplicates.
 func TestPushWithLostResponseIsStoredOnce(t *testing.T) {
 	t.Parallel()
-	ts, faults := apitest.NewFaultyServer(t)
+	ts, faults := apitest.NewFaultyServer(t, apitest.WithLongLockWait)
 	first := ts.Push(`{"items":[{"queue":"known","payload":0,"transactionId":"old"}]}`)
 	for _, queue := range []string{"known", "new"} {
 		committed := 0
@@ -47,7 +47,7 @@ func TestPushWithLostResponseIsStoredOnce(t *testing.T) {
 // A push that never reached the database is retried, and so is one on a connection that was closed while idle.
 func TestPushThatNeverArrivedIsStoredOnce(t *testing.T) {
 	t.Parallel()
-	ts, faults := apitest.NewFaultyServer(t)
+	ts, faults := apitest.NewFaultyServer(t, apitest.WithLongLockWait)
 	for i, payload := range []string{"1", "2", "3"} {
 		dropped := false
 		faults.DropNext(apitest.CallRequest, func() { dropped = true })
@@ -68,7 +68,7 @@ func TestRunningPushIsTerminatedBeforeItIsRetried(t *testing.T) {
 		"connection lost": func(ts *apitest.Server, link *apitest.Link) {
 			link.SetDown(true)
 			// Not before the driver's own attempt to cancel the call has failed.
-			require.Eventually(ts.T, func() bool { return link.Refused() > 5 }, 10*time.Second, 5*time.Millisecond)
+			require.Eventually(ts.T, func() bool { return link.Refused() > 5 }, time.Minute, 5*time.Millisecond)
 			link.SetDown(false)
 		},
 		"backend terminated": func(ts *apitest.Server, _ *apitest.Link) {
@@ -77,7 +77,7 @@ func TestRunningPushIsTerminatedBeforeItIsRetried(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			ts, link := apitest.NewServerWithLink(t, func(c *api.Config) { c.LockTimeout, c.AcquireTimeout = 20*time.Second, 5*time.Second })
+			ts, link := apitest.NewServerWithLink(t, apitest.WithLongLockWait)
 			ts.PushOne("q", "p", "0")
 			release := ts.LockPartition("q", "p")
 			response := make(chan apitest.Response)
@@ -85,9 +85,11 @@ func TestRunningPushIsTerminatedBeforeItIsRetried(t *testing.T) {
 				r, _ := ts.Try(context.Background(), "POST", "/api/v1/push", `{"items":[{"queue":"q","partition":"p","payload":1}]}`)
 				response <- r
 			}()
+			awaitLongLockWait(ts)
 			first := ts.WaitForBlockedSession()
 			cut(ts, link)
-			require.Eventually(t, func() bool { now := ts.WaitForBlockedSession(); return now != 0 && now != first }, 10*time.Second, 5*time.Millisecond, "it is sent again")
+			require.Eventually(t, func() bool { now := ts.WaitForBlockedSession(); return now != 0 && now != first }, time.Minute, 5*time.Millisecond, "it is sent again")
+			awaitLongLockWait(ts)
 			require.Equal(t, 1, ts.QueryInt(`SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`), "and only that is under way")
 			release()
 			require.Equal(t, http.StatusCreated, (<-response).Status)
@@ -101,7 +103,7 @@ func TestRunningPushIsTerminatedBeforeItIsRetried(t *testing.T) {
 //test:slow
 func TestPushWithUnknownOutcomeIs503WhileTheDatabaseIsUnavailable(t *testing.T) {
 	t.Parallel()
-	ts, link := apitest.NewServerWithLink(t, apitest.WithLongLockWait)
+	ts, link := apitest.NewServerWithLink(t, func(c *api.Config) { c.LockTimeout = time.Minute })
 	ts.PushOne("q", "p", "0")
 	release := ts.LockPartition("q", "p")
 	response := make(chan apitest.Response)

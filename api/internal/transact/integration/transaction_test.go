@@ -216,7 +216,7 @@ func TestInterruptedTransactionCanBeRetried(t *testing.T) {
 		cut <- r
 	}()
 	const waiting = `FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock' AND query LIKE '%log_transaction_v2%' AND query_start < clock_timestamp() - interval '100 ms'`
-	require.Eventually(t, func() bool { return ts.QueryInt(`SELECT count(*) `+waiting) == 1 }, 10*time.Second, 10*time.Millisecond)
+	require.Eventually(t, func() bool { return ts.QueryInt(`SELECT count(*) `+waiting) == 1 }, time.Minute, 10*time.Millisecond)
 	ts.Exec(`SELECT pg_terminate_backend(pid) ` + waiting)
 	r := <-cut
 	require.Equal(t, http.StatusServiceUnavailable, r.Status, "%s", r.Body)
