@@ -13,7 +13,7 @@ DECLARE
     v_before timestamptz;
 BEGIN
     -- Cancel, in every state.
-    PERFORM queen.define_job_queue_v1('a', '{}'), pg_temp.enqueue('a', 0, pg_temp.times(7, '{"partition": "p", "unique": true}'));
+    PERFORM queen.define_job_queue_v1('a', '{"retryBackoffMs": 3600000}'), pg_temp.enqueue('a', 0, pg_temp.times(7, '{"partition": "p", "unique": true}'));
     PERFORM pg_temp.enqueue('a', 7, pg_temp.times(3, '{"delayMs": 60000, "unique": true}')), pg_temp.take('a', 4);
     PERFORM pg_temp.end_job('a', 0), pg_temp.fail('a', 1, 'e', 'dlq'), pg_temp.fail('a', 2, 'e');
     PERFORM queen.define_job_queue_v1('other', '{}'), pg_temp.enqueue('other', 0, '[{}, {"delayMs": 60000}]');
@@ -31,7 +31,7 @@ BEGIN
     FOREACH q IN ARRAY '{"{}", "{\"ordered\": true}"}'::text[] LOOP
         f := jsonb_build_object('task', q);
         -- Only the matching jobs are canceled, before and after the first pop, and the others run in order.
-        PERFORM queen.define_job_queue_v1(q, q::jsonb), pg_temp.enqueue(q, 7, pg_temp.times(15));
+        PERFORM queen.define_job_queue_v1(q, q::jsonb || '{"retryBackoffMs": 3600000}'), pg_temp.enqueue(q, 7, pg_temp.times(15));
         PERFORM pg_temp.is(pg_temp.bulk('cancel', f || '{"match": 8}'), '1 1 0 0', q), pg_temp.take(q, 1), pg_temp.fail(q, 7, 'down');
         PERFORM pg_temp.is(pg_temp.bulk('cancel', f || '{"error": "down"}'), '1 1 0 0', q);
         PERFORM pg_temp.is(pg_temp.bulk('cancel', f || '{"text": "1"}'), '11 11 0 0', q);

@@ -28,7 +28,7 @@ DECLARE
     v_cheaper integer := 0;
 BEGIN
     FOREACH q IN ARRAY '{"{}", "{\"ordered\": true}", "{\"ordered\": true, \"conflation\": true}"}'::text[] LOOP
-        PERFORM queen.define_job_queue_v1(q, q::jsonb);
+        PERFORM queen.define_job_queue_v1(q, q::jsonb || '{"retryBackoffMs": 3600000}');
         FOR i IN 1..60 LOOP
             v_draw := abs(hashtext(q || i) % 1000);
             PERFORM pg_temp.enqueue(q, i, jsonb_build_array(jsonb_strip_nulls(

@@ -14,7 +14,7 @@ DECLARE
     v_page json;
     j jsonb;
 BEGIN
-    PERFORM queen.define_job_queue_v1('a', '{}'), queen.define_job_queue_v1('b', '{"ordered": true}');
+    PERFORM queen.define_job_queue_v1('a', '{"retryBackoffMs": 3600000}'), queen.define_job_queue_v1('b', '{"ordered": true, "retryBackoffMs": 3600000}');
     FOR i IN 1..40 LOOP
         PERFORM pg_temp.enqueue(CASE WHEN i % 3 = 0 THEN 'b' ELSE 'a' END, i, jsonb_build_array(CASE
             WHEN i % 7 = 0 THEN jsonb_build_object('delayMs', 600000 + i % 4 * 1000)
