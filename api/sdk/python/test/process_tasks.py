@@ -28,6 +28,7 @@ def run(job: list[str]) -> int:
         threading.Thread(target=time.sleep, args=(600,), daemon=False).start()
     if action == "pool":
         with multiprocessing.get_context("fork").Pool(1) as pool:
+            pool.apply(int)  # Python discards a signal that arrives just after a fork
             pool.apply_async(sum, [range(10**11)]).wait(0.2)  # it runs no signal handler of Python
     return os.getpid()
 
@@ -47,6 +48,6 @@ if (marker := Path(os.environ.get("HANG_ONCE", ""))).is_file():
 
 regent, asynchronous = Regent(os.environ["REGENT_URL"]), AsyncRegent(os.environ["REGENT_URL"])
 worker = regent.worker()
-worker.add(define(regent, os.environ.get("TASK", "unused"))[0], lease=1)
+worker.add(define(regent, os.environ.get("TASK", "unused"))[0], lease=3)
 define(asynchronous, os.environ.get("TASK", "unused"))
 asynchronous.task(os.environ.get("TASK", "unused") + ".async")(await_subprocess)

@@ -1,6 +1,7 @@
 """The app with Django's commands, test runners and web servers."""
 
 import json
+import os
 import re
 import signal
 from typing import Any
@@ -24,7 +25,8 @@ class AppTest(ProjectTest):
         return web.get(path).json()
 
     def test_the_test_runner(self) -> None:
-        self.assertRegex(self.manage("test", "--shuffle"), r"Ran \d\d tests")
+        order = "--shuffle" if os.environ.get("REGENT_TEST_LONG") else "--shuffle=1"
+        self.assertRegex(self.manage("test", order), r"Ran \d\d tests")
         self.assertEqual((self.databases(), self.sql("SELECT to_regnamespace('queen')")), ([self.name], [None]))
 
     @newest_only

@@ -66,6 +66,6 @@ def keeper(statement: str) -> None:
         if "cursor" not in statement:
             cursor.close()
         session = connection.connection
-        later = child.enqueue(0, delay=0.3)
+        later = child.enqueue(0, delay=3)  # wait leaves the connection alone if the job has already finished
         later.wait()
         record("kept" if connection.connection is session else "closed")
