@@ -58,11 +58,12 @@ DO $$
 DECLARE
     v_function regproc;
 BEGIN
-    FOREACH v_function IN ARRAY '{_append_job,_append_one,_append_pooled,_schedule_new_job,_common_number,_is_plain,_only_message,_complete_one}'::regproc[] LOOP
+    FOREACH v_function IN ARRAY '{_append_job,_append_one,_append_pooled,_common_number,_is_plain,_only_message,_complete_one}'::regproc[] LOOP
         EXECUTE format('CREATE OR REPLACE FUNCTION queen.%s(%s) RETURNS %s RETURN %s', v_function,
             pg_get_function_arguments(v_function), pg_get_function_result(v_function),
             CASE v_function WHEN '_is_plain'::regproc THEN 'false' ELSE 'NULL::' || pg_get_function_result(v_function) END);
     END LOOP;
+    EXECUTE replace(pg_get_functiondef('enqueue_v2'::regproc), '{delayMs,deliverAt}', '{}');
 END $$`
 
 // listTables returns a query for the rows that the current transaction has written to any table, or for all rows if its

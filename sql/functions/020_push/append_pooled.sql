@@ -38,7 +38,7 @@ BEGIN
         CASE WHEN NOT p.settled AND p.oldest_live_at IS NOT NULL AND p.oldest_txn_at IS NOT NULL THEN p.last_write_at END
     INTO v_partition_id, v_name, v_log_start, v_offset, v_stamp, v_cum, v_written_at FROM queen.log_partitions p
     WHERE p.queue_id = p_queue_id AND p.name BETWEEN coalesce(v_held_name, 'Default-2000') AND 'Default-2255'
-      AND p.name LIKE 'Default-____' AND rtrim(p.name, '0123456789') = 'Default-'
+      AND octet_length(p.name) = 12 AND rtrim(p.name, '0123456789') = 'Default-'
     ORDER BY p.name LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED;
     IF NOT FOUND THEN
         RETURN NULL;

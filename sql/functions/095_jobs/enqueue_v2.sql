@@ -34,7 +34,11 @@ BEGIN
         EXIT short_path WHEN NOT FOUND OR v_payload IS NULL;
         IF p_options IS NOT NULL THEN
             IF p_options ?| '{delayMs,deliverAt}' THEN
-                r_job := queen._schedule_new_job(v_tenant, p_queue, v_payload, p_options);
+                -- _store_jobs must see a job that may repeat or replace another.
+                EXIT short_path WHEN p_options ?| '{transactionId,debounceKey,unique,uniqueKey}'
+                    OR coalesce(p_options ->> 'delayMs', p_options ->> 'deliverAt') IS NULL;
+                r_job := queen._schedule_job(v_tenant, p_queue, (queen._parse_jobs(ARRAY[v_payload], p_options, NULL, 1))[1],
+                    false, NULL, nextval('queen.log_timers_id_seq'));
                 EXIT short_path;
             END IF;
         END IF;

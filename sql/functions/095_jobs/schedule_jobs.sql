@@ -51,23 +51,3 @@ BEGIN
     END IF;
     RETURN ROW(r_job.item, v_reference, r_stored.status = 'rescheduled', r_stored.transaction_id)::queen.enqueued_job;
 END $$;
-
--- The short path of enqueue_v2 for a delayed job, whose queue it has checked. Returns NULL, having stored nothing, if the
--- job is invalid, or may repeat or replace another.
-CREATE OR REPLACE FUNCTION queen._schedule_new_job(p_tenant_id uuid, p_queue text, p_payload text, p_options jsonb)
-RETURNS queen.enqueued_job
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    r_job queen._new_job;
-BEGIN
-    IF p_options ?| '{transactionId,debounceKey,unique,uniqueKey}' THEN
-        RETURN NULL;
-    END IF;
-    BEGIN -- The block writes nothing, so it takes no transaction id.
-        r_job := queen._parse_job(p_payload, p_options, clock_timestamp());
-    EXCEPTION WHEN SQLSTATE 'QN400' THEN
-        RETURN NULL;
-    END;
-    RETURN CASE WHEN r_job.deliver_at IS NOT NULL
-        THEN queen._schedule_job(p_tenant_id, p_queue, r_job, false, NULL, nextval('queen.log_timers_id_seq')) END;
-END $$;
