@@ -9,6 +9,7 @@ import socket
 import ssl
 import subprocess
 import tempfile
+import time
 import unittest
 from typing import Any
 from unittest import mock
@@ -136,6 +137,22 @@ class Connections(unittest.IsolatedAsyncioTestCase):
         closed.register(self.requests._idle[0].connection._socket, select.POLLIN)
         self.assertTrue(closed.poll(1000 * PATIENCE))
         await self.exchange()
+
+    async def test_a_surplus_response_does_not_answer_the_next_request(self) -> None:
+        await self.begin()
+        await self.finish(2 * (OK + BODY))
+        await self.exchange()
+
+    async def test_a_connection_to_an_earlier_address_is_not_used(self) -> None:
+        await self.exchange()
+        self.client.base_url = httpx.URL(f"http://127.0.0.1:{await self.listen()}")
+        await self.exchange()
+
+    async def test_a_connection_that_a_firewall_may_have_dropped_is_not_used(self) -> None:
+        await self.exchange()
+        with mock.patch("regent._worker._requests.time") as clock:
+            clock.monotonic.return_value = time.monotonic() + 60
+            await self.exchange()
 
     async def test_a_canceled_request_ends_although_a_fork_has_its_socket(self) -> None:
         await self.exchange()
