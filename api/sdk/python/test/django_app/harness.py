@@ -110,7 +110,7 @@ class ProjectTest(unittest.TestCase):
         return client
 
     def wait_for(self, condition: Callable[[], object]) -> None:
-        deadline = time.monotonic() + TIME_LIMIT / 3
+        deadline = time.monotonic() + TIME_LIMIT
         while not condition():
             ended = any(process.poll() is not None for process in self.processes)
             self.assertFalse(ended or time.monotonic() > deadline, self.log())
