@@ -1,13 +1,20 @@
-"""Cookies and base URLs, against a server that only reports its requests."""
+"""Cookies, base URLs and the connections to an embedded server, against a server that only reports its requests."""
 
+import contextlib
 import http.server
 import socketserver
+import tempfile
 import threading
+import time
 import unittest
 from typing import Any
+from unittest import mock
+
+import httpx
 
 from regent import Regent
 from regent._core._steps import Request
+from regent._embedding._socket_transport import SocketTransport
 
 
 class Echo(http.server.BaseHTTPRequestHandler):
@@ -23,7 +30,7 @@ class Echo(http.server.BaseHTTPRequestHandler):
 
 
 class Http(unittest.TestCase):
-    def serve(self, server: socketserver.ThreadingTCPServer) -> Any:
+    def serve(self, server: socketserver.ThreadingTCPServer | socketserver.ThreadingUnixStreamServer) -> Any:
         server.daemon_threads = True
         threading.Thread(target=self.enterContext(server).serve_forever, args=[0.01], daemon=True).start()
         self.addCleanup(server.shutdown)
@@ -35,3 +42,29 @@ class Http(unittest.TestCase):
             with Regent(f"http://127.0.0.1:{port}{prefix}") as regent:
                 seen = [Request("/a%2Fb", params={"n": n}).attempt(regent.rest.get_httpx_client(), 1) for n in (1, 2)]
             self.assertEqual(seen, [[f"{prefix}/a%2Fb?n=1", ""], [f"{prefix}/a%2Fb?n=2", "node=1"]])
+
+    def test_connections_to_a_socket_are_reused_and_closed(self) -> None:
+        directory = self.enterContext(tempfile.TemporaryDirectory())
+        transport = SocketTransport(self.serve(socketserver.ThreadingUnixStreamServer(f"{directory}/socket", Echo)))
+        client = self.enterContext(httpx.Client(base_url="http://localhost", transport=transport))
+
+        def overlapping(count: int) -> set[Any]:
+            """Return the sockets of responses that are open at the same time."""
+            with contextlib.ExitStack() as stack:
+                responses = [stack.enter_context(client.stream("GET", "/")) for _ in range(count)]
+                for response in responses:
+                    response.read()
+                return {response.extensions["network_stream"].get_extra_info("socket") for response in responses}
+
+        def count_open() -> int:
+            return sum(socket.fileno() >= 0 for socket in sockets)
+
+        sockets = overlapping(103)
+        self.assertEqual((len(sockets), count_open()), (103, 100))
+        self.assertLess(overlapping(3), sockets)
+        with mock.patch("regent._embedding._socket_transport.time") as clock:
+            clock.monotonic.return_value = time.monotonic() + 60
+            overlapping(1)
+        self.assertEqual(count_open(), 1)
+        transport.close()
+        self.assertEqual(count_open(), 0)

@@ -24,6 +24,7 @@ from .._django_support._django_tests import Follower, command_is_loading
 from ..rest.client import AuthenticatedClient
 from ._child import Child, this_process
 from ._program import find_program
+from ._socket_transport import SocketTransport
 
 URL = "http://localhost"  # only for the Host header
 
@@ -48,7 +49,7 @@ class _Connections:
     """The connections of one process to one socket."""
 
     socket: str
-    blocking: httpx.HTTPTransport
+    blocking: SocketTransport
     awaitable: PerLoop[httpx.AsyncHTTPTransport]
 
 
@@ -220,7 +221,7 @@ class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
             return previous, None
         options: dict[str, Any] = {"uds": socket, "limits": LIMITS, "verify": False}  # no TLS, so load no certificates
         awaitable = PerLoop(lambda: httpx.AsyncHTTPTransport(**options))
-        current = _Connections(socket, httpx.HTTPTransport(**options), awaitable)
+        current = _Connections(socket, SocketTransport(socket), awaitable)
         self._connections[this_process()] = current
         return current, previous
 
