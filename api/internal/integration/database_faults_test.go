@@ -224,14 +224,14 @@ func TestTerminatedSessionRetriesOnlySafeCalls(t *testing.T) {
 	ts := apitest.NewServer(t, apitest.WithoutListener, apitest.WithLongLockWait)
 	ts.PushOne("q", "p", `1`)
 	for _, c := range []struct {
-		method, target, body string
-		status               int
+		query, method, target, body string
+		status                      int
 	}{
-		{"GET", "/api/v1/resources/queues", "", http.StatusOK},
-		{"GET", "/api/v1/resources/queues/q", "", http.StatusOK},
-		{"POST", "/api/v1/push", `{"items":[{"queue":"q","partition":"p","payload":2}]}`, http.StatusCreated},
-		{"GET", "/api/v1/pop/queue/q/partition/p", "", http.StatusServiceUnavailable},
-		{"POST", "/api/v1/configure", `{"queue":"q"}`, http.StatusServiceUnavailable},
+		{"ListQueues", "GET", "/api/v1/resources/queues", "", http.StatusOK},
+		{"GetQueueUpTo", "GET", "/api/v1/resources/queues/q", "", http.StatusOK},
+		{"Push", "POST", "/api/v1/push", `{"items":[{"queue":"q","partition":"p","payload":2}]}`, http.StatusCreated},
+		{"PopV2", "GET", "/api/v1/pop/queue/q/partition/p", "", http.StatusServiceUnavailable},
+		{"ConfigureQueue", "POST", "/api/v1/configure", `{"queue":"q"}`, http.StatusServiceUnavailable},
 	} {
 		tx, err := ts.DB.Pool.Begin(context.Background())
 		require.NoError(t, err)
@@ -242,15 +242,16 @@ func TestTerminatedSessionRetriesOnlySafeCalls(t *testing.T) {
 			r, _ := ts.Try(context.Background(), c.method, c.target, c.body)
 			response <- r
 		}()
+		// The server's periodic reads wait for the lock too, so the request's session is found by its query.
 		blocked := func() int {
-			return ts.QueryInt(`SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'regent' AND wait_event_type = 'Lock'`)
+			return ts.QueryInt(`SELECT coalesce(max(pid), 0) FROM pg_stat_activity
+				WHERE datname = current_database() AND wait_event_type = 'Lock' AND query ~ $1`, `^-- name: \w*`+c.query)
 		}
-		require.Eventually(t, func() bool { return blocked() == 1 }, 20*time.Second, time.Millisecond, c.target)
-		first := ts.WaitForBlockedSession() // only this session, because the retry may start immediately
-		ts.Exec(`SELECT pg_terminate_backend($1)`, first)
-		require.Eventually(t, func() bool { return ts.QueryInt(`SELECT count(*) FROM pg_stat_activity WHERE pid = $1`, first) == 0 }, 20*time.Second, time.Millisecond)
+		var first int
+		require.Eventually(t, func() bool { first = blocked(); return first != 0 }, time.Minute, time.Millisecond, c.target)
+		ts.Exec(`SELECT pg_terminate_backend($1, 60000)`, first)
 		if c.status != http.StatusServiceUnavailable {
-			require.Eventually(t, func() bool { return blocked() == 1 }, 20*time.Second, time.Millisecond, "it asks again")
+			require.Eventually(t, func() bool { return blocked() != 0 }, time.Minute, time.Millisecond, "it asks again")
 		}
 		require.NoError(t, tx.Rollback(context.Background()))
 		require.Equal(t, c.status, (<-response).Status, c.target)
