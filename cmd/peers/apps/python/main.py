@@ -39,7 +39,10 @@ class Handlers:
     """Records the handler calls. The lists belong to each worker process, and the rest is shared."""
 
     def __init__(self, config: Config) -> None:
-        self.handled = fork.Value("q", 0)
+        self.handled = fork.RawValue("q", 0)
+        # Only several processes need a lock. Threads that wait for one cost more than their jobs, and CPython does not
+        # switch between them within an increment.
+        self.counting: contextlib.AbstractContextManager[object] = contextlib.nullcontext()
         self.room = fork.Semaphore(MAX_UNHANDLED)
         self.started = fork.Value("d", 0)
         self.records: dict[str, list[Any]] = {"ids": [], "timings": [], "starts": []}
@@ -62,7 +65,7 @@ class Handlers:
             self.records["timings"].append((payload["sent"], now()))
             self.room.release()
         self.records["ids"].append(job_id)
-        with self.handled.get_lock():
+        with self.counting:
             self.handled.value = handled = self.handled.value + 1
         if handled == 1:
             say("ready")
@@ -81,6 +84,8 @@ class Workers:
             finally:  # a worker may end with SystemExit
                 self._records.put(handlers.records)
 
+        if count > 1:
+            handlers.counting = fork.Lock()
         self.start = start = fork.Event()
         self._stopping = False
         self._records = fork.SimpleQueue()

@@ -14,7 +14,7 @@ from .._core._decoders import DICTS, LISTS, SETS
 from .._core._encoding import _plain, in_stored_order
 
 _JSON_SCALARS = (str, int, float, types.NoneType)
-_PLAIN = (Any, dict[str, Any], list[Any], list[str], dict, list)  # none of their parts has a choice of types
+_PLAIN = (Any, dict[str, Any], list[Any], list[str], dict, list, types.NoneType)  # no part has a choice of types
 
 
 def check_arrival(sent: Any, got: Any, annotation: Any, path: str) -> None:
