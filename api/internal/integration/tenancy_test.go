@@ -55,7 +55,7 @@ var anyID = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-
 var anyTime = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d(:\d\d)?)?`)
 
 // anyNumber matches numbers that differ without revealing anything: versions, which all tenants share, hashes of ids and ages.
-var anyNumber = regexp.MustCompile(`\\?"(version|txn_hash|\w*(?i:(lag|age|overdue)_?seconds))\\?" ?: ?-?\d+|"txnHash":"\w+"`)
+var anyNumber = regexp.MustCompile(`\\?"(version|txn_hash|maxTimeLag|statsAge|\w*(?i:(lag|age|overdue|oldest)_?seconds))\\?" ?: ?-?[\d.]+|"txnHash":"\w+"`)
 
 // anyReference matches references, which encode the names in the request. "kk" becomes "a2t".
 var anyReference = regexp.MustCompile(`\ba2t[\w-]{16,}`)
