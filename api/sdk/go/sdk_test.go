@@ -151,15 +151,23 @@ func TestPayloadAtTheNestingLimitAffectsNoOtherPartition(t *testing.T) {
 //test:slow
 func TestLeaseIsRenewedWhileAHandlerWorks(t *testing.T) {
 	t.Parallel()
-	c := serve(t, nil)
+	var times, renewals atomic.Int32
+	c := serve(t, func(_ http.ResponseWriter, r *http.Request) bool {
+		if r.URL.Path == "/api/v1/leases/extend" {
+			renewals.Add(1)
+		}
+		return false
+	})
 	_, err := regent.Push(t.Context(), c, "q", orders(1)...)
 	require.NoError(t, err)
 	ctx, stop := context.WithCancel(t.Context())
-	var times atomic.Int32
 	consume := func() error {
-		return regent.Consume(ctx, c, "q", regent.Consumer{Group: "g", Wait: 200 * time.Millisecond, Lease: 3 * time.Second}, func(ctx context.Context, _ regent.Message[order]) error {
+		return regent.Consume(ctx, c, "q", regent.Consumer{Group: "g", Wait: 200 * time.Millisecond, Lease: 6 * time.Second}, func(ctx context.Context, _ regent.Message[order]) error {
 			times.Add(1)
 			time.Sleep(7 * time.Second) // longer than the lease: this is what the test is about
+			for renewals.Load() < 2 && times.Load() == 1 {
+				time.Sleep(10 * time.Millisecond)
+			}
 			stop()
 			return nil
 		})

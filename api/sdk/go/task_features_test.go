@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"path"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -219,11 +220,11 @@ type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// clientThrough returns a client of the fixture's server whose requests to a path pass through intercept.
-func (f taskFixture) clientThrough(path string, intercept func(r *http.Request, send roundTripper) (*http.Response, error)) *regent.Client {
+// clientThrough returns a client of the fixture's server whose requests pass through intercept if their path matches pattern.
+func (f taskFixture) clientThrough(pattern string, intercept func(r *http.Request, send roundTripper) (*http.Response, error)) *regent.Client {
 	inner := f.c.ClientInterface.(*rest.Client)
 	return must(regent.New(inner.Server, regent.WithHTTPClient(&http.Client{Transport: roundTripper(func(r *http.Request) (*http.Response, error) {
-		if r.URL.Path == path {
+		if must(path.Match(pattern, r.URL.Path)) {
 			return intercept(r, inner.Client.Do)
 		}
 		return inner.Client.Do(r)

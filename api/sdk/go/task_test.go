@@ -510,17 +510,19 @@ func TestAWorkerIsListedUntilItStops(t *testing.T) {
 	t.Setenv("REGENT_WORKER_ALIVE_FILE", alive)
 	server := must(regentserver.Start(t.Context(), regentserver.Options{DSN: dbtest.Reused(t).DSN, Logger: quiet}))
 	t.Cleanup(func() { require.NoError(t, server.Close()) })
-	c := server.Client()
+	// A stop interrupts a report, and allows only a second for the removal.
+	c := taskFixture{c: server.Client()}.clientThrough("/api/v1/workers/*", func(r *http.Request, send roundTripper) (*http.Response, error) {
+		return send(r.WithContext(context.WithoutCancel(r.Context())))
+	})
 	list := func() []rest.ListedWorker { return must(c.ListWorkersWithResponse(t.Context())).JSON200.Workers }
 	stop := startWorker(t, c, quiet, regent.NewTaskWithOutput("doubling", orderOptions{}, double))
 	require.Eventually(t, func() bool { return len(list()) > 0 }, 2*time.Minute, 10*time.Millisecond)
 	require.Equal(t, "first", list()[0].Name)
 	require.Equal(t, []rest.WorkerTask{{Queue: "doubling"}}, list()[0].Tasks)
-	require.FileExists(t, alive)
 	job := must(regent.NewTaskWithOutput("doubling", orderOptions{}, double).Enqueue(t.Context(), c, order{}))
 	must(wait(t, job))
 	require.Equal(t, "first", must(job.Status(t.Context())).Worker, "its jobs have the same name for it")
 	stop()
-	// The worker waits only briefly for its removal. Without one, it would be listed for at least another 45 seconds.
-	require.Eventually(t, func() bool { return len(list()) == 0 }, 30*time.Second, 10*time.Millisecond)
+	require.Empty(t, list())
+	require.FileExists(t, alive)
 }

@@ -118,7 +118,7 @@ await describe('enqueue', { concurrency: 4 }, () => {
     assert.deepEqual([(await task.enqueue(7)).duplicate, own()], [true, []]);
     await schedules.set('plain', '@every 90d', 7);
     // The server gives no warning while it reads the definitions of other tests.
-    for (; !own().some((text) => text.includes('belongs to a task')); await sleep(50)) await regent.push(task.name, { value: 7 });
+    for (; !own().some((text) => text.includes('belongs to a task whose jobs')); await sleep(50)) await regent.push(task.name, { value: 7 });
 
     const keyed = regent.task(randomUUID(), { orderBy: (n) => n, priority: 'low' }, (n: number) => n);
     assert.equal((await keyed.setSchedule('own', '@every 90d', 7)).partition, '7');

@@ -1,6 +1,7 @@
 // Runs against the server at REGENT_URL.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { api, Batcher, check, DeadLetter, Regent, RegentError } from '../dist/index.js';
 
 const regent = new Regent(process.env.REGENT_URL);
@@ -43,11 +44,13 @@ test('a lease is renewed while a handler works', async () => {
   const q = queue('lease');
   await regent.push(q, { value: 1 });
   const stop = new AbortController();
-  let times = 0;
+  let [times, renewals] = [0, 0];
+  const counting = new Regent(process.env.REGENT_URL, { fetch: (request) => (request.url.endsWith('/extend') && renewals++, fetch(request)) });
   const consume = () =>
-    regent.consume(q, { group: 'g', waitMs: 200, leaseMs: 3000, signal: stop.signal }, async () => {
+    counting.consume(q, { group: 'g', waitMs: 200, leaseMs: 6000, signal: stop.signal }, async () => {
       times++;
-      await new Promise((r) => setTimeout(r, 7000));
+      await sleep(7000);
+      while (renewals < 2 && times === 1) await sleep(10);
       stop.abort();
     });
   await Promise.all([consume(), consume()]);
