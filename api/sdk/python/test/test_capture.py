@@ -186,7 +186,7 @@ class Example(Case):
         alert = self.enterContext(mock.patch.multiple("services", mail=mail, alert=mock.DEFAULT))["alert"]
         job = app.send_statement.using(delay=0).enqueue(7, "de")
         with app.regent, self.assertLogs("regent"), self.working(app.regent):
-            eventually(lambda: job.status().state == "retrying" and self.regent.schedules("statements").list())
+            eventually(lambda: not errors[7] and self.regent.schedules("statements").list())
             self.regent.schedules("statements").fire("cron")
             eventually(lambda: alert.called)
             job.retry()

@@ -15,6 +15,7 @@ from wsgiref.util import shift_path_info
 
 import httpx
 import psycopg
+from patience import eventually
 from psycopg.conninfo import make_conninfo
 
 from regent import AsyncRegent, Item, Regent, console_asgi, console_wsgi
@@ -96,6 +97,11 @@ class Embed(unittest.TestCase):
                 raise OSError("no token")
             return make_conninfo(DSN, user=role, password=role)
 
+        def reconnects() -> bool:
+            admin.execute("SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE usename = %s", roles[:1])
+            self.assertEqual(regent.push(self.id(), Item(2))[0].status, "queued")
+            return admin.execute("SELECT FROM pg_stat_activity WHERE usename = %s", roles[1:]).rowcount > 0
+
         regent = self.enterContext(Regent.embed(dsn, tries=100))
         self.assertRaisesRegex(RuntimeError, "cannot start: .*no token", regent.push, self.id(), Item(1))
         answers[:] = [roles[0]]
@@ -103,8 +109,7 @@ class Embed(unittest.TestCase):
         with self.assertLogs("regent") as logs:
             answers[:] = [None, roles[1]]
             admin.execute(f"ALTER ROLE {roles[0]} NOLOGIN")
-            admin.execute("SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE usename = %s", roles[:1])
-            self.assertEqual(regent.push(self.id(), Item(2))[0].status, "queued")
+            eventually(reconnects)  # a session that is just starting is not listed yet, and survives
         self.assertIn("no token", logs.output[0])
 
     def test_a_closed_client_starts_nothing(self) -> None:

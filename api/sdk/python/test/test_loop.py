@@ -18,6 +18,7 @@ from unittest import mock
 import httpx
 import libraries  # noqa: F401  (with Django, an async call has further steps)
 from consumers import URL, QuietTest, dead_letters, drain_with, eventually, regent
+from patience import PATIENCE
 
 from regent import AsyncRegent, Batcher, Item, Message, Regent, RegentError
 from regent.testing import drain
@@ -118,7 +119,7 @@ class Memory(QuietTest):
             (AsyncRegent, fail_async, {}),
             (AsyncRegent, fail_async, {"middleware": [translate]}),
             (AsyncRegent, succeed_async, {}),
-            (AsyncRegent, hang, {"timeout": 0.01}),
+            (AsyncRegent, hang, {"timeout": 0.01, "grace": PATIENCE}),
         ]
         self.configure(self.queue)
         regent.push(self.queue, *(Item(Payload(n), f"p{n}") for n in range(4)))
@@ -220,7 +221,7 @@ class MissingResults(QuietTest):
 
         lost: list[object] = []
         client = Regent(URL, tries=tries)
-        client.rest.set_httpx_client(httpx.Client(base_url=URL, transport=httpx.MockTransport(send)))
+        client.rest.set_httpx_client(httpx.Client(base_url=URL, transport=httpx.MockTransport(send), timeout=PATIENCE))
         return client
 
     def test_an_ack_is_repeated(self) -> None:
@@ -231,7 +232,7 @@ class MissingResults(QuietTest):
             errors.clear()
             with self.subTest(body):
                 client = self.client_that_loses("/api/v1/ack/batch", body)
-                options: Any = {"group": str(i), "give_up_after": 10, "on_error": lambda e, _: errors.append(str(e))}
+                options: Any = {"group": str(i), "on_error": lambda e, _: errors.append(str(e))}
                 self.assertEqual(drain(client, self.queue, id, **options), 1)
                 self.assertEqual(errors, ["the response does not have results for 1 acks"])
 

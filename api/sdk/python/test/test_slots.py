@@ -16,6 +16,7 @@ from patience import PATIENCE, SLOWDOWN, eventually
 
 from regent import AsyncRegent, HandlersAbandoned, Regent, RegentError
 from regent._worker import _slots
+from regent._worker._own_ack import dispatchers
 
 URL = os.environ["REGENT_URL"]
 
@@ -35,6 +36,11 @@ class Meter:
     def __exit__(self, *_: object) -> None:
         with self._lock:
             self.now -= 1
+
+
+def wants_a_slot(task: Any) -> bool:
+    shares = (dispatcher._worker.share for dispatcher in dispatchers.copy())
+    return any(share and share.task == task.name and share.wanted for share in shares)
 
 
 class Slots(unittest.TestCase):
@@ -114,25 +120,33 @@ class Slots(unittest.TestCase):
                 job.wait(PATIENCE)
 
     def test_quick_jobs_keep_their_share_beside_slow_ones(self) -> None:
-        finish = threading.Semaphore(0)
+        finish, started, done = threading.Semaphore(0), list[int](), list[int]()
 
-        def slow(_: int) -> None:
-            with self.meter:
-                while not (self.release.is_set() or finish.acquire(timeout=0.02)):
-                    pass
+        def slow(n: int) -> None:
+            started.append(n)
+            while not (self.release.is_set() or finish.acquire(timeout=0.02)):
+                pass
 
-        backlog, quick = self.task("slow", slow), self.task("quick", lambda _: time.sleep(0.005))
+        def brief(n: int) -> None:
+            time.sleep(0.005)
+            done.append(n)
+
+        def offer_a_slot() -> None:
+            eventually(lambda: len(done) == 10 or wants_a_slot(quick))
+            earlier = len(started)
+            finish.release()
+            eventually(lambda: len(done) == 10 or len(started) > earlier)
+
+        backlog, quick = self.task("slow", slow), self.task("quick", brief)
         for i in range(7):
             backlog.enqueue(i)
         with self.working(max_running=2):
-            eventually(lambda: self.meter.now == 2)
+            eventually(lambda: len(started) == 2)
             jobs = [quick.enqueue(i) for i in range(10)]
             time.sleep(0.6 * SLOWDOWN)  # its first lease has been released by now
             # One free slot is enough, unless a busy machine makes the task miss its turn.
             for _ in range(4):
-                finish.release()
-                with contextlib.suppress(TimeoutError):
-                    jobs[-1].wait(2)
+                offer_a_slot()
             for job in jobs:
                 job.wait(PATIENCE)
 
@@ -140,6 +154,8 @@ class Slots(unittest.TestCase):
         order: list[int] = []
 
         def run(task: int) -> None:
+            if not order:  # the first pop of another task may be slow
+                eventually(lambda: all(map(wants_a_slot, tasks)))
             order.append(task)
             time.sleep(0.12)
 

@@ -6,6 +6,9 @@ import threading
 import time
 import unittest
 
+from consumers import query
+from patience import eventually
+
 from regent import Batcher, DeadLetter, Item, Regent, RegentError, check
 from regent.rest.api.dead_letters import list_dead_letters
 from regent.rest.api.queues import get_queue_depth
@@ -53,21 +56,29 @@ class Smoke(unittest.TestCase):
     def test_lease_is_renewed(self):
         q, times, stop = name("lease"), [], threading.Event()
         regent.push(q, Item(1))
+        expiries = set()
 
-        def handle(_):
+        def is_renewed_twice(m):
+            expiries.update(query("SELECT lease_expires_at FROM queen.log_consumers WHERE worker_id = %s", m.info.lease_id))
+            time.sleep(0.3)
+            return len(expiries) > 2
+
+        def handle(m):
             times.append(1)
-            time.sleep(7)
-            stop.set()
+            try:
+                eventually(lambda: len(times) > 1 or is_renewed_twice(m))
+            finally:
+                stop.set()
 
         threads = [
-            threading.Thread(target=regent.consume, args=(q, handle), kwargs={"group": "g", "wait": 0.2, "lease": 3, "stop": stop})
+            threading.Thread(target=regent.consume, args=(q, handle), kwargs={"group": "g", "wait": 0.2, "lease": 12, "stop": stop})
             for _ in range(2)
         ]
         for t in threads:
             t.start()
         for t in threads:
             t.join()
-        self.assertEqual(len(times), 1)
+        self.assertEqual((len(times), len(expiries)), (1, 3))
 
     def test_batcher(self):
         q = name("batcher")

@@ -170,7 +170,7 @@ class Jobs(Case):
             if request.url.path != "/api/v1/jobs" or lost:
                 return None
             lost.append(None)
-            httpx.post(request.url, content=request.content, headers={"Content-Type": "application/json"})
+            httpx.post(request.url, json=json.loads(request.content), timeout=PATIENCE)
             return httpx.Response(502)
 
         self.intercept(respond)

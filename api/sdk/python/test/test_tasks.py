@@ -19,7 +19,7 @@ import msgspec
 import psycopg
 import pydantic
 from libraries import DSN, LIBRARIES, connect, enter, wait
-from patience import PATIENCE, eventually
+from patience import PATIENCE, SLOWDOWN, eventually
 from typing_extensions import TypeAliasType
 
 from regent import (
@@ -67,6 +67,8 @@ class Case(unittest.TestCase):
     def setUp(self) -> None:
         self.regent, self.name = self.enterContext(Regent(URL)), self.id()
         self.database = self.enterContext(psycopg.connect(DSN, autocommit=True))
+        for module in "_supervisor", "_report":  # a worker that stays listed keeps its definitions active
+            self.enterContext(mock.patch(f"regent._supervisor.{module}.REMOVAL_TIME", PATIENCE))
 
     @contextlib.contextmanager
     def working(self, regent: Regent | None = None) -> Iterator[None]:
@@ -88,7 +90,7 @@ class Case(unittest.TestCase):
         """Let respond answer requests in place of the server."""
         server = self.enterContext(httpx.HTTPTransport())
         transport = httpx.MockTransport(lambda request: respond(request) or server.handle_request(request))
-        self.regent.rest.set_httpx_client(httpx.Client(base_url=URL, transport=transport))
+        self.regent.rest.set_httpx_client(httpx.Client(base_url=URL, transport=transport, timeout=PATIENCE))
 
 
 class Definitions(Case):
@@ -223,7 +225,7 @@ class Definitions(Case):
 
     def test_a_worker_is_listed_with_its_running_jobs_until_it_stops(self) -> None:
         def listed() -> list[Any]:
-            workers = httpx.get(URL + "/api/v1/workers").json()["workers"]
+            workers = httpx.get(URL + "/api/v1/workers", timeout=PATIENCE).json()["workers"]
             return [worker["tasks"] for worker in workers if worker["name"] == self.name]
 
         def work_async(stop: threading.Event) -> None:
@@ -244,8 +246,6 @@ class Definitions(Case):
 
         self.enterContext(mock.patch("regent._supervisor._supervisor.CHANGE_INTERVAL", 0.05))
         self.enterContext(mock.patch("regent._supervisor._report._REPORT_INTERVAL", 0))
-        for module in "_supervisor", "_report":
-            self.enterContext(mock.patch(f"regent._supervisor.{module}.REMOVAL_TIME", PATIENCE))
         for run in work, work_async:
             alive, stop = self.enterContext(tempfile.TemporaryDirectory()) + "/alive", threading.Event()
             with mock.patch.dict(os.environ, REGENT_WORKER_NAME=self.name, REGENT_WORKER_ALIVE_FILE=alive):
@@ -259,6 +259,25 @@ class Definitions(Case):
                     stop.set()
                     thread.join()
             self.assertEqual((listed(), os.path.exists(alive)), ([], True))
+
+    def test_the_removal_of_a_worker_does_not_overtake_its_report(self) -> None:
+        answered, stop = list[str](), asyncio.Event()
+
+        async def delay(response: httpx.Response) -> None:
+            if "/workers/" in response.url.path:
+                if not stop.is_set():
+                    stop.set()
+                    await asyncio.sleep(0.5 * SLOWDOWN)
+                answered.append(response.request.method)
+
+        async def main() -> None:
+            async with AsyncRegent(URL) as regent:
+                regent.rest.get_async_httpx_client().event_hooks["response"].append(delay)
+                regent.task(self.name)(ignore)
+                await regent.work(stop=stop, no_signals=True)
+
+        asyncio.run(main())
+        self.assertEqual(answered[-2:], ["PUT", "DELETE"])
 
     def test_the_requests_of_a_worker_are_logged_only_for_debugging(self) -> None:
         other = self.enterContext(httpx.Client(transport=httpx.MockTransport(lambda _: httpx.Response(200))))
@@ -614,7 +633,7 @@ class Asyncio(unittest.IsolatedAsyncioTestCase):
             await asyncio.Event().wait()
 
         async with asyncio.TaskGroup() as group:
-            group.create_task(self.regent.work(stop=stop, lease=3))
+            group.create_task(self.regent.work(stop=stop))
             job = await spin.enqueue(None)
             with self.assertRaisesRegex(JobFailed, "timed out") as raised:
                 await job.wait(PATIENCE)

@@ -16,7 +16,7 @@ from pathlib import Path
 from unittest import mock
 
 import psycopg
-from patience import SLOWDOWN
+from patience import PATIENCE, SLOWDOWN
 
 from regent import AsyncRegent, HandlerTimeout, Item, Message, Postpone, Regent, check
 from regent.rest.api.groups import list_consumer_groups
@@ -224,7 +224,7 @@ class Draining(unittest.TestCase):
                 self.assertEqual(await drain_batch(client, self.queue, handle, group="a"), 3)
                 self.assertEqual(self.seen, [asyncio.get_running_loop()] * 4)
                 with self.assertRaises(HandlerTimeout):
-                    await drain(client, self.queue, hang, group="b", timeout=0.05)
+                    await drain(client, self.queue, hang, group="b", timeout=0.05, grace=PATIENCE)
                 with self.assertRaisesRegex(TimeoutError, "not drained"):
                     await drain(client, self.queue, hang, group="c", give_up_after=0.2, grace=0)
 

@@ -124,7 +124,7 @@ class Libraries(unittest.TestCase):
     @for_each_library
     def test_jobs(self, c: Connection, queue: str) -> None:
         regent.queue(queue).configure(ordered=False)
-        tx, at = within(c), datetime(2030, 1, 1, microsecond=999, tzinfo=UTC)
+        tx, at = within(c), datetime.now(UTC).replace(microsecond=999) + timedelta(days=1)
         with enter(c.transaction()):
             [pushed] = wait(tx.push(queue, Item(1, id=TEXT, priority="high")))
             timer = wait(tx.schedule(queue, "k", 2, at=at, id="id"))

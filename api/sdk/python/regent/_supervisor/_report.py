@@ -22,7 +22,7 @@ from .._worker._worker import Worker
 
 _REPORT_INTERVAL = 15  # the server lists a worker for four times as long
 CHANGE_INTERVAL = 2  # how soon it reports again if it has become full or free, or needs the priorities of waiting jobs
-REMOVAL_TIME = 1  # how long the end of a worker may wait for its removal from the list
+REMOVAL_TIME = 1  # how long the end of a worker may wait for its last report, and for its removal from the list
 _REPORT_TIMEOUT = 15
 _ALIVE_INTERVAL = 5
 

@@ -19,6 +19,7 @@ from .._core._hangup import Hangup
 from .._core._pool import GrowingPool
 from .._core._steps import Caller, Resource, Steps
 from .._core._types import RegentError
+from .._core._waiting import Interrupter
 from .._django_support import _django
 from .._worker._abandon import HandlersAbandoned
 from .._worker._calls import Calls
@@ -335,15 +336,19 @@ class AsyncSupervisor(_Supervisor):
         if not (self._loops and self._reporter.definitions):
             yield
             return
+        ended = Interrupter()
 
         async def report() -> None:
-            while True:
+            while not ended.is_set():
                 await _steps.run_async(self._once, self._reporter.report(self._task_loops))
-                await asyncio.sleep(CHANGE_INTERVAL)
+                await ended.sleep(CHANGE_INTERVAL)
 
         task = asyncio.create_task(self._report("the reports", report))
         try:
             yield
+            ended.set()
+            if not self._signals.second:  # a report that is under way could list the worker again after its removal
+                await asyncio.wait([task], timeout=REMOVAL_TIME)
         finally:
             task.cancel()
         if not self._signals.second:
