@@ -62,6 +62,9 @@ func applyFix(t *testing.T, db *dbtest.Database, conn *pgx.Conn, f finding) {
 		return
 	}
 	for statement := range strings.SplitSeq(f.Statement, "\n") {
+		if strings.HasPrefix(statement, "SELECT pg_terminate_backend(") {
+			statement = strings.Replace(statement, ")", ", 60000)", 1) // waits until the session has ended
+		}
 		_, err := conn.Exec(context.Background(), statement)
 		require.NoError(t, err, statement)
 	}

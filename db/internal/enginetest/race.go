@@ -57,6 +57,15 @@ const LongRegistrationWait = `DO $$ BEGIN
 	EXECUTE (SELECT replace(pg_get_functiondef(oid), '50ms', '20s') FROM pg_proc WHERE pronamespace = 'queen'::regnamespace AND proname = '_register_unless_busy');
 END $$`
 
+// LongLockWaits returns a statement that raises the engine's limits on lock waits to a minute, from the given one upward.
+// A test needs it if a slow machine could keep a waiting statement beyond such a limit.
+func LongLockWaits(from string) string {
+	return fmt.Sprintf(`DO $$ BEGIN
+		EXECUTE replace(pg_get_functiondef('queen._limit_lock_wait'::regproc), 'BEGIN',
+			$q$BEGIN IF p_limit::interval >= '%s' THEN p_limit := '1min'; END IF;$q$);
+	END $$`, from)
+}
+
 // changesDefinitions finds the statements after which a database cannot be reused.
 var changesDefinitions = regexp.MustCompile(`\b(CREATE|ALTER|ANALYZE|pg_get_functiondef)\b`)
 

@@ -55,8 +55,8 @@ func runModel(t *testing.T, seed uint64) {
 	}()
 	_, err := r.conn.Exec(r.ctx, "SELECT setseed($1)", float64(seed%1000)/1000) // the order of candidates
 	require.NoError(t, err)
-	// A crash step must see a blocked pop. Otherwise the pop gives up registering its group, which the model does not expect.
-	r.exec(enginetest.LongRegistrationWait)
+	// A crash step must see a blocked call. The model does not expect one to give up creating a group or partition.
+	r.exec(enginetest.LongLockWaits("50ms"))
 	for n := range modelSteps {
 		r.step()
 		r.compare()

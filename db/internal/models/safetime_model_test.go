@@ -323,7 +323,7 @@ type mirror struct {
 
 // follow sweeps until the writers have ended and all that they wrote was listed.
 func (m *mirror) follow(writers *sync.WaitGroup) {
-	for m.ctx.Err() == nil {
+	for m.since == nil || m.ctx.Err() == nil {
 		if err := m.sweep(); err != nil {
 			m.t.Error(err)
 			m.stop()

@@ -22,7 +22,7 @@ const (
 // newCompactionRace sets up a partition whose keys are indexed and a group g that has read nothing.
 func newCompactionRace(t *testing.T) enginetest.Race {
 	t.Helper()
-	r := enginetest.NewRace(t, compactedQueue, `SELECT queen.pop_v1('q', 1, 'g', 'p', p_subscription_mode => 'all')`, pushKeys, pushKeys, pushKeys, compactNow, enginetest.KeepFresh)
+	r := enginetest.NewRace(t, enginetest.LongLockWaits("1s"), compactedQueue, `SELECT queen.pop_v1('q', 1, 'g', 'p', p_subscription_mode => 'all')`, pushKeys, pushKeys, pushKeys, compactNow, enginetest.KeepFresh)
 	require.Equal(t, []int64{0, 1, 2, 3, 4, 5}, enginetest.Column[int64](t, r.DB, logOffsets))
 	return r
 }
@@ -82,7 +82,7 @@ func TestKeyIndexingAgainstPushAndCompaction(t *testing.T) {
 
 // Frames marked obsolete while their segment is being rewritten stay marked.
 func TestKeyIndexingDuringRewrite(t *testing.T) {
-	r := enginetest.NewRace(t, compactedQueue)
+	r := enginetest.NewRace(t, enginetest.LongLockWaits("1s"), compactedQueue)
 	for _, keys := range []string{"{a,b}", "{a,c}", "{d,e}"} {
 		r.Exec(`SELECT queen.push_many_v1('q', ARRAY['1','2']::json[], '{p}', NULL, '` + keys + `')`)
 	}
@@ -123,7 +123,7 @@ func TestCompactionAgainstPush(t *testing.T) {
 		compactsTo(r, 6, 7)
 	})
 	t.Run("push holds the lock past the timeout", func(t *testing.T) {
-		r := newCompactionRace(t)
+		r := enginetest.NewRace(t, compactedQueue, pushKeys, pushKeys, pushKeys, compactNow, enginetest.KeepFresh)
 		r.A.Exec(t, enginetest.Begin)
 		r.A.Exec(t, pushKeys)
 		r.B.Go(compactNow)

@@ -293,7 +293,7 @@ func TestKilledReplayChangesNothing(t *testing.T) {
 				r.A.Exec(t, enginetest.Begin)
 				r.A.Exec(t, "LOCK TABLE queen."+table+" IN EXCLUSIVE MODE") // reads pass, writes wait
 				r.Blocked(r.B, sql)
-				r.Exec("SELECT pg_terminate_backend($1)", int32(r.B.PID()))
+				enginetest.Terminate(t, r.DB.Pool, r.B.PID())
 				require.Error(t, r.B.Wait(t))
 				r.A.Exec(t, enginetest.RollBack)
 				wantsDeadLetters(r, 0, "m0", "m1", "m2")

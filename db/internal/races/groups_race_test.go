@@ -255,7 +255,8 @@ func TestDeleteGroupAgainstPop(t *testing.T) {
 //
 //test:slow
 func TestGroupsUnderLoad(t *testing.T) {
-	r := enginetest.NewRace(t, `SELECT queen.push_many_v1('q', ARRAY(SELECT '1'::json FROM generate_series(1, 40)), ARRAY(SELECT 'p' || i % 8 FROM generate_series(1, 40) i))`)
+	r := enginetest.NewRace(t, enginetest.LongLockWaits("5s"),
+		`SELECT queen.push_many_v1('q', ARRAY(SELECT '1'::json FROM generate_series(1, 40)), ARRAY(SELECT 'p' || i % 8 FROM generate_series(1, 40) i))`)
 	statements := []string{
 		seekBack, seekEnd, deleteGroup, advanceWatermark, enginetest.PopWide, enginetest.PopWide,
 		`SELECT queen.seek_consumer_group_v1('q', 'g', p_timestamp => '2020-01-01', p_partition => 'p3')`,

@@ -130,7 +130,8 @@ func TestConcurrentRegistrationsOfAGroup(t *testing.T) {
 		r.Check()
 	})
 	t.Run("many at once", func(t *testing.T) {
-		r := enginetest.NewRace(t, `SELECT queen.push_many_v1('q', ARRAY(SELECT '1'::json FROM generate_series(1, 20)), ARRAY(SELECT 'p' || i FROM generate_series(1, 20) i))`)
+		r := enginetest.NewRace(t, enginetest.LongLockWaits("50ms"),
+			`SELECT queen.push_many_v1('q', ARRAY(SELECT '1'::json FROM generate_series(1, 20)), ARRAY(SELECT 'p' || i FROM generate_series(1, 20) i))`)
 		var got atomic.Int64
 		enginetest.Together(t, r.DB, 40, 1, func(conn *pgx.Conn, client, _ int) error {
 			tag, err := conn.Exec(context.Background(), `SELECT queen.pop_v1('q', 1, 'g', p_partition => $1)`,

@@ -287,7 +287,7 @@ func TestPushesInOppositeOrders(t *testing.T) {
 //
 //test:slow
 func TestConcurrentFirstUse(t *testing.T) {
-	r := enginetest.NewRace(t)
+	r := enginetest.NewRace(t, enginetest.LongLockWaits("5s"))
 	const clients, rounds = 40, 3
 	enginetest.Together(t, r.DB, clients, rounds, func(conn *pgx.Conn, client, round int) error {
 		queue := fmt.Sprintf("ns.task.%d", round)

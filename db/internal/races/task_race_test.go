@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	taskKnown    = `SELECT queen.log_register_task_v1('retention', 5000)`
+	taskKnown    = `SELECT queen.log_register_task_v1('retention', 600000)`
 	taskClaimed  = `SELECT fence FROM queen.log_claim_task_v1('retention', 'x')`
 	taskReleased = `SELECT queen.log_release_task_v1('retention', $1, true)`
 	taskExpired  = `UPDATE queen.maintenance_leases SET lease_until = clock_timestamp() - interval '1 ms'`

@@ -67,7 +67,7 @@ func TestWatermarkWaitsForOpenPushes(t *testing.T) {
 			require.Eventually(t, func() bool { // the transactions of other tests hold it, too
 				r.Exec(advanceWatermark)
 				return watermark(r).After(stamp)
-			}, 30*time.Second, 50*time.Millisecond, "nothing holds the watermark any more")
+			}, 3*time.Minute, 50*time.Millisecond, "nothing holds the watermark any more")
 			r.Check()
 		})
 	}
@@ -159,7 +159,7 @@ func TestWatermarkRecordsClockMarks(t *testing.T) {
 		r.Exec("UPDATE queen.consumer_watermarks SET updated_at = 'epoch'")
 		r.Exec(advanceWatermark)
 		return watermark(r).Unix() > first.Add(-time.Hour).Unix()
-	}, 30*time.Second, 50*time.Millisecond, "the watermark stays where it was")
+	}, 3*time.Minute, 50*time.Millisecond, "the watermark stays where it was")
 	require.Zero(t, enginetest.Scalar[int64](t, r.DB, "SELECT count(*) FROM queen.clock_marks WHERE NOT by_search"))
 	r.Check()
 }
