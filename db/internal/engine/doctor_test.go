@@ -112,7 +112,7 @@ func problems(role string) []problem {
 			violation: []string{`SELECT queen.push_v1('busy', '1')`, `UPDATE queen.log_partitions SET settled = false, last_write_at = last_write_at - interval '2 minutes' WHERE ` + ofBusy,
 				`UPDATE queen.log_segments SET created_at = created_at - interval '2 minutes' WHERE partition_id IN (SELECT id FROM queen.log_partitions WHERE ` + ofBusy + `)`}},
 		{name: "a paused task", check: "maintenance", object: "task nightly", severity: "warning", says: "paused",
-			violation: []string{`INSERT INTO queen.maintenance_leases (task, period_ms, enabled) VALUES ('nightly', 1000, false)`}},
+			violation: []string{`INSERT INTO queen.maintenance_leases (task, period_ms, enabled) VALUES ('nightly', 86400000, false)`}},
 		{name: "a late task", check: "maintenance", object: "task hourly", severity: "warning", says: "last holder gone",
 			violation: []string{`INSERT INTO queen.maintenance_leases (task, period_ms, next_due_at, lease_until, holder) VALUES ('hourly', 3600000, now() - interval '3 hours', now() - interval '2 hours', 'gone')`}},
 		{name: "a queue that is not reclaimed", check: "maintenance", object: "deleted queues", severity: "warning", says: "the rows of 1 deleted queue are",
