@@ -30,7 +30,10 @@ func Glob(t testing.TB, dir, pattern string) []string {
 // NewSpoolServer is NewServerWithLink for a server with a spool in dir. Nothing replays the spool unless the test does.
 func NewSpoolServer(t testing.TB, dir string, change ...func(*api.Config)) (*Server, *Link) {
 	t.Helper()
-	return NewServerWithLink(t, withSpool(dir, change)...)
+	ts, link := NewServerWithLink(t, withSpool(dir, change)...)
+	// The read at the start has a short timeout. Without its result, a server spools nothing during an outage.
+	ts.Await("the server knows the encrypted queues", func() bool { return ts.Pause.Read(t.Context()) == nil })
+	return ts, link
 }
 
 // Restart stops the server and starts another one on its database and spool directory.

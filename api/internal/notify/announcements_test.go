@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"sync"
 	"testing"
@@ -210,7 +211,8 @@ func TestFrequentChangesMakeAllServersPoll(t *testing.T) {
 		require.NoError(t, d.Pool.QueryRow(t.Context(), `SELECT NOT queen._is_announcing()`).Scan(&polling))
 		return polling && a.Unchanged() == nil && b.Unchanged() == nil
 	}, patience, time.Millisecond)
-	require.Contains(t, d.heard(), "poll")
+	// A sequence changes before the commit that sends the notification.
+	require.Eventually(t, func() bool { return slices.Contains(d.heard(), "poll") }, patience, time.Millisecond)
 }
 
 // Notifying transactions commit one at a time, so with a distant synchronous standby even a heavy load is announced slowly.

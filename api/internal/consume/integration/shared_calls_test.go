@@ -188,6 +188,7 @@ func TestPopsQueuedBehindASlowCallTimeOut(t *testing.T) {
 	ts.PushOne("q", "a", `1`)
 	ts.PushOne("q", "b", `2`)
 	release := blockPops(ts)
+	ts.Pause.ExpireAfter(time.Hour) // a read of the flags would count toward the timeout
 	first := ts.PopLater(target + waiting)
 	waitForBlockedPop(ts)
 	behind := ts.PopLater(target + "&wait=true&timeout=2000")

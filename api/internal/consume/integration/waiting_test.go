@@ -65,7 +65,7 @@ func TestDisconnectIsDetectedForAPopWithABody(t *testing.T) {
 
 func TestWaitingPopsHoldNoConnection(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t, func(c *api.Config) { c.PoolSize = 4 })
+	ts := apitest.NewServer(t, func(c *api.Config) { c.PoolSize, c.AcquireTimeout = 4, time.Minute })
 	ctx, leave := context.WithCancel(t.Context())
 	var waiting []<-chan apitest.PopResult
 	for i := range 200 {

@@ -53,7 +53,8 @@ func TestAClientThatIsTooNewLearnsTheVersions(t *testing.T) {
 func TestAClientThatHasNotLoggedInGetsLittle(t *testing.T) {
 	t.Parallel()
 	b := newBroker(t, withKeys, func(c *api.Config) { c.HeaderTimeout = 100 * time.Millisecond })
-	silent, large := b.dial(), b.dial()
+	unhurried := listen(apitest.NewServerOn(t, b.DB, withKeys, func(c *api.Config) { c.HeaderTimeout, c.BodyTimeout = time.Hour, time.Hour }), "127.0.0.1:0")
+	silent, large := b.dial(), unhurried.dial()
 	_, err := large.Write(binary.BigEndian.AppendUint32(nil, 64<<10+1))
 	require.NoError(t, err)
 	for _, s := range []socket{silent, large} {
@@ -81,7 +82,7 @@ func TestAStopAnswersWaitingFetchesAndClientsGoOnWithTheNextServer(t *testing.T)
 	s.send(&kmsg.ApiVersionsRequest{}, waiting)
 	s.receive(&kmsg.ApiVersionsRequest{})
 
-	b.Shutdown()
+	b.stop()
 	require.NotNil(t, s.receive(waiting))
 	b = listen(apitest.NewServerOn(t, b.DB), b.address)
 	require.NoError(t, client.ProduceSync(b.ctx(), kgo.StringRecord("1")).FirstErr())

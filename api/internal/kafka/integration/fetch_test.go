@@ -56,7 +56,7 @@ func TestAWaitingFetchIsWokenByEveryKindOfPush(t *testing.T) {
 		request := fetchRequest("t", int64(offset), 0)
 		request.MaxWaitMillis = 10_000
 		s.send(request)
-		time.Sleep(dbtest.Scaled(50 * time.Millisecond)) // the fetch reads, and begins to wait
+		time.Sleep(min(dbtest.Scaled(50*time.Millisecond), 2*time.Second)) // the fetch reads, and begins to wait
 		push()
 		partition, _ := fetched(s.receive(request), 0, int64(offset))
 		require.Equal(t, []string{fmt.Sprint(offset)}, values(partition.Records))
@@ -204,7 +204,7 @@ func TestAnOutageDoesNotResetAConsumer(t *testing.T) {
 	metadata := &kmsg.MetadataRequest{Version: 12}
 	s.send(metadata)
 	client.Produce(b.ctx(), kgo.StringRecord("1"), nil)
-	time.Sleep(dbtest.Scaled(300 * time.Millisecond)) // both requests meet the outage
+	time.Sleep(min(dbtest.Scaled(300*time.Millisecond), 5*time.Second)) // both requests meet the outage
 
 	link.SetDown(false)
 	require.Equal(t, []string{"1"}, values(b.poll(client, 1)))

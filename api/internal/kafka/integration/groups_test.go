@@ -85,6 +85,7 @@ func TestConsumersOfTwoServersShareAndHandOverPartitions(t *testing.T) {
 			one.consume(a, "3")
 			two.consume(b, "3")
 			a.Close()
+			two.stable(1) // a rebalance between a poll and its commit would repeat the record
 			for partition := range 2 {
 				one.pushNumbers(partition, 4, 4)
 				two.consume(b, "4")
@@ -126,16 +127,17 @@ func TestRestartsCauseNoRebalance(t *testing.T) {
 	generation := b.generation()
 	static.Close()
 	b.pushNumbers(0, 2, 2)
-	static = b.member(kgo.InstanceID("one"))
+	connections := &route{address: b.address}
+	static = b.member(kgo.InstanceID("one"), kgo.Dialer(connections.dial))
 	b.consume(static, "2")
 	require.Equal(t, generation, b.generation(), "the static member has restarted")
 
-	first.Drain()
-	b.Await("the first server has stopped", func() bool { return !accepts(b.address) })
-	b = listen(second, b.address)
-	b.pushNumbers(0, 3, 3)
-	b.consume(static, "3")
-	require.Equal(t, generation, b.generation(), "another server has taken over")
+	next := listen(second, "127.0.0.1:0")
+	connections.redirect(next.address)
+	first.Shutdown()
+	next.pushNumbers(0, 3, 3)
+	next.consume(static, "3")
+	require.Equal(t, generation, next.generation(), "another server has taken over")
 	static.Close()
 }
 

@@ -56,7 +56,7 @@ func TestEveryRecordReturnsByteForByte(t *testing.T) {
 		}
 		require.Len(t, b.Pop(name, "batch=1000").Messages, len(sent), "workers can read them too")
 	}
-	require.NotContains(t, strings.Join(b.StoredByPartition("encrypted"), ""), "plain")
+	require.NotContains(t, strings.Join(b.StoredByPartition("encrypted"), ""), "plain ") // base64 has no spaces
 	require.Zero(t, b.QueryInt(`SELECT count(*) FROM queen.verify_v1()`))
 }
 

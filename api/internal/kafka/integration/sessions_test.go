@@ -34,6 +34,14 @@ func (r *route) dial(context.Context, string, string) (net.Conn, error) {
 	return conn, err
 }
 
+// redirect applies only to new connections. Call it before a server stops, because a member that cannot connect gives up
+// its session.
+func (r *route) redirect(address string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.address = address
+}
+
 func (r *route) set(address string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -78,8 +86,8 @@ func TestASessionEndsOneTimeoutAfterTheLastHeartbeat(t *testing.T) {
 
 	one.awaitUnrecorded(2, 2)
 	generation = one.generation()
+	routes["stays"].redirect(two.address)
 	first.Drain()
-	routes["stays"].set(two.address)
 	two.awaitUnrecorded(2, 1)
 	require.Equal(t, generation, two.generation(), "the members outlive a server")
 	routes["dies"].set(two.address)

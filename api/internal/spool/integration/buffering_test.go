@@ -87,13 +87,11 @@ func TestPausedPushIsBuffered(t *testing.T) {
 // A push waits for older messages of its partition that are still in the spool. Pushes to other partitions do not wait.
 func TestPushDoesNotOvertakeTheSpool(t *testing.T) {
 	t.Parallel()
-	ts, link := apitest.NewSpoolServer(t, t.TempDir(), func(c *api.Config) { c.BufferBatch, c.AcquireTimeout = 1, 20*time.Second })
+	ts, link := apitest.NewSpoolServer(t, t.TempDir(), func(c *api.Config) { c.BufferBatch, c.AcquireTimeout = 1, time.Minute })
 	link.SetDown(true)
 	ts.PushBuffered("q", "p", "1", "2", "3")
 	link.SetDown(false)
-	_, done, err := ts.DrainSpool(context.Background())
-	require.NoError(t, err)
-	require.False(t, done)
+	replayUntil(ts, func() bool { return ts.StoredCount() > 0 })
 	response := make(chan apitest.Response, 1)
 	go func() {
 		r, _ := ts.Try(context.Background(), "POST", "/api/v1/push", `{"items":[{"queue":"q","partition":"p","payload":4}]}`)

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -55,8 +54,9 @@ func TestReplayResumesAfterARestart(t *testing.T) {
 		require.False(t, done)
 	}
 	require.Equal(t, []string{"1", "2"}, ts.StoredByPartition("q"))
-	again := ts.Restart(func(c *api.Config) { c.AcquireTimeout = 200 * time.Millisecond })
+	again := ts.Restart()
 	require.EqualValues(t, 5, again.Maintenance().BufferedMessages, "not yet known to be less")
+	again.Drain() // so that the push does not wait for the replay
 	again.PushBuffered("q", "p", "6")
 	again.ReplaySpool()
 	require.Equal(t, []string{"1", "2", "3", "4", "5", "6"}, again.StoredByPartition("q"))

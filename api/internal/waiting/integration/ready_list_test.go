@@ -128,6 +128,7 @@ func TestPopSeesChangesMadeInSQL(t *testing.T) {
 				ts.Exec(c.before)
 				startListing(ts, "q")
 				ts.Exec(c.change)
+				ts.Pause.ExpireAfter(time.Hour) // a read of the flags would count toward the timeout
 				require.Len(t, ts.Pop("q", apitest.GroupG+"&"+wait).Messages, 1)
 			})
 		}
