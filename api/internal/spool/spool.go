@@ -89,7 +89,7 @@ func Open(cfg Config, log *slog.Logger) (*Spool, error) {
 		pending: map[Partition]int{}, changed: make(chan struct{}), heldFrom: map[origin]bool{}}
 	if err := s.open(); err != nil {
 		if s.lock != nil {
-			s.lock.Close()
+			_ = s.unlock()
 		}
 		return nil, fmt.Errorf("open the spool in FILE_BUFFER_DIR %s: %w", s.dir, err)
 	}
@@ -128,7 +128,12 @@ func (s *Spool) Close() error {
 		err = s.active.Close()
 		s.active = nil
 	}
-	return errors.Join(err, s.lock.Close())
+	return errors.Join(err, s.unlock())
+}
+
+// unlock does not rely on closing the file, because a child process that is starting may have a copy of its descriptor.
+func (s *Spool) unlock() error {
+	return errors.Join(syscall.Flock(int(s.lock.Fd()), syscall.LOCK_UN), s.lock.Close())
 }
 
 // HasBacklog reports whether the spool may contain records of the partition.
