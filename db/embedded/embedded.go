@@ -13,6 +13,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"syscall"
 	"time"
 
 	"regent.local/regent/db/internal/pgbin"
@@ -191,6 +192,8 @@ func (l *launcher) close() {
 		_ = os.RemoveAll(l.socketDir)
 	}
 	if l.lock != nil {
+		// Closing is not enough: a process that is being started has a copy of the descriptor, and so keeps the lock.
+		_ = syscall.Flock(int(l.lock.Fd()), syscall.LOCK_UN)
 		_ = l.lock.Close()
 	}
 }

@@ -322,6 +322,22 @@ func TestSecondLauncherIsRefused(t *testing.T) {
 	require.Equal(t, 1, query[int](t, s.DSN(), "SELECT 1"), "the first one is not disturbed")
 }
 
+// A process that another goroutine is starting has a copy of every descriptor until it executes its program.
+func TestLockIsReleasedWhileAProcessStarts(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "pg.lock")
+	lock, err := takeLock(path)
+	require.NoError(t, err)
+	inherited, err := syscall.Dup(int(lock.Fd()))
+	require.NoError(t, err)
+	defer func() { _ = syscall.Close(inherited) }()
+
+	(&launcher{lock: lock}).close()
+	lock, err = takeLock(path)
+	require.NoError(t, err)
+	require.NoError(t, lock.Close())
+}
+
 func TestVersionMismatch(t *testing.T) {
 	t.Parallel()
 	dir := newDir(t)

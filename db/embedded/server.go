@@ -169,7 +169,7 @@ func (l *launcher) awaitReady(ctx context.Context, s *Server) error {
 	defer tick.Stop()
 	for {
 		pf, err := readPIDFile(l.pgdata)
-		if err == nil && pf.pid == s.PID() && pf.state == "ready" {
+		if err == nil && pf.pid == s.PID() && pf.state == "ready" && ctx.Err() == nil {
 			return nil
 		}
 		select {
