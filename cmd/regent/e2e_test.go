@@ -7,10 +7,10 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/client"
@@ -269,12 +270,11 @@ func TestPushResumesAfterKill(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			queue, file := "killed-"+name, clitest.WriteFile(t, clitest.Numbered(lines, partitions))
-			whole := clitest.With(backend, "push", queue, file, "--partition-key", "p")
-			args := append(slices.Clone(whole), "--batch", "5", "--concurrency", "2")
-			kills := 0
-			for from := int64(0); kills < 2; kills++ {
-				from = killInTheMiddle(t, args, file, from)
+			args := []string{"push", queue, file, "--partition-key", "p"}
+			for range 2 {
+				killInTheMiddle(t, backend, append(args, "--batch", "5", "--concurrency", "2"), file)
 			}
+			whole := clitest.With(backend, args...)
 			got := clitest.Call(t, "", whole...) // finish with larger batches
 			require.Equal(t, 0, got.Code, got.Err)
 			require.Contains(t, got.Err, "resuming")
@@ -290,26 +290,31 @@ func TestPushResumesAfterKill(t *testing.T) {
 	}
 }
 
-// killInTheMiddle kills a push once it has got after line from, and returns
-// the line of its progress.
-func killInTheMiddle(t *testing.T, args []string, file string, from int64) int64 {
+// killInTheMiddle kills a push once it has advanced its progress file. From then on it gets no responses, so that it
+// cannot finish first.
+func killInTheMiddle(t *testing.T, backend, args []string, file string) {
 	t.Helper()
-	cmd := clitest.Program(t, args...)
+	savedLine := func() int64 {
+		p, err := ingest.LoadProgress(file + ingest.ProgressSuffix)
+		if !assert.NoError(t, err, "the file is whole at any time") || p == nil {
+			return 0
+		}
+		return p.Line
+	}
+	address, err := url.Parse(backend[1])
+	require.NoError(t, err)
+	proxy, from := newProxy(t, address.Host), savedLine()
+	proxy.holdWhen(func() bool { return savedLine() > from })
+	defer proxy.holdWhen(nil)
+	address.Host = proxy.listener.Addr().String()
+
+	cmd := clitest.Program(t, append(args, backend[0], address.String())...)
 	var errOut clitest.SyncBuffer
 	cmd.Stderr = &errOut
 	require.NoError(t, cmd.Start())
-	var at int64
-	require.Eventually(t, func() bool {
-		p, err := ingest.LoadProgress(file + ingest.ProgressSuffix)
-		require.NoError(t, err, "the file is whole at any time")
-		if p != nil {
-			at = p.Line
-		}
-		return at > from
-	}, time.Minute, time.Millisecond, "%s", &errOut)
+	require.Eventually(t, proxy.holding.Load, time.Minute, time.Millisecond, "%s", &errOut)
 	require.NoError(t, cmd.Process.Kill())
 	require.Error(t, cmd.Wait(), "it was killed before it was done")
-	return at
 }
 
 func TestPushValidatesProgressFile(t *testing.T) {
@@ -377,9 +382,13 @@ func TestDevLosesNothing(t *testing.T) {
 	s = clitest.LaunchDev(t, dir)
 	require.Equal(t, 0, clitest.Call(t, clitest.Numbered(200, 1), "push", "kept", "--partition", "1", "--dsn", s.DSN(t)).Code)
 
+	// PostgreSQL cannot restart without this file, so the outage lasts until the test has seen it.
+	version := filepath.Join(dir, "pg", "PG_VERSION")
+	require.NoError(t, os.Rename(version, version+".away"))
 	killPostgres(t, dir)
-	require.Eventually(t, func() bool { return status(s.URL+"/health") == http.StatusServiceUnavailable }, 10*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return status(s.URL+"/health") == http.StatusServiceUnavailable }, time.Minute, time.Millisecond)
 	require.Equal(t, http.StatusOK, status(s.URL+"/livez"))
+	require.NoError(t, os.Rename(version+".away", version))
 	require.Eventually(t, func() bool { return status(s.URL+"/health") == http.StatusOK }, time.Minute, 20*time.Millisecond, "%s", s.ErrOut)
 	numbers := storedNumbers(t, s.DSN(t), "kept")
 	require.Len(t, numbers["0"], 100)
@@ -477,7 +486,7 @@ func TestServeChecksTheSchema(t *testing.T) {
 	require.Equal(t, term.ExitUser, err.(*exec.ExitError).ExitCode())
 
 	s := clitest.Launch(t, "serve", "--port", "0", "--dsn", dsn, "--migrate")
-	require.Equal(t, http.StatusOK, status(s.URL+"/health"))
+	require.Eventually(t, func() bool { return status(s.URL+"/health") == http.StatusOK }, time.Minute, 20*time.Millisecond, "%s", s.ErrOut)
 	require.True(t, strings.HasPrefix(s.URL, "http://127.0.0.1:"), s.URL)
 	s.Signal(t, os.Interrupt)
 	require.Equal(t, 0, s.Code, s.ErrOut)

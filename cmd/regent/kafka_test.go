@@ -4,8 +4,10 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -31,7 +33,8 @@ func TestOnlyDevGoesOnWithoutItsKafkaPort(t *testing.T) {
 	dev := clitest.LaunchCmd(t, program("dev", "--data-dir", dir))
 	defer dev.Signal(t, syscall.SIGTERM)
 	dev.Dir = dir
-	require.Contains(t, dev.ErrOut.String(), "continuing without the Kafka listener")
+	require.Eventually(t, func() bool { return strings.Contains(dev.ErrOut.String(), "continuing without the Kafka listener") },
+		time.Minute, time.Millisecond, "%s", dev.ErrOut)
 	out, err := program("serve", "--dsn", dev.DSN(t)).CombinedOutput()
 	require.Equal(t, term.ExitUser, err.(*exec.ExitError).ExitCode())
 	require.Contains(t, string(out), address+" (REGENT_KAFKA_PORT)")

@@ -14,8 +14,8 @@ import (
 	"regent.local/regent/cmd/internal/target"
 )
 
-// completionTimeout bounds how long a shell waits for names.
-const completionTimeout = 2 * time.Second
+// completionTimeout bounds how long a shell waits for names. Tests lengthen it.
+var completionTimeout = 2 * time.Second
 
 // lister returns completion candidates.
 type lister func(ctx context.Context, cmd *cobra.Command) ([]string, error)

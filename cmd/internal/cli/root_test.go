@@ -4,6 +4,7 @@ package cli
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -143,4 +144,7 @@ func TestDotNamesAreRejectedOverHTTP(t *testing.T) {
 	require.Equal(t, "regent: QUEUE is empty; give a value or omit it\n", got.Err)
 }
 
-func TestMain(m *testing.M) { clitest.Main(m, Run) }
+func TestMain(m *testing.M) {
+	completionTimeout = time.Minute
+	clitest.Main(m, Run)
+}
