@@ -7,6 +7,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -57,6 +58,23 @@ var anyTime = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z|[+
 // anyNumber matches numbers that differ without revealing anything: versions, which all tenants share, hashes of ids and ages.
 var anyNumber = regexp.MustCompile(`\\?"(version|txn_hash|maxTimeLag|statsAge|\w*(?i:(lag|age|overdue|oldest)_?seconds))\\?" ?: ?-?[\d.]+|"txnHash":"\w+"`)
 
+// anyTimingEffect matches members that depend on the time between two pushes, or on a slow statement of another session.
+var anyTimingEffect = regexp.MustCompile(`"(settled|retainedBytes|safe_time_held_by)\\?" ?: ?(\w+|\\?"[^"]*")|,"safeTimeHeldBy":"[^"]*"`)
+
+// anySeries matches counts by interval. The clock decides how many intervals there are, and which of them has a message.
+var anySeries = regexp.MustCompile(`"(dataPoints|points)\\?" ?: ?\[[^\]]*\]`)
+
+// sumOfSeries adds up the numbers in a series whose times have been replaced.
+func sumOfSeries(series string) string {
+	sum := 0.0
+	for _, word := range strings.FieldsFunc(series, func(r rune) bool { return strings.ContainsRune(":,} ", r) }) {
+		if n, err := strconv.ParseFloat(word, 64); err == nil {
+			sum += n
+		}
+	}
+	return fmt.Sprint("series:", sum)
+}
+
 // anyReference matches references, which encode the names in the request. "kk" becomes "a2t".
 var anyReference = regexp.MustCompile(`\ba2t[\w-]{16,}`)
 
@@ -71,7 +89,8 @@ func (of tenantObjects) normalize(text string) string {
 	for _, name := range names {
 		text = strings.ReplaceAll(text, of[name], "{"+name+"}")
 	}
-	return anyNumber.ReplaceAllString(anyTime.ReplaceAllString(anyID.ReplaceAllString(text, "{id}"), "{time}"), "{number}")
+	text = anyNumber.ReplaceAllString(anyTime.ReplaceAllString(anyID.ReplaceAllString(text, "{id}"), "{time}"), "{number}")
+	return anySeries.ReplaceAllStringFunc(anyTimingEffect.ReplaceAllString(text, ""), sumOfSeries)
 }
 
 // fields returns the fields of a normalized result in sorted order, because some lists are ordered by generated ids.
@@ -177,7 +196,7 @@ var routeBodies = map[string]string{
 	"reserve-output":      `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}"}`,
 	"set-progress":        `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","progress":1}`,
 	"enqueue-task-jobs":   `{"queue":"{queue}","jobs":[{"payload":1,"transactionId":"of-task"}]}`,
-	"enqueue-jobs":        `{"queue":"{queue}","jobs":[{"payload":1,"transactionId":"new","unique":true,"expiresMs":60000},{"payload":2,"transactionId":"later","delayMs":60000}]}`,
+	"enqueue-jobs":        `{"queue":"{queue}","jobs":[{"payload":1,"transactionId":"new","unique":true,"expiresMs":3600000},{"payload":2,"transactionId":"later","delayMs":3600000}]}`,
 	"refuse-job":          `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","error":"why","rolloutSeconds":600}`,
 	"list-cancellations":  `{"consumerGroup":"{group}","ranges":[{"partitionId":"{partitionId}","firstOffset":0,"lastOffset":9}]}`,
 }
@@ -209,7 +228,10 @@ func compareRoutes(t *testing.T, owner, stranger string) {
 	before := tenantState(t, ts.DB, owner)
 	b, c := ts.WithHeader("x-queen-tenant", stranger), apitest.NewServer(t, withHeader).WithHeader("X-Queen-Tenant", strings.ToUpper(stranger))
 	compared := 0
-	for _, path := range slices.Sorted(maps.Keys(ts.OpenAPI.Paths)) {
+	// The wait comes first, because a recent change of the caller's own queue may or may not end it.
+	const wait = "/api/v1/wait"
+	others := slices.DeleteFunc(slices.Sorted(maps.Keys(ts.OpenAPI.Paths)), func(path string) bool { return path == wait })
+	for _, path := range append([]string{wait}, others...) {
 		for _, op := range httpapi.Operations(ts.OpenAPI.Paths[path]) {
 			rule := httpapi.RuleOf(op)
 			// The overview of the default tenant is that of the whole server.
