@@ -63,7 +63,7 @@ export async function screenshot(page: Page, name: string): Promise<void> {
   await page.screenshot({ path: `${process.env.SCREENSHOTS}/${name}.png`, fullPage, caret: 'initial' });
 }
 
-/** Waits until every panel has loaded. */
+/** Waits until every panel has loaded, and htmx, without which a button ignores a click. */
 export async function loaded(page: Page): Promise<void> {
   await page.waitForLoadState();
   await expect(page.locator('.body:empty')).toHaveCount(0);

@@ -1,7 +1,7 @@
 // What an operator does during an outage of a task. With SCREENSHOTS set to a directory, also saves a picture of each step.
 import { expect } from '@playwright/test';
 import { enqueueMails, startWorker, workers } from './data.js';
-import { button, figure, link, row, screenshot, test } from './fixtures.js';
+import { button, figure, link, loaded, row, screenshot, test } from './fixtures.js';
 
 test('follow an outage from the alert to the drained queue', { tag: '@short' }, async ({ page, server }) => {
   const dialog = page.getByRole('dialog');
@@ -16,6 +16,7 @@ test('follow an outage from the alert to the drained queue', { tag: '@short' }, 
     await expect(page.locator('#problems li').first()).toContainText(/No worker.*Task emails.*90 jobs/);
     await screenshot(page, 'outage-1-alert');
     await link(sections, 'Jobs').click();
+    await loaded(page);
     await page.setViewportSize({ width: 390, height: 844 });
     await expect(sections).toBeHidden();
     await expect(page.locator('#list tbody tr').nth(4)).toBeInViewport();
@@ -61,6 +62,7 @@ test('follow an outage from the alert to the drained queue', { tag: '@short' }, 
   await test.step('the newsletters are no longer wanted', async () => {
     await page.getByLabel('Payload has field').fill('"kind": "newsletter"');
     await button(page, 'Filter').click();
+    await page.waitForURL(/newsletter/);
     await expect(page.locator('#list tbody tr').first()).toBeVisible();
     await expect(row(page, 'receipt')).toHaveCount(0);
     newsletters = await row(page, 'newsletter').count();
@@ -71,13 +73,14 @@ test('follow an outage from the alert to the drained queue', { tag: '@short' }, 
     await button(dialog, 'Cancel the jobs').click();
     await expect(figure(progress, 'Canceled')).toHaveText(String(newsletters));
     await link(page, 'Clear filter').click();
+    await loaded(page);
   });
 
   await test.step('the mail server is back', async () => {
     await button(page, 'Retry all now').click();
     await dialog.getByLabel('Rate limit').fill('160');
     await page.clock.install({ time: 0 });
-    await page.clock.pauseAt(1000);
+    await page.clock.pauseAt(3_600_000);
     await button(dialog, 'Retry now').click();
     await button(progress, 'Stop').click();
     await expect(progress).toContainText(`Processed 40 of ${80 - newsletters} jobs`);
@@ -91,6 +94,7 @@ test('follow an outage from the alert to the drained queue', { tag: '@short' }, 
     await expect(progress).toContainText('Retry of emails finished');
 
     await link(page, 'Dead letter 9').click();
+    await loaded(page);
     await button(page, 'Redrive all').click();
     await expect(dialog).toContainText('Redrive 9 jobs');
     server.shell(await dialog.locator('.command code').evaluate((code) => code.textContent));

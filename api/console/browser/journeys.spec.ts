@@ -1,7 +1,7 @@
 // What an operator does, starting from the overview.
 import { expect } from '@playwright/test';
 import { abandonedGroup, failedPayments, stuckGroup } from './data.js';
-import { button, figure, link, row, test } from './fixtures.js';
+import { button, figure, link, loaded, row, test } from './fixtures.js';
 
 test('find the message that blocks a lagging group and seek past it', async ({ page, server }) => {
   await stuckGroup(server);
@@ -29,6 +29,7 @@ test('read why a message fails, dead-letter it and redrive it to its group alone
   await server.refreshCounts();
   await page.goto('/');
   await link(page, 'billing on orders').click();
+  await loaded(page);
   await expect(row(page, 'customer-7')).toContainText('Last error: unknown currency XTS');
   await button(row(page, 'customer-7'), 'Dead-letter').click();
   const dialog = page.getByRole('dialog');
@@ -139,6 +140,7 @@ test('create a queue on an empty install, push a message and watch it arrive', {
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Name').fill('orders');
   await button(dialog, 'Create').click();
+  await page.waitForURL(/queue=orders/);
   await button(page, 'Push message').click();
   await dialog.getByLabel('Payload').fill('{"id": 9007199254740993');
   await button(dialog, 'Push').click();
