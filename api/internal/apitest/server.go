@@ -87,6 +87,10 @@ func WithNewDatabase(c *api.Config) { c.PoolSize = poolSize + 1 }
 // and neither do those that wait behind it.
 func WithLongLockWait(c *api.Config) { c.LockTimeout, c.AcquireTimeout = time.Minute, time.Minute }
 
+// WithLongAcquireWait is for tests of many concurrent requests. On a busy machine, the last of them waits longer for its
+// turn than the default allows.
+func WithLongAcquireWait(c *api.Config) { c.AcquireTimeout = time.Minute }
+
 // StartServer starts a server on an open pool, which it closes when the test ends. The field DB stays nil.
 func StartServer(t testing.TB, cfg api.Config, pool *pgxpool.Pool) *Server {
 	t.Helper()

@@ -1,6 +1,7 @@
 package apitest
 
 import (
+	"net/http"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -12,6 +13,13 @@ import (
 func (ts *Server) Await(what string, condition func() bool) {
 	ts.T.Helper()
 	require.Eventually(ts.T, condition, time.Minute, 20*time.Millisecond, what)
+}
+
+// AwaitProbe waits until /health or /readyz passes. A single probe fails if the database takes two seconds.
+func (ts *Server) AwaitProbe(path string) (r Response) {
+	ts.T.Helper()
+	ts.Await(path, func() bool { r = ts.Get(path); return r.Status == http.StatusOK })
+	return r
 }
 
 // WaitingPops returns the number of waiting pops, and of those that found nothing and were not woken since.

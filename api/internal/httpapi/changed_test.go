@@ -206,7 +206,7 @@ func TestChangedMissesNoPartitionUnderConcurrentWrites(t *testing.T) {
 		var writers sync.WaitGroup
 		writers.Go(func() {
 			rng := rand.New(rand.NewPCG(1, 0))
-			for n := 0; ; n++ {
+			for n := range 2 * parts { // a slow reader must reach the end
 				select {
 				case <-stop:
 					return
@@ -227,7 +227,7 @@ func TestChangedMissesNoPartitionUnderConcurrentWrites(t *testing.T) {
 			}
 			require.True(t, last == "" || got.SafeTime <= last, "no later page has a later safe time: %s, %s", last, got.SafeTime)
 			last = got.SafeTime
-			if got.Entries[0].Next == nil || len(seen) > 3*parts {
+			if got.Entries[0].Next == nil {
 				break
 			}
 			after = *got.Entries[0].Next

@@ -53,7 +53,7 @@ func TestATasksScheduleHasTheSizeLimitOfOtherSchedules(t *testing.T) {
 
 func TestWorkersAndProducersThatStartTogetherCreateOneQueue(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t, func(c *api.Config) { c.TenancyHeader, c.TrustedProxy = true, true })
+	ts := apitest.NewServer(t, apitest.WithLongAcquireWait, func(c *api.Config) { c.TenancyHeader, c.TrustedProxy = true, true })
 	const body = `{"retryLimit":1,"maxConcurrency":1}`
 	responses := make([]apitest.Response, 12)
 	var all sync.WaitGroup

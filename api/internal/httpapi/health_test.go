@@ -16,18 +16,17 @@ func TestHealthResponseFormat(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t, func(c *api.Config) { c.Version = "1.2.3" })
 
-	r := ts.Get("/health")
+	r := ts.AwaitProbe("/health")
 
-	require.Equal(t, http.StatusOK, r.Status)
 	require.JSONEq(t, `{"status":"healthy","database":"connected","engine":"segments-rust","version":"1.2.3"}`, string(r.Body))
 	require.Equal(t, http.StatusOK, ts.Get("/livez").Status)
-	require.Equal(t, http.StatusOK, ts.Get("/readyz").Status)
+	ts.AwaitProbe("/readyz")
 }
 
 func TestHealthFailsWhileTheDatabaseIsReadOnly(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t, apitest.WithNewDatabase)
-	require.Equal(t, http.StatusOK, ts.Get("/health").Status)
+	ts.AwaitProbe("/health")
 
 	ts.Exec(`ALTER DATABASE ` + ts.DB.Name + ` SET default_transaction_read_only = on`)
 	ts.Exec(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()`)

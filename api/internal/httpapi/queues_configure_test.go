@@ -241,7 +241,7 @@ func TestConfigureRejectsExtremeNumbers(t *testing.T) {
 
 func TestConcurrentConfigureRequestsAreAllApplied(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t)
+	ts := apitest.NewServer(t, apitest.WithLongAcquireWait)
 	for round := range apitest.Size(15, 30) {
 		queue := fmt.Sprintf("q%d", round)
 		var calls sync.WaitGroup

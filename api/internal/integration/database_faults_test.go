@@ -163,7 +163,8 @@ func TestOutageGives503AndKeepsWaitingPops(t *testing.T) {
 	t.Parallel()
 	ts, link := apitest.NewServerWithLink(t)
 	ts.PushOne("q", "p", `1`)
-	// A reconnecting listener wakes waiting pops, and a pop that is woken during the outage gets 503.
+	// Creating its queue would wake the waiting pop, and a pop that is woken during the outage gets 503.
+	ts.PopNothing("parked", "")
 	require.Eventually(t, func() bool { return ts.Notifier.Echoes() > 0 }, 20*time.Second, time.Millisecond)
 	waiting := ts.PopLater("/api/v1/pop/queue/parked?wait=true&timeout=60000")
 	ts.WaitForWaiters(1)
@@ -198,7 +199,7 @@ func terminateSessions(ts *apitest.Server) {
 // Idle sessions that PostgreSQL terminated cause no errors.
 func TestDeadConnectionsAreReplacedWithoutErrors(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t, apitest.WithoutListener)
+	ts := apitest.NewServer(t, apitest.WithLongAcquireWait, apitest.WithoutListener)
 	for i := range 5 {
 		var calls sync.WaitGroup
 		for range 4 { // so that several connections are open, and idle for less than a second
@@ -264,7 +265,7 @@ func TestDefaultIsolationLevelDoesNotMatter(t *testing.T) {
 	database := dbtest.New(t)
 	_, err := database.Pool.Exec(context.Background(), `ALTER DATABASE `+database.Name+` SET default_transaction_isolation = 'serializable'`)
 	require.NoError(t, err)
-	ts := apitest.NewServerOn(t, database)
+	ts := apitest.NewServerOn(t, database, apitest.WithLongAcquireWait)
 	var calls sync.WaitGroup
 	for i := range 8 {
 		calls.Go(func() {

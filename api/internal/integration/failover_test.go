@@ -27,8 +27,10 @@ func TestServerLeavesAReplacedPrimary(t *testing.T) {
 	require.Equal(t, [2]int64{1, 1}, timelines(ts))
 	rs.Exec(`ALTER SYSTEM SET synchronous_standby_names = 'absent'`)
 	rs.Exec(`SELECT pg_reload_conf()`)
-	rs.Await("the standby is missed", func() bool { return ts.Get("/readyz").Status == http.StatusServiceUnavailable })
-	require.Contains(t, string(ts.Get("/readyz").Body), "synchronous standby")
+	rs.Await("the standby is missed", func() bool {
+		r := ts.Get("/readyz")
+		return r.Status == http.StatusServiceUnavailable && strings.Contains(string(r.Body), "synchronous standby")
+	})
 
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()

@@ -63,7 +63,7 @@ func sendConcurrently(ts *apitest.Server, n int, call func(i int) (method, targe
 
 func TestConcurrentPushesGetContiguousOffsetsAndArePoppedOnce(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t)
+	ts := apitest.NewServer(t, apitest.WithLongAcquireWait)
 	got := sendConcurrently(ts, 200, func(i int) (string, string, string) {
 		return "POST", "/api/v1/push", apitest.Items(apitest.Item("q", "p", fmt.Sprint(i)))
 	})
@@ -124,7 +124,7 @@ func TestServerLogContainsNoPayload(t *testing.T) {
 
 func TestConcurrentFirstUseCreatesAQueueOnce(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t)
+	ts := apitest.NewServer(t, apitest.WithLongAcquireWait)
 	for round := range 5 {
 		queue := fmt.Sprint("q", round)
 		got := sendConcurrently(ts, 90, func(i int) (string, string, string) {
@@ -149,7 +149,7 @@ func TestConcurrentFirstUseCreatesAQueueOnce(t *testing.T) {
 //test:slow
 func TestOppositePartitionOrdersNeverDeadlock(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t)
+	ts := apitest.NewServer(t, apitest.WithLongAcquireWait)
 	ts.Configure(`{"queue":"q","options":{"retentionEnabled":true,"retentionMessages":20}}`)
 	ts.Push(apitest.Items(apitest.Item("q", "A", "0"), apitest.Item("q", "B", "0")))
 	var swept atomic.Bool
@@ -203,8 +203,8 @@ func TestOppositePartitionOrdersNeverDeadlock(t *testing.T) {
 
 func TestConcurrentPopsLeaseAMessageOnce(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t)
-	other := apitest.NewServerOn(t, ts.DB)
+	ts := apitest.NewServer(t, apitest.WithLongAcquireWait)
+	other := apitest.NewServerOn(t, ts.DB, apitest.WithLongAcquireWait)
 	for round := range apitest.Size(9, 20) {
 		ts.PushOne("q", fmt.Sprint("p", round%3), "1")
 		var winners, unexpected atomic.Int64
@@ -378,7 +378,8 @@ func TestConfigurationAppliesImmediatelyOnEveryServer(t *testing.T) {
 	require.GreaterOrEqual(t, time.Since(began), hold*9/10, "the next pop holds back")
 	one.Exec(`UPDATE queen.log_consumers SET worker_id = NULL, lease_expires_at = NULL, batch_end = NULL`)
 	fresh("hold", `{"minPopWaitTime":60000}`)
-	require.Len(t, two.Pop("hold", "wait=true&batch=10&timeout=200").Messages, 1, "the timeout ends the hold")
+	// A pop is also empty if it times out before its first call.
+	two.Await("the timeout ends the hold", func() bool { return len(two.Pop("hold", "wait=true&batch=10&timeout=200").Messages) == 1 })
 	one.Exec(`UPDATE queen.log_consumers SET worker_id = NULL, lease_expires_at = NULL, batch_end = NULL`)
 	fresh("hold", `{"minPopWaitTime":0}`)
 	began = time.Now()

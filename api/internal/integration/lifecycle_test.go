@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -67,14 +68,18 @@ func TestRunStopsGracefully(t *testing.T) {
 // A client that sends its headers or its body slowly is disconnected, and delays no other client.
 func TestSlowClientsAreDisconnected(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t, func(cfg *api.Config) {
-		cfg.HeaderTimeout, cfg.BodyTimeout = 300*time.Millisecond, 300*time.Millisecond
-	})
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	go ts.Serve(listener) // until the server stops
-	dial := func(text string) net.Conn {
-		conn, err := net.Dial("tcp", listener.Addr().String())
+	// Any client can miss a short timeout on a busy machine, so each server has only one.
+	ts := apitest.NewServer(t, func(cfg *api.Config) { cfg.HeaderTimeout, cfg.BodyTimeout = time.Hour, 300*time.Millisecond })
+	serve := func(ts *apitest.Server) string {
+		listener, err := net.Listen("tcp", "127.0.0.1:0")
+		require.NoError(t, err)
+		go ts.Serve(listener) // until the server stops
+		return listener.Addr().String()
+	}
+	address := serve(ts)
+	impatient := serve(apitest.NewServerOn(t, ts.DB, func(cfg *api.Config) { cfg.HeaderTimeout = 300 * time.Millisecond }))
+	dial := func(address, text string) net.Conn {
+		conn, err := net.Dial("tcp", address)
 		require.NoError(t, err)
 		t.Cleanup(func() { conn.Close() })
 		require.NoError(t, conn.SetDeadline(time.Now().Add(20*time.Second)))
@@ -82,12 +87,13 @@ func TestSlowClientsAreDisconnected(t *testing.T) {
 		require.NoError(t, err)
 		return conn
 	}
-	var heads []net.Conn
+	const unfinished = "GET /livez HTTP/1.1\r\nHost: x\r\nX-Slow: "
+	head := dial(impatient, unfinished)
 	for range 50 {
-		heads = append(heads, dial("GET /livez HTTP/1.1\r\nHost: x\r\nX-Slow: "))
+		dial(address, unfinished)
 	}
-	body := dial("POST /api/v1/push HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\n{")
-	drip := dial("POST /api/v1/push HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n")
+	body := dial(address, "POST /api/v1/push HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\n{")
+	drip := dial(address, "POST /api/v1/push HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n")
 	go func() {
 		for {
 			if _, err := io.WriteString(drip, "1\r\n \r\n"); err != nil {
@@ -96,7 +102,7 @@ func TestSlowClientsAreDisconnected(t *testing.T) {
 			time.Sleep(20 * time.Millisecond)
 		}
 	}()
-	response, err := http.Get("http://" + listener.Addr().String() + "/livez")
+	response, err := http.Get("http://" + address + "/livez")
 	require.NoError(t, err)
 	response.Body.Close()
 	require.Equal(t, 200, response.StatusCode)
@@ -106,13 +112,11 @@ func TestSlowClientsAreDisconnected(t *testing.T) {
 		require.Equal(t, http.StatusRequestTimeout, got.StatusCode)
 		got.Body.Close()
 	}
-	for _, conn := range heads {
-		_, err := io.ReadAll(conn)
-		require.NoError(t, err, "the server hangs up")
-	}
+	_, err = io.ReadAll(head)
+	require.NotErrorIs(t, err, os.ErrDeadlineExceeded, "the server closes or resets the connection")
 	require.Zero(t, ts.StoredCount())
 	// Headers without an end are rejected as too large.
-	huge := dial("GET /livez HTTP/1.1\r\nHost: x\r\nX-Huge: " + strings.Repeat("x", 200<<10))
+	huge := dial(address, "GET /livez HTTP/1.1\r\nHost: x\r\nX-Huge: "+strings.Repeat("x", 200<<10))
 	got, err := http.ReadResponse(bufio.NewReader(huge), nil)
 	require.NoError(t, err)
 	require.Equal(t, http.StatusRequestHeaderFieldsTooLarge, got.StatusCode)

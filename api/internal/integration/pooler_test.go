@@ -51,7 +51,7 @@ func TestWorksBehindATransactionPooler(t *testing.T) {
 	t.Parallel()
 	db := dbtest.New(t)
 	dsn := startPooler(t, db)
-	one, two := apitest.NewServerOn(t, db, withPooler(dsn), apitest.WithoutListener), apitest.NewServerOn(t, db, withPooler(dsn), apitest.WithoutListener)
+	one, two := apitest.NewServerOn(t, db, apitest.WithLongAcquireWait, withPooler(dsn), apitest.WithoutListener), apitest.NewServerOn(t, db, apitest.WithLongAcquireWait, withPooler(dsn), apitest.WithoutListener)
 	one.Configure(`{"queue":"q","options":{"leaseTime":60,"retryLimit":1}}`)
 	var calls sync.WaitGroup
 	for i, ts := range []*apitest.Server{one, two} {
@@ -83,7 +83,7 @@ func TestWorksBehindATransactionPooler(t *testing.T) {
 	got := one.Pop("q", "batch=1&subscriptionMode=all&consumerGroup=h")
 	require.Contains(t, string(two.Post("/api/v1/lease/"+got.LeaseID+"/extend", `{"seconds":600}`).Body), `"success":true`)
 	require.Equal(t, http.StatusOK, one.Get("/api/v1/resources/queues/q").Status)
-	require.Equal(t, http.StatusOK, two.Get("/health").Status)
+	two.AwaitProbe("/health")
 	require.LessOrEqual(t, one.QueryInt(`SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name LIKE 'regent%'`), 5)
 	require.Equal(t, http.StatusOK, two.Send("DELETE", "/api/v1/resources/queues/q", "").Status)
 }
@@ -136,7 +136,9 @@ ignore_startup_parameters = client_min_messages,default_transaction_isolation,st
 					response <- apitest.Response{Status: http.StatusCreated}
 				}()
 			}
-			ts.Await("the push is sent again", func() bool { return ts.WaitForBlockedSession() != first })
+			ts.Await("the push is sent again", func() bool {
+				return ts.QueryInt(`SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock' AND pid <> $1`, first) > 0
+			})
 			release()
 			require.Equal(t, http.StatusCreated, (<-response).Status)
 			ts.Await("the first push ends", func() bool {

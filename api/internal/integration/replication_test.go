@@ -178,7 +178,7 @@ func TestReplicationFunctionsAreNotNeededWithoutAStandby(t *testing.T) {
 	require.Equal(t, "duplicate", ts.Push(pushWithID)[0].Status)
 	require.Contains(t, string(ts.Post("/api/v1/kv", increment).Body), `"applied": true`)
 	require.Equal(t, http.StatusOK, ts.Post("/api/v1/configure", `{"queue":"q"}`).Status)
-	require.Equal(t, http.StatusOK, ts.Get("/readyz").Status)
+	ts.AwaitProbe("/readyz")
 	r := ts.Get("/api/v1/doctor")
 	require.Equal(t, http.StatusOK, r.Status, "%s", r.Body)
 	require.NotContains(t, string(r.Body), "pg_logical_emit_message")

@@ -124,7 +124,7 @@ func TestEncryptionAppliesToTheNextPushOnEveryServer(t *testing.T) {
 
 func TestMixedPushesEncryptOnlyEncryptedQueuesAndKeepOrder(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t, apitest.WithKeys(apitest.KeyA, ""))
+	ts := apitest.NewServer(t, apitest.WithLongAcquireWait, apitest.WithKeys(apitest.KeyA, ""))
 	ts.SetEncryption("secret", true)
 	var wait sync.WaitGroup
 	for c := range 8 {

@@ -37,7 +37,7 @@ func queueTotal(ts *apitest.Server, queue, column string) int {
 //test:quick
 func TestCountersAreExact(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t)
+	ts := apitest.NewServer(t, apitest.WithLongAcquireWait)
 	const clients, rounds, queues = 6, 4, 3
 	ctx, flushed := context.WithCancel(context.Background())
 	var flushing, working sync.WaitGroup

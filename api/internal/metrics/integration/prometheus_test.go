@@ -216,7 +216,7 @@ func TestTimerSeries(t *testing.T) {
 // Repeated scrapes share one database read, and the series of the process remain during an outage.
 func TestScrapeIsCachedAndSurvivesAnOutage(t *testing.T) {
 	t.Parallel()
-	ts, link := apitest.NewServerWithLink(t)
+	ts, link := apitest.NewServerWithLink(t, apitest.WithoutListener)
 	ts.Exporter.SetMaxAge(time.Hour) // the default of one second is too short for a slow machine
 	require.Equal(t, http.StatusOK, ts.Get("/metrics/prometheus").Status)
 	calls := ts.Counters.Get(metrics.DBCalls)
