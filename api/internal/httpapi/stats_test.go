@@ -96,6 +96,7 @@ func TestStatsRoutesReportRefreshedCounts(t *testing.T) {
 	series := getObject(ts, "/api/v1/status/analytics?queue=shop.cart&interval=week")
 	points := series["dataPoints"].([]any)
 	require.Len(t, points, 25)
+	require.Len(t, getObject(ts, "/api/v1/status/analytics?from=2026-01-01T00:00:00Z&to=2026-01-01T00:59:59.9Z")["dataPoints"], 1, "no point begins after to")
 	require.Equal(t, "hour", series["interval"])
 	sum := 0.
 	for _, point := range points {

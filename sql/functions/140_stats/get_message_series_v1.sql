@@ -61,7 +61,7 @@ BEGIN
             SELECT to_timestamp(g.second) AS at
             FROM generate_series(
                 extract(epoch FROM date_trunc(v_interval, v_from, 'UTC'))::bigint,
-                extract(epoch FROM v_to)::bigint, v_seconds) g (second)
+                floor(extract(epoch FROM v_to))::bigint, v_seconds) g (second)
             WHERE v_from <= v_to
         )
         SELECT queen._with_flag(json_build_object(
