@@ -20,7 +20,7 @@ const (
 	reportInterval = 15 * time.Second
 	// changeInterval is how soon it reports again if it has become full or free, or needs the priorities of waiting jobs.
 	changeInterval = 2 * time.Second
-	// removalTime is how long the end of a worker may wait for its removal from the server's list.
+	// removalTime is how long the end of a worker may wait for its last report, and for its removal from the server's list.
 	removalTime = time.Second
 	// aliveInterval is how often a worker writes the file that REGENT_WORKER_ALIVE_FILE names.
 	aliveInterval = 5 * time.Second
@@ -34,11 +34,14 @@ func (s *supervisor) report(ctx context.Context) {
 	for _, d := range s.schedules {
 		body.Schedules = append(body.Schedules, rest.ReportedSchedule{Queue: d.queue, Name: d.Name})
 	}
+	// The removal could overtake an interrupted report, which would then list the worker again.
+	requests, interrupt := outlive(ctx, removalTime)
+	defer interrupt()
 	var logged []string
 	var priorities map[string]string
 	for active := true; active; active = s.awaitReport(ctx, body.Tasks, len(priorities) > 0) {
 		body.Tasks = s.reportedTasks()
-		limited, cancel := context.WithTimeout(ctx, reportInterval)
+		limited, cancel := context.WithTimeout(requests, reportInterval)
 		response, err := call[rest.WorkerReportResponse](limited, c, transient, func(ctx context.Context) (*http.Response, error) {
 			return c.ReportWorker(ctx, id, body)
 		})

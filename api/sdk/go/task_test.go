@@ -510,7 +510,7 @@ func TestAWorkerIsListedUntilItStops(t *testing.T) {
 	t.Setenv("REGENT_WORKER_ALIVE_FILE", alive)
 	server := must(regentserver.Start(t.Context(), regentserver.Options{DSN: dbtest.Reused(t).DSN, Logger: quiet}))
 	t.Cleanup(func() { require.NoError(t, server.Close()) })
-	// A stop interrupts a report, and allows only a second for the removal.
+	// A stop allows only a second each for the last report and the removal.
 	c := taskFixture{c: server.Client()}.clientThrough("/api/v1/workers/*", func(r *http.Request, send roundTripper) (*http.Response, error) {
 		return send(r.WithContext(context.WithoutCancel(r.Context())))
 	})

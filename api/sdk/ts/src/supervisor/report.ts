@@ -14,7 +14,7 @@ import { HOOK_SUFFIX } from '../worker/task-failure.js';
 const REPORT_INTERVAL_MS = 15_000;
 /** How soon it reports again if it has become full or free, or needs the priorities of waiting jobs. */
 const CHANGE_INTERVAL_MS = 2000;
-/** How long the end of a worker may wait for its removal from the server's list. */
+/** How long the end of a worker may wait for its last report, and for its removal from the server's list. */
 const REMOVAL_MS = 1000;
 const ALIVE_INTERVAL_MS = 5000;
 
@@ -36,7 +36,8 @@ export async function report(caller: Caller, describe: () => Omit<WorkerReport, 
       for (const share of shares) if (Object.hasOwn(priorities, share.task)) share.noteReady(priorities[share.task]);
       return response?.warnings;
     };
-    const warnings = await bounded({ timeoutMs: REPORT_INTERVAL_MS, signal: ended }, send).catch((error: unknown) => {
+    // The removal could overtake an interrupted report, which would then list the worker again.
+    const warnings = await bounded({ timeoutMs: REPORT_INTERVAL_MS, signal: ended, lingerMs: REMOVAL_MS }, send).catch((error: unknown) => {
       if (!(error instanceof RegentError && rejected(error))) return undefined;
       return warningsOfRefusedReport(error, describe().tasks.some(({ queue }) => queue.endsWith(HOOK_SUFFIX)));
     });
