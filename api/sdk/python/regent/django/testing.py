@@ -23,10 +23,16 @@ from .._tasks._task import BaseTask
 from .._worker._current_job import CurrentJob, as_current_job
 from ..testing import message as new_message
 from ._client import regent
-from ._database import alias, execute
+from ._database import alias, execute, in_transaction
 from ._discovery import discover
 
 __all__ = ["run_tasks"]
+
+_MAY_CALL = "SELECT has_function_privilege(CAST($1 AS text)::json ->> 'function', 'EXECUTE')::text"
+
+_LOCK_TIMERS = """
+SELECT count(pg_advisory_xact_lock(queen._timers_lock(tenant)))::text
+FROM unnest(queen._due_tenants(clock_timestamp())) AS tenant, CAST($1 AS text) AS unused"""
 
 _FIRE_TIMERS = """
 SELECT to_json(coalesce(bool_or(f.more), false))::text
@@ -84,12 +90,20 @@ def run_tasks(*queues: str, scheduled: bool = False) -> int:
     if scheduled:
         execute(query(_MAKE_TIMERS_DUE, queues=[task.name for task in tasks]))
     while True:
-        while execute(query(_FIRE_TIMERS, rows=1000)):
-            pass
+        _fire_timers()
         results = [_run(task, message) for task in tasks for message in _pop(task)]
         if not results:
             return succeeded
         succeeded += sum(results)
+
+
+def _fire_timers() -> None:
+    """First wait for a server that is firing timers, because the step would skip them. Only the schema's owner can."""
+    with in_transaction():
+        if execute(query(_MAY_CALL, function="queen._timers_lock(uuid)")):
+            execute(query(_LOCK_TIMERS))
+        while execute(query(_FIRE_TIMERS, rows=1000)):
+            pass
 
 
 def _pop(task: BaseTask[Any, Any]) -> Iterator[Message]:

@@ -482,6 +482,24 @@ class Commits(TransactionTestCase):
             bill.using(delay=3600).debounce("k", Invoice("ben", amount))
         self.assertEqual((run_tasks(scheduled=True), sorted(notes())), (2, ["a", "ben 2"]))
 
+    def test_a_scheduled_job_runs_although_a_server_is_firing_timers(self) -> None:
+        note.using(run_after=timezone.now() + timedelta(hours=1)).enqueue("a")
+        server = self.enterContext(contextlib.closing(connection.Database.connect(connection_string(connection))))
+        cursor, session, ended = server.cursor(), sql("SELECT pg_backend_pid()"), threading.Event()
+        cursor.execute("SELECT pg_advisory_xact_lock(queen._timers_lock(tenant_id)) FROM queen.log_timers")
+
+        def commit_when_awaited() -> None:
+            while not ended.wait(0.02):
+                cursor.execute("SELECT WHERE pg_backend_pid() = ANY (pg_blocking_pids(%s))", [session])
+                if cursor.rowcount:
+                    server.commit()
+
+        thread = threading.Thread(target=commit_when_awaited)
+        thread.start()
+        self.addCleanup(thread.join)
+        self.addCleanup(ended.set)
+        self.assertEqual((run_tasks(scheduled=True), notes()), (1, ["a"]))
+
     def test_a_rollback(self) -> None:
         with transaction.atomic():
             result = note.enqueue("a")
