@@ -73,7 +73,7 @@ var deliveryScenarios = []scenario{
 		f.setControls(`{"maxConcurrency":4}`)
 		f.start(workerConfig{})
 		f.awaitDone(40)
-		require.Equal(f, len(f.lines("pop")), f.count("pop", "1"))
+		require.Empty(f, f.linesExcept("pop", "1"))
 	}},
 }
 

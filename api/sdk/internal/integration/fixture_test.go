@@ -31,6 +31,7 @@ import (
 var waitLimit = min(dbtest.Scaled(time.Minute), 5*time.Minute)
 
 // keptLease is the lease time, in milliseconds, of a scenario that waits for renewals but must not lose a lease.
+// It implies fixture.longLeases.
 const keptLease = 5000
 
 // fixture is the database, server and worker process of one scenario in one language.
@@ -51,6 +52,8 @@ type fixture struct {
 	released atomic.Bool
 	// ungoverned makes the proxy hide only that the server returns tokens and isolates crashes.
 	ungoverned atomic.Bool
+	// longLeases makes the proxy ask for leases of an hour, so that no stall ends one. Workers still go by their own lease time.
+	longLeases atomic.Bool
 	// intercept, if set, sees each request first, and reports whether it has responded.
 	intercept atomic.Pointer[func(http.ResponseWriter, *request) bool]
 	// connections has the client address of each request as a key.
@@ -126,6 +129,9 @@ func (f *fixture) spread(n int, action string) {
 
 func (f *fixture) start(cfg workerConfig) {
 	cfg.URL, cfg.Gate = f.url, f.gate
+	if cfg.LeaseMs == keptLease {
+		f.longLeases.Store(true)
+	}
 	config, err := json.Marshal(cfg)
 	require.NoError(f, err)
 	ctx, cancel := context.WithCancel(f.Context())
@@ -216,6 +222,11 @@ func (f *fixture) awaitLine(word, pattern string) {
 func (f *fixture) count(word, pattern string) int {
 	matcher := regexp.MustCompile("^(" + pattern + ")$")
 	return len(slices.DeleteFunc(f.lines(word), func(rest string) bool { return !matcher.MatchString(rest) }))
+}
+
+// linesExcept returns those of lines(word) that do not match pattern.
+func (f *fixture) linesExcept(word, pattern string) []string {
+	return slices.DeleteFunc(f.lines(word), regexp.MustCompile("^("+pattern+")$").MatchString)
 }
 
 // awaitLeases waits until the group holds n leases.

@@ -71,6 +71,7 @@ var leaseAgeScenarios = []scenario{
 	}},
 	{name: "expiry: a batch does not go on while its renewals fail", run: func(f *fixture) {
 		f.push("a", "wait", "ok")
+		f.longLeases.Store(true)
 		f.start(workerConfig{Batch: 100, LeaseMs: shortLease})
 		f.await(1, "run 1")
 		resume := f.hold(func(r *request) bool { return r.Acknowledgments == nil && !strings.HasSuffix(r.URL.Path, "/controls") })
@@ -100,6 +101,7 @@ var leaseAgeScenarios = []scenario{
 	}},
 	{name: "expiry: a handler is not called after its middleware has waited for too long", run: func(f *fixture) {
 		f.push("a", "wait in middleware")
+		f.longLeases.Store(true)
 		f.start(workerConfig{Middleware: true, LeaseMs: shortLease})
 		f.await(1, "say outer q")
 		f.hold(func(r *request) bool { return r.Acknowledgments == nil })
@@ -198,6 +200,10 @@ func (f *fixture) awaitExpiry() {
 
 // cancelAfterExpiry waits until the lease of partition a has expired, and cancels one of its jobs.
 func (f *fixture) cancelAfterExpiry(n int) {
+	if f.longLeases.Load() {
+		time.Sleep(shortLease * time.Millisecond)
+		f.expireLeases()
+	}
 	f.awaitExpiry()
 	require.Equal(f, "canceled", f.jobs("cancel", "a", n))
 }

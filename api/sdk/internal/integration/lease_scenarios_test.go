@@ -19,6 +19,12 @@ import (
 var leaseScenarios = []scenario{
 	{name: "one pop fills all slots and their leases are renewed together", run: func(f *fixture) {
 		f.spread(20, "wait")
+		f.onRequest(func(_ http.ResponseWriter, r *request) bool {
+			if r.LeaseIds != nil && r.Seconds*1000 != keptLease {
+				f.Errorf("a renewal asks for %d seconds", r.Seconds)
+			}
+			return false
+		})
 		f.start(workerConfig{Concurrency: 20, LeaseMs: keptLease})
 		f.awaitLine("extend", "20")
 		require.Equal(f, []string{"20"}, f.lines("pop"))
@@ -39,11 +45,13 @@ var leaseScenarios = []scenario{
 	{name: "workers with slow handlers share the partitions", run: func(f *fixture) {
 		f.start(workerConfig{})
 		f.start(workerConfig{})
-		f.await(2, "request /api/v1/pop")
-		f.spread(10, "slow")
-		f.awaitLeases(2)
+		f.spread(2, "wait")
+		f.await(2, "run ")
+		f.spread(8, "slow")
+		time.Sleep(300 * time.Millisecond) // the first calls are as slow as the others
+		f.openGate()
 		f.awaitDone(10)
-		require.Equal(f, len(f.lines("pop")), f.count("pop", "1"), "no worker takes more than it can start")
+		require.Empty(f, f.linesExcept("pop", "1"), "no worker takes more than it can start")
 	}},
 	{name: "a batch is acknowledged by its last offset unless ids repeat or a message fails", run: func(f *fixture) {
 		f.configure(`{"dedupWindowSeconds":0}`)
@@ -73,18 +81,22 @@ var leaseScenarios = []scenario{
 		f.awaitLine("acks", `.*=unstarted`)
 		f.await(3, "extend ")
 		f.awaitLeases(1)
-		require.Equal(f, len(f.lines("extend")), f.count("extend", "1"))
+		require.Empty(f, f.linesExcept("extend", "1"))
 		require.Equal(f, []string{"1", "1"}, f.attemptsAvailable())
 	}},
 	{name: "a stop releases the leases that have not started", run: func(f *fixture) {
-		resume := f.startAhead(workerConfig{GraceMs: 20})
+		resume := f.startAhead(workerConfig{GraceMs: 20, LeaseMs: hourMs})
 		f.spread(3, "wait")
 		resume()
 		f.await(f.pushed-2, "run ")
 		f.terminate()
 		f.requireExit(0)
-		f.awaitLeases(0)
-		require.Equal(f, []string{"1", "1", "2"}, f.attemptsAvailable())
+		var attempts []string
+		require.Eventually(f, func() bool { // the server may still be releasing what an interrupted pop has claimed
+			attempts = append(attempts, f.attemptsAvailable()...)
+			return len(attempts) >= 3
+		}, waitLimit, 20*time.Millisecond)
+		require.ElementsMatch(f, []string{"1", "1", "2"}, attempts)
 	}},
 	{name: "after a stop, a pop outlasts the acks, which may release messages to it", run: func(f *fixture) {
 		if f.language.name == "Python" {
@@ -179,7 +191,6 @@ var leaseScenarios = []scenario{
 		f.push("a", "wait")
 		f.start(workerConfig{Concurrency: 2, LeaseMs: keptLease})
 		f.await(1, "run 1")
-		f.update(`UPDATE queen.log_consumers SET lease_expires_at = now() + '1 hour'`)
 		tx := f.lockCursor("a")
 		f.await(2, "extend 1")
 		f.openGate()
@@ -262,8 +273,8 @@ var leaseScenarios = []scenario{
 		f.spread(20, "ok")
 		f.awaitDone(23)
 		require.Len(f, f.acked(), 23)
-		require.Equal(f, len(f.lines("acks")), f.count("acks", `( ?\d+=completed)+`))
-		require.Equal(f, len(f.lines("pop"))-1, f.count("pop", "1"))
+		require.Empty(f, f.linesExcept("acks", `( ?\d+=completed)+`))
+		require.Len(f, f.linesExcept("pop", "1"), 1)
 		require.Empty(f, f.lines("hook"))
 
 		f.released.Store(false)
@@ -295,6 +306,7 @@ func (f *fixture) startAhead(cfg workerConfig) (resume func()) {
 	f.Helper()
 	resume = f.hold(func(r *request) bool {
 		leases, _ := strconv.Atoi(r.URL.Query().Get("leases"))
+		r.waitSince(time.Now())
 		return leases >= 3
 	})
 	f.start(cfg)

@@ -63,15 +63,19 @@ func (f *fixture) runExample(e *example, command []string) {
 	if e.setUp != "" {
 		f.exec(e.setUp)
 	}
-	ctx, cancel := context.WithTimeout(f.Context(), waitLimit)
+	limit := waitLimit
+	env := clientEnv("REGENT_URL="+f.url, "DATABASE_URL="+f.databaseURL(), "PYTHONPATH="+must(filepath.Abs(python.dir)))
+	if e.has(`Regent\.(embed|start)\(|Server\b|regenttest\.Start`) {
+		limit *= 4 // it may create a database cluster
+		if os.Getenv("REGENT_BIN") == "" {
+			env = append(env, "REGENT_BIN="+must(regentCommand()))
+		}
+	}
+	ctx, cancel := context.WithTimeout(f.Context(), limit)
 	defer cancel()
 	var output transcript
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = f.TempDir(), &output, &output, time.Second
-	cmd.Env = clientEnv("REGENT_URL="+f.url, "DATABASE_URL="+f.databaseURL(), "PYTHONPATH="+must(filepath.Abs(python.dir)))
-	if e.has(`Regent\.(embed|start)\(|Server\b|regenttest\.Start`) && os.Getenv("REGENT_BIN") == "" {
-		cmd.Env = append(cmd.Env, "REGENT_BIN="+must(regentCommand()))
-	}
+	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = f.TempDir(), env, output.file(f), output.file(f)
 	require.NoError(f, cmd.Start())
 	exited := make(chan error, 1)
 	go func() { exited <- cmd.Wait() }()

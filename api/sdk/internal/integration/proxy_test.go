@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"strings"
+	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
 )
@@ -41,8 +43,13 @@ func (f *fixture) proxy(server http.Handler, w http.ResponseWriter, r *http.Requ
 	_ = json.Unmarshal(body, &parsed.ExtendLeasesRequest)
 	f.inFlight.Store(parsed, true)
 	defer f.inFlight.Delete(parsed)
+	if query := r.URL.Query(); parsed.isPop() && f.longLeases.Load() {
+		query.Set("leaseSeconds", "3600")
+		r.URL.RawQuery = query.Encode()
+	}
+	intercept := f.intercept.Load() // a test may replace it as soon as the request is recorded
 	f.record(parsed)
-	if intercept := f.intercept.Load(); intercept != nil && (*intercept)(w, parsed) {
+	if intercept != nil && (*intercept)(w, parsed) {
 		return
 	}
 	switch {
@@ -62,9 +69,9 @@ func (f *fixture) proxy(server http.Handler, w http.ResponseWriter, r *http.Requ
 	case f.ungoverned.Load():
 		r.URL.RawQuery = strings.NewReplacer("isolateCrashes", "unknown", "unorderedBatch", "unknownBatch").Replace(r.URL.RawQuery)
 		r.Header.Del("Accept-Encoding")
-		server.ServeHTTP(withoutWaitedMs{w}, r)
+		parsed.server.ServeHTTP(withoutWaitedMs{w}, r)
 	default:
-		server.ServeHTTP(w, r)
+		parsed.server.ServeHTTP(w, r)
 	}
 }
 
@@ -77,6 +84,39 @@ func (w withoutWaitedMs) Write(body []byte) (int, error) {
 }
 
 func (w withoutWaitedMs) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+// waitSince makes the response to a pop say that the server has had it since then. The worker does not count that
+// time toward the age at which it releases a lease that has not started.
+func (r *request) waitSince(since time.Time) {
+	server := r.server
+	r.Header.Del("Accept-Encoding")
+	r.server = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { server.ServeHTTP(waitedSince{w, since}, r) })
+}
+
+type waitedSince struct {
+	http.ResponseWriter
+	since time.Time
+}
+
+func (w waitedSince) WriteHeader(status int) {
+	w.Header().Del("Content-Length")
+	w.ResponseWriter.WriteHeader(status)
+}
+
+func (w waitedSince) Write(body []byte) (int, error) {
+	waited := fmt.Appendf(nil, `"waitedMs":%d,"was":`, time.Since(w.since).Milliseconds())
+	return w.ResponseWriter.Write(bytes.Replace(body, []byte(`"waitedMs":`), waited, 1))
+}
+
+func (w waitedSince) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+// postdateResponses makes further responses claim to be from the future, so that no lease is released for its age.
+func (f *fixture) postdateResponses() {
+	f.onRequest(func(_ http.ResponseWriter, r *request) bool {
+		r.waitSince(time.Now().Add(-time.Hour))
+		return false
+	})
+}
 
 func (f *fixture) record(r *request) {
 	f.connections.Store(r.RemoteAddr, true)

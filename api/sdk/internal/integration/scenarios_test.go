@@ -82,7 +82,7 @@ var scenarios = []scenario{
 	{name: "a back-off holds only its partition and the queue's setting wins", run: func(f *fixture) {
 		f.push("a", "fail", "ok")
 		f.start(workerConfig{BackoffMs: hourMs})
-		f.await(1, "delay ")
+		f.awaitQuery(`SELECT '' FROM queen.log_consumers WHERE retry_at > now()`)
 		f.push("b", "ok")
 		f.awaitDone(1)
 		f.configure(`{"retryBackoffMs":1,"retryLimit":1}`)

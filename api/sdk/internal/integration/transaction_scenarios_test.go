@@ -108,6 +108,7 @@ var transactionScenarios = []scenario{
 	}},
 	{name: "a lease that the handler's own ack has ended is not reported as lost", run: func(f *fixture) {
 		f.push("a", "own:ok:ok:wait")
+		f.longLeases.Store(true)
 		f.start(workerConfig{Database: f.databaseURL(), LeaseMs: 8000})
 		f.awaitDone(1)
 		f.push("a", "ok")

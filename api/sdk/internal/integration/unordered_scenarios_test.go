@@ -1,27 +1,11 @@
 package integration
 
 import (
-	"bytes"
-	"net/http"
 	"strconv"
 	"strings"
 
 	"github.com/stretchr/testify/require"
 )
-
-// waitedForAnHour changes the waitedMs of a response.
-type waitedForAnHour struct{ http.ResponseWriter }
-
-func (w waitedForAnHour) WriteHeader(status int) {
-	w.Header().Del("Content-Length")
-	w.ResponseWriter.WriteHeader(status)
-}
-
-func (w waitedForAnHour) Write(body []byte) (int, error) {
-	return w.ResponseWriter.Write(bytes.Replace(body, []byte(`"waitedMs":`), []byte(`"waitedMs":3600000,"was":`), 1))
-}
-
-func (w waitedForAnHour) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 // unorderedScenarios are about queues with ordered: false. Unless they say otherwise, all their jobs share a partition.
 var unorderedScenarios = []scenario{
@@ -44,6 +28,7 @@ var unorderedScenarios = []scenario{
 		f.push("a", "wait", "wait", "wait", "ok")
 		f.start(workerConfig{Concurrency: 3, LeaseMs: keptLease, GraceMs: 20})
 		f.await(3, "handler is still running") // for longer than the lease time
+		f.await(2, "extend ")
 		require.ElementsMatch(f, []string{"1 1", "2 1", "3 1"}, f.lines("run"))
 		f.terminate()
 		f.requireExit(0)
@@ -52,6 +37,7 @@ var unorderedScenarios = []scenario{
 	{name: "unordered: new jobs start oldest first, and each has its own attempts", run: func(f *fixture) {
 		f.configure(`{"ordered":false,"retryLimit":2}`)
 		f.push("a", "fail", "fail once", "ok", "fail once")
+		f.postdateResponses() // a newer job could overtake one that is being released
 		f.start(workerConfig{BackoffMs: 1})
 		f.awaitDone(4)
 		require.Regexp(f, `^1 (1 )*2 ([12] )*3 ([12] )*4`, f.handled())
@@ -63,15 +49,7 @@ var unorderedScenarios = []scenario{
 		resume := f.startAhead(workerConfig{})
 		f.push("a", "wait", "ok")
 		last := strconv.Itoa(f.pushed)
-		// The next pop brings back the job that the worker has released. Its response claims to be from the future, so
-		// that the job would never have waited for long enough.
-		f.onRequest(func(w http.ResponseWriter, r *request) bool {
-			if r.isPop() {
-				r.Header.Del("Accept-Encoding")
-				r.server.ServeHTTP(waitedForAnHour{w}, r.Request)
-			}
-			return r.isPop()
-		})
+		f.postdateResponses() // the next pop brings back the job that the worker has released
 		resume()
 		f.await(2, last+"=unstarted")
 		f.awaitLeases(1)
@@ -83,7 +61,7 @@ var unorderedScenarios = []scenario{
 		f.start(workerConfig{Loop: "batch"})
 		f.awaitDone(3)
 		require.ElementsMatch(f, []string{"1 2 3", "1", "2", "3"}, f.lines("batch"))
-		require.Equal(f, len(f.lines("run")), f.count("run", `\d 1`))
+		require.Empty(f, f.linesExcept("run", `\d 1`))
 		require.Equal(f, []string{"2 " + f.bug}, f.deadLetters())
 	}},
 	{name: "unordered: a batch handler's delay applies to its whole call and to no other job", run: func(f *fixture) {

@@ -80,12 +80,17 @@ func runGoWorker(config string) error {
 		cfg.runSeveral()
 		return nil
 	}
-	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	signaled, restore := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	defer restore()
+	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
 	if cfg.DSN != "" && cfg.Program == "" {
 		return pushInTransactions(ctx, cfg.DSN)
 	}
-	context.AfterFunc(ctx, func() { fmt.Println("stopping") })
+	context.AfterFunc(signaled, func() {
+		stop() // it has reached every derived context when the test sees the line
+		fmt.Println("stopping")
+	})
 	var options []regent.Option
 	if cfg.Tries > 0 {
 		options = append(options, regent.WithTries(cfg.Tries))
