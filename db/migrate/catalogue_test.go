@@ -57,7 +57,9 @@ func TestFunctionRules(t *testing.T) {
 }
 
 // TestPlpgsqlCheck lets plpgsql_check read every function body. It needs the
-// extension: with REGENT_LINT set a server without it is a failure.
+// extension: with REGENT_LINT set a server without it is a failure. "make lint" runs it.
+//
+//test:stage
 func TestPlpgsqlCheck(t *testing.T) {
 	t.Parallel()
 	b := setup(t)

@@ -299,7 +299,7 @@ BEGIN
     ASSERT (r.segments, r.reclaimed, r.done) = (1, 3, false), 'equal is young enough: ' || r::text;
     SELECT * INTO r FROM queen.log_purge_hashes_step_v1(v_id, pg_temp.at(4), 3);
     ASSERT (r.segments, r.reclaimed, r.done) = (0, 1, true), r::text;
-    ASSERT (SELECT array_agg(t.base_offset ORDER BY 1) = '{12,15}' FROM queen.log_txns t WHERE t.partition_id = v_id), 'a whole prefix';
+    ASSERT (SELECT array_agg(t.base_offset ORDER BY t.base_offset) = '{12,15}' FROM queen.log_txns t WHERE t.partition_id = v_id), 'a whole prefix';
     ASSERT (SELECT count(*) = 6 FROM queen.log_segments WHERE partition_id = v_id), 'messages stay';
     PERFORM queen.log_purge_hashes_step_v1(v_id, now());
     PERFORM queen.log_purge_hashes_step_v1(v_id, now());
