@@ -20,6 +20,8 @@ from regent.testing import capture
 
 Function = Callable[..., Any]
 
+SEEDS = range(5000 if os.environ.get("REGENT_TEST_LONG") else 200)
+
 
 class MessageKind(Enum):
     MAIL = "mail"
@@ -59,7 +61,7 @@ def decorate(statement: str, function: Function, seen: list[Any]) -> Function:
     return functools.wraps(function)(names["wrap"](function))
 
 
-def draw_parameters(draw: random.Random, decorator: str | None) -> str:
+def draw_parameters(draw: random.Random, decorator: str | None) -> list[str]:
     def parameter(name: str, has_default: bool = False) -> str:
         kind = draw.choice(list(VALUES))
         return name + (f": {kind}" if kind else "") + (f" = VALUES[{kind!r}][0]" if has_default else "")
@@ -78,7 +80,13 @@ def draw_parameters(draw: random.Random, decorator: str | None) -> str:
     keywords = [parameter(name, draw.random() < 0.7) for name in ["more", "options"][: draw.randint(0, 2)]]
     keywords += [db + draw.choice(["", " = None"])] * (decorator == "keyword")
     parts += [parameter("*rest")] if has_rest else ["*"] * bool(keywords)
-    return ", ".join(parts + keywords + [parameter("**others")] * (draw.random() < 0.2))
+    return parts + keywords + [parameter("**others")] * (draw.random() < 0.2)
+
+
+def define(source: str, decorator: str | None, seen: list[Any]) -> Function:
+    names: dict[str, Any] = globals() | {"seen": seen, "threading": threading}
+    exec(f"{source}: seen.append(locals())", names)
+    return decorate(DECORATORS[decorator], names["run"], seen) if decorator else names["run"]
 
 
 def draw_call(draw: random.Random, function: Function) -> tuple[list[Any], dict[str, Any]]:
@@ -104,13 +112,11 @@ class Calls(unittest.TestCase):
         self.jobs = self.enterContext(capture(self.regent))
 
     def test_random_signatures_decorators_and_calls(self) -> None:
-        for seed in range(5000 if os.environ.get("REGENT_TEST_LONG") else 200):
+        for seed in SEEDS:
             draw, seen = random.Random(seed), list[Any]()
             decorator = draw.choice([None, None, *DECORATORS])
-            source = f"{'async ' * (draw.random() < 0.1)}def run({draw_parameters(draw, decorator)})"
-            names: dict[str, Any] = globals() | {"seen": seen, "threading": threading}
-            exec(f"{source}: seen.append(locals())", names)
-            function = decorate(DECORATORS[decorator], names["run"], seen) if decorator else names["run"]
+            source = f"{'async ' * (draw.random() < 0.1)}def run({', '.join(draw_parameters(draw, decorator))})"
+            function = define(source, decorator, seen)
             task = self.regent.task(str(seed), arguments=draw.random() < 0.2, retry_limit=0)(function)
             task._function.check_types()  # as a worker does when it starts
             for args, kwargs in (draw_call(draw, function) for _ in range(3)):
@@ -123,6 +129,38 @@ class Calls(unittest.TestCase):
                     task.enqueue(*args, **kwargs)
                     self.jobs.run()
                     self.assertEqual(repr(seen), expected)
+
+    def test_a_message_in_any_position_displaces_no_argument(self) -> None:
+        for seed in SEEDS:
+            draw, seen = random.Random(seed), list[Any]()
+            decorator = draw.choice([None, "first", *DECORATORS])
+            parts = draw_parameters(draw, decorator)
+            if not (places := [i + 1 for i, part in enumerate(parts) if not part.startswith("**")]):
+                continue
+            without = define(f"def run({', '.join(parts)})", decorator, seen)
+            place = draw.choice(places)
+            parts.insert(place, "message: Message" + " = None" * any("=" in part for part in parts[:place]))
+            source = f"def run({', '.join(parts)})"
+            options = {"arguments": draw.random() < 0.2, "retry_limit": 0}
+            task = self.regent.task(str(seed), **options)(define(source, decorator, seen))
+            args, kwargs = draw_call(draw, without)
+            with self.subTest(source, seed=seed, decorator=decorator, args=args, kwargs=kwargs, **options):
+                without(*args, **kwargs)
+                expected = seen[-1]
+                task.enqueue(*args, **kwargs)
+                self.jobs.run()
+                self.assertIsInstance(seen[-1].pop("message"), Message)
+                self.assertEqual(seen[-1], expected)
+
+    def test_a_second_parameter_without_an_annotation_follows_a_supplied_one(self) -> None:
+        seen = list[Any]()
+        function = define("def run(db: threading.Thread, user, copies: int = 1, day: date = None)", "first", seen)
+        task = self.regent.task("t", retry_limit=0)(function)
+        for user in 7, date.min:
+            task.enqueue(user).wait()
+            self.assertEqual(seen[-1], {"db": "db", "user": user, "copies": 1, "day": None})
+        task.enqueue(8, day=None)
+        self.assertEqual(self.jobs.of(task)[-1].payload, {"user": 8, "day": None})
 
     def test_equal_calls_are_one_job_with_one_key(self) -> None:
         def run(user: int = 1, language: str = "en") -> None: ...

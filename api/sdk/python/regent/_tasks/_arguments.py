@@ -6,6 +6,7 @@ written, and the names only select the types with which the values are decoded.
 
 import contextlib
 import functools
+import itertools
 import json
 from collections.abc import Callable, Mapping, Sequence
 from inspect import Parameter
@@ -19,6 +20,7 @@ from ._celery_names import no_option
 from ._function import POSITIONAL, Bound, TaskFunction, fits
 from ._parameters import Call, Named, Parameters
 from ._payload_key import payload_key
+from ._supplied import supplied_arguments
 
 ARGUMENTS_HEADER = "regent-arguments"
 """Says that a payload is an object of arguments by name. A payload without it can be that too."""
@@ -39,12 +41,14 @@ class ArgumentFunction(TaskFunction):
     def __init__(self, task: str, function: Callable[..., Any]):
         super().__init__(task, function)
         self._positional = [p for p in self._signature.parameters.values() if p.kind in POSITIONAL]
+        self._implied: Parameter | None = None
+        """A parameter without an annotation that receives the Message unless the call has given it a value."""
         self._types: dict[str, tuple[Any, Decoder]] = {}
         self._key_functions: list[Callable[[Named], object]] = []
 
     @functools.cached_property
     def _message(self) -> Parameter | None:
-        """The parameter that receives the Message."""
+        """The parameter that is declared as the Message."""
         return self._find_message()
 
     def _find_message(self) -> Parameter | None:
@@ -57,9 +61,10 @@ class ArgumentFunction(TaskFunction):
         return self._without(self._message)
 
     def _without(self, message: Parameter | None) -> Parameters:
-        kept = [p for p in self._signature.parameters.values() if p is not message or p.annotation is p.empty]
+        kept = [p for p in self._signature.parameters.values() if p is not message]
         parameters = Parameters(self._signature.replace(parameters=kept), self._wrappers)
-        parameters.required = [name for name in parameters.required if not message or name != message.name]
+        if self._implied:
+            parameters.required.remove(self._implied.name)
         return parameters
 
     def bind(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Bound:
@@ -109,10 +114,15 @@ class ArgumentFunction(TaskFunction):
             changed = sum(type(got[n]) is not type(v) or (got[n] == v) is False for n, v in call.value.items())
             return changed, len(self._missing(call.value))
 
+        def preference(call: Bound) -> tuple[int, int]:
+            skipped = itertools.takewhile(lambda name: name not in call.value, self._parameters.orders[0])
+            optional = sum(name not in self._parameters.required for name in skipped)
+            return optional, sum(self._type(name)[0] is Any for name in call.value)
+
         least = min(ranks := [doubts(call) for call in calls])
         calls = [call for call, rank in zip(calls, ranks, strict=True) if rank == least]
         by_keys: dict[str, Bound] = {}
-        for call in sorted(calls, key=lambda call: sum(self._type(name)[0] is Any for name in call.value)):
+        for call in sorted(calls, key=preference):
             with contextlib.suppress(Exception):  # if no naming suits a key function, the task reports its error
                 by_keys.setdefault(repr([key_of(call.value) for key_of in self._key_functions]), call)
         if len(by_keys) > 1:
@@ -155,9 +165,23 @@ class ArgumentFunction(TaskFunction):
         (args, kwargs), parameter = call, self._message
         if parameter is None or parameter.name in values:
             return call
-        if parameter in self._positional and (index := self._positional.index(parameter)) <= len(args):
-            return [*args[:index], message, *args[index:]], kwargs
+        if parameter in self._positional:
+            index = self._positional.index(parameter)
+            before = self._positional[self._leading_supplied : index]
+            if len(before) < len(args) or parameter.kind is parameter.POSITIONAL_ONLY:
+                args, index = args + [p.default for p in before[len(args) :] if p.default is not p.empty], len(before)
+            if index <= len(args):
+                return [*args[:index], message, *args[index:]], kwargs
         return args, kwargs | {parameter.name: message}
+
+    @functools.cached_property
+    def _leading_supplied(self) -> int:
+        """How many arguments the decorators put before those of a call, as their source or the types show."""
+        count = supplied_arguments(self._function).leading
+        if any(p.kind in POSITIONAL for wrapper in self._wrappers for p in wrapper.parameters.values()):
+            return count  # a wrapper may convert an argument of its own
+        before = itertools.takewhile(lambda p: p is not self._message, self._positional)
+        return max(count, len(list(itertools.takewhile(lambda p: self._is_supplied(p.name), before))))
 
     def key_function(self, option: str, function: Callable[..., object]) -> Callable[[Any], object]:
         key_of = Parameters(self._signature, self._wrappers).key_function(option, function)

@@ -17,7 +17,7 @@ from .._core._types import Message
 from ._arguments import ARGUMENTS_HEADER, ArgumentFunction, _ByName
 from ._arrival import check_arrival
 from ._function import Bound, fits, wrappers_of
-from ._parameters import Parameters
+from ._parameters import Call, Named, Parameters
 from ._payload_key import payload_key
 from ._supplied import supplied_arguments
 
@@ -37,16 +37,14 @@ class PayloadFunction(ArgumentFunction):
     def __init__(self, task: str, function: Callable[..., Any]):
         super().__init__(task, function)
         self._first = self._positional[0] if self._positional else None
+        self._implied = next((p for p in self._positional[1:2] if p.annotation is p.default is p.empty), None)
 
     def takes_payload(self) -> bool:
         """Report whether the function can be called with one payload, and perhaps the Message."""
-        return fits(self._signature, range(1 + (self._find_message() in self._positional[1:2])), {})
+        return fits(self._signature, range(1 + ((self._implied or self._find_message()) in self._positional[1:2])), {})
 
     def _find_message(self) -> Parameter | None:
-        """A required second parameter without an annotation receives it unless the call has given a value."""
         for second in self._positional[1:2]:
-            if second.annotation is second.empty and second.default is second.empty:
-                return second
             with contextlib.suppress(TypeError):  # such a name may stand for Message only in the type checker
                 if "Message" in str(second.annotation) and Any in alternatives(self._evaluate(second.annotation)):
                     return second
@@ -116,16 +114,24 @@ class PayloadFunction(ArgumentFunction):
         return dict(value) if type(value) is _ByName else {self._first.name if self._first else "payload": value}
 
     def call(self, message: Message) -> Any:
-        if type(message.value) is not _ByName and not (self._first and (self._wrappers or self._message)):
+        is_plain = not (self._first and (self._wrappers or self._implied or self._message))
+        if is_plain and type(message.value) is not _ByName:
             return self._function(message.value)
-        if not (self._wrappers and self._message and self._message.annotation is Parameter.empty):
+        if not (self._wrappers and self._implied) or self._is_second_supplied:
             return super().call(message)
-        if self._is_second_supplied:
-            args, kwargs = self._as_written(self.arguments(message.value), message.headers)
-            return self._function(*args, **kwargs)
         with self._noting_refusal():
             result = super().call(message)
         return self._await(result) if inspect.isawaitable(result) else result
+
+    def _with_message(self, call: Call, values: Named, message: Message | None) -> Call:
+        (args, kwargs), second = call, self._implied
+        if not second or second.name in values or self._is_second_supplied:
+            return super()._with_message(call, values, message)
+        if not args:
+            return args, kwargs | {second.name: message}
+        if self._leading_supplied and self._positional[0].name not in values:  # args[0] reaches the second parameter
+            return super()._with_message(call, values, message)
+        return [args[0], message, *args[1:]], kwargs
 
     async def _await(self, result: Awaitable[object]) -> object:
         with self._noting_refusal():
@@ -148,7 +154,7 @@ class PayloadFunction(ArgumentFunction):
     @functools.cached_property
     def _is_second_supplied(self) -> bool:
         """Whether the arguments of the decorators leave no room for the Message after the payload."""
-        count, keywords = supplied_arguments(self._function)
+        count, _, keywords = supplied_arguments(self._function)
         later = {p.name: None for p in self._positional[1:] if p.name in keywords}
         try:
             self._signature.bind_partial(*range(2 + count), **later)
@@ -158,7 +164,7 @@ class PayloadFunction(ArgumentFunction):
 
     def key_function(self, option: str, function: Callable[..., object]) -> Callable[[Any], object]:
         """A function of one value receives the first argument, whatever it names: stored keys depend on that."""
-        parameters, message = Parameters(self._signature, self._wrappers), self._find_message()
+        parameters, message = Parameters(self._signature, self._wrappers), self._implied or self._find_message()
         names = parameters.named_by(function)
         takes_all = names or (inspect.isfunction(function) and parameters.all_fit(function))
         if not _takes_one(function) and (takes_all or not wrappers_of(function)):

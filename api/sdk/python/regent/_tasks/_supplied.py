@@ -4,22 +4,30 @@ import ast
 import contextlib
 import inspect
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
 
-def supplied_arguments(function: Any) -> tuple[int, set[str]]:
-    """Return the number of positional arguments and the keywords. It misses those that a wrapper adds indirectly."""
-    count, keywords = 0, set[str]()
+class Supplied(NamedTuple):
+    positional: int
+    leading: int
+    """How many of the positional arguments come before those of the call."""
+    keywords: set[str]
+
+
+def supplied_arguments(function: Any) -> Supplied:
+    """It misses those that a wrapper adds indirectly."""
+    count, leading, keywords = 0, 0, set[str]()
     while hasattr(function, "__wrapped__"):
         with contextlib.suppress(Exception):  # its source can be missing, or have changed since the import
             if calls := list(_additions(function)):
-                count += min(added for added, _ in calls)
-                keywords = keywords.union(*(names for _, names in calls))
+                count += min(call.positional for call in calls)
+                leading += min(call.leading for call in calls)
+                keywords = keywords.union(*(call.keywords for call in calls))
         function = function.__wrapped__
-    return count, keywords
+    return Supplied(count, max(leading, 0), keywords)
 
 
-def _additions(wrapper: Any) -> Iterator[tuple[int, set[str]]]:
+def _additions(wrapper: Any) -> Iterator[Supplied]:
     """Yield what each call of the wrapped function adds to the wrapper's own *args."""
     if inspect.isfunction(wrapper):
         code, scope = wrapper.__code__, inspect.getclosurevars(wrapper).nonlocals
@@ -34,9 +42,10 @@ def _additions(wrapper: Any) -> Iterator[tuple[int, set[str]]]:
     for call in nodes:
         if not isinstance(call, ast.Call) or scope.get(ast.unparse(call.func)) is not wrapper.__wrapped__:
             continue
-        if f"*{own.varargs}" in map(ast.unparse, call.args):
-            added = sum(not isinstance(argument, ast.Starred) for argument in call.args) - declared
-            yield added, (stored | {keyword.arg for keyword in call.keywords if keyword.arg}) - set(own.args)
+        if (rest := f"*{own.varargs}") in (texts := list(map(ast.unparse, call.args))):
+            single = [not isinstance(argument, ast.Starred) for argument in call.args]
+            keywords = (stored | {keyword.arg for keyword in call.keywords if keyword.arg}) - set(own.args)
+            yield Supplied(sum(single) - declared, sum(single[: texts.index(rest)]) - declared, keywords)
 
 
 def _stored_key(node: ast.AST, kwargs: str | None) -> str | None:
