@@ -99,7 +99,7 @@ func (p nodeProject) command(ctx context.Context, program string) *exec.Cmd {
 
 func (p nodeProject) run(program string) string {
 	p.Helper()
-	ctx, cancel := context.WithTimeout(p.Context(), 5*waitLimit)
+	ctx, cancel := context.WithTimeout(p.Context(), 30*time.Minute) // a long run enqueues 400,000 jobs
 	defer cancel()
 	out, err := p.command(ctx, program).CombinedOutput()
 	require.NoError(p, err, "%s: %s", program, out)
