@@ -59,7 +59,8 @@ var anyTime = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z|[+
 var anyNumber = regexp.MustCompile(`\\?"(version|txn_hash|maxTimeLag|statsAge|\w*(?i:(lag|age|overdue|oldest)_?seconds))\\?" ?: ?-?[\d.]+|"txnHash":"\w+"`)
 
 // anyTimingEffect matches members that depend on the time between two pushes, or on a slow statement of another session.
-var anyTimingEffect = regexp.MustCompile(`"(settled|retainedBytes|safe_time_held_by)\\?" ?: ?(\w+|\\?"[^"]*")|,"safeTimeHeldBy":"[^"]*"`)
+// It matches only sizes of up to four digits, so a size that includes the message of populateOwner is still compared.
+var anyTimingEffect = regexp.MustCompile(`"retainedBytes\\?" ?: ?(\d{1,4}|null)\b|"(settled|safe_time_held_by)\\?" ?: ?(\w+|\\?"[^"]*")|,"safeTimeHeldBy":"[^"]*"`)
 
 // anySeries matches counts by interval. The clock decides how many intervals there are, and which of them has a message.
 var anySeries = regexp.MustCompile(`"(dataPoints|points)\\?" ?: ?\[[^\]]*\]`)
@@ -122,6 +123,13 @@ func populate(ts *apitest.Server, tenant string) tenantObjects {
 	ts.Exec("SELECT queen.create_api_key_v1('kka6', 'admin', sha256('a'), $1)", tenant)
 	return tenantObjects{"ns": "kka1", "key": "kk7", "queue": "kka1.nn", "namespace": "kka1", "partition": "kka3", "group": "kka2", "partitionId": dead.PartitionID, "transactionId": "kka4",
 		"leaseId": leased.LeaseID, "messageId": dead.Messages[0].ID, "id": letter.ID, "traceName": "kka5", "timerKey": "kka8", "queryId": stream.QueryID, "name": "kka6"}
+}
+
+// populateOwner also stores a message that is much larger than everything that another tenant pushes in a test.
+func populateOwner(ts *apitest.Server, tenant string) tenantObjects {
+	there := populate(ts, tenant)
+	ts.Exec(`SELECT queen.push_v1($1, json_agg(md5(i::text)), $2, p_tenant_id => $3) FROM generate_series(1, 1000) i`, there["queue"], there["partition"], tenant)
+	return there
 }
 
 // tenantState returns all rows of a tenant as one text.
@@ -223,7 +231,7 @@ func TestAnotherTenantSeesNothingOverHTTP(t *testing.T) {
 func compareRoutes(t *testing.T, owner, stranger string) {
 	withHeader := func(cfg *api.Config) { cfg.TenancyHeader, cfg.TrustedProxy = true, true }
 	ts := apitest.NewServer(t, withHeader)
-	there := populate(ts, owner)
+	there := populateOwner(ts, owner)
 	missing := there.missing()
 	before := tenantState(t, ts.DB, owner)
 	b, c := ts.WithHeader("x-queen-tenant", stranger), apitest.NewServer(t, withHeader).WithHeader("X-Queen-Tenant", strings.ToUpper(stranger))
@@ -307,7 +315,7 @@ func TestAnotherTenantSeesNothingInSQL(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	require.NoError(t, migrate.Roles(t.Context(), ts.DB.DSN, nil))
-	there := populate(ts, apitest.TenantA)
+	there := populateOwner(ts, apitest.TenantA)
 	missing := there.missing()
 	before := tenantState(t, ts.DB, apitest.TenantA)
 	as := func(tenant string) (*pgx.Conn, string) {
