@@ -48,7 +48,7 @@ BEGIN
     RETURN (SELECT queen._tenant_group_lock(q.tenant_id, p_group) FROM queen.queues q WHERE q.id = p_queue_id);
 END $$;
 
--- Lets one session at a time fire the timers of a tenant. It is only tried.
+-- Lets one session at a time fire the timers of a tenant. A step only tries it, and Django's run_tasks waits for it.
 CREATE OR REPLACE FUNCTION queen._timers_lock(p_tenant_id uuid) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_tenant_id::text COLLATE "C", 67)
