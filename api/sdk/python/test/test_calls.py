@@ -162,6 +162,30 @@ class Calls(unittest.TestCase):
         task.enqueue(8, day=None)
         self.assertEqual(self.jobs.of(task)[-1].payload, {"user": 8, "day": None})
 
+    def test_only_arguments_supplied_before_those_of_the_call_move_the_message(self) -> None:
+        cases = [
+            ("user: int, message: Message, db: str", "{call}(*args, 'db')"),
+            ("db: threading.Thread, message: Message, user: int", "{call}(*('db', *args))"),
+            ("db, user, message=None", DECORATORS["first"]),  # earlier releases pass the payload and the message
+        ]
+        for i, (parameters, statement) in enumerate(cases):
+            with self.subTest(parameters):
+                seen = list[Any]()
+                function = decorate(statement, define(f"def run({parameters})", None, seen), [])
+                self.regent.task(str(i), retry_limit=0)(function).enqueue(7).wait()
+                self.assertIsInstance(seen[0].pop("message"), Message)
+                self.assertEqual(seen, [{"db": "db", "user": 7}])
+
+    def test_an_argument_that_a_wrapper_converts_does_not_move_the_message(self) -> None:
+        def run(thread: threading.Thread, message: Message) -> str:
+            return f"{thread.name} {message.attempt}"
+
+        @functools.wraps(run)
+        def wrapper(name: str, *args: Any) -> str:
+            return run(threading.Thread(name=name), *args)
+
+        self.assertEqual(self.regent.task("t", retry_limit=0)(wrapper).enqueue("a").wait(), "a 1")
+
     def test_equal_calls_are_one_job_with_one_key(self) -> None:
         def run(user: int = 1, language: str = "en") -> None: ...
 
@@ -264,6 +288,17 @@ class Calls(unittest.TestCase):
         task = self.regent.task("t")(wrapper)
         self.assertEqual(task.enqueue("a", date(2030, 1, 2), suffix="b").wait(), "ab 2030")
         self.assertRaises(TypeError, task.enqueue, "a")
+
+    def test_an_argument_of_a_wrapper_is_stored_under_its_name(self) -> None:
+        def run(thread: threading.Thread, language: Any = "en") -> None: ...
+
+        @functools.wraps(run)
+        def wrapper(name: Any, **kwargs: Any) -> None:
+            run(threading.Thread(name=name), **kwargs)
+
+        task = self.regent.task("t", unique=True)(wrapper)
+        self.assertEqual([task.enqueue("a").duplicate, task.enqueue(name="a").duplicate], [False, True])
+        self.assertEqual(self.jobs.of(task)[0].payload, {"name": "a"})
 
     def test_the_hook_receives_either_form(self) -> None:
         def run(day: date, language: str = "en") -> None:

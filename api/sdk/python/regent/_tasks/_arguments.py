@@ -115,7 +115,9 @@ class ArgumentFunction(TaskFunction):
             return changed, len(self._missing(call.value))
 
         def preference(call: Bound) -> tuple[int, int]:
-            skipped = itertools.takewhile(lambda name: name not in call.value, self._parameters.orders[0])
+            declared, *others = self._parameters.orders
+            is_for_wrapper = any(name in call.value and name not in declared for order in others for name in order)
+            skipped = () if is_for_wrapper else itertools.takewhile(lambda name: name not in call.value, declared)
             optional = sum(name not in self._parameters.required for name in skipped)
             return optional, sum(self._type(name)[0] is Any for name in call.value)
 
