@@ -15,7 +15,8 @@ bootstrap:
     postgresql:
       use_pg_rewind: true
       remove_data_directory_on_rewind_failure: true
-      parameters: {wal_keep_size: 32MB}
+      # After a rewind, a node needs the WAL since the start of the last common checkpoint, and no slot has kept that.
+      parameters: {wal_keep_size: 256MB}
   initdb: [{encoding: UTF8}, {locale: C}, {wal-segsize: "1"}]
 postgresql:
   listen: "{{.Address}}"
