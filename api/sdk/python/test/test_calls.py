@@ -17,6 +17,7 @@ from uuid import UUID
 
 from regent import Message, Regent
 from regent.testing import capture
+from regent.testing import message as new_message
 
 Function = Callable[..., Any]
 
@@ -185,6 +186,22 @@ class Calls(unittest.TestCase):
             return run(threading.Thread(name=name), *args)
 
         self.assertEqual(self.regent.task("t", retry_limit=0)(wrapper).enqueue("a").wait(), "a 1")
+
+    def test_cron_passes_the_default_unless_a_decorator_supplies_that_parameter(self) -> None:
+        cases = [
+            ("payload=None", "{call}(args[0])", {"payload": None}),
+            ("payload=None, db=None", "{call}(*args, 'db')", {"payload": None, "db": "db"}),
+            ("db: threading.Thread = None", "{call}(*args, **dict(db='db'))", {"db": "db"}),
+            *(("db=None", DECORATORS[name], {"db": "db"}) for name in ("first", "last", "keyword")),
+        ]
+        for i, (parameters, statement, expected) in enumerate(cases):
+            with self.subTest(parameters, statement=statement):
+                seen = list[Any]()
+                decorated = decorate(statement, define(f"def run({parameters})", None, seen), [])
+                function = self.regent.task(str(i), cron="@daily")(decorated)._function
+                job = function.periodic()
+                function.call(new_message(function.read(job.data, job.headers), headers=job.headers))
+                self.assertEqual(seen, [expected])
 
     def test_equal_calls_are_one_job_with_one_key(self) -> None:
         def run(user: int = 1, language: str = "en") -> None: ...

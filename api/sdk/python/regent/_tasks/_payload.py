@@ -86,13 +86,23 @@ class PayloadFunction(ArgumentFunction):
 
     def periodic(self) -> Bound:
         if self._first and (default := self._first.default) is not Parameter.empty:
-            if self._wrappers and default is None:  # the usual default of a parameter that a decorator supplies
+            if self._wrappers and default is None and self._is_first_supplied(self._first):
                 return super().periodic()
             return Bound(default, json.loads(encode_typed(default)), 0, {})
         with contextlib.suppress(*MISMATCH):
             if self._first is None or self._payload_type[0] is not Any:
                 return Bound(self._payload_type[1](None), None, 0, {})
         return super().periodic()
+
+    def _is_first_supplied(self, first: Parameter) -> bool:
+        """It caches nothing, because the annotations can name classes that are not defined yet."""
+        try:
+            self._decoder("payload", self._type_of(first))
+        except TypeError:
+            return True
+        supplied = supplied_arguments(self._function)
+        no_room = not fits(self._signature, range(1 + supplied.positional), {})
+        return no_room or supplied.leading > 0 or first.name in supplied.keywords
 
     def read(self, data: Any, headers: Mapping[str, str], *, prefer_names: bool = False) -> Any:
         if ARGUMENTS_HEADER not in headers and not (self._first and self._is_supplied(self._first.name)):
