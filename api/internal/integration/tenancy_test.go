@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strconv"
@@ -128,7 +129,12 @@ func populate(ts *apitest.Server, tenant string) tenantObjects {
 // populateOwner also stores a message that is much larger than everything that another tenant pushes in a test.
 func populateOwner(ts *apitest.Server, tenant string) tenantObjects {
 	there := populate(ts, tenant)
-	ts.Exec(`SELECT queen.push_v1($1, json_agg(md5(i::text)), $2, p_tenant_id => $3) FROM generate_series(1, 1000) i`, there["queue"], there["partition"], tenant)
+	if tenant != apitest.TenantA {
+		ts = ts.WithHeader("x-queen-tenant", tenant)
+	}
+	incompressible := make([]byte, 16<<10)
+	_, _ = rand.NewChaCha8([32]byte{}).Read(incompressible) // it cannot fail
+	ts.Push(fmt.Sprintf(`{"items":[{"queue":%q,"partition":%q,"payload":"%x"}]}`, there["queue"], there["partition"], incompressible))
 	return there
 }
 
