@@ -51,7 +51,7 @@ var administrativeReads = []string{
 	"get_cluster_metrics_v1()",
 	"list_lag_v1()",
 	"list_restrictions_v1()",
-	"list_queue_metrics_v1()",
+	"list_queue_metrics_v1(3600)", // a long run outlasts the default of five minutes
 	"list_task_metrics_v1('{1}')",
 	"list_task_stats_v1()",
 	"list_retained_bytes_v1()",
