@@ -135,9 +135,9 @@ func TestPlansMadeOnEmptyTablesUseIndexes(t *testing.T) {
 }
 
 // The rows read per message stay constant while one connection fills and drains a queue, whatever the statistics were
-// when it planned its statements.
+// when it planned its statements. It runs alone, because a writing transaction in any database keeps dead index entries
+// from being removed, and those count as read.
 func TestCostIsLinear(t *testing.T) {
-	t.Parallel()
 	const (
 		messages = 500
 		each     = ` FROM generate_series(1, 500) i`
@@ -159,7 +159,6 @@ func TestCostIsLinear(t *testing.T) {
 		"current": first + spread + `; ANALYZE`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
 			conn := dbtest.New(t).Conn(t)
 			_, err := conn.Exec(t.Context(), setup)
 			require.NoError(t, err)
