@@ -95,7 +95,7 @@ class PayloadFunction(ArgumentFunction):
         return super().periodic()
 
     def _is_first_supplied(self, first: Parameter) -> bool:
-        """It caches nothing, because the annotations can name classes that are not defined yet."""
+        """Report whether a decorator passes it. Nothing is cached, because its class may not be defined yet."""
         try:
             self._decoder("payload", self._type_of(first))
         except TypeError:

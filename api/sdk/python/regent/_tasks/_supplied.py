@@ -15,7 +15,7 @@ class Supplied(NamedTuple):
 
 
 def supplied_arguments(function: Any) -> Supplied:
-    """It misses those that a wrapper adds indirectly."""
+    """Return the arguments that the decorators add, except those that a wrapper adds indirectly."""
     count, leading, keywords = 0, 0, set[str]()
     while hasattr(function, "__wrapped__"):
         with contextlib.suppress(Exception):  # its source can be missing, or have changed since the import
