@@ -191,6 +191,11 @@ class Calls(unittest.TestCase):
         cases = [
             ("payload=None", "{call}(args[0])", {"payload": None}),
             ("payload=None, db=None", "{call}(*args, 'db')", {"payload": None, "db": "db"}),
+            ("payload: 'Later' = None, db=None", "{call}(*args, 'db')", {"payload": None, "db": "db"}),
+            ("db: 'OnlyForTheTypeChecker' = None, n: int = 5", "{call}(*args, **dict(db='db'))", {"db": "db", "n": 5}),
+            ("db=None", "kwargs.update(db='db'); {call}(*args, **kwargs)", {"db": "db"}),
+            ("db=None", "{call}(*args, 'db')", {"db": "db"}),
+            ("db=None, n=5", DECORATORS["first"], {"db": "db", "n": 5}),
             ("db: threading.Thread = None", "{call}(*args, **dict(db='db'))", {"db": "db"}),
             *(("db=None", DECORATORS[name], {"db": "db"}) for name in ("first", "last", "keyword")),
         ]
@@ -200,8 +205,17 @@ class Calls(unittest.TestCase):
                 decorated = decorate(statement, define(f"def run({parameters})", None, seen), [])
                 function = self.regent.task(str(i), cron="@daily")(decorated)._function
                 job = function.periodic()
+                inspect.unwrap(decorated).__globals__["Later"] = date
                 function.call(new_message(function.read(job.data, job.headers), headers=job.headers))
                 self.assertEqual(seen, [expected])
+
+    def test_cron_passes_nothing_to_a_wrapper_without_parameters(self) -> None:
+        def run(db: str | None = None) -> str | None:
+            return db
+
+        function = self.regent.task("t", cron="@daily")(functools.wraps(run)(lambda: run("db")))._function
+        job = function.periodic()
+        self.assertEqual(function.call(new_message(function.read(job.data, job.headers), headers=job.headers)), "db")
 
     def test_equal_calls_are_one_job_with_one_key(self) -> None:
         def run(user: int = 1, language: str = "en") -> None: ...

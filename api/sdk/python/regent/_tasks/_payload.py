@@ -98,11 +98,12 @@ class PayloadFunction(ArgumentFunction):
         """Report whether a decorator passes it. Nothing is cached, because its class may not be defined yet."""
         try:
             self._decoder("payload", self._type_of(first))
-        except TypeError:
-            return True
+        except TypeError as error:
+            if not isinstance(error.__cause__, NameError | AttributeError):
+                return True
         supplied = supplied_arguments(self._function)
-        no_room = not fits(self._signature, range(1 + supplied.positional), {})
-        return no_room or supplied.leading > 0 or first.name in supplied.keywords
+        has_room = fits(self._wrappers[0], [None], {}) and fits(self._signature, range(1 + supplied.positional), {})
+        return not has_room or supplied.leading > 0 or first.name in supplied.keywords
 
     def read(self, data: Any, headers: Mapping[str, str], *, prefer_names: bool = False) -> Any:
         if ARGUMENTS_HEADER not in headers and not (self._first and self._is_supplied(self._first.name)):

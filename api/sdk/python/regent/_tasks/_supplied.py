@@ -38,7 +38,7 @@ def _additions(wrapper: Any) -> Iterator[Supplied]:
     if any(isinstance(node, ast.Name) and node.id == own.varargs and isinstance(node.ctx, ast.Store) for node in nodes):
         return
     declared = code.co_argcount - (not inspect.isfunction(wrapper))
-    stored = {key for node in nodes if (key := _stored_key(node, own.varkw))}
+    stored = {key for node in nodes for key in _stored_keys(node, own.varkw)}
     for call in nodes:
         if not isinstance(call, ast.Call) or scope.get(ast.unparse(call.func)) is not wrapper.__wrapped__:
             continue
@@ -48,10 +48,12 @@ def _additions(wrapper: Any) -> Iterator[Supplied]:
             yield Supplied(sum(single) - declared, sum(single[: texts.index(rest)]) - declared, keywords)
 
 
-def _stored_key(node: ast.AST, kwargs: str | None) -> str | None:
+def _stored_keys(node: ast.AST, kwargs: str | None) -> list[str]:
     match node:
         case ast.Subscript(ast.Name(name), ast.Constant(str(key)), ast.Store()) if name == kwargs:
-            return key
+            return [key]
         case ast.Call(ast.Attribute(ast.Name(name), "setdefault"), [ast.Constant(str(key)), _]) if name == kwargs:
-            return key
-    return None
+            return [key]
+        case ast.Call(ast.Attribute(ast.Name(name), "update"), _, keywords) if name == kwargs:
+            return [keyword.arg for keyword in keywords if keyword.arg]
+    return []
