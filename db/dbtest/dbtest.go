@@ -119,7 +119,9 @@ func ICU(t testing.TB) *Database {
 	t.Helper()
 	has, err := shared.hasICU(context.Background())
 	require.NoError(t, err)
-	if !has {
+	if !has && os.Getenv("PG_BINDIR") != "" {
+		t.Skip("the PostgreSQL in PG_BINDIR is built without ICU") // as is version 16 from conda-forge
+	} else if !has {
 		prerequisite.Missing(t, "this PostgreSQL is built without ICU")
 	}
 	return open(t, icuTemplate, shared.clone)

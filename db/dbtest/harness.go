@@ -248,7 +248,8 @@ func (h *harness) hasICU(ctx context.Context) (has bool, err error) {
 	if err := h.ready(ctx); err != nil {
 		return false, err
 	}
-	err = h.monitor.QueryRow(ctx, "SELECT EXISTS (SELECT FROM pg_collation WHERE collprovider = 'i')").Scan(&has)
+	// Since PostgreSQL 16, the ICU collation "unicode" is listed even where it cannot be used.
+	err = h.monitor.QueryRow(ctx, "SELECT EXISTS (SELECT FROM pg_collation WHERE collname = 'und-x-icu')").Scan(&has)
 	if err != nil {
 		return false, fmt.Errorf("check for ICU: %w", err)
 	}
