@@ -33,7 +33,6 @@ const backlog = `
 
 // What an operator asks for during an incident does not look up every pending partition, which takes three buffers each.
 func TestReportsOnABacklogAreBounded(t *testing.T) {
-	t.Parallel()
 	d := dbtest.New(t)
 	enginetest.RunScript(t, d, backlog)
 	conn := d.Conn(t)

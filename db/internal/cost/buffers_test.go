@@ -46,13 +46,11 @@ func emptied(table string) string {
 // The buffers touched by frequent statements do not grow with the retained history, whatever the ids and the planner's
 // statistics are.
 func TestHotStatementsTouchTheSameBuffersInALongHistory(t *testing.T) {
-	t.Parallel()
 	for kind, txn := range map[string]string{
 		"rising ids": "lpad(i::text, 40, '0')",
 		"random ids": "md5(i::text)",
 	} {
 		t.Run(kind, func(t *testing.T) {
-			t.Parallel()
 			db := dbtest.New(t)
 			conn := db.Conn(t)
 			for queue, n := range map[string]int{"few": 200, "many": 30_000} {
@@ -139,7 +137,6 @@ func (g guarded) in(sql string) string {
 
 // At least nine in ten cursor updates are HOT updates, and pushes rarely write the partition row.
 func TestCursorUpdatesAreHot(t *testing.T) {
-	t.Parallel()
 	db := dbtest.New(t)
 	conn := db.Conn(t)
 	ctx := context.Background()

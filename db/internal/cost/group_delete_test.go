@@ -11,7 +11,6 @@ import (
 
 // The server's lock table is small, so deleting a group from all queues must not take a lock for each queue.
 func TestDeleteGroupOnManyQueues(t *testing.T) {
-	t.Parallel()
 	d := dbtest.Reused(t)
 	queues := enginetest.Sized(500, 10_000)
 	fillQueues(t, d.Conn(t), queues, 1)
@@ -29,14 +28,12 @@ func TestDeleteGroupOnManyQueues(t *testing.T) {
 
 // Deleting a group from all queues waits for a transaction that is creating one of its cursors, and deletes that too.
 func TestDeleteGroupWaitsForNewCursors(t *testing.T) {
-	t.Parallel()
 	for name, call := range map[string]string{
 		"registration":  `pop_v1('other', 1, 'g')`,
 		"new partition": `pop_v1('q', 1, 'g', 'new')`,
 		"seek":          `seek_consumer_group_v1('other', 'g', true)`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
 			d := dbtest.Reused(t)
 			consumer, deleter := d.Session(t, "consumer"), d.Session(t, "deleter")
 			for _, setup := range []string{

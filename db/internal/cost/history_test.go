@@ -45,7 +45,6 @@ func historyTopics() []historyTopic {
 
 // A call reads about as many buffers after months of use as after days. The flag -v shows the counts.
 func TestNoCallGrowsWithHistory(t *testing.T) {
-	t.Parallel()
 	// Both have more partitions than the engine treats as few.
 	sizes := []historySize{{1500, 20, 20}, {9000, 400, 400}}
 	if dbtest.IsLong() {
@@ -83,7 +82,7 @@ func withHistory(t *testing.T, size historySize) *pgx.Conn {
 		`DO $$ BEGIN EXECUTE (SELECT string_agg(format('ALTER TABLE queen.%I SET (autovacuum_enabled = off)', tablename), ';')
 			FROM pg_tables WHERE schemaname = 'queen'); END $$`,
 		fmt.Sprintf("%s SELECT pg_temp.history(%d, %d, %d)", script, size.partitions, size.groups, size.queues),
-		// Other tests have open transactions, so a mark of this moment would not count as older than all of them.
+		// Other sessions can have open transactions, so a mark of this moment might not count as older than all of them.
 		`INSERT INTO queen.clock_marks (marked_at, xid) VALUES (now() - interval '1 minute', '1')`,
 		`VACUUM ANALYZE`,
 	} {

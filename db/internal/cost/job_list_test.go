@@ -13,7 +13,6 @@ import (
 
 // The first page of the jobs of all tasks and its counts cost the same however many jobs there are. The flag -v shows the buffers.
 func TestFirstPageOfJobsDoesNotGrow(t *testing.T) {
-	t.Parallel()
 	conn := dbtest.New(t).Conn(t)
 	// Of each thousand jobs, ten have a key of their own and ten are scheduled.
 	enqueue := func(thousands int) {

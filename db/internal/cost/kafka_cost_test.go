@@ -11,7 +11,6 @@ import (
 
 // Twenty members send a heartbeat every three seconds for two hours, during which a snapshot keeps all row versions.
 func TestKafkaHeartbeatsStayCheapBesideAnOldSnapshot(t *testing.T) {
-	t.Parallel()
 	db := dbtest.New(t)
 	conn := db.Conn(t)
 	const (

@@ -22,7 +22,6 @@ func peakMiB(t *testing.T, conn *pgx.Conn) (peak int) {
 // Each call has arguments of a few hundred kilobytes at most, which would fill hundreds of megabytes if its numbers were
 // printed or one argument were copied for each element of another.
 func TestSmallCallsNeedLittleMemory(t *testing.T) {
-	t.Parallel()
 	const (
 		huge  = `('[' || repeat('1e131071,', 4999) || '1e131071]')::jsonb`
 		tiny  = `('[' || repeat('-1e-16383,', 19999) || '0]')::jsonb`

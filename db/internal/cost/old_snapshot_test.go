@@ -35,7 +35,6 @@ const lastWriteIsAhead = `SELECT count(*) FROM queen.log_partitions WHERE last_w
 // besideOldSnapshot returns a database with a slow, adjustable clock and 16 partitions. Session b keeps a snapshot open.
 func besideOldSnapshot(t *testing.T) enginetest.Race {
 	t.Helper()
-	t.Parallel()
 	r := enginetest.Race{T: t, DB: dbtest.New(t)}
 	r.DB.SlowClock(t)
 	r.Exec(enginetest.FillPartitions(16))
@@ -194,7 +193,6 @@ END $$`
 
 // Beside an old snapshot, River's fetch reads about a tenth of a buffer more for each job that has passed.
 func TestPopAndAckBesideAnOldSnapshotGrowSlowly(t *testing.T) {
-	t.Parallel()
 	for partition, ordered := range map[string]bool{`(i % 16)::text`: true, `'Default'`: false} {
 		t.Run(fmt.Sprint("ordered is ", ordered), func(t *testing.T) {
 			r := besideOldSnapshot(t)

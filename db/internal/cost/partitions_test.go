@@ -33,9 +33,6 @@ func manyPartitions(t *testing.T) (n int, full bool) {
 func TestManyPartitions(t *testing.T) {
 	n, full := manyPartitions(t)
 	timed := full || dbtest.IsLong()
-	if !timed {
-		t.Parallel()
-	}
 	db := dbtest.New(t)
 	ctx := context.Background()
 	conn := db.Conn(t)
@@ -59,7 +56,7 @@ func TestManyPartitions(t *testing.T) {
 		require.Less(t, max(all, since, fresh), max(60*time.Second*time.Duration(n)/100_000, 10*time.Second), "time to register a group")
 	}
 
-	// The scan watermark advances a few seconds after the pushes, or later if other tests hold transactions open.
+	// The scan watermark advances a few seconds after the pushes.
 	var old time.Time
 	require.NoError(t, conn.QueryRow(ctx, "SELECT clock_timestamp()").Scan(&old))
 	require.Eventually(t, func() bool {

@@ -27,7 +27,6 @@ var crowded = []string{
 
 // Frequent statements touch about as many buffers with generic plans as with custom plans, on small and large queues.
 func TestGenericPlansCostAsMuchAsCustomPlans(t *testing.T) {
-	t.Parallel()
 	db := dbtest.New(t)
 	loader := db.Conn(t)
 	for _, sql := range crowded {
@@ -71,7 +70,6 @@ func TestGenericPlansCostAsMuchAsCustomPlans(t *testing.T) {
 // A connection keeps the plans that it made while the tables were nearly empty. They must still use keys when queues,
 // partitions and groups have multiplied.
 func TestPlansMadeOnEmptyTablesUseIndexes(t *testing.T) {
-	t.Parallel()
 	const apart = `queen.log_pop_lanes_v1('q', '$partitions', 'g', 1, 3) p`
 	const one = `queen.log_pop_v1('q', 'x', 'g', 1) p`
 	const ack = `SELECT queen.log_ack_v1(array_agg(p.partition_id), array_agg('g'::text), array_agg(p.lease_id), array_agg(1),
@@ -104,7 +102,6 @@ func TestPlansMadeOnEmptyTablesUseIndexes(t *testing.T) {
 	}
 	for name, statistics := range map[string]string{"no statistics": `SELECT`, "those of few rows": `ANALYZE`} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
 			db := dbtest.New(t)
 			conn := db.Conn(t)
 			_, err := conn.Exec(t.Context(), `
@@ -135,8 +132,7 @@ func TestPlansMadeOnEmptyTablesUseIndexes(t *testing.T) {
 }
 
 // The rows read per message stay constant while one connection fills and drains a queue, whatever the statistics were
-// when it planned its statements. It runs alone, because a writing transaction in any database keeps dead index entries
-// from being removed, and those count as read.
+// when it planned its statements.
 func TestCostIsLinear(t *testing.T) {
 	const (
 		messages = 500
@@ -173,7 +169,6 @@ func TestCostIsLinear(t *testing.T) {
 
 // The refresh of a few small queues keeps its plans. They must not read the history that accumulates afterwards.
 func TestRefreshPlannedOnSmallTablesReadsNoHistory(t *testing.T) {
-	t.Parallel()
 	const refresh = `SELECT queen.log_refresh_all_stats_v1(p_due_only => true)`
 	const push = `SELECT queen.push_v1(q, '1', 'p') FROM unnest('{task,plain}'::text[]) q`
 	const pop = `SELECT queen.pop_v1(q, 1, p_auto_ack => true) FROM unnest('{task,plain}'::text[]) q`

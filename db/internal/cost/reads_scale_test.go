@@ -141,11 +141,9 @@ func rowMeter(t *testing.T, dsn string) func(query string) int {
 // Each read processes a bounded number of rows per partition, whether the planner's statistics are missing, stale or
 // current.
 func TestAdministrativeReadsAreLinear(t *testing.T) {
-	t.Parallel()
 	many := enginetest.Sized(600, 10_000)
 	for queues, partitions := range map[int]int{1: enginetest.Sized(600, 100_000), many: many} {
 		t.Run(fmt.Sprintf("%d queues", queues), func(t *testing.T) {
-			t.Parallel()
 			d := dbtest.New(t)
 			fillQueues(t, d.Conn(t), queues, partitions/queues)
 			checkReads(t, d.DSN, partitions, "missing")
@@ -184,7 +182,6 @@ func checkReads(t *testing.T, dsn string, partitions int, statistics string) {
 // When a hash table no longer fits into work_mem, the planner prefers a merge join of two indexes. With the random ids
 // of older partitions that reads a page for every row. A small work_mem lets few partitions stand for many.
 func TestListsOfGroupsCostNoMorePerPartitionWhenThereAreMany(t *testing.T) {
-	t.Parallel()
 	conn := dbtest.New(t).Conn(t)
 	enginetest.ExecAll(t, conn, `ALTER TABLE queen.log_partitions ALTER id SET DEFAULT gen_random_uuid()`)
 	fillQueues(t, conn, 40, 50)

@@ -12,7 +12,6 @@ import (
 
 // Finding a duplicate takes a few lookups, however many partitions the push has and however long the ids of a segment are.
 func TestRepeatedPushTouchesFewBuffersPerMessage(t *testing.T) {
-	t.Parallel()
 	for name, c := range map[string]struct {
 		partition, id string
 		sizes         []int
@@ -21,7 +20,6 @@ func TestRepeatedPushTouchesFewBuffersPerMessage(t *testing.T) {
 		"long ids":         {"'p'::text", "(SELECT string_agg(md5(i || '.' || k), '') FROM generate_series(1, 30) k)", []int{100, 1000}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
 			conn := dbtest.New(t).Conn(t)
 			for _, n := range c.sizes {
 				push := fmt.Sprintf(`SELECT count(*) FILTER (WHERE r.status = 'duplicate')
@@ -40,7 +38,6 @@ func TestRepeatedPushTouchesFewBuffersPerMessage(t *testing.T) {
 }
 
 func TestStatePrefixReadsOnlyItsKeys(t *testing.T) {
-	t.Parallel()
 	conn := dbtest.New(t).Conn(t)
 	_, err := conn.Exec(t.Context(), `SELECT queen.push_v1('q', '1');
 		CREATE TABLE source AS SELECT s.query_id, (SELECT id FROM queen.log_partitions) AS partition_id
@@ -52,7 +49,6 @@ func TestStatePrefixReadsOnlyItsKeys(t *testing.T) {
 
 // A search continues where the previous one stopped, also among the partitions that one call wrote.
 func TestSearchResumesWithinAPush(t *testing.T) {
-	t.Parallel()
 	conn := dbtest.New(t).Conn(t)
 	const pop = `SELECT count(*) FROM queen.pop_v1('q', 20, 'g', p_auto_ack => true, p_max_partitions => 20)`
 	_, err := conn.Exec(t.Context(), `SELECT queen.push_many_v1('q', array_agg('1'::json), array_agg(i::text)) FROM generate_series(1, 1000) i`)

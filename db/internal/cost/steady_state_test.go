@@ -47,8 +47,6 @@ var untouchedTables = []string{
 }
 
 // With retention set, no table or index grows with the number of messages that have passed. The flag -v shows the sizes.
-//
-// The test is not parallel, because PostgreSQL reuses no index page while an older transaction is open in any database.
 func TestSteadyState(t *testing.T) {
 	// An index needs the vacuums of two cycles before it can reuse a page.
 	const warmUp, compared, page = 3, 3, 8192

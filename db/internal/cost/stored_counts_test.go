@@ -14,7 +14,6 @@ import (
 // After an outage every partition has a pending message. What an operator looks at then reads about as many buffers
 // however many there are. A low limit lets few partitions stand for many. The flag -v shows the counts.
 func TestReadsDoNotGrowWithPendingPartitions(t *testing.T) {
-	t.Parallel()
 	sizes, limit := []int{2500, 8000}, 20
 	if dbtest.IsLong() {
 		sizes, limit = []int{120_000, 1_000_000}, 1000
