@@ -135,6 +135,7 @@ func populateOwner(ts *apitest.Server, tenant string) tenantObjects {
 	incompressible := make([]byte, 16<<10)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(incompressible) // it cannot fail
 	ts.Push(fmt.Sprintf(`{"items":[{"queue":%q,"partition":%q,"payload":"%x"}]}`, there["queue"], there["partition"], incompressible))
+	ts.Exec("SELECT queen.log_refresh_retained_bytes_v1()")
 	return there
 }
 
