@@ -94,6 +94,7 @@ func (p nodeProject) proxyWithTLS() []string {
 func (p nodeProject) command(ctx context.Context, program string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "node", filepath.Join(nodeLibraries.dir, "build", program+".js"))
 	cmd.Env = slices.Concat(os.Environ(), []string{slowdownVariable()}, p.env)
+	cmd.WaitDelay = time.Minute // a process that the program has started may still hold the output open
 	return cmd
 }
 
