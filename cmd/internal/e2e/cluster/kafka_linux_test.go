@@ -87,7 +87,9 @@ func deployKafka(t *testing.T, seeds *rand.Rand) *kafkaDeployment {
 
 	primary, err := pgx.ParseConfig(fmt.Sprintf("postgres://app:%s@%s/postgres", d.primary.Password, d.forwardToPrimary(d.network.relay)))
 	require.NoError(t, err)
-	pooler := dbtest.StartPooler(t, primary)
+	poolerLog := newProcess(t, "pgbouncer").Dir
+	require.NoError(t, os.Chmod(poolerLog, 0o777)) // pgbouncer can run as another user
+	pooler := dbtest.StartPoolerWith(t, primary, "stats_period = 10\nlogfile = "+poolerLog+"/log\n")
 	direct := d.dsn
 	for _, n := range d.nodes {
 		direct = strings.Replace(direct, n.Address, forward(t, func() []string { return []string{n.Address} }, d.network.relay), 1)
