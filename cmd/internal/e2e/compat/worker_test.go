@@ -31,7 +31,7 @@ type worker struct {
 
 // upgradeErrors matches what the manual allows while the functions are replaced: a renewal waits until it times out, a
 // lease expires, or a running call fails with status 500.
-var upgradeErrors = regexp.MustCompile(`/leases/extend": context deadline exceeded|lease lost|\(500 \w*\)`)
+var upgradeErrors = regexp.MustCompile(`/extend": context deadline exceeded|lease lost|\(500 \w*\)`)
 
 // startWorker returns when the program is handling the first message of all three partitions at once.
 func (in *installation) startWorker(p program) *worker {
