@@ -27,7 +27,7 @@ BEGIN
     INSERT INTO queen.queue_lag_metrics AS m (bucket_time, queue_id, partitions_created, partitions_deleted)
     SELECT queen._bucket(e.at, 1), e.queue_id, sum(e.created), sum(e.deleted)
     FROM queen.partition_events e
-    JOIN queen.queues q ON q.id = e.queue_id
+    CROSS JOIN LATERAL (SELECT FROM queen.queues x WHERE x.id = e.queue_id OFFSET 0) q -- a join could read every queue
     WHERE e.id = ANY (v_event_ids)
     GROUP BY 1, 2
     ORDER BY 2, 1
