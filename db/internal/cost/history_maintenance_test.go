@@ -101,6 +101,9 @@ func storedHistory(size historySize) []string {
 func crowdedQueue(size historySize) []string {
 	return []string{fmt.Sprintf(`
 		SELECT queen.push_v1('crowded', '1');
+		-- The first event belongs to the last queue, which a merge join would reach only after all others.
+		INSERT INTO queen.partition_events (id, queue_id, created)
+		SELECT repeat('0', 32)::uuid, id, 1 FROM queen.queues ORDER BY id DESC LIMIT 1;
 		INSERT INTO queen.consumer_groups_metadata (consumer_group, queue_id, subscription_mode, subscription_timestamp)
 		SELECT 'c' || i, q.id, 'all', 'epoch' FROM queen.queues q, generate_series(1, %d) i WHERE q.name = 'crowded';
 		INSERT INTO queen.log_consumers (partition_id, consumer_group, committed)
