@@ -165,7 +165,9 @@ func (m *model) settle(p *modelPart, group string, items []modelAck, at []int64,
 	options := p.queue.options
 	switch items[poison].status {
 	case "retry":
-		c.attemptEnd = c.attemptOffset
+		if !c.conflated { // the other messages were returned unprocessed
+			c.attemptEnd = c.attemptOffset
+		}
 		free()
 		return true, false, prefix
 	case "failed":

@@ -352,7 +352,7 @@ func (p *modelPart) deliver(group string, wish modelSub, budget int64, autoAck b
 	}
 	if c.attemptOffset < 0 || anchor > c.attemptEnd {
 		c.attempts = 0
-	} else if anchor != c.attemptOffset {
+	} else if anchor > c.attemptOffset {
 		c.attempts = 1
 	}
 	c.attempts++

@@ -40,7 +40,7 @@ BEGIN
                END AS lease_id,
                CASE WHEN r_pop.auto_ack THEN 1
                     -- A conflating group may get a different message each time, so its attempts are counted by cursor.
-                    WHEN u.attempt_offset = CASE WHEN r_pop.conflates THEN u.committed + 1 ELSE u.first_offset END
+                    WHEN CASE WHEN r_pop.conflates THEN u.attempt_offset > u.committed ELSE u.attempt_offset = u.first_offset END
                         THEN u.attempt_count + 1
                     -- The message was delivered before, behind others.
                     WHEN u.isolated OR CASE WHEN r_pop.conflates THEN u.committed + 1 ELSE u.first_offset END

@@ -11,4 +11,19 @@ BEGIN
         'the earlier lease covered the message after the cursor';
 END $$;
 
+-- A pop of one partition does not subscribe a group, which can therefore begin to conflate after a delivery.
+DO $$
+BEGIN
+    PERFORM queen.push_v1('r', '1');
+    PERFORM queen.pop_v1('r', 1, 'g', p_partition => 'Default', p_auto_ack => true);
+    PERFORM queen.push_v1('r', '2'), queen.push_v1('r', '3');
+    PERFORM queen._move_log_start(p.id, 2) FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'r';
+    FOR i IN 1..2 LOOP
+        ASSERT (SELECT (m.payload::text, m.delivery_attempt) = ('3', i) FROM queen.pop_v1('r', 1, 'g', p_partition => 'Default') m);
+        UPDATE queen.log_consumers SET lease_expires_at = now() - interval '1 s';
+    END LOOP;
+    ASSERT (SELECT (m.payload::text, m.delivery_attempt) = ('3', 3) FROM queen.pop_v1('r', 1, 'g', p_conflation => true) m),
+        'the count continues although retention has deleted the message after the cursor';
+END $$;
+
 ROLLBACK;
