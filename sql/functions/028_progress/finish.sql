@@ -126,7 +126,7 @@ BEGIN
         nullif(r_pop.workers[1], ''), statement_timestamp())::queen._job_outcome))
     FROM (
         SELECT (u.b).partition_id, f.first_offset, u.last_offset,
-            CASE WHEN (u.b).attempt_offset = f.first_offset THEN (u.b).attempt_count ELSE 0 END AS attempts, (
+            CASE WHEN (u.b).attempt_offset BETWEEN f.first_offset AND (u.b).first_offset THEN (u.b).attempt_count ELSE 0 END AS attempts, (
                 SELECT CASE WHEN c.last_error_offset BETWEEN f.first_offset AND (u.b).first_offset THEN c.last_error END
                 FROM queen.log_consumers x, queen._cursor_at(x, f.first_offset) c
                 WHERE x.partition_id = (u.b).partition_id AND x.consumer_group = r_pop.consumer_group) AS last_error

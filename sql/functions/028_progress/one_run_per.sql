@@ -21,7 +21,7 @@ BEGIN
 END $$;
 
 /*
- * Returns the batch of a conflating pop. If it has a job that replaces a failing one, the attempts begin again.
+ * Returns the batch of a conflating pop. If it has a job that replaces a failing or deleted one, the attempts begin again.
  *
  * Locks:     the caller holds the cursor.
  */
@@ -31,7 +31,8 @@ DECLARE
     v_tid tid;
 BEGIN
     UPDATE queen.log_consumers c SET batch_retry_count = 0
-    WHERE c.ctid = r_batch.cursor_tid AND r_pop.consumer_group = 'tasks' AND c.batch_retry_count > 0 AND c.failed_offset < r_batch.last_offset
+    WHERE c.ctid = r_batch.cursor_tid AND r_pop.consumer_group = 'tasks'
+      AND (c.batch_retry_count > 0 AND c.failed_offset < r_batch.last_offset OR c.attempt_end < r_batch.log_start)
       AND (SELECT queen._has_one_run_per(q.tenant_id, q.name) FROM queen.queues q WHERE q.id = r_pop.queue_id)
     RETURNING c.ctid INTO v_tid;
     IF FOUND THEN
