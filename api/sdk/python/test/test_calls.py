@@ -192,7 +192,8 @@ class Calls(unittest.TestCase):
             ("payload=None", "{call}(args[0])", {"payload": None}),
             ("payload=None, db=None", "{call}(*args, 'db')", {"payload": None, "db": "db"}),
             ("payload: 'Later' = None, db=None", "{call}(*args, 'db')", {"payload": None, "db": "db"}),
-            ("db: 'OnlyForTheTypeChecker' = None, n: int = 5", "{call}(*args, **dict(db='db'))", {"db": "db", "n": 5}),
+            ("db: 'OnlyForTheTypeChecker' = None, n=5", "{call}(*args, **dict(db='db'))", {"db": "db", "n": 5}),
+            ("db: 'OnlyForTheTypeChecker' = None, n: int | None = 5", "{call}(*args)", {"db": None, "n": 5}),
             ("db=None", "kwargs.update(db='db'); {call}(*args, **kwargs)", {"db": "db"}),
             ("db=None", "{call}(*args, 'db')", {"db": "db"}),
             ("db=None, n=5", DECORATORS["first"], {"db": "db", "n": 5}),
@@ -213,9 +214,12 @@ class Calls(unittest.TestCase):
         def run(db: str | None = None) -> str | None:
             return db
 
-        function = self.regent.task("t", cron="@daily")(functools.wraps(run)(lambda: run("db")))._function
-        job = function.periodic()
-        self.assertEqual(function.call(new_message(function.read(job.data, job.headers), headers=job.headers)), "db")
+        inner = functools.wraps(run)(lambda: run("db"))
+        for name, decorated in {"alone": inner, "stacked": functools.wraps(inner)(lambda *args: inner(*args))}.items():
+            function = self.regent.task(name, cron="@daily")(decorated)._function
+            job = function.periodic()
+            message = new_message(function.read(job.data, job.headers), headers=job.headers)
+            self.assertEqual(function.call(message), "db")
 
     def test_equal_calls_are_one_job_with_one_key(self) -> None:
         def run(user: int = 1, language: str = "en") -> None: ...

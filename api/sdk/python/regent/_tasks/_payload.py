@@ -102,12 +102,15 @@ class PayloadFunction(ArgumentFunction):
             if not isinstance(error.__cause__, NameError | AttributeError):
                 return True
         supplied = supplied_arguments(self._function)
-        has_room = fits(self._wrappers[0], [None], {}) and fits(self._signature, range(1 + supplied.positional), {})
+        can_arrive = fits(self._wrappers[0], [None], {}) and all(wrapper.parameters for wrapper in self._wrappers)
+        has_room = can_arrive and fits(self._signature, range(1 + supplied.positional), {})
         return not has_room or supplied.leading > 0 or first.name in supplied.keywords
 
     def read(self, data: Any, headers: Mapping[str, str], *, prefer_names: bool = False) -> Any:
         if ARGUMENTS_HEADER not in headers and not (self._first and self._is_supplied(self._first.name)):
             return self._read_unmarked(data) if prefer_names and isinstance(data, dict) else self._payload_type[1](data)
+        if data is None and self._first and self._first.default is None:
+            return _ByName()  # the default of the first parameter, as cron stores it, is no value for a later one
         values = super().read(data, headers, prefer_names=prefer_names)
         return values[self._first.name] if self._first and values.keys() == {self._first.name} else _ByName(values)
 
