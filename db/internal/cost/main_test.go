@@ -1,7 +1,7 @@
 // Package cost checks that the buffers, rows, memory and storage that a call uses stay within their bounds.
 //
 // Its tests do not run in parallel, because a writing transaction in any database of the server keeps dead rows and
-// index entries from being removed, and those count as read. It also keeps index pages from being reused.
+// index entries from being removed, and those count as read. Nor can index pages be reused while it is open.
 //
 //test:slow
 package cost

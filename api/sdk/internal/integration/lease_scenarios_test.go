@@ -35,14 +35,12 @@ var leaseScenarios = []scenario{
 	{name: "a default worker drains many partitions with few requests", run: func(f *fixture) {
 		f.spread(400, "ok")
 		f.start(workerConfig{})
-		f.await(1, "run ")
-		began := time.Now()
 		f.awaitDone(400)
 		f.await(400, "run ")
 		require.Equal(f, 400, f.count("run", `\d+ 1`))
-		// A worker leases 100 ms of work ahead, so slower handlers need up to two pops and two acks in that time.
-		require.Less(f, len(f.lines("request")), max(400, int(time.Since(began)/(25*time.Millisecond))))
+		require.Less(f, len(f.lines("request")), 400)
 		require.Regexp(f, `^1,(1,)*[12] ahead,`, strings.Join(f.lines("pop"), ","), "it leases ahead gradually, once it has measured")
+		require.Regexp(f, `,([3-9]|\d\d+) ahead`, strings.Join(f.lines("pop"), ","), "and then several partitions at once")
 		require.Empty(f, f.lines("extend"))
 	}},
 	{name: "workers with slow handlers share the partitions", run: func(f *fixture) {
