@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -229,22 +230,23 @@ func (l *kafkaLedger) latestOffsets() map[partitionKey]int64 {
 
 // readTopics reads the topics from the tables, without any of Regent's code.
 func readTopics(t *testing.T, n *node) logs {
-	var rows []struct {
+	type record struct {
 		Topic     string
 		Partition int32
 		Offset    int64
 		Number    int
 	}
-	await(t, "the stored records", func() bool {
-		return n.scan(&rows, `
-			SELECT json_agg(json_build_object('topic', q.name, 'partition', split_part(p.name, '-', 2)::integer,
-				'offset', coalesce(s.offsets[m.i], s.base_offset + m.i - 1), 'number', m.payload::numeric::integer))
-			FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id JOIN queen.log_segments s ON s.partition_id = p.id,
-				unnest(s.payloads) WITH ORDINALITY m (payload, i)
-			WHERE s.base_offset >= p.log_start`)
-	})
+	n.admin.Reset() // its connections may be from before a restart
+	rows, err := n.admin.Query(t.Context(), `
+		SELECT q.name, split_part(p.name, '-', 2)::integer, coalesce(s.offsets[m.i], s.base_offset + m.i - 1), m.payload::numeric::integer
+		FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id JOIN queen.log_segments s ON s.partition_id = p.id,
+			unnest(s.payloads) WITH ORDINALITY m (payload, i)
+		WHERE s.base_offset >= p.log_start`)
+	require.NoError(t, err)
+	records, err := pgx.CollectRows(rows, pgx.RowToStructByPos[record])
+	require.NoError(t, err)
 	stored := logs{}
-	for _, r := range rows {
+	for _, r := range records {
 		require.True(t, stored.put(topicPartition{r.Topic, r.Partition}, r.Offset, r.Number), "two records have one offset: %v", r)
 	}
 	return stored
