@@ -167,6 +167,33 @@ BEGIN
         'unknown', 'half an hour later');
 END $$;
 
+DO $$ -- nor to a later one or its dead letter, although the timer's time is within the deduplication window
+DECLARE
+    v_job text := pg_temp.enqueue('later', '1', '-10 minutes');
+    v_other text;
+BEGIN
+    PERFORM queen.log_fire_timers_step_v1();
+    PERFORM pg_temp.run('later');
+    PERFORM queen.log_retention_step_v1(pg_temp.partition_id('later', 'Default'), 'infinity') FROM generate_series(1, 2);
+    PERFORM queen.configure_queue_v1('later', '{"dedupWindowSeconds": 0}');
+    v_other := pg_temp.enqueue('later', '2', NULL);
+    PERFORM queen.configure_queue_v1('later', '{"dedupWindowSeconds": 3600}'), queen.cancel_job_v1(v_job);
+    PERFORM pg_temp.is(pg_temp.jobs_of(v_job, v_other), 'unknown, pending', 'after canceling the deleted job');
+    PERFORM queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, NULL, 'dlq') FROM queen.pop_v1('later') m;
+    PERFORM queen.log_retention_step_v1(pg_temp.partition_id('later', 'Default'), 'infinity') FROM generate_series(1, 2);
+    PERFORM pg_temp.is(pg_temp.jobs_of(v_job, v_other), 'unknown, dead_letter', 'after the other has failed');
+END $$;
+
+DO $$ -- a server that has lost the response to a push answers with the time of its own clock, which may be behind
+DECLARE
+    v_generated text := (SELECT p.transaction_id FROM queen.push_v1('skewed', '1') p);
+BEGIN
+    PERFORM pg_temp.enqueue('skewed', '2', NULL);
+    PERFORM pg_temp.is(pg_temp.jobs_of(
+        queen.reference_v1('skewed', NULL, v_generated, p_deliver_at => clock_timestamp() - interval '50 minutes'),
+        queen.reference_v1('skewed', NULL, 'report', p_deliver_at => clock_timestamp() - interval '4 minutes')), 'pending, pending', 'both ids');
+END $$;
+
 DO $$ -- a conflating group gets the newest message that is not canceled, however many are, and whichever push stored them
 BEGIN
     PERFORM queen.log_subscribe_v1('newest', 'g', 'all', p_conflation => true) FROM queen.configure_queue_v1('newest', '{}');
