@@ -64,8 +64,9 @@ END $$;
 
 /*
  * Returns when a message must have been stored to be the job of a reference that has no outcome. A server's clock may be
- * some minutes off. A generated id is unique, so its range can be wider, and that of a timer begins with the timer's time.
- * Release 5 recorded no outcomes, so any time before its end counts, and its job may be the duplicate of an earlier message.
+ * some minutes off, and within the deduplication window, later messages with the same id are the same job. An id that a
+ * timer has generated begins with its time, and is unique. Release 5 recorded no outcomes, so any time before its end
+ * counts, and its job may be the duplicate of an earlier message.
  */
 CREATE OR REPLACE FUNCTION queen._store_times(r_ref queen._reference, p_window_seconds integer) RETURNS tstzrange
 LANGUAGE plpgsql STABLE AS $$
@@ -76,11 +77,9 @@ BEGIN
         RETURN '(,)';
     ELSIF r_ref.stored_from = queen._id_time(r_ref.transaction_id) THEN
         RETURN tstzrange(r_ref.stored_from - v_window, NULL);
-    ELSIF r_ref.stored_from < queen._upgraded_at() THEN
-        RETURN tstzrange(r_ref.stored_from - v_window, greatest(r_ref.stored_from + v_window, queen._upgraded_at()));
     END IF;
-    RETURN tstzrange(r_ref.stored_from - interval '5 minutes',
-        r_ref.stored_from + CASE WHEN queen._id_time(r_ref.transaction_id) IS NULL THEN '5 minutes' ELSE v_window END);
+    RETURN tstzrange(r_ref.stored_from - CASE WHEN r_ref.stored_from < queen._upgraded_at() THEN v_window ELSE '5 minutes' END,
+        greatest(r_ref.stored_from + v_window, queen._upgraded_at()));
 END $$;
 
 -- Returns the time with which a generated id begins, as do those of the client libraries, or NULL for any other id.

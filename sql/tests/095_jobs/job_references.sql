@@ -167,9 +167,9 @@ BEGIN
         'unknown', 'half an hour later');
 END $$;
 
-DO $$ -- nor to a later one or its dead letter, although the timer's time is within the deduplication window
+DO $$ -- nor to a later one or its dead letter, once the deduplication window after the timer's time has passed
 DECLARE
-    v_job text := pg_temp.enqueue('later', '1', '-10 minutes');
+    v_job text := pg_temp.enqueue('later', '1', '-61 minutes');
     v_other text;
 BEGIN
     PERFORM queen.log_fire_timers_step_v1();
@@ -191,7 +191,7 @@ BEGIN
     PERFORM pg_temp.enqueue('skewed', '2', NULL);
     PERFORM pg_temp.is(pg_temp.jobs_of(
         queen.reference_v1('skewed', NULL, v_generated, p_deliver_at => clock_timestamp() - interval '50 minutes'),
-        queen.reference_v1('skewed', NULL, 'report', p_deliver_at => clock_timestamp() - interval '4 minutes')), 'pending, pending', 'both ids');
+        queen.reference_v1('skewed', NULL, 'report', p_deliver_at => clock_timestamp() - interval '50 minutes')), 'pending, pending', 'both ids');
 END $$;
 
 DO $$ -- a conflating group gets the newest message that is not canceled, however many are, and whichever push stored them

@@ -110,7 +110,7 @@ class PayloadFunction(ArgumentFunction):
         if ARGUMENTS_HEADER not in headers and not (self._first and self._is_supplied(self._first.name)):
             return self._read_unmarked(data) if prefer_names and isinstance(data, dict) else self._payload_type[1](data)
         if data is None and self._first and self._first.default is None:
-            return _ByName()  # the default of the first parameter, as cron stores it, is no value for a later one
+            return _ByName()  # cron stores the first parameter's default as null; do not pass it to a later one
         values = super().read(data, headers, prefer_names=prefer_names)
         return values[self._first.name] if self._first and values.keys() == {self._first.name} else _ByName(values)
 
