@@ -76,7 +76,7 @@ LANGUAGE sql STABLE AS $$
     ) g
     WHERE g.leased_until <= p_now OR NOT EXISTS (
         SELECT FROM queen.log_partitions p
-        JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = g.consumer_group
+        CROSS JOIN LATERAL (SELECT * FROM queen.log_consumers x WHERE x.partition_id = p.id AND x.consumer_group = g.consumer_group OFFSET 0) c
         WHERE p.queue_id = p_queue_id AND (c.worker_id IS NOT NULL AND c.lease_expires_at > p_now
             OR queen._has_open_lease(c.partition_id, c.consumer_group, c.next_due, p_now)))
 $$;

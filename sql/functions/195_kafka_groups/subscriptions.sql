@@ -31,7 +31,8 @@ BEGIN
             WHERE m.tenant_id = p_tenant_id AND m.consumer_group = p_group AND m.queue_id = ANY (p_queue_ids)
               AND m.kafka_only AND NOT EXISTS (
                 SELECT FROM queen.log_partitions p
-                JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = p_group
+                -- A join could search the cursors of all queues for the group.
+                CROSS JOIN LATERAL (SELECT FROM queen.log_consumers x WHERE x.partition_id = p.id AND x.consumer_group = p_group OFFSET 0) c
                 WHERE p.queue_id = m.queue_id)
             FOR UPDATE SKIP LOCKED))
         RETURNING d.queue_id
