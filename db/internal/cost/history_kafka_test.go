@@ -33,7 +33,7 @@ var kafkaCalls = []historyCall{
 	{name: "Fetch", sql: `SELECT queen.log_fetch_v3(` + twoPartitions + `, '{0,0}', '{9999,9999}', 9999)`},
 	{name: "ListOffsets", sql: `SELECT queen.log_list_topic_offsets_v1('{t,t,t}', '{0,0,0}', '{-1,-3,1}')`},
 	{name: "JoinGroup", sql: fmt.Sprintf(joinTopic, "live")},
-	{name: "JoinGroup, new", sql: fmt.Sprintf(joinTopic, "new")},
+	{name: "JoinGroup, new", sql: fmt.Sprintf(joinTopic, "new"), perItem: 0.03}, // counts the groups for the tenant's limit
 	{name: "JoinGroup, repeated", sql: `SELECT queen.log_kafka_await_join_v1(` + liveMember[:len(liveMember)-len(", 1")] + `)`},
 	{name: "SyncGroup", sql: `SELECT queen.log_kafka_sync_group_v1(` + liveMember + `)`},
 	{name: "Heartbeat, recorded", sql: `SELECT queen.log_kafka_heartbeat_v1(` + liveMember + `)`},

@@ -59,7 +59,7 @@ var maintenanceHistory = []historyTopic{{
 		{name: "list due retention", sql: `SELECT queen.log_retention_due_v1(p_resume => true)`, perItem: 2},
 		{name: "list consumed partitions beside a group that is behind", sql: `SELECT queen._scan_consumed(ARRAY(
 			SELECT jsonb_populate_record(c, '{"completed_before": "infinity"}')
-			FROM queen.queues q, queen.log_retention_cutoffs_v1(ARRAY[q.id]) c WHERE q.name = 'crowded'), 100, now())`},
+			FROM queen.queues q, queen.log_retention_cutoffs_v1(ARRAY[q.id]) c WHERE q.name = 'crowded'), 100, now())`, perItem: 0.03},
 		{name: "walk watermarks", sql: `SELECT queen.log_walk_watermarks_step_v1(NULL, 100)`},
 		{name: "repair searches", sql: `SELECT queen.log_repair_searches_step_v1(100)`},
 		{name: "clean up partitions", sql: `SELECT queen.log_cleanup_partitions_step_v1(p_max_rows => 10, p_resume => true)`},

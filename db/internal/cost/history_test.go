@@ -21,7 +21,11 @@ type historySize struct{ partitions, groups, queues int }
 type historyCall struct {
 	name, sql string
 	// perItem are the buffers allowed for each additional queue and group, if the statement reports on all of them.
-	perItem int
+	// A fraction allows a scan, but no lookup for each.
+	perItem float64
+	// perPartition are those for each additional partition, if the statement uses a queue's ranges. It reads a row for each
+	// range, and in an unfinished range it also passes over the partitions of other queues.
+	perPartition float64
 }
 
 // historyTopic is a list of calls. The statements of setup run first, each in a transaction, and are not counted. All
@@ -51,7 +55,8 @@ func TestNoCallGrowsWithHistory(t *testing.T) {
 		sizes = []historySize{{10_000, 50, 50}, {1_000_000, 5000, 5000}}
 	}
 	conns := []*pgx.Conn{withHistory(t, sizes[0]), withHistory(t, sizes[1])}
-	addedItems := sizes[1].groups + sizes[1].queues - sizes[0].groups - sizes[0].queues
+	addedItems := float64(sizes[1].groups + sizes[1].queues - sizes[0].groups - sizes[0].queues)
+	addedPartitions := float64(sizes[1].partitions - sizes[0].partitions)
 	for _, topic := range historyTopics() {
 		t.Run(topic.name, func(t *testing.T) {
 			for i, conn := range conns {
@@ -63,7 +68,7 @@ func TestNoCallGrowsWithHistory(t *testing.T) {
 			for _, call := range topic.calls {
 				few := enginetest.Buffers(t, conns[0], call.sql)
 				// An index that is one level deeper makes a lookup read three buffers instead of two.
-				limit := 2*few + 30 + call.perItem*addedItems
+				limit := 2*few + 30 + int(call.perItem*addedItems+call.perPartition*addedPartitions)
 				many := enginetest.BuffersUntil(t, conns[1], call.sql, enginetest.Sized(limit, 0))
 				t.Logf("%-50s %7d %7d", call.name, few, many)
 				assert.LessOrEqual(t, many, limit, "%s: %d buffers with little history", call.name, few)
