@@ -32,13 +32,14 @@ var leaseScenarios = []scenario{
 		f.awaitDone(20)
 		require.Len(f, f.lines("run"), 20)
 	}},
-	{name: "a default worker drains many partitions with few requests", run: func(f *fixture) {
+	{name: "a default worker pops and acknowledges several partitions at once", run: func(f *fixture) {
 		f.spread(400, "ok")
 		f.start(workerConfig{})
 		f.awaitDone(400)
 		f.await(400, "run ")
 		require.Equal(f, 400, f.count("run", `\d+ 1`))
-		require.Less(f, len(f.lines("request")), 400)
+		// The number of requests depends on how long the handlers take, so this checks that they are shared.
+		require.Regexp(f, `=upto \d+=upto`, strings.Join(f.lines("acks"), ","), "one request acknowledges several partitions")
 		require.Regexp(f, `^1,(1,)*[12] ahead,`, strings.Join(f.lines("pop"), ","), "it leases ahead gradually, once it has measured")
 		require.Regexp(f, `,([3-9]|\d\d+) ahead`, strings.Join(f.lines("pop"), ","), "and then several partitions at once")
 		require.Empty(f, f.lines("extend"))
