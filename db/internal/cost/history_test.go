@@ -23,8 +23,8 @@ type historyCall struct {
 	// perItem are the buffers allowed for each additional queue and group, if the statement reports on all of them.
 	// A fraction allows a scan, but no lookup for each.
 	perItem float64
-	// perPartition are those for each additional partition, if the statement uses a queue's ranges. It reads a row for each
-	// range, and in an unfinished range it also passes over the partitions of other queues.
+	// perPartition is the number of buffers allowed for each additional partition at full size. A statement that uses a
+	// queue's ranges reads a row for each, and in an unfinished range it also passes over the partitions of other queues.
 	perPartition float64
 }
 
@@ -56,7 +56,7 @@ func TestNoCallGrowsWithHistory(t *testing.T) {
 	}
 	conns := []*pgx.Conn{withHistory(t, sizes[0]), withHistory(t, sizes[1])}
 	addedItems := float64(sizes[1].groups + sizes[1].queues - sizes[0].groups - sizes[0].queues)
-	addedPartitions := float64(sizes[1].partitions - sizes[0].partitions)
+	addedPartitions := enginetest.Sized(0, float64(sizes[1].partitions-sizes[0].partitions))
 	for _, topic := range historyTopics() {
 		t.Run(topic.name, func(t *testing.T) {
 			for i, conn := range conns {

@@ -38,7 +38,7 @@ var leaseScenarios = []scenario{
 		f.awaitDone(400)
 		f.await(400, "run ")
 		require.Equal(f, 400, f.count("run", `\d+ 1`))
-		// The number of requests depends on how long the handlers take, so this checks that they are shared.
+		// The number of requests depends on how long the handlers take, so this checks that requests are batched.
 		require.Regexp(f, `=upto \d+=upto`, strings.Join(f.lines("acks"), ","), "one request acknowledges several partitions")
 		require.Regexp(f, `^1,(1,)*[12] ahead,`, strings.Join(f.lines("pop"), ","), "it leases ahead gradually, once it has measured")
 		require.Regexp(f, `,([3-9]|\d\d+) ahead`, strings.Join(f.lines("pop"), ","), "and then several partitions at once")
