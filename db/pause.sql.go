@@ -52,7 +52,8 @@ SELECT replayed, position, groups, frames FROM queen.log_replay_spool_v1(
     p_tenant_id => $11::uuid,
     p_sealed => $12::boolean[],
     p_producer_subs => ($13::varchar[])::text[],
-    p_headers => ($14::varchar[])::text[])
+    p_headers => ($14::varchar[])::text[],
+    p_reference_times => ($15::varchar[])::timestamptz[])
 `
 
 type ReplaySpoolParams struct {
@@ -70,6 +71,7 @@ type ReplaySpoolParams struct {
 	Sealed         []bool
 	ProducerSubs   []*string
 	Headers        []*string
+	ReferenceTimes []*string
 }
 
 // ReplaySpool stores part of a server's spool file exactly once, by recording the file position in the same
@@ -90,6 +92,7 @@ func (q *Queries) ReplaySpool(ctx context.Context, arg ReplaySpoolParams) (Spool
 		arg.Sealed,
 		arg.ProducerSubs,
 		arg.Headers,
+		arg.ReferenceTimes,
 	)
 	var i SpoolStepRow
 	err := row.Scan(

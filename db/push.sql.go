@@ -106,7 +106,9 @@ SELECT grp, id_base, frames, transaction_ids, keys, spread FROM queen.log_find_p
     p_partitions => $2::text[],
     p_nonces => $3::bigint[],
     p_within_seconds => $4::integer,
-    p_tenant_id => $5::uuid)
+    p_tenant_id => $5::uuid,
+    p_reference_time => $6::timestamptz,
+    p_reported_ids => $7::text[])
 `
 
 type FindPushesV2Params struct {
@@ -115,6 +117,8 @@ type FindPushesV2Params struct {
 	Nonces        []int64
 	WithinSeconds int32
 	TenantID      uuid.UUID
+	ReferenceTime *time.Time
+	ReportedIds   []string
 }
 
 // FindPushesV2 is FindPushes with what identifies the messages of a spread push.
@@ -125,6 +129,8 @@ func (q *Queries) FindPushesV2(ctx context.Context, arg FindPushesV2Params) ([]F
 		arg.Nonces,
 		arg.WithinSeconds,
 		arg.TenantID,
+		arg.ReferenceTime,
+		arg.ReportedIds,
 	)
 	if err != nil {
 		return nil, err

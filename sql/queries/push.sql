@@ -58,4 +58,6 @@ SELECT * FROM queen.log_find_pushes_v2(
     p_partitions => @partitions::text[],
     p_nonces => @nonces::bigint[],
     p_within_seconds => @within_seconds::integer,
-    p_tenant_id => @tenant_id::uuid);
+    p_tenant_id => @tenant_id::uuid,
+    p_reference_time => sqlc.narg('reference_time')::timestamptz,
+    p_reported_ids => @reported_ids::text[]);

@@ -116,6 +116,7 @@ func (p *Producer) buffer(batches []*pushBatch, unknown *unknownCommitError) {
 	p.refreshEncryptedQueues()
 	var records []*spool.Record
 	var accepted []*pushBatch
+	referenced := referenceTime(time.Now())
 	for i, b := range batches {
 		if err := p.keyring.CheckSpool(queueOf(b.Key)); err != nil {
 			b.Fail(err) // never write plaintext of an encrypted queue to disk
@@ -126,7 +127,7 @@ func (p *Producer) buffer(batches []*pushBatch, unknown *unknownCommitError) {
 		if unknown != nil {
 			commit = &spool.UnknownCommit{Nonce: unknown.nonces[i], PID: unknown.call.pid, CallID: unknown.call.id, Started: unknown.call.started}
 		}
-		records = append(records, p.spoolRecords(b, commit)...)
+		records = append(records, p.spoolRecords(b, commit, referenced)...)
 	}
 	if len(accepted) == 0 {
 		return
@@ -156,11 +157,13 @@ func (p *Producer) refreshEncryptedQueues() {
 // spoolRecords returns one record per request of a batch, so that the deduplication window decides
 // about equal ids of different requests. A batch with an unknown outcome becomes a single record,
 // because it is matched against the log as a whole.
-func (p *Producer) spoolRecords(b *pushBatch, commit *spool.UnknownCommit) []*spool.Record {
+func (p *Producer) spoolRecords(b *pushBatch, commit *spool.UnknownCommit, referenced time.Time) []*spool.Record {
 	var records []*spool.Record
 	for _, entry := range b.Entries {
 		if commit == nil || len(records) == 0 {
-			records = append(records, &spool.Record{Tenant: b.Key.Tenant, Queue: b.Key.Queue, Partition: b.Key.Name, UnknownCommit: commit})
+			records = append(records, &spool.Record{
+				Tenant: b.Key.Tenant, Queue: b.Key.Queue, Partition: b.Key.Name, UnknownCommit: commit, ReferenceTime: &referenced,
+			})
 		}
 		r := records[len(records)-1]
 		entry.Work.eachPending(func(item *pushItem, _ *result) {
@@ -182,13 +185,13 @@ func (p *Producer) spoolRecords(b *pushBatch, commit *spool.UnknownCommit) []*sp
 // markBuffered marks the pending items of a batch, whose records start at index at, and returns the
 // next index. The message id of an item with a client's transaction id is not known yet.
 func markBuffered(b *pushBatch, records []*spool.Record, at int, joined bool) int {
-	k, position := 0, storedSince(time.Now())
+	k := 0
 	for n, entry := range b.Entries {
 		if n > 0 && !joined {
 			at, k = at+1, 0
 		}
 		entry.Work.eachPending(func(_ *pushItem, v *result) {
-			v.status, v.at = pushBuffered, position
+			v.status, v.at = pushBuffered, wire.NotBefore(*records[at].ReferenceTime)
 			if item := &records[at].Items[k]; item.GeneratedID {
 				v.id = uuid.MustParse(item.TransactionID)
 			}

@@ -1,10 +1,12 @@
 package produce
 
 import (
+	"encoding/json"
 	"slices"
 
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/spool"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
@@ -34,6 +36,37 @@ func (p *Producer) applyFound(batches []*pushBatch, slots [][]*result, rows []db
 		rows = rows[n:]
 	}
 	return nil
+}
+
+// reportedIDs returns the ids of a spooled record whose push has committed: those of the stored messages in their order,
+// and then those of the duplicates. It returns nil if the messages cannot be matched with the items.
+func reportedIDs(r *spool.Record, rows []db.FoundPushRowV2) (ids []string) {
+	items, rest := make([]*pushItem, len(r.Items)), map[string]bool{}
+	for i, item := range r.Items {
+		var headers map[string]string
+		if item.Headers != nil && json.Unmarshal([]byte(*item.Headers), &headers) != nil {
+			return nil
+		}
+		items[i] = &pushItem{key: item.Key, rank: int8(max(slices.Index(priorities, headers[wire.PriorityHeader]), 0))}
+		if !item.GeneratedID {
+			items[i].id = &item.TransactionID
+		}
+		rest[item.TransactionID] = item.GeneratedID
+	}
+	for _, i := range matchGroup(rows, items) {
+		if i < 0 {
+			return nil
+		}
+		ids = append(ids, r.Items[i].TransactionID)
+		delete(rest, r.Items[i].TransactionID)
+	}
+	for id, generated := range rest {
+		if generated {
+			return nil // it is no duplicate, so retention has deleted a part of the push
+		}
+		ids = append(ids, id)
+	}
+	return ids
 }
 
 // matchGroup returns, for each message in the segments of one group, the index of the item it came from, or -1.

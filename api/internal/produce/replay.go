@@ -197,6 +197,11 @@ func (p *Producer) replayArguments(c *spool.Chunk, records []*spool.Record, encr
 		args.Partitions = append(args.Partitions, r.Partition)
 		args.Counts = append(args.Counts, int32(len(r.Items)))
 		args.Sealed = append(args.Sealed, encrypted[r.Queue])
+		var referenced *string
+		if r.ReferenceTime != nil {
+			referenced = new(r.ReferenceTime.Format(time.RFC3339Nano))
+		}
+		args.ReferenceTimes = append(args.ReferenceTimes, referenced)
 		for i := range r.Items {
 			item := &r.Items[i]
 			args.Payloads = append(args.Payloads, p.keyring.For(r.Tenant).Prepare(p.plaintext(r, item), encrypted[r.Queue]))
@@ -224,9 +229,17 @@ func (p *Producer) withoutStored(ctx context.Context, records []*spool.Record) (
 		return records, nil
 	}
 	call := sentCall{pid: r.UnknownCommit.PID, id: r.UnknownCommit.CallID, started: r.UnknownCommit.Started}
-	rows, err := p.findStored(ctx, r.Tenant, []sentGroup{{r.Queue, r.Partition, r.UnknownCommit.Nonce}}, call)
-	if err != nil || len(rows) > 0 {
-		return nil, err
+	args := db.FindPushesV2Params{
+		TenantID: r.Tenant, Queues: []string{r.Queue}, Partitions: []string{r.Partition},
+		Nonces: []int64{r.UnknownCommit.Nonce}, ReferenceTime: r.ReferenceTime,
 	}
-	return records, nil
+	rows, err := p.findStored(ctx, args, call)
+	if err != nil || len(rows) == 0 {
+		return records, err
+	}
+	// A second call makes the references of duplicates and of generated ids lead to their messages.
+	if args.ReportedIds = reportedIDs(r, rows); args.ReportedIds != nil {
+		_, err = p.findStored(ctx, args, call)
+	}
+	return nil, err
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
 	"regent.local/regent/api/internal/pool"
@@ -42,8 +41,11 @@ func (e *unknownCommitError) Unwrap() error { return io.ErrUnexpectedEOF }
 // clockLeeway is how far the database clock may jump forward without hiding a push from findStored.
 const clockLeeway = 2 * time.Minute
 
-// storedSince returns the position of a message whose offset is not known. The database's clock may be behind.
-func storedSince(at time.Time) wire.JobPosition { return wire.NotBefore(at.Add(-time.Minute)) }
+// referenceTime returns the time in the reference of a message whose offset is not known. It is early because, if an
+// earlier release replays the spool, the message is looked for from then on, and the database's clock may be behind.
+func referenceTime(at time.Time) time.Time {
+	return at.Add(-time.Minute).Truncate(time.Millisecond).UTC()
+}
 
 // maxPushTries limits the attempts of a push whose responses are lost.
 const maxPushTries = 3
@@ -83,21 +85,9 @@ func onlyDuplicates(rows []db.PushRow) bool {
 	return !has("queued") && has("duplicate")
 }
 
-// sentGroup identifies a group of a push with an unknown outcome.
-type sentGroup struct {
-	queue, partition string
-	nonce            int64
-}
-
 // findStored returns the segments that a push with an unknown outcome stored, after making sure
-// that it can no longer commit. Grp in each row is an index into groups.
-func (p *Producer) findStored(ctx context.Context, tenant uuid.UUID, groups []sentGroup, call sentCall) ([]db.FoundPushRowV2, error) {
-	args := db.FindPushesV2Params{TenantID: tenant}
-	for _, group := range groups {
-		args.Queues = append(args.Queues, group.queue)
-		args.Partitions = append(args.Partitions, group.partition)
-		args.Nonces = append(args.Nonces, group.nonce)
-	}
+// that it can no longer commit. It sets args.WithinSeconds.
+func (p *Producer) findStored(ctx context.Context, args db.FindPushesV2Params, call sentCall) ([]db.FoundPushRowV2, error) {
 	var rows []db.FoundPushRowV2
 	err := p.pool.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error {
 		if err := p.fence(ctx, conn, call); err != nil {
@@ -137,16 +127,17 @@ func (p *Producer) fence(ctx context.Context, conn *pgx.Conn, call sentCall) err
 // resolve gives results to the items that a push with an unknown outcome stored. Items that stay
 // pending were not stored and never will be.
 func (p *Producer) resolve(batches []*pushBatch, slots [][]*result, e *unknownCommitError) error {
-	groups := make([]sentGroup, len(batches))
-	for i, b := range batches {
-		groups[i] = sentGroup{b.Key.Queue, b.Key.Name, e.nonces[i]}
+	referenced := referenceTime(e.call.started)
+	args := db.FindPushesV2Params{TenantID: batches[0].Key.Tenant, Nonces: e.nonces, ReferenceTime: &referenced}
+	for _, b := range batches {
+		args.Queues, args.Partitions = append(args.Queues, b.Key.Queue), append(args.Partitions, b.Key.Name)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), p.cfg.AcquireTimeout)
 	defer cancel()
 	for {
-		rows, err := p.findStored(ctx, batches[0].Key.Tenant, groups, e.call)
+		rows, err := p.findStored(ctx, args, e.call)
 		if err == nil {
-			return p.applyFound(batches, slots, rows, storedSince(e.call.started))
+			return p.applyFound(batches, slots, rows, wire.NotBefore(referenced))
 		}
 		if p.spool != nil || !pool.Sleep(ctx, 50*time.Millisecond) {
 			return fmt.Errorf("look up the outcome: %w", err)

@@ -40,6 +40,7 @@ type Record struct {
 	Partition     string         `json:"partition"`
 	Items         []Item         `json:"items"`
 	UnknownCommit *UnknownCommit `json:"doubt,omitempty"`
+	ReferenceTime *time.Time     `json:"referenceTime,omitempty"` // the time in the items' references; nil before function release 7
 }
 
 // Item is one message. Payload is its JSON text, or an envelope if Encrypted is set.

@@ -54,9 +54,6 @@ func (r *statesRun) checkStatuses(asked, group string) {
 		references = append(references, j.reference)
 	}
 	for i, got := range jobStatuses(r.t, r.conn, references, asked) {
-		if r.mayNameAnother(r.jobs[i]) {
-			continue
-		}
 		want := r.expect(r.jobs[i], group)
 		what := fmt.Sprintf("%s in %q, whose message is %v: %+v", r.jobs[i], asked, want.progress, got)
 		require.Contains(r.t, want.states, got.State, what)
@@ -68,22 +65,6 @@ func (r *statesRun) checkStatuses(asked, group string) {
 			r.checkDetails(p, got, what)
 		}
 	}
-}
-
-// mayNameAnother reports whether the manual allows a reference to name another job: its own was delayed and is deleted, and
-// one with the same id was pushed or redriven within the deduplication window after its time.
-func (r *statesRun) mayNameAnother(j *enqueued) bool {
-	own := j.latest().message
-	if own == nil || !r.isGone(own) {
-		return false
-	}
-	inWindow := func(m *storedMessage) bool {
-		return j.due != 0 && m.storedAt >= j.due && m.storedAt < j.due+statesDedupWindow
-	}
-	return j.replacedBy != nil && r.mayNameAnother(j.replacedBy) || slices.ContainsFunc(r.logs[own.partition], func(m *storedMessage) bool {
-		redrives := slices.Concat(slices.Collect(maps.Values(m.redrivenTo))...)
-		return m.id == own.id && m.job.due == 0 && !r.isGone(m) && (inWindow(m) || slices.ContainsFunc(redrives, inWindow))
-	})
 }
 
 func (r *statesRun) checkDetails(p *progress, got reportedJob, what string) {

@@ -19,11 +19,10 @@ import (
 )
 
 const (
-	statesLease       = 90 * time.Minute
-	statesRetention   = 150 * time.Minute // completedRetentionSeconds
-	statesMaxAge      = 390 * time.Minute // retentionSeconds, in the runs that have it
-	statesDedupWindow = 30 * time.Minute
-	laterGroup        = "h"
+	statesLease     = 90 * time.Minute
+	statesRetention = 150 * time.Minute // completedRetentionSeconds
+	statesMaxAge    = 390 * time.Minute // retentionSeconds, in the runs that have it
+	laterGroup      = "h"
 )
 
 // TestModelJobStates checks all that Regent says about jobs against what their producers, handlers and operator have
@@ -80,8 +79,7 @@ func newStatesRun(t *testing.T, seed uint64) *statesRun {
 	}
 	options := map[string]any{
 		"ordered": r.chance(40), "retryLimit": r.rng.IntN(3), "retryBackoffMs": r.rng.IntN(2) * 3_600_000, "retryBackoffMaxMs": 3_600_000,
-		"maxDeliveries": r.rng.IntN(3), "dedupWindowSeconds": statesDedupWindow.Seconds(),
-		"retentionEnabled": true, "completedRetentionSeconds": statesRetention.Seconds(),
+		"maxDeliveries": r.rng.IntN(3), "dedupWindowSeconds": 1800, "retentionEnabled": true, "completedRetentionSeconds": statesRetention.Seconds(),
 	}
 	if r.limitsAge {
 		options["retentionSeconds"] = statesMaxAge.Seconds()
@@ -290,9 +288,6 @@ func (r *statesRun) applyRetention() {
 }
 
 func (r *statesRun) cancel(db generated.DBTX, j *enqueued) (undo func()) {
-	if r.mayNameAnother(j) {
-		return func() {}
-	}
 	group, asked := r.pick(r.someGroup(), ""), r.main
 	if group != "" {
 		asked = group

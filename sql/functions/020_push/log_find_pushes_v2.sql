@@ -2,8 +2,12 @@
  * Calls log_find_push_v1 for each group of a push. It takes names, because the push itself may have created the
  * partition.
  *
+ * The server reports these messages with references that have p_reference_time instead of an offset, so their places are
+ * recorded. If it has spooled the push, which is then one group, it has also reported duplicates, and ids that it has
+ * generated itself. p_reported_ids has those of the stored messages in their order, followed by those of the duplicates.
+ *
  * Isolation: READ COMMITTED; the caller first makes sure that the push can no longer commit.
- * Bounds:    the segments written in the last p_within_seconds.
+ * Bounds:    the segments written in the last p_within_seconds; as _locate_message for each duplicate.
  * Raises:    QN400 for mismatched arrays.
  */
 CREATE OR REPLACE FUNCTION queen.log_find_pushes_v2(
@@ -11,7 +15,9 @@ CREATE OR REPLACE FUNCTION queen.log_find_pushes_v2(
     p_partitions text[],
     p_nonces bigint[],
     p_within_seconds integer,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_reference_time timestamptz DEFAULT NULL,
+    p_reported_ids text[] DEFAULT NULL
 ) RETURNS SETOF queen.found_push_row_v2
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -19,36 +25,62 @@ AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_since timestamptz := clock_timestamp() - make_interval(secs => p_within_seconds);
+    v_time timestamptz := coalesce(p_reference_time, clock_timestamp());
+    v_state text := CASE WHEN p_reference_time IS NULL THEN 'spooled' ELSE 'fired' END; -- as in _record_arrivals
+    v_reported text[] := p_reported_ids;
+    r record;
+    r_pushed queen.push_row;
 BEGIN
-    IF NOT (queen._is_list(p_queues) AND queen._is_list(p_partitions) AND queen._is_list(p_nonces)) THEN
+    IF NOT (queen._is_list(p_queues) AND queen._is_list(p_partitions) AND queen._is_list(p_nonces) AND queen._is_list(p_reported_ids)) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_nonces');
     ELSIF cardinality(p_partitions) IS DISTINCT FROM cardinality(p_queues) OR cardinality(p_nonces) IS DISTINCT
         FROM cardinality(p_queues) THEN
         PERFORM queen._raise('QN400', 'p_queues, p_partitions and p_nonces must have one element a group', 'p_nonces');
+    ELSIF p_reported_ids IS NOT NULL AND cardinality(p_queues) <> 1 THEN
+        PERFORM queen._raise('QN400', 'p_reported_ids requires exactly one group', 'p_reported_ids');
     END IF;
     -- The option spreadPartitions may have changed since the push, so every partition that it can name is searched.
-    RETURN QUERY
-    SELECT (g.ord - 1)::integer, f.id_base, f.frames,
-           CASE WHEN s.offsets IS NULL THEN s.transaction_ids ELSE queen._ids_as_pushed(s) END,
-           CASE WHEN s.offsets IS NULL THEN s.keys END, p.number IS NOT NULL
-    FROM unnest(p_queues, p_partitions, queen._partition_ids(p_queues, p_partitions, v_tenant), p_nonces)
-        WITH ORDINALITY g (queue, partition, id, nonce, ord)
-    CROSS JOIN LATERAL (
-        SELECT g.id, NULL::integer AS number WHERE g.id IS NOT NULL
-        UNION ALL
-        SELECT x.id, x.number
-        FROM queen._named_queue(v_tenant, g.queue) q
-        CROSS JOIN LATERAL queen._spread_partitions(q.id) x
-        WHERE g.partition = 'Default'
-    ) p
-    CROSS JOIN LATERAL queen.log_find_push_v1(p.id, g.nonce + coalesce(p.number, 0), v_since) f
-    CROSS JOIN LATERAL (
-        SELECT * FROM queen.log_segments x WHERE x.partition_id = p.id AND x.base_offset = f.base_offset OFFSET 0
-    ) s
-    ORDER BY g.ord, p.number, f.base_offset;
+    FOR r IN
+        SELECT g.ord, g.queue, g.partition, f AS pushed, p.number, CASE WHEN s.offsets IS NULL THEN s.keys END AS keys,
+               CASE WHEN s.offsets IS NULL THEN s.transaction_ids ELSE queen._ids_as_pushed(s) END AS ids
+        FROM unnest(p_queues, p_partitions, queen._partition_ids(p_queues, p_partitions, v_tenant), p_nonces)
+            WITH ORDINALITY g (queue, partition, id, nonce, ord)
+        CROSS JOIN LATERAL (
+            SELECT g.id, NULL::integer AS number WHERE g.id IS NOT NULL
+            UNION ALL
+            SELECT x.id, x.number
+            FROM queen._named_queue(v_tenant, g.queue) q
+            CROSS JOIN LATERAL queen._spread_partitions(q.id) x
+            WHERE g.partition = 'Default'
+        ) p
+        CROSS JOIN LATERAL queen.log_find_push_v1(p.id, g.nonce + coalesce(p.number, 0), v_since) f
+        CROSS JOIN LATERAL (
+            SELECT * FROM queen.log_segments x WHERE x.partition_id = p.id AND x.base_offset = f.base_offset OFFSET 0
+        ) s
+        ORDER BY g.ord, p.number, f.base_offset
+    LOOP
+        r_pushed := r.pushed;
+        RETURN NEXT ROW(r.ord - 1, r_pushed.id_base, r_pushed.frames, r.ids, r.keys, r.number IS NOT NULL)::queen.found_push_row_v2;
+        INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset")
+        SELECT queen._job_hash(v_tenant, r.queue, r.partition, coalesce(u.id, queen._frame_id(r_pushed.id_base, u.k)::text)),
+            v_time, v_state, r_pushed.partition_id, r_pushed.base_offset + u.k
+        FROM ROWS FROM (unnest(coalesce(v_reported[: r_pushed.frames], r.ids)), generate_series(0, r_pushed.frames - 1)) u (id, k)
+        ON CONFLICT DO NOTHING;
+        v_reported := v_reported[r_pushed.frames + 1 :];
+    END LOOP;
+    IF FOUND AND v_reported <> '{}' THEN
+        INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset")
+        SELECT queen._job_hash(v_tenant, p_queues[1], p_partitions[1], d.id), v_time, v_state, l.partition_id, l.at
+        FROM queen._named_queue(v_tenant, p_queues[1]) q, unnest(v_reported) d (id),
+            queen._locate_message(q.id, ROW(p_queues[1], p_partitions[1], d.id, NULL, r_pushed.created_at),
+                tstzrange(r_pushed.created_at - make_interval(secs => q.dedup_window_seconds), r_pushed.created_at, '[]')) l
+        WHERE l.at >= 0
+        ON CONFLICT DO NOTHING;
+    END IF;
 END $$;
-COMMENT ON FUNCTION queen.log_find_pushes_v2(text[], text[], bigint[], integer, uuid) IS
-'Returns the segments recently stored by a push with an unknown commit outcome. A group without a row did not commit.';
+COMMENT ON FUNCTION queen.log_find_pushes_v2(text[], text[], bigint[], integer, uuid, timestamptz, text[]) IS
+'Returns the segments recently stored by a push with an unknown commit outcome, and records where the references of their '
+'messages lead. A group without a row did not commit.';
 
 -- Returns the original transaction ids of a compacted segment: NULL for a generated id, and a control character, which
 -- no id contains, where only the hash remains.

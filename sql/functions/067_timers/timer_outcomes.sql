@@ -22,7 +22,7 @@ $$;
 
 /*
  * Records where a push has stored some of its items, or found their duplicates. p_counts has the number of items in each
- * of its groups, and the items count from 1.
+ * of its groups, and the items count from 1. p_state is fired if the times are those of the references, or else spooled.
  *
  * Locks:     the caller holds the partitions.
  */

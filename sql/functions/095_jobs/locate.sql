@@ -11,6 +11,7 @@ CREATE OR REPLACE FUNCTION queen._find_job(p_tenant_id uuid, r_ref queen._refere
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r queen._job_place;
+    r_sought queen._reference := r_ref;
 BEGIN
     IF r_ref."offset" IS NULL THEN
         r.timer := (
@@ -26,20 +27,24 @@ BEGIN
         IF (r.timer).queue IS NOT NULL THEN
             RETURN r;
         END IF;
+        -- A server of release 6 or earlier does not pass the time of its references, and its clock may be ahead.
         SELECT o.partition_id, o."offset", CASE WHEN o.state = 'canceled' THEN o.ended_at END INTO r.partition_id, r."offset", r.canceled_at
         FROM queen.log_timer_outcomes o
         WHERE o.job_hash = queen._job_hash(p_tenant_id, r_ref.queue, r_ref.partition, r_ref.transaction_id)
-          AND o.deliver_at >= r_ref.stored_from AND (o.deliver_at = r_ref.stored_from OR o.state = 'spooled')
-        ORDER BY o.deliver_at LIMIT 1;
+          AND o.deliver_at >= r_ref.stored_from - interval '5 minutes' AND (o.deliver_at = r_ref.stored_from OR o.state = 'spooled')
+        ORDER BY o.deliver_at < r_ref.stored_from, o.deliver_at LIMIT 1;
         IF FOUND OR r_ref.stored_from = 'infinity' THEN
             RETURN r;
+        END IF;
+        IF r_ref.stored_from IS NOT NULL AND NOT queen._may_lack_outcome(p_tenant_id, r_ref) THEN
+            r_sought."offset" := -1; -- any message with the id is another job, but the timer may have become a dead letter
         END IF;
     END IF;
     SELECT l.partition_id, l.at INTO r.partition_id, r."offset"
     FROM queen._named_queue(p_tenant_id, r_ref.queue) q
-    CROSS JOIN LATERAL queen._locate_message(q.id, r_ref, queen._store_times(r_ref, q.dedup_window_seconds)) l;
+    CROSS JOIN LATERAL queen._locate_message(q.id, r_sought, queen._store_times(r_ref, q.dedup_window_seconds)) l;
     IF r_ref.stored_from >= coalesce(queen._upgraded_at(), '-infinity') AND EXISTS (
-        SELECT FROM queen.log_timer_outcomes o WHERE o.partition_id = r.partition_id AND o."offset" = r."offset" AND o.state = 'fired') THEN
+        SELECT FROM queen.log_timer_outcomes o WHERE o.partition_id = r.partition_id AND o."offset" = r."offset" AND o.scheduled_at IS NOT NULL) THEN
         r := NULL; -- the message is that of another timer
     END IF;
     IF r.partition_id IS NULL AND r_ref."offset" IS NULL THEN
@@ -60,6 +65,20 @@ BEGIN
         END IF;
     END IF;
     RETURN r;
+END $$;
+
+/*
+ * Reports whether the job of a reference with a time can be stored without an outcome: its timer has generated the id, or
+ * it may be older than release 7. The age of the queue tells an upgrade from a new installation, because a restored
+ * extension does not list its earlier releases.
+ */
+CREATE OR REPLACE FUNCTION queen._may_lack_outcome(p_tenant_id uuid, r_ref queen._reference) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN r_ref.stored_from IS NOT DISTINCT FROM queen._id_time(r_ref.transaction_id) OR EXISTS (
+        SELECT FROM queen._named_queue(p_tenant_id, r_ref.queue) q
+        WHERE greatest((SELECT x.created_at FROM queen.queues x WHERE x.id = q.id), r_ref.stored_from - interval '5 minutes')
+            < (SELECT min(f.applied_at) FROM queen.schema_functions f WHERE f.release > 6));
 END $$;
 
 /*

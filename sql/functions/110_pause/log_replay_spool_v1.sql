@@ -2,6 +2,7 @@
  * Stores part of a server's spool file exactly once, by recording the file position in the same transaction. If the
  * stored position is not p_from, an earlier replay has committed: nothing is stored and that position is returned.
  * This does not depend on the deduplication window. A call without groups only advances the position.
+ * p_reference_times has, for each group, the time in the references that the server has returned, if it is known.
  *
  * Locks:     the file's row, then as log_push_v1. Only the server that owns the file locks its row, so this order is
  *            safe.
@@ -24,7 +25,8 @@ CREATE OR REPLACE FUNCTION queen.log_replay_spool_v1(
     p_tenant_id uuid DEFAULT NULL,
     p_sealed boolean[] DEFAULT NULL,
     p_producer_subs text[] DEFAULT NULL,
-    p_headers text[] DEFAULT NULL
+    p_headers text[] DEFAULT NULL,
+    p_reference_times timestamptz[] DEFAULT NULL
 ) RETURNS SETOF queen.spool_step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -63,10 +65,11 @@ BEGIN
             END IF;
         END LOOP;
         PERFORM queen._record_arrivals(v_rows, p_counts, array_agg(ROW(i, queen._job_hash(queen._tenant(p_tenant_id), g.queue, g.partition,
-            p_transaction_ids[i]), clock_timestamp(), NULL)::queen._arrival), 'spooled')
-        FROM unnest(p_queues, p_partitions, p_counts, queen._running_sums(p_counts)) g (queue, partition, items, last_item),
+            p_transaction_ids[i]), coalesce(g.at, clock_timestamp()), NULL)::queen._arrival), CASE WHEN g.at IS NULL THEN 'spooled' ELSE 'fired' END)
+        FROM unnest(p_queues, p_partitions, p_counts, queen._running_sums(p_counts), p_reference_times) g (queue, partition, items, last_item, at),
             generate_series(g.last_item - g.items + 1, g.last_item) i
-        WHERE p_transaction_ids[i] IS NOT NULL;
+        WHERE p_transaction_ids[i] IS NOT NULL
+        GROUP BY g.at IS NULL;
         UPDATE queen.spool_files SET position = p_to, updated_at = clock_timestamp()
             WHERE spool_id = p_spool_id AND file = p_file;
         r_out.position := p_to;
@@ -74,5 +77,5 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_replay_spool_v1(uuid, bigint, bigint, bigint, text[], text[], integer[], text[], text[],
-    text[], uuid, boolean[], text[], text[]) IS
+    text[], uuid, boolean[], text[], text[], timestamptz[]) IS
 'Stores part of a server''s spool file exactly once, by recording the file position in the same transaction.';

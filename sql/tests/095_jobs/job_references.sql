@@ -160,38 +160,66 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.jobs_of(v_job), 'unknown', 'for the task');
 END $$;
 
-DO $$ -- the reference of a deleted timer does not turn to an earlier message with its id
-BEGIN
-    PERFORM queen.enqueue_v1('earlier', '1', 'p', 'report');
-    PERFORM pg_temp.is(pg_temp.jobs_of(queen.reference_v1('earlier', 'p', 'report', p_deliver_at => now() + interval '30 minutes')),
-        'unknown', 'half an hour later');
-END $$;
-
-DO $$ -- nor to a later one or its dead letter, once the deduplication window after the timer's time has passed
+DO $$ -- the reference of a deleted timer does not turn to another job with its id, or to that job's dead letter or redrive
 DECLARE
-    v_job text := pg_temp.enqueue('later', '1', '-61 minutes');
+    v_job text;
     v_other text;
+    v_queue text;
+    v_at timestamptz := date_trunc('milliseconds', now());
 BEGIN
-    PERFORM queen.log_fire_timers_step_v1();
-    PERFORM pg_temp.run('later');
-    PERFORM queen.log_retention_step_v1(pg_temp.partition_id('later', 'Default'), 'infinity') FROM generate_series(1, 2);
-    PERFORM queen.configure_queue_v1('later', '{"dedupWindowSeconds": 0}');
-    v_other := pg_temp.enqueue('later', '2', NULL);
-    PERFORM queen.configure_queue_v1('later', '{"dedupWindowSeconds": 3600}'), queen.cancel_job_v1(v_job);
-    PERFORM pg_temp.is(pg_temp.jobs_of(v_job, v_other), 'unknown, pending', 'after canceling the deleted job');
-    PERFORM queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, NULL, 'dlq') FROM queen.pop_v1('later') m;
-    PERFORM queen.log_retention_step_v1(pg_temp.partition_id('later', 'Default'), 'infinity') FROM generate_series(1, 2);
-    PERFORM pg_temp.is(pg_temp.jobs_of(v_job, v_other), 'unknown, dead_letter', 'after the other has failed');
+    FOREACH v_queue IN ARRAY '{then pushed,then spooled}'::text[] LOOP
+        PERFORM queen.configure_queue_v1(v_queue, '{"dedupWindowSeconds": 0}');
+        v_job := pg_temp.enqueue(v_queue, '1', '-2 minutes');
+        PERFORM queen.log_fire_timers_step_v1();
+        PERFORM pg_temp.run(v_queue);
+        PERFORM queen.log_retention_step_v1(pg_temp.partition_id(v_queue, 'Default'), 'infinity') FROM generate_series(1, 2);
+        IF v_queue = 'then pushed' THEN
+            v_other := pg_temp.enqueue(v_queue, '2', NULL);
+        ELSE
+            v_other := queen.reference_v1(v_queue, NULL, 'report', p_deliver_at => v_at);
+            PERFORM queen.log_replay_spool_v1(gen_random_uuid(), 1, 0, 9, ARRAY[v_queue], '{Default}', '{1}', '{2}', '{report}',
+                p_reference_times => ARRAY[v_at]);
+        END IF;
+        PERFORM queen.cancel_job_v1(v_job);
+        PERFORM pg_temp.is(pg_temp.jobs_of(v_job, v_other), 'unknown, pending', v_queue || ': after canceling the deleted job');
+        PERFORM queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, NULL, 'dlq') FROM queen.pop_v1(v_queue) m;
+        PERFORM queen.log_retention_step_v1(pg_temp.partition_id(v_queue, 'Default'), 'infinity') FROM generate_series(1, 2);
+        PERFORM pg_temp.is(pg_temp.jobs_of(v_job, v_other), 'unknown, dead_letter', v_queue || ': after the other has failed');
+        PERFORM queen.replay_dead_letter_v1(j.dead_letter_id) FROM queen.get_job_v2(v_other) j;
+        PERFORM pg_temp.is(pg_temp.jobs_of(v_job, v_other), 'unknown, pending', v_queue || ': after its redrive');
+    END LOOP;
 END $$;
 
-DO $$ -- a server that has lost the response to a push answers with the time of its own clock, which may be behind
+DO $$ -- a timer that is postponed and then cannot fire
 DECLARE
-    v_generated text := (SELECT p.transaction_id FROM queen.push_v1('skewed', '1') p);
+    v_job text := queen.reference_v1('unfired', 'p', 'report', p_deliver_at => t.deliver_at)
+        FROM queen.schedule_v2('unfired', '1', now() - interval '10 minutes', 'k', 'p', 'report') t;
 BEGIN
-    PERFORM pg_temp.enqueue('skewed', '2', NULL);
-    PERFORM pg_temp.is(pg_temp.jobs_of(
-        queen.reference_v1('skewed', NULL, v_generated, p_deliver_at => clock_timestamp() - interval '50 minutes'),
-        queen.reference_v1('skewed', NULL, 'report', p_deliver_at => clock_timestamp() - interval '50 minutes')), 'pending, pending', 'both ids');
+    PERFORM queen.schedule_v2('unfired', '1', now(), 'k', 'p', 'report');
+    PERFORM queen.configure_queue_v1('unfired', '{"encryptionEnabled": true}');
+    PERFORM queen.log_fire_timers_step_v1(p_max_attempts => 1);
+    PERFORM pg_temp.is(pg_temp.jobs_of(v_job), 'dead_letter', 'its first reference');
+END $$;
+
+DO $$ -- an older server that has lost the response to a push answers with the time of its own clock, which may be off
+BEGIN
+    PERFORM queen.log_push_v1('{skewed}', '{Default}', '{2}', '{1,2}', '{NULL,report}', p_nonces => '{7}');
+    PERFORM queen.log_find_pushes_v2('{skewed}', '{Default}', '{7}', 60);
+    PERFORM pg_temp.is(string_agg(j."offset"::text, ' ' ORDER BY m."offset"), '0 0 1 1', 'both ids')
+    FROM queen.read_v1('skewed', 'Default', 0) m, unnest('{-50 minutes,4 minutes}'::interval[]) skew,
+        queen.get_job_v2(queen.reference_v1('skewed', NULL, m.transaction_id, p_deliver_at => now() + skew)) j;
+END $$;
+
+DO $$ -- earlier releases recorded nothing about such a push
+DECLARE
+    v_job text := queen.reference_v1('upgraded', NULL, 'report', p_deliver_at => now() - interval '1 minute');
+BEGIN
+    PERFORM pg_temp.enqueue('upgraded', '1', NULL);
+    UPDATE queen.queues SET created_at = now() - interval '1 day' WHERE name = 'upgraded';
+    UPDATE queen.schema_functions SET applied_at = clock_timestamp();
+    PERFORM pg_temp.is(pg_temp.jobs_of(v_job), 'pending', 'a reference from before the upgrade');
+    UPDATE queen.schema_functions SET applied_at = now() - interval '10 minutes';
+    PERFORM pg_temp.is(pg_temp.jobs_of(v_job), 'unknown', 'a later one');
 END $$;
 
 DO $$ -- a conflating group gets the newest message that is not canceled, however many are, and whichever push stored them
