@@ -10,7 +10,10 @@ LANGUAGE sql AS $$
     SELECT q.id, 'p' || i, 1, t.at, 2, t.at, 2, 2
     FROM queen.queues q
     CROSS JOIN generate_series(1, p_partitions_per_queue) i
-    CROSS JOIN LATERAL (SELECT now() - interval '10 minutes' + i * interval '1 ms' AS at) t;
+    CROSS JOIN LATERAL (
+        -- Many partitions are closer together, so that none is in the future.
+        SELECT now() - interval '10 minutes' + i * least(interval '1 ms', interval '8 minutes' / p_partitions_per_queue) AS at
+    ) t;
 
     INSERT INTO queen.log_segments (partition_id, base_offset, end_offset, created_at, id_base, frames, bytes,
         orig_bytes, cum_bytes, payloads)

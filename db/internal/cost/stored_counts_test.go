@@ -21,13 +21,31 @@ func TestReadsDoNotGrowWithPendingPartitions(t *testing.T) {
 	var conns []*pgx.Conn
 	for _, partitions := range sizes {
 		conn := dbtest.New(t).Conn(t)
+		// Autovacuum would change the plans and remove dead rows at a different moment in every run.
+		enginetest.ExecAll(t, conn, `DO $$ BEGIN EXECUTE (
+			SELECT string_agg(format('ALTER TABLE queen.%I SET (autovacuum_enabled = off)', tablename), ';')
+			FROM pg_tables WHERE schemaname = 'queen'); END $$`)
 		fillQueues(t, conn, 1, partitions)
 		enginetest.ExecAll(t, conn, `UPDATE queen.log_dlq SET queue_id = (SELECT id FROM queen.queues)`,
 			`SELECT queen.log_refresh_all_stats_v1()`, `SELECT queen.log_refresh_all_stats_v1()`,
 			// The refresh and the reads look again at the partitions that were written in the last seconds.
 			`UPDATE queen.maintenance_scans SET scanned_to = now() + interval '1 s' WHERE task = 'stats_refresh'`,
 			fmt.Sprintf(`SET regent.max_counted_partitions = %d`, limit))
+		if dbtest.IsLong() {
+			// Tables this large have statistics. The dead rows stay, as they do between a refresh and the next vacuum.
+			enginetest.ExecAll(t, conn, `ANALYZE`)
+		}
 		conns = append(conns, conn)
+	}
+	// A range of 1,000 partitions has a row. An index scan alternates between these rows and their dead versions, and reads
+	// nearly a buffer for each range. Every read is allowed two scans, and in a long run these are allowed all that they make.
+	buffersPerRange := map[string]int{
+		"list_partitions_v1('q1', 'g', p_sort => 'leased')": 6,
+		"list_limited_partitions_v1('q1', 'g')":             6,
+		"get_status_v1()":                                   6 + 3, // also 50 dead letters in two versions, 45 to a page
+		"_doctor_leases(NULL)":                              5,
+		"_doctor_deliveries(NULL)":                          5,
+		"doctor_v1()":                                       12,
 	}
 	for _, read := range []string{
 		"count_jobs_v1('q1', 'g')",
@@ -66,11 +84,12 @@ func TestReadsDoNotGrowWithPendingPartitions(t *testing.T) {
 		// The catalog accounts for most of the doctor's buffers, and would hide the growth of these.
 		"_doctor_leases(NULL)",
 		"_doctor_deliveries(NULL)",
+		"_doctor_retention(NULL, '1 minute')",
 		"doctor_v1()",
 	} {
 		few := enginetest.Buffers(t, conns[0], "SELECT * FROM queen."+read)
-		// An index that is one level deeper makes a lookup read three buffers instead of two, and each range has a row.
-		allowed := few + few/2 + 30 + sizes[1]/500
+		// An index that is one level deeper makes a lookup read three buffers instead of two.
+		allowed := few + few/2 + 30 + enginetest.Sized(2, max(2, buffersPerRange[read]))*sizes[1]/1000
 		many := enginetest.BuffersUntil(t, conns[1], "SELECT * FROM queen."+read, enginetest.Sized(allowed, 0))
 		t.Logf("%-90s %7d %7d", read, few, many)
 		assert.LessOrEqual(t, many, allowed, read)

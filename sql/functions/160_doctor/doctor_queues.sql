@@ -71,7 +71,8 @@ SET work_mem = '32MB' AS $$
           AND queen._is_idle(g.id, g.consumer_group, clock_timestamp() - g.group_idle_seconds * interval '1 s', true))
 $$;
 
--- Reports retention that is configured but disabled, overdue, or blocked by a timestamp in the future.
+-- Reports retention that is configured but disabled, overdue, or blocked by a timestamp in the future. It reads only the
+-- partitions that it reports. The clock is in subqueries because a volatile function cannot limit an index scan.
 CREATE OR REPLACE FUNCTION queen._doctor_retention(
     p_tenant_id uuid,
     p_late interval
@@ -98,7 +99,7 @@ LANGUAGE sql VOLATILE AS $$
       -- A sink hold delays deletion intentionally.
       AND q.retention_enabled AND q.retention_seconds > 0 AND q.cleanup_policy <> 'compact'
       AND q.retention_sink_hold = ''
-      AND p.oldest_live_at < clock_timestamp() - q.retention_seconds * interval '1 s' - p_late
+      AND p.oldest_live_at < (SELECT clock_timestamp()) - q.retention_seconds * interval '1 s' - p_late
     GROUP BY q.id, q.name
     UNION ALL
     -- Age rules delete only from the start of the log, so a future timestamp blocks all later messages.
@@ -114,6 +115,6 @@ LANGUAGE sql VOLATILE AS $$
       AND (q.max_wait_time_seconds > 0
            OR q.retention_enabled AND q.cleanup_policy <> 'compact'
            AND (q.retention_seconds > 0 OR q.completed_retention_seconds > 0))
-      AND p.oldest_live_at > clock_timestamp() + p_late
+      AND p.oldest_live_at > (SELECT clock_timestamp()) + p_late
     GROUP BY q.id, q.name
 $$;

@@ -128,7 +128,8 @@ LANGUAGE sql IMMUTABLE AS $$
         -- For helpers that look up the rows of each queue or partition by index, even if their caller has
         -- many_queues. Statistics from a time with one queue would make the planner scan all rows for each queue.
         ('nested_lookups', '{enable_nestloop=on, enable_seqscan=off}', ARRAY[
-            '_changed_ranges', '_count_task', '_fold_attempts', '_group_holds', '_is_healthy_task', '_leased_cursors', '_measure_ranges',
+            '_changed_ranges', '_count_task', '_doctor_retention', '_fold_attempts', '_group_holds', '_is_healthy_task',
+            '_leased_cursors', '_measure_ranges',
             '_status_leases', '_stored_groups', '_task_activity', '_task_health', '_too_large_to_count', '_too_large_to_scan']),
 
         -- Compiling a statement can take far longer than running it. A public function that disables a type of plan
