@@ -238,7 +238,7 @@ func (p *Producer) withoutStored(ctx context.Context, records []*spool.Record) (
 		return records, err
 	}
 	// A second call makes the references of duplicates and of generated ids lead to their messages.
-	if args.ReportedIds = reportedIDs(r, rows); args.ReportedIds != nil {
+	if args.ReportedIds = reportedIDs(r, rows); args.ReportedIds != nil && r.ReferenceTime != nil {
 		_, err = p.findStored(ctx, args, call)
 	}
 	return nil, err

@@ -86,7 +86,7 @@ func onlyDuplicates(rows []db.PushRow) bool {
 }
 
 // findStored returns the segments that a push with an unknown outcome stored, after making sure
-// that it can no longer commit. It sets args.WithinSeconds.
+// that it can no longer commit. The database also records where their references lead.
 func (p *Producer) findStored(ctx context.Context, args db.FindPushesV2Params, call sentCall) ([]db.FoundPushRowV2, error) {
 	var rows []db.FoundPushRowV2
 	err := p.pool.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error {

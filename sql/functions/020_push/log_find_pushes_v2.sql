@@ -6,8 +6,11 @@
  * recorded. If it has spooled the push, which is then one group, it has also reported duplicates, and ids that it has
  * generated itself. p_reported_ids has those of the stored messages in their order, followed by those of the duplicates.
  *
+ * Locks:     the outcomes that it inserts, or as _note_inexact_references. If retention deletes a message meanwhile, its
+ *            outcome stays until the partition is deleted.
  * Isolation: READ COMMITTED; the caller first makes sure that the push can no longer commit.
- * Bounds:    the segments written in the last p_within_seconds; as _locate_message for each duplicate.
+ * Bounds:    the segments written in the last p_within_seconds; as _locate_message for each duplicate, for five seconds in
+ *            all, because a statement timeout would block the spool. The references of the rest stay unknown.
  * Raises:    QN400 for mismatched arrays.
  */
 CREATE OR REPLACE FUNCTION queen.log_find_pushes_v2(
@@ -25,8 +28,8 @@ AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_since timestamptz := clock_timestamp() - make_interval(secs => p_within_seconds);
-    v_time timestamptz := coalesce(p_reference_time, clock_timestamp());
-    v_state text := CASE WHEN p_reference_time IS NULL THEN 'spooled' ELSE 'fired' END; -- as in _record_arrivals
+    v_deadline timestamptz := clock_timestamp() + interval '5 seconds';
+    v_id text;
     v_reported text[] := p_reported_ids;
     r record;
     r_pushed queen.push_row;
@@ -61,22 +64,30 @@ BEGIN
     LOOP
         r_pushed := r.pushed;
         RETURN NEXT ROW(r.ord - 1, r_pushed.id_base, r_pushed.frames, r.ids, r.keys, r.number IS NOT NULL)::queen.found_push_row_v2;
+        CONTINUE WHEN p_reference_time IS NULL;
         INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset")
         SELECT queen._job_hash(v_tenant, r.queue, r.partition, coalesce(u.id, queen._frame_id(r_pushed.id_base, u.k)::text)),
-            v_time, v_state, r_pushed.partition_id, r_pushed.base_offset + u.k
+            p_reference_time, 'fired', r_pushed.partition_id, r_pushed.base_offset + u.k
         FROM ROWS FROM (unnest(coalesce(v_reported[: r_pushed.frames], r.ids)), generate_series(0, r_pushed.frames - 1)) u (id, k)
         ON CONFLICT DO NOTHING;
         v_reported := v_reported[r_pushed.frames + 1 :];
     END LOOP;
-    IF FOUND AND v_reported <> '{}' THEN
+    IF NOT FOUND THEN
+        RETURN;
+    ELSIF p_reference_time IS NULL THEN
+        PERFORM queen._note_inexact_references();
+        RETURN;
+    END IF;
+    FOREACH v_id IN ARRAY coalesce(v_reported, '{}') LOOP
+        EXIT WHEN clock_timestamp() > v_deadline;
         INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset")
-        SELECT queen._job_hash(v_tenant, p_queues[1], p_partitions[1], d.id), v_time, v_state, l.partition_id, l.at
-        FROM queen._named_queue(v_tenant, p_queues[1]) q, unnest(v_reported) d (id),
-            queen._locate_message(q.id, ROW(p_queues[1], p_partitions[1], d.id, NULL, r_pushed.created_at),
-                tstzrange(r_pushed.created_at - make_interval(secs => q.dedup_window_seconds), r_pushed.created_at, '[]')) l
+        SELECT queen._job_hash(v_tenant, p_queues[1], p_partitions[1], v_id), p_reference_time, 'fired', l.partition_id, l.at
+        FROM queen._named_queue(v_tenant, p_queues[1]) q,
+            queen._locate_message(q.id, ROW(p_queues[1], p_partitions[1], v_id, NULL, r_pushed.created_at),
+                tstzrange(r_pushed.created_at - make_interval(secs => greatest(q.dedup_window_seconds, 300)), r_pushed.created_at, '[]')) l
         WHERE l.at >= 0
         ON CONFLICT DO NOTHING;
-    END IF;
+    END LOOP;
 END $$;
 COMMENT ON FUNCTION queen.log_find_pushes_v2(text[], text[], bigint[], integer, uuid, timestamptz, text[]) IS
 'Returns the segments recently stored by a push with an unknown commit outcome, and records where the references of their '

@@ -27,12 +27,12 @@ BEGIN
         IF (r.timer).queue IS NOT NULL THEN
             RETURN r;
         END IF;
-        -- A server of release 6 or earlier does not pass the time of its references, and its clock may be ahead.
+        -- A server of release 6 or earlier does not pass the time of its references, so its spooled jobs have a later one.
         SELECT o.partition_id, o."offset", CASE WHEN o.state = 'canceled' THEN o.ended_at END INTO r.partition_id, r."offset", r.canceled_at
         FROM queen.log_timer_outcomes o
         WHERE o.job_hash = queen._job_hash(p_tenant_id, r_ref.queue, r_ref.partition, r_ref.transaction_id)
-          AND o.deliver_at >= r_ref.stored_from - interval '5 minutes' AND (o.deliver_at = r_ref.stored_from OR o.state = 'spooled')
-        ORDER BY o.deliver_at < r_ref.stored_from, o.deliver_at LIMIT 1;
+          AND o.deliver_at >= r_ref.stored_from AND (o.deliver_at = r_ref.stored_from OR o.state = 'spooled')
+        ORDER BY o.deliver_at LIMIT 1;
         IF FOUND OR r_ref.stored_from = 'infinity' THEN
             RETURN r;
         END IF;
@@ -69,8 +69,8 @@ END $$;
 
 /*
  * Reports whether the job of a reference with a time can be stored without an outcome: its timer has generated the id, or
- * it may be older than release 7. The age of the queue tells an upgrade from a new installation, because a restored
- * extension does not list its earlier releases.
+ * functions or a server from before release 7 may have stored it. The age of the queue tells an upgrade from a new
+ * installation, because a restored extension does not list its earlier releases.
  */
 CREATE OR REPLACE FUNCTION queen._may_lack_outcome(p_tenant_id uuid, r_ref queen._reference) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
@@ -78,8 +78,16 @@ BEGIN
     RETURN r_ref.stored_from IS NOT DISTINCT FROM queen._id_time(r_ref.transaction_id) OR EXISTS (
         SELECT FROM queen._named_queue(p_tenant_id, r_ref.queue) q
         WHERE greatest((SELECT x.created_at FROM queen.queues x WHERE x.id = q.id), r_ref.stored_from - interval '5 minutes')
-            < (SELECT min(f.applied_at) FROM queen.schema_functions f WHERE f.release > 6));
+            < greatest((SELECT min(f.applied_at) FROM queen.schema_functions f WHERE f.release > 6),
+                (SELECT s.updated_at FROM queen.system_state s WHERE s.key = 'inexact_references')));
 END $$;
+
+-- Records that a server has returned references without passing their time. Locks a row of system_state, after all others.
+CREATE OR REPLACE FUNCTION queen._note_inexact_references() RETURNS void
+LANGUAGE sql VOLATILE AS $$
+    INSERT INTO queen.system_state (key, value) VALUES ('inexact_references', '{}')
+    ON CONFLICT (key) DO UPDATE SET updated_at = clock_timestamp()
+$$;
 
 /*
  * Returns when a message must have been stored to be the job of a reference that has no outcome. A server's clock may be

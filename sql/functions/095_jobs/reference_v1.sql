@@ -1,6 +1,6 @@
 -- A reference is the unpadded base64url of four fields, separated by the byte 0x1f, which no name or id can contain:
--- queue, partition, transaction id and position. The position is the offset, or @ and the milliseconds since 1970 before
--- which the message was not stored, or empty. The server and the client libraries build the same text.
+-- queue, partition, transaction id and position. The position is the offset, or @ and a time in milliseconds since 1970
+-- (see locate.sql), or empty. The server and the client libraries build the same text.
 CREATE OR REPLACE FUNCTION queen.reference_v1(
     p_queue text,
     p_partition text,

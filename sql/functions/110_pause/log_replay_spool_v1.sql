@@ -72,6 +72,7 @@ BEGIN
         GROUP BY g.at IS NULL;
         UPDATE queen.spool_files SET position = p_to, updated_at = clock_timestamp()
             WHERE spool_id = p_spool_id AND file = p_file;
+        PERFORM queen._note_inexact_references() WHERE cardinality(p_queues) > coalesce(cardinality(array_remove(p_reference_times, NULL)), 0);
         r_out.position := p_to;
     END IF;
     RETURN NEXT r_out;

@@ -91,7 +91,7 @@ LANGUAGE sql IMMUTABLE AS $$
         ('no_bitmaps', '{enable_bitmapscan=off}', ARRAY[
             '_count_task', '_count_written', '_fold_attempts', '_is_healthy_task', '_is_wide', '_matching_partitions', '_newest_partitions',
             '_reset_step', '_sample_partitions', '_scan_consumed', '_searched_partitions', '_store_jobs', '_task_health', '_watermark_since',
-            'list_timer_queues_v1', 'log_request_announcements_v1', 'log_seconds_until_timer_v1', 'read_v2']),
+            'list_timer_queues_v1', 'log_find_pushes_v2', 'log_request_announcements_v1', 'log_seconds_until_timer_v1', 'read_v2']),
 
         -- Reads rows in the order of an index, because a sort reads all of them before it returns the first. In
         -- _count_whole_queues, the estimated cost of rarely executed lookups would make the planner sort all

@@ -46,8 +46,9 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.jobs_of(v_first, v_second, v_third), 'pending, canceled, scheduled', 'only that one is canceled');
 
     -- A server that spools a push answers with the time instead of an offset.
-    v_first := queen.reference_v1('spooled', NULL, 'report', p_deliver_at => clock_timestamp());
-    PERFORM queen.log_replay_spool_v1(gen_random_uuid(), 1, 0, 10, '{spooled}', '{Default}', '{1}', '{1}', '{report}');
+    v_first := queen.reference_v1('spooled', NULL, 'report', p_deliver_at => now());
+    PERFORM queen.log_replay_spool_v1(gen_random_uuid(), 1, 0, 10, '{spooled}', '{Default}', '{1}', '{1}', '{report}',
+        p_reference_times => ARRAY[date_trunc('milliseconds', now())]);
     PERFORM pg_temp.run('spooled');
     v_second := pg_temp.enqueue('spooled', '2', NULL);
     PERFORM pg_temp.is(pg_temp.jobs_of(v_first, v_second), 'completed 1, pending', 'after a spool');
@@ -203,11 +204,18 @@ END $$;
 
 DO $$ -- an older server that has lost the response to a push answers with the time of its own clock, which may be off
 BEGIN
-    PERFORM queen.log_push_v1('{skewed}', '{Default}', '{2}', '{1,2}', '{NULL,report}', p_nonces => '{7}');
+    PERFORM queen.enqueue_v1('skewed', '0', p_transaction_id => 'old');
+    PERFORM queen.log_push_v1('{skewed}', '{Default}', '{3}', '{0,1,2}', '{old,NULL,report}', p_nonces => '{7}');
     PERFORM queen.log_find_pushes_v2('{skewed}', '{Default}', '{7}', 60);
-    PERFORM pg_temp.is(string_agg(j."offset"::text, ' ' ORDER BY m."offset"), '0 0 1 1', 'both ids')
+    PERFORM pg_temp.is(string_agg(j."offset"::text, ' ' ORDER BY m."offset"), '0 0 1 1 2 2', 'a duplicate, a generated id and another')
     FROM queen.read_v1('skewed', 'Default', 0) m, unnest('{-50 minutes,4 minutes}'::interval[]) skew,
         queen.get_job_v2(queen.reference_v1('skewed', NULL, m.transaction_id, p_deliver_at => now() + skew)) j;
+    DELETE FROM queen.system_state;
+
+    PERFORM queen.log_replay_spool_v1(gen_random_uuid(), 1, 0, 9, '{skewed}', '{Default}', '{1}', '{3}', '{spooled}');
+    PERFORM pg_temp.is(pg_temp.jobs_of(queen.reference_v1('skewed', NULL, 'spooled', p_deliver_at => now() + skew)), 'pending', 'spooled: ' || skew)
+    FROM unnest('{-1 day,4 minutes}'::interval[]) skew;
+    DELETE FROM queen.system_state;
 END $$;
 
 DO $$ -- earlier releases recorded nothing about such a push
