@@ -9,8 +9,8 @@
  * Locks:     the outcomes that it inserts, or as _note_inexact_references. If retention deletes a message meanwhile, its
  *            outcome stays until the partition is deleted.
  * Isolation: READ COMMITTED; the caller first makes sure that the push can no longer commit.
- * Bounds:    the segments written in the last p_within_seconds; as _locate_message for each duplicate, for five seconds in
- *            all, because a statement timeout would block the spool. The references of the rest stay unknown.
+ * Bounds:    the segments written in the last p_within_seconds; as _locate_message for each duplicate, for five seconds
+ *            or half the statement timeout, which would block the spool. The references of the rest stay unknown.
  * Raises:    QN400 for mismatched arrays.
  */
 CREATE OR REPLACE FUNCTION queen.log_find_pushes_v2(
@@ -28,7 +28,8 @@ AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_since timestamptz := clock_timestamp() - make_interval(secs => p_within_seconds);
-    v_deadline timestamptz := clock_timestamp() + interval '5 seconds';
+    v_deadline timestamptz := least(clock_timestamp() + interval '5 seconds',
+        statement_timestamp() + nullif(current_setting('statement_timeout')::interval, '0') / 2);
     v_id text;
     v_reported text[] := p_reported_ids;
     r record;

@@ -210,12 +210,27 @@ BEGIN
     PERFORM pg_temp.is(string_agg(j."offset"::text, ' ' ORDER BY m."offset"), '0 0 1 1 2 2', 'a duplicate, a generated id and another')
     FROM queen.read_v1('skewed', 'Default', 0) m, unnest('{-50 minutes,4 minutes}'::interval[]) skew,
         queen.get_job_v2(queen.reference_v1('skewed', NULL, m.transaction_id, p_deliver_at => now() + skew)) j;
-    DELETE FROM queen.system_state;
+    UPDATE queen.system_state SET updated_at = now() - interval '1 hour';
 
     PERFORM queen.log_replay_spool_v1(gen_random_uuid(), 1, 0, 9, '{skewed}', '{Default}', '{1}', '{3}', '{spooled}');
     PERFORM pg_temp.is(pg_temp.jobs_of(queen.reference_v1('skewed', NULL, 'spooled', p_deliver_at => now() + skew)), 'pending', 'spooled: ' || skew)
     FROM unnest('{-1 day,4 minutes}'::interval[]) skew;
     DELETE FROM queen.system_state;
+END $$;
+
+DO $$ -- a spooled push had committed, and the search for its duplicates gives up before the statement timeout
+DECLARE
+    v_at timestamptz := date_trunc('milliseconds', now());
+    v_jobs text[] := ARRAY(SELECT queen.reference_v1('late', NULL, id, p_deliver_at => v_at) FROM unnest('{generated,old}'::text[]) id);
+BEGIN
+    PERFORM queen.enqueue_v1('late', '0', p_transaction_id => 'old');
+    PERFORM queen.log_push_v1('{late}', '{Default}', '{2}', '{0,1}', '{old,NULL}', p_nonces => '{7}');
+    SET LOCAL statement_timeout = 1; -- does not cancel the statement that is running
+    PERFORM pg_sleep(0.001), queen.log_find_pushes_v2('{late}', '{Default}', '{7}', 600, NULL, v_at, '{generated,old}');
+    PERFORM pg_temp.is(pg_temp.jobs_of(VARIADIC v_jobs), 'pending, unknown', 'out of time');
+    SET LOCAL statement_timeout = 0;
+    PERFORM queen.log_find_pushes_v2('{late}', '{Default}', '{7}', 600, NULL, v_at, '{generated,old}');
+    PERFORM pg_temp.is(pg_temp.jobs_of(VARIADIC v_jobs), 'pending, pending', 'in time');
 END $$;
 
 DO $$ -- earlier releases recorded nothing about such a push
