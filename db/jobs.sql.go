@@ -290,6 +290,63 @@ func (q *Queries) ExplainJob(ctx context.Context, arg ExplainJobParams) ([]JobWa
 	return items, nil
 }
 
+const findPushesV2 = `-- name: FindPushesV2 :many
+SELECT grp, id_base, frames, transaction_ids, keys, spread FROM queen.log_find_pushes_v2(
+    p_queues => $1::text[],
+    p_partitions => $2::text[],
+    p_nonces => $3::bigint[],
+    p_within_seconds => $4::integer,
+    p_tenant_id => $5::uuid,
+    p_reference_time => $6::timestamptz,
+    p_reported_ids => $7::text[])
+`
+
+type FindPushesV2Params struct {
+	Queues        []string
+	Partitions    []string
+	Nonces        []int64
+	WithinSeconds int32
+	TenantID      uuid.UUID
+	ReferenceTime *time.Time
+	ReportedIds   []string
+}
+
+// FindPushesV2 is FindPushes with what identifies the messages of a spread push.
+func (q *Queries) FindPushesV2(ctx context.Context, arg FindPushesV2Params) ([]FoundPushRowV2, error) {
+	rows, err := q.db.Query(ctx, findPushesV2,
+		arg.Queues,
+		arg.Partitions,
+		arg.Nonces,
+		arg.WithinSeconds,
+		arg.TenantID,
+		arg.ReferenceTime,
+		arg.ReportedIds,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []FoundPushRowV2
+	for rows.Next() {
+		var i FoundPushRowV2
+		if err := rows.Scan(
+			&i.Grp,
+			&i.IDBase,
+			&i.Frames,
+			&i.TransactionIds,
+			&i.Keys,
+			&i.Spread,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const getJob = `-- name: GetJob :one
 SELECT state, queue, partition, transaction_id, partition_id, "offset", consumer_group, attempts, last_error, worker, run_at, limited, dead_letter_id, output FROM queen.get_job_v1(
     p_reference => $1::text,

@@ -100,63 +100,6 @@ func (q *Queries) FindPush(ctx context.Context, arg FindPushParams) ([]PushRow, 
 	return items, nil
 }
 
-const findPushesV2 = `-- name: FindPushesV2 :many
-SELECT grp, id_base, frames, transaction_ids, keys, spread FROM queen.log_find_pushes_v2(
-    p_queues => $1::text[],
-    p_partitions => $2::text[],
-    p_nonces => $3::bigint[],
-    p_within_seconds => $4::integer,
-    p_tenant_id => $5::uuid,
-    p_reference_time => $6::timestamptz,
-    p_reported_ids => $7::text[])
-`
-
-type FindPushesV2Params struct {
-	Queues        []string
-	Partitions    []string
-	Nonces        []int64
-	WithinSeconds int32
-	TenantID      uuid.UUID
-	ReferenceTime *time.Time
-	ReportedIds   []string
-}
-
-// FindPushesV2 is FindPushes with what identifies the messages of a spread push.
-func (q *Queries) FindPushesV2(ctx context.Context, arg FindPushesV2Params) ([]FoundPushRowV2, error) {
-	rows, err := q.db.Query(ctx, findPushesV2,
-		arg.Queues,
-		arg.Partitions,
-		arg.Nonces,
-		arg.WithinSeconds,
-		arg.TenantID,
-		arg.ReferenceTime,
-		arg.ReportedIds,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []FoundPushRowV2
-	for rows.Next() {
-		var i FoundPushRowV2
-		if err := rows.Scan(
-			&i.Grp,
-			&i.IDBase,
-			&i.Frames,
-			&i.TransactionIds,
-			&i.Keys,
-			&i.Spread,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
 const push = `-- name: Push :many
 SELECT grp, status, partition_id, base_offset, id_base, created_at, frames, first_item, items, item_ids, item_offsets, code, error FROM queen.log_push_v1(
     p_queues => $1::text[],

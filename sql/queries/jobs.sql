@@ -166,3 +166,14 @@ SELECT queen.log_get_key_hashing_v1(p_queue => @queue::text, p_keys => @keys::te
 -- name: AddKeySecret :exec
 -- AddKeySecret stores the encrypted secret for hashing unique keys, unless the tenant has more than Known.
 SELECT queen.log_add_key_secret_v1(p_envelope => @envelope::text, p_known => @known::integer, p_tenant_id => @tenant_id::uuid);
+
+-- name: FindPushesV2 :many
+-- FindPushesV2 is FindPushes with what identifies the messages of a spread push.
+SELECT * FROM queen.log_find_pushes_v2(
+    p_queues => @queues::text[],
+    p_partitions => @partitions::text[],
+    p_nonces => @nonces::bigint[],
+    p_within_seconds => @within_seconds::integer,
+    p_tenant_id => @tenant_id::uuid,
+    p_reference_time => sqlc.narg('reference_time')::timestamptz,
+    p_reported_ids => @reported_ids::text[]);

@@ -50,14 +50,3 @@ SELECT * FROM queen.log_find_push_v1(
     p_partition_id => @partition_id::uuid,
     p_nonce => @nonce::bigint,
     p_started_at => @started_at::timestamptz);
-
--- name: FindPushesV2 :many
--- FindPushesV2 is FindPushes with what identifies the messages of a spread push.
-SELECT * FROM queen.log_find_pushes_v2(
-    p_queues => @queues::text[],
-    p_partitions => @partitions::text[],
-    p_nonces => @nonces::bigint[],
-    p_within_seconds => @within_seconds::integer,
-    p_tenant_id => @tenant_id::uuid,
-    p_reference_time => sqlc.narg('reference_time')::timestamptz,
-    p_reported_ids => @reported_ids::text[]);

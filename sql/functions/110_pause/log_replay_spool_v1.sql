@@ -8,7 +8,7 @@
  *            safe.
  * Isolation: READ COMMITTED only: the position must be read after the lock.
  * Bounds:    the server sends at most 4 MiB, or one record.
- * Raises:    QN400 for an invalid file or position; as log_push_v1; the error of any rejected group. Nothing is
+ * Raises:    QN400 for an invalid argument; as log_push_v1; the error of any rejected group. Nothing is
  *            stored after an error.
  */
 CREATE OR REPLACE FUNCTION queen.log_replay_spool_v1(
@@ -42,6 +42,10 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_spool_id and p_file must not be null', 'p_file');
     ELSIF p_from IS NULL OR p_to IS NULL OR p_from < 0 OR p_to <= p_from THEN
         PERFORM queen._raise('QN400', 'p_to must be above p_from', 'p_to');
+    ELSIF NOT queen._is_list(p_reference_times) THEN
+        PERFORM queen._raise('QN400', 'p_reference_times must have one dimension and begin at 1', 'p_reference_times');
+    ELSIF cardinality(p_reference_times) <> cardinality(p_queues) THEN
+        PERFORM queen._raise('QN400', 'p_reference_times must have one element for each group', 'p_reference_times');
     END IF;
     INSERT INTO queen.spool_files (spool_id, file, position) VALUES (p_spool_id, p_file, 0)
     ON CONFLICT (spool_id, file) DO NOTHING;
