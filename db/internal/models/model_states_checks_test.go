@@ -185,8 +185,15 @@ func (r *statesRun) checkMayBeDeleted(m *storedMessage) {
 }
 
 func (r *statesRun) checkNothingIsLeft() {
-	for _, table := range []string{"log_segments", "log_outcomes", "log_cancellations", "log_redrives", "kv", "unique_keys",
-		"log_timer_outcomes WHERE expires_at IS NULL"} {
+	// A job can end after retention has deleted its message. Its outcome goes with the next message or with the partition.
+	r.requireEmpty("log_segments", "log_cancellations", "log_redrives", "kv", "unique_keys", "log_timer_outcomes WHERE expires_at IS NULL",
+		"log_outcomes o WHERE finished_at <= ANY (SELECT h.executed_at FROM queen.retention_history h WHERE h.partition_id = o.partition_id)")
+	r.exec(`SELECT queen.log_cleanup_partitions_step_v1(p_now => now() + interval '90 days')`)
+	r.requireEmpty("log_outcomes")
+}
+
+func (r *statesRun) requireEmpty(tables ...string) {
+	for _, table := range tables {
 		var rows []string
 		require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT ARRAY(SELECT x::text FROM (SELECT * FROM queen.`+table+`) x)`).Scan(&rows))
 		require.Empty(r.t, rows, table)
