@@ -64,6 +64,7 @@ type Group struct {
 	usedAt    time.Time
 	touchedAt time.Time
 	probeAt   time.Time
+	dueAt     time.Time // see noteDue
 	listAt    time.Time
 	relistAt  time.Time // how far listAt may be brought forward; zero before the first listing
 	enqueued  [jobKinds]bool
@@ -82,7 +83,7 @@ func newGroup(t *Tracker, key Key) *Group {
 	now := time.Now()
 	g := &Group{
 		tracker: t, key: key, state: unsubscribed, waiters: map[*Waiter]struct{}{}, claims: map[chan struct{}]struct{}{},
-		touchedAt: now, probeAt: never, timerAt: now.Add(idleTimeout),
+		touchedAt: now, probeAt: never, dueAt: never, timerAt: now.Add(idleTimeout),
 	}
 	if key.Pinned || key.Queue == ident.DiscoveryQueue {
 		g.state = direct

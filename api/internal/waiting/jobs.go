@@ -188,6 +188,9 @@ func (t *Tracker) probe(groups []*Group) error {
 	now := time.Now()
 	repairAt := later(t.afterRepairs(1), now.Add(repairCostFactor*now.Sub(began)))
 	for i, g := range groups {
+		if err == nil && g.key.watched {
+			g.noteDue(seconds[i], now)
+		}
 		at := roundUp(now, slowInterval)
 		switch {
 		case err != nil:

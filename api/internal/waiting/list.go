@@ -2,6 +2,7 @@ package waiting
 
 import (
 	"container/heap"
+	"math/rand/v2"
 	"time"
 
 	"github.com/google/uuid"
@@ -312,8 +313,17 @@ func (l *list) observed(c candidate, row *db.PendingPartitionRow, now time.Time)
 	default:
 		e.raiseHead(row.HeadOffset)
 		e.caughtUp = row.CaughtUp
-		l.move(e, queued, after(now, row.ReadyInSeconds))
+		l.move(e, queued, after(now, row.ReadyInSeconds).Add(jitter(row.ReadyInSeconds)))
 	}
+}
+
+// jitter returns a random addition to a long delay. Without it, the server that is nearest to the database would receive a
+// postponed job every time, even if only the workers of another server understand it.
+func jitter(delaySeconds float64) time.Duration {
+	if delaySeconds <= 2 {
+		return 0
+	}
+	return rand.N(50 * time.Millisecond)
 }
 
 // merge adds a listing of the partitions that are due before horizon. The database made it between began and now. The

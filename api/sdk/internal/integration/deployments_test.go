@@ -143,24 +143,30 @@ func (d *deployment) stopWorker(worker *exec.Cmd) {
 // delays its jobs by the lease time.
 func (d *deployment) awaitJobs() {
 	d.Helper()
-	waiting := func(among int) (count, all int) {
+	waiting := func(among int) (numbers []int, all int) {
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		for _, job := range d.jobs[:among] {
+		for n, job := range d.jobs[:among] {
 			if !job.hasRun {
-				count++
+				numbers = append(numbers, n)
 			}
 		}
-		return count, len(d.jobs)
+		return numbers, len(d.jobs)
 	}
 	_, jobs := waiting(0)
 	for began := time.Now(); ; time.Sleep(50 * time.Millisecond) {
 		require.Empty(d, d.deadLetters())
-		count, _ := waiting(jobs)
-		if count == 0 {
+		numbers, _ := waiting(jobs)
+		if len(numbers) == 0 {
 			return
 		}
-		require.Less(d, time.Since(began), 3*waitLimit, "%d of %d jobs have not run", count, jobs)
+		if time.Since(began) > 3*waitLimit {
+			d.Log("open messages:", d.query(`SELECT to_jsonb(m)::text FROM queen.log_open_messages m`))
+			d.Log("unfinished partitions:", d.query(`SELECT jsonb_build_array(now(), p, c)::text FROM queen.log_partitions p
+				LEFT JOIN queen.log_consumers c ON c.partition_id = p.id WHERE p.last_offset > coalesce(c.committed, -1)`))
+			d.Log("stored messages:", d.query(`SELECT sum(last_offset + 1)::text FROM queen.log_partitions`))
+			d.Fatalf("of %d jobs, %v have not run", jobs, numbers)
+		}
 	}
 }
 
@@ -182,6 +188,26 @@ func (d *deployment) startLoad() (stop func()) {
 // TestTasksInProduction is the short form of TestDjangoInProduction.
 func TestTasksInProduction(t *testing.T) {
 	dbtest.Long(t)
+	runDeployments(t, (*deployment).anOrdinaryDay)
+}
+
+// The old worker keeps popping the jobs that it refuses, while the new one waits for all its idle tasks together.
+func TestRefusedJobsReachAnIdleWorker(t *testing.T) {
+	dbtest.Long(t)
+	runDeployments(t, func(d *deployment) {
+		d.startSite(2)
+		d.startWorker(1)
+		d.startWorker(2)
+		time.Sleep(45 * time.Second) // two waits of a pop
+		for task := range 20 {
+			d.enqueue(1, task, "gift", 0)
+			time.Sleep(300 * time.Millisecond)
+		}
+		d.awaitJobs()
+	})
+}
+
+func runDeployments(t *testing.T, run func(*deployment)) {
 	prepareLanguages()
 	t.Parallel()
 	for _, l := range languages[:2] {
@@ -198,7 +224,7 @@ func TestTasksInProduction(t *testing.T) {
 				}
 			})
 			d.handlersURL = handlers.URL
-			d.anOrdinaryDay()
+			run(d)
 		})
 	}
 }
