@@ -328,8 +328,10 @@ func (r *modelRun) drawTransactionAcks() (acks []transactionAcks) {
 		// One refused item rejects the whole transaction, so most name only messages of the active lease.
 		if c := p.cursors[group]; c.batchEnd >= 0 && r.chance(70) {
 			a.lease = c.lease
+			// In a partition that retention has emptied, a pop moves the cursor past the end of an expired lease.
+			leased := p.frames[min(c.committed, c.batchEnd)+1 : c.batchEnd+1]
 			a.items = slices.DeleteFunc(a.items, func(item modelAck) bool {
-				return !slices.ContainsFunc(p.frames[c.committed+1:c.batchEnd+1], func(f modelFrame) bool { return f.txn == item.id })
+				return !slices.ContainsFunc(leased, func(f modelFrame) bool { return f.txn == item.id })
 			})
 		}
 		for name, q := range r.m.queues {
