@@ -99,6 +99,30 @@ BEGIN
     PERFORM pg_temp.is((pg_temp.job(q, 1)).state, 'retrying', 'the replaced job has started, and does not expire');
 END $$;
 
+-- Canceling a failed job ends its back-off, unless it has replaced a job, which has failed with it.
+DO $$
+DECLARE
+    q text := 'alone';
+    k jsonb := '[{"partition": "p"}]';
+BEGIN
+    PERFORM queen.define_job_queue_v1(name, '{"ordered": true, "conflation": true, "retryBackoffMs": 600000}')
+    FROM unnest('{alone,retried,waited}'::text[]) name;
+    PERFORM pg_temp.enqueue(q, 1, k), pg_temp.take(q), pg_temp.end_job(q, 1, 'failed'), pg_temp.enqueue(q, 2, k);
+    PERFORM queen.cancel_job_v1((pg_temp.job(q, 1)).reference);
+    SET CONSTRAINTS ALL IMMEDIATE;
+    PERFORM pg_temp.is(pg_temp.take(q), '2', q);
+    FOREACH q IN ARRAY '{retried,waited}'::text[] LOOP
+        PERFORM pg_temp.enqueue(q, 1, k || k), pg_temp.take(q), pg_temp.end_job(q, 2, 'failed');
+        PERFORM queen.cancel_job_v1((pg_temp.job(q, 2)).reference);
+        PERFORM pg_temp.is(pg_temp.job_states(q), 'retrying canceled', q);
+        ASSERT (pg_temp.job(q, 1)).run_at > clock_timestamp() AND coalesce(pg_temp.take(q), '') = '', q;
+        PERFORM queen.retry_job_v1((pg_temp.job(q, 1)).reference) WHERE q = 'retried';
+        PERFORM pg_temp.pass('1 hour') WHERE q = 'waited';
+        PERFORM pg_temp.is(pg_temp.take(q), '1', q);
+    END LOOP;
+    SET CONSTRAINTS ALL DEFERRED;
+END $$;
+
 -- In other conflating groups, a newer message inherits the attempts.
 DO $$
 DECLARE

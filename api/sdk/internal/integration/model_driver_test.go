@@ -290,13 +290,14 @@ func (d *driver) end(i int, how string) {
 }
 
 // spendTokens waits until the workers have used up an hourly limit, and then removes it. A bucket starts full, and
-// only started messages and expired leases keep their tokens. The lease of a hanging call also holds some.
+// only started messages, and leases that expire or that a seek ends, keep their tokens. The lease of a hanging call also
+// holds some.
 func (d *driver) spendTokens() {
 	limits := ratePeriods(d.history)
 	limit := limits[len(limits)-1]
 	countable := func() bool {
 		d.readExpiries()
-		return len(limits) == 1 && len(d.expiries) == 0 && !d.has("hang")
+		return len(limits) == 1 && len(d.expiries) == 0 && len(d.seeks) == 0 && !d.has("hang")
 	}
 	if !d.await(func() bool {
 		return d.started(limit.requested) >= limit.value.Messages || len(d.unfinished) == 0 || !countable()

@@ -67,7 +67,7 @@ func (d *driver) controlJobs() {
 		}
 	}
 	for _, c := range filter(d.calls, func(c *call) bool { return c.did("later") && c.end+popWait < d.latest }) {
-		for _, n := range c.messages {
+		for _, n := range d.inBackoff(c) {
 			if slices.Contains(d.unfinished, n) && !d.cancellations[n].effective() && d.latest-d.retried[n] > popWait {
 				d.log.add(event{Kind: "retry", Messages: []int{n}})
 				d.sql.query(`SELECT state FROM queen.retry_job_v1($1)`, d.reference(n))
@@ -75,6 +75,18 @@ func (d *driver) controlJobs() {
 			}
 		}
 	}
+}
+
+// inBackoff returns the messages whose retry ends the back-off of a call. If its message is canceled in a conflating group,
+// those that it has replaced keep the back-off, which lasts until the partition's next call.
+func (d *driver) inBackoff(c *call) []int {
+	n := c.messages[0]
+	if !d.Options.Conflation || !d.cancellations[n].effective() || slices.ContainsFunc(d.calls, func(o *call) bool {
+		return o.start > c.end && d.partitionOf(o.messages[0]) == d.partitionOf(n)
+	}) {
+		return c.messages
+	}
+	return d.all()[n-n%d.PerPartition : n]
 }
 
 func (d *driver) reference(n int) string {
