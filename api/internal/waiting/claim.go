@@ -200,7 +200,7 @@ func (s *Subscription) call(ctx context.Context, args db.ClaimParams) (rows []db
 		return err
 	})
 	if refused = err == nil && row.Seconds > 0; refused && g.leaseEnds == leaseEnds {
-		g.refusal = refusal{earlier(after(time.Now(), row.Seconds), t.afterRepairs(6)), row.LeasesOnly}
+		g.refusal = refusal{earlier(after(time.Now(), withJitter(row.Seconds)), t.afterRepairs(6)), row.LeasesOnly}
 	}
 	return nil, refused, err
 }

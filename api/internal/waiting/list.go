@@ -18,6 +18,8 @@ const (
 	// A partition that is ready but cannot be claimed, usually because an open transaction has locked its cursor, is
 	// tried again after firstRetry. The delay doubles up to slowInterval.
 	firstRetry = 4 * time.Millisecond
+	// maxJitter exceeds the difference between the round trips of servers in one region; see withJitter.
+	maxJitter = 25 * time.Millisecond
 )
 
 // entryState is what is known about a pending partition.
@@ -313,17 +315,14 @@ func (l *list) observed(c candidate, row *db.PendingPartitionRow, now time.Time)
 	default:
 		e.raiseHead(row.HeadOffset)
 		e.caughtUp = row.CaughtUp
-		l.move(e, queued, after(now, row.ReadyInSeconds).Add(jitter(row.ReadyInSeconds)))
+		l.move(e, queued, after(now, withJitter(row.ReadyInSeconds)))
 	}
 }
 
-// jitter returns a random addition to a long delay. Without it, the server that is nearest to the database would receive a
-// postponed job every time, even if only the workers of another server understand it.
-func jitter(delaySeconds float64) time.Duration {
-	if delaySeconds <= 2 {
-		return 0
-	}
-	return rand.N(50 * time.Millisecond)
+// withJitter adds up to maxJitter to a delay, and at most doubles it. Otherwise the server that is nearest to the database
+// would receive a postponed job every time, even if only the workers of another server understand it.
+func withJitter(seconds float64) float64 {
+	return seconds + rand.Float64()*min(max(seconds, 0), maxJitter.Seconds())
 }
 
 // merge adds a listing of the partitions that are due before horizon. The database made it between began and now. The

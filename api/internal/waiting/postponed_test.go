@@ -44,41 +44,76 @@ func (s *testServer) postponeAll(p *fakePartition) {
 	}
 }
 
-// During a deployment, a job must reach the new worker before the old one gives it up after ten minutes.
+// rollout is a deployment with one old worker, and a new one that may be idle or use a distant server.
+type rollout struct {
+	idle, distant, unordered bool
+	jobs                     int
+	tokenEvery               time.Duration
+}
+
+func (r rollout) run(t *testing.T) {
+	old := newTestServer(newFakeDatabase(1), 10*time.Second)
+	defer old.stop()
+	s, p, pop := old, old.db.addPartition("a"), wholeQueue("a", "g")
+	if r.distant {
+		s = newTestServer(old.db, 10*time.Second)
+		defer s.stop()
+		s.Database = distantDatabase{s.db}
+	}
+	s.db.unordered["a"] = r.unordered
+	if r.tokenEvery > 0 {
+		s.db.controls[[2]string{"a", "g"}] = &fakeControls{tokenEvery: r.tokenEvery}
+	}
+	old.tasks.Go(func() { old.postponeAll(p) })
+	for range r.jobs {
+		s.db.locked(func() { s.db.push(p) })
+		time.Sleep(130 * time.Millisecond)
+	}
+
+	// Each delivery can go to either worker, so the time allows for at least 100 of them.
+	ctx, cancel := context.WithTimeout(s.ctx, max(10*time.Minute, 100*r.tokenEvery))
+	defer cancel()
+	for received := false; !received; {
+		require.NoError(t, ctx.Err())
+		if r.idle {
+			require.NoError(t, s.watch(ctx, pop.Key))
+		}
+		rows, err := s.wait(pop, 20*time.Second)
+		require.NoError(t, err)
+		received = len(rows) > 0
+	}
+}
+
 func TestAPostponedMessageReachesAnotherWorker(t *testing.T) {
 	t.Parallel()
-	for i := range 8 {
-		idle, distant, unordered := i&1 > 0, i&2 > 0, i&4 > 0
-		t.Run(fmt.Sprintf("idle=%t,distant=%t,unordered=%t", idle, distant, unordered), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				old := newTestServer(newFakeDatabase(1), 30*time.Second)
-				defer old.stop()
-				s, p, pop := old, old.db.addPartition("a"), wholeQueue("a", "g")
-				if distant {
-					s = newTestServer(old.db, 30*time.Second)
-					defer s.stop()
-					s.Database = distantDatabase{s.db}
-				}
-				s.db.unordered["a"] = unordered
-				time.Sleep(30 * time.Millisecond) // so that no probe coincides with a delivery
-				s.db.push(p)
-				old.tasks.Go(func() { old.postponeAll(p) })
-				time.Sleep(time.Second)
-
-				rollout, cancel := context.WithTimeout(s.ctx, 10*time.Minute)
-				defer cancel()
-				for received := false; !received; {
-					require.NoError(t, rollout.Err())
-					if idle {
-						require.NoError(t, s.watch(rollout, pop.Key))
-					}
-					rows, err := s.wait(pop, 20*time.Second)
-					require.NoError(t, err)
-					received = len(rows) > 0
-				}
-			})
-		})
+	for _, r := range []rollout{{jobs: 1}, {jobs: 30}, {jobs: 10, tokenEvery: time.Second}, {jobs: 1, tokenEvery: 30 * time.Second}} {
+		for i := range 8 {
+			r.idle, r.distant, r.unordered = i&1 > 0, i&2 > 0, i&4 > 0
+			t.Run(fmt.Sprintf("%+v", r), func(t *testing.T) { synctest.Test(t, r.run) })
+		}
 	}
+}
+
+func TestTheEndOfADelayWakesAllWatches(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestServer(newFakeDatabase(1), 0)
+		defer s.stop()
+		p, woken := s.db.addPartition("a"), make(chan []int, 3)
+		s.db.push(p)
+		s.tasks.Go(func() { s.postponeAll(p) })
+		time.Sleep(time.Second)
+		for range cap(woken) {
+			s.tasks.Go(func() {
+				positions, _ := s.Watch(s.ctx, []Key{wholeQueue("a", "g").Key})
+				woken <- positions
+			})
+		}
+		time.Sleep(2 * time.Second)
+		require.Empty(t, woken)
+		time.Sleep(2 * time.Second)
+		require.Len(t, woken, cap(woken))
+	})
 }
 
 func TestAMessageThatRunsOnceWakesNoFurtherWatch(t *testing.T) {
@@ -105,17 +140,4 @@ func TestAMessageThatRunsOnceWakesNoFurtherWatch(t *testing.T) {
 			require.ErrorIs(t, s.watch(ctx, pop.Key), context.DeadlineExceeded, takes)
 		})
 	}
-}
-
-func TestAGroupWithoutTokensWakesNoWatch(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		s := newTestServer(newFakeDatabase(1), 0)
-		defer s.stop()
-		s.db.push(s.db.addPartition("a"))
-		s.db.controls[[2]string{"a", "g"}] = &fakeControls{tokenEvery: time.Hour, nextTokenAt: time.Now().Add(time.Hour)}
-		ctx, cancel := context.WithTimeout(s.ctx, time.Minute)
-		defer cancel()
-		require.ErrorIs(t, s.watch(ctx, wholeQueue("a", "g").Key), context.DeadlineExceeded)
-	})
 }

@@ -71,7 +71,7 @@ func TestAGroupWithoutAListIsWokenForEachToken(t *testing.T) {
 			s.db.addPartition("a").head = 0
 		}
 		for range 10 {
-			rows, err := s.wait(wholeQueue("a", "g"), every+time.Millisecond)
+			rows, err := s.wait(wholeQueue("a", "g"), every+26*time.Millisecond) // with at most 25 ms of jitter
 			require.NoError(t, err)
 			require.Len(t, rows, 1)
 		}

@@ -9,9 +9,6 @@ import (
 // it is full or gone or has not taken them all, a probe wakes the others.
 const handOver = 100 * time.Millisecond
 
-// tokenCheck is how often _seconds_until_ready asks for a probe of a group that has no tokens.
-const tokenCheck = 750 * time.Millisecond
-
 // Watch waits until some of the groups may have messages in their queues, and returns their positions in keys. It
 // returns none if ctx ends first or the server is stopping. It delivers nothing and registers no group.
 //
@@ -52,15 +49,15 @@ func (t *Tracker) Watch(ctx context.Context, keys []Key) (woken []int, err error
 	return woken, nil
 }
 
-// noteDue takes the result of a probe, and wakes all watches if a delay that the previous one reported has ended. A waiting
+// noteDue takes the result of a probe, and wakes all watches if a delay that the previous probe reported has ended. A waiting
 // pop has usually taken the message by then. But its worker may postpone it again because it does not understand it, and an
 // idle worker that does would otherwise never pop.
 func (g *Group) noteDue(seconds float64, now time.Time) {
 	if !g.dueAt.After(now) {
 		g.changes = max(g.changes, g.idle.Len())
 	}
-	// The database has two fixed results that only ask for another probe.
-	if g.dueAt = never; seconds > 0 && seconds != longLease.Seconds() && seconds != tokenCheck.Seconds() {
+	g.dueAt = never
+	if seconds > 0 && seconds != longLease.Seconds() { // with that value, _pending_row only asks to check a short lease again
 		g.dueAt = after(now, seconds)
 	}
 }
