@@ -71,8 +71,8 @@ BEGIN
             CASE WHEN 'canceled' = ANY (p_states) THEN greatest(upper(c.sought_past * queen._offsets(p_low, p_high)) - 1, (
                 SELECT x."offset" FROM queen.log_cancellations x WHERE x.partition_id = h.id AND x."offset" <= p_high
                 ORDER BY x."offset" DESC LIMIT 1)) END,
-            -- The messages that a conflating group has replaced share a dead letter, and have only an outcome.
-            CASE WHEN 'canceled' = ANY (p_states) OR c.lease_conflated THEN (
+            -- The messages that a conflating group has replaced share the dead letter of a later one, and have only an outcome.
+            CASE WHEN 'canceled' = ANY (p_states) OR p_high < h.head_offset AND queen._conflates(h.queue_id, c.consumer_group) THEN (
                 SELECT o."offset" FROM queen.log_outcomes o
                 WHERE o.partition_id = h.id AND o.consumer_group = c.consumer_group AND o."offset" <= p_high AND o.state <> 'completed'
                 ORDER BY o."offset" DESC LIMIT 1) END,
