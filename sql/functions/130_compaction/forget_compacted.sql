@@ -19,6 +19,8 @@ BEGIN
         UNION ALL SELECT FROM queen.log_redrives x WHERE x.partition_id = p_partition_id) THEN
         RETURN;
     END IF;
+    PERFORM queen._delete_outputs(v_tenant, p_partition_id, lower(u), upper(u), NULL, NULL)
+    FROM unnest(queen._unneeded_outputs(p_partition_id, p_offsets)) u;
     FOR r IN SELECT lower(gap) AS first, upper(gap) AS below FROM unnest(p_offsets) gap LOOP
         DELETE FROM queen.log_cancellations d WHERE d.ctid = ANY (ARRAY(
             SELECT x.ctid FROM queen.log_cancellations x
@@ -36,7 +38,26 @@ BEGIN
                   AND NOT queen._job_goes_on(p_partition_id, x."offset")
                 FOR UPDATE SKIP LOCKED) o
             WHERE c.partition_id = p_partition_id));
-        PERFORM queen._forget_references(p_partition_id, r.first, r.below),
-            queen._delete_outputs(v_tenant, p_partition_id, r.first, r.below, NULL, NULL);
+        PERFORM queen._forget_references(p_partition_id, r.first, r.below);
     END LOOP;
+END $$;
+
+-- Returns the offsets whose outputs no job needs now that p_removed are gone. In a conflating group, the jobs that a message
+-- has replaced share its output, so that is deleted with the last of them, which may be an earlier message.
+CREATE OR REPLACE FUNCTION queen._unneeded_outputs(p_partition_id uuid, p_removed int8multirange) RETURNS int8multirange
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_queue_id uuid := (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id);
+    v_groups text[] := ARRAY(
+        SELECT c.consumer_group FROM queen.log_consumers c WHERE c.partition_id = p_partition_id AND queen._conflates(v_queue_id, c.consumer_group));
+BEGIN
+    RETURN (
+        WITH shared AS (
+            SELECT DISTINCT o.replaced_by AS at
+            FROM unnest(v_groups) g, unnest(p_removed) gap, unnest(ARRAY[lower(gap), upper(gap) - 1]) e, queen._outcome_at(p_partition_id, g, e) o
+            WHERE o.replaced_by BETWEEN o.first_offset AND o."offset")
+        SELECT p_removed + coalesce(range_agg(queen._just(s.at)), '{}') - coalesce(range_agg(queen._just(s.at)) FILTER (WHERE EXISTS (
+            SELECT FROM unnest(v_groups) g, queen._outcome_at(p_partition_id, g, s.at) o, queen._message_offsets(p_partition_id, g, o.first_offset, 1) m
+            WHERE o.replaced_by = s.at AND m.at <= o."offset")), '{}')
+        FROM shared s);
 END $$;

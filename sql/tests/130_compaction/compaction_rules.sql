@@ -236,4 +236,25 @@ BEGIN
     ASSERT 'p' = ANY (v_served), format('two partitions are served within four pops: %s', v_served);
 END $$;
 
+-- In a conflating group, a job keeps its output and progress even if the message that has replaced it is removed first.
+DO $$
+DECLARE
+    q text := 'replaced';
+    v_job text;
+    r record;
+BEGIN
+    PERFORM pg_temp.queue(q), pg_temp.segment(q, 'a=0 b=1 c=2 d=3');
+    v_job := (SELECT queen.reference_v1(q, 'p', m.transaction_id, 1) FROM queen.read_v1(q, 'p', 1, 1) m);
+    SELECT * INTO r FROM queen.pop_v1(q, 1, 'g', p_conflation => true, p_subscription_mode => 'all');
+    PERFORM queen.set_output_v1(r.partition_id, 3, r.lease_id, '7', 'g'), queen.set_progress_v1(r.partition_id, 3, r.lease_id, '100', 'g');
+    PERFORM queen.ack_lease_v1(r.lease_id, 'g');
+    FOR r IN VALUES ('a=4'), ('d=5'), ('c=6') LOOP
+        PERFORM pg_temp.segment(q, r.column1), pg_temp.segment(q, '=event'), pg_temp.compact(q);
+        ASSERT (SELECT concat_ws(' ', j.state, j.output, j.progress) FROM queen.get_job_v2(v_job, 'g') j) = 'completed 7 100', pg_temp.log(q);
+    END LOOP;
+    ASSERT pg_temp.log(q) LIKE '1:b=1 4:%', pg_temp.log(q);
+    PERFORM pg_temp.segment(q, 'b=7'), pg_temp.segment(q, '=event'), pg_temp.compact(q);
+    ASSERT NOT EXISTS (SELECT FROM queen.kv k WHERE k.namespace = 'regent.jobs'), 'they are deleted with the last of the jobs';
+END $$;
+
 ROLLBACK;
