@@ -185,11 +185,12 @@ func (r *statesRun) checkMayBeDeleted(m *storedMessage) {
 }
 
 func (r *statesRun) checkNothingIsLeft() {
-	// A job can end after retention has deleted its message. Its outcome goes with the next message or with the partition.
-	r.requireEmpty("log_segments", "log_cancellations", "log_redrives", "kv", "unique_keys", "log_timer_outcomes WHERE expires_at IS NULL",
+	// A job can end after retention has deleted its message. Its outcome and output go with the next message or with the partition.
+	r.requireEmpty("log_segments", "log_cancellations", "log_redrives", "unique_keys", "log_timer_outcomes WHERE expires_at IS NULL",
+		"kv k WHERE (updated_at > (SELECT max(h.executed_at) FROM queen.retention_history h WHERE strpos(k.key, h.partition_id::text) > 0)) IS NOT TRUE",
 		"log_outcomes o WHERE finished_at <= ANY (SELECT h.executed_at FROM queen.retention_history h WHERE h.partition_id = o.partition_id)")
 	r.exec(`SELECT queen.log_cleanup_partitions_step_v1(p_now => now() + interval '90 days')`)
-	r.requireEmpty("log_outcomes")
+	r.requireEmpty("log_outcomes", "kv")
 }
 
 func (r *statesRun) requireEmpty(tables ...string) {
