@@ -257,4 +257,37 @@ BEGIN
     ASSERT NOT EXISTS (SELECT FROM queen.kv k WHERE k.namespace = 'regent.jobs'), 'they are deleted with the last of the jobs';
 END $$;
 
+-- Completes the newest message in the conflating group g, with its offset as the output.
+CREATE FUNCTION pg_temp.run_newest(p_queue text) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    r record;
+BEGIN
+    SELECT * INTO r FROM queen.pop_v1(p_queue, 1, 'g', p_conflation => true, p_subscription_mode => 'all');
+    PERFORM queen.set_output_v1(r.partition_id, r."offset", r.lease_id, to_json(r."offset"), 'g');
+    PERFORM queen.ack_lease_v1(r.lease_id, 'g');
+END $$;
+-- Pushes frames, compacts, and returns the outputs that are left.
+CREATE FUNCTION pg_temp.outputs_after(p_queue text, p_frames text) RETURNS text LANGUAGE sql AS $$
+    SELECT pg_temp.segment(p_queue, p_frames), pg_temp.segment(p_queue, '=event'), pg_temp.compact(p_queue);
+    SELECT string_agg(k.value ->> 'output', ' ' ORDER BY k.key) FROM queen.kv k WHERE strpos(k.key, pg_temp.partition_id(p_queue)::text) > 0
+$$;
+DO $$
+DECLARE
+    q text := 'two runs';
+BEGIN
+    PERFORM pg_temp.queue(q), pg_temp.segment(q, 'a=0 b=1'), pg_temp.run_newest(q);
+    PERFORM pg_temp.segment(q, 'c=2'), pg_temp.segment(q, 'd=3'), pg_temp.run_newest(q);
+    ASSERT pg_temp.outputs_after(q, 'd=4') = '1 3';
+    ASSERT pg_temp.outputs_after(q, 'b=5 c=6') = '1', 'a gap begins in a run that stays, and ends in one that goes';
+
+    q := 'last stays';
+    PERFORM pg_temp.queue(q), pg_temp.segment(q, 'a=0 b=1'), pg_temp.run_newest(q);
+    ASSERT pg_temp.outputs_after(q, 'a=2') = '1', 'the job that ran keeps its output without those that it has replaced';
+
+    q := 'run again';
+    PERFORM pg_temp.queue(q), pg_temp.segment(q, 'a=0 b=1 c=2'), pg_temp.run_newest(q);
+    PERFORM queen.seek_consumer_group_v1(q, 'g', p_partition => 'p', p_offset => 2), pg_temp.run_newest(q);
+    ASSERT pg_temp.outputs_after(q, 'a=3 b=4') = '2', 'after a seek, the output is no longer shared';
+END $$;
+
 ROLLBACK;
