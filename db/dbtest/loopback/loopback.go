@@ -2,9 +2,12 @@
 package loopback
 
 import (
+	"errors"
 	"net"
 	"net/netip"
+	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
@@ -22,6 +25,15 @@ func Address(t testing.TB) string {
 	}
 	hold(net.Dial("tcp", listener.Addr().String()))
 	hold(listener.Accept())
+	require.NoError(t, listener.Close())
+	// A process that another test is starting has a copy of the listener until it executes its program.
+	require.Eventually(t, func() bool {
+		conn, err := net.Dial("tcp", listener.Addr().String())
+		if err == nil {
+			_ = conn.Close()
+		}
+		return errors.Is(err, syscall.ECONNREFUSED)
+	}, time.Minute, time.Millisecond, "the listener is still open")
 	return listener.Addr().String()
 }
 

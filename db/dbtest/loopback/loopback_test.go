@@ -2,8 +2,11 @@ package loopback
 
 import (
 	"net"
+	"os/exec"
+	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -23,5 +26,19 @@ func TestOnlyAServerThatAsksForTheAddressGetsIt(t *testing.T) {
 	}
 	for range 1000 {
 		require.False(t, reserved[listen("127.0.0.1:0")])
+	}
+}
+
+func TestTheAddressIsFreeWhileOtherTestsStartProcesses(t *testing.T) {
+	var starters sync.WaitGroup
+	t.Cleanup(starters.Wait)
+	starters.Go(func() {
+		for t.Context().Err() == nil && assert.NoError(t, exec.Command("true").Run()) {
+		}
+	})
+	for range 300 {
+		listener, err := net.Listen("tcp", Address(t))
+		require.NoError(t, err)
+		require.NoError(t, listener.Close())
 	}
 }
