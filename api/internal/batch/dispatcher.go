@@ -16,15 +16,18 @@ import (
 // maxHold is how long a push or ack waits for a running call before it gets its own.
 const maxHold = 30 * time.Millisecond
 
-// firstRetryPause is how long a batch waits for a wait slot before it is sent without one.
-const firstRetryPause = 50 * time.Millisecond
+// How long a batch waits for a wait slot before it is sent without one.
+const (
+	firstRetryPause = 50 * time.Millisecond
+	maxRetryPause   = time.Second
+)
 
 // Retry says how to send a batch again.
 type Retry int
 
 // The ways to retry.
 const (
-	RetryWaiting    Retry = iota + 1 // alone, waiting for locks
+	RetryWaiting    Retry = iota + 1 // alone in a wait slot, or with others without waiting for locks
 	RetrySeparately                  // one call per entry
 )
 
@@ -99,13 +102,14 @@ func (d *Dispatcher[W]) Flush(batches []*Batch[W]) {
 		}
 	}
 	retry, err := d.handler.Send(batches, false)
+	deadline := time.Now().Add(d.timeout)
 	switch {
 	case err == nil:
 	case errors.Is(dberr.From(err), dberr.ErrRetry) && len(batches) > 1:
-		retry = map[*Batch[W]]Retry{}
 		for _, b := range batches {
-			retry[b] = RetryWaiting
+			d.retryLater(deadline, RetryWaiting, b)
 		}
+		return
 	case isolate(err) && len(batches) > 1:
 		d.Flush(batches[:len(batches)/2])
 		d.Flush(batches[len(batches)/2:])
@@ -115,13 +119,24 @@ func (d *Dispatcher[W]) Flush(batches []*Batch[W]) {
 	default:
 		d.handler.Fail(batches, err)
 	}
+	if locked := d.settle(deadline, batches, retry); len(locked) > 0 {
+		d.retryLater(deadline, RetryWaiting, locked...)
+	}
+}
+
+// settle finishes the batches of a call or starts their retry, except for those with RetryWaiting, which it returns.
+func (d *Dispatcher[W]) settle(deadline time.Time, batches []*Batch[W], retry map[*Batch[W]]Retry) (locked []*Batch[W]) {
 	for _, b := range batches {
-		if how := retry[b]; how == 0 {
+		switch retry[b] {
+		case RetryWaiting:
+			locked = append(locked, b)
+		case RetrySeparately:
+			d.retryLater(deadline, RetrySeparately, b)
+		default:
 			d.Finish(b)
-		} else {
-			d.retryLater(b, how)
 		}
 	}
+	return locked
 }
 
 // Finish completes a batch that has its results.
@@ -132,59 +147,60 @@ func (d *Dispatcher[W]) Finish(b *Batch[W]) {
 	d.Batcher.Finish(b)
 }
 
-// retryLater retries a batch on its own goroutine.
-func (d *Dispatcher[W]) retryLater(b *Batch[W], how Retry) {
+// retryLater retries each batch of a call when a wait slot becomes free. Open transactions can occupy all slots, and a call
+// for each batch can take too long. With RetryWaiting, the remaining batches are therefore sent in one call at growing intervals.
+func (d *Dispatcher[W]) retryLater(deadline time.Time, how Retry, batches ...*Batch[W]) {
 	d.tasks.Go(func() {
-		defer d.Finish(b)
-		if !d.waitSlots.TryAcquire(1) && d.retryWithoutSlot(b, how) {
-			return
+		for pause := firstRetryPause; len(batches) > 0 && time.Now().Before(deadline); pause = min(2*pause, maxRetryPause) {
+			resendAt := time.Now().Add(min(pause, time.Until(deadline)))
+			for ; len(batches) > 0 && d.acquireWithin(time.Until(resendAt)); batches = batches[1:] {
+				d.retryInSlot(how, batches[0])
+			}
+			if len(batches) > 0 && how == RetryWaiting {
+				batches = d.retryWithoutSlot(deadline, batches)
+			}
 		}
-		defer d.ReleaseWaitSlot()
-		if how == RetryWaiting && d.sendWaiting(b) {
-			return
-		}
-		d.sendSeparately(b)
+		failAll(batches, ErrBusy)
+		d.settle(deadline, batches, nil)
 	})
 }
 
-// retryWithoutSlot waits for a wait slot, and returns false when it has one. Batches that wait for an open transaction can
-// keep all slots, while this one may only have met another call. It is therefore sent again at growing intervals, without
-// waiting for locks, by one call at a time. If the result is true, the batch has its results or its error.
-func (d *Dispatcher[W]) retryWithoutSlot(b *Batch[W], how Retry) bool {
-	deadline := time.Now().Add(d.timeout)
-	for pause := firstRetryPause; time.Now().Before(deadline); pause *= 2 {
-		if d.acquireWithin(min(pause, time.Until(deadline))) {
-			return false
+// retryInSlot retries a batch on its own goroutine, and then releases the wait slot that the caller has acquired.
+func (d *Dispatcher[W]) retryInSlot(how Retry, b *Batch[W]) {
+	d.tasks.Go(func() {
+		defer d.Finish(b)
+		defer d.ReleaseWaitSlot()
+		if how != RetryWaiting || !d.sendWaiting(b) {
+			d.sendSeparately(b)
 		}
-		if how != RetryWaiting {
-			continue
-		}
-		retry, err := d.sendBefore(deadline, b)
-		switch {
-		case err == nil && retry == 0:
-			return true
-		case err == nil:
-			how = retry
-		case isolate(err) && len(b.Entries) > 1:
-			how = RetrySeparately
-		case !errors.Is(dberr.From(err), dberr.ErrRetry):
-			d.handler.Fail([]*Batch[W]{b}, err)
-			return true
-		}
-	}
-	b.Fail(ErrBusy)
-	return true
+	})
 }
 
-// sendBefore sends one batch without waiting for locks, unless its turn comes after the deadline.
-func (d *Dispatcher[W]) sendBefore(deadline time.Time, b *Batch[W]) (Retry, error) {
+// retryWithoutSlot sends batches without waiting for locks, unless their turn comes after the deadline. It returns those
+// that the caller still has to retry.
+func (d *Dispatcher[W]) retryWithoutSlot(deadline time.Time, batches []*Batch[W]) []*Batch[W] {
 	d.trying.Lock()
-	defer d.trying.Unlock()
-	if time.Now().After(deadline) {
-		return RetryWaiting, nil
+	if !time.Now().Before(deadline) {
+		d.trying.Unlock()
+		return batches
 	}
-	retry, err := d.handler.Send([]*Batch[W]{b}, false)
-	return retry[b], err
+	retry, err := d.handler.Send(batches, false)
+	d.trying.Unlock()
+	switch conflict := err != nil && errors.Is(dberr.From(err), dberr.ErrRetry); {
+	case err == nil:
+		return d.settle(deadline, batches, retry)
+	case (conflict || isolate(err)) && len(batches) > 1:
+		d.retryLater(deadline, RetryWaiting, batches[:len(batches)/2]...)
+		d.retryLater(deadline, RetryWaiting, batches[len(batches)/2:]...)
+	case isolate(err) && len(batches[0].Entries) > 1:
+		d.retryLater(deadline, RetrySeparately, batches[0])
+	case conflict:
+		return batches
+	default:
+		d.handler.Fail(batches, err)
+		d.settle(deadline, batches, nil)
+	}
+	return nil
 }
 
 // sendWaiting sends one batch alone. It returns false if the entries must be sent separately.
