@@ -64,7 +64,9 @@ export class Server {
   }
 
   async push(queue: string, items: Item[]): Promise<void> {
-    await this.api('push', { items: items.map((item) => ({ queue, ...item })) });
+    const results = await this.api<{ status: string }[]>('push', { items: items.map((item) => ({ queue, ...item })) });
+    const failed = results.find(({ status }) => status === 'failed');
+    if (failed) throw new Error(`push: ${JSON.stringify(failed)}`);
   }
 
   async pop(queue: string, group: string, options = '', partition?: string): Promise<Message[]> {
