@@ -2,7 +2,9 @@ package batch
 
 import (
 	"errors"
+	"io"
 	"log/slog"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -134,4 +136,80 @@ func TestBatchesThatMetALockAreRetriedTogether(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestABadRequestFailsAloneAfterALock(t *testing.T) {
+	t.Parallel()
+	const bad = 3
+	invalid := errors.New("invalid")
+	for name, failsCall := range map[string]bool{"the call fails": true, "its batch is refused": false} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var tasks sync.WaitGroup
+				stored, began := make([][]int, 2), time.Now()
+				cfg := Config{Flushers: 1, WaitSlots: 1, Timeout: 5 * time.Second, Traffic: NewTraffic(2), Tasks: &tasks, Log: slog.New(slog.DiscardHandler)}
+				d := NewDispatcher(cfg, Handler[int]{
+					CanJoin: func(b *Batch[int], _ *Entry[int]) bool { return len(b.Entries) < 3 },
+					Send: func(batches []*Batch[int], _ bool) (map[*Batch[int]]Retry, error) {
+						retry := map[*Batch[int]]Retry{}
+						for _, b := range batches {
+							switch isBad := slices.ContainsFunc(b.Entries, func(e *Entry[int]) bool { return e.Work == bad }); {
+							case time.Since(began) < firstRetryPause:
+								retry[b] = RetryWaiting
+							case isBad && (failsCall || len(b.Entries) == 1):
+								return nil, invalid
+							case isBad:
+								retry[b] = RetrySeparately
+							}
+						}
+						for _, b := range batches {
+							for _, entry := range b.Entries {
+								if retry[b] == 0 {
+									stored[entry.Work%2] = append(stored[entry.Work%2], entry.Work)
+								}
+							}
+						}
+						return retry, nil
+					},
+				})
+				require.True(t, d.AcquireWaitSlot()) // so that the call is repeated without one
+				time.AfterFunc(time.Second, d.ReleaseWaitSlot)
+				entries := make([]*Entry[int], 8) // the last of each partition waits behind the batch
+				for i := range entries {
+					entries[i] = &Entry[int]{Key: ident.PartitionKey{Name: strconv.Itoa(i % 2)}, Work: i, Items: 1, Completion: NewCompletion(1)}
+				}
+				d.Submit(entries)
+				tasks.Wait()
+				for i, entry := range entries {
+					if <-entry.Completion.Done(); i == bad {
+						require.ErrorIs(t, entry.Err, invalid)
+					} else {
+						require.NoError(t, entry.Err)
+					}
+				}
+				require.Equal(t, [][]int{{0, 2, 4, 6}, {1, 5, 7}}, stored)
+			})
+		})
+	}
+}
+
+func TestARetryWithALostResponseIsNotRepeated(t *testing.T) {
+	t.Parallel()
+	var tasks sync.WaitGroup
+	calls := 0
+	cfg := Config{Flushers: 1, Timeout: time.Minute, Traffic: NewTraffic(2), Tasks: &tasks, Log: slog.New(slog.DiscardHandler)}
+	d := NewDispatcher(cfg, Handler[int]{Send: func(batches []*Batch[int], _ bool) (map[*Batch[int]]Retry, error) {
+		if calls++; calls == 1 {
+			return map[*Batch[int]]Retry{batches[0]: RetryWaiting, batches[1]: RetryWaiting}, nil
+		}
+		return nil, io.ErrUnexpectedEOF
+	}})
+	done := NewCompletion(2)
+	entries := []*Entry[int]{{Items: 1, Completion: done}, {Key: ident.PartitionKey{Name: "other"}, Items: 1, Completion: done}}
+	d.Submit(entries)
+	<-done.Done()
+	tasks.Wait()
+	require.ErrorIs(t, entries[0].Err, io.ErrUnexpectedEOF)
+	require.ErrorIs(t, entries[1].Err, io.ErrUnexpectedEOF)
+	require.Equal(t, 2, calls, "the second call may have been committed")
 }
