@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"sync"
+	"maps"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -54,7 +55,7 @@ type Dispatcher[W any] struct {
 	*Batcher[W]
 	handler   Handler[W]
 	waitSlots *semaphore.Weighted
-	trying    sync.Mutex // held during a call of retryWithoutSlot
+	trying    *semaphore.Weighted // held during a call of retryWithoutSlot
 }
 
 // NewDispatcher returns a Dispatcher with the default limits on items and bytes.
@@ -70,7 +71,7 @@ func NewDispatcher[W any](cfg Config, handler Handler[W]) *Dispatcher[W] {
 		})
 		return retry, err
 	}
-	d := &Dispatcher[W]{handler: handler, waitSlots: semaphore.NewWeighted(int64(cfg.WaitSlots))}
+	d := &Dispatcher[W]{handler: handler, waitSlots: semaphore.NewWeighted(int64(cfg.WaitSlots)), trying: semaphore.NewWeighted(1)}
 	limits := Limits{Keys: cmp.Or(handler.Keys, MaxKeys), Items: MaxItems, Bytes: MaxBytes, Hold: min(maxHold, cfg.Timeout/2)}
 	d.Batcher = New(cfg, limits, d.Flush, handler.CanJoin)
 	return d
@@ -83,12 +84,14 @@ func failAll[W any](batches []*Batch[W], err error) {
 }
 
 // AcquireWaitSlot reserves a slot for a call that may wait for locks. It returns false on timeout.
-func (d *Dispatcher[W]) AcquireWaitSlot() bool { return d.acquireWithin(d.timeout) }
+func (d *Dispatcher[W]) AcquireWaitSlot() bool {
+	return acquireBefore(d.waitSlots, time.Now().Add(d.timeout))
+}
 
-func (d *Dispatcher[W]) acquireWithin(timeout time.Duration) bool {
-	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+func acquireBefore(slots *semaphore.Weighted, deadline time.Time) bool {
+	ctx, cancel := context.WithDeadline(context.Background(), deadline)
 	defer cancel()
-	return d.waitSlots.Acquire(ctx, 1) == nil
+	return slots.Acquire(ctx, 1) == nil
 }
 
 // ReleaseWaitSlot frees a slot of AcquireWaitSlot.
@@ -148,12 +151,12 @@ func (d *Dispatcher[W]) Finish(b *Batch[W]) {
 }
 
 // retryLater retries each batch of a call when a wait slot becomes free. Open transactions can occupy all slots, and a call
-// for each batch can take too long. With RetryWaiting, the remaining batches are therefore sent in one call at growing intervals.
+// for each batch can take too long. With RetryWaiting, the remaining batches are therefore also sent together, without a slot.
 func (d *Dispatcher[W]) retryLater(deadline time.Time, how Retry, batches ...*Batch[W]) {
 	d.tasks.Go(func() {
 		for pause := firstRetryPause; len(batches) > 0 && time.Now().Before(deadline); pause = min(2*pause, maxRetryPause) {
 			resendAt := time.Now().Add(min(pause, time.Until(deadline)))
-			for ; len(batches) > 0 && d.acquireWithin(time.Until(resendAt)); batches = batches[1:] {
+			for ; len(batches) > 0 && acquireBefore(d.waitSlots, resendAt); batches = batches[1:] {
 				d.retryInSlot(how, batches[0])
 			}
 			if len(batches) > 0 && how == RetryWaiting {
@@ -179,26 +182,42 @@ func (d *Dispatcher[W]) retryInSlot(how Retry, b *Batch[W]) {
 // retryWithoutSlot sends batches without waiting for locks, unless their turn comes after the deadline. It returns those
 // that the caller still has to retry.
 func (d *Dispatcher[W]) retryWithoutSlot(deadline time.Time, batches []*Batch[W]) []*Batch[W] {
-	d.trying.Lock()
-	if !time.Now().Before(deadline) {
-		d.trying.Unlock()
+	if !acquireBefore(d.trying, deadline) {
 		return batches
 	}
 	retry, err := d.handler.Send(batches, false)
-	d.trying.Unlock()
+	d.trying.Release(1)
 	switch conflict := err != nil && errors.Is(dberr.From(err), dberr.ErrRetry); {
 	case err == nil:
-		return d.settle(deadline, batches, retry)
-	case (conflict || isolate(err)) && len(batches) > 1:
-		d.retryLater(deadline, RetryWaiting, batches[:len(batches)/2]...)
-		d.retryLater(deadline, RetryWaiting, batches[len(batches)/2:]...)
+		return d.split(deadline, d.settle(deadline, batches, retry))
+	case conflict || isolate(err) && len(batches) > 1:
+		return d.split(deadline, batches)
 	case isolate(err) && len(batches[0].Entries) > 1:
 		d.retryLater(deadline, RetrySeparately, batches[0])
-	case conflict:
-		return batches
 	default:
 		d.handler.Fail(batches, err)
 		d.settle(deadline, batches, nil)
+	}
+	return nil
+}
+
+// split retries the batches of each queue, or the halves of a single queue, in separate calls. It returns a single batch
+// to the caller. One batch can cause the others to be reported as locked: a call creates all of its new partitions or
+// none, and stores nothing if a part of a spread push is locked.
+func (d *Dispatcher[W]) split(deadline time.Time, batches []*Batch[W]) []*Batch[W] {
+	if len(batches) <= 1 {
+		return batches
+	}
+	byQueue := map[string][]*Batch[W]{}
+	for _, b := range batches {
+		byQueue[b.Key.Queue] = append(byQueue[b.Key.Queue], b)
+	}
+	parts := maps.Values(byQueue)
+	if len(byQueue) == 1 {
+		parts = slices.Chunk(batches, (len(batches)+1)/2)
+	}
+	for part := range parts {
+		d.retryLater(deadline, RetryWaiting, part...)
 	}
 	return nil
 }

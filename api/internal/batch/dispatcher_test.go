@@ -72,6 +72,9 @@ func TestABatchThatMetALockNeedsNoWaitSlot(t *testing.T) {
 	require.Equal(t, []bool{false, false, false}, waits)
 }
 
+// creationLockWait is how long a call waits for a lock before it gives up creating its partitions.
+const creationLockWait = 50 * time.Millisecond
+
 // A push to many partitions of a new queue takes several calls, and all but the first meet the lock of that one.
 func TestBatchesThatMetALockAreRetriedTogether(t *testing.T) {
 	t.Parallel()
@@ -92,14 +95,19 @@ func TestBatchesThatMetALockAreRetriedTogether(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var tasks sync.WaitGroup
-				var calls atomic.Int32
+				var calls atomic.Int32 // after the lock has ended
 				stored, began := make([]int, MaxKeys), time.Now()
 				cfg := Config{Flushers: 1, WaitSlots: c.slots, Timeout: 5 * time.Second, Traffic: NewTraffic(2), Tasks: &tasks, Log: slog.New(slog.DiscardHandler)}
 				d := NewDispatcher(cfg, Handler[int]{Send: func(batches []*Batch[int], wait bool) (map[*Batch[int]]Retry, error) {
-					if calls.Add(1); wait {
+					if wait {
 						time.Sleep(max(c.lock-time.Since(began), 0) + 100*time.Millisecond)
 					}
 					locked, retry := time.Since(began) < c.lock, map[*Batch[int]]Retry{}
+					if locked {
+						time.Sleep(creationLockWait)
+					} else {
+						calls.Add(1)
+					}
 					for _, b := range batches {
 						if isSpecial := b.Entries[0].Work == special; locked || isSpecial && c.want != nil && c.cause == nil {
 							retry[b] = RetryWaiting
@@ -121,7 +129,7 @@ func TestBatchesThatMetALockAreRetriedTogether(t *testing.T) {
 				d.Submit(entries)
 				<-done.Done()
 				tasks.Wait()
-				require.LessOrEqual(t, time.Since(began), cfg.Timeout)
+				require.LessOrEqual(t, time.Since(began), creationLockWait+cfg.Timeout, "the first call and the retries")
 				for i, entry := range entries {
 					if i == special && c.want != nil {
 						require.ErrorIs(t, entry.Err, c.want)
@@ -131,8 +139,53 @@ func TestBatchesThatMetALockAreRetriedTogether(t *testing.T) {
 						require.Equal(t, 1, stored[i])
 					}
 				}
-				require.Less(t, int(calls.Load()), MaxKeys/4, "a call for each batch can take longer than the timeout")
+				require.Less(t, int(calls.Load()), MaxKeys/3, "a call for each batch can take longer than the timeout")
 				require.True(t, d.waitSlots.TryAcquire(int64(c.slots)))
+			})
+		})
+	}
+}
+
+func TestABatchThatBlocksItsCallFailsAlone(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		queue     string // of the blocked batches; the others are for q
+		isBlocked func(int) bool
+	}{
+		"a few of the same queue": {"q", func(i int) bool { return i%100 == 17 }},
+		"many of another queue":   {"new", func(i int) bool { return i%100 != 17 }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var tasks sync.WaitGroup
+				cfg := Config{Flushers: 1, Timeout: 5 * time.Second, Traffic: NewTraffic(2), Tasks: &tasks, Log: slog.New(slog.DiscardHandler)}
+				d := NewDispatcher(cfg, Handler[int]{Send: func(batches []*Batch[int], _ bool) (map[*Batch[int]]Retry, error) {
+					retry := map[*Batch[int]]Retry{}
+					if slices.ContainsFunc(batches, func(b *Batch[int]) bool { return c.isBlocked(b.Entries[0].Work) }) {
+						time.Sleep(creationLockWait)
+						for _, b := range batches {
+							retry[b] = RetryWaiting
+						}
+					}
+					return retry, nil
+				}})
+				entries, done := make([]*Entry[int], MaxKeys), NewCompletion(MaxKeys)
+				for i := range entries {
+					entries[i] = &Entry[int]{Key: ident.PartitionKey{Queue: "q", Name: strconv.Itoa(i)}, Work: i, Items: 1, Completion: done}
+					if c.isBlocked(i) {
+						entries[i].Key.Queue = c.queue
+					}
+				}
+				d.Submit(entries)
+				<-done.Done()
+				tasks.Wait()
+				for i, entry := range entries {
+					if c.isBlocked(i) {
+						require.ErrorIs(t, entry.Err, ErrBusy)
+					} else {
+						require.NoError(t, entry.Err, i)
+					}
+				}
 			})
 		})
 	}

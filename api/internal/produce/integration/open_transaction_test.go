@@ -74,3 +74,41 @@ func TestAPushThatWaitsDelaysOnlyItsOwnSpreadPartition(t *testing.T) {
 	}
 	require.Len(t, ts.StoredByPartition("q"), len(free))
 }
+
+// The database refuses a whole call if it cannot create one of its partitions, or lock a part of a spread push.
+func TestABlockedPushDoesNotDelayTheOthersOfItsCall(t *testing.T) {
+	t.Parallel()
+	var spread []string
+	for n := range 30 {
+		spread = append(spread, itemWithID(fmt.Sprint(n)))
+	}
+	for name, c := range map[string]struct {
+		queue, partition string // that the open transaction pushes to
+		blocked          []string
+	}{
+		"a new queue":        {"new", "p", []string{apitest.Item("new", "a", "1"), apitest.Item("new", "b", "1")}},
+		"a new partition":    {"other", "p", []string{apitest.Item("other", "p", "1")}},
+		"a spread partition": {"q", "Default-2", spread},
+	} {
+		t.Run(name, func(t *testing.T) {
+			ts := apitest.NewServer(t, apitest.WithLongLockWait)
+			ts.Exec(unorderedQueue)
+			ts.PushOne("other", "old", "0")
+			ts.Fill("held", ts.Pool.WaitSlots(), 1)
+			var blocked sync.WaitGroup
+			defer blocked.Wait()
+			for n := range ts.Pool.WaitSlots() {
+				defer ts.LockPartition("held", fmt.Sprint("p", n))()
+				blocked.Go(func() { ts.PushOne("held", fmt.Sprint("p", n), "1") })
+			}
+			ts.Await("every wait slot is in use", func() bool {
+				return ts.QueryInt(`SELECT count(*) FROM pg_stat_activity
+					WHERE datname = current_database() AND wait_event_type = 'Lock'`) == ts.Pool.WaitSlots()
+			})
+			defer ts.LockPartition(c.queue, c.partition)()
+
+			blocked.Go(func() { ts.Push(apitest.Items(append(c.blocked, apitest.Item("other", "free", "1"))...)) })
+			ts.Await("the message for the free partition is stored", func() bool { return len(ts.StoredByPartition("other")) == 2 })
+		})
+	}
+}
