@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
-	"slices"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -55,7 +53,7 @@ type Dispatcher[W any] struct {
 	*Batcher[W]
 	handler   Handler[W]
 	waitSlots *semaphore.Weighted
-	trying    *semaphore.Weighted // held during a call of retryWithoutSlot
+	trying    *semaphore.Weighted // held during the calls of retryWithoutSlot
 }
 
 // NewDispatcher returns a Dispatcher with the default limits on items and bytes.
@@ -122,7 +120,11 @@ func (d *Dispatcher[W]) Flush(batches []*Batch[W]) {
 	default:
 		d.handler.Fail(batches, err)
 	}
-	if locked := d.settle(deadline, batches, retry); len(locked) > 0 {
+	byQueue := map[string][]*Batch[W]{} // so that many locked batches of one queue do not delay those of another
+	for _, b := range d.settle(deadline, batches, retry) {
+		byQueue[b.Key.Queue] = append(byQueue[b.Key.Queue], b)
+	}
+	for _, locked := range byQueue {
 		d.retryLater(deadline, RetryWaiting, locked...)
 	}
 }
@@ -151,7 +153,7 @@ func (d *Dispatcher[W]) Finish(b *Batch[W]) {
 }
 
 // retryLater retries each batch of a call when a wait slot becomes free. Open transactions can occupy all slots, and a call
-// for each batch can take too long. With RetryWaiting, the remaining batches are therefore also sent together, without a slot.
+// for each batch can take too long. With RetryWaiting, the remaining batches are therefore sent without a slot at growing intervals.
 func (d *Dispatcher[W]) retryLater(deadline time.Time, how Retry, batches ...*Batch[W]) {
 	d.tasks.Go(func() {
 		for pause := firstRetryPause; len(batches) > 0 && time.Now().Before(deadline); pause = min(2*pause, maxRetryPause) {
@@ -179,47 +181,41 @@ func (d *Dispatcher[W]) retryInSlot(how Retry, b *Batch[W]) {
 	})
 }
 
-// retryWithoutSlot sends batches without waiting for locks, unless their turn comes after the deadline. It returns those
-// that the caller still has to retry.
-func (d *Dispatcher[W]) retryWithoutSlot(deadline time.Time, batches []*Batch[W]) []*Batch[W] {
-	if !acquireBefore(d.trying, deadline) {
-		return batches
+// retryWithoutSlot sends batches without waiting for locks, and returns those that the caller still has to retry.
+//
+// It alternates between one call for all of them and a call for each. The first is fast once the lock has ended. The second
+// is needed because one batch can cause the others to be reported as locked: a call creates all of its new partitions or
+// none, and stores nothing if a part of a spread push is locked.
+func (d *Dispatcher[W]) retryWithoutSlot(deadline time.Time, batches []*Batch[W]) (locked []*Batch[W]) {
+	for len(batches) > 0 && acquireBefore(d.trying, deadline) {
+		began := time.Now()
+		if len(batches) > 1 {
+			batches = d.resend(deadline, batches...)
+		}
+		// The single calls get most of the time, however slow the database is. Then other retries have their turn.
+		end := time.Now().Add(min(firstRetryPause+5*time.Since(began), maxRetryPause, time.Until(deadline)))
+		for ; len(batches) > 0 && time.Now().Before(end); batches = batches[1:] {
+			locked = append(locked, d.resend(deadline, batches[0])...)
+		}
+		d.trying.Release(1)
 	}
-	retry, err := d.handler.Send(batches, false)
-	d.trying.Release(1)
-	switch conflict := err != nil && errors.Is(dberr.From(err), dberr.ErrRetry); {
-	case err == nil:
-		return d.split(deadline, d.settle(deadline, batches, retry))
-	case conflict || isolate(err) && len(batches) > 1:
-		return d.split(deadline, batches)
-	case isolate(err) && len(batches[0].Entries) > 1:
-		d.retryLater(deadline, RetrySeparately, batches[0])
-	default:
-		d.handler.Fail(batches, err)
-		d.settle(deadline, batches, nil)
-	}
-	return nil
+	return append(locked, batches...)
 }
 
-// split retries the batches of each queue, or the halves of a single queue, in separate calls. It returns a single batch
-// to the caller. One batch can cause the others to be reported as locked: a call creates all of its new partitions or
-// none, and stores nothing if a part of a spread push is locked.
-func (d *Dispatcher[W]) split(deadline time.Time, batches []*Batch[W]) []*Batch[W] {
-	if len(batches) <= 1 {
+// resend makes one call of retryWithoutSlot, and returns the batches that the caller still has to retry.
+func (d *Dispatcher[W]) resend(deadline time.Time, batches ...*Batch[W]) []*Batch[W] {
+	retry, err := d.handler.Send(batches, false)
+	switch {
+	case err == nil:
+	case errors.Is(dberr.From(err), dberr.ErrRetry) || isolate(err) && len(batches) > 1:
 		return batches
+	case isolate(err) && len(batches[0].Entries) > 1:
+		retry = map[*Batch[W]]Retry{batches[0]: RetrySeparately}
+	default:
+		d.handler.Fail(batches, err)
+		retry = nil
 	}
-	byQueue := map[string][]*Batch[W]{}
-	for _, b := range batches {
-		byQueue[b.Key.Queue] = append(byQueue[b.Key.Queue], b)
-	}
-	parts := maps.Values(byQueue)
-	if len(byQueue) == 1 {
-		parts = slices.Chunk(batches, (len(batches)+1)/2)
-	}
-	for part := range parts {
-		d.retryLater(deadline, RetryWaiting, part...)
-	}
-	return nil
+	return d.settle(deadline, batches, retry)
 }
 
 // sendWaiting sends one batch alone. It returns false if the entries must be sent separately.

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -95,7 +94,6 @@ func TestBatchesThatMetALockAreRetriedTogether(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var tasks sync.WaitGroup
-				var calls atomic.Int32 // after the lock has ended
 				stored, began := make([]int, MaxKeys), time.Now()
 				cfg := Config{Flushers: 1, WaitSlots: c.slots, Timeout: 5 * time.Second, Traffic: NewTraffic(2), Tasks: &tasks, Log: slog.New(slog.DiscardHandler)}
 				d := NewDispatcher(cfg, Handler[int]{Send: func(batches []*Batch[int], wait bool) (map[*Batch[int]]Retry, error) {
@@ -106,7 +104,7 @@ func TestBatchesThatMetALockAreRetriedTogether(t *testing.T) {
 					if locked {
 						time.Sleep(creationLockWait)
 					} else {
-						calls.Add(1)
+						time.Sleep(25 * time.Millisecond) // a call for each batch takes longer than the timeout
 					}
 					for _, b := range batches {
 						if isSpecial := b.Entries[0].Work == special; locked || isSpecial && c.want != nil && c.cause == nil {
@@ -129,7 +127,7 @@ func TestBatchesThatMetALockAreRetriedTogether(t *testing.T) {
 				d.Submit(entries)
 				<-done.Done()
 				tasks.Wait()
-				require.LessOrEqual(t, time.Since(began), creationLockWait+cfg.Timeout, "the first call and the retries")
+				require.LessOrEqual(t, time.Since(began), cfg.Timeout+2*creationLockWait, "with the first call and the last")
 				for i, entry := range entries {
 					if i == special && c.want != nil {
 						require.ErrorIs(t, entry.Err, c.want)
@@ -139,7 +137,6 @@ func TestBatchesThatMetALockAreRetriedTogether(t *testing.T) {
 						require.Equal(t, 1, stored[i])
 					}
 				}
-				require.Less(t, int(calls.Load()), MaxKeys/3, "a call for each batch can take longer than the timeout")
 				require.True(t, d.waitSlots.TryAcquire(int64(c.slots)))
 			})
 		})
@@ -153,6 +150,7 @@ func TestABatchThatBlocksItsCallFailsAlone(t *testing.T) {
 		isBlocked func(int) bool
 	}{
 		"a few of the same queue": {"q", func(i int) bool { return i%100 == 17 }},
+		"many of the same queue":  {"q", func(i int) bool { return i%4 == 0 }},
 		"many of another queue":   {"new", func(i int) bool { return i%100 != 17 }},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -176,9 +174,11 @@ func TestABatchThatBlocksItsCallFailsAlone(t *testing.T) {
 						entries[i].Key.Queue = c.queue
 					}
 				}
+				began := time.Now()
 				d.Submit(entries)
 				<-done.Done()
 				tasks.Wait()
+				require.LessOrEqual(t, time.Since(began), cfg.Timeout+2*creationLockWait, "with the first call and the last")
 				for i, entry := range entries {
 					if c.isBlocked(i) {
 						require.ErrorIs(t, entry.Err, ErrBusy)
