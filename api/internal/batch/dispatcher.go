@@ -2,11 +2,8 @@ package batch
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"time"
-
-	"golang.org/x/sync/semaphore"
 
 	"regent.local/regent/db/dberr"
 	"regent.local/regent/db/panics"
@@ -52,8 +49,8 @@ type Handler[W any] struct {
 type Dispatcher[W any] struct {
 	*Batcher[W]
 	handler   Handler[W]
-	waitSlots *semaphore.Weighted
-	trying    *semaphore.Weighted // held during the calls of retryWithoutSlot
+	waitSlots chan struct{}
+	trying    chan struct{} // held during the calls of retryWithoutSlot
 }
 
 // NewDispatcher returns a Dispatcher with the default limits on items and bytes.
@@ -69,7 +66,7 @@ func NewDispatcher[W any](cfg Config, handler Handler[W]) *Dispatcher[W] {
 		})
 		return retry, err
 	}
-	d := &Dispatcher[W]{handler: handler, waitSlots: semaphore.NewWeighted(int64(cfg.WaitSlots)), trying: semaphore.NewWeighted(1)}
+	d := &Dispatcher[W]{handler: handler, waitSlots: make(chan struct{}, cfg.WaitSlots), trying: make(chan struct{}, 1)}
 	limits := Limits{Keys: cmp.Or(handler.Keys, MaxKeys), Items: MaxItems, Bytes: MaxBytes, Hold: min(maxHold, cfg.Timeout/2)}
 	d.Batcher = New(cfg, limits, d.Flush, handler.CanJoin)
 	return d
@@ -82,18 +79,19 @@ func failAll[W any](batches []*Batch[W], err error) {
 }
 
 // AcquireWaitSlot reserves a slot for a call that may wait for locks. It returns false on timeout.
-func (d *Dispatcher[W]) AcquireWaitSlot() bool {
-	return acquireBefore(d.waitSlots, time.Now().Add(d.timeout))
-}
+func (d *Dispatcher[W]) AcquireWaitSlot() bool { return d.acquireWithin(d.timeout) }
 
-func acquireBefore(slots *semaphore.Weighted, deadline time.Time) bool {
-	ctx, cancel := context.WithDeadline(context.Background(), deadline)
-	defer cancel()
-	return slots.Acquire(ctx, 1) == nil
+func (d *Dispatcher[W]) acquireWithin(timeout time.Duration) bool {
+	select {
+	case d.waitSlots <- struct{}{}:
+		return true
+	case <-time.After(timeout):
+		return false
+	}
 }
 
 // ReleaseWaitSlot frees a slot of AcquireWaitSlot.
-func (d *Dispatcher[W]) ReleaseWaitSlot() { d.waitSlots.Release(1) }
+func (d *Dispatcher[W]) ReleaseWaitSlot() { <-d.waitSlots }
 
 // Flush sends batches and finishes each of them, now or after a retry.
 func (d *Dispatcher[W]) Flush(batches []*Batch[W]) {
@@ -158,7 +156,7 @@ func (d *Dispatcher[W]) retryLater(deadline time.Time, how Retry, batches ...*Ba
 	d.tasks.Go(func() {
 		for pause := firstRetryPause; len(batches) > 0 && time.Now().Before(deadline); pause = min(2*pause, maxRetryPause) {
 			resendAt := time.Now().Add(min(pause, time.Until(deadline)))
-			for ; len(batches) > 0 && acquireBefore(d.waitSlots, resendAt); batches = batches[1:] {
+			for ; len(batches) > 0 && d.acquireWithin(time.Until(resendAt)); batches = batches[1:] {
 				d.retryInSlot(how, batches[0])
 			}
 			if len(batches) > 0 && how == RetryWaiting {
@@ -187,7 +185,16 @@ func (d *Dispatcher[W]) retryInSlot(how Retry, b *Batch[W]) {
 // is needed because one batch can cause the others to be reported as locked: a call creates all of its new partitions or
 // none, and stores nothing if a part of a spread push is locked.
 func (d *Dispatcher[W]) retryWithoutSlot(deadline time.Time, batches []*Batch[W]) (locked []*Batch[W]) {
-	for len(batches) > 0 && acquireBefore(d.trying, deadline) {
+	for len(batches) > 0 && time.Now().Before(deadline) {
+		select {
+		case d.trying <- struct{}{}:
+		case d.waitSlots <- struct{}{}: // a slot became free while another retry had its turn
+			d.retryInSlot(RetryWaiting, batches[0])
+			batches = batches[1:]
+			continue
+		case <-time.After(time.Until(deadline)):
+			continue
+		}
 		began := time.Now()
 		if len(batches) > 1 {
 			batches = d.resend(deadline, batches...)
@@ -197,7 +204,7 @@ func (d *Dispatcher[W]) retryWithoutSlot(deadline time.Time, batches []*Batch[W]
 		for ; len(batches) > 0 && time.Now().Before(end); batches = batches[1:] {
 			locked = append(locked, d.resend(deadline, batches[0])...)
 		}
-		d.trying.Release(1)
+		<-d.trying
 	}
 	return append(locked, batches...)
 }

@@ -137,7 +137,7 @@ func TestBatchesThatMetALockAreRetriedTogether(t *testing.T) {
 						require.Equal(t, 1, stored[i])
 					}
 				}
-				require.True(t, d.waitSlots.TryAcquire(int64(c.slots)))
+				require.Empty(t, d.waitSlots)
 			})
 		})
 	}
@@ -185,6 +185,47 @@ func TestABatchThatBlocksItsCallFailsAlone(t *testing.T) {
 					} else {
 						require.NoError(t, entry.Err, i)
 					}
+				}
+			})
+		})
+	}
+}
+
+func TestRetriesUseWaitSlotsThatBecomeFree(t *testing.T) {
+	t.Parallel()
+	for name, cause := range map[string]error{"reported as locked": nil, "after a deadlock": &pgconn.PgError{Code: "40P01"}} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var tasks sync.WaitGroup
+				stored, lockEnd := make([]int, MaxKeys), time.Now().Add(time.Second)
+				cfg := Config{Flushers: 1, WaitSlots: 5, Timeout: 5 * time.Second, Traffic: NewTraffic(2), Tasks: &tasks, Log: slog.New(slog.DiscardHandler)}
+				d := NewDispatcher(cfg, Handler[int]{Send: func(batches []*Batch[int], wait bool) (map[*Batch[int]]Retry, error) {
+					if time.Sleep(50 * time.Millisecond); wait { // one call at a time takes longer than the timeout
+						time.Sleep(time.Until(lockEnd))
+					}
+					if cause != nil && len(batches) > 1 {
+						return nil, cause
+					}
+					retry := map[*Batch[int]]Retry{}
+					for _, b := range batches {
+						if time.Now().Before(lockEnd) {
+							retry[b] = RetryWaiting
+						} else {
+							stored[b.Entries[0].Work]++
+						}
+					}
+					return retry, nil
+				}})
+				entries, done := make([]*Entry[int], MaxKeys), NewCompletion(MaxKeys)
+				for i := range entries {
+					entries[i] = &Entry[int]{Key: ident.PartitionKey{Queue: strconv.Itoa(i)}, Work: i, Items: 1, Completion: done}
+				}
+				d.Submit(entries)
+				<-done.Done()
+				tasks.Wait()
+				for i, entry := range entries {
+					require.NoError(t, entry.Err)
+					require.Equal(t, 1, stored[i])
 				}
 			})
 		})
