@@ -7,6 +7,8 @@ import threading
 import unittest
 from collections.abc import Iterator
 
+import httpx
+
 from regent import AsyncRegent, Item, Message, Regent, check
 from regent.rest.api.messages import pop_queue
 
@@ -92,6 +94,29 @@ class Handlers(unittest.TestCase):
 
         asyncio.run(run())
         self.assertEqual(available(self.queue), [2, 3, 4])
+
+    def test_ending_the_event_loop_during_an_ack_releases_the_rest(self) -> None:
+        async def run(queue: str, event: str) -> asyncio.Task[None]:
+            async def handle(m: Message) -> None:
+                if m.value == 2:
+                    await asyncio.Event().wait()
+
+            async def delay_first_ack(message: httpx.Request | httpx.Response) -> None:
+                if "/ack" in message.url.path and not sending.is_set():
+                    sending.set()
+                    await asyncio.Event().wait()
+
+            sending, client = asyncio.Event(), AsyncRegent(URL)
+            client.rest.get_async_httpx_client().event_hooks[event].append(delay_first_ack)
+            task = asyncio.create_task(client.consume(queue, handle, concurrency=1, lease=600))
+            await sending.wait()
+            return task
+
+        for event in ("request", "response"):  # before and after the server has applied the ack
+            with self.subTest(event):
+                regent.push(queue := f"{self.queue}.{event}", Item(1), Item(2), Item(3))
+                self.assertTrue(asyncio.run(run(queue, event)).cancelled())
+                self.assertEqual(available(queue), [2, 3])
 
     def test_ending_the_event_loop_releases_the_rest(self) -> None:
         async def run() -> asyncio.Task[None]:

@@ -147,6 +147,8 @@ class Acker:
         earliest = loop.time() + _BUSY_GAP
 
         def finish(again: set[Lease] | None) -> None:
+            if task.cancelled():  # the event loop is shutting down, and the leases must still be released
+                return self._start(parts, successor)
             for lease, items in parts.items():
                 if again and lease in again:
                     self._start({lease: items})
@@ -160,7 +162,7 @@ class Acker:
                     self._send_next()
             self._dispatcher.dispatch()
 
-        self._worker.spawn(self._send(parts), finish)
+        task = self._worker.spawn(self._send(parts), finish)
 
     async def _send(self, parts: Parts) -> set[Lease] | None:
         """Make one request. Return None if it was given up, and otherwise the leases to send again separately.

@@ -112,7 +112,7 @@ class WorkerBase:
             self.cancel()
         self.stopping.set()
 
-    def spawn(self, work: Coroutine[Any, Any, T], then: Callable[[T | None], None]) -> None:
+    def spawn(self, work: Coroutine[Any, Any, T], then: Callable[[T | None], None]) -> asyncio.Task[T]:
         """Run work in a task and pass its result to then. If it raises or is canceled, stop and pass None."""
 
         def done(task: asyncio.Task[T]) -> None:
@@ -129,6 +129,7 @@ class WorkerBase:
         task = asyncio.create_task(work, context=self.context.copy())
         self._tasks.add(task)
         task.add_done_callback(done)
+        return task
 
     async def run_steps(self, caller: Caller, steps: Steps[T]) -> T:
         """Run an operation of the client."""
