@@ -193,21 +193,21 @@ var controlScenarios = []scenario{
 		require.Positive(f, f.count("request", ".*/controls"))
 	}},
 	{name: "under a rate limit, slow handlers lease only what they can start", run: func(f *fixture) {
-		f.push("a", "wait", "ok", "ok")
+		f.push("a", "wait", "slow", "slow")
 		f.limitCalls(100)
 		f.start(workerConfig{Batch: 100})
 		f.await(1, "run 1")
-		var batch atomic.Pointer[string]
+		var reduced atomic.Bool // not always in the next pop, which can be sent ahead while the first handler runs
 		f.onRequest(func(_ http.ResponseWriter, r *request) bool {
-			if r.isPop() {
-				batch.CompareAndSwap(nil, new(r.URL.Query().Get("batch")))
+			if r.isPop() && r.URL.Query().Get("batch") == "1" {
+				reduced.Store(true)
 			}
 			return false
 		})
 		time.Sleep(beyondHold)
 		f.openGate()
 		f.awaitDone(3)
-		require.Equal(f, "1", *batch.Load())
+		require.Eventually(f, reduced.Load, waitLimit, 5*time.Millisecond, "a pop for one message")
 	}},
 }
 
