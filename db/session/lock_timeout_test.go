@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/db/dberr"
 	"regent.local/regent/db/dbtest"
 )
 
@@ -41,4 +42,19 @@ func TestALockTimeoutAppliesToOneStatement(t *testing.T) {
 		require.NoError(t, conn.QueryRow(ctx, `SHOW lock_timeout`).Scan(&after))
 		require.Equal(t, before, after, name)
 	}
+}
+
+// A caller that took this for a fault of its statement would repeat the parts of a call that may have committed.
+func TestASessionThatEndsInItsCommitIsALostConnection(t *testing.T) {
+	t.Parallel()
+	ctx, conn := t.Context(), dbtest.New(t).Conn(t)
+	_, err := conn.Exec(ctx, `CREATE TABLE t ();
+		CREATE FUNCTION end_session() RETURNS trigger LANGUAGE plpgsql
+			AS 'BEGIN PERFORM pg_terminate_backend(pg_backend_pid()), pg_sleep(60); END';
+		CREATE CONSTRAINT TRIGGER end_session AFTER INSERT ON t INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION end_session()`)
+	require.NoError(t, err)
+	_, err = LockTimeout{conn, 50}.Exec(ctx, `INSERT INTO t DEFAULT VALUES`)
+	require.ErrorIs(t, dberr.From(err), dberr.ErrUnavailable)
+	require.True(t, dberr.CutOff(err), err)
+	require.True(t, dberr.Unknown(err), err)
 }

@@ -105,7 +105,7 @@ func (c *Consumer) ackByID(tenant uuid.UUID, groups []*ackGroup, wait bool) erro
 	var rows []db.AckRow
 	began := time.Now()
 	err := c.pool.CallConn(context.Background(), func(ctx context.Context, conn *pgx.Conn) (err error) {
-		rows, err = db.New(conn).Ack(ctx, args)
+		rows, err = db.New(c.pool.LimitLockWaits(conn)).Ack(ctx, args)
 		if err == nil && slices.ContainsFunc(rows, func(row db.AckRow) bool { return row.Noop }) {
 			return c.pool.AwaitReplication(ctx, conn) // the earlier ack may not be replicated yet
 		}

@@ -30,7 +30,7 @@ func (c *Consumer) complete(tenant uuid.UUID, groups []*ackGroup, wait bool) err
 	var rows []db.CompletionRow
 	began := time.Now()
 	err = c.pool.CallConn(context.Background(), func(ctx context.Context, conn *pgx.Conn) (err error) {
-		rows, err = callComplete(ctx, db.New(conn), args, outputs)
+		rows, err = callComplete(ctx, db.New(c.pool.LimitLockWaits(conn)), args, outputs)
 		if err == nil && slices.ContainsFunc(rows, func(row db.CompletionRow) bool { return row.Noop }) {
 			return c.pool.AwaitReplication(ctx, conn) // the earlier ack may not be replicated yet
 		}

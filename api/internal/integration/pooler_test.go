@@ -88,6 +88,39 @@ func TestWorksBehindATransactionPooler(t *testing.T) {
 	require.Equal(t, http.StatusOK, two.Send("DELETE", "/api/v1/resources/queues/q", "").Status)
 }
 
+// The role has no timeouts and the server abandons no call, so only the server's lock timeout can end these requests.
+//
+//test:slow
+func TestTheLockTimeoutAppliesBehindAPooler(t *testing.T) {
+	t.Parallel()
+	db := dbtest.New(t)
+	ts := apitest.NewServerOn(t, db, apitest.WithLongAcquireWait, withPooler(startPooler(t, db)), apitest.WithoutListener,
+		func(c *api.Config) { c.LockTimeout, c.StatementTimeout = 100*time.Millisecond, 0 })
+	ts.PushOne("q", "p", "0")
+	m := ts.Pop("q", "leaseSeconds=3600").Messages[0]
+	_, err := db.Conn(t).Exec(t.Context(), `BEGIN; SELECT FROM queen.log_partitions, queen.log_consumers FOR UPDATE`)
+	require.NoError(t, err)
+
+	const items = `"items":[{"queue":"q","partition":"p","payload":1}]`
+	ack := fmt.Sprintf(`"transactionId":%q,"partitionId":%q,"leaseId":%q,"status":"completed"`, m.TransactionID, m.PartitionID, m.LeaseID)
+	for name, c := range map[string]struct{ path, members string }{
+		"push":          {"push", items},
+		"transaction":   {"transaction", `"operations":[{"type":"push",` + items + `}]`},
+		"ack by id":     {"ack", ack},
+		"ack by offset": {"ack", ack + `,"offset":0`},
+		"renewal":       {"lease/" + m.LeaseID + "/extend", `"seconds":7200`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			r, err := ts.Try(ctx, "POST", "/api/v1/"+c.path, "{"+c.members+"}")
+			require.NoError(t, err)
+			require.Equal(t, "55P03", r.Failure(t).Code)
+			require.NotContains(t, string(r.Body), "outcome_unknown")
+		})
+	}
+}
+
 // A pooler's backend continues a push after the pooler has exited. The push must not commit once the server has sent
 // it again. In session mode, nothing in the server's configuration says that there is a pooler.
 //
@@ -110,8 +143,8 @@ ignore_startup_parameters = client_min_messages,default_transaction_isolation,st
 			t.Parallel()
 			db := dbtest.New(t)
 			pooler := dbtest.StartPoolerWith(t, db.Pool.Config().ConnConfig, c.settings)
-			ts := apitest.NewServerOn(t, db, apitest.WithoutListener, func(cfg *api.Config) {
-				cfg.DatabaseURL, cfg.ExecMode, cfg.PoolSize, cfg.AcquireTimeout = pooler.DSN(db.Name), c.execMode, 8, time.Minute
+			ts := apitest.NewServerOn(t, db, apitest.WithoutListener, apitest.WithLongLockWait, func(cfg *api.Config) {
+				cfg.DatabaseURL, cfg.ExecMode, cfg.PoolSize = pooler.DSN(db.Name), c.execMode, 8
 				if c.spool {
 					cfg.BufferDir = t.TempDir()
 				}

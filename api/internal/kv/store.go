@@ -134,7 +134,7 @@ func (s *Store) run(ctx context.Context, tenant uuid.UUID, b *Batch, fn func(con
 // clients take it as proof of an earlier commit.
 func (s *Store) write(ctx context.Context, b *Batch, fn func(context.Context, db.Querier) error) error {
 	return s.pool.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error {
-		err := fn(ctx, db.New(connect.UTF8(conn)))
+		err := fn(ctx, db.New(connect.UTF8(s.pool.LimitLockWaits(conn))))
 		if err == nil && !b.wrote || Precondition(err) != nil {
 			return cmp.Or(s.pool.AwaitReplication(ctx, conn), err)
 		}

@@ -2,6 +2,7 @@ package pool
 
 import (
 	"context"
+	"math"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -24,8 +25,8 @@ func (p *Pool) WaitSlots() int {
 }
 
 // CallLocking is CallConn for work that may wait for a lock, which an application's transaction can hold for any time.
-// Only the calls in the WaitSlots wait for the session's lock timeout, and their fn gets lockTimeoutMs 0. Any other must
-// apply the short timeout that it gets. If that expires, the call waits for a slot without a connection, so blocked
+// fn must apply lockTimeoutMs, unless it is 0. Only the calls in the WaitSlots wait for the configured lock timeout, and
+// any other gets a short one. If that expires, the call waits for a slot without a connection, so blocked
 // calls cannot fill the pool, and do not delay calls that need no lock.
 func (p *Pool) CallLocking(ctx context.Context, fn func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) error) error {
 	if !p.takeSlot(ctx) {
@@ -48,7 +49,21 @@ func (p *Pool) CallLocking(ctx context.Context, fn func(ctx context.Context, con
 		}
 	}
 	defer p.waitSlots.Release(1)
-	return p.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error { return fn(ctx, conn, 0) })
+	return p.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error { return fn(ctx, conn, p.pooledLockTimeout(conn)) })
+}
+
+// pooledLockTimeout returns the lock timeout in milliseconds that a statement must set for itself, or 0 if its session has it.
+// Without one, a blocked statement would wait until the server abandons it, and could commit after that.
+func (p *Pool) pooledLockTimeout(conn *pgx.Conn) int32 {
+	if connect.Direct(conn.PgConn()) {
+		return 0
+	}
+	return int32(min(p.cfg.LockTimeout.Milliseconds(), math.MaxInt32))
+}
+
+// LimitLockWaits applies the configured lock timeout to the statements of a CallConn, even behind a pooler.
+func (p *Pool) LimitLockWaits(conn *pgx.Conn) connect.Conn {
+	return withLockTimeout(conn, p.pooledLockTimeout(conn))
 }
 
 type contendedKey struct{}
@@ -81,10 +96,14 @@ func (p *Pool) takeSlot(ctx context.Context) bool {
 	return true
 }
 
-// queries returns the generated queries with a lock timeout of CallLocking.
+// queries returns the generated queries with a lock timeout. 0 keeps that of the session.
 func queries(conn *pgx.Conn, lockTimeoutMs int32) db.Querier {
-	if lockTimeoutMs == 0 {
-		return db.New(connect.UTF8(conn))
+	return db.New(connect.UTF8(withLockTimeout(conn, lockTimeoutMs)))
+}
+
+func withLockTimeout(conn *pgx.Conn, millis int32) connect.Conn {
+	if millis == 0 {
+		return conn
 	}
-	return db.New(connect.UTF8(session.LockTimeout{Conn: conn, Millis: lockTimeoutMs}))
+	return session.LockTimeout{Conn: conn, Millis: millis}
 }

@@ -53,10 +53,12 @@ func (p *Pool) Pgx() *pgxpool.Pool { return p.pgx }
 //
 // Call is for reads, and for callers that skip locked rows or have slots of their own. Other changes use Write.
 func (p *Pool) Call(ctx context.Context, fn func(context.Context, db.Querier) error) error {
-	return p.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error { return fn(ctx, queries(conn, 0)) })
+	return p.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error {
+		return fn(ctx, queries(conn, p.pooledLockTimeout(conn)))
+	})
 }
 
-// CallConn is Call for work that needs the connection itself.
+// CallConn is Call for work that needs the connection itself. Statements that take locks need LimitLockWaits.
 func (p *Pool) CallConn(ctx context.Context, fn func(context.Context, *pgx.Conn) error) error {
 	started := time.Now()
 	for try := 1; ; try++ {

@@ -60,7 +60,7 @@ func (p *Producer) pushOnce(args db.PushParams) (rows []db.PushRow, err error) {
 			e.call.id = &args.Nonces[0] // it is new for each attempt that may have committed
 		}
 		args.CallID = e.call.id
-		rows, err = db.New(conn).Push(ctx, args)
+		rows, err = db.New(p.pool.LimitLockWaits(conn)).Push(ctx, args)
 		if err == nil && onlyDuplicates(rows) {
 			err = p.pool.AwaitReplication(ctx, conn)
 		}
@@ -94,7 +94,7 @@ func (p *Producer) findStored(ctx context.Context, args db.FindPushesV2Params, c
 			return err
 		}
 		args.WithinSeconds = int32(min((time.Since(call.started)+clockLeeway).Seconds()+1, 1<<31-1))
-		found, err := db.New(conn).FindPushesV2(ctx, args)
+		found, err := db.New(p.pool.LimitLockWaits(conn)).FindPushesV2(ctx, args)
 		if err != nil {
 			return err
 		}
