@@ -118,6 +118,29 @@ class Handlers(unittest.TestCase):
                 self.assertTrue(asyncio.run(run(queue, event)).cancelled())
                 self.assertEqual(available(queue), [2, 3])
 
+    def test_the_event_loop_ends_although_every_ack_is_canceled(self) -> None:
+        attempts = []
+
+        async def run() -> asyncio.Task[None]:
+            async def handle(m: Message) -> None:
+                pass
+
+            async def await_token(request: httpx.Request) -> None:
+                if "/ack" in request.url.path and len(attempts) < 100:
+                    attempts.append(request)
+                    sending.set()
+                    await token  # the end of the loop cancels it
+
+            sending, client, token = asyncio.Event(), AsyncRegent(URL), asyncio.create_task(asyncio.Event().wait())
+            client.rest.get_async_httpx_client().event_hooks["request"].append(await_token)
+            task = asyncio.create_task(client.consume(queue, handle))
+            await sending.wait()
+            return task
+
+        regent.push(queue := f"{self.queue}.one", Item(1))
+        self.assertTrue(asyncio.run(run()).cancelled())
+        self.assertLess(len(attempts), 10)
+
     def test_ending_the_event_loop_releases_the_rest(self) -> None:
         async def run() -> asyncio.Task[None]:
             async def handle(m: Message) -> None:

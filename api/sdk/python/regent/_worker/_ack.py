@@ -142,13 +142,15 @@ class Acker:
         self._next = []
         return parts
 
-    def _start(self, parts: Parts, successor: asyncio.Handle | None = None) -> None:
+    def _start(self, parts: Parts, successor: asyncio.Handle | None = None, is_repeated: bool = False) -> None:
         loop = self._worker.loop
         earliest = loop.time() + _BUSY_GAP
 
         def finish(again: set[Lease] | None) -> None:
-            if task.cancelled():  # the event loop is shutting down, and the leases must still be released
-                return self._start(parts, successor)
+            # The event loop is shutting down, and the leases must still be released. There is only one more attempt,
+            # because a hook of the client may await something that has also been canceled.
+            if task.cancelled() and not is_repeated:
+                return self._start(parts, successor, is_repeated=True)
             for lease, items in parts.items():
                 if again and lease in again:
                     self._start({lease: items})
