@@ -82,7 +82,7 @@ type Config struct {
 	PoolSize         int             // DB_POOL_SIZE: 0 is the smaller of 20 and a quarter of max_connections
 	ExecMode         string          // REGENT_EXEC_MODE: cache_statement, or cache_describe behind a transaction-mode pooler
 	StatementTimeout time.Duration   // QUEEN_STMT_TIMEOUT_MS: 0 is none
-	LockTimeout      time.Duration   // REGENT_LOCK_TIMEOUT_MS: 0 is none; also limits retries after lock conflicts
+	LockTimeout      time.Duration   // REGENT_LOCK_TIMEOUT_MS: 0 is none, or the role's behind a pooler; also limits retries after lock conflicts
 	IdleTxTimeout    time.Duration   // REGENT_IDLE_TX_TIMEOUT_MS: 0 is none
 	AcquireTimeout   time.Duration   // REGENT_ACQUIRE_TIMEOUT_MS: wait for a free connection
 	StopTimeout      time.Duration   // REGENT_STOP_TIMEOUT_MS: grace for running requests

@@ -16,7 +16,7 @@ func OpenPool(ctx context.Context, cfg Config) (*pgxpool.Pool, error) {
 
 // PoolConfig returns the configuration that OpenPool uses, for callers that adjust it. Sessions use
 // READ COMMITTED, UTC and the timeouts of cfg. Behind a transaction pooler, that is, in a mode
-// other than cache_statement, set the timeouts with ALTER ROLE.
+// other than cache_statement, set the timeouts with ALTER ROLE. A Server still applies the lock timeout to its requests.
 func PoolConfig(cfg Config) (*pgxpool.Config, error) { return pool.PgxConfig(cfg.pool()) }
 
 func (c Config) pool() pool.Config {

@@ -98,24 +98,26 @@ func TestTheLockTimeoutAppliesBehindAPooler(t *testing.T) {
 		func(c *api.Config) { c.LockTimeout, c.StatementTimeout = 100*time.Millisecond, 0 })
 	ts.PushOne("q", "p", "0")
 	m := ts.Pop("q", "leaseSeconds=3600").Messages[0]
-	_, err := db.Conn(t).Exec(t.Context(), `BEGIN; SELECT FROM queen.log_partitions, queen.log_consumers FOR UPDATE`)
+	_, err := db.Conn(t).Exec(t.Context(), `BEGIN; SELECT FROM queen.log_partitions, queen.log_consumers FOR UPDATE; LOCK queen.kv`)
 	require.NoError(t, err)
 
 	const items = `"items":[{"queue":"q","partition":"p","payload":1}]`
 	ack := fmt.Sprintf(`"transactionId":%q,"partitionId":%q,"leaseId":%q,"status":"completed"`, m.TransactionID, m.PartitionID, m.LeaseID)
 	for name, c := range map[string]struct{ path, members string }{
-		"push":          {"push", items},
-		"transaction":   {"transaction", `"operations":[{"type":"push",` + items + `}]`},
-		"ack by id":     {"ack", ack},
-		"ack by offset": {"ack", ack + `,"offset":0`},
-		"renewal":       {"lease/" + m.LeaseID + "/extend", `"seconds":7200`},
+		"push":            {"push", items},
+		"transaction":     {"transaction", `"operations":[{"type":"push",` + items + `}]`},
+		"ack by id":       {"ack", ack},
+		"ack by offset":   {"ack", ack + `,"offset":0`},
+		"key-value write": {"kv", `"operations":[{"op":"put","ns":"n","key":"k","value":1,"forever":true}]`},
+		"key-value read":  {"kv", `"operations":[{"op":"get","ns":"n","key":"k"}]`},
+		"renewal":         {"lease/" + m.LeaseID + "/extend", `"seconds":7200`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
 			r, err := ts.Try(ctx, "POST", "/api/v1/"+c.path, "{"+c.members+"}")
 			require.NoError(t, err)
-			require.Equal(t, "55P03", r.Failure(t).Code)
+			require.Contains(t, []string{"55P03", "kv_unavailable"}, r.Failure(t).Code)
 			require.NotContains(t, string(r.Body), "outcome_unknown")
 		})
 	}

@@ -82,7 +82,7 @@ func defaultSize(ctx context.Context, pool *pgxpool.Config) (int32, error) {
 }
 
 // PgxConfig returns the driver configuration. Sessions use READ COMMITTED, UTC and the timeouts of
-// cfg. Behind a transaction pooler, the isolation level and timeouts must be set on the role.
+// cfg. Behind a transaction pooler, the isolation level and timeouts must be set on the role; see also LimitLockWaits.
 func PgxConfig(cfg Config) (*pgxpool.Config, error) {
 	mode, err := ParseExecMode(cfg.ExecMode)
 	if err != nil {
