@@ -119,7 +119,7 @@ class Handlers(unittest.TestCase):
                 self.assertEqual(available(queue), [2, 3])
 
     def test_the_event_loop_ends_although_every_ack_is_canceled(self) -> None:
-        attempts = []
+        attempts: list[httpx.Request] = []
 
         async def run() -> asyncio.Task[None]:
             async def handle(m: Message) -> None:
