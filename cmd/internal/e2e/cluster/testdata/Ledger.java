@@ -1,11 +1,14 @@
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -49,7 +52,13 @@ public class Ledger {
 
     static void consume(Map<String, Object> settings, String topic) {
         var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
-        consumer.subscribe(List.of(topic));
+        // Without a listener, the client's background thread can remove lost partitions while poll is reading them, and
+        // poll throws IllegalStateException. That also happens with Apache Kafka.
+        consumer.subscribe(List.of(topic), new ConsumerRebalanceListener() {
+            public void onPartitionsAssigned(Collection<TopicPartition> partitions) {}
+
+            public void onPartitionsRevoked(Collection<TopicPartition> partitions) {}
+        });
         while (true) {
             for (var record : consumer.poll(Duration.ofSeconds(1))) {
                 System.out.println("received " + number(record.value()) + " " + record.offset() + " " + record.partition()
