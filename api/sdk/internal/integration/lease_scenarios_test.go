@@ -26,7 +26,8 @@ var leaseScenarios = []scenario{
 			return false
 		})
 		f.start(workerConfig{Concurrency: 20, LeaseMs: keptLease})
-		f.awaitLine("extend", "20")
+		// The leases can become due while the worker is checking them, which divides them between two requests.
+		f.awaitLine("extend", `1\d|20`)
 		require.Equal(f, []string{"20"}, f.lines("pop"))
 		f.openGate()
 		f.awaitDone(20)
