@@ -105,6 +105,7 @@ func TestSmallPoolServesManyConcurrentRequests(t *testing.T) {
 func TestCancelledRequestsDoNotChurnConnections(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t, apitest.WithLongLockWait, apitest.WithoutListener, func(c *api.Config) { c.PoolSize = 4 })
+	ts.PopNothing("q", "") // registers the group, which waits for a lock too briefly for this test to see
 	ts.PushOne("q", "p", `1`)
 	opened := ts.Pool.Pgx().Stat().NewConnsCount()
 	// Each client leaves while its call is in the database.
