@@ -109,7 +109,7 @@ func TestCancelledRequestsDoNotChurnConnections(t *testing.T) {
 	ts.PushOne("q", "p", `1`)
 	opened := ts.Pool.Pgx().Stat().NewConnsCount()
 	// Each client leaves while its call is in the database.
-	for i := range 12 {
+	for i := range 48 {
 		tx, err := ts.DB.Pool.Begin(t.Context())
 		require.NoError(t, err)
 		_, err = tx.Exec(t.Context(), `LOCK TABLE queen.log_segments`)
