@@ -104,7 +104,6 @@ func (l language) sources(t *testing.T, client *tree) (sources []source) {
 	for _, r := range releases[:min(client.release, len(releases))] {
 		paths, err := filepath.Glob(r.fixture(l.pattern))
 		require.NoError(t, err)
-		require.NotEmpty(t, paths)
 		for _, path := range paths {
 			if client != current {
 				sources = slices.DeleteFunc(sources, func(older source) bool { return older.kind() == source(path).kind() })

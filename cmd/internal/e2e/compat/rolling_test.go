@@ -17,6 +17,7 @@ var frequentLoops = [][]string{
 	{"feed"},
 	{"time index"},
 	{}, // the loop "stats" also records the history of tasks
+	{}, // and counts their jobs
 }
 
 // During a rolling upgrade, a released server keeps running on the new schema. It does all its work before the

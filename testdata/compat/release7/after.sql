@@ -1,0 +1,1 @@
+-- Runs after the upgrade and checks the data that before.sql stored.

@@ -1,0 +1,1 @@
+CREATE FUNCTION pg_temp.snapshot7() RETURNS SETOF text LANGUAGE sql AS 'SELECT NULL WHERE false';
