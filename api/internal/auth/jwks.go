@@ -41,9 +41,13 @@ type remoteKeys struct {
 
 // watchKeys fetches the key set and refreshes it until stop is called.
 func watchKeys(cfg JWTConfig, log *slog.Logger) (k *remoteKeys, stop func()) {
+	transport := http.DefaultTransport // an application that embeds the server may have replaced it
+	if standard, ok := transport.(*http.Transport); ok {
+		transport = standard.Clone()
+	}
 	k = &remoteKeys{
 		url: cfg.KeySetURL, log: log, throttle: rate.NewLimiter(rate.Every(keySetThrottle), 1),
-		client: &http.Client{Transport: http.DefaultTransport.(*http.Transport).Clone(), Timeout: cfg.KeySetWait},
+		client: &http.Client{Transport: transport, Timeout: cfg.KeySetWait},
 	}
 	k.keys.Store(new([]jwkset.JWK))
 	ctx, cancel := context.WithCancel(context.Background())

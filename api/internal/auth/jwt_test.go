@@ -17,6 +17,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
@@ -145,4 +146,23 @@ func TestPublicKeysAndKeySets(t *testing.T) {
 		require.Equal(t, "Unknown key ID", refused(v, signed(t, jwt.SigningMethodRS256, rsaKey, kid("r1"), claims)), name)
 		web.Close()
 	}
+}
+
+// An application that embeds the server may have replaced the transport, with a mock or for tracing. The test changes a
+// global variable, so it is not parallel.
+func TestKeySetIsFetchedThroughAReplacedDefaultTransport(t *testing.T) {
+	public, _, err := ed25519.GenerateKey(rand.Reader)
+	require.NoError(t, err)
+	text, err := json.Marshal(map[string]any{"keys": []any{edJWK("a", public)}})
+	require.NoError(t, err)
+	standard := http.DefaultTransport
+	t.Cleanup(func() { http.DefaultTransport = standard })
+	http.DefaultTransport = http.NewFileTransportFS(fstest.MapFS{"keys": {Data: text}})
+	cfg := DefaultJWT()
+	cfg.KeySetURL = newKeySet(t).web.URL + "/keys" // this server has none
+
+	remote, stop := watchKeys(cfg, slog.New(slog.DiscardHandler))
+	defer stop()
+
+	require.Len(t, *remote.keys.Load(), 1)
 }
