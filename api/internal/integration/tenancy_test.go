@@ -56,8 +56,14 @@ var anyID = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-
 
 var anyTime = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d(:\d\d)?)?`)
 
-// anyNumber matches numbers that differ without revealing anything: versions, which all tenants share, hashes of ids and ages.
-var anyNumber = regexp.MustCompile(`\\?"(version|txn_hash|maxTimeLag|statsAge|\w*(?i:(lag|age|overdue|oldest)_?seconds))\\?" ?: ?-?[\d.]+|"txnHash":"\w+"`)
+// anyNumber matches numbers that differ without revealing anything: versions, which all tenants share, hashes of ids, and
+// ages of up to four digits. The age of the old message of populateOwner has more.
+var anyNumber = regexp.MustCompile(`\\?"(version|txn_hash)\\?" ?: ?-?[\d.]+|"txnHash":"\w+"|` + ageMember + `\d{1,4}(\.\d+)?\b`)
+
+// ageMember matches a lag or an age up to its first digit.
+const ageMember = `\\?"(maxTimeLag|statsAge|\w*(?i:(lag|age|overdue|oldest)_?seconds))\\?" ?: ?-?`
+
+var ownersAge = regexp.MustCompile(ageMember + `\d{5}`)
 
 // anyTimingEffect matches members that depend on the time between two pushes, or on a slow statement of another session.
 // It matches only sizes of up to four digits, so a size that includes the message of populateOwner is still compared.
@@ -126,7 +132,8 @@ func populate(ts *apitest.Server, tenant string) tenantObjects {
 		"leaseId": leased.LeaseID, "messageId": dead.Messages[0].ID, "id": letter.ID, "traceName": "kka5", "timerKey": "kka8", "queryId": stream.QueryID, "name": "kka6"}
 }
 
-// populateOwner also stores a message that is much larger than everything that another tenant pushes in a test.
+// populateOwner also stores a message that is much larger than everything that another tenant pushes in a test, and
+// one that is a year old. That one has its own partition, so that the others stay within every default window of time.
 func populateOwner(ts *apitest.Server, tenant string) tenantObjects {
 	there := populate(ts, tenant)
 	if tenant != apitest.TenantA {
@@ -135,6 +142,13 @@ func populateOwner(ts *apitest.Server, tenant string) tenantObjects {
 	incompressible := make([]byte, 16<<10)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(incompressible) // it cannot fail
 	ts.Push(fmt.Sprintf(`{"items":[{"queue":%q,"partition":%q,"payload":"%x"}]}`, there["queue"], there["partition"], incompressible))
+	ts.Push(fmt.Sprintf(`{"items":[{"queue":%q,"partition":"old","payload":1}]}`, there["queue"]))
+	ts.Exec(`WITH p AS (
+			UPDATE queen.log_partitions SET last_stamp = now() - interval '1 year', oldest_live_at = now() - interval '1 year'
+			WHERE name = 'old' RETURNING *),
+		s AS (UPDATE queen.log_segments SET created_at = p.last_stamp FROM p WHERE partition_id = p.id)
+		UPDATE queen.log_txns SET created_at = p.last_stamp FROM p WHERE partition_id = p.id`)
+	ts.RefreshStats()
 	ts.Exec("SELECT queen.log_refresh_retained_bytes_v1()")
 	return there
 }
@@ -243,6 +257,7 @@ func compareRoutes(t *testing.T, owner, stranger string) {
 	before := tenantState(t, ts.DB, owner)
 	b, c := ts.WithHeader("x-queen-tenant", stranger), apitest.NewServer(t, withHeader).WithHeader("X-Queen-Tenant", strings.ToUpper(stranger))
 	compared := 0
+	c.RefreshStats() // as populateOwner has done
 	// The wait comes first, because a recent change of the caller's own queue may or may not end it.
 	const wait = "/api/v1/wait"
 	others := slices.DeleteFunc(slices.Sorted(maps.Keys(ts.OpenAPI.Paths)), func(path string) bool { return path == wait })
@@ -273,6 +288,7 @@ func compareRoutes(t *testing.T, owner, stranger string) {
 	require.Equal(t, before, tenantState(t, ts.DB, owner), "nothing of the other tenant has changed")
 	// Control: the owner's responses differ.
 	require.Equal(t, 200, ts.WithHeader("x-queen-tenant", owner).Get("/api/v1/messages/"+there["partitionId"]+"/kka4").Status)
+	require.Regexp(t, ownersAge, there.normalize(string(ts.WithHeader("x-queen-tenant", owner).Get("/api/v1/consumer-groups").Body)))
 }
 
 // functionArguments holds arguments for the stored functions, by parameter name. Every parameter without a default
@@ -343,6 +359,7 @@ func TestAnotherTenantSeesNothingInSQL(t *testing.T) {
 		}
 		got, want := apitest.ResultOf(t, b, there.expand(call)), apitest.ResultOf(t, c, missing.expand(call))
 		require.Equal(t, missing.fields(want), there.fields(got), "%s", there.expand(call))
+		require.NotRegexp(t, ownersAge, got, "%s", call) // both callers would see an age that is taken over all tenants
 		compared++
 	}
 	require.Greater(t, compared, 40)
@@ -367,6 +384,7 @@ func TestAnotherTenantSeesNothingInSQL(t *testing.T) {
 	require.NoError(t, err)
 	defer owner.Close(context.WithoutCancel(t.Context()))
 	require.Contains(t, apitest.ResultOf(t, owner, "SELECT r::text FROM queen.get_queue_v1('kka1.nn') r"), "retryLimit")
+	require.Regexp(t, ownersAge, there.normalize(apitest.ResultOf(t, owner, "SELECT to_jsonb(r)::text FROM queen.queue_status r")))
 }
 
 // applicationCalls are calls of every function and view that a role may use.
