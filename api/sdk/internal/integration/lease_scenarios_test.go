@@ -33,14 +33,27 @@ var leaseScenarios = []scenario{
 		f.awaitDone(20)
 		require.Len(f, f.lines("run"), 20)
 	}},
-	{name: "a default worker pops and acknowledges several partitions at once", run: func(f *fixture) {
+	{name: "a default worker drains many partitions with few requests", run: func(f *fixture) {
 		f.spread(400, "ok")
+		// How many results an ack can share depends on how long the previous one took. Here each takes as long as 20
+		// calls of the handler, however busy the machine is.
+		f.onRequest(func(_ http.ResponseWriter, r *request) bool {
+			r.waitSince(time.Now().Add(-time.Hour)) // so that no lease is released for its age
+			until := min(len(f.lines("run"))+20, 400)
+			for r.Acknowledgments != nil && len(f.lines("run")) < until && r.Context().Err() == nil {
+				time.Sleep(time.Millisecond)
+			}
+			return false
+		})
 		f.start(workerConfig{})
+		began := time.Now()
 		f.awaitDone(400)
 		f.await(400, "run ")
 		require.Equal(f, 400, f.count("run", `\d+ 1`))
-		// The number of requests depends on how long the handlers take, so this checks that requests are batched.
-		require.Regexp(f, `=upto \d+=upto`, strings.Join(f.lines("acks"), ","), "one request acknowledges several partitions")
+		// A worker that is slowed down still acknowledges, and pops, once for each 50 ms of work.
+		allowed := 50 + int(time.Since(began)/(50*time.Millisecond))
+		require.Less(f, len(f.lines("acks")), allowed)
+		require.Less(f, len(f.lines("request")), 2*allowed)
 		require.Regexp(f, `^1,(1,)*[12] ahead,`, strings.Join(f.lines("pop"), ","), "it leases ahead gradually, once it has measured")
 		require.Regexp(f, `,([3-9]|\d\d+) ahead`, strings.Join(f.lines("pop"), ","), "and then several partitions at once")
 		require.Empty(f, f.lines("extend"))
