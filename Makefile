@@ -4,7 +4,7 @@ export GO ?= go
 TOOL    := $(GO) tool -modfile=$(CURDIR)/.tools/go.mod
 TEMPL   := $(TOOL) templ generate -path api/console/internal/ui
 RUNNER  := $(GO) run ./cmd/internal/testrunner
-VERSION := $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
+VERSION := 0.$(shell sed -n 's/^const Release = //p' db/migrate/migrate.go).0
 LDFLAGS := -X main.version=$(VERSION) -X main.commit=$(shell git rev-parse --short=12 HEAD 2>/dev/null)
 PREFIX  ?= $(HOME)/.local
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
@@ -14,9 +14,10 @@ ARCH    :=
 IN      := .
 MODULES  = $(dir $(shell git ls-files '*go.mod'))
 SPECTRAL := @stoplight/spectral-cli@6.16.3
-MATRIX  := 16 17 18
-STAGES  := lint verify site test-long test-race test-matrix test-compat test-kafka test-browser test-cluster test-sink \
-	test-packages test-dist test-deploy test-instructions
+STAGES  := ci site test-matrix test-race test-compat-older test-long test-cluster test-kafka-all test-browser-all test-sink \
+	test-dist test-deploy test-instructions
+MINUTES := 45
+ONLY    :=
 
 # With the same flag everywhere, builds, tests and linters share compiled packages.
 export GOFLAGS += -trimpath
@@ -24,12 +25,13 @@ export GOFLAGS += -trimpath
 export GORACE += atexit_sleep_ms=0
 
 # Test databases are kept in memory if there is enough of it and TMPDIR is not set.
+explore: export TMPDIR := $(shell .tools/test/scratch)
 tes%: export TMPDIR := $(shell .tools/test/scratch)
 # The compiler, the linker and the tests otherwise spend much of their time on garbage collection.
-test test-slow test-race test-matrix: export GOGC ?= 400
-lint-go verify image test-compat: export GOGC ?= 200
+test test-slow test-long test-race test-matrix: export GOGC ?= 400
+lint-go verify image test-compat test-compat-older: export GOGC ?= 200
 # A new backend of PostgreSQL otherwise spends a tenth of its time on page faults.
-test test-slow test-race test-matrix: export GLIBC_TUNABLES ?= glibc.malloc.hugetlb=1:glibc.malloc.top_pad=4194304:glibc.malloc.mmap_threshold=16777216
+test test-slow test-long test-race test-matrix: export GLIBC_TUNABLES ?= glibc.malloc.hugetlb=1:glibc.malloc.top_pad=4194304:glibc.malloc.mmap_threshold=16777216
 
 .DEFAULT_GOAL := help
 .PHONY: $(shell sed -n 's/^\([a-z-]*\):.*/\1/p' Makefile)
@@ -81,31 +83,50 @@ test: postgresql ## Run the quick tests; IN=FOLDER runs only some
 test-slow: postgresql ## Run the slow tests, without the quick ones (needs npm and python3)
 	@$(RUNNER) -tiers slow $(IN)
 
-test-release: ## Run every stage at full size; STAGES='...' runs only some (needs root, a C compiler, npm, python3 and micromamba)
-	@CI=true REGENT_TEST_LONG=1 .tools/test/stages $(STAGES)
+ci: ## Run the checks of every commit, as .ci/run does (needs root, npm, python3 and micromamba)
+	@.ci/run
 
-## Stages of test-release; REGENT_TEST_LONG=1 gives those of CI their full size
+test-release: ## Run CI and then each further stage once, with fixed seeds; STAGES='...' runs only some (also needs a C compiler)
+	@CI=true .tools/test/stages $(STAGES)
 
-test-long: postgresql ## Run the Go tests at full size, with new seeds, soaks and Wagtail
-	@REGENT_TEST_LONG=1 $(RUNNER) -tiers quick,slow,long -p 1 -timeout 3h $(IN)
+explore: postgresql build extension ## Try new seeds, full sizes, soaks and further combinations for MINUTES=45; ONLY=PATTERN chooses among them
+	@.tools/test/explore-parts | grep -E -e '$(value ONLY)' | .tools/test/explore '$(MINUTES)'
 
-test-race: postgresql ## Run the quick and slow tests with the race detector
-	@REGENT_TEST_LONG= $(RUNNER) -tiers quick,slow -race -p 1 -timeout 2h $(IN)
+## Further stages of CI
 
-test-matrix: ## Run the quick and slow tests on PostgreSQL 16, 17 and 18; MATRIX=18 chooses one
-	@REGENT_TEST_LONG= .tools/test/with-postgresql '$(MATRIX)' $(RUNNER) -tiers quick,slow $(IN)
-
-test-compat: extension ## Check that the programs and data of the releases still work
-test-kafka: ## Test Kafka clients and tools, and compare responses with Apache Kafka's
-test-browser: ## Test the web console in Chromium
-test-cluster: ## Fail over a Patroni cluster under load and account for every message
-test-sink: ## Test the archive against a real S3 server and DuckDB
+test-compat: extension ## Check that the data of every release, and the programs of the latest, still work
+test-browser: ## Open every page of the web console in Chromium
+test-kafka: ## Test the Kafka listener with kcat
 test-packages: ## Install the three clients into empty projects and run their examples
+
+## Further stages of test-release
+
+test-matrix: ## Run the quick tests, migrations and costs on PostgreSQL 18, and the stored functions on 16 and 17
+	@.tools/test/with-postgresql 18 $(RUNNER) -tiers quick .
+	@.tools/test/with-postgresql 18 $(RUNNER) -tiers slow db/migrate db/internal/cost
+	@.tools/test/with-postgresql '16 17' $(RUNNER) -tiers quick db/internal/engine db/internal/races
+
+# In the next two stages the clients' tests run alone, because they depend on real leases.
+test-race: postgresql ## Test the server, maintenance and the Go client with the race detector
+	@$(RUNNER) -race -tiers quick,slow api/internal workers
+	@$(RUNNER) -race -tiers quick,slow -p 1 api/sdk/go
+	@$(RUNNER) -race -tiers quick,slow -run 'TestScenarios|RunsAtLeastOnce/./^Go$$' api/sdk/internal/integration
+
+test-long: postgresql ## Run the long tests: Django, Wagtail, deployments and short soaks
+	@REGENT_TEST_LONG=1 $(RUNNER) -tiers long -p 1 $(IN)
+
+test-compat-older: extension ## Check the programs of the earlier releases, rolling upgrades from two of them, and migration tools
+test-cluster: ## Cause each kind of fault in a Patroni cluster under load, and account for every message
+test-kafka-all: ## Test Kafka clients and tools, and compare responses with Apache Kafka's
+test-browser-all: ## Run all tests of the web console in Chromium
+test-sink: ## Test the archive against a real S3 server and DuckDB
 test-dist: ## Check make install, this platform's archive, and the wheels and npm packages
 test-deploy: image ## Run the image, and check the files in docs/deploy
 test-instructions: ## Check that a push, a claim and a completion cost no more than recorded; RECORD=1 records new counts
 test-compat test-kafka test-browser test-cluster test-sink test-packages test-dist test-deploy test-instructions: postgresql build
 	.tools/test/$(@:test-%=%)
+test-compat-older test-kafka-all test-browser-all: postgresql build
+	REGENT_TEST_LONG=1 .tools/test/$(word 2,$(subst -, ,$@))
 
 ## Generate and check
 

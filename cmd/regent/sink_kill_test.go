@@ -90,7 +90,7 @@ func TestSinkKilledTenTimes(t *testing.T) {
 	t.Parallel()
 	const kills = 10
 	total, targetMB := 100_000, 1
-	if dbtest.IsLong() {
+	if dbtest.IsExploring() {
 		total, targetMB = 1_000_000, 4
 	}
 	archive := s3test.New(t)

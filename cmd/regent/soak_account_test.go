@@ -34,20 +34,16 @@ import (
 // killed. Afterwards each stored message either exists or was correctly deleted by the rule that
 // the history names.
 
-// TestSoakAccount runs for ten minutes.
 func TestSoakAccount(t *testing.T) {
-	dbtest.Long(t) // REGENT_SOAK_MINUTES changes its size
-	lasts := time.Duration(envNumber(t, "REGENT_SOAK_MINUTES", 10)) * time.Minute
+	dbtest.Long(t)
+	lasts := soakTime(t, 10)
+	if lasts < time.Minute { // too short for idle groups and late sinks to release messages
+		newAccountSoak(t, accountPlan{lasts: lasts, kills: 2, window: 1, push: 50 * time.Millisecond, limit: 3 * time.Minute,
+			env: []string{"RETENTION_INTERVAL=300", "REGENT_COMPACTION_INTERVAL_MS=300"}}).run()
+		return
+	}
 	newAccountSoak(t, accountPlan{lasts: lasts, kills: max(int(lasts.Minutes()*2), 2), window: 20, push: 400 * time.Millisecond,
 		idle: lasts > groupIdle+time.Minute, hold: lasts > 3*time.Minute, limit: lasts + 5*time.Minute}).run()
-}
-
-// TestSoakAccountSmall is too short for idle groups and late sinks to release messages.
-func TestSoakAccountSmall(t *testing.T) {
-	dbtest.Long(t)
-	t.Parallel()
-	newAccountSoak(t, accountPlan{lasts: 4 * time.Second, kills: 2, window: 1, push: 50 * time.Millisecond, limit: 3 * time.Minute,
-		env: []string{"RETENTION_INTERVAL=300", "REGENT_COMPACTION_INTERVAL_MS=300"}}).run()
 }
 
 // groupIdle is the shortest groupIdleSeconds there is.
@@ -72,6 +68,7 @@ type accountQueue struct {
 	groups  []string
 	keys    int // of messages; 0 is none
 	pushed  []string
+	random  *rand.Rand
 }
 
 // queues covers each rule alone, the rules combined, and no rule.
@@ -205,7 +202,9 @@ func (s *accountSoak) run() {
 
 // prepare makes the queues, and the group that will be idle.
 func (s *accountSoak) prepare() {
-	for _, q := range s.queues {
+	seed := chooseSeed(s.t)
+	for i, q := range s.queues {
+		q.random = rand.New(rand.NewPCG(seed, uint64(i)))
 		s.configure(q)
 		for _, rule := range append(slices.Clone(q.must), q.may...) {
 			_, err := s.pool.Exec(s.t.Context(), "INSERT INTO soak.rules VALUES ($1, $2)", q.name, rule)
@@ -244,10 +243,10 @@ func (s *accountSoak) batch(q *accountQueue, part, n int) []map[string]any {
 	for range n {
 		id := fmt.Sprintf("%s-%07d", q.name, len(q.pushed))
 		q.pushed = append(q.pushed, id)
-		item := map[string]any{"queue": q.name, "partition": fmt.Sprint("p", part), "transactionId": id, "payload": map[string]any{"id": id, "pad": strings.Repeat("x", rand.IntN(80))}}
-		if q.keys > 0 && rand.IntN(20) > 0 { // a few without a key
-			item["key"] = fmt.Sprint("k", rand.IntN(q.keys))
-			if rand.IntN(10) == 0 {
+		item := map[string]any{"queue": q.name, "partition": fmt.Sprint("p", part), "transactionId": id, "payload": map[string]any{"id": id, "pad": strings.Repeat("x", q.random.IntN(80))}}
+		if q.keys > 0 && q.random.IntN(20) > 0 { // a few without a key
+			item["key"] = fmt.Sprint("k", q.random.IntN(q.keys))
+			if q.random.IntN(10) == 0 {
 				item["payload"] = nil
 			}
 		}
@@ -259,7 +258,7 @@ func (s *accountSoak) batch(q *accountQueue, part, n int) []map[string]any {
 // push pushes until the run ends and the last request has a known result.
 func (s *accountSoak) push(ctx, working context.Context, q *accountQueue) error {
 	for working.Err() == nil {
-		if err := s.pushUntilStored(ctx, q, s.batch(q, rand.IntN(accountParts), 1+rand.IntN(8))); err != nil {
+		if err := s.pushUntilStored(ctx, q, s.batch(q, q.random.IntN(accountParts), 1+q.random.IntN(8))); err != nil {
 			return err
 		}
 		_ = client.Sleep(working, s.plan.push)

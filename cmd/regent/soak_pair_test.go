@@ -28,22 +28,13 @@ import (
 // mode: producers and consumers of both groups are at either, and each of the
 // four processes is killed in turn.
 
-// TestSoakPair runs for ten minutes.
 func TestSoakPair(t *testing.T) {
-	dbtest.Long(t) // REGENT_SOAK_MINUTES and REGENT_SOAK_RATE (events a second) change its size
-	lasts := time.Duration(envNumber(t, "REGENT_SOAK_MINUTES", 10)) * time.Minute
+	dbtest.Long(t) // REGENT_SOAK_RATE sets the events a second
+	lasts := soakTime(t, 10)
 	newPairSoak(t, soakPlan{
 		events: int(lasts.Seconds()) * envNumber(t, "REGENT_SOAK_RATE", 400), limit: lasts + 5*time.Minute,
 		lease: 3 * time.Second, batch: 400, parts: 8,
-	}, lasts, 15*time.Second).run()
-}
-
-// TestSoakPairSmall is the same in seconds.
-func TestSoakPairSmall(t *testing.T) {
-	dbtest.Long(t)
-	t.Parallel()
-	newPairSoak(t, soakPlan{events: 4000, limit: 3 * time.Minute, lease: time.Second, batch: 200, parts: 16},
-		5*time.Second, time.Second).run()
+	}, lasts, min(lasts/10, 15*time.Second)).run()
 }
 
 // pairSoak is one run.

@@ -14,8 +14,8 @@ import (
 // turn. With catchUp all, each second must fire exactly once, in order and not early. With the other policies a second
 // may be skipped, but must not fire twice.
 func TestSoakSchedules(t *testing.T) {
-	dbtest.Long(t) // REGENT_SOAK_MINUTES changes its length
-	s := newPairSoak(t, soakPlan{}, time.Duration(envNumber(t, "REGENT_SOAK_MINUTES", 2))*time.Minute, 2*time.Second)
+	dbtest.Long(t)
+	s := newPairSoak(t, soakPlan{}, soakTime(t, 2), 2*time.Second)
 	require.NoError(t, s.execOnce(`CREATE TABLE ledger AS
 		SELECT s.name, s.catch_up, s.next[1] AS first
 		FROM generate_series(1, 20) i, queen.set_schedule_v1('ticks', i::text, (ARRAY['* * * * * *', '@every 1s'])[i % 2 + 1],

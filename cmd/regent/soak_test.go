@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -57,8 +58,12 @@ type soakKill struct {
 
 func TestSoak(t *testing.T) {
 	dbtest.Long(t) // REGENT_SOAK_EVENTS and REGENT_SOAK_MINUTES change its size and limit
+	events := 50_000
+	if dbtest.IsExploring() {
+		events = 1_000_000
+	}
 	newSoak(t, soakPlan{
-		events: envNumber(t, "REGENT_SOAK_EVENTS", 1_000_000),
+		events: envNumber(t, "REGENT_SOAK_EVENTS", events),
 		kills:  []soakKill{{at: 0.15}, {at: 0.35, postgres: true}, {at: 0.55}, {at: 0.8}},
 		limit:  time.Duration(envNumber(t, "REGENT_SOAK_MINUTES", 12)) * time.Minute,
 		lease:  3 * time.Second, batch: 400, parts: 8,
@@ -86,6 +91,25 @@ func envNumber(t *testing.T, name string, otherwise int) int {
 	require.NoError(t, err, name)
 	require.Positive(t, n, name)
 	return n
+}
+
+// soakTime returns the length of a soak: REGENT_SOAK_MINUTES, or its full length under make explore, or else 15 seconds.
+func soakTime(t *testing.T, fullMinutes int) time.Duration {
+	if !dbtest.IsExploring() {
+		fullMinutes = 0
+	}
+	return max(time.Duration(envNumber(t, "REGENT_SOAK_MINUTES", fullMinutes))*time.Minute, 15*time.Second)
+}
+
+// chooseSeed returns REGENT_MODEL_SEED, or a new seed under make explore, or else 1.
+func chooseSeed(t *testing.T) uint64 {
+	seed := 1
+	if dbtest.IsExploring() {
+		seed = rand.Int()
+	}
+	seed = envNumber(t, "REGENT_MODEL_SEED", seed)
+	t.Logf("REGENT_MODEL_SEED=%d", seed)
+	return uint64(seed)
 }
 
 // soak is one run.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"math/rand/v2"
 	"strconv"
 	"testing"
 	"time"
@@ -37,8 +36,8 @@ const scheduleAndCancel = `WITH scheduled AS (
 // TestSoakTimers schedules timers over SQL and HTTP while two servers, their pooler and PostgreSQL are killed in turn.
 // Each timer must fire exactly once, under its ids and not early, unless it was cancelled.
 func TestSoakTimers(t *testing.T) {
-	dbtest.Long(t) // REGENT_SOAK_MINUTES and REGENT_SOAK_RATE (timers a second) change its size
-	s := newPairSoak(t, soakPlan{}, time.Duration(envNumber(t, "REGENT_SOAK_MINUTES", 2))*time.Minute, 2*time.Second)
+	dbtest.Long(t) // REGENT_SOAK_RATE sets the timers a second
+	s := newPairSoak(t, soakPlan{}, soakTime(t, 2), 2*time.Second)
 	require.NoError(t, s.execOnce(timerLedger))
 	perCall, urls := envNumber(t, "REGENT_SOAK_RATE", 1000)/10, []string{s.pair[0].URL, s.pair[1].URL}
 	ctx, stop := context.WithCancel(t.Context())
@@ -90,7 +89,7 @@ func scheduleOverHTTP(ctx context.Context, urls []string) (confirmed []client.Ti
 	for n := 0; client.Sleep(ctx, 10*time.Millisecond) == nil; n++ {
 		key := fmt.Sprint("http", n)
 		result, err := clients[n%len(clients)].ScheduleTimer(context.WithoutCancel(ctx), client.NewTimer{
-			Queue: "timers", Key: key, Payload: json.RawMessage(strconv.Quote(key)), Delay: rand.N(3 * time.Second),
+			Queue: "timers", Key: key, Payload: json.RawMessage(strconv.Quote(key)), Delay: time.Duration(n*997%3000) * time.Millisecond,
 		})
 		if err == nil {
 			confirmed = append(confirmed, result)

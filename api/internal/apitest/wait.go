@@ -52,10 +52,10 @@ func (ts *Server) WaitForCalls(n int64) {
 	require.Eventually(ts.T, func() bool { return ts.Pool.Pgx().Stat().AcquireCount() >= before+n }, time.Minute, 5*time.Millisecond)
 }
 
-// Size returns long under make test-long, and short otherwise.
-func Size[T any](short, long T) T {
-	if dbtest.IsLong() {
-		return long
+// Size returns full under make explore, and short otherwise.
+func Size[T any](short, full T) T {
+	if dbtest.IsExploring() {
+		return full
 	}
 	return short
 }

@@ -134,7 +134,7 @@ func randomRequest(random *rand.Rand) (method, target, body string) {
 	return method, target + queries[random.IntN(len(queries))], bodies[random.IntN(len(bodies))]
 }
 
-// Random input gets a documented response on every route. REGENT_FUZZ_SECONDS and long runs extend the test.
+// Random input gets a documented response on every route. REGENT_FUZZ_SECONDS and make explore extend the test.
 //
 //test:slow
 func TestRandomInputReturnsDocumentedStatus(t *testing.T) {

@@ -267,7 +267,7 @@ func TestModelAnnouncesEveryCommit(t *testing.T) {
 	d := newTestDatabase(t)
 	servers := []*testServer{d.startServer(""), d.startServer("")}
 	conn, wanted, seed := d.Conn(t), 8, uint64(1)
-	if dbtest.IsLong() {
+	if dbtest.IsExploring() {
 		wanted, seed = 200, rand.Uint64()
 	}
 	t.Log("seed", seed)

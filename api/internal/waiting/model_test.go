@@ -480,7 +480,7 @@ func runModel(t *testing.T, seed uint64) {
 func TestModelLosesNoWakeUp(t *testing.T) {
 	t.Parallel()
 	first, seeds := uint64(0), uint64(500)
-	if dbtest.IsLong() {
+	if dbtest.IsExploring() {
 		first, seeds = rand.Uint64()>>1, 30_000
 	}
 	if seed, err := strconv.ParseUint(os.Getenv("REGENT_MODEL_SEED"), 10, 64); err == nil {

@@ -20,7 +20,7 @@ func TestStreamCountsEachMessageOnce(t *testing.T) {
 	t.Parallel()
 	const partitions = 4
 	messages := 400
-	if dbtest.IsLong() {
+	if dbtest.IsExploring() {
 		messages = 20_000
 	}
 	database := dbtest.Reused(t)

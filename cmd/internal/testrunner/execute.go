@@ -63,7 +63,7 @@ func (r *result) execute(ctx context.Context, o options, p testPackage) error {
 	}
 	defer log.Close()
 	cmd := exec.CommandContext(ctx, program, "-test.v=test2json", "-test.paniconexit0", "-test.timeout="+o.timeout.String(),
-		"-test.run=^("+strings.Join(p.tests, "|")+")$")
+		strings.TrimSuffix("-test.run=^("+strings.Join(p.tests, "|")+")$/"+o.subtests, "/"))
 	cmd.Dir, cmd.Stdout, cmd.Stderr = p.dir, log, log
 	began := time.Now()
 	err = cmd.Run()

@@ -24,19 +24,23 @@ var goProgram = cmp.Or(os.Getenv("GO"), "go")
 type options struct {
 	tiers   []string
 	folders []string
-	race    bool
-	jobs    int
-	timeout time.Duration
+	// tests selects among the tests of the tiers, and subtests among their subtests, as the two parts of "go test -run" do.
+	tests, subtests string
+	race            bool
+	jobs            int
+	timeout         time.Duration
 }
 
 func main() {
 	var o options
 	tiers := flag.String("tiers", quick, "the tiers to run, separated by commas: quick, slow or long")
+	pattern := flag.String("run", "", `run only the tests of those tiers that match, as in "go test -run"`)
 	flag.BoolVar(&o.race, "race", false, "use the race detector")
 	flag.IntVar(&o.jobs, "p", runtime.GOMAXPROCS(0), "the number of packages to test at once")
 	flag.DurationVar(&o.timeout, "timeout", time.Hour, "the time limit of each package")
 	flag.Parse()
 	o.tiers, o.folders = strings.Split(*tiers, ","), flag.Args()
+	o.tests, o.subtests, _ = strings.Cut(*pattern, "/")
 
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := run(ctx, o, os.Stdout)
@@ -48,7 +52,7 @@ func main() {
 }
 
 func run(ctx context.Context, o options, out io.Writer) error {
-	packages, err := find(o.folders, o.tiers)
+	packages, err := find(o.folders, o.tiers, o.tests)
 	if err != nil {
 		return err
 	}

@@ -44,7 +44,7 @@ func TestEachTestBelongsToOneTier(t *testing.T) {
 		slow:  {{"a", ".", []string{"TestMarked"}}, {"b", "b", []string{"TestByFolder"}}},
 		long:  {{"a", ".", []string{"TestSoak"}}},
 	} {
-		found, err := find([]string{"."}, []string{tier})
+		found, err := find([]string{"."}, []string{tier}, "")
 		require.NoError(t, err)
 		require.Equal(t, want, found, tier)
 	}
@@ -59,11 +59,27 @@ func TestRefusesWhatWouldLeaveOutTests(t *testing.T) {
 	for folder, want := range map[string]string{
 		"misspelled": `the tier "solw"`, "misplaced": "directly above a test", "empty": "have no tests", "missing": "no such file",
 	} {
-		_, err := find([]string{folder}, []string{quick})
+		_, err := find([]string{folder}, []string{quick}, "")
 		require.ErrorContains(t, err, want)
 	}
-	_, err := find([]string{"."}, []string{quick, "slwo"})
+	_, err := find([]string{"."}, []string{quick, "slwo"}, "")
 	require.ErrorContains(t, err, `-tiers: "slwo"`)
+}
+
+//test:slow
+func TestRunsOnlyTheMatchingTests(t *testing.T) {
+	inModule(t, map[string]string{"a/a_test.go": `package a
+		import "testing"
+		func TestChosen(t *testing.T) { t.Run("one", func(*testing.T) {}); t.Run("two", (*testing.T).Fail) }
+		func TestOther(t *testing.T) { t.Fail() }
+		//test:slow
+		func TestChosenButSlow(t *testing.T) { t.Fail() }`})
+	var out strings.Builder
+	o := options{tiers: []string{quick}, folders: []string{"a"}, tests: "Chosen", subtests: "one", timeout: time.Minute}
+	require.NoError(t, run(t.Context(), o, &out), &out)
+	require.Contains(t, out.String(), "2 passed, 0 failed")
+	o.tests = "Misspelled"
+	require.ErrorContains(t, run(t.Context(), o, &out), `that match "Misspelled"`)
 }
 
 //test:slow

@@ -12,6 +12,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -36,8 +37,12 @@ type testPackage struct {
 	tests  []string
 }
 
-// find returns the packages below the folders that have tests of the tiers.
-func find(folders, tiers []string) (packages []testPackage, err error) {
+// find returns the packages below the folders that have tests of the tiers whose names match the pattern.
+func find(folders, tiers []string, pattern string) (packages []testPackage, err error) {
+	wanted, err := regexp.Compile(pattern)
+	if err != nil {
+		return nil, fmt.Errorf("-run: %w", err)
+	}
 	for _, tier := range tiers {
 		if !slices.Contains([]string{quick, slow, long}, tier) {
 			return nil, fmt.Errorf("-tiers: %q is not quick, slow or long", tier)
@@ -51,6 +56,7 @@ func find(folders, tiers []string) (packages []testPackage, err error) {
 			return fs.SkipDir
 		}
 		tests, err := testsIn(dir, tiers)
+		tests = slices.DeleteFunc(tests, func(name string) bool { return !wanted.MatchString(name) })
 		if len(tests) > 0 {
 			packages = append(packages, testPackage{dir: dir, module: moduleOf(dir), tests: tests})
 		}
@@ -62,7 +68,7 @@ func find(folders, tiers []string) (packages []testPackage, err error) {
 		}
 	}
 	if len(packages) == 0 {
-		return nil, fmt.Errorf("the folders %q have no tests of the tiers %q", folders, tiers)
+		return nil, fmt.Errorf("the folders %q have no tests of the tiers %q that match %q", folders, tiers, pattern)
 	}
 	return packages, nil
 }

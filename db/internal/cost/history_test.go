@@ -51,7 +51,7 @@ func historyTopics() []historyTopic {
 func TestNoCallGrowsWithHistory(t *testing.T) {
 	// Both have more partitions than the engine treats as few.
 	sizes := []historySize{{1500, 20, 20}, {9000, 400, 400}}
-	if dbtest.IsLong() {
+	if dbtest.IsExploring() {
 		sizes = []historySize{{10_000, 50, 50}, {1_000_000, 5000, 5000}}
 	}
 	conns := []*pgx.Conn{withHistory(t, sizes[0]), withHistory(t, sizes[1])}

@@ -29,10 +29,10 @@ func manyPartitions(t *testing.T) (n int, full bool) {
 }
 
 // A pop that finds two pending partitions among many reads about as many buffers as a pop on a queue with only two
-// partitions. A long run also compares latency.
+// partitions. Under make explore it also compares latency.
 func TestManyPartitions(t *testing.T) {
 	n, full := manyPartitions(t)
-	timed := full || dbtest.IsLong()
+	timed := full || dbtest.IsExploring()
 	db := dbtest.New(t)
 	ctx := context.Background()
 	conn := db.Conn(t)

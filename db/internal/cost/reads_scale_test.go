@@ -51,7 +51,7 @@ var administrativeReads = []string{
 	"get_cluster_metrics_v1()",
 	"list_lag_v1()",
 	"list_restrictions_v1()",
-	"list_queue_metrics_v1(3600)", // a long run outlasts the default of five minutes
+	"list_queue_metrics_v1(3600)", // a run at full size outlasts the default of five minutes
 	"list_task_metrics_v1('{1}')",
 	"list_task_stats_v1()",
 	"list_retained_bytes_v1()",
@@ -150,7 +150,7 @@ func TestAdministrativeReadsAreLinear(t *testing.T) {
 			_, err := d.Pool.Exec(t.Context(), "ANALYZE")
 			require.NoError(t, err)
 			checkReads(t, d.DSN, partitions, "current")
-			if queues == 1 && !dbtest.IsLong() {
+			if queues == 1 && !dbtest.IsExploring() {
 				return
 			}
 

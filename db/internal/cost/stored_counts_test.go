@@ -15,7 +15,7 @@ import (
 // however many there are. A low limit lets few partitions stand for many. The flag -v shows the counts.
 func TestReadsDoNotGrowWithPendingPartitions(t *testing.T) {
 	sizes, limit := []int{2500, 8000}, 20
-	if dbtest.IsLong() {
+	if dbtest.IsExploring() {
 		sizes, limit = []int{120_000, 1_000_000}, 1000
 	}
 	var conns []*pgx.Conn
@@ -31,14 +31,14 @@ func TestReadsDoNotGrowWithPendingPartitions(t *testing.T) {
 			// The refresh and the reads look again at the partitions that were written in the last seconds.
 			`UPDATE queen.maintenance_scans SET scanned_to = now() + interval '1 s' WHERE task = 'stats_refresh'`,
 			fmt.Sprintf(`SET regent.max_counted_partitions = %d`, limit))
-		if dbtest.IsLong() {
+		if dbtest.IsExploring() {
 			// Tables this large have statistics. The dead rows stay, as they do between a refresh and the next vacuum.
 			enginetest.ExecAll(t, conn, `ANALYZE`)
 		}
 		conns = append(conns, conn)
 	}
 	// A range of 1,000 partitions has a row. An index scan alternates between these rows and their dead versions, and reads
-	// nearly a buffer for each range. Every read is allowed two scans, and in a long run these are allowed all that they make.
+	// nearly a buffer for each range. Every read is allowed two scans, and under make explore these are allowed all that they make.
 	buffersPerRange := map[string]int{
 		"list_partitions_v1('q1', 'g', p_sort => 'leased')": 6,
 		"list_limited_partitions_v1('q1', 'g')":             6,

@@ -51,9 +51,9 @@ func TestAPageOfJobsCostsTheSameInALargeQueue(t *testing.T) {
 }
 
 // The flag -v shows the times, which should each be below a minute on a quiet machine. REGENT_BULK_JOBS sets another size.
-func TestBulkActionsOnAQuarterOfAMillionJobs(t *testing.T) {
+func TestBulkActionsOnManyJobs(t *testing.T) {
 	dbtest.Long(t)
-	jobs, err := strconv.Atoi(cmp.Or(os.Getenv("REGENT_BULK_JOBS"), "250000"))
+	jobs, err := strconv.Atoi(cmp.Or(os.Getenv("REGENT_BULK_JOBS"), enginetest.Sized("25000", "250000")))
 	require.NoError(t, err)
 	for _, shape := range []struct {
 		name, partitions string

@@ -15,15 +15,15 @@ import (
 // seedEnv names the variable that makes every randomized test use one given seed.
 const seedEnv = "REGENT_MODEL_SEED"
 
-// Sized returns long when long tests are enabled, and short otherwise.
-func Sized[T any](short, long T) T {
-	if dbtest.IsLong() {
-		return long
+// Sized returns full under make explore, and short otherwise.
+func Sized[T any](short, full T) T {
+	if dbtest.IsExploring() {
+		return full
 	}
 	return short
 }
 
-// ChooseSeeds returns 1 to n by default, n random seeds in a long run, or only the seed in REGENT_MODEL_SEED. A seed
+// ChooseSeeds returns 1 to n by default, n random seeds under make explore, or only the seed in REGENT_MODEL_SEED. A seed
 // fixes the operations of each client, but not how concurrent clients interleave.
 func ChooseSeeds(t *testing.T, n int) []uint64 {
 	t.Helper()
@@ -41,7 +41,7 @@ func ChooseSeeds(t *testing.T, n int) []uint64 {
 
 func logSeed(t *testing.T, seed uint64) {
 	t.Helper()
-	t.Logf("replay with %s%s=%d", Sized("", "REGENT_TEST_LONG=1 "), seedEnv, seed)
+	t.Logf("replay with %s%s=%d", Sized("", "REGENT_TEST_EXPLORE=1 "), seedEnv, seed)
 }
 
 // TestSeed logs and returns the seed of a test that runs once.

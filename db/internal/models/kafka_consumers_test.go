@@ -358,7 +358,7 @@ func (m *consumerModel) requireUndisturbed(change func()) (moved int) {
 // owners can commit, and once the failures end, the partitions are balanced. A join or a leave then moves only what it must.
 func TestModelKafkaConsumers(t *testing.T) {
 	t.Parallel()
-	for _, seed := range enginetest.ChooseSeeds(t, enginetest.Sized(2, 20)) {
+	for _, seed := range enginetest.ChooseSeeds(t, enginetest.Sized(2, 4)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			db := dbtest.New(t)

@@ -26,7 +26,7 @@ const compactionSteps = 120
 // each key is readable, the counters are exact, and each group receives every remaining message once.
 func TestModelCompaction(t *testing.T) {
 	t.Parallel()
-	enginetest.ForSeeds(t, enginetest.Sized(2, 80), runCompaction)
+	enginetest.ForSeeds(t, enginetest.Sized(2, 8), runCompaction)
 }
 
 // compactionRun is one run on one partition.

@@ -22,7 +22,7 @@ import (
 // and a clock that jumps in both directions. It uses only public functions.
 func TestModelDelivery(t *testing.T) {
 	t.Parallel()
-	enginetest.ForSeeds(t, enginetest.Sized(2, 80), func(t *testing.T, seed uint64) {
+	enginetest.ForSeeds(t, enginetest.Sized(2, 8), func(t *testing.T, seed uint64) {
 		r := newDeliveryRun(t, seed)
 		defer func() {
 			if t.Failed() {

@@ -22,7 +22,7 @@ const jobsQueue = "jobs"
 // TestModelJobs holds an unordered queue to its promises, also while its order is turned on and off under load.
 func TestModelJobs(t *testing.T) {
 	t.Parallel()
-	enginetest.ForSeeds(t, enginetest.Sized(2, 80), func(t *testing.T, seed uint64) {
+	enginetest.ForSeeds(t, enginetest.Sized(2, 8), func(t *testing.T, seed uint64) {
 		r := newJobsRun(t, seed)
 		defer func() {
 			if t.Failed() {

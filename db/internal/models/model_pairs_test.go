@@ -21,7 +21,7 @@ const (
 )
 
 // TestModelPairs combines the options of tasks, the ways to create a job and the events of model_pairs_table_test.go, so
-// that every pair occurs, and in a long run every option with every two events. The model of TestModelJobStates checks
+// that every pair occurs, and under make explore every option with every two events. The model of TestModelJobStates checks
 // that each job runs or is reported as not done. This file adds the other guarantees of the README.
 func TestModelPairs(t *testing.T) {
 	t.Parallel()
@@ -32,7 +32,7 @@ func TestModelPairs(t *testing.T) {
 		var empty string
 		require.NoError(t, conn.QueryRow(t.Context(), `SELECT string_agg(format('DELETE FROM %s;', oid::regclass), '') FROM pg_class
 			WHERE relnamespace = 'queen'::regnamespace AND relkind = 'r' AND pg_relation_size(oid) = 0`).Scan(&empty))
-		for i, c := range pairCases(rand.New(rand.NewPCG(seed, 0)), dbtest.IsLong()) {
+		for i, c := range pairCases(rand.New(rand.NewPCG(seed, 0)), dbtest.IsExploring()) {
 			t.Run(fmt.Sprint(i, ";", c), func(t *testing.T) {
 				r := &pairsRun{way: pairWays[c.way], values: map[*enqueued]string{}, lastRun: map[string]*enqueued{}}
 				r.statesRun = &statesRun{clock: clock, other: other, began: clock.Now(), jobHistory: newJobHistory(), starts: map[string][]time.Duration{}}

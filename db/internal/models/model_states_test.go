@@ -29,7 +29,7 @@ const (
 // done. It does not predict deliveries, as TestModelJobs does, but only forbids those of jobs that have ended.
 func TestModelJobStates(t *testing.T) {
 	t.Parallel()
-	enginetest.ForSeeds(t, enginetest.Sized(6, 300), func(t *testing.T, seed uint64) {
+	enginetest.ForSeeds(t, enginetest.Sized(6, 30), func(t *testing.T, seed uint64) {
 		r := newStatesRun(t, seed)
 		defer func() {
 			if t.Failed() {

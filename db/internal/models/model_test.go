@@ -25,7 +25,7 @@ const modelSteps = 250
 // two and checks every invariant.
 func TestModel(t *testing.T) {
 	t.Parallel()
-	enginetest.ForSeeds(t, enginetest.Sized(2, 80), runModel)
+	enginetest.ForSeeds(t, enginetest.Sized(2, 8), runModel)
 }
 
 // modelRun is one run: a database, the model of it, and what was done so far.

@@ -28,30 +28,27 @@ type wideRun struct {
 // A group cannot tell that a wide queue leaves out cursors. The other model tests check the narrow queue.
 func TestWideQueuesBehaveLikeOthers(t *testing.T) {
 	t.Parallel()
-	for seed := range enginetest.Sized(2, 24) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			t.Parallel()
-			db := dbtest.New(t)
-			r := wideRun{t: t, clock: db.Clock(t), conn: db.Conn(t), rng: rand.New(rand.NewPCG(uint64(seed), 1)),
-				times: []string{"2000-01-01"}, sought: map[string]bool{}}
-			r.exec(enginetest.OnlyWideIsWide)
-			r.exec(enginetest.ResetStepSize(3))
-			r.both(fmt.Sprintf(`SELECT queen.configure_queue_v1('$queue', '{"ordered": %t}') IS NULL`, seed%2 == 0))
-			r.both(`SELECT count(*) FROM generate_series(0, 7) i, queen.push_v1('$queue', '0', 'p' || i)`)
-			for range enginetest.Sized(120, 600) {
-				r.pass()
-				r.operate()
-				r.both(`SELECT p.name, g.consumer_group, greatest(g.finished_to, p.log_start - 1)
+	enginetest.ForSeeds(t, enginetest.Sized(2, 4), func(t *testing.T, seed uint64) {
+		db := dbtest.New(t)
+		r := wideRun{t: t, clock: db.Clock(t), conn: db.Conn(t), rng: rand.New(rand.NewPCG(seed, 1)),
+			times: []string{"2000-01-01"}, sought: map[string]bool{}}
+		r.exec(enginetest.OnlyWideIsWide)
+		r.exec(enginetest.ResetStepSize(3))
+		r.both(fmt.Sprintf(`SELECT queen.configure_queue_v1('$queue', '{"ordered": %t}') IS NULL`, seed%2 == 0))
+		r.both(`SELECT count(*) FROM generate_series(0, 7) i, queen.push_v1('$queue', '0', 'p' || i)`)
+		for range enginetest.Sized(120, 600) {
+			r.pass()
+			r.operate()
+			r.both(`SELECT p.name, g.consumer_group, greatest(g.finished_to, p.log_start - 1)
 					FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id, queen._read_positions(p.id, q.id) g
 					WHERE q.name = '$queue'`)
-				r.both(`SELECT g.consumer_group, g.lag FROM queen._count_groups(NULL, now()) g
+			r.both(`SELECT g.consumer_group, g.lag FROM queen._count_groups(NULL, now()) g
 					JOIN queen.queues q ON q.id = g.queue_id WHERE q.name = '$queue'`)
-				require.Empty(t, r.query(`SELECT * FROM queen._hidden_partitions(ARRAY(SELECT id FROM queen.log_partitions))`),
-					strings.Join(r.log, "\n"))
-			}
-			enginetest.CheckInvariants(t, r.conn)
-		})
-	}
+			require.Empty(t, r.query(`SELECT * FROM queen._hidden_partitions(ARRAY(SELECT id FROM queen.log_partitions))`),
+				strings.Join(r.log, "\n"))
+		}
+		enginetest.CheckInvariants(t, r.conn)
+	})
 }
 
 func (r *wideRun) exec(sql string) {

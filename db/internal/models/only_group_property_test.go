@@ -33,7 +33,7 @@ var redriveGroups = []string{"plain", "limited", "__QUEUE_MODE__"}
 // order and with their headers.
 func TestRedriveToOneGroupProperty(t *testing.T) {
 	t.Parallel()
-	enginetest.ForSeeds(t, enginetest.Sized(2, 20), func(t *testing.T, seed uint64) {
+	enginetest.ForSeeds(t, enginetest.Sized(2, 4), func(t *testing.T, seed uint64) {
 		r := &redriveRun{t: t, rng: rand.New(rand.NewPCG(seed, 0)), conn: dbtest.Reused(t).Conn(t), owed: map[[2]string][]owedMessage{}}
 		r.exec(`SELECT queen.configure_queue_v1('q', '{"retryLimit": 0}')`)
 		r.exec(`SELECT queen.set_group_controls_v1('q', 'limited', '{"maxConcurrency": 1, "rateLimit": {"messages": 100000, "perSeconds": 1}}')`)

@@ -29,7 +29,7 @@ CROSS JOIN LATERAL unnest(xpath('/table/row', query_to_xml('SELECT to_jsonb(y) A
 func TestReclaimCrash(t *testing.T) {
 	t.Parallel()
 	sizes := map[string]int32{"six rows": 6}
-	if dbtest.IsLong() {
+	if dbtest.IsExploring() {
 		sizes["all"], sizes["three rows"], sizes["one row"] = 10000, 3, 1
 	}
 	for name, rows := range sizes {

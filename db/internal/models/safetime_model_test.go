@@ -96,12 +96,12 @@ func TestModelSafeTime(t *testing.T) {
 	}
 }
 
-// TestModelSafeTime detects each deliberately broken variant. A long run keeps the five-second margin.
+// TestModelSafeTime detects each deliberately broken variant. Under make explore it keeps the five-second margin.
 func TestModelSafeTimeDetectsBrokenVariants(t *testing.T) {
 	t.Parallel()
 	trial := safeTimeTrial{steps: enginetest.Sized(300, 30), hold: 7 * time.Second}
 	gap := time.Second
-	if !dbtest.IsLong() {
+	if !dbtest.IsExploring() {
 		trial.change, trial.hold, gap = append(trial.change, withoutGuard), 400*time.Millisecond, gap/5
 	}
 	for name, variant := range map[string]struct {

@@ -6,6 +6,7 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -21,11 +22,18 @@ import (
 // ends before such bystanders have been enqueued, run and deleted.
 //
 //test:slow
-func TestGuaranteeOneBadJobDoesNotStopTheOthers(t *testing.T) {
+func TestGuaranteeOneBadJobDoesNotStopTheOthers(t *testing.T) { runBystanders(t, "Python") }
+
+func TestBystandersInTheOtherClients(t *testing.T) {
+	dbtest.Long(t)
+	runBystanders(t, "Go", "TypeScript", "asyncio")
+}
+
+func runBystanders(t *testing.T, names ...string) {
 	prepareLanguages()
 	t.Parallel()
 	for _, l := range languages {
-		if l.name != "Python" && !dbtest.IsLong() {
+		if !slices.Contains(names, l.name) {
 			continue
 		}
 		t.Run(l.name, func(t *testing.T) {

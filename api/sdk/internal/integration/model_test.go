@@ -28,11 +28,23 @@ var modelLanguages = []language{
 // process or the database stood still (model_lag_test.go).
 //
 //test:slow
-func TestModelOfWorkers(t *testing.T) {
+func TestModelOfWorkers(t *testing.T) { runModels(t, modelSeeds(t)) }
+
+// The first seeds give each theme an ordered and an unordered queue.
+func TestModelOfWorkersWithEveryTheme(t *testing.T) {
+	dbtest.Long(t)
+	var seeds []uint64
+	for i := range 2*len(themes) + 1 {
+		seeds = append(seeds, uint64(i+1))
+	}
+	runModels(t, seeds)
+}
+
+func runModels(t *testing.T, seeds []uint64) {
 	prepareLanguages()
 	t.Parallel()
-	everyLanguage := dbtest.IsLong() || os.Getenv("REGENT_MODEL_SEED") != ""
-	for n, seed := range modelSeeds(t) {
+	everyLanguage := dbtest.IsExploring() || os.Getenv("REGENT_MODEL_SEED") != ""
+	for n, seed := range seeds {
 		for i, l := range modelLanguages {
 			if everyLanguage || n%len(modelLanguages) == i {
 				t.Run(fmt.Sprintf("%d/%s", seed, l.name), func(t *testing.T) {
@@ -45,7 +57,7 @@ func TestModelOfWorkers(t *testing.T) {
 }
 
 // modelSeeds returns REGENT_MODEL_SEED, or a seed with an ordered queue and one with an unordered queue for each language.
-// A long run has both seeds of every theme, and many random ones. A seed fixes the plan, but not how the processes interleave.
+// Under make explore it returns random ones. A seed fixes the plan, but not how the processes interleave.
 func modelSeeds(t *testing.T) (seeds []uint64) {
 	if text := os.Getenv("REGENT_MODEL_SEED"); text != "" {
 		for word := range strings.SplitSeq(text, ",") {
@@ -55,14 +67,11 @@ func modelSeeds(t *testing.T) (seeds []uint64) {
 		}
 		return seeds
 	}
-	if !dbtest.IsLong() {
+	if !dbtest.IsExploring() {
 		unordered := uint64(len(themes))
 		return []uint64{1, 3, 6, 14, unordered + 18, unordered + 15, unordered + 11, unordered + 7}
 	}
-	for i := range 2*len(themes) + 1 {
-		seeds = append(seeds, uint64(i+1))
-	}
-	for len(seeds) < 80 {
+	for range 8 {
 		seeds = append(seeds, uint64(rand.Uint32()))
 	}
 	return seeds

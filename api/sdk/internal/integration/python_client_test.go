@@ -35,6 +35,11 @@ func TestPythonClient(t *testing.T) {
 	runPythonTests(t, modules)
 }
 
+func TestPythonEnqueuesManyJobs(t *testing.T) {
+	dbtest.Long(t)
+	runPythonTests(t, []string{"test_task_options.Many.test_200_000_jobs_need_memory_only_for_their_handles"})
+}
+
 func runPythonTests(t *testing.T, modules []string) {
 	requireTools(t, &python)
 	program := must(regentCommand())

@@ -30,10 +30,23 @@ func TestDjango5(t *testing.T) {
 	django.run(t, dbtest.New(t), nil)
 }
 
-// TestDjango6 runs real projects on Django 6 with psycopg 3. Unless long tests are enabled, it runs one test of each kind.
-//
-//test:slow
+// TestDjango6 runs real projects on Django 6 with psycopg 3.
 func TestDjango6(t *testing.T) {
+	dbtest.Long(t)
+	runDjango6(t)
+}
+
+//test:slow
+func TestDjango6OneOfEachKind(t *testing.T) {
+	runDjango6(t,
+		"test_app.AppTest.test_the_test_runner", // transactions, results, options and the console
+		"test_app.AppTest.test_gunicorn_and_a_worker",
+		"test_production.ProductionTest.test_behind_pgbouncer",
+		"test_released.ReleasedTest.test_the_first_migrate_and_then_tests_beside_the_jobs_of_development",
+	)
+}
+
+func runDjango6(t *testing.T, tests ...string) {
 	django := installDjango(t, "6")
 	t.Parallel()
 	database := dbtest.New(t)
@@ -41,15 +54,6 @@ func TestDjango6(t *testing.T) {
 	require.NoError(t, err)
 	address, err := json.Marshal(map[string]any{"HOST": pooler.Host, "PORT": pooler.Port})
 	require.NoError(t, err)
-	var tests []string
-	if !dbtest.IsLong() {
-		tests = []string{
-			"test_app.AppTest.test_the_test_runner", // transactions, results, options and the console
-			"test_app.AppTest.test_gunicorn_and_a_worker",
-			"test_production.ProductionTest.test_behind_pgbouncer",
-			"test_released.ReleasedTest.test_the_first_migrate_and_then_tests_beside_the_jobs_of_development",
-		}
-	}
 	django.run(t, database, []string{"POOLER=" + string(address)}, tests...)
 }
 

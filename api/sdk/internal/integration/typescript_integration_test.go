@@ -118,6 +118,14 @@ func TestTypeScriptTasks(t *testing.T) {
 	}
 }
 
+func TestTypeScriptEnqueuesManyJobs(t *testing.T) {
+	dbtest.Long(t)
+	requireTools(t, &node)
+	p := newNodeProject(t)
+	p.env = append(p.env, "REGENT_TEST_LONG=1")
+	p.run("../../build/integration/enqueue.test")
+}
+
 //test:slow
 func TestTypeScriptIntegration(t *testing.T) {
 	examples := codeBlocks(t, "ts/README.md", "ts")

@@ -21,7 +21,7 @@ from regent.testing import message as new_message
 
 Function = Callable[..., Any]
 
-SEEDS = range(5000 if os.environ.get("REGENT_TEST_LONG") else 200)
+SEEDS = range(5000 if os.environ.get("REGENT_TEST_EXPLORE") else 200)
 
 
 class MessageKind(Enum):

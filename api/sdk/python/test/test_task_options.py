@@ -296,7 +296,7 @@ class Many(Case):
 
         self.assertEqual(asyncio.run(main()), ["scheduled", "completed"])
 
-    @unittest.skipUnless(os.environ.get("REGENT_TEST_LONG"), "it is long")
+    @unittest.skipUnless(os.environ.get("REGENT_TEST_LONG") or os.environ.get("REGENT_TEST_EXPLORE"), "it is long")
     def test_200_000_jobs_need_memory_only_for_their_handles(self) -> None:
         @self.regent.task(self.name)
         def task(number: int, text: str) -> None: ...

@@ -75,7 +75,7 @@ func TestCluster(t *testing.T) {
 	d.ledger.startMirror(d.reader)
 
 	rounds := 1
-	if dbtest.IsLong() {
+	if dbtest.IsExploring() {
 		rounds = 20
 	}
 	for round := range rounds {

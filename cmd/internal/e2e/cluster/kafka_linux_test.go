@@ -44,7 +44,7 @@ func TestKafkaClients(t *testing.T) {
 		t.Skip("run make test-cluster")
 	}
 	seed, rounds := uint64(1), 1
-	if dbtest.IsLong() {
+	if dbtest.IsExploring() {
 		seed, rounds = rand.Uint64(), 5
 	}
 	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("REGENT_MODEL_SEED"), fmt.Sprint(seed)), 10, 64)
@@ -53,10 +53,7 @@ func TestKafkaClients(t *testing.T) {
 	seeds := rand.New(rand.NewPCG(seed, 0))
 	d := deployKafka(t, seeds)
 
-	faults := []func(){d.overload, d.hangCommits, d.dropResponses, d.killServers, d.killPrimary, d.freezePrimary}
-	if dbtest.IsLong() {
-		faults = append(faults, d.switchOver)
-	}
+	faults := []func(){d.overload, d.hangCommits, d.dropResponses, d.killServers, d.killPrimary, d.freezePrimary, d.switchOver}
 	for round := range rounds {
 		for _, fault := range faults {
 			fault()

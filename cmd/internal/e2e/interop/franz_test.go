@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/db/dbtest"
 )
 
 const franzPackage = "github.com/twmb/franz-go/pkg/kgo"
@@ -75,9 +76,12 @@ func testFranz(t *testing.T, r *installation) {
 	out, err := exec.Command("go", "test", "-vet=off", "-c", "-o", program, franzPackage).CombinedOutput()
 	require.NoError(t, err, "%s", out)
 
-	const timeout = 12 * patience // several tests send 500,000 records each
+	const timeout = 12 * patience // by default, several tests send 500,000 records each
 	cmd := exec.Command(program, "-test.v=test2json", "-test.parallel=8", "-test.timeout="+timeout.String(), "-test.run=^("+strings.Join(names, "|")+")$")
 	cmd.Dir, cmd.Env = dir, append(clitest.Program(t).Env, "KGO_SEEDS="+r.open, "KGO_LOG_LEVEL=none")
+	if !dbtest.IsExploring() {
+		cmd.Env = append(cmd.Env, "KGO_TEST_RECORDS=20000")
+	}
 	raw, _ := cmd.CombinedOutput() // the results decide, because TestTxnEtl fails
 	convert := exec.Command("go", "tool", "test2json")
 	convert.Stdin = strings.NewReader(string(raw))

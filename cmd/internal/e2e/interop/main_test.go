@@ -44,7 +44,7 @@ func TestKcat(t *testing.T) {
 
 func needPeers(t *testing.T) {
 	if peers == "" {
-		t.Skip("run REGENT_TEST_LONG=1 make test-kafka")
+		t.Skip("run make test-kafka-all")
 	}
 }
 

@@ -25,7 +25,7 @@ class AppTest(ProjectTest):
         return web.get(path).json()
 
     def test_the_test_runner(self) -> None:
-        order = "--shuffle" if os.environ.get("REGENT_TEST_LONG") else "--shuffle=1"
+        order = "--shuffle" if os.environ.get("REGENT_TEST_EXPLORE") else "--shuffle=1"
         self.assertRegex(self.manage("test", order), r"Ran \d\d tests")
         self.assertEqual((self.databases(), self.sql("SELECT to_regnamespace('queen')")), ([self.name], [None]))
 

@@ -17,7 +17,7 @@ var broker, dsn = os.Getenv("REGENT_TEST_BROKER"), os.Getenv("REGENT_TEST_BROKER
 // setup returns a context that ends only if something hangs, and a name for the test's topic and group.
 func setup(t *testing.T) (context.Context, string) {
 	if broker == "" {
-		t.Skip("run REGENT_TEST_LONG=1 make test-kafka")
+		t.Skip("run make test-kafka-all")
 	}
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
