@@ -98,6 +98,29 @@ LANGUAGE sql STABLE AS $$
         WHERE p.pronamespace = 'queen'::regnamespace AND p.proname NOT LIKE E'\\_%'
 $$;
 
+-- Grants a role the use of a SCHEMA, ROUTINE or TABLE, unless it has that grant. A GRANT in an extension's script makes
+-- all grants on the object count as the extension's, after which pg_dump would omit those of an administrator.
+CREATE OR REPLACE FUNCTION queen._grant_use(p_kind text, p_object text, p_role text) RETURNS void
+LANGUAGE plpgsql AS $$
+DECLARE
+    v_privilege text;
+    v_acl aclitem[];
+BEGIN
+    CASE p_kind
+    WHEN 'SCHEMA' THEN
+        SELECT 'USAGE', nspacl INTO v_privilege, v_acl FROM pg_catalog.pg_namespace WHERE oid = p_object::regnamespace;
+    WHEN 'ROUTINE' THEN
+        SELECT 'EXECUTE', proacl INTO v_privilege, v_acl FROM pg_catalog.pg_proc WHERE oid = p_object::regprocedure;
+    WHEN 'TABLE' THEN
+        SELECT 'SELECT', relacl INTO v_privilege, v_acl FROM pg_catalog.pg_class WHERE oid = p_object::regclass;
+    END CASE;
+    IF NOT EXISTS (
+        SELECT FROM pg_catalog.aclexplode(v_acl) a WHERE a.grantee = p_role::regrole AND a.privilege_type = v_privilege
+    ) THEN
+        EXECUTE format('GRANT %s ON %s %s TO %I', v_privilege, p_kind, p_object, p_role);
+    END IF;
+END $$;
+
 DO $$
 DECLARE
     r record;
@@ -111,12 +134,13 @@ BEGIN
         WHERE p.ctid NOT IN (SELECT unnest(nullif(current_setting('regent.old_routines', true), '')::tid[]))
     LOOP
         IF EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = r.grantee) THEN
-            EXECUTE format('GRANT USAGE ON SCHEMA queen TO %I', r.grantee);
-            EXECUTE format('GRANT EXECUTE ON ROUTINE %s TO %I', r.routine, r.grantee);
+            PERFORM queen._grant_use('SCHEMA', 'queen', r.grantee);
+            PERFORM queen._grant_use('ROUTINE', r.routine::text, r.grantee);
         END IF;
     END LOOP;
     -- A server reads these tables at startup to check the schema version.
     IF EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = 'queen_server') THEN
-        GRANT SELECT ON queen.schema_functions, queen.schema_migrations TO queen_server;
+        PERFORM queen._grant_use('TABLE', 'queen.schema_functions', 'queen_server');
+        PERFORM queen._grant_use('TABLE', 'queen.schema_migrations', 'queen_server');
     END IF;
 END $$;

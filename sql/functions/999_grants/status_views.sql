@@ -17,8 +17,8 @@ BEGIN
     FOR r IN SELECT w.rolname, v.view, v.routine FROM queen._status_views() v
         JOIN pg_catalog.pg_roles w ON w.rolname = ANY (v.roles)
     LOOP
-        EXECUTE format('GRANT USAGE ON SCHEMA queen TO %I', r.rolname);
-        EXECUTE format('GRANT SELECT ON queen.%I TO %I', r.view, r.rolname);
-        EXECUTE format('GRANT EXECUTE ON ROUTINE queen.%I TO %I', r.routine, r.rolname);
+        PERFORM queen._grant_use('SCHEMA', 'queen', r.rolname);
+        PERFORM queen._grant_use('TABLE', 'queen.' || r.view, r.rolname);
+        PERFORM queen._grant_use('ROUTINE', ('queen.' || r.routine)::regproc::regprocedure::text, r.rolname);
     END LOOP;
 END $$;
