@@ -83,6 +83,7 @@ $regent$;`
     FROM pg_catalog.pg_proc p
     WHERE p.pronamespace = 'queen'::regnamespace
         AND p.prorettype NOT IN ('trigger'::regtype, 'event_trigger'::regtype)
+        AND NOT ` + sqlIsForwarder + `
 )`
 )
 
@@ -106,7 +107,7 @@ func (s *session) applyFunctions(ctx context.Context, log *slog.Logger, t target
 	for _, f := range t.files {
 		statements = append(statements, f.replacement())
 	}
-	statements = append(statements, do(sqlRevokePublic), sqlCheckLeftovers, sqlValidate, sqlRecord(t))
+	statements = append(statements, do(sqlRevokePublic), sqlCheckLeftovers, sqlValidate, sqlCheckDependentResults, sqlRecord(t))
 	results, err := s.conn.PgConn().Exec(ctx, strings.Join(statements, "\n")).ReadAll()
 	switch i := len(results) - before; {
 	case err == nil:

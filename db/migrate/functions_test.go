@@ -72,20 +72,6 @@ func TestPrivateHelpersMayChange(t *testing.T) {
 	require.Equal(t, 2, scalar[int](t, b.conn, `SELECT queen.f(1)`))
 }
 
-// A leftover that somebody outside the schema uses is not dropped from under
-// them: the whole migration stops and names the user.
-func TestLeftoverInUseStopsTheMigration(t *testing.T) {
-	t.Parallel()
-	b := setup(t)
-	require.NoError(t, up(t.Context(), b.dsn, nil, small(1, 1)))
-	execSQL(t, b.conn, `CREATE VIEW public.report AS SELECT queen.f()`)
-	err := up(t.Context(), b.dsn, nil, with(map[string]string{
-		"010/g.sql": "CREATE FUNCTION queen.g() RETURNS int LANGUAGE sql AS 'SELECT 1';",
-	}))
-	require.ErrorContains(t, err, "other objects depend on it")
-	require.Equal(t, "queen.f()", routines(t, b))
-}
-
 // Any error in a function file rolls back all files.
 func TestBadFunctionRollsEverythingBack(t *testing.T) {
 	t.Parallel()

@@ -11,8 +11,8 @@ FROM (
     SELECT pg_catalog.pg_get_userbyid(relowner)::text FROM pg_catalog.pg_class
     WHERE relnamespace IN (pg_catalog.to_regnamespace('queen'), pg_catalog.to_regnamespace('queen_streams'))
     UNION
-    SELECT pg_catalog.pg_get_userbyid(proowner)::text FROM pg_catalog.pg_proc
-    WHERE pronamespace = pg_catalog.to_regnamespace('queen')
+    SELECT pg_catalog.pg_get_userbyid(proowner)::text FROM pg_catalog.pg_proc p
+    WHERE pronamespace = pg_catalog.to_regnamespace('queen') AND NOT `+sqlIsForwarder+`
 ) o (name)
 HAVING count(*) = 1 AND min(o.name) <> current_user;`, local))
 }

@@ -21,18 +21,21 @@ const (
 	// sqlNoteOldRows notes where the catalog stores the routines and views. Replacing one moves its row, so a row that
 	// is still in its place after the files belongs to none of them. Transaction ids would not tell, because an
 	// application's migration tool may use savepoints, and apply several releases in one transaction.
+	// It also notes how many columns each view has, for sqlCheckDependentResults.
 	sqlNoteOldRows = `PERFORM pg_catalog.set_config('regent.old_routines', ARRAY(
     SELECT ctid FROM pg_catalog.pg_proc WHERE pronamespace = 'queen'::regnamespace)::text, true);
 PERFORM pg_catalog.set_config('regent.old_views', ARRAY(
     SELECT w.ctid FROM pg_catalog.pg_rewrite w JOIN pg_catalog.pg_class c ON c.oid = w.ev_class
-    WHERE c.relnamespace = 'queen'::regnamespace)::text, true);`
+    WHERE c.relnamespace = 'queen'::regnamespace)::text, true);
+PERFORM pg_catalog.set_config('regent.old_widths', coalesce(pg_catalog.json_object_agg(oid, relnatts), '{}')::text, true)
+FROM pg_catalog.pg_class WHERE relnamespace = 'queen'::regnamespace AND relkind = 'v';`
 	sqlOldRoutines = `SELECT unnest(pg_catalog.current_setting('regent.old_routines')::tid[])`
 	sqlOldViews    = `SELECT unnest(pg_catalog.current_setting('regent.old_views')::tid[])`
 
-	// sqlAllRoutines selects the routines of the schema, except for members of another extension.
+	// sqlAllRoutines selects the routines of the schema, except for forwarders and members of another extension.
 	sqlAllRoutines = `
         FROM pg_catalog.pg_proc p
-        WHERE p.pronamespace = 'queen'::regnamespace
+        WHERE p.pronamespace = 'queen'::regnamespace AND NOT ` + sqlIsForwarder + `
             AND NOT EXISTS (
                 SELECT FROM pg_catalog.pg_depend e
                 WHERE e.classid = 'pg_proc'::regclass AND e.objid = p.oid AND e.deptype = 'e'
@@ -75,6 +78,9 @@ PERFORM pg_catalog.set_config('regent.old_views', ARRAY(
                     AND n.ctid <> ALL (` + sqlOldRoutines + `)
                     AND n.pronargs - n.pronargdefaults <= p.pronargs AND p.pronargs - p.pronargdefaults <= n.pronargs)`
 
+	// sqlHandOver passes the grants and the dependents of the leftovers to their successors.
+	sqlHandOver = sqlCopyGrants + "\n" + sqlDropUnusedForwarders + "\n" + sqlCreateForwarders + "\n"
+
 	sqlOpenTransactions = `SELECT l.virtualxid
         FROM pg_catalog.pg_locks l
         JOIN pg_catalog.pg_stat_activity a ON a.pid = l.pid
@@ -84,11 +90,11 @@ PERFORM pg_catalog.set_config('regent.old_views', ARRAY(
 
 var (
 	// A script is one transaction, so it drops the leftovers at once.
-	sqlDropLeftovers = do(sqlCopyGrants + "\n" + sqlDrop(sqlLeftovers))
+	sqlDropLeftovers = do(sqlHandOver + sqlDrop(sqlLeftovers))
 
 	// Up only renames the ambiguous leftovers, and drops them all later. It tries that now, so that a leftover which is
 	// in use stops the upgrade before the functions are committed.
-	sqlCheckLeftovers = do(sqlCopyGrants + "\n" + sqlDrop(sqlAmbiguousLeftovers) + "\nBEGIN\n" + sqlDrop(sqlLeftovers) + `
+	sqlCheckLeftovers = do(sqlHandOver + sqlDrop(sqlAmbiguousLeftovers) + "\nBEGIN\n" + sqlDrop(sqlLeftovers) + `
     RAISE SQLSTATE 'QNTRY';
 EXCEPTION WHEN SQLSTATE 'QNTRY' THEN
     NULL;
@@ -97,12 +103,14 @@ END;`)
 
 // sqlDrop returns a block that runs the DROP or RENAME statements selected by a query. The objects may depend on each other, so
 // it makes rounds while one of them drops something. What then remains is in use from outside, and raises
-// PostgreSQL's error.
+// an error that names the dependent objects.
 func sqlDrop(query string) string {
 	return `DECLARE
     v_drop text;
     v_left text[];
     v_kept text[];
+    v_detail text;
+    v_dependents text;
 BEGIN
     SELECT array_agg(d.stmt ORDER BY d.stmt) INTO v_left
     FROM (
@@ -110,38 +118,44 @@ BEGIN
     ) d(stmt);
     WHILE v_left IS NOT NULL LOOP
         v_kept := NULL;
+        v_dependents := NULL;
         FOREACH v_drop IN ARRAY v_left LOOP
             BEGIN
                 EXECUTE v_drop;
             EXCEPTION WHEN dependent_objects_still_exist THEN
                 v_kept := v_kept || v_drop;
+                GET STACKED DIAGNOSTICS v_detail = PG_EXCEPTION_DETAIL;
+                v_dependents := concat_ws('; ', v_dependents, replace(v_detail, chr(10), '; '));
             END;
         END LOOP;
         IF v_kept = v_left THEN
-            EXECUTE v_kept[1];
+            RAISE object_not_in_prerequisite_state USING MESSAGE = format(
+                'the upgrade removes what other objects need: %s. Drop or change those of your application, '
+                'and ` + dependentsRemedy + `', v_dependents);
         END IF;
         v_left := v_kept;
     END LOOP;
 END;`
 }
 
-// dropLeftovers drops the leftovers that sqlRecord has listed, once the calls that may need them have ended.
+// dropLeftovers drops the leftovers that sqlRecord has listed, once the calls that may need them have ended, and
+// the forwarders that are no longer used.
 func (s *session) dropLeftovers(ctx context.Context, log *slog.Logger) error {
 	const newest = ` WHERE release = (SELECT max(release) FROM queen.schema_functions)`
 	const listed = `SELECT unnest(leftovers) FROM queen.schema_functions` + newest
-	statements, err := texts(ctx, s.conn, listed)
-	if err != nil || len(statements) == 0 {
+	obsolete, err := texts(ctx, s.conn, listed+` UNION ALL SELECT p.proname::text`+sqlUnusedForwarders)
+	if err != nil || len(obsolete) == 0 {
 		return err
 	}
 	if err := s.awaitOpenTransactions(ctx); err != nil {
 		return fmt.Errorf("wait for running calls: %w", err)
 	}
-	_, err = s.conn.Exec(ctx, withLockAttempts(sqlNoRelations, sqlDrop(listed), lockAttempts)+`
+	_, err = s.conn.Exec(ctx, withLockAttempts(sqlNoRelations, sqlDrop(listed)+sqlDropUnusedForwarders, lockAttempts)+`
 		UPDATE queen.schema_functions SET leftovers = '{}', catalogue = `+catalogueExpr+newest)
 	if err != nil {
 		return fmt.Errorf("drop functions and views that no file defines: %w", err)
 	}
-	log.InfoContext(ctx, "obsolete functions and views dropped", "count", len(statements))
+	log.InfoContext(ctx, "obsolete functions and views dropped", "count", len(obsolete))
 	return nil
 }
 

@@ -30,6 +30,7 @@ DECLARE
     v_relation oid;
     v_timeout int;
     v_end timestamptz;
+    v_detail text;
 BEGIN
     FOR v_attempt IN 1..%d LOOP
         v_timeout := 100 * 1.3 ^ (v_attempt - 1);
@@ -54,6 +55,11 @@ BEGIN
                 EXIT WHEN v_relation IS NULL OR v_relation = v_relations[1];
                 v_relations := v_relation || array_remove(v_relations, v_relation);
                 EXIT WHEN clock_timestamp() > v_end;
+            WHEN dependent_objects_still_exist OR feature_not_supported THEN
+                -- PostgreSQL raises the second if a column has the row type of a table that changes.
+                GET STACKED DIAGNOSTICS v_detail = PG_EXCEPTION_DETAIL;
+                RAISE USING ERRCODE = SQLSTATE, MESSAGE = concat_ws(': ', SQLERRM, nullif(v_detail, ''))
+                    || '. If this names an object of your application, drop or change it, and `+dependentsRemedy+`';
             END;
             PERFORM pg_sleep(0.02);
         END LOOP;

@@ -41,7 +41,7 @@ var (
     pg_catalog.json_object_agg(name, pg_catalog.current_setting(name, true))::text, true)
 FROM pg_catalog.unnest('{search_path, timezone, client_min_messages, standard_conforming_strings, check_function_bodies,
     lock_timeout, role, citus.enable_ddl_propagation, regent.old_routines, regent.old_views,
-    regent.saved_settings}'::text[]) name;
+    regent.old_widths, regent.saved_settings}'::text[]) name;
 SET LOCAL search_path = queen, pg_catalog, pg_temp;
 SET LOCAL timezone = 'UTC';
 SET LOCAL client_min_messages = warning;
@@ -91,7 +91,7 @@ func (t target) upgrade(after int64) []string {
 	for _, f := range t.files {
 		script = append(script, f.replacement())
 	}
-	return append(script, do(sqlRevokePublic), sqlDropLeftovers, sqlValidate, sqlRecord(t), sqlRestoreSettings)
+	return append(script, do(sqlRevokePublic), sqlDropLeftovers, sqlValidate, sqlCheckDependentResults, sqlRecord(t), sqlRestoreSettings)
 }
 
 func sqlApplied(version int64) string {
