@@ -1,5 +1,6 @@
 -- Returns one line for each property of the public SQL interface that a caller can depend on.
--- Appending a column, or a parameter with a default, only adds lines.
+-- Appending a column, or a parameter with a default, only adds lines. That suits tables and log_* functions;
+-- TestDependentsOfEverySQLObjectSurvive forbids it for the other functions and for views.
 WITH routine AS (
     SELECT *, format('%s.%s', pronamespace::regnamespace, proname) AS name FROM pg_proc
     WHERE pronamespace::regnamespace::text IN ('queen', 'queen_streams')
