@@ -47,6 +47,16 @@ class EarlyCrash(unittest.TestCase):
                 self.assertRegex(str(logs.output), f"status 3.*{expected}")
 
 
+class Replacement(unittest.TestCase):
+    def test_processes_that_wait_for_threads_delay_it_only_at_ten_times_the_wanted_number(self) -> None:
+        parent = Parent(2)
+        with mock.patch("regent._supervisor._processes._Process") as start:
+            start.return_value.is_done = start.return_value.is_retiring = True
+            for _ in range(30):
+                parent._start_missing()
+        self.assertEqual(start.call_count, 20)
+
+
 class Processes(unittest.TestCase):
     def setUp(self) -> None:
         self.directory = Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -154,11 +164,20 @@ class Processes(unittest.TestCase):
         job.cancel()
         eventually(lambda: not is_alive(awaited), self.log)
 
-    def test_a_thread_does_not_keep_a_process(self) -> None:
-        self.start("regent", "--max-jobs=1")
-        processes = [self.begin(self.plain, "thread", name)[1] for name in "abc"]
-        eventually(lambda: not any(map(is_alive, processes)), self.log)
-        self.assertNotIn("killing", self.log())
+    def test_a_thread_does_not_keep_a_process_for_ever_even_without_its_parent(self) -> None:
+        parent = self.start("worker", "--max-jobs=1")
+        process = self.begin(self.plain, "thread", "job")[1]
+        parent.kill()
+        eventually(lambda: not is_alive(process), self.log)
+
+    def test_a_stop_of_the_commands_group_spares_the_subprocess_of_a_running_job(self) -> None:
+        parent = self.start("regent", "--grace=600")
+        job, grandchild = self.begin(self.plain, "shell", "job")
+        os.killpg(parent.pid, signal.SIGTERM)
+        eventually(lambda: "stopping" in self.log(), self.log)
+        self.assertTrue(is_alive(grandchild))
+        os.kill(grandchild, signal.SIGKILL)
+        self.assertEqual((parent.wait(PATIENCE), job.status().state), (0, "completed"))
 
     def test_a_process_that_hangs_before_its_worker_starts_is_replaced_or_stopped(self) -> None:
         (marker := self.directory / "hang").touch()

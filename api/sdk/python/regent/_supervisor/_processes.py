@@ -17,6 +17,7 @@ from collections.abc import Iterator
 from .._worker._abandon import HandlersAbandoned
 from .._worker._lifetime import ALIVE, CHANNEL, DONE, FORCE, RETIRING, STARTING, STOP, WORKING, Channel, Lifetime
 from .._worker._subprocesses import kill_group
+from ._job_control import Relay, share_terminal
 from ._signals import Signals, exit_soon
 from ._supervisor import StopForced
 
@@ -27,6 +28,8 @@ _KILL_AFTER = 4  # seconds after the second signal, which is just before the par
 # Retiring processes delay their replacements once there are twice as many processes as wanted. Their jobs may be
 # waiting for others, so one is started anyway when none has taken jobs for this long.
 _MAX_PAUSE = 60
+# Processes that only wait for their threads have a higher limit, of this many for each wanted one.
+_MAX_PROCESSES_FACTOR = 10
 # The seconds in which a process must load the application: at first, and at least once another has done so.
 _FIRST_START_TIMEOUT, _MIN_START_TIMEOUT = 60, 15
 
@@ -52,7 +55,7 @@ def positive(text: str) -> int:
 
 @contextlib.contextmanager
 def as_child(lifetime: Lifetime) -> Iterator[None]:
-    """Surround the work of a child. Its process ends soon afterward, even if a thread does not."""
+    """Surround the work of a child. After a clean end, its threads and exit functions get twice the lease time."""
     has_handlers = False
     try:
         yield
@@ -61,7 +64,7 @@ def as_child(lifetime: Lifetime) -> Iterator[None]:
         raise SystemExit(1) from None  # the reason has been logged
     finally:
         lifetime.end(has_handlers)
-        exit_soon()
+        exit_soon(at_least=0 if has_handlers else lifetime.max_silence)
 
 
 class _Process:
@@ -86,6 +89,7 @@ class _Process:
 
     def has_ended(self) -> bool:
         """Read its messages, and kill it if a handler keeps the whole interpreter or event loop from running."""
+        share_terminal(self.process)
         ended = self.process.poll() is not None
         self._polls_left -= 1
         for line in self.channel.receive():
@@ -95,6 +99,8 @@ class _Process:
             self.load_time = self.load_time or time.monotonic() - self.began
             if line == STARTING:
                 self._polls_left = max(self.start_timeout, _MIN_START_TIMEOUT) / _POLL_INTERVAL
+            elif line == DONE:  # its own time limit comes first, and logs the right reason
+                self._polls_left += _KILL_AFTER / _POLL_INTERVAL
             elif line.startswith(ALIVE):
                 self.is_ready, self._polls_left = True, int(line.removeprefix(ALIVE)) / _POLL_INTERVAL
         if self._polls_left < 0 and not ended:
@@ -111,6 +117,8 @@ class _Process:
 class Parent:
     """Keeps count processes at work."""
 
+    _relay: Relay | None = None
+
     def __init__(self, count: int, start_timeout: int | None = None):
         self._count, self._start_timeout, self._signals = count, start_timeout, Signals()
         self._learned_timeout = 0.0  # it grows until the slowest start fits
@@ -123,7 +131,7 @@ class Parent:
         """Return the exit status after SIGINT or SIGTERM, or if the first processes cannot start their workers."""
         if sys.platform == "win32":
             raise SystemExit("worker processes do not run on Windows: use WSL, or call work in a program of your own")
-        with self._signals.handle():
+        with self._signals.handle(), contextlib.closing(Relay()) as self._relay:
             while not (self._signals.first or self._status):
                 self._start_missing()
                 self._poll()
@@ -137,12 +145,17 @@ class Parent:
         if active:
             self._last_active = now
         working = sum(not process.is_done for process in self._processes)
-        has_room = working < 2 * self._count or now - self._last_active >= _MAX_PAUSE
-        if active < self._count and has_room and now >= self._next_start:
+        has_room = working < 2 * self._count and len(self._processes) < _MAX_PROCESSES_FACTOR * self._count
+        if active < self._count and (has_room or now - self._last_active >= _MAX_PAUSE) and now >= self._next_start:
             try:
                 self._processes.append(_Process(self._start_timeout or self._learned_timeout or _FIRST_START_TIMEOUT))
             except OSError as error:  # such as a lack of memory
                 self._failed(f"a worker process cannot be started: {error}")
+            self._update_relay()
+
+    def _update_relay(self) -> None:
+        if self._relay:
+            self._relay.update(child.process.pid for child in self._processes)
 
     def _poll(self, stopping: bool = False) -> None:
         time.sleep(_POLL_INTERVAL)
@@ -155,6 +168,7 @@ class Parent:
             if not ended:
                 continue
             self._processes.remove(child)
+            self._update_relay()
             child.channel.socket.close()
             status = child.process.returncode
             if stopping or self._signals.first:  # a signal ends a child that is still starting

@@ -144,14 +144,15 @@ def _loop_has_other_tasks() -> bool:
         return False
 
 
-def exit_soon() -> None:
+def exit_soon(at_least: float = 0) -> None:
     """End the process unless the application does. Python would wait for the threads and tasks of a handler."""
 
     def announce() -> None:
         _log.warning("regent: the process has not ended after its worker, exiting")
         sys.stdout.flush()
 
+    seconds = max(_EXIT_TIME, at_least)
     # Output can block, so the exit has a thread of its own.
-    for timer in (threading.Timer(_EXIT_TIME - 0.2, announce), threading.Timer(_EXIT_TIME, os._exit, [1])):
+    for timer in (threading.Timer(seconds - 0.2, announce), threading.Timer(seconds, os._exit, [1])):
         timer.daemon = True
         timer.start()

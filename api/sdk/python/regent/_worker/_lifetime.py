@@ -55,7 +55,7 @@ class Lifetime:
     is_retiring = False
     must_stop = False
     must_cancel = False
-    _has_started = False
+    max_silence = 0  # the seconds that the last ALIVE has announced
     _has_worked = False
 
     def __init__(self, channel: Channel, max_jobs: int | None):
@@ -99,10 +99,11 @@ class Lifetime:
         lines = self._channel.receive()
         self.must_stop |= STOP in lines or self._channel.is_closed
         self.must_cancel |= FORCE in lines
-        if time.monotonic() - self._reported >= _INTERVAL or (longest_lease and not self._has_started):
-            self._reported, self._has_started = time.monotonic(), bool(longest_lease)
+        if time.monotonic() - self._reported >= _INTERVAL or (longest_lease and not self.max_silence):
+            self._reported = time.monotonic()
             # A process that cannot run for this long has lost all its leases, so killing it harms no job.
-            self._channel.send(ALIVE + b"%d" % (2 * longest_lease + 2) if longest_lease else STARTING)
+            self.max_silence = int(2 * longest_lease + 2) if longest_lease else 0
+            self._channel.send(ALIVE + b"%d" % self.max_silence if longest_lease else STARTING)
 
     def end(self, has_handlers: bool) -> None:
         """Report that the worker has ended. Without a parent, end the subprocesses of handlers that still run."""

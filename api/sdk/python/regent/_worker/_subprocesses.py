@@ -4,34 +4,13 @@ import asyncio
 import contextlib
 import os
 import signal
-import subprocess
-import sys
-import threading
 import traceback
-
-_STOPS = (signal.SIGINT, signal.SIGTERM)
-_SENTINEL = """import os, signal
-for stop in signal.SIGINT, signal.SIGTERM: signal.signal(stop, signal.SIG_IGN)
-os.read(0, 1)"""
 
 
 def lead_group() -> None:
-    """Give this process and its subprocesses a process group of their own, for kill_group.
-
-    A process manager or a terminal ends the command by signaling its original group. A small process therefore stays
-    there, and this group receives the signal that kills it. The parent passes on those that only request a stop.
-    """
-    if os.getpgrp() == os.getpid():
-        return
-    quiet = subprocess.DEVNULL
-    sentinel = subprocess.Popen([sys.executable, "-ISc", _SENTINEL], stdin=subprocess.PIPE, stdout=quiet, stderr=quiet)
-    os.setsid()
-
-    def follow(group: int) -> None:
-        if (number := -sentinel.wait()) > 0 and number not in _STOPS:
-            os.killpg(group, number)
-
-    threading.Thread(target=follow, args=(os.getpid(),), name="regent", daemon=True).start()
+    """Give this process and its subprocesses a process group of their own, for kill_group."""
+    if os.getpgrp() != os.getpid():
+        os.setpgid(0, 0)
 
 
 def kill_group(leader: int) -> None:
