@@ -8,10 +8,16 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"regent.local/regent/db/dbtest"
 )
 
 // maxRequestBytes is the limit of a request other than Produce, less its header.
 const maxRequestBytes = 2<<20 - 100
+
+// The server answers these requests with a database call for each element, which takes minutes at the full size.
+var callPerElement = []kmsg.Key{kmsg.CreateTopics, kmsg.CreatePartitions, kmsg.DeleteTopics, kmsg.DeleteRecords,
+	kmsg.DescribeConfigs, kmsg.AlterConfigs, kmsg.IncrementalAlterConfigs}
 
 // longRequests passes requests to send in which one list is long, for each list that the kind of request has. All other
 // lists have one element. The elements name the topic t or the group g again and again, or else all differ.
@@ -30,6 +36,9 @@ func longRequests(key kmsg.Key, version int16, send func(what string, request km
 			f := filler{long: list, length: 101, distinct: distinct}
 			if added := size(f) - least; added > 0 { // otherwise this version does not have the list
 				f.length = (maxRequestBytes - least) / (added / 100)
+				if slices.Contains(callPerElement, key) && !dbtest.IsExploring() {
+					f.length = min(f.length, 2000)
+				}
 				send(fmt.Sprintf("%d %s, distinct: %t", f.length, list, distinct), build(f))
 			}
 		}
