@@ -12,76 +12,94 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// The programs of each release run with that release's client against the current server, and with the current client
-// against every server. The workers also run on an unordered queue, through the current server and those that can start
-// on its schema. Subtests are named language, client, program and server.
-//
-// Unless the run is long, the released server gets only the programs that store jobs, and the test helpers.
+// pairing is a client with the server against which it runs a program.
+type pairing struct {
+	client, server *tree
+	// unordered makes a worker consume an unordered queue. The server then runs on the current schema.
+	unordered bool
+}
+
+func (p pairing) String() string {
+	name := "client=" + p.client.name + ",server=" + p.server.name
+	if p.unordered {
+		name += ",unordered"
+	}
+	return name
+}
+
+// Subtests are named after the release, the language, the program's folder and file, and the pairing.
 func TestClients(t *testing.T) {
 	t.Parallel()
-	servers := map[*tree]*installation{}
-	for _, r := range withCurrent(selected) {
-		servers[r] = install(t, r)
-		servers[r].serve(r)
-	}
-	onCurrentSchema := map[*tree]*installation{current: servers[current]}
-	for _, r := range selectedFrom(4) {
-		onCurrentSchema[r] = servers[current].addServer(r)
-	}
-	for _, l := range languages {
-		for _, client := range withCurrent(selected) {
-			t.Run(l.name+"/client="+client.name, func(t *testing.T) {
-				t.Parallel()
-				for _, p := range l.programs(t, client) {
-					omitted := func(server *tree) bool {
-						return server != current && !dbtest.IsLong() && !p.storesJobs() && p.kind() != "helpers"
-					}
-					for _, server := range slices.DeleteFunc(serversFor(p, client), omitted) {
-						t.Run(p.name()+"/server="+server.name, func(t *testing.T) {
-							t.Parallel()
-							servers[server].session(t).runProgram(p, server)
-						})
-					}
-					for _, server := range slices.DeleteFunc(unorderedServersFor(p, client), omitted) {
-						t.Run(p.name()+"/server="+server.name+",unordered", func(t *testing.T) {
-							t.Parallel()
-							onCurrentSchema[server].session(t).runUnordered(p)
-						})
-					}
+	upgraded := install(t, current)
+	upgraded.serve(current)
+	forEach(t, selected, func(t *testing.T, released *tree) {
+		servers := map[*tree]*installation{current: upgraded, released: install(t, released)}
+		servers[released].serve(released)
+		onCurrentSchema := map[*tree]*installation{current: upgraded}
+		if servesUnordered(released) {
+			onCurrentSchema[released] = upgraded.session(t).addServer(released)
+		}
+		for _, l := range languages {
+			for _, s := range l.sources(t, current) {
+				for _, pair := range l.pairings(t, s, released) {
+					t.Run(fmt.Sprintf("%s/%s,%s", l.name, strings.TrimSuffix(s.name(), "/main.go"), pair), func(t *testing.T) {
+						t.Parallel()
+						programs := l.programs(t, pair.client)
+						p := programs[slices.IndexFunc(programs, func(p program) bool { return p.source == s })]
+						if pair.unordered {
+							onCurrentSchema[pair.server].session(t).runUnordered(p)
+						} else {
+							servers[pair.server].session(t).runProgram(p, pair.server)
+						}
+					})
 				}
-			})
+			}
+		}
+	})
+}
+
+// servesUnordered reports whether workers consume an unordered queue through the server of a release. That of release 4
+// knows nothing of such queues, and earlier ones cannot start on the current schema.
+func servesUnordered(r *tree) bool { return r.release == 4 || r.release > 4 && dbtest.IsExploring() }
+
+// pairings returns the runs of a program that belong to the tests of a release. No run belongs to two releases.
+func (l language) pairings(t *testing.T, s source, released *tree) (pairs []pairing) {
+	script, isScript := scripts[s.kind()]
+	add := func(client, server *tree) {
+		if s.kind() != "batch_worker" && (client == current || server == current) { // features has an ordered batch handler
+			pairs = append(pairs, pairing{client, server, false})
+		}
+		if !isScript && (server == current || servesUnordered(server)) {
+			pairs = append(pairs, pairing{client, server, true})
 		}
 	}
-}
+	usedBy := func(r *tree) bool { return slices.Contains(l.sources(t, r), s) }
+	all := dbtest.IsExploring()
 
-// serversFor returns the servers against which a program runs with a client.
-func serversFor(p program, client *tree) []*tree {
+	// The server is upgraded first. A program that starts a server is slow to build and to run.
+	if usedBy(released) && (all || released == latest || s.isOf(released) || !s.startsServer()) {
+		add(released, current)
+		add(released, released)
+	}
+	// Both are upgraded. TestTasksSurviveUpgrade runs both halves of the programs that store jobs in this way, and the
+	// clients' own tests cover their helpers.
+	if usedBy(released) && !slices.ContainsFunc(releases[released.release:], usedBy) && (all || !s.storesJobs() && s.kind() != "helpers") {
+		add(current, current)
+	}
+	// The client is upgraded first. The oldest server that can run a program needs the most fallbacks.
 	switch {
-	case p.kind() == "batch_worker":
-		return nil // features has a batch handler for ordered queues
-	case client != current:
-		return []*tree{current}
-	case p.kind() == "helpers":
-		// Each run starts a PostgreSQL, and the clients' own tests cover the current helpers with the current server.
-		return []*tree{latest}
+	case s.kind() == "helpers":
+		if released == latest {
+			add(current, released)
+		}
+	case s.isOf(released), released == latest && s.storesJobs(), all && script.oldestServer <= released.release:
+		add(current, released)
 	}
-	return withCurrent(selectedFrom(scripts[p.kind()].oldestServer))
-}
-
-// unorderedServersFor returns the servers through which a program consumes an unordered queue with a client.
-func unorderedServersFor(p program, client *tree) []*tree {
-	switch _, isScript := scripts[p.kind()]; {
-	case isScript:
-		return nil
-	case client.release < 4:
-		return []*tree{current}
-	case strings.HasPrefix(p.name(), "release1/"):
-		return nil // it would use the client like the program of release 2, with less concurrency
-	}
-	return withCurrent(slices.DeleteFunc(selectedFrom(4), func(server *tree) bool { return client != current && client != server }))
+	return pairs
 }
 
 func TestCLIRefusesWhatAnOldServerWouldIgnore(t *testing.T) {
+	dbtest.Long(t)
 	t.Parallel()
 	forEach(t, []*tree{releases[0], releases[1], releases[3]}, func(t *testing.T, released *tree) {
 		in := install(t, released)
@@ -175,6 +193,19 @@ paused 0 6 29 2 * Europe/Berlin
 duplicate false
 `},
 	"arguments": {6, "duplicates True True\nZoë 2001 3.00\nBen 2001 0.20\nAda en\nCho de\n"},
+	// A job from SQL is a duplicate of a schedule's, and the last of three debounced jobs gives its output to the others.
+	"task_rules": {7, "duplicates true true\ncanceling true\noutput pending false\noutputs 10 10 6 8 12\nfailure Köln\n"},
+	// The decorator of ship adds the number of positional arguments and the keywords that it has received.
+	"calls": {7, `duplicates True True True True True
+7-en
+8-de
+session Zoë 2001
+session Ben 2001
+Bonn 2001 False 2 []
+Köln 2001 True 1 ['due', 'express']
+abcdef
+9-fr
+`},
 }
 
 var queues atomic.Int64

@@ -21,6 +21,7 @@ const module = "regent.local/regent/"
 // The test compares declarations itself, because apidiff reports every type that moved behind an alias as changed
 // and does not compare its fields.
 func TestGoAPIIsKept(t *testing.T) {
+	partOfCI(t)
 	t.Parallel()
 	requireKept(t, func(r *tree) (items []string) {
 		for _, pkg := range publicPackages(t, r) {

@@ -39,7 +39,7 @@ func (in *installation) requireIndexReplaced(known int, maintain func()) {
 // Deduplication stays exact during an interrupted upgrade, and the server of the release then frees the index.
 func TestReleasedServerReplacesTheIndexOfHashes(t *testing.T) {
 	t.Parallel()
-	forEach(t, newestUnlessLong(releases[:5]), func(t *testing.T, released *tree) {
+	forEach(t, between(1, 5, selectedAmong(5)), func(t *testing.T, released *tree) {
 		in := install(t, released)
 		in.pushRandomIDs(0, 100)
 		in.serve(released)
@@ -63,6 +63,7 @@ func TestReleasedServerReplacesTheIndexOfHashes(t *testing.T) {
 
 // Neither a server nor the owner of the extension is needed.
 func TestProcedureReplacesTheIndexOfHashesInTheExtension(t *testing.T) {
+	partOfCI(t)
 	t.Parallel()
 	server := overlay.Start(t, dbtest.NewEmpty(t).Conn(t))
 	in := newInstallation(t, server.DSN)

@@ -251,6 +251,9 @@ func (in *installation) useCLI(r *tree, queue string, target ...string) {
 	if r.release >= 6 {
 		in.useTaskCommands(queue+"-task", run)
 	}
+	if r.release >= 7 {
+		in.useEnqueueCommand(queue+"-rules", run)
+	}
 	run("", "queue", "delete", queue, "--yes")
 }
 
@@ -277,4 +280,16 @@ func (in *installation) useTaskCommands(queue string, run func(stdin string, arg
 	run("", "job", "redrive", "--task", queue, "--error", "disk", "--yes")
 	require.Contains(in.t, run("", "job", "list", "--task", queue, "--field", "user=7"), `"pending"`)
 	require.Contains(in.t, run("", "job", "list", "--task", queue, "--field", "user=8"), `"canceled"`)
+}
+
+func (in *installation) useEnqueueCommand(queue string, run func(stdin string, args ...string) string) {
+	in.exec(`SELECT queen.define_job_queue_v1($1, '{"jobs": {"unique": true}}')`, queue)
+	run("", "job", "enqueue", queue, "1", "--id", "first")
+	require.Regexp(in.t, `"duplicate": ?true`, run("", "job", "enqueue", queue, "1"))
+	run("", "job", "enqueue", queue, "2", "--in", "1h", "--debounce", "k")
+	require.Regexp(in.t, `"duplicate": ?true`, run("", "job", "enqueue", queue, "3", "--in", "1h", "--debounce", "k"))
+	require.Regexp(in.t, `"maxConcurrency": ?4`, run("", "task", "limit", queue, "--max-concurrency", "4"))
+	run(run("", "pop", queue, "-o", "ndjson"), "ack", "--status", "failed", "--error", "disk full", "-")
+	require.Contains(in.t, run("", "task", "errors", queue), "disk full")
+	require.Regexp(in.t, `(?s)"scheduled".*"first"`, run("", "job", "list", "--task", queue, "--kind", "task", "--sort", "newest"))
 }

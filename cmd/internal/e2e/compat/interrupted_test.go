@@ -2,6 +2,7 @@ package compat
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 	"testing"
 
@@ -42,30 +43,42 @@ func (in *installation) migrateUntil(version int) {
 	require.NotEmpty(in.t, in.query(`SELECT '' WHERE public.reached() >= $1`, version), "%s", out)
 }
 
-// Each run of migrate up is interrupted after a migration. The released server must keep working, and
-// another one must be able to start. Like the rolling upgrade, this does not share the processors with other tests.
+// lastMigration returns the number of the last migration of a tree. They are numbered from 1, without gaps.
+func (r *tree) lastMigration(t *testing.T) int {
+	files, err := filepath.Glob(r.path("sql/migrations/*.sql"))
+	require.NoError(t, err)
+	return len(files)
+}
+
+// Runs of migrate up are interrupted in each unreleased migration, and then in the replacement of the functions. The
+// released server must keep working, and another one must be able to start. Like the rolling upgrade, this does not share
+// the processors with other tests.
 func TestUpgradeInterruptedAfterEachStep(t *testing.T) {
-	for _, released := range selected {
+	for _, released := range selectedAmong(latest.release) {
 		t.Run(released.name, func(t *testing.T) {
 			in := install(t, released)
 			in.runFixtures(released, "before.sql")
 			in.exec(interrupter)
 			in.serve(released)
+			kinds := jobKinds
+			if len(in.pendingMigrations()) == 0 {
+				kinds = kinds[:1] // the release works on its own tables, as in TestUpgradeByMigration
+			}
 			var jobs storedJobs
 			replaceJobs := func() {
 				if released.release >= 5 {
 					jobs.requireKept()
 					jobs.finish()
-					jobs = in.storeJobs(released.jobCases(), jobKinds)
+					jobs = in.storeJobs(released, released.jobCases(), kinds)
 				}
 			}
 			replaceJobs()
 			traffic := in.startTraffic()
 
-			pending := in.pendingMigrations()
-			for i, version := range pending {
-				// What a migration breaks usually stays broken, so only a long run checks everything after each.
-				thorough := dbtest.IsLong() || i == len(pending)-1
+			last := current.lastMigration(t)
+			for version := latest.lastMigration(t); version <= last; version++ {
+				// What a migration breaks usually stays broken, so only an exploring run checks everything after each.
+				thorough := dbtest.IsExploring() || version == last
 				in.migrateUntil(version)
 				newInstallation(t, in.dsn).serve(released)()
 				traffic.awaitProgress()
@@ -90,6 +103,7 @@ func TestUpgradeInterruptedAfterEachStep(t *testing.T) {
 
 // An upgrade can stop before it replaces the functions, so the tables must accept whatever any release writes.
 func TestReleasedFunctionsOnMigratedTables(t *testing.T) {
+	partOfCI(t)
 	t.Parallel()
 	forEach(t, releases, func(t *testing.T, released *tree) {
 		in := install(t, released)

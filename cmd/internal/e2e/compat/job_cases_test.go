@@ -14,6 +14,9 @@ func (r *tree) jobCases() []jobCase {
 	if r.release >= 6 {
 		cases = append(cases, jobOptionCases...)
 	}
+	if r.release >= 7 {
+		cases = append(cases, jobRuleCases...)
+	}
 	return cases
 }
 

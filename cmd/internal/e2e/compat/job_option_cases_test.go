@@ -183,12 +183,12 @@ func (q *jobQueue) completeTogether(jobs ...*job) {
 	}
 }
 
-// jobDetails is the part of a status that release 6 has added.
+// jobDetails is the part of a status that releases 6 and 7 have added.
 type jobDetails struct {
 	StartedAt, FinishedAt, ExpiresAt time.Time
 	ReplacedBy                       *int64
 	Progress                         json.RawMessage
-	Expired                          bool
+	Expired, OutputPending           bool
 }
 
 func (q *jobQueue) details(j *job) jobDetails {

@@ -34,7 +34,7 @@ var jobKinds = []jobKind{
 	{name: "encrypted", group: "app", partition: "p", encrypted: true, overHTTP: true, newID: clientID},
 }
 
-// clientID returns an id like those of the client libraries.
+// clientID returns an id like those of the client libraries' pushes, and up to release 6 of their jobs.
 func clientID() string { return uuid.Must(uuid.NewV7()).String() }
 
 // jobCase leaves jobs in some state in a new queue, and returns the steps that finish them, if there are any. An upgrade
@@ -89,15 +89,15 @@ type jobQueue struct {
 // storedJobs are queues whose jobs are waiting to be checked and finished.
 type storedJobs []*jobQueue
 
-// storeJobs runs the first part of each case in each kind of queue. A server must be running.
-func (in *installation) storeJobs(cases []jobCase, kinds []jobKind) (stored storedJobs) {
+// storeJobs runs the first part of each case in each kind of queue. The server of the release must be running.
+func (in *installation) storeJobs(released *tree, cases []jobCase, kinds []jobKind) (stored storedJobs) {
 	in.exec(`SELECT set_config('application_name', $1, false)`, workerName)
 	for _, kind := range kinds {
 		for _, c := range cases {
 			if c.only == nil || c.only(kind) {
 				q := &jobQueue{installation: in, jobKind: kind, title: kind.name + ": " + c.name, queue: newQueueName()}
 				q.step("storing", func() {
-					q.create()
+					q.create(released)
 					q.steps = c.store(q)
 				})
 				stored = append(stored, q)
@@ -151,12 +151,18 @@ func (q *jobQueue) step(what string, run func()) {
 }
 
 // create makes a queue in which a job becomes a dead letter at its second failure.
-func (q *jobQueue) create() {
+func (q *jobQueue) create(released *tree) {
 	q.calls = sqlCalls{q}
 	if q.overHTTP {
 		q.calls = httpCalls{q}
 	}
 	options := map[string]any{"ordered": q.ordered, "retryLimit": 1}
+	if released.release >= 7 && q.task {
+		options["jobs"] = map[string]any{}
+	}
+	if released.release >= 7 && isClientTask(q.jobKind) {
+		q.newID = func() string { return generatedID(q.queue) }
+	}
 	if q.task {
 		options["conflation"] = q.conflating
 		q.exec(`SELECT queen.define_job_queue_v1($1, $2::text::jsonb)`, q.queue, toJSON(options))

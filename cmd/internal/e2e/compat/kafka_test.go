@@ -25,6 +25,7 @@ type kafkaSession struct {
 	idempotent, transactional *kmsg.InitProducerIDResponse
 	member                    *kmsg.JoinGroupResponse
 	finishRebalance           func() // nil before release 6
+	keepsEpochs               bool   // whether the first server has stored the leader epochs of commits
 }
 
 // The partitions of the topic, by what writes to them.
@@ -41,7 +42,7 @@ const kafkaTimeout = int32(15 * time.Minute / time.Millisecond)
 // with a member and committed offsets, and an open transaction with a record and an offset. From release 6 on, it also
 // leaves a rebalance in the consumer protocol.
 func (in *installation) startKafka(server *tree) *kafkaSession {
-	k := &kafkaSession{installation: in, name: newQueueName()}
+	k := &kafkaSession{installation: in, name: newQueueName(), keepsEpochs: server.release >= 7}
 	k.client = in.newKafkaClient(kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	defer k.client.Close()
 	k.versions = k.listVersions()
@@ -198,7 +199,7 @@ func (k *kafkaSession) commitOffset(offset int64) {
 	require.Zero(k.t, send[*kmsg.OffsetCommitResponse](k, &kmsg.OffsetCommitRequest{
 		Group: k.name, Generation: k.member.Generation, MemberID: k.member.MemberID, InstanceID: &k.name,
 		Topics: []kmsg.OffsetCommitRequestTopic{{Topic: k.name, Partitions: []kmsg.OffsetCommitRequestTopicPartition{
-			{Partition: ofIdempotent, Offset: offset, Metadata: new("by the member")},
+			{Partition: ofIdempotent, Offset: offset, LeaderEpoch: leaderEpoch(offset), Metadata: new("by the member")},
 		}}},
 	}).Topics[0].Partitions[0].ErrorCode)
 }
@@ -209,7 +210,13 @@ func (k *kafkaSession) requireOffset(offset int64, metadata string) {
 	require.NoError(k.t, err)
 	got := offsets[k.name][ofIdempotent]
 	require.Equal(k.t, []any{offset, metadata}, []any{got.At, got.Metadata})
+	if k.keepsEpochs {
+		require.Equal(k.t, leaderEpoch(offset), got.LeaderEpoch)
+	}
 }
+
+// leaderEpoch returns the epoch that is committed with an offset.
+func leaderEpoch(offset int64) int32 { return int32(offset) + 10 }
 
 // openTransaction stages a record and an offset of the member.
 func (k *kafkaSession) openTransaction(offset int64) {
@@ -227,7 +234,7 @@ func (k *kafkaSession) openTransaction(offset int64) {
 		TransactionalID: k.name, ProducerID: id, ProducerEpoch: epoch,
 		Group: k.name, Generation: k.member.Generation, MemberID: k.member.MemberID, InstanceID: &k.name,
 		Topics: []kmsg.TxnOffsetCommitRequestTopic{{Topic: k.name, Partitions: []kmsg.TxnOffsetCommitRequestTopicPartition{
-			{Partition: ofIdempotent, Offset: offset, Metadata: new("by the transaction")},
+			{Partition: ofIdempotent, Offset: offset, LeaderEpoch: leaderEpoch(offset), Metadata: new("by the transaction")},
 		}}},
 	}).Topics[0].Partitions[0].ErrorCode)
 }

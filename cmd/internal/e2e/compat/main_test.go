@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -26,10 +25,6 @@ var releases = []*tree{
 }
 
 var latest = releases[len(releases)-1]
-
-// selected lists the releases whose programs and servers are tested, oldest first: the latest, or in a long run all.
-// Every run tests the data of every release.
-var selected = newestUnlessLong(releases)
 
 // current is the working tree.
 var current = &tree{name: "current", release: migrate.Release}
@@ -50,18 +45,6 @@ func TestMain(m *testing.M) {
 		dbtest.WithSetting("log_min_duration_statement", "2s"))
 }
 
-func newestUnlessLong(trees []*tree) []*tree {
-	if dbtest.IsLong() {
-		return trees
-	}
-	return trees[len(trees)-1:]
-}
-
-// selectedFrom returns the selected releases from a number on.
-func selectedFrom(release int) []*tree {
-	return slices.DeleteFunc(slices.Clone(selected), func(r *tree) bool { return r.release < release })
-}
-
 // tree is a source tree in which bin/regent and bin/extension have been built.
 type tree struct {
 	name, dir  string
@@ -76,8 +59,6 @@ func (r *tree) binary() string          { return r.path("bin/regent") }
 func (r *tree) fixture(name string) string {
 	return current.path(fmt.Sprintf("testdata/compat/release%d/%s", r.release, name))
 }
-
-func withCurrent(trees []*tree) []*tree { return append([]*tree{current}, trees...) }
 
 // buildTrees builds the releases. The Makefile builds the current binary and extension.
 func buildTrees() (err error) {

@@ -17,16 +17,13 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// requireKept fails if list returns an item for a release that it does not return for the current version. The
-// latest release has passed the same tests, so its items include those of the earlier ones, which only a long run lists.
+// requireKept fails if list returns an item for the latest release that it does not return for the current version. That
+// release has passed the same tests, so its items include those of the earlier ones.
 func requireKept(t *testing.T, list func(*tree) []string) {
 	t.Helper()
-	after := list(current)
-	for _, released := range selected {
-		before := list(released)
-		require.NotEmpty(t, before)
-		assert.Empty(t, missing(before, after), "removed or changed since %s", released.name)
-	}
+	after, before := list(current), list(latest)
+	require.NotEmpty(t, before)
+	assert.Empty(t, missing(before, after), "removed or changed since %s", latest.name)
 }
 
 // missing returns the items of before that are not in after, one on each line.
@@ -50,6 +47,7 @@ func search(t *testing.T, dir, extension, pattern string) (found []string) {
 }
 
 func TestReleasedMigrationsAreUnchanged(t *testing.T) {
+	partOfCI(t)
 	forEach(t, releases, func(t *testing.T, released *tree) {
 		entries, err := os.ReadDir(released.path("sql/migrations"))
 		require.NoError(t, err)
@@ -62,6 +60,7 @@ func TestReleasedMigrationsAreUnchanged(t *testing.T) {
 
 // The test is not parallel, because it creates roles, which all databases share.
 func TestSQLSignaturesAreKept(t *testing.T) {
+	partOfCI(t)
 	requireKept(t, func(r *tree) []string {
 		in := newInstallation(t, dbtest.NewEmpty(t).DSN)
 		in.run(r, "", "migrate", "--roles")
@@ -71,6 +70,7 @@ func TestSQLSignaturesAreKept(t *testing.T) {
 }
 
 func TestCommandsAndFlagsAreKept(t *testing.T) {
+	partOfCI(t)
 	t.Parallel()
 	requireKept(t, func(r *tree) []string { return commandLine(t, r) })
 }
@@ -95,6 +95,7 @@ func commandLine(t *testing.T, r *tree, command ...string) (items []string) {
 }
 
 func TestEnvironmentVariablesAreKept(t *testing.T) {
+	partOfCI(t)
 	requireKept(t, func(r *tree) (names []string) {
 		for _, dir := range []string{"api", "cmd", "db", "workers"} {
 			names = append(names, search(t, r.path(dir), ".go", `"(PORT|[A-Z]+(?:_[A-Z0-9]+)+)[",]`)...)
@@ -105,6 +106,7 @@ func TestEnvironmentVariablesAreKept(t *testing.T) {
 
 // The signature tests cover the public names of the hand-written code.
 func TestGeneratedSDKNamesAreKept(t *testing.T) {
+	partOfCI(t)
 	requireKept(t, func(r *tree) []string {
 		return search(t, r.path("api/sdk/ts/src/gen"), ".ts", `(?m)^export (?:async )?(?:type|const|class|function|interface) (\w+)`)
 	})
@@ -115,6 +117,7 @@ func TestGeneratedSDKNamesAreKept(t *testing.T) {
 
 // The fields of a generated Python model are also the positional arguments of its constructor.
 func TestPythonFieldPositionsAreKept(t *testing.T) {
+	partOfCI(t)
 	requireKept(t, func(r *tree) (items []string) {
 		models, err := filepath.Glob(r.path("api/sdk/python/regent/rest/models/*.py"))
 		require.NoError(t, err)
@@ -130,6 +133,7 @@ func TestPythonFieldPositionsAreKept(t *testing.T) {
 }
 
 func TestTypeScriptSignaturesAreKept(t *testing.T) {
+	partOfCI(t)
 	t.Parallel()
 	lister := compileTypeScript(t, current, source(current.path("testdata/compat/signatures.ts")))[0]
 	requireKept(t, func(r *tree) []string {
@@ -138,22 +142,19 @@ func TestTypeScriptSignaturesAreKept(t *testing.T) {
 }
 
 func TestPythonSignaturesAreKept(t *testing.T) {
+	partOfCI(t)
 	t.Parallel()
 	requireKept(t, func(r *tree) []string {
 		lister := preparePython(t, r, source(current.path("testdata/compat/signatures.py")))[0]
-		// These defaults are now None, with which a push still makes 8 attempts and a batch still has up to 100 messages.
-		return slices.DeleteFunc(strings.Split(output(t, lister.command(t)), "\n"), func(item string) bool {
-			return r.release == 1 && item == "Regent.__init__ default tries=8" || strings.HasSuffix(item, "Regent.consume default batch=100")
-		})
+		return strings.Split(output(t, lister.command(t)), "\n")
 	})
 }
 
 func TestHTTPAPIIsKept(t *testing.T) {
+	partOfCI(t)
 	t.Parallel()
-	forEach(t, selected, func(t *testing.T, released *tree) {
-		output(t, exec.Command("go", "-C", current.path(".tools/test/oasdiff"), "tool", "oasdiff", "breaking",
-			released.path("api/openapi.yaml"), current.path("api/openapi.yaml"), "--fail-on", "WARN", "--format", "singleline",
-			"--severity-levels", current.path("testdata/compat/oasdiff-levels.txt"),
-			"--err-ignore", current.path("testdata/compat/oasdiff-accepted.txt")))
-	})
+	output(t, exec.Command("go", "-C", current.path(".tools/test/oasdiff"), "tool", "oasdiff", "breaking",
+		latest.path("api/openapi.yaml"), current.path("api/openapi.yaml"), "--fail-on", "WARN", "--format", "singleline",
+		"--severity-levels", current.path("testdata/compat/oasdiff-levels.txt"),
+		"--err-ignore", current.path("testdata/compat/oasdiff-accepted.txt")))
 }

@@ -27,22 +27,31 @@ func (s source) kind() string {
 	return strings.TrimSuffix(file, filepath.Ext(file))
 }
 
+// isOf reports whether the program was written for a release.
+func (s source) isOf(r *tree) bool { return strings.HasPrefix(string(s), r.fixture("")+"/") }
+
 // startsServer reports whether the program runs a server of its own instead of calling the one that it is given.
 func (s source) startsServer() bool { return s.kind() == "helpers" || s.kind() == "embedded" }
 
 // storesJobs reports whether the program can stop halfway, and leave its jobs to another run.
 func (s source) storesJobs() bool {
-	return slices.Contains([]string{"tasks", "task_options", "arguments"}, s.kind())
+	return slices.Contains([]string{"tasks", "task_options", "arguments", "task_rules", "calls"}, s.kind())
 }
 
 // program is a fixture that has been built with the client of one tree.
 type program struct {
 	source
 	argv, env []string
+	// link, unless nil, must be called before the program runs.
+	link func() ([]byte, error)
 }
 
 // command returns a command that is killed if it hangs or the test ends.
 func (p program) command(t *testing.T, args ...string) *exec.Cmd {
+	if p.link != nil {
+		out, err := p.link()
+		require.NoError(t, err, "%s", out)
+	}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*patience)
 	t.Cleanup(cancel)
 	cmd := exec.CommandContext(ctx, p.argv[0], slices.Concat(p.argv[1:], args)...)
@@ -98,7 +107,7 @@ func (s source) buildPath(client *tree) string {
 }
 
 // sources returns the programs to run with a client. The current one runs all of them, and a released one the newest
-// program of each kind that was written up to its release. One that is not selected only stores jobs.
+// program of each kind that was written up to its release.
 func (l language) sources(t *testing.T, client *tree) (sources []source) {
 	t.Helper()
 	for _, r := range releases[:min(client.release, len(releases))] {
@@ -111,18 +120,17 @@ func (l language) sources(t *testing.T, client *tree) (sources []source) {
 			sources = append(sources, source(path))
 		}
 	}
-	if !slices.Contains(withCurrent(selected), client) {
-		sources = slices.DeleteFunc(sources, func(s source) bool { return !s.storesJobs() })
-	}
+	require.NotEmpty(t, sources)
 	return sources
 }
 
-// compileGo names each source as a file, so that its imports resolve in the module of the client.
-func compileGo(t *testing.T, client *tree, sources ...source) (programs []program) {
+// compileGo names each source as a file, so that its imports resolve in the module of the client. A program is built
+// only when it first runs.
+func compileGo(_ *testing.T, client *tree, sources ...source) (programs []program) {
 	for _, source := range sources {
 		binary := source.buildPath(client)
-		output(t, exec.Command("go", "-C", client.dir, "build", "-trimpath", "-ldflags=-s", "-o", binary, string(source)))
-		programs = append(programs, program{source: source, argv: []string{binary}})
+		build := exec.Command("go", "-C", client.dir, "build", "-trimpath", "-ldflags=-s", "-o", binary, string(source))
+		programs = append(programs, program{source: source, argv: []string{binary}, link: sync.OnceValues(build.CombinedOutput)})
 	}
 	return programs
 }

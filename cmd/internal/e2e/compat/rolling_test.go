@@ -25,7 +25,7 @@ var frequentLoops = [][]string{
 //
 // The server must log no warning afterward, not even for a timeout, so the test does not run beside the others.
 func TestReleasedServerSurvivesMigration(t *testing.T) {
-	forEach(t, selected, func(t *testing.T, released *tree) {
+	forEach(t, selectedServers, func(t *testing.T, released *tree) {
 		programs := slices.DeleteFunc(golang.programs(t, released), func(p program) bool {
 			return p.startsServer() || p.kind() == "batch_worker" // it needs an unordered queue
 		})
@@ -65,7 +65,8 @@ func TestReleasedServerSurvivesMigration(t *testing.T) {
 			in.requireEveryTick()
 		}
 		if released.release >= 5 {
-			in.storeJobs(released.jobCases(), jobKinds).finish()
+			throughServer := slices.DeleteFunc(slices.Clone(jobKinds), func(k jobKind) bool { return !k.overHTTP })
+			in.storeJobs(released, released.jobCases(), throughServer).finish()
 		}
 		if released.release >= 4 {
 			kafka.finish()
@@ -87,6 +88,7 @@ func TestReleasedServerSurvivesMigration(t *testing.T) {
 
 // The next release is imitated by a migration, a changed function and its rows in the history.
 func TestServerStartsOnLaterSchema(t *testing.T) {
+	partOfCI(t)
 	t.Parallel()
 	in := install(t, current)
 	in.exec(`ALTER TABLE queen.queues ADD COLUMN later int;

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
 )
 
 // djangoProjects lists the projects, with what they print when they finish their jobs.
@@ -25,6 +27,7 @@ duplicates True True
 returned 7-en 8-de Bonn Köln/Süd Ada
 failure __main__.convert ['intro.mov']
 `},
+	{7, "with_schedules.py", "fired Europe/Berlin\nfired Europe/Berlin\nduplicate True\nreturned 8 6 sent Zoë-fr\n"},
 }
 
 // Applications keep the references and result ids of the jobs that they have stored with a release. They then move to the
@@ -33,17 +36,23 @@ failure __main__.convert ['intro.mov']
 // Old workers also receive the jobs of new producers, so the current client must store them in the same form.
 func TestTasksSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	forEach(t, releases[4:], func(t *testing.T, released *tree) {
+	trees := releases
+	if !testsLatest {
+		trees = selected
+	}
+	forEach(t, between(5, latest.release, trees), func(t *testing.T, released *tree) {
 		in := install(t, released)
 		stop := in.serve(released)
 		references := in.storeTasks(slices.Concat(djangoPrograms(t, released, released), taskPrograms(t, released, released)))
 		form := in.storedForm()
 		stop()
-		in.finishTasks(djangoPrograms(t, released, current), references)
-		stop = in.serve(current)
-		in.finishTasks(taskPrograms(t, released, current), references)
-		in.run(current, "", "verify")
-		stop()
+		if testsLatest { // the long run needs only the form
+			in.finishTasks(djangoPrograms(t, released, current), references)
+			stop = in.serve(current)
+			in.finishTasks(taskPrograms(t, released, current), references)
+			in.run(current, "", "verify")
+			stop()
+		}
 		if !slices.Contains(selected, released) {
 			return
 		}
@@ -58,6 +67,12 @@ func TestTasksSurviveUpgrade(t *testing.T) {
 	})
 }
 
+// storesWith reports whether a release stores jobs with the programs of a given one. An older release has only its own, so
+// that the cost of each does not grow with their number.
+func (r *tree) storesWith(release int) bool {
+	return release == r.release || release < r.release && (r == latest || dbtest.IsExploring())
+}
+
 // taskProgram is a program that stores jobs in one run and finishes them in another.
 type taskProgram struct {
 	program
@@ -69,7 +84,7 @@ type taskProgram struct {
 func taskPrograms(t *testing.T, released, client *tree) (programs []taskProgram) {
 	for _, l := range languages {
 		for _, p := range l.programs(t, client) {
-			if script := scripts[p.kind()]; p.storesJobs() && script.oldestServer <= released.release {
+			if script := scripts[p.kind()]; p.storesJobs() && released.storesWith(script.oldestServer) {
 				programs = append(programs, taskProgram{p, client, l.name + "-" + p.kind(), script.output})
 			}
 		}
@@ -84,7 +99,7 @@ func djangoPrograms(t *testing.T, released, client *tree) (programs []taskProgra
 	installing.Unlock()
 	require.NoError(t, err)
 	for _, project := range djangoProjects {
-		if project.release <= released.release {
+		if released.storesWith(project.release) {
 			p := preparePython(t, client, source(releases[project.release-1].fixture("django_project/"+project.file)))[0]
 			p.argv[0] = python
 			programs = append(programs, taskProgram{p, client, "django", project.output})

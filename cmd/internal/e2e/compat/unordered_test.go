@@ -115,7 +115,7 @@ var ackStyles = map[string]func(acks []map[string]any) (path string, bodies []ma
 // queues, and asks the database for the messages of plain pops and of workers in the same way. TestClients runs the workers.
 func TestUnorderedQueueOnReleasedServer(t *testing.T) {
 	t.Parallel()
-	forEach(t, selectedFrom(4), testUnorderedQueue)
+	forEach(t, between(4, latest.release, selectedServers), testUnorderedQueue)
 }
 
 func testUnorderedQueue(t *testing.T, server *tree) {

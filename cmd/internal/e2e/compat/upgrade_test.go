@@ -14,8 +14,8 @@ import (
 	"regent.local/regent/db/dbtest/overlay"
 )
 
-// Every run checks the data of every release.
 func TestUpgradeByMigration(t *testing.T) {
+	partOfCI(t)
 	t.Parallel()
 	forEach(t, releases, func(t *testing.T, released *tree) {
 		in := install(t, released)
@@ -31,12 +31,19 @@ func TestUpgradeByExtension(t *testing.T) {
 		require.NoError(t, os.CopyFS(server.ExtensionDir, os.DirFS(released.path("bin/extension"))))
 		in.exec(`CREATE EXTENSION regent`)
 		in.logIn(released)
-		// The update script has the same migrations, so two kinds of queue suffice.
-		testUpgrade(t, in, released, jobKinds[:2], func() {
+		update := func() {
 			require.NoError(t, os.Remove(filepath.Join(server.ExtensionDir, "regent.control")))
 			require.NoError(t, os.CopyFS(server.ExtensionDir, os.DirFS(current.path("bin/extension"))))
 			in.exec(`ALTER EXTENSION regent UPDATE`)
-		})
+		}
+		// The update script has the migrations of TestUpgradeByMigration, so a part of its data suffices.
+		if released == latest || dbtest.IsExploring() {
+			testUpgrade(t, in, released, jobKinds[:2], update)
+			return
+		}
+		in.storeFixtures(released)
+		in.requireUnchanged(released, update)
+		in.runFixtures(released, "after.sql")
 	})
 }
 
@@ -52,17 +59,20 @@ func testUpgrade(t *testing.T, in *installation, released *tree, kinds []jobKind
 	tenant := in.storeForTenant(released)
 	var jobs storedJobs
 	if released.release >= 5 {
-		jobs = in.storeJobs(slices.Concat(released.jobCases(), slowJobCases), kinds)
+		jobs = in.storeJobs(released, slices.Concat(released.jobCases(), slowJobCases), kinds)
+	}
+	if released.release >= 7 {
+		jobs = append(jobs, in.storeJobs(released, []jobCase{replayedFromSpool}, kinds)...)
 	}
 	if released.release >= 2 {
 		in.scheduleTimers()
 		in.interruptCSVPush(released)
 	}
 	if released.release >= 5 {
-		jobs = append(jobs, in.storeJobs([]jobCase{dueTimers}, kinds)...)
+		jobs = append(jobs, in.storeJobs(released, []jobCase{dueTimers}, kinds)...)
 	}
 	if released.release >= 6 {
-		jobs = append(jobs, in.storeJobs([]jobCase{failureHook}, kinds)...)
+		jobs = append(jobs, in.storeJobs(released, []jobCase{failureHook}, kinds)...)
 	}
 	var kafka *kafkaSession
 	if released.release >= 4 {
@@ -75,11 +85,8 @@ func testUpgrade(t *testing.T, in *installation, released *tree, kinds []jobKind
 	}
 	stop()
 
-	before := in.snapshot(released)
-	upgrade()
-	require.Equal(t, before, in.snapshot(released))
+	in.requireUnchanged(released, upgrade)
 	jobs.unencrypted().requireKept() // before maintenance can convert anything
-	in.run(current, "", "verify")    // after.sql consumes much of the data
 	in.runFixtures(released, "after.sql")
 
 	stop = in.serve(current)
@@ -110,6 +117,9 @@ func testUpgrade(t *testing.T, in *installation, released *tree, kinds []jobKind
 		kafka.finish()
 		in.requireFeedCopies()
 	}
+	if released.release >= 7 {
+		in.redriveFromGaps()
+	}
 	jobs.finish()
 	if released.release >= 2 {
 		stop()
@@ -125,6 +135,17 @@ func (in *installation) storeFixtures(released *tree) {
 		in.exec(`CALL queen.run_maintenance_v1()`)
 	}
 	in.releaseBehindScan()
+}
+
+// requireUnchanged requires that an upgrade leaves the data of storeFixtures as it is.
+func (in *installation) requireUnchanged(released *tree, upgrade func()) {
+	if released.release >= 7 {
+		in.exec(readFile(in.t, released.fixture("format.sql")))
+	}
+	before := in.snapshot(released)
+	upgrade()
+	require.Equal(in.t, before, in.snapshot(released))
+	in.run(current, "", "verify")
 }
 
 // runFixtures runs an SQL file of a release and of all earlier ones.
@@ -154,13 +175,18 @@ func (in *installation) releaseBehindScan() {
 	in.exec(`SELECT queen.ack_v1(partition_id, ARRAY[transaction_id], lease_id, 'courier', 'retry') FROM parcels WHERE partition = 'returned'`)
 }
 
+// pausePushes makes the server spool its pushes, or stop doing so.
+func (in *installation) pausePushes(paused bool) {
+	// After a change over HTTP, a released server's periodic read can briefly restore the old value, so wait for that read.
+	in.exec(`SELECT queen.set_maintenance_v1(p_push_paused => $1)`, paused)
+	await(in.t, "the server to read the switch", func() bool {
+		return strings.Contains(in.request("GET", "/system/shared-state", ""), fmt.Sprintf(`"maintenance_mode":%t`, paused))
+	})
+}
+
 // spoolMessages returns the reference of the first message for the queue late, if the server gives one.
 func (in *installation) spoolMessages() string {
-	// After a change over HTTP, a released server's periodic read can briefly restore the old value, so wait for that read.
-	in.exec(`SELECT queen.set_maintenance_v1(p_push_paused => true)`)
-	await(in.t, "paused pushes", func() bool {
-		return strings.Contains(in.request("GET", "/system/shared-state", ""), `"maintenance_mode":true`)
-	})
+	in.pausePushes(true)
 	spooled := in.request("POST", "/push", `{"items":[{"queue":"vault","payload":"spooled"},
 		{"queue":"late","payload":1.50},{"queue":"late","payload":2,"transactionId":"two"}]}`)
 	require.Equal(in.t, 3, strings.Count(spooled, `"buffered"`))
@@ -169,10 +195,14 @@ func (in *installation) spoolMessages() string {
 
 func (in *installation) drainSpool() {
 	in.request("POST", "/system/maintenance", `{"enabled":false}`)
+	in.awaitEmptySpool()
+	require.Equal(in.t, []string{"1.50", "2"}, in.pop("late"))
+}
+
+func (in *installation) awaitEmptySpool() {
 	await(in.t, "an empty spool", func() bool {
 		return strings.Contains(in.request("GET", "/system/maintenance", ""), `"bufferedMessages":0`)
 	})
-	require.Equal(in.t, []string{"1.50", "2"}, in.pop("late"))
 }
 
 // spoolHeaders adds to the spool of spoolMessages. The queue is spread, which the spool leaves to the database.
@@ -195,6 +225,15 @@ func (in *installation) requireFeedCopies() {
 	want := in.query(`SELECT payload::text FROM queen.read_v1('accounts', 'anna')`)
 	await(in.t, "the feed", func() bool { return len(in.query(copies)) >= len(want) })
 	require.Equal(in.t, want, in.query(copies))
+}
+
+// redriveFromGaps runs the dead letters of before.sql whose messages retention has removed. after.sql cannot, because pushes
+// are still paused.
+func (in *installation) redriveFromGaps() {
+	const deadLetters = `FROM gaps g, LATERAL queen.get_job_v2(g.reference) j WHERE g.i = 3`
+	in.exec(`SELECT queen.replay_dead_letter_v1(j.dead_letter_id) ` + deadLetters)
+	require.Equal(in.t, []string{"{3}", "{3}"}, in.query(`SELECT pg_temp.run_jobs(queue)::text FROM gaps WHERE i = 3`))
+	require.Equal(in.t, []string{"completed", "completed"}, in.query(`SELECT j.state `+deadLetters))
 }
 
 const otherTenant = "b0000000-0000-4000-8000-000000000001"
