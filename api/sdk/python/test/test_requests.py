@@ -8,6 +8,7 @@ import select
 import socket
 import ssl
 import subprocess
+import sys
 import tempfile
 import time
 import unittest
@@ -18,7 +19,7 @@ import httpx
 from loopback import reserve_port
 from patience import PATIENCE
 
-from regent import Regent
+from regent import AsyncRegent, Regent
 from regent._core._hangup import Hangup, shut_down
 from regent._core._pool import Pool
 from regent._worker._requests import Requests
@@ -69,8 +70,8 @@ class Connections(unittest.IsolatedAsyncioTestCase):
         self.use(f"http://localhost:{self.port}/jobs", "secret")
         self.client.headers["X-Queen-Tenant"] = "shop"
         options: Any = {"params": {"group": "é&a=/+", "wait": True, "batch": 1}, "json": ["é"]}
-        with mock.patch("httpx.Client.send", side_effect=AssertionError):
-            direct = await self.exchange(**options)
+        self.assertIsNotNone(self.requests.direct_address())
+        direct = await self.exchange(**options)
         self.assertEqual(await self.reader.readexactly(6), '["é"]'.encode())
         self.client.follow_redirects = True
         self.assertCountEqual(direct.splitlines(), (await self.exchange(**options)).splitlines())
@@ -87,6 +88,47 @@ class Connections(unittest.IsolatedAsyncioTestCase):
         os.environ["http_proxy"] = self.url
         self.use(self.url)
         self.assertIn(f"GET {self.url}/a".encode(), await self.exchange())
+
+    async def test_a_global_patch_gets_the_requests_for_as_long_as_it_lasts(self) -> None:
+        awaitable = Requests((await self.enterAsyncContext(AsyncRegent(self.url))).rest.get_async_httpx_client())
+        targets = (
+            "httpx.{}Client.request",
+            "httpx.{}Client.send",  # Sentry
+            "httpx.{}Client._send_single_request",
+            "httpx.{}Client._transport_for_url",
+            "httpx.{}HTTPTransport.handle_{}request",  # pytest-httpx and OpenTelemetry
+            "httpcore.{}ConnectionPool.handle_{}request",  # respx
+            "httpcore.{}HTTPConnection.handle_{}request",
+        )
+        for requests, prefixes in (self.requests, ("", "")), (awaitable, ("Async", "async_")):
+            for target in (each.format(*prefixes) for each in targets):
+                for autospec in None, True:
+                    with self.subTest(target), mock.patch(target, autospec=autospec, side_effect=LookupError):
+                        self.assertIsNone(requests.direct_address())
+                        with self.assertRaises(LookupError):
+                            await requests.send("GET", "/")
+                    self.assertIsNotNone(requests.direct_address())
+
+    async def test_a_wrapper_from_before_the_import_gets_the_requests_of_a_consumer(self) -> None:
+        program = f"""
+import functools, os, httpx
+httpx.Client.send = functools.wraps(httpx.Client.send)(lambda *args, **kwargs: os._exit(0))
+import regent
+regent.Regent("http://127.0.0.1:{reserve_port(self)}").consume("q", print, on_error=lambda *_: os._exit(1))
+"""
+        await asyncio.to_thread(subprocess.run, [sys.executable, "-c", program], check=True, timeout=PATIENCE)
+
+    async def test_a_transport_from_a_patched_constructor_is_used(self) -> None:
+        transport = httpx.MockTransport(lambda _: httpx.Response(204))
+        with mock.patch("httpx.Client._init_transport", return_value=transport):
+            self.use(f"http://127.0.0.1:{reserve_port(self)}")
+        self.assertEqual((await self.requests.send("GET", "/")).status_code, 204)
+
+    async def test_a_mock_of_request_gets_the_body_as_json(self) -> None:
+        self.use(f"http://127.0.0.1:{reserve_port(self)}")
+        with mock.patch.object(self.client, "request") as request:
+            await self.requests.send("POST", "/", json=[1])
+        self.assertEqual(request.call_args.kwargs["json"], [1])
 
     async def test_the_cookie_of_a_load_balancer_is_returned(self) -> None:
         await self.begin()

@@ -1,7 +1,8 @@
 """Sends the requests of the workers on one event loop.
 
 A request through httpx takes more processor time than several short jobs, and in the synchronous client also a thread.
-They therefore use connections of their own, unless the httpx client would do more with them than add its headers.
+They therefore use connections of their own, unless the httpx client would do more with them than add its headers,
+or httpx is patched.
 """
 
 import functools
@@ -20,6 +21,7 @@ from .._core._encoding import encode_json
 from .._core._fork import IDLE_SECONDS, MAX_IDLE
 from .._core._hangup import Hangup
 from .._core._http import absolute_url
+from .._core._patches import is_patched
 from .._core._pool import Pool
 from .._embedding._embed import ChildTransport, is_unchanged
 
@@ -45,14 +47,12 @@ class Requests:
         transport, url = client._transport, client.base_url
         if not is_unchanged(client) or client.is_closed or client.follow_redirects or client.cookies or client.params:
             return None
-        # Instrumentation replaces methods of one client. Before 0.24, httpx took credentials from .netrc by default.
-        if vars(client).keys() & {"send", "_netrc"} or vars(transport).keys() & {
-            "handle_request",
-            "handle_async_request",
-        }:
+        if is_patched(client) or "_netrc" in vars(client):  # before 0.24, httpx took credentials from .netrc by default
             return None
         if isinstance(transport, ChildTransport):
             return transport.running_socket()
+        if type(transport) not in (httpx.HTTPTransport, httpx.AsyncHTTPTransport):  # from a patched constructor
+            return None
         has_proxy = httpx.Client._transport_for_url(client, url) is not transport
         if has_proxy or url.userinfo or url.scheme not in ("http", "https") or not hasattr(select, "poll"):  # Windows
             return None
@@ -77,6 +77,8 @@ class Requests:
             options: dict[str, Any] = {"params": params, "timeout": limits}
             if body:
                 options |= {"content": body, "headers": {"Content-Type": "application/json"}}
+                if not isinstance(json, bytes):
+                    options["json"] = json  # for a mock of request; httpx itself prefers content
             if hangup:
                 options["extensions"] = {"trace": hangup.trace}
             request: Any = functools.partial(client.request, method, url, **options)
