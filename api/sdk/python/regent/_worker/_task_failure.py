@@ -47,6 +47,9 @@ class Failure(Generic[V]):
     headers: dict[str, str] = field(default_factory=dict, compare=False)
     """Those of the job, except for Regent's own."""
 
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        vars(self).update({"headers": {}} | state)  # a pickle of release 6 has none
+
 
 def application_headers(headers: Mapping[str, str]) -> dict[str, str]:
     """Return the headers that a failed job passes on to its hook."""

@@ -5,7 +5,30 @@ rest of the client.
 """
 
 from importlib import import_module
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any, TypeVar
+
+import attrs
+
+from ..types import UNSET, Unset
+
+_Model = TypeVar("_Model", bound=type)
+
+
+def _restorable(model: _Model) -> _Model:
+    """Let a model read the pickles of releases in which it had fewer fields."""
+    setattr(model, "__setstate__", _restore)
+    return model
+
+
+def _restore(self: Any, state: dict[str, Any]) -> None:
+    for field in attrs.fields(type(self)):
+        value = state.get(field.name, field.default)
+        if type(value) is attrs.Factory:
+            value = value.factory()
+        elif value is attrs.NOTHING or isinstance(value, Unset):
+            value = UNSET  # == and to_dict recognize only this instance
+        object.__setattr__(self, field.name, value)
+
 
 _MODULES = {
     "AckBatchRequest": "ack_batch_request",

@@ -10,9 +10,12 @@ if TYPE_CHECKING:
     from ..models.failed_files import FailedFiles
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="BufferStats")
 
 
+@_restorable
 @_attrs_define
 class BufferStats:
     """

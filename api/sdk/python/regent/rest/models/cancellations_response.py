@@ -10,9 +10,12 @@ if TYPE_CHECKING:
     from ..models.canceled_message import CanceledMessage
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="CancellationsResponse")
 
 
+@_restorable
 @_attrs_define
 class CancellationsResponse:
     """

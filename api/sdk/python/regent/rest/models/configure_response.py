@@ -15,9 +15,12 @@ if TYPE_CHECKING:
     from ..models.retention_preview import RetentionPreview
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="ConfigureResponse")
 
 
+@_restorable
 @_attrs_define
 class ConfigureResponse:
     """

@@ -14,9 +14,12 @@ if TYPE_CHECKING:
     from ..models.retry_count import RetryCount
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="DeadLetterSignatures")
 
 
+@_restorable
 @_attrs_define
 class DeadLetterSignatures:
     """

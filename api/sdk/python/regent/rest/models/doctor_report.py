@@ -10,9 +10,12 @@ if TYPE_CHECKING:
     from ..models.doctor_finding import DoctorFinding
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="DoctorReport")
 
 
+@_restorable
 @_attrs_define
 class DoctorReport:
     """

@@ -10,9 +10,12 @@ if TYPE_CHECKING:
     from ..models.enqueued_job import EnqueuedJob
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="EnqueueResponse")
 
 
+@_restorable
 @_attrs_define
 class EnqueueResponse:
     """

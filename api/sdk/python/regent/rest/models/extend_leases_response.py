@@ -10,9 +10,12 @@ if TYPE_CHECKING:
     from ..models.lease_extension import LeaseExtension
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="ExtendLeasesResponse")
 
 
+@_restorable
 @_attrs_define
 class ExtendLeasesResponse:
     """

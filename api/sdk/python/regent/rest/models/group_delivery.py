@@ -15,9 +15,12 @@ if TYPE_CHECKING:
     from ..models.delivery_error_type_0 import DeliveryErrorType0
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="GroupDelivery")
 
 
+@_restorable
 @_attrs_define
 class GroupDelivery:
     """

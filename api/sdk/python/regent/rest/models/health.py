@@ -10,9 +10,12 @@ from ..models.health_database import HealthDatabase
 from ..models.health_status import HealthStatus
 from ..types import UNSET, Unset
 
+from . import _restorable
+
 T = TypeVar("T", bound="Health")
 
 
+@_restorable
 @_attrs_define
 class Health:
     """
@@ -23,6 +26,7 @@ class Health:
         status (HealthStatus):
         version (str):
         read_only (bool | Unset): The server was started with --read-only and rejects writes.
+        commit (str | Unset): The commit from which the server was built, if that is known.
     """
 
     database: HealthDatabase
@@ -30,6 +34,7 @@ class Health:
     status: HealthStatus
     version: str
     read_only: bool | Unset = UNSET
+    commit: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -43,6 +48,8 @@ class Health:
 
         read_only = self.read_only
 
+        commit = self.commit
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -55,6 +62,8 @@ class Health:
         )
         if read_only is not UNSET:
             field_dict["readOnly"] = read_only
+        if commit is not UNSET:
+            field_dict["commit"] = commit
 
         return field_dict
 
@@ -71,12 +80,15 @@ class Health:
 
         read_only = d.pop("readOnly", UNSET)
 
+        commit = d.pop("commit", UNSET)
+
         health = cls(
             database=database,
             engine=engine,
             status=status,
             version=version,
             read_only=read_only,
+            commit=commit,
         )
 
         health.additional_properties = d

@@ -10,9 +10,12 @@ if TYPE_CHECKING:
     from ..models.kv_operation import KVOperation
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="KVRequest")
 
 
+@_restorable
 @_attrs_define
 class KVRequest:
     """

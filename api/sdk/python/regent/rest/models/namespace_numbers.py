@@ -10,9 +10,12 @@ if TYPE_CHECKING:
     from ..models.label_messages import LabelMessages
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="NamespaceNumbers")
 
 
+@_restorable
 @_attrs_define
 class NamespaceNumbers:
     """

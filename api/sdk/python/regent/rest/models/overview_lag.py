@@ -10,9 +10,12 @@ if TYPE_CHECKING:
     from ..models.lag_numbers import LagNumbers
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="OverviewLag")
 
 
+@_restorable
 @_attrs_define
 class OverviewLag:
     """

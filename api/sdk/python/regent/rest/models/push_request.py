@@ -10,9 +10,12 @@ if TYPE_CHECKING:
     from ..models.push_item import PushItem
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="PushRequest")
 
 
+@_restorable
 @_attrs_define
 class PushRequest:
     """

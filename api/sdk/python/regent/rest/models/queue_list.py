@@ -10,9 +10,12 @@ if TYPE_CHECKING:
     from ..models.queue_summary import QueueSummary
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="QueueList")
 
 
+@_restorable
 @_attrs_define
 class QueueList:
     """

@@ -15,9 +15,12 @@ if TYPE_CHECKING:
     from ..models.retention_range import RetentionRange
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="RetentionSeries")
 
 
+@_restorable
 @_attrs_define
 class RetentionSeries:
     """

@@ -10,9 +10,12 @@ if TYPE_CHECKING:
     from ..models.sink_status import SinkStatus
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="SinkList")
 
 
+@_restorable
 @_attrs_define
 class SinkList:
     """

@@ -10,9 +10,12 @@ if TYPE_CHECKING:
     from ..models.stats_point import StatsPoint
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="StatsHistory")
 
 
+@_restorable
 @_attrs_define
 class StatsHistory:
     """

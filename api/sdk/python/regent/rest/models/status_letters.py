@@ -10,9 +10,12 @@ if TYPE_CHECKING:
     from ..models.letter_error import LetterError
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="StatusLetters")
 
 
+@_restorable
 @_attrs_define
 class StatusLetters:
     """

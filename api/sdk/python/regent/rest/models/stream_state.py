@@ -10,9 +10,12 @@ if TYPE_CHECKING:
     from ..models.stream_state_row import StreamStateRow
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="StreamState")
 
 
+@_restorable
 @_attrs_define
 class StreamState:
     """

@@ -10,9 +10,12 @@ if TYPE_CHECKING:
     from ..models.leaf import Leaf
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="SystemValuesMemoryStruct")
 
 
+@_restorable
 @_attrs_define
 class SystemValuesMemoryStruct:
     """

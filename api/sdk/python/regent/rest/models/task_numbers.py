@@ -10,9 +10,12 @@ if TYPE_CHECKING:
     from ..models.label_messages import LabelMessages
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="TaskNumbers")
 
 
+@_restorable
 @_attrs_define
 class TaskNumbers:
     """

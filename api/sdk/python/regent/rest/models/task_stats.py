@@ -16,9 +16,12 @@ if TYPE_CHECKING:
     from ..models.unfinished_jobs import UnfinishedJobs
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="TaskStats")
 
 
+@_restorable
 @_attrs_define
 class TaskStats:
     """

@@ -14,9 +14,12 @@ if TYPE_CHECKING:
     from ..models.transaction_operation import TransactionOperation
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="TransactionRequest")
 
 
+@_restorable
 @_attrs_define
 class TransactionRequest:
     """

@@ -15,9 +15,12 @@ if TYPE_CHECKING:
     from ..models.kv_entry import KVEntry
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="TransactionResult")
 
 
+@_restorable
 @_attrs_define
 class TransactionResult:
     """

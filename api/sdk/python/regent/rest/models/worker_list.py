@@ -10,9 +10,12 @@ if TYPE_CHECKING:
     from ..models.listed_worker import ListedWorker
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="WorkerList")
 
 
+@_restorable
 @_attrs_define
 class WorkerList:
     """

@@ -14,9 +14,12 @@ if TYPE_CHECKING:
     )
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="WorkerReportResponse")
 
 
+@_restorable
 @_attrs_define
 class WorkerReportResponse:
     """

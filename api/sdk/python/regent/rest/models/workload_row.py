@@ -14,9 +14,12 @@ if TYPE_CHECKING:
     from ..models.workload_window import WorkloadWindow
 
 
+from . import _restorable
+
 T = TypeVar("T", bound="WorkloadRow")
 
 
+@_restorable
 @_attrs_define
 class WorkloadRow:
     """
