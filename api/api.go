@@ -17,12 +17,14 @@ import (
 
 	"regent.local/regent/api/internal/admission"
 	"regent.local/regent/api/internal/components"
+	"regent.local/regent/api/internal/httpapi"
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
+	"regent.local/regent/db/migrate"
 )
 
 // Server serves the API. Create one with New and call Run, or give Handler to an http.Server and
@@ -72,7 +74,7 @@ func New(cfg Config, conns *pgxpool.Pool, log *slog.Logger) (*Server, error) {
 	if err := s.buildHandler(); err != nil {
 		return nil, errors.Join(err, s.closeResources())
 	}
-	s.handler = s.withConsole(s.handler)
+	s.handler = httpapi.NameRelease(migrate.Release, s.withConsole(s.handler))
 	s.web = s.httpServer()
 	if s.parts.Spool != nil {
 		if err := s.parts.Pause.Read(context.Background()); err != nil {

@@ -109,6 +109,7 @@ func (s *Server) buildMetrics() {
 		Port: s.cfg.Port, Waiting: p.Waiting.Waiting, PoolStat: p.Pool.Pgx().Stat,
 	}, p.Counters)
 	p.Exporter = metrics.NewExporter(metrics.ExporterConfig{
+		Version: s.cfg.Version, Commit: s.cfg.Commit,
 		MaxLagSeries: s.cfg.MetricsLimit, PushPaused: p.Pause.PushPaused, AdmissionStats: p.Budget.Stats,
 		DatabaseUnavailable: p.Producer.DatabaseUnavailable, SpoolStats: p.Spool.Stats, Go: s.tasks.Go,
 	}, p.Collector, p.Pool, s.log)
@@ -117,7 +118,7 @@ func (s *Server) buildMetrics() {
 func (s *Server) buildHandler() (err error) {
 	c, p := s.cfg, &s.parts
 	s.handler, p.OpenAPI, err = httpapi.New(httpapi.Config{
-		Version: c.Version, MaxBodyBytes: c.MaxBodyBytes, BodyTimeout: c.BodyTimeout, AcquireTimeout: c.AcquireTimeout,
+		Version: c.Version, Commit: c.Commit, MaxBodyBytes: c.MaxBodyBytes, BodyTimeout: c.BodyTimeout, AcquireTimeout: c.AcquireTimeout,
 		PopTimeout: c.PopTimeout, SubscriptionMode: c.SubscriptionMode, MaxItems: c.MaxItems,
 		CORSOrigins: c.CORSOrigins, AuthRequired: c.Guarded(), Loopback: c.local(), ReadOnly: c.ReadOnly, MaxReplicaLag: c.MaxReplicaLag,
 	}, httpapi.Deps{

@@ -31,7 +31,8 @@ type Config struct {
 	TLSCert      string // REGENT_TLS_CERT: PEM file; with TLSKey the API speaks TLS only
 	TLSKey       string // REGENT_TLS_KEY: PEM file
 	Console      string // REGENT_CONSOLE: on, read-only or off
-	Version      string // build version, shown by /health and in the document
+	Version      string // shown by /health, the console, the metrics and the document; by default that of the release
+	Commit       string // of the build, shown beside Version; empty if unknown
 
 	Kafka           bool   // set by REGENT_KAFKA_PORT: the server process also listens for Kafka clients
 	KafkaPort       int    // REGENT_KAFKA_PORT: 0 picks a free one
@@ -142,7 +143,7 @@ type Ignored struct {
 // DefaultConfig returns the settings for an empty environment.
 func DefaultConfig() Config {
 	return Config{
-		BindAddr: "127.0.0.1", Port: 6632, MaxBodyBytes: 64 << 20, Version: "dev", Console: ConsoleOn,
+		BindAddr: "127.0.0.1", Port: 6632, MaxBodyBytes: 64 << 20, Version: releaseVersion(), Console: ConsoleOn,
 		MaxItems: 250_000, MaxInflightBytes: 96 << 20,
 		PopTimeout: 30 * time.Second, PopWaitInitial: 100 * time.Millisecond, PopWaitThreshold: 3,
 		PopWaitFactor: 2, PopWaitMax: time.Second, SubscriptionMode: "new",

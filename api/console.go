@@ -28,5 +28,9 @@ func (s *Server) withConsole(api http.Handler) http.Handler {
 		return api
 	}
 	readOnly := s.cfg.ReadOnly || s.cfg.Console == ConsoleReadOnly
-	return console.New(console.Config{ReadOnly: readOnly, UserHeader: s.cfg.ConsoleUserHeader, Version: s.cfg.Version, Log: s.log}, api)
+	version := s.cfg.Version
+	if s.cfg.Commit != "" {
+		version += " (" + s.cfg.Commit + ")"
+	}
+	return console.New(console.Config{ReadOnly: readOnly, UserHeader: s.cfg.ConsoleUserHeader, Version: version, Log: s.log}, api)
 }

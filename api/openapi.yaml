@@ -2639,6 +2639,9 @@ components:
       type: object
     Health:
       properties:
+        commit:
+          description: The commit from which the server was built, if that is known.
+          type: string
         database:
           description: connected means that the database responds and, unless readOnly is set, accepts writes.
           enum:
@@ -11954,7 +11957,7 @@ info:
   license:
     name: Apache-2.0
   title: Regent
-  version: dev
+  version: 0.8.0
 openapi: 3.1.0
 paths:
   /api/v1/ack:

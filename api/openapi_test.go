@@ -18,13 +18,13 @@ import (
 
 func TestCommittedOpenAPIDocumentIsCurrent(t *testing.T) {
 	t.Parallel()
-	made, err := api.OpenAPI("dev", "/openapi.yaml")
+	made, err := api.OpenAPI(api.DefaultConfig().Version, "/openapi.yaml")
 	require.NoError(t, err)
 	committed, err := os.ReadFile("openapi.yaml")
 	require.NoError(t, err)
 	require.Equal(t, string(bytes.TrimSpace(committed)), string(bytes.TrimSpace(made)), "run make generate")
 
-	ts := apitest.NewServer(t, func(c *api.Config) { c.Version = "dev" })
+	ts := apitest.NewServer(t)
 	require.Equal(t, string(bytes.TrimSuffix(made, []byte{'\n'})), string(ts.Get("/openapi.yaml").Body))
 }
 

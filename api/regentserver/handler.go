@@ -10,6 +10,7 @@ import (
 
 	"regent.local/regent/api/internal/httpapi"
 	"regent.local/regent/api/wire"
+	"regent.local/regent/db/migrate"
 )
 
 // Handler returns the API, its reference and the console, for requests whose paths begin with prefix:
@@ -21,7 +22,7 @@ import (
 func (s *Server) Handler(prefix string) http.Handler {
 	prefix = strings.TrimSuffix(path.Join("/", prefix), "/")
 	routes := http.StripPrefix(prefix, s.admit(s.api.Handler()))
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return httpapi.NameRelease(migrate.Release, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if prefix != "" && r.URL.Path == prefix {
 			// The console's links are relative. So is this one, in case a proxy has removed a further prefix.
 			w.Header().Set("Location", "./"+path.Base(r.URL.EscapedPath())+"/")
@@ -30,12 +31,12 @@ func (s *Server) Handler(prefix string) http.Handler {
 		}
 		// The API changes the headers and the URL of its request, which the application's middleware may still read.
 		routes.ServeHTTP(w, r.Clone(httpapi.Mounted(r.Context())))
-	})
+	}))
 }
 
 // admit lets Close wait for the requests of a handler, and refuses those that come later.
 func (s *Server) admit(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return httpapi.NameRelease(migrate.Release, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !s.requests.begin() {
 			// Another process of the application may answer the next attempt.
 			w.Header().Set("Retry-After", "1")
@@ -46,7 +47,7 @@ func (s *Server) admit(next http.Handler) http.Handler {
 		}
 		defer s.requests.running.Done()
 		next.ServeHTTP(w, r)
-	})
+	}))
 }
 
 // requests counts the running requests that did not come through Serve.

@@ -2,6 +2,7 @@ package regentserver
 
 import (
 	"context"
+	"fmt"
 	"html"
 	"io"
 	"net/http"
@@ -16,6 +17,7 @@ import (
 
 	regent "regent.local/regent/api/sdk/go"
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/migrate"
 )
 
 const prefix = "/admin/jobs"
@@ -122,4 +124,20 @@ func TestAPIUnderAPrefix(t *testing.T) {
 		require.NoError(t, response.Body.Close())
 		require.Equal(t, http.StatusForbidden, response.StatusCode, route)
 	}
+}
+
+func TestEmbeddedServerNamesItsRelease(t *testing.T) {
+	t.Parallel()
+	s := start(t, Options{DSN: dbtest.New(t).DSN})
+	get := func(path string) *httptest.ResponseRecorder {
+		response := httptest.NewRecorder()
+		s.Handler("/jobs").ServeHTTP(response, httptest.NewRequest(http.MethodGet, path, nil))
+		require.Equal(t, []string{fmt.Sprint(migrate.Release)}, response.Result().Header.Values("Regent-Release"), path)
+		return response
+	}
+	require.Contains(t, get("/jobs/health").Body.String(), fmt.Sprintf(`"version":"0.%d.0"`, migrate.Release))
+	require.Equal(t, http.StatusTemporaryRedirect, get("/jobs").Code)
+	require.Equal(t, http.StatusNotFound, get("/other").Code)
+	require.NoError(t, s.Close())
+	require.Equal(t, http.StatusServiceUnavailable, get("/jobs/livez").Code)
 }

@@ -6,6 +6,7 @@ type Health struct {
 	Database string `json:"database" enum:"connected,disconnected" doc:"connected means that the database responds and, unless readOnly is set, accepts writes." example:"connected"`
 	Engine   string `json:"engine" example:"segments-rust"`
 	Version  string `json:"version" example:"1.0.0"`
+	Commit   string `json:"commit,omitempty" doc:"The commit from which the server was built, if that is known."`
 	ReadOnly bool   `json:"readOnly,omitempty" doc:"The server was started with --read-only and rejects writes."`
 }
 

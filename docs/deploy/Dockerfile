@@ -1,6 +1,6 @@
 # Run from the root of the repository:
 #
-#   docker build -f docs/deploy/Dockerfile --build-arg VERSION="$(git describe --tags --always)" -t regent .
+#   docker build -f docs/deploy/Dockerfile --build-arg COMMIT="$(git rev-parse --short=12 HEAD)" -t regent .
 #
 # "make image" writes an image with the same layout and settings, and needs no Docker engine.
 
@@ -10,8 +10,10 @@ COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
 ARG TARGETARCH
-ARG VERSION=dev
-RUN CGO_ENABLED=0 GOARCH=$TARGETARCH go build -trimpath -ldflags "-s -X main.version=$VERSION" -o /out/regent ./cmd/regent
+ARG COMMIT
+# Without VERSION, the program has the version of its release.
+ARG VERSION
+RUN CGO_ENABLED=0 GOARCH=$TARGETARCH go build -trimpath -ldflags "-s -X main.version=$VERSION -X main.commit=$COMMIT" -o /out/regent ./cmd/regent
 RUN mkdir /out/empty && mkdir -p /out/root/tmp && chmod 1777 /out/root/tmp
 
 FROM scratch

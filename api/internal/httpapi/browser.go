@@ -24,7 +24,7 @@ func (h *base) protectBrowsers(methods []string, next http.Handler) http.Handler
 		inner = cors.New(cors.Options{
 			AllowedOrigins: h.cfg.CORSOrigins, MaxAge: 600,
 			AllowedMethods: methods,
-			AllowedHeaders: []string{"Authorization", "Content-Type", auth.TenantHeader}, ExposedHeaders: []string{"Retry-After", warningHeader},
+			AllowedHeaders: []string{"Authorization", "Content-Type", auth.TenantHeader}, ExposedHeaders: []string{"Retry-After", warningHeader, releaseHeader},
 		}).Handler(next)
 	}
 	same := http.Header{ // shared by all responses

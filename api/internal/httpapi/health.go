@@ -73,7 +73,9 @@ func (h *healthHandler) register(api *router) {
 }
 
 func (h *healthHandler) getHealth(ctx context.Context, _ *struct{}) (*healthReply, error) {
-	reply := &healthReply{Status: http.StatusOK, Body: wire.Health{Status: "healthy", Database: "connected", Engine: engineName, Version: h.cfg.Version}}
+	reply := &healthReply{Status: http.StatusOK, Body: wire.Health{
+		Status: "healthy", Database: "connected", Engine: engineName, Version: h.cfg.Version, Commit: h.cfg.Commit,
+	}}
 	reply.Body.ReadOnly = h.cfg.ReadOnly
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()

@@ -33,7 +33,7 @@ import (
 
 // Config configures the handlers.
 type Config struct {
-	Version          string
+	Version, Commit  string
 	MaxBodyBytes     int64
 	MaxItems         int
 	BodyTimeout      time.Duration

@@ -26,6 +26,7 @@ const (
 
 // ExporterConfig configures an Exporter.
 type ExporterConfig struct {
+	Version, Commit     string
 	MaxLagSeries        int // limits each family of lag and retained bytes
 	PushPaused          func() bool
 	DatabaseUnavailable func() bool

@@ -57,6 +57,8 @@ func (x *Exporter) registerCalls() {
 
 func (x *Exporter) registerGauges() {
 	c := x.collector
+	x.gauge("queen_build_info", "Always 1. The labels identify the build of this process.",
+		prometheus.Labels{"version": x.cfg.Version, "commit": x.cfg.Commit}, func() float64 { return 1 })
 	x.gauge("queen_uptime_seconds", "Seconds since this process started.", nil,
 		func() float64 { return time.Since(c.began).Seconds() })
 	x.gauge("queen_process_resident_memory_bytes", "Resident memory of this process.", nil,

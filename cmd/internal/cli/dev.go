@@ -49,7 +49,7 @@ input is closed, it stops and deletes its data.
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if temporary {
-				return daemon.Temporary(cmd, build().Version, options.BinDir)
+				return daemon.Temporary(cmd, build().identify, options.BinDir)
 			}
 			cfg, err := listen.config(cmd)
 			if err != nil {

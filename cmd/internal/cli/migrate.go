@@ -1,15 +1,19 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
+	"regexp"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"regent.local/regent/cmd/internal/daemon"
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/input"
 	"regent.local/regent/db/migrate"
 )
 
@@ -153,7 +157,7 @@ func functionsState(st migrate.Status) string {
 
 func newMigratePrintCmd() *cobra.Command {
 	var plain bool
-	var from int
+	var from releaseFlag
 	cmd := &cobra.Command{
 		Use:   "print",
 		Short: "Print the schema as SQL, for psql or a migration tool",
@@ -168,16 +172,33 @@ have Regent yet:
 installs the schema or upgrades any earlier release, and does nothing if the
 database has this release or a later one.`,
 		Example: `  regent migrate print --plain > migrations/0002_regent.sql
-  regent migrate print --from 3 > migrations/0017_upgrade_regent.sql`,
+  regent migrate print --from 0.7.0 > migrations/0017_upgrade_regent.sql`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if plain || cmd.Flags().Changed("from") {
-				return migrate.PrintPlain(cmd.OutOrStdout(), from)
+				return migrate.PrintPlain(cmd.OutOrStdout(), int(from))
 			}
 			return migrate.Print(cmd.OutOrStdout())
 		},
 	}
 	cmd.Flags().BoolVar(&plain, "plain", false, "write one statement without psql commands, for any driver")
-	cmd.Flags().IntVar(&from, "from", 0, "leave out the table changes that this `release` has; implies --plain")
+	cmd.Flags().Var(&from, "from", "leave out the table changes of this release, such as 0.7.0 or 7; implies --plain")
 	return cmd
+}
+
+// releaseFlag is the number of a release, which can also be given as its version.
+type releaseFlag int
+
+var versionPattern = regexp.MustCompile(`^v?0\.([1-9]\d*)(\.0)?$`)
+
+func (f *releaseFlag) Type() string   { return "release" }
+func (f *releaseFlag) String() string { return strconv.Itoa(int(*f)) }
+
+func (f *releaseFlag) Set(text string) error {
+	number, err := input.Int(versionPattern.ReplaceAllString(strings.TrimSpace(text), "$1"))
+	if err != nil {
+		return errors.New("want a version such as 0.7.0, or the number of a release such as 7")
+	}
+	*f = releaseFlag(number)
+	return nil
 }

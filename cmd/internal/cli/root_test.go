@@ -2,6 +2,7 @@
 package cli
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +11,7 @@ import (
 
 	"regent.local/regent/cmd/internal/clitest"
 	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/migrate"
 )
 
 func TestInvalidCommandLines(t *testing.T) {
@@ -117,7 +119,19 @@ func TestVersionNamesTheBuild(t *testing.T) {
 	t.Parallel()
 	got := clitest.Call(t, "", "version", "-o", "table")
 	require.Equal(t, 0, got.Code)
-	require.Regexp(t, `^regent \S+ \(commit \S+, go\S+, \S+/\S+\)\n$`, got.Out)
+	require.Regexp(t, fmt.Sprintf(`^regent 0\.%d\.0 \(commit \S+, go\S+, \S+/\S+\)\n$`, migrate.Release), got.Out)
+}
+
+func TestMigratePrintTakesAReleaseOrItsVersion(t *testing.T) {
+	t.Parallel()
+	for _, from := range []string{"7", "07", "0.7.0", "v0.7.0", "0.7"} {
+		got := clitest.Call(t, "", "migrate", "print", "--from", from)
+		require.Equal(t, 0, got.Code, got.Err)
+		require.Contains(t, got.Out[:1000], "from release 7", from)
+	}
+	for _, from := range []string{"", "0.0.0", "0.7.1", "1.7.0", "97.7", "0.999.0"} {
+		require.Equal(t, term.ExitUser, clitest.Call(t, "", "migrate", "print", "--from", from).Code, from)
+	}
 }
 
 func TestOpenAPIPrintsEveryForm(t *testing.T) {

@@ -54,7 +54,7 @@ func (f *listenFlags) config(cmd *cobra.Command) (api.Config, error) {
 	if _, set := os.LookupEnv("REGENT_STOP_TIMEOUT_MS"); !set {
 		cfg.StopTimeout = stopTimeout
 	}
-	cfg.Version = build().Version
+	build().identify(&cfg)
 	if cmd.Flags().Changed("port") {
 		if f.port < 0 || f.port > 65535 {
 			return api.Config{}, fmt.Errorf("--port must be between 0 and 65535, got %d", f.port)
@@ -122,7 +122,7 @@ runs no workers.
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if child {
-				return daemon.Child(cmd, build().Version)
+				return daemon.Child(cmd, build().identify)
 			}
 			cfg, err := listen.config(cmd)
 			if err != nil {

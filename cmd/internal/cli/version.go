@@ -8,11 +8,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"regent.local/regent/api"
 	"regent.local/regent/cmd/internal/term"
 )
 
 // Version and Commit identify the build. Package main sets them before calling Run.
 var Version, Commit string
+
+const unknownCommit = "unknown"
 
 type buildInfo struct {
 	Version  string `json:"version"`
@@ -21,7 +24,7 @@ type buildInfo struct {
 	Platform string `json:"platform"`
 }
 
-// build returns the linker's values, or else those recorded by the Go toolchain.
+// build returns the linker's values, or else the version of the release and the commit that the Go toolchain recorded.
 func build() buildInfo {
 	b := buildInfo{Version: Version, Commit: Commit, Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
 	if info, ok := debug.ReadBuildInfo(); ok {
@@ -31,9 +34,17 @@ func build() buildInfo {
 			}
 		}
 	}
-	b.Version = cmp.Or(b.Version, "dev")
-	b.Commit = cmp.Or(b.Commit, "unknown")
+	b.Version = cmp.Or(b.Version, api.DefaultConfig().Version)
+	b.Commit = cmp.Or(b.Commit, unknownCommit)
 	return b
+}
+
+// identify makes a server show this build.
+func (b buildInfo) identify(cfg *api.Config) {
+	cfg.Version = b.Version
+	if b.Commit != unknownCommit {
+		cfg.Commit = b.Commit
+	}
 }
 
 // String is the build in one line.

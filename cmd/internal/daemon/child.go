@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"regent.local/regent/api"
 	"regent.local/regent/db/connect"
 )
 
@@ -35,12 +36,12 @@ const (
 // Sec-Fetch-Site headers, by which the console refuses the forms of other sites.
 //
 // It has no exit codes of its own, because a parent such as gunicorn takes some of them for those of its workers.
-func Child(cmd *cobra.Command, version string) error {
+func Child(cmd *cobra.Command, identify func(*api.Config)) error {
 	// A service manager signals all processes of an application at once, whose workers then still need this server.
 	// A log line to a dead parent must not end the process either.
 	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE)
 	report, ready := json.NewEncoder(cmd.OutOrStdout()), false
-	err := runChild(cmd, version, func(socket string) error {
+	err := runChild(cmd, identify, func(socket string) error {
 		ready = true
 		return report.Encode(map[string]string{"socket": socket})
 	})
@@ -53,7 +54,7 @@ func Child(cmd *cobra.Command, version string) error {
 	return report.Encode(map[string]string{"error": err.Error()})
 }
 
-func runChild(cmd *cobra.Command, version string, ready func(socket string) error) error {
+func runChild(cmd *cobra.Command, identify func(*api.Config), ready func(socket string) error) error {
 	ctx, stop := context.WithCancel(context.WithoutCancel(cmd.Context()))
 	defer stop()
 	input := bufio.NewReader(cmd.InOrStdin())
@@ -65,7 +66,7 @@ func runChild(cmd *cobra.Command, version string, ready func(socket string) erro
 	// No signal but SIGKILL could end a child that hangs while it stops.
 	context.AfterFunc(ctx, func() { time.AfterFunc(childExit, func() { os.Exit(1) }) })
 
-	options, err := settings.options(cmd.ErrOrStderr(), version)
+	options, err := settings.options(cmd.ErrOrStderr(), identify)
 	if err != nil {
 		return err
 	}

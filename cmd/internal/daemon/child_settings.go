@@ -65,7 +65,7 @@ func (s childSettings) database() (*pgxpool.Config, error) {
 }
 
 // options completes the settings from the environment.
-func (s childSettings) options(logTo io.Writer, version string) (o regentserver.Options, err error) {
+func (s childSettings) options(logTo io.Writer, identify func(*api.Config)) (o regentserver.Options, err error) {
 	cfg, err := api.ConfigFromEnv(func(name string) (string, bool) {
 		if notInherited.MatchString(name) {
 			return "", false
@@ -77,7 +77,8 @@ func (s childSettings) options(logTo io.Writer, version string) (o regentserver.
 	}
 	o = regentserver.Options{DSN: s.DSN, Migrate: s.Migrate, Configure: func(c *api.Config) {
 		cfg.Port, cfg.PoolSize = c.Port, cmp.Or(s.PoolSize, childPoolSize)
-		cfg.Version, cfg.StopTimeout = version, childStop
+		identify(&cfg)
+		cfg.StopTimeout = childStop
 		// No browser reaches the socket except through the application, which checks the host name. With a loopback
 		// address here, the server would refuse the application's public name.
 		cfg.BindAddr, cfg.ConsoleUserHeader = "", s.NamesUsers

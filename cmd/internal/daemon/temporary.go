@@ -27,7 +27,7 @@ const temporaryStop = time.Second
 // standard input ends, which also happens when the parent process is killed.
 //
 // It reads no settings from the environment, where the application may keep those of a real installation.
-func Temporary(cmd *cobra.Command, version, binDir string) (err error) {
+func Temporary(cmd *cobra.Command, identify func(*api.Config), binDir string) (err error) {
 	// A log line to a dead parent must not end the process before it has cleaned up.
 	signal.Ignore(syscall.SIGPIPE)
 	ctx, cancel := context.WithCancel(cmd.Context())
@@ -44,7 +44,8 @@ func Temporary(cmd *cobra.Command, version, binDir string) (err error) {
 
 	clearSettings()
 	cfg := api.DefaultConfig()
-	cfg.Port, cfg.Version, cfg.StopTimeout = 0, version, temporaryStop
+	identify(&cfg)
+	cfg.Port, cfg.StopTimeout = 0, temporaryStop
 	log := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: slog.LevelError}))
 	d := newDatabase(embedded.Options{DataDir: dir, BinDir: binDir, TCP: true, Log: log})
 	err = d.serve(ctx, cfg, func(_ context.Context, at Addresses) error {

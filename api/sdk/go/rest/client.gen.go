@@ -2455,6 +2455,9 @@ type GroupStatsPage struct {
 
 // Health defines model for Health.
 type Health struct {
+	// Commit The commit from which the server was built, if that is known.
+	Commit *string `json:"commit,omitempty"`
+
 	// Database connected means that the database responds and, unless readOnly is set, accepts writes.
 	//
 	// Example: connected

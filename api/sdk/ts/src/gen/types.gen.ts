@@ -1596,6 +1596,10 @@ export type GroupStatsPage = {
 
 export type Health = {
     /**
+     * The commit from which the server was built, if that is known.
+     */
+    commit?: string;
+    /**
      * connected means that the database responds and, unless readOnly is set, accepts writes.
      */
     database: 'connected' | 'disconnected';
