@@ -48,6 +48,7 @@ class Idle(unittest.TestCase):
                 self.paths.append(path)
             return await send_own(requests, method, path, **options)
 
+        self.enterContext(mock.patch("regent._worker._requests.is_patched", lambda _: False))  # as in production
         self.enterContext(mock.patch.object(Requests, "send", own))
         self.enterContext(mock.patch("httpx.Client.send", blocking))
         self.enterContext(mock.patch("httpx.AsyncClient.send", awaitable))
