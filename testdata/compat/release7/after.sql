@@ -28,6 +28,8 @@ BEGIN
             'the counts and history of a Django task ' || v_when;
         PERFORM queen.log_refresh_all_stats_v1(p_wait => true);
     END LOOP;
+    ASSERT queen.list_task_health_v1()::jsonb
+        @> '[{"queue": "counted", "functions": [{"name": "shop.bill", "completed": 1, "retried": 1, "failed": 1}]}]', 'the totals of a Django task';
     ASSERT queen.list_task_errors_v1('counted')::jsonb -> 'causes' @> '[{"task": "shop.bill", "lastError": "no route", "count": 1}]',
         'the errors of a task';
     ASSERT queen.list_newest_jobs_v1('{"queue": "counted", "state": "scheduled"}') #>> '{jobs,0,transactionId}' = 'scheduled',

@@ -89,7 +89,8 @@ async def finish(references: list[str]) -> None:
     print("duplicates", *(job.duplicate for job in repeated))
     stop = asyncio.Event()
     worker = asyncio.create_task(regent.work(stop=stop, no_signals=True))
-    for task, reference in zip((greet, greet, bill, bill, ship, ship, label), references, strict=True):
+    tasks: list[Any] = [greet, greet, bill, bill, ship, ship, label]
+    for task, reference in zip(tasks, references, strict=True):
         print(await task.job(reference).wait())
     print(await fired.wait())
     stop.set()

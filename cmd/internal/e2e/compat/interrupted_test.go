@@ -119,16 +119,21 @@ func TestReleasedFunctionsOnMigratedTables(t *testing.T) {
 	})
 }
 
-// A migration tool upgrades in one transaction, which needs the locks of all migrations at once.
+// A migration tool upgrades in one transaction, which needs the locks of all migrations at once. The script for each
+// release runs, under load if its server is selected.
 func TestPlainUpgradeUnderLoad(t *testing.T) {
 	for _, released := range selected {
 		t.Run(released.name, func(t *testing.T) {
 			in := install(t, released)
-			in.serve(released)
-			traffic := in.startTraffic()
 			script := in.run(current, "", "migrate", "print", "--from", fmt.Sprint(released.release))
-			traffic.replaceFunctions(func() { in.exec(script) })
-			traffic.finish()
+			if slices.Contains(selectedServers, released) {
+				in.serve(released)
+				traffic := in.startTraffic()
+				traffic.replaceFunctions(func() { in.exec(script) })
+				traffic.finish()
+			} else {
+				in.exec(script)
+			}
 			require.Contains(t, in.run(current, "", "migrate", "status"), `"state": "current"`)
 			in.run(current, "", "verify")
 		})

@@ -42,6 +42,9 @@ func TestUpgradeByExtension(t *testing.T) {
 			return
 		}
 		in.storeFixtures(released)
+		stop := in.serve(released)
+		in.pushEncrypted()
+		stop()
 		in.requireUnchanged(released, update)
 		in.runFixtures(released, "after.sql")
 	})
@@ -54,7 +57,7 @@ func testUpgrade(t *testing.T, in *installation, released *tree, kinds []jobKind
 		in.writeArchives(released)
 	}
 	stop := in.serve(released)
-	in.request("POST", "/push", `{"items":[{"queue":"vault","payload":{"card": "4111"}}]}`)
+	in.pushEncrypted()
 	in.interruptFilePush(released)
 	tenant := in.storeForTenant(released)
 	var jobs storedJobs
@@ -135,6 +138,11 @@ func (in *installation) storeFixtures(released *tree) {
 		in.exec(`CALL queen.run_maintenance_v1()`)
 	}
 	in.releaseBehindScan()
+}
+
+// pushEncrypted stores the message that after.sql expects from a server.
+func (in *installation) pushEncrypted() {
+	in.request("POST", "/push", `{"items":[{"queue":"vault","payload":{"card": "4111"}}]}`)
 }
 
 // requireUnchanged requires that an upgrade leaves the data of storeFixtures as it is.
