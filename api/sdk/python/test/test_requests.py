@@ -124,6 +124,12 @@ regent.Regent("http://127.0.0.1:{reserve_port(self)}").consume("q", print, on_er
             self.use(f"http://127.0.0.1:{reserve_port(self)}")
         self.assertEqual((await self.requests.send("GET", "/")).status_code, 204)
 
+    async def test_a_patch_of_one_transport_gets_the_requests(self) -> None:
+        self.use(f"http://127.0.0.1:{reserve_port(self)}")
+        with mock.patch.object(self.client._transport, "handle_request", return_value=httpx.Response(204)):
+            self.assertIsNone(self.requests.direct_address())
+            self.assertEqual((await self.requests.send("GET", "/")).status_code, 204)
+
     async def test_a_mock_of_request_gets_the_body_as_json(self) -> None:
         self.use(f"http://127.0.0.1:{reserve_port(self)}")
         with mock.patch.object(self.client, "request") as request:

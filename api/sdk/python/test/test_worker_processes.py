@@ -57,6 +57,25 @@ class Replacement(unittest.TestCase):
         self.assertEqual(start.call_count, 20)
 
 
+class Terminal(unittest.TestCase):
+    def test_a_process_keeps_it_only_if_the_command_is_in_the_foreground(self) -> None:
+        worker = "from regent._worker._subprocesses import lead_group; lead_group(); open('/dev/tty')"
+        shell = """
+import fcntl, subprocess, sys, termios
+fcntl.ioctl(0, termios.TIOCSCTTY)
+for group in None, 0:
+    subprocess.run(["sh", "-c", '"$@"; echo $?', "sh", *sys.argv[1:]], process_group=group)
+"""
+        for end in (ends := os.openpty()):
+            self.addCleanup(os.close, end)
+        command = [sys.executable, "-c", shell, sys.executable, "-c", worker]
+        done = subprocess.run(
+            command, stdin=ends[1], capture_output=True, start_new_session=True, check=True, timeout=PATIENCE
+        )
+        self.assertEqual(done.stdout.split(), [b"0", b"1"], done.stderr)
+        self.assertRegex(done.stderr, rb"OSError.*/dev/tty")
+
+
 class Processes(unittest.TestCase):
     def setUp(self) -> None:
         self.directory = Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -167,8 +186,18 @@ class Processes(unittest.TestCase):
     def test_a_thread_does_not_keep_a_process_for_ever_even_without_its_parent(self) -> None:
         parent = self.start("worker", "--max-jobs=1")
         process = self.begin(self.plain, "thread", "job")[1]
+        group = subprocess.check_output(["pgrep", "-g", str(parent.pid)]).split()  # it includes the relay's listener
         parent.kill()
-        eventually(lambda: not is_alive(process), self.log)
+        eventually(lambda: not any(map(is_alive, [process, *map(int, group)])), self.log)
+
+    def test_a_process_that_was_stopped_alone_is_replaced_while_it_waits_for_a_thread(self) -> None:
+        self.start("regent")
+        first = self.begin(self.plain, "thread", "first")[1]
+        os.kill(first, signal.SIGTERM)
+        eventually(lambda: "stopping" in self.log(), self.log)
+        eventually(lambda: self.plain.enqueue(["return", os.devnull]).wait(PATIENCE) != first, self.log)
+        self.assertTrue(is_alive(first))
+        os.kill(first, signal.SIGKILL)
 
     def test_a_stop_of_the_commands_group_spares_the_subprocess_of_a_running_job(self) -> None:
         parent = self.start("regent", "--grace=600")

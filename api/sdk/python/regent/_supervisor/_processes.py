@@ -141,7 +141,9 @@ class Parent:
         return self._status
 
     def _start_missing(self) -> None:
-        now, active = time.monotonic(), sum(not process.is_retiring for process in self._processes)
+        now = time.monotonic()
+        # A worker can also end without retiring, by a signal or an error, and its process then waits for its threads.
+        active = sum(not (each.is_retiring or (each.is_ready and each.is_done)) for each in self._processes)
         if active:
             self._last_active = now
         working = sum(not process.is_done for process in self._processes)

@@ -10,7 +10,18 @@ import traceback
 def lead_group() -> None:
     """Give this process and its subprocesses a process group of their own, for kill_group."""
     if os.getpgrp() != os.getpid():
+        _leave_terminal_in_background()
         os.setpgid(0, 0)
+
+
+def _leave_terminal_in_background() -> None:
+    """Make a job's prompt fail. It would suspend all jobs, and after a start script has ended, no fg can follow."""
+    import fcntl  # Windows has neither module
+    import termios
+
+    with contextlib.suppress(OSError), open("/dev/tty", "rb", buffering=0) as terminal:  # there may be none
+        if os.tcgetpgrp(terminal.fileno()) != os.getpgrp():
+            fcntl.ioctl(terminal, termios.TIOCNOTTY)
 
 
 def kill_group(leader: int) -> None:
