@@ -63,7 +63,8 @@ var anyNumber = regexp.MustCompile(`\\?"(version|txn_hash)\\?" ?: ?-?[\d.]+|"txn
 // ageMember matches a lag or an age up to its first digit.
 const ageMember = `\\?"(maxTimeLag|statsAge|\w*(?i:(lag|age|overdue|oldest)_?seconds))\\?" ?: ?-?`
 
-var ownersAge = regexp.MustCompile(ageMember + `\d{5}`)
+// ownersAge matches a large age, and under any name about a year in seconds or milliseconds.
+var ownersAge = regexp.MustCompile(ageMember + `\d{5}|" ?: ?31[56]\d{5}(\d{3})?\b`)
 
 // anyTimingEffect matches members that depend on the time between two pushes, or on a slow statement of another session.
 // It matches only sizes of up to four digits, so a size that includes the message of populateOwner is still compared.
@@ -359,7 +360,7 @@ func TestAnotherTenantSeesNothingInSQL(t *testing.T) {
 		}
 		got, want := apitest.ResultOf(t, b, there.expand(call)), apitest.ResultOf(t, c, missing.expand(call))
 		require.Equal(t, missing.fields(want), there.fields(got), "%s", there.expand(call))
-		require.NotRegexp(t, ownersAge, got, "%s", call) // both callers would see an age that is taken over all tenants
+		require.NotRegexp(t, ownersAge, there.normalize(got), "%s", call) // both callers would see an age that is taken over all tenants
 		compared++
 	}
 	require.Greater(t, compared, 40)

@@ -55,7 +55,7 @@ var leaseScenarios = []scenario{
 		require.Less(f, len(f.lines("acks")), allowed)
 		require.Less(f, len(f.lines("request")), 2*allowed)
 		require.Regexp(f, `^1,(1,)*[12] ahead,`, strings.Join(f.lines("pop"), ","), "it leases ahead gradually, once it has measured")
-		require.Regexp(f, `,([3-9]|\d\d+) ahead`, strings.Join(f.lines("pop"), ","), "and then several partitions at once")
+		require.Regexp(f, `,([5-9]|\d\d+) ahead`, strings.Join(f.lines("pop"), ","), "and then several partitions at once")
 		require.Empty(f, f.lines("extend"))
 	}},
 	{name: "workers with slow handlers share the partitions", run: func(f *fixture) {
