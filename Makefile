@@ -32,6 +32,9 @@ test test-slow test-long test-race test-matrix: export GOGC ?= 400
 lint-go verify image test-compat test-compat-older: export GOGC ?= 200
 # A new backend of PostgreSQL otherwise spends a tenth of its time on page faults.
 test test-slow test-long test-race test-matrix: export GLIBC_TUNABLES ?= glibc.malloc.hugetlb=1:glibc.malloc.top_pad=4194304:glibc.malloc.mmap_threshold=16777216
+# Inherited, these variables would make test-compat leave out the latest release.
+test-compat: export REGENT_TEST_LONG :=
+test-compat: export REGENT_MODEL_LONG :=
 
 .DEFAULT_GOAL := help
 .PHONY: $(shell sed -n 's/^\([a-z-]*\):.*/\1/p' Makefile)

@@ -44,7 +44,7 @@ func TestExplore(t *testing.T) {
 		require.Len(t, logs, 2)
 	})
 	t.Run("bad arguments are named", func(t *testing.T) {
-		for minutes, want := range map[string]string{"an hour": "MINUTES must be", "1": "ONLY matches none"} {
+		for minutes, want := range map[string]string{"an hour": "MINUTES must be", "0": "MINUTES must be", "1": "ONLY matches none"} {
 			out, _, err := explore(t, minutes)
 			require.Error(t, err)
 			require.Contains(t, out, want)

@@ -140,6 +140,7 @@ func (in *installation) retiredFunctions() []string {
 
 // set_schedule_v1 gained a parameter in release 7, whose upgrade failed if an object depended on it.
 func TestDependentOfAnEarlierSignatureSurvives(t *testing.T) {
+	partOfCI(t)
 	t.Parallel()
 	sixth, seventh := releases[5], releases[6]
 	// A server of its own, because all databases share the roles and the extension's files.
