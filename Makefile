@@ -93,7 +93,7 @@ test-release: ## Run CI and then each further stage once, with fixed seeds; STAG
 	@CI=true .tools/test/stages $(STAGES)
 
 explore: postgresql build extension ## Try new seeds, full sizes, soaks and further combinations for MINUTES=45; ONLY=PATTERN chooses among them
-	@.tools/test/explore-parts | grep -E -e '$(value ONLY)' | .tools/test/explore '$(MINUTES)'
+	@parts=$$(.tools/test/explore-parts) && echo "$$parts" | grep -E -e '$(value ONLY)' | .tools/test/explore '$(MINUTES)'
 
 ## Further stages of CI
 

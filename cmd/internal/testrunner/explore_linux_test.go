@@ -23,7 +23,7 @@ func explore(t *testing.T, minutes string, parts ...string) (output, dir string,
 //test:slow
 func TestExplore(t *testing.T) {
 	t.Run("the end of the time is no failure", func(t *testing.T) {
-		out, _, err := explore(t, "0.08", "a trap 'echo --- FAIL' TERM; sleep 3600")
+		out, _, err := explore(t, "0.17", "a trap 'echo --- FAIL' TERM; sleep 3600")
 		require.NoError(t, err, out)
 		require.Contains(t, out, "0 passed, 0 failed, 1 stopped")
 	})

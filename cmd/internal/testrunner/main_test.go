@@ -78,6 +78,8 @@ func TestRunsOnlyTheMatchingTests(t *testing.T) {
 	o := options{tiers: []string{quick}, folders: []string{"a"}, tests: "Chosen", subtests: "one", timeout: time.Minute}
 	require.NoError(t, run(t.Context(), o, &out), &out)
 	require.Contains(t, out.String(), "2 passed, 0 failed")
+	o.subtests = "three"
+	require.Error(t, run(t.Context(), o, &out))
 	o.tests = "Misspelled"
 	require.ErrorContains(t, run(t.Context(), o, &out), `that match "Misspelled"`)
 }

@@ -49,7 +49,8 @@ func (r *result) readLog(ctx context.Context) error {
 		}
 		r.record(event.Action, event.Test, event.Output)
 	}
-	if r.passed+r.failed+len(r.skipReasons) == 0 {
+	// If no subtest matches, its parent passes, and only this warning tells.
+	if r.passed+r.failed+len(r.skipReasons) == 0 || slices.Contains(r.output[""], "testing: warning: no tests to run\n") {
 		return fmt.Errorf("no test of %s has ended", r.dir)
 	}
 	return nil

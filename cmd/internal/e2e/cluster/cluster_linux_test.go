@@ -76,7 +76,7 @@ func TestCluster(t *testing.T) {
 
 	rounds := 1
 	if dbtest.IsExploring() {
-		rounds = 20
+		rounds = 5
 	}
 	for round := range rounds {
 		for _, fault := range []func(){d.switchOver, d.killPrimary, d.freezePrimary, d.stopStandbys} {

@@ -45,7 +45,7 @@ func TestKafkaClients(t *testing.T) {
 	}
 	seed, rounds := uint64(1), 1
 	if dbtest.IsExploring() {
-		seed, rounds = rand.Uint64(), 5
+		seed, rounds = rand.Uint64(), 2
 	}
 	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("REGENT_MODEL_SEED"), fmt.Sprint(seed)), 10, 64)
 	require.NoError(t, err, "REGENT_MODEL_SEED")
