@@ -48,6 +48,42 @@ func TestPushWithKeys(t *testing.T) {
 	}
 }
 
+func TestPushCopiesMessagesWithoutAKey(t *testing.T) {
+	t.Parallel()
+	backend := []string{"--dsn", clitest.Shared(t).DSN(t)}
+	tail := func(queue string) string { return clitest.Call(t, "", clitest.With(backend, "tail", queue)...).Out }
+	succeed(t, backend, "n,id\n1,\n2,b\n", "push", "some-keys", "--key", "id", "--payload-key", "n")
+	succeed(t, backend, `{"n":null,"id":null}`, "push", "some-keys", "--key", "id", "--payload-key", "n")
+	messages, file := tail("some-keys"), filepath.Join(t.TempDir(), "messages")
+	require.NoError(t, os.WriteFile(file, []byte(messages), 0o600))
+	for queue, input := range map[string]string{"keys-of-pipe": "-", "keys-of-file": file} {
+		got := clitest.Call(t, messages, clitest.With(backend, "push", queue, input, "--key", "kye")...)
+		require.Equal(t, term.ExitUser, got.Code)
+		require.Contains(t, got.Err, `line 1: nothing at $["kye"]`)
+
+		got = clitest.Call(t, messages, clitest.With(backend, "push", queue, input, "--key", "key", "--payload-key", "data",
+			"--partition-key", "partition", "--id-key", "transactionId")...)
+		require.Equal(t, 0, got.Code, got.Err)
+		require.Contains(t, got.Err, "2 records had no value at --key key")
+		var copies []string
+		for line := range strings.Lines(tail(queue)) {
+			var m struct{ Key, Data any }
+			require.NoError(t, json.Unmarshal([]byte(line), &m))
+			copies = append(copies, fmt.Sprintf("%v=%v", m.Key, m.Data))
+		}
+		require.Equal(t, []string{"<nil>=1", "b=2", "<nil>=<nil>"}, copies)
+	}
+}
+
+func TestPushFailsIfItSkipsEveryRecord(t *testing.T) {
+	t.Parallel()
+	args := []string{"push", "all-skipped", "--skip-bad", "--dsn", clitest.Shared(t).DSN(t)}
+	got := clitest.Call(t, "one\n\ntwo\n", args...)
+	require.Equal(t, term.ExitUser, got.Code)
+	require.Contains(t, got.Err, "nothing was stored")
+	require.Equal(t, 0, clitest.Call(t, "one\n2\n", args...).Code)
+}
+
 // An interrupt ends a push that is blocked on input, and requests in flight are counted.
 func TestPushOfStandardInputIsInterrupted(t *testing.T) {
 	t.Parallel()

@@ -84,7 +84,7 @@ func Run(cmd *cobra.Command, f *Options, queue, file string) error {
 		return err
 	}
 	defer source.Close()
-	in, err := r.newReader(source, options)
+	in, err := r.newReader(r.findKeyField(source, options), options)
 	if err != nil {
 		return err
 	}
@@ -165,7 +165,13 @@ func (r *pushRun) conclude(err, saveErr error) error {
 		if mark.no == 0 {
 			return term.NothingToDo("%s is empty", r.name)
 		}
+		if c := &r.push.counts; r.begin.no == 0 && c.skipped.Load() > 0 && c.queued.Load()+c.duplicates.Load()+c.buffered.Load() == 0 {
+			return fmt.Errorf("%s: every record is invalid, so nothing was stored", r.name)
+		}
 		r.noteSingleArray()
+		if n := r.push.maker.withoutKey; n > 0 {
+			r.notify("%s had no value at --key %s", term.Count(n, "record"), r.flags.Key)
+		}
 		if r.flags.HeadersKey != "" && !r.push.maker.foundHeaders {
 			r.notify("warning: no record had a value at --headers-key %s", r.flags.HeadersKey)
 		}

@@ -81,7 +81,7 @@ func (r *pushRun) newReader(source io.Reader, o records.Options) (*records.Reade
 		r.notify("reading %s with --format %s", r.name, in.Format)
 	}
 	r.state.Format = in.Format
-	r.push.maker.elements = in.Format == records.Array
+	r.push.maker.format = in.Format
 	if in.Format == records.CSV {
 		r.state.Format += fmt.Sprintf("-%x", in.Delimiter)
 	}

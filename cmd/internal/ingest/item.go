@@ -41,7 +41,9 @@ type itemMaker struct {
 	headers                wire.Headers // of every message
 	foundHeaders           bool         // a record had a value at headersKey
 	idPrefix               string       // of the ids of lines when idKey is nil
-	elements               bool         // the records are already the elements of an array
+	format                 string       // of the input; empty for NDJSON
+	foundKey               bool         // a record has the field at key
+	withoutKey             int64        // records without a value there
 }
 
 // parsePath reads a JSONPath; a.b is short for $.a.b. Empty means none.
@@ -123,10 +125,7 @@ func (m *itemMaker) keys(l records.Record, it *client.PushItem) (err error) {
 		}
 	}
 	if err == nil && m.key != nil {
-		it.Key, err = scalarAt(m.key, doc)
-		if err == nil {
-			err = checkKey(it.Key)
-		}
+		it.Key, err = m.keyOf(doc)
 	}
 	if err == nil && m.headersKey != nil {
 		it.Headers, err = m.headersOf(doc)
@@ -134,7 +133,7 @@ func (m *itemMaker) keys(l records.Record, it *client.PushItem) (err error) {
 	if err == nil && m.payloadKey != nil {
 		it.Payload, err = textAt(m.payloadKey, doc, l.Data)
 	}
-	if _, isArray := doc.([]any); err != nil && isArray && !m.elements {
+	if _, isArray := doc.([]any); err != nil && isArray && m.format != records.Array {
 		err = fmt.Errorf("%w; the record is an array, and --format array reads its elements", err)
 	}
 	if err != nil {

@@ -130,7 +130,8 @@ func (c *csvReader) released(fields []string) []byte {
 	return data
 }
 
-// object encodes a row. Columns without a name must be empty and are omitted.
+// object encodes a row. A column without a name is omitted where it is empty. Only the index columns may have values,
+// because any other missing name suggests that the header is a title.
 func (c *csvReader) object(header, fields []string) (data []byte, err error) {
 	n := min(len(fields), len(header))
 	switch {
@@ -144,10 +145,13 @@ func (c *csvReader) object(header, fields []string) (data []byte, err error) {
 	separator := byte('{')
 	for i, name := range header[:n] {
 		if name == "" {
-			if !blank(fields[i : i+1]) {
+			if blank(fields[i : i+1]) {
+				continue
+			}
+			name = fmt.Sprintf("column%d", i+1)
+			if i >= indexColumns(header) || slices.Contains(header, name) {
 				return nil, fmt.Errorf("column %d has no name in the header on line %d", i+1, c.headerLine)
 			}
-			continue
 		}
 		data, _ = jsontext.AppendQuote(append(data, separator), name) // validated by checkHeader
 		if data, err = jsontext.AppendQuote(append(data, ':'), fields[i]); err != nil {
@@ -156,6 +160,11 @@ func (c *csvReader) object(header, fields []string) (data []byte, err error) {
 		separator = ','
 	}
 	return append(data, '}'), nil
+}
+
+// indexColumns counts the columns before the first name, where pandas and R write the labels of rows.
+func indexColumns(header []string) int {
+	return max(0, slices.IndexFunc(header, func(name string) bool { return name != "" }))
 }
 
 func blank(fields []string) bool {

@@ -19,6 +19,7 @@ type lookahead struct {
 	r     *bufio.Reader
 	end   byte // of a line
 	lines [][]byte
+	tabs  int // trimmed from the start of the first line
 }
 
 func newLookahead(in io.Reader, end byte) *lookahead {
@@ -31,6 +32,10 @@ func newLookahead(in io.Reader, end byte) *lookahead {
 func (h *lookahead) line(i int) []byte {
 	for len(h.lines) <= i {
 		text, err := h.r.ReadBytes(h.end)
+		if len(h.lines) == 0 {
+			first := bytes.TrimPrefix(text, bom)
+			h.tabs = len(first) - len(bytes.TrimLeft(first, "\t"))
+		}
 		if text = trimLine(text); len(text) > 0 {
 			h.lines = append(h.lines, text)
 		} else if err != nil {
@@ -89,12 +94,19 @@ func looksLikeCSV(h *lookahead) bool {
 		return false
 	}
 	header, row := h.firstRows(delimiter)
-	for _, name := range header.fields {
+	for _, name := range header.fields[indexColumns(header.fields):] {
 		if first, _ := utf8.DecodeRuneInString(strings.TrimSpace(name)); !unicode.IsLetter(first) && first != '_' {
 			return false
 		}
 	}
-	return len(header.fields) > 1 && !json.Valid(h.line(1)) && len(row.fields) == len(header.fields)
+	fits := len(header.fields) > 1 && len(row.fields) == len(header.fields) || delimiter == '\t' && h.hasTabbedIndex()
+	return fits && !json.Valid(h.line(1))
+}
+
+// hasTabbedIndex reports whether the header starts with tabs that stand for index columns.
+func (h *lookahead) hasTabbedIndex() bool {
+	header, row := h.firstRows('\t')
+	return h.tabs > 0 && len(row.fields) == h.tabs+len(header.fields)
 }
 
 // endsLinesWithCR reports whether a CR alone ends the header of a CSV text, as in files from classic Mac OS. A CR with
@@ -132,6 +144,9 @@ func detectDelimiter(h *lookahead) (rune, error) {
 		return len(header.fields) > 1, header.bareQuote
 	})
 	if len(found) == 0 {
+		if h.hasTabbedIndex() {
+			return '\t', nil
+		}
 		return ',', nil
 	}
 	if len(found) > 1 {
