@@ -22,10 +22,28 @@ const (
 	jdbc
 )
 
-var sqlAlchemyScheme = regexp.MustCompile(`^postgres(ql)?\+\w+://`)
+var (
+	sqlAlchemyScheme = regexp.MustCompile(`^postgres(ql)?\+\w+://`)
+	djangoScheme     = regexp.MustCompile(`^(postgis|pgsql|psql|timescale(gis)?)://`) // of dj-database-url and django-environ
+	anyScheme        = regexp.MustCompile(`^[\w+]+:`)
+)
 
-// plainScheme replaces the scheme of another library.
+// unwrap removes what files of secrets and variables leave around a connection string: quotes, and for a URL also white
+// space and a byte order mark. Empty quotes stay, because an empty string would select the default database.
+func unwrap(dsn string) string {
+	text := strings.Trim(dsn, " \t\r\n\ufeff")
+	if last := len(text) - 1; last > 0 && (text[0] == '"' || text[0] == '\'') && text[last] == text[0] && strings.TrimSpace(text[1:last]) != "" {
+		return unwrap(text[1:last])
+	}
+	if anyScheme.MatchString(text) {
+		return text
+	}
+	return dsn // its last value may end with an escaped space
+}
+
+// plainScheme unwraps a connection string, and replaces the scheme of another library.
 func plainScheme(dsn string) (string, dialect) {
+	dsn = djangoScheme.ReplaceAllString(unwrap(dsn), "postgresql://")
 	if scheme := sqlAlchemyScheme.FindString(dsn); scheme != "" {
 		return "postgresql://" + dsn[len(scheme):], sqlAlchemy
 	}
@@ -84,12 +102,12 @@ var refusedParameters = map[string]string{
 	"socketFactory": javaClass, "sslhostnameverifier": javaClass, "sslpasswordcallback": javaClass, "authenticationPluginClassName": javaClass,
 }
 
-// Translate returns a connection string as libpq would write it. It leaves one that is not a URL unchanged.
+// Translate returns a connection string as libpq would write it. One that is not a URL only loses the quotes around it.
 func Translate(dsn string) (string, error) {
+	dsn, from := plainScheme(dsn)
 	if strings.HasPrefix(dsn, "prisma://") || strings.HasPrefix(dsn, "prisma+postgres://") {
 		return "", &KeywordError{"the scheme prisma", "belongs to Prisma's proxy: use the database's direct postgres:// URL"}
 	}
-	dsn, from := plainScheme(dsn)
 	parts := readDSN(dsn)
 	if !parts.isURL || parts.query == "" {
 		return dsn, nil

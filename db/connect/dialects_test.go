@@ -109,3 +109,25 @@ func TestErrorsNameTheParameter(t *testing.T) {
 	require.ErrorContains(t, err, "unknown keyword")
 	require.NotContains(t, err.Error(), "s3cret", "it may be the rest of the password")
 }
+
+func TestConnectionStringsFromFilesAndDjango(t *testing.T) {
+	t.Parallel()
+	const rest, pairs = "://app:s3cret@db/shop?sslmode=verify-full", "host=db password='s3cret'"
+	const url = "postgresql" + rest
+	for dsn, want := range map[string]string{
+		url + "\n": url, "\ufeff " + url + "\r\n": url, `"` + url + "\"\n": url, "'" + url + "'": url, `"'` + url + `'"`: url,
+		"postgis" + rest: url, "'pgsql" + rest + "'": url, "psql" + rest: url, "timescalegis" + rest: url, "postgresql+psycopg" + rest + "\n": url,
+		`"` + pairs + `"`: pairs, pairs: pairs, `host=db password=a\ `: `host=db password=a\ `,
+	} {
+		got, err := connect.CheckedDSN("DATABASE_URL", dsn)
+		require.NoError(t, err, dsn)
+		require.Equal(t, want, got)
+	}
+	for _, dsn := range []string{`""`, `" "`, `"`, `"` + url, `"` + url + "'", "mysql" + rest, `"postgis://app:a@s3cret@db/shop"`} {
+		err := connect.CheckDSN("DATABASE_URL", dsn)
+		require.ErrorContains(t, err, "DATABASE_URL", dsn)
+		require.NotContains(t, err.Error(), "s3cret")
+	}
+	_, err := connect.Parse(`""`, connect.Options{})
+	require.Error(t, err, "empty quotes must not select the default database")
+}

@@ -23,6 +23,11 @@ await test('a mode that node-postgres verifies and the server does not has a war
   }
 });
 
+await test('a URL in quotes, with a final newline or with another scheme has the same warning', async () => {
+  const dsn = url('localhost', 'sslmode=require');
+  for (const written of [`"${dsn}"`, `${dsn}\n`, dsn.replace(/^\w+/, 'postgis')]) assert.match(await start(written), /with sslmode=require,/);
+});
+
 await test('the modes on which they agree have none', async () => {
   assert.equal(await start(url('127.0.0.1', 'sslmode=verify-full')), '');
   await assert.rejects(start(url('localhost', 'sslmode=verify-full')), /certificate is valid for/);

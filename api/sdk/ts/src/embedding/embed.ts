@@ -176,8 +176,9 @@ export class ChildTransport {
 
 /** Returns the parameter, if any, that node-postgres takes for verify-full, while the server gives it PostgreSQL's meaning. */
 function weakerSSLMode(dsn: string): string | undefined {
-  if (!/^postgres[^:\s]*:\/\//.test(dsn)) return undefined; // node-postgres reads only URLs
-  const parameters = new URLSearchParams(dsn.split('?')[1]);
+  const url = dsn.replace(/^[\s"']+|[\s"']+$/g, ''); // the server ignores these
+  if (!/^[\w+]+:\/\//.test(url)) return undefined; // node-postgres reads only URLs
+  const parameters = new URLSearchParams(url.split('?')[1]);
   const name = parameters.has('ssl') && !parameters.has('sslmode') ? 'ssl' : 'sslmode';
   const mode = `${name}=${parameters.get(name) ?? process.env.PGSSLMODE}`;
   if (name === 'sslmode' && parameters.get('uselibpqcompat') === 'true') return undefined;
