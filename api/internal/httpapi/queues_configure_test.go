@@ -160,7 +160,7 @@ func TestConfigureRejectsInvalidRequests(t *testing.T) {
 		{`{"queue":"q","options":{"retentionEnabled":1}}`, "retentionEnabled must be", "retentionEnabled"},
 		{`{"queue":"q","options":{"groupIdleSeconds":299}}`, "groupIdleSeconds must be 0 or", "groupIdleSeconds"},
 		{`{"queue":"q","options":{"groupIdleSeconds":1}}`, "groupIdleSeconds must be 0 or", "groupIdleSeconds"},
-		{`{"queue":"q","options":{"cleanupPolicy":"delete,compact"}}`, "cleanupPolicy must be", "cleanupPolicy"},
+		{`{"queue":"q","options":{"cleanupPolicy":"delete,archive"}}`, "cleanupPolicy must be", "cleanupPolicy"},
 		{`{"queue":"q","options":{"retentionBytes":-1}}`, "retentionBytes must be", "retentionBytes"},
 		{`{"queue":"q","options":{"retentionMessages":9223372036854775808}}`, "retentionMessages must be", "retentionMessages"},
 		{`{"queue":"q","options":{"spreadPartitions":-1}}`, "spreadPartitions must be", "spreadPartitions"},

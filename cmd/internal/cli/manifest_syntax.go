@@ -43,7 +43,7 @@ func parseManifest(name string, data []byte) (documents []*yaml.Node, isJSON boo
 		}
 	}
 	if !isYAML {
-		return nil, false, fmt.Errorf("%s: %w%s", name, err, invisibleCause(string(text)))
+		return nil, false, fmt.Errorf("%s: %w%s", name, err, likelyCause(string(text)))
 	}
 	return documents, false, nil
 }
@@ -66,14 +66,16 @@ func isMisreadJSON(n *yaml.Node) bool {
 // isPlain reports whether a node of a YAML document is a scalar without quotation marks or a tag.
 func isPlain(n *yaml.Node) bool { return n.Kind == yaml.ScalarNode && n.Style == 0 }
 
-// invisibleCause points out white space that YAML does not accept and that an editor does not show.
-func invisibleCause(text string) string {
+// likelyCause points out what YAML's errors do not explain: white space that an editor does not show, and missing quotes.
+func likelyCause(text string) string {
 	for i, line := range strings.Split(text, "\n") {
-		switch {
+		switch unquoted := reservedStart.FindStringSubmatch(line); {
 		case strings.HasPrefix(strings.TrimLeft(line, " "), "\t"):
 			return fmt.Sprintf(" (line %d is indented with a tab)", i+1)
 		case strings.Contains(line, "\u00a0"):
 			return fmt.Sprintf(" (line %d contains a no-break space)", i+1)
+		case unquoted != nil:
+			return fmt.Sprintf(" (put the value of %s on line %d in quotes, because it starts with %c)", unquoted[1], i+1, unquoted[2][0])
 		}
 	}
 	return ""
@@ -81,6 +83,8 @@ func invisibleCause(text string) string {
 
 var (
 	startsAsJSON = regexp.MustCompile(`^[\s\[]*\{\s*"`)
+	// reservedStart matches a field, outside quotes and comments, with a value such as */5 or @daily. *name is an alias.
+	reservedStart = regexp.MustCompile(`^(?:[^#"']|"[^"]*"|'[^']*')*?([\w-]+):\s+([@%\x60]|\*(?:[^\w-]|$))`)
 	// The exponent is limited so that the exact value stays small.
 	decimalNumber = regexp.MustCompile(`^[-+]?\d+(\.\d*)?([eE][-+]?\d{1,2})?$`)
 	groupedDigits = regexp.MustCompile(`^[-+]?\d{1,3}\.\d{3}$`)

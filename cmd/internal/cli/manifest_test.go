@@ -82,3 +82,21 @@ func TestPayloadSurvivesAnExportAsYAML(t *testing.T) {
 	}
 	require.Equal(t, payloads[0], manifestPayload(t, "m", jsonManifest(payloads[0])))
 }
+
+func TestManifestTakesCleanupPoliciesInAnyOrder(t *testing.T) {
+	t.Parallel()
+	for _, policy := range []string{"delete,compact", "Delete, Compact", "compact, delete"} {
+		queues, err := readManifest("m.yaml", []byte("queue: q\noptions:\n  cleanupPolicy: "+policy))
+		require.NoError(t, err)
+		require.JSONEq(t, `"compact,delete"`, string(queues[0].req.Options["cleanupPolicy"]))
+	}
+}
+
+func TestManifestNamesAValueThatNeedsQuotes(t *testing.T) {
+	t.Parallel()
+	const start = "queue: &q q # cron: @daily\ntask: *q\nschedules:\n  s:\n    "
+	for _, field := range []string{"cron: */5 * * * *", "cron: * * * * *", "cron: @daily", "{payload: 1, cron: */5 * * * *}"} {
+		_, err := readManifest("m.yaml", []byte(start+field))
+		require.ErrorContains(t, err, "put the value of cron on line 5 in quotes")
+	}
+}

@@ -93,8 +93,8 @@ func (o optionFlag) value(text string) (json.RawMessage, error) {
 		b, err := input.Bool(text)
 		return json.RawMessage(strconv.FormatBool(b)), err
 	}
-	if policy, ok := input.Match(text, "delete", "compact", "compact,delete"); ok && o.option == "cleanupPolicy" {
-		text = policy
+	if policy, ok := input.Match(text, "delete", "compact", "compact,delete", "delete,compact"); ok && o.option == "cleanupPolicy" {
+		text = strings.Replace(policy, "delete,compact", "compact,delete", 1) // servers before 0.8.0 take only this order
 	}
 	return client.JSONText(text), nil
 }

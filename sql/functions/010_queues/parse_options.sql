@@ -14,6 +14,8 @@ DECLARE
 BEGIN
     IF p_value = 'null' THEN
         RETURN p_option.default_value;
+    ELSIF p_option.key = 'cleanupPolicy' AND v_text ~ '^(compact *, *delete|delete *, *compact)$' THEN
+        RETURN '"compact,delete"';
     END IF;
     IF v_ok AND p_option.json_type = 'number' THEN
         v_ok := v_text::numeric = trunc(v_text::numeric)

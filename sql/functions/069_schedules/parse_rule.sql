@@ -41,10 +41,14 @@ DECLARE
     v_count integer := cardinality(v_fields);
     v_character text := substring(v_text FROM '[^ -~]');
     v_split_field text := substring(v_text FROM '[^ ]+(?: [,#-] ?| / ?(?=[0-9])|[,#/-] )[^ ]+');
+    -- The areas are listed because mon/wed is a mistake in a field, and not a zone.
+    v_names_zone boolean := v_text ~ ('(^| )[[(]?((cron_)?tz=|timezone=|utc|gmt|[+-][0-9]{2}:[0-9]{2}'
+        '|([cemp][sd]t|[cew]es?t|[bijk]st)($|[^a-z])'
+        '|(africa|america|antarctica|arctic|asia|atlantic|australia|canada|etc|europe|indian|pacific|us)/)');
     v_problem text := CASE
         WHEN v_character IS NOT NULL THEN format('has the character U+%s: use only ASCII, on one line',
             upper(lpad(to_hex(ascii(v_character)), greatest(length(to_hex(ascii(v_character))), 4), '0')))
-        WHEN v_text ~ '^(cron_)?tz=' THEN 'must not name a time zone: set timezone instead'
+        WHEN v_names_zone THEN 'must not name a time zone: set timezone instead'
         WHEN v_split_field IS NOT NULL THEN
             format('has a space in %s: remove it, because spaces separate the fields', to_json(left(v_split_field, 40)))
         WHEN v_count NOT BETWEEN 5 AND 7 THEN format('must have five fields (minute, hour, day of month, month, day of '

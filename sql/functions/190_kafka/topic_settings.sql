@@ -124,8 +124,7 @@ BEGIN
     RETURN CASE WHEN p_name LIKE 'retention.%' AND v_number >= 0 AND NOT r_queue.retention_enabled
         THEN '{"retentionEnabled": true, "retentionSeconds": 0, "completedRetentionSeconds": 0, "retentionBytes": 0,
             "retentionMessages": 0}' ELSE '{}' END::jsonb || CASE p_name
-        WHEN 'cleanup.policy'
-            THEN jsonb_build_object('cleanupPolicy', replace(p_value, 'delete,compact', 'compact,delete'))
+        WHEN 'cleanup.policy' THEN jsonb_build_object('cleanupPolicy', p_value)
         WHEN 'delete.retention.ms' THEN jsonb_build_object('deleteRetentionSeconds', v_seconds)
         WHEN 'min.compaction.lag.ms' THEN jsonb_build_object('minCompactionLagSeconds', v_seconds)
         WHEN 'retention.ms' THEN jsonb_build_object('retentionSeconds', CASE WHEN v_number >= 0

@@ -104,7 +104,7 @@ BEGIN
             ('task', ARRAY['{}', '"\n"']),
             ('retentionBytes', ARRAY['-1', '9223372036854775808', '0.5', '"1"', 'true', '1e400']),
             ('retentionMessages', ARRAY['-1', '9223372036854775808', '1e400']),
-            ('cleanupPolicy', ARRAY['""', '"Compact"', '"delete,compact"', '"compact, delete"', '"compact\u000a"', '1', 'true', '["compact"]']),
+            ('cleanupPolicy', ARRAY['""', '"Compact"', '"delete,"', '"compact delete"', '"compact\u000a"', '1', 'true', '["compact"]']),
             ('deleteRetentionSeconds', ARRAY['-1', '2147483648', '1.5']),
             ('minCompactionLagSeconds', ARRAY['-1', '2147483648']),
             ('groupIdleSeconds', ARRAY['-1', '1', '60', '299', '2.99e2', '2147483648', '"300"']),
@@ -125,6 +125,11 @@ BEGIN
     END LOOP;
     ASSERT pg_temp.options_of('q') = v_before, 'a rejected call leaves the whole row as it was';
     ASSERT NOT EXISTS (SELECT FROM queen.queues WHERE name = 'never'), 'a rejected create makes no queue';
+
+    FOREACH v_key IN ARRAY ARRAY['delete,compact', 'delete, compact', 'compact, delete'] LOOP
+        PERFORM queen.configure_queue_v1(v_key, jsonb_build_object('cleanupPolicy', v_key));
+        ASSERT pg_temp.options_of(v_key) ->> 'cleanupPolicy' = 'compact,delete', v_key;
+    END LOOP;
 
     ASSERT pg_temp.error_of('SELECT queen.configure_queue_v1(''q'', ''[1]'')') LIKE 'QN400 options %', 'options that are not an object';
     ASSERT pg_temp.error_of('SELECT queen.configure_queue_v1(NULL)') LIKE 'QN400 queue %', 'the queue name is required';
