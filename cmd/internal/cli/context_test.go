@@ -405,3 +405,13 @@ func TestSecretFromStandardInputLosesItsByteOrderMark(t *testing.T) {
 	require.NoError(t, flags.readSecrets(strings.NewReader("\ufeffabc\r\n")))
 	require.Equal(t, "abc", flags.token)
 }
+
+func TestAddressFromAFileOfVariables(t *testing.T) {
+	clitest.IsolateConfig(t)
+	for address, want := range map[string]string{
+		`"http://` + clitest.ClosedAddr + "\"\n": "connection refused", `""`: "REGENT_URL is not an address", "ftp://x": "REGENT_URL is not an address",
+	} {
+		t.Setenv("REGENT_URL", address)
+		require.Contains(t, clitest.Call(t, "", "queue", "list", "--retry-for", "0").Err, want)
+	}
+}

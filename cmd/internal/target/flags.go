@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -58,7 +59,11 @@ func (t *Flags) Resolve(cmd *cobra.Command) (to Connection, err error) {
 		to.Token = cmp.Or(t.Token, to.Token, token)
 	case os.Getenv("REGENT_URL") != "":
 		SetSource(cmd, "REGENT_URL")
-		return Connection{URL: os.Getenv("REGENT_URL"), Token: cmp.Or(t.Token, token)}, nil
+		address := strings.Trim(os.Getenv("REGENT_URL"), " \t\r\n\"'") // files of variables can leave these
+		if (Connection{URL: address}).Check() != nil {
+			return to, fmt.Errorf("REGENT_URL is not an address like %s", DefaultURL)
+		}
+		return Connection{URL: address, Token: cmp.Or(t.Token, token)}, nil
 	default:
 		if to, name, err = currentContext(cmd); err != nil {
 			return to, err
