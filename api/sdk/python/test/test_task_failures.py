@@ -65,6 +65,24 @@ class Rollouts(Case):
         self.assertEqual([((job.status().run_at or datetime.min) - datetime.now(UTC)).days for job in jobs], [89, 89])
 
 
+class StackTraces(Case):
+    def test_the_first_frame_is_that_of_the_application(self) -> None:
+        def plain(user: int) -> None:
+            raise OSError
+
+        async def awaited(user: int) -> None:
+            raise OSError
+
+        functions: list[Any] = [plain, awaited]
+        jobs = {f.__name__: self.regent.task(self.name + f.__name__, retry_limit=0)(f).enqueue(7) for f in functions}
+        with self.assertLogs("regent"), self.working():
+            for name, job in jobs.items():
+                self.assertRaises(JobFailed, job.wait, PATIENCE)
+                letter = self.regent.job_status(job.reference).dead_letter_id
+                row: Any = self.database.execute("SELECT queen.get_dead_letter_stack_v1(%s)", [letter]).fetchone()
+                self.assertRegex(row[0], rf"^Traceback .*\n.*, in {name}\n +raise OSError\nOSError")
+
+
 class Local(Transport):
     def __init__(self, events: list[Any]):
         super().__init__()

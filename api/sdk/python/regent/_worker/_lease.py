@@ -10,6 +10,7 @@ from datetime import datetime
 from typing import Any, Literal
 
 from .._core._older_servers import LeaseTerms
+from .._core._tracebacks import format_from_application
 from .._core._types import DeadLetter
 from ..rest.models.popped_message import PoppedMessage
 from ._lease_age import Instant
@@ -222,7 +223,7 @@ def error_text(error: BaseException) -> str:
 def stack_text(error: BaseException) -> str:
     """Return the traceback of an exception and its causes. If that is too long, each keeps its innermost frames."""
     for limit in (None, -30, -10, -3):
-        parts = traceback.format_exception(error, limit=limit)
+        parts = format_from_application(error, limit)
         text = "".join(part if len(part) <= _MAX_ERROR_LENGTH else part[:_MAX_ERROR_LENGTH] + "\n" for part in parts)
         if len(text) <= _MAX_STACK_LENGTH:
             break

@@ -2,7 +2,6 @@
 
 import dataclasses
 import sys
-import traceback
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
@@ -11,6 +10,7 @@ from django.conf import settings
 from django.utils import timezone
 from django.utils.module_loading import autodiscover_modules, import_string
 
+from .._core._tracebacks import format_from_application
 from ._framework import framework_of, loaded
 
 # An output has at most 64 KiB, which the errors share with the return value.
@@ -97,7 +97,7 @@ class Record:
 
     def add_error(self, error: BaseException) -> None:
         earlier = [Error(e.exception_class_path, _end(e.traceback, _EARLIER_TRACEBACK)) for e in self.errors]
-        text = _end("".join(traceback.format_exception(error)), _LATEST_TRACEBACK)
+        text = _end("".join(format_from_application(error)), _LATEST_TRACEBACK)
         self.errors = [*earlier, Error(f"{type(error).__module__}.{type(error).__qualname__}", text)][-_MAX_ERRORS:]
 
 
