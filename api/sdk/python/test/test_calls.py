@@ -276,7 +276,7 @@ class Calls(unittest.TestCase):
         seen.clear()
         task = self.regent.task("indirect", retry_limit=0)(decorate("{call}(*args, **dict(db='db'))", run, seen))
         task.enqueue(1)
-        self.assertRaisesRegex(TypeError, "annotate that parameter", self.jobs.run)
+        self.assertRaisesRegex(TypeError, "option supplied", self.jobs.run)
         task.enqueue(2).wait()
         self.assertEqual(seen[1:], [((2,), []), {2, "db"}])
 

@@ -1,7 +1,6 @@
 """Jobs that store the arguments of a call as an object by parameter name.
 
-A decorator can supply any parameter, and nothing tells which. Its wrapper therefore receives the call exactly as it was
-written, and the names only select the types with which the values are decoded.
+This is the binder of all tasks. A decorator receives each argument by position or by keyword, as the call was written.
 """
 
 import contextlib
@@ -9,7 +8,7 @@ import functools
 import itertools
 import json
 from collections.abc import Callable, Mapping, Sequence
-from inspect import Parameter
+from inspect import Parameter, Signature
 from typing import Any
 
 from .._core._decoders import MISMATCH, Decoder, keeps_members
@@ -17,16 +16,15 @@ from .._core._encoding import encode_typed
 from .._core._types import Message
 from ._arrival import check_arrival
 from ._celery_names import no_option
-from ._function import POSITIONAL, Bound, TaskFunction, fits
+from ._function import POSITIONAL, Bound, TaskFunction, signature_of, with_parameters
 from ._parameters import Call, Named, Parameters
 from ._payload_key import payload_key
-from ._supplied import supplied_arguments
 
 ARGUMENTS_HEADER = "regent-arguments"
 """Says that a payload is an object of arguments by name. A payload without it can be that too."""
 
 POSITIONAL_HEADER = "regent-positional"
-"""An index of Parameters.orders and the names that a call has passed by position, such as 0,user."""
+"""A number that only _guesses uses, and the names that a call has passed by position, such as 0,user."""
 
 AMBIGUOUS = "it can be either the arguments by name or a bare value for"
 
@@ -38,13 +36,18 @@ class _ByName(dict[str, Any]):
 class ArgumentFunction(TaskFunction):
     """The value of its jobs is Named."""
 
-    def __init__(self, task: str, function: Callable[..., Any]):
-        super().__init__(task, function)
+    def __init__(self, task: str, function: Callable[..., Any], supplied: Sequence[str] | None = None):
+        super().__init__(task, function, supplied)
         self._positional = [p for p in self._signature.parameters.values() if p.kind in POSITIONAL]
         self._implied: Parameter | None = None
         """A parameter without an annotation that receives the Message unless the call has given it a value."""
         self._types: dict[str, tuple[Any, Decoder]] = {}
-        self._key_functions: list[Callable[[Named], object]] = []
+        self._supplied = supplied or ()
+        self._declared = signature_of(task, function)
+        self._by_keyword: list[str] = []
+        """The parameters from the first supplied one on. A keyword reaches them however the decorator passes that."""
+        if all(any(p.kind is p.VAR_KEYWORD for p in wrapper.parameters.values()) for wrapper in self._wrappers):
+            self._by_keyword += itertools.dropwhile(lambda name: name not in self._supplied, self._declared.parameters)
 
     @functools.cached_property
     def _message(self) -> Parameter | None:
@@ -62,40 +65,34 @@ class ArgumentFunction(TaskFunction):
 
     def _without(self, message: Parameter | None) -> Parameters:
         kept = [p for p in self._signature.parameters.values() if p is not message]
-        parameters = Parameters(self._signature.replace(parameters=kept), self._wrappers)
+        parameters = self._parameters_of(with_parameters(self._signature, kept), self._by_keyword)
         if self._implied:
             parameters.required.remove(self._implied.name)
         return parameters
 
-    def bind(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Bound:
-        calls, errors = [], []
-        for order in range(len(self._parameters.orders) if args else 1):
-            try:
-                calls.append(call := self._bind(args, kwargs, order))
-            except TypeError as error:
-                errors.append(error)
-                continue
-            if order == 0 and not self._missing(call.value):
-                return call
-        if not calls:
-            raise errors[0]
-        return self._choose(calls)
+    def _parameters_of(self, signature: Signature, by_keyword: Sequence[str] = ()) -> Parameters:
+        return Parameters(signature, by_keyword)
 
-    def _bind(self, args: Sequence[Any], kwargs: Mapping[str, Any], order: int) -> Bound:
+    def bind(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Bound:
+        return self._bind(args, kwargs, self._parameters.positional)
+
+    def _bind(self, args: Sequence[Any], kwargs: Mapping[str, Any], positional: list[str], order: int = 0) -> Bound:
         parameters, headers = self._parameters, {ARGUMENTS_HEADER: "true"}
         try:
-            values = _ByName(parameters.by_name(args, kwargs, order))
+            if supplied := kwargs.keys() & self._supplied:
+                raise TypeError(f"a decorator supplies {min(supplied)!r}")
+            values = _ByName(parameters.by_name(args, kwargs, positional))
             if self._message and self._message.name in kwargs.keys() - parameters.named.keys():
                 raise TypeError(f"the worker passes {self._message.name!r}")
             if self._wrappers:
                 if order or set(parameters.as_call(values)[1]) != set(kwargs):
-                    headers[POSITIONAL_HEADER] = ",".join([str(order), *parameters.orders[order][: len(args)]])
+                    headers[POSITIONAL_HEADER] = ",".join([str(order), *positional[: len(args)]])
                 passed = self._call_of(values, headers, None)
                 self._wrappers[0].bind(*passed[0], **passed[1])
-            elif missing := self._missing(values):
+            if missing := self._unfilled(values):
                 raise TypeError(f"missing a required argument: {missing[0]!r}")
         except TypeError as error:
-            unknown = set() if parameters.others else kwargs.keys() - parameters.named.keys()
+            unknown = set() if parameters.others else kwargs.keys() - {*parameters.named, *self._supplied}
             hint = f"; {no_option('enqueue', unknown)}, and options such as delay go in using()" if unknown else ""
             raise TypeError(f"the arguments do not fit task {self._task!r}: {error}{hint}") from None
         text = encode_typed(values)
@@ -106,62 +103,25 @@ class ArgumentFunction(TaskFunction):
             raise TypeError(f"an argument does not match the type that task {self._task!r} takes: {error}") from error
         return Bound(values, json.loads(text), len(text), headers)
 
-    def _choose(self, calls: list[Bound]) -> Bound:
-        """Of several namings of a call, prefer those that convert no value, and then those with the fewest gaps."""
-
-        def doubts(call: Bound) -> tuple[int, int]:
-            got = self._read_names(call.data)
-            changed = sum(type(got[n]) is not type(v) or (got[n] == v) is False for n, v in call.value.items())
-            return changed, len(self._missing(call.value))
-
-        def preference(call: Bound) -> tuple[int, int]:
-            declared, *others = self._parameters.orders
-            is_for_wrapper = any(name in call.value and name not in declared for order in others for name in order)
-            skipped = () if is_for_wrapper else itertools.takewhile(lambda name: name not in call.value, declared)
-            optional = sum(name not in self._parameters.required for name in skipped)
-            return optional, sum(self._type(name)[0] is Any for name in call.value)
-
-        least = min(ranks := [doubts(call) for call in calls])
-        calls = [call for call, rank in zip(calls, ranks, strict=True) if rank == least]
-        by_keys: dict[str, Bound] = {}
-        for call in sorted(calls, key=preference):
-            with contextlib.suppress(Exception):  # if no naming suits a key function, the task reports its error
-                by_keys.setdefault(repr([key_of(call.value) for key_of in self._key_functions]), call)
-        if len(by_keys) > 1:
-            problem = f"the key of task {self._task!r} depends on which parameters its decorator supplies"
-            raise TypeError(f"{problem}: pass the arguments by keyword")
-        return next(iter(by_keys.values()), calls[0])
-
     def _missing(self, values: Named) -> list[str]:
         return [name for name in self._parameters.required if name not in values and not self._is_supplied(name)]
 
+    def _unfilled(self, values: Named) -> list[str]:
+        """Return the missing arguments for which a call is refused."""
+        return self._missing(values)
+
     def _is_supplied(self, name: str) -> bool:
-        """Report whether only a decorator can pass a parameter, because no job can store its type."""
-        try:
-            self._type(name)
-        except TypeError:
-            return bool(self._wrappers)
-        return False
+        return name in self._supplied
 
     def call(self, message: Message) -> Any:
         args, kwargs = self._call_of(self.arguments(message.value), message.headers, message)
         return self._function(*args, **kwargs)
 
     def _call_of(self, values: Named, headers: Mapping[str, str], message: Message | None) -> Call:
-        parameters = self._parameters
-        if not self._wrappers:
-            return self._with_message(parameters.as_call(values), values, message)
-        written = self._as_written(values, headers)
-        # A wrapper may lack the names or the defaults of its function.
-        forms = written, parameters.as_call(values), parameters.as_call(parameters.with_defaults(values))
-        calls = (self._with_message(form, values, message) for form in forms)
-        return next((call for call in calls if fits(self._wrappers[0], *call)), written)
-
-    def _as_written(self, values: Named, headers: Mapping[str, str]) -> Call:
-        """The header is ignored if a deployment has moved the parameters."""
-        order, *names = headers.get(POSITIONAL_HEADER, "").split(",")
-        is_valid = any(str(i) == order and o[: len(names)] == names for i, o in enumerate(self._parameters.orders))
-        return self._parameters.as_call(values, names if is_valid else None)
+        names = _positional_names(headers) if self._wrappers else None
+        if names and names != self._parameters.positional[: len(names)]:  # a deployment has moved the parameters
+            names = None
+        return self._with_message(self._parameters.as_call(values, names), values, message)
 
     def _with_message(self, call: Call, values: Named, message: Message | None) -> Call:
         (args, kwargs), parameter = call, self._message
@@ -169,25 +129,21 @@ class ArgumentFunction(TaskFunction):
             return call
         if parameter in self._positional:
             index = self._positional.index(parameter)
-            before = self._positional[self._leading_supplied : index]
+            before = self._positional[self._leading_supplied() : index]
             if len(before) < len(args) or parameter.kind is parameter.POSITIONAL_ONLY:
                 args, index = args + [p.default for p in before[len(args) :] if p.default is not p.empty], len(before)
+            elif parameter.name in self._by_keyword:
+                return args, kwargs | {parameter.name: message}
             if index <= len(args):
                 return [*args[:index], message, *args[index:]], kwargs
         return args, kwargs | {parameter.name: message}
 
-    @functools.cached_property
     def _leading_supplied(self) -> int:
-        """How many arguments the decorators put before those of a call, as their source or the types show."""
-        count = supplied_arguments(self._function).leading
-        if any(p.kind in POSITIONAL for wrapper in self._wrappers for p in wrapper.parameters.values()):
-            return count  # a wrapper may convert an argument of its own
-        before = itertools.takewhile(lambda p: p is not self._message, self._positional)
-        return max(count, len(list(itertools.takewhile(lambda p: self._is_supplied(p.name), before))))
+        """Return how many parameters of the signature precede those that the arguments of a call reach."""
+        return 0
 
     def key_function(self, option: str, function: Callable[..., object]) -> Callable[[Any], object]:
-        key_of = Parameters(self._signature, self._wrappers).key_function(option, function)
-        self._key_functions.append(key_of)
+        key_of = self._parameters_of(self._signature).key_function(option, function)
         return lambda value: key_of(self.arguments(value))
 
     def arguments(self, value: Any) -> dict[str, Any]:
@@ -199,7 +155,7 @@ class ArgumentFunction(TaskFunction):
         return payload_key(others) if len(others) < len(call.data) else None
 
     def periodic(self) -> Bound:
-        if (required := self._without(self._find_message()).required) and not self._wrappers:
+        if required := self._without(self._find_message()).required:
             problem = f"task {self._task!r} cannot have cron, whose jobs have no arguments"
             raise TypeError(f"{problem}: give {required[0]} a default")
         return Bound(_ByName(), {}, 0, {ARGUMENTS_HEADER: "true"})
@@ -211,8 +167,10 @@ class ArgumentFunction(TaskFunction):
     def read(self, data: Any, headers: Mapping[str, str], *, prefer_names: bool = False) -> Any:
         """Without the header, a job may be from SQL, or from before the function had a second parameter."""
         if ARGUMENTS_HEADER in headers and isinstance(data, dict):
+            if not data.keys().isdisjoint(self._supplied):  # it was stored before the task had that option
+                data = self._renamed(data, headers)
             return self._read_names(data, are_names=True)
-        named_first = next((name for name in self._parameters.orders[0] if not self._is_supplied(name)), "")
+        named_first = next((name for name in self._parameters.positional if not self._is_supplied(name)), "")
         first, required = self._parameters.named.get(named_first), self._missing({})
         if ARGUMENTS_HEADER in headers or first is None or required not in ([], [first.name]):
             if not isinstance(data, dict | None) and required[1:]:
@@ -237,6 +195,13 @@ class ArgumentFunction(TaskFunction):
             )
         return named
 
+    def _renamed(self, data: Named, headers: Mapping[str, str]) -> Named:
+        """Bind a call again whose positional arguments were named as if no parameter were supplied."""
+        declared = [p for p in self._declared.parameters.values() if not self._is_message(p)]
+        earlier, names = Parameters(with_parameters(self._declared, declared)), _positional_names(headers)
+        call = earlier.as_call(data, names if set(names or ()) <= earlier.named.keys() else None)
+        return dict(json.loads(encode_typed(self._parameters.by_name(*call))))
+
     def _read_bare(self, name: str, data: Any, by_name: Exception) -> Named:
         try:
             value = self._type(name)[1](data)
@@ -260,7 +225,7 @@ class ArgumentFunction(TaskFunction):
                 values[name] = self._type(name)[1](member)
             except MISMATCH as error:
                 raise ValueError(f"{name if are_names else 'a keyword'}: {error}") from error
-        if not self._wrappers and (missing := self._missing(values)):
+        if missing := self._unfilled(values):
             raise ValueError(f"{missing[0]} is missing")
         return values
 
@@ -274,3 +239,7 @@ class ArgumentFunction(TaskFunction):
                 kind = tuple[kind, ...]  # type: ignore[valid-type]
             self._types[parameter.name] = kind, self._decoder(f"parameter {parameter.name}", kind)
         return self._types[parameter.name]
+
+
+def _positional_names(headers: Mapping[str, str]) -> list[str] | None:
+    return headers[POSITIONAL_HEADER].split(",")[1:] if POSITIONAL_HEADER in headers else None

@@ -20,6 +20,7 @@ from .._core._types import Message
 from ._arrival import check_arrival
 
 POSITIONAL = (inspect.Parameter.POSITIONAL_ONLY, inspect.Parameter.POSITIONAL_OR_KEYWORD)
+VARIABLE = (inspect.Parameter.VAR_POSITIONAL, inspect.Parameter.VAR_KEYWORD)
 
 # The text of an annotation whose first type other than None has a name that ends in Message.
 _MESSAGE_NAME = re.compile(
@@ -40,8 +41,8 @@ class Bound(typing.NamedTuple):
 class TaskFunction(abc.ABC):
     """The annotations are evaluated at the first use, because they can name classes that are defined later."""
 
-    def __init__(self, task: str, function: Callable[..., Any]):
-        self._task, self._function, self._signature = task, function, signature_of(task, function)
+    def __init__(self, task: str, function: Callable[..., Any], supplied: Sequence[str] | None = None):
+        self._task, self._function, self._signature = task, function, signature_of(task, function, supplied)
         self._wrappers = wrappers_of(function)
         self.is_async = inspect.iscoroutinefunction(function) or inspect.iscoroutinefunction(type(function).__call__)
 
@@ -132,10 +133,29 @@ class TaskFunction(abc.ABC):
             raise TypeError(f"the {what} of task {self._task!r} has an unsupported type: {error}") from error
 
 
-def signature_of(task: str, function: Callable[..., Any]) -> inspect.Signature:
+def signature_of(task: str, function: Callable[..., Any], supplied: Sequence[str] | None = None) -> inspect.Signature:
+    """With supplied, return what a caller sees: the parameters of the function and its wrappers, except those."""
     if not callable(function) or inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
         raise TypeError(f"task {task!r} must be a plain or async function")
-    return _signature(function, follow_wrapped=True)
+    signature = _signature(function, follow_wrapped=True)
+    if supplied is None:
+        return signature
+    if supplied and inspect.isfunction(function) and not hasattr(function, "__wrapped__"):
+        raise TypeError(f"supplied needs a decorator with functools.wraps below that of task {task!r}")
+    found = dict(signature.parameters)
+    for wrapper in reversed(wrappers_of(function)):
+        declared = (p for p in wrapper.parameters.values() if p.kind not in VARIABLE)
+        own = {p.name: p.replace(annotation=found.get(p.name, p).annotation) for p in declared}
+        found = own | {name: p for name, p in found.items() if name not in own}
+    if unknown := set(supplied) - found.keys():
+        raise TypeError(f"supplied names {min(unknown)!r}, which is not a parameter of task {task!r}")
+    kept = (p for p in found.values() if p.name not in supplied)
+    return with_parameters(signature, sorted(kept, key=lambda p: max(p.kind, p.POSITIONAL_OR_KEYWORD)))
+
+
+def with_parameters(signature: inspect.Signature, parameters: Sequence[inspect.Parameter]) -> inspect.Signature:
+    """Unlike Signature.replace, it lets an optional parameter of a wrapper precede a required one of its function."""
+    return inspect.Signature(parameters, return_annotation=signature.return_annotation, __validate_parameters__=False)
 
 
 def wrappers_of(function: Any) -> list[inspect.Signature]:

@@ -45,6 +45,7 @@ class TaskOptions(TypedDict, total=False):
     expires: float | timedelta | None
     cron: str | None
     timezone: str | None
+    supplied: list[str] | tuple[str, ...] | None
 
 
 @dataclass(kw_only=True)
@@ -71,6 +72,7 @@ class TaskSettings:
     expires: float | None = None
     cron: str | None = None
     timezone: str | None = None
+    supplied: list[str] | tuple[str, ...] | None = None
 
     def __post_init__(self) -> None:
         keys = [name for name in KEY_OPTIONS if getattr(self, name) is not None]
@@ -96,6 +98,9 @@ class TaskSettings:
             raise ValueError(f"rollout must be from 0 to {2**31 - 2} seconds, not {self.rollout}")
         if self.on_failure is not None and not callable(self.on_failure):
             raise TypeError("on_failure must be a function that takes a Failure")
+        supplied = () if self.supplied is None else self.supplied
+        if not isinstance(supplied, list | tuple) or not all(isinstance(name, str) for name in supplied):
+            raise TypeError(f'supplied must be a list of names, such as ["db"], not {supplied!r}')
         self._check_job_options()
         test = None if self.retry_on is None else retry_test(self.retry_on)
         self.retries = Retries(test, self.retry_limit, self.backoff, self.max_backoff)

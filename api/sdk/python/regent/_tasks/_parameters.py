@@ -15,31 +15,20 @@ Named = dict[str, Any]
 
 Call = tuple[list[Any], dict[str, Any]]
 
-_VARIABLE = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)
-
 
 class Parameters:
-    def __init__(self, signature: inspect.Signature, wrappers: Sequence[inspect.Signature] = ()):
-        """wrappers has the signatures of the function's decorators, which can supply parameters and have their own."""
-        self._signature = signature
+    def __init__(self, signature: inspect.Signature, by_keyword: Sequence[str] = ()):
+        """by_keyword has positional parameters that as_call passes by keyword where it can."""
+        self._signature, self._by_keyword = signature, by_keyword
         self.named = {n: p for n, p in signature.parameters.items() if p.kind is not p.VAR_KEYWORD}
         self.others = next((p for p in signature.parameters.values() if p.kind is p.VAR_KEYWORD), None)
         self.required = [n for n, p in self.named.items() if p.default is p.empty and p.kind is not p.VAR_POSITIONAL]
         self._rest = next((n for n, p in self.named.items() if p.kind is p.VAR_POSITIONAL), None)
-        declared = [n for n, p in self.named.items() if p.kind in POSITIONAL]
-        self.orders = [declared]
-        """Each list of parameters that the positional arguments of a call may reach."""
-        for wrapper in wrappers:
-            own = {n: p for n, p in wrapper.parameters.items() if p.kind not in _VARIABLE}
-            self.named |= {n: p for n, p in own.items() if n not in self.named}
-            if leading := [n for n, p in own.items() if p.kind in POSITIONAL]:
-                self.orders.append(leading + [n for n in declared if n not in own])
-        if wrappers:
-            self.orders += [declared[supplied:] for supplied in range(1, len(declared) + 1)]
+        self.positional = [n for n, p in self.named.items() if p.kind in POSITIONAL]
 
-    def by_name(self, args: Sequence[Any], kwargs: Mapping[str, Any], order: int = 0) -> Named:
+    def by_name(self, args: Sequence[Any], kwargs: Mapping[str, Any], positional: Sequence[str] | None = None) -> Named:
         """Raise TypeError as the call would, except for a missing argument."""
-        values = dict(zip(self.orders[order], args, strict=False))
+        values = dict(zip(self.positional if positional is None else positional, args, strict=False))
         if rest := tuple(args[len(values) :]):
             if not self._rest:
                 raise TypeError("too many positional arguments")
@@ -57,8 +46,8 @@ class Parameters:
         """Pass these names by position, or else those before the first one that was not given."""
         kwargs, args = dict(values), []
         rest = kwargs.pop(self._rest, ()) if self._rest else ()
-        for name in self.orders[0] if positional is None else positional:
-            if name not in kwargs:
+        for name in self.positional if positional is None else positional:
+            if name not in kwargs or (positional is None and name in self._by_keyword):
                 is_needed = rest or any(
                     self.named[n].kind is Parameter.POSITIONAL_ONLY for n in self.named & kwargs.keys()
                 )

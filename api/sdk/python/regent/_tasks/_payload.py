@@ -4,8 +4,7 @@ import contextlib
 import functools
 import inspect
 import json
-import traceback
-from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from inspect import Parameter
 from typing import Any
 
@@ -17,30 +16,28 @@ from .._core._types import Message
 from ._arguments import ARGUMENTS_HEADER, ArgumentFunction, _ByName
 from ._arrival import check_arrival
 from ._function import Bound, fits, wrappers_of
-from ._parameters import Call, Named, Parameters
+from ._parameters import Call, Named
 from ._payload_key import payload_key
-from ._supplied import supplied_arguments
 
 _NAMES_OPTIONAL = (
     "the function of {option} receives the first argument of task {task!r}, although it names another parameter; "
     "for the first argument rename its parameter, and for the other define the task with arguments=True"
-)
-_MESSAGE_REFUSED = (
-    "the second parameter of task {task!r} has received the message, because it has no annotation, but a decorator "
-    "supplies an argument too; annotate that parameter"
 )
 
 
 class PayloadFunction(ArgumentFunction):
     """The value of its jobs is the first argument, or _ByName."""
 
-    def __init__(self, task: str, function: Callable[..., Any]):
-        super().__init__(task, function)
+    def __init__(self, task: str, function: Callable[..., Any], supplied: Sequence[str] | None = None):
+        super().__init__(task, function, supplied)
         self._first = self._positional[0] if self._positional else None
-        self._implied = next((p for p in self._positional[1:2] if p.annotation is p.default is p.empty), None)
+        if supplied is None:
+            self._implied = next((p for p in self._positional[1:2] if p.annotation is p.default is p.empty), None)
 
     def takes_payload(self) -> bool:
         """Report whether the function can be called with one payload, and perhaps the Message."""
+        if self._supplied and self._first and self._is_message(self._first):
+            return False
         return fits(self._signature, range(1 + ((self._implied or self._find_message()) in self._positional[1:2])), {})
 
     def _find_message(self) -> Parameter | None:
@@ -58,17 +55,16 @@ class PayloadFunction(ArgumentFunction):
         return {p.name: p.default is p.empty and (p is self._first or not given) for p in by_keyword}
 
     def bind(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Bound:
-        if len(args) == 1 and not kwargs and not self._parameters.required[1:]:
-            try:
-                return Bound(args[0], *self.encode(args[0]), {})
-            except TypeError:
-                if not self._wrappers:  # otherwise the value may be for a later parameter
-                    raise
+        if self._is_one_value(args, kwargs) and not self._wrappers:
+            return Bound(args[0], *self.encode(args[0]), {})
         call = super().bind(args, kwargs)
         if not self._first or call.value.keys() != {name := self._first.name}:
             return call
         del call.headers[ARGUMENTS_HEADER]
         return call._replace(value=call.value[name], data=call.data[name])
+
+    def _is_one_value(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> bool:
+        return len(args) == 1 and not kwargs and not self._parameters.required[1:]
 
     def encode(self, value: Any) -> tuple[Any, int]:
         """Return a payload as plain JSON, and its size."""
@@ -86,25 +82,11 @@ class PayloadFunction(ArgumentFunction):
 
     def periodic(self) -> Bound:
         if self._first and (default := self._first.default) is not Parameter.empty:
-            if self._wrappers and default is None and self._is_first_supplied(self._first):
-                return super().periodic()
             return Bound(default, json.loads(encode_typed(default)), 0, {})
         with contextlib.suppress(*MISMATCH):
             if self._first is None or self._payload_type[0] is not Any:
                 return Bound(self._payload_type[1](None), None, 0, {})
         return super().periodic()
-
-    def _is_first_supplied(self, first: Parameter) -> bool:
-        """Report whether a decorator passes it. Nothing is cached, because its class may not be defined yet."""
-        try:
-            self._decoder("payload", self._type_of(first))
-        except TypeError as error:
-            if not isinstance(error.__cause__, NameError | AttributeError):
-                return True
-        supplied = supplied_arguments(self._function)
-        can_arrive = fits(self._wrappers[0], [None], {}) and all(wrapper.parameters for wrapper in self._wrappers)
-        has_room = can_arrive and fits(self._signature, range(1 + supplied.positional), {})
-        return not has_room or supplied.leading > 0 or first.name in supplied.keywords
 
     def read(self, data: Any, headers: Mapping[str, str], *, prefer_names: bool = False) -> Any:
         if ARGUMENTS_HEADER not in headers and not (self._first and self._is_supplied(self._first.name)):
@@ -128,57 +110,22 @@ class PayloadFunction(ArgumentFunction):
         return dict(value) if type(value) is _ByName else {self._first.name if self._first else "payload": value}
 
     def call(self, message: Message) -> Any:
-        is_plain = not (self._first and (self._wrappers or self._implied or self._message))
+        is_plain = not (self._first and (self._wrappers or self._supplied or self._implied or self._message))
         if is_plain and type(message.value) is not _ByName:
             return self._function(message.value)
-        if not (self._wrappers and self._implied) or self._is_second_supplied:
-            return super().call(message)
-        with self._noting_refusal():
-            result = super().call(message)
-        return self._await(result) if inspect.isawaitable(result) else result
+        return super().call(message)
 
     def _with_message(self, call: Call, values: Named, message: Message | None) -> Call:
         (args, kwargs), second = call, self._implied
-        if not second or second.name in values or self._is_second_supplied:
+        if not second or second.name in values:
             return super()._with_message(call, values, message)
         if not args:
             return args, kwargs | {second.name: message}
-        if self._leading_supplied and self._positional[0].name not in values:  # args[0] reaches the second parameter
-            return super()._with_message(call, values, message)
         return [args[0], message, *args[1:]], kwargs
-
-    async def _await(self, result: Awaitable[object]) -> object:
-        with self._noting_refusal():
-            return await result
-
-    @contextlib.contextmanager
-    def _noting_refusal(self) -> Iterator[None]:
-        """If Python refuses the Message as one argument too many, the attempt fails, and later ones leave it out."""
-        try:
-            yield
-        except TypeError as error:
-            inner = inspect.unwrap(self._function)
-            name, code = getattr(inner, "__qualname__", ""), getattr(inner, "__code__", None)
-            has_run = any(frame.f_code is code for frame, _ in traceback.walk_tb(error.__traceback__))
-            if has_run or not any(f"{name}() {text}" in str(error) for text in ("got multiple values", "takes")):
-                raise
-            self._is_second_supplied = True
-            raise TypeError(_MESSAGE_REFUSED.format(task=self._task)) from error
-
-    @functools.cached_property
-    def _is_second_supplied(self) -> bool:
-        """Whether the arguments of the decorators leave no room for the Message after the payload."""
-        count, _, keywords = supplied_arguments(self._function)
-        later = {p.name: None for p in self._positional[1:] if p.name in keywords}
-        try:
-            self._signature.bind_partial(*range(2 + count), **later)
-        except TypeError:
-            return True
-        return False
 
     def key_function(self, option: str, function: Callable[..., object]) -> Callable[[Any], object]:
         """A function of one value receives the first argument, whatever it names: stored keys depend on that."""
-        parameters, message = Parameters(self._signature, self._wrappers), self._implied or self._find_message()
+        parameters, message = self._parameters_of(self._signature), self._implied or self._find_message()
         names = parameters.named_by(function)
         takes_all = names or (inspect.isfunction(function) and parameters.all_fit(function))
         if not _takes_one(function) and (takes_all or not wrappers_of(function)):

@@ -12,6 +12,7 @@ from .._worker._task_failure import HOOK_SUFFIX
 from ._celery_names import METHODS, no_option
 from ._enqueue import EnqueueOptions, NewJob, check_key, check_options, merge_options
 from ._function import Bound, TaskFunction
+from ._guesses import task_function
 from ._hook import hook_function
 from ._options import KEY_OPTIONS, TaskOptions, TaskSettings, in_seconds
 from ._payload import PayloadFunction
@@ -48,7 +49,8 @@ class BaseTask(Generic[V, R]):
         """client can be a function, which is called at each use, for a framework that learns its database late."""
         functools.update_wrapper(cast(Any, self), function, updated=())
         self.name, self._client, self._original = name, client, function
-        self._function, self._plain = self._function_kind(name, function), self  # _plain is the task without using
+        self._function = task_function(self._function_kind, name, function, options.get("supplied"))
+        self._plain = self  # the task without using
         given: Any = dict(options)
         for option in (*KEY_OPTIONS, "unique"):
             if callable(given.get(option)):
@@ -172,7 +174,8 @@ def define(
         raise TypeError(f"arguments must be True or False, not {arguments!r}")
 
     def decorate(function: Callable[..., Any]) -> BaseTask[Any, Any]:
-        task = kinds[arguments or not PayloadFunction(name, function).takes_payload()](client, name, function, options)
+        by_name = arguments or not PayloadFunction(name, function, options.get("supplied")).takes_payload()
+        task = kinds[by_name](client, name, function, options)
         if tasks.setdefault(name, task) is not task:
             raise ValueError(f"there is already a task {name!r}")
         return task

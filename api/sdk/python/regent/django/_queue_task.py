@@ -1,7 +1,6 @@
 """Regent's task behind a queue of django.tasks, or behind one of its tasks that has options of its own."""
 
 import functools
-import inspect
 import json
 from collections.abc import Callable
 from typing import Any
@@ -12,7 +11,8 @@ from django.utils.module_loading import import_string
 from .._core._encoding import encode_typed
 from .._core._types import Message
 from .._tasks._enqueue import NewJob, check_key
-from .._tasks._function import signature_of, wrappers_of
+from .._tasks._function import signature_of, with_parameters, wrappers_of
+from .._tasks._guesses import django_key_check
 from .._tasks._options import KEY_OPTIONS
 from .._tasks._parameters import Parameters
 from .._tasks._payload import PayloadFunction
@@ -53,6 +53,8 @@ class QueueTask(DjangoTask[Call, Record]):
         self.backend, self.sender, self.django_queue, self._owner = backend, sender, queue, owner
         options = with_functions(options)
         self._cron_arguments = options.pop("args", []), options.pop("kwargs", {})
+        self._supplied = options.pop("supplied", None)
+        self._guesses = bool(owner and self._supplied is None and wrappers_of(owner.func))
         if owner:
             self._adapt_keys(options)
             options["priority"] = priority_of(owner.priority) if owner.priority else None
@@ -67,16 +69,16 @@ class QueueTask(DjangoTask[Call, Record]):
 
     def _adapt_keys(self, options: dict[str, Any]) -> None:
         """Make the key functions take a Call."""
-        parameters, is_decorated = _parameters(self._owner), bool(wrappers_of(self._owner.func))
+        parameters = _parameters(self._owner, self._supplied)
+        check_guess = django_key_check(self._owner.module_path, self._owner.func, parameters) if self._guesses else None
 
         def by_name(call: Call, needs_names: bool) -> dict[str, Any]:
             values = parameters.by_name(call.args, call.kwargs)
             missing = [name for name in parameters.required if name not in values]
-            if missing and not is_decorated:
+            if missing and not self._guesses:
                 raise TypeError(f"missing a required argument: {missing[0]!r}")
-            if missing and needs_names and call.args and missing[0] in parameters.orders[0]:
-                problem = f"the key of task {call.task!r} depends on which parameters its decorator supplies"
-                raise TypeError(f"{problem}: pass the arguments by keyword")
+            if check_guess and needs_names and call.args:
+                check_guess(missing)
             return values
 
         def adapt(name: str, finish: Callable[[str], str]) -> Callable[[Call], str]:
@@ -92,9 +94,9 @@ class QueueTask(DjangoTask[Call, Record]):
     def _periodic(self) -> NewJob:
         args, kwargs = self._cron_arguments
         try:
-            parameters = _parameters(self._owner)
+            parameters = _parameters(self._owner, self._supplied)
             missing = parameters.required - parameters.by_name(args, kwargs).keys()
-            if missing and not wrappers_of(self._owner.func):  # a decorator may supply it
+            if missing and not self._guesses:  # a decorator may supply it
                 raise TypeError(f"missing a required argument: {min(missing)!r}")
         except TypeError as error:
             remedy = "give its parameters defaults, or set args and kwargs in TASK_OPTIONS"
@@ -105,7 +107,7 @@ class QueueTask(DjangoTask[Call, Record]):
     def _describe(self, value: Any) -> tuple[object, dict[str, Any]]:
         task = find_task(value.task)
         try:
-            return task, _parameters(task).by_name(value.args, value.kwargs)
+            return task, _parameters(task, self._supplied).by_name(value.args, value.kwargs)
         except TypeError:  # a decorator may add or remove arguments
             return task, {**dict(enumerate(value.args)), **value.kwargs}
 
@@ -153,6 +155,7 @@ def with_functions(options: dict[str, Any]) -> dict[str, Any]:
     return options | {name: functools.partial(call, name, path) for name, path in dotted_paths(options).items()}
 
 
-def _parameters(task: Any) -> Parameters:
-    parameters = list(signature_of(task.module_path, task.func).parameters.values())
-    return Parameters(inspect.Signature(parameters[1:] if getattr(task, "takes_context", False) else parameters))
+def _parameters(task: Any, supplied: list[str] | None) -> Parameters:
+    signature = signature_of(task.module_path, task.func, supplied)
+    first = 1 if getattr(task, "takes_context", False) else 0
+    return Parameters(with_parameters(signature, list(signature.parameters.values())[first:]))

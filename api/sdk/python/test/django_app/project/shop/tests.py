@@ -132,7 +132,7 @@ class Results(TestCase):
         result.refresh()
         self.assertEqual(result.return_value, [result.id, "RUNNING", 3])
         self.assertEqual([error.exception_class for error in result.errors], [KeyError, KeyError])
-        self.assertIn("in flaky", result.errors[1].traceback)
+        self.assertIn("in flaky", result.errors[1].traceback.splitlines()[1])
         self.assertLess(result.started_at, result.last_attempted_at)
         self.assertEqual([s for s in seen if s[0] == "finished"], [("finished", "SUCCESSFUL", 3)])
 
@@ -407,6 +407,17 @@ class Captured(SimpleTestCase):
             self.assertRaisesRegex(TypeError, "by keyword", backend.enqueue, owner, ("ada", 1), {})
             ids = {backend.enqueue(owner, (), {"customer": name, "amount": 1}).id for name in ("ada", "ben", "ada")}
             self.assertEqual(len(ids), 2)
+
+    def test_a_key_leaves_out_what_a_decorator_supplies(self) -> None:
+        owner = tasks.task(decorated_book)
+        self.addCleanup(declared.pop, owner.module_path)
+        given = {"unique": lambda customer: customer, "supplied": ["session"]}
+        backend = Backend("default", {"TASK_OPTIONS": {owner.module_path: given}})
+        with capture(regent) as jobs:
+            for args in ("ada", 1), ("ben", 1), ("ada", 2):
+                backend.enqueue(owner, args, {})
+            self.assertEqual([job.arguments for job in jobs], [{"customer": c, "amount": 1} for c in ("ada", "ben")])
+            self.assertRaisesRegex(TypeError, "missing .* 'amount'", backend.enqueue, owner, ("ada",), {})
 
     def test_both_kinds_of_task_need_no_database(self) -> None:
         with capture(regent) as jobs:
