@@ -75,13 +75,42 @@ func TestPushCopiesMessagesWithoutAKey(t *testing.T) {
 	}
 }
 
-func TestPushFailsIfItSkipsEveryRecord(t *testing.T) {
+func TestPushWarnsIfItSkipsEveryRecord(t *testing.T) {
 	t.Parallel()
 	args := []string{"push", "all-skipped", "--skip-bad", "--dsn", clitest.Shared(t).DSN(t)}
 	got := clitest.Call(t, "one\n\ntwo\n", args...)
-	require.Equal(t, term.ExitUser, got.Code)
-	require.Contains(t, got.Err, "nothing was stored")
-	require.Equal(t, 0, clitest.Call(t, "one\n2\n", args...).Code)
+	require.Equal(t, 0, got.Code, "released scripts expect it")
+	require.Contains(t, got.Err, "warning: every record of standard input was skipped, so nothing was stored")
+	require.NotContains(t, clitest.Call(t, "one\n2\n", args...).Err, "warning")
+}
+
+// Released scripts use --skip-bad to keep such records out of a compacted queue, where they would stay forever.
+func TestPushSkipsRecordsWithoutAKey(t *testing.T) {
+	t.Parallel()
+	for queue, input := range map[string]string{
+		"skip-csv": "n,id\n1,\n2,b\n", "skip-ndjson": `{"n":0}` + "\n" + `{"n":1,"id":null}` + "\n" + `{"n":"2","id":"b"}` + "\n" + `{"n":3}`,
+	} {
+		got := clitest.Call(t, input, "push", queue, "--format", strings.TrimPrefix(queue, "skip-"), "--skip-bad", "--key", "id",
+			"--payload-key", "n", "--dsn", clitest.Shared(t).DSN(t))
+		require.Equal(t, `"2"`, payloads(t, queue))
+		require.NotContains(t, got.Err, "waiting")
+	}
+}
+
+func TestPushIsInterruptedWhileItWaitsForAKey(t *testing.T) {
+	t.Parallel()
+	ctx, interrupt := context.WithCancel(t.Context())
+	in, typed := io.Pipe()
+	go func() {
+		for range 4 { // a write returns once the previous one has been read
+			_, _ = io.WriteString(typed, "{}\n")
+		}
+		interrupt()
+	}()
+	var errOut bytes.Buffer
+	require.Equal(t, term.ExitUser, Run(ctx, []string{"push", "q", "--key", "id", "--url", "http://" + clitest.ClosedAddr}, in, io.Discard, &errOut))
+	require.Contains(t, errOut.String(), "waiting for a record")
+	require.Contains(t, errOut.String(), "interrupted before a record had the field of --key id; nothing was sent")
 }
 
 // An interrupt ends a push that is blocked on input, and requests in flight are counted.

@@ -84,7 +84,11 @@ func Run(cmd *cobra.Command, f *Options, queue, file string) error {
 		return err
 	}
 	defer source.Close()
-	in, err := r.newReader(r.findKeyField(source, options), options)
+	whole, err := r.findKeyField(source, options)
+	if err != nil {
+		return err
+	}
+	in, err := r.newReader(whole, options)
 	if err != nil {
 		return err
 	}
@@ -124,7 +128,7 @@ func (r *pushRun) makePusher() error {
 	r.push = pusher{
 		batch: f.Batch, batchBytes: int64(f.BatchBytes), concurrency: f.Concurrency, skipBad: f.SkipBad,
 		maker: itemMaker{queue: r.queue, partition: cmp.Or(f.Partition, DefaultPartName), partitionKey: partitionKey, idKey: idKey, key: key,
-			headers: f.Headers, headersKey: headersKey, payloadKey: payloadKey},
+			headers: f.Headers, headersKey: headersKey, payloadKey: payloadKey, needsKey: f.SkipBad},
 		onBad: func(err error) { r.notify("%s: %v; skipped", r.name, err) },
 	}
 	return nil
@@ -166,7 +170,8 @@ func (r *pushRun) conclude(err, saveErr error) error {
 			return term.NothingToDo("%s is empty", r.name)
 		}
 		if c := &r.push.counts; r.begin.no == 0 && c.skipped.Load() > 0 && c.queued.Load()+c.duplicates.Load()+c.buffered.Load() == 0 {
-			return fmt.Errorf("%s: every record is invalid, so nothing was stored", r.name)
+			r.notify("warning: every record of %s was skipped, so nothing was stored", r.name)
+			return nil
 		}
 		r.noteSingleArray()
 		if n := r.push.maker.withoutKey; n > 0 {

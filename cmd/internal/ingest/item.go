@@ -42,6 +42,7 @@ type itemMaker struct {
 	foundHeaders           bool         // a record had a value at headersKey
 	idPrefix               string       // of the ids of lines when idKey is nil
 	format                 string       // of the input; empty for NDJSON
+	needsKey               bool         // a record without a key is invalid, as released scripts with --skip-bad expect
 	foundKey               bool         // a record has the field at key
 	withoutKey             int64        // records without a value there
 }

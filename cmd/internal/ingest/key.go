@@ -3,6 +3,7 @@ package ingest
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"math"
 
@@ -11,10 +12,10 @@ import (
 
 // findKeyField reads ahead to the first record that has the field of --key, so that a misspelled name fails before
 // any message is stored without its key. It returns the whole input, whose reader reports any errors.
-func (r *pushRun) findKeyField(source io.Reader, o records.Options) io.Reader {
+func (r *pushRun) findKeyField(source io.Reader, o records.Options) (io.Reader, error) {
 	m := &r.push.maker
-	if m.key == nil {
-		return source
+	if m.key == nil || m.needsKey {
+		return source, nil
 	}
 	var consumed bytes.Buffer
 	ahead := io.TeeReader(io.LimitReader(source, memoryBytes), &consumed)
@@ -34,7 +35,10 @@ func (r *pushRun) findKeyField(source io.Reader, o records.Options) io.Reader {
 			r.notify("waiting for a record that has the field of --key %s", r.flags.Key)
 		}
 	}
-	return io.MultiReader(&consumed, source)
+	if !m.foundKey && r.cmd.Context().Err() != nil {
+		return nil, fmt.Errorf("push of %s stopped: interrupted before a record had the field of --key %s; nothing was sent", r.name, r.flags.Key)
+	}
+	return io.MultiReader(&consumed, source), nil
 }
 
 // keyOf returns the key of a record, or "" for null, an empty CSV cell, or a field that only other records have.
@@ -42,7 +46,8 @@ func (m *itemMaker) keyOf(doc any) (string, error) {
 	found := m.key.Select(doc)
 	m.foundKey = m.foundKey || len(found) > 0
 	_, isObject := doc.(map[string]any)
-	if len(found) == 0 && isObject && m.foundKey || len(found) == 1 && (found[0] == nil || found[0] == "" && m.format == records.CSV) {
+	hasNone := len(found) == 0 && isObject && m.foundKey || len(found) == 1 && (found[0] == nil || found[0] == "" && m.format == records.CSV)
+	if hasNone && !m.needsKey {
 		m.withoutKey++
 		return "", nil
 	}
