@@ -81,6 +81,15 @@ class WithTheOption(Case):
             expected, job = self.seen[-1], self.task(function).prepare(*args, **kwargs)
             self.assertEqual(self.receive(self.task(function, supplied=["db"]), job._data, job._headers), expected)
 
+    def test_jobs_from_before_the_parameters_moved(self) -> None:
+        job = self.task(define("def run(db, user, day)", "first", []), supplied=["db"]).prepare(7, 1)
+        task = self.task(define("def run(db, day, user)", "first", self.seen), supplied=["db"])
+        self.assertEqual(self.receive(task, job._data, job._headers), {"db": "db", "user": 7, "day": 1})
+
+    def test_an_empty_list_also_gives_the_message_only_to_its_type(self) -> None:
+        task = self.task(define("def run(user, job)", "plain", []), supplied=[])
+        self.assertRaisesRegex(TypeError, "missing a required argument: 'job'", task.enqueue, 7)
+
     def test_the_parameters_of_a_wrapper_come_first(self) -> None:
         def run(db: object, day: date) -> str:
             return f"{db} {day.year}"
@@ -111,7 +120,6 @@ class WithoutTheOption(Case):
             ("db, user, force=False", DECORATORS["first"], {}),
             ("db, user, force=False", DECORATORS["first"], {"force": True}),
             ("db, user, force: bool = False, copies=1", DECORATORS["first"], {"copies": 2}),
-            ("db, user, reason=None", DECORATORS["first"], {}),
             ("db, user, message='Goodbye'", DECORATORS["first"], {}),
             ("db, user, message: str = None", DECORATORS["first"], {}),
             ("db, user, *others", DECORATORS["first"], {}),
@@ -124,6 +132,19 @@ class WithoutTheOption(Case):
                 function = decorate(statement, define(f"{kind} run({parameters})", None, self.seen), [])
                 self.task(function).enqueue(7, **kwargs).wait()
                 self.assertEqual(self.seen[-1], self.seen[-2])
+
+    def test_a_parameter_that_may_be_meant_for_the_message_keeps_it(self) -> None:
+        cases = [(f"db, user, job{kind} = None", DECORATORS["first"]) for kind in ("", ": Any", ": object")]
+        for parameters, statement in *cases, ("user, job, db='default'", "{call}(*args, 'db')"):
+            with self.subTest(parameters), self.assertLogs("regent"):
+                self.task(decorate(statement, define(f"def run({parameters})", None, self.seen), [])).enqueue(7).wait()
+                self.assertIsInstance(self.seen[-1]["job"], Message)
+
+    def test_a_wrapper_that_takes_the_message_keeps_it(self) -> None:
+        for parameters in "attempt, user", "attempt, user, force=False":
+            run = define(f"def run({parameters})", None, self.seen)
+            self.task(functools.wraps(run)(lambda user, job, run=run: run(job.attempt, user))).enqueue(7).wait()
+            self.assertEqual((self.seen[-1]["attempt"], self.seen[-1]["user"]), (1, 7))
 
     def test_a_wrapper_that_repeats_the_parameters_keeps_its_default(self) -> None:
         run = define("def run(db, user, force=False)", None, self.seen)

@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import functools
 import json
 import os
 import threading
@@ -108,6 +109,23 @@ class Periodic(Case):
         self.assertRaisesRegex(TypeError, "expected int", report.set_schedule, "a", "@daily", args=["7"])
         self.assertRaisesRegex(TypeError, "delay", report.using(delay=1).set_schedule, "a", "@daily", args=[7])
         self.assertRaisesRegex(ValueError, "belongs", report.set_schedule, "cron", "@daily", args=[7])
+
+    def test_a_schedule_leaves_out_what_a_decorator_supplies(self) -> None:
+        def run(db: str, account: int, language: str = "en") -> None:
+            seen.append(f"{db} {account} {language}")
+
+        seen = list[str]()
+        wrapper: Any = functools.wraps(run)(lambda *args, **kwargs: run("db", *args, **kwargs))
+        report = self.regent.task(self.name, supplied=["db"], order_by=lambda account: account)(wrapper)
+        calls: Any = {"a": ([7], {}), "b": ([8, "de"], {}), "c": ([], {"account": 9})}
+        for name, (args, kwargs) in calls.items():
+            report.set_schedule(name, "0 6 29 2 *", args=args, kwargs=kwargs)
+            self.regent.schedules(self.name).fire(name)
+        eventually(lambda: len(pushed(self.regent, self.name)) >= 3)
+        self.assertCountEqual([m.partition for m in pushed(self.regent, self.name)], ["7", "8", "9"])
+        drain(self.regent, report)
+        self.assertCountEqual(seen, ["db 7 en", "db 8 de", "db 9 en"])
+        self.assertRaisesRegex(TypeError, "supplies 'db'", report.set_schedule, "d", "@daily", kwargs={"db": ""})
 
     def test_mistakes(self) -> None:
         def payload(user: int) -> None: ...

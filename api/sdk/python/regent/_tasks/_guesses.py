@@ -234,6 +234,10 @@ class _GuessedPayload(PayloadFunction, _GuessedArguments):
         names = [p.name for p in self._positional]
         if self._leading and names[0] not in values:  # the first argument reaches the second parameter
             return True
+        for wrapper in self._wrappers[: 1 if self._leading else None]:
+            for second in list(wrapper.parameters.values())[1:2]:
+                if second.kind in POSITIONAL and second.name not in names and self._may_be_message(second):
+                    return False  # the wrapper takes it
         # A wrapper that repeats the names of its function shows where its first argument goes.
         firsts = (p for wrapper in self._wrappers for p in list(wrapper.parameters.values())[:1])
         leading = max(
@@ -245,13 +249,18 @@ class _GuessedPayload(PayloadFunction, _GuessedArguments):
         target = self._positional[1 + leading]
         if target.name in call[1]:
             return True
-        is_untyped = target.annotation in (target.empty, Any, "Any")
-        if self._is_message(target) or (target.name in _MESSAGE_NAMES and is_untyped and not _has_value(target)):
+        if target.default is not target.empty:
+            return not self._may_be_message(target)
+        if self._is_message(target) or (target.name in _MESSAGE_NAMES and self._may_be_message(target)):
             return False
-        if target.default is not target.empty or last >= len(names):
-            return True
-        # It would also move the arguments that a decorator appends.
-        return _has_value(self._positional[last]) or names[last] in call[1]
+        # It would also move the arguments that a decorator appends, which are not meant for a flag.
+        return last >= len(names) or isinstance(self._positional[last].default, bool) or names[last] in call[1]
+
+    def _may_be_message(self, parameter: Parameter) -> bool:
+        """Nothing tells job=None from reason=None, and every release has passed the Message to both."""
+        is_untyped = parameter.annotation in (parameter.empty, Any, "Any", "typing.Any", object, "object")
+        has_value = parameter.default is not parameter.empty and parameter.default is not None
+        return self._is_message(parameter) or (is_untyped and not has_value)
 
     async def _await(self, result: Awaitable[object]) -> object:
         with self._noting_refusal():
@@ -281,10 +290,6 @@ class _GuessedPayload(PayloadFunction, _GuessedArguments):
         except TypeError:
             return True
         return False
-
-
-def _has_value(parameter: Parameter) -> bool:
-    return parameter.default is not parameter.empty and parameter.default is not None
 
 
 class _Supplied(NamedTuple):
