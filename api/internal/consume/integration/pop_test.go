@@ -64,7 +64,7 @@ func TestEmptyPopIs204WithoutABody(t *testing.T) {
 				break
 			}
 			name, _, _ := strings.Cut(strings.ToLower(line), ":")
-			require.Contains(t, []string{"date", "cache-control", "content-security-policy", "referrer-policy", "x-content-type-options", "x-frame-options"}, name,
+			require.Contains(t, []string{"date", "cache-control", "content-security-policy", "referrer-policy", "regent-release", "x-content-type-options", "x-frame-options"}, name,
 				"no header that announces a body")
 		}
 	}
