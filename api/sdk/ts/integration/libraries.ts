@@ -1,6 +1,8 @@
 // Each supported library behind one interface. This file has no casts, so tsc checks that within accepts the real types.
 // The libraries are configured to rename columns and convert values, which must not affect within.
 import { PrismaPg } from '@prisma/adapter-pg';
+import { defineContract, postgres15, postgresDriver } from '@prisma/orm-postgres/contract-builder';
+import prismaPostgres from '@prisma/orm-postgres/runtime';
 import { sql as drizzleSQL } from 'drizzle-orm';
 import { drizzle as drizzleOnPg } from 'drizzle-orm/node-postgres';
 import type { PgDatabase, PgQueryResultHKT } from 'drizzle-orm/pg-core';
@@ -10,7 +12,7 @@ import { CamelCasePlugin, Kysely, ParseJSONResultsPlugin, PostgresDialect, sql a
 import pg from 'pg';
 import postgres from 'postgres';
 import postgres3 from 'postgres3';
-import { Sequelize, type Transaction as SequelizeTransaction } from 'sequelize';
+import { Sequelize, type Options as SequelizeOptions, type Transaction as SequelizeTransaction } from 'sequelize';
 import { DataSource, type EntityManager } from 'typeorm';
 import { PrismaClient } from './generated/prisma/client.js';
 import { connectionString, convertingTypes, nodePostgres, withSavepointsInSQL, type Body, type Library, type Open } from './library.js';
@@ -68,7 +70,7 @@ function drizzle(db: PgDatabase<PgQueryResultHKT> & { $client: { end(): Promise<
   return { transaction: (body) => run(db, body), topLevel: [db, /db\.transaction\(\)/], close: () => db.$client.end() };
 }
 
-function prisma(): Library {
+function prisma7(): Library {
   const client = new PrismaClient({ adapter: new PrismaPg({ connectionString }) });
   const limits = { maxWait: 60_000, timeout: 60_000 };
   return {
@@ -78,9 +80,20 @@ function prisma(): Library {
   };
 }
 
-function sequelize(): Library {
+function prisma8(): Library {
+  const contract = defineContract({ requiredCapabilities: [...postgres15, ...postgresDriver] });
+  const db = prismaPostgres({ contract, url: connectionString, transactionOptions: { timeout: 60_000 } });
+  const open = (tx: Parameters<Parameters<typeof db.transaction>[0]>[0]): Open => ({
+    handle: tx,
+    execute: (text) => tx.execute(tx.raw.sql(Object.assign([text], { raw: [text] })).affectedCount().build()),
+    savepoint: (body) => tx.transaction((inner) => body(open(inner))),
+  });
+  return { transaction: (body) => db.transaction((tx) => body(open(tx))), topLevel: [db, /db\.transaction\(\)/], close: () => db.close() };
+}
+
+function sequelize(options: SequelizeOptions): Library {
   const { host, port, user, password, database } = new pg.Client(connectionString);
-  const db = new Sequelize({ dialect: 'postgres', host, port, username: user, password, database, logging: false, minifyAliases: true, query: { nest: true } });
+  const db = new Sequelize({ dialect: 'postgres', host, port, username: user, password, database, logging: false, ...options });
   const run = (parent: SequelizeTransaction | undefined, body: Body): Promise<unknown> =>
     db.transaction({ transaction: parent }, (transaction) =>
       body({ handle: transaction, execute: (text) => db.query(text, { transaction }), savepoint: (inner) => run(transaction, inner) }));
@@ -107,11 +120,15 @@ export const libraries: Record<string, () => Library> = {
   'Knex': () => knex({ version: '15', connection: { connectionString, types: convertingTypes } }),
   'Knex with postProcessResponse': () =>
     knex({ postProcessResponse: (result: { rows: { result: unknown }[] }) => result.rows.map((row) => ({ RESULT: row.result })) }),
+  'Knex with searchPath': () => knex({ searchPath: ['tenant', 'public'] }),
   'Kysely': () => kysely(false),
   'Kysely with startTransaction': () => kysely(true),
   'Drizzle on node-postgres': () => drizzle(drizzleOnPg(connectionString, { casing: 'snake_case' })),
   'Drizzle on postgres.js': () => drizzle(drizzleOnPostgresJs(postgres(connectionString, { transform }))),
-  'Prisma': prisma,
-  'Sequelize': sequelize,
+  'Prisma 7': prisma7,
+  'Prisma 8': prisma8,
+  'Sequelize': () => sequelize({ minifyAliases: true, query: { nest: true } }),
+  'Sequelize with prependSearchPath': () => sequelize({ dialectOptions: { prependSearchPath: true }, quoteIdentifiers: false }),
+  'Sequelize with default replacements': () => sequelize({ query: { replacements: { text: 'x', json: 'y' }, fieldMap: { result: 'renamed' } } }),
   'TypeORM': typeOrm,
 };

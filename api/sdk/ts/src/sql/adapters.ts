@@ -33,11 +33,8 @@ interface DrizzleTransaction {
   setTransaction: Method;
 }
 
-/** The argument of the callback of prisma.$transaction(). */
-interface PrismaTransaction {
-  $queryRawUnsafe: Method;
-  $connect?: undefined;
-}
+/** The argument of the callback of prisma.$transaction(), or from Prisma 8 on of db.transaction(). */
+type PrismaTransaction = { $queryRawUnsafe: Method; $connect?: undefined } | { query: Method; raw: { sql: Method }; close?: undefined };
 
 /** A transaction from sequelize.transaction(). */
 interface SequelizeTransaction {
@@ -65,7 +62,7 @@ export type TransactionHandle =
 
 /** Runs queries through the application's library. */
 export interface Adapter {
-  /** Returns the rows, as objects or arrays. The text has each of $1, $2 and so on once, in this order. */
+  /** Returns the rows, as objects or arrays. The text has each of $1, $2 and so on once, in this order, and selects the text column result. */
   query(text: string, values: string[]): PromiseLike<readonly object[]>;
   /** Whether the handle is a connection, which can run one transaction after another. */
   reusable?: boolean;
@@ -90,6 +87,12 @@ interface Members {
   session: { client?: unknown };
 }
 
+/** What the adapter calls in Prisma 8, where these names have other types than in Members. */
+interface Prisma8Members {
+  raw: { sql(parts: string[], ...values: string[]): { returnsRow(codecs: object): { build(): object } } };
+  query(plan: object): PromiseLike<object[]>;
+}
+
 /** Makes node-postgres ignore the application's type parsers. */
 const UNPARSED = { types: { getTypeParser: () => String } };
 
@@ -103,6 +106,7 @@ export function adapt(handle: unknown): Adapter {
 
 function recognize(handle: unknown): Adapter | undefined {
   if (has(handle, '$queryRawUnsafe')) return prisma(handle);
+  if (has((handle as Partial<Prisma8Members> | undefined)?.raw, 'sql')) return prisma8(handle as Prisma8Members);
   if (has(handle, 'unsafe', 'typed')) return postgresJs(handle);
   if (has(handle, 'raw', 'queryBuilder')) return knex(handle);
   if (has(handle, 'withoutPlugins', 'executeQuery')) return kysely(handle);
@@ -165,10 +169,18 @@ function prisma(tx: Members): Adapter {
   return { expected, query: (text, values) => tx.$queryRawUnsafe(text, ...values) };
 }
 
+function prisma8(tx: Prisma8Members): Adapter {
+  const expected = 'the argument of the callback of db.transaction()';
+  if ('close' in tx || typeof tx.query !== 'function') refuse('a Prisma client', expected);
+  return { expected, query: (text, values) => tx.query(tx.raw.sql(text.split(/\$\d+/), ...values).returnsRow({ result: 'pg/text@1' }).build()) };
+}
+
 function sequelize(transaction: Members): Adapter {
   const expected = 'the transaction from sequelize.transaction()';
   if ('authenticate' in transaction) refuse('a Sequelize instance', expected);
-  return { expected, query: (text, bind) => transaction.sequelize.query(text, { bind, transaction, type: 'SELECT', raw: true, plain: false }) };
+  // A query with parameters can have neither the SET of prependSearchPath before it nor the instance's default replacements.
+  const options = { transaction, type: 'SELECT', raw: true, plain: false, supportsSearchPath: false, replacements: undefined };
+  return { expected, query: (text, bind) => transaction.sequelize.query(text, { ...options, bind }) };
 }
 
 function typeOrm(handle: Members): Adapter {
