@@ -9,12 +9,14 @@ import logging
 import operator
 import queue
 import random
+import sys
 import uuid
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 from pathlib import Path
 from typing import Any, Literal, TypedDict
+from unittest import mock
 
 import msgspec
 import pydantic
@@ -112,6 +114,20 @@ class LastFailures(Case):
         found = [event["exception"]["values"][0] for event in events]
         found = [(e["type"], e["value"], e["stacktrace"]["frames"][-1]["function"]) for e in found]
         self.assertEqual(found, [("OSError", "attempt 3, last: True", "send")] * 2)
+
+    def test_version_1_of_sentry_causes_one_warning(self) -> None:
+        @self.regent.task(self.name, retry_limit=1)
+        def send(_: None) -> None:
+            raise OSError
+
+        send.enqueue(None)
+        old = mock.Mock(spec=["VERSION", "capture_exception"], VERSION="1.45.1")
+        self.addCleanup(sys.modules.update, sentry_sdk=sentry_sdk)
+        sys.modules["sentry_sdk"] = old
+        with self.assertLogs("regent", "WARNING") as logs:
+            drain(self.regent, send, on_error=lambda *_: None)
+        self.assertEqual(sum("sentry-sdk 1.45.1 is not supported" in line for line in logs.output), 1)
+        old.capture_exception.assert_called_once()
 
     def test_each_attempt_has_its_own_scope(self) -> None:
         events: list[Any] = []

@@ -5,6 +5,8 @@ A call has a copy of the context variables, but a scope is a mutable object, whi
 
 import contextlib
 import contextvars
+import functools
+import logging
 import sys
 from collections.abc import Iterator
 from typing import Any
@@ -12,13 +14,17 @@ from typing import Any
 from .._core._reference import build_reference
 from ._lease import Popped
 
+_log = logging.getLogger("regent")
 _scope: contextvars.ContextVar[Any] = contextvars.ContextVar("regent.sentry", default=None)
 
 
 @contextlib.contextmanager
 def attempt_scope(queue: str, m: Popped, attempt: int) -> Iterator[None]:
     """Surround a call and the report of its failure."""
-    if not (isolation_scope := getattr(sys.modules.get("sentry_sdk"), "isolation_scope", None)):
+    sentry = sys.modules.get("sentry_sdk")
+    if not (isolation_scope := getattr(sentry, "isolation_scope", None)):
+        if sentry and (version := str(getattr(sentry, "VERSION", ""))).startswith(("0.", "1.")):
+            _warn_once_of_old_version(version)
         yield
         return
     with isolation_scope() as scope:
@@ -30,6 +36,11 @@ def attempt_scope(queue: str, m: Popped, attempt: int) -> Iterator[None]:
         reference = build_reference(queue, m["partition"], m["transactionId"], str(m.get("offset", "")))
         scope.set_context("regent", {"queue": queue, "reference": reference, "attempt": attempt})
         yield
+
+
+@functools.cache
+def _warn_once_of_old_version(version: str) -> None:
+    _log.warning("sentry-sdk %s is not supported, and can miss the failures of jobs: upgrade it", version)
 
 
 def name_task(name: str) -> None:
