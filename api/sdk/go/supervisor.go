@@ -78,6 +78,9 @@ func (s *supervisor) runAll() {
 	defer ended()
 	reports.Go(func() { s.showAlive(running) })
 	start := sync.OnceFunc(func() {
+		if s.slots != nil {
+			s.slots.expect(s.taskRanks())
+		}
 		if s.stopping.Err() == nil && len(s.reportedTasks()) > 0 {
 			reports.Go(func() { s.report(running) })
 		}
@@ -154,6 +157,16 @@ func (s *supervisor) consume(r registration) {
 		}
 	}()
 	err = loop.run()
+}
+
+func (s *supervisor) taskRanks() map[string]int {
+	tasks := map[string]int{}
+	for _, r := range s.consumers {
+		if r.definition != nil {
+			tasks[r.queue] = ranks[Priority(orZero(orZero(r.definition.Jobs).Priority))]
+		}
+	}
+	return tasks
 }
 
 // keyedPriority returns the priority of a task whose jobs have a key, or else "".

@@ -64,7 +64,7 @@ func TestAnOutputOutlastsTheTimeoutAndAnOlderServer(t *testing.T) {
 		}
 		isOlder := strings.HasSuffix(r.URL.Path, "/ack/outputs") && acks.Add(1) == 2
 		if isOlder {
-			http.NotFound(w, r)
+			http.Error(w, `{"error":"Not Found","code":"no_such_route","retryable":false}`, http.StatusNotFound)
 		}
 		return isOlder
 	})

@@ -70,6 +70,7 @@ func (f *fetcher) run() {
 			f.inFlight, f.requested = f.inFlight+1, f.requested+size.leases
 			size.batch = min(f.permitted, f.timely)
 			if f.share != nil {
+				size.brief = size.brief || f.share.isUnread()
 				f.share.polling = !size.brief
 			}
 			pops.Go(func() { f.fetch(ctx, size) })
@@ -208,6 +209,7 @@ func (f *fetcher) fetch(ctx context.Context, size popSize) {
 	f.backlog = len(leases) >= size.leases
 	if f.share != nil {
 		f.updateShare(leases, size)
+		defer f.share.markRead(f.queue) // after the task has asked for its slots
 	}
 	if len(leases) > 0 {
 		f.onePerPop = !leases[0].separate
@@ -258,7 +260,7 @@ func (f *fetcher) pop(ctx context.Context, size popSize) (popped rest.PopRespons
 		ctx, cancel := context.WithTimeout(context.WithValue(ctx, handWritten{}, true), f.Wait+responseTimeout)
 		defer cancel()
 		sent = time.Now()
-		popped, err = receive[rest.PopResponse](f.client.PopQueue(ctx, f.queue, params))
+		popped, err = receive[rest.PopResponse](f.client.readBody(f.client.PopQueue(ctx, f.queue, params)))
 		return err
 	})
 	if err != nil {

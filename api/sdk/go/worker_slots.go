@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -14,6 +15,9 @@ import (
 // stallTime is how long a task waits for a slot before it comes ahead of higher priorities. If no slot is free for as
 // long, the worker logs a warning.
 const stallTime = time.Minute
+
+// unreadTime is how long lower priorities wait at most for the first pop of a task.
+const unreadTime = 5 * time.Second
 
 // ranks orders the priorities. Any other value is normal.
 var ranks = map[Priority]int{PriorityHigh: 1, PriorityLow: -1}
@@ -26,6 +30,9 @@ var ranks = map[Priority]int{PriorityHigh: 1, PriorityLow: -1}
 //
 // A share that has waited for stallTime is overdue, and comes first. With many busy tasks some are always overdue, so
 // they pass a higher priority for only every second slot.
+//
+// At the start, a task whose own priority is above another's is unread. Its first pop does not wait, and lower
+// priorities get no slot until that has returned. This ends after a few seconds, in case that pop keeps failing.
 //
 // A pop that waits for long must hold no slot, or idle tasks would hold them all. A loop therefore asks for slots only
 // while its pops come back full, and then waits only briefly. Otherwise it pops without a slot, for very few leases, and
@@ -40,7 +47,8 @@ type slots struct {
 	mu            sync.Mutex
 	free          int // negative while a canceled handler goes on without a slot
 	shares        []*share
-	wanting       []*share // those that hold fewer slots than they want, longest wait first
+	unread        map[string]int // the ranks of the unread tasks
+	wanting       []*share       // those that hold fewer slots than they want, longest wait first
 	returning     []*loan
 	moved         time.Time // when a slot last changed hands, or its handler was abandoned
 	warned        time.Time // the value of moved at the latest warning
@@ -67,6 +75,38 @@ type share struct {
 
 func newSlots(limit int, stallTime time.Duration) *slots {
 	return &slots{limit: limit, stallTime: stallTime, free: limit, moved: time.Now()}
+}
+
+// expect takes the ranks of all tasks, before any has started.
+func (s *slots) expect(tasks map[string]int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	lowest := ranks[PriorityHigh]
+	for _, rank := range tasks {
+		lowest = min(lowest, rank)
+	}
+	maps.DeleteFunc(tasks, func(_ string, rank int) bool { return rank == lowest })
+	s.unread = tasks
+	for task := range tasks {
+		time.AfterFunc(unreadTime, func() { s.markRead(task) })
+	}
+}
+
+func (s *slots) markRead(task string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.unread, task)
+	s.handOut(nil)
+}
+
+// mayGrant reports whether a share wants a slot and no unread task has a higher rank.
+func (s *slots) mayGrant() bool {
+	for _, rank := range s.unread {
+		if !slices.ContainsFunc(s.wanting, func(h *share) bool { return h.rank >= rank }) {
+			return false
+		}
+	}
+	return len(s.wanting) > 0
 }
 
 // join makes a loop that has not started use the slots.
@@ -118,7 +158,7 @@ func (s *slots) allHung() (count int) {
 
 // handOut gives away the free slots, and wakes their receivers except the caller.
 func (s *slots) handOut(caller *share) {
-	for s.free > 0 && len(s.returning)+len(s.wanting) > 0 {
+	for s.free > 0 && (len(s.returning) > 0 || s.mayGrant()) {
 		s.moved = time.Now()
 		if len(s.returning) > 0 {
 			s.repay(s.returning[0])
@@ -241,11 +281,19 @@ func (h *share) noteReady(p Priority) {
 	h.rank = max(h.rank, ranks[cmp.Or(h.keyed, p)])
 }
 
-// isUrgent reports whether a task of a lower priority waits for a slot.
+func (h *share) isUnread() bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	_, unread := h.unread[h.task]
+	return unread
+}
+
+// isUrgent reports whether a task of a lower priority waits for a slot, or for this one's first pop.
 func (h *share) isUrgent() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return slices.ContainsFunc(h.wanting, func(other *share) bool { return other.rank < h.rank })
+	_, unread := h.unread[h.task]
+	return unread || slices.ContainsFunc(h.wanting, func(other *share) bool { return other.rank < h.rank })
 }
 
 // waitsFor returns why no slot is free, in the words of a report, or "" if one is.

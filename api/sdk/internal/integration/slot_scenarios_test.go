@@ -2,6 +2,7 @@ package integration
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -36,6 +37,23 @@ var slotScenarios = []scenario{
 			r.end(r.lines("run")[n], 1, "")
 		}
 		require.Regexp(f, `^held( held-high-.){3}( held-normal-.){2}( held-low-.){4}$`, r.handled())
+	}},
+	{name: "a starting worker gives its slots to the highest priority", run: func(f *fixture) {
+		r := newRemote(f, workerConfig{MaxRunning: 4, Tasks: []remoteTask{{Name: "low", Priority: "low"}, {Name: "normal"}, {Name: "high", Priority: "high"}}})
+		r.terminate()
+		r.requireExit(0)
+		r.awaitResponses((*request).isPop)
+		for _, task := range []string{"low", "normal", "high"} {
+			for i := range 4 {
+				r.enqueue(task, fmt.Sprint("held-", task, i), fmt.Sprintf(`{"priority":%q}`, task))
+			}
+		}
+		resume := r.hold(func(r *request) bool { return r.isPop() && strings.HasSuffix(r.URL.Path, "/high") })
+		r.start(r.config)
+		r.awaitOutput("run held|=unstarted") // a lower priority has arrived first
+		resume()
+		r.await(4, "run held")
+		require.Regexp(f, `^(held-high. ?){4}$`, r.handled())
 	}},
 	{name: "an abandoned handler counts toward maxRunning", run: func(f *fixture) {
 		r := newRemote(f, workerConfig{MaxRunning: 1, GraceMs: 20, Tasks: []remoteTask{{Name: "a", TimeoutMs: 200, RetryLimit: new(0)}, {Name: "b"}}})

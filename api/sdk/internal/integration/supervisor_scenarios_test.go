@@ -60,7 +60,7 @@ var supervisorScenarios = []scenario{
 			case <-running:
 			case <-r.Context().Done():
 			}
-			http.Error(w, `{"error":"not this queue"}`, http.StatusForbidden)
+			refuse(w, http.StatusForbidden, "QN403", "not this queue")
 			return true
 		})
 		f.push("a", "wait", "ok")

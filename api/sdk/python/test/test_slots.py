@@ -14,7 +14,7 @@ from unittest import mock
 import httpx
 from patience import PATIENCE, SLOWDOWN, eventually
 
-from regent import AsyncRegent, HandlersAbandoned, Regent, RegentError
+from regent import AsyncRegent, HandlersAbandoned, JobCanceled, Regent, RegentError
 from regent._worker import _slots
 from regent._worker._own_ack import dispatchers
 
@@ -79,6 +79,26 @@ class Slots(unittest.TestCase):
             for job in jobs:
                 job.wait(PATIENCE)
         self.assertEqual((self.meter.peak, {job.status().attempts for job in jobs}), (limit, {1}))
+
+    def test_wait_raises_when_the_waiting_job_is_canceled(self) -> None:
+        child, began = self.task("child", self.hold), threading.Event()
+        errors: list[type[Exception]] = []
+
+        def parent(n: int) -> None:
+            began.set()
+            try:
+                child.enqueue(n).wait(PATIENCE / 2)
+            except Exception as error:
+                errors.append(type(error))
+                raise
+
+        job = self.task("parent", parent).enqueue(1)
+        with self.working():
+            self.assertTrue(began.wait(PATIENCE))
+            job.cancel()
+            eventually(lambda: job.status().state == "canceled")
+            self.release.set()
+        self.assertEqual(errors, [JobCanceled])
 
     def test_the_default_is_20(self) -> None:
         self.check_limit(20, [None] * 4, 7)

@@ -1,7 +1,7 @@
 // The status, cancellation and priority of jobs. Runs against the server at REGENT_URL.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { jobReference, Regent, Transaction } from '../src/index.js';
+import { api, check, JobCanceled, jobReference, Regent, Transaction } from '../src/index.js';
 import { reference } from '../src/operations/jobs.js';
 import { regent, url } from './fixture.js';
 
@@ -32,11 +32,34 @@ await test('an older server', async () => {
   const older = new Regent(url, {
     fetch: async (input) => {
       const request = input as Request;
-      if (!request.url.endsWith('/push')) return Response.json({ error: 'Not Found', code: 'no_such_route' }, { status: 404 });
+      if (!request.url.endsWith('/push')) return Response.json({ error: 'Not Found', code: 'no_such_route', retryable: false }, { status: 404 });
       return Response.json({ error: (await request.text()).includes('{}') ? 'queue is required' : 'headers must be an object' }, { status: 400 });
     },
   });
   await assert.rejects(older.jobStatus(jobReference('q', undefined, 'a')), /upgrade/);
   await assert.rejects(older.jobStatus(undefined), /older server/);
   await assert.rejects(older.push('q', { value: 1, priority: 'high' }), /support priorities/);
+});
+
+await test('a search applies an object as match', async () => {
+  const task = new Regent(url).task('searched', {}, ({ user }: { user: number }) => user);
+  await task.enqueue({ user: 7 }, { id: 'wanted' });
+  await task.enqueue({ user: 8 });
+  for (const match of ['{"user":7}', { user: 7 } as never]) {
+    const found = check(await api.searchJobs({ client: regent.client, query: { queue: 'searched', match } }));
+    assert.deepEqual(found?.jobs.map((job) => job.transactionId), ['wanted']);
+  }
+});
+
+await test('wait throws when the waiting job is canceled', async () => {
+  const client = new Regent(url);
+  const stop = new AbortController();
+  const child = await new Regent(url).task('awaited', {}, (n: number) => n).enqueue(1);
+  let thrown: unknown;
+  const job = await client.task('waiting', {}, async (timeoutMs: number): Promise<void> => {
+    [thrown] = await Promise.all([child.wait({ timeoutMs }).catch((error: unknown) => error), job.cancel()]);
+    stop.abort();
+  }).enqueue(20_000);
+  await client.work({ signal: stop.signal, noSignals: true });
+  assert.ok(thrown instanceof JobCanceled, String(thrown));
 });

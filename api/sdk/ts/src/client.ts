@@ -1,6 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Caller, type RegentOptions } from './core/caller.js';
+import { contactInterceptor } from './core/errors.js';
 import { checkNumbers, fromText } from './core/numbers.js';
+import { querySerializer } from './core/query.js';
 import type { SchemaOptions } from './core/schema.js';
 import type { Item, Message } from './core/types.js';
 import { consoleListener, consoleRoute } from './embedding/console.js';
@@ -54,9 +56,11 @@ export class Regent {
       createConfig({
         baseUrl: url,
         fetch: options.fetch,
+        querySerializer,
         headers: options.token ? { Authorization: `Bearer ${options.token}` } : undefined,
       }),
     );
+    this.client.interceptors.response.use(contactInterceptor());
     this.caller = new Caller(this.client, fromText(options.tries), fromText(options.timeoutMs), { ...options });
   }
 

@@ -175,8 +175,11 @@ def _send(caller: Caller, request: Request) -> Any:
                 with _slashes.unless_rejected():
                     _slashes.reject_decoding_proxy(http.get(_slashes.PROBE))
                 caller._checks.slashes = True
-            return request.attempt(http, attempt)
+            result = request.attempt(http, attempt)
+            _http.reached.add(http)
+            return result
         except (RegentError, httpx.TransportError) as error:
+            _http.allow_for_proxy(error, http)
             time.sleep(_delay_or_raise(caller, request, attempt, error))
             attempt += 1
 
@@ -189,8 +192,11 @@ async def _send_async(caller: Caller, request: Request) -> Any:
                 with _slashes.unless_rejected():
                     _slashes.reject_decoding_proxy(await http.get(_slashes.PROBE))
                 caller._checks.slashes = True
-            return await request.attempt_async(http, attempt)
+            result = await request.attempt_async(http, attempt)
+            _http.reached.add(http)
+            return result
         except (RegentError, httpx.TransportError) as error:
+            _http.allow_for_proxy(error, http)
             await asyncio.sleep(_delay_or_raise(caller, request, attempt, error))
             attempt += 1
 

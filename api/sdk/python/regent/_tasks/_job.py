@@ -19,7 +19,7 @@ from .._core._types import RegentError
 from .._django_support import _django_slots
 from .._operations import _jobs
 from .._worker._slots import Loan, current_loan
-from .._worker._worker import canceled
+from .._worker._worker import canceled, raise_if_canceled
 from ..rest.models.job import Job
 from ..rest.types import Unset
 from ._blocking_wait import BlockingWait
@@ -231,6 +231,8 @@ class JobHandle(_Handle[R]):
 
         def poll(delay: float) -> JobStatus[R]:
             nonlocal loan, may_wait
+            if delay:
+                raise_if_canceled()
             if delay and not loan and (loan := current_loan.get()):
                 # A handler that keeps its connection may hold locks that the others wait for, so it resumes at once. So
                 # does one that blocks an event loop, whose other handlers could not give back their slots.
@@ -245,11 +247,14 @@ class JobHandle(_Handle[R]):
             return status
 
         try:
-            return drive(self._wait(timeout), poll)
+            output = drive(self._wait(timeout), poll)
         finally:
             if loan:
                 loan.end_wait(lambda: not may_wait or canceled())
                 _django_slots.forget(loan)
+        if loan:
+            raise_if_canceled()  # it may have no slot
+        return output
 
     def _poll(self, lent: bool) -> JobStatus[R]:
         """Read the status for wait. lent means that the caller has given up its slot and its connections."""
@@ -276,6 +281,8 @@ class AsyncJobHandle(_Handle[R]):
 
         async def poll(delay: float) -> JobStatus[R]:
             nonlocal loan
+            if delay:
+                raise_if_canceled()  # a plain function may run this in an event loop of its own
             if delay and not loan and (loan := current_loan.get()):
                 loan.begin_wait()
             await asyncio.sleep(delay)

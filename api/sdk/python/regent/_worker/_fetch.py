@@ -66,9 +66,10 @@ class Fetcher:
             if not self._one_per_pop and self._dispatcher.pace.ahead and self._controls.older_than(SHARE_INTERVAL):
                 worker.spawn(self._controls.refresh(SHARE_INTERVAL), self._refreshed)
             else:
-                brief = bool(worker.share and (worker.share.expected or self._dispatcher.free))
-                if worker.share:
-                    worker.share.polling = not brief
+                share = worker.share
+                brief = bool(share and (share.expected or self._dispatcher.free or share.is_unread()))
+                if share:
+                    share.polling = not brief
                 fetch = self._fetch(count, count > self._dispatcher.free, brief)
                 worker.spawn(fetch, functools.partial(self._fetched, count, brief))
 
@@ -167,6 +168,8 @@ class Fetcher:
         elif not brief:
             dispatcher.pace.reset()  # the measurements are no longer recent
         dispatcher.add(leases or [])
+        if share:
+            share.mark_read()
 
     def _update_share(self, share: Share, leases: list[Lease], count: int) -> None:
         """Estimate the task's further jobs from the result of a pop for count leases."""

@@ -7,6 +7,9 @@ holds the fewest, and then to the one that has waited longest, so slow jobs cann
 A share that has waited for STALL_TIME is overdue, and comes first. With many busy tasks some are always overdue, so
 they pass a higher priority for only every second slot.
 
+At the start, a task whose own priority is above another's is unread. Its first pop does not wait, and lower
+priorities get no slot until that has returned. This ends after a few seconds, in case that pop keeps failing.
+
 A pop that waits for long must hold no slot, or idle tasks would hold them all. A loop therefore asks for slots only
 while its pops come back full, and then waits only briefly. Otherwise it pops without a slot, for very few leases, and
 releases those that get no slot within the hold time. A share for which lower priorities wait asks for slots after any
@@ -36,6 +39,8 @@ RESERVE = 3
 The handlers may be waiting for jobs of the same worker in a way that it cannot see, such as by polling a table.
 """
 
+_UNREAD_TIME = 5.0  # for how many seconds lower priorities wait at most for the first pop of a task
+
 _RANKS = {"high": 1, "low": -1}  # any other priority is normal
 
 _POLL_INTERVAL = 0.01  # of a handler that waits for its slot, which works in any thread and event loop
@@ -55,8 +60,15 @@ class Slots:
         self._wanting: dict[Share, float] = {}  # those that want more slots, and since when, longest wait first
         self._returning: deque[Loan] = deque()
         self._moved = time.monotonic()  # when a slot that is not of the reserve last changed hands
+        self._unread: dict[str, int] = {}  # the ranks of the unread tasks
         self._stalled = False
         self._served_overdue = False  # with the latest slot
+
+    def expect(self, priorities: dict[str, str]) -> None:
+        """Take the priorities of all tasks, before any has started."""
+        ranks = {task: _RANKS.get(priority, 0) for task, priority in priorities.items()}
+        lowest = min(ranks.values())
+        self._unread = {task: rank for task, rank in ranks.items() if rank > lowest}
 
     def waits_for(self) -> str | None:
         """Return why no slot is free, in the words of a report."""
@@ -72,6 +84,9 @@ class Slots:
     def check_stall(self) -> None:
         """Warn, and open any reserve, if no slot has been free for STALL_TIME. Call it at short intervals."""
         with self._lock:
+            if self._unread and any(time.monotonic() - since >= _UNREAD_TIME for since in self._wanting.values()):
+                self._unread.clear()
+                self._hand_out()
             moved = self._moved
             if self._stalled or self.free > 0 or time.monotonic() - moved < STALL_TIME:
                 return
@@ -87,7 +102,7 @@ class Slots:
 
     def _hand_out(self, caller: "Share | None" = None) -> None:
         """Give away the free slots, and wake their receivers except the caller. This needs the lock, as do the next."""
-        while self.free > 0 and (self._returning or self._wanting):
+        while self.free > 0 and (self._returning or self._may_grant()):
             self._moved = time.monotonic()
             if self._returning:
                 self._repay(self._returning[0])
@@ -100,6 +115,13 @@ class Slots:
             for share in list(self._wanting):
                 if share.used <= 0 and self._take_reserve(share):
                     self._grant(share, caller)
+
+    def _may_grant(self) -> bool:
+        """Report whether a share wants a slot and no unread task has a higher rank."""
+        if not self._unread:
+            return bool(self._wanting)
+        least = max(self._unread.values())
+        return any(share.rank >= least for share in self._wanting)
 
     def _next(self) -> "Share":
         """Choose the share that gets a slot."""
@@ -220,10 +242,19 @@ class Share:
         with self.slots._lock:
             self.rank = max(self.rank, _RANKS.get(self._keyed or priority, 0))
 
+    def is_unread(self) -> bool:
+        return self.task in self.slots._unread
+
+    def mark_read(self) -> None:
+        if self.is_unread():
+            with self.slots._lock:
+                self.slots._unread.pop(self.task, None)
+                self.slots._hand_out()
+
     def is_urgent(self) -> bool:
-        """Report whether a task of a lower priority waits for a slot."""
+        """Report whether a task of a lower priority waits for a slot, or for this one's first pop."""
         with self.slots._lock:
-            return any(other.rank < self.rank for other in self.slots._wanting)
+            return self.is_unread() or any(other.rank < self.rank for other in self.slots._wanting)
 
 
 class Loan:

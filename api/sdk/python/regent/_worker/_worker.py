@@ -6,8 +6,9 @@ import contextvars
 import time
 from typing import Any, cast
 
-from .._core._outcome import deadline
+from .._core._outcome import HandlerTimeout, JobCanceled, deadline
 from .._core._pool import Inbox
+from .._core._waiting import Interrupted
 from ._abandon import Abandoned
 from ._ack import Acker
 from ._call import CallingWorker, current_cancellation
@@ -42,6 +43,16 @@ def job_canceled() -> bool:
     """Report, inside a handler, whether one of its messages has been canceled."""
     cancellation = current_cancellation.get(None)
     return cancellation is not None and cancellation.found
+
+
+def raise_if_canceled() -> None:
+    """Raise the error for the reason why canceled returns true, if it does."""
+    if job_canceled():
+        raise JobCanceled("the job was canceled")
+    if time.monotonic() >= deadline.get() and canceled():
+        raise HandlerTimeout("the handler timed out")
+    if canceled():
+        raise Interrupted("the consumer is stopping")
 
 
 def is_stopping_after(seconds: float | None) -> bool:

@@ -130,7 +130,11 @@ export class Supervisor {
   private async runAll(): Promise<void> {
     const { signal } = this.stopping;
     let loops: Promise<void>[] | undefined;
-    const start = () => (loops ??= signal.aborted ? [] : this.consumers.map((r) => this.consume(r).catch((error) => this.fail(describe(r), error))));
+    const consumeAll = () => {
+      this.slots?.expect(this.consumers.flatMap(({ queue, calls }) => (calls.task ? [{ queue, priority: calls.task.jobs?.priority }] : [])));
+      return this.consumers.map((r) => this.consume(r).catch((error) => this.fail(describe(r), error)));
+    };
+    const start = () => (loops ??= signal.aborted ? [] : consumeAll());
     for (const schedule of this.schedules) {
       const what = `schedule ${JSON.stringify(schedule.path.name)} of queue ${JSON.stringify(schedule.path.queue)}`;
       await this.setSchedule(what, schedule, start).catch((error) => signal.aborted || this.fail(what, error));

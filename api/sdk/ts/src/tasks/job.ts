@@ -2,6 +2,7 @@ import { errorText } from '../core/errors.js';
 import { toNumber } from '../core/numbers.js';
 import { bounded, sleep, transient } from '../core/retry.js';
 import type { Job } from '../gen/types.gen.js';
+import { currentSignal } from '../worker/scope.js';
 import { currentLoan, type Loan } from '../worker/slots.js';
 import type { JobAction, JobStore } from './job-store.js';
 
@@ -127,6 +128,7 @@ export class TaskJob<R> {
     signal?.throwIfAborted();
     const began = performance.now();
     let latest = 'its status has not been read';
+    const handlerSignal = currentSignal.getStore();
     let loan: Loan | undefined;
     const result = bounded(limits, async (ended) => {
       for (let delayMs = FIRST_POLL_MS; !ended.aborted; delayMs = Math.min(1.5 * delayMs, MAX_POLL_MS)) {
@@ -143,6 +145,7 @@ export class TaskJob<R> {
           if (error instanceof JobFailed || error instanceof NoOutput || !transient(error)) throw error;
           if (!ended.aborted) latest = `its status cannot be read: ${errorText(error)}`;
         }
+        handlerSignal?.()?.throwIfAborted();
         if (!loan) {
           loan = currentLoan.getStore();
           loan?.beginWait();
@@ -152,7 +155,11 @@ export class TaskJob<R> {
       signal?.throwIfAborted();
       throw new WaitTimeout(`the job has not finished after ${timeoutMs} ms: ${latest}`);
     });
-    return result.finally(() => loan?.endWait());
+    return result.finally(async () => {
+      if (!loan) return;
+      await loan.endWait();
+      handlerSignal?.()?.throwIfAborted(); // it may have no slot
+    });
   }
 
   private async call(action: JobAction, waiting?: AbortSignal): Promise<JobStatus<R>> {

@@ -122,7 +122,7 @@ export class Fetcher {
       return this.reconsider(); // the planned pop is out of date
     }
     const started = performance.now();
-    const brief = share !== undefined && (share.expected > 0 || dispatcher.free > 0);
+    const brief = share !== undefined && (share.expected > 0 || dispatcher.free > 0 || share.isUnread);
     if (share) share.polling = !brief;
     let leases: Lease[] = [];
     try {
@@ -142,6 +142,7 @@ export class Fetcher {
     if (share) this.updateShare(share, leases, count);
     this.inFlight--;
     dispatcher.add(leases);
+    share?.slots.markRead(share.task);
   }
 
   /** Estimates the task's further jobs from the result of a pop for count leases. */

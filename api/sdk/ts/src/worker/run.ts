@@ -13,7 +13,7 @@ import { mayExpire } from './lease-age.js';
 import { runningLeases } from './own-ack.js';
 import { ROTATION_MS } from './pace.js';
 import type { Renewer } from './renew.js';
-import { attemptContext } from './scope.js';
+import { attemptContext, currentSignal } from './scope.js';
 
 /** The delay of a suspect that cannot start, because another one is running. */
 const ALONE_RETRY_MS = 5000;
@@ -88,7 +88,9 @@ export class Runner {
         if (!gate.enter(lease)) return lease.release(start);
         lease.call = 'started';
         if (start === 0) lease.firstCall = performance.now();
-        const call = () => calls.handle(worker, span, prepared);
+        const handle = () => calls.handle(worker, span, prepared);
+        const signal = () => (lease.completed === span.start ? lease.controller?.signal : undefined);
+        const call = worker.isTask ? () => currentSignal.run(signal, handle) : handle;
         await context.runInAsyncScope(worker.share ? () => worker.share?.lending(call, () => lease.controller?.signal) : call);
         if (span.unstarted) return lease.release(start); // middleware has caught the error
       } catch (error) {

@@ -1,6 +1,9 @@
-import { AsyncResource } from 'node:async_hooks';
+import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 import { reference } from '../operations/jobs.js';
 import type { Span } from './lease.js';
+
+/** In a task's handler, has a function that returns the signal of the call until that has ended. */
+export const currentSignal = new AsyncLocalStorage<() => AbortSignal | undefined>();
 
 interface SentryScope {
   clearBreadcrumbs(): unknown;

@@ -5,6 +5,8 @@ import { AsyncLocalStorage } from 'node:async_hooks';
  * logs a warning.
  */
 export const stall = { afterMs: 60_000 };
+/** How long lower priorities wait at most for the first pop of a task. */
+const UNREAD_MS = 5000;
 /** Orders the priorities. Any other value is normal. */
 const RANKS = new Map<string | undefined, number>([['high', 1], ['low', -1]]);
 
@@ -21,6 +23,9 @@ export const currentLoan = new AsyncLocalStorage<Loan>();
  * A share that has waited for stall.afterMs is overdue, and comes first. With many busy tasks some are always overdue, so
  * they pass a higher priority for only every second slot.
  *
+ * At the start, a task whose own priority is above another's is unread. Its first pop does not wait, and lower
+ * priorities get no slot until that has returned. This ends after a few seconds, in case that pop keeps failing.
+ *
  * A pop that waits for long must hold no slot, or idle tasks would hold them all. A loop therefore asks for slots only
  * while its pops come back full, and then waits only briefly. Otherwise it pops without a slot, for very few leases, and
  * releases those that get no slot within HOLD_MS. A share for which lower priorities wait asks for slots after any job
@@ -30,6 +35,8 @@ export class Slots {
   /** Negative while a canceled handler goes on without a slot. */
   free: number;
   readonly shares: Share[] = [];
+  /** The ranks of the unread tasks. */
+  readonly unread = new Map<string, number>();
   readonly returning = new Set<Loan>();
   /** The shares that hold fewer slots than they want, and since when, longest wait first. */
   readonly wanting = new Map<Share, number>();
@@ -71,12 +78,33 @@ export class Slots {
 
   /** Gives away the free slots, and wakes their receivers except the caller. */
   handOut(caller?: Share): void {
-    while (this.free > 0 && this.returning.size + this.wanting.size > 0) {
+    while (this.free > 0 && (this.returning.size > 0 || this.mayGrant())) {
       this.moved = performance.now();
       const [loan] = this.returning;
       if (loan) loan.repay();
       else this.grant(this.next(), caller);
     }
+  }
+
+  /** Takes the priorities of all tasks, before any has started. */
+  expect(tasks: { queue: string; priority?: string | null }[]): void {
+    const ranks = tasks.map(({ priority }) => RANKS.get(priority ?? undefined) ?? 0);
+    const lowest = Math.min(...ranks);
+    for (const [i, { queue }] of tasks.entries()) {
+      if (ranks[i] === lowest) continue;
+      this.unread.set(queue, ranks[i]);
+      setTimeout(() => this.markRead(queue), UNREAD_MS).unref();
+    }
+  }
+
+  markRead(task: string): void {
+    if (this.unread.delete(task)) this.handOut();
+  }
+
+  /** Reports whether a share wants a slot and no unread task has a higher rank. */
+  private mayGrant(): boolean {
+    const least = Math.max(...this.unread.values());
+    return [...this.wanting.keys()].some(({ rank }) => rank >= least);
   }
 
   takeBack(count: number): void {
@@ -137,9 +165,13 @@ export class Share {
     return this.held + this.hung - this.lent;
   }
 
-  /** Whether a task of a lower priority waits for a slot. */
+  get isUnread(): boolean {
+    return this.slots.unread.has(this.task);
+  }
+
+  /** Whether a task of a lower priority waits for a slot, or for this one's first pop. */
   get isUrgent(): boolean {
-    return [...this.slots.wanting.keys()].some((other) => other.rank < this.rank);
+    return this.isUnread || [...this.slots.wanting.keys()].some((other) => other.rank < this.rank);
   }
 
   /** Takes the task's rank from its latest job, and reports whether the rank has fallen. */
