@@ -2,6 +2,7 @@ package integration
 
 import (
 	"log/slog"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -33,6 +34,17 @@ func TestPythonClient(t *testing.T) {
 	}
 	require.NotEmpty(t, modules)
 	runPythonTests(t, modules)
+}
+
+// TestPythonLibraries repeats the tests that depend on other libraries' versions.
+//
+//test:stage
+func TestPythonLibraries(t *testing.T) {
+	if os.Getenv("REGENT_TEST_NEWEST") == "" {
+		t.Skip("run .tools/test/newest python")
+	}
+	runPythonTests(t, []string{"test_within", "test_http", "test_requests", "test_decoders", "test_payloads", "test_fastapi", "test_otel",
+		"test_testing", "test_task_failures.LastFailures"})
 }
 
 func TestPythonEnqueuesManyJobs(t *testing.T) {
