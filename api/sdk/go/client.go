@@ -32,7 +32,6 @@ type Client struct {
 
 // checks records what a client has found out about its server.
 type checks struct {
-	reached    atomic.Bool // a request has succeeded, so the URL is right
 	headers    atomic.Bool // it stores headers
 	priorities atomic.Bool // it applies priorities
 	slashes    atomic.Bool // no proxy decodes the slashes in paths

@@ -27,7 +27,7 @@ func call[R any](ctx context.Context, c *Client, retryable func(error) bool, sen
 	err = c.retry(ctx, retryable, func() (err error) {
 		ctx, cancel := c.attempt(ctx)
 		defer cancel()
-		body, err = c.readBody(send(ctx))
+		body, err = readBody(send(ctx))
 		return err
 	})
 	if err != nil || len(body) == 0 {
@@ -63,7 +63,8 @@ var storedJSON = jsonv2.JoinOptions(jsontext.AllowDuplicateNames(true), jsontext
 
 // receive decodes the response to one request, and returns the zero value for an empty one. It uses
 // a faster decoder than call, with different rules, so R must not contain an application's types.
-func receive[R any](body []byte, err error) (result R, _ error) {
+func receive[R any](r *http.Response, err error) (result R, _ error) {
+	body, err := readBody(r, err)
 	if err != nil || len(body) == 0 {
 		return result, err
 	}
@@ -77,7 +78,7 @@ func receive[R any](body []byte, err error) (result R, _ error) {
 }
 
 // readBody returns the body of a successful response, and an error for any other.
-func (c *Client) readBody(r *http.Response, err error) ([]byte, error) {
+func readBody(r *http.Response, err error) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
@@ -87,13 +88,7 @@ func (c *Client) readBody(r *http.Response, err error) ([]byte, error) {
 		return nil, err
 	}
 	if err := Check(r, body.Bytes()); err != nil {
-		if refusal, ok := errors.AsType[*Error](err); ok && c.checks != nil && c.checks.reached.Load() && isProxyRefusal(r, body.Bytes()) {
-			refusal.Retryable = true
-		}
 		return nil, err
-	}
-	if c.checks != nil {
-		c.checks.reached.Store(true)
 	}
 	warnOfSkippedRules(r)
 	return body.Bytes(), ignoredHeaders(r)

@@ -30,7 +30,7 @@ func (c *Client) guardSlashes(ctx context.Context, r *http.Request) error {
 	}
 	// Once decoded, this list of timers becomes a lookup of one.
 	ctx = context.WithValue(ctx, handWritten{}, nil)
-	probe, err := receive[map[string]any](c.readBody(c.ListTimers(ctx, "a/b", &rest.ListTimersParams{Limit: new(int64(1))})))
+	probe, err := receive[map[string]any](c.ListTimers(ctx, "a/b", &rest.ListTimersParams{Limit: new(int64(1))}))
 	if err != nil && transient(err) {
 		return err
 	}

@@ -117,20 +117,10 @@ func (c *Client) requirePriorities(ctx context.Context, headers *Headers) error 
 	return nil
 }
 
-// isProxyRefusal reports whether a response has status 403, 404 or 405 and is not Regent's. Before release 8, only the
-// body shows that.
-func isProxyRefusal(r *http.Response, body []byte) bool {
-	if r.StatusCode < http.StatusForbidden || r.StatusCode > http.StatusMethodNotAllowed || r.Header.Get("Regent-Release") != "" {
-		return false
-	}
-	var response struct{ Retryable *bool }
-	return json.Unmarshal(body, &response) != nil || response.Retryable == nil
-}
-
 // lacksRoute reports whether the server is too old for a request.
 func lacksRoute(err error) bool {
 	response, ok := errors.AsType[*Error](err)
-	return ok && !response.Retryable && (response.Status == http.StatusMethodNotAllowed || response.Status == http.StatusNotFound && cmp.Or(response.Code, "no_such_route") == "no_such_route")
+	return ok && (response.Status == http.StatusMethodNotAllowed || response.Status == http.StatusNotFound && cmp.Or(response.Code, "no_such_route") == "no_such_route")
 }
 
 // explainMissingRoute replaces the error of a server that lacks the route for a feature.
@@ -142,7 +132,7 @@ func explainMissingRoute(err error, feature string) error {
 }
 
 func explainMissingOutputs(err error) error {
-	if rejected(err) && hasStatus(err, http.StatusNotFound) {
+	if hasStatus(err, http.StatusNotFound) {
 		return unsupported("the server does not support outputs; upgrade it")
 	}
 	return err
@@ -326,7 +316,7 @@ func warningsWithoutReports(err error, tasks []rest.ReportedTask) (warnings []st
 	if slices.ContainsFunc(tasks, isHook) {
 		warnings = []string{"its server is too old to run OnFailure"}
 	}
-	return warnings, rejected(err) && hasStatus(err, http.StatusNotFound)
+	return warnings, hasStatus(err, http.StatusNotFound)
 }
 
 // leaseTerms is what the response to a pop shows about the server of a lease.
@@ -364,7 +354,7 @@ func (t *leaseTerms) noteExtension() { t.counts = !t.governed }
 func (t *leaseTerms) isBlamedOnlyIfExtended() bool { return !t.governed && t.ahead }
 
 func lacksSharedExtensions(err error) bool {
-	return rejected(err) && (hasStatus(err, http.StatusNotFound) || hasStatus(err, http.StatusMethodNotAllowed))
+	return hasStatus(err, http.StatusNotFound) || hasStatus(err, http.StatusMethodNotAllowed)
 }
 
 // extendEach is extend for an older server, which has only a route for one lease.
@@ -373,7 +363,7 @@ func (r *renewer) extendEach(ctx context.Context, body rest.ExtendLeasesRequest)
 	var requests sync.WaitGroup
 	for i, id := range body.LeaseIds {
 		requests.Go(func() {
-			results[i], errs[i] = receive[rest.LeaseExtension](r.client.readBody(r.client.ExtendLease(ctx, id, rest.ExtendRequest{Seconds: &body.Seconds})))
+			results[i], errs[i] = receive[rest.LeaseExtension](r.client.ExtendLease(ctx, id, rest.ExtendRequest{Seconds: &body.Seconds}))
 		})
 	}
 	requests.Wait()

@@ -58,7 +58,7 @@ func TestJobsOnAnOlderServer(t *testing.T) {
 	c := serve(t, func(w http.ResponseWriter, r *http.Request) bool {
 		switch {
 		case r.URL.Path != "/api/v1/push":
-			http.Error(w, `{"error":"Not Found","code":"no_such_route","retryable":false}`, http.StatusNotFound)
+			http.Error(w, `{"error":"Not Found","code":"no_such_route"}`, http.StatusNotFound)
 		case strings.Contains(string(must(io.ReadAll(r.Body))), "{}"):
 			http.Error(w, `{"error":"queue is required"}`, http.StatusBadRequest)
 		default:

@@ -89,7 +89,7 @@ func (s *Schedules) put(ctx context.Context, name string, body rest.ScheduleRequ
 // Get returns a schedule with its payload, or nil if there is none.
 func (s *Schedules) Get(ctx context.Context, name string) (*rest.PeriodicSchedule, error) {
 	schedule, err := call[*rest.PeriodicSchedule](ctx, s.client, transient, func(ctx context.Context) (*http.Response, error) { return s.client.GetSchedule(ctx, s.queue, name) })
-	if rejected(err) && hasStatus(err, http.StatusNotFound) {
+	if hasStatus(err, http.StatusNotFound) {
 		return nil, nil
 	}
 	return schedule, err

@@ -102,7 +102,7 @@ func (c *Client) push(ctx context.Context, items []rest.PushItem, mayShare bool)
 
 // pushOnce makes one request, and returns a result for each item.
 func (c *Client) pushOnce(ctx context.Context, items []rest.PushItem) ([]rest.PushResult, error) {
-	results, err := receive[[]rest.PushResult](c.readBody(c.Push(ctx, rest.PushRequest{Items: items})))
+	results, err := receive[[]rest.PushResult](c.Push(ctx, rest.PushRequest{Items: items}))
 	if err == nil && len(results) != len(items) {
 		return nil, fmt.Errorf("the response has %d results for %d messages", len(results), len(items))
 	}

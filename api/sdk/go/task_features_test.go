@@ -288,9 +288,9 @@ func TestNewOptionsWithAnOlderServer(t *testing.T) {
 	c := serve(t, func(w http.ResponseWriter, r *http.Request) bool {
 		switch r.Method + r.URL.Path {
 		case "POST/api/v1/jobs":
-			http.Error(w, `{"error":"Method Not Allowed","retryable":false}`, http.StatusMethodNotAllowed)
+			http.Error(w, `{"error":"Method Not Allowed"}`, http.StatusMethodNotAllowed)
 		case "POST/api/v1/progress":
-			http.Error(w, `{"error":"Not Found","code":"no_such_route","retryable":false}`, http.StatusNotFound)
+			http.Error(w, `{"error":"Not Found","code":"no_such_route"}`, http.StatusNotFound)
 		default:
 			return false
 		}

@@ -64,7 +64,7 @@ func TestAnOutputOutlastsTheTimeoutAndAnOlderServer(t *testing.T) {
 		}
 		isOlder := strings.HasSuffix(r.URL.Path, "/ack/outputs") && acks.Add(1) == 2
 		if isOlder {
-			http.Error(w, `{"error":"Not Found","code":"no_such_route","retryable":false}`, http.StatusNotFound)
+			http.NotFound(w, r)
 		}
 		return isOlder
 	})

@@ -453,7 +453,7 @@ func TestTasksWithAnOlderServer(t *testing.T) {
 		case !strings.HasSuffix(r.URL.Path, "/definition"):
 			return false
 		case old.Load():
-			http.Error(w, `{"error":"Not Found","code":"no_such_route","retryable":false}`, http.StatusNotFound)
+			http.Error(w, `{"error":"Not Found","code":"no_such_route"}`, http.StatusNotFound)
 		default:
 			posts.Add(1)
 			return false

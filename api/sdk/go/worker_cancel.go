@@ -66,7 +66,7 @@ func (w *worker) readCancellations(ctx context.Context, leases []*lease) error {
 			PartitionID: l.lane.partition.String(), FirstOffset: orZero(l.messages[0].Offset), LastOffset: orZero(l.messages[len(l.messages)-1].Offset),
 		})
 	}
-	response, err := receive[rest.CancellationsResponse](w.client.readBody(w.client.ListCancellations(ctx, body)))
+	response, err := receive[rest.CancellationsResponse](w.client.ListCancellations(ctx, body))
 	if len(response.Canceled) == 0 {
 		return err
 	}

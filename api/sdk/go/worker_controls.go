@@ -83,7 +83,7 @@ func (c *controls) refresh(maxAge time.Duration) bool {
 	ctx, cancel := context.WithTimeout(c.stopping, controlsTimeout)
 	defer cancel()
 	// A rejection means no limits. The next pop or ack reports any other problem.
-	read, err := receive[rest.GroupControls](c.client.readBody(c.client.GetGroupControls(ctx, cmp.Or(c.Group, queueMode), c.queue)))
+	read, err := receive[rest.GroupControls](c.client.GetGroupControls(ctx, cmp.Or(c.Group, queueMode), c.queue))
 	found := limits{
 		read.Paused || read.QueuePaused, orZero(read.MaxConcurrency), orZero(read.RateLimit),
 		orZero(read.PartitionConcurrency), orZero(read.PartitionRate),

@@ -260,7 +260,7 @@ func (f *fetcher) pop(ctx context.Context, size popSize) (popped rest.PopRespons
 		ctx, cancel := context.WithTimeout(context.WithValue(ctx, handWritten{}, true), f.Wait+responseTimeout)
 		defer cancel()
 		sent = time.Now()
-		popped, err = receive[rest.PopResponse](f.client.readBody(f.client.PopQueue(ctx, f.queue, params)))
+		popped, err = receive[rest.PopResponse](f.client.PopQueue(ctx, f.queue, params))
 		return err
 	})
 	if err != nil {

@@ -118,7 +118,7 @@ func (t *idleTasks) request(tasks []*worker, wait time.Duration) (ready map[stri
 	ctx, cancel := context.WithTimeout(context.WithValue(t.stopping, handWritten{}, true), wait+responseTimeout)
 	defer cancel()
 	sent := time.Now()
-	response, err := receive[rest.WaitResponse](t.client.readBody(t.client.WaitForMessages(ctx, body)))
+	response, err := receive[rest.WaitResponse](t.client.WaitForMessages(ctx, body))
 	ready = map[string]bool{}
 	for _, group := range response.Ready {
 		ready[group.Queue] = true

@@ -28,7 +28,7 @@ func TestIdleTasksShareOneRequest(t *testing.T) {
 				rejections.Add(1)
 			}
 			w.WriteHeader(http.StatusNotFound)
-			return json.NewEncoder(w).Encode(map[string]any{"code": "no_such_route", "retryable": false}) == nil
+			return json.NewEncoder(w).Encode(map[string]string{"code": "no_such_route"}) == nil
 		case path == "/api/v1/wait":
 			waits.Add(1)
 		case strings.HasPrefix(path, "/api/v1/pop/"):

@@ -85,7 +85,7 @@ func (w *worker) postAcks(ctx context.Context, acks []outgoingAck, canSplit bool
 	}
 	ctx, cancel := context.WithTimeout(ctx, responseTimeout)
 	defer cancel()
-	return receive[[]ackResult](w.client.readBody(w.client.AckBatch(ctx, body)))
+	return receive[[]ackResult](w.client.AckBatch(ctx, body))
 }
 
 // storeOutput stores the output of an ack by itself, or why it is refused.

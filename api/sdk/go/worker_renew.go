@@ -153,7 +153,7 @@ func (r *renewer) extend(ctx context.Context, leases []*lease, state extension) 
 	if slices.Max(unstarted) > 0 {
 		body.Unstarted = &unstarted
 	}
-	response, err := receive[rest.ExtendLeasesResponse](r.client.readBody(r.client.ExtendLeases(ctx, body)))
+	response, err := receive[rest.ExtendLeasesResponse](r.client.ExtendLeases(ctx, body))
 	switch {
 	case lacksSharedExtensions(err):
 		return r.extendEach(ctx, body)

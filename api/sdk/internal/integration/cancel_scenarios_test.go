@@ -54,7 +54,7 @@ var cancelScenarios = []scenario{
 		f.onRequest(func(w http.ResponseWriter, r *request) bool {
 			unknown := r.URL.Path == "/api/v1/cancellations" || r.URL.Path == "/api/v1/outputs"
 			if unknown {
-				refuse(w, http.StatusNotFound, "no_such_route", "Not Found")
+				http.NotFound(w, r.Request)
 			}
 			return unknown
 		})

@@ -26,6 +26,5 @@ func TestEachClientHasItsFallbacksInOneFile(t *testing.T) {
 	require.ElementsMatch(t, []string{
 		"go/older_releases.go", "python/regent/_core/_older_servers.py", "ts/src/core/older-releases.ts",
 		"python/regent/_core/_http.py", // it checks every response, also to the requests of _older_servers.py, which imports it
-		"ts/src/core/errors.ts",        // likewise
 	}, found)
 }

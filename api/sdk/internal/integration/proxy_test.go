@@ -58,7 +58,7 @@ func (f *fixture) proxy(server http.Handler, w http.ResponseWriter, r *http.Requ
 	case status != 0:
 		http.Error(w, "a proxy's page", status)
 	case f.released.Load() && parsed.LeaseIds != nil:
-		refuse(w, http.StatusNotFound, "no_such_route", "Not Found")
+		http.NotFound(w, r)
 	case f.released.Load():
 		r.Body = io.NopCloser(bytes.NewReader(bytes.ReplaceAll(body, []byte(`"headers"`), []byte(`"unknown"`))))
 		query := r.URL.Query()
@@ -73,13 +73,6 @@ func (f *fixture) proxy(server http.Handler, w http.ResponseWriter, r *http.Requ
 	default:
 		parsed.server.ServeHTTP(w, r)
 	}
-}
-
-// refuse responds with an error as a server does that does not name its release.
-func refuse(w http.ResponseWriter, status int, code, text string) {
-	w.Header().Set("Content-Type", "application/json")
-	w.WriteHeader(status)
-	fmt.Fprintf(w, `{"error":%q,"code":%q,"retryable":false}`, text, code)
 }
 
 // withoutWaitedMs hides the members by which a worker recognizes a current server.

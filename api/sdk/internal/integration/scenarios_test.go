@@ -159,38 +159,6 @@ var scenarios = []scenario{
 		f.await(1, "run 2")
 		require.Equal(f, "1 2", f.handled())
 	}},
-	{name: "a proxy's own refusal is retried once the server has answered", run: func(f *fixture) {
-		f.push("a", "wait", "ok")
-		f.outage.Store(http.StatusNotFound) // as with a wrong URL
-		f.start(workerConfig{})
-		f.requireExit(1)
-		f.outage.Store(0)
-		f.start(workerConfig{})
-		f.await(1, "run 1")
-		var acks, pops atomic.Int32
-		f.onRequest(func(w http.ResponseWriter, r *request) bool {
-			var attempt int32
-			if r.isPop() {
-				attempt = pops.Add(1)
-			} else if r.Acknowledgments != nil {
-				attempt = acks.Add(1)
-			}
-			switch attempt {
-			case 1:
-				http.NotFound(w, r.Request)
-			case 2:
-				w.Header().Set("Content-Type", "application/json")
-				w.WriteHeader(http.StatusForbidden)
-				fmt.Fprint(w, `{"error":"Forbidden","code":"blocked"}`)
-			}
-			return attempt == 1 || attempt == 2
-		})
-		f.openGate()
-		f.awaitDone(2)
-		f.push("a", "ok")
-		f.await(1, "run 3")
-		require.Equal(f, "1 2 3", f.handled())
-	}},
 	{name: "a rejected request or a limit on tries ends the loop", run: func(f *fixture) {
 		f.outage.Store(http.StatusUnauthorized)
 		f.start(workerConfig{})

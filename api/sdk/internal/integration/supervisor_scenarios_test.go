@@ -60,7 +60,7 @@ var supervisorScenarios = []scenario{
 			case <-running:
 			case <-r.Context().Done():
 			}
-			refuse(w, http.StatusForbidden, "QN403", "not this queue")
+			http.Error(w, `{"error":"not this queue"}`, http.StatusForbidden)
 			return true
 		})
 		f.push("a", "wait", "ok")

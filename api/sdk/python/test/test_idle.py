@@ -35,11 +35,7 @@ class Idle(unittest.TestCase):
 
         def note(request: httpx.Request) -> httpx.Response | None:
             self.paths.append(request.url.path)
-            return (
-                httpx.Response(404, json={"code": "no_such_route", "retryable": False})
-                if self.is_old and request.url.path == "/api/v1/wait"
-                else None
-            )
+            return httpx.Response(404, json={}) if self.is_old and request.url.path == "/api/v1/wait" else None
 
         def blocking(client: httpx.Client, request: httpx.Request, **options: Any) -> httpx.Response:
             return note(request) or send(client, request, **options)

@@ -46,7 +46,7 @@ class Jobs(unittest.IsolatedAsyncioTestCase):
     def test_older_server(self) -> None:
         def respond(request: httpx.Request) -> httpx.Response:
             if request.url.path != "/api/v1/push":
-                return httpx.Response(404, json={"error": "Not Found", "code": "no_such_route", "retryable": False})
+                return httpx.Response(404, json={"error": "Not Found", "code": "no_such_route"})
             text = "queue is required" if b"{}" in request.content else "headers must be an object"
             return httpx.Response(400, json={"error": text})
 

@@ -198,11 +198,7 @@ class Jobs(Case):
         )
 
     def test_an_older_server(self) -> None:
-        self.intercept(
-            lambda request: httpx.Response(405, json={"retryable": False})
-            if request.url.path == "/api/v1/jobs"
-            else None
-        )
+        self.intercept(lambda request: httpx.Response(405, json={}) if request.url.path == "/api/v1/jobs" else None)
         task = self.regent.task(self.name)(ignore)
         for use in lambda: task.enqueue(1, expires=1), lambda: task.enqueue_many([1]):
             self.assertRaisesRegex(RegentError, "need a newer Regent server", use)
@@ -384,11 +380,7 @@ class Progress(Case):
     def test_a_server_that_cannot_store_it_fails_no_job(self) -> None:
         task = self.regent.task(self.name)(lambda n: current_job().set_progress(n))
         statuses: list[int] = []
-        self.intercept(
-            lambda r: httpx.Response(statuses[-1], json={"retryable": False})
-            if r.url.path == "/api/v1/progress"
-            else None
-        )
+        self.intercept(lambda r: httpx.Response(statuses[-1], json={}) if r.url.path == "/api/v1/progress" else None)
         for status in 404, 500:
             statuses.append(status)
             task.enqueue_many([1, 2])

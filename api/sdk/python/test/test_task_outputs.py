@@ -19,7 +19,7 @@ class Outputs(Case):
                 paths.append(path)
                 if len(paths) == 1:
                     time.sleep(SLOWDOWN)
-                    return httpx.Response(404, json={"code": "no_such_route", "retryable": False})
+                    return httpx.Response(404)
             return None
 
         self.intercept(respond)
@@ -80,11 +80,7 @@ class Outputs(Case):
         self.assertEqual([job.wait(0) for job in jobs], [*ways, None, None])
 
     def test_the_worker_says_how_to_keep_a_result_that_an_older_server_cannot_reserve(self) -> None:
-        self.intercept(
-            lambda request: httpx.Response(404, json={"code": "no_such_route", "retryable": False})
-            if request.url.path.endswith("/reserve")
-            else None
-        )
+        self.intercept(lambda request: httpx.Response(404) if request.url.path.endswith("/reserve") else None)
         task = self.regent.task(self.name)(lambda _, message: len(self.regent.commit(Transaction().ack(message))))
         task.enqueue(1)
         with self.assertLogs("regent", "WARNING") as logs:

@@ -297,11 +297,7 @@ class Definitions(Case):
 
     def test_a_worker_warns_if_its_server_cannot_run_on_failure(self) -> None:
         self.regent.task(self.name, on_failure=ignore)(ignore)
-        self.intercept(
-            lambda request: httpx.Response(404, json={"code": "no_such_route", "retryable": False})
-            if "/workers/" in request.url.path
-            else None
-        )
+        self.intercept(lambda request: httpx.Response(404, json={}) if "/workers/" in request.url.path else None)
         with self.assertLogs("regent", "WARNING") as logs, self.working():
             eventually(lambda: "too old to run on_failure" in str(logs.output))
 
@@ -331,9 +327,7 @@ class Definitions(Case):
         self.assertEqual((len(sent), len(pushed(self.regent, self.name))), (2, 3))
 
     def test_an_older_server(self) -> None:
-        self.intercept(
-            lambda _: httpx.Response(404, json={"error": "Not Found", "code": "no_such_route", "retryable": False})
-        )
+        self.intercept(lambda _: httpx.Response(404, json={"error": "Not Found", "code": "no_such_route"}))
         task = self.regent.task(self.name)(ignore)
         for use in self.regent.work, lambda: task.enqueue(1):
             self.assertRaisesRegex(RegentError, "support tasks; upgrade it", use)

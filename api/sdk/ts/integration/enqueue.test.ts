@@ -306,7 +306,7 @@ await describe('enqueue', { concurrency: 4 }, () => {
   });
 
   void test('an older server is explained, and its lack of progress fails no job', async () => {
-    const old = client({ fetch: async (request) => (/\/(jobs|progress)$/.test((request as Request).url) ? Response.json({ retryable: false }, { status: 405 }) : fetch(request)) });
+    const old = client({ fetch: async (request) => (/\/(jobs|progress)$/.test((request as Request).url) ? new Response('', { status: 405 }) : fetch(request)) });
     const task = old.task(randomUUID(), {}, (_, m) => m.setProgress(1));
     await assert.rejects(task.enqueue(undefined, { uniqueKey: 'k' }), /need a newer Regent server/);
     await assert.rejects(task.enqueueMany([undefined]), /need a newer Regent server/);

@@ -202,7 +202,7 @@ await describe('tasks', { concurrency: 4 }, () => {
     const paths: string[] = [];
     const regent = client(intercepting(({ url }) => {
       const path = /\/v1\/(ack\/.*|outputs)$/.exec(url)?.[1];
-      return path && paths.push(path) === 1 ? Response.json({ retryable: false }, { status: 404 }) : undefined;
+      return path && paths.push(path) === 1 ? Response.json({}, { status: 404 }) : undefined;
     }));
     const task = regent.task(randomUUID(), {}, (n: number) => n);
     await working(regent, async () => {
@@ -395,7 +395,7 @@ await describe('tasks', { concurrency: 4 }, () => {
     const requests: string[] = [];
     const regent = client(intercepting(({ url }) => {
       requests.push(url.slice(url.lastIndexOf('/') + 1));
-      return old ? Response.json({ code: 'no_such_route', retryable: false }, { status: 404 }) : undefined;
+      return old ? Response.json({ code: 'no_such_route' }, { status: 404 }) : undefined;
     }));
     const task = regent.task(randomUUID(), {}, () => {});
     await assert.rejects(task.enqueue(), /does not support tasks; upgrade it/);

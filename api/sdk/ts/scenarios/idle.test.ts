@@ -18,7 +18,7 @@ async function working(options: TaskOptions<number>[], missing: RegExp | undefin
   const regent = new Regent(url, {
     async fetch(request) {
       paths.push(new URL((request as Request).url).pathname);
-      return missing?.test(paths[paths.length - 1]) ? Response.json({ code: 'no_such_route', retryable: false }, { status: 404 }) : fetch(request);
+      return missing?.test(paths[paths.length - 1]) ? Response.json({ code: 'no_such_route' }, { status: 404 }) : fetch(request);
     },
   });
   const tasks = options.map((each) => regent.task(randomUUID(), each, (n: number) => n));

@@ -32,7 +32,7 @@ await test('an older server', async () => {
   const older = new Regent(url, {
     fetch: async (input) => {
       const request = input as Request;
-      if (!request.url.endsWith('/push')) return Response.json({ error: 'Not Found', code: 'no_such_route', retryable: false }, { status: 404 });
+      if (!request.url.endsWith('/push')) return Response.json({ error: 'Not Found', code: 'no_such_route' }, { status: 404 });
       return Response.json({ error: (await request.text()).includes('{}') ? 'queue is required' : 'headers must be an object' }, { status: 400 });
     },
   });

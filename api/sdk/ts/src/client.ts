@@ -1,6 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Caller, type RegentOptions } from './core/caller.js';
-import { contactInterceptor } from './core/errors.js';
 import { checkNumbers, fromText } from './core/numbers.js';
 import { querySerializer } from './core/query.js';
 import type { SchemaOptions } from './core/schema.js';
@@ -60,7 +59,6 @@ export class Regent {
         headers: options.token ? { Authorization: `Bearer ${options.token}` } : undefined,
       }),
     );
-    this.client.interceptors.response.use(contactInterceptor());
     this.caller = new Caller(this.client, fromText(options.tries), fromText(options.timeoutMs), { ...options });
   }
 

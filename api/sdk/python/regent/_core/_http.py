@@ -6,7 +6,6 @@ import json
 import logging
 import math
 import random
-import weakref
 from collections.abc import Mapping
 from typing import Any, cast
 
@@ -19,11 +18,6 @@ from ._numbers import check_numbers
 from ._types import RegentError
 
 PUSH_TRIES = 8
-
-reached: weakref.WeakSet[httpx.Client | httpx.AsyncClient] = weakref.WeakSet()
-"""The clients whose URL is right, because a request has succeeded."""
-
-_proxy_refusals: weakref.WeakSet[RegentError] = weakref.WeakSet()
 
 
 def attempt_limit(tries: int | None) -> int | None:
@@ -96,24 +90,13 @@ def response_error(status: int, headers: Mapping[str, str], content: bytes) -> R
     if not isinstance(body, dict):  # a proxy's page, or the items of a push that failed as a whole
         body = {}
     after = headers.get("Retry-After", "0")
-    error = RegentError(
+    return RegentError(
         body.get("detail") or body.get("error") or httpx.codes.get_reason_phrase(status),
         int(status),
         body.get("code", ""),
         bool(body.get("retryable", status in (429, 503))),
         float(after) if after.isdigit() else 0,
     )
-    # Before release 8, only its body shows that an error is Regent's.
-    is_regents = "Regent-Release" in headers or "retryable" in body
-    if status in (403, 404, 405) and not is_regents:
-        _proxy_refusals.add(error)
-    return error
-
-
-def allow_for_proxy(error: Exception, client: httpx.Client | httpx.AsyncClient) -> None:
-    """Make a proxy's own refusal retryable if the client has reached its server before."""
-    if isinstance(error, RegentError) and error in _proxy_refusals and client in reached:
-        error.retryable = True
 
 
 def raise_for_error_page(response: httpx.Response) -> None:

@@ -85,7 +85,7 @@ def send_output(request: Request) -> Steps[None]:
     try:
         yield request
     except RegentError as error:
-        if error.status != 404 or error.retryable:
+        if error.status != 404:
             raise
         raise _unsupported("the server does not support outputs; upgrade it") from None
 
@@ -277,7 +277,7 @@ class LeaseTerms:
 
 
 def lacks_route(error: Exception) -> bool:
-    return isinstance(error, RegentError) and error.status in (404, 405) and not error.retryable
+    return isinstance(error, RegentError) and error.status in (404, 405)
 
 
 def describe_refusal(error: Exception) -> str:

@@ -175,11 +175,8 @@ def _send(caller: Caller, request: Request) -> Any:
                 with _slashes.unless_rejected():
                     _slashes.reject_decoding_proxy(http.get(_slashes.PROBE))
                 caller._checks.slashes = True
-            result = request.attempt(http, attempt)
-            _http.reached.add(http)
-            return result
+            return request.attempt(http, attempt)
         except (RegentError, httpx.TransportError) as error:
-            _http.allow_for_proxy(error, http)
             time.sleep(_delay_or_raise(caller, request, attempt, error))
             attempt += 1
 
@@ -192,11 +189,8 @@ async def _send_async(caller: Caller, request: Request) -> Any:
                 with _slashes.unless_rejected():
                     _slashes.reject_decoding_proxy(await http.get(_slashes.PROBE))
                 caller._checks.slashes = True
-            result = await request.attempt_async(http, attempt)
-            _http.reached.add(http)
-            return result
+            return await request.attempt_async(http, attempt)
         except (RegentError, httpx.TransportError) as error:
-            _http.allow_for_proxy(error, http)
             await asyncio.sleep(_delay_or_raise(caller, request, attempt, error))
             attempt += 1
 

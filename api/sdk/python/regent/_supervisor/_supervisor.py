@@ -104,7 +104,7 @@ class _Supervisor:
     ) -> Iterator[None]:
         if slots := next((consumer.slots for consumer in consumers if consumer.slots), None):
             queues, definitions = [c.options.queue for c in consumers if c.slots], self._reporter.definitions
-            slots.expect({queue: definitions[queue].get("jobs", {}).get("priority", "normal") for queue in queues})
+            slots.expect({q: definitions.get(q, {}).get("jobs", {}).get("priority", "normal") for q in queues})
         with contextlib.nullcontext() if no_signals else self._signals.handle(), contextlib.ExitStack() as stack:
             if len(tasks := [consumer.options for consumer in consumers if consumer.is_task]) > 1:
                 self._idle = stack.enter_context(contextlib.closing(IdleTasks(tasks, start_waiting)))

@@ -228,10 +228,11 @@ class JobHandle(_Handle[R]):
             timeout = 0
         loan: Loan | None = None
         may_wait, blocking = False, BlockingWait(self._task.name)
+        is_cleanup = canceled()
 
         def poll(delay: float) -> JobStatus[R]:
             nonlocal loan, may_wait
-            if delay:
+            if delay and not is_cleanup:
                 raise_if_canceled()
             if delay and not loan and (loan := current_loan.get()):
                 # A handler that keeps its connection may hold locks that the others wait for, so it resumes at once. So
@@ -247,14 +248,11 @@ class JobHandle(_Handle[R]):
             return status
 
         try:
-            output = drive(self._wait(timeout), poll)
+            return drive(self._wait(timeout), poll)
         finally:
             if loan:
                 loan.end_wait(lambda: not may_wait or canceled())
                 _django_slots.forget(loan)
-        if loan:
-            raise_if_canceled()  # it may have no slot
-        return output
 
     def _poll(self, lent: bool) -> JobStatus[R]:
         """Read the status for wait. lent means that the caller has given up its slot and its connections."""
@@ -278,10 +276,11 @@ class AsyncJobHandle(_Handle[R]):
             await capture.finish_async(self.reference)
             timeout = 0
         loan: Loan | None = None
+        is_cleanup = canceled()
 
         async def poll(delay: float) -> JobStatus[R]:
             nonlocal loan
-            if delay:
+            if delay and not is_cleanup:
                 raise_if_canceled()  # a plain function may run this in an event loop of its own
             if delay and not loan and (loan := current_loan.get()):
                 loan.begin_wait()

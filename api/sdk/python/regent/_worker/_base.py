@@ -9,7 +9,7 @@ from typing import Any, TypeVar
 
 import httpx
 
-from .._core._http import allow_for_proxy, reached, response_error, retry_delay, transient
+from .._core._http import response_error, retry_delay, transient
 from .._core._older_servers import ServerFeatures
 from .._core._pool import Inbox, Pool
 from .._core._steps import Caller, Steps, run_async
@@ -137,14 +137,9 @@ class WorkerBase:
 
     async def request(self, method: str, path: str, **arguments: Any) -> httpx.Response:
         """Make one request and raise RegentError for an error response."""
-        try:
-            response = await self._requests.send(method, path, **arguments)
-            if not response.is_success:
-                raise response_error(response.status_code, response.headers, response.content)
-        except RegentError as error:  # the client's response hook also raises it
-            allow_for_proxy(error, self._requests.client)
-            raise
-        reached.add(self._requests.client)
+        response = await self._requests.send(method, path, **arguments)
+        if not response.is_success:
+            raise response_error(response.status_code, response.headers, response.content)
         return response
 
     async def pop(self, path: str, params: dict[str, Any]) -> httpx.Response:

@@ -39,25 +39,6 @@ export class RolledBack extends Error {
   }
 }
 
-/** The results of contactInterceptor, and the error responses that have followed a success of their client. */
-const contact = { interceptors: new WeakSet<object>(), laterErrors: new WeakSet<Response>() };
-
-/** Returns the response interceptor of one client. Once a request has succeeded, check makes a proxy's refusals retryable. */
-export function contactInterceptor(): (response: Response) => Response {
-  let reached = false;
-  const intercept = (response: Response) => {
-    if (response.ok) reached = true;
-    else if (reached) contact.laterErrors.add(response);
-    return response;
-  };
-  contact.interceptors.add(intercept);
-  return intercept;
-}
-
-export function isContactInterceptor(intercept: object): boolean {
-  return contact.interceptors.has(intercept);
-}
-
 /**
  * Returns the body of a successful response and throws RegentError for any other. Use it with the
  * generated functions: check(await api.getQueue({ client: regent.client, path: { queue } })).
@@ -68,11 +49,9 @@ export function check<D>(result: { data?: D; error?: unknown; response?: Respons
   if (!response || (response.ok && error !== undefined)) throw error instanceof Error ? error : new Error(String(error));
   if (response.ok) return result.data;
   const body: { error?: string; detail?: string; code?: string; retryable?: boolean } = typeof error === 'object' && error !== null ? error : {};
-  // Before release 8, only the member retryable shows that an error is Regent's.
-  const isProxyRefusal = [403, 404, 405].includes(response.status) && !response.headers.has('Regent-Release');
-  const mayPass = response.status === 503 || response.status === 429 || (isProxyRefusal && contact.laterErrors.has(response));
+  const busy = response.status === 503 || response.status === 429;
   const after = Number(response.headers.get('Retry-After')) || 0;
-  throw new RegentError(body.detail ?? body.error ?? response.statusText, response.status, body.code ?? '', body.retryable ?? mayPass, after * 1000);
+  throw new RegentError(body.detail ?? body.error ?? response.statusText, response.status, body.code ?? '', body.retryable ?? busy, after * 1000);
 }
 
 const MAX_ERROR_LENGTH = 4000;

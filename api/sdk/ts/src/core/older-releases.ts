@@ -5,7 +5,7 @@ import { applyTimers, extendLease, push } from '../gen/sdk.gen.js';
 import type { NewJob, PopResponse, PushRequest, QueueDefinition, TimerOperation } from '../gen/types.gen.js';
 import { check, RegentError } from './errors.js';
 import { delayMs } from './outcome.js';
-import { bounded, hasStatus, rejected } from './retry.js';
+import { bounded, hasStatus } from './retry.js';
 import type { MessageHeaders } from './types.js';
 
 type WithHeaders = { headers?: MessageHeaders | null };
@@ -60,7 +60,7 @@ function unsupported(text: string): RegentError {
 }
 
 export function lacksRoute(error: unknown): boolean {
-  return rejected(error) && hasStatus(error, 404, 405);
+  return hasStatus(error, 404, 405);
 }
 
 function refuses(error: unknown, text: string): boolean {
@@ -114,7 +114,7 @@ export function explainMissingRoute(error: unknown, feature: string): never {
 }
 
 export function explainMissingOutputs(error: unknown): never {
-  throw rejected(error) && hasStatus(error, 404) ? unsupported('the server does not support outputs; upgrade it') : error;
+  throw hasStatus(error, 404) ? unsupported('the server does not support outputs; upgrade it') : error;
 }
 
 /** Returns a reference, which an application may have taken from the result of an older server. */

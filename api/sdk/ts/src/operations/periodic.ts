@@ -41,7 +41,7 @@ export class Schedules<T> {
     try {
       return await this.caller.read((client) => getSchedule({ client, path: this.path(name) }));
     } catch (error) {
-      if (error instanceof RegentError && error.status === 404 && !error.retryable) return undefined;
+      if (error instanceof RegentError && error.status === 404) return undefined;
       throw error;
     }
   }

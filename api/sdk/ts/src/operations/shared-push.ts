@@ -1,6 +1,5 @@
 // Concurrent pushes of single messages share requests. The Go client's operation_shared_push.go has the rules.
 import type { Caller } from '../core/caller.js';
-import { isContactInterceptor } from '../core/errors.js';
 import { sending } from '../core/headers.js';
 import { transient } from '../core/retry.js';
 import type { Item } from '../core/types.js';
@@ -34,7 +33,7 @@ export function pushMessages<T>(caller: Caller, queue: string, items: Item<T>[],
 function mayUseContext({ client }: Caller): boolean {
   const { fetch = globalThis.fetch, auth } = client.getConfig();
   const { request, response, error } = client.interceptors;
-  return !plainFetches.has(fetch) || typeof auth === 'function' || [request, response, error].some(({ fns }) => fns.some((fn) => fn && !isContactInterceptor(fn)));
+  return !plainFetches.has(fetch) || typeof auth === 'function' || [request, response, error].some(({ fns }) => fns.some(Boolean));
 }
 
 /** Makes one attempt at a push of one message. */

@@ -128,7 +128,7 @@ export class TaskJob<R> {
     signal?.throwIfAborted();
     const began = performance.now();
     let latest = 'its status has not been read';
-    const handlerSignal = currentSignal.getStore();
+    const handlerSignal = currentSignal.getStore()?.()?.aborted ? undefined : currentSignal.getStore(); // clean-up code may wait
     let loan: Loan | undefined;
     const result = bounded(limits, async (ended) => {
       for (let delayMs = FIRST_POLL_MS; !ended.aborted; delayMs = Math.min(1.5 * delayMs, MAX_POLL_MS)) {
@@ -155,11 +155,7 @@ export class TaskJob<R> {
       signal?.throwIfAborted();
       throw new WaitTimeout(`the job has not finished after ${timeoutMs} ms: ${latest}`);
     });
-    return result.finally(async () => {
-      if (!loan) return;
-      await loan.endWait();
-      handlerSignal?.()?.throwIfAborted(); // it may have no slot
-    });
+    return result.finally(() => loan?.endWait());
   }
 
   private async call(action: JobAction, waiting?: AbortSignal): Promise<JobStatus<R>> {
