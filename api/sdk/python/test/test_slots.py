@@ -81,23 +81,29 @@ class Slots(unittest.TestCase):
         self.assertEqual((self.meter.peak, {job.status().attempts for job in jobs}), (limit, {1}))
 
     def test_wait_raises_when_the_waiting_job_is_canceled(self) -> None:
-        child, began = self.task("child", self.hold), threading.Event()
+        began = threading.Event()
         errors: list[type[Exception]] = []
 
-        def parent(n: int) -> None:
+        def run_child(n: int) -> None:
             began.set()
+            self.hold(n)
+
+        child, cleanup = self.task("child", run_child), self.task("cleanup", lambda n: n)
+
+        def parent(n: int) -> None:
             try:
                 child.enqueue(n).wait(PATIENCE / 2)
             except Exception as error:
+                self.release.set()
+                cleanup.using(delay=0.2).enqueue(n).wait(PATIENCE / 2)  # this wait is not interrupted
                 errors.append(type(error))
                 raise
 
         job = self.task("parent", parent).enqueue(1)
-        with self.working():
+        with self.working(max_running=1):  # so the child begins only when the parent waits
             self.assertTrue(began.wait(PATIENCE))
             job.cancel()
             eventually(lambda: job.status().state == "canceled")
-            self.release.set()
         self.assertEqual(errors, [JobCanceled])
 
     def test_the_default_is_20(self) -> None:
