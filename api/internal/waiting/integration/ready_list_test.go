@@ -201,6 +201,9 @@ func TestEveryReadyPartitionIsServedInTurn(t *testing.T) {
 			}
 			first := servers[0]
 			first.Fill(queue, partitions, 20)
+			// A small list overflows when the server reads the feed, and all the pops can take less time than that.
+			isListed := func() bool { return first.Waiting.IsListed(apitest.QueueKey(queue), "g") }
+			require.Eventually(t, func() bool { return c.capacity == 100 || !isListed() }, time.Minute, time.Millisecond)
 			servedAt := map[string]int{}
 			for i := 1; i <= 6*partitions; i++ {
 				got := servers[c.pops[i%len(c.pops)]-'0'].Pop(queue, apitest.GroupG+"batch=1")
@@ -212,7 +215,7 @@ func TestEveryReadyPartitionIsServedInTurn(t *testing.T) {
 				servedAt[got.Partition] = i
 				first.PushOne(queue, fmt.Sprint("p", i%3), "1")
 			}
-			require.Equal(t, c.capacity == 100, first.Waiting.IsListed(apitest.QueueKey(queue), "g"))
+			require.Equal(t, c.capacity == 100, isListed())
 		})
 	}
 }
