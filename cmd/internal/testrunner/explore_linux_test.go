@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
@@ -34,6 +35,16 @@ func TestExplore(t *testing.T) {
 		scratch, err := os.ReadFile(filepath.Join(dir, "scratch"))
 		require.NoError(t, err)
 		require.NoDirExists(t, string(scratch))
+	})
+	t.Run("a database server in another session is ended", func(t *testing.T) {
+		out, dir, err := explore(t, "10", `a setsid sh -c 'echo $$ >pid; cp pid $TMPDIR/postmaster.pid; cd $TMPDIR; kill $0; exec sleep 120' $PPID & wait`)
+		require.NoError(t, err, out)
+		pid, err := os.ReadFile(filepath.Join(dir, "pid"))
+		require.NoError(t, err)
+		require.Eventually(t, func() bool {
+			_, err := os.Readlink("/proc/" + strings.TrimSpace(string(pid)) + "/cwd")
+			return err != nil
+		}, 20*time.Second, 10*time.Millisecond)
 	})
 	t.Run("only a part that passes is repeated", func(t *testing.T) {
 		out, dir, err := explore(t, "10", "a false", "b echo >>runs; test $(wc -l <runs) -lt 3")
