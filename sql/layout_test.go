@@ -13,7 +13,7 @@ import (
 )
 
 // messagePath lists the folders of push, pop and ack, and of their shared helpers.
-var messagePath = []string{"000_lib", "015_log", "020_push", "025_limits", "030_pop", "040_ack"}
+var messagePath = []string{"000_lib", "015_log", "018_partition_choice", "020_push", "025_limits", "030_pop", "040_ack"}
 
 var (
 	commentOrString = regexp.MustCompile(`(?s)/\*.*?\*/|--[^\n]*|\bE'(?:[^']|'')*'|'[^']*'`)

@@ -58,7 +58,7 @@ DO $$
 DECLARE
     v_function regproc;
 BEGIN
-    FOREACH v_function IN ARRAY '{_append_job,_append_one,_append_pooled,_common_number,_is_plain,_only_message,_complete_one}'::regproc[] LOOP
+    FOREACH v_function IN ARRAY '{_append_job,_append_one,_append_pooled,_common_number,_is_plain,_complete_one}'::regproc[] LOOP
         EXECUTE format('CREATE OR REPLACE FUNCTION queen.%s(%s) RETURNS %s RETURN %s', v_function,
             pg_get_function_arguments(v_function), pg_get_function_result(v_function),
             CASE v_function WHEN '_is_plain'::regproc THEN 'false' ELSE 'NULL::' || pg_get_function_result(v_function) END);
@@ -180,9 +180,9 @@ var shortPathOperations = []shortPathOperation{
 	{1, nil, `INSERT INTO clock_marks VALUES (now() + '300 us', '1'); SELECT push_v1($queue, '$n', $partition)`},
 	{1, nil, `SELECT schedule_v1($queue, '$n', now(), NULL, $partition, 't$n'); SELECT log_fire_timers_step_v1()`},
 
-	{8, []string{"_scan_queue", "_deliver", "_as_json_array"}, `SELECT pop_v1($queue, $batch, $group, NULL, $seconds, $rarely)`},
+	{8, []string{"_scan_queue", "_deliver"}, `SELECT pop_v1($queue, $batch, $group, NULL, $seconds, $rarely)`},
 	// These queues have no other operations, so the search always finds a clean cursor after its first delivery.
-	{2, []string{"_deliver", "_as_json_array"}, `SELECT configure_queue_v1('calm-unordered', '{"ordered": false}');
+	{2, []string{"_deliver"}, `SELECT configure_queue_v1('calm-unordered', '{"ordered": false}');
 		SELECT push_v2(q, '$n', 'a', NULL, $key, $headers) FROM unnest('{calm,calm-unordered}'::text[]) q;
 		SELECT m, ack_lease_v1(m.lease_id) FROM unnest('{calm,calm-unordered}'::text[]) q, pop_v2(q) m`},
 	{6, []string{"_scan_queue"}, `
@@ -374,7 +374,7 @@ func (w *twin) run(now time.Time, sql string) (o twinOutcome) {
 	} else {
 		require.NoError(w.t, err, sql)
 		o.rows = w.set(w.tables, false)
-		o.called = w.set(`SELECT f FROM unnest('{_append,_lock_pooled,_store_jobs,_push_spread,_scan_queue,_scan_list,_deliver,_as_json_array,_advance_cursors,_open_messages}'::text[]) f
+		o.called = w.set(`SELECT f FROM unnest('{_append,_lock_pooled,_store_jobs,_push_spread,_scan_queue,_scan_list,_deliver,_advance_cursors,_open_messages}'::text[]) f
 			WHERE pg_stat_get_xact_function_calls(f::regproc) > 0`)
 	}
 	w.exec("COMMIT")

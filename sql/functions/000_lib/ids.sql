@@ -24,19 +24,25 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
         | (date_part('epoch', p_stamp) * 1000000::float8)::bigint % 1000::bigint), 16, '0')
 $$;
 
+-- Returns the highest nonce, which has all of its 42 bits set.
+CREATE OR REPLACE FUNCTION queen._max_nonce() RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT 4398046511103
+$$;
+
 -- Builds a segment's id_base, a UUIDv7: milliseconds, the microsecond fraction in rand_a, 42 bits of the nonce and 20
 -- zero bits.
 CREATE OR REPLACE FUNCTION queen._id_base(p_stamp timestamptz, p_nonce bigint) RETURNS uuid
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT (queen._uuid_head(p_stamp)
-        || to_hex(((1::bigint << 63) | ((p_nonce & 4398046511103) << 20))))::uuid
+        || to_hex(((1::bigint << 63) | ((p_nonce & queen._max_nonce()) << 20))))::uuid
 $$;
 
 -- Returns 42 random bits. random() costs a tenth of gen_random_uuid() and is strongly seeded in every session. If a
 -- session calls setseed, the microsecond timestamp still distinguishes the ids of two pushes.
 CREATE OR REPLACE FUNCTION queen._draw_nonce() RETURNS bigint
 LANGUAGE sql VOLATILE AS $$
-    SELECT (random() * 4398046511103::float8)::bigint
+    SELECT (random() * queen._max_nonce()::float8)::bigint
 $$;
 
 CREATE OR REPLACE FUNCTION queen._draw_id_base(p_stamp timestamptz) RETURNS uuid

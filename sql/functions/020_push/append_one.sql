@@ -54,7 +54,7 @@ BEGIN
             END IF;
         END IF;
         IF p_partition = 'Default' AND (NOT v_ordered OR v_spread + v_numbered > 0) THEN
-            p_nonce := coalesce(p_nonce, queen._draw_nonce()) & 4398046511103;
+            p_nonce := coalesce(p_nonce, queen._draw_nonce()) & queen._max_nonce();
             v_number := queen._one_number(ROW(v_queue_id, p_tenant_id, p_queue, queen._spread_width(v_spread, v_ordered),
                 v_numbered, v_ordered), p_id, p_key, p_headers, p_nonce);
             p_partition := queen._spread_name(v_number);

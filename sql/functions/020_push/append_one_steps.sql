@@ -1,33 +1,6 @@
 -- The steps of _append_one that only some messages need.
 
 /*
- * Does for one message what _group_numbers does, and records the push as _divide_groups does.
- *
- * Locks:     as _free_numbers.
- */
-CREATE OR REPLACE FUNCTION queen._one_number(
-    r_queue queen._spread_queue, p_id text, p_key text, p_headers text, p_nonce bigint
-) RETURNS integer
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_number integer := queen._message_number(p_id, p_key, p_headers, r_queue.spread, r_queue.numbered,
-        CASE WHEN NOT r_queue.ordered THEN r_queue.name END);
-    v_base integer;
-    v_setting text;
-BEGIN
-    IF r_queue.ordered THEN
-        IF v_number IS NULL THEN
-            v_number := (queen._free_numbers(r_queue, p_nonce, 1, true))[1];
-        END IF;
-        v_setting := queen._record_spread(r_queue.name);
-    ELSIF p_headers IS NOT NULL OR v_number IS NULL THEN
-        v_base := CASE WHEN p_headers IS NULL THEN 0 ELSE queen._priority_base(p_headers) END;
-        v_number := coalesce(v_number + v_base, queen._lock_pooled(r_queue, p_nonce, v_base));
-    END IF;
-    RETURN v_number;
-END $$;
-
-/*
  * Does what _write_hashes does for one message whose id is not above all others of its partition, and reports whether
  * it is found by hash. With p_deduplicates it returns NULL, having written nothing, if the message may be a duplicate.
  *

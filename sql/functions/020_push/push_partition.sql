@@ -42,7 +42,7 @@ BEGIN
                     p_ids, p_keys, ARRAY[p_nonce], p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs,
                     ARRAY[p_sealed], p_headers);
             END IF;
-            p_nonce := coalesce(p_nonce, queen._draw_nonce()) & 4398046511103;
+            p_nonce := coalesce(p_nonce, queen._draw_nonce()) & queen._max_nonce();
             v_number := queen._common_number(r_queue, p_ids, p_keys, p_headers, p_nonce);
             IF v_number IS NULL THEN
                 RETURN queen._push_spread(
@@ -81,26 +81,4 @@ BEGIN
         END LOOP;
     END IF;
     RETURN v_rows;
-END $$;
-
-/*
- * Returns the number of the partition if all messages of a group for an unordered queue go to the same one at normal
- * priority, so that the group need not be divided. They do if none has a key or id, and usually if a client has
- * generated the ids of a task's jobs. Otherwise it returns NULL.
- *
- * Locks:     as _lock_pooled.
- */
-CREATE OR REPLACE FUNCTION queen._common_number(
-    r_queue queen._spread_queue, p_ids text[], p_keys text[], p_headers text[], p_nonce bigint
-) RETURNS integer
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_number integer := queen._message_number(p_ids[1], p_keys[1], NULL, r_queue.spread, 0, r_queue.name);
-BEGIN
-    IF r_queue.ordered OR strpos(array_to_string(p_headers, ''), '"regent-priority"') > 0 THEN
-        RETURN NULL;
-    END IF;
-    PERFORM FROM (SELECT unnest(p_ids) AS id, unnest(p_keys) AS key) u
-    WHERE queen._message_number(u.id, u.key, NULL, r_queue.spread, 0, r_queue.name) IS DISTINCT FROM v_number LIMIT 1;
-    RETURN CASE WHEN NOT FOUND THEN coalesce(v_number, queen._lock_pooled(r_queue, p_nonce, 0)) END;
 END $$;

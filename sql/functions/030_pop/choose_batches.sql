@@ -55,7 +55,7 @@ BEGIN
             r_batch.may_be_canceled := queen._may_be_canceled(r_pop.queue_id, r_batch.partition_id, coalesce(r_batch.committed, -1));
         END IF;
         IF v_is_ordered_task THEN
-            r_pop.unordered := starts_with(r_batch.partition, 'Default-') AND queen._is_unordered(r_batch.partition_id, r_pop.consumer_group);
+            r_pop.unordered := starts_with(r_batch.partition, queen._spread_prefix('normal')) AND queen._is_unordered(r_batch.partition_id, r_pop.consumer_group);
         END IF;
         v_room := v_left;
         IF r_batch.may_be_canceled OR (r_pop.partition_controls).queue_id IS NOT NULL THEN

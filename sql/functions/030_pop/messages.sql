@@ -57,24 +57,6 @@ LANGUAGE sql STABLE AS $$
     WHERE s.skipped IS NULL OR queen._report_skipped(s.partition, s.skipped)
 $$;
 
--- The short path of _popped_messages. Returns NULL unless there is exactly one message, it does not come from a timer,
--- and there is nothing to report.
-CREATE OR REPLACE FUNCTION queen._only_message(p_slices queen.slice_row[]) RETURNS queen.popped_message_v2
-LANGUAGE plpgsql STABLE STRICT AS $$
-DECLARE
-    s queen.slice_row := p_slices[1];
-    v_id uuid;
-BEGIN
-    IF cardinality(p_slices) <> 1 OR s.first_offset < s.last_offset OR s.skipped IS NOT NULL
-       OR s.message_ids IS NOT NULL THEN
-        RETURN NULL;
-    END IF;
-    v_id := queen._frame_id(s.id_base, s.first_offset - s.segment_base);
-    RETURN ROW(v_id, coalesce(s.transaction_ids[1], v_id::text), s.partition, s.partition_id, s.first_offset,
-        queen._as_json(s.payloads[1]), s.keys[1], s.created_at, s.lease_id, s.lease_expires_at, s.delivery_attempt,
-        s.headers[1]::jsonb)::queen.popped_message_v2;
-END $$;
-
 -- Sends a NOTICE about messages that were deleted unread, and returns true.
 CREATE OR REPLACE FUNCTION queen._report_skipped(p_partition text, p_skipped bigint) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$

@@ -53,7 +53,7 @@ BEGIN
                     RETURN NULL;
                 END IF;
             -- A task's spread partition may have jobs from before the order; see _is_unordered.
-            ELSIF (r_pop.records_completions AND starts_with(r_one.partition, 'Default-')) IS NOT TRUE
+            ELSIF (r_pop.records_completions AND starts_with(r_one.partition, queen._spread_prefix('normal'))) IS NOT TRUE
                 AND NOT queen._may_be_canceled(r_pop.queue_id, p_ids[1], r_one.committed) THEN
                 v_slices := CASE WHEN r_one.last_offset = r_one.first_offset THEN queen._lease_one(r_pop, r_one)
                     ELSE queen._deliver(r_pop, ARRAY[r_one]) END;

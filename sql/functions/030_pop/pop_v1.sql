@@ -27,13 +27,8 @@ DECLARE
             p_subscription_from),
         p_queue, p_partition IS NOT NULL, p_conflation, p_waited_ms);
     v_slices queen.slice_row[] := queen._pop(r_pop, queen._partition_list(r_pop.queue_id, p_partition));
-    r_one queen.popped_message_v2 := queen._only_message(v_slices);
 BEGIN
-    IF r_one.id IS NOT NULL THEN
-        RETURN NEXT ROW(r_one.id, r_one.transaction_id, r_one.partition, r_one.partition_id, r_one."offset",
-            r_one.payload, r_one.key, r_one.created_at, r_one.lease_id, r_one.lease_expires_at,
-            r_one.delivery_attempt)::queen.popped_message;
-    ELSIF v_slices IS NOT NULL THEN
+    IF v_slices IS NOT NULL THEN
         RETURN QUERY
         SELECT r.id, r.transaction_id, r.partition, r.partition_id, r."offset", r.payload, r.key, r.created_at,
                r.lease_id, r.lease_expires_at, r.delivery_attempt

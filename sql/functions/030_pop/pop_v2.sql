@@ -22,11 +22,8 @@ DECLARE
             p_subscription_from),
         p_queue, p_partition IS NOT NULL, p_conflation, p_waited_ms);
     v_slices queen.slice_row[] := queen._pop(r_pop, queen._partition_list(r_pop.queue_id, p_partition));
-    r_one queen.popped_message_v2 := queen._only_message(v_slices);
 BEGIN
-    IF r_one.id IS NOT NULL THEN
-        RETURN NEXT r_one;
-    ELSIF v_slices IS NOT NULL THEN
+    IF v_slices IS NOT NULL THEN
         RETURN QUERY SELECT * FROM queen._popped_messages(v_slices);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);

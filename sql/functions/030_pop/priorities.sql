@@ -1,23 +1,6 @@
 -- A pop delivers from one priority only: the highest that has a ready partition. A partition that another pop has locked
 -- counts as ready, or concurrent pops would take lower priorities beside a backlog of higher ones.
 
--- Returns the partitions of a queue whose names begin with a prefix that ends in a hyphen. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._prefixed_partitions(p_queue_id uuid, p_prefix text) RETURNS TABLE (id uuid)
-LANGUAGE sql STABLE AS $$
-    SELECT p.id FROM queen.log_partitions p
-    WHERE p.queue_id = p_queue_id AND p.name BETWEEN p_prefix || '0' AND p_prefix || '9999'
-    ORDER BY p.name -- an ordered range forces the name index
-$$;
-
--- Reports whether a queue may have partitions for high or low priority. It takes one index lookup.
-CREATE OR REPLACE FUNCTION queen._has_priorities(p_queue_id uuid) RETURNS boolean
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    PERFORM FROM queen.log_partitions p
-    WHERE p.queue_id = p_queue_id AND p.name BETWEEN 'Default-high-0' AND 'Default-low-9999' ORDER BY p.name LIMIT 1;
-    RETURN FOUND;
-END $$;
-
 -- Returns those of the partitions with a prefix that are ready for a group, beginning with the longest wait, or NULL.
 CREATE OR REPLACE FUNCTION queen._ready_with_prefix(r_pop queen._pop_request, p_prefix text) RETURNS uuid[]
 LANGUAGE plpgsql VOLATILE AS $$
@@ -60,7 +43,7 @@ CREATE OR REPLACE FUNCTION queen._pop_by_priority(r_pop queen._pop_request, p_id
 RETURNS queen.slice_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_ids uuid[] := queen._ready_with_prefix(r_pop, 'Default-high-');
+    v_ids uuid[] := queen._ready_with_prefix(r_pop, queen._spread_prefix('high'));
     v_low uuid[];
     v_slices queen.slice_row[];
     r_round queen._round;
@@ -72,7 +55,7 @@ BEGIN
             RETURN v_slices;
         END IF;
     END IF;
-    v_low := queen._ready_with_prefix(r_pop, 'Default-low-');
+    v_low := queen._ready_with_prefix(r_pop, queen._spread_prefix('low'));
     r_pop.excluded := v_low;
     v_slices := queen._pop(r_pop, p_ids, p_listed_at);
     IF v_slices IS NOT NULL OR v_low IS NULL THEN

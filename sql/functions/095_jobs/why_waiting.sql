@@ -50,7 +50,7 @@ BEGIN
         RETURN r;
     END IF;
     RETURN queen._job_wait('ready', 'It is ready and waits for a free worker' || CASE
-        WHEN j.partition LIKE 'Default-low-%' THEN ', which takes jobs of a higher priority first.'
+        WHEN starts_with(j.partition, queen._spread_prefix('low')) THEN ', which takes jobs of a higher priority first.'
         WHEN j."offset" > c.committed + 2 THEN format(', after up to %s earlier jobs.', j."offset" - c.committed - 1) ELSE '.' END);
 END $$;
 

@@ -20,8 +20,8 @@ BEGIN
     LOOP
         CONTINUE WHEN NOT queen._has_priorities(r_pop.queue_id);
         v_priorities := v_priorities || jsonb_build_object(v_queue, CASE
-            WHEN queen._ready_with_prefix(r_pop, 'Default-high-') IS NOT NULL THEN 'high'
-            WHEN queen._ready_with_prefix(r_pop, 'Default-') IS NOT NULL THEN 'normal'
+            WHEN queen._ready_with_prefix(r_pop, queen._spread_prefix('high')) IS NOT NULL THEN 'high'
+            WHEN queen._ready_with_prefix(r_pop, queen._spread_prefix('normal')) IS NOT NULL THEN 'normal'
             ELSE 'low' END);
     END LOOP;
     RETURN v_priorities::json;

@@ -16,10 +16,10 @@ LANGUAGE sql VOLATILE AS $$
     UNION ALL
     -- The margin passes the timers that have fired. Without any timer, the sequence starts at random, as at first.
     SELECT 'queen.log_timers_id_seq', t.highest,
-           least(coalesce(t.highest + 4294967296, queen._draw_nonce() / 2), 4398046511103),
+           least(coalesce(t.highest + 4294967296, queen._draw_nonce() / 2), queen._max_nonce()),
            'timers with the same time can fire out of order or get the same message id'
     FROM (
-        SELECT max((('x' || right(encode(uuid_send(x.message_id), 'hex'), 16))::bit(64)::bigint >> 20) & 4398046511103)
+        SELECT max((('x' || right(encode(uuid_send(x.message_id), 'hex'), 16))::bit(64)::bigint >> 20) & queen._max_nonce())
         FROM queen.log_timers x
     ) t (highest)
     UNION ALL

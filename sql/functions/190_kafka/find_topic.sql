@@ -48,7 +48,7 @@ LANGUAGE sql STABLE AS $$
            coalesce(t.message, CASE WHEN p.id IS NULL THEN 'the topic does not have this partition' END),
            t.settings, t.append_times, t.paused, t.delay_seconds, t.window_seconds
     FROM queen._topic_details(p_tenant_id, p_topic) t
-    LEFT JOIN LATERAL queen._named_partition(t.queue_id, 'Default-' || p_partition::text) p
+    LEFT JOIN LATERAL queen._named_partition(t.queue_id, queen._spread_prefix('normal') || p_partition::text) p
         ON p_partition BETWEEN 0 AND t.partitions - 1
 $$;
 

@@ -3,28 +3,6 @@
 -- transaction takes the first that is free, and adds one only if none is. The pool therefore grows to the number of
 -- transactions that are open at the same time.
 
--- The numbers lie above those of spreadPartitions and have four digits, so their names sort as they do.
-CREATE OR REPLACE FUNCTION queen._first_pooled() RETURNS integer
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT 2000
-$$;
-
-CREATE OR REPLACE FUNCTION queen._last_pooled() RETURNS integer
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT 2255
-$$;
-
--- Reports whether a name is that of a pooled partition of the priority with this base. The function is inlined, and its
--- range can bound an index scan. A push tests each partition that it passes over, which a regular expression would make
--- several times as expensive.
-CREATE OR REPLACE FUNCTION queen._is_pooled(p_partition text, p_base integer) RETURNS boolean
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT p_partition COLLATE "C" >= queen._spread_name(p_base + queen._first_pooled())
-        AND p_partition COLLATE "C" <= queen._spread_name(p_base + queen._last_pooled())
-        AND p_partition COLLATE "C" LIKE '%-____'
-        AND rtrim(p_partition COLLATE "C", '0123456789') = ANY ('{Default-,Default-high-,Default-low-}')
-$$;
-
 /*
  * Returns the number of the pooled partition that this transaction holds in a queue for the priority with p_base, after
  * taking one if necessary. A setting of the transaction remembers it; a rollback to a savepoint undoes the setting
@@ -114,7 +92,7 @@ DECLARE
     r_queue queen._spread_queue;
     v_name text := queen._partition_name(p_partition_id);
     v_base integer := CASE WHEN queen._is_default_or_spread(v_name) AND v_name <> 'Default'
-        THEN queen._number_of(v_name) / 3000 * 3000 END;
+        THEN queen._base_of(queen._number_of(v_name)) END;
 BEGIN
     SELECT q.id, q.tenant_id, q.name, queen._spread_width(q.spread_partitions, q.ordered), 0, q.ordered INTO r_queue
     FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id

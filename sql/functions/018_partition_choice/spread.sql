@@ -1,19 +1,4 @@
--- With the queue option spreadPartitions or numberedPartitions, or with ordered set to false, messages for the
--- partition Default go to Default-0, Default-1 and so on. An unordered queue has further partitions for the messages
--- that have neither a key nor a transaction id; see pooled_partitions.sql and reserved_partitions.sql.
-
--- Returns the name of a spread partition. The number includes the base of its priority; see priorities.sql.
-CREATE OR REPLACE FUNCTION queen._spread_name(p_number integer) RETURNS text
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT ('{Default-,Default-high-,Default-low-}'::text[])[p_number / 3000 + 1] || (p_number % 3000)::text
-$$;
-
--- The inverse of _spread_name. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._number_of(p_partition text) RETURNS integer
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT split_part(p_partition, '-', -1)::integer
-        + CASE split_part(p_partition, '-', 2) WHEN 'high' THEN 3000 WHEN 'low' THEN 6000 ELSE 0 END
-$$;
+-- A message's key, or else its transaction id, selects one of the hashed or numbered partitions.
 
 -- Returns the partition number for a key or transaction id. Stored data depends on this function never changing.
 CREATE OR REPLACE FUNCTION queen._spread_number(p_text text, p_partitions integer) RETURNS integer
@@ -58,11 +43,6 @@ LANGUAGE sql STABLE AS $$
             + CASE WHEN p_unordered_queue IS NULL THEN 0 ELSE queen._priority_base(p_headers) END) END, p_partition)
 $$;
 
-CREATE OR REPLACE FUNCTION queen._is_default_or_spread(p_partition text) RETURNS boolean
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT p_partition ~ '^Default((-high|-low)?-[0-9]{1,4})?$'
-$$;
-
 -- Raises the error for a read of a spread queue that has no partition to read.
 CREATE OR REPLACE FUNCTION queen._raise_spread_read(p_code text, p_tenant_id uuid, p_queue text) RETURNS void
 LANGUAGE plpgsql STABLE AS $$
@@ -76,12 +56,3 @@ BEGIN
         'partition')
     FROM queen._named_queue(p_tenant_id, p_queue) q;
 END $$;
-
--- Returns the partitions of a queue that have a name of _spread_name. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._spread_partitions(p_queue_id uuid) RETURNS TABLE (id uuid, number integer)
-LANGUAGE sql STABLE AS $$
-    SELECT p.id, queen._number_of(p.name) FROM queen.log_partitions p
-    WHERE p.queue_id = p_queue_id AND p.name BETWEEN 'Default-0' AND 'Default-low-9999'
-      AND queen._is_default_or_spread(p.name)
-    ORDER BY p.name -- an ordered range forces the name index
-$$;

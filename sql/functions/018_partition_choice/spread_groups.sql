@@ -82,7 +82,7 @@ BEGIN
     -- work.
     FOR g IN 1..cardinality(p_queues) LOOP
         r_queue := p_spread[g];
-        p_nonces[g] := coalesce(p_nonces[g], queen._draw_nonce()) & 4398046511103;
+        p_nonces[g] := coalesce(p_nonces[g], queen._draw_nonce()) & queen._max_nonce();
         v_starts[g] := cardinality(v_groups);
         v_groups := v_groups || array_fill(g, ARRAY[p_counts[g]]);
         IF r_queue.id IS NULL THEN

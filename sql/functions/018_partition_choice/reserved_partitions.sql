@@ -9,16 +9,6 @@
  * gives it to a job of another task. Stored data and the client libraries depend on this form.
  */
 
-CREATE OR REPLACE FUNCTION queen._first_reserved() RETURNS integer
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT 1996
-$$;
-
-CREATE OR REPLACE FUNCTION queen._is_reserved(p_partition text) RETURNS boolean
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT p_partition COLLATE "C" ~ '^Default(-high|-low)?-199[6-9]$'
-$$;
-
 CREATE OR REPLACE FUNCTION queen._queue_digits(p_queue text) RETURNS text
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT left(encode(sha256(convert_to(p_queue, 'UTF8')), 'hex'), 3)

@@ -1,0 +1,50 @@
+-- The short paths of a push choose one partition for all of their messages.
+
+/*
+ * Does for one message what _group_numbers does, and records the push as _divide_groups does.
+ *
+ * Locks:     as _free_numbers.
+ */
+CREATE OR REPLACE FUNCTION queen._one_number(
+    r_queue queen._spread_queue, p_id text, p_key text, p_headers text, p_nonce bigint
+) RETURNS integer
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_number integer := queen._message_number(p_id, p_key, p_headers, r_queue.spread, r_queue.numbered,
+        CASE WHEN NOT r_queue.ordered THEN r_queue.name END);
+    v_base integer;
+    v_setting text;
+BEGIN
+    IF r_queue.ordered THEN
+        IF v_number IS NULL THEN
+            v_number := (queen._free_numbers(r_queue, p_nonce, 1, true))[1];
+        END IF;
+        v_setting := queen._record_spread(r_queue.name);
+    ELSIF p_headers IS NOT NULL OR v_number IS NULL THEN
+        v_base := CASE WHEN p_headers IS NULL THEN 0 ELSE queen._priority_base(p_headers) END;
+        v_number := coalesce(v_number + v_base, queen._lock_pooled(r_queue, p_nonce, v_base));
+    END IF;
+    RETURN v_number;
+END $$;
+
+/*
+ * Returns the number of the partition if all messages of a group for an unordered queue go to the same one at normal
+ * priority, so that the group need not be divided. They do if none has a key or id, and usually if a client has
+ * generated the ids of a task's jobs. Otherwise it returns NULL.
+ *
+ * Locks:     as _lock_pooled.
+ */
+CREATE OR REPLACE FUNCTION queen._common_number(
+    r_queue queen._spread_queue, p_ids text[], p_keys text[], p_headers text[], p_nonce bigint
+) RETURNS integer
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_number integer := queen._message_number(p_ids[1], p_keys[1], NULL, r_queue.spread, 0, r_queue.name);
+BEGIN
+    IF r_queue.ordered OR strpos(array_to_string(p_headers, ''), '"regent-priority"') > 0 THEN
+        RETURN NULL;
+    END IF;
+    PERFORM FROM (SELECT unnest(p_ids) AS id, unnest(p_keys) AS key) u
+    WHERE queen._message_number(u.id, u.key, NULL, r_queue.spread, 0, r_queue.name) IS DISTINCT FROM v_number LIMIT 1;
+    RETURN CASE WHEN NOT FOUND THEN coalesce(v_number, queen._lock_pooled(r_queue, p_nonce, 0)) END;
+END $$;
