@@ -8,6 +8,18 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN p_definition -> 'conflation' = 'true' THEN 'tasks' ELSE '__QUEUE_MODE__' END
 $$;
 
+-- Returns the group that runs the jobs of a queue, or NULL if the queue has no task. That is queue mode while the task's
+-- own group is not subscribed; see _admit_queue_mode.
+CREATE OR REPLACE FUNCTION queen._task_group(p_queue_id uuid) RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_group text := (
+        SELECT queen._definition_group(d.definition) FROM queen.queue_definitions d
+        WHERE (d.tenant_id, d.queue) = (SELECT q.tenant_id, q.name FROM queen.queues q WHERE q.id = p_queue_id) AND d.queue_id = p_queue_id);
+BEGIN
+    RETURN CASE WHEN v_group = 'tasks' AND (queen._stored_subscription(p_queue_id, v_group)).id IS NULL THEN '__QUEUE_MODE__' ELSE v_group END;
+END $$;
+
 -- Returns the members of a definition that are controls of a group.
 CREATE OR REPLACE FUNCTION queen._definition_limits() RETURNS text[]
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$

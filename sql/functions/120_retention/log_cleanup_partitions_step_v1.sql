@@ -119,8 +119,8 @@ END $$;
 
 /*
  * Reports whether a partition is empty and unused since p_before; traces do not count. Returns false for a deleted
- * queue, which log_reclaim_step_v1 handles, and for a numbered one, whose offsets must not restart. VOLATILE, so that
- * the recheck gets a new snapshot.
+ * queue, which log_reclaim_step_v1 handles, for a numbered one, whose offsets must not restart, and while the partition
+ * has ids within the deduplication window. VOLATILE, so that the recheck gets a new snapshot.
  *
  * Isolation: READ COMMITTED.
  * Bounds:    a few index lookups and the cursors of the partition.
@@ -135,7 +135,9 @@ BEGIN
     RETURN EXISTS (
             SELECT FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL
             WHERE p.id = p_partition_id AND p.created_at < p_before AND p.last_write_at < p_before
-              AND q.numbered_partitions = 0)
+              AND q.numbered_partitions = 0
+              -- last_write_at is truncated to the second and can lag the newest write by another.
+              AND p.last_write_at + interval '2 seconds' < p_now - make_interval(secs => q.dedup_window_seconds))
         AND NOT EXISTS (SELECT FROM queen.log_segments s WHERE s.partition_id = p_partition_id)
         AND NOT EXISTS (SELECT FROM queen.log_dlq d WHERE d.partition_id = p_partition_id)
         AND NOT EXISTS (SELECT FROM queen_streams.state s WHERE s.partition_id = p_partition_id)

@@ -56,7 +56,8 @@ COMMENT ON FUNCTION queen.log_retention_cutoffs_v1(uuid[], timestamptz) IS
 'All cutoffs are relative to the same instant; null means that a rule is disabled.';
 
 /*
- * Returns the groups of a queue that have been inactive since p_before, hold no active lease, and have no controls.
+ * Returns the groups of a queue that have been inactive since p_before, hold no active lease, and have no controls. The
+ * group of a task is never among them, because its jobs must outlast any outage of its workers.
  *
  * Isolation: READ COMMITTED.
  * Bounds:    the groups of the queue; its cursors for a group whose last lease may not have ended.
@@ -73,6 +74,7 @@ LANGUAGE sql STABLE AS $$
         WHERE a.queue_id = p_queue_id
         GROUP BY a.consumer_group
         HAVING max(a.last_active_at) < p_before AND NOT queen._has_controls(p_queue_id, a.consumer_group)
+           AND a.consumer_group IS DISTINCT FROM (SELECT queen._task_group(p_queue_id))
     ) g
     WHERE g.leased_until <= p_now OR NOT EXISTS (
         SELECT FROM queen.log_partitions p

@@ -67,7 +67,7 @@ SET work_mem = '32MB' AS $$
     WHERE g.active_at < clock_timestamp() - p_stuck AND coalesce(g.leased_until < clock_timestamp(), true)
       AND queen._restriction(g.id, g.consumer_group) IS NULL
       -- A group that has been idle for longer than groupIdleSeconds no longer delays retention.
-      AND NOT (g.group_idle_seconds > 0
+      AND NOT (g.group_idle_seconds > 0 AND g.consumer_group IS DISTINCT FROM queen._task_group(g.id)
           AND queen._is_idle(g.id, g.consumer_group, clock_timestamp() - g.group_idle_seconds * interval '1 s', true))
 $$;
 
