@@ -24,7 +24,7 @@ BEGIN
         PERFORM queen.pop_v1(v_queue, 1, 'audit', p_auto_ack => true, p_subscription_mode => 'all');
         UPDATE queen.group_activity SET last_active_at = now() + interval '2 days' WHERE consumer_group = 'audit';
         PERFORM pg_temp.retain(v_queue);
-        PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v1(v_queue, 1, v_workers) m, queen.ack_lease_v1(m.lease_id)), 1,
+        PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v1(v_queue, 1, v_workers) m, queen.ack_lease_v1(m.lease_id, p_group => v_workers)), 1,
             'the job of ' || v_queue || ' has waited for the workers');
         PERFORM pg_temp.retain(v_queue);
         PERFORM pg_temp.is(pg_temp.job_states(v_queue), 'unknown', 'another idle group holds nothing in ' || v_queue);
