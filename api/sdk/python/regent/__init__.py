@@ -11,7 +11,8 @@ from collections.abc import Callable, Sequence
 from typing import Any, Literal, Self, Unpack, overload
 
 from . import _stored_names, _transaction
-from ._core import _fork, _http, _steps
+from ._core import _http, _steps
+from ._transport import _clients
 from ._operations import _jobs, _output, _shared_push
 from ._worker._abandon import HandlersAbandoned
 from ._async_client import AsyncRegent
@@ -83,8 +84,8 @@ class Regent:
         push_middleware: Sequence[PushMiddleware] = (),
         handler_middleware: Sequence[HandlerMiddleware] = (),
     ):
-        self.rest = _http.new_client(url, token, timeout)
-        self.rest.set_httpx_client(_fork.Client(**_http.settings(url, token, timeout)))
+        self.rest = _clients.new_client(url, token, timeout)
+        self.rest.set_httpx_client(_clients.Client(**_clients.settings(url, token, timeout)))
         self.rest.get_httpx_client().event_hooks = {"response": [_http.raise_for_error_page]}
         self._tries = _http.attempt_limit(tries)
         self._checks = _steps.Checks()

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from typing import Any, Literal, Self, Unpack, overload
 
 from . import _transaction
-from ._core import _fork, _http, _steps
+from ._core import _http, _steps
 from ._core._middleware import HandlerMiddleware, Middleware, PushMiddleware
 from ._core._types import ErrorHook, Handler, Item, Message
 from ._embedding._embed import URL, ChildTransport, ClientOptions
@@ -22,10 +22,11 @@ from ._tasks._decorators import AsyncArgumentTaskDecorator, AsyncTaskDecorator
 from ._tasks._kinds import AsyncArgumentTask, AsyncTask
 from ._tasks._options import TaskOptions
 from ._tasks._task import BaseTask, define
+from ._transport import _clients
+from ._transport._requests import Requests
 from ._worker._calls import Calls
 from ._worker._current_job import current_job
 from ._worker._options import ConsumeOptions, Options, WorkOptions
-from ._worker._requests import Requests
 from ._worker._worker import Worker, canceled, job_canceled
 from .rest.models.push_result import PushResult
 
@@ -47,8 +48,8 @@ class AsyncRegent:
         push_middleware: Sequence[PushMiddleware] = (),
         handler_middleware: Sequence[HandlerMiddleware] = (),
     ):
-        self.rest = _http.new_client(url, token, timeout)
-        self.rest.set_async_httpx_client(_fork.AsyncClient(**_http.settings(url, token, timeout)))
+        self.rest = _clients.new_client(url, token, timeout)
+        self.rest.set_async_httpx_client(_clients.AsyncClient(**_clients.settings(url, token, timeout)))
         self.rest.get_async_httpx_client().event_hooks = {"response": [_http.raise_for_error_page_async]}
         self._tries = _http.attempt_limit(tries)
         self._checks = _steps.Checks()

@@ -10,11 +10,11 @@ from ._core._http import rejected
 from ._core._steps import awaitable, blocking, run, run_async
 from ._core._types import RegentError, RolledBack
 from ._streams import Cycle, Query
+from ._transport._requests import Requests
 from ._worker._call import CallingWorker, Outcome, Result
 from ._worker._calls import Calls
 from ._worker._lease import Lease
 from ._worker._options import LoopOptions, Options
-from ._worker._requests import Requests
 from ._worker._threads import BlockingWorker
 from ._worker._worker import Worker
 

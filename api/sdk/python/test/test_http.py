@@ -14,7 +14,7 @@ import httpx
 
 from regent import Regent
 from regent._core._steps import Request
-from regent._embedding._socket_transport import SocketTransport
+from regent._transport._socket_transport import SocketTransport
 
 
 class Echo(http.server.BaseHTTPRequestHandler):
@@ -62,7 +62,7 @@ class Http(unittest.TestCase):
         sockets = overlapping(103)
         self.assertEqual((len(sockets), count_open()), (103, 100))
         self.assertLess(overlapping(3), sockets)
-        with mock.patch("regent._embedding._socket_transport.time") as clock:
+        with mock.patch("regent._transport._socket_transport.time") as clock:
             clock.monotonic.return_value = time.monotonic() + 60
             overlapping(1)
         self.assertEqual(count_open(), 1)

@@ -14,8 +14,8 @@ import httpx
 from patience import PATIENCE, eventually
 
 from regent import AsyncRegent, Item, JobFailed, Regent
+from regent._transport._requests import Requests
 from regent._worker._own_ack import dispatchers
-from regent._worker._requests import Requests
 
 URL = os.environ["REGENT_URL"]
 
@@ -48,7 +48,7 @@ class Idle(unittest.TestCase):
                 self.paths.append(path)
             return await send_own(requests, method, path, **options)
 
-        self.enterContext(mock.patch("regent._worker._requests.is_patched", lambda _: False))  # as in production
+        self.enterContext(mock.patch("regent._transport._requests.is_patched", lambda _: False))  # as in production
         self.enterContext(mock.patch.object(Requests, "send", own))
         self.enterContext(mock.patch("httpx.Client.send", blocking))
         self.enterContext(mock.patch("httpx.AsyncClient.send", awaitable))

@@ -20,9 +20,9 @@ from loopback import reserve_port
 from patience import PATIENCE
 
 from regent import AsyncRegent, Regent
-from regent._core._hangup import Hangup, shut_down
 from regent._core._pool import Pool
-from regent._worker._requests import Requests
+from regent._transport._hangup import Hangup, shut_down
+from regent._transport._requests import Requests
 
 OK = b"HTTP/1.1 200 OK\r\n"
 BODY = b"Content-Length: 2\r\n\r\n[]"
@@ -198,7 +198,7 @@ regent.Regent("http://127.0.0.1:{reserve_port(self)}").consume("q", print, on_er
 
     async def test_a_connection_that_a_firewall_may_have_dropped_is_not_used(self) -> None:
         await self.exchange()
-        with mock.patch("regent._worker._requests.time") as clock:
+        with mock.patch("regent._transport._requests.time") as clock:
             clock.monotonic.return_value = time.monotonic() + 60
             await self.exchange()
 

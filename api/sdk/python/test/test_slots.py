@@ -272,7 +272,7 @@ class Slots(unittest.TestCase):
         self.addCleanup(timer.cancel)
         rejection = mock.AsyncMock(return_value=httpx.Response(401, json={"error": "the key has been revoked"}))
         with (
-            mock.patch("regent._worker._requests.Requests.send", rejection),
+            mock.patch("regent._transport._requests.Requests.send", rejection),
             self.assertRaisesRegex(RegentError, "revoked"),
         ):
             worker.run(stop=self.release, no_signals=True, max_running=1)

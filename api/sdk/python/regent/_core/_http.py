@@ -4,16 +4,13 @@ import contextlib
 import functools
 import json
 import logging
-import math
 import random
 from collections.abc import Mapping
-from typing import Any, cast
+from typing import Any
 
 import httpx
 
-from ..rest.client import AuthenticatedClient, Client
 from ..rest.types import Response
-from ._fork import LIMITS
 from ._numbers import check_numbers
 from ._types import RegentError
 
@@ -24,27 +21,6 @@ def attempt_limit(tries: int | None) -> int | None:
     """Check the argument tries of a client, and return it as at least 1."""
     check_numbers(tries=tries, unlimited=True)
     return None if tries is None else max(tries, 1)
-
-
-def _timeout(timeout: float) -> httpx.Timeout:
-    if not isinstance(timeout, httpx.Timeout | tuple):
-        check_numbers(timeout=timeout, unlimited=True)
-    return httpx.Timeout(None if timeout == math.inf else timeout)
-
-
-def new_client(url: str, token: str | None, timeout: float) -> AuthenticatedClient:
-    """Return a client for the generated functions."""
-    arguments = {"limits": LIMITS}
-    if token:
-        return AuthenticatedClient(base_url=url, token=token, timeout=_timeout(timeout), httpx_args=arguments)
-    # The generated functions are annotated with AuthenticatedClient, but work with either class.
-    return cast(AuthenticatedClient, Client(base_url=url, timeout=_timeout(timeout), httpx_args=arguments))
-
-
-def settings(url: str, token: str | None, timeout: float) -> dict[str, Any]:
-    """Return the arguments with which that client would create an httpx client."""
-    headers = {"Authorization": f"Bearer {token}"} if token else {}
-    return {"base_url": url, "timeout": _timeout(timeout), "headers": headers}
 
 
 @functools.lru_cache(maxsize=1000)

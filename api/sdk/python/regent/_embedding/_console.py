@@ -14,6 +14,7 @@ import httpx
 
 from .._core._steps import Caller
 from .._core._types import RegentError
+from .._transport._httpx_internals import transport_of
 from ._embed import URL, ChildTransport
 
 Event = MutableMapping[str, Any]
@@ -110,7 +111,7 @@ def console_wsgi(client: Caller) -> WSGIApplication:
 
 
 def _transport(client: Caller) -> ChildTransport:
-    if not isinstance(transport := client.rest.get_httpx_client()._transport, ChildTransport):
+    if not isinstance(transport := transport_of(client.rest.get_httpx_client()), ChildTransport):
         raise ValueError("this client has no embedded server: open /console/ of the server at its URL")
     return transport
 

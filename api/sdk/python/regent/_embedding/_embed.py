@@ -14,17 +14,17 @@ from typing import Any, TypedDict, cast
 
 import httpx
 
-from .._core import _fork, _http
-from .._core._cookies import skip_absent_cookies
-from .._core._fork import LIMITS, PerLoop
+from .._core._event_loops import PerLoop
 from .._core._middleware import HandlerMiddleware, PushMiddleware
 from .._core._types import RegentError
 from .._django_support._django_database import Alias, Database, resolve
 from .._django_support._django_tests import Follower, command_is_loading
+from .._transport._clients import LIMITS, EmbeddedTransport
+from .._transport._httpx_internals import skip_absent_cookies
+from .._transport._socket_transport import SocketTransport
 from ..rest.client import AuthenticatedClient
 from ._child import Child, this_process
 from ._program import find_program
-from ._socket_transport import SocketTransport
 
 URL = "http://localhost"  # only for the Host header
 
@@ -53,7 +53,7 @@ class _Connections:
     awaitable: PerLoop[httpx.AsyncHTTPTransport]
 
 
-class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
+class ChildTransport(EmbeddedTransport):
     """Gives each process its own server. A request waits while that starts, and fails if the latest start has."""
 
     _started = False  # by start, which has shown that the settings work
@@ -241,16 +241,6 @@ class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
             if connections := self._connections.get(this_process()):
                 await connections.awaitable.get().aclose()
             await asyncio.to_thread(child.stop)
-
-
-def is_unchanged(client: httpx.Client | httpx.AsyncClient) -> bool:
-    """Report whether a client sends requests without code of the application, which may depend on who makes them."""
-    ours = _http.raise_for_error_page, _http.raise_for_error_page_async
-    if client.auth or any(hook not in ours for hooks in client.event_hooks.values() for hook in hooks):
-        return False
-    if isinstance(client, _fork.Client | _fork.AsyncClient) and client._transport is client.own_transport:
-        return True
-    return isinstance(client._transport, ChildTransport)
 
 
 class _Pieces(httpx.ByteStream):

@@ -12,13 +12,13 @@ from typing import Any
 import httpx
 
 from .._core._encoding import encode_json
-from .._core._fork import running_loop
+from .._core._event_loops import running_loop
 from .._core._headers import sending
 from .._core._http import transient
 from .._core._items import encode_items, new_id
 from .._core._steps import Caller, Request, Steps
 from .._core._types import Item, RegentError
-from .._embedding._embed import is_unchanged
+from .._transport._clients import is_unchanged
 from ..rest.models.push_result import PushResult
 from . import _push
 from ._collector import Collector, Limits, Outcome, PerProcess

@@ -6,6 +6,7 @@ from typing import Any
 
 from .._core._steps import Caller
 from .._embedding._embed import ChildTransport
+from .._transport._httpx_internals import transport_of
 from . import _drivers
 from ._statements import Statement
 
@@ -48,5 +49,5 @@ def asynchronous(client: Caller | None, handle: object) -> Callable[[Statement],
 
 
 def _unchecked(client: Caller | None) -> ChildTransport | None:
-    transport = getattr(client.rest._client, "_transport", None) if client else None
+    transport = transport_of(client.rest._client) if client else None
     return transport if isinstance(transport, ChildTransport) and transport.may_lack_schema else None

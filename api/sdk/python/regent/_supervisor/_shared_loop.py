@@ -12,9 +12,9 @@ import httpx
 
 from .._core._pool import GrowingPool
 from .._django_support import _django
+from .._transport._requests import Requests
 from .._worker._calls import Calls
 from .._worker._options import Options
-from .._worker._requests import Requests
 from .._worker._threads import ThreadedWorker
 
 _KEPT_FOR_REQUESTS = 20  # a burst on many tasks starts more threads, which end afterward

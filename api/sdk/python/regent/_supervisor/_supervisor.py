@@ -15,24 +15,24 @@ from typing import Any
 import httpx
 
 from .._core import _http, _steps
-from .._core._hangup import Hangup
 from .._core._pool import GrowingPool
 from .._core._steps import Caller, Resource, Steps
 from .._core._types import RegentError
 from .._core._waiting import Interrupter
 from .._django_support import _django
+from .._transport._hangup import Hangup
+from .._transport._request_log import hide_requests
+from .._transport._requests import Requests
 from .._worker._abandon import HandlersAbandoned
 from .._worker._calls import Calls
 from .._worker._exits import ends_consume
 from .._worker._idle import IdleTasks
 from .._worker._lifetime import Lifetime
 from .._worker._options import Options
-from .._worker._requests import Requests
 from .._worker._slots import Share, Slots
 from .._worker._threads import BlockingWorker, ThreadedWorker
 from .._worker._worker import Worker as Loop
 from ._report import CHANGE_INTERVAL, REMOVAL_TIME, Reporter
-from ._request_log import hide_requests
 from ._shared_loop import SharedLoop
 from ._signals import Signals, exit_soon
 

@@ -4,7 +4,7 @@ import functools
 import logging
 import time
 
-from .._core._fork import running_loop
+from .._core._event_loops import running_loop
 from .._worker._own_ack import dispatchers
 
 STUCK_TIME = 10.0

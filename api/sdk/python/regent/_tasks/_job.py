@@ -12,7 +12,7 @@ from typing import Any, Generic, Literal, Protocol, TypeVar, cast
 import httpx
 
 from .._core import _http
-from .._core._fork import running_loop
+from .._core._event_loops import running_loop
 from .._core._numbers import check_numbers
 from .._core._steps import Caller, Resource, Steps, drive, drive_async, run, run_async
 from .._core._types import RegentError

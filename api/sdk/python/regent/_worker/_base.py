@@ -16,6 +16,7 @@ from .._core._steps import Caller, Steps, run_async
 from .._core._types import RegentError
 from .._core._waiting import Interrupted, Interrupter
 from .._django_support._django import AsyncRequests
+from .._transport._requests import Requests
 from ..rest.models.popped_message import PoppedMessage
 from ._alone import process_gate
 from ._exits import ends_consume
@@ -23,7 +24,6 @@ from ._idle import IdleTasks
 from ._lease import RunningCall
 from ._lifetime import Lifetime
 from ._options import Options
-from ._requests import Requests
 from ._slots import Share
 
 T = TypeVar("T")

@@ -11,8 +11,8 @@ import threading
 import time
 from collections.abc import Callable, Sequence
 
-from .._core._hangup import Hangup
 from .._core._steps import Request, Steps, members
+from .._transport._hangup import Hangup
 from ._options import Options
 
 # A request waits as long as the shortest of the tasks' pops, within these limits.

@@ -15,15 +15,15 @@ from typing import Any, TypeVar
 import httpx
 
 from .._core import _http
-from .._core._hangup import Hangup
 from .._core._pool import GrowingPool
 from .._core._steps import Caller, Steps, run
 from .._core._types import RegentError
 from .._core._waiting import Interrupted
 from .._django_support import _django
+from .._transport._hangup import Hangup
+from .._transport._requests import Requests
 from ._calls import Calls
 from ._options import Options
-from ._requests import Requests
 from ._worker import Worker
 
 T = TypeVar("T")

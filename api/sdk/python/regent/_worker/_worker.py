@@ -9,6 +9,7 @@ from typing import Any, cast
 from .._core._outcome import HandlerTimeout, JobCanceled, deadline
 from .._core._pool import Inbox
 from .._core._waiting import Interrupted
+from .._transport._requests import Requests
 from ._abandon import Abandoned
 from ._ack import Acker
 from ._call import CallingWorker, current_cancellation
@@ -22,7 +23,6 @@ from ._lease import Lease
 from ._options import Options
 from ._own_ack import dispatchers
 from ._renew import Renewer
-from ._requests import Requests
 from ._run import Runner
 from ._stops import watching
 

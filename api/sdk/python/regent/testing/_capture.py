@@ -12,7 +12,7 @@ from typing import Any, overload
 import httpx
 
 from .. import AsyncRegent, Regent
-from .._core._fork import running_loop
+from .._core._event_loops import running_loop
 from .._core._middleware import Delivery
 from .._core._types import Message
 from .._django_support import _django

@@ -10,8 +10,9 @@ from typing import Any, NamedTuple, cast
 import h11
 import httpx
 
+from .._core._pool import Pool
 from ._hangup import Hangup, shut_down
-from ._pool import Pool
+from ._httpx_internals import complete_response
 
 _FIRST_TRY = 0.5  # the seconds that each address of a host gets, before any gets the whole timeout
 _MAX_HEAD = 100 << 10  # as in httpx
@@ -73,11 +74,7 @@ class Connection(asyncio.Protocol):
             if hangup:
                 hangup.watch(None)
             http.start_next_cycle() if keeps else self.close()
-        headers, stream = self._head.headers.raw_items(), httpx.ByteStream(content)
-        response = httpx.Response(self._head.status_code, headers=headers, stream=stream)
-        # Even without anything to decompress, read would be a tenth of the request's work.
-        response._content = response.read() if "content-encoding" in response.headers else content
-        return response
+        return complete_response(self._head.status_code, self._head.headers.raw_items(), content)
 
     def close(self) -> None:
         if self._is_open():

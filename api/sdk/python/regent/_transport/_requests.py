@@ -16,14 +16,13 @@ from urllib.parse import urlencode
 import h11
 import httpx
 
-from .._core._connection import Address, Connection, Host, connect
 from .._core._encoding import encode_json
-from .._core._fork import IDLE_SECONDS, MAX_IDLE
-from .._core._hangup import Hangup
 from .._core._http import absolute_url
-from .._core._patches import is_patched
 from .._core._pool import Pool
-from .._embedding._embed import ChildTransport, is_unchanged
+from ._clients import IDLE_SECONDS, MAX_IDLE, EmbeddedTransport, is_unchanged
+from ._connection import Address, Connection, Host, connect
+from ._hangup import Hangup
+from ._httpx_internals import has_proxy, is_patched, reads_netrc, tls_context, transport_of
 
 _httpx_log = logging.getLogger("httpx")
 
@@ -43,20 +42,21 @@ class Requests:
 
     def direct_address(self) -> Address | None:
         """Return where a request can go without httpx, if it can."""
-        client: Any = self.client
-        transport, url = client._transport, client.base_url
+        client = self.client
+        transport, url = transport_of(client), client.base_url
         if not is_unchanged(client) or client.is_closed or client.follow_redirects or client.cookies or client.params:
             return None
-        if is_patched(client) or "_netrc" in vars(client):  # before 0.24, httpx took credentials from .netrc by default
+        if is_patched(client) or reads_netrc(client):
             return None
-        if isinstance(transport, ChildTransport):
+        if isinstance(transport, EmbeddedTransport):
             return transport.running_socket()
         if type(transport) not in (httpx.HTTPTransport, httpx.AsyncHTTPTransport):  # from a patched constructor
             return None
-        has_proxy = httpx.Client._transport_for_url(client, url) is not transport
-        if has_proxy or url.userinfo or url.scheme not in ("http", "https") or not hasattr(select, "poll"):  # Windows
+        if has_proxy(client) or url.userinfo or url.scheme not in ("http", "https"):
             return None
-        tls = transport._pool._ssl_context if url.scheme == "https" else None
+        if not hasattr(select, "poll"):  # Windows
+            return None
+        tls = tls_context(transport) if url.scheme == "https" else None
         return Host(url.raw_host.decode(), url.port or (443 if tls else 80), tls)
 
     async def send(

@@ -10,7 +10,7 @@ from typing import cast
 
 import httpx
 
-from .._core._fork import LIMITS
+from ._clients import LIMITS
 
 
 class SocketTransport(httpx.BaseTransport):

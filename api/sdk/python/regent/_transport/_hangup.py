@@ -1,9 +1,10 @@
 """Ends the wait of a request from any thread, for which httpx has no function."""
 
 import contextlib
-import inspect
 import socket
 import threading
+
+from ._httpx_internals import socket_of_caller
 
 
 class Hangup:
@@ -24,7 +25,7 @@ class Hangup:
     def trace(self, event: str, _: object) -> None:
         # The events of HTTP/2, whose connections are shared, have other names.
         if event.startswith("http11.receive_response_headers."):
-            self.watch(_socket_of_caller() if event.endswith(".started") else None)
+            self.watch(socket_of_caller() if event.endswith(".started") else None)
         elif event == "http11.response_closed.started" and self._half_closed:
             # The pool would reuse the connection until the server has closed it too. It drops one that is at its end.
             shut_down(self._half_closed, socket.SHUT_RD)
@@ -50,13 +51,3 @@ def shut_down(connection: socket.socket, how: int) -> None:
     """Use a copy of the socket, because the method shutdown of a TLS socket would also end its decryption."""
     with contextlib.suppress(OSError), socket.fromfd(connection.fileno(), connection.family, connection.type) as plain:
         plain.shutdown(how)
-
-
-def _socket_of_caller() -> socket.socket | None:
-    """Return the socket of the connection that is calling trace. httpcore publishes it only with the response."""
-    frame = inspect.currentframe()
-    while frame and frame.f_code.co_name != "handle_request":
-        frame = frame.f_back
-    stream = getattr(frame.f_locals.get("self"), "_network_stream", None) if frame else None
-    found = stream.get_extra_info("socket") if stream else None
-    return found if isinstance(found, socket.socket) else None
