@@ -881,7 +881,7 @@ components:
     ConfigureRequest:
       properties:
         dryRun:
-          description: Changes nothing. Returns the resulting configuration, and what retention would then delete.
+          description: Changes nothing. Returns the resulting configuration, and what retention and compaction would then delete.
           type:
             - boolean
             - "null"
@@ -953,7 +953,7 @@ components:
           type: string
         retention:
           $ref: "#/components/schemas/RetentionPreview"
-          description: "With dryRun: what the next retention run would delete under these options."
+          description: "With dryRun: what retention and compaction would now delete under these options."
         storage:
           enum:
             - segments
@@ -7862,6 +7862,55 @@ components:
         - eventCount
         - rules
       type: object
+    RetentionCompaction:
+      properties:
+        bytes:
+          description: As sent.
+          examples:
+            - 380
+          format: int64
+          type: integer
+        complete:
+          description: False if the preview stopped after 100000 messages, 64 MiB or 10000 partitions.
+          type: boolean
+        later:
+          description: Further replaced messages and tombstones. They stay while they are in the newest segment, too young or held for a sink.
+          examples:
+            - 0
+          format: int64
+          type: integer
+        messages:
+          description: Messages that a newer one with their key has replaced, and expired tombstones. A leased one goes after its lease.
+          examples:
+            - 19
+          format: int64
+          type: integer
+        partitions:
+          examples:
+            - 1
+          format: int64
+          type: integer
+        tombstones:
+          description: The expired tombstones among them.
+          examples:
+            - 0
+          format: int64
+          type: integer
+        unread:
+          description: Those among them that some group has not consumed; all of them when there is no group.
+          examples:
+            - 0
+          format: int64
+          type: integer
+      required:
+        - partitions
+        - messages
+        - tombstones
+        - unread
+        - bytes
+        - later
+        - complete
+      type: object
     RetentionCut:
       properties:
         bytes:
@@ -7917,6 +7966,27 @@ components:
         - messages
         - unread
         - bytes
+      type: object
+    RetentionDeadLetters:
+      properties:
+        bytes:
+          description: Of their payloads.
+          examples:
+            - 400
+          format: int64
+          type: integer
+        complete:
+          description: False if there are more than 100000.
+          type: boolean
+        messages:
+          examples:
+            - 2
+          format: int64
+          type: integer
+      required:
+        - messages
+        - bytes
+        - complete
       type: object
     RetentionDeleted:
       properties:
@@ -8043,9 +8113,15 @@ components:
             - "2026-07-30T09:00:00.000Z"
           format: date-time
           type: string
+        compaction:
+          $ref: "#/components/schemas/RetentionCompaction"
+          description: What compaction would delete, in addition to the totals. Absent before 0.8.0.
         complete:
-          description: False if the preview reached its limit of 10000 partitions or 100000 segments per partition.
+          description: False if the preview reached its limit of 10000 partitions or 100000 segments per partition, or if compaction or deadLetters is incomplete.
           type: boolean
+        deadLetters:
+          $ref: "#/components/schemas/RetentionDeadLetters"
+          description: What deadLetterRetentionSeconds would delete. Absent before 0.8.0.
         hashes:
           $ref: "#/components/schemas/RetentionHashes"
           description: Expired deduplication entries that would be deleted. Their messages stay.
@@ -8062,8 +8138,9 @@ components:
           $ref: "#/components/schemas/RetentionRules"
         totals:
           $ref: "#/components/schemas/RetentionSums"
+          description: The messages that would be deleted for their age or size.
         wouldDelete:
-          description: Totals by rule; empty if nothing would be deleted.
+          description: The totals by rule; empty if no rule on age or size would delete a message.
           items:
             $ref: "#/components/schemas/RetentionRuleSum"
           type: array
@@ -24430,6 +24507,18 @@ paths:
                 hashes:
                   partitions: 0
                   rows: 0
+                compaction:
+                  partitions: 0
+                  messages: 0
+                  tombstones: 0
+                  unread: 0
+                  bytes: 0
+                  later: 0
+                  complete: true
+                deadLetters:
+                  messages: 0
+                  bytes: 0
+                  complete: true
                 partitions: []
                 complete: true
               schema:
@@ -24510,7 +24599,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Preview what retention would delete
+      summary: Preview what retention and compaction would delete
       tags:
         - queues
       x-access-level: read-only

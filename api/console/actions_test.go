@@ -53,6 +53,17 @@ func TestOptionsFormSendsOnlyChanges(t *testing.T) {
 	require.Contains(t, s.get("configure?queue=orders&set.leaseTime=1,5").text(), "leaseTime must be a whole number")
 }
 
+func TestOptionsDialogShowsCompactionAndDeadLetters(t *testing.T) {
+	s := newSite(t)
+	s.sql("SELECT queen.push_v1('orders', '1', p_key => 'k') FROM generate_series(1, 20)")
+	s.consume("orders", "billing", "dlq", "")
+	s.sql("UPDATE queen.log_dlq SET failed_at = failed_at - interval '2 days'")
+	text := s.get("configure?queue=orders&set.cleanupPolicy=compact&set.deadLetterRetentionSeconds=1d").text()
+	require.Contains(t, text, "would delete 19 messages and 1 dead letter. This includes 18 messages that not every group has consumed.")
+	text = s.get("configure?queue=orders&set.cleanupPolicy=compact&set.minCompactionLagSeconds=1h").text()
+	require.Contains(t, text, "would delete 0 messages. Compaction would later delete another 19 messages.")
+}
+
 func TestSkipFailsIfTheGroupHasMoved(t *testing.T) {
 	s := newSite(t)
 	s.sql("SELECT queen.push_v1('orders', '1') FROM generate_series(1, 4)")

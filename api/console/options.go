@@ -170,7 +170,7 @@ func configureDialog(r *request) (ui.Dialog, error) {
 		body = append(body, ui.Notice(ui.Warning, warning))
 	}
 	return ui.Dialog{
-		Title: "Change the options of " + ui.DisplayName(r.queue()), Submit: "Apply", Danger: preview.Totals.Messages > 0,
+		Title: "Change the options of " + ui.DisplayName(r.queue()), Submit: "Apply", Danger: mayDelete(preview),
 		Body: ui.Join(append(body, retentionPreview("Deletions after the change", preview))...), URL: withQuery(r.name, scope),
 		Command: command("queue configure", []string{r.queue()}, append(flags, "--yes")...),
 	}, nil

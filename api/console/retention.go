@@ -13,7 +13,8 @@ import (
 // retentionOptions are the options that decide when messages are deleted.
 var retentionOptions = []string{
 	"retentionEnabled", "completedRetentionSeconds", "retentionSeconds", "retentionBytes", "retentionMessages",
-	"groupIdleSeconds", "maxWaitTimeSeconds", "retentionSinkHold", "cleanupPolicy",
+	"groupIdleSeconds", "maxWaitTimeSeconds", "retentionSinkHold", "retentionSinkHoldMaxSeconds", "cleanupPolicy",
+	"minCompactionLagSeconds", "deleteRetentionSeconds", "deadLetterRetentionSeconds",
 }
 
 // ruleOptions maps the name of a retention rule to its option.
@@ -41,7 +42,7 @@ func loadRetentionStatus(r *request) (ui.Node, error) {
 	status, err := get[wire.RetentionStatus](r, apiPath("resources/queues/%s/retention", r.queue()), nil)
 	note := ui.Footer("Retention is active.")
 	if !status.Active {
-		note = ui.Notice(ui.Accent, "Retention deletes nothing from this queue: "+orZero(status.InactiveBecause)+".")
+		note = ui.Notice(ui.Accent, "No message is deleted for its age or size: "+orZero(status.InactiveBecause)+".")
 	}
 	return ui.Join(ui.Figures(
 		ui.Labeled("Messages", ui.Count(status.Messages)),
@@ -82,14 +83,31 @@ func deletionTable(label string) *ui.Table {
 
 func ruleName(rule string) ui.Node { return ui.Code(cmp.Or(ruleOptions[rule], rule)) }
 
+// mayDelete reports whether a preview shows, or may have missed, stored messages or dead letters that would be deleted.
+func mayDelete(preview wire.RetentionPreview) bool {
+	compaction := orZero(preview.Compaction)
+	return preview.Totals.Messages+compaction.Messages+compaction.Later+orZero(preview.DeadLetters).Messages > 0 || !preview.Complete
+}
+
 func retentionPreview(label string, preview wire.RetentionPreview) ui.Node {
 	table := deletionTable(label)
 	for _, sum := range preview.WouldDelete {
 		table.Add(sum.Rule, ruleName(sum.Rule), ui.Count(sum.Messages), ui.Count(sum.Unread), ui.Bytes(sum.Bytes))
 	}
+	compaction, letters := orZero(preview.Compaction), orZero(preview.DeadLetters)
+	if compaction.Messages > 0 {
+		table.Add("compaction", ruleName("compaction"), ui.Count(compaction.Messages), ui.Count(compaction.Unread), ui.Bytes(compaction.Bytes))
+	}
+	summary, unread := ui.Plural(preview.Totals.Messages+compaction.Messages, "message"), preview.Totals.Unread+compaction.Unread
+	if letters.Messages > 0 {
+		table.Add("deadLetters", ui.Code("deadLetterRetentionSeconds"), ui.Count(letters.Messages), ui.Count(0), ui.Bytes(letters.Bytes))
+		summary += " and " + ui.Plural(letters.Messages, "dead letter")
+	}
 	return ui.Join(
-		ui.Paragraph("The next retention run would delete "+ui.Plural(preview.Totals.Messages, "message")+"."),
-		ui.If(preview.Totals.Unread > 0, ui.Notice(ui.Danger, "This includes "+ui.Plural(preview.Totals.Unread, "message")+" that not every group has consumed.")),
+		ui.Paragraph("The next retention run would delete "+summary+"."),
+		ui.If(unread > 0, ui.Notice(ui.Danger, "This includes "+ui.Plural(unread, "message")+" that not every group has consumed.")),
+		ui.If(compaction.Later > 0, ui.Notice(ui.Warning, "Compaction would later delete another "+ui.Plural(compaction.Later, "message")+
+			". It keeps the newest segment, and what is too young or held for a sink.")),
 		ui.If(!preview.Complete, ui.Notice(ui.Warning, "The preview reached its size limit, so more may be deleted.")),
 		ui.If(preview.Rules.HoldBefore != nil, ui.Notice(ui.Neutral, "The sink in retentionSinkHold keeps the age rules from deleting messages stored after "+orZero(preview.Rules.HoldBefore)+".")),
 		table.Or(nil))

@@ -94,7 +94,7 @@ type ConfigureRequest struct {
 	Task      *string           `json:"task,omitempty" nullable:"true" maxLength:"255" doc:"As options.task, which wins; empty or null is as absent beside an options object." example:"invoice"`
 	Mode      *string           `json:"mode,omitempty" nullable:"true" enum:"merge,replace" doc:"merge (the default) keeps what is not mentioned, replace sets it back to its default."`
 	Options   *ConfigureOptions `json:"options,omitempty" doc:"The options to set."`
-	DryRun    *bool             `json:"dryRun,omitempty" nullable:"true" doc:"Changes nothing. Returns the resulting configuration, and what retention would then delete."`
+	DryRun    *bool             `json:"dryRun,omitempty" nullable:"true" doc:"Changes nothing. Returns the resulting configuration, and what retention and compaction would then delete."`
 }
 
 // ConfigureResponse is the whole configuration as it now stands.
@@ -110,7 +110,7 @@ type ConfigureResponse struct {
 
 	Warnings  []string          `json:"warnings,omitempty" doc:"Options that are unknown, not enforced, replaced by another value, or without effect until another option is set."`
 	DryRun    bool              `json:"dryRun,omitempty" doc:"Nothing was changed; configured is false then, and queueId all zero for a queue that does not exist."`
-	Retention *RetentionPreview `json:"retention,omitempty" doc:"With dryRun: what the next retention run would delete under these options."`
+	Retention *RetentionPreview `json:"retention,omitempty" doc:"With dryRun: what retention and compaction would now delete under these options."`
 }
 
 // QueueList is every queue, newest first.

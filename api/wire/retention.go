@@ -1,15 +1,36 @@
 package wire
 
-// RetentionPreview is what the next retention run would delete from a queue.
+// RetentionPreview is what maintenance would now delete from a queue.
 type RetentionPreview struct {
 	Queue       string             `json:"queue" example:"orders"`
 	At          string             `json:"at" format:"date-time" doc:"The time from which the cutoffs are computed." example:"2026-07-30T09:00:00.000Z"`
 	Rules       RetentionRules     `json:"rules"`
-	WouldDelete []RetentionRuleSum `json:"wouldDelete" doc:"Totals by rule; empty if nothing would be deleted."`
-	Totals      RetentionSums      `json:"totals"`
+	WouldDelete []RetentionRuleSum `json:"wouldDelete" doc:"The totals by rule; empty if no rule on age or size would delete a message."`
+	Totals      RetentionSums      `json:"totals" doc:"The messages that would be deleted for their age or size."`
 	Hashes      RetentionHashes    `json:"hashes" doc:"Expired deduplication entries that would be deleted. Their messages stay."`
 	Partitions  []RetentionCut     `json:"partitions" doc:"At most 1000 of the ranges that would be deleted, by partition."`
-	Complete    bool               `json:"complete" doc:"False if the preview reached its limit of 10000 partitions or 100000 segments per partition."`
+	Complete    bool               `json:"complete" doc:"False if the preview reached its limit of 10000 partitions or 100000 segments per partition, or if compaction or deadLetters is incomplete."`
+
+	Compaction  *RetentionCompaction  `json:"compaction,omitempty" doc:"What compaction would delete, in addition to the totals. Absent before 0.8.0."`
+	DeadLetters *RetentionDeadLetters `json:"deadLetters,omitempty" doc:"What deadLetterRetentionSeconds would delete. Absent before 0.8.0."`
+}
+
+// RetentionCompaction is what compaction would delete.
+type RetentionCompaction struct {
+	Partitions int64 `json:"partitions" example:"1"`
+	Messages   int64 `json:"messages" doc:"Messages that a newer one with their key has replaced, and expired tombstones. A leased one goes after its lease." example:"19"`
+	Tombstones int64 `json:"tombstones" doc:"The expired tombstones among them." example:"0"`
+	Unread     int64 `json:"unread" doc:"Those among them that some group has not consumed; all of them when there is no group." example:"0"`
+	Bytes      int64 `json:"bytes" doc:"As sent." example:"380"`
+	Later      int64 `json:"later" doc:"Further replaced messages and tombstones. They stay while they are in the newest segment, too young or held for a sink." example:"0"`
+	Complete   bool  `json:"complete" doc:"False if the preview stopped after 100000 messages, 64 MiB or 10000 partitions."`
+}
+
+// RetentionDeadLetters are dead letters that would be deleted.
+type RetentionDeadLetters struct {
+	Messages int64 `json:"messages" example:"2"`
+	Bytes    int64 `json:"bytes" doc:"Of their payloads." example:"400"`
+	Complete bool  `json:"complete" doc:"False if there are more than 100000."`
 }
 
 // RetentionRules are the limits in force now; null is off.

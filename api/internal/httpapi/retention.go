@@ -24,7 +24,7 @@ type retentionSeriesInput struct {
 func (h *retentionHandler) register(api *router) {
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "get-retention-preview", Method: http.MethodGet, Path: "/api/v1/resources/queues/{queue}/retention-preview", Tags: []string{"queues"},
-		Summary:     "Preview what retention would delete",
+		Summary:     "Preview what retention and compaction would delete",
 		Description: "Deletes nothing. To preview a change of options, configure the queue with dryRun.",
 		Errors:      []int{http.StatusNotFound},
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.RetentionPreview](api, "The preview.", nil)},

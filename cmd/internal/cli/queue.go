@@ -202,8 +202,11 @@ func newQueueConfigureCmd() *cobra.Command {
 		Short: "Create a queue or change its options",
 		Long: `Configure creates the queue if it does not exist. Omitted options keep their
 value (--mode merge) or are reset (--mode replace). The value null resets one
-option. A change that makes retention delete more messages requires --yes;
---dry-run previews it.`,
+option.
+
+--dry-run shows what a change would delete. Without --yes, a terminal is asked
+first. A script needs --yes if retention would delete more messages, and gets a
+warning about compaction and dead letters.`,
 		Example: `  regent queue configure orders --lease-time 30s --set retentionEnabled=true
   regent queue configure orders --mode replace --retention 7d --retention-enabled`,
 		Args: cobra.ExactArgs(1),
@@ -222,8 +225,8 @@ option. A change that makes retention delete more messages requires --yes;
 	format.AddFlag(cmd)
 	cmd.Flags().StringArrayVar(&sets, "set", nil, "option NAME=VALUE by its name in the API; may be repeated")
 	enumFlag(cmd, &mode, "mode", "merge", "how to treat omitted options", "merge", "replace")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show the resulting options and what retention would delete; change nothing")
-	cmd.Flags().BoolVar(&yes, "yes", false, "confirm a change that makes retention delete messages")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show the resulting options and what they would delete; change nothing")
+	cmd.Flags().BoolVar(&yes, "yes", false, "confirm a change that deletes messages or dead letters")
 	for _, o := range optionFlags() {
 		flag := cmd.Flags().VarPF(optionValue{o, options}, o.flag, "", o.help())
 		if o.kind == optBool {
@@ -242,7 +245,7 @@ func configureQueue(cmd *cobra.Command, remote *target.Flags, format term.Format
 	if !req.DryRun && !yes {
 		plan, err := planQueue(cmd, c, manifestQueue{req: req}, nil, false)
 		if err == nil {
-			err = plan.checkDataLoss()
+			err = confirmDeletions(cmd, []applied{plan})
 		}
 		if err != nil {
 			return err

@@ -32,7 +32,7 @@ type applied struct {
 	Schedules []scheduleChange `json:"schedules,omitempty"`
 	// What the next sweep would delete under the manifest's options; in a dry run only.
 	Retention *api.RetentionPreview `json:"retention,omitempty"`
-	more      int64                 // additional messages that the change would delete
+	loss      loss
 	warnings  []string
 	from      manifestQueue
 }
@@ -80,8 +80,11 @@ The options of each queue are then updated atomically, and its schedules one by
 one. If an update fails, earlier ones remain and the error lists their queues;
 run the command again to continue.
 
-A change that makes retention delete more messages requires --yes; --dry-run
-previews it. Exits with code 4 if every queue already matches the manifest.`,
+--dry-run shows what a change would delete. Without --yes, a terminal is asked
+first. A script needs --yes if retention would delete more messages, and gets a
+warning about compaction and dead letters.
+
+Exits with code 4 if every queue already matches the manifest.`,
 		Example: `  regent queue apply -f queues.yaml --dry-run
   generate-queues | regent queue apply -f -`,
 		Args: cobra.NoArgs,
@@ -91,7 +94,7 @@ previews it. Exits with code 4 if every queue already matches the manifest.`,
 	f.format.AddFlag(cmd)
 	cmd.Flags().VarP((*onceFlag)(&f.file), "file", "f", "the manifest; - is standard input")
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "show what would change and change nothing")
-	cmd.Flags().BoolVar(&f.yes, "yes", false, "confirm changes that delete schedules or make retention delete messages")
+	cmd.Flags().BoolVar(&f.yes, "yes", false, "confirm changes that delete messages, dead letters or schedules")
 	if err := cmd.MarkFlagRequired("file"); err != nil {
 		panic(err)
 	}
@@ -217,7 +220,7 @@ func planQueue(cmd *cobra.Command, c client.Client, q manifestQueue, earlier []a
 	}
 	a := applied{Queue: q.req.Queue, Result: "unchanged", DryRun: dryRun, Changes: changes(before.Options, after.Options), from: q,
 		warnings: after.Warnings,
-		more:     after.Retention.Totals.Messages - before.Retention.Totals.Messages}
+		loss:     lossBetween(*before.Retention, *after.Retention)}
 	if dryRun {
 		a.Retention = after.Retention
 	}
@@ -229,15 +232,6 @@ func planQueue(cmd *cobra.Command, c client.Client, q manifestQueue, earlier []a
 	}
 	err = a.planSchedules(cmd, c, string(after.Options["encryptionEnabled"]) == "true")
 	return a, err
-}
-
-// checkDataLoss returns an error if the change makes the next sweep delete more messages.
-func (a applied) checkDataLoss() error {
-	if a.more <= 0 {
-		return nil
-	}
-	return fmt.Errorf("the next sweep would then delete %s more of queue %q: --dry-run shows which, use --yes to confirm; nothing was changed",
-		term.Count(a.more, "message"), a.Queue)
 }
 
 func changes(before, after map[string]json.RawMessage) []optionChange {
@@ -268,11 +262,12 @@ func orNull(value json.RawMessage) json.RawMessage {
 func (f *applyFlags) apply(cmd *cobra.Command, c client.Client, name string, plan []applied) error {
 	var work []int // indexes into plan
 	for i, a := range plan {
-		if a.Result == "unchanged" {
-			continue
+		if a.Result != "unchanged" {
+			work = append(work, i)
 		}
-		work = append(work, i)
-		if err := cmp.Or(a.checkDataLoss(), a.checkScheduleLoss()); err != nil && !f.dryRun && !f.yes {
+	}
+	if !f.dryRun && !f.yes {
+		if err := confirmDeletions(cmd, plan); err != nil {
 			return err
 		}
 	}
@@ -339,8 +334,8 @@ func appliedTable(plan []applied) term.Table {
 		if len(a.Changes)+len(a.Schedules) == 0 {
 			t.Rows = append(t.Rows, append(first, "", "", ""))
 		}
-		if a.Retention != nil && a.Retention.Totals.Messages > 0 {
-			sweep = append(sweep, previewTable(*a.Retention).Rows[0])
+		if a.Retention != nil {
+			sweep = append(sweep, term.Lines(previewLines(*a.Retention)...).Rows...)
 		}
 	}
 	if len(sweep) > 0 {

@@ -18,7 +18,7 @@ func newQueuePreviewCmd() *cobra.Command {
 	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "retention-preview NAME",
-		Short: "Show what retention would delete now, and by which rule",
+		Short: "Show what retention and compaction would delete now, and by which rule",
 		Long: `Retention-preview deletes nothing. To preview other options, run
 "regent queue configure NAME ... --dry-run".`,
 		Args: cobra.ExactArgs(1),
@@ -55,16 +55,42 @@ func dryRunTable(queue string, text json.RawMessage) term.Table {
 	return t
 }
 
-// previewTable returns a summary and one row per affected partition.
+// previewLines returns a sentence for each way in which messages or dead letters would be deleted.
+func previewLines(p api.RetentionPreview) (lines []string) {
+	if p.Totals.Messages > 0 {
+		lines = append(lines, fmt.Sprintf("the next sweep would delete %s (%s unread, %s) in %s from queue %s", term.Count(p.Totals.Messages, "message"),
+			humanize.Comma(p.Totals.Unread), term.FormatSize(p.Totals.Bytes), term.Count(p.Totals.Segments, "segment"), p.Queue))
+	}
+	c := orZero(p.Compaction)
+	if c.Messages > 0 {
+		lines = append(lines, fmt.Sprintf("compaction would delete %s (%s unread, %s, %s) from queue %s", term.Count(c.Messages, "message"),
+			humanize.Comma(c.Unread), term.Count(c.Tombstones, "tombstone"), term.FormatSize(c.Bytes), p.Queue))
+	}
+	if c.Later > 0 {
+		lines = append(lines, fmt.Sprintf("compaction would later delete %s of queue %s, which it has to keep for now", term.Count(c.Later, "message"), p.Queue))
+	}
+	if d := orZero(p.DeadLetters); d.Messages > 0 {
+		lines = append(lines, fmt.Sprintf("the next sweep would delete %s (%s) from queue %s", term.Count(d.Messages, "dead letter"), term.FormatSize(d.Bytes), p.Queue))
+	}
+	switch {
+	case p.Compaction == nil:
+		lines = append(lines, "the preview of queue "+p.Queue+" omits compaction and dead letters, because the server is older than 0.8.0")
+	case !p.Complete:
+		lines = append(lines, "the preview of queue "+p.Queue+" is incomplete: more may be deleted")
+	}
+	return lines
+}
+
+// previewTable returns a summary and one row per range that retention would delete.
 func previewTable(p api.RetentionPreview) term.Table {
-	if p.Totals.Segments == 0 && p.Hashes.Rows == 0 {
-		return term.Lines("the next sweep would delete nothing from queue " + p.Queue)
+	lines := previewLines(p)
+	if p.Hashes.Rows > 0 {
+		lines = append(lines, fmt.Sprintf("the next sweep would forget %s of old transaction ids of queue %s", term.Count(p.Hashes.Rows, "row"), p.Queue))
 	}
-	t := term.Lines(fmt.Sprintf("the next sweep would delete %s (%s unread, %s) in %s from queue %s, and forget %s of old transaction ids",
-		term.Count(p.Totals.Messages, "message"), humanize.Comma(p.Totals.Unread), term.FormatSize(p.Totals.Bytes), term.Count(p.Totals.Segments, "segment"), p.Queue, term.Count(p.Hashes.Rows, "row")))
-	if !p.Complete {
-		t.Rows = append(t.Rows, []string{"the preview is incomplete: more may be deleted"})
+	if len(lines) == 0 {
+		lines = []string{"the next sweep would delete nothing from queue " + p.Queue}
 	}
+	t := term.Lines(lines...)
 	if len(p.Partitions) == 0 {
 		return t
 	}

@@ -2,8 +2,10 @@ package cli
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/clitest"
@@ -57,6 +59,52 @@ func TestQueueRetentionPreview(t *testing.T) {
 			require.Equal(t, 0, clitest.Call(t, "", clitest.With(backend, "queue", "configure", queue, "--set", "retentionMessages=1", "--yes")...).Code)
 			got = clitest.Call(t, "", clitest.With(backend, "queue", "retention-preview", "none-"+name)...)
 			require.Equal(t, 1, got.Code)
+		})
+	}
+}
+
+// pushVersions pushes n messages with one key, each in a segment of its own.
+func pushVersions(t *testing.T, backend []string, queue string, n int) {
+	t.Helper()
+	got := clitest.Call(t, strings.Repeat(`{"k":"a"}`+"\n", n), clitest.With(backend, "push", queue, "--key", "k", "--batch", "1")...)
+	require.Equal(t, 0, got.Code, got.Err)
+}
+
+func TestPreviewsKnowCompactionAndDeadLetters(t *testing.T) {
+	t.Parallel()
+	server := clitest.Shared(t)
+	for name, backend := range clitest.Backends(t, server) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			queue := "versions-" + name
+			run := func(args ...string) clitest.Result {
+				t.Helper()
+				got := clitest.Call(t, "", clitest.With(backend, append(args, "-o", "table")...)...)
+				require.Equal(t, 0, got.Code, got.Err)
+				return got
+			}
+			pushVersions(t, backend, queue, 20)
+			conn, err := pgx.Connect(t.Context(), server.DSN(t))
+			require.NoError(t, err)
+			defer conn.Close(t.Context())
+			_, err = conn.Exec(t.Context(), `SELECT queen.ack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id, NULL, 'dlq') FROM queen.pop_v2($1, 1) p`, queue)
+			require.NoError(t, err)
+			_, err = conn.Exec(t.Context(), `UPDATE queen.log_dlq SET failed_at = failed_at - interval '2 days'
+				WHERE queue_id = (SELECT id FROM queen.queues WHERE name = $1)`, queue)
+			require.NoError(t, err)
+
+			const compaction = "compaction would delete 19 messages (18 unread, 0 tombstones, "
+			require.Contains(t, run("queue", "configure", queue, "--cleanup-policy", "compact", "--dry-run").Out, compaction)
+			require.Contains(t, run("queue", "configure", queue, "--dead-letter-retention", "1d", "--dry-run").Out, "would delete 1 dead letter (9B)")
+			manifest := clitest.WriteFile(t, "queue: "+queue+"\noptions: {cleanupPolicy: compact, deadLetterRetentionSeconds: 1d}")
+			require.Contains(t, run("queue", "apply", "-f", manifest, "--dry-run").Out, compaction)
+
+			// Scripts have made these changes without --yes.
+			require.Contains(t, run("queue", "configure", queue, "--cleanup-policy", "compact", "--min-compaction-lag", "1h").Err,
+				"this change deletes 19 messages by a later compaction\n")
+			require.Contains(t, run("queue", "retention-preview", queue).Out, "compaction would later delete 19 messages")
+			require.Empty(t, run("queue", "configure", queue, "--lease-time", "1m").Err, "a change that deletes nothing more")
+			require.Contains(t, run("queue", "apply", "-f", manifest).Err, "this change deletes 19 messages by compaction, 1 dead letter\n")
 		})
 	}
 }

@@ -163,9 +163,14 @@ func OneLine(text string, width int) string {
 	return string(runes[:width-1]) + "…"
 }
 
+// CanAsk reports whether a user at a terminal can answer a question.
+func CanAsk(cmd *cobra.Command) bool {
+	return IsTerminal(cmd.InOrStdin()) && IsTerminal(cmd.ErrOrStderr())
+}
+
 // Confirm asks a yes-or-no question. It returns false without a terminal.
 func Confirm(cmd *cobra.Command, question string) bool {
-	if !IsTerminal(cmd.InOrStdin()) || !IsTerminal(cmd.ErrOrStderr()) {
+	if !CanAsk(cmd) {
 		return false
 	}
 	fmt.Fprintf(cmd.ErrOrStderr(), "%s [y/N] ", question)

@@ -15,6 +15,12 @@ COMMENT ON VIEW queen.retention_cut_row IS
 'boundary. bytes is their uncompressed size. unread counts messages that some group has not consumed, or all if there '
 'is no group. clipped is true if the row limit ended the search.';
 
+-- What compaction would remove from a partition, and what was read to find out. clipped is true if a limit was reached.
+CREATE OR REPLACE VIEW queen._compaction_preview AS
+SELECT NULL::bigint AS messages, NULL::bigint AS tombstones, NULL::bigint AS unread, NULL::bigint AS bytes, NULL::bigint AS later,
+    NULL::bigint AS frames_read, NULL::bigint AS bytes_read, NULL::boolean AS clipped
+WHERE false;
+
 CREATE OR REPLACE VIEW queen.retention_step_row AS
 SELECT
     0::integer AS segments,

@@ -1,9 +1,11 @@
 /*
  * Previews retention with the same computation as the retention steps. Lists at most 1000 partitions, those with the
- * oldest messages; the totals cover all that were examined.
+ * oldest messages; the totals cover all that were examined. Compaction and dead letters have members of their own, because
+ * released programs ask for a confirmation if the totals grow.
  *
  * Isolation: any.
- * Bounds:    p_max_partitions (1 to 100000) partitions, p_max_rows (1 to 100000) segments in each.
+ * Bounds:    p_max_partitions (1 to 100000) partitions, p_max_rows (1 to 100000) segments in each; as _preview_compaction
+ *            and _preview_dead_letters.
  * Raises:    QN404 for an unknown queue.
  */
 CREATE OR REPLACE FUNCTION queen.get_retention_preview_v1(
@@ -51,6 +53,10 @@ BEGIN
             FROM (SELECT * FROM due LIMIT v_parts) l
             CROSS JOIN LATERAL queen._hash_cut(l.id, l.txns_start, r_rules.hashes_before, v_rows, NULL) h
             WHERE l.oldest_txn_at < r_rules.hashes_before
+        ),
+        other AS MATERIALIZED (
+            SELECT queen._preview_dead_letters(r_queue, r_rules.at, v_rows) AS dead_letters, queen._preview_compaction(r_queue,
+                (SELECT jsonb_object_agg(c.id, c.boundary ORDER BY c.boundary) FROM cut c), r_rules.at, v_parts, v_rows) AS compaction
         )
         SELECT json_build_object(
             'queue', r_queue.name,
@@ -79,6 +85,8 @@ BEGIN
                     'bytes', coalesce(sum(c.bytes), 0))
                 FROM cut c),
             'hashes', (SELECT json_build_object('partitions', h.partitions, 'rows', h.rows) FROM hash h),
+            'compaction', o.compaction,
+            'deadLetters', o.dead_letters,
             'partitions', (
                 SELECT coalesce(json_agg(json_build_object('partition', c.name, 'partitionId', c.id, 'rule', c.rule,
                     'firstOffset', c.first_offset, 'lastOffset', c.boundary - 1, 'segments', c.segments,
@@ -87,11 +95,38 @@ BEGIN
                 FROM (SELECT * FROM cut LIMIT 1000) c),
             'complete', (SELECT count(*) FROM due) <= v_parts
                 AND NOT (SELECT coalesce(bool_or(c.clipped), false) FROM cut c)
-                AND NOT (SELECT h.clipped FROM hash h)));
+                AND NOT (SELECT h.clipped FROM hash h)
+                AND (o.compaction ->> 'complete')::boolean AND (o.dead_letters ->> 'complete')::boolean)
+        FROM other o);
 END $$;
 COMMENT ON FUNCTION queen.get_retention_preview_v1(text, integer, integer, uuid) IS
-'Reports what the next retention run would delete from a queue, by rule, without deleting anything. complete is false '
-'if p_max_partitions, or p_max_rows segments in one partition, was not enough to examine everything.';
+'Reports what maintenance would now delete from a queue, without deleting anything: messages by their age or size in totals, and in '
+'addition compaction and deadLetters. complete is false if p_max_partitions, or p_max_rows segments in one partition, keyed messages or '
+'dead letters, was not enough to examine everything.';
+
+/*
+ * Returns the member deadLetters of a retention preview. Those of earlier releases may not have their queue_id yet.
+ *
+ * Bounds:    p_max_rows dead letters of the queue, and those without a queue_id.
+ */
+CREATE OR REPLACE FUNCTION queen._preview_dead_letters(r_queue queen.queues, p_now timestamptz, p_max_rows integer) RETURNS json
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_before timestamptz := p_now - make_interval(secs => r_queue.dead_letter_retention_seconds);
+BEGIN
+    RETURN (
+        SELECT json_build_object('messages', count(*), 'bytes', coalesce(sum(d.bytes), 0), 'complete', count(*) <= p_max_rows)
+        FROM (
+            (SELECT octet_length(l.payload) FROM queen.log_dlq l
+             WHERE l.queue_id BETWEEN r_queue.id AND r_queue.id AND l.failed_at < v_before ORDER BY l.queue_id, l.failed_at)
+            UNION ALL
+            (SELECT octet_length(l.payload) FROM queen.log_dlq l
+             WHERE l.queue_id IS NULL AND l.failed_at < v_before AND r_queue.id = (SELECT o.queue_id FROM queen._owner(l.partition_id) o)
+             ORDER BY l.queue_id, l.failed_at)
+            LIMIT p_max_rows + 1
+        ) d (bytes)
+        WHERE r_queue.dead_letter_retention_seconds > 0);
+END $$;
 
 /*
  * Returns the ranges that retention would delete from one partition: first by the retention rules, then by

@@ -24,36 +24,14 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_at queen.log_compaction;
     r_new record;
-    r_spared record;
+    r_limits record;
     r_out queen.compact_row;
-    v_start bigint;
-    v_newest bigint;
     v_done queen.compacted_segment[];
-    v_compact_until timestamptz := CASE WHEN p_lag_seconds > 0 THEN p_now - make_interval(secs => p_lag_seconds) END;
-    v_expire_before timestamptz := CASE
-        WHEN p_grace_seconds > 0 THEN p_now - make_interval(secs => p_grace_seconds) END;
 BEGIN
     SELECT * INTO r_at FROM queen.log_compaction c WHERE c.partition_id = p_partition_id;
-    SELECT p.log_start, coalesce(queen._newest_base(p.id, p.log_start), p.log_start) INTO v_start, v_newest
-    FROM queen.log_partitions p WHERE p.id = p_partition_id;
-    -- A sink must first archive superseded values and tombstones; a missed tombstone would revive its key on restore.
-    v_compact_until := least(v_compact_until, (
-        SELECT h.hold_before
-        FROM queen.log_partitions p
-        JOIN queen.queues q ON q.id = p.queue_id
-        CROSS JOIN LATERAL queen._sink_hold(q, p_now) h
-        WHERE p.id = p_partition_id));
-    SELECT l.seconds, l.bytes INTO r_spared
-    FROM queen.queues q CROSS JOIN LATERAL queen._spared_limits(q) l
-    WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id);
-    IF r_spared.seconds > 0 THEN
-        -- A tombstone's time starts when it is no longer spared, because until then the value before it can be read.
-        SELECT least(v_newest, s.base_offset), CASE WHEN p_grace_seconds > 0 THEN least(v_expire_before,
-            (queen._first_spared(p_partition_id, r_spared.seconds, r_spared.bytes, v_expire_before)).created_at) END
-        INTO v_newest, v_expire_before
-        FROM queen._first_spared(p_partition_id, r_spared.seconds, r_spared.bytes, p_now) s;
-    END IF;
-    r_new := queen._compacted(r_at, v_start, v_newest, v_compact_until, v_expire_before, greatest(p_max_frames, 1));
+    r_limits := queen._compaction_limits(p_partition_id, p_lag_seconds, p_grace_seconds, p_now);
+    r_new := queen._compacted(r_at, r_limits.log_start, r_limits.upto, r_limits.compact_until, r_limits.expire_before,
+        greatest(p_max_frames, 1));
     IF r_new.examined = 0 THEN
         RETURN NULL;
     END IF;

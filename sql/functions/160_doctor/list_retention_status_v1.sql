@@ -16,8 +16,8 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
         r.rules OR q.max_wait_time_seconds > 0,
         CASE
             WHEN r.rules OR q.max_wait_time_seconds > 0 THEN NULL
-            WHEN q.cleanup_policy = 'compact' AND q.retention_enabled
-                AND w.windows THEN 'cleanupPolicy compact keeps the newest value of each key whatever its age'
+            WHEN q.cleanup_policy = 'compact' OR q.cleanup_policy <> 'delete' AND NOT w.windows
+                THEN 'cleanupPolicy ' || q.cleanup_policy || ' keeps the newest value of each key whatever its age'
             WHEN w.windows THEN 'retentionEnabled is false'
             WHEN q.retention_enabled THEN 'no window and no limit is set'
             ELSE 'nothing is set'

@@ -98,8 +98,9 @@ BEGIN
         (1, '{}', false, 'nothing is set'),
         (2, '{"completedRetentionSeconds": 60}', false, 'retentionEnabled is false'),
         (3, '{"retentionEnabled": true, "completedRetentionSeconds": 0}', false, 'no window and no limit is set'),
-        (4, '{"retentionSeconds": 60}', true, NULL),
-        (5, '{"retentionEnabled": false, "maxWaitTimeSeconds": 60}', true, NULL)) t (n, options, active, why) ORDER BY t.n
+        (4, '{"cleanupPolicy": "compact"}', false, 'cleanupPolicy compact keeps the newest value of each key whatever its age'),
+        (5, '{"cleanupPolicy": "delete", "retentionSeconds": 60}', true, NULL),
+        (6, '{"retentionEnabled": false, "maxWaitTimeSeconds": 60}', true, NULL)) t (n, options, active, why) ORDER BY t.n
     LOOP
         PERFORM queen.configure_queue_v1('shop.cart', r.options::jsonb, 'merge');
         SELECT s.* INTO v FROM queen.retention_status s WHERE s.queue = 'shop.cart';
