@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 import httpx
 
-from regent import AsyncRegent, Item, Message, Regent, check
+from regent import AsyncRegent, DeadLetter, Item, Message, Regent, check
 from regent.rest.api.messages import pop_queue
 
 URL = os.environ["REGENT_URL"]
@@ -138,8 +138,70 @@ class Handlers(unittest.TestCase):
             return task
 
         regent.push(queue := f"{self.queue}.one", Item(1))
-        self.assertTrue(asyncio.run(run()).cancelled())
+        with self.assertLogs("regent") as logs:
+            self.assertTrue(asyncio.run(run()).cancelled())
         self.assertLess(len(attempts), 10)
+        self.assertRegex("".join(logs.output), "ack failed .* canceled")
+
+    def test_a_failure_whose_ack_is_repeated_at_the_end_of_the_event_loop_is_no_lost_lease(self) -> None:
+        async def run() -> None:
+            async def handle(m: Message) -> None:
+                raise DeadLetter("never")
+
+            async def delay_first_ack(response: httpx.Response) -> None:
+                if "/ack" in response.url.path and not applied.is_set():
+                    applied.set()
+                    await asyncio.Event().wait()
+
+            applied, client = asyncio.Event(), AsyncRegent(URL)
+            client.rest.get_async_httpx_client().event_hooks["response"].append(delay_first_ack)
+            consume = client.consume(queue, handle, lease=600, on_error=lambda error, _: errors.append(type(error)))
+            tasks.append(asyncio.create_task(consume))
+            await applied.wait()
+
+        errors: list[type] = []
+        tasks: list[object] = []
+        regent.push(queue := f"{self.queue}.one", Item(1))
+        asyncio.run(run())
+        self.assertEqual(errors, [DeadLetter])
+
+    def test_ending_the_event_loop_releases_what_a_pop_has_leased_meanwhile(self) -> None:
+        async def run() -> asyncio.Task[None]:
+            async def note_response(response: httpx.Response) -> None:
+                if "/pop/" in response.url.path and not leased.is_set():
+                    leased.set()
+                    while not task.cancelling():
+                        await asyncio.sleep(0)
+
+            leased, client = asyncio.Event(), AsyncRegent(URL)
+            client.rest.get_async_httpx_client().event_hooks["response"].append(note_response)
+            task = asyncio.create_task(client.consume(self.queue, self.fail, lease=600))
+            await leased.wait()
+            return task
+
+        self.assertTrue(asyncio.run(run()).cancelled())
+        self.assertEqual(available(self.queue), [1, 2, 3])
+
+    def test_ending_the_event_loop_after_canceling_the_task_releases_the_rest(self) -> None:
+        async def run() -> asyncio.Task[None]:
+            async def handle(m: Message) -> None:
+                task.cancel()
+                await asyncio.Event().wait()
+
+            async def delay_first_ack(request: httpx.Request) -> None:
+                if "/ack" in request.url.path and not sending.is_set():
+                    sending.set()
+                    await asyncio.Event().wait()
+                await asyncio.sleep(0.01)  # longer than asyncio.run takes to close its loop
+
+            sending, client = asyncio.Event(), AsyncRegent(URL)
+            client.rest.get_async_httpx_client().event_hooks["request"].append(delay_first_ack)
+            task = asyncio.create_task(client.consume(self.queue, handle, lease=600))
+            await sending.wait()
+            return task
+
+        self.assertTrue(asyncio.run(run()).cancelled())
+        self.assertEqual(available(self.queue), [1, 2, 3])
 
     def test_ending_the_event_loop_releases_the_rest(self) -> None:
         async def run() -> asyncio.Task[None]:

@@ -151,6 +151,9 @@ class Acker:
             # because a hook of the client may await something that has also been canceled.
             if task.cancelled() and not is_repeated:
                 return self._start(parts, successor, is_repeated=True)
+            if task.cancelled():
+                error = Interrupted("the request was canceled, so its messages stay leased until their leases expire")
+                self._worker.spawn(self._worker.report("ack failed", error), lambda _: None)
             for lease, items in parts.items():
                 if again and lease in again:
                     self._start({lease: items})
@@ -164,9 +167,9 @@ class Acker:
                     self._send_next()
             self._dispatcher.dispatch()
 
-        task = self._worker.spawn(self._send(parts), finish)
+        task = self._worker.spawn(self._send(parts, is_repeated), finish)
 
-    async def _send(self, parts: Parts) -> set[Lease] | None:
+    async def _send(self, parts: Parts, is_repeated: bool) -> set[Lease] | None:
         """Make one request. Return None if it was given up, and otherwise the leases to send again separately.
 
         Those are the leases whose failure may have been caused by sharing the request. For one lease alone, the server
@@ -186,6 +189,8 @@ class Acker:
             reasons = [result["error"] for result in itertools.islice(answers, len(items)) if not result["success"]]
             if reasons and len(parts) > 1 and reasons[0] != _INVALID_LEASE:
                 again.add(lease)
+            elif reasons[:1] == [_INVALID_LEASE] and is_repeated and lease.renewed.age() < worker.lease_seconds:
+                lease.hold = "dropped"  # it has not expired, so the canceled request has ended it
             elif reasons:
                 if lease.has_turn and reasons[0] == _INVALID_LEASE:
                     # The server takes the expiry of a last attempt for a crash unless it hears from this worker.

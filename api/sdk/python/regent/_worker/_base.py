@@ -31,6 +31,13 @@ T = TypeVar("T")
 _log = logging.getLogger("regent")
 
 
+class _SelfEndingTask(asyncio.Task[Any]):
+    """Ignores the cancellation that asyncio.run gives all tasks at its end, while the event loop is not running."""
+
+    def cancel(self, msg: Any = None) -> bool:
+        return self.get_loop().is_running() and super().cancel(msg)
+
+
 class WorkerBase:
     """The settings of a worker, its stop, its tasks and requests, and the handling of errors."""
 
@@ -112,8 +119,13 @@ class WorkerBase:
             self.cancel()
         self.stopping.set()
 
-    def spawn(self, work: Coroutine[Any, Any, T], then: Callable[[T | None], None]) -> asyncio.Task[T]:
-        """Run work in a task and pass its result to then. If it raises or is canceled, stop and pass None."""
+    def spawn(
+        self, work: Coroutine[Any, Any, T], then: Callable[[T | None], None], ends_itself: bool = False
+    ) -> asyncio.Task[T]:
+        """Run work in a task and pass its result to then. If it raises or is canceled, stop and pass None.
+
+        With ends_itself, work ends soon after a stop, and the end of the event loop waits for that.
+        """
 
         def done(task: asyncio.Task[T]) -> None:
             self._tasks.remove(task)
@@ -126,7 +138,9 @@ class WorkerBase:
                 result = task.result()
             then(result)
 
-        task = asyncio.create_task(work, context=self.context.copy())
+        task: asyncio.Task[T] = (_SelfEndingTask if ends_itself else asyncio.create_task)(
+            work, context=self.context.copy()
+        )
         self._tasks.add(task)
         task.add_done_callback(done)
         return task

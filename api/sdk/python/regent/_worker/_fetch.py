@@ -71,7 +71,8 @@ class Fetcher:
                 if share:
                     share.polling = not brief
                 fetch = self._fetch(count, count > self._dispatcher.free, brief)
-                worker.spawn(fetch, functools.partial(self._fetched, count, brief))
+                # A canceled pop would lose its response, whose leases could then not be released.
+                worker.spawn(fetch, functools.partial(self._fetched, count, brief), ends_itself=True)
 
     def _check_gate(self) -> None:
         self._gate_timer = None

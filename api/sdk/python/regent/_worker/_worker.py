@@ -107,7 +107,7 @@ class Worker(CallingWorker):
         except asyncio.CancelledError:
             canceled = True
             self.cancel()
-            await self._close()
+            await self._close_after_cancellation()
             raise
         finally:
             dispatchers.discard(self.dispatcher)
@@ -135,6 +135,18 @@ class Worker(CallingWorker):
         """Stop from another thread."""
         with contextlib.suppress(RuntimeError):  # the loop has already ended
             self.loop.call_soon_threadsafe(lambda: self.fail(error) if error else self.stopping.set())
+
+    async def _close_after_cancellation(self) -> None:
+        """Another cancellation ends the wait, unless all tasks get it, as they do at the end of the event loop."""
+        other_task = asyncio.create_task(asyncio.Event().wait())
+        try:
+            await self._close()
+        except asyncio.CancelledError:
+            if not other_task.cancelling():
+                raise
+            await self._close()
+        finally:
+            other_task.cancel()
 
     async def _close(self) -> None:
         grace = asyncio.get_running_loop().call_later(self.options.grace, self.cancel)
