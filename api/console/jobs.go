@@ -206,11 +206,9 @@ func searchJobs(r *request, query url.Values, keep func(wire.FoundJob) bool) (fo
 
 // view shows the jobs, or empty if the search has ended without any.
 func (f foundJobs) view(r *request, empty ui.Node) ui.Node {
-	// With thousands of keys, a search by time must change the partition for nearly every job.
-	byQueue := ui.If(f.Next != "" && len(f.Jobs) < pageRows && !r.query.Has("sort"), ui.LinkButton(r.here("sort", "queue"), "Search faster, in order of queue"))
 	if f.Next != "" && len(f.Jobs) == 0 {
 		return ui.Empty("No match so far", "The search has not covered all jobs yet. A task or a state makes it faster.",
-			ui.LinkButton(r.here("after", f.Next), "Continue searching"), byQueue)
+			ui.LinkButton(r.here("after", f.Next), "Continue searching"))
 	}
 	notes := f.Notes
 	if f.Next != "" && len(f.Jobs) < pageRows {
@@ -219,7 +217,7 @@ func (f foundJobs) view(r *request, empty ui.Node) ui.Node {
 	if f.slow {
 		notes = append(notes, "As of "+ui.UTC(time.Now())+"; reload to update.")
 	}
-	return ui.Join(jobTable(f.Jobs).Or(empty), r.pager(strings.Join(notes, " "), f.Next, byQueue), ui.If(!f.slow, ui.KeepLive()))
+	return ui.Join(jobTable(f.Jobs).Or(empty), r.pager(strings.Join(notes, " "), f.Next), ui.If(!f.slow, ui.KeepLive()))
 }
 
 func loadJobs(r *request) (ui.Node, error) {

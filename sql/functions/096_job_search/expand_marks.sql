@@ -4,7 +4,7 @@
 CREATE OR REPLACE FUNCTION queen._expand_mark(f queen._job_filter, m queen._job_mark, r_start queen._job_mark) RETURNS queen._expansion
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    m.batch := least(greatest(2 * m.batch, f.max_jobs), CASE m.kind WHEN 'partitions' THEN 200 ELSE 2000 END);
+    m.batch := least(greatest(2 * m.batch, f.max_jobs), 2000);
     RETURN CASE m.kind WHEN 'partitions' THEN queen._expand_partitions(f, m, r_start) WHEN 'messages' THEN queen._expand_messages(f, m)
         WHEN 'timers' THEN queen._expand_timers(f, m) ELSE queen._expand_letters(f, m) END;
 END $$;
@@ -14,10 +14,9 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_from queen.log_partitions := (SELECT p FROM queen.log_partitions p WHERE p.id = m.partition_id);
     v_ids uuid[] := queen._partitions_before(m.queue_id, r_from, r_start.stamp, m.batch + 1);
-    r queen._expansion;
+    r queen._expansion := CASE WHEN m.batch > 0 THEN queen._message_marks(f, m, v_ids[:m.batch], r_start) END;
 BEGIN
-    r.cost := 10 + 3 * cardinality(v_ids);
-    r.marks := CASE WHEN m.batch > 0 THEN queen._message_marks(f, m, v_ids[:m.batch], r_start) END;
+    r.cost := 10 + coalesce(r.cost, 0);
     m.partition_id := v_ids[m.batch + 1];
     -- If last_write_at is ahead of the head, a partition that follows in the index can have any time up to it.
     r.marks := r.marks || ARRAY(

@@ -1,10 +1,10 @@
 /*
  * Returns a page of the jobs that match a filter, newest first. It keeps marks in descending order, and replaces the first
- * one by what it stands for until that is a job; see newest_marks.sql.
+ * ones by what they stand for until the first is a job; see newest_marks.sql.
  *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    as _first_marks, then p_limit jobs and the budget of search_jobs_v1. A later page also passes the partitions
- *            that were written after its first job.
+ *            that were written after its first job, and may spend twice as much again.
  * Raises:    as search_jobs_v1.
  */
 CREATE OR REPLACE FUNCTION queen.list_newest_jobs_v1(
@@ -18,11 +18,13 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     f queen._job_filter := queen._parse_job_filter(queen._tenant(p_tenant_id), p_filter,
         '{scheduled,pending,running,retrying,dead_letter,canceled,completed}');
-    r_start queen._job_mark := queen._parse_mark(p_limit, p_after);
+    r_start queen._job_mark := queen._parse_mark(p_limit, p_after, f.to_at);
     v_marks queen._job_mark[] := queen._first_marks(f, r_start);
     v_jobs queen._job_mark[] := '{}';
     m queen._job_mark;
-    r_next record;
+    v_taken integer;
+    v_new queen._job_mark[];
+    r_next queen._expansion;
 BEGIN
     f.purpose := 'list';
     f.reads_payloads := true;
@@ -36,17 +38,21 @@ BEGIN
             v_marks := v_marks[2:];
             CONTINUE;
         END IF;
-        -- The next page must begin further on than this one, or the list would never end.
-        EXIT WHEN f.budget <= 0 AND (m.is_stored, m.stamp, m.id, m.at) < (r_start.is_stored, r_start.stamp, r_start.id, r_start.at);
+        EXIT WHEN m.kind = 'rest' OR f.budget <= 0 AND queen._is_beyond(m, r_start);
         f.max_jobs := p_limit + 1 - cardinality(v_jobs);
-        r_next := queen._expand_mark(f, m, r_start);
-        f.budget := f.budget - r_next.cost - cardinality(v_marks) / 50;
-        v_marks := ARRAY(
-            SELECT x.mark
-            FROM (
-                SELECT u AS mark, count(*) FILTER (WHERE u.kind = 'job') OVER (ORDER BY u DESC ROWS UNBOUNDED PRECEDING) AS jobs
-                FROM unnest(v_marks[2:] || r_next.marks) u WHERE u.kind <> 'job' OR u <= r_start) x
-            WHERE x.jobs <= f.max_jobs ORDER BY x.mark DESC);
+        v_taken := 0;
+        v_new := '{}';
+        -- A round expands a share of the marks, so that sorting them afterward costs less than it did.
+        FOREACH m IN ARRAY v_marks[:1 + cardinality(v_marks) / 20] LOOP
+            EXIT WHEN m.kind = 'rest' OR f.budget <= 0 AND v_taken > 0;
+            v_taken := v_taken + 1;
+            r_next := CASE WHEN m.kind = 'job' THEN ROW(ARRAY[m], 0)::queen._expansion ELSE queen._expand_mark(f, m, r_start) END;
+            v_new := v_new || r_next.marks;
+            -- A page must first pass the partitions that were written after its start. If that used up its budget, a
+            -- search would be quadratic in the keys. It adds to the budget instead, so that each page gets further.
+            f.budget := f.budget + r_next.cost * CASE WHEN queen._is_beyond(m, r_start) THEN -1 ELSE 2 END;
+        END LOOP;
+        v_marks := queen._merge_marks(v_marks[v_taken + 1:] || v_new, r_start, f.max_jobs);
     END LOOP;
     RETURN json_build_object('jobs', queen._marked_jobs(f, v_jobs), 'notes', queen._filter_notes(f, v_jobs <> '{}'),
         'next', CASE WHEN m.kind IS NOT NULL
@@ -56,15 +62,15 @@ COMMENT ON FUNCTION queen.list_newest_jobs_v1(jsonb, integer, text, uuid) IS
 'Lists the jobs that search_jobs_v1 finds, in descending order of createdAt. Dead letters whose messages retention has '
 'deleted come last, the latest failure first. Pass the result''s next as p_after until it is null.';
 
--- Returns the position of a cursor, or without one a position before all jobs. Raises QN400 as _parse_page.
-CREATE OR REPLACE FUNCTION queen._parse_mark(p_limit integer, p_after text) RETURNS queen._job_mark
+-- Returns the position of a cursor, or without one a position before all jobs that were enqueued until p_to. Raises QN400 as _parse_page.
+CREATE OR REPLACE FUNCTION queen._parse_mark(p_limit integer, p_after text, p_to timestamptz) RETURNS queen._job_mark
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_page record := queen._parse_page('newest', '{newest}', p_limit, p_after);
     m queen._job_mark;
 BEGIN
     m.is_stored := coalesce((r_page.subname::json ->> 0)::boolean, true);
-    m.stamp := coalesce((r_page.subname::json ->> 1)::timestamptz, 'infinity');
+    m.stamp := coalesce((r_page.subname::json ->> 1)::timestamptz, p_to, 'infinity');
     m.id := coalesce(r_page.name::uuid, queen._highest_id());
     m.at := coalesce(r_page.rank, 0);
     m.consumer_group := r_page.subname::json ->> 2;

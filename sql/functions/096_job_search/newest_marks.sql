@@ -8,6 +8,7 @@
 --   messages    the stored messages of a partition, from an offset downward             that of this message
 --   timers      the timers of a queue                                                   that of the first
 --   letters     the dead letters of a queue whose messages are deleted                  after all stored jobs
+--   rest        the marks that _merge_marks has dropped; the page ends here             that of the first
 
 CREATE OR REPLACE FUNCTION queen._highest_id() RETURNS uuid
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
@@ -25,6 +26,29 @@ BEGIN
     m.at := p_at;
     m.state := p_state;
     RETURN m;
+END $$;
+
+-- Reports whether a mark lies beyond the position at which a page begins. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._is_beyond(m queen._job_mark, r_start queen._job_mark) RETURNS boolean
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT (m.is_stored, m.stamp, m.id, m.at) < (r_start.is_stored, r_start.stamp, r_start.id, r_start.at)
+$$;
+
+-- Returns marks in descending order, without those that a page cannot reach. The limit on their number bounds the memory of a
+-- page among a million keys.
+CREATE OR REPLACE FUNCTION queen._merge_marks(p_marks queen._job_mark[], r_start queen._job_mark, p_max_jobs integer) RETURNS queen._job_mark[]
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    c_max_marks CONSTANT integer := 5000;
+BEGIN
+    RETURN ARRAY(
+        SELECT CASE WHEN x.beyond = c_max_marks THEN queen._mark(x.mark, 'rest', (x.mark).stamp, (x.mark).id, (x.mark).at) ELSE x.mark END
+        FROM (
+            SELECT u AS mark, count(*) FILTER (WHERE u.kind = 'job') OVER w AS jobs, count(*) FILTER (WHERE queen._is_beyond(u, r_start)) OVER w AS beyond
+            FROM unnest(p_marks) u WHERE u.kind <> 'job' OR u <= r_start
+            -- The first columns repeat the order of u, and are far faster to compare.
+            WINDOW w AS (ORDER BY u.is_stored DESC, u.stamp DESC, u.id DESC, u DESC ROWS UNBOUNDED PRECEDING)) x
+        WHERE x.jobs <= p_max_jobs AND x.beyond <= c_max_marks);
 END $$;
 
 /*
@@ -67,7 +91,7 @@ BEGIN
                 v_ids := (v_unsettled ->> q.id::text)::uuid[];
                 v_marks := v_marks || (queen._expand_partitions(f, m, r_start)).marks;
             END IF;
-            v_marks := v_marks || queen._message_marks(f, m, v_ids, r_start);
+            v_marks := v_marks || (queen._message_marks(f, m, v_ids, r_start)).marks;
         END LOOP;
     END LOOP;
     RETURN ARRAY(SELECT u FROM unnest(v_marks) u ORDER BY u DESC);
@@ -130,33 +154,40 @@ BEGIN
     RETURN CASE WHEN cardinality(v_ids) < c_many THEN ARRAY(SELECT DISTINCT unnest(v_ids)) END;
 END $$;
 
--- Reports whether a cursor may have a running or retrying job. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._has_tried(c queen.log_consumers) RETURNS boolean
-LANGUAGE sql IMMUTABLE AS $$
-    SELECT num_nonnulls(c.next_due, c.attempt_offset, c.retry_at, c.last_error) > 0
-$$;
-
--- Returns a mark for the messages of each partition, from r_start on, unless none of them can have a wanted state.
+-- Returns a mark for the messages of each partition, at the last one from r_start on that may match, if there is one.
 CREATE OR REPLACE FUNCTION queen._message_marks(f queen._job_filter, m queen._job_mark, p_ids uuid[], r_start queen._job_mark)
-RETURNS queen._job_mark[]
+RETURNS queen._expansion
 LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r queen._expansion;
 BEGIN
-    RETURN ARRAY(
-        SELECT queen._mark(m, 'messages', CASE WHEN o.at = h.head_offset AND h.head_stamp < r_start.stamp THEN h.head_stamp
-            ELSE (SELECT s.created_at FROM queen._segment_at(h.id, o.at) s) END, h.id, o.at)
-        FROM unnest(p_ids) u (id)
-        CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = u.id OFFSET 0) h
-        LEFT JOIN LATERAL (
-            SELECT x FROM queen.log_consumers x WHERE x.partition_id = h.id AND x.consumer_group = m.consumer_group OFFSET 0) k (c) ON true
-        CROSS JOIN LATERAL (
-            SELECT least(CASE WHEN h.id = r_start.id THEN r_start.at END, queen._offset_at_time(h.id, h.log_start, h.head_offset,
-                h.oldest_live_at, h.head_stamp, r_start.stamp + (h.id <= r_start.id)::integer * interval '1 microsecond') - 1)
-            WHERE h.queue_id = m.queue_id AND (
-                'completed' = ANY (f.states) AND (k.c).committed >= h.log_start
-                OR 'pending' = ANY (f.states) AND h.head_offset > coalesce((k.c).committed, -1)
-                OR f.states && '{pending,running,retrying}' AND queen._has_tried(k.c)
-                OR f.states && '{dead_letter,canceled}'
-                    AND (queen._first_candidate(f.states, h, k.c, h.log_start, h.head_offset, -1, f.as_of)).at IS NOT NULL)
-            OFFSET 0) o (at)
-        WHERE o.at >= h.log_start);
+    SELECT array_agg(queen._mark(m, 'messages', CASE WHEN o.at = h.head_offset AND h.head_stamp < r_start.stamp THEN h.head_stamp
+            ELSE (SELECT s.created_at FROM queen._segment_at(h.id, o.at) s) END, h.id, o.at)) FILTER (WHERE o.at >= h.log_start),
+        3 * count(*) + coalesce(sum(o.cost), 0)
+    INTO r
+    FROM unnest(p_ids) u (id)
+    CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = u.id OFFSET 0) h
+    LEFT JOIN LATERAL (
+        SELECT x FROM queen.log_consumers x WHERE x.partition_id = h.id AND x.consumer_group = m.consumer_group OFFSET 0) k (c) ON true
+    LEFT JOIN LATERAL (
+        SELECT least(CASE WHEN h.id = r_start.id THEN r_start.at END, t.at)
+        FROM queen._last_stored_before(h, r_start.stamp + (h.id <= r_start.id)::integer * interval '1 microsecond') t
+        WHERE h.queue_id = m.queue_id AND queen._may_have_state(f.states, h, k.c) OFFSET 0) by_time (at) ON true
+    LEFT JOIN LATERAL (
+        SELECT CASE WHEN CASE WHEN by_time.at <= (k.c).committed THEN 'completed' ELSE 'pending' END = ANY (f.states) THEN by_time.at
+            ELSE (queen._first_candidate(array_remove(f.states, 'scheduled'), h, k.c, h.log_start, by_time.at, -1, f.as_of)).at END
+        WHERE by_time.at >= h.log_start OFFSET 0) by_state (at) ON true
+    CROSS JOIN LATERAL (SELECT * FROM queen._last_candidate(f, h, k.c, m.consumer_group, by_state.at) OFFSET 0) o;
+    RETURN r;
 END $$;
+
+-- Returns one row with the last offset that a partition stored before a time, or one below its log start. In a small partition,
+-- reading the segments is faster than a binary search. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._last_stored_before(h queen.partition_head, p_at timestamptz) RETURNS TABLE (at bigint)
+LANGUAGE sql STABLE AS $$
+    SELECT CASE WHEN p_at > h.head_stamp THEN h.head_offset
+        WHEN h.head_offset - h.log_start < 64 THEN coalesce((
+            SELECT s.end_offset FROM queen.log_segments s
+            WHERE s.partition_id = h.id AND s.base_offset >= h.log_start AND s.created_at < p_at ORDER BY s.base_offset DESC LIMIT 1), -1)
+        ELSE queen._offset_at_time(h.id, h.log_start, h.head_offset, h.oldest_live_at, h.head_stamp, p_at) - 1 END
+$$;

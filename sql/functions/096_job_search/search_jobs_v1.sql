@@ -2,7 +2,7 @@
  * Returns a page of the jobs of all queues that match a filter.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    p_limit jobs, and as _select_jobs: at most 50,000 offsets, 5,000 partitions or 25 MB of payloads.
+ * Bounds:    p_limit jobs, and as _select_jobs: at most 50,000 offsets, 17,000 partitions or 25 MB of payloads.
  * Raises:    as _parse_job_filter; QN400 for an invalid limit or cursor; QN403 as _tenant.
  */
 CREATE OR REPLACE FUNCTION queen.search_jobs_v1(

@@ -21,21 +21,26 @@ DECLARE
     v_next bigint;
 BEGIN
     FOR r_part IN
-        SELECT h AS head, k.cursor, few.*
+        SELECT h AS head, k.cursor, few.*, candidate.at AS last_candidate, candidate.cost AS candidate_cost
         FROM queen.partition_head h
         CROSS JOIN LATERAL (
             SELECT (SELECT c FROM queen.log_consumers c WHERE c.partition_id = h.id AND c.consumer_group = r_from.consumer_group) OFFSET 0) k (cursor)
         LEFT JOIN LATERAL (
             SELECT * FROM (SELECT * FROM queen._few_jobs(f, p_states, h, k.cursor, r_from.consumer_group, r_subscription) OFFSET 0) x
             WHERE f.purpose <> 'list' AND h.removed_frames = 0 AND h.head_stamp < least(f.to_at, f.arrived_before) OFFSET 0) few ON true
+        LEFT JOIN LATERAL (
+            SELECT * FROM (SELECT * FROM queen._last_candidate(f, h, k.cursor, r_from.consumer_group, h.head_offset) OFFSET 0) x
+            WHERE f.purpose = 'list' AND queen._may_have_state(p_states, h, k.cursor) OFFSET 0) candidate ON true
         WHERE h.queue_id = r_from.queue_id AND h.name >= greatest(f.partition, r_from.name COLLATE "C")
         ORDER BY h.name
     LOOP
         EXIT WHEN (r_part.head).name <> f.partition;
+        f.budget := f.budget - 3 - coalesce(r_part.candidate_cost, 0);
+        CONTINUE WHEN f.purpose = 'list' AND r_part.last_candidate IS NULL AND f.budget > 0;
         r.name := (r_part.head).name;
         r.partition_id := (r_part.head).id;
         r.at := CASE WHEN r.name = r_from.name THEN r_from.at END;
-        f.budget := f.budget - 10;
+        f.budget := f.budget - 7;
         IF r_part.is_complete AND r.at IS NULL AND r_part.jobs <= f.max_jobs THEN
             v_left := '{}';
             f.budget := f.budget - r_part.cost;
@@ -51,6 +56,9 @@ BEGIN
         ELSE
             v_late := CASE WHEN f.follows_timers THEN queen._offsets_since(r_part.head, f.arrived_before) ELSE '{}' END;
             v_left := CASE WHEN p_states = '{}' THEN v_late ELSE queen._possible_offsets(f, p_states, r_part.head, r_part.cursor) + v_late END;
+        END IF;
+        IF f.purpose = 'list' THEN
+            v_left := v_left * queen._offsets(0, r_part.last_candidate);
         END IF;
         IF r.at IS NOT NULL AND NOT isempty(v_left) THEN
             v_left := v_left * CASE WHEN v_step = 1 THEN queen._offsets(r.at, upper(v_left)) ELSE queen._offsets(0, least(r.at, upper(v_left))) END;
