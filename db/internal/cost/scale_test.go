@@ -59,3 +59,16 @@ func TestSearchResumesWithinAPush(t *testing.T) {
 	}
 	require.Less(t, enginetest.RowsRead(t, conn, pop), 400)
 }
+
+// Verifying a message that was stored alone takes a few lookups, however many others its partition has.
+func TestVerifyIsLinear(t *testing.T) {
+	const messages = 1000
+	conn := dbtest.New(t).Conn(t)
+	_, err := conn.Exec(t.Context(), fmt.Sprintf(fillPartition, "lpad(i::text, 40, '0')"), "q", messages)
+	require.NoError(t, err)
+	for _, statistics := range []string{"SELECT", "VACUUM ANALYZE", emptied("log_txns"), emptied("log_segments")} {
+		_, err := conn.Exec(t.Context(), statistics)
+		require.NoError(t, err)
+		require.Less(t, enginetest.RowsRead(t, conn, `SELECT queen.verify_v1()`), 20*messages, statistics)
+	}
+}

@@ -99,7 +99,7 @@ LANGUAGE sql IMMUTABLE AS $$
         ('index_order', '{enable_sort=off}', ARRAY[
             '_changed_logs', '_changed_ranges', '_count_range', '_count_whole_queues', '_count_written',
             '_dead_letter_queue', '_expand_letters', '_expand_messages', '_expand_timers', '_find_hashed', '_find_stored', '_first_open', '_has_functions', '_is_wide', '_kv_scan',
-            '_matching_partitions', '_measure_kv_usage', '_needs_steps', '_newest_partitions', '_partitions_before', '_push', '_push_job',
+            '_matching_partitions', '_measure_kv_usage', '_message_marks', '_needs_steps', '_newest_partitions', '_partitions_before', '_push', '_push_job',
             '_queues_with_new_dead_letters', '_scan_consumed', '_searched_partitions', '_seek_partitions',
             '_select_jobs', '_store_batches', '_watermark_since', 'ack_lease_v1', 'ack_offset_v1', 'ack_v1',
             'enqueue_v2', 'get_kv_backlog_v1', 'get_timer_backlog_v1', 'list_schedules_v1', 'list_stream_partitions_v1',
@@ -112,7 +112,7 @@ LANGUAGE sql IMMUTABLE AS $$
             'log_repair_searches_step_v1', 'log_restore_v1', 'log_seconds_until_ready_v1',
             'log_seconds_until_timer_v1', 'log_sink_due_v1', 'log_sink_read_v2', 'log_subscribe_v1',
             'pop_discovery_v2', 'pop_v1', 'pop_v2', 'push_many_v1', 'push_many_v2', 'push_v1', 'push_v2',
-            'search_messages_v1']),
+            'search_messages_v1', 'verify_partitions_v1']),
 
         -- With missing or stale statistics, a nested loop join would be quadratic in the number of queues. For
         -- example, statistics from a time with one queue would make the planner scan all partitions for each queue.
