@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
 	"time"
 
@@ -25,7 +24,7 @@ type redriveFlags struct {
 	letterFlags
 	dryRun, yes, onlyGroup bool
 	rate, step             int
-	began, lastReport      time.Time // end of the first step; time of the last progress line
+	began                  time.Time // end of the first step
 }
 
 func newDLQRedriveCmd() *cobra.Command {
@@ -72,7 +71,7 @@ for an encrypted queue, which only a server can encrypt.`,
 
 // prepare validates the flags and builds the filter.
 func (f *redriveFlags) prepare(args []string, now time.Time) error {
-	f.step, f.lastReport = redriveStep, now
+	f.step = redriveStep
 	switch {
 	case (firstOf(args) == "") != f.filter.All:
 		return errQueueOrAll
@@ -100,6 +99,7 @@ func runRedrive(cmd *cobra.Command, f *redriveFlags, args []string) error {
 	options := client.RedriveOptions{Step: f.step, DryRun: f.dryRun || !f.yes, OnlyGroup: f.onlyGroup}
 	err = c.Redrive(cmd.Context(), f.filter, options, func(done []client.ReplayResult, of int) error {
 		sum.add(done).of = of
+		term.Progress(cmd.Context(), "%s", sum.soFar())
 		switch {
 		case !f.dryRun && !f.yes:
 			return nil
@@ -112,7 +112,6 @@ func runRedrive(cmd *cobra.Command, f *redriveFlags, args []string) error {
 		default:
 			all = append(all, done...)
 		}
-		f.reportProgress(cmd.ErrOrStderr(), &sum)
 		return f.pace(cmd, sum.total)
 	})
 	if !lines && (f.dryRun || f.yes) && sum.total > 0 {
@@ -140,16 +139,11 @@ func runRedrive(cmd *cobra.Command, f *redriveFlags, args []string) error {
 	return sum.err()
 }
 
-// reportProgress prints a progress line at most once per progressEvery.
-func (f *redriveFlags) reportProgress(out io.Writer, sum *tally) {
-	if sum.total > 0 && time.Since(f.lastReport) > progressEvery {
-		f.lastReport = time.Now()
-		if sum.of > 0 {
-			fmt.Fprintf(out, "%s so far, of %s\n", sum, humanize.Comma(int64(sum.of)))
-			return
-		}
-		fmt.Fprintf(out, "%s so far\n", sum)
+func (t *tally) soFar() string {
+	if t.of > 0 {
+		return fmt.Sprintf("%s so far, of %s", t, humanize.Comma(int64(t.of)))
 	}
+	return fmt.Sprintf("%s so far", t)
 }
 
 // pace sleeps to enforce --rate. The time spent listing dead letters does not count.

@@ -158,16 +158,8 @@ func TestRedriveRateLimit(t *testing.T) {
 		require.Equal(t, []int{50, 50, 50}, p.steps)
 	})
 
-	var reported strings.Builder
-	f.lastReport = time.Time{}
-	f.reportProgress(&reported, (&tally{}).add([]client.ReplayResult{{Result: "moved"}, {Result: "gone"}}))
-	f.lastReport = time.Now().Add(time.Hour)
-	f.reportProgress(&reported, &tally{})
-	f.lastReport = time.Time{}
-	f.reportProgress(&reported, &tally{}) // nothing yet
-	f.lastReport = time.Time{}
-	f.reportProgress(&reported, &tally{total: 1, of: 1250, counts: map[string]int{"moved": 1}})
-	require.Equal(t, "1 moved, 1 gone so far\n1 moved so far, of 1,250\n", reported.String())
+	require.Equal(t, "1 moved, 1 gone so far", (&tally{}).add([]client.ReplayResult{{Result: "moved"}, {Result: "gone"}}).soFar())
+	require.Equal(t, "1 moved so far, of 1,250", (&tally{total: 1, of: 1250, counts: map[string]int{"moved": 1}}).soFar())
 }
 
 func TestTallyFailsForKeptDeadLetters(t *testing.T) {

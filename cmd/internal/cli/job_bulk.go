@@ -5,9 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
@@ -70,7 +68,7 @@ func (b *jobBulk) run(cmd *cobra.Command, c client.Client, format term.Format) e
 		return errors.New("give --task or --queue, or --all for every queue")
 	}
 	request := wire.JobStepRequest{JobFilter: filter, All: b.all, DryRun: true}
-	preview, err := b.steps(cmd.Context(), c, request, func(int64) {})
+	preview, err := b.steps(cmd.Context(), c, request, func(matched int64) string { return term.Count(matched, "job") + " counted" })
 	printNotes(cmd, preview.Notes)
 	switch {
 	case err != nil:
@@ -87,9 +85,7 @@ func (b *jobBulk) run(cmd *cobra.Command, c client.Client, format term.Format) e
 		return errors.New("nothing was changed; use --yes to confirm")
 	}
 	request.DryRun, request.Before = false, preview.Before
-	bar := progressBar{out: cmd.ErrOrStderr(), redraws: term.IsTerminal(cmd.ErrOrStderr()), total: preview.Matched, shownAt: time.Now()}
-	done, err := b.steps(cmd.Context(), c, request, bar.show)
-	bar.end()
+	done, err := b.steps(cmd.Context(), c, request, func(matched int64) string { return term.Bar(matched, preview.Matched) })
 	printErr := format.Print(cmd, done, func() term.Table { return term.Lines(b.summary(done)) })
 	switch {
 	case term.Interrupted(cmd.Context(), err):
@@ -115,7 +111,7 @@ func scheduledJobs(step wire.JobStep) (jobs int64) {
 }
 
 // steps repeats a request until the action is complete, and returns the totals of its steps, also after an error.
-func (b *jobBulk) steps(ctx context.Context, c client.Client, request wire.JobStepRequest, progress func(matched int64)) (wire.JobStep, error) {
+func (b *jobBulk) steps(ctx context.Context, c client.Client, request wire.JobStepRequest, progress func(matched int64) string) (wire.JobStep, error) {
 	total := wire.JobStep{Queues: []wire.JobStateCount{}}
 	for ctx.Err() == nil {
 		step, err := c.JobStep(ctx, b.action, request)
@@ -141,7 +137,7 @@ func (b *jobBulk) steps(ctx context.Context, c client.Client, request wire.JobSt
 				total.Queues = slices.Insert(total.Queues, i, count)
 			}
 		}
-		progress(total.Matched)
+		term.Progress(ctx, "%s", progress(total.Matched))
 		if request.After = step.Next; step.Next == "" {
 			return total, nil
 		}
@@ -191,32 +187,4 @@ func jobCountTable(step wire.JobStep) term.Table {
 		table.Rows = append(table.Rows, row[:len(table.Header)])
 	}
 	return table
-}
-
-// progressBar redraws one line on a terminal. Elsewhere it prints a line at most once per progressEvery.
-type progressBar struct {
-	out     io.Writer
-	redraws bool
-	total   int64
-	shownAt time.Time
-}
-
-func (p *progressBar) show(done int64) {
-	const width = 30
-	total := max(p.total, done) // more jobs can match than at the time of the preview
-	filled := int(done * width / total)
-	line := fmt.Sprintf("[%s%s] %3d%%  %s of %s", strings.Repeat("#", filled), strings.Repeat(".", width-filled), done*100/total,
-		humanize.Comma(done), humanize.Comma(total))
-	if p.redraws {
-		fmt.Fprint(p.out, "\r", line)
-	} else if time.Since(p.shownAt) > progressEvery {
-		p.shownAt = time.Now()
-		fmt.Fprintln(p.out, line)
-	}
-}
-
-func (p *progressBar) end() {
-	if p.redraws {
-		fmt.Fprintln(p.out)
-	}
 }

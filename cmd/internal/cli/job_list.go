@@ -88,7 +88,7 @@ Encrypted payloads match no filter, and with --dsn they are not shown.`,
 	flags.add(cmd)
 	flags.addPlace(cmd)
 	limit := cmd.Flags().Int("limit", 100, "maximum number of jobs")
-	sort := cmd.Flags().String("sort", "", "newest, or queue, which searches many keys faster (default: newest for a table)")
+	sort := cmd.Flags().String("sort", "", "newest or queue (default: newest for a table)")
 	after := cmd.Flags().String("after", "", "continue an earlier list")
 	return clientCmd(cmd, func(c client.Client, format term.Format, _ []string) error {
 		filter, err := flags.filter(time.Now())
@@ -103,10 +103,7 @@ Encrypted payloads match no filter, and with --dsn they are not shown.`,
 			return err
 		}
 		all := wire.JobSearchPage{Jobs: []wire.FoundJob{}, Next: *after}
-		for step, more := 1, true; more; step, more = step+1, all.Next != "" && len(all.Jobs) < *limit {
-			if step == 20 && len(all.Jobs) < client.MaxPage {
-				fmt.Fprintln(cmd.ErrOrStderr(), "few jobs match, so the search reads every partition; with --sort queue, this can take a minute for each million")
-			}
+		for more := true; more; more = all.Next != "" && len(all.Jobs) < *limit {
 			page, err := c.SearchJobs(cmd.Context(), filter, newest, int32(min(*limit-len(all.Jobs), client.MaxPage)), all.Next)
 			if err != nil {
 				return fmt.Errorf("list jobs: %w", err)
@@ -115,6 +112,7 @@ Encrypted payloads match no filter, and with --dsn they are not shown.`,
 				all.Notes = page.Notes
 			}
 			all.Jobs, all.Next = append(all.Jobs, page.Jobs...), page.Next
+			term.Progress(cmd.Context(), "searching; %s found so far", term.Count(int64(len(all.Jobs)), "job"))
 		}
 		printNotes(cmd, all.Notes)
 		items := make([]any, len(all.Jobs))

@@ -78,15 +78,6 @@ func TestJobListIsNewestFirstAndItsIDsAreFound(t *testing.T) {
 	})
 }
 
-func TestProgressBar(t *testing.T) {
-	var out strings.Builder
-	bar := progressBar{out: &out, redraws: true, total: 3000}
-	bar.show(1000)
-	bar.show(3001)
-	bar.end()
-	require.Equal(t, "\r[##########....................]  33%  1,000 of 3,000\r[##############################] 100%  3,001 of 3,001\n", out.String())
-}
-
 func TestPriorityFlagAndCopy(t *testing.T) {
 	eachBackend(t, func(s session) {
 		t := s.t

@@ -229,7 +229,7 @@ func TestVerifyCommand(t *testing.T) {
 	for window := int64(1); window < 12; window += 3 {
 		c, err := openOperator(t.Context(), &cobra.Command{}, dsn)
 		require.NoError(t, err)
-		pieces := &verifier{client: c, window: window, progress: &bytes.Buffer{}}
+		pieces := &verifier{client: c, window: window}
 		require.NoError(t, pieces.run(t.Context()))
 		c.Close()
 		require.ElementsMatch(t, v.Breaches, pieces.result.Breaches, "window %d", window)
@@ -275,7 +275,7 @@ func TestVerifyWhileOthersWrite(t *testing.T) {
 	}, 20*time.Second, time.Millisecond, "the writer writes")
 	var last verifyReport
 	for range 15 {
-		v := &verifier{client: c, window: 10, progress: &bytes.Buffer{}}
+		v := &verifier{client: c, window: 10}
 		require.NoError(t, v.run(t.Context()))
 		require.Empty(t, v.result.Breaches)
 		last = v.result

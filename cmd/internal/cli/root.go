@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -30,9 +31,16 @@ func Run(ctx context.Context, args []string, in io.Reader, out, errOut io.Writer
 	return execute(ctx, newRootCmd(), args, in, out, errOut)
 }
 
+// withoutProgress lists the commands that wait on purpose, or have a display of their own.
+var withoutProgress = []string{"regent bench", "regent dev", "regent pop", "regent push", "regent serve", "regent tail", "regent top"}
+
 func execute(ctx context.Context, root *cobra.Command, args []string, in io.Reader, out, errOut io.Writer) int {
+	stopProgress := func() {}
 	// Subcommands must not set this hook: Cobra runs only the innermost one.
 	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
+		if !slices.Contains(withoutProgress, cmd.CommandPath()) {
+			stopProgress = term.ShowProgress(cmd)
+		}
 		return cmp.Or(target.RejectEmptyAddress(cmd), checkEmptyFlags(cmd), checkRepeatedFlags(cmd, args))
 	}
 	root.SetArgs(args)
@@ -40,6 +48,7 @@ func execute(ctx context.Context, root *cobra.Command, args []string, in io.Read
 	root.SetOut(out)
 	root.SetErr(errOut)
 	cmd, err := root.ExecuteContextC(ctx)
+	stopProgress()
 	if err != nil {
 		if text := client.ErrorLine(err, cmd.Annotations[target.SourceAnnotation]); text != "" {
 			fmt.Fprintln(errOut, "regent: "+text)

@@ -124,8 +124,7 @@ func (f *archiveFlags) with(cmd *cobra.Command, read func(*s3sink.Archive, s3sin
 		return err
 	}
 	defer archive.Close()
-	progress := newArchiveProgress(cmd.ErrOrStderr())
-	defer progress.clear()
+	progress := &archiveProgress{cmd: cmd}
 	archive.Progress, archive.Retrying = progress.update, progress.retrying
 	switch err = read(archive, filter); {
 	case errors.Is(err, s3sink.ErrDenied):

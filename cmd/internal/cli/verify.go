@@ -5,9 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"math"
-	"time"
 
 	"github.com/google/uuid"
 	"github.com/spf13/cobra"
@@ -25,7 +23,6 @@ const (
 	verifyPartitions = 200
 	// maxViolations is the number of violations after which verify stops.
 	maxViolations = 1000
-	progressEvery = 5 * time.Second
 )
 
 // violation is one broken invariant.
@@ -73,7 +70,7 @@ Exits with code 5 if it finds a violation.`,
 				return err
 			}
 			defer c.Close()
-			v := &verifier{client: c, window: verifyOffsets, progress: cmd.ErrOrStderr(), lastReport: time.Now(), result: verifyReport{Breaches: []violation{}}}
+			v := &verifier{client: c, window: verifyOffsets, result: verifyReport{Breaches: []violation{}}}
 			if err := v.run(cmd.Context()); err != nil {
 				return explainCall(err)
 			}
@@ -135,13 +132,11 @@ func (v verifyReport) table() term.Table {
 
 // verifier reads a database in short statements.
 type verifier struct {
-	client     *client.SQL
-	window     int64 // offsets that one statement reads
-	progress   io.Writer
-	lastReport time.Time
-	result     verifyReport
-	small      []uuid.UUID // partitions that go into one statement
-	span       int64       // total offsets in small
+	client *client.SQL
+	window int64 // offsets that one statement reads
+	result verifyReport
+	small  []uuid.UUID // partitions that go into one statement
+	span   int64       // total offsets in small
 }
 
 // errTooManyViolations stops a run at maxViolations.
@@ -224,14 +219,12 @@ func (v *verifier) read(ctx context.Context, ids []uuid.UUID, from, to int64) er
 	if err != nil && !errors.Is(err, errTooManyViolations) {
 		return fmt.Errorf("verify partitions: %w", err)
 	}
-	if time.Since(v.lastReport) > progressEvery {
-		v.lastReport = time.Now()
-		fmt.Fprintf(v.progress, "%s, %s, %s\n", term.Count(v.result.Partitions, "partition"), term.Count(v.result.Offsets, "offset"), v.result.count())
-	}
+	term.Progress(ctx, "%s, %s, %s", term.Count(v.result.Partitions, "partition"), term.Count(v.result.Offsets, "offset"), v.result.count())
 	return err
 }
 
 func (v *verifier) orphans(ctx context.Context) error {
+	term.Progress(ctx, "looking for orphaned rows")
 	err := v.collect(ctx, func() ([]db.VerifyRow, error) { return v.client.Queries.VerifyOrphans(ctx) })
 	if term.IsDenied(err) {
 		v.result.Skipped = "orphaned rows were not checked: requires the schema owner or queen_server"

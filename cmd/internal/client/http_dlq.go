@@ -11,6 +11,7 @@ import (
 
 	"regent.local/regent/api/sdk/go/rest"
 	"regent.local/regent/api/wire"
+	"regent.local/regent/cmd/internal/term"
 )
 
 // DeadLetters implements Client.
@@ -74,6 +75,7 @@ func (c *HTTP) DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (total
 		if total += step.Deleted; step.Next == "" {
 			return total, nil
 		}
+		term.Progress(ctx, "%s deleted so far", term.Count(int64(total), "dead letter"))
 		request.After = &step.Next
 	}
 }

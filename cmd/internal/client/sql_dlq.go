@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"regent.local/regent/api/wire"
+	"regent.local/regent/cmd/internal/term"
 	"regent.local/regent/db"
 )
 
@@ -103,6 +104,7 @@ func (c *SQL) DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (total 
 		if total += int(step.Deleted); step.AfterID == nil {
 			return total, nil
 		}
+		term.Progress(ctx, "%s deleted so far", term.Count(int64(total), "dead letter"))
 		arg.AfterFailedAt, arg.AfterID = step.AfterFailedAt, step.AfterID
 	}
 }

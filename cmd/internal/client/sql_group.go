@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"regent.local/regent/cmd/internal/term"
 	"regent.local/regent/db"
 )
 
@@ -66,10 +67,14 @@ func (c *SQL) DeleteGroup(ctx context.Context, name, queue string, keep bool) (j
 func (c *SQL) resetInSteps(ctx context.Context, begin func() (json.RawMessage, error)) (json.RawMessage, error) {
 	result, err := document(ctx, c.write, RetryUnsent, begin)
 	for err == nil {
-		var state struct{ InProgress bool }
+		var state struct {
+			InProgress                           bool
+			PartitionsUpdated, DeletedPartitions int64
+		}
 		if err := json.Unmarshal(result, &state); err != nil || !state.InProgress {
 			return result, err
 		}
+		term.Progress(ctx, "%s done so far", term.Count(state.PartitionsUpdated+state.DeletedPartitions, "partition"))
 		previous := result
 		result, err = document(ctx, c.write, RetryUnsent, func() (json.RawMessage, error) {
 			return c.Queries.ContinueGroupReset(ctx, previous, OwnTenant())

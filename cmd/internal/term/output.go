@@ -144,6 +144,9 @@ func (t Table) Write(out io.Writer) error {
 
 // IsTerminal reports whether stream is a terminal.
 func IsTerminal(stream any) bool {
+	if shared, ok := stream.(*sharedStream); ok {
+		stream = shared.stream
+	}
 	f, ok := stream.(*os.File)
 	return ok && xterm.IsTerminal(int(f.Fd()))
 }
