@@ -138,9 +138,8 @@ class WorkerBase:
                 result = task.result()
             then(result)
 
-        task: asyncio.Task[T] = (_SelfEndingTask if ends_itself else asyncio.create_task)(
-            work, context=self.context.copy()
-        )
+        create = _SelfEndingTask if ends_itself else asyncio.create_task
+        task: asyncio.Task[T] = create(work, context=self.context.copy())
         self._tasks.add(task)
         task.add_done_callback(done)
         return task

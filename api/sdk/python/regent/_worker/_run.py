@@ -94,7 +94,10 @@ class Runner:
         if not task.cancelled() and (error := task.exception()):
             self._worker.fail(error)
         self._worker.cancel()
-        lease.ending = lease.end_at(lease.ack(lease.completed, "retry"), lease.completed, len(lease.messages))
+        if lease.call == "idle":
+            lease.ending = lease.release(lease.completed)
+        else:
+            lease.ending = lease.end_at(lease.ack(lease.completed, "retry"), lease.completed, len(lease.messages))
         self._dispatcher.finish(lease)
 
     async def _prepare(self, lease: Lease) -> list[Ack]:
