@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"strings"
 	"sync"
 	"syscall"
 
@@ -99,9 +100,20 @@ func (f *follower) validate(ctx context.Context, conn *pgconn.PgConn) error {
 		err = f.admit(conn.Conn(), at)
 	}
 	if err != nil {
-		return err
+		return explainFullPooler(err)
 	}
 	return f.checkAttrs(ctx, conn)
+}
+
+// FullPoolerHelp is the remedy if new connections are accepted but their first statement gets no response.
+const FullPoolerHelp = "if a pooler such as PgBouncer is in session mode, raise its pool size above the number of all connections, or use transaction mode"
+
+// explainFullPooler adds the remedy to the error of a connection's first statement, if that has waited in vain.
+func explainFullPooler(err error) error {
+	if errors.Is(err, context.DeadlineExceeded) || strings.Contains(err.Error(), "query_wait_timeout") {
+		return fmt.Errorf("%w; %s", err, FullPoolerHelp)
+	}
+	return err
 }
 
 // checkAttrs returns an error unless the server matches target_session_attrs.

@@ -18,6 +18,7 @@ import (
 
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
+	"regent.local/regent/db/connect"
 	"regent.local/regent/db/dberr"
 	"regent.local/regent/db/session"
 )
@@ -232,6 +233,9 @@ func (p *Pool) acquire(ctx context.Context) (*pgxpool.Conn, error) {
 	defer cancel()
 	conn, err := p.pgx.Acquire(waiting)
 	if err != nil && waiting.Err() != nil && ctx.Err() == nil {
+		if p.pgx.Stat().ConstructingConns() > 0 {
+			return nil, fmt.Errorf("%w; new connections get no response; %s", ErrNoConnection, connect.FullPoolerHelp)
+		}
 		return nil, ErrNoConnection
 	}
 	return conn, err

@@ -22,7 +22,9 @@ func TestPoolerErrorNamesTheSetting(t *testing.T) {
 	refused := &pgconn.PgError{Severity: "FATAL", Code: "08P01", Message: "unsupported startup parameter: lock_timeout"}
 	err := MigrationError(fmt.Errorf("connect: %w", refused))
 	require.ErrorIs(t, err, refused)
-	require.ErrorContains(t, err, "REGENT_EXEC_MODE=cache_describe")
+	require.ErrorContains(t, err, "session mode, set REGENT_EXEC_MODE=cache_describe")
+	refused.Message = "unsupported startup parameter: options"
+	require.ErrorContains(t, MigrationError(refused), "ALTER ROLE")
 	require.NotContains(t, MigrationError(&pgconn.PgError{Code: "08P01", Message: "no such user"}).Error(), "REGENT")
 }
 

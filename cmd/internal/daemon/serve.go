@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"os"
 	"runtime"
+	"regexp"
 	"strings"
 	"syscall"
 	"time"
@@ -198,10 +199,17 @@ func MigrationError(err error) error {
 		code = term.ExitAuth
 	}
 	if refusesParameters(err) {
-		err = fmt.Errorf("%w: through a pooler in transaction mode set REGENT_EXEC_MODE=cache_describe", err)
+		remedy := "through a pooler, in transaction or session mode, set REGENT_EXEC_MODE=cache_describe"
+		if usersParameter.MatchString(err.Error()) {
+			remedy = "the pooler does not pass on this setting of the connection string; set it with ALTER ROLE instead, or connect directly"
+		}
+		err = fmt.Errorf("%w: %s", err, remedy)
 	}
 	return term.WithCode(code, err)
 }
+
+// usersParameter matches a pooler's refusal of a setting that the server does not add, and so would send in any mode.
+var usersParameter = regexp.MustCompile(`unsupported startup parameter(: options|: search_path| in options)`)
 
 // refusesParameters reports whether a pooler has refused the settings of a new connection.
 func refusesParameters(err error) bool {

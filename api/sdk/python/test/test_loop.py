@@ -17,6 +17,7 @@ from unittest import mock
 
 import httpx
 import libraries  # noqa: F401  (with Django, an async call has further steps)
+import psycopg
 from consumers import URL, QuietTest, dead_letters, drain_with, eventually, regent
 from patience import PATIENCE
 
@@ -250,3 +251,14 @@ class MissingResults(QuietTest):
         with Batcher(self.client_that_loses("/api/v1/push", []), self.queue) as batcher:
             batcher.push(Item(1))
         self.assertEqual(drain(regent, self.queue, id), 1)
+
+
+class Advice(QuietTest):
+    def test_the_error_of_a_full_pooler_names_the_remedy(self) -> None:
+        def handle(_: Message) -> None:
+            raise psycopg.errors.ProtocolViolation("query_wait_timeout")
+
+        self.configure(self.queue)
+        regent.push(self.queue, Item(1))
+        drain(regent, self.queue, handle, on_error=lambda *_: None)
+        self.assertIn("Raise default_pool_size", dead_letters(self.queue)[0])

@@ -21,6 +21,7 @@ from patience import PATIENCE
 
 from regent import AsyncRegent, Regent
 from regent._core._pool import Pool
+from regent._transport._clients import EmbeddedTransport
 from regent._transport._hangup import Hangup, shut_down
 from regent._transport._requests import Requests
 
@@ -135,6 +136,12 @@ regent.Regent("http://127.0.0.1:{reserve_port(self)}").consume("q", print, on_er
         with mock.patch.object(self.client, "request") as request:
             await self.requests.send("POST", "/", json=[1])
         self.assertEqual(request.call_args.kwargs["json"], [1])
+
+    async def test_a_platform_without_poll_uses_httpx_for_an_embedded_server(self) -> None:
+        client = httpx.Client(transport=type("Child", (EmbeddedTransport,), {"running_socket": lambda _: "/socket"})())
+        self.assertEqual(Requests(client).direct_address(), "/socket")
+        with mock.patch("regent._transport._requests.select", object()):  # as under eventlet
+            self.assertIsNone(Requests(client).direct_address())
 
     async def test_the_cookie_of_a_load_balancer_is_returned(self) -> None:
         await self.begin()

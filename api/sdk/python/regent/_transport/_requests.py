@@ -46,15 +46,13 @@ class Requests:
         transport, url = transport_of(client), client.base_url
         if not is_unchanged(client) or client.is_closed or client.follow_redirects or client.cookies or client.params:
             return None
-        if is_patched(client) or reads_netrc(client):
+        if is_patched(client) or reads_netrc(client) or not hasattr(select, "poll"):  # Windows and eventlet lack it
             return None
         if isinstance(transport, EmbeddedTransport):
             return transport.running_socket()
         if type(transport) not in (httpx.HTTPTransport, httpx.AsyncHTTPTransport):  # from a patched constructor
             return None
         if has_proxy(client) or url.userinfo or url.scheme not in ("http", "https"):
-            return None
-        if not hasattr(select, "poll"):  # Windows
             return None
         tls = tls_context(transport) if url.scheme == "https" else None
         return Host(url.raw_host.decode(), url.port or (443 if tls else 80), tls)

@@ -22,6 +22,7 @@ from .._core._types import LeaseLost, Message
 from .._core._waiting import Interrupted
 from .._django_support import _django
 from ._abandon import Abandoned, until_orphaned
+from ._advice import add_advice
 from ._base import WorkerBase
 from ._controls import Controls
 from ._current_job import CurrentJob, ProgressSender, running_job
@@ -173,6 +174,7 @@ class Call(RunningCall):
 
     def _fail(self, error: BaseException) -> None:
         self._result = error
+        add_advice(error)
         # The exit of this module's stack has ended, but its frame holds the error whose traceback it is part of.
         for (caller, _), (frame, _) in itertools.pairwise(traceback.walk_tb(error.__traceback__)):
             if frame.f_code in _EXITS and caller.f_globals is globals():

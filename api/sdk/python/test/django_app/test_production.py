@@ -4,6 +4,7 @@ import json
 import os
 import subprocess
 import sys
+import unittest
 import uuid
 from pathlib import Path
 from typing import ClassVar
@@ -149,3 +150,13 @@ class ProductionTest(ProjectTest):
             with self.subTest(version):
                 self.backport(version)
         self.assertIn("needs django-tasks 0.7 or later, but 0.6.1 is installed", self.backport("0.6.1", status=1))
+
+    @unittest.skipIf(django.VERSION >= (6,), "only the environment of Django 5 has gevent")
+    def test_a_worker_under_gevent_names_the_remedy(self) -> None:
+        self.migrate()
+        patched = "from gevent import monkey; monkey.patch_all(); import django.core.management as m; "
+        self.variables["DJANGO_SETTINGS_MODULE"] = "settings"
+        self.start("-c", patched + "m.execute_from_command_line()", "regent_worker", "default")
+        self.wait_for(lambda: self.sql("SELECT error FROM queen.log_dlq"))
+        self.assertIn("Start the worker without the patch", self.sql("SELECT error FROM queen.log_dlq")[0])
+        self.assertIn("Tasks that use the database will fail. gevent has patched", self.log())
