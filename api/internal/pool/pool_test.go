@@ -25,6 +25,6 @@ func TestFullPoolerInSessionModeIsExplained(t *testing.T) {
 	err = New(cfg, conns, func(error) {}).Check(t.Context())
 	require.ErrorIs(t, err, ErrNoConnection)
 	require.ErrorContains(t, err, "raise its pool size")
-	_, err = Open(t.Context(), cfg)
+	_, err = conns.Acquire(t.Context())
 	require.ErrorContains(t, err, "raise its pool size")
 }
