@@ -59,6 +59,10 @@ type applicationFlags struct {
 	partitions, spread, handlers, cpuRate int
 	task, unordered, batches              bool
 	returns, reconnect                    bool
+
+	// These are set by the command "retention".
+	keyOption        string
+	retentionSeconds int
 }
 
 func newApplicationCmd() *cobra.Command {
@@ -192,6 +196,7 @@ func (f applicationFlags) processConfig(dsn string, o benchkit.Options) processC
 		SDK: filepath.Join(f.tree, "bin/bench/sdk/index.js"), Program: regentBinary(f.tree),
 		Consume: o.Op != "push", Handlers: f.handlers, ReportEvery: o.Preload / progressSteps,
 		Rate: o.Rate, Partitions: f.partitions, Via: f.via, Batches: f.batches, Returns: f.returns, Reconnect: f.reconnect,
+		KeyOption: f.keyOption, RetentionSeconds: f.retentionSeconds,
 	}
 	if o.Op == "mixed" {
 		cfg.Mixed, cfg.Payloads = true, mixedPayloads(o)

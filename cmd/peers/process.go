@@ -65,6 +65,10 @@ type processConfig struct {
 	Rate        int               `json:"rate"`
 	Partitions  int               `json:"partitions"` // 0: pushes name none
 	Via         string            `json:"via"`
+
+	// Only the Go application reads these.
+	KeyOption        string `json:"keyOption,omitempty"`
+	RetentionSeconds int    `json:"retentionSeconds,omitempty"`
 }
 
 type processReport struct {

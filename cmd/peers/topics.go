@@ -24,6 +24,7 @@ var topics = []topic{
 	{"kafka", true, kafkaWorkloads},
 	{"waiting", false, waitingWorkloads},
 	{"host", false, hostWorkloads},
+	{"retention", false, retentionWorkloads},
 	{"instructions", false, slices.Concat(instructionWorkloads, unorderedInstructionWorkloads)},
 }
 

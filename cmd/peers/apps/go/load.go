@@ -79,7 +79,11 @@ func (l *load) call(ctx context.Context, caller, rate int, started time.Time) {
 		}
 		o := l.Payloads[n%len(l.Payloads)]
 		o.Sent = time.Now().UnixMicro()
-		check(l.client.push(context.Background(), l.partition(), o))
+		partition := l.partition()
+		if l.KeyOption != "" {
+			o.Key = partition
+		}
+		check(l.client.push(context.Background(), partition, o))
 		l.pushed(o)
 	}
 }

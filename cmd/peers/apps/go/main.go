@@ -30,6 +30,8 @@ type config struct {
 	Rate             int    // pushes per second; 0: no limit
 	Partitions       int    // 0: pushes name none
 	Via              string // client or transaction
+	KeyOption        string // the option that gives a task the partition as its key: order_by, partition_by or none
+	RetentionSeconds int    // of River's completed jobs; 0: its default
 }
 
 // order is the payload. Sent is the time of the push, in microseconds since 1970.
@@ -38,6 +40,7 @@ type order struct {
 	Type     string `json:"type"`
 	Customer string `json:"customer"`
 	Note     string `json:"note"`
+	Key      string `json:"key,omitempty"` // only with a KeyOption
 	Job      *job   `json:"job,omitempty"` // only in the mixed workload
 }
 

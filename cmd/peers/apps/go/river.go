@@ -49,6 +49,8 @@ func newRiver(cfg config) (client, error) {
 		Logger:  slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError})),
 		Queues:  map[string]river.QueueConfig{river.QueueDefault: {MaxWorkers: max(cfg.Handlers, 1)}},
 		Workers: river.NewWorkers(),
+
+		CompletedJobRetentionPeriod: time.Duration(cfg.RetentionSeconds) * time.Second,
 	}
 	river.AddWorker(options.Workers, c)
 	if cfg.System == "river" {

@@ -9,7 +9,7 @@ import (
 	regent "regent.local/regent/api/sdk/go"
 )
 
-// taskClient has a task with no option but the concurrency.
+// taskClient has a task with no option but the concurrency and the key.
 type taskClient[R any] struct {
 	via    string
 	client *regent.Client
@@ -20,6 +20,12 @@ type taskClient[R any] struct {
 
 func newTask(cfg config) (client, error) {
 	options := regent.TaskOptions[order]{Concurrency: cfg.Handlers}
+	switch key := func(o order) string { return o.Key }; cfg.KeyOption {
+	case "order_by":
+		options.OrderBy = key
+	case "partition_by":
+		options.PartitionBy = key
+	}
 	if cfg.Returns {
 		c := &taskClient[receipt]{}
 		c.task = regent.NewTaskWithOutput(queue, options, func(_ context.Context, m regent.Message[order]) (receipt, error) {
