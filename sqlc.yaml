@@ -133,6 +133,7 @@ sql:
           queen_latest_row: LatestRow
           queen_task_claim_row: TaskClaimRow
           queen_retention_due_row: RetentionDueRow
+          queen_sweep_row: SweepRow
           queen_retention_step_row: RetentionStepRow
           queen_sink_window_row: SinkWindowRow
           queen_sink_segment_row: SinkSegmentRow

@@ -866,7 +866,7 @@ type RetainedBytesRow struct {
 	Series        int64
 }
 
-// A partition that is due for retention. For phase 1, pass the row's rules to log_retention_step_v1. For phases 2 and 3, pass before to log_purge_hashes_step_v1 and log_evict_max_wait_step_v1 respectively. All cutoffs are relative to the time in column at.
+// A partition that is due for retention: in phase 1 by age or size, in phase 2 for its deduplication index, and in phase 3 by maxWaitTimeSeconds. Pass it to log_sweep_many_step_v1. Alternatively pass the row's rules to log_retention_step_v1, or before to log_purge_hashes_step_v1 and log_evict_max_wait_step_v1. All cutoffs are relative to the time in column at.
 type RetentionDueRow struct {
 	Phase           int32
 	QueueID         uuid.UUID
@@ -1108,6 +1108,15 @@ type SubscriptionRow struct {
 	Conflation     bool
 	MinPopWaitTime int32
 	HasControls    bool
+}
+
+// What a step has removed from a partition: segments and messages (frames), or in phase 2 index rows and ids. state is done; more; caught_up if only hidden rows or new messages are left; or, if another transaction has locked the partition, busy or held. A busy one has had a push in the last minute. The row may gain columns.
+type SweepRow struct {
+	Phase       int32
+	PartitionID uuid.UUID
+	Segments    int32
+	Frames      int64
+	State       string
 }
 
 // A successful task claim: the fencing token needed to renew and release it, and the lease duration in milliseconds.

@@ -667,6 +667,11 @@ type Querier interface {
 	Subscribe(ctx context.Context, arg SubscribeParams) ([]SubscriptionRow, error)
 	// SummarizeDeadLetters counts matching dead letters and groups them by error.
 	SummarizeDeadLetters(ctx context.Context, arg SummarizeDeadLettersParams) ([]byte, error)
+	// SweepManyStep applies a phase of retention to several partitions of a queue, without waiting for any. Those whose
+	// state is not done need SweepStep.
+	SweepManyStep(ctx context.Context, arg SweepManyStepParams) ([]SweepRow, error)
+	// SweepStep applies a phase of retention to a batch of one partition's oldest rows.
+	SweepStep(ctx context.Context, arg SweepStepParams) (SweepRow, error)
 	// TimerBacklog measures the due timers of all tenants.
 	TimerBacklog(ctx context.Context) (TimerBacklogRow, error)
 	// TimerHeaders returns the headers of a pending timer as JSON, or nil if it has none.

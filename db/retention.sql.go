@@ -381,6 +381,94 @@ func (q *Queries) RetentionStep(ctx context.Context, arg RetentionStepParams) (R
 	return i, err
 }
 
+const sweepManyStep = `-- name: SweepManyStep :many
+SELECT phase, partition_id, segments, frames, state FROM queen.log_sweep_many_step_v1(
+    p_phase => $1::integer,
+    p_queue_id => $2::uuid,
+    p_partition_ids => $3::uuid[],
+    p_max_rows => $4::integer,
+    p_now => $5::timestamptz)
+`
+
+type SweepManyStepParams struct {
+	Phase        int32
+	QueueID      uuid.UUID
+	PartitionIds []uuid.UUID
+	MaxRows      int32
+	At           time.Time
+}
+
+// SweepManyStep applies a phase of retention to several partitions of a queue, without waiting for any. Those whose
+// state is not done need SweepStep.
+func (q *Queries) SweepManyStep(ctx context.Context, arg SweepManyStepParams) ([]SweepRow, error) {
+	rows, err := q.db.Query(ctx, sweepManyStep,
+		arg.Phase,
+		arg.QueueID,
+		arg.PartitionIds,
+		arg.MaxRows,
+		arg.At,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []SweepRow
+	for rows.Next() {
+		var i SweepRow
+		if err := rows.Scan(
+			&i.Phase,
+			&i.PartitionID,
+			&i.Segments,
+			&i.Frames,
+			&i.State,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
+const sweepStep = `-- name: SweepStep :one
+SELECT phase, partition_id, segments, frames, state FROM queen.log_sweep_step_v1(
+    p_phase => $1::integer,
+    p_partition_id => $2::uuid,
+    p_wait => $3::boolean,
+    p_max_rows => $4::integer,
+    p_now => $5::timestamptz)
+`
+
+type SweepStepParams struct {
+	Phase       int32
+	PartitionID uuid.UUID
+	Wait        bool
+	MaxRows     int32
+	At          time.Time
+}
+
+// SweepStep applies a phase of retention to a batch of one partition's oldest rows.
+func (q *Queries) SweepStep(ctx context.Context, arg SweepStepParams) (SweepRow, error) {
+	row := q.db.QueryRow(ctx, sweepStep,
+		arg.Phase,
+		arg.PartitionID,
+		arg.Wait,
+		arg.MaxRows,
+		arg.At,
+	)
+	var i SweepRow
+	err := row.Scan(
+		&i.Phase,
+		&i.PartitionID,
+		&i.Segments,
+		&i.Frames,
+		&i.State,
+	)
+	return i, err
+}
+
 const touchGroups = `-- name: TouchGroups :exec
 SELECT queen.log_touch_groups_v1(
     p_queues => ($1::varchar[])::text[],

@@ -81,8 +81,8 @@ func TestRetentionLoop(t *testing.T) {
 	defer stop()
 	poll(t, d, `SELECT count(*) = 3 FROM queen.log_segments`)
 	require.Eventually(t, func() bool {
-		return bytes.Contains([]byte(out.String()), []byte("retention failed on some partitions"))
-	}, 30*time.Second, 10*time.Millisecond)
+		return bytes.Contains([]byte(out.String()), []byte("locked=2 failed=0"))
+	}, 30*time.Second, 10*time.Millisecond, "its segments and its hash rows")
 	_, err = held.Exec(context.Background(), `ROLLBACK`)
 	require.NoError(t, err)
 	_, err = d.Pool.Exec(t.Context(), `UPDATE queen.maintenance_leases SET next_due_at = clock_timestamp() WHERE task = 'retention'`)
@@ -126,21 +126,17 @@ func TestRetentionAfterARestart(t *testing.T) {
 	poll(t, d, `SELECT sum(messages_deleted) = 2 FROM queen.retention_history`)
 }
 
-// pushingQuerier is a Querier that pushes to a partition before each retention step.
+// pushingQuerier is a Querier that pushes to the queue hot before each step of a single partition.
 type pushingQuerier struct {
 	db.Querier
 	d *dbtest.Database
 }
 
-func (p pushingQuerier) RetentionStep(ctx context.Context, arg db.RetentionStepParams) (db.RetentionStepRow, error) {
-	if arg.MaxMessages != nil {
-		for range 2 {
-			if _, err := p.d.Pool.Exec(ctx, `SELECT queen.push_v1('hot', '1')`); err != nil {
-				return db.RetentionStepRow{}, err
-			}
-		}
+func (p pushingQuerier) SweepStep(ctx context.Context, arg db.SweepStepParams) (db.SweepRow, error) {
+	if _, err := p.d.Pool.Exec(ctx, `SELECT queen.push_many_v1('hot', array_fill(i::text::json, '{60}')) FROM generate_series(1, 2) i`); err != nil {
+		return db.SweepRow{}, err
 	}
-	return p.Querier.RetentionStep(ctx, arg)
+	return p.Querier.SweepStep(ctx, arg)
 }
 
 // A size-limited partition under constant pushes does not starve other queues, whether steps keep up with the pushes
@@ -152,16 +148,18 @@ func TestRetentionOfABusyPartition(t *testing.T) {
 		_, err := d.Pool.Exec(t.Context(), `SELECT queen.configure_queue_v1('hot', '{"retentionEnabled": true, "retentionMessages": 1}')`)
 		require.NoError(t, err)
 		for range 3 {
-			_, err = d.Pool.Exec(t.Context(), `SELECT queen.push_v1('hot', '1')`)
+			_, err = d.Pool.Exec(t.Context(), `SELECT queen.push_many_v1('hot', array_fill('1'::json, '{60}'))`)
 			require.NoError(t, err)
 		}
 		aged(t, d, 1, "other")
+		_, err = d.Pool.Exec(t.Context(), `SELECT queen.configure_queue_v1('other', '{"maxWaitTimeSeconds": 60}', 'replace')`) // the last phase
+		require.NoError(t, err)
 		_, err = d.Pool.Exec(t.Context(), `UPDATE queen.log_partitions SET oldest_live_at = oldest_live_at - interval '1 day' WHERE name = 'Default'`)
 		require.NoError(t, err)
 		var out logBuffer
 		loop := workers.Retention(pushingQuerier{Querier: db.New(d.Pool), d: d}, workers.RetentionConfig{BatchSize: batch}, slog.New(slog.NewTextHandler(&out, nil)))
 		stop := workers.Start(t.Context(), loop)
-		poll(t, d, `SELECT count(*) = 1 FROM queen.retention_history WHERE retention_type = 'retention'`)
+		poll(t, d, `SELECT count(*) = 1 FROM queen.retention_history WHERE retention_type = 'max_wait_time_eviction'`)
 		stop()
 	}
 }

@@ -38,13 +38,30 @@ BEGIN
     RETURN NULL;
 END $$;
 CREATE TRIGGER soak AFTER INSERT ON queen.log_dlq FOR EACH ROW EXECUTE FUNCTION soak.note_letter();
+-- Completed messages of several partitions share a row of the history. This notes each partition's part of it, which ends
+-- where a size limit of the same step begins.
+CREATE TABLE soak.shares (LIKE queen.retention_history);
+CREATE FUNCTION soak.note_share() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER AS $$
+BEGIN
+    INSERT INTO soak.shares (id, tenant_id, queue_id, partition_id, retention_type, messages_deleted, unread_deleted, bytes_deleted,
+        rows_deleted, first_offset, last_offset, executed_at, events)
+    SELECT h.id, h.tenant_id, h.queue_id, NEW.id, h.retention_type, sum(s.frames), 0, sum(s.bytes), count(*), min(s.base_offset),
+           max(s.end_offset), h.executed_at, 1
+    FROM queen.retention_history h JOIN queen.log_segments s ON s.partition_id = NEW.id AND s.base_offset >= OLD.log_start
+    WHERE h.executed_at >= now() AND NEW.id = ANY (h.partition_ids) AND s.base_offset < least(NEW.log_start, (
+        SELECT min(x.first_offset) FROM queen.retention_history x WHERE x.executed_at >= now() AND x.partition_id = NEW.id))
+    GROUP BY h.id;
+    RETURN NULL;
+END $$;
+CREATE TRIGGER soak AFTER UPDATE OF log_start ON queen.log_partitions FOR EACH ROW EXECUTE FUNCTION soak.note_share();
+CREATE VIEW soak.history AS SELECT * FROM queen.retention_history WHERE partition_ids IS NULL UNION ALL SELECT * FROM soak.shares;
 -- What is there for readers.
 CREATE VIEW soak.present AS
 SELECT s.* FROM queen.log_segments s JOIN queen.log_partitions p ON p.id = s.partition_id AND s.base_offset >= p.log_start;
 -- What was deleted as a whole segment, and by which rule.
 CREATE VIEW soak.fate AS
 SELECT s.*, h.retention_type AS rule, h.executed_at, h.last_offset FROM soak.segments s
-LEFT JOIN queen.retention_history h ON h.partition_id = s.partition_id AND h.retention_type <> 'compaction' AND s.base BETWEEN h.first_offset AND h.last_offset;
+LEFT JOIN soak.history h ON h.partition_id = s.partition_id AND h.retention_type <> 'compaction' AND s.base BETWEEN h.first_offset AND h.last_offset;
 -- The frames that were in segments which no rule deleted whole.
 CREATE VIEW soak.frames AS
 SELECT f.queue, f.partition_id, f.base + x.n - 1 AS "offset", f.created_at, x.key, x.dead
@@ -70,11 +87,16 @@ var accountChecks = []struct{ name, query string }{
 		SELECT concat_ws(' ', f.queue, f.partition_id, f.frames, f.bytes, 'there', s.frames, s.bytes, 'deleted', h.frames, h.bytes)
 		FROM (SELECT queue, partition_id, sum(last - base + 1) AS frames, sum(bytes) AS bytes FROM soak.segments GROUP BY 1, 2) f
 		LEFT JOIN LATERAL (SELECT coalesce(sum(x.frames), 0) AS frames, coalesce(sum(x.bytes), 0) AS bytes FROM soak.present x WHERE x.partition_id = f.partition_id) s ON true
-		LEFT JOIN LATERAL (SELECT coalesce(sum(x.messages_deleted), 0) AS frames, coalesce(sum(x.bytes_deleted), 0) AS bytes FROM queen.retention_history x
+		LEFT JOIN LATERAL (SELECT coalesce(sum(x.messages_deleted), 0) AS frames, coalesce(sum(x.bytes_deleted), 0) AS bytes FROM soak.history x
 		                   WHERE x.partition_id = f.partition_id) h ON true
 		WHERE f.frames <> s.frames + h.frames OR f.bytes <> s.bytes + h.bytes`},
+	{"a shared row of the history has the totals of its partitions", `
+		SELECT concat_ws(' ', h.id, h.messages_deleted, sum(s.messages_deleted)) FROM queen.retention_history h LEFT JOIN soak.shares s USING (id)
+		WHERE h.partition_ids IS NOT NULL GROUP BY h.id
+		HAVING (h.events, h.messages_deleted, h.bytes_deleted, h.rows_deleted)
+		    IS DISTINCT FROM (count(s.id), sum(s.messages_deleted), sum(s.bytes_deleted), sum(s.rows_deleted))`},
 	{"only the rules of the queue deleted", `
-		SELECT DISTINCT concat_ws(' ', s.queue, h.retention_type) FROM queen.retention_history h
+		SELECT DISTINCT concat_ws(' ', s.queue, h.retention_type) FROM soak.history h
 		LEFT JOIN (SELECT DISTINCT queue, partition_id FROM soak.segments) s USING (partition_id)
 		WHERE NOT EXISTS (SELECT FROM soak.rules r WHERE r.queue = s.queue AND r.rule = h.retention_type)`},
 	{"an age rule deleted what was old enough", `
@@ -119,7 +141,7 @@ var accountChecks = []struct{ name, query string }{
 		SELECT concat_ws(' ', f.partition_id, f.base, f.executed_at) FROM soak.fate f
 		WHERE f.queue = 'idle' AND f.executed_at < $2::timestamptz + interval '300 seconds'`},
 	{"nothing is said to be unread that both groups consumed", `
-		SELECT concat_ws(' ', h.partition_id, h.first_offset, h.unread_deleted) FROM queen.retention_history h
+		SELECT concat_ws(' ', h.partition_id, h.first_offset, h.unread_deleted) FROM soak.history h
 		WHERE h.retention_type = 'completed_retention' AND h.unread_deleted > 0 AND h.partition_id IN (SELECT partition_id FROM soak.segments WHERE queue = 'completed')`},
 	{"what counts as consumed was delivered to every group that counts", `
 		SELECT concat_ws(' ', f.queue, g.name, f.partition_id, f.base, i.id) FROM soak.fate f
@@ -195,7 +217,7 @@ func (s *accountSoak) summary(took time.Duration) string {
 		SELECT format('%-10s %7s pushed, %7s there, deleted: %s', f.queue, f.n,
 		    (SELECT coalesce(sum(s.frames), 0) FROM soak.present s WHERE s.partition_id = ANY (f.ids)),
 		    (SELECT string_agg(concat(h.retention_type, ' ', h.n, ' in ', h.steps, ' steps'), ', ' ORDER BY h.retention_type)
-		     FROM (SELECT x.retention_type, sum(x.messages_deleted) AS n, count(*) AS steps FROM queen.retention_history x WHERE x.partition_id = ANY (f.ids) GROUP BY 1) h))
+		     FROM (SELECT x.retention_type, sum(x.messages_deleted) AS n, count(*) AS steps FROM soak.history x WHERE x.partition_id = ANY (f.ids) GROUP BY 1) h))
 		FROM (SELECT queue, sum(last - base + 1) AS n, array_agg(DISTINCT partition_id) AS ids FROM soak.segments GROUP BY 1) f ORDER BY f.queue`)
 	if err != nil {
 		return b.String() + err.Error()

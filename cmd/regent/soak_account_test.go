@@ -387,7 +387,7 @@ func (s *accountSoak) idleRules(ctx context.Context) ([]string, error) {
 		}
 	}
 	rows, err := s.pool.Query(ctx, `SELECT m.queue || ': ' || m.rule FROM unnest($1::text[], $2::text[]) m (queue, rule)
-		WHERE NOT EXISTS (SELECT FROM queen.retention_history h JOIN soak.segments s USING (partition_id) WHERE s.queue = m.queue AND h.retention_type = m.rule)
+		WHERE NOT EXISTS (SELECT FROM soak.history h JOIN soak.segments s USING (partition_id) WHERE s.queue = m.queue AND h.retention_type = m.rule)
 		UNION ALL SELECT 'dead letters' WHERE NOT EXISTS (SELECT FROM queen.dead_letter_removals)`, queues, rules)
 	if err != nil {
 		return nil, err

@@ -13,6 +13,25 @@ SELECT * FROM queen.log_retention_due_v1(
 -- NextRetentionDue is RetentionDue for a periodic caller: it continues the search of the previous call.
 SELECT * FROM queen.log_retention_due_v1(p_max_rows => @max_rows::integer, p_resume => true);
 
+-- name: SweepManyStep :many
+-- SweepManyStep applies a phase of retention to several partitions of a queue, without waiting for any. Those whose
+-- state is not done need SweepStep.
+SELECT * FROM queen.log_sweep_many_step_v1(
+    p_phase => @phase::integer,
+    p_queue_id => @queue_id::uuid,
+    p_partition_ids => @partition_ids::uuid[],
+    p_max_rows => @max_rows::integer,
+    p_now => @at::timestamptz);
+
+-- name: SweepStep :one
+-- SweepStep applies a phase of retention to a batch of one partition's oldest rows.
+SELECT * FROM queen.log_sweep_step_v1(
+    p_phase => @phase::integer,
+    p_partition_id => @partition_id::uuid,
+    p_wait => @wait::boolean,
+    p_max_rows => @max_rows::integer,
+    p_now => @at::timestamptz);
+
 -- name: PurgeManyHashesStep :one
 -- PurgeManyHashesStep removes the expired deduplication rows of each partition that has only a few, and returns their
 -- numbers. A partition with 0 needs PurgeHashesStep.

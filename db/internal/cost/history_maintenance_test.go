@@ -60,6 +60,12 @@ var maintenanceHistory = []historyTopic{{
 		{name: "list consumed partitions beside a group that is behind", sql: `SELECT queen._scan_consumed(ARRAY(
 			SELECT jsonb_populate_record(c, '{"completed_before": "infinity"}')
 			FROM queen.queues q, queen.log_retention_cutoffs_v1(ARRAY[q.id]) c WHERE q.name = 'crowded'), 100, now())`, perItem: 0.03},
+		{name: "sweep partitions together", sql: `SELECT queen.log_sweep_many_step_v1(phase, q.id,
+			ARRAY(SELECT id FROM queen.log_partitions WHERE queue_id = q.id ORDER BY name LIMIT 5), p_now => now() + '400 days')
+			FROM queen._find_queue('crowded', queen._current_tenant()) q, generate_series(1, 3) phase`},
+		{name: "sweep one partition", sql: `SELECT queen.log_sweep_step_v1(phase,
+			(SELECT id FROM queen.log_partitions WHERE queue_id = q.id ORDER BY name LIMIT 1), p_now => now() + '400 days')
+			FROM queen._find_queue('crowded', queen._current_tenant()) q, generate_series(1, 3) phase`},
 		{name: "walk watermarks", sql: `SELECT queen.log_walk_watermarks_step_v1(NULL, 100)`},
 		{name: "repair searches", sql: `SELECT queen.log_repair_searches_step_v1(100)`},
 		{name: "clean up partitions", sql: `SELECT queen.log_cleanup_partitions_step_v1(p_max_rows => 10, p_resume => true)`},

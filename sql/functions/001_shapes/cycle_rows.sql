@@ -23,9 +23,22 @@ SELECT
     'epoch'::timestamptz AS at
 WHERE false;
 COMMENT ON VIEW queen.retention_due_row IS
-'A partition that is due for retention. For phase 1, pass the row''s rules to log_retention_step_v1. For phases 2 and '
-'3, pass before to log_purge_hashes_step_v1 and log_evict_max_wait_step_v1 respectively. All cutoffs are relative to '
-'the time in column at.';
+'A partition that is due for retention: in phase 1 by age or size, in phase 2 for its deduplication index, and in phase 3 by '
+'maxWaitTimeSeconds. Pass it to log_sweep_many_step_v1. Alternatively pass the row''s rules to log_retention_step_v1, or before '
+'to log_purge_hashes_step_v1 and log_evict_max_wait_step_v1. All cutoffs are relative to the time in column at.';
+
+CREATE OR REPLACE VIEW queen.sweep_row AS
+SELECT
+    0::integer AS phase,
+    '00000000-0000-0000-0000-000000000000'::uuid AS partition_id,
+    0::integer AS segments,
+    0::bigint AS frames,
+    ''::text AS state
+WHERE false;
+COMMENT ON VIEW queen.sweep_row IS
+'What a step has removed from a partition: segments and messages (frames), or in phase 2 index rows and ids. state is done; '
+'more; caught_up if only hidden rows or new messages are left; or, if another transaction has locked the partition, busy or held. '
+'A busy one has had a push in the last minute. The row may gain columns.';
 
 CREATE OR REPLACE VIEW queen.walk_row AS
 SELECT

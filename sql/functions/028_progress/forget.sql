@@ -24,68 +24,74 @@ BEGIN
         d.last_error, d.worker_name, d.started_at, d.finished_at
     FROM deleted d WHERE d.first_offset <= d.position
     ON CONFLICT DO NOTHING;
-    PERFORM queen._delete_outputs(v_tenant, u.id, u.position + 1, NULL, p_group, p_max => NULL)
-    FROM unnest(p_ids, p_positions) u (id, position)
+    PERFORM queen._delete_outputs(p_ids, ARRAY(SELECT unnest(p_positions) + 1), NULL, p_group, p_max => NULL)
     WHERE (SELECT true FROM queen.kv k WHERE k.tenant_id = v_tenant AND k.namespace = 'regent.jobs' ORDER BY k.key LIMIT 1);
 END $$;
 
 /*
- * Deletes what is recorded about a partition's messages below an offset, or all if that is NULL, and returns the number
- * of rows. The messages below p_from were deleted earlier.
+ * Deletes what is recorded about the messages below an offset in each partition, or about all if p_below is NULL, and
+ * returns the number of rows. The messages below p_from were deleted earlier; NULL means none.
  *
  * Locks:     the rows, SKIP LOCKED.
- * Bounds:    p_max rows of each table and group; NULL means no limit.
+ * Bounds:    p_max rows of each table; NULL means no limit.
  */
-CREATE OR REPLACE FUNCTION queen._forget_jobs(p_partition_id uuid, p_from bigint, p_below bigint, p_max integer) RETURNS integer
+CREATE OR REPLACE FUNCTION queen._forget_jobs(p_ids uuid[], p_from bigint[], p_below bigint[], p_max integer) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_below bigint := coalesce(p_below, 9223372036854775807);
     v_rows integer;
 BEGIN
     WITH cancellations AS (
         DELETE FROM queen.log_cancellations d WHERE d.ctid = ANY (ARRAY(
-            SELECT x.ctid FROM queen.log_cancellations x WHERE x.partition_id = p_partition_id AND x."offset" < v_below
-            LIMIT p_max FOR UPDATE SKIP LOCKED))
+            SELECT l.ctid FROM unnest(p_ids, p_below) u (id, below) CROSS JOIN LATERAL (
+                SELECT x.ctid FROM queen.log_cancellations x WHERE x.partition_id = u.id AND x."offset" < coalesce(u.below, 9223372036854775807)
+                FOR UPDATE SKIP LOCKED) l
+            LIMIT p_max))
         RETURNING 1
     ), outcomes AS (
         DELETE FROM queen.log_outcomes d WHERE d.ctid = ANY (ARRAY(
-            SELECT o.ctid FROM queen.log_consumers c CROSS JOIN LATERAL (
+            SELECT o.ctid FROM unnest(p_ids, p_below) u (id, below)
+            CROSS JOIN LATERAL (SELECT x.consumer_group FROM queen.log_consumers x WHERE x.partition_id = u.id OFFSET 0) c
+            CROSS JOIN LATERAL (
                 SELECT x.ctid FROM queen.log_outcomes x
-                WHERE x.partition_id = p_partition_id AND x.consumer_group = c.consumer_group AND x."offset" < v_below
-                LIMIT p_max FOR UPDATE SKIP LOCKED) o
-            WHERE c.partition_id = p_partition_id LIMIT p_max))
+                WHERE x.partition_id = u.id AND x.consumer_group = c.consumer_group AND x."offset" < coalesce(u.below, 9223372036854775807)
+                FOR UPDATE SKIP LOCKED) o
+            LIMIT p_max))
         RETURNING 1
     )
     SELECT (SELECT count(*) FROM cancellations) + (SELECT count(*) FROM outcomes) INTO v_rows;
-    RETURN v_rows + queen._forget_references(p_partition_id, p_from, v_below, p_max)
-        + queen._delete_outputs(queen._partition_tenant(p_partition_id), p_partition_id, NULL, p_below, NULL, p_max);
+    RETURN v_rows + queen._forget_references(p_ids, p_from, p_below, p_max) + queen._delete_outputs(p_ids, NULL, p_below, NULL, p_max);
 END $$;
 
 /*
- * Deletes the redrives and timer outcomes that lead to deleted messages from p_from to below p_below, and returns their
- * number. They stay while the job goes on as a dead letter or a later redrive, so the deletion of either calls this again.
+ * Deletes the redrives and timer outcomes that lead to deleted messages from p_from to below p_below in each partition,
+ * and returns their number. NULL is no bound. They stay while the job goes on as a dead letter or a later redrive, so the
+ * deletion of either calls this again.
  *
  * Locks:     the rows, SKIP LOCKED.
  */
-CREATE OR REPLACE FUNCTION queen._forget_references(p_partition_id uuid, p_from bigint, p_below bigint, p_max integer DEFAULT NULL)
+CREATE OR REPLACE FUNCTION queen._forget_references(p_ids uuid[], p_from bigint[], p_below bigint[], p_max integer DEFAULT NULL)
 RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r record;
 BEGIN
-    WITH timers AS (
+    WITH span AS MATERIALIZED (
+        SELECT u.id, coalesce(u.first, 0) AS first, coalesce(u.below, 9223372036854775807) AS below FROM unnest(p_ids, p_from, p_below) u (id, first, below)
+    ), timers AS (
         DELETE FROM queen.log_timer_outcomes d WHERE d.ctid = ANY (ARRAY(
-            SELECT x.ctid FROM queen.log_timer_outcomes x
-            WHERE x.partition_id = p_partition_id AND x."offset" >= p_from AND x."offset" < p_below
-              AND NOT queen._job_goes_on(p_partition_id, x."offset")
-            LIMIT p_max FOR UPDATE SKIP LOCKED))
+            SELECT l.ctid FROM span u CROSS JOIN LATERAL (
+                SELECT x.ctid FROM queen.log_timer_outcomes x
+                WHERE x.partition_id = u.id AND x."offset" >= u.first AND x."offset" < u.below AND NOT queen._job_goes_on(u.id, x."offset")
+                FOR UPDATE SKIP LOCKED) l
+            LIMIT p_max))
         RETURNING 1
     ), redrives AS (
         DELETE FROM queen.log_redrives d WHERE d.ctid = ANY (ARRAY(
-            SELECT x.ctid FROM queen.log_redrives x
-            WHERE x.partition_id = p_partition_id AND x."offset" >= p_from AND x."offset" < p_below
-              AND NOT queen._job_goes_on(p_partition_id, x."offset")
-            LIMIT p_max FOR UPDATE SKIP LOCKED))
+            SELECT l.ctid FROM span u CROSS JOIN LATERAL (
+                SELECT x.ctid FROM queen.log_redrives x
+                WHERE x.partition_id = u.id AND x."offset" >= u.first AND x."offset" < u.below AND NOT queen._job_goes_on(u.id, x."offset")
+                FOR UPDATE SKIP LOCKED) l
+            LIMIT p_max))
         RETURNING d.origin_partition_id, d.origin_offset
     )
     SELECT (SELECT count(*) FROM timers) + count(*) AS deleted, array_agg(d.origin_partition_id) AS ids, array_agg(d.origin_offset) AS offsets
@@ -98,8 +104,9 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._forget_references_to(p_ids uuid[], p_offsets bigint[]) RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 BEGIN
-    PERFORM queen._forget_references(u.id, u.at, u.at + 1) FROM unnest(p_ids, p_offsets) u (id, at)
-    WHERE (SELECT p.log_start <= u.at FROM queen.log_partitions p WHERE p.id = u.id) IS NOT TRUE;
+    PERFORM queen._forget_references(array_agg(u.id), array_agg(u.at), array_agg(u.at + 1)) FROM unnest(p_ids, p_offsets) u (id, at)
+    WHERE (SELECT p.log_start <= u.at FROM queen.log_partitions p WHERE p.id = u.id) IS NOT TRUE
+    HAVING count(*) > 0;
 END $$;
 
 -- Reports whether a message has a dead letter or has been redriven.

@@ -124,14 +124,14 @@ BEGIN
     DELETE FROM queen.log_open_messages m WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" = p_offset;
 END $$;
 
--- Deletes up to p_max open messages of a deleted queue's partition, and returns their number. Locks them SKIP LOCKED.
-CREATE OR REPLACE FUNCTION queen._reclaim_open_messages(p_partition_id uuid, p_max integer) RETURNS integer
+-- Deletes up to p_max open messages of a deleted queue's partitions, and returns their number. Locks them SKIP LOCKED.
+CREATE OR REPLACE FUNCTION queen._reclaim_open_messages(p_ids uuid[], p_max integer) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_rows integer;
 BEGIN
     DELETE FROM queen.log_open_messages m WHERE m.ctid = ANY (ARRAY(
-        SELECT x.ctid FROM queen.log_open_messages x WHERE x.partition_id = p_partition_id LIMIT p_max FOR UPDATE SKIP LOCKED));
+        SELECT x.ctid FROM queen.log_open_messages x WHERE x.partition_id = ANY (p_ids) LIMIT p_max FOR UPDATE SKIP LOCKED));
     GET DIAGNOSTICS v_rows = ROW_COUNT;
     RETURN v_rows;
 END $$;

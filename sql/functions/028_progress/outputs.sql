@@ -104,31 +104,32 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 /*
- * Deletes the outputs of a partition's offsets from p_from to below p_below, in one group or with NULL in all, and
- * returns their number. Without either bound, it includes those of release 5, which otherwise expire.
+ * Deletes the outputs of the offsets from p_from to below p_below in each partition, in one group or with NULL in all,
+ * and returns their number. Without either bound, it includes those of release 5, which otherwise expire.
  *
  * Locks:     the keys, SKIP LOCKED, because they come first in the lock order.
  */
-CREATE OR REPLACE FUNCTION queen._delete_outputs(
-    p_tenant_id uuid,
-    p_partition_id uuid,
-    p_from bigint,
-    p_below bigint,
-    p_group text,
-    p_max integer
-) RETURNS integer
+CREATE OR REPLACE FUNCTION queen._delete_outputs(p_ids uuid[], p_from bigint[], p_below bigint[], p_group text, p_max integer)
+RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_low text COLLATE "C" := queen._output_key(p_partition_id, coalesce(p_from, 0), NULL);
-    v_high text COLLATE "C" := CASE WHEN coalesce(p_from, p_below) IS NULL THEN concat('output/', p_partition_id, '0')
-        ELSE queen._output_key(p_partition_id, coalesce(p_below, 9223372036854775807), NULL) END;
     v_count integer;
 BEGIN
     DELETE FROM queen.kv k WHERE k.ctid = ANY (ARRAY(
-        SELECT x.ctid FROM queen.kv x
-        WHERE x.tenant_id = p_tenant_id AND x.namespace = 'regent.jobs' AND x.key >= v_low AND x.key < v_high
-          AND (substr(x.key, length(v_low) + 1) <> p_group) IS NOT TRUE
-        LIMIT p_max FOR UPDATE SKIP LOCKED));
+        SELECT l.ctid FROM unnest(p_ids, p_from, p_below) u (id, first, below)
+        CROSS JOIN LATERAL (
+            SELECT (SELECT q.tenant_id FROM queen.queues q WHERE q.id = p.queue_id), queen._output_key(u.id, coalesce(u.first, 0), NULL),
+                CASE WHEN coalesce(u.first, u.below) IS NULL THEN concat('output/', u.id, '0')
+                    ELSE queen._output_key(u.id, coalesce(u.below, 9223372036854775807), NULL) END
+            FROM queen.log_partitions p WHERE p.id = u.id
+            OFFSET 0
+        ) b (tenant_id, low, high)
+        CROSS JOIN LATERAL (
+            SELECT x.ctid FROM queen.kv x
+            WHERE x.tenant_id = b.tenant_id AND x.namespace = 'regent.jobs' AND x.key >= b.low COLLATE "C" AND x.key < b.high COLLATE "C"
+              AND (substr(x.key, length(b.low) + 1) <> p_group) IS NOT TRUE
+            FOR UPDATE SKIP LOCKED) l
+        LIMIT p_max));
     GET DIAGNOSTICS v_count = ROW_COUNT;
     RETURN v_count;
 END $$;

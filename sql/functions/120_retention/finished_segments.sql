@@ -63,8 +63,8 @@ LANGUAGE sql STABLE AS $$
     FROM (
         (SELECT x.base_offset, x.end_offset, x.frames, x.bytes::bigint, x.created_at FROM queen.log_segments x
          WHERE x.partition_id = r_part.id AND x.base_offset >= greatest(r_part.examined_to, r_part.log_start) AND x.end_offset <= p_upto
-           AND x.base_offset < (SELECT least(p_upto + 1,
-               queen._age_boundary(r_part.id, greatest(r_part.examined_to, r_part.log_start), p_upto, p_before, p_max_rows)))
+           AND x.base_offset < (SELECT least(p_upto + 1, a.boundary)
+               FROM queen._boundary_by_age(r_part.id, greatest(r_part.examined_to, r_part.log_start), p_upto, p_before, p_max_rows) a)
          ORDER BY x.base_offset)
         UNION ALL
         (SELECT x.base_offset, x.end_offset, x.frames, x.bytes, x.created_at
@@ -173,6 +173,6 @@ BEGIN
         last_gap = CASE WHEN p.last_gap IS NULL AND p.removed_frames > 0 THEN queen._newest_base(p.id, p.log_start) - 1
             ELSE greatest(p.last_gap, upper(v_offsets) - 1) END
     WHERE p.id = r_part.id;
-    PERFORM queen._forget_compacted(r_part.id, v_offsets), queen._record_cut(r_part.queue_id, r_part.id, ROW('completed_retention',
-        lower(v_offsets), upper(v_offsets), cardinality(p_bases), p_frames, p_bytes, 0, false)::queen.retention_cut_row);
+    PERFORM queen._forget_compacted(r_part.id, v_offsets), queen._record_cuts(r_part.queue_id, ARRAY[r_part.id], ARRAY[ROW('completed_retention',
+        lower(v_offsets), upper(v_offsets), cardinality(p_bases), p_frames, p_bytes, 0, false)::queen.retention_cut_row]);
 END $$;

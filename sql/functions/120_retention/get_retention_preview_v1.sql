@@ -51,7 +51,7 @@ BEGIN
             SELECT count(*) FILTER (WHERE h.hash_rows > 0) AS partitions, coalesce(sum(h.hash_rows), 0)::bigint AS rows,
                    coalesce(bool_or(h.hash_rows >= v_rows), false) AS clipped
             FROM (SELECT * FROM due LIMIT v_parts) l
-            CROSS JOIN LATERAL queen._hash_cut(l.id, l.txns_start, r_rules.hashes_before, v_rows, NULL) h
+            CROSS JOIN LATERAL queen._expired_hashes(l.id, l.txns_start, r_rules.hashes_before, v_rows, NULL) h
             WHERE l.oldest_txn_at < r_rules.hashes_before
         ),
         other AS MATERIALIZED (
@@ -148,21 +148,18 @@ DECLARE
     v_upto bigint;
 BEGIN
     FOR r_cut IN
-        SELECT * FROM queen._retention_cut(p_partition_id, r_rules.age_before, r_rules.completed_before,
-            r_rules.max_bytes, r_rules.max_messages, r_rules.idle_groups, r_rules.idle_before, p_max_rows,
-            'retention', true)
+        SELECT (c.cut).* FROM queen._retention_cuts(ARRAY[p_partition_id], r_rules, 'retention', p_max_rows, NULL, true) c
     LOOP
         RETURN NEXT r_cut;
         v_from := r_cut.boundary;
     END LOOP;
     IF r_rules.evict_before IS NOT NULL THEN
-        SELECT * INTO r_cut
-        FROM queen._retention_cut(p_partition_id, r_rules.evict_before, NULL, NULL, NULL, NULL, NULL, p_max_rows,
-            'max_wait_time_eviction', true);
+        SELECT (c.cut).* INTO r_cut
+        FROM queen._retention_cuts(ARRAY[p_partition_id], queen._eviction_rules(r_rules), 'max_wait_time_eviction', p_max_rows, NULL, true) c;
         IF r_cut.boundary > coalesce(v_from, -1) THEN
             v_clipped := r_cut.clipped;
-            r_cut := queen._measure_cut(p_partition_id, 'max_wait_time_eviction', coalesce(v_from, r_cut.first_offset),
-                r_cut.boundary);
+            SELECT * INTO r_cut
+            FROM queen._count_cut(p_partition_id, r_rules.queue_id, r_cut.rule, coalesce(v_from, r_cut.first_offset), r_cut.boundary);
             r_cut.clipped := v_clipped;
             RETURN NEXT r_cut;
             v_from := r_cut.boundary;

@@ -29,15 +29,12 @@ DECLARE
     v_max integer := least(p_max_rows, 1000);
     v_candidates uuid[];
     v_ids uuid[];
-    v_id uuid;
-    v_held text[];
 BEGIN
     PERFORM queen._require_whole_server();
     PERFORM queen._require_read_committed();
     IF coalesce(p_max_rows, 0) < 1 THEN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
     END IF;
-    r_out.worked := 0;
     IF NOT pg_try_advisory_xact_lock_shared(queen._lock_id('retention')) THEN
         v_candidates := '{}';
     ELSIF p_resume THEN
@@ -55,40 +52,53 @@ BEGIN
             LIMIT v_max
             FOR UPDATE SKIP LOCKED);
     END IF;
-    FOREACH v_id IN ARRAY coalesce(v_ids, '{}')
-    LOOP
-        v_held := ARRAY(SELECT c.consumer_group FROM queen.log_consumers c WHERE c.partition_id = v_id
-            FOR UPDATE SKIP LOCKED);
-        IF queen._is_abandoned(v_id, v_before, v_now)
-           AND NOT EXISTS (SELECT FROM queen.log_consumers c
-               WHERE c.partition_id = v_id AND c.consumer_group <> ALL (v_held)) THEN
-            INSERT INTO queen.retention_history (tenant_id, queue_id, partition_id, retention_type)
-            SELECT q.tenant_id, q.id, v_id, '__partition_deleted__'
-            FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE p.id = v_id;
-            INSERT INTO queen.unreported_skips (queue_id, consumer_group, partition, partition_id, skipped)
-            SELECT p.queue_id, g.consumer_group, p.name, p.id, n.skipped
-            FROM queen.log_partitions p
-            CROSS JOIN LATERAL queen._read_positions(p.id, p.queue_id) g
-            CROSS JOIN LATERAL (
-                SELECT coalesce(g.skipped, 0) + p.log_start - greatest(g.committed + 1, p.first_offset)
-                    + coalesce((g.open).unfinished, 0) AS skipped
-            ) n
-            WHERE p.id = v_id AND n.skipped > 0;
-            INSERT INTO queen.used_offsets AS u (queue_id, next_offset)
-            SELECT p.queue_id, p.log_start FROM queen.log_partitions p WHERE p.id = v_id AND queen._records_completions(p.queue_id)
-            ON CONFLICT (queue_id) DO UPDATE SET next_offset = excluded.next_offset WHERE u.next_offset < excluded.next_offset;
-            PERFORM queen._forget_jobs(v_id, p_from => 0, p_below => NULL, p_max => NULL);
-            DELETE FROM queen.log_txns t WHERE t.partition_id = v_id;
-            DELETE FROM queen.log_partitions p WHERE p.id = v_id;
-            r_out.worked := r_out.worked + 1;
-        END IF;
-    END LOOP;
+    r_out.worked := queen._delete_abandoned(v_ids, v_before, v_now);
     r_out.done := r_out.worked = 0 OR cardinality(coalesce(v_candidates, v_ids)) < v_max;
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_cleanup_partitions_step_v1(integer, integer, timestamptz, boolean) IS
 'Deletes empty partitions that have been unused for the given number of days. Processes one batch and returns its '
 'size; repeat until done is true. With p_resume, it continues after the partitions that the previous call examined.';
+
+/*
+ * Deletes those of the partitions that are still abandoned and whose cursors nobody holds, and returns their number.
+ *
+ * Locks:     the caller holds the partition rows FOR UPDATE. Their cursors, SKIP LOCKED; used_offsets by queue id.
+ * Isolation: READ COMMITTED.
+ */
+CREATE OR REPLACE FUNCTION queen._delete_abandoned(p_ids uuid[], p_before timestamptz, p_now timestamptz) RETURNS integer
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_held tid[] := ARRAY(SELECT c.ctid FROM queen.log_consumers c WHERE c.partition_id = ANY (p_ids) FOR UPDATE SKIP LOCKED);
+    v_ids uuid[] := ARRAY(
+        SELECT u.id FROM unnest(p_ids) u (id) WHERE queen._is_abandoned(u.id, p_before, p_now)
+        EXCEPT
+        SELECT c.partition_id FROM queen.log_consumers c WHERE c.partition_id = ANY (p_ids) AND c.ctid NOT IN (SELECT unnest(v_held)));
+BEGIN
+    IF v_ids = '{}' THEN
+        RETURN 0;
+    END IF;
+    PERFORM queen._record_cuts(p.queue_id, array_agg(p.id),
+        array_agg(ROW('__partition_deleted__', NULL, NULL, 0, 0, 0, 0, false)::queen.retention_cut_row))
+    FROM queen.log_partitions p WHERE p.id = ANY (v_ids) GROUP BY p.queue_id;
+    INSERT INTO queen.unreported_skips (queue_id, consumer_group, partition, partition_id, skipped)
+    SELECT p.queue_id, g.consumer_group, p.name, p.id, n.skipped
+    FROM queen.log_partitions p
+    CROSS JOIN LATERAL queen._read_positions(p.id, p.queue_id) g
+    CROSS JOIN LATERAL (
+        SELECT coalesce(g.skipped, 0) + p.log_start - greatest(g.committed + 1, p.first_offset)
+            + coalesce((g.open).unfinished, 0) AS skipped
+    ) n
+    WHERE p.id = ANY (v_ids) AND n.skipped > 0;
+    INSERT INTO queen.used_offsets AS u (queue_id, next_offset)
+    SELECT p.queue_id, max(p.log_start) FROM queen.log_partitions p WHERE p.id = ANY (v_ids)
+    GROUP BY p.queue_id HAVING queen._records_completions(p.queue_id)
+    ORDER BY p.queue_id
+    ON CONFLICT (queue_id) DO UPDATE SET next_offset = excluded.next_offset WHERE u.next_offset < excluded.next_offset;
+    PERFORM queen._forget_jobs(v_ids, p_from => NULL, p_below => NULL, p_max => NULL);
+    DELETE FROM queen.log_partitions p WHERE p.id = ANY (v_ids);
+    RETURN cardinality(v_ids);
+END $$;
 
 /*
  * Returns the next p_max_rows empty partitions that were last written before p_before, and stores the position.

@@ -47,7 +47,7 @@ BEGIN
         RETURN;
     END IF;
     r_out.log_start := r_part.log_start;
-    SELECT * INTO r_cut FROM queen._hash_cut(p_partition_id, r_part.txns_start, p_before, v_rows,
+    SELECT * INTO r_cut FROM queen._expired_hashes(p_partition_id, r_part.txns_start, p_before, v_rows,
         100 * greatest(v_rows, 100));
     IF r_cut.hash_rows > 0 THEN
         UPDATE queen.log_partitions p

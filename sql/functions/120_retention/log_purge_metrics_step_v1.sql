@@ -53,6 +53,7 @@ BEGIN
         r_out.worked := r_out.worked + v_rows;
     END LOOP;
     r_out.done := CASE WHEN r_out.worked >= v_max THEN false
+        WHEN NOT queen._summarize_hours('sum_deletions', v_now - interval '2 hours', v_max) THEN false
         WHEN NOT queen._summarize_hours('drop_idle_hours', v_now - interval '24 hours', v_max) THEN false
         ELSE queen._summarize_hours('merge_hours', v_now - interval '168 hours', v_max) END;
     RETURN NEXT r_out;

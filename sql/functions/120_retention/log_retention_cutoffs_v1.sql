@@ -38,18 +38,23 @@ BEGIN
         h.hold_before,
         CASE WHEN h.hold_before IS NULL THEN '' WHEN h.hold_before = h.pointer_before THEN 'pointer' ELSE 'cap' END,
         v_now
-    FROM queen.queues q
+    FROM (
+        -- With two branches, even a generic plan reads only the given queues.
+        SELECT * FROM queen.queues x WHERE p_queue_ids IS NULL
+        UNION ALL
+        (SELECT * FROM queen.queues x WHERE x.id = ANY (p_queue_ids) OFFSET 0)
+    ) q
     CROSS JOIN LATERAL (
         SELECT q.retention_enabled AND q.cleanup_policy LIKE '%delete%' AS deletes
     ) w
-    LEFT JOIN LATERAL queen._sink_hold(q, v_now) h ON true
+    LEFT JOIN LATERAL queen._sink_hold(q::queen.queues, v_now) h ON true
     CROSS JOIN LATERAL (
         SELECT CASE WHEN q.group_idle_seconds > 0 THEN v_now
             - make_interval(secs => q.group_idle_seconds) END AS idle_before
     ) i
     WHERE (q.tenant_id = (SELECT queen._current_tenant())
            OR (SELECT queen._sees_all_tenants() OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001'))
-      AND q.deleted_at IS NULL AND (p_queue_ids IS NULL OR q.id = ANY (p_queue_ids));
+      AND q.deleted_at IS NULL;
 END $$;
 COMMENT ON FUNCTION queen.log_retention_cutoffs_v1(uuid[], timestamptz) IS
 'Returns the current retention cutoffs, size limits and idle groups of each queue. p_queue_ids restricts the result. '

@@ -59,13 +59,7 @@ BEGIN
         SELECT * FROM unnest(r_rules)
     ),
     hidden AS MATERIALIZED (
-        SELECT l.id, l.queue_id,
-               EXISTS (SELECT FROM queen.log_segments s
-                       WHERE s.partition_id = l.id AND s.base_offset >= l.reclaimed_to
-                         AND s.base_offset < l.log_start) AS segments,
-               EXISTS (SELECT FROM queen.log_txns t
-                       WHERE t.partition_id = l.id AND t.base_offset >= l.txns_reclaimed_to
-                         AND t.base_offset < l.txns_start) AS hashes
+        SELECT l.id, l.queue_id, l.reclaimed_to < l.log_start AS segments, l.txns_reclaimed_to < l.txns_start AS hashes
         FROM queen.log_partitions l
         WHERE (l.reclaimed_to < l.log_start OR l.txns_reclaimed_to < l.txns_start)
           AND (l.queue_id IN (SELECT r.queue_id FROM rules r)) IS TRUE -- a join would read all their partitions

@@ -12,19 +12,22 @@ CREATE OR REPLACE FUNCTION queen._reclaim_queue(
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_id uuid;
+    v_ids uuid[];
+    v_after text COLLATE "C";
     v_done integer := 0;
     v_rows integer;
     r_child record;
 BEGIN
-    FOREACH v_id IN ARRAY ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = p_queue_id
-        ORDER BY p.name LIMIT p_max)
-    LOOP
-        PERFORM FROM queen.log_partitions p WHERE p.id = v_id FOR UPDATE SKIP LOCKED;
-        IF FOUND THEN
-            v_done := v_done + queen._reclaim_partition(v_id, p_max - v_done);
-        END IF;
-        EXIT WHEN v_done >= p_max;
+    -- A loop, because the number of partitions that fit into the step depends on their rows.
+    WHILE v_done < p_max LOOP
+        SELECT array_agg(x.id), max(x.name) INTO v_ids, v_after
+        FROM (
+            SELECT p.id, p.name FROM queen.log_partitions p
+            WHERE p.queue_id = p_queue_id AND p.name >= coalesce(v_after, '') AND p.name IS DISTINCT FROM v_after
+            ORDER BY p.name LIMIT least(p_max, 200) FOR UPDATE SKIP LOCKED
+        ) x;
+        EXIT WHEN v_ids IS NULL;
+        v_done := v_done + queen._reclaim_partitions(p_queue_id, v_ids, p_max - v_done);
     END LOOP;
     IF v_done >= p_max OR EXISTS (SELECT FROM queen.log_partitions p WHERE p.queue_id = p_queue_id) THEN
         RETURN v_done;

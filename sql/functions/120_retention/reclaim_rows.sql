@@ -1,91 +1,74 @@
 /*
- * Deletes the oldest segments of a deleted queue's partition, advancing the log start first. The history row counts
- * only visible segments; the others were counted when they were hidden.
+ * Deletes the oldest segments of a deleted queue's partitions, advancing the log starts first. The history counts only
+ * visible segments; the others were counted when they were hidden.
  *
- * Locks:     the caller holds the partition row; the segments, SKIP LOCKED.
+ * Locks:     the caller holds the partition rows; the segments, SKIP LOCKED.
  * Isolation: READ COMMITTED.
  * Bounds:    p_max segments.
  */
-CREATE OR REPLACE FUNCTION queen._reclaim_segments(
-    p_partition_id uuid,
-    p_max integer
-) RETURNS integer
+CREATE OR REPLACE FUNCTION queen._reclaim_segments(p_queue_id uuid, p_ids uuid[], p_max integer) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_start bigint;
-    v_bases bigint[];
-    v_end bigint;
+    v_rows tid[];
+    v_ids uuid[];
+    r_cuts queen.retention_cut_row[];
 BEGIN
     -- A locked segment is below the log start and is being deleted by a retention step. Waiting for it would
     -- deadlock.
-    SELECT array_agg(x.base_offset), max(x.end_offset) INTO v_bases, v_end
-    FROM (
-        SELECT s.base_offset, s.end_offset FROM queen.log_segments s WHERE s.partition_id = p_partition_id
-        ORDER BY s.base_offset LIMIT p_max FOR UPDATE SKIP LOCKED
-    ) x;
-    IF v_bases IS NULL THEN
-        RETURN 0;
-    END IF;
-    SELECT p.log_start INTO v_start FROM queen.log_partitions p WHERE p.id = p_partition_id;
-    PERFORM queen._record_sink_losses(p_partition_id, v_end + 1);
-    PERFORM queen._move_log_start(p_partition_id, v_end + 1);
-    WITH gone AS (
-        DELETE FROM queen.log_segments s WHERE s.partition_id = p_partition_id AND s.base_offset = ANY (v_bases)
-        RETURNING s.base_offset, s.end_offset, s.frames, s.bytes
+    WITH taken AS MATERIALIZED (
+        SELECT p.id, p.log_start, s.* FROM unnest(p_ids) u (id)
+        CROSS JOIN LATERAL (SELECT x.id, x.log_start FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) p
+        CROSS JOIN LATERAL (
+            SELECT x.ctid AS row, x.base_offset, x.end_offset, x.frames, x.bytes FROM queen.log_segments x WHERE x.partition_id = u.id
+            ORDER BY x.base_offset LIMIT p_max FOR UPDATE SKIP LOCKED) s
+        LIMIT p_max
     )
-    INSERT INTO queen.retention_history
-        (tenant_id, queue_id, partition_id, retention_type, messages_deleted, bytes_deleted, rows_deleted,
-            first_offset, last_offset)
-    SELECT q.tenant_id, q.id, p.id, '__queue_deleted__', g.frames, g.bytes, g.segments, g.first_offset, g.last_offset
-    FROM queen.log_partitions p
-    JOIN queen.queues q ON q.id = p.queue_id
-    CROSS JOIN (
-        SELECT sum(x.frames) AS frames, sum(x.bytes) AS bytes, count(*) AS segments, min(x.base_offset) AS first_offset,
-            max(x.end_offset) AS last_offset
-        FROM gone x WHERE x.base_offset >= v_start
-    ) g
-    WHERE p.id = p_partition_id AND g.segments > 0;
-    RETURN cardinality(v_bases);
+    SELECT ARRAY(SELECT t.row FROM taken t), array_agg(v.id), array_agg(v.cut) INTO v_rows, v_ids, r_cuts
+    FROM (
+        SELECT t.id, ROW('__queue_deleted__', min(t.base_offset), max(t.end_offset) + 1, count(*), sum(t.frames), sum(t.bytes), 0,
+            false)::queen.retention_cut_row AS cut
+        FROM taken t WHERE t.base_offset >= t.log_start GROUP BY t.id
+    ) v;
+    PERFORM queen._apply_cuts(p_queue_id, v_ids, r_cuts, p_delete => false) WHERE v_ids IS NOT NULL;
+    DELETE FROM queen.log_segments s WHERE s.ctid = ANY (v_rows);
+    RETURN cardinality(v_rows);
 END $$;
 
 /*
- * Deletes the oldest hash rows of a deleted queue's partition and advances txns_start. Returns their number, to which
+ * Deletes the oldest hash rows of a deleted queue's partitions and advances txns_start. Returns their number, to which
  * 100 ids in log_hashes add one.
  *
- * Locks:     the caller holds the partition row; the hash rows, SKIP LOCKED.
+ * Locks:     the caller holds the partition rows; the hash rows, SKIP LOCKED.
  * Isolation: READ COMMITTED.
  * Bounds:    p_max of those units, or one row.
  */
-CREATE OR REPLACE FUNCTION queen._reclaim_txns(
-    p_partition_id uuid,
-    p_max integer
-) RETURNS integer
+CREATE OR REPLACE FUNCTION queen._reclaim_txns(p_ids uuid[], p_max integer) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_rows integer;
+    v_units integer;
+    v_ids uuid[];
 BEGIN
     WITH oldest AS (
-        SELECT l.base_offset, l.units, sum(l.units) OVER (ORDER BY l.base_offset) AS total
+        SELECT l.*, sum(l.units) OVER (ORDER BY l.partition_id, l.base_offset) AS total
         FROM (
-            SELECT t.base_offset, 1 + t.out_of_order::integer * (t.end_offset - t.base_offset + 1) / 100 AS units
-            FROM queen.log_txns t WHERE t.partition_id = p_partition_id ORDER BY t.base_offset
-            LIMIT p_max FOR UPDATE SKIP LOCKED
+            SELECT t.* FROM unnest(p_ids) u (id)
+            CROSS JOIN LATERAL (
+                SELECT x.ctid AS row, x.partition_id, x.base_offset, 1 + x.out_of_order::integer * (x.end_offset - x.base_offset + 1) / 100 AS units
+                FROM queen.log_txns x WHERE x.partition_id = u.id ORDER BY x.base_offset LIMIT p_max FOR UPDATE SKIP LOCKED) t
+            LIMIT p_max
         ) l
     ),
     taken AS (
-        SELECT o.base_offset, o.units FROM oldest o WHERE o.total - o.units < p_max
+        SELECT * FROM oldest o WHERE o.total - o.units < p_max
     ),
     gone AS (
-        DELETE FROM queen.log_txns x
-        WHERE x.partition_id = p_partition_id AND x.base_offset = ANY (ARRAY(SELECT k.base_offset FROM taken k))
+        DELETE FROM queen.log_txns x WHERE x.ctid = ANY (ARRAY(SELECT k.row FROM taken k))
     )
-    SELECT least(coalesce(sum(k.units), 0), p_max) INTO v_rows FROM taken k;
-    IF v_rows > 0 THEN
-        UPDATE queen.log_partitions p SET (txns_start, oldest_txn_at) = (
-            SELECT coalesce(min(f.base_offset), greatest(p.txns_start, p.log_start)), min(f.created_at)
-            FROM (SELECT t.base_offset, t.created_at FROM queen.log_txns t WHERE t.partition_id = p.id
-                ORDER BY t.base_offset LIMIT 1) f)
-        WHERE p.id = p_partition_id;
-    END IF;
-    RETURN v_rows;
+    SELECT least(coalesce(sum(k.units), 0), p_max), array_agg(DISTINCT k.partition_id) INTO v_units, v_ids FROM taken k;
+    UPDATE queen.log_partitions p SET (txns_start, oldest_txn_at) = (
+        SELECT coalesce(min(f.base_offset), greatest(p.txns_start, p.log_start)), min(f.created_at)
+        FROM (SELECT t.base_offset, t.created_at FROM queen.log_txns t WHERE t.partition_id = p.id
+            ORDER BY t.base_offset LIMIT 1) f)
+    WHERE p.id = ANY (v_ids);
+    RETURN v_units;
 END $$;

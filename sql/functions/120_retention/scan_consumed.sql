@@ -8,11 +8,12 @@
  * backlog is therefore read only once.
  *
  * The queues share a budget of partitions that may be passed over, and those whose round began first come first. When
- * it is spent, an unfinished round waits, and a new one advances only as long as it finds something to delete.
+ * it is spent, an unfinished round waits. Each partition that is found allows another to be passed over, so that the
+ * kept ones among them do not limit the rate of deletion.
  *
  * Locks:     the positions of the scanned queues.
  * Isolation: READ COMMITTED.
- * Bounds:    per queue, p_max_rows partitions returned; about 1,000 others read in all, and one per queue.
+ * Bounds:    twice p_max_rows partitions returned, and as many others read; about 1,000 more in all, and one per queue.
  */
 CREATE OR REPLACE FUNCTION queen._scan_consumed(
     r_rules queen.retention_cutoff_row[],
@@ -25,68 +26,74 @@ SET enable_mergejoin = off AS $$
 DECLARE
     r_queue record;
     r record;
-    v_found integer;
+    v_wanted integer := p_max_rows;
     v_budget integer := 1000;
-    v_allowed integer;
-    v_end bigint;
+    v_queue_wanted integer;
+    v_queue_budget integer;
     v_consumed boolean;
     v_last timestamptz;
     v_stopped_at timestamptz;
     v_return_to timestamptz;
 BEGIN
     FOR r_queue IN
-        SELECT s.*, count(*) OVER () AS queues, queen._records_completions(s.queue_id) AS of_task
+        SELECT s.*, count(*) OVER () AS queues, q.records_completions AS of_task,
+            q.records_completions AND (NOT q.ordered OR q.ordered_at IS NOT NULL) AS may_have_gaps
         FROM queen._consumed_scans(r_rules, p_horizon) s
+        CROSS JOIN LATERAL (SELECT * FROM queen.queues x WHERE x.id = s.queue_id OFFSET 0) q
         ORDER BY s.last_started_at NULLS FIRST, s.return_to IS NULL
     LOOP
         CONTINUE WHEN v_budget <= 0 AND r_queue.return_to IS NOT NULL;
-        v_found := 0;
-        v_allowed := least(greatest(1000 / r_queue.queues, 100), v_budget);
+        v_queue_wanted := greatest(v_wanted, p_max_rows / r_queue.queues, 1);
+        v_queue_budget := least(greatest(1000 / r_queue.queues, 100), v_budget);
         v_last := NULL;
         v_stopped_at := NULL;
         v_return_to := coalesce(r_queue.return_to, 'infinity');
         -- A loop, so that the scan can stop at either of two limits.
         FOR r IN
-            SELECT p.id, p.oldest_live_at, p.log_start
+            SELECT p.id, p.oldest_live_at, c.is_consumed, f.end_offset < p.last_offset OR NOT p.settled AS may_have_more,
+                CASE WHEN c.is_consumed AND r_queue.of_task THEN (
+                    SELECT e.at IS NOT NULL FROM queen._first_recently_ended(p.id, p.log_start, f.end_offset, r_queue.scan_before) e) END AS is_recent
             FROM queen.log_partitions p
-            WHERE p.queue_id = r_queue.queue_id AND p.oldest_live_at >= r_queue.scan_from
-              AND p.oldest_live_at < r_queue.scan_before
+            LEFT JOIN LATERAL (
+                SELECT s.end_offset FROM queen.log_segments s WHERE s.partition_id = p.id AND s.base_offset >= p.log_start
+                ORDER BY s.base_offset LIMIT 1
+            ) f ON true
+            CROSS JOIN LATERAL (
+                -- One cursor that is behind saves the lookups of _consumed_to for every group.
+                SELECT CASE WHEN (
+                    SELECT true FROM queen.log_consumers k
+                    WHERE k.partition_id = p.id AND k.committed < f.end_offset AND k.consumer_group <> ALL (coalesce(r_queue.idle_groups, '{}'))
+                    LIMIT 1) THEN false
+                    ELSE (SELECT f.end_offset <= u.upto FROM queen._consumed_to(p.id, r_queue.queue_id, r_queue.idle_groups, r_queue.idle_before, true) u) END
+                OFFSET 0
+            ) c (is_consumed)
+            WHERE p.queue_id = r_queue.queue_id AND p.oldest_live_at >= r_queue.scan_from AND p.oldest_live_at < r_queue.scan_before
             ORDER BY p.oldest_live_at
         LOOP
-            SELECT s.end_offset INTO v_end FROM queen.log_segments s
-            WHERE s.partition_id = r.id AND s.base_offset >= r.log_start
-            ORDER BY s.base_offset LIMIT 1;
-            -- One cursor that is behind saves the lookups of _slowest_active for every group.
-            PERFORM FROM queen.log_consumers c
-            WHERE c.partition_id = r.id AND c.committed < v_end
-              AND c.consumer_group <> ALL (coalesce(r_queue.idle_groups, '{}'))
-            LIMIT 1;
-            v_consumed := CASE WHEN NOT FOUND THEN v_end
-                <= queen._slowest_active(r.id, r_queue.queue_id, r_queue.idle_groups, r_queue.idle_before, true) END;
+            v_consumed := r.is_consumed AND r.is_recent IS NOT TRUE;
             -- A job that has ended recently becomes deletable without any activity, so the next round must come back to it.
-            IF v_consumed AND queen._first_recent_end(r.id, r_queue.queue_id, r.log_start, v_end, r_queue.scan_before) IS NOT NULL THEN
-                v_consumed := false;
-                v_return_to := least(v_return_to, r.oldest_live_at);
-            END IF;
+            v_return_to := least(v_return_to, CASE WHEN r.is_recent THEN r.oldest_live_at END);
             -- Likewise for the segments behind a first one that must stay.
-            IF NOT v_consumed AND r_queue.of_task THEN
+            IF v_consumed IS FALSE AND r_queue.may_have_gaps AND r.may_have_more IS TRUE THEN
                 v_consumed := queen._has_segments_to_empty(r.id, r_queue.scan_before);
                 v_return_to := least(v_return_to, CASE WHEN v_consumed IS NOT NULL THEN r.oldest_live_at END);
             END IF;
             -- The position is a time, so it cannot lie between partitions that share one.
-            IF r.oldest_live_at IS DISTINCT FROM v_last
-                AND (v_found >= p_max_rows OR v_allowed <= 0 AND v_consumed IS NOT TRUE) THEN
+            IF r.oldest_live_at IS DISTINCT FROM v_last AND (v_queue_wanted <= 0 OR v_queue_budget <= 0 AND v_consumed IS NOT TRUE) THEN
                 v_stopped_at := r.oldest_live_at;
                 EXIT;
             END IF;
             v_last := r.oldest_live_at;
+            v_queue_budget := v_queue_budget + CASE WHEN v_consumed THEN 1 ELSE -1 END;
+            v_budget := v_budget + CASE WHEN v_consumed THEN 1 ELSE -1 END;
             IF v_consumed THEN
-                v_found := v_found + 1;
+                v_queue_wanted := v_queue_wanted - 1;
+                v_wanted := v_wanted - 1;
                 v_return_to := least(v_return_to, r.oldest_live_at);
-                RETURN QUERY SELECT r_queue.queue_id, r.id, r.oldest_live_at;
-            ELSE
-                v_allowed := v_allowed - 1;
-                v_budget := v_budget - 1;
+                queue_id := r_queue.queue_id;
+                id := r.id;
+                oldest_live_at := r.oldest_live_at;
+                RETURN NEXT;
             END IF;
         END LOOP;
         PERFORM queen._store_task_position('retention_completed', r_queue.queue_id, r_queue.settings,

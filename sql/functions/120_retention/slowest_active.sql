@@ -45,3 +45,12 @@ BEGIN
         SELECT coalesce(min(g.finished_to) FILTER (WHERE g.consumer_group <> ALL (v_idle)), min(g.finished_to))
         FROM queen._read_positions(p_partition_id, p_queue_id) g);
 END $$;
+
+-- Returns _slowest_active, but calls it only if there are idle groups. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._consumed_to(p_partition_id uuid, p_queue_id uuid, p_idle_groups text[], p_idle_before timestamptz, p_no_lock boolean)
+RETURNS TABLE (upto bigint)
+LANGUAGE sql STABLE AS $$
+    SELECT CASE WHEN EXISTS (SELECT FROM queen.group_resets r WHERE r.queue_id = p_queue_id) THEN NULL
+        WHEN cardinality(p_idle_groups) > 0 THEN queen._slowest_active(p_partition_id, p_queue_id, p_idle_groups, p_idle_before, p_no_lock)
+        ELSE (SELECT min(g.finished_to) FROM queen._read_positions(p_partition_id, p_queue_id) g) END
+$$;

@@ -9,7 +9,6 @@
 CREATE OR REPLACE FUNCTION queen._forget_compacted(p_partition_id uuid, p_offsets int8multirange) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_tenant uuid := queen._partition_tenant(p_partition_id);
     r record;
 BEGIN
     IF NOT EXISTS (
@@ -19,7 +18,7 @@ BEGIN
         UNION ALL SELECT FROM queen.log_redrives x WHERE x.partition_id = p_partition_id) THEN
         RETURN;
     END IF;
-    PERFORM queen._delete_outputs(v_tenant, p_partition_id, lower(u), upper(u), NULL, NULL)
+    PERFORM queen._delete_outputs(array_agg(p_partition_id), array_agg(lower(u)), array_agg(upper(u)), NULL, NULL)
     FROM unnest(queen._unneeded_outputs(p_partition_id, p_offsets)) u;
     FOR r IN SELECT lower(gap) AS first, upper(gap) AS below FROM unnest(p_offsets) gap LOOP
         DELETE FROM queen.log_cancellations d WHERE d.ctid = ANY (ARRAY(
@@ -38,8 +37,8 @@ BEGIN
                   AND NOT queen._job_goes_on(p_partition_id, x."offset")
                 FOR UPDATE SKIP LOCKED) o
             WHERE c.partition_id = p_partition_id));
-        PERFORM queen._forget_references(p_partition_id, r.first, r.below);
     END LOOP;
+    PERFORM queen._forget_references(array_agg(p_partition_id), array_agg(lower(gap)), array_agg(upper(gap))) FROM unnest(p_offsets) gap;
 END $$;
 
 -- Returns the offsets whose outputs no job needs now that p_removed are gone. In a conflating group, the jobs that a message

@@ -55,7 +55,7 @@ BEGIN
             (SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = p_queue_id AND p.last_write_at >= p_since
              ORDER BY p.last_write_at)
             UNION ALL
-            (SELECT h.partition_id FROM queen.retention_history h
+            (SELECT unnest(coalesce(h.partition_ids, ARRAY[h.partition_id])) FROM queen.retention_history h
              WHERE h.executed_at >= p_since AND h.queue_id = p_queue_id ORDER BY h.executed_at)
             UNION ALL
             (SELECT l.partition_id FROM queen.log_dlq l

@@ -78,3 +78,30 @@ LANGUAGE sql VOLATILE AS $$
     )
     SELECT count(*)::integer FROM flushes
 $$;
+
+/*
+ * Sums an hour of the history of completed messages by the minute, and returns the number of rows that it has taken. A task
+ * adds such a row in every sweep, with its partitions, which the statistics refresh needs for only an hour.
+ *
+ * Locks:     those rows, SKIP LOCKED.
+ * Bounds:    p_max_rows rows, and the other history of the hour.
+ */
+CREATE OR REPLACE FUNCTION queen._sum_deletions(p_hour timestamptz, p_max_rows integer) RETURNS integer
+LANGUAGE sql VOLATILE AS $$
+    WITH deletions AS (
+        DELETE FROM queen.retention_history h WHERE h.ctid = ANY (ARRAY(
+            SELECT x.ctid FROM queen.retention_history x
+            WHERE x.executed_at >= p_hour AND x.executed_at < p_hour + interval '1 hour'
+              AND x.retention_type = 'completed_retention' AND x.unread_deleted = 0
+              AND (x.partition_id <> '00000000-0000-0000-0000-000000000000' OR x.partition_ids IS NOT NULL)
+            ORDER BY x.executed_at LIMIT p_max_rows FOR UPDATE SKIP LOCKED))
+        RETURNING h.tenant_id, h.queue_id, h.executed_at, h.messages_deleted, h.bytes_deleted, h.rows_deleted, h.events
+    ), summed AS (
+        INSERT INTO queen.retention_history (tenant_id, queue_id, retention_type, partition_id, executed_at,
+            messages_deleted, bytes_deleted, rows_deleted, events)
+        SELECT x.tenant_id, x.queue_id, 'completed_retention', '00000000-0000-0000-0000-000000000000', max(x.executed_at),
+            sum(x.messages_deleted), sum(x.bytes_deleted), sum(x.rows_deleted), sum(x.events)
+        FROM deletions x GROUP BY x.tenant_id, x.queue_id, queen._bucket(x.executed_at, 1)
+    )
+    SELECT count(*)::integer FROM deletions
+$$;

@@ -1,6 +1,7 @@
 -- Metrics are stored by the minute. After a day, the hours in which a queue was idle throughout are deleted
 -- (idle_minutes.sql). After a week, the rows of each hour are merged into rows with the time of its start
--- (merge_hours.sql). Readers sum by bucket, so they need only to use buckets of whole hours there.
+-- (merge_hours.sql). Readers sum by bucket, so they need only to use buckets of whole hours there. The history of
+-- completed messages is summed by the minute much sooner (_sum_deletions).
 
 -- Returns the time before which rows may have been merged. While a pass is unfinished, return_to is the end of the hour
 -- in which it has stopped.
@@ -22,7 +23,8 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 /*
- * Continues one of the two passes, drop_idle_hours or merge_hours, up to p_before. Returns whether it has got there.
+ * Continues one of the passes sum_deletions, drop_idle_hours and merge_hours up to p_before. Returns whether it has got
+ * there.
  *
  * Locks:     the position's row, then as the function of the pass.
  * Isolation: READ COMMITTED.
@@ -49,6 +51,7 @@ BEGIN
             (SELECT min(h.executed_at) FROM queen.retention_history h WHERE h.executed_at >= v_hour)), 60);
         EXIT WHEN v_hour = v_end;
         v_rows := v_rows + CASE p_task WHEN 'merge_hours' THEN queen._merge_queue_hour(v_hour, p_max_rows - v_rows)
+            WHEN 'sum_deletions' THEN queen._sum_deletions(v_hour, p_max_rows - v_rows)
             ELSE queen._drop_idle_hour(v_hour, p_max_rows - v_rows) END;
         EXIT WHEN v_rows >= p_max_rows; -- the hour may have more
         IF p_task = 'merge_hours' THEN

@@ -43,10 +43,10 @@ BEGIN
         RETURN;
     END IF;
     PERFORM queen._split_segment(r_head.id, r_head.log_start, v_before);
-    r_cut := queen._measure_cut(r_head.id, 'delete_records', r_head.log_start, v_before);
+    SELECT * INTO r_cut FROM queen._count_cut(r_head.id, r_head.queue_id, 'delete_records', r_head.log_start, v_before);
     IF r_cut.segments > 0 THEN
-        PERFORM queen._record_cut(r_head.queue_id, r_head.id, r_cut);
-        r_head.log_start := queen._apply_cut(r_head.id, r_cut.boundary);
+        PERFORM queen._apply_cuts(r_head.queue_id, ARRAY[r_head.id], ARRAY[r_cut], p_delete => false);
+        r_head.log_start := (SELECT p.log_start FROM queen.log_partitions p WHERE p.id = r_head.id);
     END IF;
     RETURN QUERY SELECT r_head.log_start, -1::bigint, NULL::text, NULL::text;
 END $$;

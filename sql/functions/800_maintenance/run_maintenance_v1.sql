@@ -15,7 +15,13 @@ DECLARE
     v_function text;
     v_id uuid;
     v_fence bigint;
-    r_due queen.retention_due_row;
+    r_due queen.retention_due_row[];
+    r_batch record;
+    r_step queen.sweep_row;
+    r_rest queen.sweep_row[];
+    r_left queen.sweep_row[];
+    v_state text;
+    v_wait boolean := true;
     r_walk queen.walk_row;
     r_feed queen.feed_row;
     v_warning text;
@@ -133,34 +139,54 @@ BEGIN
         RAISE NOTICE 'retention is running elsewhere, or paused: see queen.maintenance_leases';
         RETURN;
     END IF;
-    FOR r_due IN SELECT d.* FROM queen.log_retention_due_v1(100000, p_resume => true) d LOOP
-        FOR v_step IN 1 .. p_max_steps LOOP
+    r_due := ARRAY(SELECT d FROM queen.log_retention_due_v1(100000, p_resume => true) d);
+    <<sweep>>
+    FOR v_phase IN 1 .. 3 LOOP
+        FOR r_batch IN
+            SELECT d.queue_id, pg_catalog.array_agg(d.partition_id) AS ids
+            FROM (
+                SELECT u.*, pg_catalog.row_number() OVER (PARTITION BY u.queue_id ORDER BY u.ordinality) AS place
+                FROM pg_catalog.unnest(r_due) WITH ORDINALITY u WHERE u.phase = v_phase AND p_max_steps > 0
+            ) d
+            GROUP BY d.queue_id, (d.place - 1) / 50
+            ORDER BY pg_catalog.min(d.ordinality)
+        LOOP
             BEGIN
-                IF r_due.phase = 1 THEN
-                    SELECT s.done INTO v_done
-                    FROM queen.log_retention_step_v1(r_due.partition_id, r_due.age_before, r_due.completed_before,
-                        r_due.max_bytes, r_due.max_messages, r_due.idle_groups, r_due.idle_before) s;
-                ELSIF r_due.phase = 2 THEN
-                    -- A partition with few expired rows needs only the first, cheaper call.
-                    SELECT m[1] > 0 INTO v_done
-                    FROM queen.log_purge_many_hashes_step_v1(ARRAY[r_due.partition_id], ARRAY[r_due.before]) m;
-                    IF NOT v_done THEN
-                        SELECT s.done INTO v_done
-                        FROM queen.log_purge_hashes_step_v1(r_due.partition_id, r_due.before) s;
-                    END IF;
-                ELSE
-                    SELECT s.done INTO v_done FROM queen.log_evict_max_wait_step_v1(r_due.partition_id, r_due.before) s;
-                END IF;
+                r_rest := ARRAY(
+                    SELECT s FROM queen.log_sweep_many_step_v1(v_phase, r_batch.queue_id, r_batch.ids, p_now => r_due[1].at) s
+                    WHERE s.state <> 'done');
             EXCEPTION WHEN OTHERS THEN
-                -- Continue with the other partitions; the next call retries this one.
-                RAISE WARNING 'retention of partition % of queue % failed: %', r_due.partition_id, r_due.queue, sqlerrm;
-                v_done := true;
+                -- One by one, a partition that fails does not affect the others.
+                r_rest := ARRAY(SELECT ROW(v_phase, i, 0, 0, 'more')::queen.sweep_row FROM pg_catalog.unnest(r_batch.ids) i);
             END;
+            r_left := pg_catalog.array_cat(r_left, r_rest);
+            EXIT sweep WHEN NOT queen.log_renew_task_v1('retention', v_fence);
             COMMIT;
-            EXIT WHEN v_done;
         END LOOP;
-        EXIT WHEN NOT queen.log_renew_task_v1('retention', v_fence);
-        COMMIT;
+        -- Locked partitions come last, and the busy ones first among them. After one wait has failed, no step waits.
+        FOR r_step IN
+            SELECT l.* FROM pg_catalog.unnest(r_left) l
+            WHERE CASE l.state WHEN 'more' THEN l.phase ELSE 3 END = v_phase
+            ORDER BY l.state <> 'more', l.state <> 'busy', pg_catalog.random()
+        LOOP
+            CONTINUE WHEN r_step.state <> 'more' AND NOT v_wait;
+            FOR v_step IN 1 .. p_max_steps LOOP
+                BEGIN
+                    SELECT s.state INTO v_state
+                    FROM queen.log_sweep_step_v1(r_step.phase, r_step.partition_id, v_wait, p_now => r_due[1].at) s;
+                EXCEPTION WHEN OTHERS THEN
+                    -- Continue with the other partitions; the next call retries this one.
+                    RAISE WARNING 'retention of partition % of queue % failed: %', r_step.partition_id,
+                        (SELECT d.queue FROM pg_catalog.unnest(r_due) d WHERE d.partition_id = r_step.partition_id LIMIT 1), sqlerrm;
+                    v_state := 'done';
+                END;
+                COMMIT;
+                v_wait := v_wait AND v_state NOT IN ('busy', 'held');
+                EXIT WHEN v_state NOT IN ('more', 'caught_up');
+            END LOOP;
+            EXIT sweep WHEN NOT queen.log_renew_task_v1('retention', v_fence);
+            COMMIT;
+        END LOOP;
     END LOOP;
     FOREACH v_function IN ARRAY ARRAY['log_cleanup_partitions_step_v1(p_resume => true)', 'log_forget_groups_step_v1()',
         'log_purge_metrics_step_v1()', 'log_purge_traces_step_v1($1)'] LOOP

@@ -30,7 +30,7 @@ LANGUAGE sql IMMUTABLE AS $$
             'log_pop_lanes_v1', 'log_pop_v1', 'log_pop_v2', 'log_produce_v1', 'log_purge_hashes_step_v1',
             'log_purge_many_hashes_step_v1', 'log_repair_searches_step_v1', 'log_retention_step_v1',
             'log_seconds_until_ready_v1', 'log_set_schedule_v1', 'log_settle_heads_step_v1', 'log_sink_plan_v1',
-            'log_sink_read_v2', 'log_stream_cycle_v1', 'log_subscribe_v1', 'log_transaction_v1',
+            'log_sink_read_v2', 'log_stream_cycle_v1', 'log_subscribe_v1', 'log_sweep_many_step_v1', 'log_sweep_step_v1', 'log_transaction_v1',
             'pause_schedule_v1', 'pop_discovery_v2', 'pop_v1', 'pop_v2', 'refuse_job_v1', 'retry_job_v1',
             'schedule_v2', 'search_jobs_v1', 'seek_consumer_group_v1', 'set_output_v1', 'set_progress_v1']),
 
@@ -91,7 +91,7 @@ LANGUAGE sql IMMUTABLE AS $$
         ('no_bitmaps', '{enable_bitmapscan=off}', ARRAY[
             '_count_task', '_count_written', '_fold_attempts', '_is_healthy_task', '_is_wide', '_matching_partitions', '_newest_partitions',
             '_reset_step', '_sample_partitions', '_scan_consumed', '_searched_partitions', '_store_jobs', '_task_health', '_watermark_since',
-            'list_timer_queues_v1', 'log_find_pushes_v2', 'log_request_announcements_v1', 'log_seconds_until_timer_v1', 'read_v2']),
+            'list_timer_queues_v1', 'log_find_pushes_v2', 'log_reclaim_step_v1', 'log_request_announcements_v1', 'log_seconds_until_timer_v1', 'read_v2']),
 
         -- Reads rows in the order of an index, because a sort reads all of them before it returns the first. In
         -- _count_whole_queues, the estimated cost of rarely executed lookups would make the planner sort all

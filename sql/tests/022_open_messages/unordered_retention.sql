@@ -66,9 +66,9 @@ DECLARE
 BEGIN
     PERFORM pg_temp.jobs('gone', 0), pg_temp.push('gone', 50, 50), pg_temp.pop('gone', 50);
     v_id := pg_temp.partition_id('gone');
-    PERFORM queen._reclaim_partition(v_id, 12);
+    PERFORM queen._reclaim_partitions((queen._owner(v_id)).queue_id, ARRAY[v_id], 12);
     PERFORM pg_temp.is((SELECT count(*) FROM queen.log_open_messages m WHERE m.partition_id = v_id), 40, 'after a step of 12 rows');
-    PERFORM queen._reclaim_partition(v_id, 100);
+    PERFORM queen._reclaim_partitions((queen._owner(v_id)).queue_id, ARRAY[v_id], 100);
     PERFORM pg_temp.is(pg_temp.partition_id('gone'), NULL, 'the partition');
     PERFORM pg_temp.is((SELECT count(*) FROM queen.verify_orphans_v1()), 0, 'orphans');
 END $$;

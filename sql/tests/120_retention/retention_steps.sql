@@ -27,6 +27,10 @@ CREATE FUNCTION pg_temp.step(p_id uuid, p_age numeric DEFAULT NULL, p_completed 
     p_messages bigint DEFAULT NULL, p_rows integer DEFAULT 1000) RETURNS queen.retention_step_row LANGUAGE sql AS $$
     SELECT * FROM queen.log_retention_step_v1(p_id, pg_temp.at(p_age), pg_temp.at(p_completed), p_bytes, p_messages, p_max_rows => p_rows)
 $$;
+CREATE FUNCTION pg_temp.cut(p_id uuid, p_age numeric, p_rows integer) RETURNS queen.retention_cut_row LANGUAGE sql AS $$
+    SELECT c.cut FROM queen._owner(p_id) o, queen._retention_cuts(ARRAY[p_id], json_populate_record(NULL::queen.retention_cutoff_row,
+        json_build_object('queue_id', o.queue_id, 'age_before', pg_temp.at(p_age))), 'retention', p_rows, NULL, true) c
+$$;
 -- Runs steps until done and returns log_start. Each step must either finish or make progress.
 CREATE FUNCTION pg_temp.sweep(p_id uuid, p_age numeric DEFAULT NULL, p_completed numeric DEFAULT NULL, p_bytes bigint DEFAULT NULL,
     p_messages bigint DEFAULT NULL, p_rows integer DEFAULT 1000) RETURNS bigint LANGUAGE plpgsql AS $$
@@ -142,8 +146,8 @@ DECLARE
     r queen.retention_step_row;
     v_steps integer := 0;
 BEGIN
-    ASSERT (SELECT c.clipped AND (c.segments, c.boundary) = (5, 10) FROM queen._retention_cut(v_id, pg_temp.at(15), NULL, NULL, NULL, NULL, NULL, 5) c), 'clipped at the horizon';
-    ASSERT (SELECT NOT c.clipped AND (c.segments, c.boundary) = (14, 28) FROM queen._retention_cut(v_id, pg_temp.at(15), NULL, NULL, NULL, NULL, NULL, 1000) c), 'not clipped';
+    ASSERT (SELECT c.clipped AND (c.segments, c.boundary) = (5, 10) FROM pg_temp.cut(v_id, 15, 5) c), 'clipped at the horizon';
+    ASSERT (SELECT NOT c.clipped AND (c.segments, c.boundary) = (14, 28) FROM pg_temp.cut(v_id, 15, 1000) c), 'not clipped';
     LOOP
         r := pg_temp.step(v_id, 15, p_rows => 5);
         EXIT WHEN r.done;

@@ -1,0 +1,82 @@
+/*
+ * Does one phase of log_retention_due_v1 for many partitions of a queue in one short transaction. The rules are the
+ * queue's current ones. It leaves the partitions that are locked or have much to delete to log_sweep_step_v1.
+ *
+ * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the partition rows, SKIP
+ *            LOCKED, so that it cannot deadlock with a push although it holds several; then as _cut_few_segments or
+ *            _purge_few_hashes.
+ * Isolation: READ COMMITTED only: the ranges are computed after the locks.
+ * Bounds:    1000 partitions, each as in those two functions. Pushes to them wait, so callers pass about 50.
+ * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level, or for an
+ *            unknown phase or a malformed or longer array.
+ */
+CREATE OR REPLACE FUNCTION queen.log_sweep_many_step_v1(
+    p_phase integer,
+    p_queue_id uuid,
+    p_partition_ids uuid[],
+    p_max_rows integer DEFAULT 1000,
+    p_now timestamptz DEFAULT NULL
+) RETURNS SETOF queen.sweep_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait('1s');
+    r_rules queen.retention_cutoff_row := queen._sweep_rules(p_phase, p_queue_id, p_now);
+    v_ids uuid[];
+    v_held uuid[];
+BEGIN
+    IF NOT queen._is_list(p_partition_ids) THEN
+        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_partition_ids');
+    ELSIF cardinality(p_partition_ids) > 1000 THEN
+        PERFORM queen._raise('QN400', 'p_partition_ids must have at most 1000 elements', 'p_partition_ids');
+    END IF;
+    IF r_rules.queue_id IS NOT NULL AND pg_try_advisory_xact_lock_shared(queen._lock_id('retention')) THEN
+        v_ids := ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.id = ANY (p_partition_ids) AND (p.queue_id = p_queue_id) IS TRUE);
+        v_held := queen._try_lock_partitions(v_ids);
+        IF p_phase = 2 THEN
+            RETURN QUERY
+            SELECT p_phase, u.id, coalesce(h.hash_rows, 0), coalesce(h.frames, 0), CASE WHEN h.partition_id IS NULL THEN 'more' ELSE 'done' END
+            FROM unnest(v_held) u (id)
+            LEFT JOIN queen._purge_few_hashes(v_held, array_fill(r_rules.hashes_before, ARRAY[cardinality(v_held)])) h ON h.partition_id = u.id;
+        ELSE
+            RETURN QUERY
+            SELECT p_phase, c.*
+            FROM queen._cut_few_segments(v_held, r_rules, CASE p_phase WHEN 1 THEN 'retention' ELSE 'max_wait_time_eviction' END,
+                greatest(coalesce(p_max_rows, 1000), 1)) c;
+        END IF;
+        RETURN QUERY
+        SELECT p_phase, u.id, 0, 0::bigint, queen._locked_state(u.id) FROM unnest(v_ids) u (id) WHERE u.id <> ALL (v_held);
+    END IF;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+END $$;
+COMMENT ON FUNCTION queen.log_sweep_many_step_v1(integer, uuid, uuid[], integer, timestamptz) IS
+'Applies a phase of retention to several partitions of a queue, without waiting for any. Returns a row for each; pass '
+'those whose state is not done to log_sweep_step_v1.';
+
+/*
+ * Checks the call of a sweep's step, and returns the rules that its phase applies, or NULL if the queue is deleted.
+ *
+ * Raises:    as log_sweep_many_step_v1.
+ */
+CREATE OR REPLACE FUNCTION queen._sweep_rules(p_phase integer, p_queue_id uuid, p_now timestamptz) RETURNS queen.retention_cutoff_row
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_rules queen.retention_cutoff_row;
+BEGIN
+    PERFORM queen._require_whole_server(), queen._require_read_committed();
+    IF (p_phase BETWEEN 1 AND 3) IS NOT TRUE THEN
+        PERFORM queen._raise('QN400', 'p_phase must be 1, 2 or 3', 'p_phase');
+    END IF;
+    SELECT * INTO r_rules FROM queen.log_retention_cutoffs_v1(ARRAY[p_queue_id], p_now);
+    RETURN CASE p_phase WHEN 3 THEN queen._eviction_rules(r_rules) ELSE r_rules END;
+END $$;
+
+-- Returns the state of a partition that another transaction has locked. One to which a push has committed in the last
+-- minute is probably locked by one short transaction after another, and so worth waiting for.
+CREATE OR REPLACE FUNCTION queen._locked_state(p_partition_id uuid) RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN coalesce((
+        SELECT 'busy' FROM queen.partition_head h WHERE h.id = p_partition_id AND h.head_stamp > statement_timestamp() - interval '1 minute'), 'held');
+END $$;

@@ -1,0 +1,90 @@
+/*
+ * Computes the ranges of whole segments that retention may delete from the start of partitions of one queue, for both
+ * the steps and the preview. The age rules yield a partition's first row, named completed_retention if that rule reaches
+ * further. A size limit yields a row of further segments, never including the newest.
+ *
+ * A task's jobs each have an outcome, which must be read while pushes wait. Its completed_retention therefore stops
+ * after p_max_jobs offsets, or after the first segment if that has more. NULL is no limit.
+ *
+ * Locks:     none with p_no_lock; otherwise as _slowest_active. A step must have locked the partition rows in an earlier
+ *            statement.
+ * Isolation: any for a preview; READ COMMITTED for a step.
+ * Bounds:    for each partition, a few index scans of p_max_rows + 1 rows.
+ */
+CREATE OR REPLACE FUNCTION queen._retention_cuts(
+    p_partition_ids uuid[],
+    r_rules queen.retention_cutoff_row,
+    p_age_rule text,
+    p_max_rows integer,
+    p_max_jobs integer,
+    p_no_lock boolean
+) RETURNS TABLE (partition_id uuid, cut queen.retention_cut_row)
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_of_task boolean := queen._records_completions(r_rules.queue_id);
+    v_limited boolean := r_rules.max_bytes > 0 OR r_rules.max_messages > 0;
+    v_consumed bigint[];
+BEGIN
+    -- The outcomes are read in a later statement, which sees that of every job that counts as consumed here.
+    IF r_rules.completed_before IS NOT NULL THEN
+        v_consumed := ARRAY(
+            SELECT (SELECT c.upto FROM queen._consumed_to(u.id, r_rules.queue_id, r_rules.idle_groups, r_rules.idle_before, p_no_lock) c)
+            FROM unnest(p_partition_ids) u (id));
+    END IF;
+    RETURN QUERY
+    SELECT h.id, ROW(c.rule, c.first_offset, c.boundary, c.segments, c.frames, c.bytes, c.unread,
+        r.is_clipped OR c.boundary <= h.head_offset AND p_max_rows <= c.segments + CASE WHEN c.first_offset > h.log_start THEN (
+            SELECT count(*) FROM queen.log_segments s WHERE s.partition_id = h.id AND s.base_offset >= h.log_start AND s.base_offset < c.first_offset)
+            ELSE 0 END)::queen.retention_cut_row
+    FROM unnest(p_partition_ids, v_consumed) u (id, consumed)
+    CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = u.id OFFSET 0) h
+    CROSS JOIN LATERAL (
+        SELECT s.created_at, s.end_offset,
+            CASE WHEN v_of_task AND p_max_jobs > 0 THEN greatest(h.log_start + p_max_jobs, s.end_offset + 1) END AS job_limit
+        FROM queen.log_segments s WHERE s.partition_id = h.id AND s.base_offset >= h.log_start
+        ORDER BY s.base_offset LIMIT 1
+    ) f
+    -- Unless the first segment is fully consumed, completedRetentionSeconds deletes nothing.
+    CROSS JOIN LATERAL (
+        SELECT CASE WHEN f.created_at < r_rules.completed_before AND u.consumed >= f.end_offset THEN least(u.consumed + 1, f.job_limit,
+            (SELECT a.boundary FROM queen._boundary_by_age(h.id, h.log_start, h.head_offset, r_rules.completed_before, p_max_rows) a)) END
+        OFFSET 0
+    ) old (boundary)
+    CROSS JOIN LATERAL (
+        SELECT least(old.boundary, CASE WHEN v_of_task AND old.boundary IS NOT NULL THEN (
+            SELECT e.at FROM queen._first_recently_ended(h.id, h.log_start, old.boundary - 1, r_rules.completed_before) e) END)
+        OFFSET 0
+    ) ended (boundary)
+    CROSS JOIN LATERAL (
+        SELECT CASE WHEN f.created_at < r_rules.age_before
+                THEN (SELECT a.boundary FROM queen._boundary_by_age(h.id, h.log_start, h.head_offset, r_rules.age_before, p_max_rows) a)
+                ELSE h.log_start END AS by_age,
+            CASE WHEN ended.boundary <= h.head_offset THEN (SELECT a.boundary FROM queen._boundary_at(h.id, h.log_start, ended.boundary) a)
+                ELSE ended.boundary END AS by_completion
+        OFFSET 0
+    ) b
+    LEFT JOIN LATERAL (
+        SELECT * FROM queen._size_boundary(h.id, h.log_start, h.head_offset - h.log_start + 1 - h.removed_frames,
+            h.head_cum - h.removed_bytes, r_rules.max_bytes, r_rules.max_messages, p_max_rows)
+        WHERE v_limited
+        OFFSET 0
+    ) by_size ON true
+    CROSS JOIN LATERAL (VALUES
+        (CASE WHEN b.by_completion > b.by_age THEN 'completed_retention' ELSE p_age_rule END, h.log_start, greatest(b.by_age, b.by_completion),
+            (ended.boundary = f.job_limit AND f.job_limit <= least(u.consumed, h.head_offset)) IS TRUE),
+        (by_size.rule, greatest(b.by_age, b.by_completion), by_size.boundary, false)
+    ) r (rule, first_offset, boundary, is_clipped)
+    CROSS JOIN LATERAL queen._count_cut(h.id, r_rules.queue_id, r.rule, r.first_offset, r.boundary) c
+    WHERE r.boundary > r.first_offset;
+END $$;
+
+-- Returns the rules under which _retention_cuts enforces maxWaitTimeSeconds, and nothing else.
+CREATE OR REPLACE FUNCTION queen._eviction_rules(r_rules queen.retention_cutoff_row) RETURNS queen.retention_cutoff_row
+LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+    r_out queen.retention_cutoff_row;
+BEGIN
+    r_out.queue_id := r_rules.queue_id;
+    r_out.age_before := r_rules.evict_before;
+    RETURN r_out;
+END $$;

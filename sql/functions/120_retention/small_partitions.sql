@@ -1,0 +1,84 @@
+-- With a partition for each customer, most have only a few rows to delete at a time. These functions delete them from many
+-- partitions with one set of statements. So few rows need not be hidden first, because pushes hardly wait for them.
+
+-- Locks those of the partitions that no other transaction holds, and returns them. Read them in a later statement.
+CREATE OR REPLACE FUNCTION queen._try_lock_partitions(p_partition_ids uuid[]) RETURNS uuid[]
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.id = ANY (p_partition_ids) FOR NO KEY UPDATE SKIP LOCKED);
+END $$;
+
+/*
+ * Applies the rules of a queue to each partition in which they delete at most p_max_rows segments, 50 messages and 128 KiB.
+ * Returns a row for each partition. The others, and those with hidden rows, are left unchanged and have the state more.
+ *
+ * Locks:     the caller holds the partition rows. Then as _retention_cuts, _keep_passed_positions, _apply_cuts and
+ *            _empty_finished.
+ * Isolation: READ COMMITTED.
+ */
+CREATE OR REPLACE FUNCTION queen._cut_few_segments(p_partition_ids uuid[], r_rules queen.retention_cutoff_row, p_age_rule text, p_max_rows integer)
+RETURNS TABLE (partition_id uuid, segments integer, frames bigint, state text)
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    c_max_frames CONSTANT integer := 50;
+    c_max_bytes CONSTANT integer := 131072;
+    v_ids uuid[];
+    r_cuts queen.retention_cut_row[];
+    v_large uuid[] := ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.id = ANY (p_partition_ids) AND (p.reclaimed_to < p.log_start) IS TRUE);
+BEGIN
+    SELECT array_agg(c.partition_id) FILTER (WHERE c.is_small), array_agg(c.cut) FILTER (WHERE c.is_small),
+        v_large || array_agg(c.partition_id) FILTER (WHERE NOT c.is_small)
+    INTO v_ids, r_cuts, v_large
+    FROM (
+        SELECT x.partition_id, x.cut, NOT bool_or((x.cut).clipped) OVER w AND sum((x.cut).frames) OVER w <= c_max_frames
+            AND sum((x.cut).bytes) OVER w <= c_max_bytes AS is_small, max((x.cut).boundary) OVER w AS boundary
+        FROM queen._retention_cuts(ARRAY(SELECT unnest(p_partition_ids) EXCEPT SELECT unnest(v_large)), r_rules, p_age_rule,
+            least(p_max_rows, c_max_frames), c_max_frames, false) x
+        WINDOW w AS (PARTITION BY x.partition_id)
+    ) c
+    WHERE CASE WHEN c.is_small AND EXISTS (
+            SELECT FROM queen.consumer_groups_metadata m WHERE m.queue_id = r_rules.queue_id AND m.passed_before IS NOT NULL)
+        THEN queen._keep_passed_positions(c.partition_id, r_rules.queue_id, c.boundary) ELSE true END;
+    PERFORM queen._apply_cuts(r_rules.queue_id, v_ids, r_cuts, p_delete => true) WHERE v_ids IS NOT NULL;
+    RETURN QUERY
+    SELECT u.id, coalesce(c.segments, 0)::integer, coalesce(c.frames, 0)::bigint,
+        CASE WHEN u.id = ANY (v_large) THEN 'more'
+            WHEN (p.oldest_live_at < r_rules.completed_before) IS NOT TRUE THEN 'done'
+            WHEN queen._has_segments_to_empty(u.id, r_rules.completed_before) THEN 'more'
+            ELSE 'done' END
+    FROM unnest(p_partition_ids) u (id)
+    CROSS JOIN LATERAL (SELECT x.oldest_live_at FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) p
+    LEFT JOIN (
+        SELECT x.id, sum(x.segments) AS segments, sum(x.frames) AS frames FROM unnest(v_ids, r_cuts) x (id) GROUP BY x.id
+    ) c ON c.id = u.id;
+END $$;
+
+/*
+ * Deletes the expired hash rows of each partition that has at most 20, with 100 ids in log_hashes, and no hidden ones.
+ * Returns a row for each of those partitions.
+ *
+ * Locks:     the caller holds the partition rows; their hash rows.
+ * Isolation: READ COMMITTED: a push reads txns_start under the lock.
+ */
+CREATE OR REPLACE FUNCTION queen._purge_few_hashes(p_partition_ids uuid[], p_before timestamptz[])
+RETURNS TABLE (partition_id uuid, hash_rows integer, frames bigint)
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN QUERY
+    WITH cut AS MATERIALIZED (
+        SELECT p.*, e.*
+        FROM unnest(p_partition_ids, p_before) u (id, before)
+        CROSS JOIN LATERAL (SELECT x.ctid AS row, x.id, x.txns_start, x.txns_reclaimed_to FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) p
+        CROSS JOIN LATERAL queen._expired_hashes(p.id, p.txns_start, u.before, 20, 100) e
+        WHERE p.txns_reclaimed_to = p.txns_start AND e.hash_rows > 0 AND (e.first_at < u.before) IS NOT TRUE
+    ), deleted AS (
+        DELETE FROM queen.log_txns t WHERE t.ctid = ANY (ARRAY(
+            SELECT l.ctid FROM cut c CROSS JOIN LATERAL (
+                SELECT x.ctid FROM queen.log_txns x
+                WHERE x.partition_id = c.id AND x.base_offset >= c.txns_start AND x.base_offset < c.boundary OFFSET 0) l))
+    ), moved AS (
+        UPDATE queen.log_partitions p SET txns_start = c.boundary, txns_reclaimed_to = c.boundary, oldest_txn_at = c.first_at
+        FROM cut c WHERE p.ctid = c.row
+    )
+    SELECT c.id, c.hash_rows, c.frames FROM cut c;
+END $$;
