@@ -57,11 +57,11 @@ groups:
           action: GET /api/v1/consumer-groups/lagging names the groups and partitions. Check that their consumers are running and succeeding, and that no limit is too low.
           manual: docs/operate/troubleshooting.md#jobs-start-late
       - alert: RegentNobodyConsumes
-        expr: (max by (queue, group) (queen_group_lag_messages) > 0 unless on (queue, group) (queen_group_paused or queen_group_limited or queen_jobs_delay_seconds)) and on (queue) max by (queue) (queen_queue_pop_messages_per_minute) == 0 and on (queue) max by (queue) (queen_queue_push_messages_per_minute) > 0 and on (queue) max by (queue) (queen_queue_lag_seconds) > 300
+        expr: (max by (queue, group) (queen_group_lag_messages) > 0 unless on (queue, group) (queen_group_paused or queen_group_limited or queen_jobs_delay_seconds)) and on (queue, group) min by (queue, group) (queen_group_idle_seconds) > 300 and on (queue) max by (queue) (queen_queue_push_messages_per_minute) > 0 and on (queue) max by (queue) (queen_queue_lag_seconds) > 300
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Messages arrive in {{ $labels.queue }}, group {{ $labels.group }} has pending messages, and none are delivered.
+          summary: Messages arrive in {{ $labels.queue }}, group {{ $labels.group }} has pending messages, and none of its consumers is active.
           action: Start its consumer, or delete the group if it is not needed any more; a group that never reads can hold retention back.
           manual: docs/operate/troubleshooting.md#my-job-does-not-run
       - alert: RegentJobsWithoutWorker
@@ -69,7 +69,7 @@ groups:
         for: 3m
         labels: {severity: critical}
         annotations:
-          summary: Jobs of {{ $labels.queue }} are pending, and no worker has this task.
+          summary: Jobs of {{ $labels.queue }} are due, and no worker has this task.
           action: Start a worker that has the task; regent worker list shows those that run. Pause the queue if the jobs should wait.
           manual: docs/operate/troubleshooting.md#my-job-does-not-run
       - alert: RegentJobsFailing
@@ -95,6 +95,14 @@ groups:
         annotations:
           summary: Jobs of {{ $labels.queue }} start more than five minutes after they are due.
           action: Add workers, or raise their concurrency.
+          manual: docs/operate/troubleshooting.md#jobs-start-late
+      - alert: RegentJobsExpiring
+        expr: max by (queue) (queen_jobs_affected{health="expiring"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Task {{ $labels.queue }} has lost {{ $value }} jobs, which expired or were deleted before they could run.
+          action: Add workers, raise their concurrency or the task's limits, or give the jobs more time. regent task history shows when it began.
           manual: docs/operate/troubleshooting.md#jobs-start-late
       - alert: RegentLongPause
         expr: max by (queue, group) (queen_group_paused) == 1

@@ -9906,12 +9906,24 @@ components:
       type: object
     TaskActivity:
       properties:
+        canceled:
+          description: Jobs that were canceled, also while they were delayed, or skipped by a seek. Like expired and deleted, it can be absent if 0, and is not counted for each Django task of a shared queue.
+          format: int64
+          type: integer
         completed:
           format: int64
           type: integer
         completedPerSecond:
           format: double
           type: number
+        deleted:
+          description: Unfinished jobs that retention deleted.
+          format: int64
+          type: integer
+        expired:
+          description: Jobs that expired before they started.
+          format: int64
+          type: integer
         failed:
           description: Jobs that failed for good.
           format: int64
@@ -9993,7 +10005,7 @@ components:
           description: The job that failed last.
           type: string
         signature:
-          description: The error with ids, dates and numbers replaced.
+          description: The error with ids, dates and numbers replaced, except for status codes.
           type: string
         task:
           description: The dotted path of a Django task, or else the name of the queue.
@@ -10055,7 +10067,7 @@ components:
           description: The problem in words.
           type: string
         state:
-          description: One of idle, active, limited and paused, or of the problems no_worker, failing, stuck and late. Later releases may add others.
+          description: One of idle, active, limited and paused, or of the problems no_worker, failing, stuck, late and expiring. Later releases may add others.
           examples:
             - failing
           type: string
@@ -10087,6 +10099,10 @@ components:
           description: Whether there were too many to examine all. The counts of a Django task are then lower bounds.
           type: boolean
         canceled:
+          format: int64
+          type: integer
+        canceledLastDay:
+          description: The jobs that were canceled or expired in the last day, as of the last statistics refresh. Unlike canceled, it includes delayed jobs, which are no longer stored. Can be absent if 0.
           format: int64
           type: integer
         completed:
@@ -10174,12 +10190,24 @@ components:
           description: The start of the step.
           format: date-time
           type: string
+        canceled:
+          description: Jobs that were canceled, also while they were delayed, or skipped by a seek. Like expired and deleted, it can be absent if 0, and is not counted for each Django task of a shared queue.
+          format: int64
+          type: integer
         completed:
           format: int64
           type: integer
         completedPerSecond:
           format: double
           type: number
+        deleted:
+          description: Unfinished jobs that retention deleted.
+          format: int64
+          type: integer
+        expired:
+          description: Jobs that expired before they started.
+          format: int64
+          type: integer
         failed:
           description: Jobs that failed for good.
           format: int64
@@ -10277,6 +10305,10 @@ components:
         deadLetters:
           format: int64
           type: integer
+        dueOrRunning:
+          description: The jobs that are running, or due unless the task is paused; for autoscaling. Can be absent if 0.
+          format: int64
+          type: integer
         functions:
           description: Up to 200 Django tasks that share the queue. The other numbers include theirs.
           items:
@@ -10306,7 +10338,7 @@ components:
         unfinished:
           $ref: "#/components/schemas/UnfinishedJobs"
         withoutWorker:
-          description: Whether jobs are pending and not paused, no listed worker has the task, and its group holds no lease and has been inactive for two minutes.
+          description: Whether jobs are due and not paused, no listed worker has the task, and its group holds no lease and has been inactive for two minutes.
           type: boolean
         workers:
           description: The listed workers that have the task.

@@ -343,6 +343,18 @@ func (q *Queries) GetWorkload(ctx context.Context, arg GetWorkloadParams) ([]byt
 	return result, err
 }
 
+const listGroupActivity = `-- name: ListGroupActivity :one
+SELECT queen.list_group_activity_v1(p_max_rows => $1::integer)::json AS result
+`
+
+// ListGroupActivity returns what up to the given number of groups have consumed, and for how long each has been idle.
+func (q *Queries) ListGroupActivity(ctx context.Context, maxRows int32) ([]byte, error) {
+	row := q.db.QueryRow(ctx, listGroupActivity, maxRows)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const listLag = `-- name: ListLag :many
 SELECT queue, consumer_group, pending, lag_seconds, dead_letters, series FROM queen.list_lag_v1(p_max_rows => $1::integer, p_stored => true)
 `

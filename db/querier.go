@@ -346,6 +346,8 @@ type Querier interface {
 	ListEncryptedQueues(ctx context.Context) ([]EncryptedQueueRow, error)
 	// ListFeeds returns the queues of all tenants that have the option feedQueue.
 	ListFeeds(ctx context.Context) ([]FeedRow, error)
+	// ListGroupActivity returns what up to the given number of groups have consumed, and for how long each has been idle.
+	ListGroupActivity(ctx context.Context, maxRows int32) ([]byte, error)
 	// ListGroupPins returns a page of the groups that completedRetentionSeconds waits for.
 	ListGroupPins(ctx context.Context, arg ListGroupPinsParams) ([]byte, error)
 	// ListGroupStats returns a page of consumer groups with their stored lag.

@@ -145,13 +145,19 @@ func taskJobStates(r *request, queue string, groups ui.Node) (ui.Node, error) {
 		if state == "retrying" && c.Postponed > 0 {
 			text += ", postponed " + humanize.Comma(c.Postponed)
 		}
+		if state == "canceled" && c.CanceledLastDay > c.Canceled {
+			text += ", last day " + humanize.Comma(c.CanceledLastDay)
+		}
 		return text, counts[state]
 	})
 	var note string
 	if c.CountedAt != nil && time.Since(*c.CountedAt) > 30*time.Second {
 		note = countedAt(c.CountedAt)
 	}
-	return ui.Join(states, ui.Footer(note, groups), ui.KeepLive()), err
+	if r.jobState() == "canceled" && c.CanceledLastDay > c.Canceled {
+		note += " A job that was canceled while it was delayed is counted, but no longer stored."
+	}
+	return ui.Join(states, ui.Footer(strings.TrimSpace(note), groups), ui.KeepLive()), err
 }
 
 // jobGroups returns the group whose jobs the page of a queue lists, or "" for several, and links to the other groups.

@@ -30,7 +30,7 @@ func taskHistory(r *request) (h chartedHistory, err error) {
 	h.TaskHistory, err = get[wire.TaskHistory](r, "stats/task-history", with(r.filters("queue"), "seconds", fmt.Sprint(h.seconds)))
 	h.to = time.Now()
 	h.from = h.to.Add(-time.Duration(h.seconds) * time.Second)
-	first := slices.IndexFunc(h.Points, func(p wire.TaskPoint) bool { return p.Completed+failures(p.TaskActivity) > 0 })
+	first := slices.IndexFunc(h.Points, func(p wire.TaskPoint) bool { return p.Completed+failures(p.TaskActivity)+dropped(p.TaskActivity) > 0 })
 	if first >= 0 && !r.query.Has("range") { // a short history fills the chart
 		h.from = h.to.Add(-max(h.to.Sub(h.Points[first].At)+30*time.Second, time.Minute))
 	}
@@ -51,11 +51,17 @@ func loadTaskHistory(r *request) (ui.Node, error) {
 		charts = slices.Insert(charts, 2, backlogCharts(queue.Points, history.from, history.to)...)
 	}
 	total := history.Total
-	return ui.Join(ui.Figures(
+	if dropped(total) > 0 {
+		charts = append(charts, history.droppedChart())
+	}
+	figures := []ui.Fact{
 		ui.Labeled("Completed", ui.Count(total.Completed)), ui.Labeled("Failed attempts, retried", problemCount(ui.Warning, total.Retried)),
-		ui.Labeled("Failed for good", problemCount(ui.Danger, total.Failed)),
+		ui.Labeled("Failed for good", problemCount(ui.Danger, total.Failed)), ui.Labeled("Canceled", ui.Count(total.Canceled)),
+		ui.Labeled("Expired", ui.Unless(total.Expired == 0, problemCount(ui.Warning, total.Expired))),
+		ui.Labeled("Deleted unfinished", ui.Unless(total.Deleted == 0, problemCount(ui.Danger, total.Deleted))),
 		ui.Labeled("Waiting time", percentiles(total.WaitSeconds)), ui.Labeled("Running time", percentiles(total.RunSeconds)),
-	), ui.Charts(charts...), ui.Footer("The figures cover the last "+r.timeRange()+". A job waits from when it is due until its first attempt. "+
+	}
+	return ui.Join(ui.Figures(figures...), ui.Charts(charts...), ui.Footer("The figures cover the last "+r.timeRange()+". A job waits from when it is due until its first attempt. "+
 		"Percentiles are estimates: p95 is the time that 95% of the jobs do not exceed.")), nil
 }
 
@@ -87,6 +93,17 @@ func (h chartedHistory) charts() []ui.Node {
 		}
 	}
 	return []ui.Node{completed, failed, wait, run}
+}
+
+func (h chartedHistory) droppedChart() ui.Node {
+	chart := ui.Chart{Title: "Dropped jobs per second", From: h.from, To: h.to, Series: []string{"Expired", "Deleted", "Canceled"}}
+	step := float64(h.StepSeconds)
+	for _, p := range h.Points {
+		if !p.At.Before(h.from) {
+			chart.Add(p.At, float64(p.Expired)/step, float64(p.Deleted)/step, float64(p.Canceled)/step)
+		}
+	}
+	return chart
 }
 
 func backlogCharts(points []wire.StatsPoint, from, to time.Time) []ui.Node {

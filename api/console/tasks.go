@@ -62,9 +62,13 @@ func taskLink(queue string) ui.Node { return ui.Link(taskURL(queue), ui.Name(que
 
 func failures(a wire.TaskActivity) int64 { return a.Retried + a.Failed }
 
+// dropped returns the jobs that ended without a result.
+func dropped(a wire.TaskActivity) int64 { return a.Canceled + a.Expired + a.Deleted }
+
 // healthLabel returns the tone and the label of a task's health. SQL defines the states.
 func healthLabel(state string) (ui.Tone, string) {
-	tones := map[string]ui.Tone{"no_worker": ui.Danger, "failing": ui.Danger, "stuck": ui.Danger, "late": ui.Warning, "active": ui.Accent, "limited": ui.Accent}
+	tones := map[string]ui.Tone{"no_worker": ui.Danger, "failing": ui.Danger, "stuck": ui.Danger, "late": ui.Warning, "expiring": ui.Warning,
+		"active": ui.Accent, "limited": ui.Accent}
 	return cmp.Or(tones[state], ui.Neutral), jobStateLabel(state)
 }
 
@@ -112,7 +116,7 @@ func loadTasks(r *request) (ui.Node, error) {
 		table.Add(t.Queue, taskLink(t.Queue), ui.Badge(healthLabel(t.Health.State)), ui.Count(t.Workers),
 			count(u.Pending, "pending"), count(u.Running, "running"), ui.Join(count(u.Retrying, "retrying"), postponedNote(u)),
 			counted(t.CountedAt, jobCount(t.DeadLetters, "dead_letter", scope)), counted(t.CountedAt, ui.Seconds(t.Health.DelaySeconds)),
-			ui.Count(t.Recent.Completed), problemCount(ui.Danger, failures(t.Recent)), runP95(t.Recent))
+			ui.Join(ui.Count(t.Recent.Completed), droppedNotes(t.Recent)), problemCount(ui.Danger, failures(t.Recent)), runP95(t.Recent))
 		addFunctions(table, t)
 	}
 	return ui.Join(table, r.pager(ui.Plural(list.Total, "task")+". "+recentNote+countedAt(at), list.Next)), nil
@@ -154,6 +158,11 @@ func approximately(u wire.UnfinishedJobs, count ui.Node) ui.Node {
 
 func postponedNote(u wire.UnfinishedJobs) ui.Node {
 	return ui.If(u.Postponed > 0, ui.Note(humanize.Comma(u.Postponed)+" postponed"))
+}
+
+func droppedNotes(a wire.TaskActivity) ui.Node {
+	note := func(n int64, ending string) ui.Node { return ui.If(n > 0, ui.Note(humanize.Comma(n)+" "+ending)) }
+	return ui.Join(note(a.Expired, "expired"), note(a.Deleted, "deleted"), note(a.Canceled, "canceled"))
 }
 
 func runP95(a wire.TaskActivity) ui.Node {
@@ -214,6 +223,10 @@ func healthAdvice(t wire.TaskStats) ui.Node {
 	switch {
 	case t.Health.State == "stuck":
 		next = ui.LinkButton(link("jobs", "queue", t.Queue, "state", "running,retrying"), "Show started jobs")
+	case t.Health.State == "expiring" && t.Recent.Deleted > t.Recent.Expired:
+		next = ui.LinkButton(link("retention", "queue", t.Queue), "Show retention")
+	case t.Health.State == "expiring":
+		next = ui.LinkButton(link("jobs", "queue", t.Queue, "state", "canceled"), "Show expired and canceled jobs")
 	case t.Health.State == "failing" && t.Unfinished.Retrying > 0:
 		next = ui.LinkButton(link("jobs", "queue", t.Queue, "state", "retrying"), "Show retrying jobs")
 	case t.Health.State == "failing":

@@ -28,7 +28,7 @@ func TestTaskPagesSpeakOfJobs(t *testing.T) {
 	require.Regexp(t, "emails .* Running On mailer-1 1", s.text("worker?name=mailer-1&panel=list"))
 	require.Contains(t, s.text("worker?name=mailer-2&panel=list"), "no job")
 	task := s.get("task?queue=emails")
-	require.Regexp(t, `Completed 1 Failed attempts, retried 0 Failed for good 1 Waiting time \S+ p95 Running time \S+ p95`, task.text())
+	require.Regexp(t, `Completed 1 Failed attempts, retried 0 Failed for good 1 Canceled 0 Waiting time \S+ p95 Running time \S+ p95`, task.text())
 
 	const internals = `(?i)group|partition|message|offset|Default|QUEUE_MODE`
 	for _, panel := range []string{"task?panel=counts", "task?panel=activity", "task?panel=workers", "task?panel=controls",
@@ -46,6 +46,18 @@ func TestTaskPagesSpeakOfJobs(t *testing.T) {
 
 	s.push(object{"queue": "orders", "payload": 1})
 	require.Equal(t, http.StatusNotFound, s.get("task?queue=orders").Code)
+}
+
+func TestJobsThatEndWithoutARunAreShown(t *testing.T) {
+	s := newSite(t)
+	s.defineTask("codes")
+	s.sql(`SELECT queen.enqueue_many_v1('codes', array_fill('1'::json, '{7}'), '{"expiresAt": "2020-01-01T00:00:00Z"}')`)
+	s.sql(`SELECT queen.cancel_job_v1(j.reference) FROM queen.enqueue_many_v1('codes', array_fill('1'::json, '{3}'), '{"delayMs": 3600000}') j`)
+	s.call("stats/refresh", object{})
+	require.Contains(t, s.text("./?panel=problems"), "Expiring Task codes 7 jobs have expired without a run")
+	require.Regexp(t, "codes Expiring .* 7 expired 3 canceled", s.text("tasks"))
+	require.Contains(t, s.text("task?queue=codes"), "Canceled 3 Expired 7 ")
+	require.Regexp(t, "Canceled 7, last day 10 .* no longer stored", s.text("jobs?queue=codes&state=canceled&panel=counts"))
 }
 
 func TestBulkActionsOnJobsCoverTheFilterUpToThePreview(t *testing.T) {

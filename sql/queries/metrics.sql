@@ -23,6 +23,10 @@ SELECT * FROM queen.get_cluster_metrics_v1();
 -- ListQueueMetrics returns the most recent minute of metrics for each recently active queue.
 SELECT * FROM queen.list_queue_metrics_v1();
 
+-- name: ListGroupActivity :one
+-- ListGroupActivity returns what up to the given number of groups have consumed, and for how long each has been idle.
+SELECT queen.list_group_activity_v1(p_max_rows => @max_rows::integer)::json AS result;
+
 -- name: ListLag :many
 -- ListLag returns the queues and consumer groups with the most lag at the last statistics refresh, up to the given
 -- number of each.

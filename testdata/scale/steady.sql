@@ -140,6 +140,9 @@ BEGIN
         p_retry_after_seconds => ARRAY[30 * 86400])
     FROM queen.pop_v2('postponed', 1) p;
     UPDATE queen.log_open_messages m SET due_at = '2199-01-01Z' WHERE v_first AND m.due_at > clock_timestamp() + interval '29 days';
+    PERFORM queen.log_ack_v2(ARRAY[p.partition_id], '{__QUEUE_MODE__}', ARRAY[p.lease_id], '{1}', ARRAY[p.transaction_id], '{unstarted}',
+        p_retry_after_ms => '{0}')
+    FROM queen.pop_v2('postponed', 1) p;
     CALL pg_temp.drain('postponed', NULL);
 END $$;
 

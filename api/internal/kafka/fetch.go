@@ -15,6 +15,7 @@ import (
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/db"
 )
@@ -46,6 +47,7 @@ type fetchedPartition struct {
 	maxBytes int32
 	held     bool // a pause or a delay holds the record at next back
 	stopped  bool // the record at next cannot be decrypted
+	records  metrics.Delivery
 }
 
 // fetch answers Fetch, versions 4 to 17.
@@ -109,8 +111,11 @@ func (r *request) fetch(in *kmsg.FetchRequest, out *kmsg.FetchResponse) error {
 	for _, p := range partitions {
 		if p.ErrorCode == 0 && p.isPassedOver() {
 			p.coverGap()
+		} else if len(p.RecordBatches) > 0 {
+			r.Counters.AddDelivery(metrics.ByName(p.source.QueueKey), p.records)
 		}
 	}
+	r.Counters.Add(metrics.PopRequests, 1)
 	return nil
 }
 
@@ -335,6 +340,7 @@ func (r *request) appendSlice(p *fetchedPartition, row *db.FetchRowV3, reader *r
 	p.next = row.LastOffset + 1
 	if w.head.NumRecords > 0 {
 		p.RecordBatches = w.finish()
+		p.records.Add(int(w.head.NumRecords), time.Since(row.CreatedAt))
 	}
 }
 

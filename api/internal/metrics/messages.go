@@ -13,24 +13,42 @@ func (c *Counters) AddPushed(key Key, n int) {
 	c.Queue(key).Add(QueuePushMessages, n)
 }
 
-// AddDelivered counts the messages delivered from one queue, and their age.
+// Delivery sums messages that are delivered from one queue, and their age.
+type Delivery struct {
+	messages                int
+	sumMicros, oldestMicros int64
+}
+
+// Add counts n messages of the same age.
+func (d *Delivery) Add(n int, age time.Duration) {
+	micros := max(0, age.Microseconds())
+	d.messages, d.sumMicros, d.oldestMicros = d.messages+n, d.sumMicros+micros*int64(n), max(d.oldestMicros, micros)
+}
+
+// AddDelivered counts the messages that a pop has delivered from one queue.
 func (c *Counters) AddDelivered(key Key, rows []db.SliceRow) {
-	now, n := time.Now(), 0
-	var sum, oldest int64
+	var d Delivery
+	now := time.Now()
 	for i := range rows {
-		age := max(0, now.Sub(rows[i].CreatedAt).Microseconds())
-		sum, oldest = sum+age*int64(len(rows[i].Payloads)), max(oldest, age)
-		n += len(rows[i].Payloads)
+		d.Add(len(rows[i].Payloads), now.Sub(rows[i].CreatedAt))
 	}
-	c.Add(PopMessages, n)
-	c.Add(lagCount, n)
-	c.Add(lagMicros, int(sum))
-	storeMax(&c.maxLag, oldest)
+	c.AddDelivery(key, d)
+}
+
+// AddDelivery counts a delivery.
+func (c *Counters) AddDelivery(key Key, d Delivery) {
+	if d.messages == 0 {
+		return
+	}
+	c.Add(PopMessages, d.messages)
+	c.Add(lagCount, d.messages)
+	c.Add(lagMicros, int(d.sumMicros))
+	storeMax(&c.maxLag, d.oldestMicros)
 	q := c.Queue(key)
-	q.Add(QueuePopMessages, n)
-	q.Add(queueLagCount, n)
-	q.Add(queueLagMicros, int(sum))
-	storeMax(&q.maxLag, oldest)
+	q.Add(QueuePopMessages, d.messages)
+	q.Add(queueLagCount, d.messages)
+	q.Add(queueLagMicros, int(d.sumMicros))
+	storeMax(&q.maxLag, d.oldestMicros)
 }
 
 func storeMax(highest *atomic.Int64, n int64) {

@@ -11,6 +11,7 @@ import (
 type taskHealth struct {
 	Queue, ConsumerGroup, State                 string
 	AffectedJobs, DelaySeconds, OtherLagSeconds float64
+	DueOrRunning, Canceled, Expired, Deleted    float64
 	Functions                                   []struct {
 		Name                                   string
 		Completed, Retried, Failed, RunSeconds float64
@@ -37,6 +38,15 @@ func writeTaskHealth(e *exposition, tasks []taskHealth) {
 		})
 	each(e, series{"queen_jobs_other_groups_lag_seconds", gauge, "Highest lag among the other groups that read the queue of a task and are not paused."}, tasks,
 		func(t *taskHealth) (string, float64, bool) { return label("queue", t.Queue), t.OtherLagSeconds, true })
+	each(e, series{"queen_jobs_due_or_running", gauge, "Jobs that are running or due, for autoscaling. Those that are delayed, postponed, paused or in a back-off do not count."}, tasks,
+		func(t *taskHealth) (string, float64, bool) { return label("queue", t.Queue), t.DueOrRunning, true })
+	endings := series{"queen_jobs_dropped_total", counter, "Jobs that ended without a result: canceled, expired, or deleted by retention while they were unfinished."}
+	e.family(endings)
+	for _, t := range tasks {
+		e.sample(endings.name, label("queue", t.Queue)+`,reason="canceled"`, t.Canceled)
+		e.sample(endings.name, label("queue", t.Queue)+`,reason="expired"`, t.Expired)
+		e.sample(endings.name, label("queue", t.Queue)+`,reason="deleted"`, t.Deleted)
+	}
 	attempts := series{"queen_jobs_function_attempts_total", counter, "The part of queen_jobs_attempts_total that belongs to a Django task which shares its queue."}
 	e.family(attempts)
 	for _, t := range tasks {

@@ -16,7 +16,7 @@ func writeJobs(e *exposition, rows []db.TaskMetricsRow) (omitted int64) {
 	queue := func(r *db.TaskMetricsRow) string { return label("queue", r.Queue) }
 	each(e, series{"queen_jobs_workers", gauge, "Workers that have reported the task in the last minute."}, rows,
 		func(r *db.TaskMetricsRow) (string, float64, bool) { return queue(r), float64(r.Workers), true })
-	each(e, series{"queen_jobs_without_worker", gauge, "Pending jobs of a task that is not paused and has no worker or other consumer." + shared}, rows,
+	each(e, series{"queen_jobs_without_worker", gauge, "Unfinished jobs of a task that has due ones, is not paused, and has no worker or other consumer." + shared}, rows,
 		func(r *db.TaskMetricsRow) (string, float64, bool) { return queue(r), float64(r.WithoutWorker), true })
 	attempts := series{"queen_jobs_attempts_total", counter, "Jobs that completed or failed for good, and failed attempts that are retried." + shared}
 	e.family(attempts)

@@ -14,6 +14,7 @@ type lagSnapshot struct {
 	restrictions []db.RestrictionRow
 	tasks        []db.TaskMetricsRow
 	health       []taskHealth
+	groups       []groupActivity
 }
 
 func (x *Exporter) readLag(ctx context.Context) (lag lagSnapshot, err error) {
@@ -29,6 +30,9 @@ func (x *Exporter) readLag(ctx context.Context) (lag lagSnapshot, err error) {
 			return err
 		}
 		if lag.health, err = readTaskHealth(ctx, q, limit); err != nil {
+			return err
+		}
+		if lag.groups, err = readGroupActivity(ctx, q, limit); err != nil {
 			return err
 		}
 		lag.lags, err = q.ListLag(ctx, limit)
@@ -61,6 +65,7 @@ func writeLag(e *exposition, lag lagSnapshot) {
 		func(r *db.RetainedBytesRow) (string, float64, bool) {
 			return label("queue", r.Queue), float64(r.RetainedBytes), true
 		})
+	writeGroupActivity(e, lag.groups)
 	omitted := writeRestrictions(e, lag.restrictions)
 	omittedTasks := writeJobs(e, lag.tasks)
 	writeTaskHealth(e, lag.health)

@@ -39,7 +39,8 @@ func newTaskListCmd() *cobra.Command {
 		Long: `List shows the numbers of the last statistics refresh. The table begins with the
 problems that affect the most jobs. DELAY is the longest time for which a job has
 been due without starting. COMPLETED and FAILURES count the attempts within --last,
-whose durations regent task history shows.`,
+and DROPPED the jobs that were canceled, expired or deleted unfinished.
+regent task history has the details.`,
 	}
 	return periodCmd(cmd, func(c client.Client, format term.Format, _ []string, seconds int32) error {
 		tasks, err := listTasks(cmd.Context(), c, seconds)
@@ -57,20 +58,20 @@ whose durations regent task history shows.`,
 // taskTable has the Django tasks that share a queue below it.
 func taskTable(tasks []wire.TaskStats) term.Table {
 	slices.SortStableFunc(tasks, func(a, b wire.TaskStats) int { return cmp.Compare(b.Health.AffectedJobs, a.Health.AffectedJobs) })
-	table := term.Table{Header: []string{"TASK", "HEALTH", "WORKERS", "PENDING", "RUNNING", "RETRYING", "POSTPONED", "DEAD LETTERS", "DELAY", "COMPLETED", "FAILURES"}}
+	table := term.Table{Header: []string{"TASK", "HEALTH", "WORKERS", "PENDING", "RUNNING", "RETRYING", "POSTPONED", "DEAD LETTERS", "DELAY", "COMPLETED", "FAILURES", "DROPPED"}}
 	for _, t := range tasks {
 		if t.Health.State == "" { // an older server does not tell the states apart
 			t.Unfinished, t.Health.DelaySeconds = wire.UnfinishedJobs{Pending: t.Pending, Running: t.Running, Approximate: true}, t.LagSeconds
 		}
 		table.Rows = append(table.Rows, slices.Concat([]string{t.Queue, groupStateCell(t.Health.State), humanize.Comma(t.Workers)}, unfinishedCells(t.Unfinished),
-			[]string{humanize.Comma(t.DeadLetters), durationCell(&t.Health.DelaySeconds)}, outcomeCells(t.Recent)))
+			[]string{humanize.Comma(t.DeadLetters), durationCell(&t.Health.DelaySeconds)}, outcomeCells(t.Recent), []string{humanize.Comma(dropped(t.Recent))}))
 		for _, f := range t.Functions {
 			health := unknown
 			if f.FailingJobs > 0 {
 				health = "Failing"
 			}
 			table.Rows = append(table.Rows, slices.Concat([]string{"  " + term.OneLine(f.Name, wholeLine), health, unknown}, unfinishedCells(f.Unfinished),
-				[]string{unknown, unknown}, outcomeCells(f.Recent)))
+				[]string{unknown, unknown}, outcomeCells(f.Recent), []string{unknown}))
 		}
 	}
 	return table
@@ -83,6 +84,8 @@ func unfinishedCells(u wire.UnfinishedJobs) (cells []string) {
 	return cells
 }
 
+func dropped(a wire.TaskActivity) int64 { return a.Canceled + a.Expired + a.Deleted }
+
 func outcomeCells(a wire.TaskActivity) []string {
 	return []string{humanize.Comma(a.Completed), humanize.Comma(a.Retried + a.Failed)}
 }
@@ -91,7 +94,8 @@ func newTaskErrorsCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "errors NAME", Short: "Count the retrying jobs of a task by cause", Args: cobra.ExactArgs(1),
 		Long: `Errors groups up to 1,000 retrying jobs by their error, ignoring ids, dates and
-numbers. regent dlq summary does the same for the jobs that have failed for good.`,
+numbers other than status codes. regent dlq summary does the same for the jobs
+that have failed for good.`,
 	}
 	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		var found wire.TaskErrors
@@ -154,7 +158,8 @@ func newTaskHistoryCmd() *cobra.Command {
 		Long: `History shows the attempts that ended in each step of 10 seconds, one minute or 15
 minutes. The table leaves out the steps without any. RETRIED counts the failed
 attempts that are repeated, and FAILED the jobs that have failed for good. WAIT is
-the time until a job's first attempt, and RUN that of the attempt that completed it.`,
+the time until a job's first attempt, and RUN that of the attempt that completed it.
+DELETED counts the jobs that retention has deleted before they had ended.`,
 		Example: `  regent task history emails --last 2h`,
 	}
 	return periodCmd(cmd, func(c client.Client, format term.Format, args []string, seconds int32) error {
@@ -168,7 +173,7 @@ the time until a job's first attempt, and RUN that of the attempt that completed
 		}
 		table := term.Table{Header: slices.Concat([]string{"FROM"}, activityHeader)}
 		for _, p := range history.Points {
-			if p.Completed+p.Retried+p.Failed > 0 {
+			if p.Completed+p.Retried+p.Failed+dropped(p.TaskActivity) > 0 {
 				table.Rows = append(table.Rows, append([]string{p.At.Format(time.RFC3339)}, activityCells(p.TaskActivity)...))
 			}
 		}
@@ -177,11 +182,11 @@ the time until a job's first attempt, and RUN that of the attempt that completed
 	})
 }
 
-var activityHeader = []string{"COMPLETED", "RETRIED", "FAILED", "WAIT P50/P95/P99", "RUN P50/P95/P99"}
+var activityHeader = []string{"COMPLETED", "RETRIED", "FAILED", "WAIT P50/P95/P99", "RUN P50/P95/P99", "CANCELED", "EXPIRED", "DELETED"}
 
 func activityCells(a wire.TaskActivity) []string {
 	return []string{humanize.Comma(a.Completed), humanize.Comma(a.Retried), humanize.Comma(a.Failed),
-		percentilesCell(a.WaitSeconds), percentilesCell(a.RunSeconds)}
+		percentilesCell(a.WaitSeconds), percentilesCell(a.RunSeconds), humanize.Comma(a.Canceled), humanize.Comma(a.Expired), humanize.Comma(a.Deleted)}
 }
 
 func percentilesCell(p *wire.Percentiles) string {

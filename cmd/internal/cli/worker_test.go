@@ -33,7 +33,7 @@ func TestWorkerCommands(t *testing.T) {
 			_, err = conn.Exec(t.Context(), statement, queue)
 			require.NoError(t, err)
 		}
-		require.Regexp(t, queue+` +Idle +1 +0 +0 +0 +0 +0 +0s +1 +0\n`, run(0, "", "task", "list", "-o", "table").Out)
+		require.Regexp(t, queue+` +Idle +1 +0 +0 +0 +0 +0 +0s +1 +0 +0\n`, run(0, "", "task", "list", "-o", "table").Out)
 		require.JSONEq(t, `{"sampled": 0, "causes": []}`, run(0, "", "task", "errors", queue, "-o", "json").Out)
 		require.Regexp(t, `total +1 +0 +0 `, run(0, "", "task", "history", queue, "--last", "1h", "-o", "table").Out)
 		require.Contains(t, run(term.ExitUser, "", "task", "history", "--last", "2d").Err, "--last")

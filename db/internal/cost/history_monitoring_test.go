@@ -27,6 +27,7 @@ var monitoringHistory = []historyTopic{{
 		{name: "scrape: jobs", sql: `SELECT queen.list_task_metrics_v1('{1}')`, perItem: 2},
 		{name: "page of tasks", sql: `SELECT queen.list_task_stats_v1(p_sort => 'failures', p_limit => 10)`, perItem: 2},
 		{name: "scrape: health", sql: `SELECT queen.list_task_health_v1()`, perItem: 2},
+		{name: "scrape: activity of groups", sql: `SELECT queen.list_group_activity_v1()`, perItem: 2},
 		{name: "jobs of tasks", sql: `SELECT queen.count_task_jobs_v1()`},
 		{name: "errors of a task", sql: `SELECT queen.list_task_errors_v1('orders')`, perItem: 10},
 		{name: "history of tasks", sql: `SELECT queen.get_task_history_v1()`},

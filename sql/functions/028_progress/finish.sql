@@ -1,7 +1,7 @@
 -- Whatever finishes messages records their outcome here. The caller holds the cursor, or the row of an open message.
 
 -- Stores outcomes. One replaces another that ends at the same offset, so a cursor that was moved by hand blocks no ack.
--- All have the same state. Those that end an attempt are also left for _fold_attempts to count.
+-- All have the same state. They are also left for _fold_attempts to count.
 CREATE OR REPLACE FUNCTION queen._record_outcomes(p_outcomes queen._job_outcome[]) RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 DECLARE
@@ -16,12 +16,10 @@ BEGIN
     SET first_offset = excluded.first_offset, state = excluded.state, replaced_by = excluded.replaced_by,
         attempts = excluded.attempts, last_error = excluded.last_error, worker_name = excluded.worker_name,
         started_at = excluded.started_at, finished_at = excluded.finished_at;
-    IF p_outcomes[1].state IN ('completed', 'dead_letter') THEN
-        INSERT INTO queen.ended_attempts (ended_at, nonce, outcomes) VALUES (v_now, queen._draw_nonce(), p_outcomes);
-    END IF;
+    INSERT INTO queen.ended_attempts (ended_at, nonce, outcomes) VALUES (v_now, queen._draw_nonce(), p_outcomes);
 END $$;
 
--- Leaves attempts of a task that have failed and will be repeated, with the state retrying, for _fold_attempts to count.
+-- Leaves attempts of a task that will be repeated for _fold_attempts. All have the state retrying, or all are a _postponement.
 CREATE OR REPLACE FUNCTION queen._record_retries(p_outcomes queen._job_outcome[]) RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 BEGIN

@@ -62,6 +62,8 @@ BEGIN
     SELECT array_agg(d.item) AS items, array_agg(d.ends AND d.keeps) AS dead_lettered,
         array_agg(queen._message_outcome(d.message, 'dead_letter', nullif(d.error, ''))) FILTER (WHERE d.ends) AS outcomes,
         array_agg(queen._message_outcome(d.message, 'retrying')) FILTER (WHERE d.of_task AND d.fails AND NOT d.ends) AS retries,
+        array_agg(queen._postponement(queen._message_outcome(d.message, NULL), d.due_at))
+            FILTER (WHERE d.status = 'unstarted' AND d.retry_after_ms >= 0 AND (d.message).attempts = 1) AS postponements,
         array_agg(d.item) FILTER (WHERE d.ends AND d.keeps) AS kept_items, array_agg((d.message).failures) FILTER (WHERE d.ends AND d.keeps) AS failures,
         array_agg(d.message) FILTER (WHERE d.status = 'unstarted' AND (d.retry_after_ms >= 0) IS NOT TRUE
             AND (d.message).token_position IS NOT NULL) AS refunded,
@@ -70,7 +72,8 @@ BEGIN
     IF r.items IS NULL THEN
         RETURN;
     END IF;
-    PERFORM queen._record_outcomes(r.outcomes), queen._record_retries(r.retries), queen._record_lease_changes(r.partition_ids, r.groups);
+    PERFORM queen._record_outcomes(r.outcomes), queen._record_retries(r.retries), queen._record_retries(r.postponements),
+        queen._record_lease_changes(r.partition_ids, r.groups);
     IF r.kept_items IS NOT NULL THEN
         PERFORM queen._file_dead_letter(u.partition_id, u.consumer_group, u."offset", u.transaction_id, u.error,
             r.failures[array_position(r.kept_items, u.item)], left(u.stack, 16000), p_has_outcome => true)

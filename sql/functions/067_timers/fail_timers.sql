@@ -64,6 +64,7 @@ BEGIN
             )
             SELECT array_agg(f.letter) INTO v_letters FROM filed f;
             PERFORM queen._notify_failure(l) FROM unnest(v_letters) l;
+            PERFORM queen._record_task_event(v_letters[1].queue_id, 'dead_letter', cardinality(v_letters));
         END LOOP;
     EXCEPTION WHEN OTHERS THEN
         RAISE WARNING 'timers of queue % could not be moved to the dead letters: %', to_json(r.queue), sqlerrm;

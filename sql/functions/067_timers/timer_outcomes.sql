@@ -62,6 +62,7 @@ BEGIN
             SELECT x.completed_retention_seconds FROM queen._named_queue(r.tenant_id, r.queue) q JOIN queen.queues x ON x.id = q.id)))
     FROM unnest(queen._timer_times(r)) t (at)
     ON CONFLICT DO NOTHING;
+    PERFORM queen._record_task_event(q.id, 'canceled', 1) FROM queen._named_queue(r.tenant_id, r.queue) q;
 END $$;
 
 -- Deletes up to p_max_rows expired outcomes of canceled timers, and returns their number. Locks them SKIP LOCKED.

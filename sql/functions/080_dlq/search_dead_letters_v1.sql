@@ -38,7 +38,7 @@ BEGIN
         LIMIT CASE WHEN p_signature IS NULL THEN p_max_rows END -- so that it is planned for one page
         OFFSET 0
     ) o
-    WHERE p_signature IS NULL OR queen._dead_letter_cause(o.error) = p_signature
+    WHERE p_signature IS NULL OR queen._has_cause(o.error, p_signature)
     ORDER BY o.failed_at DESC, o.id DESC
     LIMIT p_max_rows;
 END $$;

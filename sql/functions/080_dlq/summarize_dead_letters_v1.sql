@@ -25,7 +25,7 @@ BEGIN
             SELECT d.id, d.queue, d.error, d.failed_at
             FROM queen._matching_dead_letters(
                 v_tenant, p_queue, v_queue_id, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to) d
-            WHERE p_signature IS NULL OR queen._dead_letter_cause(d.error) = p_signature
+            WHERE p_signature IS NULL OR queen._has_cause(d.error, p_signature)
         ),
         cause AS (
             SELECT queen._dead_letter_cause(s.error) COLLATE "C" AS signature, count(*) AS n,

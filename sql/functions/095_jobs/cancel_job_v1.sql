@@ -64,6 +64,7 @@ BEGIN
         INSERT INTO queen.log_cancellations (partition_id, "offset", queue_id, consumer_group, canceled_at)
         VALUES (r_job.partition_id, r_job."offset", r_job.queue_id, coalesce(r_job.consumer_group, ''), v_at)
         ON CONFLICT DO NOTHING;
+        PERFORM queen._record_task_event(r_job.queue_id, 'changed');
     END LOOP;
     RETURN QUERY SELECT * FROM queen.get_job_v1(p_reference, p_group, v_tenant);
     v_timeout := set_config('lock_timeout', v_timeout, true);

@@ -23,6 +23,7 @@ BEGIN
         ORDER BY j.partition_id, j.consumer_group COLLATE "C"
     LOOP
         PERFORM queen._end_backoff(r.partition_id, r.consumer_group, r."offset", r.run_at);
+        PERFORM queen._record_task_event(o.queue_id, 'changed') FROM queen._owner(r.partition_id) o;
     END LOOP;
     RETURN QUERY SELECT * FROM queen.get_job_v1(p_reference, p_group, v_tenant);
     v_timeout := set_config('lock_timeout', v_timeout, true);

@@ -24,8 +24,6 @@ BEGIN
         RETURN queen._job_wait('paused', CASE WHEN v_group = v_task_group THEN 'Its task is paused.' ELSE 'Its consumer group is paused.' END);
     ELSIF queen._kafka_hold_seconds(q.id, v_group) > 0 THEN
         RETURN queen._job_wait('ready', 'Its consumer group reads through Kafka, and has not committed it yet.');
-    ELSIF v_group = v_task_group AND NOT queen._task_has_worker(q, v_group, v_popped_at) THEN
-        RETURN queen._job_wait('no_worker', 'No worker has this task.');
     ELSIF j.run_at IS NOT NULL AND v_is_suspect THEN
         RETURN queen._job_wait('behind', 'It was running during several crashes, and cannot run beside another job that was. '
             'It waits for that job or for another worker, and is tried again at %s.', j.run_at);
@@ -33,7 +31,9 @@ BEGIN
         RETURN queen._job_wait('backoff', 'It waits until %s for its next attempt.', j.run_at);
     END IF;
     r_ahead := queen._job_ahead(j, q, c);
-    IF r_ahead.state IN ('running', 'canceling') OR r_ahead.run_at IS NOT NULL THEN
+    IF r_ahead.run_at IS NULL AND v_group = v_task_group AND NOT queen._task_has_worker(q, v_group, v_popped_at) THEN
+        RETURN queen._job_wait('no_worker', 'No worker has this task.'); -- a job that is not due needs none yet
+    ELSIF r_ahead.state IN ('running', 'canceling') OR r_ahead.run_at IS NOT NULL THEN
         RETURN queen._with_hung_jobs(queen._wait_behind(r_ahead), q, v_group, j.partition_id);
     END IF;
     r := queen._wait_at_limit(j, q, c, v_group, v_now);

@@ -76,6 +76,7 @@ BEGIN
         PERFORM queen._check_cancelable(p_runs[1].queue_id, p_runs[1].partition_id, f.consumer_group) WHERE f.consumer_group IS NOT NULL;
         r := queen._cancel_runs(p_runs);
     END IF;
+    PERFORM queen._record_task_event(p_runs[1].queue_id, 'changed');
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN r;
 END $$;

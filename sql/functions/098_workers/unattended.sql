@@ -1,8 +1,8 @@
 /*
- * Finds the tasks and schedules that have probably been removed from the code or renamed: no worker has had them for
+ * Finds the schedules that have probably been removed from the code or renamed: no worker has had them for
  * _lapse_period, during which another worker of the tenant has been running.
  *
- * Bounds:    the tenant's workers, tasks and schedules.
+ * Bounds:    the tenant's workers and schedules.
  */
 CREATE OR REPLACE FUNCTION queen._unattended(p_tenant_id uuid) RETURNS TABLE (queue text, finding text)
 LANGUAGE plpgsql STABLE AS $$
@@ -16,16 +16,7 @@ BEGIN
     RETURN QUERY
     SELECT s.queue, format('no worker declares schedule %s any more, but it still fires; delete or pause it', to_json(s.name))
     FROM queen.schedules s
-    WHERE s.tenant_id = p_tenant_id AND s.declared_at < v_since AND s.fire_at IS NOT NULL
-    UNION ALL
-    SELECT d.queue, 'jobs are waiting, but no worker has this task; start one, or delete the queue and its schedules'
-    FROM queen.queue_definitions d
-    WHERE d.tenant_id = p_tenant_id AND d.expires_at IS NULL
-      AND NOT EXISTS (SELECT FROM queen.task_definitions t WHERE t.tenant_id = d.tenant_id AND t.queue = d.queue AND t.last_seen_at > v_since)
-      -- Workers of release 5 and plain consumers do not report themselves.
-      AND NOT EXISTS (SELECT FROM queen.group_activity a WHERE a.queue_id = d.queue_id
-          AND a.consumer_group = queen._definition_group(d.definition) AND greatest(a.last_active_at, a.leased_until) > v_since)
-      AND EXISTS (SELECT FROM queen.stats x WHERE x.queue_id = d.queue_id AND x.stat_type = 'queue' AND x.oldest_pending_at < v_since);
+    WHERE s.tenant_id = p_tenant_id AND s.declared_at < v_since AND s.fire_at IS NOT NULL;
 END $$;
 
 -- Reports _unattended for a tenant, or for all tenants for NULL. It adds the schedules that _lapse_removed_tasks has ended,

@@ -45,6 +45,7 @@ BEGIN
         SELECT s.updated, s.changed INTO v_updated, v_changed
         FROM queen._store_queue_stats(p_due_only IS NOT TRUE, v_at) s;
         PERFORM queen._store_task_counts(v_at);
+        PERFORM queen._count_endings(v_at);
         PERFORM queen._roll_up_stats(v_updated > 0 OR p_due_only IS NOT TRUE, v_at);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);

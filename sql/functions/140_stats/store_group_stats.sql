@@ -1,6 +1,6 @@
 /*
- * Replaces the groups of the counted and the deleted queues in queen.group_stats. Call it before the counts of the
- * queues are stored, because rates cover the time since their last_computed_at.
+ * Replaces the groups of the counted and the deleted queues in queen.group_stats, and adds to their totals. Call it
+ * before the counts of the queues are stored, because rates cover the time since their last_computed_at.
  *
  * Locks:     the caller holds the task's advisory lock.
  * Bounds:    reads all groups; writes only those that changed.
@@ -20,6 +20,17 @@ BEGIN
         DELETE FROM queen.group_stats g
         WHERE g.queue_id = ANY (p_counted || p_deleted)
           AND NOT EXISTS (SELECT FROM counted c WHERE c.queue_id = g.queue_id AND c.consumer_group = g.consumer_group)
+        RETURNING g.queue_id, g.consumer_group
+    ),
+    removed_totals AS (
+        DELETE FROM queen.group_totals t USING removed r WHERE t.queue_id = r.queue_id AND t.consumer_group = r.consumer_group
+    ),
+    totals AS (
+        INSERT INTO queen.group_totals AS t (queue_id, consumer_group, consumed)
+        SELECT c.queue_id, c.consumer_group, c.consumed - coalesce(g.consumed, 0)
+        FROM counted c LEFT JOIN queen.group_stats g ON g.queue_id = c.queue_id AND g.consumer_group = c.consumer_group
+        WHERE c.consumed > coalesce(g.consumed, 0)
+        ON CONFLICT ON CONSTRAINT group_totals_pkey DO UPDATE SET consumed = t.consumed + excluded.consumed
     )
     INSERT INTO queen.group_stats
     SELECT

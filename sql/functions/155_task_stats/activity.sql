@@ -22,6 +22,7 @@ DECLARE
 BEGIN
     RETURN (
         SELECT jsonb_build_object('completed', s.completed, 'retried', s.retried, 'failed', s.failed,
+            'canceled', s.canceled, 'expired', s.expired, 'deleted', s.deleted,
             'completedPerSecond', round(s.completed / v_seconds, 5), 'retriedPerSecond', round(s.retried / v_seconds, 5),
             'failedPerSecond', round(s.failed / v_seconds, 5))
             || jsonb_strip_nulls(jsonb_build_object(
@@ -29,7 +30,8 @@ BEGIN
                 'runSeconds', CASE WHEN s.runs IS NOT NULL THEN queen._percentiles(queen._add_histograms(s.runs)) END))
         FROM (
             SELECT coalesce(sum(h.completed), 0) AS completed, coalesce(sum(h.retried), 0) AS retried,
-                coalesce(sum(h.failed), 0) AS failed, array_agg(h.waits) AS waits, array_agg(h.runs) AS runs
+                coalesce(sum(h.failed), 0) AS failed, coalesce(sum(h.canceled), 0) AS canceled, coalesce(sum(h.expired), 0) AS expired,
+                coalesce(sum(h.deleted), 0) AS deleted, array_agg(h.waits) AS waits, array_agg(h.runs) AS runs
             FROM queen.task_history h
             WHERE h.subject_id = p_subject_id AND h.step_seconds = p_step AND h.step_at >= p_since AND h.step_at < p_until
         ) s);
@@ -52,7 +54,8 @@ END $$;
  * Returns the tasks of a tenant, or of all for NULL, with their workers and stored counts.
  *
  * Workers of release 5 and consumers in SQL do not report themselves, so a task is without a worker only if its group also
- * holds no lease and has been inactive. A server marks a group whose pops are waiting as active once a minute.
+ * holds no lease and has been inactive. A server marks a group whose pops are waiting as active once a minute. A task whose
+ * jobs are not due yet needs no worker.
  *
  * Bounds:    a few lookups for each task, and the tasks of each worker; as _count_canceled for one without a worker.
  */
@@ -66,7 +69,7 @@ BEGIN
         t.pending > 0 AND NOT t.paused AND t.workers = 0 AND t.leases = 0 AND (
             SELECT true FROM queen.group_activity a
             WHERE a.queue_id = t.id AND a.consumer_group = t.consumer_group AND a.last_active_at > now() - interval '2 minutes'
-            LIMIT 1) IS NULL,
+            LIMIT 1) IS NULL AND (SELECT c.due > 0 FROM queen.task_counts c WHERE c.queue_id = t.id) IS NOT FALSE,
         t.pending, t.lag_seconds * sign(t.pending)::integer, t.dead_letters, t.counted_at
     FROM (
         SELECT q.id, q.name, queen._definition_group(d.definition) AS consumer_group,

@@ -38,10 +38,13 @@ BEGIN
             'pending', coalesce(sum(n.pending), 0), 'running', coalesce(sum(n.running), 0),
             'retrying', coalesce(sum(greatest(n.retrying - n.postponed, 0)), 0), 'postponed', coalesce(sum(n.postponed), 0),
             'deadLetters', coalesce(sum(n.dead_letter), 0), 'canceled', coalesce(sum(n.canceled), 0), 'completed', coalesce(sum(n.completed), 0),
+            'canceledLastDay', (
+                SELECT coalesce(sum(h.canceled + h.expired), 0) FROM queen.task_history h
+                WHERE h.subject_id = CASE WHEN p_queue IS NULL THEN v_tenant ELSE (SELECT t.queue_id FROM task t) END AND h.step_seconds = 900),
             'approximate', bool_or(n.partial) IS TRUE, 'countedAt', queen._utc_ms(min(c.at)))
         FROM counted c, jsonb_to_record(c.counts)
             n (pending bigint, running bigint, retrying bigint, postponed bigint, dead_letter bigint, canceled bigint, completed bigint, partial boolean));
 END $$;
 COMMENT ON FUNCTION queen.count_task_jobs_v1(text, uuid) IS
 'Counts the jobs of all tasks, or of one, by state. The counts of large tasks are those of the statistics refresh at countedAt. '
-'It counts at most 10,000 scheduled jobs, and then sets moreScheduled.';
+'It counts at most 10,000 scheduled jobs, and then sets moreScheduled. canceledLastDay includes the delayed jobs, which are no longer stored.';

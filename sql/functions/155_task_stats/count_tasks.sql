@@ -24,7 +24,8 @@ BEGIN
     SET pending = excluded.pending, running = excluded.running, retrying = excluded.retrying, postponed = excluded.postponed,
         canceled = excluded.canceled, completed = excluded.completed, failing = excluded.failing, failures = excluded.failures,
         stuck = excluded.stuck, due = excluded.due, due_at = excluded.due_at, approximate = excluded.approximate,
-        consumer_group = excluded.consumer_group, functions = excluded.functions;
+        consumer_group = excluded.consumer_group, functions = excluded.functions, unpassed_canceled = excluded.unpassed_canceled,
+        unpassed_expired = excluded.unpassed_expired, changes_at = excluded.changes_at;
 END $$;
 
 /*
@@ -73,17 +74,22 @@ DECLARE
     c_many_attempts CONSTANT integer := 5;
     v_delay interval := (SELECT make_interval(secs => greatest(q.delayed_processing, q.window_buffer, 0)) FROM queen.queues q WHERE q.id = p_queue_id);
     v_hung_before timestamptz := p_at - interval '1 hour'; -- for a job without a timeout
+    v_has_cancellations boolean := (SELECT true FROM queen.log_cancellations k WHERE k.queue_id = p_queue_id LIMIT 1);
     v_hung bigint;
     r queen.task_counts;
 BEGIN
-    SELECT coalesce(sum(greatest(u.pending - x.canceled, 0)), 0), coalesce(sum(least(x.canceled, u.pending)), 0), coalesce(sum(u.running), 0),
-        coalesce(sum(u.retrying), 0), coalesce(sum(u.postponed), 0), coalesce(sum(u.failing), 0), coalesce(sum(u.failures), 0),
+    SELECT coalesce(sum(greatest(u.pending - x.canceled, 0)), 0), coalesce(sum(least(x.canceled, u.pending) + u.canceled + u.expired), 0),
+        coalesce(sum(u.running), 0), coalesce(sum(u.retrying), 0), coalesce(sum(u.postponed), 0), coalesce(sum(u.failing), 0), coalesce(sum(u.failures), 0),
         coalesce(sum(u.stuck), 0), coalesce(sum(greatest(u.due - x.canceled, 0)), 0),
-        min(u.due_at) FILTER (WHERE u.pending + u.retrying + u.postponed > x.canceled), count(*) > p_max_partitions, sum(u.hung)
-    INTO r.pending, r.canceled, r.running, r.retrying, r.postponed, r.failing, r.failures, r.stuck, r.due, r.due_at, r.approximate, v_hung
+        min(u.due_at) FILTER (WHERE u.pending + u.retrying + u.postponed > x.canceled), count(*) > p_max_partitions, sum(u.hung),
+        coalesce(sum(x.by_request + u.canceled), 0), coalesce(sum(x.unpassed - x.by_request + u.expired), 0), min(least(u.next_due_at, x.next_expiry))
+    INTO r.pending, r.canceled, r.running, r.retrying, r.postponed, r.failing, r.failures, r.stuck, r.due, r.due_at, r.approximate, v_hung,
+        r.unpassed_canceled, r.unpassed_expired, r.changes_at
     FROM queen._task_partitions(p_queue_id, p_group, p_max_partitions) p
     CROSS JOIN LATERAL (
         SELECT coalesce(sum(j.behind + j.jobs * (j.state = 'pending')::integer), 0) AS pending,
+            sum(j.behind + j.jobs * (j.state = 'pending')::integer) FILTER (WHERE (j.at <= (p.cursor).committed) IS NOT TRUE) AS above_cursor,
+            count(*) FILTER (WHERE j.state = 'canceled') AS canceled, count(*) FILTER (WHERE j.state = 'expired') AS expired,
             sum(j.jobs) FILTER (WHERE j.state = 'running') AS running,
             coalesce(sum(j.jobs) FILTER (WHERE j.state = 'retrying'), 0) AS retrying,
             coalesce(sum(j.jobs) FILTER (WHERE j.state = 'postponed'), 0) AS postponed,
@@ -93,22 +99,32 @@ BEGIN
                 OR j.behind > 0 AND (j.state IN ('running', 'retrying') AND j.failures >= c_many_attempts
                     OR j.stalled_since < v_hung_before)) AS stuck,
             count(*) FILTER (WHERE j.timed_out OR j.stalled_since < v_hung_before) AS hung,
-            sum(j.behind + j.jobs * (j.state <> 'running')::integer) FILTER (WHERE j.ready_at <= p_at) AS due, min(j.ready_at) AS due_at
+            sum(j.behind + j.jobs * (j.state <> 'running')::integer) FILTER (WHERE j.ready_at <= p_at) AS due, min(j.ready_at) AS due_at,
+            min(j.ready_at) FILTER (WHERE j.ready_at > p_at) AS next_due_at
         FROM (
-            SELECT y.*, CASE
-                WHEN y.at <= (p.cursor).committed THEN CASE WHEN y.state <> 'running' THEN y.due_at END
+            SELECT y.at, y.jobs, y.behind, coalesce(e.ending, y.state) AS state, y.error, y.failures, y.attempts, y.timed_out, y.stalled_since, CASE
+                WHEN y.at <= (p.cursor).committed THEN CASE WHEN y.state <> 'running' AND e.ending IS NULL THEN y.due_at END
                 WHEN y.state <> 'running' OR y.behind > 0 AND y.attempts <= 1 THEN (
                     SELECT CASE WHEN y.state = 'running' THEN s.at + (p_at - queen._clamp_time((p.cursor).lease_acquired_at))
                         ELSE greatest(s.at, y.due_at) END
                     FROM (SELECT queen._clamp_time(z.created_at) + v_delay FROM queen._segment_at((p.head).id, y.at) z) s (at)) END AS ready_at
-            FROM queen._unfinished_jobs(p.head, p.cursor, p_at) y OFFSET 0
+            FROM queen._unfinished_jobs(p.head, p.cursor, p_at) y
+            CROSS JOIN LATERAL (
+                SELECT CASE WHEN v_has_cancellations AND y.state = 'pending' AND y.at <= (p.cursor).committed THEN (
+                    SELECT min(CASE WHEN k.consumer_group IN ('', p_group) THEN 'canceled' WHEN k.expires_at <= p_at THEN 'expired' END)
+                    FROM queen.log_cancellations k WHERE k.partition_id = (p.head).id AND k."offset" = y.at) END OFFSET 0) e (ending)
+            OFFSET 0
         ) j
     ) u
     CROSS JOIN LATERAL (
-        SELECT count(DISTINCT k."offset") FILTER (WHERE k.consumer_group IN ('', p_group) OR k.expires_at <= p_at) AS canceled
+        SELECT count(DISTINCT k."offset") FILTER (WHERE k.consumer_group IN ('', p_group) OR k.expires_at <= p_at) AS canceled,
+            count(DISTINCT k."offset") FILTER (WHERE k.is_unstarted AND (k.consumer_group IN ('', p_group) OR k.expires_at <= p_at)) AS unpassed,
+            count(DISTINCT k."offset") FILTER (WHERE k.is_unstarted AND k.consumer_group IN ('', p_group)) AS by_request,
+            min(k.expires_at) FILTER (WHERE k.expires_at > p_at) AS next_expiry
         FROM (
-            SELECT * FROM queen.log_cancellations y
-            WHERE u.pending > 0 AND y.partition_id = (p.head).id AND y."offset" > (p.head).head_offset - u.pending::bigint LIMIT 10000) k
+            SELECT y.*, (y."offset" <= greatest((p.cursor).committed, (p.cursor).attempt_end)) IS NOT TRUE AS is_unstarted FROM queen.log_cancellations y
+            WHERE v_has_cancellations AND u.above_cursor > 0 AND y.partition_id = (p.head).id
+              AND y."offset" > (p.head).head_offset - u.above_cursor::bigint LIMIT 10000) k
     ) x
     WHERE p_max_partitions > 0;
     IF v_hung > 0 AND r.due > 0 AND v_hung >= (SELECT c.max_concurrency FROM queen._controls(p_queue_id, p_group) c) THEN

@@ -25,5 +25,5 @@ BEGIN
             FROM generate_series(r.since, r.until, v_step) s (at) ORDER BY s.at));
 END $$;
 COMMENT ON FUNCTION queen.get_task_history_v1(text, integer, uuid) IS
-'Returns the completed jobs, the failures and the percentiles of waiting and running time of a task, or of all the tenant''s '
-'tasks, for the last p_seconds (at most one day), in total and in steps. It ends at the last statistics refresh.';
+'Returns the jobs that have ended in each way, the failures and the percentiles of waiting and running time of a task, or of all '
+'the tenant''s tasks, for the last p_seconds (at most one day), in total and in steps. It ends at the last statistics refresh.';

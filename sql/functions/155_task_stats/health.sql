@@ -5,7 +5,7 @@
  *
  * To add a state, add a row here, to the table in docs/reference/counts.md and to the test task_health.sql.
  *
- * Bounds:    as _failing_jobs for the task and each of its functions, and as _restriction.
+ * Bounds:    as _failing_jobs for the task and each of its functions, as _expiring_jobs and as _restriction.
  */
 CREATE OR REPLACE FUNCTION queen._task_health(c queen.task_counts, p_paused boolean, p_without_worker boolean, p_at timestamptz)
 RETURNS queen._health
@@ -15,6 +15,7 @@ DECLARE
     c_number CONSTANT text := 'FM9,999,999,999,990';
     v_unfinished bigint := c.pending + c.running + c.retrying + c.postponed;
     v_failing bigint := queen._failing_jobs(c.queue_id, c.queue_id, c);
+    r_lost record := queen._expiring_jobs(c.queue_id);
     v_is_limited boolean;
     r queen._health;
 BEGIN
@@ -33,10 +34,14 @@ BEGIN
         (2, 'no_worker', p_without_worker AND v_unfinished > 0, v_unfinished, '%s waiting, and no worker has this task'),
         (3, 'failing', v_failing > 0, v_failing, '%s affected by failures'),
         (4, 'stuck', c.stuck > 0, c.stuck, '%s held up by a handler that hangs, or by an attempt that is repeated without success'),
-        (5, 'limited', v_is_limited, 0, NULL),
-        (6, 'late', r.delay_seconds > c_late_seconds, greatest(c.due, 1), '%s due, with a delay of ' || r.delay_seconds / 60 || ' minutes'),
-        (7, 'active', v_unfinished > 0, 0, NULL),
-        (8, 'idle', true, 0, NULL)
+        (5, 'late', r.delay_seconds > c_late_seconds AND v_is_limited IS NOT TRUE, greatest(c.due, 1),
+            '%s due, with a delay of ' || r.delay_seconds / 60 || ' minutes'),
+        (6, 'expiring', r_lost.expired + r_lost.deleted > 0, r_lost.expired + r_lost.deleted, concat_ws(', and ',
+            to_char(nullif(r_lost.expired, 0), c_number) || CASE r_lost.expired WHEN 1 THEN ' job has' ELSE ' jobs have' END || ' expired without a run',
+            'retention has deleted ' || to_char(nullif(r_lost.deleted, 0), c_number) || ' unfinished job' || CASE r_lost.deleted WHEN 1 THEN '' ELSE 's' END)),
+        (7, 'limited', v_is_limited, 0, NULL),
+        (8, 'active', v_unfinished > 0, 0, NULL),
+        (9, 'idle', true, 0, NULL)
     ) s (precedence, state, applies, affected, reason)
     WHERE s.applies
     ORDER BY s.precedence
@@ -54,13 +59,14 @@ END $$;
  * waits for its retry, and for five minutes after it has failed for good, unless its dead letter has been dealt with.
  * The rule for the last minute notices an outage of a busy task, whose earlier completions would still outweigh it.
  *
- * Bounds:    30 steps of task_history.
+ * Bounds:    30 steps of task_history, and as _failed_in_a_row.
  */
 CREATE OR REPLACE FUNCTION queen._failing_jobs(p_queue_id uuid, p_subject_id uuid, c queen.task_counts) RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     c_min_failures CONSTANT integer := 5;
     r record;
+    v_in_a_row bigint := queen._failed_in_a_row(p_queue_id, p_subject_id);
     v_jobs bigint;
 BEGIN
     SELECT coalesce(sum(h.completed), 0) AS completed, coalesce(sum(h.failed), 0) AS failed,
@@ -74,8 +80,73 @@ BEGIN
             SELECT s.dead_letter_messages FROM queen.stats s, queen.queues q
             WHERE s.queue_id = p_queue_id AND q.id = p_queue_id AND queen._keeps_dead_letters(q)));
     END IF;
-    v_jobs := coalesce(c.failing, 0) + r.failed;
-    RETURN CASE WHEN r.is_outage OR coalesce(c.failures, 0) + r.failed >= c_min_failures AND v_jobs > r.completed THEN v_jobs ELSE 0 END;
+    v_jobs := coalesce(c.failing, 0) + greatest(r.failed, v_in_a_row);
+    RETURN CASE WHEN r.is_outage OR (coalesce(c.failures, 0) + r.failed >= c_min_failures OR v_in_a_row > 0) AND v_jobs > r.completed
+        THEN v_jobs ELSE 0 END;
+END $$;
+
+/*
+ * Returns the jobs of a task or function that have failed for good since one last completed, without those whose dead
+ * letters have been dealt with. It returns 0 unless they were three, or had five attempts. A task that runs rarely, such as
+ * a periodic one, is thus still failing between its runs.
+ *
+ * Bounds:    1,000 entries of an index of dead letters.
+ */
+CREATE OR REPLACE FUNCTION queen._failed_in_a_row(p_queue_id uuid, p_subject_id uuid) RETURNS bigint
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r record;
+BEGIN
+    SELECT h.failed_since, coalesce(h.completed_at, '-infinity') AS completed_at INTO r FROM queen.task_history h
+    WHERE h.subject_id = p_subject_id AND h.step_seconds = 0 AND (h.failed_since >= 3 OR h.attempts_since >= 5);
+    IF NOT FOUND THEN
+        RETURN 0;
+    END IF;
+    RETURN least(r.failed_since, (
+        SELECT coalesce(nullif(n.letters, 1000), (SELECT s.dead_letter_messages FROM queen.stats s WHERE s.queue_id = q.id))
+        FROM queen.queues q, LATERAL (
+            SELECT count(*) FROM (
+                SELECT FROM queen.log_dlq d WHERE d.queue_id BETWEEN q.id AND q.id AND d.failed_at > r.completed_at
+                ORDER BY d.queue_id, d.failed_at LIMIT least(r.failed_since, 1000)) l) n (letters)
+        WHERE q.id = p_queue_id AND queen._keeps_dead_letters(q)));
+END $$;
+
+/*
+ * Returns the jobs of a task that have expired or been deleted unfinished, if that is a problem, and otherwise zeros. It is one
+ * if they were five in the last five minutes and a tenth of the completed ones, or three in the last day since a job completed.
+ *
+ * Bounds:    30 steps of task_history, and up to 96 since a job completed.
+ */
+CREATE OR REPLACE FUNCTION queen._expiring_jobs(p_queue_id uuid, OUT expired bigint, OUT deleted bigint)
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_completed_at timestamptz;
+BEGIN
+    SELECT h.completed_at INTO v_completed_at FROM queen.task_history h
+    WHERE h.subject_id = p_queue_id AND h.step_seconds = 0 AND h.expired + h.deleted > 0;
+    IF FOUND THEN
+        SELECT sum(h.expired), sum(h.deleted) INTO expired, deleted
+        FROM (VALUES
+            (10, statement_timestamp() - interval '5 minutes', 5),
+            (900, greatest(v_completed_at, statement_timestamp() - interval '1 day'), 3)
+        ) w (step, since, min_jobs)
+        CROSS JOIN LATERAL (SELECT * FROM queen.task_history x WHERE x.subject_id = p_queue_id AND x.step_seconds = w.step AND x.step_at > w.since OFFSET 0) h
+        GROUP BY w.step, w.min_jobs
+        HAVING sum(h.expired + h.deleted) >= greatest(w.min_jobs, sum(h.completed) / 10)
+        ORDER BY sum(h.expired + h.deleted) DESC LIMIT 1;
+    END IF;
+    expired := coalesce(expired, 0);
+    deleted := coalesce(deleted, 0);
+END $$;
+
+-- Returns how many jobs a problem affected at a recent count of the task whose group this is, or NULL if there was no such count.
+CREATE OR REPLACE FUNCTION queen._affected_jobs(p_queue_id uuid, p_group text) RETURNS bigint
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (
+        SELECT (queen._task_health(c, p_paused => false, p_without_worker => false, p_at => s.last_computed_at)).affected
+        FROM queen.task_counts c, LATERAL (SELECT x.last_computed_at FROM queen.stats x WHERE x.queue_id = c.queue_id OFFSET 0) s
+        WHERE c.queue_id = p_queue_id AND c.consumer_group = p_group AND s.last_computed_at > statement_timestamp() - interval '5 minutes');
 END $$;
 
 -- Reports whether a group is that of a task which had no problem at a recent count. The rules for consumer groups go by the
@@ -83,10 +154,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._is_healthy_task(p_queue_id uuid, p_group text) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN (
-        SELECT (queen._task_health(c, p_paused => false, p_without_worker => false, p_at => s.last_computed_at)).affected = 0
-        FROM queen.task_counts c, LATERAL (SELECT x.last_computed_at FROM queen.stats x WHERE x.queue_id = c.queue_id OFFSET 0) s
-        WHERE c.queue_id = p_queue_id AND c.consumer_group = p_group AND s.last_computed_at > statement_timestamp() - interval '5 minutes') IS TRUE;
+    RETURN (queen._affected_jobs(p_queue_id, p_group) = 0) IS TRUE;
 END $$;
 
 -- Returns the rows of _task_states with their counts and health. The function is inlined.
@@ -99,6 +167,12 @@ LANGUAGE sql STABLE AS $$
         SELECT s.*, (SELECT c FROM queen.task_counts c WHERE c.queue_id = s.queue_id) AS counts
         FROM queen._task_states(p_tenant_id) s WHERE p_queue IS NULL OR s.queue = p_queue OFFSET 0) t
     OFFSET 0
+$$;
+
+-- Returns the jobs for which a task needs workers now. Those of a paused task would not start.
+CREATE OR REPLACE FUNCTION queen._due_or_running(c queen.task_counts, p_paused boolean) RETURNS bigint
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT coalesce(c.running + CASE WHEN p_paused THEN 0 ELSE c.due END, 0)
 $$;
 
 -- Returns the unfinished jobs of a task or function by state, as the routes show them.

@@ -24,5 +24,5 @@ BEGIN
             FROM cause c ORDER BY c.jobs DESC, c.signature COLLATE "C", c.function_name LIMIT 50)));
 END $$;
 COMMENT ON FUNCTION queen.list_task_errors_v1(text, uuid) IS
-'Groups up to 1,000 retrying jobs of a task by signature: the error without ids, dates and numbers. Each cause has the '
+'Groups up to 1,000 retrying jobs of a task by signature: the error without ids, dates and numbers other than status codes. Each cause has the '
 'reference of the job that failed last.';

@@ -1,5 +1,6 @@
 /*
- * Returns the health of tasks for Prometheus. Of the tasks of different tenants that have the same name, it takes the worst.
+ * Returns the health of tasks for Prometheus. Of the tasks of different tenants that have the same name, it takes the worst,
+ * and adds up their jobs.
  *
  * Bounds:    as _task_states and _task_health; one row for each group, and the functions of p_max_rows tasks.
  */
@@ -13,19 +14,25 @@ BEGIN
     RETURN to_json(ARRAY(
         SELECT json_build_object('queue', t.queue, 'consumerGroup', t.consumer_group, 'state', (t.health).state,
             'affectedJobs', (t.health).affected, 'delaySeconds', (t.health).delay_seconds, 'otherLagSeconds', coalesce(v_lags -> t.queue, '0'),
+            'dueOrRunning', t.due_or_running, 'canceled', e.canceled, 'expired', e.expired, 'deleted', e.deleted,
             'functions', ARRAY(
                 SELECT json_build_object('name', h.function_name, 'completed', sum(h.completed), 'retried', sum(h.retried),
                     'failed', sum(h.failed), 'runSeconds', sum(h.run_seconds))
                 FROM queen.task_history h WHERE h.queue_id = ANY (t.queue_ids) AND h.function_name IS NOT NULL
                 GROUP BY h.function_name ORDER BY h.function_name LIMIT 200))
         FROM (
-            SELECT DISTINCT ON (x.queue) x.*, array_agg(x.queue_id) OVER (PARTITION BY x.queue) AS queue_ids
+            SELECT DISTINCT ON (x.queue) x.*, array_agg(x.queue_id) OVER (PARTITION BY x.queue) AS queue_ids,
+                sum(queen._due_or_running(x.counts, x.paused)) OVER (PARTITION BY x.queue) AS due_or_running
             FROM queen._judged_tasks(v_tenant) x ORDER BY x.queue, (x.health).affected DESC, (x.health).delay_seconds DESC) t
-        ORDER BY (t.health).affected DESC, t.lag_seconds DESC, t.queue
+        CROSS JOIN LATERAL (
+            SELECT coalesce(sum(h.canceled), 0) AS canceled, coalesce(sum(h.expired), 0) AS expired, coalesce(sum(h.deleted), 0) AS deleted
+            FROM queen.task_history h WHERE h.subject_id = ANY (t.queue_ids) AND h.step_seconds = 0) e
+        ORDER BY (t.health).affected DESC, t.due_or_running > 0 DESC, t.lag_seconds DESC, t.queue
         LIMIT greatest(p_max_rows, 0)));
 END $$;
 COMMENT ON FUNCTION queen.list_task_health_v1(integer) IS
-'Returns the health of up to p_max_rows tasks, the worst first, with the totals of the Django tasks that share their queues.';
+'Returns the health of up to p_max_rows tasks, the worst first, with their due or running jobs, the totals of those that have '
+'ended without a run, and the totals of the Django tasks that share their queues.';
 
 -- Returns an object with the highest lag of each queue among the groups that are neither paused nor the workers of a task.
 CREATE OR REPLACE FUNCTION queen._other_groups_lags(p_tenant_id uuid) RETURNS jsonb

@@ -49,10 +49,11 @@ BEGIN
                 'health', json_build_object('state', (t.health).state, 'affectedJobs', (t.health).affected, 'reason', (t.health).reason,
                     'delaySeconds', (t.health).delay_seconds),
                 'unfinished', queen._unfinished_document(t.counts),
+                'dueOrRunning', queen._due_or_running(t.counts, t.paused),
                 'functions', ARRAY(
                     SELECT json_build_object('name', f.name, 'failingJobs', queen._failing_jobs(t.queue_id, f.subject_id, f.counts),
                         'unfinished', queen._unfinished_document(f.counts),
-                        'recent', queen._task_activity(f.subject_id, r_window.step, r_window.since, r_window.until))
+                        'recent', queen._task_activity(f.subject_id, r_window.step, r_window.since, r_window.until) - '{canceled,expired,deleted}'::text[])
                     FROM queen._task_functions(t.queue_id, (t.counts).functions) f))
                 ORDER BY t.rank, t.queue COLLATE "C"),
             array_agg(queen._page_cursor(p_sort, t.rank, t.queue, '') ORDER BY t.rank, t.queue COLLATE "C"),

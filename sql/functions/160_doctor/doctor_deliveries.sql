@@ -11,7 +11,7 @@
 CREATE OR REPLACE FUNCTION queen._doctor_deliveries(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$
     SELECT
-        'stuck partition', 'warning',
+        'stuck partition', queen._detail_severity(s.queue, s.consumer_group),
         format('group %s on partition %s of %s', s.consumer_group, s.partition, queen._queue_label(s.queue)),
         format('the group is stuck: the message at offset %s was delivered %s times and blocks the messages after it. '
             '%s%sFix the consumer, or run %s', o.at, s.attempt_count,

@@ -8,7 +8,8 @@
 CREATE OR REPLACE FUNCTION queen._doctor_leases(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$
     SELECT
-        CASE WHEN s.is_stuck THEN 'stuck partition' ELSE 'long lease' END, 'warning',
+        CASE WHEN s.is_stuck THEN 'stuck partition' ELSE 'long lease' END,
+        CASE WHEN s.is_stuck THEN queen._detail_severity(s.queue, s.consumer_group) ELSE 'warning' END,
         format('group %s on partition %s of %s', s.consumer_group, s.partition, queen._queue_label(s.queue)),
         queen._describe_lease(s.worker_name, s.lease_acquired_at, s.lease_expires_at, nullif(s.reason, 'deliveries'), o.at),
         CASE WHEN s.is_stuck THEN queen._dead_letter_statement(s.queue, s.consumer_group, s.partition, o.at)

@@ -7,7 +7,8 @@
 CREATE OR REPLACE FUNCTION queen._doctor_open_leases(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$
     SELECT
-        CASE WHEN s.reason IS NOT NULL THEN 'stuck message' ELSE 'long lease' END, 'warning',
+        CASE WHEN s.reason IS NOT NULL THEN 'stuck message' ELSE 'long lease' END,
+        CASE WHEN s.reason IS NOT NULL THEN queen._detail_severity(s.queue, s.consumer_group) ELSE 'warning' END,
         format('group %s on partition %s of %s', s.consumer_group, s.partition, queen._queue_label(s.queue)),
         queen._describe_lease(s.worker_name, s.leased_at, s.due_at, s.reason, s.offsets[1]),
         CASE WHEN s.reason IS NOT NULL
@@ -48,7 +49,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._doctor_open_deliveries(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$
     SELECT
-        'stuck message', 'warning', format('group %s on %s', s.consumer_group, queen._queue_label(s.queue)),
+        'stuck message', queen._detail_severity(s.queue, s.consumer_group), format('group %s on %s', s.consumer_group, queen._queue_label(s.queue)),
         format('%s been delivered five times or more. %s The message at offset %s of partition %s was delivered %s times. '
             '%s%sFix the consumer, or run %s',
             queen._pluralize(s.messages, 'message') || CASE WHEN s.messages = 1 THEN ' has' ELSE ' have' END,

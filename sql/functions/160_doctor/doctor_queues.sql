@@ -1,5 +1,5 @@
 /*
- * Reports inactive groups that prevent the deletion of consumed messages.
+ * Reports inactive groups that prevent the deletion of consumed messages. _doctor_task_health reports those of tasks.
  *
  * Isolation: any; one statement.
  * Bounds:    partitions x groups of the queues with completedRetentionSeconds; segment lookups for inactive groups. Of a
@@ -19,14 +19,9 @@ SET work_mem = '32MB' AS $$
     )
     SELECT
         'stuck group', 'warning', format('group %s on %s', g.consumer_group, queen._queue_label(g.queue)),
-        format('inactive since %s; it keeps %s of %s from being deleted as consumed. %s',
-            queen._utc(g.active_at), g.about || queen._pluralize(g.behind, 'message'),
-            queen._pluralize(g.partitions, 'partition'), CASE WHEN queen._runs_task(g.queue, g.consumer_group)
-                THEN 'Start a worker for the task, or cancel its jobs' ELSE 'Restart or delete the group' END),
-        -- The deletion of a task's group would repeat its completed jobs.
-        CASE WHEN NOT queen._runs_task(g.queue, g.consumer_group) THEN
-            format('SELECT queen.delete_consumer_group_v1(%L, %L%s);', g.consumer_group, (g.queue).name,
-                queen._tenant_argument(g.queue)) END
+        format('inactive since %s; it keeps %s of %s from being deleted as consumed. Restart or delete the group',
+            queen._utc(g.active_at), g.about || queen._pluralize(g.behind, 'message'), queen._pluralize(g.partitions, 'partition')),
+        format('SELECT queen.delete_consumer_group_v1(%L, %L%s);', g.consumer_group, (g.queue).name, queen._tenant_argument(g.queue))
     FROM (
         SELECT
             q.id, q AS queue, p.consumer_group, q.group_idle_seconds,
@@ -65,9 +60,10 @@ SET work_mem = '32MB' AS $$
         WHERE s.oldest_pending_at < clock_timestamp() - q.completed_retention_seconds * interval '1 s'
     ) g
     WHERE g.active_at < clock_timestamp() - p_stuck AND coalesce(g.leased_until < clock_timestamp(), true)
-      AND queen._restriction(g.id, g.consumer_group) IS NULL
+      AND queen._restriction(g.id, g.consumer_group) IS NULL AND NOT queen._runs_task(g.queue, g.consumer_group)
+      AND g.consumer_group IS DISTINCT FROM queen._task_group(g.id)
       -- A group that has been idle for longer than groupIdleSeconds no longer delays retention.
-      AND NOT (g.group_idle_seconds > 0 AND g.consumer_group IS DISTINCT FROM queen._task_group(g.id)
+      AND NOT (g.group_idle_seconds > 0
           AND queen._is_idle(g.id, g.consumer_group, clock_timestamp() - g.group_idle_seconds * interval '1 s', true))
 $$;
 

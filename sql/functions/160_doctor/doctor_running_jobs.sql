@@ -7,7 +7,7 @@
 CREATE OR REPLACE FUNCTION queen._doctor_hung_jobs(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$
     SELECT
-        'hung jobs', 'warning', format('group %s on %s', c.consumer_group, queen._queue_label(q)),
+        'hung jobs', queen._detail_severity(q, c.consumer_group), format('group %s on %s', c.consumer_group, queen._queue_label(q)),
         format('hung jobs count toward its maxConcurrency of %s, so fewer others can start, or none. %s Or run the statements, '
             'which end the jobs and free their places while the handlers go on', c.max_concurrency, h.explanation),
         h.statements

@@ -37,9 +37,9 @@ LANGUAGE sql IMMUTABLE AS $$
         -- Reuses plans, where planning would cost more than execution, as in a function that is called for each
         -- partition.
         ('generic_plans', '{plan_cache_mode=force_generic_plan}', ARRAY[
-            '_changed_ranges', '_count_open', '_count_open_backlog', '_count_range', '_count_retrying',
+            '_affected_jobs', '_changed_ranges', '_count_endings', '_count_open', '_count_open_backlog', '_count_range', '_count_retrying',
             '_count_task', '_count_written', '_estimate_retrying', '_first_open', '_fold_attempts', '_has_open_lease',
-            '_is_healthy_task', '_kv_execute', '_lag_limit', '_leased_cursors', '_limited_until', '_matching_offsets',
+            '_kv_execute', '_lag_limit', '_leased_cursors', '_limited_until', '_matching_offsets',
             '_message_states', '_open_cursor', '_push', '_queue_totals', '_ranked_ranges', '_ready_priorities', '_refresh_range',
             '_sample_partitions', '_scan_consumed', '_scan_sizes', '_stalled_since', '_stored_groups', '_task_activity',
             '_task_health', '_too_large_to_count', '_too_large_to_scan', '_unfinished_partitions', 'continue_group_reset_v1',
@@ -89,7 +89,8 @@ LANGUAGE sql IMMUTABLE AS $$
 
         -- A bitmap scan would read a whole range or queue before a limit applies.
         ('no_bitmaps', '{enable_bitmapscan=off}', ARRAY[
-            '_count_task', '_count_written', '_fold_attempts', '_is_healthy_task', '_is_wide', '_matching_partitions', '_newest_partitions',
+            '_affected_jobs', '_count_endings',
+            '_count_task', '_count_written', '_fold_attempts', '_is_wide', '_matching_partitions', '_newest_partitions',
             '_reset_step', '_sample_partitions', '_scan_consumed', '_searched_partitions', '_store_jobs', '_task_health', '_watermark_since',
             'list_timer_queues_v1', 'log_find_pushes_v2', 'log_reclaim_step_v1', 'log_request_announcements_v1', 'log_seconds_until_timer_v1', 'read_v2']),
 
@@ -128,7 +129,7 @@ LANGUAGE sql IMMUTABLE AS $$
         -- For helpers that look up the rows of each queue or partition by index, even if their caller has
         -- many_queues. Statistics from a time with one queue would make the planner scan all rows for each queue.
         ('nested_lookups', '{enable_nestloop=on, enable_seqscan=off}', ARRAY[
-            '_changed_ranges', '_count_task', '_doctor_retention', '_fold_attempts', '_group_holds', '_is_healthy_task',
+            '_affected_jobs', '_changed_ranges', '_count_endings', '_count_task', '_doctor_retention', '_fold_attempts', '_group_holds',
             '_leased_cursors', '_measure_ranges',
             '_status_leases', '_stored_groups', '_task_activity', '_task_health', '_too_large_to_count', '_too_large_to_scan']),
 
@@ -145,7 +146,7 @@ LANGUAGE sql IMMUTABLE AS $$
             'get_queue_v1', 'get_retention_preview_v1', 'get_retention_series_v1', 'get_schedule_backlog_v1',
             'get_stats_history_v1', 'get_status_v1', 'get_stream_state_v1', 'get_system_metrics_v1',
             'get_task_history_v1', 'get_worker_metrics_v1', 'get_workload_v1', 'kv_delete_v1', 'kv_get_v1',
-            'kv_incr_v1', 'kv_put_if_v1', 'list_consumer_groups_v1', 'list_dead_letters_v1', 'list_group_pins_v1',
+            'kv_incr_v1', 'kv_put_if_v1', 'list_consumer_groups_v1', 'list_dead_letters_v1', 'list_group_activity_v1', 'list_group_pins_v1',
             'list_group_stats_v1', 'list_group_status_v1', 'list_lag_v1', 'list_lagging_partitions_v1',
             'list_limited_partitions_v1', 'list_messages_v1', 'list_namespaces_v1', 'list_partition_pins_v1',
             'list_partition_status_v1', 'list_partitions_v1', 'list_queue_metrics_v1', 'list_queue_stats_v1',

@@ -16,7 +16,7 @@ LANGUAGE sql STABLE AS $$
                 'get_queue_status_v1', 'get_queue_v1', 'get_replication_v1', 'get_retention_preview_v1',
                 'get_retention_series_v1', 'get_schedule_v1', 'get_stats_history_v1', 'get_status_v1',
                 'get_stream_state_v1', 'get_task_history_v1', 'get_timeline_v1', 'get_timer_headers_v1', 'get_timer_v1', 'get_workload_v1',
-                'kv_get_v1', 'kv_list_v1', 'list_consumer_groups_v1', 'list_dead_letters_v1', 'list_definitions_v1', 'list_group_pins_v1',
+                'kv_get_v1', 'kv_list_v1', 'list_consumer_groups_v1', 'list_dead_letters_v1', 'list_definitions_v1', 'list_group_activity_v1', 'list_group_pins_v1',
                 'list_group_stats_v1', 'list_jobs_v1', 'list_kv_namespaces_v1', 'list_kv_quotas_v1',
                 'list_lagging_partitions_v1', 'list_limited_partitions_v1', 'list_messages_v1', 'list_namespaces_v1',
                 'list_newest_jobs_v1', 'list_partition_pins_v1', 'list_partitions_v1', 'list_queue_stats_v1', 'list_queues_v1',

@@ -29,6 +29,8 @@ BEGIN
     PERFORM pg_temp.why('a', 1, 'behind: %, which has its next attempt at 2%');
     UPDATE queen.workers SET reported_at = now() - interval '2 minutes';
     UPDATE queen.group_activity SET popped_at = now() - interval '2 minutes';
+    PERFORM pg_temp.why('a', 0, 'backoff: %'), pg_temp.why('a', 1, 'behind: %');
+    PERFORM queen.retry_job_v1((pg_temp.job('a', 0)).reference);
     PERFORM pg_temp.why('a', 0, 'no_worker: %');
 
     -- A worker of release 5 does not report, and does not pop while it is busy.

@@ -3,6 +3,12 @@ BEGIN;
 \ir ../lib/ack.sql
 \ir ../lib/unordered.sql
 \ir ../lib/enqueue.sql
+CREATE FUNCTION pg_temp.warning(p_queue text) RETURNS text LANGUAGE sql AS $$
+    UPDATE queen.group_activity SET last_active_at = last_active_at - interval '3 min' WHERE popped_at IS NULL;
+    SELECT queen.log_refresh_all_stats_v1(true);
+    SELECT d.finding FROM queen._doctor_task_health(NULL) d WHERE d.severity = 'warning' AND d.object = 'queue ' || p_queue
+$$;
+
 DO $$
 DECLARE
     v_queue text;
@@ -15,12 +21,12 @@ BEGIN
     PERFORM queen.delete_queue_v1('deleted');
     FOREACH v_queue IN ARRAY '{new,configured,deleted,conflating,shared,read,old}'::text[] LOOP
         PERFORM pg_temp.enqueue(v_queue, 1, '[{"partition": "k"}]');
-        ASSERT NOT EXISTS (SELECT FROM queen._doctor_unstarted_tasks(NULL)) OR v_queue IN ('shared', 'read'), 'a worker has time to start';
+        ASSERT pg_temp.warning(v_queue) IS NULL OR v_queue IN ('shared', 'read'), 'a worker has time to start';
         PERFORM queen.configure_queue_v1(v_queue, '{"retentionEnabled": true, "completedRetentionSeconds": 60, "groupIdleSeconds": 300}');
         PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v1(v_queue, 1, 'audit', p_auto_ack => true, p_subscription_mode => 'all')), 1, v_queue);
         PERFORM queen.log_retention_step_v1(p.id, p_completed_before => now() + interval '2 days') FROM queen.log_partitions p;
         PERFORM pg_temp.is(pg_temp.job_states(v_queue), 'pending', v_queue);
-        PERFORM pg_temp.is((SELECT d.object FROM queen._doctor_unstarted_tasks(NULL) d), 'queue ' || v_queue, 'the doctor');
+        ASSERT pg_temp.warning(v_queue) LIKE '%It has never had one. Start one, or delete its group %', v_queue;
         PERFORM pg_temp.is(pg_temp.run_all(v_queue), '1', v_queue);
         PERFORM queen.log_retention_step_v1(p.id, p_completed_before => now() + interval '2 days') FROM queen.log_partitions p;
         PERFORM pg_temp.is(pg_temp.job_states(v_queue), 'unknown', v_queue);

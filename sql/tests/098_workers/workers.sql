@@ -217,7 +217,7 @@ BEGIN
 END $$;
 ROLLBACK TO empty;
 
-DO $$ -- the list of workers, and a task and a schedule that have been removed from the code
+DO $$ -- the list of workers, and a schedule that has been removed from the code
 DECLARE
     v_id uuid := gen_random_uuid();
 BEGIN
@@ -227,22 +227,19 @@ BEGIN
     PERFORM queen.log_report_worker_v1(v_id, 'earlier', '[{"queue": "removed", "definition": {}, "running": 2}]',
         '[{"queue": "q", "name": "removed"}, {"queue": "q", "name": "paused"}]', true, NULL);
     ASSERT queen.list_workers_v1()::jsonb @> '{"workers": [{"name": "earlier", "tasks": [{"queue": "removed", "running": 2}]}]}';
-    PERFORM queen.log_refresh_all_stats_v1();
-    UPDATE queen.stats SET oldest_pending_at = oldest_pending_at - interval '10 min';
     PERFORM pg_temp.run('6 min');
     ASSERT queen.list_workers_v1() ->> 'workers' = '[]';
     PERFORM pg_temp.run('4 min', '{}');
     ASSERT NOT EXISTS (SELECT FROM queen.doctor_v1() WHERE check_name = 'workers'), 'after an outage, other workers have time to return';
     PERFORM pg_temp.run('2 min', '{}');
     ASSERT ARRAY(SELECT object || ' ' || left(finding, 38) FROM queen.doctor_v1() WHERE check_name = 'workers')
-        = ARRAY['queue q no worker declares schedule "removed" ', 'queue removed jobs are waiting, but no worker has th'];
+        = ARRAY['queue q no worker declares schedule "removed" '];
     ASSERT json_array_length(queen.log_report_worker_v1(gen_random_uuid(), 'w', '[]', '[]', true, NULL) -> 'warnings') = 0, 'other programs';
     ASSERT queen.log_report_worker_v1(gen_random_uuid(), 'w', '[{"queue": "q", "definition": {}, "running": 0}]', '[]', true, NULL)
         ->> 'warnings' LIKE '%no worker declares schedule%', 'a worker hears of its own tasks';
     PERFORM queen.log_forget_groups_step_v1();
     ASSERT NOT queen.log_remove_worker_v1(v_id, NULL), 'maintenance deletes the row of a worker that has crashed';
 
-    PERFORM queen.pop_v1('removed'); -- as a worker of release 5 does
     PERFORM queen.log_report_worker_v1(v_id, 'later', '[]', '[{"queue": "q", "name": "removed"}]', true, NULL);
     ASSERT NOT EXISTS (SELECT FROM queen.doctor_v1() WHERE check_name = 'workers'), 'the warnings end when workers return';
 END $$;

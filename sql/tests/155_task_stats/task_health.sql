@@ -39,6 +39,7 @@ BEGIN
     UPDATE queen.log_segments SET created_at = created_at - p WHERE partition_id = ANY (v_ids);
     UPDATE queen.log_partitions SET oldest_live_at = oldest_live_at - p WHERE id = ANY (v_ids);
     UPDATE queen.ended_attempts SET ended_at = ended_at - p WHERE outcomes[1].partition_id = ANY (v_ids);
+    UPDATE queen.log_dlq SET failed_at = failed_at - p WHERE partition_id = ANY (v_ids);
     UPDATE queen.log_open_messages SET due_at = due_at - p, leased_at = leased_at - p, last_error_at = last_error_at - p, stalled_since = stalled_since - p
     WHERE partition_id = ANY (v_ids);
     UPDATE queen.log_consumers SET next_due = next_due - p, retry_at = retry_at - p, lease_acquired_at = lease_acquired_at - p,
@@ -59,6 +60,19 @@ CREATE FUNCTION pg_temp.retry() RETURNS void LANGUAGE sql AS $$
     SELECT FROM queen.retry_job_v1(queen.list_newest_jobs_v1(jsonb_build_object('task', pg_temp.q()), 1) #>> '{jobs,0,reference}')
 $$;
 CREATE FUNCTION pg_temp.retry_all() RETURNS void LANGUAGE sql AS $$ SELECT FROM queen.retry_jobs_step_v1(jsonb_build_object('queue', pg_temp.q())) $$;
+-- Runs a job each night, as a schedule would.
+CREATE FUNCTION pg_temp.nights(p_nights integer, p_end text, p_name text DEFAULT NULL) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    FOR i IN 1 .. p_nights LOOP
+        PERFORM CASE WHEN p_name IS NULL THEN pg_temp.add(1) ELSE pg_temp.call(1, p_name) END, pg_temp.work(1, p_end), pg_temp.wait('1 day');
+    END LOOP;
+END $$;
+CREATE FUNCTION pg_temp.delete_letters(p_last_days integer) RETURNS void LANGUAGE sql AS $$
+    SELECT FROM queen.delete_dead_letters_step_v1(pg_temp.q(), p_from => now() - p_last_days * interval '1 day 1 min')
+$$;
+CREATE FUNCTION pg_temp.expire(p_jobs integer) RETURNS void LANGUAGE sql AS $$
+    SELECT FROM queen.enqueue_many_v1(pg_temp.q(), array_fill('1'::json, ARRAY[p_jobs]), '{"partition": "late", "expiresAt": "2020-01-01T00:00:00Z"}')
+$$;
 CREATE FUNCTION pg_temp.pause() RETURNS void LANGUAGE sql AS $$ SELECT FROM queen.pause_queue_v1(pg_temp.q()) $$;
 
 CREATE TEMP TABLE situation (name text, state text, affected integer, definition jsonb, steps text);
@@ -76,6 +90,13 @@ INSERT INTO situation VALUES
     ('a job that polls', 'active', 0, '{"ordered": true}', $$add(3); poll()$$),
     ('a job that polls again', 'active', 0, '{}', $$add(1); poll(); work(1, 'run')$$),
     ('a nightly task by day', 'idle', 0, '{}', $$add(1); work(1, 'completed'); wait('12 h'); stop()$$),
+    ('postponed without a worker', 'active', 0, '{}', $$add(1); wait('2 days'); work(1, 'postpone'); wait('2 h'); stop()$$),
+    ('a key is postponed without a worker', 'active', 0, '{"ordered": true}', $$add(3); work(1, 'postpone'); wait('2 h'); stop()$$),
+    ('a back-off without a worker', 'active', 0, '{}', $$add(1); work(1, 'failed'); wait('30 min'); stop()$$),
+    ('two bad nights', 'idle', 0, '{}', $$nights(1, 'completed'); nights(2, 'dlq')$$),
+    ('bad nights that are over', 'idle', 0, '{}', $$nights(7, 'dlq'); nights(1, 'completed')$$),
+    ('bad nights that are dealt with', 'idle', 0, '{}', $$nights(2, 'dlq'); nights(1, 'completed'); nights(3, 'dlq'); delete_letters(3)$$),
+    ('a few jobs expire', 'idle', 0, '{}', $$add(200); work(200, 'completed'); expire(9)$$),
     ('an outage that is over', 'idle', 0, '{}', $$add(20); work(20, 'failed'); wait('61 min'); work(20, 'completed')$$),
     ('a pause', 'paused', 0, '{}', $$add(20); work(1, 'completed'); pause(); wait('1 h'); stop()$$),
     ('a backlog under a rate limit', 'limited', 0, '{"rateLimit": {"messages": 2, "perSeconds": 3600}}', $$add(50); work(2, 'completed'); wait('1 h')$$),
@@ -84,6 +105,9 @@ INSERT INTO situation VALUES
     ('all jobs wait for a retry', 'failing', 300, '{}', $$add(300); work(200, 'failed'); work(100, 'failed'); wait('30 min')$$),
     ('all jobs fail for good', 'failing', 8, '{"retryLimit": 0}', $$add(8); work(8, 'failed')$$),
     ('a nightly job keeps failing', 'failing', 1, '{}', $$add(1); fail_often(); wait('30 min')$$),
+    ('every night fails for good', 'failing', 7, '{}', $$nights(1, 'completed'); nights(7, 'dlq')$$),
+    ('every night fails for one Django task', 'failing', 3, '{}', $$nights(3, 'dlq', 'n.bad'); nights(1, 'completed', 'n.good')$$),
+    ('a nightly job has used up its retries', 'failing', 1, '{"retryLimit": 4}', $$add(1); fail_often(); wait('12 h')$$),
     ('a busy task begins to fail', 'failing', 12, '{}', $$add(112); work(100, 'completed'); wait('2 min'); work(12, 'failed')$$),
     ('one of two Django tasks fails', 'failing', 6, '{}', $$call(30, 'a.good'); call(6, 'a.bad'); work(30, 'completed'); work(6, 'failed')$$),
     ('a handler outlives its timeout', 'stuck', 1, '{}', $$add(1); work(1, 'hang')$$),
@@ -93,6 +117,10 @@ INSERT INTO situation VALUES
     ('a hung handler before a backlog', 'stuck', 49, '{}', $$add(50); work(1, 'hang'); wait('20 min')$$),
     ('too few workers', 'late', 39, '{}', $$add(40); work(1, 'run'); wait('6 min')$$),
     ('a key that falls behind', 'late', 9, '{"ordered": true}', $$add(10); wait('6 min'); work(1, 'run')$$),
+    ('most jobs expire', 'expiring', 352, '{}', $$add(43); work(43, 'completed'); expire(352)$$),
+    ('every job expires', 'expiring', 3, '{}', $$expire(3); stop()$$),
+    ('a postponed job is due', 'no_worker', 1, '{}', $$add(1); work(1, 'postpone'); wait('5 h'); stop()$$),
+    ('never a worker', 'no_worker', 2, '{}', $$add(2); wait('2 days'); stop()$$),
     ('no worker', 'no_worker', 3, '{}', $$add(3); wait('6 min'); stop()$$);
 
 DO $$
@@ -111,7 +139,7 @@ BEGIN
         END LOOP;
     END LOOP;
     PERFORM queen.log_refresh_all_stats_v1(true);
-    CREATE TEMP TABLE finding AS SELECT * FROM queen.doctor_v1() d WHERE d.check_name <> 'paused';
+    CREATE TEMP TABLE finding AS SELECT * FROM queen.doctor_v1(p_stuck_seconds => 60) d WHERE d.check_name NOT IN ('paused', 'old job');
     CREATE TEMP TABLE task AS SELECT * FROM jsonb_array_elements(queen.list_task_stats_v1(p_sort => 'health')::jsonb -> 'tasks') WITH ORDINALITY u (t, place);
     CREATE TEMP TABLE metric AS SELECT * FROM jsonb_array_elements(queen.list_task_health_v1()::jsonb) u (m);
     CREATE TEMP TABLE groups AS SELECT * FROM queen.group_status;
@@ -119,11 +147,13 @@ BEGIN
         v := jsonb_build_object('state', s.state, 'affectedJobs', s.affected);
         PERFORM pg_temp.is((SELECT (t -> 'health') - '{reason,delaySeconds}'::text[] FROM task WHERE t ->> 'queue' = s.name), v, s.name);
         ASSERT (SELECT m @> v AND m -> 'otherLagSeconds' = '0' FROM metric WHERE m ->> 'queue' = s.name), s.name;
+        ASSERT (SELECT (t -> 'withoutWorker')::boolean FROM task WHERE t ->> 'queue' = s.name) = (s.state = 'no_worker'), s.name;
         IF s.affected = 0 THEN
             PERFORM pg_temp.is(ARRAY(SELECT f.finding FROM finding f WHERE f.object LIKE '%queue ' || s.name), '{}', s.name);
             ASSERT NOT EXISTS (SELECT FROM groups g WHERE g.queue = s.name AND g.group_state IN ('stuck', 'lagging')), s.name;
         ELSE
-            ASSERT (SELECT f.severity = 'warning' AND f.finding LIKE s.state || ': ' || s.affected || ' job%' FROM finding f
+            PERFORM pg_temp.is(ARRAY(SELECT f.check_name FROM finding f WHERE f.severity = 'warning' AND f.object LIKE '%queue ' || s.name), '{task health}', s.name);
+            ASSERT (SELECT f.finding LIKE s.state || ': ' || s.affected || ' job%' FROM finding f
                 WHERE f.check_name = 'task health' AND f.object = 'queue ' || s.name), s.name;
         END IF;
         PERFORM pg_temp.is(jsonb_build_object('pending', c.pending, 'running', c.running, 'retrying', c.retrying + c.postponed, 'canceled', c.canceled,
@@ -132,7 +162,7 @@ BEGIN
     END LOOP;
     ASSERT ARRAY(SELECT (t #> '{health,affectedJobs}')::integer FROM task ORDER BY place) = ARRAY(SELECT affected FROM situation ORDER BY 1 DESC);
     v := queen.count_task_jobs_v1();
-    ASSERT v @> '{"postponed": 29, "retrying": 332, "running": 10, "deadLetters": 8, "approximate": false}', v;
+    ASSERT v @> '{"postponed": 31, "retrying": 333, "running": 10, "deadLetters": 30, "approximate": false}', v;
 
     -- A retrying job has its cause and its stack trace, and a postponed one says so.
     v := queen.list_task_errors_v1('all jobs wait for a retry');

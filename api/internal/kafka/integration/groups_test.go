@@ -65,6 +65,25 @@ func (b *broker) stable(members int) (group kadm.DescribedGroup) {
 
 func (b *broker) generation() int { return b.QueryInt(`SELECT generation FROM queen.kafka_groups`) }
 
+func TestAGroupCountsInTheMetrics(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	b.createTopic("t", 1)
+	b.pushNumbers(0, 1, 3)
+	b.consume(b.member(), "1", "2", "3")
+	b.Exec(`UPDATE queen.group_activity SET last_active_at = now() - interval '1 hour'`)
+	b.Await("a heartbeat shows that the group is active", func() bool {
+		return b.QueryInt(`SELECT count(*) FROM queen.group_activity WHERE last_active_at > now() - interval '1 minute'`) > 0
+	})
+	b.RefreshStats()
+	b.FlushMetrics()
+	families := b.Scrape()
+	require.EqualValues(t, 3, apitest.Sample(t, families, "queen_process_pop_messages_total"))
+	require.EqualValues(t, 3, apitest.Sample(t, families, "queen_queue_pop_messages_per_minute", "queue=t"))
+	require.EqualValues(t, 3, apitest.Sample(t, families, "queen_group_consumed_messages_total", "queue=t", "group=g"))
+	require.Less(t, apitest.Sample(t, families, "queen_group_idle_seconds", "queue=t", "group=g"), 300.0)
+}
+
 func TestConsumersOfTwoServersShareAndHandOverPartitions(t *testing.T) {
 	t.Parallel()
 	for _, balancer := range []kgo.GroupBalancer{kgo.RangeBalancer(), kgo.CooperativeStickyBalancer()} {

@@ -94,3 +94,48 @@ func TestSeriesOfJobs(t *testing.T) {
 	require.Equal(t, http.StatusNotFound, ts.Get("/api/v1/stats/task-history?queue=absent").Status)
 	require.Equal(t, http.StatusBadRequest, ts.Get("/api/v1/stats/tasks?sort=size").Status)
 }
+
+// No server sees a consumer that uses SQL, so the alert and the count must come from the database.
+func TestConsumersThatUseSQLCount(t *testing.T) {
+	t.Parallel()
+	rules, err := os.ReadFile("../../../alerts.yaml")
+	require.NoError(t, err)
+	rule := regexp.MustCompile(`RegentNobodyConsumes\s+expr: (.*)`).FindStringSubmatch(string(rules))[1]
+	require.Contains(t, rule, "(queen_group_idle_seconds) > 300")
+	require.NotContains(t, rule, "pop_messages")
+
+	ts := withoutScrapeCache(apitest.NewServer(t))
+	const consume = `SELECT queen.pop_v2('events', $1, $2, p_auto_ack => true, p_subscription_mode => 'all')`
+	ts.Exec(`SELECT queen.push_many_v2('events', '{1,2,3,4}', '{p}')`)
+	ts.Exec(consume, 1, "stopped")
+	ts.Exec(consume, 1, "polling")
+	ts.Exec(`SELECT queen.pop_v2('events', 1, 'slow', p_lease_seconds => 7200, p_subscription_mode => 'all')`)
+	ts.Exec(`UPDATE queen.group_activity SET last_active_at = now() - interval '1 hour'`)
+	ts.Exec(consume, 2, "polling")
+	ts.RefreshStats()
+	// The cursors, which have the counts of a group, go with their partition.
+	ts.Exec(`UPDATE queen.log_consumers SET total_consumed = 0`)
+	ts.RefreshStats()
+	ts.Exec(consume, 1, "polling")
+	ts.RefreshStats()
+	families := ts.Scrape()
+	for group, consumed := range map[string]int{"stopped": 1, "polling": 4, "slow": 0} {
+		require.EqualValues(t, consumed, apitest.Sample(t, families, "queen_group_consumed_messages_total", "queue=events", "group="+group), group)
+		require.Equal(t, group == "stopped", apitest.Sample(t, families, "queen_group_idle_seconds", "queue=events", "group="+group) > 300, group)
+	}
+}
+
+func TestSeriesOfDueAndDroppedJobs(t *testing.T) {
+	t.Parallel()
+	ts := withoutScrapeCache(apitest.NewServer(t))
+	ts.Exec(`SELECT queen.define_job_queue_v1(q, '{}') FROM unnest('{task,idle}'::text[]) q`)
+	ts.Exec(`SELECT queen.enqueue_many_v1('task', '{1,2,3,4,5}', '[{}, {}, {"delayMs": 3600000}, {"delayMs": 3600000}, {"expiresAt": "2020-01-01T00:00:00Z"}]')`)
+	ts.Exec(`SELECT queen.cancel_jobs_step_v1('{"task": "task", "state": "scheduled"}')`)
+	ts.RefreshStats()
+	families := ts.Scrape()
+	require.EqualValues(t, 2, apitest.Sample(t, families, "queen_jobs_due_or_running", "queue=task"))
+	require.Zero(t, apitest.Sample(t, families, "queen_jobs_due_or_running", "queue=idle"), "an autoscaler needs a value")
+	for reason, want := range map[string]int{"canceled": 2, "expired": 1, "deleted": 0} {
+		require.EqualValues(t, want, apitest.Sample(t, families, "queen_jobs_dropped_total", "queue=task", "reason="+reason), reason)
+	}
+}

@@ -1,0 +1,102 @@
+-- A job that is canceled or has expired has ended, but it gets its outcome only when a pop passes it. Without a worker or
+-- during a pause, that can be days later. The refresh therefore counts such jobs as soon as it finds them, and keeps their
+-- number in task_endings, so that their outcomes do not count again.
+
+-- Leaves an event of a task for the statistics refresh, which ignores it if the queue has no task.
+CREATE OR REPLACE FUNCTION queen._record_task_event(p_queue_id uuid, p_event text, p_jobs bigint DEFAULT 0) RETURNS void
+LANGUAGE plpgsql VOLATILE STRICT AS $$
+BEGIN
+    INSERT INTO queen.ended_attempts (ended_at, nonce, outcomes, queue_id, event, jobs)
+    VALUES (clock_timestamp(), queen._draw_nonce(), '{}', p_queue_id, p_event, p_jobs);
+END $$;
+
+-- Returns the outcomes with one of the given states that belong to the group of a task, by partition. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._task_outcomes(r_rows queen.ended_attempts[], p_states text[])
+RETURNS TABLE (queue_id uuid, tenant_id uuid, ordered boolean, delay interval, partition_id uuid, outcomes queen._job_outcome[], times timestamptz[])
+LANGUAGE sql STABLE AS $$
+    SELECT t.*, g.partition_id, g.outcomes, g.times
+    FROM (
+        SELECT o.partition_id, o.consumer_group, array_agg(o) AS outcomes, array_agg(r.ended_at) AS times
+        FROM unnest(r_rows) r, unnest(r.outcomes) o
+        WHERE r.outcomes[1].state = ANY (p_states)
+        GROUP BY o.partition_id, o.consumer_group
+    ) g
+    CROSS JOIN LATERAL (
+        SELECT q.id, q.tenant_id, q.ordered, make_interval(secs => greatest(q.delayed_processing, 0)) FROM queen.queues q
+        WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = g.partition_id) AND g.consumer_group = (
+            SELECT queen._definition_group(d.definition) FROM queen.queue_definitions d
+            WHERE d.tenant_id = q.tenant_id AND d.queue = q.name AND d.queue_id = q.id)
+        OFFSET 0
+    ) t
+$$;
+
+/*
+ * Adds the jobs that pops, cancellations and seeks have passed to task_endings. One that a seek has skipped is canceled, as
+ * in its status.
+ *
+ * Locks:     the caller holds the advisory lock of the statistics refresh.
+ * Bounds:    the cancellations and expiries of the jobs, and as _gaps.
+ */
+CREATE OR REPLACE FUNCTION queen._add_passed_jobs(r_rows queen.ended_attempts[]) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    INSERT INTO queen.task_endings AS e (queue_id, ending, passed)
+    SELECT t.queue_id, n.ending, sum(n.jobs)
+    FROM queen._task_outcomes(r_rows, '{canceled,skipped}') t
+    CROSS JOIN LATERAL (SELECT x AS part FROM queen.log_partitions x WHERE x.id = t.partition_id OFFSET 0) p
+    CROSS JOIN LATERAL (SELECT (u.o).*, u.ended_at FROM (SELECT unnest(t.outcomes) AS o, unnest(t.times) AS ended_at) u) a
+    CROSS JOIN LATERAL (
+        SELECT count(*) AS jobs FROM queen.log_cancellations k
+        WHERE k.partition_id = t.partition_id AND k."offset" BETWEEN a.first_offset AND a.last_offset AND k.expires_at <= a.ended_at
+          AND (a.attempts = 0 OR k."offset" > a.first_offset) AND NOT queen._is_canceled(t.partition_id, a.consumer_group, k."offset")) x
+    CROSS JOIN LATERAL (VALUES
+        ('expired', x.jobs),
+        ('canceled', a.last_offset - a.first_offset + 1 - x.jobs - CASE WHEN (p.part).last_gap IS NULL THEN 0
+            ELSE queen._count_offsets(queen._gaps(p.part, a.first_offset, a.last_offset)) END)
+    ) n (ending, jobs)
+    WHERE n.jobs > 0
+    GROUP BY 1, 2
+    ON CONFLICT ON CONSTRAINT task_endings_pkey DO UPDATE SET passed = e.passed + excluded.passed;
+END $$;
+
+/*
+ * Adds the canceled and expired jobs that task_history lacks. Call it after the tasks have been counted.
+ *
+ * Jobs that were counted early can disappear without an outcome, as when their group is deleted. Those that the previous
+ * count no longer found have had their outcomes by now, if they ever do, so they stop offsetting later ones.
+ *
+ * Locks:     the caller holds the advisory lock of the statistics refresh.
+ * Bounds:    one row for each task.
+ */
+CREATE OR REPLACE FUNCTION queen._count_endings(p_at timestamptz) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_new queen.ended_attempts[];
+BEGIN
+    WITH found AS MATERIALIZED (
+        SELECT c.queue_id, n.ending, n.unpassed
+        FROM queen.task_counts c, LATERAL (VALUES ('canceled', c.unpassed_canceled), ('expired', c.unpassed_expired)) n (ending, unpassed)
+        WHERE NOT c.approximate AND (n.unpassed > 0 OR c.queue_id IN (SELECT e.queue_id FROM queen.task_endings e))
+          AND (SELECT s.counted_at FROM queen.stats s WHERE s.queue_id = c.queue_id) = p_at
+    ), settled AS MATERIALIZED (
+        SELECT queue_id, ending, coalesce(f.unpassed, e.unpassed) AS unpassed, greatest(r.early, f.unpassed) AS counted_early,
+            greatest(e.passed - e.counted_early, 0) + greatest(f.unpassed - r.early, 0) AS jobs
+        FROM queen.task_endings e FULL JOIN found f USING (queue_id, ending)
+        CROSS JOIN LATERAL (SELECT least(greatest(e.counted_early - e.passed, 0), e.unpassed)) r (early)
+    ), kept AS MATERIALIZED (
+        SELECT * FROM settled s WHERE s.counted_early > 0 AND (SELECT true FROM queen.task_counts c WHERE c.queue_id = s.queue_id)
+    ), stored AS (
+        INSERT INTO queen.task_endings AS e (queue_id, ending, unpassed, counted_early)
+        SELECT k.queue_id, k.ending, k.unpassed, k.counted_early FROM kept k
+        ON CONFLICT ON CONSTRAINT task_endings_pkey DO UPDATE SET passed = 0, unpassed = excluded.unpassed, counted_early = excluded.counted_early
+        WHERE (e.passed, e.unpassed, e.counted_early) <> (0, excluded.unpassed, excluded.counted_early)
+    ), removed AS (
+        DELETE FROM queen.task_endings e WHERE (e.queue_id, e.ending) NOT IN (SELECT k.queue_id, k.ending FROM kept k)
+    )
+    SELECT array_agg(jsonb_populate_record(NULL::queen.ended_attempts,
+        jsonb_build_object('ended_at', p_at, 'queue_id', s.queue_id, 'event', s.ending, 'jobs', s.jobs)))
+    INTO r_new FROM settled s WHERE s.jobs > 0;
+    IF r_new IS NOT NULL THEN
+        PERFORM queen._add_task_history(r_new, p_at);
+    END IF;
+END $$;
