@@ -1361,7 +1361,7 @@ type ConfigureOptions struct {
 
 // ConfigureRequest defines model for ConfigureRequest.
 type ConfigureRequest struct {
-	// DryRun Changes nothing. Returns the resulting configuration, and what retention would then delete.
+	// DryRun Changes nothing. Returns the resulting configuration, and what retention and compaction would then delete.
 	DryRun *bool `json:"dryRun,omitempty"`
 
 	// Mode merge (the default) keeps what is not mentioned, replace sets it back to its default.
@@ -5677,6 +5677,40 @@ type RetentionBucket struct {
 	TotalMsgs int64 `json:"totalMsgs"`
 }
 
+// RetentionCompaction defines model for RetentionCompaction.
+type RetentionCompaction struct {
+	// Bytes As sent.
+	//
+	// Example: 380
+	Bytes int64 `json:"bytes"`
+
+	// Complete False if the preview stopped after 100000 messages, 64 MiB or 10000 partitions.
+	Complete bool `json:"complete"`
+
+	// Later Further replaced messages and tombstones. They stay while they are in the newest segment, too young or held for a sink.
+	//
+	// Example: 0
+	Later int64 `json:"later"`
+
+	// Messages Messages that a newer one with their key has replaced, and expired tombstones. A leased one goes after its lease.
+	//
+	// Example: 19
+	Messages int64 `json:"messages"`
+
+	// Partitions Example: 1
+	Partitions int64 `json:"partitions"`
+
+	// Tombstones The expired tombstones among them.
+	//
+	// Example: 0
+	Tombstones int64 `json:"tombstones"`
+
+	// Unread Those among them that some group has not consumed; all of them when there is no group.
+	//
+	// Example: 0
+	Unread int64 `json:"unread"`
+}
+
 // RetentionCut defines model for RetentionCut.
 type RetentionCut struct {
 	// Bytes Example: 80000
@@ -5705,6 +5739,20 @@ type RetentionCut struct {
 
 	// Unread Example: 0
 	Unread int64 `json:"unread"`
+}
+
+// RetentionDeadLetters defines model for RetentionDeadLetters.
+type RetentionDeadLetters struct {
+	// Bytes Of their payloads.
+	//
+	// Example: 400
+	Bytes int64 `json:"bytes"`
+
+	// Complete False if there are more than 100000.
+	Complete bool `json:"complete"`
+
+	// Messages Example: 2
+	Messages int64 `json:"messages"`
 }
 
 // RetentionDeleted defines model for RetentionDeleted.
@@ -5789,11 +5837,13 @@ type RetentionPreview struct {
 	// At The time from which the cutoffs are computed.
 	//
 	// Example: 2026-07-30T09:00:00.000Z
-	At time.Time `json:"at"`
+	At         time.Time            `json:"at"`
+	Compaction *RetentionCompaction `json:"compaction,omitempty"`
 
-	// Complete False if the preview reached its limit of 10000 partitions or 100000 segments per partition.
-	Complete bool            `json:"complete"`
-	Hashes   RetentionHashes `json:"hashes"`
+	// Complete False if the preview reached its limit of 10000 partitions or 100000 segments per partition, or if compaction or deadLetters is incomplete.
+	Complete    bool                  `json:"complete"`
+	DeadLetters *RetentionDeadLetters `json:"deadLetters,omitempty"`
+	Hashes      RetentionHashes       `json:"hashes"`
 
 	// Partitions At most 1000 of the ranges that would be deleted, by partition.
 	Partitions []RetentionCut `json:"partitions"`
@@ -5803,7 +5853,7 @@ type RetentionPreview struct {
 	Rules  RetentionRules `json:"rules"`
 	Totals RetentionSums  `json:"totals"`
 
-	// WouldDelete Totals by rule; empty if nothing would be deleted.
+	// WouldDelete The totals by rule; empty if no rule on age or size would delete a message.
 	WouldDelete []RetentionRuleSum `json:"wouldDelete"`
 }
 
@@ -6846,8 +6896,16 @@ type SystemValuesSharedStateStruct struct {
 
 // TaskActivity defines model for TaskActivity.
 type TaskActivity struct {
+	// Canceled Jobs that were canceled, also while they were delayed, or skipped by a seek. Like expired and deleted, it can be absent if 0, and is not counted for each Django task of a shared queue.
+	Canceled           *int64  `json:"canceled,omitempty"`
 	Completed          int64   `json:"completed"`
 	CompletedPerSecond float64 `json:"completedPerSecond"`
+
+	// Deleted Unfinished jobs that retention deleted.
+	Deleted *int64 `json:"deleted,omitempty"`
+
+	// Expired Jobs that expired before they started.
+	Expired *int64 `json:"expired,omitempty"`
 
 	// Failed Jobs that failed for good.
 	Failed          int64   `json:"failed"`
@@ -6891,7 +6949,7 @@ type TaskErrorCause struct {
 	// Reference The job that failed last.
 	Reference string `json:"reference"`
 
-	// Signature The error with ids, dates and numbers replaced.
+	// Signature The error with ids, dates and numbers replaced, except for status codes.
 	Signature string `json:"signature"`
 
 	// Task The dotted path of a Django task, or else the name of the queue.
@@ -6929,7 +6987,7 @@ type TaskHealth struct {
 	// Reason The problem in words.
 	Reason *string `json:"reason,omitempty"`
 
-	// State One of idle, active, limited and paused, or of the problems no_worker, failing, stuck and late. Later releases may add others.
+	// State One of idle, active, limited and paused, or of the problems no_worker, failing, stuck, late and expiring. Later releases may add others.
 	//
 	// Example: failing
 	State string `json:"state"`
@@ -6948,7 +7006,10 @@ type TaskJobCounts struct {
 	// Approximate Whether there were too many to examine all. The counts of a Django task are then lower bounds.
 	Approximate *bool `json:"approximate,omitempty"`
 	Canceled    int64 `json:"canceled"`
-	Completed   int64 `json:"completed"`
+
+	// CanceledLastDay The jobs that were canceled or expired in the last day, as of the last statistics refresh. Unlike canceled, it includes delayed jobs, which are no longer stored. Can be absent if 0.
+	CanceledLastDay *int64 `json:"canceledLastDay,omitempty"`
+	Completed       int64  `json:"completed"`
 
 	// CountedAt The time of the oldest stored count that is included. Null if all are current.
 	CountedAt   *time.Time `json:"countedAt"`
@@ -6991,9 +7052,18 @@ type TaskNumbers struct {
 // TaskPoint defines model for TaskPoint.
 type TaskPoint struct {
 	// At The start of the step.
-	At                 time.Time `json:"at"`
-	Completed          int64     `json:"completed"`
-	CompletedPerSecond float64   `json:"completedPerSecond"`
+	At time.Time `json:"at"`
+
+	// Canceled Jobs that were canceled, also while they were delayed, or skipped by a seek. Like expired and deleted, it can be absent if 0, and is not counted for each Django task of a shared queue.
+	Canceled           *int64  `json:"canceled,omitempty"`
+	Completed          int64   `json:"completed"`
+	CompletedPerSecond float64 `json:"completedPerSecond"`
+
+	// Deleted Unfinished jobs that retention deleted.
+	Deleted *int64 `json:"deleted,omitempty"`
+
+	// Expired Jobs that expired before they started.
+	Expired *int64 `json:"expired,omitempty"`
 
 	// Failed Jobs that failed for good.
 	Failed          int64   `json:"failed"`
@@ -7052,6 +7122,9 @@ type TaskStats struct {
 	CountedAt   *time.Time `json:"countedAt"`
 	DeadLetters int64      `json:"deadLetters"`
 
+	// DueOrRunning The jobs that are running, or due unless the task is paused; for autoscaling. Can be absent if 0.
+	DueOrRunning *int64 `json:"dueOrRunning,omitempty"`
+
 	// Functions Up to 200 Django tasks that share the queue. The other numbers include theirs.
 	Functions *[]TaskFunction `json:"functions,omitempty"`
 	Health    *TaskHealth     `json:"health,omitempty"`
@@ -7071,7 +7144,7 @@ type TaskStats struct {
 	Running    int64           `json:"running"`
 	Unfinished *UnfinishedJobs `json:"unfinished,omitempty"`
 
-	// WithoutWorker Whether jobs are pending and not paused, no listed worker has the task, and its group holds no lease and has been inactive for two minutes.
+	// WithoutWorker Whether jobs are due and not paused, no listed worker has the task, and its group holds no lease and has been inactive for two minutes.
 	WithoutWorker bool `json:"withoutWorker"`
 
 	// Workers The listed workers that have the task.
@@ -10530,7 +10603,7 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/resources/queues/{queue}/retention (the `GetRetentionStatus` operationId).
 	GetRetentionStatus(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetRetentionPreview Preview what retention would delete
+	// GetRetentionPreview Preview what retention and compaction would delete
 	//
 	// Deletes nothing. To preview a change of options, configure the queue with dryRun.
 	//
@@ -13382,7 +13455,7 @@ func (c *Client) GetRetentionStatus(ctx context.Context, queue string, reqEditor
 	return c.Client.Do(req)
 }
 
-// GetRetentionPreview Preview what retention would delete
+// GetRetentionPreview Preview what retention and compaction would delete
 //
 // Deletes nothing. To preview a change of options, configure the queue with dryRun.
 //
@@ -25019,7 +25092,7 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/resources/queues/{queue}/retention (the `GetRetentionStatus` operationId).
 	GetRetentionStatusWithResponse(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*GetRetentionStatusReply, error)
 
-	// GetRetentionPreviewWithResponse Preview what retention would delete
+	// GetRetentionPreviewWithResponse Preview what retention and compaction would delete
 	//
 	// Deletes nothing. To preview a change of options, configure the queue with dryRun.
 	//
@@ -43376,7 +43449,7 @@ func (c *ClientWithResponses) GetRetentionStatusWithResponse(ctx context.Context
 	return ParseGetRetentionStatusReply(rsp)
 }
 
-// GetRetentionPreviewWithResponse Preview what retention would delete
+// GetRetentionPreviewWithResponse Preview what retention and compaction would delete
 //
 // Deletes nothing. To preview a change of options, configure the queue with dryRun.
 //

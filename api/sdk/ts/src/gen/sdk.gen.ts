@@ -1167,7 +1167,7 @@ export const getRetentionStatus = <ThrowOnError extends boolean = false>(options
 });
 
 /**
- * Preview what retention would delete
+ * Preview what retention and compaction would delete
  *
  * Deletes nothing. To preview a change of options, configure the queue with dryRun.
  */

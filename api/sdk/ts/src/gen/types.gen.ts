@@ -546,7 +546,7 @@ export type ConfigureOptions = {
 
 export type ConfigureRequest = {
     /**
-     * Changes nothing. Returns the resulting configuration, and what retention would then delete.
+     * Changes nothing. Returns the resulting configuration, and what retention and compaction would then delete.
      */
     dryRun?: boolean | null;
     /**
@@ -586,7 +586,7 @@ export type ConfigureResponse = {
     queue: string;
     queueId: string;
     /**
-     * With dryRun: what the next retention run would delete under these options.
+     * With dryRun: what retention and compaction would now delete under these options.
      */
     retention?: RetentionPreview;
     storage: 'segments';
@@ -4663,6 +4663,34 @@ export type RetentionBucket = {
     totalMsgs: number;
 };
 
+export type RetentionCompaction = {
+    /**
+     * As sent.
+     */
+    bytes: number;
+    /**
+     * False if the preview stopped after 100000 messages, 64 MiB or 10000 partitions.
+     */
+    complete: boolean;
+    /**
+     * Further replaced messages and tombstones. They stay while they are in the newest segment, too young or held for a sink.
+     */
+    later: number;
+    /**
+     * Messages that a newer one with their key has replaced, and expired tombstones. A leased one goes after its lease.
+     */
+    messages: number;
+    partitions: number;
+    /**
+     * The expired tombstones among them.
+     */
+    tombstones: number;
+    /**
+     * Those among them that some group has not consumed; all of them when there is no group.
+     */
+    unread: number;
+};
+
 export type RetentionCut = {
     bytes: number;
     firstOffset: number;
@@ -4673,6 +4701,18 @@ export type RetentionCut = {
     rule: string;
     segments: number;
     unread: number;
+};
+
+export type RetentionDeadLetters = {
+    /**
+     * Of their payloads.
+     */
+    bytes: number;
+    /**
+     * False if there are more than 100000.
+     */
+    complete: boolean;
+    messages: number;
 };
 
 export type RetentionDeleted = {
@@ -4746,9 +4786,17 @@ export type RetentionPreview = {
      */
     at: string;
     /**
-     * False if the preview reached its limit of 10000 partitions or 100000 segments per partition.
+     * What compaction would delete, in addition to the totals. Absent before 0.8.0.
+     */
+    compaction?: RetentionCompaction;
+    /**
+     * False if the preview reached its limit of 10000 partitions or 100000 segments per partition, or if compaction or deadLetters is incomplete.
      */
     complete: boolean;
+    /**
+     * What deadLetterRetentionSeconds would delete. Absent before 0.8.0.
+     */
+    deadLetters?: RetentionDeadLetters;
     /**
      * Expired deduplication entries that would be deleted. Their messages stay.
      */
@@ -4759,9 +4807,12 @@ export type RetentionPreview = {
     partitions: Array<RetentionCut>;
     queue: string;
     rules: RetentionRules;
+    /**
+     * The messages that would be deleted for their age or size.
+     */
     totals: RetentionSums;
     /**
-     * Totals by rule; empty if nothing would be deleted.
+     * The totals by rule; empty if no rule on age or size would delete a message.
      */
     wouldDelete: Array<RetentionRuleSum>;
 };
@@ -5744,8 +5795,20 @@ export type SystemValuesSharedStateStruct = {
 };
 
 export type TaskActivity = {
+    /**
+     * Jobs that were canceled, also while they were delayed, or skipped by a seek. Like expired and deleted, it can be absent if 0, and is not counted for each Django task of a shared queue.
+     */
+    canceled?: number;
     completed: number;
     completedPerSecond: number;
+    /**
+     * Unfinished jobs that retention deleted.
+     */
+    deleted?: number;
+    /**
+     * Jobs that expired before they started.
+     */
+    expired?: number;
     /**
      * Jobs that failed for good.
      */
@@ -5796,7 +5859,7 @@ export type TaskErrorCause = {
      */
     reference: string;
     /**
-     * The error with ids, dates and numbers replaced.
+     * The error with ids, dates and numbers replaced, except for status codes.
      */
     signature: string;
     /**
@@ -5840,7 +5903,7 @@ export type TaskHealth = {
      */
     reason?: string;
     /**
-     * One of idle, active, limited and paused, or of the problems no_worker, failing, stuck and late. Later releases may add others.
+     * One of idle, active, limited and paused, or of the problems no_worker, failing, stuck, late and expiring. Later releases may add others.
      */
     state: string;
 };
@@ -5860,6 +5923,10 @@ export type TaskJobCounts = {
      */
     approximate?: boolean;
     canceled: number;
+    /**
+     * The jobs that were canceled or expired in the last day, as of the last statistics refresh. Unlike canceled, it includes delayed jobs, which are no longer stored. Can be absent if 0.
+     */
+    canceledLastDay?: number;
     completed: number;
     /**
      * The time of the oldest stored count that is included. Null if all are current.
@@ -5903,8 +5970,20 @@ export type TaskPoint = {
      * The start of the step.
      */
     at: string;
+    /**
+     * Jobs that were canceled, also while they were delayed, or skipped by a seek. Like expired and deleted, it can be absent if 0, and is not counted for each Django task of a shared queue.
+     */
+    canceled?: number;
     completed: number;
     completedPerSecond: number;
+    /**
+     * Unfinished jobs that retention deleted.
+     */
+    deleted?: number;
+    /**
+     * Jobs that expired before they started.
+     */
+    expired?: number;
     /**
      * Jobs that failed for good.
      */
@@ -5978,6 +6057,10 @@ export type TaskStats = {
     countedAt: string | null;
     deadLetters: number;
     /**
+     * The jobs that are running, or due unless the task is paused; for autoscaling. Can be absent if 0.
+     */
+    dueOrRunning?: number;
+    /**
      * Up to 200 Django tasks that share the queue. The other numbers include theirs.
      */
     functions?: Array<TaskFunction>;
@@ -6002,7 +6085,7 @@ export type TaskStats = {
     running: number;
     unfinished?: UnfinishedJobs;
     /**
-     * Whether jobs are pending and not paused, no listed worker has the task, and its group holds no lease and has been inactive for two minutes.
+     * Whether jobs are due and not paused, no listed worker has the task, and its group holds no lease and has been inactive for two minutes.
      */
     withoutWorker: boolean;
     /**

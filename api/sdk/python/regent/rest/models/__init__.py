@@ -283,7 +283,9 @@ _MODULES = {
     "ReservationRequest": "reservation_request",
     "RetentionBucket": "retention_bucket",
     "RetentionBucketRules": "retention_bucket_rules",
+    "RetentionCompaction": "retention_compaction",
     "RetentionCut": "retention_cut",
+    "RetentionDeadLetters": "retention_dead_letters",
     "RetentionDeleted": "retention_deleted",
     "RetentionDeletedRules": "retention_deleted_rules",
     "RetentionGrouped": "retention_grouped",
@@ -678,7 +680,9 @@ __all__ = (
     "ReservationRequest",
     "RetentionBucket",
     "RetentionBucketRules",
+    "RetentionCompaction",
     "RetentionCut",
+    "RetentionDeadLetters",
     "RetentionDeleted",
     "RetentionDeletedRules",
     "RetentionGrouped",
@@ -1073,7 +1077,9 @@ if TYPE_CHECKING:
     from .reservation_request import ReservationRequest
     from .retention_bucket import RetentionBucket
     from .retention_bucket_rules import RetentionBucketRules
+    from .retention_compaction import RetentionCompaction
     from .retention_cut import RetentionCut
+    from .retention_dead_letters import RetentionDeadLetters
     from .retention_deleted import RetentionDeleted
     from .retention_deleted_rules import RetentionDeletedRules
     from .retention_grouped import RetentionGrouped

@@ -24,8 +24,8 @@ class ConfigureRequest:
     """
     Attributes:
         queue (str): Name of the queue. The empty name is legal.
-        dry_run (bool | None | Unset): Changes nothing. Returns the resulting configuration, and what retention would
-            then delete.
+        dry_run (bool | None | Unset): Changes nothing. Returns the resulting configuration, and what retention and
+            compaction would then delete.
         mode (ConfigureRequestMode | Unset): merge (the default) keeps what is not mentioned, replace sets it back to
             its default.
         namespace (None | str | Unset): As options.namespace, which wins; empty or null is as absent beside an options

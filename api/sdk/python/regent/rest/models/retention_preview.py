@@ -7,8 +7,12 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 if TYPE_CHECKING:
+    from ..models.retention_compaction import RetentionCompaction
     from ..models.retention_cut import RetentionCut
+    from ..models.retention_dead_letters import RetentionDeadLetters
     from ..models.retention_hashes import RetentionHashes
     from ..models.retention_rule_sum import RetentionRuleSum
     from ..models.retention_rules import RetentionRules
@@ -26,13 +30,17 @@ class RetentionPreview:
     """
     Attributes:
         at (datetime.datetime): The time from which the cutoffs are computed.
-        complete (bool): False if the preview reached its limit of 10000 partitions or 100000 segments per partition.
+        complete (bool): False if the preview reached its limit of 10000 partitions or 100000 segments per partition, or
+            if compaction or deadLetters is incomplete.
         hashes (RetentionHashes):
         partitions (list[RetentionCut]): At most 1000 of the ranges that would be deleted, by partition.
         queue (str):
         rules (RetentionRules):
         totals (RetentionSums):
-        would_delete (list[RetentionRuleSum]): Totals by rule; empty if nothing would be deleted.
+        would_delete (list[RetentionRuleSum]): The totals by rule; empty if no rule on age or size would delete a
+            message.
+        compaction (RetentionCompaction | Unset):
+        dead_letters (RetentionDeadLetters | Unset):
     """
 
     at: datetime.datetime
@@ -43,6 +51,8 @@ class RetentionPreview:
     rules: RetentionRules
     totals: RetentionSums
     would_delete: list[RetentionRuleSum]
+    compaction: RetentionCompaction | Unset = UNSET
+    dead_letters: RetentionDeadLetters | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -68,6 +78,14 @@ class RetentionPreview:
             would_delete_item = would_delete_item_data.to_dict()
             would_delete.append(would_delete_item)
 
+        compaction: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.compaction, Unset):
+            compaction = self.compaction.to_dict()
+
+        dead_letters: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.dead_letters, Unset):
+            dead_letters = self.dead_letters.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -82,12 +100,20 @@ class RetentionPreview:
                 "wouldDelete": would_delete,
             }
         )
+        if compaction is not UNSET:
+            field_dict["compaction"] = compaction
+        if dead_letters is not UNSET:
+            field_dict["deadLetters"] = dead_letters
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.retention_compaction import RetentionCompaction  # noqa: PLC0415
         from ..models.retention_cut import RetentionCut  # noqa: PLC0415
+        from ..models.retention_dead_letters import (
+            RetentionDeadLetters,  # noqa: PLC0415
+        )
         from ..models.retention_hashes import RetentionHashes  # noqa: PLC0415
         from ..models.retention_rule_sum import RetentionRuleSum  # noqa: PLC0415
         from ..models.retention_rules import RetentionRules  # noqa: PLC0415
@@ -120,6 +146,20 @@ class RetentionPreview:
 
             would_delete.append(would_delete_item)
 
+        _compaction = d.pop("compaction", UNSET)
+        compaction: RetentionCompaction | Unset
+        if isinstance(_compaction, Unset):
+            compaction = UNSET
+        else:
+            compaction = RetentionCompaction.from_dict(_compaction)
+
+        _dead_letters = d.pop("deadLetters", UNSET)
+        dead_letters: RetentionDeadLetters | Unset
+        if isinstance(_dead_letters, Unset):
+            dead_letters = UNSET
+        else:
+            dead_letters = RetentionDeadLetters.from_dict(_dead_letters)
+
         retention_preview = cls(
             at=at,
             complete=complete,
@@ -129,6 +169,8 @@ class RetentionPreview:
             rules=rules,
             totals=totals,
             would_delete=would_delete,
+            compaction=compaction,
+            dead_letters=dead_letters,
         )
 
         retention_preview.additional_properties = d

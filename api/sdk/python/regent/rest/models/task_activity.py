@@ -30,6 +30,10 @@ class TaskActivity:
         retried_per_second (float):
         run_seconds (Percentiles | Unset):
         wait_seconds (Percentiles | Unset):
+        canceled (int | Unset): Jobs that were canceled, also while they were delayed, or skipped by a seek. Like
+            expired and deleted, it can be absent if 0, and is not counted for each Django task of a shared queue.
+        deleted (int | Unset): Unfinished jobs that retention deleted.
+        expired (int | Unset): Jobs that expired before they started.
     """
 
     completed: int
@@ -40,6 +44,9 @@ class TaskActivity:
     retried_per_second: float
     run_seconds: Percentiles | Unset = UNSET
     wait_seconds: Percentiles | Unset = UNSET
+    canceled: int | Unset = UNSET
+    deleted: int | Unset = UNSET
+    expired: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -63,6 +70,12 @@ class TaskActivity:
         if not isinstance(self.wait_seconds, Unset):
             wait_seconds = self.wait_seconds.to_dict()
 
+        canceled = self.canceled
+
+        deleted = self.deleted
+
+        expired = self.expired
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -79,6 +92,12 @@ class TaskActivity:
             field_dict["runSeconds"] = run_seconds
         if wait_seconds is not UNSET:
             field_dict["waitSeconds"] = wait_seconds
+        if canceled is not UNSET:
+            field_dict["canceled"] = canceled
+        if deleted is not UNSET:
+            field_dict["deleted"] = deleted
+        if expired is not UNSET:
+            field_dict["expired"] = expired
 
         return field_dict
 
@@ -113,6 +132,12 @@ class TaskActivity:
         else:
             wait_seconds = Percentiles.from_dict(_wait_seconds)
 
+        canceled = d.pop("canceled", UNSET)
+
+        deleted = d.pop("deleted", UNSET)
+
+        expired = d.pop("expired", UNSET)
+
         task_activity = cls(
             completed=completed,
             completed_per_second=completed_per_second,
@@ -122,6 +147,9 @@ class TaskActivity:
             retried_per_second=retried_per_second,
             run_seconds=run_seconds,
             wait_seconds=wait_seconds,
+            canceled=canceled,
+            deleted=deleted,
+            expired=expired,
         )
 
         task_activity.additional_properties = d

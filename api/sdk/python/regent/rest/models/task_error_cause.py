@@ -21,7 +21,7 @@ class TaskErrorCause:
         last_error (str):
         last_failed_at (datetime.datetime):
         reference (str): The job that failed last.
-        signature (str): The error with ids, dates and numbers replaced.
+        signature (str): The error with ids, dates and numbers replaced, except for status codes.
         task (str): The dotted path of a Django task, or else the name of the queue.
     """
 

@@ -32,6 +32,8 @@ class TaskJobCounts:
         approximate (bool | Unset): Whether there were too many to examine all. The counts of a Django task are then
             lower bounds.
         more_scheduled (bool | Unset): Whether scheduled has reached its limit.
+        canceled_last_day (int | Unset): The jobs that were canceled or expired in the last day, as of the last
+            statistics refresh. Unlike canceled, it includes delayed jobs, which are no longer stored. Can be absent if 0.
     """
 
     canceled: int
@@ -45,6 +47,7 @@ class TaskJobCounts:
     scheduled: int
     approximate: bool | Unset = UNSET
     more_scheduled: bool | Unset = UNSET
+    canceled_last_day: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -74,6 +77,8 @@ class TaskJobCounts:
 
         more_scheduled = self.more_scheduled
 
+        canceled_last_day = self.canceled_last_day
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -93,6 +98,8 @@ class TaskJobCounts:
             field_dict["approximate"] = approximate
         if more_scheduled is not UNSET:
             field_dict["moreScheduled"] = more_scheduled
+        if canceled_last_day is not UNSET:
+            field_dict["canceledLastDay"] = canceled_last_day
 
         return field_dict
 
@@ -134,6 +141,8 @@ class TaskJobCounts:
 
         more_scheduled = d.pop("moreScheduled", UNSET)
 
+        canceled_last_day = d.pop("canceledLastDay", UNSET)
+
         task_job_counts = cls(
             canceled=canceled,
             completed=completed,
@@ -146,6 +155,7 @@ class TaskJobCounts:
             scheduled=scheduled,
             approximate=approximate,
             more_scheduled=more_scheduled,
+            canceled_last_day=canceled_last_day,
         )
 
         task_job_counts.additional_properties = d

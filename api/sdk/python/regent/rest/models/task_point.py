@@ -32,6 +32,10 @@ class TaskPoint:
         retried_per_second (float):
         run_seconds (Percentiles | Unset):
         wait_seconds (Percentiles | Unset):
+        canceled (int | Unset): Jobs that were canceled, also while they were delayed, or skipped by a seek. Like
+            expired and deleted, it can be absent if 0, and is not counted for each Django task of a shared queue.
+        deleted (int | Unset): Unfinished jobs that retention deleted.
+        expired (int | Unset): Jobs that expired before they started.
     """
 
     at: datetime.datetime
@@ -43,6 +47,9 @@ class TaskPoint:
     retried_per_second: float
     run_seconds: Percentiles | Unset = UNSET
     wait_seconds: Percentiles | Unset = UNSET
+    canceled: int | Unset = UNSET
+    deleted: int | Unset = UNSET
+    expired: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -68,6 +75,12 @@ class TaskPoint:
         if not isinstance(self.wait_seconds, Unset):
             wait_seconds = self.wait_seconds.to_dict()
 
+        canceled = self.canceled
+
+        deleted = self.deleted
+
+        expired = self.expired
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -85,6 +98,12 @@ class TaskPoint:
             field_dict["runSeconds"] = run_seconds
         if wait_seconds is not UNSET:
             field_dict["waitSeconds"] = wait_seconds
+        if canceled is not UNSET:
+            field_dict["canceled"] = canceled
+        if deleted is not UNSET:
+            field_dict["deleted"] = deleted
+        if expired is not UNSET:
+            field_dict["expired"] = expired
 
         return field_dict
 
@@ -121,6 +140,12 @@ class TaskPoint:
         else:
             wait_seconds = Percentiles.from_dict(_wait_seconds)
 
+        canceled = d.pop("canceled", UNSET)
+
+        deleted = d.pop("deleted", UNSET)
+
+        expired = d.pop("expired", UNSET)
+
         task_point = cls(
             at=at,
             completed=completed,
@@ -131,6 +156,9 @@ class TaskPoint:
             retried_per_second=retried_per_second,
             run_seconds=run_seconds,
             wait_seconds=wait_seconds,
+            canceled=canceled,
+            deleted=deleted,
+            expired=expired,
         )
 
         task_point.additional_properties = d

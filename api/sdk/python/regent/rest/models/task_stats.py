@@ -36,13 +36,15 @@ class TaskStats:
         queue (str):
         recent (TaskActivity):
         running (int): Jobs whose handlers were running at their last reports.
-        without_worker (bool): Whether jobs are pending and not paused, no listed worker has the task, and its group
-            holds no lease and has been inactive for two minutes.
+        without_worker (bool): Whether jobs are due and not paused, no listed worker has the task, and its group holds
+            no lease and has been inactive for two minutes.
         workers (int): The listed workers that have the task.
         functions (list[TaskFunction] | Unset): Up to 200 Django tasks that share the queue. The other numbers include
             theirs.
         health (TaskHealth | Unset):
         unfinished (UnfinishedJobs | Unset):
+        due_or_running (int | Unset): The jobs that are running, or due unless the task is paused; for autoscaling. Can
+            be absent if 0.
     """
 
     consumer_group: str
@@ -59,6 +61,7 @@ class TaskStats:
     functions: list[TaskFunction] | Unset = UNSET
     health: TaskHealth | Unset = UNSET
     unfinished: UnfinishedJobs | Unset = UNSET
+    due_or_running: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -103,6 +106,8 @@ class TaskStats:
         if not isinstance(self.unfinished, Unset):
             unfinished = self.unfinished.to_dict()
 
+        due_or_running = self.due_or_running
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -126,6 +131,8 @@ class TaskStats:
             field_dict["health"] = health
         if unfinished is not UNSET:
             field_dict["unfinished"] = unfinished
+        if due_or_running is not UNSET:
+            field_dict["dueOrRunning"] = due_or_running
 
         return field_dict
 
@@ -195,6 +202,8 @@ class TaskStats:
         else:
             unfinished = UnfinishedJobs.from_dict(_unfinished)
 
+        due_or_running = d.pop("dueOrRunning", UNSET)
+
         task_stats = cls(
             consumer_group=consumer_group,
             counted_at=counted_at,
@@ -210,6 +219,7 @@ class TaskStats:
             functions=functions,
             health=health,
             unfinished=unfinished,
+            due_or_running=due_or_running,
         )
 
         task_stats.additional_properties = d

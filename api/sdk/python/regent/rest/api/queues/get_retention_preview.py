@@ -89,7 +89,7 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | RetentionPreview]:
-    """Preview what retention would delete
+    """Preview what retention and compaction would delete
 
      Deletes nothing. To preview a change of options, configure the queue with dryRun.
 
@@ -120,7 +120,7 @@ def sync(
     *,
     client: AuthenticatedClient,
 ) -> Error | RetentionPreview | None:
-    """Preview what retention would delete
+    """Preview what retention and compaction would delete
 
      Deletes nothing. To preview a change of options, configure the queue with dryRun.
 
@@ -146,7 +146,7 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | RetentionPreview]:
-    """Preview what retention would delete
+    """Preview what retention and compaction would delete
 
      Deletes nothing. To preview a change of options, configure the queue with dryRun.
 
@@ -175,7 +175,7 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
 ) -> Error | RetentionPreview | None:
-    """Preview what retention would delete
+    """Preview what retention and compaction would delete
 
      Deletes nothing. To preview a change of options, configure the queue with dryRun.
 
