@@ -16,6 +16,7 @@ BEGIN
     SELECT array_agg(g.id), array_agg(g.first_offset), array_agg(g.boundary) INTO v_ids, v_firsts, v_boundaries
     FROM (SELECT u.id, min(u.first_offset) AS first_offset, max(u.boundary) AS boundary FROM unnest(p_partition_ids, r_cuts) u (id) GROUP BY u.id) g;
     PERFORM queen._record_cuts(p_queue_id, p_partition_ids, r_cuts);
+    PERFORM queen._record_deleted_jobs(p_queue_id, p_partition_ids, r_cuts) WHERE 0 < ANY (SELECT u.unread FROM unnest(r_cuts) u);
     PERFORM queen._record_sink_losses(u.id, u.boundary) FROM unnest(v_ids, v_boundaries) u (id, boundary)
     WHERE EXISTS (SELECT FROM queen.sink_queues a WHERE a.queue = (SELECT q.name FROM queen.queues q WHERE q.id = p_queue_id));
     PERFORM queen._move_log_starts(v_ids, v_boundaries, p_delete);

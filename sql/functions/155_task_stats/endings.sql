@@ -10,6 +10,22 @@ BEGIN
     VALUES (clock_timestamp(), queen._draw_nonce(), '{}', p_queue_id, p_event, p_jobs);
 END $$;
 
+/*
+ * Records the jobs of a task that retention is about to delete although they are waiting. A leased one can still complete.
+ *
+ * Bounds:    as _states for each cut with unread messages.
+ */
+CREATE OR REPLACE FUNCTION queen._record_deleted_jobs(p_queue_id uuid, p_partition_ids uuid[], r_cuts queen.retention_cut_row[]) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_group text := queen._task_group(p_queue_id);
+BEGIN
+    PERFORM queen._record_task_event(p_queue_id, 'deleted', sum(queen._count_offsets(s.offsets))::bigint)
+    FROM (SELECT * FROM unnest(p_partition_ids, r_cuts) x (id) WHERE x.unread > 0 AND v_group IS NOT NULL OFFSET 0) u,
+        queen._states(u.id, v_group, u.first_offset, u.boundary - 1, clock_timestamp()) s
+    WHERE s.state IN ('pending', 'retrying');
+END $$;
+
 -- Returns the outcomes with one of the given states that belong to the group of a task, by partition. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._task_outcomes(r_rows queen.ended_attempts[], p_states text[])
 RETURNS TABLE (queue_id uuid, tenant_id uuid, ordered boolean, delay interval, partition_id uuid, outcomes queen._job_outcome[], times timestamptz[])

@@ -59,9 +59,24 @@ BEGIN
 
     -- Expired jobs that disappear without an outcome do not hide later ones.
     PERFORM queen.define_job_queue_v1('t', '{}'), pg_temp.enqueue('t', 0, pg_temp.times(3, c_expiring)), pg_temp.pass('2 min'), pg_temp.endings('t');
-    PERFORM queen.log_retention_step_v1(pg_temp.partition_id('t'), 'infinity'), pg_temp.endings('t'), pg_temp.endings('t');
+    PERFORM queen.log_retention_step_v1(pg_temp.partition_id('t'), 'infinity');
+    PERFORM pg_temp.endings('t'), pg_temp.endings('t');
     PERFORM pg_temp.enqueue('t', 3, pg_temp.times(2, c_expiring)), pg_temp.pass('2 min'), pg_temp.run_all('t');
     PERFORM pg_temp.is(pg_temp.endings('t'), '5 expired', 'after retention');
+
+    -- Retention deletes jobs that are completed, retrying and pending, which another group has not read.
+    FOREACH q IN ARRAY ARRAY['{"retryLimit": 5}', '{"retryLimit": 5, "ordered": true}'] LOOP
+        PERFORM queen.define_job_queue_v1(q, q::jsonb), queen.log_subscribe_v1(q, 'audit', 'all');
+        PERFORM pg_temp.enqueue(q, 0, pg_temp.times(2)), pg_temp.run_all(q);
+        PERFORM pg_temp.enqueue(q, 2, pg_temp.times(4)), pg_temp.take(q, 1), pg_temp.end_job(q, 2, 'failed');
+        PERFORM queen.log_evict_max_wait_step_v1(pg_temp.partition_id(q), 'infinity');
+        PERFORM pg_temp.pass('1 day'), pg_temp.run_all(q);
+        PERFORM pg_temp.is(pg_temp.endings(q), '2 completed, 4 deleted', q);
+        PERFORM pg_temp.enqueue(q, 6, pg_temp.times(1));
+        PERFORM queen.log_retention_step_v1(pg_temp.partition_id(q), 'infinity');
+        PERFORM pg_temp.endings(q);
+        PERFORM pg_temp.is(queen.list_task_stats_v1(q) #>> '{tasks,0,health,reason}', 'retention has deleted 5 unfinished jobs', q);
+    END LOOP;
 
     -- A delayed job that cannot be stored fails for good.
     PERFORM queen.define_job_queue_v1('sealed', '{}'), pg_temp.enqueue('sealed', 0, '[{"delayMs": 1000}]');
